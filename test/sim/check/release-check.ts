@@ -1,6 +1,7 @@
 // Checks that a version's hook runs at most once and before any of its tasks, and that an unpromoted version reaches
 // no more instances than the service allows. Each simulated version has its own image. The check does not read holds.
 import type { Service, Task } from "../../../packages/proto/gen/types.ts";
+import { isHostFailure } from "../../../packages/spec/src/fitness/index.ts";
 import { readPolicy } from "../../../packages/spec/src/policies/index.ts";
 import {
   canaryPolicy,
@@ -16,7 +17,9 @@ import { Violation } from "../engine/world.ts";
 interface Version {
   service: Service;
   readonly instances: Set<string>;
-  hookTasksCount: number;
+  /** Excludes the tasks that a faulty host failed before their container had started. */
+  readonly hookTaskIds: Set<string>;
+  readonly startedHookTaskIds: Set<string>;
   hasPassedHook: boolean;
   /** Whether it may go to any instance. */
   isReleased: boolean;
@@ -34,6 +37,13 @@ export class ReleaseCheck {
 
   sawPromotion(service: Service): void {
     this.#promoted.add(keyOf(service));
+  }
+
+  /** Called when a container starts. */
+  sawStart({ id, serviceId }: Task): void {
+    const started = this.#hooks.get(serviceId)?.startedHookTaskIds.add(id);
+    if (started !== undefined && started.size > 1)
+      throw new Violation("one hook", `task ${id} starts a hook that has already run`);
   }
 
   take({ events }: Commit): void {
@@ -57,7 +67,8 @@ export class ReleaseCheck {
       this.#versions.set(service.id, {
         service,
         instances: new Set(),
-        hookTasksCount: 0,
+        hookTaskIds: new Set(),
+        startedHookTaskIds: new Set(),
         hasPassedHook,
         isReleased,
       });
@@ -80,8 +91,9 @@ export class ReleaseCheck {
     const hook = this.#hooks.get(serviceId);
     if (hook !== undefined) {
       hook.hasPassedHook ||= status.state === "COMPLETE";
-      if (kind === "create") hook.hookTasksCount += 1;
-      if (hook.hookTasksCount > 1)
+      if (kind === "create") hook.hookTaskIds.add(id);
+      if (isHostFailure(status) && !hook.startedHookTaskIds.has(id)) hook.hookTaskIds.delete(id);
+      if (hook.hookTaskIds.size > 1)
         throw new Violation("one hook", `task ${id} repeats the hook of ${keyOf(hook.service)}`);
     }
     const version = this.#versions.get(serviceId);

@@ -113,7 +113,7 @@ export class Cluster {
       skewMs: this.#skippedMs + this.#random.between(-30_000, 30_000),
       managers: () => this.known(),
     });
-    agent.executor.observers.push(this.#options.checks.stops);
+    agent.executor.observers.push(this.#options.checks.stops, this.#options.checks.releases);
     this.agents.push(agent);
     agent.start();
   }

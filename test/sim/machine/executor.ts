@@ -17,7 +17,7 @@ export type EngineState = "healthy" | "stopped" | "hung" | "cannot start";
 export interface ContainerObserver {
   sawStart?(task: Task): void;
   /** Called when the agent stops or removes a live container. */
-  sawStop(task: Task): void;
+  sawStop?(task: Task): void;
 }
 
 interface Container {
@@ -134,7 +134,7 @@ export class SimExecutor {
   stop(taskId: string): void {
     const container = this.#containers.get(taskId);
     if (container === undefined || !this.end(taskId, 143)) return;
-    for (const observer of this.observers) observer.sawStop(container.task);
+    for (const observer of this.observers) observer.sawStop?.(container.task);
   }
 
   /** Kills all containers, as in a power failure. */
