@@ -1,10 +1,13 @@
 import type { Node, NodeDescription, NodeSpec } from "@swarmkit/proto/types";
+import { judgeFitness } from "../fitness/index.ts";
 import type { TemplateFields } from "../template/template-values.ts";
 import { toAnnotations, toGenericResource, toMeta, toTopology } from "./common.ts";
 import { toAmounts } from "./task-spec.ts";
 import { bytes, group, ifSet, integer, text, word } from "./values.ts";
 
 export function toDockerNode(node: Node): TemplateFields {
+  const { fault } = judgeFitness(node);
+  const message = node.status.message || (fault === undefined ? "" : `unfit: ${fault.kind}`);
   const { spec, status } = node;
   return group(
     {
@@ -12,7 +15,7 @@ export function toDockerNode(node: Node): TemplateFields {
       Meta: toMeta(node.meta),
       Spec: toNodeSpec(spec),
       Description: toDescription(node.description),
-      Status: group({ State: word(status.state), Message: status.message, Addr: status.addr }),
+      Status: group({ State: word(status.state), Message: message, Addr: status.addr }),
       ManagerStatus: ifSet(node.managerStatus, ({ leader, reachability, addr }) =>
         group({ Leader: leader, Reachability: word(reachability), Addr: addr }),
       ),

@@ -50,6 +50,7 @@ export {
   dataLeftOn,
   formatAwaitedNode,
   formatDoubt,
+  formatUnfitUntil,
   isAwaitingData,
   isAwaitingLostNode,
   isAwaitingNode,
@@ -60,6 +61,7 @@ export {
   moveMarkerOf,
   movingObstacle,
   readAwaitedVolume,
+  readUnfitWait,
   splitDataDoubt,
   unfitObstacle,
 } from "./task-moves.ts";

@@ -1,5 +1,6 @@
 // The markers on a task that replaces another in order to change its node, and the messages of tasks that wait for one.
-import type { Task } from "@swarmkit/proto/types";
+import type { Task, Timestamp } from "@swarmkit/proto/types";
+import { formatTime } from "../docker/time.ts";
 import { readLabel, taskMarkers } from "../labels.ts";
 import { isWanted } from "../liveness.ts";
 import { compareTaskStates } from "../task-state.ts";
@@ -47,7 +48,6 @@ export function formatDoubt(volume: string, doubt: string): string {
 }
 
 export const splitDataDoubt = "but the task's other data is on";
-export const unfitObstacle = "it is unfit";
 export const movingObstacle = "the data is being moved";
 
 /** Returns the volume that keeps a task from being scheduled on any node. */
@@ -71,4 +71,20 @@ export const lostNodeObstacles = { down: "it is down", removed: "it was removed"
 
 export function isAwaitingLostNode({ status }: Task): boolean {
   return Object.values(lostNodeObstacles).some((obstacle) => status.err.endsWith(obstacle));
+}
+
+export const unfitObstacle = "it is unfit";
+
+export function formatUnfitUntil(time: Timestamp): string {
+  return `${unfitObstacle}, so the task starts elsewhere at ${formatTime({ ...time, nanos: 0 }, "T", "Z")}`;
+}
+
+/** Returns undefined unless the task is waiting for an unfit node. */
+export function readUnfitWait(
+  task: Task,
+): { readonly name: string; readonly hasData: boolean; readonly isLimited: boolean } | undefined {
+  const [head = "", limit] = task.status.err.split(`: ${unfitObstacle}`);
+  if (!isAwaitingNode(task) || limit === undefined) return undefined;
+  const [name = "", data] = head.slice(awaitedNodePrefix.length).split(", ");
+  return { name, hasData: data !== undefined, isLimited: limit !== "" };
 }

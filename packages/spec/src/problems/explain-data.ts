@@ -15,9 +15,9 @@ import {
   type MoveRecord,
   moveMarkerOf,
   movingObstacle,
+  readUnfitWait,
   replaceAfterMs,
   splitDataDoubt,
-  unfitObstacle,
 } from "../local-data/index.ts";
 import { formatShellLine } from "../parse/index.ts";
 import { writerObstacles } from "../records/one-offs.ts";
@@ -33,13 +33,8 @@ export function explainAwaitedNode(task: Task, siblings: readonly Task[] = []): 
   if (err.endsWith(movingObstacle)) return { why, remedy: "wait for the move to finish" };
   if (Object.values(writerObstacles).some((obstacle) => err.endsWith(obstacle)))
     return { why, remedy: "wait for it to exit" };
-  // Volumes cannot be copied from such a node, and giving them up is rarely needed.
-  if (err.endsWith(unfitObstacle)) {
-    const rest = siblings.some(({ status }) => status.state === "RUNNING")
-      ? "the previous task keeps running until then"
-      : `if you cannot, ${adviseOnMove(task, true)}`;
-    return { why, remedy: `repair that node; ${rest}` };
-  }
+  if (readUnfitWait(task))
+    return { why, remedy: `repair that node; ${adviseOnUnfit(task, siblings)}` };
   // Nothing identifies bind mounts and the volumes that are named after a node.
   const rejoin =
     listVolumeMounts(task).length > 0
@@ -51,6 +46,17 @@ export function explainAwaitedNode(task: Task, siblings: readonly Task[] = []): 
       ? "change the service's constraints or that node's labels"
       : "make that node available again";
   return { why, remedy: `${first}, or ${adviseOnMove(task, isAwaitingLostNode(task))}` };
+}
+
+function adviseOnUnfit(task: Task, siblings: readonly Task[]): string {
+  const { hasData, isLimited } = readUnfitWait(task) ?? {};
+  if (!hasData) return "to replace the task now, drain the node";
+  if (isLimited)
+    return `to keep the task from starting without its data, run 'swarmctl service update ${task.serviceAnnotations.name} --sticky-volumes --detach'`;
+  if (siblings.some(({ status }) => status.state === "RUNNING"))
+    return "the previous task keeps running until then";
+  // Volumes cannot be copied from such a node.
+  return `if you cannot, ${adviseOnMove(task, true)}`;
 }
 
 export function explainAwaitedVolume(task: Task, volume: string): Reason {

@@ -6,12 +6,11 @@ import { isHostFailure, judgeFitness } from "../fitness/index.ts";
 import { isAvailable, isUnrouted, unhealthyMsMax } from "../health.ts";
 import { engineShutdownMessage, isTerminal, isWanted } from "../index.ts";
 import {
-  formatAwaitedNode,
   isAwaitingNode,
   isHeld,
   type MoveRecord,
   readAwaitedVolume,
-  unfitObstacle,
+  readUnfitWait,
 } from "../local-data/index.ts";
 import { formatShellLine } from "../parse/index.ts";
 import { fullNetworksIn } from "../placement/index.ts";
@@ -164,13 +163,9 @@ function explainAssigned(
   return [`is ${status.state} ${place}`, [...known, ...start]];
 }
 
-function explainUnfitHome({ status }: Task, { nodes }: TaskFacts): readonly Reason[] {
-  const isAwaited = (node: Node): boolean =>
-    [true, false].some(
-      (hasData) =>
-        status.err === formatAwaitedNode(node.description?.hostname ?? "", hasData, unfitObstacle),
-    );
-  return listFaults(nodes.find(isAwaited));
+function explainUnfitHome(task: Task, { nodes }: TaskFacts): readonly Reason[] {
+  const wait = readUnfitWait(task);
+  return listFaults(wait && nodes.find(({ description }) => description?.hostname === wait.name));
 }
 
 function explainUnrouted(task: Task): Reason {

@@ -1,7 +1,7 @@
 import type { Node } from "@swarmkit/proto/types";
 import { judgeFitness } from "../fitness/index.ts";
 import { type MoveRecord, pressuresOf } from "../local-data/index.ts";
-import { networkProblemsOf, pathFaultsOf } from "../overlay/index.ts";
+import { networkProblemOf, networkProblemsOf, pathFaultsOf } from "../overlay/index.ts";
 import { formatShellLine } from "../parse/index.ts";
 import { moveVolumesPolicy, readPolicy } from "../policies/index.ts";
 import { nameSome, nodeName } from "../text/names.ts";
@@ -86,6 +86,8 @@ export function explainUnmoved(
 function listReports(node: Node): readonly Reason[] {
   const { description, status } = node;
   const name = formatShellLine([nodeName(node)]);
+  // A fault of the network is also listed for `network doctor`.
+  const repeated = networkProblemOf(description?.engine, judgeFitness(node).fault?.kind ?? "");
   const inspect = `run 'swarmctl node inspect ${name}' for details`;
   return [
     ...(status.message === "" || judgeFitness(node).contact !== "connected"
@@ -98,7 +100,9 @@ function listReports(node: Node): readonly Reason[] {
           ? "move tasks to other nodes, or set memory limits"
           : `run 'swarmctl node df ${name}' to see what is using the disk, and 'swarmctl node prune ${name}' to remove unused images`,
     })),
-    ...networkProblemsOf(description?.engine).map(({ remedy, why }) => ({ why, remedy })),
+    ...networkProblemsOf(description?.engine)
+      .filter(({ why }) => why !== repeated?.why)
+      .map(({ remedy, why }) => ({ why, remedy })),
   ];
 }
 

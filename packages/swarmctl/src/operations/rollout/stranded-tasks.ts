@@ -10,7 +10,7 @@ import {
 } from "@swarmkit/spec";
 import { judgeFitness } from "@swarmkit/spec/fitness";
 import { isUnrouted } from "@swarmkit/spec/health";
-import { isAwaitingLostNode, replaceAfterMs, unfitObstacle } from "@swarmkit/spec/local-data";
+import { isAwaitingLostNode, readUnfitWait, replaceAfterMs } from "@swarmkit/spec/local-data";
 import { explainFault, placeName } from "@swarmkit/spec/problems";
 import { findHoldReason } from "@swarmkit/spec/releases";
 import { nameSome, nodeName } from "../../format/names.ts";
@@ -65,10 +65,9 @@ export class StrandedTasks {
 }
 
 /** `--replace-after` keeps a task on its node for a limited time, so waiting still leads to a result. */
-function findReplacementDelayMs({ nodeId, status }: Task, { spec }: Service): number {
+function findReplacementDelayMs({ nodeId }: Task, { spec }: Service): number {
   const delayMs = replaceAfterMs(spec);
-  const isKept = nodeId !== "" || status.err.endsWith(unfitObstacle);
-  return isKept && Number.isFinite(delayMs) ? delayMs : 0;
+  return nodeId !== "" && Number.isFinite(delayMs) ? delayMs : 0;
 }
 
 function findCheckIntervalMs({ spec }: Task): number {
@@ -80,7 +79,7 @@ function findObstacle(view: ServiceView, task: Task): string | undefined {
   const node = view.findDownNode(task);
   if (node !== undefined) return describeDownNode(node);
   if (task.status.state !== "PENDING" || task.nodeId !== "") return undefined;
-  if (isAwaitingLostNode(task) || task.status.err.endsWith(unfitObstacle)) return task.status.err;
+  if (isAwaitingLostNode(task) || readUnfitWait(task)?.isLimited === false) return task.status.err;
   return findDownNodes(view.nodes, task.spec);
 }
 

@@ -479,3 +479,25 @@ it("the replacement of a start that hung goes to another node", () => {
   swarm.world.advance(7 * second);
   expect(swarm.places()).toBe("b");
 });
+
+it("an update never separates a task from its data, even if the node is paused for the repair", () => {
+  const swarm = new Swarm();
+  const setAvailability = (availability) =>
+    swarm.write((tx) => {
+      const node = tx.get("node", "a");
+      return tx.update("node", { ...node, spec: { ...node.spec, availability } });
+    });
+  swarm.create("db", { container: volume });
+  swarm.agent("a").enter = (_, state) =>
+    state === "RUNNING" ? `${hostFailurePrefix}no runtime` : undefined;
+  swarm.update("db");
+  swarm.setFaults("a", "starts-failing");
+  swarm.world.advance(5 * minute);
+  setAvailability("PAUSE");
+  swarm.agent("a").enter = () => undefined;
+  swarm.setFaults("a");
+  swarm.world.advance(minute);
+  expect(swarm.places()).toBe("");
+  setAvailability("ACTIVE");
+  expect(swarm.places()).toBe("a");
+});

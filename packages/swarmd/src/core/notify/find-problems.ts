@@ -1,7 +1,7 @@
 // Chooses the problems to report, and their keys. The words come from `@swarmkit/spec/problems`, as in the UIs.
 
 import type { Node, Service, Task } from "@swarmkit/proto/types";
-import { isGlobal, isUpdatePaused, isUpdateUnderWay } from "@swarmkit/spec";
+import { isGlobal, isUpdatePaused, isUpdateUnderWay, isWanted } from "@swarmkit/spec";
 import { autoscaleRecords } from "@swarmkit/spec/autoscale";
 import {
   backupRecordKinds,
@@ -10,7 +10,13 @@ import {
   swarmKey,
 } from "@swarmkit/spec/backups";
 import { judgeFitness } from "@swarmkit/spec/fitness";
-import { backupKey, backupRecords, dataLeftOn, moveRecords } from "@swarmkit/spec/local-data";
+import {
+  backupKey,
+  backupRecords,
+  dataLeftOn,
+  moveRecords,
+  readUnfitWait,
+} from "@swarmkit/spec/local-data";
 import { backupIntervalPolicy, readPolicy } from "@swarmkit/spec/policies";
 import {
   compareTrouble,
@@ -98,8 +104,20 @@ export class ProblemFinder {
       why: `it had ${tasks.length} ${tasks.length === 1 ? "task" : "tasks"} of ${nameSome(names.sort())}`,
       remedy: "run 'swarmctl service ls' to see which services lack tasks",
     };
-    const reasons = [...problem.reasons, ...(tasks.length > 0 ? [affected] : [])];
+    const waiting = fault === undefined ? [] : this.#findWaitingFor(node);
+    const reasons = [...problem.reasons, ...(tasks.length > 0 ? [affected] : []), ...waiting];
     return { [lost]: { ...problem, kind: "node", reasons }, [warning]: "undecided" };
+  }
+
+  #findWaitingFor({ description }: Node): readonly Reason[] {
+    const names = this.#findTasks({ by: "task-state", state: "PENDING" })
+      .filter((task) => isWanted(task) && readUnfitWait(task)?.name === description?.hostname)
+      .map(({ serviceAnnotations }) => serviceAnnotations.name);
+    if (names.length === 0) return [];
+    const why = `tasks of ${nameSome([...new Set(names)].sort())} wait for it`;
+    const remedy =
+      "run 'swarmctl task why SERVICE' now: a task without sticky volumes may soon start without its data";
+    return [{ why, remedy }];
   }
 
   /** A run is reported as part of its owner. */
@@ -290,7 +308,10 @@ export class ProblemFinder {
   }
 
   #findTasks(
-    query: { by: "node"; nodeId: string } | { by: "service"; serviceId: string },
+    query:
+      | { by: "node"; nodeId: string }
+      | { by: "service"; serviceId: string }
+      | { by: "task-state"; state: "PENDING" },
   ): readonly Task[] {
     const tasks = this.#view.find("task", query);
     this.visitedCount += tasks.length;

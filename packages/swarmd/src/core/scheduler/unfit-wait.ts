@@ -1,18 +1,26 @@
 // Decides how long a replacement waits for a node that cannot start tasks, before it goes to another one.
 import type { Node, Task } from "@swarmkit/proto/types";
+import { isEqual, isTerminal } from "@swarmkit/spec";
 import { isHostFailure, judgeFitness } from "@swarmkit/spec/fitness";
-import { formatAwaitedNode, pressuresOf, unfitObstacle } from "@swarmkit/spec/local-data";
+import {
+  formatAwaitedNode,
+  formatUnfitUntil,
+  pressuresOf,
+  readUnfitWait,
+  unfitObstacle,
+} from "@swarmkit/spec/local-data";
 import { toMs } from "@swarmkit/spec/text";
-import type { Millis } from "../lib/time.ts";
+import { type Millis, toTimestamp } from "../lib/time.ts";
 import { hostOf } from "../model/engine-support.ts";
 import { hasFailedToStart } from "../model/start-failure.ts";
-import { creationTime } from "../model/task-time.ts";
+import { compareByCreation } from "../model/task-time.ts";
 import { replaceAfterMsOf } from "../records/task-liveness.ts";
 import type { ReadView } from "../store/types.ts";
 import { findLastPlaced, findSlotTasks } from "./slot-history.ts";
 
 /** A restart or an upgrade of Docker must not separate a task from its volumes. */
 const dataWaitMs: Millis = 2 * 60_000;
+const repairObstacle = "it has recovered, but is still paused";
 
 export interface UnfitWait {
   readonly kind: "wait";
@@ -28,34 +36,55 @@ export function findUnfitWait(
   dataNode: Node | undefined,
   now: Millis,
 ): UnfitWait | undefined {
-  const node = dataNode ?? findNodeOfDeath(view, task);
+  const node = dataNode ?? view.get("node", findLastPlaced(task, view)?.nodeId ?? "");
   if (node === undefined || node.spec.availability === "DRAIN") return undefined;
-  if (!judgeFitness(node).isDisabled) return undefined;
-  const earlier = findSlotTasks(task, view).filter(({ nodeId }) => nodeId === node.id);
-  const waitMs = Math.max(
-    replaceAfterMsOf(view, task),
-    dataNode ? findDataWaitMs(node, earlier) : 0,
-  );
-  // An update may have created the task long before its predecessor stopped.
-  const since = Math.max(creationTime(task), ...earlier.map(({ meta }) => toMs(meta.updatedAt)));
-  const until = Math.min(since, now) + waitMs;
-  if (until <= now) return undefined;
-  const reason = formatAwaitedNode(hostOf(node), dataNode !== undefined, unfitObstacle);
-  return { kind: "wait", reason, until: Number.isFinite(until) ? until : undefined };
+  const hasData = dataNode !== undefined;
+  const wait = (obstacle: string, until?: Millis): UnfitWait => ({
+    kind: "wait",
+    reason: formatAwaitedNode(hostOf(node), hasData, obstacle),
+    until,
+  });
+  const { contact, isDisabled } = judgeFitness(node);
+  if (!isDisabled) {
+    // A user who pauses a node to repair it has not given up its data.
+    const hasWaited = readUnfitWait(task) !== undefined || task.status.err.endsWith(repairObstacle);
+    const isPaused = node.spec.availability === "PAUSE" && contact !== "down";
+    return hasData && hasWaited && isPaused ? wait(repairObstacle) : undefined;
+  }
+  const diedAt = findTimeOfDeath(view, task, node);
+  // Only a failover justifies a start without the data. An update does not, and need not wait otherwise.
+  if (diedAt === undefined) return hasData ? wait(unfitObstacle) : undefined;
+  const waitMs = Math.max(replaceAfterMsOf(view, task), hasData ? findDataWaitMs(node) : 0);
+  const until = Math.min(diedAt, now) + waitMs;
+  if (!Number.isFinite(until)) return wait(unfitObstacle);
+  return until > now ? wait(formatUnfitUntil(toTimestamp(diedAt + waitMs)), until) : undefined;
 }
 
-/** A task that never ran, or that an update replaces, is not worth waiting for. */
-function findNodeOfDeath(view: ReadView, task: Task): Node | undefined {
-  const previous = findLastPlaced(task, view);
-  if (previous === undefined || hasFailedToStart(previous.status)) return undefined;
-  const hasDied = previous.status.state === "FAILED" || isHostFailure(previous.status);
-  return hasDied ? view.get("node", previous.nodeId) : undefined;
+/** Returns when the leader learned that the slot's last running task on the node had ended without being told to. */
+function findTimeOfDeath(view: ReadView, task: Task, { id }: Node): Millis | undefined {
+  const hasRun = ({ status }: Task): boolean =>
+    status.state === "RUNNING" || (isTerminal(status.state) && !hasFailedToStart(status));
+  const ran = findSlotTasks(task, view).filter((other) => other.nodeId === id && hasRun(other));
+  // A replacement that was withdrawn before its start has the same version. An update has another one.
+  const last = ran
+    .filter((other) => !wasStopped(other) || !isEqual(other.spec, task.spec))
+    .sort(compareByCreation)
+    .at(-1);
+  if (
+    last === undefined ||
+    wasStopped(last) ||
+    !ran.every(({ status }) => isTerminal(status.state))
+  )
+    return undefined;
+  return toMs(last.meta.updatedAt);
 }
 
-function findDataWaitMs(node: Node, earlier: readonly Task[]): Millis {
-  // An update must not trade a running task for one without data.
-  const isInUse = earlier.some(({ status }) => status.state === "RUNNING");
-  // The data on a full disk is intact, and is often what has filled it.
+function wasStopped({ status }: Task): boolean {
+  return status.state === "SHUTDOWN" && !isHostFailure(status);
+}
+
+/** The data on a full disk is intact, and is often what has filled it. */
+function findDataWaitMs(node: Node): Millis {
   const isFull = pressuresOf(node).some((pressure) => pressure !== "memory");
-  return isInUse || isFull ? Number.POSITIVE_INFINITY : dataWaitMs;
+  return isFull ? Number.POSITIVE_INFINITY : dataWaitMs;
 }

@@ -1,6 +1,7 @@
 // Decides from its tasks whether a run has finished, and how.
 import type { Service, Task } from "@swarmkit/proto/types";
 import { completionsOf, isGlobal, isTerminal, isWanted } from "@swarmkit/spec";
+import { isHostFailure } from "@swarmkit/spec/fitness";
 import type { RunRecord } from "@swarmkit/spec/releases";
 import { compareByCreation } from "../../model/task-time.ts";
 import type { ReadView } from "../../store/types.ts";
@@ -44,7 +45,10 @@ function explain(view: ReadView, { nodeId, status }: Task): RunVerdict {
   const node = view.get("node", nodeId);
   const name = node?.description?.hostname || nodeId;
   if (status.state === "FAILED" || status.state === "REJECTED") {
-    return { result: "failed", error: (status.err || status.message).slice(0, errorLengthMax) };
+    const error = isHostFailure(status)
+      ? `${status.err} (on node ${name})`
+      : status.err || status.message;
+    return { result: "failed", error: error.slice(0, errorLengthMax) };
   }
   if (isNodeLost(node))
     return { result: "lost", error: `node ${name} went down, so the outcome is unknown` };
