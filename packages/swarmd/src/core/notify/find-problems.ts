@@ -9,7 +9,7 @@ import {
   readBackupRecords,
   swarmKey,
 } from "@swarmkit/spec/backups";
-import { judgeFitness } from "@swarmkit/spec/fitness";
+import { hostFaultKinds, judgeFitness } from "@swarmkit/spec/fitness";
 import {
   backupKey,
   backupRecords,
@@ -87,14 +87,20 @@ export class ProblemFinder {
     if (stored === undefined) return {};
     const { contact, fault, isCounted } = judgeFitness(stored);
     const [lost, warning] = [`node/${id}`, `node-warning/${id}`];
+    // Each fault has its own key, so that an open problem cannot hide one with another remedy.
+    const faultKeys = hostFaultKinds.map((kind) => `${lost}/${kind}`);
     const isConnected = contact === "connected" || contact === "settling";
     // A node without a session is unreachable as a matter of course.
     const node = isConnected ? withManagerStatus(stored, this.#members) : stored;
     const problem = findNodeProblem(node, this.#surroundings.moves, this.#surroundings.nodes);
+    if (isConnected && fault === undefined && problem?.severity !== "error")
+      return { [warning]: problem };
+    const undecided: Verdicts = Object.fromEntries(
+      [warning, ...faultKeys, ...(isConnected ? [] : [lost])].map((key) => [key, "undecided"]),
+    );
     if (problem?.severity !== "error") {
-      if (isConnected && fault === undefined) return { [warning]: problem };
       // Every node reconnects after a leader election, and one that was drained first is down for maintenance.
-      return { [lost]: "undecided", [warning]: (isPendingNode(node) && problem) || "undecided" };
+      return isPendingNode(node) ? { [warning]: problem } : undecided;
     }
     const tasks = this.#findTasks({ by: "node", nodeId: id }).filter(
       ({ serviceId, status }) => !isCounted && serviceId !== "" && status.state === "RUNNING",
@@ -106,7 +112,9 @@ export class ProblemFinder {
     };
     const waiting = fault === undefined ? [] : this.#findWaitingFor(node);
     const reasons = [...problem.reasons, ...(tasks.length > 0 ? [affected] : []), ...waiting];
-    return { [lost]: { ...problem, kind: "node", reasons }, [warning]: "undecided" };
+    // A node of release 0.4.0 may have an open problem under the plain key.
+    const key = fault === undefined || !isCounted || contact === "outage" ? lost : `${lost}/${fault.kind}`;
+    return { ...undecided, [key]: { ...problem, kind: "node", reasons } };
   }
 
   #findWaitingFor({ description }: Node): readonly Reason[] {

@@ -23,7 +23,7 @@ export function findResolution(
   switch (kind) {
     case "node":
     case "node-warning":
-      return view.get("node", id) ? "recovered" : "removed";
+      return view.get("node", id.split("/")[0] ?? "") ? "recovered" : "removed";
     case "node-group-error":
     case "node-group-warning":
       return findRecord(view, groupRecords, id)?.state === "active" ? "recovered" : "removed";
