@@ -1,6 +1,7 @@
 // Names the fault that makes a node unfit, and its remedy.
 import type { Node } from "@swarmkit/proto/types";
 import { type HostFault, judgeFitness } from "../fitness/index.ts";
+import { formatShellLine } from "../parse/index.ts";
 import { nodeName } from "../text/names.ts";
 import type { Reason } from "./reason.ts";
 
@@ -18,7 +19,9 @@ export function explainFault(node: Node): FaultExplanation | undefined {
   const effect = isCounted
     ? `${placement} until it recovers`
     : "its tasks may have stopped, and are not replaced until it responds";
-  return { summary, why: `${why}: ${effect}`, remedy };
+  const isFull = fault.kind === "starts-failing" && /no space left/i.test(fault.detail);
+  const prune = `free disk space, for example with 'swarmctl node prune ${formatShellLine([nodeName(node)])}'`;
+  return { summary, why: `${why}: ${effect}`, remedy: isFull ? prune : remedy };
 }
 
 /** The same as a list, for a task or a service. */
@@ -46,7 +49,7 @@ function describeFault({ detail, kind }: HostFault, name: string): FaultExplanat
       return {
         summary: "has a hung disk",
         why: `writes to a disk of ${name} do not complete${details}`,
-        remedy: `check the disk or mount on ${name} ('dmesg'), and repair it or reboot the host`,
+        remedy: `check the disk or mount on ${name} ('dmesg'), and repair it`,
       };
     case "disk-unwritable":
       return {

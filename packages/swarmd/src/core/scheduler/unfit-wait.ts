@@ -1,7 +1,7 @@
 // Decides how long a replacement waits for a node that cannot start tasks, before it goes to another one.
 import type { Node, Task } from "@swarmkit/proto/types";
 import { isEqual, isTerminal } from "@swarmkit/spec";
-import { isHostFailure, judgeFitness } from "@swarmkit/spec/fitness";
+import { hostFaultsOf, isHostFailure, judgeFitness } from "@swarmkit/spec/fitness";
 import {
   formatAwaitedNode,
   formatUnfitUntil,
@@ -11,6 +11,7 @@ import {
 } from "@swarmkit/spec/local-data";
 import { toMs } from "@swarmkit/spec/text";
 import { type Millis, toTimestamp } from "../lib/time.ts";
+import { downSince } from "../model/down-since.ts";
 import { hostOf } from "../model/engine-support.ts";
 import { hasFailedToStart } from "../model/start-failure.ts";
 import { compareByCreation } from "../model/task-time.ts";
@@ -45,19 +46,27 @@ export function findUnfitWait(
     until,
   });
   const { contact, isDisabled } = judgeFitness(node);
+  const waitFrom = (since: Millis, waitMs: Millis): UnfitWait | undefined => {
+    const until = Math.min(since, now) + waitMs;
+    if (!Number.isFinite(until)) return wait(unfitObstacle);
+    return until > now ? wait(formatUnfitUntil(toTimestamp(since + waitMs)), until) : undefined;
+  };
+  if (contact === "down") {
+    // A node that was unfit is probably being rebooted for its repair.
+    const wasUnfit = hostFaultsOf(node.description?.engine).length > 0;
+    return hasData && wasUnfit ? waitFrom(downSince(node), dataWaitMs) : undefined;
+  }
   if (!isDisabled) {
     // A user who pauses a node to repair it has not given up its data.
     const hasWaited = readUnfitWait(task) !== undefined || task.status.err.endsWith(repairObstacle);
-    const isPaused = node.spec.availability === "PAUSE" && contact !== "down";
+    const isPaused = node.spec.availability === "PAUSE";
     return hasData && hasWaited && isPaused ? wait(repairObstacle) : undefined;
   }
   const diedAt = findTimeOfDeath(view, task, node);
   // Only a failover justifies a start without the data. An update does not, and need not wait otherwise.
   if (diedAt === undefined) return hasData ? wait(unfitObstacle) : undefined;
   const waitMs = Math.max(replaceAfterMsOf(view, task), hasData ? findDataWaitMs(node) : 0);
-  const until = Math.min(diedAt, now) + waitMs;
-  if (!Number.isFinite(until)) return wait(unfitObstacle);
-  return until > now ? wait(formatUnfitUntil(toTimestamp(diedAt + waitMs)), until) : undefined;
+  return waitFrom(diedAt, waitMs);
 }
 
 /** Returns when the leader learned that the slot's last running task on the node had ended without being told to. */

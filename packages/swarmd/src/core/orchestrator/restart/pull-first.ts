@@ -1,9 +1,10 @@
 // Lets a stop-first update pull the new image while the old task is still running. The new task is created with the
-// desired state READY, and its delayed start stops the old task once it is prepared.
+// desired state READY, and its delayed start stops the old task once it is prepared. The same order protects a task whose
+// node may be unable to start the new one.
 import type { Service, Task } from "@swarmkit/proto/types";
 import { compareTaskStates, isWanted } from "@swarmkit/spec";
 import { judgeFitness } from "@swarmkit/spec/fitness";
-import { moveMarkerOf } from "@swarmkit/spec/local-data";
+import { moveMarkerOf, pressuresOf } from "@swarmkit/spec/local-data";
 import { listImages } from "@swarmkit/spec/pods";
 import { pullsFirst } from "@swarmkit/spec/policies";
 import type { ReadView } from "../../store/types.ts";
@@ -19,7 +20,8 @@ export function shouldPullFirst(
   const images = listImages(spec.task);
   const lacksImage = (task: Task): boolean =>
     images.some((image) => !listImages(task.spec).includes(image));
-  const isAtRisk = (task: Task): boolean => lacksImage(task) || isOnDisabledNode(view, task);
+  const isAtRisk = (task: Task): boolean =>
+    lacksImage(task) || isOnClosedNode(view, task) || isUnderPressure(view, task);
   if (!standing.some((task) => isServing(view, task) && isAtRisk(task))) return false;
   return view.find("node", { by: "role", role: "MANAGER" }).every(pullsFirst);
 }
@@ -41,13 +43,20 @@ export function hasStoppedSpared(view: ReadView, task: Task, instance: Instance)
 export function isPulling(view: ReadView, task: Task, spared: readonly Task[]): boolean {
   const { err, state } = task.status;
   if (needsRestart(view, task) || !spared.some((other) => isServing(view, other))) return false;
-  if (state === "PENDING" && spared.every((other) => isOnDisabledNode(view, other))) return true;
+  if (state === "PENDING" && spared.every((other) => isOnClosedNode(view, other))) return true;
   return compareTaskStates(state, "ASSIGNED") < 0
     ? err === ""
     : compareTaskStates(state, "READY") < 0;
 }
 
 /** Stopping such a task makes no room that its replacement could use, unless it releases a cluster volume. */
-function isOnDisabledNode(view: ReadView, { nodeId, volumes }: Task): boolean {
-  return volumes.length === 0 && judgeFitness(view.get("node", nodeId)).isDisabled;
+function isOnClosedNode(view: ReadView, { nodeId, volumes }: Task): boolean {
+  const { contact, isDisabled } = judgeFitness(view.get("node", nodeId));
+  return volumes.length === 0 && (isDisabled || contact === "outage");
+}
+
+/** The node may be unable to create another container. */
+function isUnderPressure(view: ReadView, { nodeId }: Task): boolean {
+  const node = view.get("node", nodeId);
+  return node !== undefined && pressuresOf(node).length > 0;
 }

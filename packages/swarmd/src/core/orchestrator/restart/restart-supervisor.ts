@@ -261,7 +261,10 @@ export class RestartSupervisor {
 
 function hasRecovered(event: StoreEvent & { readonly table: "node" }): boolean {
   if (event.kind !== "update") return false;
-  return judgeFitness(event.old).isDisabled && !judgeFitness(event.object).isDisabled;
+  return (
+    judgeFitness(event.old).placement === "closed" &&
+    judgeFitness(event.object).placement !== "closed"
+  );
 }
 
 /**

@@ -1,182 +1,11 @@
-// Lost and unfit nodes, in a whole leader with its dispatcher.
-import { getCodec } from "@swarmkit/proto";
-import { compareTaskStates, isWanted } from "@swarmkit/spec";
-import {
-  hostFailurePrefix,
-  hostFaultKinds,
-  withHostFaults,
-  withoutHostFaults,
-} from "@swarmkit/spec/fitness";
-import { withPathFaults } from "@swarmkit/spec/overlay";
-import { leaderFeatures } from "@swarmkit/spec/policies";
 import { describe, expect, it } from "vitest";
-import { aCluster, aNode } from "../../testing/builders.ts";
-import { toPolicyLabels } from "../../testing/stateful-world.ts";
-import { SwarmWorld } from "../../testing/swarm-world.ts";
-import { createNetwork } from "../control/networks.ts";
-import { listServiceStatuses } from "../control/service-statuses.ts";
-import { createService, updateService } from "../control/services.ts";
-import { EndpointIndex } from "../endpoints/endpoint-index.ts";
-import { succeed } from "../lib/outcome.ts";
-import { createPrng } from "../lib/prng.ts";
-import { ProblemFinder } from "../notify/find-problems.ts";
-
-const second = 1000;
-const minute = 60 * second;
-const workers = ["a", "b", "c"];
-const volume = { mounts: [{ type: "VOLUME", source: "data", target: "/data" }] };
-const onA = { placement: { constraints: ["node.id==a"] } };
-
-/** A drained manager and three workers, of which `a` and `b` share a zone. */
-class Swarm {
-  readonly endpoints = new EndpointIndex();
-  readonly world;
-
-  constructor(seed = 1) {
-    this.world = new SwarmWorld(createPrng(seed), (commit) =>
-      this.endpoints.handle(commit, this.world.view),
-    );
-    this.world.changeLeader();
-    this.write((tx) => succeed(tx.create("cluster", aCluster())));
-    const engine = {
-      labels: toPolicyLabels({ features: leaderFeatures.join() }),
-      plugins: [{ type: "Network", name: "overlay" }],
-    };
-    for (const id of ["manager", ...workers]) {
-      const role = id === "manager" ? "MANAGER" : "WORKER";
-      const annotations = { labels: { zone: id === "c" ? "west" : "east" } };
-      const spec = {
-        annotations,
-        desiredRole: role,
-        availability: id === "manager" ? "DRAIN" : "ACTIVE",
-      };
-      this.write((tx) =>
-        succeed(
-          tx.create("node", aNode({ id, role, spec, description: { hostname: id, engine } })),
-        ),
-      );
-      this.#checkDesiredStates(this.world.addAgent(id));
-    }
-    this.world.advance(15 * second);
-  }
-
-  /** Docker's agent ignores a desired state that moves backward, and so does ours. */
-  #checkDesiredStates(agent) {
-    const take = agent.take.bind(agent);
-    agent.take = (message) => {
-      for (const task of message.changes.flatMap(
-        (it) => (it.action === "UPDATE" && it.assignment.task) || [],
-      )) {
-        const known = agent.tasks.get(task.id)?.task ?? task;
-        expect(compareTaskStates(task.desiredState, known.desiredState)).toBeGreaterThanOrEqual(0);
-      }
-      take(message);
-    };
-  }
-
-  write(change) {
-    const outcome = this.world.write((tx) => change(tx, this.world.controlContext()));
-    if (!outcome.ok) throw new Error(outcome.message);
-    this.world.advance(second);
-    return outcome.value;
-  }
-
-  create(
-    name,
-    { replicas = 1, policies = {}, container, task, mode = { replicated: { replicas } } } = {},
-  ) {
-    const spec = getCodec("ServiceSpec").create({
-      ...mode,
-      annotations: { name, labels: toPolicyLabels(policies) },
-      task: { container: { image: "app:1", ...container }, ...task },
-    });
-    this.write((tx, context) => createService({ spec }, tx, context));
-  }
-
-  createNetwork() {
-    const spec = getCodec("NetworkSpec").create({
-      annotations: { name: "net" },
-      driverConfig: { name: "overlay" },
-      ipam: { configs: [{ subnet: "10.9.0.0/24" }] },
-    });
-    return this.write((tx, context) => createNetwork({ spec }, tx, context)).network.id;
-  }
-
-  service(name) {
-    return this.world.view.find("service", { by: "name", name })[0];
-  }
-
-  update(name) {
-    const { id: serviceId, meta, spec } = this.service(name);
-    const task = { ...spec.task, forceUpdate: spec.task.forceUpdate + 1 };
-    const request = {
-      serviceId,
-      serviceVersion: meta.version,
-      spec: { ...spec, task },
-      rollback: "NONE",
-    };
-    this.write((tx, context) => updateService(request, tx, context));
-  }
-
-  /** What the agents run, whatever the store says. */
-  running() {
-    return workers.flatMap((id) =>
-      [...this.agent(id).tasks.values()]
-        .filter(({ state }) => state === "RUNNING")
-        .map(({ task }) => task),
-    );
-  }
-
-  ids() {
-    return this.running()
-      .map(({ id }) => id)
-      .sort();
-  }
-
-  places() {
-    return this.running()
-      .map(({ nodeId }) => nodeId)
-      .join("");
-  }
-
-  states() {
-    return workers.map((id) => this.world.view.get("node", id).status.state);
-  }
-
-  agent(id) {
-    return this.world.agents.get(id);
-  }
-
-  cut(ids, spanMs) {
-    for (const id of workers) this.agent(id).isCutOff = ids.includes(id);
-    this.world.advance(spanMs);
-  }
-
-  describe(id, change) {
-    this.write((tx) => {
-      const node = tx.get("node", id);
-      const description = { ...node.description, engine: change(node.description.engine) };
-      return succeed(tx.update("node", { ...node, description }));
-    });
-  }
-
-  setFaults(id, ...kinds) {
-    this.describe(id, (engine) =>
-      withHostFaults(
-        withoutHostFaults(engine),
-        kinds.map((kind) => ({ kind, detail: "" })),
-      ),
-    );
-  }
-
-  problems(members = []) {
-    const finder = new ProblemFinder(this.world.view, this.world.now, members);
-    return [
-      ...["manager", ...workers].map((id) => finder.ofNode(id)),
-      ...this.world.view.find("service", { by: "all" }).map(({ id }) => finder.ofService(id)),
-    ].flatMap((verdicts) => Object.values(verdicts).flatMap((verdict) => verdict?.title ?? []));
-  }
-}
+import { hostFailurePrefix, hostFaultKinds } from "../../../packages/spec/src/fitness/index.ts";
+import { isWanted } from "../../../packages/spec/src/index.ts";
+import { withPathFaults } from "../../../packages/spec/src/overlay/index.ts";
+import { listServiceStatuses } from "../../../packages/swarmd/src/core/control/service-statuses.ts";
+import { createPrng } from "../../../packages/swarmd/src/core/lib/prng.ts";
+import { ProblemFinder } from "../../../packages/swarmd/src/core/notify/find-problems.ts";
+import { minute, onA, Swarm, second, volume, workers } from "./healing-world.ts";
 
 describe("a node that returns", () => {
   it.each([
@@ -500,4 +329,53 @@ it("an update never separates a task from its data, even if the node is paused f
   expect(swarm.places()).toBe("");
   setAvailability("ACTIVE");
   expect(swarm.places()).toBe("a");
+});
+
+it("a task waits for its data while an unfit node reboots", () => {
+  const swarm = new Swarm();
+  swarm.create("db", { container: volume });
+  swarm.setFaults("a", "disk-hung");
+  swarm.agent("a").isCutOff = true;
+  swarm.agent("a").loseAll();
+  swarm.cut(["a"], 2 * minute);
+  expect(swarm.places()).toBe("");
+  swarm.cut(["a"], 30 * second);
+  expect(swarm.places()).toBe("b");
+});
+
+it("an update during an outage keeps the old task until its node is back", () => {
+  const swarm = new Swarm();
+  swarm.create("web", { task: { placement: { ...onA.placement, maxReplicas: 1 } } });
+  const [id] = swarm.ids();
+  swarm.cut(workers, 30 * second);
+  swarm.update("web");
+  swarm.cut(workers, minute);
+  expect(swarm.world.view.get("task", id).desiredState).toBe("RUNNING");
+  swarm.cut([], minute);
+  expect(swarm.service("web").updateStatus.state).toBe("COMPLETED");
+});
+
+it("an update keeps the old task if a full disk has no room for the new one", () => {
+  const swarm = new Swarm();
+  swarm.create("db", { container: volume });
+  const ids = swarm.ids();
+  swarm.describe("a", (engine) => ({
+    ...engine,
+    labels: { ...engine.labels, "swarmkit.ts.pressure": "disk" },
+  }));
+  swarm.agent("a").enter = (_, state) =>
+    state === "READY" ? "no space left on device" : undefined;
+  swarm.update("db");
+  swarm.world.advance(minute);
+  expect(swarm.ids()).toEqual(ids);
+});
+
+it("each fault of a node is a problem of its own", () => {
+  const swarm = new Swarm();
+  const keys = hostFaultKinds.flatMap((kind) => {
+    swarm.setFaults("a", kind);
+    const verdicts = new ProblemFinder(swarm.world.view, swarm.world.now).ofNode("a");
+    return Object.keys(verdicts).filter((key) => verdicts[key].title);
+  });
+  expect(new Set(keys).size).toBe(hostFaultKinds.length);
 });

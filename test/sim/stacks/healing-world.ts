@@ -1,0 +1,176 @@
+// A whole leader with its dispatcher, and nodes that can be cut off or report faults.
+
+import { expect } from "vitest";
+import { getCodec } from "../../../packages/proto/src/index.ts";
+import { withHostFaults, withoutHostFaults } from "../../../packages/spec/src/fitness/index.ts";
+import { compareTaskStates } from "../../../packages/spec/src/index.ts";
+import { leaderFeatures } from "../../../packages/spec/src/policies/index.ts";
+import { createNetwork } from "../../../packages/swarmd/src/core/control/networks.ts";
+import {
+  createService,
+  updateService,
+} from "../../../packages/swarmd/src/core/control/services.ts";
+import { EndpointIndex } from "../../../packages/swarmd/src/core/endpoints/endpoint-index.ts";
+import { succeed } from "../../../packages/swarmd/src/core/lib/outcome.ts";
+import { createPrng } from "../../../packages/swarmd/src/core/lib/prng.ts";
+import { ProblemFinder } from "../../../packages/swarmd/src/core/notify/find-problems.ts";
+import { aCluster, aNode } from "../../../packages/swarmd/src/testing/builders.ts";
+import { toPolicyLabels } from "../../../packages/swarmd/src/testing/stateful-world.ts";
+import { SwarmWorld } from "../../../packages/swarmd/src/testing/swarm-world.ts";
+
+export const second = 1000;
+export const minute = 60 * second;
+export const workers = ["a", "b", "c"];
+export const volume = { mounts: [{ type: "VOLUME", source: "data", target: "/data" }] };
+export const onA = { placement: { constraints: ["node.id==a"] } };
+
+/** A drained manager and three workers, of which `a` and `b` share a zone. */
+export class Swarm {
+  readonly endpoints = new EndpointIndex();
+  readonly world;
+
+  constructor(seed = 1) {
+    this.world = new SwarmWorld(createPrng(seed), (commit) =>
+      this.endpoints.handle(commit, this.world.view),
+    );
+    this.world.changeLeader();
+    this.write((tx) => succeed(tx.create("cluster", aCluster())));
+    const engine = {
+      labels: toPolicyLabels({ features: leaderFeatures.join() }),
+      plugins: [{ type: "Network", name: "overlay" }],
+    };
+    for (const id of ["manager", ...workers]) {
+      const role = id === "manager" ? "MANAGER" : "WORKER";
+      const annotations = { labels: { zone: id === "c" ? "west" : "east" } };
+      const spec = {
+        annotations,
+        desiredRole: role,
+        availability: id === "manager" ? "DRAIN" : "ACTIVE",
+      };
+      this.write((tx) =>
+        succeed(
+          tx.create("node", aNode({ id, role, spec, description: { hostname: id, engine } })),
+        ),
+      );
+      this.#checkDesiredStates(this.world.addAgent(id));
+    }
+    this.world.advance(15 * second);
+  }
+
+  /** Docker's agent ignores a desired state that moves backward, and so does ours. */
+  #checkDesiredStates(agent) {
+    const take = agent.take.bind(agent);
+    agent.take = (message) => {
+      for (const task of message.changes.flatMap(
+        (it) => (it.action === "UPDATE" && it.assignment.task) || [],
+      )) {
+        const known = agent.tasks.get(task.id)?.task ?? task;
+        expect(compareTaskStates(task.desiredState, known.desiredState)).toBeGreaterThanOrEqual(0);
+      }
+      take(message);
+    };
+  }
+
+  write(change) {
+    const outcome = this.world.write((tx) => change(tx, this.world.controlContext()));
+    if (!outcome.ok) throw new Error(outcome.message);
+    this.world.advance(second);
+    return outcome.value;
+  }
+
+  create(
+    name,
+    { replicas = 1, policies = {}, container, task, mode = { replicated: { replicas } } } = {},
+  ) {
+    const spec = getCodec("ServiceSpec").create({
+      ...mode,
+      annotations: { name, labels: toPolicyLabels(policies) },
+      task: { container: { image: "app:1", ...container }, ...task },
+    });
+    this.write((tx, context) => createService({ spec }, tx, context));
+  }
+
+  createNetwork() {
+    const spec = getCodec("NetworkSpec").create({
+      annotations: { name: "net" },
+      driverConfig: { name: "overlay" },
+      ipam: { configs: [{ subnet: "10.9.0.0/24" }] },
+    });
+    return this.write((tx, context) => createNetwork({ spec }, tx, context)).network.id;
+  }
+
+  service(name) {
+    return this.world.view.find("service", { by: "name", name })[0];
+  }
+
+  update(name) {
+    const { id: serviceId, meta, spec } = this.service(name);
+    const task = { ...spec.task, forceUpdate: spec.task.forceUpdate + 1 };
+    const request = {
+      serviceId,
+      serviceVersion: meta.version,
+      spec: { ...spec, task },
+      rollback: "NONE",
+    };
+    this.write((tx, context) => updateService(request, tx, context));
+  }
+
+  /** What the agents run, whatever the store says. */
+  running() {
+    return workers.flatMap((id) =>
+      [...this.agent(id).tasks.values()]
+        .filter(({ state }) => state === "RUNNING")
+        .map(({ task }) => task),
+    );
+  }
+
+  ids() {
+    return this.running()
+      .map(({ id }) => id)
+      .sort();
+  }
+
+  places() {
+    return this.running()
+      .map(({ nodeId }) => nodeId)
+      .join("");
+  }
+
+  states() {
+    return workers.map((id) => this.world.view.get("node", id).status.state);
+  }
+
+  agent(id) {
+    return this.world.agents.get(id);
+  }
+
+  cut(ids, spanMs) {
+    for (const id of workers) this.agent(id).isCutOff = ids.includes(id);
+    this.world.advance(spanMs);
+  }
+
+  describe(id, change) {
+    this.write((tx) => {
+      const node = tx.get("node", id);
+      const description = { ...node.description, engine: change(node.description.engine) };
+      return succeed(tx.update("node", { ...node, description }));
+    });
+  }
+
+  setFaults(id, ...kinds) {
+    this.describe(id, (engine) =>
+      withHostFaults(
+        withoutHostFaults(engine),
+        kinds.map((kind) => ({ kind, detail: "" })),
+      ),
+    );
+  }
+
+  problems(members = []) {
+    const finder = new ProblemFinder(this.world.view, this.world.now, members);
+    return [
+      ...["manager", ...workers].map((id) => finder.ofNode(id)),
+      ...this.world.view.find("service", { by: "all" }).map(({ id }) => finder.ofService(id)),
+    ].flatMap((verdicts) => Object.values(verdicts).flatMap((verdict) => verdict?.title ?? []));
+  }
+}
