@@ -16,7 +16,7 @@ import { isHostFailure, judgeFitness } from "@swarmkit/spec/fitness";
 import { isHeld, isIncoming, type MoveMarker, moveMarkerOf } from "@swarmkit/spec/local-data";
 import { backOffOf, withBackOff } from "@swarmkit/spec/releases";
 import type { IdSource } from "../../lib/ids.ts";
-import type { Millis } from "../../lib/time.ts";
+import { fromTimestamp, type Millis } from "../../lib/time.ts";
 import { newTask } from "../../model/new-task.ts";
 import { wasRefusedByHost } from "../../model/start-failure.ts";
 import { withMoveMarker } from "../../model/task-markers.ts";
@@ -71,7 +71,8 @@ export class RestartSupervisor {
     const successor = backOff === undefined ? moved : withBackOff(moved, backOff);
     createTask(transaction, successor);
     if (!wasRefusedByHost(task.status)) this.#history.record(instance, successor);
-    const delayMs = backOff?.delayMs ?? (isCrash ? restartDelay(task) : 0);
+    const delayMs =
+      backOff?.delayMs ?? (isCrash && !isDelayOver(task, now) ? restartDelay(task) : 0);
     if (backOff !== undefined) this.#dependents.add(successor.id, service);
     this.#starts.add({ taskId: successor.id, instance, delayMs, waitsForStop: true }, now);
   }
@@ -257,6 +258,17 @@ export class RestartSupervisor {
       mustWrite(transaction.update("task", { ...task, desiredState }));
     }
   }
+}
+
+/** An exit is reported late after an outage. One that precedes the task's creation comes from a clock that is behind. */
+function isDelayOver(task: Task, now: Millis): boolean {
+  const { timestamp } = task.status;
+  const endedAt = timestamp === undefined ? now : fromTimestamp(timestamp);
+  return (
+    isTerminal(task.status.state) &&
+    endedAt > creationTime(task) &&
+    now - endedAt > restartDelay(task)
+  );
 }
 
 function hasRecovered(event: StoreEvent & { readonly table: "node" }): boolean {
