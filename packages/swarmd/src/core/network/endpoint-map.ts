@@ -45,6 +45,8 @@ export class EndpointMap {
   /** For each network, the value of the change counter at its latest change. */
   readonly #revisions = new Map<string, number>();
   #changeCount = 0;
+  /** The IDs of the nodes that this node cannot reach, and of the local tasks that are dead. */
+  readonly #avoided = new Set<string>();
   /** The VXLAN UDP port for networks that do not set their own. */
   dataPathPort: number = defaultPort;
   /** This node's `--data-path-addr`. */
@@ -98,6 +100,27 @@ export class EndpointMap {
 
   tasksOfService(networkId: string, serviceId: string): readonly CarriedEndpoint[] {
     return this.#byService.find(keyOf(networkId, serviceId));
+  }
+
+  /** Returns the tasks that get new connections. This node may be mistaken, so it never avoids all of them. */
+  backendsOf(networkId: string, serviceId: string): readonly CarriedEndpoint[] {
+    const active = this.tasksOfService(networkId, serviceId).filter(
+      ({ state }) => state === "ACTIVE",
+    );
+    if (this.#avoided.size === 0) return active;
+    const usable = active.filter(
+      ({ nodeId, taskId }) => !this.#avoided.has(nodeId) && !this.#avoided.has(taskId),
+    );
+    return usable.length > 0 ? usable : active;
+  }
+
+  /** Records what this node has seen of a node or a task. Returns true if that is a change. */
+  avoid(id: string, isAvoided: boolean): boolean {
+    if (this.#avoided.has(id) === isAvoided) return false;
+    if (isAvoided) this.#avoided.add(id);
+    else this.#avoided.delete(id);
+    for (const networkId of this.#networks.keys()) this.#noteChange(networkId);
+    return true;
   }
 
   /** Returns the services with this lowercase name or alias in a network. */

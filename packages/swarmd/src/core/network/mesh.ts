@@ -66,9 +66,8 @@ export function planMesh(map: EndpointMap, node: MeshNode): MeshPlan | undefined
   const ports = [...map.services.values()].flatMap(({ id, ports: published, sticky: isSticky }) => {
     if (published.length === 0) return [];
     const active = map
-      .tasksOfService(network.id, id)
-      .filter(({ state }) => state === "ACTIVE")
-      .sort((left, right) => compareText(bare(left.address), bare(right.address)));
+      .backendsOf(network.id, id)
+      .toSorted((left, right) => compareText(bare(left.address), bare(right.address)));
     return published.map((port): MeshPort => {
       const found = findTargets(active, publishedPortKey(port), port.targetPort);
       const targets = found.map((target) => target.port);

@@ -186,8 +186,7 @@ export class Names {
   }
 
   #healthyTasks(network: CarriedNetwork, service: CarriedService): readonly CarriedEndpoint[] {
-    const tasks = this.#map.tasksOfService(network.id, service.id);
-    return tasks.filter(({ state }) => state === "ACTIVE");
+    return this.#map.backendsOf(network.id, service.id);
   }
 
   /** Finds tasks by `web.2`, `web.2.TASKID`, hostname or container ID. */

@@ -261,8 +261,9 @@ function balancersOf(
   tasks: readonly CarriedEndpoint[],
   toAddresses: (endpoint: CarriedEndpoint) => EndpointAddresses,
 ): readonly Balancer[] {
+  const backends = new Set([...map.services.keys()].flatMap((id) => map.backendsOf(networkId, id)));
   const active = Map.groupBy(
-    tasks.filter(({ state }) => state === "ACTIVE"),
+    tasks.filter((task) => backends.has(task)),
     ({ serviceId }) => serviceId,
   );
   const balancers = [...map.services.values()].flatMap(({ id, places, sticky: isSticky }) => {

@@ -63,28 +63,26 @@ export function choosePaths(map: EndpointMap, ownId: string): readonly Path[] {
 export interface DataPath {
   readonly networkId: string;
   readonly port: number;
-  readonly peers: readonly string[];
+  /** Node IDs by address. */
+  readonly peers: ReadonlyMap<string, string>;
   /** The host addresses of the peers that keep the network while their swarmd is stopped. An idle node removes it. */
   readonly witnesses: readonly string[];
 }
 
-/**
- * Uses only the preferred network, so that the blocked port of one service's network makes no node unfit. Undefined with
- * fewer than two peers, because either end of a single path can be at fault.
- */
+/** Uses only the preferred network, so that the blocked port of one service's network makes no node unfit. */
 export function chooseDataPath(map: EndpointMap, ownId: string): DataPath | undefined {
   const paths = choosePaths(map, ownId);
   const { networkId = "" } =
     paths.find((path) => map.networks.get(path.networkId)?.ingress) ?? paths[0] ?? {};
   const probed = new Set(paths.map(({ address }) => address));
   const peers = map.endpointsOf(networkId).filter(({ address }) => probed.has(bare(address)));
-  if (peers.length < 2) return undefined;
+  if (peers.length === 0) return undefined;
   const hasPorts = [...map.services.values()].some(({ ports }) => ports.length > 0);
   const busy = new Set([...map.endpoints.values()].map(({ nodeId, taskId }) => taskId && nodeId));
   return {
     networkId,
     port: overlayPort(map.networks.get(networkId)?.options ?? {}, map.dataPathPort),
-    peers: peers.map(({ address }) => bare(address)),
+    peers: new Map(peers.map(({ address, nodeId }) => [bare(address), nodeId])),
     witnesses: peers
       .filter(({ nodeId }) => hasPorts || busy.has(nodeId))
       .map((it) => it.nodeAddress),

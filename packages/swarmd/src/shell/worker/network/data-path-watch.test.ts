@@ -21,7 +21,10 @@ function start(peers: PeerState[], { hasRemoteManager = false, isIdle = false } 
   );
   for (const n of isIdle ? [] : peers.keys())
     endpoints.push(aTaskPlace({ taskId: `t${n}`, nodeId: `n${n}`, address: `10.0.1.2${n}/24` }));
-  const counts = { probes: 0, changes: 0 };
+  const counts = { probes: 0, changes: 0, processes: 0 };
+  const map = aMapOf({ networks: [aCarriedNetwork()], endpoints });
+  const { networkId, serviceId } = aTaskPlace({});
+  const backends = () => map.backendsOf(networkId, serviceId).map(({ nodeId }) => nodeId);
   const ask = async (addresses: readonly string[], answering: number, timeoutMs: number) => {
     counts.probes += addresses.length;
     const isAnswered = addresses.some(
@@ -34,10 +37,15 @@ function start(peers: PeerState[], { hasRemoteManager = false, isIdle = false } 
     clock,
     probes: {
       askSwarmd: (_, address) => ask([address], 0, 1000),
-      askKernels: (_, addresses) => ask(addresses, 1, 2500),
+      askKernels: async (_, addresses) => {
+        counts.processes += 1;
+        const answers = await Promise.all(addresses.map((it) => ask([it], 1, 1000)));
+        return addresses.filter((_, index) => !answers[index]);
+      },
       askHosts: (addresses) => ask(addresses, 2, 2000),
     },
-    choose: () => chooseDataPath(aMapOf({ networks: [aCarriedNetwork()], endpoints }), "n9"),
+    choose: () => chooseDataPath(map, "n9"),
+    avoid: (id, isAvoided) => map.avoid(id, isAvoided),
     hasRemoteManager: () => hasRemoteManager,
     changed: () => counts.changes++,
   });
@@ -49,7 +57,7 @@ function start(peers: PeerState[], { hasRemoteManager = false, isIdle = false } 
     }
     return watch.faults;
   };
-  return { after, counts };
+  return { after, backends, counts };
 }
 
 const fault = [{ kind: "data-path", detail: "4789/udp" }];
@@ -58,11 +66,13 @@ test.each(states.flatMap((one) => states.map((other) => [one, other])))(
   "the fault needs a live peer, and none that is reachable: %s, %s",
   async (...next) => {
     const peers: PeerState[] = ["healthy", "healthy"];
-    const { after, counts } = start(peers);
+    const { after, backends, counts } = start(peers);
     await after(6);
     peers.splice(0, 2, ...next);
     const isCut = next.includes("blocked") && next.every((it) => it === "blocked" || it === "dead");
     expect(await after(8)).toEqual(isCut ? fault : []);
+    const reachable = ["n0", "n1"].filter((_, index) => states.indexOf(next[index]) <= 1);
+    expect(backends()).toEqual(reachable.length > 0 ? reachable : ["n0", "n1"]);
     await after(60);
     peers.fill("healthy");
     expect(await after(2)).toEqual([]);
@@ -85,9 +95,23 @@ test("a dead peer adds nothing to the idle cost", async () => {
   await after(5);
   counts.probes = 0;
   await after(60);
-  expect(counts.probes).toBe(20);
+  expect(counts.probes).toBeLessThanOrEqual(120);
+  expect(counts.processes).toBe(1);
 });
 
 test("the live hosts of idle peers prove nothing, because their swarmd removes the network when it stops", async () => {
   expect(await start(["blocked", "blocked"], { isIdle: true }).after(60)).toEqual([]);
+});
+
+test("a peer whose link flaps stays out of the balancers until it is stable", async () => {
+  const peers: PeerState[] = ["healthy", "healthy"];
+  const { after, backends } = start(peers);
+  await after(5);
+  for (let step = 0; step < 10; step++) {
+    peers[0] = step % 2 === 0 ? "dead" : "healthy";
+    await after(7);
+    expect(backends()).toEqual(["n1"]);
+  }
+  await after(60);
+  expect(backends()).toEqual(["n0", "n1"]);
 });

@@ -1,21 +1,25 @@
-// Finds out within seconds that this node is cut off from the overlay networks. While one peer answers, the cost is one
-// datagram per interval.
+// Finds out within seconds which peers this node cannot reach over the overlay networks, and whether it is cut off from
+// all of them.
 import type { HostFault } from "@swarmkit/spec/fitness";
 import type { Millis } from "../../../core/lib/time.ts";
+import { AvoidedPeers } from "../../../core/network/avoided-peers.ts";
 import type { DataPath } from "../../../core/network/paths.ts";
 import type { Clock } from "../../base/clock.ts";
 import { pause } from "../../base/pause.ts";
 import type { PeerProbes } from "./peer-probes.ts";
 
-const intervalMs: Millis = 3000;
-const cutIntervalMs: Millis = 500;
+const intervalMsMin: Millis = 1500;
+/** Bounds the idle cost, whatever the number of peers. */
+const msPerProbe: Millis = 500;
 /** A node that has lost all connectivity loses its session in fewer rounds. */
-const unwitnessedRoundsMin = 4;
+const unwitnessedRoundsMin = 5;
 
 export interface DataPathWatchOptions {
   readonly clock: Clock;
   readonly probes: PeerProbes;
   readonly choose: () => DataPath | undefined;
+  /** Called when a peer's tasks must leave this node's balancers, or may return. */
+  readonly avoid: (nodeId: string, isAvoided: boolean) => void;
   /** Whether this node has a session with a manager on another host. */
   readonly hasRemoteManager: () => boolean;
   /** Called when `faults` changes. */
@@ -25,8 +29,10 @@ export interface DataPathWatchOptions {
 export class DataPathWatch {
   readonly #options: DataPathWatchOptions;
   #chosen: { readonly path: DataPath | undefined } | undefined;
-  /** The peer that answered last. Asking peers in turn would cause a full round for each dead one. */
-  #responder: string | undefined;
+  readonly #peers = new AvoidedPeers();
+  /** The addresses that did not answer in the last round. */
+  #silent: readonly string[] = [];
+  #avoided: readonly string[] = [];
   #silentRounds = 0;
   #cutPort: number | undefined;
 
@@ -48,41 +54,57 @@ export class DataPathWatch {
   async run(signal: AbortSignal): Promise<void> {
     const { changed, choose, clock } = this.#options;
     for (;;) {
-      await pause(clock, this.#cutPort === undefined ? intervalMs : cutIntervalMs, signal);
+      const intervalMs = Math.max(
+        intervalMsMin,
+        (this.#chosen?.path?.peers.size ?? 0) * msPerProbe,
+      );
+      await pause(clock, this.#cutPort === undefined ? intervalMs : msPerProbe, signal);
       if (signal.aborted) return;
       this.#chosen ??= { path: choose() };
       const { path } = this.#chosen;
       // A probe that cannot be sent says nothing about the path.
-      const isSilent = path !== undefined && (await this.#isSilent(path).catch(() => false));
-      this.#silentRounds = isSilent ? this.#silentRounds + 1 : 0;
-      const isCut =
-        isSilent && (this.#cutPort === path.port || (await this.#confirm(path).catch(() => false)));
-      const port = isCut ? path.port : undefined;
+      this.#silent = path === undefined ? [] : await this.#findSilent(path).catch(() => []);
+      if (signal.aborted) return;
+      this.#avoidSilent(path);
+      const port = (await this.#isCut(path).catch(() => false)) ? path?.port : undefined;
       if (port === this.#cutPort || signal.aborted) continue;
       this.#cutPort = port;
       changed();
     }
   }
 
-  async #isSilent({ networkId, peers }: DataPath): Promise<boolean> {
+  /** A peer whose swarmd is stopped or starved still forwards traffic, so its kernel has the last word. */
+  async #findSilent({ networkId, peers }: DataPath): Promise<readonly string[]> {
     const { probes } = this.#options;
-    const ask = async (asked: readonly string[]): Promise<string | undefined> => {
-      const answers = await Promise.all(
-        asked.map((address) => probes.askSwarmd(networkId, address)),
-      );
-      return asked[answers.indexOf(true)];
-    };
-    const last = peers.filter((address) => address === this.#responder);
-    this.#responder = (await ask(last)) ?? (await ask(peers));
-    return this.#responder === undefined;
+    const addresses = [...peers.keys()];
+    const answers = await Promise.all(addresses.map((it) => probes.askSwarmd(networkId, it)));
+    const missing = addresses.filter((_, index) => !answers[index]);
+    const isKnown = missing.every((address) => this.#silent.includes(address));
+    return isKnown ? missing : await probes.askKernels(networkId, missing);
   }
 
-  /** Rules out the other causes of silence: the peers' hosts are dead, or their swarmd is stopped or starved. */
-  async #confirm({ networkId, peers, witnesses }: DataPath): Promise<boolean> {
+  #avoidSilent(path: DataPath | undefined): void {
+    const { avoid, clock } = this.#options;
+    const answers = [...(path?.peers ?? [])].map(
+      ([address, id]) => [id, !this.#silent.includes(address)] as const,
+    );
+    const before = this.#avoided;
+    this.#avoided = this.#peers.note(new Map(answers), clock.now());
+    for (const id of before) if (!this.#avoided.includes(id)) avoid(id, false);
+    for (const id of this.#avoided) if (!before.includes(id)) avoid(id, true);
+  }
+
+  async #isCut(path: DataPath | undefined): Promise<boolean> {
     const { hasRemoteManager, probes } = this.#options;
+    const { length } = this.#silent;
+    // Either end of a single path can be at fault.
+    const isAlone = length > 1 && length === path?.peers.size;
+    this.#silentRounds = isAlone ? this.#silentRounds + 1 : 0;
+    if (!isAlone || this.#cutPort === path.port) return isAlone;
     const hasLivePeer =
       (this.#silentRounds >= unwitnessedRoundsMin && hasRemoteManager()) ||
-      (await probes.askHosts(witnesses));
-    return hasLivePeer && !(await probes.askKernels(networkId, peers));
+      (await probes.askHosts(path.witnesses));
+    // The host may have answered only because the link has just come back.
+    return hasLivePeer && (await probes.askKernels(path.networkId, this.#silent)).length === length;
   }
 }

@@ -1,6 +1,8 @@
 // This node's endpoint map and the three feeds that fill it: the manager's endpoint stream, the gossip of Docker Engine
 // nodes, and the node's own assignments.
 import type { Node, Task } from "@swarmkit/proto/types";
+import { isTerminal } from "@swarmkit/spec";
+import { isUnhealthy } from "@swarmkit/spec/health";
 import { chosenDataPathOf, defaultPort } from "@swarmkit/spec/overlay";
 import { EndpointMap } from "../../../core/network/endpoint-map.ts";
 import type { NetworkPlan } from "../../../core/network/network-plan.ts";
@@ -97,10 +99,20 @@ export class NodeEndpoints {
 
   taskChanged(task: Task): void {
     this.#own.taskChanged(task);
+    // Without a leader, nothing else takes a dead task out of this node's balancers.
+    const isDead = isTerminal(task.status.state) || isUnhealthy(task.status);
+    const isRouted = this.map.endpointsOfTask(task.id).some(({ state }) => state === "ACTIVE");
+    this.avoid(task.id, isDead && isRouted);
   }
 
   taskGone(taskId: string): void {
     this.#own.taskGone(taskId);
+    this.avoid(taskId, false);
+  }
+
+  /** Takes a node's tasks, or one task, out of this node's balancers and DNS answers, or puts them back. */
+  avoid(id: string, isAvoided: boolean): void {
+    if (this.map.avoid(id, isAvoided)) this.refresh();
   }
 
   follow(source: EndpointSource): void {

@@ -110,6 +110,10 @@ export class OverlayNetworks implements HostNetworks {
       clock,
       probes: createPeerProbes(this.#dns.servers, clock, signal),
       choose: () => chooseDataPath(map, this.#endpoints.nodeId),
+      avoid: (node, isAvoided) => {
+        if (isAvoided) log.warn("a node does not answer, so connections avoid its tasks", { node });
+        this.#endpoints.avoid(node, isAvoided);
+      },
       hasRemoteManager: () => this.#isWorker && this.#hasSession,
       changed: () => this.#describe(),
     });

@@ -2,7 +2,7 @@
 import { connect } from "node:net";
 import type { Millis } from "../../../core/lib/time.ts";
 import { namespaceOf } from "../../../core/network/network-plan.ts";
-import { probeIntervalMs, silentRoundsMax } from "../../../core/network/silent-nodes.ts";
+import { probeIntervalMs } from "../../../core/network/silent-nodes.ts";
 import type { Clock } from "../../base/clock.ts";
 import { pause, waitAtMost } from "../../base/pause.ts";
 import { ProbeProcess } from "./gateway/probe-process.ts";
@@ -11,13 +11,14 @@ import type { NameServers } from "./name-servers.ts";
 /** The managers' default port, which a firewall between nodes is the least likely to drop. A refusal is an answer too. */
 const hostPort = 4242;
 const hostTimeoutMs: Millis = 2000;
+const kernelRounds = 3;
 
-/** Each resolves to whether any peer answered, and rejects if the probe cannot be sent. */
+/** Each rejects if the probe cannot be sent. */
 export interface PeerProbes {
   askSwarmd(networkId: string, address: string): Promise<boolean>;
-  /** Uses the overlay network. Starts a process. */
-  askKernels(networkId: string, addresses: readonly string[]): Promise<boolean>;
-  /** Bypasses the overlay network. */
+  /** Uses the overlay network. Starts a process, and returns the addresses that do not answer. */
+  askKernels(networkId: string, addresses: readonly string[]): Promise<readonly string[]>;
+  /** Bypasses the overlay network, and tells whether any host answers. */
   askHosts(hostAddresses: readonly string[]): Promise<boolean>;
 }
 
@@ -35,11 +36,13 @@ export function createPeerProbes(
     async askKernels(networkId, addresses) {
       const child = new ProbeProcess(namespaceOf(networkId), signal);
       try {
-        for (let round = 0; round < silentRoundsMax; round += 1) {
+        let silent = addresses;
+        for (let round = 0; round < kernelRounds && silent.length > 0; round += 1) {
           if (round > 0) await pause(clock, probeIntervalMs, signal);
-          if ((await child.probe(addresses)).size > 0) return true;
+          const answered = await child.probe(silent);
+          silent = silent.filter((address) => !answered.has(address));
         }
-        return false;
+        return silent;
       } finally {
         child.close();
       }
