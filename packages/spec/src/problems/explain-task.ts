@@ -4,7 +4,7 @@ import type { Node, Service, Task } from "@swarmkit/proto/types";
 import { type BackupStatus, readRestoreHold } from "../backups/index.ts";
 import { isHostFailure, judgeFitness } from "../fitness/index.ts";
 import { isAvailable, isUnrouted, unhealthyMsMax } from "../health.ts";
-import { engineShutdownMessage, isTerminal, isWanted } from "../index.ts";
+import { engineShutdownMessage, isTerminal, isWanted, restartCondition } from "../index.ts";
 import {
   isAwaitingNode,
   isHeld,
@@ -211,7 +211,12 @@ function explainEnd(task: Task, { nodes }: TaskFacts): Reason {
   const node = nodes.find(({ id }) => id === task.nodeId);
   if (node !== undefined && isHostFailure(task.status)) {
     const [{ remedy } = reason] = listFaults(node);
-    return { why: `${reason.why} (on ${nodeName(node)})`, remedy };
+    const isFinal = restartCondition(task) === "NONE" && task.jobIteration === undefined;
+    const restart = `; its restart condition is none, so run 'swarmctl service update ${task.serviceAnnotations.name} --force' if no task has replaced it`;
+    return {
+      why: `${reason.why} (on ${nodeName(node)})`,
+      remedy: isFinal ? remedy + restart : remedy,
+    };
   }
   const data = findLocalData(task, { nodes, places: [task] });
   if (data === undefined || !/no longer meets constraints/.test(reason.why)) return reason;

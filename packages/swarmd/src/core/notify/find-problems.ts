@@ -88,7 +88,7 @@ export class ProblemFinder {
     const { contact, fault, isCounted } = judgeFitness(stored);
     const [lost, warning] = [`node/${id}`, `node-warning/${id}`];
     // Each fault has its own key, so that an open problem cannot hide one with another remedy.
-    const faultKeys = hostFaultKinds.map((kind) => `${lost}/${kind}`);
+    const faultKeys = [...hostFaultKinds, "outage"].map((kind) => `${lost}/${kind}`);
     const isConnected = contact === "connected" || contact === "settling";
     // A node without a session is unreachable as a matter of course.
     const node = isConnected ? withManagerStatus(stored, this.#members) : stored;
@@ -113,7 +113,8 @@ export class ProblemFinder {
     const waiting = fault === undefined ? [] : this.#findWaitingFor(node);
     const reasons = [...problem.reasons, ...(tasks.length > 0 ? [affected] : []), ...waiting];
     // A node of release 0.4.0 may have an open problem under the plain key.
-    const key = fault === undefined || !isCounted || contact === "outage" ? lost : `${lost}/${fault.kind}`;
+    const cause = contact === "outage" ? contact : isCounted && fault?.kind;
+    const key = cause ? `${lost}/${cause}` : lost;
     return { ...undecided, [key]: { ...problem, kind: "node", reasons } };
   }
 
