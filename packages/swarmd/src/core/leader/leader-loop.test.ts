@@ -47,8 +47,8 @@ beforeEach(() => {
   loop = new LeaderLoop({
     batch: (now, run) => store.batch(now, run),
     components: [ticker, other],
-    now: testEpoch - firstBreathMs,
-    taskCount: 0,
+    now: testEpoch - firstBreathMs - 1,
+    taskCount: 100,
   });
   store.onCommit((commit) => loop.handle(commit, testEpoch));
 });
@@ -113,4 +113,19 @@ test.each([
 ])("with %i tasks the first component starts after %i ms", (taskCount, waitMs) => {
   const options = { batch: () => true, components: [ticker], now: testEpoch, taskCount };
   expect(new LeaderLoop(options).nextDeadline()).toBe(testEpoch + waitMs);
+});
+
+test.each([
+  [5, 5],
+  [50_000, 400],
+])("with %i tasks a tick that is 400 ms late causes a pause of %i ms", (taskCount, pauseMs) => {
+  const busy = new LeaderLoop({
+    batch: () => true,
+    components: [ticker, other],
+    now: 0,
+    taskCount,
+  });
+  busy.tick(testEpoch);
+  busy.tick(testEpoch + 400);
+  expect(busy.nextDeadline()).toBe(testEpoch + 400 + pauseMs);
 });

@@ -14,6 +14,8 @@ export type RunBatch = (now: Millis, run: (batch: Batch) => void) => boolean;
  * The pause after starting a component is as long as the start took, up to this limit. It leaves time to serve agents.
  */
 const breathMsMax: Millis = 1000;
+/** A further limit. With few tasks, a late tick means that the host is busy, as after a boot, and pausing only delays recovery. */
+const breathMsMaxPerTask: Millis = 1;
 
 /** The pause before the first component starts, so that user writes queued during the election go first. */
 export const firstBreathMs: Millis = 100;
@@ -25,6 +27,7 @@ const firstBreathMsPerTask: Millis = 0.01;
 
 export class LeaderLoop {
   readonly #batch: RunBatch;
+  readonly #breathMsMax: Millis;
   /** The components that have not started yet, in start order. */
   readonly #waiting: Component[];
   readonly #begun: Component[] = [];
@@ -41,6 +44,7 @@ export class LeaderLoop {
     readonly taskCount: number;
   }) {
     this.#batch = options.batch;
+    this.#breathMsMax = Math.min(options.taskCount * breathMsMaxPerTask, breathMsMax);
     this.#waiting = [...options.components];
     const forTasksMs = Math.min(options.taskCount * firstBreathMsPerTask, breathMsMax);
     this.#beginAt = options.now + firstBreathMs + forTasksMs;
@@ -91,7 +95,7 @@ export class LeaderLoop {
 
   #breathe(now: Millis): void {
     if (this.#begunAt === undefined) return;
-    this.#beginAt = now + Math.min(now - this.#begunAt, breathMsMax);
+    this.#beginAt = now + Math.min(now - this.#begunAt, this.#breathMsMax);
     this.#begunAt = undefined;
   }
 
