@@ -1,9 +1,9 @@
 // Test hosts that each run Docker Engine and swarmd in a typical setup: dockerd at its default paths, a firewall that
 // drops forwarded packets by default, and one shared network.
 
-import { mkdirSync, symlinkSync, writeFileSync } from "node:fs";
+import { symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { run, runOrThrow, waitUntil } from "../base/run.ts";
+import { runOrThrow, waitUntil } from "../base/run.ts";
 import type { UnpackedEngine } from "../debian/debian-engine.ts";
 import { ensureTestImage } from "../images/test-image.ts";
 import { LocalNode, type NodePlace } from "../swarm/local-node.ts";
@@ -27,6 +27,19 @@ setpriv --pdeathsig KILL nsenter --target "$(cat "$0")" --mount --net --pid -- \
 entered=$!
 trap 'pkill -TERM -P $entered' TERM INT
 while ! wait $entered && kill -0 $entered 2> /dev/null; do :; done
+`;
+
+/**
+ * Each host needs its own directories for named network namespaces and WireGuard sockets. The entries inherited from the
+ * real machine are unmounted, because the engine uses the first mount that it finds. This is a single script because
+ * benchmarks count its time against the agents that start after it.
+ */
+const configureHost = `
+iptables -P FORWARD DROP
+for dir in /run/netns /run/wireguard; do
+  umount --recursive $dir 2> /dev/null || true
+  mount -t tmpfs -o X-mount.mkdir tmpfs $dir
+done
 `;
 
 export interface HostsOptions {
@@ -232,7 +245,8 @@ export class ContainerHosts {
   async restart(name: string): Promise<void> {
     const { node, engine } = await this.#end(name);
     await engine.start();
-    await this.#configure(name, engine);
+    await this.#configure(engine);
+    await ensureTestImage(engine.socketPath);
     node?.start();
   }
 
@@ -247,7 +261,7 @@ export class ContainerHosts {
     const engine = this.engine(name);
     await this.#lab.renew(name);
     await engine.boot();
-    await this.#configure(name, engine);
+    await this.#configure(engine);
     this.local.nodes.find((node) => node.name === name)?.start();
   }
 
@@ -296,23 +310,16 @@ export class ContainerHosts {
     this.engines.set(name, engine);
     await prepare?.(engine);
     await engine.start();
-    await this.#configure(name, engine);
+    await this.#configure(engine);
+    await ensureTestImage(engine.socketPath);
     return engine;
   }
 
-  async #configure(name: string, engine: GoEngine): Promise<void> {
+  async #configure(engine: GoEngine): Promise<void> {
     writeFileSync(hostFileOf(engine), String(engine.pid));
     symlinkSync(engine.socketPath, join(engine.path, "run", "engine.sock"));
-    await ensureTestImage(engine.socketPath);
-    await this.runOn(name, "iptables", "-P", "FORWARD", "DROP");
-    // Each host needs its own directories for named network namespaces and WireGuard sockets.
-    const within = ["--target", String(engine.pid), "--mount", "--"];
-    for (const dir of ["/run/netns", "/run/wireguard"]) {
-      mkdirSync(dir, { recursive: true });
-      // Unmount the entries inherited from the real machine, because the engine uses the first mount that it finds.
-      await run("nsenter", ["--pid", ...within, "umount", "--recursive", dir]);
-      await runOrThrow("nsenter", [...within, "mount", "-t", "tmpfs", "tmpfs", dir]);
-    }
+    const within = ["--target", String(engine.pid), "--mount", "--net", "--pid", "--"];
+    await runOrThrow("nsenter", [...within, "sh", "-ec", configureHost]);
   }
 }
 
