@@ -4,6 +4,7 @@ import type { ContainerStatus, Task } from "@swarmkit/proto/types";
 import type { Member } from "@swarmkit/spec/pods";
 import type { ContainerInspectInfo } from "dockerode";
 import type { Millis } from "../../../core/lib/time.ts";
+import { missedExitCode } from "../../../core/model/missed-exit.ts";
 import { stopGraceMs } from "../../../core/model/stop-grace.ts";
 import type { Clock } from "../../base/clock.ts";
 import { pause } from "../../base/pause.ts";
@@ -62,9 +63,11 @@ export class ContainerProcess {
     return isGone && !(info?.LiveRestoreEnabled ?? hasLiveRestore) ? "presumed-dead" : "unknown";
   }
 
-  /** The status of a container that exited without the engine. Docker also uses 255 for an exit that it has missed. */
+  /** The status of a container that exited without the engine. */
   get unknownExit(): ContainerStatus | undefined {
-    return this.#record && { containerId: this.#record.containerId, pid: 0, exitCode: 255 };
+    return (
+      this.#record && { containerId: this.#record.containerId, pid: 0, exitCode: missedExitCode }
+    );
   }
 
   /** Whether a start was requested, and the engine has not shown its result. */

@@ -109,17 +109,20 @@ test.each([
   { code: 0, engineStart: "2020-01-03", isInterrupted: true },
   { code: 143, engineStart: "2020-01-03", isInterrupted: true },
   { code: 1, engineStart: "2020-01-03" },
-  { code: 255, engineStart: "2020-01-03" },
+  { code: 255, engineStart: "2020-01-03", isHostFailure: true },
+  { code: 255, engineStart: "2020-01-03", hasLiveRestore: true, isHostFailure: true },
+  { code: 255, engineStart: "2020-01-01" },
   { code: 0, engineStart: "2020-01-01" },
   { code: 0, engineStart: "2999-01-01" },
   { code: 0, engineStart: "2020-01-03", hasLiveRestore: true },
-])("whether the engine's shutdown has stopped a task: %j", async (given) => {
+])("whether a task has ended with its engine or host: %j", async (given) => {
   [state, exitCode] = ["exited", given.code];
   behaviour = {
     bridge: (response) => response.end(JSON.stringify({ Created: given.engineStart })),
     info: (response) => response.end(JSON.stringify({ LiveRestoreEnabled: given.hasLiveRestore })),
   };
-  expect(await controller.wait(signal)).toEqual({ exitCode, isInterrupted: given.isInterrupted });
+  const { isHostFailure, isInterrupted } = given;
+  expect(await controller.wait(signal)).toEqual({ exitCode, isHostFailure, isInterrupted });
 });
 
 test("an exit is not reported while the engine shuts down", async () => {

@@ -1,8 +1,10 @@
-// Distinguishes a container that was stopped by an engine shutdown from one that exited on its own. The engine does not
+// Distinguishes a container that ended with its engine or host from one that exited on its own. The engine does not
 // record this, but it stops all containers before it exits and recreates its default bridge network when it starts.
 import { constants } from "node:os";
+import type Docker from "dockerode";
 import type { ContainerInspectInfo } from "dockerode";
 import type { Millis } from "../../../core/lib/time.ts";
+import { missedExitCode } from "../../../core/model/missed-exit.ts";
 import { orAborted } from "../../base/or-aborted.ts";
 import { createAgent, createClient } from "./engine-client.ts";
 import { statusCodeOf, unreachable } from "./engine-error.ts";
@@ -21,14 +23,43 @@ export async function wasStoppedByShutdown(
   signal: AbortSignal,
 ): Promise<boolean> {
   if (!hasStoppedGracefully(info)) return false;
+  return await askEngine(
+    socketPath,
+    signal,
+    async (docker) =>
+      (await hasEndedBeforeStart(docker, info)) &&
+      (await docker.info()).LiveRestoreEnabled !== true,
+  );
+}
+
+/** Whether the engine found the container gone when it started, as after a power failure. Throws like `wasStoppedByShutdown`. */
+export async function wasLostWithHost(
+  socketPath: string,
+  info: ContainerInspectInfo,
+  signal: AbortSignal,
+): Promise<boolean> {
+  if (info.State.ExitCode !== missedExitCode) return false;
+  return await askEngine(socketPath, signal, (docker) => hasEndedBeforeStart(docker, info));
+}
+
+async function hasEndedBeforeStart(
+  docker: Docker,
+  { State }: ContainerInspectInfo,
+): Promise<boolean> {
+  const startedAt = Date.parse((await docker.getNetwork("bridge").inspect()).Created);
+  // A start time in the future means that the clock has been set back.
+  return Date.parse(State.FinishedAt) < startedAt && startedAt <= Date.now();
+}
+
+async function askEngine(
+  socketPath: string,
+  signal: AbortSignal,
+  ask: (docker: Docker) => Promise<boolean>,
+): Promise<boolean> {
   // Use a new connection. An engine that is shutting down refuses those, but may still respond on open ones.
   const docker = createClient({ socketPath, agent: createAgent(), timeout: timeoutMs });
   try {
-    const { Created } = await orAborted(docker.getNetwork("bridge").inspect(), signal);
-    const startedAt = Date.parse(Created);
-    // A start time in the future means that the clock has been set back.
-    if (!(Date.parse(info.State.FinishedAt) < startedAt && startedAt <= Date.now())) return false;
-    return (await orAborted(docker.info(), signal)).LiveRestoreEnabled !== true;
+    return await orAborted(ask(docker), signal);
   } catch (error) {
     signal.throwIfAborted();
     // The engine runs with --bridge=none.

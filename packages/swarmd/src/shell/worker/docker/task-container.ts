@@ -9,7 +9,7 @@ import { ContainerInspector, type ContainerInspectorOptions } from "./container-
 import type { ContainerProcess } from "./container-process.ts";
 import { describeUnhealthy, isHealthy, toExit } from "./container-state.ts";
 import { reasonOf, refused, StuckError, statusCodeOf } from "./engine-error.ts";
-import { wasStoppedByShutdown } from "./engine-shutdown.ts";
+import { wasLostWithHost, wasStoppedByShutdown } from "./engine-shutdown.ts";
 import { adviseOnDevices } from "./host-access.ts";
 import type { StartCheck } from "./start-check.ts";
 
@@ -112,6 +112,8 @@ export class TaskContainer {
     return await this.inspector.watch<TaskExit | T>(signal, async (info) => {
       const exit = toExit(info);
       if (exit !== undefined) {
+        if (await wasLostWithHost(socketPath, info, signal))
+          return { ...exit, isHostFailure: true };
         const isInterrupted = await wasStoppedByShutdown(socketPath, info, signal);
         return isInterrupted ? { ...exit, isInterrupted } : exit;
       }

@@ -246,7 +246,7 @@ export interface TaskExit {
   readonly cause?: string | undefined;
   /** The engine stopped the task when it shut down: the task has neither completed nor failed. */
   readonly isInterrupted?: boolean;
-  /** The task failed while the engine was shutting down or recovering from a crash. */
+  /** The task died with its host, or while the engine was shutting down or recovering from a crash. */
   readonly isHostFailure?: boolean;
 }
 
