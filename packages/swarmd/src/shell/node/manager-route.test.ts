@@ -144,3 +144,16 @@ test("managers are chosen by weight, excluding any that just failed", async () =
   remotes.markFailed(remote("empty").address);
   expect(route.next()).toEqual(remote("full"));
 });
+
+test("a node that registers again keeps its remote manager until that one fails", async () => {
+  await know("n1", "n2", "n3");
+  ownSocket = undefined;
+  const first = route.next();
+  for (let round = 0; round < 10; round += 1) {
+    route.reached();
+    expect(route.next()).toEqual(first);
+  }
+  route.reached();
+  route.lost();
+  expect(route.next()).not.toEqual(first);
+});

@@ -44,7 +44,9 @@ export class ManagerRoute {
   next(): RenewalTarget | undefined {
     const own = this.#own();
     const isOwnFirst = own !== undefined && !this.#isOwnSkipped;
-    this.#current = isOwnFirst ? own : (this.remote() ?? own);
+    // A session that is replaced without having failed stays with its manager, because another one may be down.
+    const proven = this.reachedAddress === undefined ? undefined : this.#current;
+    this.#current = isOwnFirst ? own : (proven ?? this.remote() ?? own);
     this.#isReached = false;
     return this.#current;
   }
