@@ -379,3 +379,26 @@ it("each fault of a node is a problem of its own", () => {
   });
   expect(new Set(keys).size).toBe(hostFaultKinds.length);
 });
+
+it.each([
+  ["a crash", "", 0, ""],
+  ["a crash that is reported late", "", minute, "a"],
+  ["a crash on a node whose clock is far behind", "", 60 * minute, ""],
+  ["a power loss", hostFailurePrefix, 0, "a"],
+])("the restart delay after %s", (_, err, ageMs, places) => {
+  const swarm = new Swarm();
+  swarm.create("web");
+  swarm.world.advance(5 * minute);
+  const [id] = swarm.ids();
+  swarm.agent("a").loseAll();
+  swarm.write((tx) => {
+    const task = tx.get("task", id);
+    const timestamp = { seconds: Math.floor((swarm.world.now - ageMs) / second), nanos: 0 };
+    const container = { containerId: id, pid: 0, exitCode: 255 };
+    return tx.update("task", {
+      ...task,
+      status: { ...task.status, state: "FAILED", container, err, timestamp },
+    });
+  });
+  expect(swarm.places()).toBe(places);
+});

@@ -55,7 +55,7 @@ function describeFault({ detail, kind }: HostFault, name: string): FaultExplanat
       return {
         summary: "cannot write to its disk",
         why: `a disk of ${name} is read-only or failing${details}`,
-        remedy: `check 'dmesg' on ${name}, repair the file system, and mount it read-write`,
+        remedy: `save any data with 'swarmctl volume export', check 'dmesg' on ${name}, repair the file system, and mount it read-write`,
       };
     case "starts-failing":
       return {

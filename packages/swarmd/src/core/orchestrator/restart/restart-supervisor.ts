@@ -18,6 +18,7 @@ import { backOffOf, withBackOff } from "@swarmkit/spec/releases";
 import type { IdSource } from "../../lib/ids.ts";
 import { fromTimestamp, type Millis } from "../../lib/time.ts";
 import { newTask } from "../../model/new-task.ts";
+import { missedExitCode } from "../../model/missed-exit.ts";
 import { wasRefusedByHost } from "../../model/start-failure.ts";
 import { withMoveMarker } from "../../model/task-markers.ts";
 import { compareByCreation, creationTime } from "../../model/task-time.ts";
@@ -317,6 +318,8 @@ function isDoneByOther(view: ReadView, task: Task, service: Service): boolean {
  */
 function isNodesFault(view: ReadView, task: Task): boolean {
   if (task.nodeId === "") return false;
+  // A host that has rebooted is fit again by the time it reports the tasks that died with it.
+  if (isHostFailure(task.status) && task.status.container?.exitCode === missedExitCode) return true;
   const node = view.get("node", task.nodeId);
   if (node !== undefined && availabilityFor(node, task.serviceAnnotations) === "DRAIN") return true;
   if (judgeFitness(node).isDisabled)
