@@ -62,6 +62,7 @@ export {
   movingObstacle,
   readAwaitedVolume,
   readUnfitWait,
+  reconnectingObstacle,
   splitDataDoubt,
   unfitObstacle,
 } from "./task-moves.ts";

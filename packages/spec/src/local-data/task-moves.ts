@@ -48,6 +48,7 @@ export function formatDoubt(volume: string, doubt: string): string {
 }
 
 export const splitDataDoubt = "but the task's other data is on";
+export const reconnectingObstacle = "it is reconnecting";
 export const movingObstacle = "the data is being moved";
 
 /** Returns the volume that keeps a task from being scheduled on any node. */

@@ -16,6 +16,7 @@ import {
   moveMarkerOf,
   movingObstacle,
   readUnfitWait,
+  reconnectingObstacle,
   replaceAfterMs,
   splitDataDoubt,
 } from "../local-data/index.ts";
@@ -30,6 +31,12 @@ export function explainAwaitedNode(task: Task, siblings: readonly Task[] = []): 
   const { err } = task.status;
   const why = `it ${err}`;
   if (moveMarkerOf(task) === "planned") return { why, remedy: "move the task to another node" };
+  if (err.endsWith(reconnectingObstacle))
+    return {
+      why,
+      remedy:
+        "check that the node can reach a manager; if it goes down, only a service with --sticky-volumes keeps waiting",
+    };
   if (err.endsWith(movingObstacle)) return { why, remedy: "wait for the move to finish" };
   if (Object.values(writerObstacles).some((obstacle) => err.endsWith(obstacle)))
     return { why, remedy: "wait for it to exit" };

@@ -23,6 +23,7 @@ const remedies: readonly (readonly [RegExp, string])[] = [
     /no space left on device|disk quota exceeded/i,
     "the node's disk is full: run 'swarmctl node df' to see what is using the space, and 'docker image prune --all' on that node to remove unused images",
   ],
+  [/did not start within/, "repair the mount or the volume's storage on the task's node"],
   [
     /failed to mount local volume|mount device url/,
     "the node cannot mount the volume: check the volume's options (type, device, o), and that the node can reach the storage",

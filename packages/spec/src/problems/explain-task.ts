@@ -290,8 +290,14 @@ function explainWaiting(task: Task, { service, siblings }: TaskFacts): Reason {
 export function explainNode(node: Node): readonly Reason[] {
   if (node.status.state === "READY") return listFaults(node);
   if (judgeFitness(node).contact === "outage") {
-    const why = `the leader has lost contact with ${nodeName(node)} and most other nodes at once, so it keeps their tasks for a few minutes`;
-    return [{ why, remedy: "check that the hosts are up, and can reach the managers' port" }];
+    const why = `the leader has lost contact with ${nodeName(node)} and most other nodes at once, so it waits about three minutes before it replaces their tasks, without their local volumes`;
+    return [
+      {
+        why,
+        remedy:
+          "check that the hosts are up, and can reach the managers' port; 'swarmctl service update SERVICE --sticky-volumes --detach' keeps a service waiting for its data",
+      },
+    ];
   }
   const why = `node ${nodeName(node)} is ${node.status.state}: the status of its tasks may be stale`;
   return [{ why, remedy: "check that swarmd is running on it and can reach a manager" }];

@@ -125,7 +125,7 @@ export class ProblemFinder {
     if (names.length === 0) return [];
     const why = `tasks of ${nameSome([...new Set(names)].sort())} wait for it`;
     const remedy =
-      "run 'swarmctl task why SERVICE' now: a task without sticky volumes may soon start without its data";
+      "run 'swarmctl task why SERVICE' now, to see whether a task is about to start without its data";
     return [{ why, remedy }];
   }
 

@@ -15,6 +15,7 @@ import {
   moveMarkerOf,
   moveRecords,
   movingObstacle,
+  reconnectingObstacle,
   slotKey,
   splitList,
   unfitObstacle,
@@ -48,7 +49,6 @@ interface Home extends DataHome {
 }
 
 const anywhere: HomeDecision = { kind: "anywhere" };
-const reconnecting = "it is reconnecting";
 
 /** Whether `chooseHome` could ever return anything but `anywhere` for the task, given the service's current spec. */
 export function mayHaveHome(task: Task, view: ReadView): boolean {
@@ -85,7 +85,7 @@ export function chooseHome(
   const isOpen = isFirst || (isUnknown && !home?.isRequired);
   const silent = isOpen ? findSilentNode(task, service, view) : undefined;
   if (silent !== undefined)
-    return { kind: "wait", reason: formatAwaitedNode(hostOf(silent), false, reconnecting) };
+    return { kind: "wait", reason: formatAwaitedNode(hostOf(silent), false, reconnectingObstacle) };
   if (home === undefined) return findUnfitWait(view, task, undefined, now) ?? anywhere;
   const wait = (obstacle: string): HomeDecision => {
     const name = node === undefined ? home.hostname : hostOf(node.node);
@@ -189,6 +189,7 @@ function describeUnavailable(node: Node): string | undefined {
   const { contact, isDisabled } = judgeFitness(node);
   if (contact === "down") return lostNodeObstacles.down;
   if (isDisabled) return unfitObstacle;
-  if (spec.availability === "ACTIVE") return contact === "connected" ? undefined : reconnecting;
+  if (spec.availability === "ACTIVE")
+    return contact === "connected" ? undefined : reconnectingObstacle;
   return spec.availability === "DRAIN" ? "it is drained" : "it is paused";
 }

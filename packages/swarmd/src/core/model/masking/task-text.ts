@@ -16,7 +16,7 @@ const ownPrefix = new RegExp(
 /** The phrases by which swarmctl chooses a remedy (`explain-failure.ts`) and driver options are found. */
 const phrases = new RegExp(
   [
-    "no space left on device|disk quota exceeded|out of memory",
+    "no space left on device|disk quota exceeded|out of memory|did not start within",
     "failed to mount local volume(?:: mount)?|(?:error parsing )?mount device url|failed to unescape device URL",
     "(?<=^|: )network(?= \\S+ (?:cannot be made here|is encrypted))|cannot be made here|is encrypted",
     "--with-registry-auth|no basic auth credentials|no manager has blob",
