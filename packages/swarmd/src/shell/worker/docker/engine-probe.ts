@@ -1,4 +1,4 @@
-// Tests whether dockerd and containerd respond. Each probe connects anew, because an engine that is shutting down
+// Tests whether dockerd and containerd respond. Each probe reconnects, because an engine that is shutting down
 // refuses new connections but still serves open ones.
 import { get } from "node:http";
 import { connect } from "node:net";
