@@ -57,7 +57,8 @@ export class UnfitNodes {
     if (task === undefined || service === undefined || !isWaiting(task)) return;
     const { contact, isDisabled } = judgeFitness(transaction.get("node", task.nodeId));
     // A global service's task would hold up an update, but must stay if the node would not get another one.
-    const mustStay = service.spec.global !== undefined && !this.#restarts.shouldRestart(task, service);
+    const mustStay =
+      service.spec.global !== undefined && !this.#restarts.shouldRestart(task, service);
     if (!isDisabled || mustStay) return;
     // A silent node may have started the task. A replacement would skip the rest of a restart delay.
     const isDelayed = this.#restarts.isStartDelayed(taskId) && moveMarkerOf(task) !== "pull-first";
@@ -69,7 +70,10 @@ export class UnfitNodes {
     this.#restarts.restartNow(transaction, task, service, now);
     // A replica that never came up has had no attempt. A job's task may have done its work unseen.
     const instance = instanceOf(task, service);
-    if (service.spec.replicated !== undefined && !findInstanceTasks(transaction, instance).some(isWanted))
+    if (
+      service.spec.replicated !== undefined &&
+      !findInstanceTasks(transaction, instance).some(isWanted)
+    )
       this.#restarts.refill(transaction, instance, service, now);
   }
 }

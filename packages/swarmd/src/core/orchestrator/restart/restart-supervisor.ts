@@ -17,8 +17,8 @@ import { isHeld, isIncoming, type MoveMarker, moveMarkerOf } from "@swarmkit/spe
 import { backOffOf, withBackOff } from "@swarmkit/spec/releases";
 import type { IdSource } from "../../lib/ids.ts";
 import { fromTimestamp, type Millis } from "../../lib/time.ts";
-import { newTask } from "../../model/new-task.ts";
 import { missedExitCode } from "../../model/missed-exit.ts";
+import { newTask } from "../../model/new-task.ts";
 import { wasRefusedByHost } from "../../model/start-failure.ts";
 import { withMoveMarker } from "../../model/task-markers.ts";
 import { compareByCreation, creationTime } from "../../model/task-time.ts";
