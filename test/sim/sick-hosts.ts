@@ -8,7 +8,6 @@ import type { MaintenanceOptions } from "./maintenance.ts";
 import { type HostFaultName, healingMsMax } from "./run-config.ts";
 
 const lookMs = 500;
-const outageMsMax = 10 * 60_000;
 const agentsMin = 3;
 /** Longer than a node needs to reconnect and act on its assignments, because the recovery can do the damage. */
 const aftermathMs = 20_000;
@@ -34,28 +33,20 @@ export class SickHosts {
     for (let number = cluster.agents.length + 1; number <= agentsMin; number += 1)
       cluster.operator.joinAgent(`agent-${number}`);
     this.#watch(2000);
-    this.#outlastFormerManagers();
+    this.#drainFormerManagers();
     this.#witnesses.addEachKind();
     this.#converge();
     for (const { executor } of cluster.agents) executor.observers.push(this.#check);
     for (const [index, name] of names.entries()) this.#suffer(name, index);
   }
 
-  /** Simulated managers have no agents. Until the demoted ones are DOWN, they make one more silent worker an outage. */
-  #outlastFormerManagers(): void {
-    const { cluster, world } = this.#options;
-    const agentIds = cluster.agents.map(({ name }) => name);
-    const isAwaited = (): boolean =>
-      cluster
-        .leader()
-        ?.view()
-        .find("node", { by: "role", role: "WORKER" })
-        .some(({ id, status }) => !agentIds.includes(id) && status.state === "UNKNOWN") ?? true;
-    const untilMs = world.nowMs + outageMsMax;
-    while (isAwaited()) {
-      if (world.nowMs >= untilMs) throw new Violation("progress", "a silent node is never DOWN");
-      this.#watch(lookMs);
-    }
+  /** Simulated managers have no agents. Unless the demoted ones are drained, one more silent worker makes an outage. */
+  #drainFormerManagers(): void {
+    const { cluster } = this.#options;
+    const workers = cluster.leader()?.view().find("node", { by: "role", role: "WORKER" }) ?? [];
+    for (const { id } of workers)
+      if (!cluster.agents.some(({ name }) => name === id))
+        cluster.operator.setAvailability(id, "DRAIN");
   }
 
   #suffer(name: HostFaultName, index: number): void {

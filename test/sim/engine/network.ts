@@ -48,12 +48,12 @@ export class Network {
     this.#cuts[link] = (this.#cuts[link] ?? 0) + 1;
   }
 
-  mend(from: number, to: number): void {
+  heal(from: number, to: number): void {
     const link = from * endpointsMax + to;
     this.#cuts[link] = Math.max(0, (this.#cuts[link] ?? 0) - 1);
   }
 
-  mendAll(): void {
+  healAll(): void {
     this.#cuts.fill(0);
   }
 

@@ -53,10 +53,10 @@ test("a link that is cut twice delivers messages again after two repairs", () =>
   const [from, to] = [new Recorder(world, 0), new Recorder(world, 1)];
   network.cut(0, 1);
   network.cut(0, 1);
-  network.mend(0, 1);
+  network.heal(0, 1);
   expect(network.send(from, to, "message", undefined)).toBe(false);
   expect(network.send(to, from, "message", undefined)).toBe(true);
-  network.mend(0, 1);
+  network.heal(0, 1);
   expect(network.send(from, to, "message", undefined)).toBe(true);
 });
 

@@ -79,7 +79,7 @@ export class Faults implements Endpoint {
     this.#isOn = false;
     this.epoch += 1;
     const { network, storage, managers, agents, operator } = this.#cluster;
-    network.mendAll();
+    network.healAll();
     network.conditions = { ...goodNetwork, latencyMs: this.#config.latencyMs };
     for (const machine of [...managers, ...agents]) this.#setRate(machine, 1);
     for (const manager of managers) {
@@ -110,8 +110,8 @@ export class Faults implements Endpoint {
       case "crash":
         this.#crash(first as SimManager, second as "killed" | "power");
         return true;
-      case "mend":
-        this.#mend(first as readonly (readonly [Endpoint, Endpoint])[]);
+      case "heal":
+        this.#heal(first as readonly (readonly [Endpoint, Endpoint])[]);
         return true;
       case "start manager":
         this.#startManager(first as SimManager);
@@ -223,11 +223,11 @@ export class Faults implements Endpoint {
       for (const to of endpoints) if (from !== to && isCut(from, to)) links.push([from, to]);
     }
     for (const [from, to] of links) this.#cluster.network.cut(from.address, to.address);
-    this.#later(this.#lastsMs(), "mend", links);
+    this.#later(this.#lastsMs(), "heal", links);
   }
 
-  #mend(links: readonly (readonly [Endpoint, Endpoint])[]): void {
-    for (const [from, to] of links) this.#cluster.network.mend(from.address, to.address);
+  #heal(links: readonly (readonly [Endpoint, Endpoint])[]): void {
+    for (const [from, to] of links) this.#cluster.network.heal(from.address, to.address);
   }
 
   #crash(manager: SimManager | undefined, kind: "killed" | "power"): void {

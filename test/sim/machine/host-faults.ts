@@ -79,7 +79,7 @@ export class HostFaults implements EventTarget {
   #cut({ address, name }: SimAgent, lastsMs: number): void {
     const { network } = this.#cluster;
     const managers = [...this.#cluster.managers];
-    const change = (verb: "cut" | "mend"): void => {
+    const change = (verb: "cut" | "heal"): void => {
       this.#world.note(name, verb);
       for (const manager of managers) {
         network[verb](address, manager.address);
@@ -87,7 +87,7 @@ export class HostFaults implements EventTarget {
       }
     };
     change("cut");
-    this.#later(lastsMs, "reconnect", () => change("mend"));
+    this.#later(lastsMs, "reconnect", () => change("heal"));
   }
 
   /** Some outages are shorter than the heartbeat timeout, and some are longer. */
