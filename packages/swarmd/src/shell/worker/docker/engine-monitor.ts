@@ -10,13 +10,18 @@ import { probeEngine } from "./engine-probe.ts";
 
 const probeIntervalMs: Millis = 5000;
 export const engineTickMs: Millis = 500;
-const hungMs: Millis = 10_000;
-/** A node that restarts must register before the managers consider it down. */
-const hungAtStartMs: Millis = 4000;
 /** With socket activation, a stopped engine's socket still accepts connections. */
 const stoppedMs: Millis = 1500;
 /** A single request can be stuck although the engine has recovered. */
 const probeMsMax: Millis = 60_000;
+/** How long a probe may take before the engine counts as hung, by the state of the contact with it. */
+const hungMs = {
+  /** A node that restarts must register before the managers consider it down. */
+  none: 4000,
+  made: 10_000,
+  /** An engine that is starting accepts connections long before it answers, and must not be restarted again. */
+  lost: probeMsMax,
+} as const;
 
 type EngineFault = "engine-stopped" | "engine-hung";
 
@@ -34,7 +39,7 @@ export class EngineMonitor {
   #listener: (() => void) | undefined;
   #tick = Promise.withResolvers<void>();
   #doubt = Promise.withResolvers<void>();
-  #contact: "none" | "made" | "lost" = "none";
+  #contact: keyof typeof hungMs = "none";
   #isSlow = false;
   #confirming: Promise<unknown> | undefined;
 
@@ -103,7 +108,7 @@ export class EngineMonitor {
     for (let ms = engineTickMs; ms <= probeMsMax && !this.#signal.aborted; ms += engineTickMs) {
       this.#isSlow = !(await settlesWithin(this.#clock, engineTickMs, answer, this.#signal));
       if (!this.#isSlow) return this.#conclude(await answer);
-      const isHung = ms >= (this.#contact === "none" ? hungAtStartMs : hungMs);
+      const isHung = ms >= hungMs[this.#contact];
       const isStopped = this.#contact === "lost" && ms >= stoppedMs;
       this.#set(
         isHung ? "engine-hung" : (this.fault ?? (isStopped ? "engine-stopped" : undefined)),
