@@ -57,7 +57,7 @@ export function judgeFitness(node: Node | undefined): Fitness {
     fault: disabling ?? faults[0],
     isDisabled: disabling !== undefined,
     placement: isClosed ? "closed" : faults.length > 0 ? "last-resort" : "open",
-    routing: faults.some(({ kind }) => kind === "data-path") ? "last-resort" : "open",
+    routing: faults.every(isDisabling) ? "open" : "last-resort",
     isCounted: !isEngineUnobserved(engine),
   };
   verdicts.set(node, fitness);
