@@ -123,11 +123,13 @@ async function testLogs(): Promise<void> {
   const reader = new CountingReader(swarm, "talking");
   try {
     await reader.untilCounted(1, 20);
+    const before = await swarm.observe();
     await lab.cut(between([engine.name], [swarm.local.manager.name]));
     await untilNode("DOWN");
     await lab.heal();
     await untilNode("READY");
-    // The task has a successor by now, as its node was down.
+    expect(await swarm.observe(), "nothing has replaced the task").toEqual(before);
+    await swarm.local.mustCtl("service", "update", "--detach", "talking", "--replicas", "2");
     await reader.untilCounted(2, 20);
   } finally {
     reader.kill();

@@ -41,6 +41,19 @@ describe("a node that returns", () => {
     expect(describeTasks()).toMatchObject(before.map(({ status, ...task }) => task));
   });
 
+  it.each(["FAILED", "COMPLETE"])("restarts at once a task that Docker found %s", (state) => {
+    const swarm = new Swarm();
+    const restart = { condition: "ON_FAILURE", delay: { seconds: 3600, nanos: 0 } };
+    swarm.create("web", { task: { ...onA, restart } });
+    swarm.cut(["a"], minute);
+    swarm.agent("a").exit(swarm.ids()[0], state);
+    swarm.cut([], 20 * second);
+    expect(swarm.places()).toBe("a");
+    swarm.agent("a").exit(swarm.ids()[0], state);
+    swarm.world.advance(minute);
+    expect(swarm.places()).toBe("");
+  });
+
   it("keeps a task whose replacements fail to start", () => {
     const swarm = new Swarm();
     swarm.create("web");
@@ -201,7 +214,8 @@ describe("an unfit node with work in progress", () => {
       const id = workers[Math.floor(prng() * 3)];
       if (prng() < 0.3) swarm.agent(id).loseAll();
       else if (!cut.delete(id)) cut.add(id);
-      swarm.setFaults(id, ...(cut.has(id) ? ["data-path"] : []));
+      const kind = step % 2 === 0 ? "data-path" : "firewall-rules";
+      swarm.setFaults(id, ...(cut.has(id) ? [kind] : []));
       swarm.world.advance(350);
       const running = swarm.world.view.find("task", { by: "task-state", state: "RUNNING" });
       const reachable = running.filter(({ nodeId }) => !cut.has(nodeId));

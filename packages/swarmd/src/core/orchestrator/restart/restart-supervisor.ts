@@ -15,6 +15,7 @@ import {
 import { isHostFailure, judgeFitness } from "@swarmkit/spec/fitness";
 import { isHeld, isIncoming, type MoveMarker, moveMarkerOf } from "@swarmkit/spec/local-data";
 import { backOffOf, withBackOff } from "@swarmkit/spec/releases";
+import { usesGossip } from "@swarmkit/spec/swarmd-version";
 import type { IdSource } from "../../lib/ids.ts";
 import { fromTimestamp, type Millis } from "../../lib/time.ts";
 import { missedExitCode } from "../../model/missed-exit.ts";
@@ -39,11 +40,16 @@ import { findSpared } from "./pull-first.ts";
 import { RestartHistory } from "./restart-history.ts";
 import { WaitingDependents } from "./waiting-dependents.ts";
 
+/** A returning node has reported the state of its tasks within this time. */
+const returnReportMsMax: Millis = 30_000;
+
 export class RestartSupervisor {
   readonly newTaskId: IdSource;
   readonly #history = new RestartHistory();
   readonly #starts = new DelayedStarts();
   readonly #dependents = new WaitingDependents();
+  /** When a returning node kept a task, by task ID, until the task is shut down. */
+  readonly #reinstatedAt = new Map<string, Millis>();
 
   constructor(options: { readonly newTaskId: IdSource }) {
     this.newTaskId = options.newTaskId;
@@ -59,7 +65,9 @@ export class RestartSupervisor {
     if (this.#starts.has(task.id) || !isWanted(task) || isHeld(task)) return;
     setDesiredState(transaction, task.id, "SHUTDOWN");
     const instance = instanceOf(task, service);
-    if (!this.shouldRestart(task, service) || !isOpen(transaction, service, instance)) return;
+    const endedWhileLost = now - (this.#reinstatedAt.get(task.id) ?? -Infinity) < returnReportMsMax;
+    const judged = endedWhileLost ? distrustSuccess(transaction, task) : task;
+    if (!this.shouldRestart(judged, service) || !isOpen(transaction, service, instance)) return;
     const others = findInstanceTasks(transaction, instance).filter(isWanted);
     // A move has already created the replacement.
     if (others.some((other) => isIncoming(other) && !isHeld(other))) return;
@@ -67,7 +75,7 @@ export class RestartSupervisor {
     const plain = this.newReadyTask(transaction, instance, service, now);
     const moved = marker === undefined ? plain : withMoveMarker(plain, marker);
     const version = findVersionFor(transaction, service, instance);
-    const isCrash = !isNodesFault(transaction, task);
+    const isCrash = !endedWhileLost && !isNodesFault(transaction, task);
     const backOff = planBackOff(transaction, version, { task, successor: moved, isCrash, now });
     const successor = backOff === undefined ? moved : withBackOff(moved, backOff);
     createTask(transaction, successor);
@@ -172,7 +180,7 @@ export class RestartSupervisor {
 
   /** Watches for stopped tasks and lost nodes, which delayed starts may be waiting for. */
   observe(event: StoreEvent, store: Batch, now: Millis): void {
-    this.#observeReinstatement(event, store);
+    this.#observeReinstatement(event, store, now);
     if (this.#starts.isEmpty) return;
     if (event.table === "task") {
       this.#observeTask(event.object, store, now);
@@ -215,11 +223,17 @@ export class RestartSupervisor {
   }
 
   /** A task that its returning node has kept has used no restart attempt. */
-  #observeReinstatement(event: StoreEvent, view: ReadView): void {
-    if (event.table !== "task" || event.kind !== "update") return;
-    const { object: task, old } = event;
-    const service = !isWanted(old) && isWanted(task) && view.get("service", task.serviceId);
-    if (service) this.#history.revoke(instanceOf(task, service), task);
+  #observeReinstatement(event: StoreEvent, view: ReadView, now: Millis): void {
+    if (event.table !== "task") return;
+    const task = event.object;
+    if (event.kind !== "update" || !isWanted(task)) {
+      this.#reinstatedAt.delete(task.id);
+      return;
+    }
+    const service = !isWanted(event.old) && view.get("service", task.serviceId);
+    if (!service) return;
+    this.#history.revoke(instanceOf(task, service), task);
+    this.#reinstatedAt.set(task.id, now);
   }
 
   #observeTask(task: Task, view: ReadView, now: Millis): void {
@@ -259,6 +273,13 @@ export class RestartSupervisor {
       mustWrite(transaction.update("task", { ...task, desiredState }));
     }
   }
+}
+
+/** Docker's agent reports a container that exited cleanly at its host's shutdown as complete. */
+function distrustSuccess(view: ReadView, task: Task): Task {
+  const node = view.get("node", task.nodeId);
+  if (node === undefined || !usesGossip(node) || task.jobIteration !== undefined) return task;
+  return { ...task, status: { ...task.status, state: "FAILED" } };
 }
 
 /** An exit is reported late after an outage. One that precedes the task's creation comes from a clock that is behind. */
