@@ -11,6 +11,7 @@ test.each([
   ["engine-stopped", 9000, false, "unknown"],
   ["engine-stopped", 60_000, true, "unknown"],
   ["engine-hung", 60_000, false, "unknown"],
+  ["engine-hung", 0, true, "dead"],
 ])("an invisible process, %s for %i ms, live-restore %s: %s", async (fault, ms, isLive, state) => {
   const [clock, { signal }] = [new ManualClock(), new AbortController()];
   const monitor = new EngineMonitor(new Engine("/nonexistent"), clock, signal);
@@ -18,8 +19,10 @@ test.each([
   Object.assign(monitor, { fault, info, changedAt: clock.now() - ms });
   // In swarmd's namespace, the PID belongs to another process, which must not be signaled.
   const container = { containerId: "c".repeat(64), pid: process.pid };
-  const task = aTask({ status: { state: "RUNNING", container } });
+  // The dead task started before the host booted.
+  const timestamp = { seconds: state === "dead" ? 1 : Math.floor(Date.now() / 1000), nanos: 0 };
+  const task = aTask({ status: { state: "RUNNING", container, timestamp } });
   const seen = new ContainerProcess(task, listMembers(task.spec)[0], { monitor, clock });
   expect(seen.state).toBe(state);
-  expect(await seen.stop(true, signal)).toBe(state === "presumed-dead");
+  expect(await seen.stop(true, signal)).toBe(state !== "unknown");
 });

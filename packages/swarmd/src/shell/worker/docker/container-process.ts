@@ -1,7 +1,9 @@
 // A container's main process as the kernel shows it, for the times when the engine cannot be asked.
 
+import { uptime } from "node:os";
 import type { ContainerStatus, Task } from "@swarmkit/proto/types";
 import type { Member } from "@swarmkit/spec/pods";
+import { toMs } from "@swarmkit/spec/text";
 import type { ContainerInspectInfo } from "dockerode";
 import type { Millis } from "../../../core/lib/time.ts";
 import { missedExitCode } from "../../../core/model/missed-exit.ts";
@@ -24,7 +26,7 @@ interface ProcessRecord {
   /** In the engine's PID namespace. Undefined from the request to start until an inspection shows it. */
   readonly pid: number | undefined;
   /** Undefined if swarmd cannot see the process, for example from another PID namespace. */
-  readonly visible: HostProcess | undefined;
+  readonly visible: HostProcess | "none" | undefined;
   readonly stopSignal: string | undefined;
   readonly hasLiveRestore: boolean | undefined;
 }
@@ -45,11 +47,14 @@ export class ContainerProcess {
     this.#monitor = options.monitor;
     this.#clock = options.clock;
     const [saved] = readFiles(this.#owner, [this.#path]) ?? [];
-    const { container, state } = task.status;
+    const { container, state, timestamp } = task.status;
     if (saved?.length) this.#record = JSON.parse(Buffer.from(saved).toString());
     // The host has rebooted, or an earlier release started the container.
-    else if (member.kind === "MAIN" && state === "RUNNING")
-      this.#identify(container?.containerId, container?.pid ?? 0);
+    else if (member.kind === "MAIN" && state === "RUNNING") {
+      const record = this.#identify(container?.containerId, container?.pid ?? 0);
+      const hasRebooted = toMs(timestamp) < Date.now() - uptime() * 1000;
+      this.#record = hasRebooted && !record.visible ? { ...record, visible: "none" } : record;
+    }
   }
 
   get state(): "unstarted" | "alive" | "dead" | "presumed-dead" | "unknown" {
@@ -77,7 +82,7 @@ export class ContainerProcess {
 
   /** Precedes the request, because the engine can start the container and never respond again. */
   expectStart(containerId: string): void {
-    this.#identify(containerId);
+    this.#record = this.#identify(containerId);
     this.#save();
   }
 
@@ -92,7 +97,7 @@ export class ContainerProcess {
     if (!State.Running || !State.Pid) return;
     if (State.Pid === this.#record?.pid && this.#isObserved) return;
     this.#isObserved = true;
-    this.#identify(Id, State.Pid, (Config as { StopSignal?: string }).StopSignal);
+    this.#record = this.#identify(Id, State.Pid, (Config as { StopSignal?: string }).StopSignal);
     this.#save();
   }
 
@@ -124,9 +129,9 @@ export class ContainerProcess {
     containerId = "",
     pid?: number,
     stopSignal = this.member.spec.container?.stopSignal,
-  ): void {
+  ): ProcessRecord {
     const hasLiveRestore = this.#monitor.info?.LiveRestoreEnabled;
-    this.#record = {
+    return {
       containerId,
       pid,
       visible: pid ? locateByPid(containerId, pid) : undefined,
