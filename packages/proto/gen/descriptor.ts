@@ -486,7 +486,8 @@ export const messages: Readonly<Record<string, string>> = {
 14 by_gossip bool
 15 target_ports uint32 map
 16 unrouted bool
-17 private_address string`,
+17 private_address string
+18 last_resort bool`,
   CarriedNetwork: `swarmkit.extension.v1.CarriedNetwork
 1 id string
 2 name string

@@ -754,6 +754,8 @@ export interface CarriedEndpoint extends Message {
   readonly unrouted: boolean;
   /** The node's address on its own network, if NAT translates `node_address`. */
   readonly privateAddress: string;
+  /** With REACHABLE: the task is healthy, but its node has a network fault. It serves the nodes that reach no other task. */
+  readonly lastResort: boolean;
 }
 
 /** A network that the node is attached to. */

@@ -106,6 +106,7 @@ export function placesOfTask(
       state,
       targetPorts,
       unrouted: isUnrouted(task) && isWanted(task),
+      lastResort: state === "REACHABLE" && status.state === "RUNNING",
     })),
   );
 }
@@ -155,6 +156,7 @@ function toPlace(
     byGossip: false,
     targetPorts: {},
     unrouted: false,
+    lastResort: false,
     privateAddress: "",
   };
   const id = placeId(owner, network.id);

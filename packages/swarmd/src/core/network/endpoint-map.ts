@@ -104,14 +104,13 @@ export class EndpointMap {
 
   /** Returns the tasks that get new connections. This node may be mistaken, so it never avoids all of them. */
   backendsOf(networkId: string, serviceId: string): readonly CarriedEndpoint[] {
-    const active = this.tasksOfService(networkId, serviceId).filter(
-      ({ state }) => state === "ACTIVE",
-    );
+    const tasks = this.tasksOfService(networkId, serviceId);
+    const active = tasks.filter(({ state }) => state === "ACTIVE");
     if (this.#avoided.size === 0) return active;
-    const usable = active.filter(
-      ({ nodeId, taskId }) => !this.#avoided.has(nodeId) && !this.#avoided.has(taskId),
-    );
-    return usable.length > 0 ? usable : active;
+    const isUsable = ({ nodeId, taskId }: CarriedEndpoint): boolean =>
+      !this.#avoided.has(nodeId) && !this.#avoided.has(taskId);
+    const choices = [active, tasks.filter(({ lastResort }) => lastResort)];
+    return choices.find((choice) => choice.some(isUsable))?.filter(isUsable) ?? active;
   }
 
   /** Records what this node has seen of a node or a task. Returns true if that is a change. */

@@ -13,7 +13,7 @@ import { DataPathWatch } from "./data-path-watch.ts";
 const states = ["healthy", "stopped swarmd", "blocked", "dead"] as const;
 type PeerState = (typeof states)[number];
 
-function start(peers: PeerState[], { hasRemoteManager = false, isIdle = false } = {}) {
+function start(peers: PeerState[], { hasRemoteManager = false, isIdle = false, own } = {}) {
   const clock = new ManualClock();
   const { signal } = new AbortController();
   const endpoints = [...peers.keys(), 9].map((n) =>
@@ -21,6 +21,8 @@ function start(peers: PeerState[], { hasRemoteManager = false, isIdle = false } 
   );
   for (const n of isIdle ? [] : peers.keys())
     endpoints.push(aTaskPlace({ taskId: `t${n}`, nodeId: `n${n}`, address: `10.0.1.2${n}/24` }));
+  if (own)
+    endpoints.push(aTaskPlace({ ...own, taskId: "t9", nodeId: "n9", address: "10.0.1.29/24" }));
   const counts = { probes: 0, changes: 0, processes: 0 };
   const map = aMapOf({ networks: [aCarriedNetwork()], endpoints });
   const { networkId, serviceId } = aTaskPlace({});
@@ -90,13 +92,33 @@ test("a lasting session shows that a peer is alive, if no host answers", async (
   expect(await after(10)).toEqual(fault);
 });
 
-test("a dead peer adds nothing to the idle cost", async () => {
-  const { after, counts } = start(["dead", "healthy", "healthy"]);
-  await after(5);
-  counts.probes = 0;
+test.each(["dead", "stopped swarmd"])("a peer adds little to the idle cost: %s", async (state) => {
+  const { after, counts } = start([state, "healthy", "healthy"]);
   await after(60);
   expect(counts.probes).toBeLessThanOrEqual(120);
-  expect(counts.processes).toBe(1);
+  expect(counts.processes).toBeLessThanOrEqual(4);
+});
+
+test("a peer is used again once its kernel answers, even if its swarmd does not", async () => {
+  const peers: PeerState[] = ["healthy", "healthy"];
+  const { after, backends } = start(peers);
+  await after(5);
+  peers[0] = "dead";
+  await after(5);
+  expect(backends()).toEqual(["n1"]);
+  peers[0] = "stopped swarmd";
+  await after(30);
+  expect(backends()).toEqual(["n0", "n1"]);
+});
+
+test("a node that is cut off uses its own tasks, although the leader has withdrawn them", async () => {
+  const peers: PeerState[] = ["healthy", "healthy"];
+  const { after, backends } = start(peers, { own: { state: "REACHABLE", lastResort: true } });
+  await after(5);
+  expect(backends()).toEqual(["n0", "n1"]);
+  peers.fill("blocked");
+  await after(5);
+  expect(backends()).toEqual(["n9"]);
 });
 
 test("the live hosts of idle peers prove nothing, because their swarmd removes the network when it stops", async () => {

@@ -13,6 +13,8 @@ const intervalMsMin: Millis = 1500;
 const msPerProbe: Millis = 500;
 /** A node that has lost all connectivity loses its session in fewer rounds. */
 const unwitnessedRoundsMin = 5;
+/** Asking the kernels starts a process. */
+const kernelVerdictMs: Millis = 15_000;
 
 export interface DataPathWatchOptions {
   readonly clock: Clock;
@@ -32,6 +34,9 @@ export class DataPathWatch {
   readonly #peers = new AvoidedPeers();
   /** The addresses that did not answer in the last round. */
   #silent: readonly string[] = [];
+  /** The addresses whose swarmd did not answer in the last round, and until when their kernels' verdict holds. */
+  #missing: readonly string[] = [];
+  #verdictUntil: Millis = 0;
   #avoided: readonly string[] = [];
   #silentRounds = 0;
   #cutPort: number | undefined;
@@ -63,9 +68,10 @@ export class DataPathWatch {
       this.#chosen ??= { path: choose() };
       const { path } = this.#chosen;
       // A probe that cannot be sent says nothing about the path.
-      this.#silent = path === undefined ? [] : await this.#findSilent(path).catch(() => []);
+      const silent = path && (await this.#findSilent(path).catch(() => undefined));
       if (signal.aborted) return;
-      this.#avoidSilent(path);
+      this.#silent = silent ?? [];
+      this.#avoidSilent(silent && path);
       const port = (await this.#isCut(path).catch(() => false)) ? path?.port : undefined;
       if (port === this.#cutPort || signal.aborted) continue;
       this.#cutPort = port;
@@ -75,12 +81,16 @@ export class DataPathWatch {
 
   /** A peer whose swarmd is stopped or starved still forwards traffic, so its kernel has the last word. */
   async #findSilent({ networkId, peers }: DataPath): Promise<readonly string[]> {
-    const { probes } = this.#options;
+    const { clock, probes } = this.#options;
     const addresses = [...peers.keys()];
     const answers = await Promise.all(addresses.map((it) => probes.askSwarmd(networkId, it)));
     const missing = addresses.filter((_, index) => !answers[index]);
-    const isKnown = missing.every((address) => this.#silent.includes(address));
-    return isKnown ? missing : await probes.askKernels(networkId, missing);
+    const known = clock.now() < this.#verdictUntil ? this.#missing : [];
+    this.#missing = missing;
+    if (missing.every((address) => known.includes(address)))
+      return missing.filter((address) => this.#silent.includes(address));
+    this.#verdictUntil = clock.now() + kernelVerdictMs;
+    return await probes.askKernels(networkId, missing);
   }
 
   #avoidSilent(path: DataPath | undefined): void {
