@@ -82,6 +82,8 @@ export const taskMarkers = {
   volumeClaims: "swarmkit.ts.volume-claims",
   /** The task was shut down while its node was down, so the node has not been told yet. */
   lost: "swarmkit.ts.lost",
+  /** The ID of the node on which the slot's last running task ended without being told to. */
+  failedOn: "swarmkit.ts.failed-on",
   crashes: "swarmkit.ts.crashes",
   backOff: "swarmkit.ts.back-off-ms",
 } as const;

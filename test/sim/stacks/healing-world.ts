@@ -103,9 +103,9 @@ export class Swarm {
     return this.world.view.find("service", { by: "name", name })[0];
   }
 
-  update(name) {
+  update(name, step = 1) {
     const { id: serviceId, meta, spec } = this.service(name);
-    const task = { ...spec.task, forceUpdate: spec.task.forceUpdate + 1 };
+    const task = { ...spec.task, forceUpdate: spec.task.forceUpdate + step };
     const request = {
       serviceId,
       serviceVersion: meta.version,

@@ -155,8 +155,13 @@ describe("an unfit node", () => {
     ["a volume", { container: volume }, 2 * minute],
     ["replace-after", { policies: { "replace-after": "5m" } }, 5 * minute],
     ["sticky volumes", { container: volume, policies: { "sticky-volumes": "true" } }, Infinity],
-  ])("loses a dead task with %s in time", (_, options, waitMs) => {
+  ])("loses a dead task with %s in time, even without a task history", (_, options, waitMs) => {
     const swarm = new Swarm();
+    swarm.write((tx) => {
+      const [cluster] = tx.find("cluster", { by: "all" });
+      const orchestration = { taskHistoryRetentionLimit: 0 };
+      return tx.update("cluster", { ...cluster, spec: { ...cluster.spec, orchestration } });
+    });
     swarm.create("web", options);
     swarm.setFaults("a", "engine-stopped");
     swarm.agent("a").loseAll();
@@ -169,13 +174,30 @@ describe("an unfit node", () => {
 });
 
 describe("an unfit node with work in progress", () => {
-  it("loses a task that does not start", () => {
+  it.each([
+    ["ANY", "b"],
+    ["NONE", ""],
+  ])("loses a starting task only if it may run twice: %s", (condition, places) => {
     const swarm = new Swarm();
     swarm.agent("a").conduct.ailing = new Set(["web"]);
-    swarm.create("web", { task: { restart: { condition: "NONE" } } });
+    swarm.create("web", { task: { restart: { condition } } });
     swarm.setFaults("a", "engine-hung");
     swarm.world.advance(31 * second);
-    expect(swarm.places()).toBe("b");
+    expect(swarm.places()).toBe(places);
+  });
+
+  it("keeps an update with its data, although the task has crashed long ago", () => {
+    const swarm = new Swarm();
+    swarm.create("db", { container: volume });
+    swarm.agent("a").loseAll();
+    swarm.world.advance(10 * minute);
+    swarm.agent("a").enter = (_, state) =>
+      state === "RUNNING" ? `${hostFailurePrefix}no runtime` : undefined;
+    swarm.update("db");
+    swarm.setFaults("a", "starts-failing");
+    swarm.update("db", -1);
+    swarm.world.advance(10 * minute);
+    expect(swarm.places()).toBe("");
   });
 
   it("neither fails an update nor uses up a task's only attempt", () => {

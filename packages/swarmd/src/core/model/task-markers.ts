@@ -1,6 +1,8 @@
 import type { Task } from "@swarmkit/proto/types";
-import { type Labels, taskMarkers } from "@swarmkit/spec/labels";
+import { isTerminal } from "@swarmkit/spec";
+import { type Labels, readLabel, taskMarkers } from "@swarmkit/spec/labels";
 import type { MoveMarker } from "@swarmkit/spec/local-data";
+import { hasFailedToStart } from "./start-failure.ts";
 
 export function withTaskLabels(task: Task, labels: Labels): Task {
   const { annotations } = task;
@@ -9,4 +11,17 @@ export function withTaskLabels(task: Task, labels: Labels): Task {
 
 export function withMoveMarker(task: Task, marker: MoveMarker): Task {
   return withTaskLabels(task, { [taskMarkers.move]: marker });
+}
+
+export function failedOn({ annotations }: Task): string | undefined {
+  return readLabel(annotations.labels, taskMarkers.failedOn);
+}
+
+/** Records the failure on the replacement, because the task history may be too short. A task that never ran passes it on. */
+export function withFailureOf(task: Task, replacement: Task): Task {
+  const { status } = task;
+  if (status.state === "RUNNING") return replacement;
+  const hasRun = isTerminal(status.state) && !hasFailedToStart(status);
+  const nodeId = hasRun ? task.nodeId : failedOn(task);
+  return nodeId ? withTaskLabels(replacement, { [taskMarkers.failedOn]: nodeId }) : replacement;
 }

@@ -1,7 +1,6 @@
 // Decides how long a replacement waits for a node that cannot start tasks, before it goes to another one.
 import type { Node, Task } from "@swarmkit/proto/types";
-import { isEqual, isTerminal } from "@swarmkit/spec";
-import { hostFaultsOf, isHostFailure, judgeFitness } from "@swarmkit/spec/fitness";
+import { hostFaultsOf, judgeFitness } from "@swarmkit/spec/fitness";
 import {
   formatAwaitedNode,
   formatUnfitUntil,
@@ -9,15 +8,13 @@ import {
   readUnfitWait,
   unfitObstacle,
 } from "@swarmkit/spec/local-data";
-import { toMs } from "@swarmkit/spec/text";
 import { type Millis, toTimestamp } from "../lib/time.ts";
 import { downSince } from "../model/down-since.ts";
 import { hostOf } from "../model/engine-support.ts";
-import { hasFailedToStart } from "../model/start-failure.ts";
-import { compareByCreation } from "../model/task-time.ts";
+import { failedOn } from "../model/task-markers.ts";
+import { creationTime } from "../model/task-time.ts";
 import { replaceAfterMsOf } from "../records/task-liveness.ts";
 import type { ReadView } from "../store/types.ts";
-import { findLastPlaced, findSlotTasks } from "./slot-history.ts";
 
 /** A restart or an upgrade of Docker must not separate a task from its volumes. */
 const dataWaitMs: Millis = 2 * 60_000;
@@ -37,7 +34,7 @@ export function findUnfitWait(
   dataNode: Node | undefined,
   now: Millis,
 ): UnfitWait | undefined {
-  const node = dataNode ?? view.get("node", findLastPlaced(task, view)?.nodeId ?? "");
+  const node = dataNode ?? view.get("node", failedOn(task) ?? "");
   if (node === undefined || node.spec.availability === "DRAIN") return undefined;
   const hasData = dataNode !== undefined;
   const wait = (obstacle: string, until?: Millis): UnfitWait => ({
@@ -62,34 +59,10 @@ export function findUnfitWait(
     const isPaused = node.spec.availability === "PAUSE";
     return hasData && hasWaited && isPaused ? wait(repairObstacle) : undefined;
   }
-  const diedAt = findTimeOfDeath(view, task, node);
   // Only a failover justifies a start without the data. An update does not, and need not wait otherwise.
-  if (diedAt === undefined) return hasData ? wait(unfitObstacle) : undefined;
+  if (failedOn(task) !== node.id) return hasData ? wait(unfitObstacle) : undefined;
   const waitMs = Math.max(replaceAfterMsOf(view, task), hasData ? findDataWaitMs(node) : 0);
-  return waitFrom(diedAt, waitMs);
-}
-
-/** Returns when the leader learned that the slot's last running task on the node had ended without being told to. */
-function findTimeOfDeath(view: ReadView, task: Task, { id }: Node): Millis | undefined {
-  const hasRun = ({ status }: Task): boolean =>
-    status.state === "RUNNING" || (isTerminal(status.state) && !hasFailedToStart(status));
-  const ran = findSlotTasks(task, view).filter((other) => other.nodeId === id && hasRun(other));
-  // A replacement that was withdrawn before its start has the same version. An update has another one.
-  const last = ran
-    .filter((other) => !wasStopped(other) || !isEqual(other.spec, task.spec))
-    .sort(compareByCreation)
-    .at(-1);
-  if (
-    last === undefined ||
-    wasStopped(last) ||
-    !ran.every(({ status }) => isTerminal(status.state))
-  )
-    return undefined;
-  return toMs(last.meta.updatedAt);
-}
-
-function wasStopped({ status }: Task): boolean {
-  return status.state === "SHUTDOWN" && !isHostFailure(status);
+  return waitFrom(creationTime(task), waitMs);
 }
 
 /** The data on a full disk is intact, and is often what has filled it. */

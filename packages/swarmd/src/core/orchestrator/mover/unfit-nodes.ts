@@ -56,10 +56,10 @@ export class UnfitNodes {
     const service = task && transaction.get("service", task.serviceId);
     if (task === undefined || service === undefined || !isWaiting(task)) return;
     const { contact, isDisabled } = judgeFitness(transaction.get("node", task.nodeId));
-    // A global service's task would hold up an update, but must stay if the node would not get another one.
-    const mustStay =
-      service.spec.global !== undefined && !this.#restarts.shouldRestart(task, service);
-    if (!isDisabled || mustStay) return;
+    // Without a restart left, a global service's node would get no other task, and a starting replica could run twice.
+    const { global, replicated } = service.spec;
+    const isLast = global ?? (replicated && task.status.state === "STARTING");
+    if (!isDisabled || (isLast && !this.#restarts.shouldRestart(task, service))) return;
     // A silent node may have started the task. A replacement would skip the rest of a restart delay.
     const isDelayed = this.#restarts.isStartDelayed(taskId) && moveMarkerOf(task) !== "pull-first";
     if (contact !== "connected" || isDelayed) this.#deadlines.set(taskId, now + retryMs);

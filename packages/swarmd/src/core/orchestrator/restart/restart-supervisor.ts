@@ -21,7 +21,7 @@ import { fromTimestamp, type Millis } from "../../lib/time.ts";
 import { missedExitCode } from "../../model/missed-exit.ts";
 import { newTask } from "../../model/new-task.ts";
 import { wasRefusedByHost } from "../../model/start-failure.ts";
-import { withMoveMarker } from "../../model/task-markers.ts";
+import { withFailureOf, withMoveMarker } from "../../model/task-markers.ts";
 import { compareByCreation, creationTime } from "../../model/task-time.ts";
 import { findVersionFor } from "../../records/in-force.ts";
 import { changesReplaceAfter } from "../../records/slot-data.ts";
@@ -72,7 +72,7 @@ export class RestartSupervisor {
     // A move has already created the replacement.
     if (others.some((other) => isIncoming(other) && !isHeld(other))) return;
     const marker = inheritMarker(transaction, task, shutDownFailed(transaction, others));
-    const plain = this.newReadyTask(transaction, instance, service, now);
+    const plain = withFailureOf(task, this.newReadyTask(transaction, instance, service, now));
     const moved = marker === undefined ? plain : withMoveMarker(plain, marker);
     const version = findVersionFor(transaction, service, instance);
     const isCrash = !endedWhileLost && !isNodesFault(transaction, task);
