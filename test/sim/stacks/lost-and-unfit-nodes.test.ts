@@ -438,3 +438,56 @@ it.each([
   });
   expect(swarm.places()).toBe(places);
 });
+
+it.each([
+  [4, "a"],
+  [6, "b"],
+])("after a power failure of all hosts, the data's host is %i minutes late", (minutes, nodeId) => {
+  const swarm = new Swarm();
+  swarm.create("db", { container: volume });
+  swarm.create("web", { replicas: 2 });
+  swarm.cut(workers, 0);
+  for (const id of workers) swarm.agent(id).loseAll();
+  swarm.world.changeLeader();
+  swarm.cut(["a"], minutes * minute);
+  swarm.cut([], minute);
+  const { id } = swarm.service("db");
+  expect(swarm.running().filter(({ serviceId }) => serviceId === id)).toMatchObject([{ nodeId }]);
+});
+
+describe.each([
+  ["5m", 1],
+  ["never", 0],
+])("replace-after %s", (after, replacements) => {
+  it("still holds when the unfit node goes down", () => {
+    const swarm = new Swarm();
+    swarm.create("web", { policies: { "replace-after": after } });
+    swarm.setFaults("a", "engine-stopped");
+    swarm.agent("a").loseAll();
+    swarm.world.advance(10 * second);
+    swarm.cut(["a"], 4 * minute);
+    expect(swarm.places()).toBe("");
+    swarm.world.advance(2 * minute);
+    expect(swarm.places()).toHaveLength(replacements);
+  });
+
+  it("keeps the next run of a cron job from overlapping a lost one", () => {
+    const swarm = new Swarm();
+    const nodeIds = new Set();
+    swarm.create("report", {
+      replicas: 0,
+      policies: { cron: "* * * * *", "replace-after": after },
+      task: { restart: { condition: "NONE" } },
+    });
+    for (const id of workers)
+      swarm.agent(id).enter = (_, state) => {
+        if (state !== "RUNNING") return;
+        swarm.agent(id).isCutOff = id === "a";
+        nodeIds.add(id);
+      };
+    swarm.world.advance(5 * minute);
+    expect([...nodeIds]).toEqual(["a"]);
+    swarm.world.advance(3 * minute);
+    expect(nodeIds.size).toBe(1 + replacements);
+  });
+});

@@ -75,16 +75,17 @@ export function isAwaitingLostNode({ status }: Task): boolean {
 }
 
 export const unfitObstacle = "it is unfit";
+const unfitWaitPattern = new RegExp(`: (?:${unfitObstacle}|${lostNodeObstacles.down}(?=,))`);
 
-export function formatUnfitUntil(time: Timestamp): string {
-  return `${unfitObstacle}, so the task starts elsewhere at ${formatTime({ ...time, nanos: 0 }, "T", "Z")}`;
+export function formatUnfitUntil(time: Timestamp, obstacle: string = unfitObstacle): string {
+  return `${obstacle}, so the task starts elsewhere at ${formatTime({ ...time, nanos: 0 }, "T", "Z")}`;
 }
 
-/** Returns undefined unless the task is waiting for an unfit node. */
+/** Returns undefined unless the task is waiting for an unfit node, or for a limited time for one that is down. */
 export function readUnfitWait(
   task: Task,
 ): { readonly name: string; readonly hasData: boolean; readonly isLimited: boolean } | undefined {
-  const [head = "", limit] = task.status.err.split(`: ${unfitObstacle}`);
+  const [head = "", limit] = task.status.err.split(unfitWaitPattern);
   if (!isAwaitingNode(task) || limit === undefined) return undefined;
   const [name = "", data] = head.slice(awaitedNodePrefix.length).split(", ");
   return { name, hasData: data !== undefined, isLimited: limit !== "" };

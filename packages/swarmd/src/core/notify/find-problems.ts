@@ -98,7 +98,7 @@ export class ProblemFinder {
     const undecided: Verdicts = Object.fromEntries(
       [warning, ...faultKeys, ...(isConnected ? [] : [lost])].map((key) => [key, "undecided"]),
     );
-    if (problem?.severity !== "error") {
+    if (problem?.severity !== "error" || (contact === "reconnecting" && fault !== undefined)) {
       // Every node reconnects after a leader election, and one that was drained first is down for maintenance.
       return isPendingNode(node) ? { [warning]: problem } : undecided;
     }

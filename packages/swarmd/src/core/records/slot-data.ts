@@ -10,7 +10,13 @@ import {
   slotKey,
   slotRecords,
 } from "@swarmkit/spec/local-data";
-import { type Labeled, replaceAfterPolicy, stickyVolumesPolicy } from "@swarmkit/spec/policies";
+import {
+  type Labeled,
+  readPolicy,
+  replaceAfterPolicy,
+  stickyVolumesPolicy,
+} from "@swarmkit/spec/policies";
+import { isCronJob, ownerIdOf } from "@swarmkit/spec/releases";
 import { findCluster } from "../store/find-cluster.ts";
 import type { ReadView, StoreEvent, WriteTransaction } from "../store/types.ts";
 import { findVersionFor, inForce, listVersions } from "./in-force.ts";
@@ -40,6 +46,9 @@ export function isSticky(view: ReadView, service: Service): boolean {
 }
 
 export function findReplaceAfterMs(view: ReadView, service: Service): number {
+  const owner = view.get("service", ownerIdOf(service.spec) ?? "");
+  if (owner !== undefined && isCronJob(owner.spec))
+    return readPolicy(replaceAfterPolicy, owner.spec);
   return isSticky(view, service)
     ? Number.POSITIVE_INFINITY
     : replaceAfterMs(inForce(view, service).spec);

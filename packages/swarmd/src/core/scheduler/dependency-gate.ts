@@ -36,13 +36,13 @@ export class DependencyGate {
   /** For each service, the held services to reevaluate when one of its tasks changes. */
   readonly #followers = new Map<string, Set<string>>();
   readonly #unjudged = new Set<string>();
-  readonly #failovers = new Failovers();
+  readonly failovers: Failovers = new Failovers();
   #begunAt: Millis = Number.NEGATIVE_INFINITY;
 
   /** Called when leadership starts. Earlier status reports are treated as possibly stale. */
   begin(view: ReadView, now: Millis): void {
     this.#begunAt = now;
-    this.#failovers.begin(view, now);
+    this.failovers.begin(view, now);
   }
 
   /** Holds a task until `review` releases it. Returns false if its service has no dependencies. */
@@ -79,7 +79,7 @@ export class DependencyGate {
   /** Marks the held services that the event may affect. */
   observe(event: StoreEvent, view: ReadView, now: Millis): void {
     const { table, object } = event;
-    if (table === "node") this.#failovers.observe(event, view, this.#countsFrom(view, now), now);
+    if (table === "node") this.failovers.observe(event, view, this.#countsFrom(view, now), now);
     if (this.#held.size === 0) return;
     if (table === "task") {
       for (const id of this.#followers.get(object.serviceId) ?? []) this.#unjudged.add(id);
@@ -125,7 +125,7 @@ export class DependencyGate {
     for (const taskId of held.taskIds) {
       if (opensAt <= now) break;
       const task = store.get("task", taskId);
-      if (task !== undefined) opensAt = Math.min(opensAt, this.#failovers.opensAt(task, store));
+      if (task !== undefined) opensAt = Math.min(opensAt, this.failovers.opensAt(task, store));
     }
     // Release the tasks of a removed service, which are about to be deleted.
     if (verdict === undefined || opensAt <= now) {

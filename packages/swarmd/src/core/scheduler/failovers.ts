@@ -1,6 +1,6 @@
 // Decides when the replacement of a task that lost its node may start although its dependencies are not ready. That is
 // at once, unless the whole swarm is recovering from an outage. Hosts boot at different speeds, and the tasks of the
-// slower ones must not overtake their dependencies.
+// slower ones must not overtake their dependencies, or leave their volumes.
 import type { Node, Task } from "@swarmkit/proto/types";
 import { isTerminal } from "@swarmkit/spec";
 import { judgeFitness } from "@swarmkit/spec/fitness";
@@ -52,7 +52,12 @@ export class Failovers {
     if (lost === undefined) return Number.POSITIVE_INFINITY;
     const node = view.get("node", lost.nodeId);
     if (node !== undefined && !isEvicting(node)) return Number.POSITIVE_INFINITY;
-    return this.#lateIds.has(lost.nodeId) ? this.#recoveryEndsAt : Number.NEGATIVE_INFINITY;
+    return this.awaitedUntil(lost.nodeId);
+  }
+
+  /** Returns the time until which the node may still be booting. */
+  awaitedUntil(nodeId: string): Millis {
+    return this.#lateIds.has(nodeId) ? this.#recoveryEndsAt : Number.NEGATIVE_INFINITY;
   }
 
   #noteLate(nodeId: string): void {

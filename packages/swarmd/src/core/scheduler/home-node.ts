@@ -36,7 +36,7 @@ import { explainFailures, type Filter, judge } from "./filter.ts";
 import type { NodeInfo } from "./node-info.ts";
 import type { NodeSet } from "./node-set.ts";
 import { findSharedNode } from "./shared-place.ts";
-import { findUnfitWait } from "./unfit-wait.ts";
+import { findUnfitWait, type WaitContext } from "./unfit-wait.ts";
 
 export type HomeDecision =
   | { readonly kind: "assign"; readonly node: NodeInfo }
@@ -68,7 +68,7 @@ export function chooseHome(
   locator: VolumeLocator,
   nodes: Pick<NodeSet, "get">,
   filters: readonly Filter[],
-  now: Millis,
+  context: WaitContext,
 ): HomeDecision {
   const { view } = locator;
   const service = findServiceOf(view, task);
@@ -86,7 +86,7 @@ export function chooseHome(
   const silent = isOpen ? findSilentNode(task, service, view) : undefined;
   if (silent !== undefined)
     return { kind: "wait", reason: formatAwaitedNode(hostOf(silent), false, reconnectingObstacle) };
-  if (home === undefined) return findUnfitWait(view, task, undefined, now) ?? anywhere;
+  if (home === undefined) return findUnfitWait(view, task, undefined, context) ?? anywhere;
   const wait = (obstacle: string): HomeDecision => {
     const name = node === undefined ? home.hostname : hostOf(node.node);
     return { kind: "wait", reason: formatAwaitedNode(name, home.hasData, obstacle) };
@@ -105,7 +105,7 @@ export function chooseHome(
   const isTransient =
     mayReturn(node.node) || (user !== undefined && node.node.status.state !== "DOWN");
   if (home.isRequired || isTransient) return wait(obstacle);
-  return findUnfitWait(view, task, home.hasData ? node.node : undefined, now) ?? anywhere;
+  return findUnfitWait(view, task, home.hasData ? node.node : undefined, context) ?? anywhere;
 }
 
 function findHome(task: Task, service: Service, locator: VolumeLocator): Home | undefined {

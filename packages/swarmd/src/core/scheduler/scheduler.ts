@@ -396,7 +396,8 @@ export class Scheduler implements Component {
 
   #chooseHome(task: Task, store: Batch, now: Millis): HomeDecision {
     const filters = this.#filtersForOne(task, store);
-    const decision = chooseHome(task, this.#locate(store), this.#nodes, filters, now);
+    const context = { failovers: this.#gate.failovers, now };
+    const decision = chooseHome(task, this.#locate(store), this.#nodes, filters, context);
     const followed = decision.kind === "anywhere" ? this.#findFollowed(task, store) : undefined;
     return followed === undefined ? decision : chooseFollowedNode(task, followed, filters, now);
   }

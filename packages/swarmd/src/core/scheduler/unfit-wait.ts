@@ -1,9 +1,10 @@
-// Decides how long a replacement waits for a node that cannot start tasks, before it goes to another one.
+// Decides how long a replacement waits for a node that is down or cannot start tasks, before it goes to another one.
 import type { Node, Task } from "@swarmkit/proto/types";
 import { hostFaultsOf, judgeFitness } from "@swarmkit/spec/fitness";
 import {
   formatAwaitedNode,
   formatUnfitUntil,
+  lostNodeObstacles,
   pressuresOf,
   readUnfitWait,
   unfitObstacle,
@@ -15,6 +16,7 @@ import { failedOn } from "../model/task-markers.ts";
 import { creationTime } from "../model/task-time.ts";
 import { replaceAfterMsOf } from "../records/task-liveness.ts";
 import type { ReadView } from "../store/types.ts";
+import type { Failovers } from "./failovers.ts";
 
 /** A restart or an upgrade of Docker must not separate a task from its volumes. */
 const dataWaitMs: Millis = 2 * 60_000;
@@ -27,12 +29,17 @@ export interface UnfitWait {
   readonly until: Millis | undefined;
 }
 
+export interface WaitContext {
+  readonly failovers: Pick<Failovers, "awaitedUntil">;
+  readonly now: Millis;
+}
+
 /** The task waits for `dataNode`, which has its volumes, or else for the node on which its predecessor died. */
 export function findUnfitWait(
   view: ReadView,
   task: Task,
   dataNode: Node | undefined,
-  now: Millis,
+  { failovers, now }: WaitContext,
 ): UnfitWait | undefined {
   const node = dataNode ?? view.get("node", failedOn(task) ?? "");
   if (node === undefined || node.spec.availability === "DRAIN") return undefined;
@@ -43,15 +50,21 @@ export function findUnfitWait(
     until,
   });
   const { contact, isDisabled } = judgeFitness(node);
-  const waitFrom = (since: Millis, waitMs: Millis): UnfitWait | undefined => {
-    const until = Math.min(since, now) + waitMs;
-    if (!Number.isFinite(until)) return wait(unfitObstacle);
-    return until > now ? wait(formatUnfitUntil(toTimestamp(since + waitMs)), until) : undefined;
+  const obstacle = contact === "down" ? lostNodeObstacles.down : unfitObstacle;
+  const waitUntil = (until: Millis): UnfitWait | undefined => {
+    if (until === Number.POSITIVE_INFINITY) return wait(obstacle);
+    return until > now ? wait(formatUnfitUntil(toTimestamp(until), obstacle), until) : undefined;
   };
+  const isFailover = failedOn(task) === node.id;
+  const replaceAfterMs = isFailover ? replaceAfterMsOf(view, task) : 0;
+  // Another leader's clock may have been ahead, which must not turn no wait into one.
+  const endOf = (since: Millis, waitMs: Millis): Millis => (waitMs > 0 ? since + waitMs : now);
   if (contact === "down") {
     // A node that was unfit is probably being rebooted for its repair.
     const wasUnfit = hostFaultsOf(node.description?.engine).length > 0;
-    return hasData && wasUnfit ? waitFrom(downSince(node), dataWaitMs) : undefined;
+    const waitMs = Math.max(replaceAfterMs, hasData && wasUnfit ? dataWaitMs : 0);
+    const until = endOf(downSince(node), waitMs);
+    return waitUntil(hasData ? Math.max(until, failovers.awaitedUntil(node.id)) : until);
   }
   if (!isDisabled) {
     // A user who pauses a node to repair it has not given up its data.
@@ -60,9 +73,9 @@ export function findUnfitWait(
     return hasData && hasWaited && isPaused ? wait(repairObstacle) : undefined;
   }
   // Only a failover justifies a start without the data. An update does not, and need not wait otherwise.
-  if (failedOn(task) !== node.id) return hasData ? wait(unfitObstacle) : undefined;
-  const waitMs = Math.max(replaceAfterMsOf(view, task), hasData ? findDataWaitMs(node) : 0);
-  return waitFrom(creationTime(task), waitMs);
+  if (!isFailover) return hasData ? wait(unfitObstacle) : undefined;
+  const waitMs = Math.max(replaceAfterMs, hasData ? findDataWaitMs(node) : 0);
+  return waitUntil(endOf(creationTime(task), waitMs));
 }
 
 /** The data on a full disk is intact, and is often what has filled it. */

@@ -8,6 +8,7 @@ import { downSince } from "../../model/down-since.ts";
 import { changesReplaceAfter, findReplaceAfterMs } from "../../records/slot-data.ts";
 import type { Batch, ReadView, StoreEvent } from "../../store/types.ts";
 import type { RestartSupervisor } from "../restart/restart-supervisor.ts";
+import { isDone } from "../task-health.ts";
 
 export class LostNodes {
   readonly #restarts: RestartSupervisor;
@@ -45,7 +46,7 @@ export class LostNodes {
     let nextAt = Number.POSITIVE_INFINITY;
     for (const task of store.find("task", { by: "node", nodeId: node.id }).filter(isWanted)) {
       const service = store.get("service", task.serviceId);
-      if (service?.spec.replicated === undefined) continue;
+      if (service === undefined || service.spec.global !== undefined || isDone(task)) continue;
       const dueAt = Math.min(now, downSince(node)) + findReplaceAfterMs(store, service);
       if (dueAt > now) nextAt = Math.min(nextAt, dueAt);
       else store.update((transaction) => this.#restarts.restart(transaction, task, service, now));
