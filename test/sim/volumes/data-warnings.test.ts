@@ -24,4 +24,5 @@ test("commands warn before they separate a task from its data", async () => {
   ).toContain(loss);
   await world.do("service scale db=1");
   expect(await warn("node update h1 --label-rm k")).toContain(loss);
+  expect(await warn("node rm --force h2")).toContain("h2 still has local volumes (data)");
 });

@@ -1,4 +1,4 @@
-// Warns about the local data that a drain leaves on a node.
+// Warns about the local data that a drain or a removal leaves on a node.
 
 import { listRecords } from "@swarmkit/proto/records";
 import type { Node, Task } from "@swarmkit/proto/types";
@@ -18,6 +18,8 @@ import { checkImageVolumes } from "../task/check-image-volumes.ts";
 import { warnOfContainers } from "../task/warn-of-containers.ts";
 import { loadVolumeIndex, type SwarmVolumes } from "../volume/volume-index.ts";
 
+const dispensable: readonly string[] = ["outdated", "incoming", "missing", "remote"];
+
 export async function warnOfLocalData(
   context: CommandContext,
   node: Node,
@@ -31,6 +33,21 @@ export async function warnOfLocalData(
   const wanted = tasks.filter((task) => isWanted(task) && task.spec.container?.mounts.length);
   const warnings = await (movesVolumes ? findUnmoved : findSeparated)(context, node, wanted);
   for (const warning of warnings) context.tell(`Warning: ${warning}\n`);
+}
+
+/** Includes the tasks that have died there, whose replacements may be waiting for the node. */
+export async function findStrandedVolumes(
+  { client }: CommandContext,
+  node: Node,
+): Promise<readonly string[]> {
+  const { tasks } = await client.call("ListTasks", { filters: { nodeIds: [node.id] } });
+  const used = new Set(tasks.flatMap(listVolumeMounts).map(({ name }) => name));
+  if (used.size === 0) return [];
+  const { index } = await loadVolumeIndex(client);
+  return index.all
+    .filter((copy) => copy.nodeId === node.id && used.has(copy.name))
+    .filter((copy) => !dispensable.includes(index.statusOf(copy)))
+    .map(({ name }) => name);
 }
 
 async function findSeparated(
@@ -102,7 +119,7 @@ function findUnclaimed(
     .filter(
       (copy) => copy.nodeId === node.id && !moved.has(copy.name) && !reported.includes(copy.writer),
     )
-    .filter((copy) => !["outdated", "incoming", "missing", "remote"].includes(index.statusOf(copy)))
+    .filter((copy) => !dispensable.includes(index.statusOf(copy)))
     .map(({ name }) => name);
   const global = tasks.filter(({ slot }) => slot === 0).flatMap(({ spec }) => localVolumesOf(spec));
   return [...new Set([...names, ...global.filter((name) => !moved.has(name))])].map(
