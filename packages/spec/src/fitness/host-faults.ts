@@ -11,6 +11,7 @@ export const hostFaultKinds = [
   "firewall-rules",
   "starts-failing",
   "data-path",
+  "unstable",
 ] as const;
 
 export type HostFaultKind = (typeof hostFaultKinds)[number];

@@ -57,7 +57,7 @@ export function judgeFitness(node: Node | undefined): Fitness {
     fault: disabling ?? faults[0],
     isDisabled: disabling !== undefined,
     placement: isClosed ? "closed" : faults.length > 0 ? "last-resort" : "open",
-    routing: faults.every(isDisabling) ? "open" : "last-resort",
+    routing: faults.some(isNetworkFault) ? "last-resort" : "open",
     isCounted: !isEngineUnobserved(engine),
   };
   verdicts.set(node, fitness);
@@ -70,8 +70,12 @@ export function takesTasks(node: Node): boolean {
 }
 
 /** Tasks still start with a network fault. One firewall change can affect every node, and must not close them all. */
-export function isDisabling({ kind }: HostFault): boolean {
-  return kind !== "data-path" && kind !== "firewall-rules";
+export function isDisabling(fault: HostFault): boolean {
+  return fault.kind !== "unstable" && !isNetworkFault(fault);
+}
+
+function isNetworkFault({ kind }: HostFault): boolean {
+  return kind === "data-path" || kind === "firewall-rules";
 }
 
 function contactOf({ status: { message, state } }: Node): Fitness["contact"] {

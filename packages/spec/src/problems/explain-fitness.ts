@@ -69,6 +69,12 @@ function describeFault({ detail, kind }: HostFault, name: string): FaultExplanat
         why: `Docker's firewall rules are missing on ${name}, which breaks outbound connections and host-mode ports`,
         remedy: `restart Docker on ${name} ('systemctl restart docker'), which recreates them`,
       };
+    case "unstable":
+      return {
+        summary: "keeps failing",
+        why: `${name} works now, but its engine or disk has failed repeatedly`,
+        remedy: `wait a minute if you have repaired it, or check the logs on ${name} ('journalctl -u swarmd -u docker')`,
+      };
     case "data-path":
       return {
         summary: "is cut off from the overlay networks",

@@ -1,4 +1,4 @@
-import { type HostFault, hostFaultKinds } from "@swarmkit/spec/fitness";
+import { hostFaultKinds, isDisabling } from "@swarmkit/spec/fitness";
 import { expect, test } from "vitest";
 import { createPrng } from "../lib/prng.ts";
 import { FaultHolds, faultHolds, faultMemoryMs } from "./fault-holds.ts";
@@ -22,22 +22,18 @@ test.each([1, 2, 3, 5, 8, 13])(
   "random faults are reported at once, clear, and do not flap (seed %i)",
   (seed) => {
     const [random, holds] = [createPrng(seed), new FaultHolds()];
-    const seenAt = new Map<string, number>();
-    const episodes = new Set<HostFault>();
     const durationMs = 1_200_000;
+    const kind = hostFaultKinds[seed % 7];
+    let [seenAt, wasFit, episodes] = [-Infinity, true, 0];
     for (let now = 0; now < durationMs; now += 1000) {
-      const kinds = hostFaultKinds.filter(() => random() < 0.5 / seed ** 2);
-      for (const kind of kinds) seenAt.set(kind, now);
-      const reported = holds.update(
-        kinds.map((kind) => ({ kind, detail: `${now}` })),
-        now,
-      );
-      expect(reported.map(({ kind }) => kind)).toEqual(expect.arrayContaining(kinds));
-      for (const fault of reported) {
-        expect(now - Number(seenAt.get(fault.kind))).toBeLessThanOrEqual(faultHolds.maxMs);
-        episodes.add(fault);
-      }
+      if (random() < 0.5 / seed ** 2) seenAt = now;
+      const reported = holds.update(seenAt === now ? [{ kind, detail: `${now}` }] : [], now);
+      if (seenAt === now) expect(reported).toMatchObject([{ kind }]);
+      for (const fault of reported)
+        expect(now - seenAt).toBeLessThanOrEqual(isDisabling(fault) ? 2000 : faultHolds.maxMs);
+      if (wasFit && reported.length > 0) episodes += 1;
+      wasFit = reported.length === 0;
     }
-    expect(episodes.size / hostFaultKinds.length).toBeLessThan(4 + durationMs / faultHolds.maxMs);
+    expect(episodes).toBeLessThan(4 + durationMs / faultHolds.maxMs);
   },
 );
