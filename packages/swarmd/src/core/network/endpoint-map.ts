@@ -12,6 +12,20 @@ import { EndpointSources } from "./endpoint-sources.ts";
 import type { EngineRecords } from "./engine-endpoints.ts";
 import { RecordIndex } from "./record-index.ts";
 
+function isActive({ state }: CarriedEndpoint): boolean {
+  return state === "ACTIVE";
+}
+
+/** Whether a balancer may choose the task. */
+export function mayServe(endpoint: CarriedEndpoint): boolean {
+  return isActive(endpoint) || endpoint.lastResort;
+}
+
+/** Chooses among the tasks of a service that this node can reach. Those on unfit nodes serve only if no others do. */
+export function chooseBackends(tasks: readonly CarriedEndpoint[]): readonly CarriedEndpoint[] {
+  return tasks.filter(tasks.some(isActive) ? isActive : mayServe);
+}
+
 export class EndpointMap {
   readonly #sources = new EndpointSources({
     endpoint: (id, record) => this.#setEndpoint(id, record),
@@ -105,12 +119,13 @@ export class EndpointMap {
   /** Returns the tasks that get new connections. This node may be mistaken, so it never avoids all of them. */
   backendsOf(networkId: string, serviceId: string): readonly CarriedEndpoint[] {
     const tasks = this.tasksOfService(networkId, serviceId);
-    const active = tasks.filter(({ state }) => state === "ACTIVE");
-    if (this.#avoided.size === 0) return active;
-    const isUsable = ({ nodeId, taskId }: CarriedEndpoint): boolean =>
-      !this.#avoided.has(nodeId) && !this.#avoided.has(taskId);
-    const choices = [active, tasks.filter(({ lastResort }) => lastResort)];
-    return choices.find((choice) => choice.some(isUsable))?.filter(isUsable) ?? active;
+    if (this.#avoided.size === 0) return tasks.filter(isActive);
+    const usable = chooseBackends(
+      tasks.filter(
+        ({ nodeId, taskId }) => !this.#avoided.has(nodeId) && !this.#avoided.has(taskId),
+      ),
+    );
+    return usable.length > 0 ? usable : tasks.filter(isActive);
   }
 
   /** Records what this node has seen of a node or a task. Returns true if that is a change. */

@@ -4,7 +4,7 @@
 import type { CarriedEndpoint, CarriedNetwork } from "@swarmkit/proto/types";
 import { parseIpv4, parseSubnet } from "@swarmkit/spec";
 import { bare, macOf } from "./addresses.ts";
-import type { EndpointMap } from "./endpoint-map.ts";
+import { type EndpointMap, mayServe } from "./endpoint-map.ts";
 import { interfaceOf } from "./network-plan.ts";
 
 /** Facts that the node discovers locally. */
@@ -90,7 +90,7 @@ export function meshBackendIds(map: EndpointMap, nodeId: string): readonly strin
   return [...map.networks.values()]
     .filter(({ ingress }) => ingress)
     .flatMap(({ id }) => map.endpointsOf(id))
-    .filter((endpoint) => endpoint.nodeId === nodeId && endpoint.state === "ACTIVE")
+    .filter((endpoint) => endpoint.nodeId === nodeId && mayServe(endpoint))
     .map(({ taskId }) => taskId);
 }
 

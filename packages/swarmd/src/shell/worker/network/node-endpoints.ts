@@ -4,7 +4,7 @@ import type { Node, Task } from "@swarmkit/proto/types";
 import { isTerminal } from "@swarmkit/spec";
 import { isUnhealthy } from "@swarmkit/spec/health";
 import { chosenDataPathOf, defaultPort } from "@swarmkit/spec/overlay";
-import { EndpointMap } from "../../../core/network/endpoint-map.ts";
+import { EndpointMap, mayServe } from "../../../core/network/endpoint-map.ts";
 import type { NetworkPlan } from "../../../core/network/network-plan.ts";
 import { NetworkPlanner } from "../../../core/network/network-planner.ts";
 import type { Clock } from "../../base/clock.ts";
@@ -101,7 +101,7 @@ export class NodeEndpoints {
     this.#own.taskChanged(task);
     // Without a leader, nothing else takes a dead task out of this node's balancers.
     const isDead = isTerminal(task.status.state) || isUnhealthy(task.status);
-    const isRouted = this.map.endpointsOfTask(task.id).some(({ state }) => state === "ACTIVE");
+    const isRouted = this.map.endpointsOfTask(task.id).some(mayServe);
     this.avoid(task.id, isDead && isRouted);
   }
 

@@ -19,7 +19,7 @@ import { withFailover } from "../../../../core/gateway/proxy-failover.ts";
 import type { Millis } from "../../../../core/lib/time.ts";
 import { bare } from "../../../../core/network/addresses.ts";
 import { chooseResponders } from "../../../../core/network/challenge-responders.ts";
-import type { EndpointMap } from "../../../../core/network/endpoint-map.ts";
+import { chooseBackends, type EndpointMap } from "../../../../core/network/endpoint-map.ts";
 import type { NetworkPlan } from "../../../../core/network/network-plan.ts";
 import { findTargets } from "../../../../core/network/task-targets.ts";
 import type { CancelTimer, Clock } from "../../../base/clock.ts";
@@ -235,9 +235,7 @@ export class NodeGateway {
     this.#fallback ??= createFallback();
     const backendsOf = ({ serviceId, ...route }: GatewayRoute): readonly Backend[] => {
       const tasks = this.#options.map.tasksOfService(networkId, serviceId);
-      const active = tasks.filter(
-        ({ nodeId, state }) => state === "ACTIVE" && !this.#lostNodes.has(nodeId),
-      );
+      const active = chooseBackends(tasks.filter(({ nodeId }) => !this.#lostNodes.has(nodeId)));
       return weighBackends(
         findTargets(active, routeKey(route), route.port).map(({ endpoint, port }) => ({
           address: bare(endpoint.address),
