@@ -88,7 +88,8 @@ export class TaskCheck {
       if (other.stop !== undefined && this.#isOverdue(other.stop, task)) continue;
       // A reinstated task has been running all along, and its replacement is withdrawn before it is known to run.
       const isWithdrawn = other.stop !== undefined && status.state !== "RUNNING";
-      if (task.status.state === "RUNNING" && isWithdrawn) continue;
+      const mayOverlap = task.jobIteration === undefined && task.volumes.length === 0;
+      if (task.status.state === "RUNNING" && isWithdrawn && mayOverlap) continue;
       const message = `task ${task.id} is told to run beside ${id} at ${key}`;
       throw new Violation("one task at a place", message);
     }
