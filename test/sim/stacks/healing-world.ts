@@ -157,6 +157,13 @@ export class Swarm {
     });
   }
 
+  setAvailability(id, availability) {
+    this.write((tx) => {
+      const node = tx.get("node", id);
+      return tx.update("node", { ...node, spec: { ...node.spec, availability } });
+    });
+  }
+
   setFaults(id, ...kinds) {
     this.describe(id, (engine) =>
       withHostFaults(

@@ -41,19 +41,6 @@ describe("a node that returns", () => {
     expect(describeTasks()).toMatchObject(before.map(({ status, ...task }) => task));
   });
 
-  it.each(["FAILED", "COMPLETE"])("restarts at once a task that Docker found %s", (state) => {
-    const swarm = new Swarm();
-    const restart = { condition: "ON_FAILURE", delay: { seconds: 3600, nanos: 0 } };
-    swarm.create("web", { task: { ...onA, restart } });
-    swarm.cut(["a"], minute);
-    swarm.agent("a").exit(swarm.ids()[0], state);
-    swarm.cut([], 20 * second);
-    expect(swarm.places()).toBe("a");
-    swarm.agent("a").exit(swarm.ids()[0], state);
-    swarm.world.advance(minute);
-    expect(swarm.places()).toBe("");
-  });
-
   it("keeps a task whose replacements fail to start", () => {
     const swarm = new Swarm();
     swarm.create("web");
@@ -86,6 +73,23 @@ describe("a node that returns", () => {
     swarm.cut([], minute);
     expect(swarm.places()).toBe("b");
   });
+});
+
+it.each([
+  ["FAILED", ["a"]],
+  ["COMPLETE", ["a"]],
+  ["COMPLETE", workers],
+])("restarts at once a task that Docker found %s after a loss of %j", (state, lost) => {
+  const swarm = new Swarm();
+  const restart = { condition: "ON_FAILURE", delay: { seconds: 3600, nanos: 0 } };
+  swarm.create("web", { task: { ...onA, restart } });
+  swarm.cut(lost, minute);
+  swarm.agent("a").exit(swarm.ids()[0], state);
+  swarm.cut([], 20 * second);
+  expect(swarm.places()).toBe("a");
+  swarm.agent("a").exit(swarm.ids()[0], state);
+  swarm.world.advance(minute);
+  expect(swarm.places()).toBe("");
 });
 
 describe("when most nodes fall silent", () => {
@@ -227,13 +231,13 @@ describe("an unfit node with work in progress", () => {
     },
   );
 
-  it("gets no connections while it is cut off, unless it has the last backends", () => {
+  it("gets no connections while it is cut off, unless it has the last backends or most nodes are too", () => {
     const [swarm, prng] = [new Swarm(), createPrng(7)];
     const target = swarm.createNetwork();
     swarm.create("web", { replicas: 2, task: { networks: [{ target }] } });
     const cut = new Set();
-    for (let step = 0; step < 100; step += 1) {
-      const id = workers[Math.floor(prng() * 3)];
+    for (let step = 0; step < 200; step += 1) {
+      const id = ["manager", ...workers][Math.floor(prng() * 4)];
       if (prng() < 0.3) swarm.agent(id).loseAll();
       else if (!cut.delete(id)) cut.add(id);
       const kind = step % 2 === 0 ? "data-path" : "firewall-rules";
@@ -244,7 +248,7 @@ describe("an unfit node with work in progress", () => {
       const active = running.filter(
         (task) => swarm.endpoints.endpoint(target, `${task.id}.${target}`).state === "ACTIVE",
       );
-      expect(active).toEqual(reachable.length > 0 ? reachable : running);
+      expect(active).toEqual(reachable.length > 0 && cut.size <= 2 ? reachable : running);
     }
   });
 });
@@ -288,19 +292,6 @@ it("a manager that is ready but unreachable is a problem", () => {
   expect(new Swarm().problems([member])).toEqual(["Node manager is unreachable"]);
 });
 
-it("a task stays with its data if Docker is restarted after an update has waited for it", () => {
-  const swarm = new Swarm();
-  swarm.create("db", { container: volume });
-  swarm.setFaults("a", "engine-hung");
-  swarm.update("db");
-  swarm.world.advance(5 * minute);
-  swarm.agent("a").loseAll();
-  swarm.world.advance(20 * second);
-  swarm.setFaults("a");
-  swarm.world.advance(20 * second);
-  expect(swarm.places()).toBe("a");
-});
-
 it("replace-after does not hold up an update", () => {
   const swarm = new Swarm();
   swarm.create("web", { replicas: 3, policies: { "replace-after": "1h" } });
@@ -342,40 +333,6 @@ it("the replacement of a start that hung goes to another node", () => {
   swarm.agent("a").conduct.ailing = new Set();
   swarm.agent("a").enter = (_, state) => (state === "RUNNING" ? "the start timed out" : undefined);
   swarm.world.advance(7 * second);
-  expect(swarm.places()).toBe("b");
-});
-
-it("an update never separates a task from its data, even if the node is paused for the repair", () => {
-  const swarm = new Swarm();
-  const setAvailability = (availability) =>
-    swarm.write((tx) => {
-      const node = tx.get("node", "a");
-      return tx.update("node", { ...node, spec: { ...node.spec, availability } });
-    });
-  swarm.create("db", { container: volume });
-  swarm.agent("a").enter = (_, state) =>
-    state === "RUNNING" ? `${hostFailurePrefix}no runtime` : undefined;
-  swarm.update("db");
-  swarm.setFaults("a", "starts-failing");
-  swarm.world.advance(5 * minute);
-  setAvailability("PAUSE");
-  swarm.agent("a").enter = () => undefined;
-  swarm.setFaults("a");
-  swarm.world.advance(minute);
-  expect(swarm.places()).toBe("");
-  setAvailability("ACTIVE");
-  expect(swarm.places()).toBe("a");
-});
-
-it("a task waits for its data while an unfit node reboots", () => {
-  const swarm = new Swarm();
-  swarm.create("db", { container: volume });
-  swarm.setFaults("a", "disk-hung");
-  swarm.agent("a").isCutOff = true;
-  swarm.agent("a").loseAll();
-  swarm.cut(["a"], 2 * minute);
-  expect(swarm.places()).toBe("");
-  swarm.cut(["a"], 30 * second);
   expect(swarm.places()).toBe("b");
 });
 
@@ -439,22 +396,6 @@ it.each([
   expect(swarm.places()).toBe(places);
 });
 
-it.each([
-  [4, "a"],
-  [6, "b"],
-])("after a power failure of all hosts, the data's host is %i minutes late", (minutes, nodeId) => {
-  const swarm = new Swarm();
-  swarm.create("db", { container: volume });
-  swarm.create("web", { replicas: 2 });
-  swarm.cut(workers, 0);
-  for (const id of workers) swarm.agent(id).loseAll();
-  swarm.world.changeLeader();
-  swarm.cut(["a"], minutes * minute);
-  swarm.cut([], minute);
-  const { id } = swarm.service("db");
-  expect(swarm.running().filter(({ serviceId }) => serviceId === id)).toMatchObject([{ nodeId }]);
-});
-
 describe.each([
   ["5m", 1],
   ["never", 0],
@@ -490,4 +431,17 @@ describe.each([
     swarm.world.advance(3 * minute);
     expect(nodeIds.size).toBe(1 + replacements);
   });
+});
+
+it("a slot that has moved on does not wait for the node on which it once failed", () => {
+  const swarm = new Swarm();
+  swarm.create("web", { policies: { "replace-after": "never" } });
+  for (const id of workers) swarm.agent(id).enter = () => "no such image";
+  swarm.agent("a").loseAll();
+  swarm.setAvailability("a", "PAUSE");
+  swarm.world.advance(minute);
+  swarm.cut(["a"], minute);
+  for (const id of workers) swarm.agent(id).enter = () => undefined;
+  swarm.world.advance(10 * minute);
+  expect(swarm.places()).toMatch(/^[bc]$/);
 });

@@ -63,6 +63,7 @@ export {
   readAwaitedVolume,
   readUnfitWait,
   reconnectingObstacle,
+  repairObstacle,
   splitDataDoubt,
   unfitObstacle,
 } from "./task-moves.ts";

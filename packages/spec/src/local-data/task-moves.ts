@@ -75,13 +75,16 @@ export function isAwaitingLostNode({ status }: Task): boolean {
 }
 
 export const unfitObstacle = "it is unfit";
-const unfitWaitPattern = new RegExp(`: (?:${unfitObstacle}|${lostNodeObstacles.down}(?=,))`);
+export const repairObstacle = "it is paused for a repair";
+const unfitWaitPattern = new RegExp(
+  `: (?:${unfitObstacle}|${repairObstacle}|${lostNodeObstacles.down}(?=,))`,
+);
 
 export function formatUnfitUntil(time: Timestamp, obstacle: string = unfitObstacle): string {
   return `${obstacle}, so the task starts elsewhere at ${formatTime({ ...time, nanos: 0 }, "T", "Z")}`;
 }
 
-/** Returns undefined unless the task is waiting for an unfit node, or for a limited time for one that is down. */
+/** Returns undefined unless the task is waiting for a node that is unfit or under repair, or for a limited time for one that is down. */
 export function readUnfitWait(
   task: Task,
 ): { readonly name: string; readonly hasData: boolean; readonly isLimited: boolean } | undefined {

@@ -17,6 +17,7 @@ import {
   movingObstacle,
   readUnfitWait,
   reconnectingObstacle,
+  repairObstacle,
   replaceAfterMs,
   splitDataDoubt,
 } from "../local-data/index.ts";
@@ -40,8 +41,12 @@ export function explainAwaitedNode(task: Task, siblings: readonly Task[] = []): 
   if (err.endsWith(movingObstacle)) return { why, remedy: "wait for the move to finish" };
   if (Object.values(writerObstacles).some((obstacle) => err.endsWith(obstacle)))
     return { why, remedy: "wait for it to exit" };
-  if (readUnfitWait(task))
-    return { why, remedy: `repair that node; ${adviseOnUnfit(task, siblings)}` };
+  const unfit = readUnfitWait(task);
+  if (unfit !== undefined) {
+    const activate = ` and run 'swarmctl node activate ${formatShellLine([unfit.name])}'`;
+    const repair = `repair that node${err.endsWith(repairObstacle) ? activate : ""}`;
+    return { why, remedy: `${repair}; ${adviseOnUnfit(task, siblings)}` };
+  }
   // Nothing identifies bind mounts and the volumes that are named after a node.
   const rejoin =
     listVolumeMounts(task).length > 0
@@ -57,7 +62,7 @@ export function explainAwaitedNode(task: Task, siblings: readonly Task[] = []): 
 
 function adviseOnUnfit(task: Task, siblings: readonly Task[]): string {
   const { hasData, isLimited } = readUnfitWait(task) ?? {};
-  if (!hasData) return "to replace the task now, drain the node";
+  if (!hasData) return "to replace the task now, update its service with --replace-after 0s";
   if (isLimited)
     return `to keep the task from starting without its data, run 'swarmctl service update ${task.serviceAnnotations.name} --sticky-volumes --detach'`;
   if (siblings.some(({ status }) => status.state === "RUNNING"))

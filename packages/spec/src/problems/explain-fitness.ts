@@ -67,7 +67,7 @@ function describeFault({ detail, kind }: HostFault, name: string): FaultExplanat
       return {
         summary: "has lost Docker's firewall rules",
         why: `Docker's firewall rules are missing on ${name}, which breaks outbound connections and host-mode ports`,
-        remedy: `restart Docker on ${name} ('systemctl restart docker'), which recreates them`,
+        remedy: `restart Docker on ${name} ('systemctl restart docker'), which recreates them, and also restarts its containers unless live-restore is on`,
       };
     case "unstable":
       return {

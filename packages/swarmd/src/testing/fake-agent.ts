@@ -106,9 +106,10 @@ export class FakeAgent {
   }
 
   /** Simulates a host reboot, which fails all unfinished tasks. */
-  loseAll(): void {
+  loseAll(err = ""): void {
     for (const held of this.#tasks.values()) {
       if (isTerminal(held.state)) continue;
+      held.err = err;
       held.state = "FAILED";
       held.isReported = false;
     }

@@ -107,7 +107,7 @@ export class SwarmWorld {
   }
 
   /** Simulates a leader change. The first `survivingCount` in-flight proposals are committed and the rest are lost. */
-  changeLeader(survivingCount = 0): void {
+  changeLeader(survivingCount = 0, componentDelayMs: Millis = 0): void {
     for (const effect of this.#dispatcher?.stop() ?? []) this.#perform(effect);
     this.#dispatcher = undefined;
     this.#store.abandon();
@@ -119,18 +119,21 @@ export class SwarmWorld {
     this.#queue = [];
     const randomBytes = (length: number): Uint8Array => this.#randomBytes(length);
     const readRoot = (): undefined => undefined;
+    const ledSince = this.now;
+    this.#components = [];
+    this.#dispatcher = new Dispatcher({ ids: this.#ids, prng: this.#prng, leaderId: "leader" });
+    this.batch((store) => this.#dispatcher?.start(store, this.now));
+    this.autoscaler.stop();
+    if (componentDelayMs > 0) this.advance(componentDelayMs);
     this.#components = createComponents({
       ids: this.#ids,
       randomBytes,
       readRoot,
       findCertificateExpiry: () => undefined,
     });
-    this.#dispatcher = new Dispatcher({ ids: this.#ids, prng: this.#prng, leaderId: "leader" });
-    this.batch((store) => this.#dispatcher?.start(store, this.now));
-    this.autoscaler.stop();
     this.autoscaler.start(this.now);
     for (const component of this.#components) {
-      this.batch((store) => component.start(store, this.now));
+      this.batch((store) => component.start(store, this.now, ledSince));
       this.#checkDeadline(component.name, component.nextDeadline());
     }
   }

@@ -64,6 +64,7 @@ export class EndpointIndex {
   readonly #unsettledIds = new Set<string>();
   #changes: IndexChange[] = [];
   #encryptsAll = false;
+  #areMostAvoided = false;
 
   /** Rebuilds the index from the current state of the store. */
   start(view: ReadView): void {
@@ -216,13 +217,19 @@ export class EndpointIndex {
   /** Sets the endpoints of the tasks on avoided nodes, which depend on the other tasks of their services. */
   #keepLastBackends(view: ReadView): void {
     const isAvoided = ({ nodeId }: Task): boolean => this.#avoided.has(nodeId);
+    // One firewall change can affect most nodes, and the first one to be repaired cannot take all the load.
+    const areMostAvoided = this.#avoided.size > this.#nodes.size / 2;
+    if (areMostAvoided !== this.#areMostAvoided) {
+      this.#areMostAvoided = areMostAvoided;
+      for (const { id } of view.find("service", { by: "all" })) this.#unsettledIds.add(id);
+    }
     this.#unsettledIds.delete("");
     for (const serviceId of this.#unsettledIds) {
       const tasks = view.find("task", { by: "service", serviceId });
       const hasOthers = tasks.some(
         (it) => !isAvoided(it) && this.#byOwner.get(it.id)?.[0]?.state === "ACTIVE",
       );
-      const routing = hasOthers ? "last-resort" : "open";
+      const routing = hasOthers && !areMostAvoided ? "last-resort" : "open";
       for (const task of tasks.filter(isAvoided))
         this.#routeTask(task, { ...this.#factsFor(task), routing }, view);
     }

@@ -28,6 +28,7 @@ const firstBreathMsPerTask: Millis = 0.01;
 export class LeaderLoop {
   readonly #batch: RunBatch;
   readonly #breathMsMax: Millis;
+  readonly #ledSince: Millis;
   /** The components that have not started yet, in start order. */
   readonly #waiting: Component[];
   readonly #begun: Component[] = [];
@@ -44,6 +45,7 @@ export class LeaderLoop {
     readonly taskCount: number;
   }) {
     this.#batch = options.batch;
+    this.#ledSince = options.now;
     this.#breathMsMax = Math.min(options.taskCount * breathMsMaxPerTask, breathMsMax);
     this.#waiting = [...options.components];
     const forTasksMs = Math.min(options.taskCount * firstBreathMsPerTask, breathMsMax);
@@ -102,7 +104,7 @@ export class LeaderLoop {
   #beginNext(now: Millis): void {
     const next = this.#waiting.shift();
     if (next === undefined) return;
-    this.#run(now, (batch) => next.start(batch, now));
+    this.#run(now, (batch) => next.start(batch, now, this.#ledSince));
     this.#begun.push(next);
     this.#begunAt = now;
   }

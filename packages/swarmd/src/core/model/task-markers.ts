@@ -17,11 +17,15 @@ export function failedOn({ annotations }: Task): string | undefined {
   return readLabel(annotations.labels, taskMarkers.failedOn);
 }
 
-/** Records the failure on the replacement, because the task history may be too short. A task that never ran passes it on. */
+/**
+ * Records the failure on the replacement, because the task history may be too short. A task that never ran passes it on,
+ * unless the slot has already moved to another node.
+ */
 export function withFailureOf(task: Task, replacement: Task): Task {
   const { status } = task;
   if (status.state === "RUNNING") return replacement;
   const hasRun = isTerminal(status.state) && !hasFailedToStart(status);
   const nodeId = hasRun ? task.nodeId : failedOn(task);
-  return nodeId ? withTaskLabels(replacement, { [taskMarkers.failedOn]: nodeId }) : replacement;
+  if (!nodeId || (task.nodeId !== "" && task.nodeId !== nodeId)) return replacement;
+  return withTaskLabels(replacement, { [taskMarkers.failedOn]: nodeId });
 }

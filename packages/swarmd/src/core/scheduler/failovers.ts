@@ -90,10 +90,9 @@ function isOut({ spec, status }: Node): boolean {
 function isColdStart(view: ReadView, begunAt: Millis, isTrusted: (task: Task) => boolean): boolean {
   const inherited = view
     .find("task", { by: "all" })
-    .filter((task) => creationTime(task) < begunAt && task.jobIteration === undefined)
-    .filter(isTrusted);
+    .filter((task) => creationTime(task) < begunAt && task.jobIteration === undefined);
   return (
     inherited.some((task) => isTerminal(task.status.state) && statusTime(task) >= begunAt) &&
-    !inherited.some(({ status }) => status.state === "RUNNING")
+    !inherited.some((task) => task.status.state === "RUNNING" && isTrusted(task))
   );
 }

@@ -16,6 +16,7 @@ import {
   moveRecords,
   movingObstacle,
   reconnectingObstacle,
+  repairObstacle,
   slotKey,
   splitList,
   unfitObstacle,
@@ -36,7 +37,7 @@ import { explainFailures, type Filter, judge } from "./filter.ts";
 import type { NodeInfo } from "./node-info.ts";
 import type { NodeSet } from "./node-set.ts";
 import { findSharedNode } from "./shared-place.ts";
-import { findUnfitWait, type WaitContext } from "./unfit-wait.ts";
+import { awaitsRepair, findUnfitWait, type WaitContext } from "./unfit-wait.ts";
 
 export type HomeDecision =
   | { readonly kind: "assign"; readonly node: NodeInfo }
@@ -95,6 +96,8 @@ export function chooseHome(
   const user = home.hasData ? describeOtherUser(task, node.id, view) : undefined;
   const verdict = judge(filters, node);
   if (verdict === undefined) return user === undefined ? { kind: "assign", node } : wait(user);
+  if (home.hasData && !home.isRequired && awaitsRepair(view, task, node.node))
+    return wait(repairObstacle);
   const obstacle = describeUnavailable(node.node) ?? explainFailures(filters, [verdict]);
   // The predecessor may hold the ports or resources that this task needs.
   const isFull = filters[verdict.position]?.isStatic === false;

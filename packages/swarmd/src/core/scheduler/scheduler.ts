@@ -88,8 +88,8 @@ export class Scheduler implements Component {
     this.#addresses = addresses;
   }
 
-  start(store: Batch, now: Millis): void {
-    this.#gate.begin(store, now);
+  start(store: Batch, now: Millis, ledSince: Millis = now): void {
+    this.#gate.begin(store, ledSince);
     this.#holds.refresh(store);
     for (const node of store.find("node", { by: "all" })) this.#nodes.put(node);
     this.#volumes.refresh(store.find("volume", { by: "all" }));

@@ -1,6 +1,6 @@
 // Decides how long a replacement waits for a node that is down or cannot start tasks, before it goes to another one.
 import type { Node, Task } from "@swarmkit/proto/types";
-import { hostFaultsOf, judgeFitness } from "@swarmkit/spec/fitness";
+import { hostFaultsOf, isHostFailure, judgeFitness } from "@swarmkit/spec/fitness";
 import {
   formatAwaitedNode,
   formatUnfitUntil,
@@ -10,17 +10,17 @@ import {
   unfitObstacle,
 } from "@swarmkit/spec/local-data";
 import { type Millis, toTimestamp } from "../lib/time.ts";
-import { downSince } from "../model/down-since.ts";
+import { changedAt, downSince } from "../model/down-since.ts";
 import { hostOf } from "../model/engine-support.ts";
 import { failedOn } from "../model/task-markers.ts";
 import { creationTime } from "../model/task-time.ts";
 import { replaceAfterMsOf } from "../records/task-liveness.ts";
 import type { ReadView } from "../store/types.ts";
 import type { Failovers } from "./failovers.ts";
+import { findLastPlaced } from "./slot-history.ts";
 
 /** A restart or an upgrade of Docker must not separate a task from its volumes. */
 const dataWaitMs: Millis = 2 * 60_000;
-const repairObstacle = "it has recovered, but is still paused";
 
 export interface UnfitWait {
   readonly kind: "wait";
@@ -61,21 +61,30 @@ export function findUnfitWait(
   const endOf = (since: Millis, waitMs: Millis): Millis => (waitMs > 0 ? since + waitMs : now);
   if (contact === "down") {
     // A node that was unfit is probably being rebooted for its repair.
-    const wasUnfit = hostFaultsOf(node.description?.engine).length > 0;
-    const waitMs = Math.max(replaceAfterMs, hasData && wasUnfit ? dataWaitMs : 0);
+    const waitMs = Math.max(replaceAfterMs, hasData && hasReportedFault(node) ? dataWaitMs : 0);
     const until = endOf(downSince(node), waitMs);
     return waitUntil(hasData ? Math.max(until, failovers.awaitedUntil(node.id)) : until);
   }
-  if (!isDisabled) {
-    // A user who pauses a node to repair it has not given up its data.
-    const hasWaited = readUnfitWait(task) !== undefined || task.status.err.endsWith(repairObstacle);
-    const isPaused = node.spec.availability === "PAUSE";
-    return hasData && hasWaited && isPaused ? wait(repairObstacle) : undefined;
-  }
+  if (!isDisabled) return undefined;
   // Only a failover justifies a start without the data. An update does not, and need not wait otherwise.
   if (!isFailover) return hasData ? wait(unfitObstacle) : undefined;
-  const waitMs = Math.max(replaceAfterMs, hasData ? findDataWaitMs(node) : 0);
-  return waitUntil(endOf(creationTime(task), waitMs));
+  const replaceAt = endOf(creationTime(task), replaceAfterMs);
+  // The task may have waited for other reasons long before the node's last change, which is or follows the fault.
+  const unfitSince = Math.max(creationTime(task), changedAt(node));
+  return waitUntil(hasData ? Math.max(replaceAt, unfitSince + findDataWaitMs(node)) : replaceAt);
+}
+
+/** A user who pauses an unfit node has not given up its data, whatever the repair involves. */
+export function awaitsRepair(view: ReadView, task: Task, node: Node): boolean {
+  if (node.spec.availability !== "PAUSE") return false;
+  if (readUnfitWait(task) !== undefined || hasReportedFault(node)) return true;
+  // An update has replaced the task that was waiting.
+  const last = findLastPlaced(task, view);
+  return last !== undefined && isHostFailure(last.status);
+}
+
+function hasReportedFault({ description }: Node): boolean {
+  return hostFaultsOf(description?.engine).length > 0;
 }
 
 /** The data on a full disk is intact, and is often what has filled it. */

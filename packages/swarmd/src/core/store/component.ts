@@ -18,8 +18,8 @@ export interface Component {
   readonly name: string;
   /** Lets the runner skip the commits that contain no such event. */
   concerns?(event: StoreEvent): boolean;
-  /** Loads the whole state and resumes the previous leader's work. */
-  start(store: Batch, now: Millis): void;
+  /** Loads the whole state and resumes the previous leader's work. Nodes may have been reporting since `ledSince`. */
+  start(store: Batch, now: Millis, ledSince?: Millis): void;
   /** Handles a commit. The commit only indicates what to check, and decisions must be based on `store`. */
   handle(commit: Commit, store: Batch, now: Millis): void;
   /** Called at or after the deadline. */

@@ -48,8 +48,8 @@ export class RestartSupervisor {
   readonly #history = new RestartHistory();
   readonly #starts = new DelayedStarts();
   readonly #dependents = new WaitingDependents();
-  /** When a returning node kept a task, by task ID, until the task is shut down. */
-  readonly #reinstatedAt = new Map<string, Millis>();
+  /** When the node of a started task returned after a loss, by task ID, until the task is shut down. */
+  readonly #returnedAt = new Map<string, Millis>();
 
   constructor(options: { readonly newTaskId: IdSource }) {
     this.newTaskId = options.newTaskId;
@@ -65,7 +65,7 @@ export class RestartSupervisor {
     if (this.#starts.has(task.id) || !isWanted(task) || isHeld(task)) return;
     setDesiredState(transaction, task.id, "SHUTDOWN");
     const instance = instanceOf(task, service);
-    const endedWhileLost = now - (this.#reinstatedAt.get(task.id) ?? -Infinity) < returnReportMsMax;
+    const endedWhileLost = now - (this.#returnedAt.get(task.id) ?? -Infinity) < returnReportMsMax;
     const judged = endedWhileLost ? distrustSuccess(transaction, task) : task;
     if (!this.shouldRestart(judged, service) || !isOpen(transaction, service, instance)) return;
     const others = findInstanceTasks(transaction, instance).filter(isWanted);
@@ -180,7 +180,9 @@ export class RestartSupervisor {
 
   /** Watches for stopped tasks and lost nodes, which delayed starts may be waiting for. */
   observe(event: StoreEvent, store: Batch, now: Millis): void {
-    this.#observeReinstatement(event, store, now);
+    if (event.table === "task") this.#observeReinstatement(event, store);
+    else if (event.table === "node" && hasReturned(event))
+      this.#noteReturn(event.object.id, store, now);
     if (this.#starts.isEmpty) return;
     if (event.table === "task") {
       this.#observeTask(event.object, store, now);
@@ -223,17 +225,21 @@ export class RestartSupervisor {
   }
 
   /** A task that its returning node has kept has used no restart attempt. */
-  #observeReinstatement(event: StoreEvent, view: ReadView, now: Millis): void {
-    if (event.table !== "task") return;
+  #observeReinstatement(event: StoreEvent & { readonly table: "task" }, view: ReadView): void {
     const task = event.object;
     if (event.kind !== "update" || !isWanted(task)) {
-      this.#reinstatedAt.delete(task.id);
+      this.#returnedAt.delete(task.id);
       return;
     }
     const service = !isWanted(event.old) && view.get("service", task.serviceId);
-    if (!service) return;
-    this.#history.revoke(instanceOf(task, service), task);
-    this.#reinstatedAt.set(task.id, now);
+    if (service) this.#history.revoke(instanceOf(task, service), task);
+  }
+
+  #noteReturn(nodeId: string, view: ReadView, now: Millis): void {
+    for (const task of view.find("task", { by: "node", nodeId })) {
+      if (isWanted(task) && compareTaskStates(task.status.state, "STARTING") >= 0)
+        this.#returnedAt.set(task.id, now);
+    }
   }
 
   #observeTask(task: Task, view: ReadView, now: Millis): void {
@@ -291,6 +297,12 @@ function isDelayOver(task: Task, now: Millis): boolean {
     endedAt > creationTime(task) &&
     now - endedAt > restartDelay(task)
   );
+}
+
+function hasReturned(event: StoreEvent & { readonly table: "node" }): boolean {
+  if (event.kind !== "update" || event.object.status.state !== "READY") return false;
+  const { contact } = judgeFitness(event.old);
+  return contact === "down" || contact === "outage";
 }
 
 function hasRecovered(event: StoreEvent & { readonly table: "node" }): boolean {
