@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { hostFailurePrefix } from "../../../packages/spec/src/fitness/index.ts";
 import { VolumeWorld } from "./volume-world.ts";
 
 test("commands warn before they separate a task from its data", async () => {
@@ -25,4 +26,18 @@ test("commands warn before they separate a task from its data", async () => {
   await world.do("service scale db=1");
   expect(await warn("node update h1 --label-rm k")).toContain(loss);
   expect(await warn("node rm --force h2")).toContain("h2 still has local volumes (data)");
+});
+
+test("a drain warns about a task that is waiting for the node's data", async () => {
+  const world = new VolumeWorld(1);
+  await world.do("service create --name db --mount type=volume,source=data,target=/data db:1");
+  const [{ nodeId }] = world.view.find("task", { by: "all" });
+  const { agent, name } = world.hostOf(nodeId);
+  await world.do(`node pause ${name}`);
+  agent.loseAll(`${hostFailurePrefix}the engine stopped`);
+  world.advance(20_000);
+  expect(await world.do(`node drain ${name} --dry-run`)).toContain(
+    `db.1 is waiting for the data in volume data on ${name}`,
+  );
+  expect(await world.do("task why db")).toContain(`swarmctl node activate ${name}`);
 });

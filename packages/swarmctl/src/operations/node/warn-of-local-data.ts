@@ -3,12 +3,16 @@
 import { listRecords } from "@swarmkit/proto/records";
 import type { Node, Task } from "@swarmkit/proto/types";
 import { isGlobal, isJob, isWanted } from "@swarmkit/spec";
+import { takesTasks } from "@swarmkit/spec/fitness";
 import {
   listVolumeMounts,
   localVolumesOf,
+  nameVolumes,
+  readUnfitWait,
   slotOfService,
   slotRecords,
 } from "@swarmkit/spec/local-data";
+import { placeName } from "@swarmkit/spec/problems";
 import { isCronJob } from "@swarmkit/spec/releases";
 import type { CommandContext } from "../../cli/command/context.ts";
 import { warnOfDrain } from "../../format/drain.ts";
@@ -32,7 +36,21 @@ export async function warnOfLocalData(
   }
   const wanted = tasks.filter((task) => isWanted(task) && task.spec.container?.mounts.length);
   const warnings = await (movesVolumes ? findUnmoved : findSeparated)(context, node, wanted);
-  for (const warning of warnings) context.tell(`Warning: ${warning}\n`);
+  const waiting = movesVolumes ? [] : await findWaiting(context, node);
+  for (const warning of [...warnings, ...waiting]) context.tell(`Warning: ${warning}\n`);
+}
+
+/** A drain ends the wait of the tasks that have no node yet, and so are not among the node's tasks. */
+async function findWaiting({ client }: CommandContext, node: Node): Promise<readonly string[]> {
+  if (takesTasks(node)) return [];
+  const desiredStates = ["READY", "RUNNING", "COMPLETE"] as const;
+  const { tasks } = await client.call("ListTasks", { filters: { desiredStates } });
+  const host = nodeName(node);
+  return tasks.flatMap((task) => {
+    const wait = readUnfitWait(task);
+    if (!wait?.hasData || wait.name !== node.description?.hostname) return [];
+    return `${placeName(task, false)} is waiting for the data in ${nameVolumes({ task: task.spec })} on ${host}; unless its service has --sticky-volumes, it will start on another node without that data`;
+  });
 }
 
 /** Includes the tasks that have died there, whose replacements may be waiting for the node. */
