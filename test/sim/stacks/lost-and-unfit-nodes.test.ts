@@ -2,6 +2,7 @@ import { describe, expect, it } from "vitest";
 import { hostFailurePrefix, hostFaultKinds } from "../../../packages/spec/src/fitness/index.ts";
 import { isWanted } from "../../../packages/spec/src/index.ts";
 import { withPathFaults } from "../../../packages/spec/src/overlay/index.ts";
+import { explainTask } from "../../../packages/spec/src/problems/index.ts";
 import { listServiceStatuses } from "../../../packages/swarmd/src/core/control/service-statuses.ts";
 import { createPrng } from "../../../packages/swarmd/src/core/lib/prng.ts";
 import { ProblemFinder } from "../../../packages/swarmd/src/core/notify/find-problems.ts";
@@ -334,6 +335,10 @@ it("the replacement of a start that hung goes to another node", () => {
   swarm.agent("a").enter = (_, state) => (state === "RUNNING" ? "the start timed out" : undefined);
   swarm.world.advance(7 * second);
   expect(swarm.places()).toBe("b");
+  const { now: nowMs, view } = swarm.world;
+  const [nodes, tasks] = ["node", "task"].map((table) => view.find(table, { by: "all" }));
+  const facts = { nodes, tasks, siblings: tasks, service: swarm.service("web"), nowMs };
+  expect(explainTask(tasks.find(isWanted), facts).reasons[0].why).toMatch(/^on a, the previous/);
 });
 
 it("an update during an outage keeps the old task until its node is back", () => {

@@ -1,9 +1,10 @@
 // Explains why a task or its predecessors in the slot failed, and suggests a fix.
 
-import type { Task } from "@swarmkit/proto/types";
+import type { Node, Task } from "@swarmkit/proto/types";
 import { isHostFailure } from "../fitness/index.ts";
 import { restartCondition, restartDelay } from "../index.ts";
 import { backOffOf } from "../releases/index.ts";
+import { nodeName } from "../text/names.ts";
 import { formatPast, formatRelative, formatSpan, toMs } from "../text/time.ts";
 import type { Reason } from "./reason.ts";
 
@@ -23,7 +24,7 @@ const remedies: readonly (readonly [RegExp, string])[] = [
     /no space left on device|disk quota exceeded/i,
     "the node's disk is full: run 'swarmctl node df' to see what is using the space, and 'docker image prune --all' on that node to remove unused images",
   ],
-  [/did not start within/, "repair the mount or the volume's storage on the task's node"],
+  [/did not start within/, "repair the mount or the volume's storage on that node"],
   [
     /failed to mount local volume|mount device url/,
     "the node cannot mount the volume: check the volume's options (type, device, o), and that the node can reach the storage",
@@ -117,11 +118,19 @@ export function explainStopFailure(task: Task): readonly Reason[] {
  * Explains the failures of earlier tasks in the slot. A crash-looping slot is usually observed between two attempts,
  * when its current task shows no error.
  */
-export function explainPast(task: Task, places: readonly Task[], nowMs: number): readonly Reason[] {
+export function explainPast(
+  task: Task,
+  places: readonly Task[],
+  nowMs: number,
+  nodes: readonly Node[] = [],
+): readonly Reason[] {
   const failures = findFailures(task, places, nowMs);
-  return failures === undefined
-    ? []
-    : [{ why: describeFailures(failures, nowMs), remedy: adviseAfter(failures.last) }];
+  if (failures === undefined) return [];
+  // The remedy may concern the failed task's node, which the reader would take for the current one.
+  const { nodeId } = failures.last;
+  const other = ![nodeId, ""].includes(task.nodeId) && nodes.find(({ id }) => id === nodeId);
+  const why = `${other ? `on ${nodeName(other)}, ` : ""}${describeFailures(failures, nowMs)}`;
+  return [{ why, remedy: adviseAfter(failures.last) }];
 }
 
 /** The recent failures of one slot. */
@@ -146,6 +155,7 @@ export function findFailures(
     .filter((other) => toMs(other.meta.createdAt) < toMs(task.meta.createdAt))
     .filter((other) => states.includes(other.status.state) || hasExitedEarly(other))
     .filter((other) => isAskedAlike(other, task) && !isHostFailure(other.status))
+    .filter((other) => !hasFollowedData(other))
     .sort((left, right) => endedMs(left) - endedMs(right));
   const [first] = failed;
   const last = failed.at(-1);
@@ -189,6 +199,11 @@ function isAskedAlike(left: Task, right: Task): boolean {
   return JSON.stringify(left.spec) === JSON.stringify(right.spec);
 }
 
+/** The leader ends a task whose volume is not the chosen copy. */
+function hasFollowedData(task: Task): boolean {
+  return lastWords(task).startsWith("the current copy of volume");
+}
+
 function endedMs({ status }: Task): number {
   return toMs(status.timestamp);
 }
@@ -216,8 +231,7 @@ export function adviseAfter(task: Task): string {
   const known = hasExitedEarly(task)
     ? earlyExitRemedy
     : remedies.find(([pattern]) => pattern.test(words))?.[1];
-  if (words.startsWith("the current copy of volume"))
-    return "nothing; its replacement goes to that node";
+  if (hasFollowedData(task)) return "nothing; its replacement goes to that node";
   // A task that never ran has no logs.
   const usual =
     status.state === "REJECTED" || status.message === startingMessage

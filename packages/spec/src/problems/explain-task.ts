@@ -102,7 +102,7 @@ export function explainState(task: Task, facts: TaskFacts): TaskExplanation {
   }
   if (!isWanted(task)) return explain("is stopping", [explainStop(task, facts)]);
   const node = facts.nodes.find(({ id }) => id === task.nodeId);
-  const past = explainPast(task, facts.siblings, facts.nowMs);
+  const past = explainPast(task, facts.siblings, facts.nowMs, facts.nodes);
   const hold = readRestoreHold(task);
   if (hold !== undefined) return explain("is waiting for a restore", [hold]);
   if (awaitedServicesOf(task).length > 0) {
