@@ -176,6 +176,7 @@ export class Swarm {
   problems(members = []) {
     const finder = new ProblemFinder(this.world.view, this.world.now, members);
     return [
+      finder.ofOutage(),
       ...["manager", ...workers].map((id) => finder.ofNode(id)),
       ...this.world.view.find("service", { by: "all" }).map(({ id }) => finder.ofService(id)),
     ].flatMap((verdicts) => Object.values(verdicts).flatMap((verdict) => verdict?.title ?? []));

@@ -115,7 +115,8 @@ describe("when most nodes fall silent", () => {
   it("they are reported at once, and replaced after a bounded time", () => {
     const swarm = new Swarm();
     swarm.cut(workers, 20 * second);
-    expect(swarm.problems()).toEqual(workers.map((id) => `Node ${id} is not responding`));
+    const members = [{ nodeId: "manager", isLeader: true, reachability: "REACHABLE" }];
+    expect(swarm.problems(members)).toEqual(["Most nodes have lost contact with manager"]);
     swarm.cut(workers, 2.5 * minute);
     expect(swarm.states()).toEqual(["UNKNOWN", "UNKNOWN", "UNKNOWN"]);
     swarm.cut(workers, 30 * second);

@@ -81,13 +81,14 @@ export function explainTask(task: Task, facts: TaskFacts): TaskExplanation {
 /** Like `explainTask`, but the summary omits the time of the last change. */
 export function explainState(task: Task, facts: TaskFacts): TaskExplanation {
   const { id: taskId, status } = task;
+  const hasLeft = status.state === "RUNNING" && task.nodeId !== facts.move?.sourceId;
   const explain = (summary: string, reasons: readonly Reason[]): TaskExplanation => ({
     taskId,
     summary,
     reasons: [
       ...reasons,
       ...offerBackup(task, facts),
-      ...explainFailedMove(facts.move, facts.nodes),
+      ...(hasLeft ? [] : explainFailedMove(facts.move, facts.nodes)),
       ...explainService(facts),
     ],
   });
@@ -287,6 +288,9 @@ function explainWaiting(task: Task, { service, siblings }: TaskFacts): Reason {
 }
 
 /** The task statuses of an unreachable node may be stale. */
+export const adviceToKeepData =
+  "'swarmctl service update SERVICE --sticky-volumes --detach' keeps a service waiting for its data";
+
 export function explainNode(node: Node): readonly Reason[] {
   if (node.status.state === "READY") return listFaults(node);
   if (judgeFitness(node).contact === "outage") {
@@ -294,8 +298,7 @@ export function explainNode(node: Node): readonly Reason[] {
     return [
       {
         why,
-        remedy:
-          "check that the hosts are up, and can reach the managers' port; 'swarmctl service update SERVICE --sticky-volumes --detach' keeps a service waiting for its data",
+        remedy: `check that the hosts are up, and can reach the managers' port; ${adviceToKeepData}`,
       },
     ];
   }

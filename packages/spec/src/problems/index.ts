@@ -13,7 +13,7 @@ export { chooseTask, explainTask, type TaskExplanation, type TaskFacts } from ".
 export { adviseOnPause, explainUpdate } from "./explain-update.ts";
 export { isPending, membershipOf } from "./membership.ts";
 export { type AddressCount, findNetworkUse, type NetworkUse } from "./network-members.ts";
-export { explainUnmoved, findNodeProblem } from "./node-problem.ts";
+export { explainUnmoved, findNodeProblem, findOutageProblem } from "./node-problem.ts";
 export { findPredecessor, placeOf, type TasksByPlace, wasAlive } from "./predecessor.ts";
 export { explainMissedSnapshot, type Problem, toBackupProblem } from "./problem.ts";
 export type { Reason } from "./reason.ts";

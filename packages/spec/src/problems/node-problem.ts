@@ -8,7 +8,7 @@ import { nameSome, nodeName } from "../text/names.ts";
 import { toMs } from "../text/time.ts";
 import { adviseOnFailedDrain } from "./explain-data.ts";
 import { explainFault, listFaults } from "./explain-fitness.ts";
-import { explainNode } from "./explain-task.ts";
+import { adviceToKeepData, explainNode } from "./explain-task.ts";
 import { isPending } from "./membership.ts";
 import type { Problem } from "./problem.ts";
 import type { Reason } from "./reason.ts";
@@ -66,6 +66,26 @@ export function findNodeProblem(
   if (unmoved.length > 0)
     return report("warning", "cannot finish its drain", [...unmoved, ...reasons]);
   return reasons.length === 0 ? undefined : report("warning", "needs attention", reasons);
+}
+
+/** Most nodes falling silent together is one problem, and the leader's host is its likeliest cause. */
+export function findOutageProblem(nodes: readonly Node[]): Problem | undefined {
+  const silent = nodes.filter((node) => judgeFitness(node).contact === "outage");
+  if (silent.length === 0) return undefined;
+  const leader = nodes.find(({ managerStatus }) => managerStatus?.leader);
+  const name = leader === undefined ? "the leader" : nodeName(leader);
+  const why = `${nameSome(silent.map(nodeName).sort())} fell silent together, so the leader waits about three minutes before it replaces their tasks, without their local volumes`;
+  const remedy = `check the network and the firewall of ${name}, and that the other hosts are up; ${adviceToKeepData}`;
+  return {
+    id: leader?.id ?? "",
+    kind: "node",
+    name,
+    severity: "error",
+    title: `Most nodes have lost contact with ${name}`,
+    reasons: [{ why, remedy }],
+    taskId: "",
+    changedAt: toMs(silent[0]?.meta.updatedAt),
+  };
 }
 
 /** The tasks keep running after a failed move, so their services look healthy. */

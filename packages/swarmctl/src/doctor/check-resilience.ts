@@ -13,7 +13,12 @@ import {
   signatureKeysPolicy,
   storesImages,
 } from "@swarmkit/spec/policies";
-import { describeProblems, explainFault, explainMissedSnapshot } from "@swarmkit/spec/problems";
+import {
+  describeProblems,
+  explainFault,
+  explainMissedSnapshot,
+  findOutageProblem,
+} from "@swarmkit/spec/problems";
 import { nameSome, nodeName, serviceName } from "../format/names.ts";
 import { formatSpan } from "../format/time.ts";
 import { type BackupFacts, checkRepository } from "./check-backups.ts";
@@ -42,6 +47,7 @@ export function checkResilience(facts: ResilienceFacts, nowMs: number): readonly
     ...checkRoles(facts),
     ...checkSignatures(facts),
     ...checkFitness(facts),
+    ...checkOutage(facts),
     ...checkPressure(facts),
   ];
 }
@@ -184,6 +190,12 @@ function checkFitness({ nodes }: ResilienceFacts): readonly Finding[] {
       { subject: "node", weight: "limits", what: `${nodeName(node)} ${summary}`, why, remedy },
     ];
   });
+}
+
+function checkOutage({ nodes }: ResilienceFacts): readonly Finding[] {
+  const { name, reasons = [] } = findOutageProblem(nodes) ?? {};
+  const what = `most nodes have lost contact with ${name}`;
+  return reasons.map((reason) => ({ subject: "managers", weight: "limits", what, ...reason }));
 }
 
 function checkPressure({ nodes }: ResilienceFacts): readonly Finding[] {

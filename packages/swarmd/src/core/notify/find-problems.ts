@@ -9,11 +9,12 @@ import {
   readBackupRecords,
   swarmKey,
 } from "@swarmkit/spec/backups";
-import { hostFaultKinds, judgeFitness } from "@swarmkit/spec/fitness";
+import { hostFaultKinds, judgeFitness, outageMessages } from "@swarmkit/spec/fitness";
 import {
   backupKey,
   backupRecords,
   dataLeftOn,
+  listVolumeMounts,
   moveRecords,
   readUnfitWait,
 } from "@swarmkit/spec/local-data";
@@ -26,6 +27,7 @@ import {
   findDataProblem,
   findHealth,
   findNodeProblem,
+  findOutageProblem,
   findServiceProblem,
   hasEngineError,
   hasPortProblem,
@@ -88,7 +90,7 @@ export class ProblemFinder {
     const { contact, fault, isCounted } = judgeFitness(stored);
     const [lost, warning] = [`node/${id}`, `node-warning/${id}`];
     // Each fault has its own key, so that an open problem cannot hide one with another remedy.
-    const faultKeys = [...hostFaultKinds, "outage"].map((kind) => `${lost}/${kind}`);
+    const faultKeys = hostFaultKinds.map((kind) => `${lost}/${kind}`);
     const isConnected = contact === "connected" || contact === "settling";
     // A node without a session is unreachable as a matter of course.
     const node = isConnected ? withManagerStatus(stored, this.#members) : stored;
@@ -98,6 +100,7 @@ export class ProblemFinder {
     const undecided: Verdicts = Object.fromEntries(
       [warning, ...faultKeys, ...(isConnected ? [] : [lost])].map((key) => [key, "undecided"]),
     );
+    if (contact === "outage") return undecided;
     if (problem?.severity !== "error" || (contact === "reconnecting" && fault !== undefined)) {
       // Every node reconnects after a leader election, and one that was drained first is down for maintenance.
       return isPendingNode(node) ? { [warning]: problem } : undecided;
@@ -110,12 +113,22 @@ export class ProblemFinder {
       why: `it had ${tasks.length} ${tasks.length === 1 ? "task" : "tasks"} of ${nameSome(names.sort())}`,
       remedy: "run 'swarmctl service ls' to see which services lack tasks",
     };
-    const waiting = fault === undefined ? [] : this.#findWaitingFor(node);
+    const mayBeAwaited = fault !== undefined || tasks.flatMap(listVolumeMounts).length > 0;
+    const waiting = mayBeAwaited ? this.#findWaitingFor(node) : [];
     const reasons = [...problem.reasons, ...(tasks.length > 0 ? [affected] : []), ...waiting];
     // A node of release 0.4.0 may have an open problem under the plain key.
-    const cause = contact === "outage" ? contact : isCounted && fault?.kind;
-    const key = cause ? `${lost}/${cause}` : lost;
+    const key = isCounted && fault ? `${lost}/${fault.kind}` : lost;
     return { ...undecided, [key]: { ...problem, kind: "node", reasons } };
+  }
+
+  ofOutage(): Verdicts {
+    const nodes = this.#surroundings.sortedNodes;
+    const problem = findOutageProblem(nodes.map((node) => withManagerStatus(node, this.#members)));
+    // The end of the wait is no recovery.
+    const continues =
+      nodes.some(({ status }) => status.message === outageMessages.expired) &&
+      !nodes.some(({ role, status }) => role === "WORKER" && status.state === "READY");
+    return { outage: problem ?? (continues ? "undecided" : undefined) };
   }
 
   #findWaitingFor({ description }: Node): readonly Reason[] {

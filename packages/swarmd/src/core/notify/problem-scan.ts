@@ -22,7 +22,7 @@ const backupKinds: ReadonlySet<string> = new Set([
 ]);
 
 export class ProblemScan {
-  /** By subject: `node/ID`, `service/ID`, `node-groups`, `backups` or `certificates`. Healthy subjects have no entry. */
+  /** By subject: `node/ID`, `service/ID`, `outage`, `node-groups`, `backups` or `certificates`. Healthy subjects have no entry. */
   readonly #verdicts = new Map<string, Verdicts>();
   readonly #marked = new Set<string>();
   /** The subjects that the current round has yet to examine. */
@@ -43,6 +43,7 @@ export class ProblemScan {
       const { description, id, spec, status } = event.object;
       const old = event.kind === "update" ? event.old : undefined;
       this.#marked.add(`node/${id}`);
+      if (old?.status.message !== status.message) this.#marked.add("outage");
       // Any global service may gain or lose its only node.
       this.#areAllMarked ||= !isEqual(
         [old?.status.state, old?.spec, old?.description],
@@ -95,7 +96,13 @@ export class ProblemScan {
   #startRound(view: ReadView, now: Millis): void {
     if (now >= this.#refreshAt) {
       this.#refreshAt = now + refreshIntervalMs;
-      for (const subject of ["node-groups", "backups", "certificates", ...this.#verdicts.keys()])
+      for (const subject of [
+        "outage",
+        "node-groups",
+        "backups",
+        "certificates",
+        ...this.#verdicts.keys(),
+      ])
         this.#marked.add(subject);
     }
     for (const table of this.#areAllMarked ? (["node", "service"] as const) : [])
@@ -110,6 +117,7 @@ function examine(finder: ProblemFinder, subject: string): Verdicts {
   const [kind, id = ""] = subject.split("/");
   if (kind === "node") return finder.ofNode(id);
   if (kind === "service") return finder.ofService(id);
+  if (kind === "outage") return finder.ofOutage();
   if (kind === "node-groups") return finder.ofNodeGroups();
   return kind === "backups" ? finder.ofBackups() : finder.ofCertificates();
 }
