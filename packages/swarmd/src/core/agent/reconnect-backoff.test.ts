@@ -11,3 +11,9 @@ test.each([
   backoff.reset(periodMs);
   expect(bounds.map(() => 2 * backoff.nextDelayMs())).toEqual(bounds);
 });
+
+test("a manager's agent retries at least once a second", () => {
+  const backoff = new ReconnectBackoff(() => 0.5);
+  const bounds = [100, 300, 700, 1000, 1000];
+  expect(bounds.map(() => 2 * backoff.nextDelayMs(true))).toEqual(bounds);
+});

@@ -5,6 +5,8 @@ import type { Millis } from "../lib/time.ts";
 /** As in SwarmKit, each bound is twice the previous one plus this step, up to the maximum. */
 const stepMs = 100;
 const boundMsMax = 8000;
+/** Managers are too few to overload each other. */
+const managerBoundMsMax = 1000;
 
 /** A heartbeat period longer than this indicates a swarm with thousands of nodes. */
 export const crowdPeriodMs: Millis = 6000;
@@ -31,10 +33,10 @@ export class ReconnectBackoff {
   }
 
   /** Returns the delay before the next attempt. */
-  nextDelayMs(): Millis {
+  nextDelayMs(isManager = false): Millis {
     this.#failures += 1;
     // The sum of the bound and the step doubles each time.
-    const sums = { firstMs: this.#baseMs + stepMs, maxMs: boundMsMax + stepMs };
+    const sums = { firstMs: this.#baseMs + stepMs, maxMs: (isManager ? managerBoundMsMax : boundMsMax) + stepMs };
     return this.#prng() * (backOffDelayMs(sums, this.#failures) - stepMs);
   }
 }

@@ -249,7 +249,7 @@ export class Session {
   }
 
   #fail(message: string, now: Millis, code: ManagerFailureCode = "unknown"): void {
-    const until = now + this.#backoff.nextDelayMs();
+    const until = now + this.#backoff.nextDelayMs(this.#node?.role === "MANAGER");
     const hasStood = this.#phase.name === "active";
     const isOneOfThousands = this.#heartbeatPeriodMs > crowdPeriodMs;
     const crowdMs = Math.min(registerAgainPeriods * this.#heartbeatPeriodMs, registerAgainMsMax);
