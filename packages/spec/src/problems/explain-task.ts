@@ -17,6 +17,7 @@ import { fullNetworksIn } from "../placement/index.ts";
 import { isPod } from "../pods/members.ts";
 import { durationType } from "../policies/types.ts";
 import { awaitedServicesOf } from "../stack/index.ts";
+import { usesGossip } from "../swarmd-version.ts";
 import { nodeName } from "../text/names.ts";
 import { formatAgo, toMs } from "../text/time.ts";
 import { explainAwaited } from "./explain-awaited.ts";
@@ -81,7 +82,8 @@ export function explainTask(task: Task, facts: TaskFacts): TaskExplanation {
 /** Like `explainTask`, but the summary omits the time of the last change. */
 export function explainState(task: Task, facts: TaskFacts): TaskExplanation {
   const { id: taskId, status } = task;
-  const hasLeft = status.state === "RUNNING" && task.nodeId !== facts.move?.sourceId;
+  const hasLeft =
+    status.state === "RUNNING" && ![task.nodeId, ""].includes(facts.move?.sourceId ?? "");
   const explain = (summary: string, reasons: readonly Reason[]): TaskExplanation => ({
     taskId,
     summary,
@@ -302,8 +304,9 @@ export function explainNode(node: Node): readonly Reason[] {
       },
     ];
   }
+  const agent = usesGossip(node) ? "Docker" : "swarmd";
   const why = `node ${nodeName(node)} is ${node.status.state}: the status of its tasks may be stale`;
-  return [{ why, remedy: "check that swarmd is running on it and can reach a manager" }];
+  return [{ why, remedy: `check that ${agent} is running on it and can reach a manager` }];
 }
 
 function explainStart(task: Task): Reason {
