@@ -56,12 +56,29 @@ it.each([
   for (const id of workers) swarm.agent(id).loseAll();
   // The first nodes report their dead tasks before the scheduler has started.
   for (const id of ["b", "c"]) swarm.agent(id).isCutOff = false;
-  swarm.world.changeLeader(0, 3 * second);
+  swarm.world.changeLeader(0, { componentDelayMs: 3 * second });
   swarm.cut(["a"], minutes * minute);
   swarm.cut([], minute);
   const { id } = swarm.service("db");
   expect(swarm.running().filter(({ serviceId }) => serviceId === id)).toMatchObject([{ nodeId }]);
 });
+
+it.each([
+  [true, "a"],
+  [false, "ab"],
+])(
+  "only a restart of the managers (%s) makes an idle swarm wait for a silent host",
+  (isFirst, places) => {
+    const swarm = new Swarm();
+    swarm.create("db", { container: volume });
+    swarm.cut(["a"], 0);
+    swarm.world.changeLeader(0, { isFirst });
+    swarm.world.advance(4 * minute);
+    expect(swarm.places()).toBe(places);
+    swarm.world.advance(2 * minute);
+    expect(swarm.places()).toBe("ab");
+  },
+);
 
 describe("the repair of the node that has a task's data", () => {
   const steps = {

@@ -107,7 +107,13 @@ export class SwarmWorld {
   }
 
   /** Simulates a leader change. The first `survivingCount` in-flight proposals are committed and the rest are lost. */
-  changeLeader(survivingCount = 0, componentDelayMs: Millis = 0): void {
+  changeLeader(
+    survivingCount = 0,
+    {
+      componentDelayMs = 0,
+      isFirst = false,
+    }: { componentDelayMs?: Millis; isFirst?: boolean } = {},
+  ): void {
     for (const effect of this.#dispatcher?.stop() ?? []) this.#perform(effect);
     this.#dispatcher = undefined;
     this.#store.abandon();
@@ -119,7 +125,7 @@ export class SwarmWorld {
     this.#queue = [];
     const randomBytes = (length: number): Uint8Array => this.#randomBytes(length);
     const readRoot = (): undefined => undefined;
-    const ledSince = this.now;
+    const term = { since: this.now, isFirst };
     this.#components = [];
     this.#dispatcher = new Dispatcher({ ids: this.#ids, prng: this.#prng, leaderId: "leader" });
     this.batch((store) => this.#dispatcher?.start(store, this.now));
@@ -133,7 +139,7 @@ export class SwarmWorld {
     });
     this.autoscaler.start(this.now);
     for (const component of this.#components) {
-      this.batch((store) => component.start(store, this.now, ledSince));
+      this.batch((store) => component.start(store, this.now, term));
       this.#checkDeadline(component.name, component.nextDeadline());
     }
   }

@@ -4,7 +4,7 @@
 // new leader with 100,000 tasks would be unresponsive long enough to trigger another election. A component sees all
 // earlier writes, including those of users, in its initial state.
 import { earliest, type Millis } from "../lib/time.ts";
-import type { Component } from "../store/component.ts";
+import type { Component, Term } from "../store/component.ts";
 import type { Batch, Commit } from "../store/types.ts";
 
 /** Runs a batch of writes on the latest state. Returns false without running it if this manager is not the leader. */
@@ -28,7 +28,7 @@ const firstBreathMsPerTask: Millis = 0.01;
 export class LeaderLoop {
   readonly #batch: RunBatch;
   readonly #breathMsMax: Millis;
-  readonly #ledSince: Millis;
+  readonly #term: Term;
   /** The components that have not started yet, in start order. */
   readonly #waiting: Component[];
   readonly #begun: Component[] = [];
@@ -43,9 +43,10 @@ export class LeaderLoop {
     readonly components: readonly Component[];
     readonly now: Millis;
     readonly taskCount: number;
+    readonly isFirstTerm?: boolean;
   }) {
     this.#batch = options.batch;
-    this.#ledSince = options.now;
+    this.#term = { since: options.now, isFirst: options.isFirstTerm ?? false };
     this.#breathMsMax = Math.min(options.taskCount * breathMsMaxPerTask, breathMsMax);
     this.#waiting = [...options.components];
     const forTasksMs = Math.min(options.taskCount * firstBreathMsPerTask, breathMsMax);
@@ -104,7 +105,7 @@ export class LeaderLoop {
   #beginNext(now: Millis): void {
     const next = this.#waiting.shift();
     if (next === undefined) return;
-    this.#run(now, (batch) => next.start(batch, now, this.#ledSince));
+    this.#run(now, (batch) => next.start(batch, now, this.#term));
     this.#begun.push(next);
     this.#begunAt = now;
   }

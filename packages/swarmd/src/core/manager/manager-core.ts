@@ -64,6 +64,7 @@ export class ManagerCore implements ReplicaHost {
   #loop: LeaderLoop | undefined;
   #roles: RoleManager | undefined;
   #lastChangeId = 0n;
+  #hasKnownLeader = false;
 
   constructor(options: ManagerCoreOptions) {
     const { codec, now, observer } = options;
@@ -197,6 +198,8 @@ export class ManagerCore implements ReplicaHost {
   }
 
   leaderChanged(): void {
+    const { leader, raftId } = this.replica;
+    this.#hasKnownLeader ||= leader !== undefined && leader !== raftId;
     this.#options.observer.leaderChanged();
   }
 
@@ -236,7 +239,9 @@ export class ManagerCore implements ReplicaHost {
       components: createComponents(this.#options),
       now: now(),
       taskCount: this.store.view().count("task"),
+      isFirstTerm: !this.#hasKnownLeader,
     });
+    this.#hasKnownLeader = true;
     this.#roles = new RoleManager();
     this.#runRoles((roles, world) => roles.start(world));
     if (this.replica.membership.hasLeaving) this.#letLeaversGo(() => undefined);

@@ -6,6 +6,7 @@ import { dependenciesLabel, formatAwaited } from "@swarmkit/spec/stack";
 import { addTo, removeFrom } from "../lib/keyed.ts";
 import { earliest, fromTimestamp, type Millis } from "../lib/time.ts";
 import { findServiceOf, inForce } from "../records/in-force.ts";
+import type { Term } from "../store/component.ts";
 import type { Batch, ReadView, StoreEvent } from "../store/types.ts";
 import { describeFailure } from "./decisions.ts";
 import { DependencyGraph } from "./dependency-graph.ts";
@@ -40,9 +41,9 @@ export class DependencyGate {
   #begunAt: Millis = Number.NEGATIVE_INFINITY;
 
   /** Called when leadership starts. Earlier status reports are treated as possibly stale. */
-  begin(view: ReadView, now: Millis): void {
-    this.#begunAt = now;
-    this.failovers.begin(view, now);
+  begin(view: ReadView, term: Term): void {
+    this.#begunAt = term.since;
+    this.failovers.begin(view, term);
   }
 
   /** Holds a task until `review` releases it. Returns false if its service has no dependencies. */

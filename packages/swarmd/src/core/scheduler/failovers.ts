@@ -6,6 +6,7 @@ import { isTerminal } from "@swarmkit/spec";
 import { judgeFitness } from "@swarmkit/spec/fitness";
 import type { Millis } from "../lib/time.ts";
 import { creationTime, statusTime } from "../model/task-time.ts";
+import type { Term } from "../store/component.ts";
 import type { ReadView, StoreEvent } from "../store/types.ts";
 import { findLastPlaced } from "./slot-history.ts";
 import type { CountsFrom } from "./start-conditions.ts";
@@ -19,17 +20,22 @@ export class Failovers {
   /** Infinite while no node is available. */
   #recoveryEndsAt: Millis = Number.NEGATIVE_INFINITY;
   #begunAt: Millis = Number.NEGATIVE_INFINITY;
+  /** The nodes that have timed out since the managers restarted, perhaps with their hosts. */
+  readonly #unheardIds = new Set<string>();
+  #bootEndsAt: Millis = Number.NEGATIVE_INFINITY;
   /** Whether this leadership began with a restart of all hosts. Decided when the first silent node times out. */
   #isColdStart: boolean | undefined;
 
-  begin(view: ReadView, now: Millis): void {
-    this.#begunAt = now;
+  begin(view: ReadView, { isFirst, since }: Term): void {
+    this.#begunAt = since;
+    if (isFirst) this.#bootEndsAt = since + recoveryMsMax;
     this.#noteOutage(view);
   }
 
   observe(event: StoreEvent, view: ReadView, countsFrom: CountsFrom, now: Millis): void {
     if (event.table !== "node") return;
     const { id, status } = event.object;
+    if (event.kind === "remove" || status.state === "READY") this.#unheardIds.delete(id);
     if (event.kind === "remove") this.#lateIds.delete(id);
     else if (isOut(event.object)) {
       // A new leader marks every node UNKNOWN until it registers.
@@ -37,6 +43,7 @@ export class Failovers {
       if (isSilent && status.state === "DOWN") {
         this.#isColdStart ??= isColdStart(view, this.#begunAt, (task) => countsFrom(task) <= now);
         if (this.#isColdStart) this.#noteLate(id);
+        if (now < this.#bootEndsAt) this.#unheardIds.add(id);
       }
       this.#noteOutage(view);
     } else if (status.state === "READY") {
@@ -52,11 +59,16 @@ export class Failovers {
     if (lost === undefined) return Number.POSITIVE_INFINITY;
     const node = view.get("node", lost.nodeId);
     if (node !== undefined && !isEvicting(node)) return Number.POSITIVE_INFINITY;
-    return this.awaitedUntil(lost.nodeId);
+    return this.#lateUntil(lost.nodeId);
   }
 
-  /** Returns the time until which the node may still be booting. */
+  /** Returns the time until which the node may still be booting. Weak evidence suffices, because its data is at stake. */
   awaitedUntil(nodeId: string): Millis {
+    const lateUntil = this.#lateUntil(nodeId);
+    return this.#unheardIds.has(nodeId) ? Math.max(lateUntil, this.#bootEndsAt) : lateUntil;
+  }
+
+  #lateUntil(nodeId: string): Millis {
     return this.#lateIds.has(nodeId) ? this.#recoveryEndsAt : Number.NEGATIVE_INFINITY;
   }
 

@@ -14,7 +14,7 @@ import { clusterMounts } from "../model/volume-sources.ts";
 import { claimVolumes } from "../records/claim-volumes.ts";
 import { RestoreHolds } from "../records/restore-holds.ts";
 import { VolumeLocator } from "../records/volume-locator.ts";
-import type { Component } from "../store/component.ts";
+import type { Component, Term } from "../store/component.ts";
 import type { NodeAddresses } from "../store/node-addresses.ts";
 import { isMereProgress } from "../store/task-progress.ts";
 import type { Batch, Commit, StoreEvent } from "../store/types.ts";
@@ -88,8 +88,8 @@ export class Scheduler implements Component {
     this.#addresses = addresses;
   }
 
-  start(store: Batch, now: Millis, ledSince: Millis = now): void {
-    this.#gate.begin(store, ledSince);
+  start(store: Batch, now: Millis, term: Term = { since: now, isFirst: false }): void {
+    this.#gate.begin(store, term);
     this.#holds.refresh(store);
     for (const node of store.find("node", { by: "all" })) this.#nodes.put(node);
     this.#volumes.refresh(store.find("volume", { by: "all" }));

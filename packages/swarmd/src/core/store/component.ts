@@ -3,6 +3,13 @@
 import type { Millis } from "../lib/time.ts";
 import type { Batch, Commit, StoreEvent } from "./types.ts";
 
+export interface Term {
+  /** When this manager became the leader. Nodes have been reporting since then. */
+  readonly since: Millis;
+  /** Whether the manager has known no leader since it started, so that the managers were down. */
+  readonly isFirst: boolean;
+}
+
 /**
  * A control loop that runs on the leader, such as the orchestrator, allocator or scheduler. Components are created for
  * each leadership term and discarded without notice when it ends, so all durable state must be in the store.
@@ -18,8 +25,8 @@ export interface Component {
   readonly name: string;
   /** Lets the runner skip the commits that contain no such event. */
   concerns?(event: StoreEvent): boolean;
-  /** Loads the whole state and resumes the previous leader's work. Nodes may have been reporting since `ledSince`. */
-  start(store: Batch, now: Millis, ledSince?: Millis): void;
+  /** Loads the whole state and resumes the previous leader's work. */
+  start(store: Batch, now: Millis, term?: Term): void;
   /** Handles a commit. The commit only indicates what to check, and decisions must be based on `store`. */
   handle(commit: Commit, store: Batch, now: Millis): void;
   /** Called at or after the deadline. */
