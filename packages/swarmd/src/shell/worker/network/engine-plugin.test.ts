@@ -45,6 +45,14 @@ test.each([
   expect(await post(method, body)).toEqual([500, { Err: expect.stringContaining(reason) }]);
 });
 
+test("the engine keeps no idle connection, whose timeout could race with a request", async () => {
+  await open();
+  const headers = { connection: "keep-alive" };
+  const sent = request({ socketPath, method: "POST", path: "/Plugin.Activate", headers });
+  const [response] = await once(sent.end(), "response");
+  expect(response.resume().headers.connection).toBe("close");
+});
+
 test("a second swarmd leaves the socket to the first", async () => {
   await open();
   expect(await open()).toBeUndefined();

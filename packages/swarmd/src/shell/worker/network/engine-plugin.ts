@@ -128,6 +128,8 @@ async function answer(
   response: ServerResponse,
 ): Promise<void> {
   response.setHeader("content-type", "application/vnd.docker.plugins.v1.2+json");
+  // If an idle connection times out as a request arrives, the engine repeats that request without its body.
+  response.setHeader("connection", "close");
   try {
     const text = (await readBody(request, bodyBytesMax, "request")).toString();
     const name = (request.url ?? "").replace(/^\//, "");
