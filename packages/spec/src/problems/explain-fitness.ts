@@ -72,8 +72,8 @@ function describeFault({ detail, kind }: HostFault, name: string): FaultExplanat
     case "unstable":
       return {
         summary: "keeps failing",
-        why: `${name} works now, but its engine or disk has failed repeatedly`,
-        remedy: `wait a minute if you have repaired it, or check the logs on ${name} ('journalctl -u swarmd -u docker')`,
+        why: `${name} works now, but its ${detail || "engine or disk"} has failed repeatedly`,
+        remedy: `wait a minute if you have repaired it, or check the logs on ${name} ('dmesg', 'journalctl -u swarmd -u docker')`,
       };
     case "data-path":
       return {

@@ -137,3 +137,26 @@ test("a peer whose link flaps stays out of the balancers until it is stable", as
   await after(60);
   expect(backends()).toEqual(["n0", "n1"]);
 });
+
+test.each([
+  [["dead", "dead"], 1, false],
+  [["dead", "dead"], 2, true],
+  [["dead", "healthy"], 5, false],
+  [["stopped swarmd", "stopped swarmd"], 5, false],
+])(
+  "peers that are %j for 7 s, %i times, make this node unstable: %s",
+  async (off, times, isUnstable) => {
+    const peers = ["healthy", "healthy"];
+    const { after } = start(peers);
+    for (let count = 0; count < times; count += 1) {
+      peers.splice(0, 2, ...off);
+      await after(7);
+      peers.fill("healthy");
+      await after(4);
+    }
+    expect(await after(30)).toEqual(
+      isUnstable ? [{ kind: "unstable", detail: "network link" }] : [],
+    );
+    expect(await after(35)).toEqual([]);
+  },
+);

@@ -1,6 +1,7 @@
 // Finds out within seconds which peers this node cannot reach over the overlay networks, and whether it is cut off from
 // all of them.
 import type { HostFault } from "@swarmkit/spec/fitness";
+import { isEqual } from "../../../core/lib/equal.ts";
 import type { Millis } from "../../../core/lib/time.ts";
 import { AvoidedPeers } from "../../../core/network/avoided-peers.ts";
 import type { DataPath } from "../../../core/network/paths.ts";
@@ -13,6 +14,8 @@ const intervalMsMin: Millis = 1500;
 const msPerProbe: Millis = 500;
 /** A node that has lost all connectivity loses its session in fewer rounds. */
 const unwitnessedRoundsMin = 5;
+/** A link flaps if all peers have twice been silent for this many rounds, and then answered, within the span. */
+const dropout = { roundsMin: 2, spanMs: 60_000 } as const;
 /** Asking the kernels starts a process. */
 const kernelVerdictMs: Millis = 15_000;
 
@@ -40,15 +43,12 @@ export class DataPathWatch {
   #avoided: readonly string[] = [];
   #silentRounds = 0;
   #cutPort: number | undefined;
+  #dropoutAt: Millis = -Infinity;
+  #flapsUntil: Millis = -Infinity;
+  faults: readonly HostFault[] = [];
 
   constructor(options: DataPathWatchOptions) {
     this.#options = options;
-  }
-
-  get faults(): readonly HostFault[] {
-    return this.#cutPort === undefined
-      ? []
-      : [{ kind: "data-path", detail: `${this.#cutPort}/udp` }];
   }
 
   /** Call it when the endpoint map changes. */
@@ -72,11 +72,24 @@ export class DataPathWatch {
       if (signal.aborted) return;
       this.#silent = silent ?? [];
       this.#avoidSilent(silent && path);
-      const port = (await this.#isCut(path).catch(() => false)) ? path?.port : undefined;
-      if (port === this.#cutPort || signal.aborted) continue;
-      this.#cutPort = port;
+      this.#cutPort = (await this.#isCut(path).catch(() => false)) ? path?.port : undefined;
+      const faults = this.#findFaults();
+      if (isEqual(faults, this.faults) || signal.aborted) continue;
+      this.faults = faults;
       changed();
     }
+  }
+
+  #findFaults(): readonly HostFault[] {
+    if (this.#cutPort !== undefined) return [{ kind: "data-path", detail: `${this.#cutPort}/udp` }];
+    const flaps = this.#options.clock.now() < this.#flapsUntil;
+    return flaps ? [{ kind: "unstable", detail: "network link" }] : [];
+  }
+
+  #noteDropout(): void {
+    const now = this.#options.clock.now();
+    if (now < this.#dropoutAt + dropout.spanMs) this.#flapsUntil = now + dropout.spanMs;
+    this.#dropoutAt = now;
   }
 
   /** A peer whose swarmd is stopped or starved still forwards traffic, so its kernel has the last word. */
@@ -109,6 +122,7 @@ export class DataPathWatch {
     const { length } = this.#silent;
     // Either end of a single path can be at fault.
     const isAlone = length > 1 && length === path?.peers.size;
+    if (!isAlone && this.#silentRounds >= dropout.roundsMin) this.#noteDropout();
     this.#silentRounds = isAlone ? this.#silentRounds + 1 : 0;
     if (!isAlone || this.#cutPort === path.port) return isAlone;
     const hasLivePeer =
