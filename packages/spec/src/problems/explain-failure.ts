@@ -51,7 +51,7 @@ const remedies: readonly (readonly [RegExp, string])[] = [
   ],
   [
     /out of memory/i,
-    "raise the memory limit ('UPDATE --limit-memory'), or check 'swarmctl task logs TASK' for the cause",
+    "raise the memory limit, or set one if the whole node ran out ('UPDATE --limit-memory'), or check 'swarmctl task logs TASK' for the cause",
   ],
   [
     /non-zero exit \(137\)/,
