@@ -22,14 +22,14 @@ export const withNodeGroups: Partial<RunConfig> = {
 };
 
 /** `patch` receives the real method, followed by the arguments. */
-function plant(title: string, property: string, [{ prototype }, method], patch): PlantedBug {
+function plant(title: string, properties, [{ prototype }, method], patch): PlantedBug {
   const real = prototype[method];
   const value = function (...words) {
     return patch(real.bind(this), ...words);
   };
   return {
     title,
-    breaks: [property],
+    breaks: [properties].flat(),
     seedsMax: 60,
     config: { ...withNodeGroups, ...noFaults },
     spoil: () => replace(prototype, method, { value }),
@@ -84,7 +84,7 @@ export const groupBugs: readonly PlantedBug[] = [
   ),
   plant(
     "a node group's new leader forgets the machines that are booting",
-    "no duplicate machine",
+    ["no duplicate machine", "no leaked machine"],
     [NodeGroupPlanner, "start"],
     (start, world) => {
       forget(world.store, "joining");
