@@ -327,6 +327,18 @@ it("a new leader also waits for the nodes that follow the first one back", () =>
   expect(swarm.places()).toBe("abc");
 });
 
+it("a new leader waits for the last node of an outage that it has inherited", () => {
+  const swarm = new Swarm();
+  swarm.create("web", { replicas: 3 });
+  const ids = swarm.ids();
+  swarm.cut(workers, minute);
+  swarm.world.changeLeader();
+  swarm.cut(workers, 25 * second);
+  swarm.cut(["a"], 10 * second);
+  swarm.cut([], minute);
+  expect(swarm.ids()).toEqual(ids);
+});
+
 it("the replacement of a start that hung goes to another node", () => {
   const swarm = new Swarm();
   swarm.agent("a").conduct.ailing = new Set(["web"]);

@@ -5,7 +5,7 @@
 // agents. `store` is the latest state, and is used for writes.
 
 import type { Cluster, Node, Peer } from "@swarmkit/proto/types";
-import { outageMessages } from "@swarmkit/spec/fitness";
+import { judgeFitness, outageMessages } from "@swarmkit/spec/fitness";
 import { encryptsNetworks } from "@swarmkit/spec/overlay";
 import { DeadlineQueue } from "../lib/deadline-queue.ts";
 import type { IdSource } from "../lib/ids.ts";
@@ -394,7 +394,8 @@ export class Dispatcher {
     const waits = expired.length > 0 && (this.#outage.isOngoing || areMostSilent());
     return expired.flatMap((nodeId) => {
       const session = this.#sessions.end(nodeId);
-      if (waits) {
+      // A node that the previous leader awaited may be only moments behind the others.
+      if (waits || judgeFitness(store.get("node", nodeId)).contact === "outage") {
         this.#outage.waitFor(nodeId, heartbeatPeriodMs, now);
         markUnknown(nodeId, store, outageMessages.awaited);
       } else
