@@ -30,15 +30,13 @@ describe.runIf(isPossible)("tasks on two hosts", () => {
     expect(await hosts.exec("shy", "nslookup", "shy")).toMatch(/^Address: 10\./m);
   });
 
-  test("reach each other again after interfaces and firewall rules are deleted", async () => {
+  test("reach each other again after interfaces are deleted", async () => {
     await untilAllAnswer();
     await hosts.runOn("two", "ip", "link", "add", "sk0badcafe", "type", "veth");
     await hosts.engine("two").docker("network", "create", "--driver", "swarmkit", "left");
     await hosts.runOn("one", "ip", "-n", namespace, "link", "delete", "vx4097");
     await hosts.runOn("two", "ip", "-n", namespace, "link", "delete", "br0");
     await hosts.runOn("two", "ip", "link", "delete", "sk-ing");
-    await hosts.runOn("two", "nft", "flush", "ruleset");
-    await hosts.runOn("two", "iptables", "-P", "FORWARD", "DROP");
     await untilAllAnswer();
   });
 
@@ -77,6 +75,16 @@ describe.runIf(isPossible)("tasks on two hosts", () => {
 
   test("reach each other again after a host loses power", async () => {
     await hosts.restart("two");
+    await untilAllAnswer();
+  });
+
+  // A single host without Docker's rules would get no traffic.
+  test("reach each other again after all hosts lose their firewall rules", async () => {
+    for (const host of ["one", "two"]) {
+      await hosts.runOn(host, "nft", "flush", "ruleset");
+      await hosts.runOn(host, "iptables", "-P", "FORWARD", "DROP");
+    }
+    await hosts.local.untilOutput(["node", "ls"], /firewall-rules.*firewall-rules/s);
     await untilAllAnswer();
   });
 
