@@ -36,7 +36,10 @@ export class ReconnectBackoff {
   nextDelayMs(isManager = false): Millis {
     this.#failures += 1;
     // The sum of the bound and the step doubles each time.
-    const sums = { firstMs: this.#baseMs + stepMs, maxMs: (isManager ? managerBoundMsMax : boundMsMax) + stepMs };
+    const sums = {
+      firstMs: this.#baseMs + stepMs,
+      maxMs: (isManager ? managerBoundMsMax : boundMsMax) + stepMs,
+    };
     return this.#prng() * (backOffDelayMs(sums, this.#failures) - stepMs);
   }
 }
