@@ -1,18 +1,16 @@
 // The full suite: every test, for a release and for the directories that a change touches.
-import { mkdtempDisposableSync } from "node:fs";
-import { tmpdir } from "node:os";
 import { join, normalize } from "node:path";
 import { parseArgs } from "node:util";
 import { buildPrograms } from "./build.ts";
-import { describeError, runOrThrow, say } from "./lib/base/run.ts";
-import { unpackNewestEngine } from "./lib/debian/debian-engine.ts";
+import { describeError, say } from "./lib/base/run.ts";
+import { ensureNewestEngine } from "./lib/debian/debian-engine.ts";
 import { cacheDirectory } from "./lib/debian/debian-packages.ts";
 import { selectAffectedJobs } from "./test/affected-jobs.ts";
 import { hashWorkingTree, listChangedFiles, readChangeTimes } from "./test/changed-files.ts";
 import { readDurations, recordDurations, splitIntoShards } from "./test/durations.ts";
 import { canStartEngines } from "./test/engine-setup.ts";
 import { describeSuite, runWithRerun } from "./test/full-suite.ts";
-import { describeJob, type Job, listFullJobs, onEngine } from "./test/jobs.ts";
+import { describeJob, type Job, listFullJobs, onEngine, usesEngine } from "./test/jobs.ts";
 import { fillCaches, installTestPackages, suggestPackages } from "./test/prepare.ts";
 import { ResultStore } from "./test/result-store.ts";
 import { type JobResult, runJob } from "./test/run-jobs.ts";
@@ -53,11 +51,11 @@ async function main(): Promise<boolean> {
     process.stdout.write(usage);
     return true;
   }
-  const tree = await hashWorkingTree();
+  const { code, documents } = await hashWorkingTree();
   const times = await readChangeTimes();
   const isTreeIntact = async (): Promise<boolean> => (await readChangeTimes()) === times;
-  const store = new ResultStore(join(cacheDirectory(), "test-results", tree));
-  const all = listFullJobs((await runOrThrow("git", ["rev-parse", "HEAD"])).stdout);
+  const store = new ResultStore(join(cacheDirectory(), "test-results", code), documents);
+  const all = listFullJobs(code);
   if (values.verify) return verify(all, store);
   const selected = await select(all, values, positionals.map(normalize));
   if (values.list) {
@@ -130,16 +128,15 @@ async function runPending(
   store: ResultStore,
   isTreeIntact: () => Promise<boolean>,
 ): Promise<readonly JobResult[]> {
-  using engines = mkdtempDisposableSync(join(tmpdir(), "swarmkit-engines-"));
   await buildPrograms();
   const caches = await fillCaches();
   if (!caches.hasPassed) return [caches];
   // Without root, the tests that need an engine of their own report that they are skipped.
-  const needsEngine = canStartEngines() && jobs.some((job) => job.needsNewestEngine);
-  const newest = needsEngine ? await unpackNewestEngine(engines.path) : undefined;
+  const needsEngine = canStartEngines() && jobs.some(usesEngine);
+  const newest = needsEngine ? await ensureNewestEngine() : undefined;
   if (newest !== undefined) say(`The newest engine is Docker ${newest.version}.`);
   return await runWithRerun(jobs, async (job) => {
-    const result = await runJob(job.needsNewestEngine && newest ? onEngine(job, newest) : job);
+    const result = await runJob(usesEngine(job) && newest ? onEngine(job, newest) : job);
     // Tests read their sources when they start, so a result after an edit belongs to no tree.
     if (await isTreeIntact()) store.add(result);
     return result;

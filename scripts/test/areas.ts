@@ -46,7 +46,7 @@ export const areas: Readonly<Record<string, Area>> = {
     shell("manager/api manager/leader manager/services"),
     spec("checks cron placement policies releases"),
     swarmctl("commands/job commands/service operations operations/rollout cli/service-settings"),
-    ["docs/tutorial.md", "examples/", "test/stacks/"],
+    ["examples/", "test/stacks/"],
   ),
   executors: area(
     `container-* docker-executor docker-meddling docker-networks host-access host-chaos leftovers-docker process-*
@@ -59,7 +59,7 @@ export const areas: Readonly<Record<string, Area>> = {
   networks: area(
     `dns-* dockerd-networks engine-* fixed-addresses host-firewall host-networking kernel-checksum
      name-resolution nat* network-plugins overlay-*
-     own-hostname restarts shop steady-calls`,
+     own-hostname rented-hosts restarts shop steady-calls`,
     core("allocator endpoints gossip network zone"),
     shell("dns gossip worker/network"),
     spec("addresses overlay"),
@@ -148,7 +148,7 @@ export const areas: Readonly<Record<string, Area>> = {
   installation: area(
     "ansible-inventory debian-* host-shutdown image npm-platforms quickstart release up*",
     swarmctl("client/ssh doctor hosts"),
-    ["Dockerfile", "docs/tutorial.md", "scripts/build", "scripts/quickstart", "scripts/release"],
+    ["Dockerfile", "scripts/build", "scripts/quickstart", "scripts/release"],
     ["scripts/start/"],
   ),
 };

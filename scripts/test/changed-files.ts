@@ -1,8 +1,10 @@
 // Finds the files of a change, and selects the quick tests for them.
+import { hash } from "node:crypto";
 import { globSync, mkdtempDisposableSync, statSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { run, runOrThrow } from "../lib/base/run.ts";
+import { isDocument } from "./job-inputs.ts";
 import { ioTests } from "./test-groups.ts";
 
 export interface Selection {
@@ -37,15 +39,30 @@ export async function listChangedFiles(since?: string): Promise<readonly string[
   return paths.length === 0 ? undefined : paths;
 }
 
-/** The hash of the tree that committing every change would create. */
-export async function hashWorkingTree(): Promise<string> {
+export interface WorkingTree {
+  /** The hash of everything but the documents. */
+  readonly code: string;
+  /** The hash of each document, by path. */
+  readonly documents: ReadonlyMap<string, string>;
+}
+
+/** Hashes the tree that committing every change would create. */
+export async function hashWorkingTree(): Promise<WorkingTree> {
   using directory = mkdtempDisposableSync(join(tmpdir(), "swarmkit-index-"));
   // A new index has no flags, such as assume-unchanged, that could hide an edit.
   const environment = { ...process.env, GIT_INDEX_FILE: join(directory.path, "index") };
   const { status } = await run("git", ["read-tree", "HEAD"], { environment });
   if (status !== 0) throw new Error("the full suite needs a git checkout, to identify the tree");
   await runOrThrow("git", ["add", "--all"], { environment });
-  return (await runOrThrow("git", ["write-tree"], { environment })).stdout.trim();
+  const { stdout } = await runOrThrow("git", ["ls-files", "-z", "--stage"], { environment });
+  const entries = [...stdout.matchAll(/([^\t]+)\t([^\0]+)\0/g)].map(
+    ([, blob = "", path = ""]) => [path, blob] as const,
+  );
+  const code = entries.filter(([path]) => !isDocument(path));
+  return {
+    code: hash("sha1", code.join()),
+    documents: new Map(entries.filter(([path]) => isDocument(path))),
+  };
 }
 
 /** A value that changes with every edit, even one that is undone with its modification time. */

@@ -1,6 +1,6 @@
-// The recorded duration of each job. It orders and shards the jobs, and a tidy test holds the gate to its budget.
+// The recorded duration of each job. It orders and shards the jobs, and a tidy test holds each tier to its budget.
 import { readFileSync, writeFileSync } from "node:fs";
-import { type Job, listFullJobs } from "./jobs.ts";
+import { type Job, listFullJobs, listGateJobs, type Stage, swarmsPerCore } from "./jobs.ts";
 import type { JobResult } from "./run-jobs.ts";
 
 export interface Duration {
@@ -9,10 +9,14 @@ export interface Duration {
   readonly lines?: number;
 }
 
-/** By job name. */
+/** By the result of `toKey`. */
 export type Durations = Readonly<Record<string, Duration>>;
 
 const durationsPath = "test/durations.json";
+
+export function toKey({ isOfGate, name }: Job): string {
+  return isOfGate ? `gate: ${name}` : name;
+}
 
 export function readDurations(): Durations {
   return JSON.parse(readFileSync(durationsPath, "utf8"));
@@ -27,19 +31,33 @@ export function recordDurations(results: readonly JobResult[]): void {
   const durations = { ...readDurations() };
   for (const { job, seconds } of measured) {
     const lines = job.file === undefined ? {} : { lines: countLines(job.file) };
-    durations[job.name] = { seconds: Math.ceil(seconds), ...lines };
+    durations[toKey(job)] = { seconds: Math.ceil(seconds), ...lines };
   }
-  const rows = listFullJobs("0")
-    .filter(({ name }) => name in durations)
-    .map(({ name }) => `  ${JSON.stringify(name)}: ${formatDuration(durations[name] ?? {})}`);
+  const rows = [...listGateJobs(), ...listFullJobs("0")]
+    .map(toKey)
+    .filter((name) => name in durations)
+    .map((name) => `  ${JSON.stringify(name)}: ${formatDuration(durations[name] ?? {})}`);
   writeFileSync(durationsPath, `{\n${rows.sort().join(",\n")}\n}\n`);
 }
 
 /** A file that has grown since it was measured is assumed to take longer in proportion. */
-export function estimateSeconds({ name, file }: Job, durations: Durations): number {
-  const { seconds = 0, lines } = durations[name] ?? {};
-  if (file === undefined || lines === undefined) return seconds;
-  return seconds * Math.max(1, countLines(file) / lines);
+export function estimateSeconds(job: Job, durations: Durations): number {
+  const { seconds = 0, lines } = durations[toKey(job)] ?? {};
+  if (job.file === undefined || lines === undefined) return seconds;
+  return seconds * Math.max(1, countLines(job.file) / lines);
+}
+
+/** How long the full suite's runner takes for these jobs on two cores. */
+export function estimateRunSeconds(jobs: readonly Job[], durations: Durations): number {
+  const cores = 2;
+  const span = (lanes: number, ...stages: readonly Stage[]): number => {
+    const all = jobs
+      .filter(({ stage }) => stages.includes(stage))
+      .map((job) => estimateSeconds(job, durations));
+    return Math.max(all.reduce((sum, seconds) => sum + seconds, 0) / lanes, ...all);
+  };
+  const last = Math.max(span(1, "exclusive"), span(cores, "exclusive", "simulation"));
+  return span(cores, "quick") + span(cores * swarmsPerCore, "swarm") + last;
 }
 
 /** A slow job that starts last would leave the other cores idle. */
@@ -60,8 +78,7 @@ export function splitIntoShards(
   for (const job of sortSlowestFirst(jobs, durations)) {
     const shortest = shards.reduce((best, shard) => (shard.seconds < best.seconds ? shard : best));
     shortest.jobs.push(job);
-    // An exclusive job also occupies the other core of a two-core machine.
-    shortest.seconds += estimateSeconds(job, durations) * (job.stage === "exclusive" ? 2 : 1);
+    shortest.seconds = estimateRunSeconds(shortest.jobs, durations);
   }
   return shards.map((shard) => shard.jobs);
 }

@@ -3,36 +3,39 @@ import type { UnpackedEngine } from "../lib/debian/debian-engine.ts";
 import { staticChecks } from "./static-checks.ts";
 import {
   backupSequencesTest,
-  bothEnginesTests,
   exclusiveTests,
   gateTests,
   listSwarmTests,
-  newestEngineTests,
   seedsTest,
   slowSimTests,
   volumeSequencesTest,
 } from "./test-groups.ts";
 
 /**
- * Stages run in this order, so that the simulator and the compiler never compete with a swarm and its real timeouts.
- * Exclusive jobs run one at a time.
+ * Stages run in this order, so that the compiler never competes with a swarm and its real timeouts. Exclusive jobs run
+ * one at a time, and simulations use the cores that they leave idle, at the lowest priority.
  */
-export const stages = ["quick", "swarm", "exclusive"] as const;
+export type Stage = "quick" | "swarm" | "exclusive" | "simulation";
 
 export interface Job {
-  /** The key in test/durations.json. */
   readonly name: string;
+  /** The gate uses another engine and runs fewer jobs at once, so its durations are recorded separately. */
+  readonly isOfGate?: boolean;
+  /** Whether the job only repeats another with more seeds, which `--changed` omits. */
+  readonly isExtraSample?: boolean;
   /** Distinguishes jobs of one name whose results do not stand for each other. */
   readonly variant?: string;
-  readonly stage: (typeof stages)[number];
+  readonly stage: Stage;
   readonly command: readonly string[];
   readonly environment?: Readonly<Record<string, string>>;
   /** The test file, if the job runs only one. */
   readonly file?: string;
-  readonly needsNewestEngine?: boolean;
   /** Printed after a failure. */
   readonly remedy?: string;
 }
+
+/** Outside the gate, many swarm tests wait for failure detection or for a schedule, and leave their core idle. */
+export const swarmsPerCore = 1.5;
 
 const seedJobCount = 4;
 const seedsPerJob = 250;
@@ -44,37 +47,36 @@ export function describeJob({ name, variant }: Job): string {
 }
 
 export function listGateJobs(): readonly Job[] {
-  return [...listQuickJobs(), ...gateTests.map(toSwarmJob)];
+  return [...listQuickJobs(), ...gateTests.map(toSwarmJob)].map((job) => ({
+    ...job,
+    isOfGate: true,
+  }));
 }
 
-/** Each commit has its own simulator seeds, so that the project keeps exploring new runs. */
-export function listFullJobs(commit: string): readonly Job[] {
-  const firstSeed = Number.parseInt(commit.slice(0, 7), 16);
-  const seeds = Array.from({ length: seedJobCount }, (_, index) => {
+/** Each version of the code has its own simulator seeds, so that the project keeps exploring new runs. */
+export function listFullJobs(codeHash: string): readonly Job[] {
+  const firstSeed = Number.parseInt(codeHash.slice(0, 7), 16);
+  const seeds = Array.from({ length: seedJobCount }, (_, index): Job => {
     const range = `${firstSeed + index * seedsPerJob}+${seedsPerJob}`;
-    return toSeedsJob(`seeds ${index + 1}/${seedJobCount}`, seedsTest, range);
+    const job = toSeedsJob(`seeds ${index + 1}/${seedJobCount}`, seedsTest, range);
+    return { ...job, isExtraSample: index > 0 };
   });
   seeds.push(
     toSeedsJob("volume sequences", volumeSequencesTest, `${firstSeed}+${volumeSequenceCount}`),
     toSeedsJob("backup sequences", backupSequencesTest, `${firstSeed}+${backupSequenceCount}`),
   );
-  const swarms = listSwarmTests().map(
-    (file): Job => ({ ...toSwarmJob(file), needsNewestEngine: newestEngineTests.includes(file) }),
-  );
-  const repeated = bothEnginesTests.map(
-    (file): Job => ({
-      ...toSwarmJob(file),
-      name: `${file} on the newest engine`,
-      needsNewestEngine: true,
-    }),
-  );
-  return [...listQuickJobs(), ...seeds, ...slowSimTests.map(toFileJob), ...swarms, ...repeated];
+  const swarms = listSwarmTests().map(toSwarmJob);
+  return [...listQuickJobs(), ...seeds, ...slowSimTests.map(toFileJob), ...swarms];
 }
 
 /** The steps of a swarm test share one swarm, so the steps after a failure would only time out. */
 export function toSwarmJob(file: string): Job {
   const stage = exclusiveTests.includes(file) ? "exclusive" : "swarm";
   return { name: file, file, stage, command: vitest("--bail=1", file) };
+}
+
+export function usesEngine({ stage }: Job): boolean {
+  return stage === "swarm" || stage === "exclusive";
 }
 
 /** Tests start the first dockerd in PATH. */
@@ -91,7 +93,7 @@ function listQuickJobs(): readonly Job[] {
 }
 
 function toFileJob(file: string): Job {
-  return { name: file, file, stage: "quick", command: vitest(file) };
+  return { name: file, file, stage: "simulation", command: ["nice", "-n", "19", ...vitest(file)] };
 }
 
 function toSeedsJob(name: string, file: string, range: string): Job {

@@ -1,8 +1,11 @@
-// Remembers the results of the full suite for one source tree. Each job has its own file, so the directories of shards
-// that ran on different machines can be merged by copying.
+// Remembers the results of the full suite for one version of the code, and of the documents that each job reads. Each
+// job has its own file, so the directories of shards that ran on different machines can be merged by copying.
+import { hash } from "node:crypto";
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Skip } from "../lib/base/skip.ts";
+import type { WorkingTree } from "./changed-files.ts";
+import { readsDocument } from "./job-inputs.ts";
 import { describeJob, type Job } from "./jobs.ts";
 import type { JobResult } from "./run-jobs.ts";
 
@@ -17,9 +20,11 @@ export interface StoredResult {
 
 export class ResultStore {
   readonly directory: string;
+  readonly #documents: WorkingTree["documents"];
 
-  constructor(directory: string) {
+  constructor(directory: string, documents: WorkingTree["documents"] = new Map()) {
     this.directory = directory;
+    this.#documents = documents;
   }
 
   read(job: Job): StoredResult | undefined {
@@ -56,6 +61,9 @@ export class ResultStore {
   }
 
   #pathOf(job: Job): string {
-    return join(this.directory, `${encodeURIComponent(describeJob(job))}.json`);
+    const reads = readsDocument(job);
+    const read = [...this.#documents].filter(([path]) => reads(path));
+    const suffix = read.length === 0 ? "" : `.${hash("sha1", read.join()).slice(0, 12)}`;
+    return join(this.directory, `${encodeURIComponent(describeJob(job))}${suffix}.json`);
   }
 }

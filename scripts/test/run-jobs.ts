@@ -1,4 +1,4 @@
-// Runs jobs in stages, at most one per core, and prints a line for each. A job's output is shown only if it fails.
+// Runs jobs in stages, about one per core, and prints a line for each. A job's output is shown only if it fails.
 import { mkdtempDisposableSync } from "node:fs";
 import { availableParallelism, tmpdir } from "node:os";
 import { join } from "node:path";
@@ -8,7 +8,7 @@ import { type Skip, skipLogVariable } from "../lib/base/skip.ts";
 import { findEngine } from "../lib/engine/engine-api.ts";
 import { readDurations, sortSlowestFirst } from "./durations.ts";
 import { canStartEngines } from "./engine-setup.ts";
-import { describeJob, type Job, stages } from "./jobs.ts";
+import { describeJob, type Job, type Stage, swarmsPerCore } from "./jobs.ts";
 
 export interface JobResult {
   readonly job: Job;
@@ -54,23 +54,30 @@ export async function runJobs(
   jobs: readonly Job[],
   run: (job: Job) => Promise<JobResult> = runJob,
 ): Promise<readonly JobResult[]> {
-  const sorted = sortSlowestFirst(jobs, readDurations());
+  const queues = Map.groupBy(sortSlowestFirst(jobs, readDurations()), ({ stage }) => stage);
   const results: JobResult[] = [];
-  for (const stage of stages) {
-    const queue = sorted.filter((job) => job.stage === stage);
+  const drain = async (stage: Stage, lanes: number): Promise<void> => {
+    const queue = queues.get(stage) ?? [];
     const runLane = async (): Promise<void> => {
       for (let job = queue.shift(); job !== undefined; job = queue.shift()) {
         results.push(await run(job));
       }
     };
-    await Promise.all(Array.from({ length: await countLanes(stage) }, runLane));
-  }
+    await Promise.all(Array.from({ length: lanes }, runLane));
+  };
+  const cores = availableParallelism();
+  await drain("quick", cores);
+  if (queues.has("swarm")) await drain("swarm", await countSwarmLanes(jobs));
+  await Promise.all([
+    drain("exclusive", 1).then(() => drain("simulation", 1)),
+    drain("simulation", cores - 1),
+  ]);
   return results;
 }
 
-async function countLanes(stage: Job["stage"]): Promise<number> {
-  if (stage === "exclusive") return 1;
+async function countSwarmLanes(jobs: readonly Job[]): Promise<number> {
   // The agents of two swarms on one engine would remove each other's orphaned containers.
-  const sharesEngine = stage === "swarm" && !canStartEngines() && (await findEngine()).ok;
-  return sharesEngine ? 1 : availableParallelism();
+  if (!canStartEngines() && (await findEngine()).ok) return 1;
+  const perCore = jobs.some(({ isOfGate }) => isOfGate) ? 1 : swarmsPerCore;
+  return Math.floor(perCore * availableParallelism());
 }

@@ -73,20 +73,3 @@ export const exclusiveTests: readonly string[] = [
   "test/integration/steady-calls.test.ts",
   "test/integration/up-upgrade.test.ts",
 ];
-
-/** The full suite runs these on Debian's newest engine instead of the installed one. */
-export const newestEngineTests: readonly string[] = [
-  "test/integration/application.test.ts",
-  "test/integration/dockerd-joins.test.ts",
-  "test/integration/engine-overlays.test.ts",
-  "test/integration/host-access.test.ts",
-  "test/integration/multi-platform-push.test.ts",
-  "test/integration/name-resolution.test.ts",
-  "test/integration/pushed-images.test.ts",
-];
-
-/** The full suite runs these on both engines. `npm run engines` runs every engine test on every engine. */
-export const bothEnginesTests: readonly string[] = [
-  "test/integration/container-fields.test.ts",
-  "test/integration/docker-executor.test.ts",
-];

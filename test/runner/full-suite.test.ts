@@ -74,27 +74,47 @@ test("a job whose result is corrupt has not run", () => {
   expect(new ResultStore(directory).describe(shell("job"))).toBe("not run");
 });
 
-test("stages do not overlap, a core runs one job, and an exclusive job runs alone", async () => {
+test("a result outlasts a change of the documents that its job does not read", async () => {
+  const directory = createDirectory();
+  const jobs = [
+    { ...shell("tidy", "true") },
+    { ...shell("tutorial", "true"), file: "test/gate/shop.test.ts" },
+    { ...shell("other", "true"), file: "test/e2e/restore.test.ts" },
+  ];
+  const storeFor = (tutorial, readme) =>
+    new ResultStore(
+      directory,
+      new Map(Object.entries({ "docs/tutorial.md": tutorial, "README.md": readme })),
+    );
+  const passedWith = (...hashes) => jobs.map((job) => storeFor(...hashes).hasPassed(job));
+  await runAndStore(jobs, storeFor("a", "a"));
+  expect(passedWith("a", "a")).toEqual([true, true, true]);
+  expect(passedWith("a", "b")).toEqual([false, true, true]);
+  expect(passedWith("b", "a")).toEqual([false, false, true]);
+});
+
+test("stages do not overlap, but simulations run beside one exclusive job at a time", async () => {
   const cores = availableParallelism();
-  const jobs = ["exclusive", "swarm", "quick"].flatMap((stage) =>
-    Array.from({ length: cores + 2 }, (_, index) => ({ name: `${stage} ${index}`, stage })),
+  const jobs = ["simulation", "exclusive", "swarm", "quick"].flatMap((stage) =>
+    Array.from({ length: 2 * cores }, (_, index) => ({ name: `${stage} ${index}`, stage })),
   );
   const running = new Set();
-  const widths = new Map();
+  const widths = {};
+  const mixes = new Set();
   await runJobs(jobs, async (job) => {
     running.add(job);
-    const stages = [...new Set([...running].map(({ stage }) => stage))].join("+");
-    widths.set(stages, Math.max(widths.get(stages) ?? 0, running.size));
+    const stages = [...running].map(({ stage }) => stage);
+    const same = stages.filter((stage) => stage === job.stage).length;
+    widths[job.stage] = Math.max(widths[job.stage] ?? 0, same);
+    if (same < stages.length) mixes.add([...new Set(stages)].sort().join("+"));
     await setImmediate();
     running.delete(job);
     return { job };
   });
   // Swarms run one at a time if they have to share the machine's engine.
-  expect([...widths]).toEqual([
-    ["quick", cores],
-    ["swarm", expect.toBeOneOf([1, cores])],
-    ["exclusive", 1],
-  ]);
+  const swarm = expect.toBeOneOf([1, Math.floor(1.5 * cores)]);
+  expect(widths).toMatchObject({ quick: cores, swarm, exclusive: 1 });
+  expect([...mixes]).toEqual(cores === 1 ? [] : ["exclusive+simulation"]);
 });
 
 test("a release is refused without a complete pass", async () => {

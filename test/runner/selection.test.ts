@@ -14,7 +14,7 @@ test("the full suite contains the gate", () => {
   expect(jobs.map(describeJob)).toEqual(expect.arrayContaining(listGateJobs().map(describeJob)));
 });
 
-test("a commit has 1,000 consecutive seeds of its own", () => {
+test("a version of the code has 1,000 consecutive seeds of its own", () => {
   const listSeeds = (commit) =>
     listFullJobs(commit)
       .filter(({ name }) => name.startsWith("seeds"))
@@ -30,7 +30,7 @@ test.each([1, 2, 4, 7, 500])("%i shards contain every job once", (count) => {
 });
 
 test("shards have similar durations", () => {
-  const some = [9, 5, 4, 3, 2, 1].map((seconds) => ({ name: String(seconds), stage: "swarm" }));
+  const some = [9, 5, 4, 3, 2, 1].map((seconds) => ({ name: String(seconds), stage: "exclusive" }));
   const durations = Object.fromEntries(some.map(({ name }) => [name, { seconds: Number(name) }]));
   const sums = splitIntoShards(some, 2, durations).map((shard) =>
     shard.reduce((sum, { name }) => sum + Number(name), 0),
@@ -63,7 +63,8 @@ test("a change of a test selects that test, and a change of a library the tests 
   expect(selectFiles("scripts/lib/hosts/network-lab.ts")).toContain("test/gate/up.test.ts");
 });
 
-test("a change of the manual selects only the quick jobs", () => {
+test("a change of the manual selects only the tests that read the page", () => {
   expect(selectFiles("docs/how-to/https.md", "packages/spec/README.md")).toEqual([]);
-  expect(selectAffectedJobs(jobs, ["README.md"]).map(describeJob)).toContain("tidy");
+  expect(selectFiles("docs/how-to/lan-dns.md")).toEqual(["test/integration/dns-for-lan.test.ts"]);
+  expect(selectFiles("docs/tutorial.md")).toContain("test/gate/shop.test.ts");
 });

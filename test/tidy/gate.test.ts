@@ -2,7 +2,7 @@
 import { expect, test } from "vitest";
 import { covers, holds } from "../../scripts/test/affected-jobs.ts";
 import { areas } from "../../scripts/test/areas.ts";
-import { estimateSeconds, readDurations } from "../../scripts/test/durations.ts";
+import { estimateSeconds, readDurations, toKey } from "../../scripts/test/durations.ts";
 import { listFullJobs, listGateJobs } from "../../scripts/test/jobs.ts";
 import * as groups from "../../scripts/test/test-groups.ts";
 import { listFiles, readText } from "./repository.ts";
@@ -46,14 +46,14 @@ test("a slow job, too many jobs, and a file that grew after it was measured exce
 });
 
 test("every job has a recorded duration, and every duration a job", () => {
-  const names = listFullJobs("0").map(({ name }) => name);
+  const names = [...listGateJobs(), ...listFullJobs("0")].map(toKey);
   expect(Object.keys(durations).sort(), record).toEqual(names.sort());
 });
 
 test("every listed test exists, and every file of test/gate is in the gate", () => {
   expect(listFiles("test/sim")).toEqual(expect.arrayContaining(groups.slowSimTests));
-  const { gateTests, exclusiveTests, newestEngineTests, bothEnginesTests } = groups;
-  const listed = [...gateTests, ...exclusiveTests, ...newestEngineTests, ...bothEnginesTests];
+  const { gateTests, exclusiveTests } = groups;
+  const listed = [...gateTests, ...exclusiveTests];
   expect(listed.filter((file) => !swarmTests.includes(file))).toEqual([]);
   expect(gateTests).toEqual(
     expect.arrayContaining(swarmTests.filter((file) => file.startsWith("test/gate/"))),

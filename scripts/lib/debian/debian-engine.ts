@@ -1,6 +1,6 @@
 // Extracts Docker Engine from newer Debian suites without installing it or changing the host's package lists.
 // Containers use the host's runc.
-import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describeError, runOrThrow, say } from "../base/run.ts";
 import { findKept, unpackPackages } from "./debian-packages.ts";
@@ -8,7 +8,7 @@ import { findKept, unpackPackages } from "./debian-packages.ts";
 /** Suites whose engine is newer than the one used to develop this project, oldest first. */
 export const newerSuites: readonly string[] = ["trixie", "sid"];
 
-const packages = ["docker.io", "containerd"] as const;
+const packages = ["docker.io", "docker-cli", "containerd"] as const;
 
 /** An extracted engine. Prepend `path` to PATH to use it. */
 export interface UnpackedEngine {
@@ -17,34 +17,42 @@ export interface UnpackedEngine {
   readonly version: string;
 }
 
-/** Extracts the engine of the newest suite whose dockerd runs on this host. */
-export async function unpackNewestEngine(dir: string): Promise<UnpackedEngine> {
-  for (const suite of newerSuites.toReversed()) {
-    try {
-      return await unpackEngine(suite, dir);
-    } catch (error) {
-      say(`Cannot get the engine of Debian ${suite}: ${describeError(error)}`);
-    }
-  }
-  throw new Error("no newer Debian suite provides a Docker engine that runs on this host");
-}
-
-/** Like `unpackNewestEngine`, but cached for the calendar month. Several processes may call this at the same time. */
+/**
+ * Returns the engine of the newest suite whose dockerd runs on this host, set up like Docker 29. It is cached for the
+ * calendar month. Several processes may call this at the same time.
+ */
 export async function ensureNewestEngine(): Promise<UnpackedEngine> {
-  const cache = findKept("engine", [newerSuites, new Date().toISOString().slice(0, 7)]);
+  const launcher = readFileSync(new URL("current-dockerd.sh", import.meta.url), "utf8");
+  const month = new Date().toISOString().slice(0, 7);
+  const cache = findKept("engine", [newerSuites, packages, launcher, month]);
   const index = join(cache, "engine.json");
   if (!existsSync(index)) {
     const own = join(cache, String(process.pid));
-    mkdirSync(own, { recursive: true });
     writeFileSync(`${own}.json`, JSON.stringify(await unpackNewestEngine(own)));
+    const dockerd = join(own, "usr/sbin/dockerd");
+    mkdirSync(join(own, "usr/libexec"), { recursive: true });
+    renameSync(dockerd, join(own, "usr/libexec/dockerd"));
+    writeFileSync(dockerd, launcher, { mode: 0o755 });
     renameSync(`${own}.json`, index);
   }
   return JSON.parse(readFileSync(index, "utf8"));
 }
 
-/** Extracts a suite's engine into `dir`. Throws if the download fails or dockerd cannot run on this host. */
-export async function unpackEngine(suite: string, dir: string): Promise<UnpackedEngine> {
-  const root = join(dir, suite);
+async function unpackNewestEngine(root: string): Promise<UnpackedEngine> {
+  for (const suite of newerSuites.toReversed()) {
+    try {
+      mkdirSync(root, { recursive: true });
+      return await unpackEngine(suite, root);
+    } catch (error) {
+      say(`Cannot get the engine of Debian ${suite}: ${describeError(error)}`);
+      rmSync(root, { recursive: true });
+    }
+  }
+  throw new Error("no newer Debian suite provides a Docker engine that runs on this host");
+}
+
+/** Extracts a suite's engine into `root`. Throws if the download fails or dockerd cannot run on this host. */
+export async function unpackEngine(suite: string, root: string): Promise<UnpackedEngine> {
   await unpackPackages(suite, packages, root);
   const programs = ["usr/sbin", "usr/bin"].map((name) => join(root, name));
   const { stdout } = await runOrThrow(join(root, "usr/sbin/dockerd"), ["--version"]);

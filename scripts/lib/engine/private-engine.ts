@@ -236,7 +236,7 @@ function killIfThere(pid: number): void {
 }
 
 function removeFiles(directory: string, socketPath: string): void {
-  for (const name of ["data", "exec", "etc", "run", "shims", "docker.pid", "dockerd.log"]) {
+  for (const name of readdirSync(directory)) {
     rmSync(join(directory, name), { recursive: true, force: true, maxRetries: 5 });
   }
   rmSync(socketPath, { force: true });

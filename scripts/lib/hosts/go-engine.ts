@@ -41,8 +41,10 @@ export interface GoEngineOptions {
   readonly unpacked?: UnpackedEngine | undefined;
 }
 
-/** Configuration files for an engine's host. `resolv.conf` defaults to this machine's file. */
-export type HostFiles = Readonly<Partial<Record<"daemon.json" | "resolv.conf", string>>>;
+/** Configuration files for an engine's host. Those outside /etc/docker default to this machine's. */
+export type HostFiles = Readonly<
+  Partial<Record<"daemon.json" | "resolv.conf" | "subuid" | "subgid", string>>
+>;
 
 let engineCount = 0;
 
@@ -290,7 +292,8 @@ export class GoEngine {
     const script =
       'hostname "$1"; shift; ip link set lo up; mkdir -p /run/docker /etc/docker /run/containerd; ' +
       `mount --bind ${root}/etc /etc/docker; mount --bind ${root}/run /run/docker; ` +
-      "[ ! -e /etc/docker/resolv.conf ] || mount --bind /etc/docker/resolv.conf /etc/resolv.conf || exit; " +
+      "for name in resolv.conf subuid subgid; do " +
+      "[ ! -e /etc/docker/$name ] || mount --bind /etc/docker/$name /etc/$name || exit; done; " +
       `mount --bind ${root}/shims /run/containerd; ` +
       (this.#isRestarted
         ? `while :; do "$@"; while [ -e ${this.holdFile} ]; do sleep 0.5; done; done`

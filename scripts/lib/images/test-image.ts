@@ -2,6 +2,7 @@
 // test image contains Debian's static busybox and a few files.
 import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
+import { gzipSync } from "node:zlib";
 import { packTar, type TarEntry } from "../../../packages/swarmctl/src/local/tar.ts";
 import { run } from "../base/run.ts";
 import { callEngine, requestEngine } from "../engine/engine-api.ts";
@@ -104,7 +105,8 @@ export async function importImage(socketPath: string, options: ImportOptions): P
   const progress = await callEngine(socketPath, {
     method: "POST",
     path: `/images/create?${query}`,
-    body: tar,
+    // With containerd's image store, the engine would spend seconds compressing a plain archive.
+    body: [gzipSync(Buffer.concat(tar), { level: 0 })],
     timeoutMs: importTimeoutMs,
   });
   // The HTTP status is 200 even if the import fails partway. The error is reported in the stream.

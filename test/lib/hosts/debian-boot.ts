@@ -66,6 +66,12 @@ mknod -m 666 dev/urandom c 1 9
 mknod -m 666 dev/tty c 5 0
 mknod -m 666 dev/net/tun c 10 200
 
+# An engine cannot mount overlay file systems whose layers are on one.
+for name in docker containerd; do
+  mkdir -p "$dir/$name" "var/lib/$name"
+  mount --bind "$dir/$name" "var/lib/$name"
+done
+
 mount -t tmpfs -o mode=755 tmpfs run
 mkdir run/booted
 mount --bind "$dir/booted" run/booted

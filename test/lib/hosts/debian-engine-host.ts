@@ -1,7 +1,8 @@
 // Installs this machine's Docker Engine and the built release on a Debian host, both as systemd units.
 import { copyFileSync, existsSync, mkdirSync, writeFileSync } from "node:fs";
-import { dirname } from "node:path";
+import { dirname, join } from "node:path";
 import { runOrThrow } from "../../../scripts/lib/base/run.ts";
+import { findProgram } from "../../../scripts/lib/base/search-path.ts";
 import { ensureTestImage } from "../../../scripts/lib/images/test-image.ts";
 import { readTree } from "../../../scripts/release/read-tree.ts";
 import type { DebianHost } from "./debian-host.ts";
@@ -22,23 +23,24 @@ After=docker.socket
 
 [Service]
 Type=notify
-ExecStart=dockerd --host fd://
+ExecStart=dockerd --host fd:// --data-root /var/lib/docker --exec-root /run/docker
 Delegate=yes
 KillMode=process
 
 [Install]
 WantedBy=multi-user.target
 `,
-  // The host's root is an overlay file system, on which overlay2 does not work.
-  "/etc/docker/daemon.json": '{"storage-driver": "vfs"}',
   "/etc/resolv.conf": "",
 };
 
 /** Installs and starts the engine, and imports the test image. */
 export async function installEngine(host: DebianHost): Promise<void> {
   for (const program of programs) {
-    const { stdout: path } = await runOrThrow("sh", ["-c", 'command -v "$0"', program]);
-    copyFileSync(path.trim(), host.pathOf(`/usr/bin/${program}`));
+    const path = findProgram(program) ?? program;
+    copyFileSync(path, host.pathOf(`/usr/bin/${program}`));
+    // The newest engine's dockerd is a script that runs this file.
+    const binary = join(path, "../../libexec", program);
+    if (existsSync(binary)) copyFileSync(binary, host.pathOf(`/usr/libexec/${program}`));
   }
   for (const [path, text] of Object.entries(files)) write(host, path, text);
   await host.run("systemctl", "daemon-reload");

@@ -1,0 +1,31 @@
+// Finds what a job depends on, from the text of its test file.
+import { dirname, join } from "node:path";
+import { readIfThere } from "../lib/base/read-if-there.ts";
+import type { Job } from "./jobs.ts";
+
+export const testLibrary: RegExp = /^(scripts\/lib|test\/(lib|integration\/networks))\//;
+
+/** The READMEs of packages are part of a release, so they count as code. */
+export function isDocument(path: string): boolean {
+  return /^(docs\/|[^/]+\.md$)/.test(path);
+}
+
+/** A test reads the documents whose paths it or its libraries quote. A job without a file may read any. */
+export function readsDocument({ file }: Job): (path: string) => boolean {
+  if (file === undefined) return () => true;
+  const text = [...listImports(file)].map(readIfThere).join("\n");
+  const quoted = text.match(/(?<=["`](?:\.\.\/)*)(?:docs\b[\w./-]*|[A-Z]+\.md)/g) ?? [];
+  return (path) => quoted.some((prefix) => path.startsWith(prefix));
+}
+
+/** A file, and the files of the test libraries that it imports, directly or not. */
+export function listImports(file: string): ReadonlySet<string> {
+  const found = new Set([file]);
+  for (const path of found) {
+    for (const [, target = ""] of readIfThere(path).matchAll(/ from "(\.[^"]+)";$/gm)) {
+      const imported = join(dirname(path), target);
+      if (testLibrary.test(imported)) found.add(imported);
+    }
+  }
+  return found;
+}
