@@ -22,6 +22,8 @@ test.runIf(hasNetworkLabFor("the DNS redirect"))(
   async () => {
     const script = 'ip link set lo up && exec "$@"';
     const child = spawn("unshare", [
+      // As with userns-remap.
+      "--map-root-user",
       "--net",
       "sh",
       "-c",
@@ -39,6 +41,6 @@ test.runIf(hasNetworkLabFor("the DNS redirect"))(
       expect(await redirectQueries(path, redirect, true)).toBe(true);
     }
     const { stdout } = await runOrThrow("nsenter", [`--net=${path}`, "nft", "list", "ruleset"]);
-    expect(stdout).toMatch(/udp dport set 4001.*tcp dport set 4002/s);
+    expect(stdout).toMatch(/udp .* dnat to 127.0.0.11:4001.*tcp .* dnat to 127.0.0.11:4002/s);
   },
 );

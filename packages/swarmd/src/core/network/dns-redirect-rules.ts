@@ -22,16 +22,13 @@ export interface DnsRedirect {
  *
  * - `queries` runs before the engine's own DNAT of port 53.
  * - The redirect requires `route_localnet`, so `arriving` drops external packets to or from loopback addresses.
- * - The path to the engine is stateless. Conntrack would pin swarmd's socket to the old port after an engine restart.
+ * - The path to the engine uses NAT, because rules may not rewrite packets in the namespaces of `userns-remap`. Its
+ *   conntrack zone changes with the engine's port, or swarmd's socket would stay pinned to the old port after a restart.
  */
 export function redirectScript({ containerAddress, serverAddress }: DnsRedirect): string {
   const engine = engineResolverAddress;
   const toEngine = (protocol: string): string =>
-    `ip saddr ${serverAddress} ${protocol} dport ${engineResolverPort} notrack ` +
-    `ip daddr set ${engine} ${protocol} dport set $${protocol}_port`;
-  const fromEngine = (protocol: string): string =>
-    `ip saddr ${engine} ip daddr ${serverAddress} ${protocol} sport $${protocol}_port notrack ` +
-    `ip saddr set ${containerAddress} ${protocol} sport set ${engineResolverPort}`;
+    `ip saddr ${serverAddress} ${protocol} dport ${engineResolverPort}`;
   return `table ${table}
 flush table ${table}
 table ${table} {
@@ -49,13 +46,16 @@ table ${table} {
     iif lo accept
     ip saddr 127.0.0.0/8 drop
     ip daddr 127.0.0.0/8 drop
-    ${toEngine("udp")}
-    ${toEngine("tcp")}
+    ${toEngine("udp")} ct zone set $udp_port
+  }
+  chain forwarded {
+    type nat hook prerouting priority -110; policy accept;
+    ${toEngine("udp")} dnat to ${engine} : $udp_port
+    ${toEngine("tcp")} dnat to ${engine} : $tcp_port
   }
   chain leaving {
     type filter hook output priority raw; policy accept;
-    ${fromEngine("udp")}
-    ${fromEngine("tcp")}
+    ip saddr ${engine} ip daddr ${serverAddress} udp sport $udp_port ct zone set $udp_port
   }
 }
 `;
