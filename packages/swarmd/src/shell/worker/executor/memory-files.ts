@@ -5,6 +5,7 @@
 import {
   chmodSync,
   chownSync,
+  existsSync,
   lstatSync,
   mkdirSync,
   readdirSync,
@@ -12,10 +13,12 @@ import {
   rmdirSync,
   rmSync,
   statfsSync,
+  symlinkSync,
   writeFileSync,
 } from "node:fs";
 import { dirname, join } from "node:path";
 import { isFileName } from "../../base/file-name.ts";
+import { openShelter, shelterDirectory } from "./logout-shelter.ts";
 import { ExecutorError, type TaskFile, UnhealthyError } from "./port.ts";
 
 /** A tmpfs that every Linux system provides to all users. A local engine can access it too. */
@@ -51,7 +54,7 @@ export function writeFiles(
 ): void {
   if (files.length === 0) return;
   try {
-    claimDirectory(task);
+    claimDirectory(task, { hasUserFiles: owners && files.some(({ uid }) => uid !== 0) });
     if (group !== undefined) openDirectory(task, group);
     for (const file of files) {
       const path = join(filesDirectory(task), file.path);
@@ -98,6 +101,7 @@ export function readFiles(
 /** Removes the files that `writeFiles` created, if any. */
 export function removeFiles(task: FilesOwner): void {
   if (!isFileName(task.id) || !isFileName(task.nodeId)) return;
+  if (process.getuid?.() === 0) rmSync(shelterOf(task), { recursive: true, force: true });
   rmSync(filesDirectory(task), { recursive: true, force: true });
   try {
     rmdirSync(nodeDirectory(task.nodeId));
@@ -139,6 +143,10 @@ function nodeDirectory(nodeId: string): string {
   return join(memoryDirectory, `swarmkit-${nodeId}`);
 }
 
+function shelterOf({ id, nodeId }: FilesOwner): string {
+  return join(shelterDirectory, `${nodeId}.${id}`);
+}
+
 /** A world-readable file for root can be owned by swarmd's user instead, so swarmd need not run as root. */
 function isForAll({ uid, gid, mode }: TaskFile): boolean {
   return process.getuid?.() !== 0 && uid === 0 && gid === 0 && (mode & 0o004) !== 0;
@@ -150,7 +158,7 @@ function isOwnDirectory(path: string): boolean {
   return uid === process.getuid?.() && (mode & 0o170066) === 0o040000;
 }
 
-function claimDirectory({ id, nodeId }: FilesOwner): void {
+function claimDirectory({ id, nodeId }: FilesOwner, { hasUserFiles = false } = {}): void {
   if (!isFileName(id) || !isFileName(nodeId)) {
     throw new ExecutorError(
       "rejected",
@@ -169,7 +177,11 @@ function claimDirectory({ id, nodeId }: FilesOwner): void {
       `${directory} has the wrong owner or permissions: remove it`,
     );
   }
-  mkdirSync(filesDirectory({ id, nodeId }), { recursive: true, mode: 0o700 });
+  const path = filesDirectory({ id, nodeId });
+  if (hasUserFiles && !existsSync(path) && openShelter()) {
+    mkdirSync(shelterOf({ id, nodeId }), { recursive: true, mode: 0o700 });
+    symlinkSync(shelterOf({ id, nodeId }), path);
+  } else mkdirSync(path, { recursive: true, mode: 0o700 });
 }
 
 /** Lets a group traverse the directories. Its members can open files by name but cannot list them. */
