@@ -10,6 +10,7 @@ import { providerNamePattern } from "../../../core/node-groups/requests.ts";
 import { parsePairs } from "../../../core/records/node-groups.ts";
 import type { Clock } from "../../base/clock.ts";
 import { waitAtMost } from "../../base/pause.ts";
+import { startAsUsual } from "../../base/priority.ts";
 import { signalGroup } from "../../base/signal-group.ts";
 
 const timeoutsMs = { list: 20_000, delete: 10 * 60_000 } as const;
@@ -71,7 +72,9 @@ async function run(
   signal.throwIfAborted();
   const { clock, directory: cwd } = context;
   const words = job.kind === "list" ? [job.kind] : [job.kind, job.name];
-  const child = spawn(path, words, { cwd, detached: true, env: toEnvironment(job, context) });
+  const child = startAsUsual(() =>
+    spawn(path, words, { cwd, detached: true, env: toEnvironment(job, context) }),
+  );
   await once(child, "spawn");
   let [output, errors, cause] = ["", "", ""];
   const stop = (why: string): void => {
