@@ -635,6 +635,12 @@ export const messages: Readonly<Record<string, string>> = {
 1 name string
 2 latest UsageSample non-nullable
 3 recent_cpu_cores double`,
+  ContainerdPlugin: `containerd.Plugin
+5 exports string map`,
+  ContainerdPluginsRequest: `containerd.PluginsRequest
+1 filters string repeated`,
+  ContainerdPluginsResponse: `containerd.PluginsResponse
+1 plugins ContainerdPlugin repeated`,
   CopyMarker: `swarmkit.extension.v1.CopyMarker
 1 data_id string
 2 generation uint32

@@ -1048,6 +1048,23 @@ export interface ContainerUsage extends Message {
   readonly recentCpuCores: number;
 }
 
+/** A component of containerd. */
+export interface ContainerdPlugin extends Message {
+  /** A snapshotter exports its directory as `root`. */
+  readonly exports: Readonly<Record<string, string>>;
+}
+
+/** Selects plugins. */
+export interface ContainerdPluginsRequest extends Message {
+  /** For example, id==overlayfs. */
+  readonly filters: readonly string[];
+}
+
+/** The selected plugins. */
+export interface ContainerdPluginsResponse extends Message {
+  readonly plugins: readonly ContainerdPlugin[];
+}
+
 /** The identity of a copy. The type of the same name in the spec package describes the fields. */
 export interface CopyMarker extends Message {
   readonly dataId: string;
@@ -5079,6 +5096,9 @@ export interface MessageTypes {
   readonly ContainerSpecUlimit: ContainerSpecUlimit;
   readonly ContainerStatus: ContainerStatus;
   readonly ContainerUsage: ContainerUsage;
+  readonly ContainerdPlugin: ContainerdPlugin;
+  readonly ContainerdPluginsRequest: ContainerdPluginsRequest;
+  readonly ContainerdPluginsResponse: ContainerdPluginsResponse;
   readonly CopyMarker: CopyMarker;
   readonly CountTasksRequest: CountTasksRequest;
   readonly CountTasksResponse: CountTasksResponse;

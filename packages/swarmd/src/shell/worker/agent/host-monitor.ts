@@ -56,7 +56,7 @@ export class HostMonitor {
     const { clock, executor, log, stateDirectory } = options;
     this.#options = options;
     const changed = (): void => this.#changed();
-    const directories = (): string[] => [stateDirectory, executor.dataDirectory ?? []].flat();
+    const directories = (): string[] => [stateDirectory, ...(executor.dataDirectories ?? [])];
     const gauge = new PressureGauge(log);
     this.#disks = new DiskMonitor({ clock, directories, changed, signal: this.#stopping.signal });
     this.#description = new LastKnown(clock, () => this.#readDescription(), changed);

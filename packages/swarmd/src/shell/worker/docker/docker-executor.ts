@@ -52,6 +52,7 @@ import { removeHostsFile, taskIdOfDirectory } from "./hosts-file.ts";
 import { ImageCollector } from "./image-collector.ts";
 import { ImageLedger } from "./image-ledger.ts";
 import { ImagePuller } from "./image-puller.ts";
+import { findLayerDirectory } from "./layer-directory.ts";
 import { LocalNetworks } from "./local-networks.ts";
 import { LogRetention } from "./log-retention.ts";
 import { reconnect } from "./lost-endpoints.ts";
@@ -77,7 +78,11 @@ export interface DockerExecutorOptions {
   readonly overlays?: (engine: NetworkedEngine) => OverlayNetworks;
 }
 
-type EngineFacts = readonly [info: DockerInfo, configNetworks: readonly NetworkInspectInfo[]];
+type EngineFacts = readonly [
+  info: DockerInfo,
+  configNetworks: readonly NetworkInspectInfo[],
+  layerDirectory: string | undefined,
+];
 
 /** Runs tasks as containers on this host's Docker Engine. */
 export class DockerExecutor implements Executor {
@@ -87,7 +92,7 @@ export class DockerExecutor implements Executor {
   readonly networks?: OverlayNetworks;
   readonly volumeEngine: VolumeEngine;
   readonly connectToTask: TaskPorts;
-  dataDirectory: string | undefined;
+  dataDirectories: readonly string[] = [];
   readonly #engine: Engine;
   readonly #events: EngineEvents;
   /** Connects to the engine only when the first container is watched. */
@@ -111,6 +116,7 @@ export class DockerExecutor implements Executor {
   readonly #startCheck: StartCheck;
   #strayListener: (() => void) | undefined;
   #cdi: CdiDevices | undefined;
+  #layerDirectory: string | undefined;
   #nodeId: string | undefined;
 
   constructor({
@@ -172,12 +178,13 @@ export class DockerExecutor implements Executor {
 
   async describe(): Promise<ExecutorDescription> {
     // The plugins are never cached, because that request shows whether the engine responds.
-    const [[info, networks], plugins] = await Promise.all([
+    const [[info, networks, layers], plugins] = await Promise.all([
       this.#readFacts(),
       this.#engine.plugins(),
     ]);
     this.#monitor.info = info;
-    this.dataDirectory = info.DockerRootDir;
+    this.#layerDirectory = layers ?? this.#layerDirectory;
+    this.dataDirectories = [...new Set([info.DockerRootDir, this.#layerDirectory ?? []].flat())];
     const hasOverlays = (await this.networks?.isOffered()) ?? false;
     const finder = { clock: this.#clock, managed: async () => plugins };
     const configured = await describeConfigNetworks(networks, finder);
@@ -200,9 +207,14 @@ export class DockerExecutor implements Executor {
   /** The engine runs several programs to answer `/info`. It sends no event for a new host name or memory size. */
   async #readFacts(): Promise<EngineFacts> {
     const { revision } = this.#resourceEvents;
-    return await this.#facts.get(revision && `${revision} ${hostname()} ${totalmem()}`, () =>
-      Promise.all([this.#engine.info(), this.#engine.listNetworksOf(configOnlyDriver)]),
-    );
+    return await this.#facts.get(revision && `${revision} ${hostname()} ${totalmem()}`, () => {
+      const info = this.#engine.info();
+      return Promise.all([
+        info,
+        this.#engine.listNetworksOf(configOnlyDriver),
+        info.then(findLayerDirectory),
+      ]);
+    });
   }
 
   /** Once all networks are in use, that holds until a container or a network changes. */
@@ -282,7 +294,9 @@ export class DockerExecutor implements Executor {
     const [clock, engine, log] = [this.#clock, this.#engine, this.#log];
     const ledger = await ImageLedger.open({ path: ledgerPath, clock, log });
     this.#images.ledger = ledger;
-    void new ImageCollector({ clock, engine, judge, ledger, log }).run(this.#closing.signal);
+    const layerDirectory = (): string | undefined => this.#layerDirectory;
+    const collector = new ImageCollector({ clock, engine, judge, layerDirectory, ledger, log });
+    void collector.run(this.#closing.signal);
   }
 
   keepLogs(keeper: LogKeeper): void {

@@ -10,6 +10,9 @@ export interface DockerInfo {
   readonly ServerVersion: string;
   readonly Labels: readonly string[] | null;
   readonly DockerRootDir: string;
+  readonly Driver?: string;
+  /** Pairs of a name and a value. */
+  readonly DriverStatus?: readonly (readonly string[])[] | null;
   readonly LiveRestoreEnabled?: boolean;
   /** Since API 1.46. */
   readonly Containerd?: { readonly Address?: string };

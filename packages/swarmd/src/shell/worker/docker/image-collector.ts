@@ -32,6 +32,8 @@ export interface ImageCollectorOptions {
   readonly engine: Engine;
   readonly ledger: ImageLedger;
   readonly judge: JudgeImages;
+  /** The directory that holds the images, if known. */
+  readonly layerDirectory: () => string | undefined;
 }
 
 export class ImageCollector {
@@ -82,8 +84,9 @@ export class ImageCollector {
   }
 
   async #readUsedShare(): Promise<number> {
-    const { DockerRootDir } = await this.#options.engine.setup();
-    const { bavail, blocks, ffree, files } = await statfs(DockerRootDir);
+    const { engine, layerDirectory } = this.#options;
+    const directory = layerDirectory() ?? (await engine.setup()).DockerRootDir;
+    const { bavail, blocks, ffree, files } = await statfs(directory);
     return Math.max(blocks && 1 - bavail / blocks, files && 1 - ffree / files);
   }
 

@@ -129,6 +129,8 @@ export interface EndpointSource {
 export interface HostNetworks {
   /** Counters for monitoring. */
   readonly facts: NetworkFacts;
+  /** The data path address, if this node shares an unencrypted network with another. */
+  readonly plaintextAddress?: string | undefined;
   /** Called when a task is added to this node or its status changes. */
   taskChanged(task: Task): void;
   /** Called when a task has been removed from this node. */
@@ -189,8 +191,8 @@ export interface Executor {
   readonly connectToTask?: TaskPorts;
   /** Undefined if tasks have no local volumes. */
   readonly volumeEngine?: VolumeEngine;
-  /** The directory that holds the images and volumes. Undefined until the host has been described. */
-  readonly dataDirectory?: string | undefined;
+  /** The directories that hold the images and volumes. Empty until the host has been described. */
+  readonly dataDirectories?: readonly string[];
   /** Undefined if the executor shares nothing with other nodes. */
   readonly shared?: SharedHost;
   /** The engine's current faults, without debouncing. */

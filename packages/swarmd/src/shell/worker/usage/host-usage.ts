@@ -7,14 +7,13 @@ import type { Readings } from "../../../core/usage/usage-recorder.ts";
 import type { Clock } from "../../base/clock.ts";
 import { readKernelFile } from "../executor/kernel-file.ts";
 
-/** Disk space is that of the first of the directories that swarmd can see. */
+/** Disk space is that of the fullest of the directories that swarmd can see. */
 export async function readHostUsage(
   directories: readonly string[],
   clock: Clock,
 ): Promise<Pick<Readings, "host" | "capacity">> {
-  const [space] = (
-    await Promise.all(directories.map((path) => statfs(path).catch(() => [])))
-  ).flat();
+  const disks = await Promise.all(directories.map((path) => statfs(path).catch(() => [])));
+  const [space] = disks.flat().sort((a, b) => a.bavail / a.blocks - b.bavail / b.blocks);
   const { bavail = 0, bfree = 0, blocks = 0, bsize = 0 } = space ?? {};
   const { cpuCount, cpuSeconds } = parseHostCpu(readKernelFile("/proc/stat"));
   const memoryTotalBytes = totalmem();

@@ -17,7 +17,7 @@ export const watchedMs: Millis = 120_000;
 const sampleAgeMsMax: Millis = 3 * intervalMs;
 
 export interface UsageSamplerOptions {
-  readonly executor: Pick<Executor, "readUsage" | "dataDirectory">;
+  readonly executor: Pick<Executor, "readUsage" | "dataDirectories">;
   /** The agent's tasks, including those that it resumed after a restart. */
   readonly tasks: () => readonly Task[];
   readonly stateDir: string;
@@ -96,7 +96,7 @@ export class UsageSampler {
 
   async #sample(round: number): Promise<void> {
     const { clock, executor, stateDir } = this.#options;
-    const host = await readHostUsage([executor.dataDirectory ?? [], stateDir].flat(), clock);
+    const host = await readHostUsage([...(executor.dataDirectories ?? []), stateDir], clock);
     const tasks = this.#options
       .tasks()
       .filter(({ status }) => status.state === "RUNNING" && status.container !== undefined);
