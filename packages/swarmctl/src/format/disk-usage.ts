@@ -1,4 +1,4 @@
-// Disk usage of nodes, as reported by their engines. The totals match `docker system df`.
+// Disk usage of nodes, as reported by their engines. The totals match `docker system df` of Docker 29.
 import { formatBytes, sum } from "./quantity.ts";
 import type { Rows } from "./rows/row.ts";
 import type { Table } from "./table.ts";
@@ -46,6 +46,7 @@ export function toDiskUsage(
   const images = usage.Images ?? [];
   const layers = usage.LayersSize ?? 0;
   const usedImages = images.filter(({ Containers }) => Containers > 0);
+  const unusedImages = images.filter(({ Containers }) => Containers === 0);
   // A size of -1 means unknown.
   const own = ({ Size, SharedSize }: ImageUsage): number =>
     Size < 0 || SharedSize < 0 ? 0 : Size - SharedSize;
@@ -68,7 +69,8 @@ export function toDiskUsage(
       total: images.length,
       active: usedImages.length,
       bytes: layers,
-      reclaimableBytes: layers - sum(usedImages, own),
+      // The engine does not say which images share a layer, so shared layers count only if no image is in use.
+      reclaimableBytes: usedImages.length === 0 ? layers : Math.min(layers, sum(unusedImages, own)),
     },
     { ...node, type: "Containers", ...count(containers) },
     { ...node, type: "Local Volumes", ...count(volumes) },
