@@ -5,6 +5,10 @@ import {
   findSwarmdFunction,
   packagedProgram,
 } from "../../packages/swarmctl/src/hosts/facts/installation-script.ts";
+import {
+  exemptFromRestartsScript,
+  removeExemptionScript,
+} from "../../packages/swarmctl/src/hosts/up/host-files.ts";
 import { packTar, type TarEntry } from "../../packages/swarmctl/src/local/tar.ts";
 import { compress } from "./compress.ts";
 import { type Architecture, findDirs, type TreeFile } from "./install-tree.ts";
@@ -25,7 +29,7 @@ const prefix = "usr";
 const afterInstall = `#!/bin/sh
 set -e
 [ "$1" = configure ] || exit 0
-[ ! -d /run/systemd/system ] || systemctl daemon-reload
+${exemptFromRestartsScript}[ ! -d /run/systemd/system ] || systemctl daemon-reload
 ${findSwarmdFunction}if find_swarmd && [ ! "$program" -ef ${packagedProgram} ]; then
   echo "Warning: $program hides this package, so swarmd keeps running that installation and was not restarted." >&2
   echo "To switch to the package, uninstall the other one and restart swarmd, or run: swarmctl up HOST --upgrade --package FILE.deb" >&2
@@ -65,6 +69,8 @@ const afterRemoval = `#!/bin/sh
 set -e
 # The compile cache is specific to this release.
 rm -rf /var/cache/swarmctl /var/cache/swarmd
+if [ "$1" = purge ]; then
+${removeExemptionScript}fi
 [ -d /run/systemd/system ] || exit 0
 systemctl daemon-reload
 `;

@@ -4,6 +4,7 @@ import { readFactLines } from "../facts/fact-lines.ts";
 import { factMark } from "../facts/facts-script.ts";
 import { toKind } from "../facts/installation.ts";
 import { findSwarmdFunction } from "../facts/installation-script.ts";
+import { removeExemptionScript } from "../up/host-files.ts";
 import { beginScript, dpkgFunction, type Step } from "../up/steps.ts";
 
 /** How many seconds to wait for a demoted manager to become a worker, which is allowed to leave. */
@@ -93,7 +94,7 @@ for prefix in /usr/local /usr; do
   if [ -d lib/swarmkit ]; then rm -rf lib/systemd/system/swarmd-standby* lib/swarmkit; fi
   rm -rf lib/swarmkit.old lib/swarmkit.old.making share/doc/swarmkit
 done
-systemctl daemon-reload
+${removeExemptionScript}systemctl daemon-reload
 rm -rf /etc/swarmkit /var/cache/swarmd /var/cache/swarmctl
 ${purges ? 'rm -rf "$directory" /var/cache/swarmkit\n' : ""}if find_swarmd; then echo "${factMark}remains $program"; fi
 `;

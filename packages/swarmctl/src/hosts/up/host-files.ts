@@ -30,3 +30,19 @@ flock -w ${lockSecondsMax} 9 || { echo "another 'swarmctl up' is still changing 
 /** Waits for a change that an interrupted run left in progress. */
 export const awaitLockScript: string = `[ ! -r ${lockFile} ] || flock -s -w ${lockSecondsMax} ${lockFile} true
 `;
+
+const needrestartFile = "/etc/needrestart/conf.d/swarmkit.conf";
+
+/**
+ * Ubuntu's unattended upgrades restart every service whose libraries have changed, on all hosts within an hour. Managers
+ * with autolock would stay down. Docker Engine has the same exemption.
+ */
+export const exemptFromRestartsScript: string = `[ -e ${needrestartFile} ] || {
+  mkdir -p /etc/needrestart/conf.d &&
+    printf '%s\\n' '# Restart swarmd manually, one node at a time.' '$nrconf{override_rc}{qr(^swarmd\\b)} = 0;' >${needrestartFile}
+} || true
+`;
+
+export const removeExemptionScript: string = `rm -f ${needrestartFile}
+rmdir /etc/needrestart/conf.d /etc/needrestart 2>/dev/null || true
+`;

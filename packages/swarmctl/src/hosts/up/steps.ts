@@ -6,7 +6,13 @@ import { formatShellLine } from "@swarmkit/spec/parse";
 import type { Release } from "../../cli/command/host-access.ts";
 import { systemPath } from "../facts/installation-script.ts";
 import type { Role } from "./desired-host.ts";
-import { releaseFile, settingsFile, takeLockScript, unfinishedMark } from "./host-files.ts";
+import {
+  exemptFromRestartsScript,
+  releaseFile,
+  settingsFile,
+  takeLockScript,
+  unfinishedMark,
+} from "./host-files.ts";
 
 export interface Step {
   readonly script: string;
@@ -63,7 +69,7 @@ export const forgetReleaseScript: string = `rm -f ${releaseFile}\n`;
 export function installStep(release: Release): Step {
   const script = `${beginScript}${takeLockScript}mkdir -p /etc/swarmkit
 : >${unfinishedMark}
-${dpkgFunction}${forgetReleaseScript}${unpackScript(release, "/usr/local")}systemctl daemon-reload
+${dpkgFunction}${forgetReleaseScript}${unpackScript(release, "/usr/local")}${exemptFromRestartsScript}systemctl daemon-reload
 swarmd --version >&2 </dev/null
 rm ${unfinishedMark}
 `;

@@ -2,7 +2,7 @@
 import type { Release } from "../../cli/command/host-access.ts";
 import { factMark } from "../facts/facts-script.ts";
 import { findSwarmdFunction, isStaleFunction } from "../facts/installation-script.ts";
-import { takeLockScript } from "./host-files.ts";
+import { exemptFromRestartsScript, takeLockScript } from "./host-files.ts";
 import {
   beginScript,
   dpkgFunction,
@@ -17,7 +17,7 @@ function beginUpgrade(health: HealthCheck): string {
   return `${beginScript}${takeLockScript}${functions}find_swarmd || fail "swarmd is no longer installed"\n`;
 }
 
-const prepareRestartScript = `systemctl daemon-reload
+const prepareRestartScript = `${exemptFromRestartsScript}systemctl daemon-reload
 systemctl reenable swarmd.service >/dev/null 2>&1
 find_swarmd
 # Older releases do not have this command.
