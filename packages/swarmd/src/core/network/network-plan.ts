@@ -76,6 +76,8 @@ export interface NetworkPlan {
   readonly isAttachable: boolean;
   readonly tunnels: readonly Tunnel[];
   readonly neighbors: readonly Neighbor[];
+  /** The neighbors that are the other nodes' own IPv4 addresses. */
+  readonly peers: readonly Neighbor[];
   readonly balancers: readonly Balancer[];
   /** The addresses of this node's tasks. A task that connects to its own service may be balanced to itself. */
   readonly localAddresses: readonly string[];
@@ -139,6 +141,9 @@ export function planNetwork(
     isAttachable: attachable,
     tunnels: tunnelsOf(network, { port: map.dataPathPort, source }, endpoints.some(isForeign)),
     neighbors: remote.flatMap((endpoint) => toAddresses(endpoint).neighbors),
+    peers: remote.flatMap((other) =>
+      other.taskId ? [] : toAddresses(other).neighbors.slice(0, 1),
+    ),
     balancers: balancersOf(map, network, tasks, toAddresses),
     localAddresses: [
       ...local.map(({ address }) => address),

@@ -20,6 +20,7 @@ const plan: NetworkPlan = {
   mac: "02:42:0a:00:01:02",
   tunnels: [],
   neighbors: [],
+  peers: [],
   balancers: [],
   localAddresses: ["10.0.1.7"],
 };

@@ -6,6 +6,7 @@ import type { Millis } from "../../../core/lib/time.ts";
 import type { MeshPlan } from "../../../core/network/mesh.ts";
 import { findSmallerMtu, type PathLimits } from "../../../core/network/mtu-rules.ts";
 import type { NetworkPlan } from "../../../core/network/network-plan.ts";
+import { removeSendersScript } from "../../../core/network/sender-rules.ts";
 import { messageOf } from "../../base/message-of.ts";
 import { pause } from "../../base/pause.ts";
 import type { SwarmDns } from "./dns/swarm-dns.ts";
@@ -13,12 +14,13 @@ import { DriftCheck } from "./drift-check.ts";
 import type { EncryptionPlans, HostEncryption } from "./host-encryption.ts";
 import { HostRules, type HostRulesOptions } from "./host-rules.ts";
 import { readKernelChecksum } from "./kernel-checksum.ts";
-import { changeLinks } from "./kernel-tools.ts";
+import { changeLinks, changeRules } from "./kernel-tools.ts";
 import { MeshKernel, removeMesh } from "./mesh-kernel.ts";
 import { listDetached, readLinkMtu, removeUnusedNamespaces } from "./namespaces.ts";
 import { removePlaintextTunnels } from "./network-interfaces.ts";
 import { NetworkNamespace } from "./network-namespace.ts";
 import type { PublishedPorts } from "./published-ports.ts";
+import { SenderFilter } from "./sender-filter.ts";
 
 /** The interval between checks for external changes, such as a firewall reload or a manual cleanup. */
 const checkIntervalMs: Millis = 30_000;
@@ -53,6 +55,7 @@ export class KernelNetworks {
   readonly #namespaces = new Map<string, NetworkNamespace>();
   readonly #mesh: MeshKernel;
   readonly #hostRules: HostRules;
+  readonly #senders: SenderFilter;
   readonly #drift = new DriftCheck({
     readChecksum: () => this.#readChecksum(),
     repair: () => this.#repair(),
@@ -79,10 +82,12 @@ export class KernelNetworks {
     this.#options = options;
     this.#mesh = new MeshKernel(options.ports);
     this.#hostRules = new HostRules(options);
+    this.#senders = new SenderFilter({ ...options, changed: () => this.changed() });
   }
 
   stop(): void {
     this.#closing.abort();
+    this.#senders.stop();
     this.#round.resolve();
     // No more rounds will run, so later waiters must rely on their own timeouts.
     this.#round = Promise.withResolvers();
@@ -94,6 +99,7 @@ export class KernelNetworks {
     await this.#hostRules.apply({ forwardsMesh: false, hasMesh: false, hasTunnel: false });
     await this.#options.encryption.apply({ encryption: undefined, ipsec: undefined });
     await removeUnusedNamespaces(new Set());
+    await changeRules(removeSendersScript);
   }
 
   /** Schedules a round. The kernel is not modified before the first call. */
@@ -182,6 +188,7 @@ export class KernelNetworks {
 
   async #bringAbout(wanted: WantedNetworks): Promise<boolean> {
     const { encryption, mesh, plans } = wanted;
+    await this.#senders.apply(plans);
     const hasHostRules = await this.#try("host rules", () =>
       this.#hostRules.apply({
         forwardsMesh: mesh !== undefined,
@@ -283,9 +290,10 @@ export class KernelNetworks {
     );
   }
 
-  /** Whatever changed the host's rules may also have flushed the routing mesh's table. */
+  /** Whatever changed the host's rules may also have flushed swarmd's tables. */
   #recheckHost(): void {
     this.#hostRules.invalidate();
+    this.#senders.invalidate();
     this.#mesh.invalidate();
     this.changed();
   }
@@ -327,6 +335,7 @@ export class KernelNetworks {
     for (const namespace of this.#namespaces.values()) namespace.invalidate();
     this.#mesh.invalidate();
     this.#hostRules.invalidate();
+    this.#senders.invalidate();
     this.#options.encryption.invalidate();
     this.#link = undefined;
     await this.#try("unused interfaces", () => this.#removeLeakedInterfaces());

@@ -37,6 +37,7 @@ import { PathProbes } from "./path-probes.ts";
 import { createPeerProbes } from "./peer-probes.ts";
 import { ProblemReports } from "./problem-reports.ts";
 import { PublishedPorts } from "./published-ports.ts";
+import { removeFilterBeforeDowngrade } from "./sender-filter.ts";
 import { noConntrack } from "./stale-flows.ts";
 import { type NetworkStage, waitForNetwork } from "./wait-for-network.ts";
 
@@ -180,6 +181,14 @@ export class OverlayNetworks implements HostNetworks {
   /** This node's WireGuard public key, or undefined if WireGuard is unavailable. */
   get tunnelKey(): string | undefined {
     return this.#encryption.publicKey;
+  }
+
+  get plaintextAddress(): string | undefined {
+    const { map, nodeId } = this.#endpoints;
+    const shared = this.#endpoints
+      .plans()
+      .find((plan) => !plan.isEncrypted && plan.peers.length > 0);
+    return shared && map.endpointsOf(shared.id).find((own) => own.nodeId === nodeId)?.nodeAddress;
   }
 
   /** The nodes that this node cannot reach. */
@@ -334,7 +343,10 @@ export class OverlayNetworks implements HostNetworks {
     this.#ports.close();
     await this.#dns.close({ isUsed });
     await this.#host.closeDriver();
-    if (this.#isAble && !isUsed) await this.#kernel.removeAll().catch(() => undefined);
+    if (this.#isAble)
+      await (isUsed ? removeFilterBeforeDowngrade() : this.#kernel.removeAll()).catch(
+        () => undefined,
+      );
     this.#host.unlock();
   }
 

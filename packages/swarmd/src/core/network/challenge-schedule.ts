@@ -1,0 +1,45 @@
+// Decides when each peer is challenged (see `sender-rules.ts`). Answers are seen only by the kernel, so challenges repeat.
+import type { Millis } from "../lib/time.ts";
+
+/** A new peer answers once it has set up its side of the network, so its first challenges are close together. */
+const intervalMsMin: Millis = 100;
+/** How soon a peer's new source address is accepted. */
+const intervalMs: Millis = 5000;
+/** Large swarms stretch the interval to keep to this rate. */
+const challengesPerSecond = 20;
+const burstMax = 100;
+
+export class ChallengeSchedule {
+  #peers = new Map<string, { readonly since: Millis; dueAt: Millis }>();
+
+  /** Sets the keys of the current peers. */
+  setPeers(keys: Iterable<string>, now: Millis): void {
+    const known = this.#peers;
+    this.#peers = new Map(
+      [...keys].map((key) => [key, known.get(key) ?? { since: now, dueAt: now }]),
+    );
+  }
+
+  /** Returns the peers to challenge now, the longest overdue first. */
+  takeDue(now: Millis): readonly string[] {
+    const intervalMsMax = Math.max(intervalMs, (1000 * this.#peers.size) / challengesPerSecond);
+    const due = [...this.#peers]
+      .filter(([, { dueAt }]) => dueAt <= now)
+      .sort(([, left], [, right]) => left.dueAt - right.dueAt)
+      .slice(0, burstMax);
+    for (const [, peer] of due) {
+      peer.dueAt = now + Math.min(Math.max((now - peer.since) / 2, intervalMsMin), intervalMsMax);
+    }
+    return due.map(([key]) => key);
+  }
+
+  /** When to call `takeDue` again, after it was called at `now`. */
+  nextDeadline(now: Millis): Millis | undefined {
+    if (this.#peers.size === 0) return undefined;
+    const first = [...this.#peers.values()].reduce(
+      (at, { dueAt }) => Math.min(at, dueAt),
+      Infinity,
+    );
+    return Math.max(first, now + intervalMsMin);
+  }
+}

@@ -1,0 +1,150 @@
+// Keeps hosts that are not nodes out of this host's unencrypted overlay networks. The rules outlive swarmd.
+import { randomBytes } from "node:crypto";
+import { createSocket, type Socket } from "node:dgram";
+import { readFile } from "node:fs/promises";
+import { isIpv6 } from "@swarmkit/spec/addresses";
+import type { Millis } from "../../../core/lib/time.ts";
+import { ChallengeSchedule } from "../../../core/network/challenge-schedule.ts";
+import type { NetworkPlan } from "../../../core/network/network-plan.ts";
+import {
+  type Challenge,
+  encodeChallenge,
+  listChallenges,
+  removeSendersScript,
+  secretBytes,
+  sendersScript,
+  sendersTable,
+} from "../../../core/network/sender-rules.ts";
+import type { Clock } from "../../base/clock.ts";
+import { messageOf } from "../../base/message-of.ts";
+import { sendDatagram } from "../../base/send-datagram.ts";
+import { changeRules, hasTable } from "./kernel-tools.ts";
+import { hasNetworks } from "./namespaces.ts";
+import type { ProblemReports } from "./problem-reports.ts";
+
+/** When the rules are added to networks that already carry traffic, the peers get this long to answer first. */
+const learningMs: Millis = 3000;
+const problemKey = "senders";
+
+export interface SenderFilterOptions {
+  readonly clock: Clock;
+  readonly problems: ProblemReports;
+  /** Requests another call of `apply`. */
+  readonly changed: () => void;
+}
+
+export class SenderFilter {
+  readonly #options: SenderFilterOptions;
+  readonly #schedule = new ChallengeSchedule();
+  readonly #sockets = new Map<boolean, Socket>();
+  #challenges: ReadonlyMap<string, Challenge> = new Map();
+  #plans: readonly NetworkPlan[] = [];
+  /** The applied rules without their secret. Undefined if the kernel's state is unknown. */
+  #last: string | undefined;
+  #secret = "";
+  #isLearning = false;
+  #cancelLearning = (): void => {};
+  #cancelChallenges = (): void => {};
+  #isStopped = false;
+
+  constructor(options: SenderFilterOptions) {
+    this.#options = options;
+  }
+
+  invalidate(): void {
+    this.#last = undefined;
+  }
+
+  /** Call it before new networks are set up. A failure is reported, and does not block the networks. */
+  async apply(all: readonly NetworkPlan[]): Promise<void> {
+    const { problems } = this.#options;
+    const plans = all.filter(({ isEncrypted }) => !isEncrypted);
+    const isSame =
+      plans.length === this.#plans.length && plans.every((it, n) => it === this.#plans[n]);
+    if (isSame && this.#last !== undefined) return;
+    this.#plans = plans;
+    try {
+      await this.#write(plans);
+      problems.clear(problemKey);
+    } catch (error) {
+      this.invalidate();
+      problems.set(problemKey, {
+        why: `cannot restrict overlay traffic to the swarm's nodes: ${messageOf(error)}`,
+        remedy:
+          "allow the overlay port only between nodes in a firewall, and upgrade nftables and the kernel",
+        affectsPaths: false,
+      });
+    }
+  }
+
+  stop(): void {
+    this.#isStopped = true;
+    this.#cancelLearning();
+    this.#cancelChallenges();
+    for (const socket of this.#sockets.values()) socket.close();
+    this.#sockets.clear();
+  }
+
+  async #write(plans: readonly NetworkPlan[]): Promise<void> {
+    const { clock } = this.#options;
+    if (this.#last === undefined && plans.length > 0) await this.#learnIfUnfiltered();
+    const isEnforced = !this.#isLearning;
+    const rules = sendersScript(plans, { secret: "", isEnforced });
+    if (rules === this.#last) return;
+    this.#last = rules;
+    // A node that has left knows the previous secret.
+    const secret = randomBytes(secretBytes).toString("hex");
+    await changeRules(sendersScript(plans, { secret, isEnforced }));
+    this.#secret = secret;
+    this.#challenges = listChallenges(plans);
+    this.#schedule.setPeers(this.#challenges.keys(), clock.now());
+    this.#challenge();
+  }
+
+  /** The rules are missing after an upgrade, and after another program has flushed the ruleset. */
+  async #learnIfUnfiltered(): Promise<void> {
+    const { changed, clock } = this.#options;
+    if ((await hasTable(sendersTable)) || !(await hasNetworks()) || this.#isStopped) return;
+    this.#isLearning = true;
+    this.#schedule.setPeers([], clock.now());
+    this.#cancelLearning();
+    this.#cancelLearning = clock.setTimer(clock.now() + learningMs, () => {
+      this.#isLearning = false;
+      this.invalidate();
+      changed();
+    });
+  }
+
+  #challenge(): void {
+    const { clock } = this.#options;
+    this.#cancelChallenges();
+    if (this.#isStopped) return;
+    const now = clock.now();
+    for (const key of this.#schedule.takeDue(now)) {
+      const challenge = this.#challenges.get(key);
+      if (challenge === undefined) continue;
+      const { peer, tunnel } = challenge;
+      const packet = encodeChallenge(challenge, this.#secret);
+      sendDatagram(this.#socketFor(isIpv6(peer.host)), packet, tunnel.port, peer.host);
+    }
+    const at = this.#schedule.nextDeadline(now);
+    if (at !== undefined) this.#cancelChallenges = clock.setTimer(at, () => this.#challenge());
+  }
+
+  #socketFor(isVersion6: boolean): Socket {
+    const socket =
+      this.#sockets.get(isVersion6) ??
+      createSocket(isVersion6 ? "udp6" : "udp4").on("error", () => undefined);
+    this.#sockets.set(isVersion6, socket);
+    return socket;
+  }
+}
+
+/**
+ * Removes the rules if swarmd's program has been replaced by a release without them. That release would leave them
+ * unchanged, and so cut this node off from every node that joins later.
+ */
+export async function removeFilterBeforeDowngrade(): Promise<void> {
+  const installed = await readFile(process.argv[1] ?? "").catch(() => undefined);
+  if (installed?.includes(sendersTable) === false) await changeRules(removeSendersScript);
+}
