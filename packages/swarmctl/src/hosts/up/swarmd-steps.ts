@@ -53,7 +53,7 @@ run_node() {
 const registrationProgram = `let text = "";
 setTimeout(() => process.exit(1), 5000);
 require("net").connect(process.argv[1]).on("data", (piece) => { text += piece; })
-  .on("end", () => process.exit(/"joining"|"isRegistered":false/.test(text) ? 1 : 0));`;
+  .on("end", () => process.exit(/"joining"|"isRegistered":false|"lacksEngine":true/.test(text) ? 1 : 0));`;
 
 /** `explain` sets `$why` to the error that swarmd exited with, or else to its argument and swarmd's last warning. */
 const explainFunctions = `read_log() {

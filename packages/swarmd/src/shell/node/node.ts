@@ -5,6 +5,7 @@ import { rm } from "node:fs/promises";
 import type { Socket } from "node:net";
 import { getCodec } from "@swarmkit/proto";
 import type { LeaveSwarmRequest, LeaveSwarmResponse, Task } from "@swarmkit/proto/types";
+import { isEngineFault } from "@swarmkit/spec/fitness";
 import { formatId, idEntropyBytes } from "../../core/lib/ids.ts";
 import type { Outcome } from "../../core/lib/outcome.ts";
 import type { NodeCondition } from "../../core/node/service-report.ts";
@@ -209,7 +210,14 @@ export class SwarmNode {
     const { nodeId, role } = parts.security.identity;
     const state = role === "swarm-manager" ? "manager" : "worker";
     const { route } = parts;
-    return { state, managers: route.remotes(), nodeId, isRegistered: route.isReached };
+    return {
+      state,
+      managers: route.remotes(),
+      nodeId,
+      isRegistered: route.isReached,
+      lacksEngine: this.#executor?.faults?.some(isEngineFault),
+      plaintextAddress: this.#executor?.networks?.plaintextAddress,
+    };
   }
 
   /** Joins or initializes the swarm, starts the agent, and starts the manager if the node is one. */

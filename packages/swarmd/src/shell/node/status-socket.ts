@@ -17,6 +17,10 @@ export interface NodeStatus {
   readonly nodeId?: string;
   /** Whether the node has a session with a manager. Without one, the swarm marks it DOWN after a while. */
   readonly isRegistered?: boolean;
+  /** True if Docker Engine does not respond. The node registers all the same. */
+  readonly lacksEngine?: boolean | undefined;
+  /** The data path address, if the node exchanges unencrypted overlay traffic. */
+  readonly plaintextAddress?: string | undefined;
 }
 
 /** The status is not secret, and users without access to the control socket need it to understand errors. */
