@@ -1,3 +1,4 @@
+export { type AddressPools, addressPoolsOf, hasAddressPools } from "./address-pools.ts";
 export {
   type NetworkProblem,
   type NetworkProblems,
@@ -38,6 +39,7 @@ export {
 } from "./options.ts";
 export { type PathFault, pathFaultsOf, withPathFaults } from "./path-faults.ts";
 export { type NetworkProgram, neededPrograms, packagesOf } from "./programs.ts";
+export { findPublicPath, type PublicPath } from "./public-paths.ts";
 export { isSticky } from "./sticky.ts";
 export { encryptsNetworks, findEncryptionNeed } from "./swarm-encryption.ts";
 export { type TakenPorts, takenPortsOf, withTakenPorts } from "./taken-ports.ts";

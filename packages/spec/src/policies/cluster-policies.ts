@@ -1,6 +1,7 @@
 // The policies of the swarm as a whole.
 
 import { accept, refuse } from "../parse/parsed.ts";
+import { addressPoolPolicy, subnetSizePolicy } from "./address-pool-policies.ts";
 import { logPolicies } from "./log-policies.ts";
 import { defaultStrategyPolicy } from "./placement-policies.ts";
 import { definePolicy, type Policy, type PolicyType } from "./policy.ts";
@@ -126,6 +127,8 @@ export const keepImagesPolicy: Policy<boolean> = definePolicy({
 });
 
 export const clusterPolicies: readonly Policy[] = [
+  addressPoolPolicy,
+  subnetSizePolicy,
   backupDirectoryPolicy,
   backupIntervalPolicy,
   backupKeepPolicy,

@@ -1,4 +1,5 @@
 // Settings that are stored as labels, and their validation.
+export { addressPoolPolicy, subnetSizePolicy } from "./address-pool-policies.ts";
 export {
   checkClusterPolicies,
   checkNodePolicies,

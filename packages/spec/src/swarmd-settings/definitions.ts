@@ -1,6 +1,7 @@
 // swarmd's settings, and the validation that does not depend on a host. `shell/node/setting-definitions.test.ts` in
 // swarmd checks that they match what swarmd accepts. Messages never include a value, which may be a secret.
 import { findLeadingZero, parseAddress } from "../ip-address.ts";
+import { addressPoolPolicy, subnetSizePolicy } from "../policies/address-pool-policies.ts";
 import { parsePermissions, permissions } from "../policies/node-features.ts";
 import { countBytes } from "../template/count-bytes.ts";
 import { dnsZoneSyntax, parseDnsZone } from "./dns-zone.ts";
@@ -121,6 +122,16 @@ const allowed: Rule = {
   accepts: (value) => parsePermissions(value) !== undefined,
 };
 
+const addressPool: Rule = {
+  expected: "an IPv4 range of /29 or larger that is not reserved, such as 10.200.0.0/16",
+  accepts: (value) => addressPoolPolicy.type.parse(value).ok,
+};
+
+const subnetSize: Rule = {
+  expected: "a prefix length from 8 to 29",
+  accepts: (value) => subnetSizePolicy.type.parse(value).ok,
+};
+
 const definitions: readonly Definition[] = [
   {
     name: "log-level",
@@ -151,6 +162,8 @@ const definitions: readonly Definition[] = [
   { name: "unlock-key", kind: "value", rule: unlockKey },
   { name: "unlock-key-file", kind: "value" },
   { name: "external-ca", kind: "values", rule: externalCa },
+  { name: "default-addr-pool", kind: "values", rule: addressPool },
+  { name: "default-addr-pool-mask-length", kind: "value", rule: subnetSize },
   { name: "manager", kind: "switch" },
   { name: "heartbeat-tick", kind: "value", rule: ticks },
   { name: "election-tick", kind: "value", rule: ticks },

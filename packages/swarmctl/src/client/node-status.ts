@@ -10,6 +10,8 @@ export interface NodeStatus {
   readonly nodeId?: string;
   /** Whether the node has a session with a manager. Undefined if swarmd does not report it. */
   readonly isRegistered?: boolean;
+  /** The data path address, if the node exchanges unencrypted overlay traffic. */
+  readonly plaintextAddress?: string;
 }
 
 /** Short, because the status only adds detail to an error and must not delay it. */
@@ -28,11 +30,13 @@ function toStatus(value: unknown): NodeStatus | undefined {
   const managers = "managers" in value && Array.isArray(value.managers) ? value.managers : [];
   const nodeId = "nodeId" in value && typeof value.nodeId === "string" ? value.nodeId : undefined;
   const isRegistered = "isRegistered" in value ? value.isRegistered : undefined;
+  const plaintextAddress = "plaintextAddress" in value ? value.plaintextAddress : undefined;
   return {
     state,
     managers: managers.filter((manager) => typeof manager === "string"),
     ...(nodeId === undefined ? {} : { nodeId }),
     ...(typeof isRegistered === "boolean" && { isRegistered }),
+    ...(typeof plaintextAddress === "string" && { plaintextAddress }),
   };
 }
 

@@ -215,3 +215,22 @@ test("the swarm's overlay support is checked only if the host meets the prerequi
     "kernel limits: required programs are missing: nft",
   ]);
 });
+
+test.each([
+  [
+    "203.0.113.5",
+    ["eth0 203.0.113.5", "eth0 10.19.0.5", "docker0 172.17.0.1", "eth1 10.114.0.2"],
+    /to 10.114.0.2 on/,
+  ],
+  ["203.0.113.5", ["eth0 10.0.16.10"], /to 10.0.16.10 on/],
+  ["2001:db8::5", ["docker0 172.17.0.1"], /--encrypt-networks'$/],
+  ["10.0.16.10", ["eth0 203.0.113.5"], undefined],
+  ["100.101.102.103", [], undefined],
+  ["fd00::5", [], undefined],
+])("a plaintext data path on %s of a host with %j", async (plaintextAddress, own, remedy) => {
+  const address = own.map((text, index) => `${index}: ${text.replace(" ", " inet ")}/24`);
+  const handlers = { status: { ...worker, plaintextAddress } };
+  const run = await runSwarmctl("doctor --format json", { handlers, host: { facts: { address } } });
+  const remedies = JSON.parse(run.stdout).findings.map((finding) => finding.remedy);
+  expect([run.exitCode, remedies]).toEqual([0, remedy ? [expect.stringMatching(remedy)] : []]);
+});

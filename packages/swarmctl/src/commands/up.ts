@@ -1,8 +1,9 @@
 import { CliError } from "../base/errors.ts";
 import { refuseOnWindows } from "../base/windows.ts";
 import type { CommandContext } from "../cli/command/context.ts";
-import { type AnyCommand, defineCommand } from "../cli/command/define-command.ts";
+import { type AnyCommand, defineCommand, type FlagValues } from "../cli/command/define-command.ts";
 import { choiceFlag } from "../cli/flags/choice-flag.ts";
+import { textFlag } from "../cli/flags/flag-records.ts";
 import { noComma } from "../cli/parse/commas.ts";
 import { parseName, parseTexts } from "../cli/parse/text.ts";
 import { describeTarget } from "../client/ssh/target.ts";
@@ -24,6 +25,8 @@ interface Flags extends InventoryFlag {
   readonly role: Role;
   readonly setting: readonly string[];
   readonly settingRm: readonly string[];
+  readonly defaultAddrPool: readonly string[];
+  readonly defaultAddrPoolMaskLength: string;
   readonly newSwarm: boolean;
   readonly restore: string;
   readonly upgrade: boolean;
@@ -64,6 +67,14 @@ export const upCommand: AnyCommand = defineCommand<Flags>({
       commas: noComma,
       parse: parseTexts,
     },
+    defaultAddrPool: {
+      kind: "list",
+      placeholder: "range",
+      summary: "range from which a new swarm's networks get their subnets (default 10.0.0.0/8)",
+      commas: noComma,
+      parse: parseTexts,
+    },
+    defaultAddrPoolMaskLength: textFlag("bits", "prefix length of those subnets (default 24)"),
     newSwarm: {
       kind: "switch",
       summary: "create a separate swarm instead of using the current context's",
@@ -83,7 +94,7 @@ export const upCommand: AnyCommand = defineCommand<Flags>({
   async run(context, { more, flags }) {
     refuseOnWindows("cannot set up hosts", "ssh");
     const { managers: managerCount, package: packages = [], role } = flags;
-    const settings = readSettingFlags(flags.setting ?? [], flags.settingRm ?? []);
+    const settings = readSettingFlags(listSettings(flags), flags.settingRm ?? []);
     const kit = flags.restore === undefined ? undefined : await loadKit(context, flags.restore);
     // The command line takes precedence over the inventory.
     const wanted = (await loadHosts(context, more, flags)).map((host) => ({
@@ -105,6 +116,16 @@ export const upCommand: AnyCommand = defineCommand<Flags>({
     else await carryOut(context, runner, prepared);
   },
 });
+
+/** The address pool flags are Docker's spelling of two settings. */
+function listSettings(flags: FlagValues<Flags>): readonly string[] {
+  const { defaultAddrPool = [], defaultAddrPoolMaskLength: bits, setting = [] } = flags;
+  return [
+    ...setting,
+    ...defaultAddrPool.map((range) => `default-addr-pool=${range}`),
+    ...(bits === undefined ? [] : [`default-addr-pool-mask-length=${bits}`]),
+  ];
+}
 
 async function carryOut(
   context: CommandContext,

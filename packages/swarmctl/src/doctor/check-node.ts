@@ -5,9 +5,11 @@ import type { Node } from "@swarmkit/proto/types";
 import type { ManagerProbe } from "../cli/command/world.ts";
 import { defaultPort, portOf } from "../cli/parse/node-address.ts";
 import type { NodeStatus } from "../client/node-status.ts";
+import { explainPublicPaths } from "../format/explain-public-paths.ts";
 import { nameSome, nodeName } from "../format/names.ts";
 import { findNetworkHealth } from "../format/network-health.ts";
 import type { HostFacts } from "../hosts/facts/host-facts.ts";
+import { findHostPublicPath } from "../hosts/facts/public-path.ts";
 import { checkRestic } from "./check-backups.ts";
 import { checkResilience, type ResilienceFacts } from "./check-resilience.ts";
 import type { Finding } from "./finding.ts";
@@ -42,6 +44,7 @@ export function checkNode(snapshot: NodeSnapshot): readonly Finding[] {
     ...checkClock(snapshot),
     ...checkSession(snapshot),
     ...checkReach(snapshot),
+    ...checkDataPath(snapshot),
     ...(swarm.kind === "leaderless" ? [lostQuorum] : []),
     ...(swarm.kind === "seen"
       ? [
@@ -129,6 +132,15 @@ function checkReach({ managers, status, swarm }: NodeSnapshot): readonly Finding
       why: first.why,
       remedy: `swarmctl doctor   # on that manager; if it is healthy, a firewall is blocking TCP port ${portOf(first.address) ?? defaultPort}`,
     },
+  ];
+}
+
+function checkDataPath({ facts, status }: NodeSnapshot): readonly Finding[] {
+  const path = findHostPublicPath(facts, status.plaintextAddress ?? "");
+  const reason = path && explainPublicPaths([{ ...path, name: facts.hostname ?? "this host" }]);
+  if (reason === undefined) return [];
+  return [
+    { subject: "networks", weight: "limits", ...splitReason(reason.why), remedy: reason.remedy },
   ];
 }
 

@@ -30,6 +30,7 @@ import { isManager, isReachable } from "../up/swarm-node.ts";
 import { findSwarm } from "./find-swarm.ts";
 import { HostError } from "./host-error.ts";
 import type { HostRunner } from "./host-runner.ts";
+import { checkNetworks } from "./network-checks.ts";
 import type { Progress } from "./progress.ts";
 import { checkDowngrade } from "./release-checks.ts";
 import { checkInterruption, hostsAtOnceMax, surveyHosts } from "./survey-hosts.ts";
@@ -94,8 +95,9 @@ export async function prepareUp(
   const swarm = found.context?.manager ?? toAccess(runner, plan);
   const unsafe = await checkDowngrade(context, { releases, swarm });
   const busy = await findBusyExecutors(swarm, plan);
+  const ignored = await checkNetworks(context, { nodes, plan, swarm });
   progress.close();
-  refuse(context, wanted, [...unsafe, ...busy]);
+  refuse(context, wanted, [...unsafe, ...busy, ...ignored]);
   const packages = await loadPackages(context, releases).finally(() => checkInterruption(context));
   return { plan, releases, packages, swarm };
 }

@@ -39,7 +39,10 @@ export async function findFollowUp(
 }
 
 /** A change of release may be the repair for managers that do not respond. */
-async function orWarn<T>({ tell }: CommandContext, loading: Promise<T>): Promise<T | undefined> {
+export async function orWarn<T>(
+  { tell }: CommandContext,
+  loading: Promise<T>,
+): Promise<T | undefined> {
   try {
     return await loading;
   } catch (error) {

@@ -22,6 +22,9 @@ import { networkKey, numberKey, spaceKey, subnetKey } from "./keys.ts";
 /** The range of automatically assigned VXLAN IDs, as in Docker. A network may request a lower ID explicitly. */
 const vxlanIds = { first: 4096, last: 16_777_215 };
 
+/** The usual size of a cloud's private network. A host sees only its own subnet, and reaches the rest by its default route. */
+const cloudPrefixBits = 16;
+
 /** The address pools from which new subnets are allocated. */
 export interface DefaultPools {
   readonly pools: readonly Subnet[];
@@ -141,8 +144,8 @@ function sizedFor({ spec }: Network, defaults: DefaultPools): DefaultPools {
 }
 
 /**
- * Prefers a subnet that overlaps no host network, but falls back to one that does. `swarmctl doctor` reports the
- * overlap.
+ * Prefers a subnet that is far from every host network, and then one that at least overlaps none. `swarmctl doctor`
+ * reports an overlap.
  */
 function chooseSubnet(
   taken: SubnetsInUse,
@@ -150,11 +153,16 @@ function chooseSubnet(
   hostSubnets: readonly Subnet[],
 ): Allocation<Subnet> {
   const used = [...taken.values()].flat();
+  const surroundings = hostSubnets.map(({ first, prefixBits }) =>
+    subnetAt(first, Math.min(prefixBits, cloudPrefixBits)),
+  );
   const subnet =
-    findFreeSubnet([...used, ...hostSubnets], defaults) ?? findFreeSubnet(used, defaults);
+    findFreeSubnet([...used, ...surroundings], defaults) ??
+    findFreeSubnet([...used, ...hostSubnets], defaults) ??
+    findFreeSubnet(used, defaults);
   if (subnet !== undefined) return allocated(subnet);
   const why =
-    "the default address pools have no free subnet: remove unused networks, or specify a subnet";
+    "the default address pools have no free subnet: remove unused networks, specify a subnet, or add a range with 'swarmctl cluster update --default-addr-pool'";
   return waitFor(why, subnetKey);
 }
 

@@ -5,16 +5,8 @@
 // Reads those four tables and the cluster's address pools. Writes Network.driverState, Network.ipam, Service.endpoint,
 // Node.attachments, and Task.networks, Task.endpoint and Task.status (NEW and PENDING only).
 import type { Cluster, Network, Service, Task } from "@swarmkit/proto/types";
-import {
-  defaultAddressPool,
-  defaultSubnetSize,
-  isIngress,
-  isTerminal,
-  isWanted,
-  parseSubnet,
-  type Subnet,
-} from "@swarmkit/spec";
-import { hostSubnetsOf } from "@swarmkit/spec/overlay";
+import { isIngress, isTerminal, isWanted, parseSubnet, type Subnet } from "@swarmkit/spec";
+import { addressPoolsOf, hostSubnetsOf } from "@swarmkit/spec/overlay";
 import { assert } from "../lib/assert.ts";
 import { isEqual } from "../lib/equal.ts";
 import { type Millis, toTimestamp } from "../lib/time.ts";
@@ -39,6 +31,7 @@ import {
   networkKey,
   nodeKey,
   serviceKey,
+  subnetKey,
   taskKey,
 } from "./keys.ts";
 import { changesHostAddresses, findChangedNodes } from "./node-changes.ts";
@@ -69,7 +62,6 @@ export class Allocator implements Component {
   readonly #inUse = new NumbersInUse(this.#signaledKeys);
   /** The version of each service that was fully allocated, keyed by service ID. */
   readonly #served = new Map<string, Service>();
-  #defaults = toDefaultPools(undefined);
   #ingressId: string | undefined;
   readonly #options: AllocatorOptions;
 
@@ -89,7 +81,6 @@ export class Allocator implements Component {
   }
 
   start(store: Batch, now: Millis): void {
-    this.#defaults = toDefaultPools(findCluster(store));
     const networks = store.find("network", { by: "all" });
     const services = store.find("service", { by: "all" });
     const nodes = store.find("node", { by: "all" });
@@ -127,6 +118,8 @@ export class Allocator implements Component {
     // Allocate in dependency order: networks, then services, then tasks.
     for (const { table, object } of commit.events) {
       if (table === "network") this.#allocateNetwork(object.id, store);
+      // The address pools may have grown.
+      if (table === "cluster") this.#signaledKeys.add(subnetKey);
     }
     for (const { table, object } of commit.events) {
       if (table === "service") this.#allocateService(object.id, store);
@@ -203,7 +196,7 @@ export class Allocator implements Component {
       const facts = {
         held: this.#inUse.held,
         subnets: this.#inUse.subnets,
-        defaults: this.#defaults,
+        defaults: toDefaultPools(findCluster(store)),
         hostSubnets: [
           ...(this.#options.readHostSubnets?.() ?? []),
           ...store
@@ -391,12 +384,8 @@ function affectsAllocation(event: StoreEvent & { readonly table: "task" }): bool
 }
 
 function toDefaultPools(cluster: Cluster | undefined): DefaultPools {
-  const { defaultAddressPool: own = [], subnetSize = 0 } = cluster ?? {};
-  const texts = own.length > 0 ? own : defaultAddressPool;
-  return {
-    pools: texts.flatMap((text) => parseSubnet(text) ?? []),
-    prefixBits: subnetSize === 0 ? defaultSubnetSize : subnetSize,
-  };
+  const { defaultAddressPool: texts, subnetSize: prefixBits } = addressPoolsOf(cluster);
+  return { pools: texts.flatMap((text) => parseSubnet(text) ?? []), prefixBits };
 }
 
 function toPending(task: Task, now: Millis): Task {

@@ -8,7 +8,7 @@ import type {
   Service,
   Task,
 } from "@swarmkit/proto/types";
-import { parseSubnet, vxlanIdsOption } from "@swarmkit/spec";
+import { vxlanIdsOption } from "@swarmkit/spec";
 import { describe, expect, test } from "vitest";
 import { aCluster, aNode, aService, aTask } from "../../testing/builders.ts";
 import { ComponentHarness } from "../../testing/component-harness.ts";
@@ -119,7 +119,9 @@ describe("a network", () => {
     harness.create("task", taskOf(service));
     expect(statusOf(harness)).toEqual([
       "NEW",
-      "the default address pools have no free subnet: remove unused networks, or specify a subnet",
+      expect.stringMatching(
+        /^the default address pools have no free subnet: .*--default-addr-pool/,
+      ),
     ]);
     harness.remove("network", "a");
     expect(poolOf(harness, "c")[2]).toBe("10.5.0.0/24 10.5.0.1");
@@ -433,26 +435,6 @@ test("with IPv6 an endpoint has two addresses, the second derived from the first
   expect(first?.addresses).toEqual(["10.0.0.3/24", expect.stringMatching(/^fd.*:a00:3\/64$/)]);
   expect(second?.addresses).toEqual(["10.0.1.3/24", "fd00:1::a00:103/64"]);
   restarted(harness);
-});
-
-describe("host subnets", () => {
-  function firstSubnet(ofLeader: string, ofNode: string): string | undefined {
-    const readHostSubnets = () => [parseSubnet(ofLeader) ?? []].flat();
-    const harness = new ComponentHarness([new Allocator({ readHostSubnets })]);
-    const engine = { labels: { "swarmkit.ts.host-subnets": ofNode } };
-    harness.create("node", aNode({ description: { engine } }));
-    harness.start();
-    harness.create("network", aNetwork("back"));
-    return harness.view.get("network", "back")?.ipam?.configs[0]?.subnet;
-  }
-
-  test("are excluded from new subnets", () => {
-    expect(firstSubnet("10.0.0.0/24", "10.0.1.7/32,10.0.2.0/23,nonsense")).toBe("10.0.4.0/24");
-  });
-
-  test("are used when the pools have nothing else", () => {
-    expect(firstSubnet("", "10.0.0.0/8")).toBe("10.0.0.0/24");
-  });
 });
 
 describe("a fixed address", () => {

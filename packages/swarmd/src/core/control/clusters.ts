@@ -7,8 +7,7 @@ import type {
   ListClustersResponse,
   RootCA,
 } from "@swarmkit/proto/types";
-import { defaultAddressPool, defaultSubnetSize } from "@swarmkit/spec";
-import { defaultPort } from "@swarmkit/spec/overlay";
+import { addressPoolsOf, defaultPort } from "@swarmkit/spec/overlay";
 import { type Outcome, succeed } from "../lib/outcome.ts";
 import type { ReadView } from "../store/types.ts";
 import { getById, mapValue, traitsOf } from "./find-objects.ts";
@@ -36,7 +35,6 @@ export function listClusters(
  * because this is how users retrieve them.
  */
 export function redactCluster(cluster: Cluster): Cluster {
-  const hasPool = cluster.defaultAddressPool.length > 0;
   return {
     id: cluster.id,
     meta: cluster.meta,
@@ -47,8 +45,7 @@ export function redactCluster(cluster: Cluster): Cluster {
     blacklistedCertificates: cluster.blacklistedCertificates,
     unlockKeys: [],
     fips: false,
-    defaultAddressPool: hasPool ? cluster.defaultAddressPool : defaultAddressPool,
-    subnetSize: hasPool ? cluster.subnetSize : defaultSubnetSize,
+    ...addressPoolsOf(cluster),
     VXLANUDPPort: cluster.VXLANUDPPort || defaultPort,
   };
 }

@@ -1,5 +1,6 @@
 import type { Cluster, ExternalCA, JoinTokens } from "@swarmkit/proto/types";
 import { toDuration } from "@swarmkit/spec";
+import { type AddressPools, addressPoolsOf } from "@swarmkit/spec/overlay";
 import { emptyAnnotations, emptyMeta } from "./empty.ts";
 import { toManagerKey } from "./unlock-key.ts";
 
@@ -27,6 +28,7 @@ export interface ClusterInit {
   readonly unlockKey?: Uint8Array | undefined;
   /** If true, workers can join without a token or an operator's approval. */
   readonly autoAcceptsWorkers?: boolean;
+  readonly addressPools?: AddressPools | undefined;
 }
 
 /** Creates the cluster object with SwarmKit's defaults (swarmkit manager/manager.go). */
@@ -71,8 +73,16 @@ export function createCluster(clusterInit: ClusterInit): Cluster {
     blacklistedCertificates: {},
     unlockKeys: clusterInit.unlockKey === undefined ? [] : [toManagerKey(clusterInit.unlockKey)],
     fips: false,
-    defaultAddressPool: [],
-    subnetSize: 0,
+    ...toStoredPools(clusterInit.addressPools),
     VXLANUDPPort: 0,
   };
+}
+
+/** SwarmKit reads the two fields only together. */
+function toStoredPools(
+  wanted: AddressPools = { defaultAddressPool: [], subnetSize: 0 },
+): AddressPools {
+  return wanted.defaultAddressPool.length > 0 || wanted.subnetSize > 0
+    ? addressPoolsOf(wanted)
+    : wanted;
 }

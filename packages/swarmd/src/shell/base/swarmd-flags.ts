@@ -1,6 +1,6 @@
 // The parsed command-line configuration, shared by all components of the node.
 
-import type { ExternalCA, GenericResource } from "@swarmkit/proto/types";
+import type { Cluster, ExternalCA, GenericResource } from "@swarmkit/proto/types";
 import type { Permission } from "@swarmkit/spec/policies";
 import type { HostPort } from "./address.ts";
 import type { LogLevel } from "./log.ts";
@@ -74,6 +74,8 @@ export interface SwarmdFlags {
   readonly autolock: boolean;
   /** Makes a swarm that this node initializes accept workers without a token or approval. */
   readonly autoAcceptsWorkers: boolean;
+  /** The address pools of a swarm that this node initializes. */
+  readonly addressPools: Pick<Cluster, "defaultAddressPool" | "subnetSize">;
   /** External CAs that sign certificates in a swarm that this node initializes. */
   readonly externalCas: readonly ExternalCA[];
   /** Directory that contains the sockets of storage plugins. */

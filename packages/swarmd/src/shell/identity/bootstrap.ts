@@ -29,6 +29,7 @@ export interface BootstrapFlags {
    */
   readonly autolock?: boolean;
   readonly autoAcceptsWorkers?: boolean;
+  readonly addressPools?: ClusterInit["addressPools"];
   readonly externalCas?: readonly ExternalCA[];
 }
 
@@ -77,6 +78,7 @@ export function bootstrapCluster(
     heartbeatTicks,
     electionTicks,
     autoAcceptsWorkers,
+    addressPools: flags.addressPools,
     externalCas,
     unlockKey: autolock ? new Uint8Array(randomBytes(unlockKeyBytes)) : undefined,
   };

@@ -22,6 +22,7 @@ function refusalOf(...argv: readonly string[]): string {
 describe("defaults", () => {
   test("the defaults match SwarmKit's", () => {
     expect(run()).toEqual({
+      addressPools: { defaultAddressPool: [], subnetSize: 0 },
       allowed: [],
       signatureKeys: [],
       logLevel: "info",

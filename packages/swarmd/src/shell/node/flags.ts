@@ -12,6 +12,11 @@ import { SwarmdError } from "../base/errors.ts";
 import type { LogLevel } from "../base/log.ts";
 import type { ExecutorKind, SwarmdFlags } from "../base/swarmd-flags.ts";
 import { version } from "../base/version.ts";
+import {
+  defineAddressPoolFlags,
+  type RawAddressPoolFlags,
+  readAddressPoolFlags,
+} from "./address-pool-flags.ts";
 import { readWithFile } from "./config-file.ts";
 import {
   checkSocketPath,
@@ -42,7 +47,7 @@ export type SwarmdCommand =
 
 const logLevels = ["debug", "info", "warn", "error", "fatal", "panic"] as const;
 
-interface RawFlags extends RawDockerApiFlags, RawTaskPolicyFlags {
+interface RawFlags extends RawAddressPoolFlags, RawDockerApiFlags, RawTaskPolicyFlags {
   readonly logLevel: (typeof logLevels)[number];
   readonly stateDir: string;
   readonly joinToken: string;
@@ -135,6 +140,7 @@ function defineCommand(): Command {
   defineNodeFlags(command);
   defineListenFlags(command);
   defineSwarmFlags(command);
+  defineAddressPoolFlags(command);
   defineTuningFlags(command);
   defineTaskPolicyFlags(command);
   return defineDockerApiFlags(command).addHelpText("after", examples);
@@ -328,6 +334,7 @@ function check(command: Command, environment: Environment): SwarmdFlags {
     mustBeManager: raw.manager === true,
     autolock: raw.autolock === true,
     autoAcceptsWorkers: raw.autoAccept === "worker",
+    addressPools: readAddressPoolFlags(raw),
     forceNewCluster: raw.forceNewCluster === true,
     restore: checkRestore(raw),
     unlockKey: findUnlockKey(raw, environment),

@@ -50,6 +50,7 @@ const values = [
   "debug info warn error fatal panic DEBUG auto docker process fake worker manager yes TRUE all pid,IPC",
   "0 1 9 10 11 1e3 1.5 -1 10000 10001 eth0 wg0:1 'a' a#b",
   "10.0.0.1 127.0.0.1 010.0.0.1 fd00::1 fe80::1 :: 10.0.0.1:4242 0.0.0.0:4242 010.0.0.1:1",
+  "10.200.0.0/16 10.0.0.0/30 127.0.0.0/8 10.0.0.0/8,172.16.0.0/12 24 30",
   ":9000 a:0 a:65536 [fd00::1]:4242 [::]:4242 [x]:1 fd00::1:4242",
   `/run/a.sock unix:// unix:///run/a.sock unix://a /${"a".repeat(106)} /${"é".repeat(54)}`,
   `tcp://a:2376 tcp://a:0 tcp://a ${key} ${key}A gpu=1 gpu=1,gpu=2 gpu=a,gpu=b gpu=-1`,

@@ -1,4 +1,5 @@
 import type { Cluster } from "@swarmkit/proto/types";
+import { addressPoolsOf, hasAddressPools } from "@swarmkit/spec/overlay";
 import type { Logger } from "../../base/log.ts";
 import type { SwarmdFlags } from "../../base/swarmd-flags.ts";
 import type { ManagerListeners } from "../services/manager-listeners.ts";
@@ -27,6 +28,12 @@ export class ClusterFollower {
     if (cluster === this.#cluster || cluster === undefined) return;
     const { keyKeeper, listeners } = this.#options;
     tellAutoAccept({ before: this.#cluster, cluster, ...this.#options });
+    const { flags, log } = this.#options;
+    if (!this.#cluster && !hasAddressPools(addressPoolsOf(cluster), flags.addressPools)) {
+      log.warn(
+        "--default-addr-pool applies only when a swarm is initialized; for this swarm, run `swarmctl cluster update --default-addr-pool`",
+      );
+    }
     this.#cluster = cluster;
     keyKeeper.handleCluster(cluster);
     // A removed node's certificate still passes TLS verification, so its connections are closed explicitly.
