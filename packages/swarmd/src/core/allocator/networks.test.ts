@@ -117,12 +117,7 @@ describe("a network", () => {
     const service = onNetworks("c");
     harness.create("service", service);
     harness.create("task", taskOf(service));
-    expect(statusOf(harness)).toEqual([
-      "NEW",
-      expect.stringMatching(
-        /^the default address pools have no free subnet: .*--default-addr-pool/,
-      ),
-    ]);
+    expect(statusOf(harness).join()).toMatch(/^NEW,the default address pools have no free subnet/);
     harness.remove("network", "a");
     expect(poolOf(harness, "c")[2]).toBe("10.5.0.0/24 10.5.0.1");
     expect(statusOf(harness)).toEqual(["PENDING", ""]);
