@@ -64,6 +64,7 @@ async function main(): Promise<boolean> {
     return true;
   }
   refuseTestVariables();
+  if (selected.length === 0) say("The change selects no job here. Run the gate: npm test");
   const pending = selected.filter((job) => !store.hasPassed(job));
   say(`Running ${pending.length} of ${selected.length} jobs. Results: ${store.directory}`);
   if (values.install) await installTestPackages();

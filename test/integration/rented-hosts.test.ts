@@ -74,6 +74,15 @@ describe.runIf(isPossible)(what, () => {
     two.start();
   });
 
+  test("a repair leaves the rules as they were, so that an idle node finds no drift", async () => {
+    await hosts.local.nodes[1].waitUntilReady();
+    const list = (flags = "") => on("one", `nft ${flags} list chain inet swarmkit-senders overlay`);
+    const [rules, handles] = [await list(), await list("--handle")];
+    await on("one", "iptables -A FORWARD -j DROP");
+    await hosts.until("a repair", async () => `${(await list("--handle")) !== handles}`, /true/);
+    expect(await list()).toBe(rules);
+  });
+
   test("a node with userns-remap joins, and its first task is reached and resolves names", async () => {
     const three = await hosts.local.startWorker("three");
     await three.upgrade();

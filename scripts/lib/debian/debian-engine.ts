@@ -1,12 +1,13 @@
 // Extracts Docker Engine from newer Debian suites without installing it or changing the host's package lists.
 // Containers use the host's runc.
-import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { describeError, runOrThrow, say } from "../base/run.ts";
+import { runOrThrow } from "../base/run.ts";
 import { findKept, unpackPackages } from "./debian-packages.ts";
 
+const newestSuite = "sid";
 /** Suites whose engine is newer than the one used to develop this project, oldest first. */
-export const newerSuites: readonly string[] = ["trixie", "sid"];
+export const newerSuites: readonly string[] = ["trixie", newestSuite];
 
 const packages = ["docker.io", "docker-cli", "containerd"] as const;
 
@@ -18,17 +19,18 @@ export interface UnpackedEngine {
 }
 
 /**
- * Returns the engine of the newest suite whose dockerd runs on this host, set up like Docker 29. It is cached for the
+ * Returns the engine of the newest suite, set up like Docker 29. It is cached for the
  * calendar month. Several processes may call this at the same time.
  */
 export async function ensureNewestEngine(): Promise<UnpackedEngine> {
   const launcher = readFileSync(new URL("current-dockerd.sh", import.meta.url), "utf8");
   const month = new Date().toISOString().slice(0, 7);
-  const cache = findKept("engine", [newerSuites, packages, launcher, month]);
+  const cache = findKept("engine", [newestSuite, packages, launcher, month]);
   const index = join(cache, "engine.json");
   if (!existsSync(index)) {
     const own = join(cache, String(process.pid));
-    writeFileSync(`${own}.json`, JSON.stringify(await unpackNewestEngine(own)));
+    mkdirSync(own, { recursive: true });
+    writeFileSync(`${own}.json`, JSON.stringify(await unpackEngine(newestSuite, own)));
     const dockerd = join(own, "usr/sbin/dockerd");
     mkdirSync(join(own, "usr/libexec"), { recursive: true });
     renameSync(dockerd, join(own, "usr/libexec/dockerd"));
@@ -36,19 +38,6 @@ export async function ensureNewestEngine(): Promise<UnpackedEngine> {
     renameSync(`${own}.json`, index);
   }
   return JSON.parse(readFileSync(index, "utf8"));
-}
-
-async function unpackNewestEngine(root: string): Promise<UnpackedEngine> {
-  for (const suite of newerSuites.toReversed()) {
-    try {
-      mkdirSync(root, { recursive: true });
-      return await unpackEngine(suite, root);
-    } catch (error) {
-      say(`Cannot get the engine of Debian ${suite}: ${describeError(error)}`);
-      rmSync(root, { recursive: true });
-    }
-  }
-  throw new Error("no newer Debian suite provides a Docker engine that runs on this host");
 }
 
 /** Extracts a suite's engine into `root`. Throws if the download fails or dockerd cannot run on this host. */

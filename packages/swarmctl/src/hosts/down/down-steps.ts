@@ -94,6 +94,7 @@ for prefix in /usr/local /usr; do
   if [ -d lib/swarmkit ]; then rm -rf lib/systemd/system/swarmd-standby* lib/swarmkit; fi
   rm -rf lib/swarmkit.old lib/swarmkit.old.making share/doc/swarmkit
 done
+{ umount /run/swarmkit-files && rmdir /run/swarmkit-files; } 2>/dev/null || true
 ${removeExemptionScript}systemctl daemon-reload
 rm -rf /etc/swarmkit /var/cache/swarmd /var/cache/swarmctl
 ${purges ? 'rm -rf "$directory" /var/cache/swarmkit\n' : ""}if find_swarmd; then echo "${factMark}remains $program"; fi

@@ -20,8 +20,13 @@ export interface NetworkPlan {
 }
 
 const poolSettings = [addressPoolPolicy.name, subnetSizePolicy.name];
+const ignoredPool = {
+  what: "the address pool has no effect",
+  why: "that setting applies only when a swarm is initialized",
+  remedy: "omit it, and run 'swarmctl cluster update --default-addr-pool RANGE' to change the pool",
+};
 
-/** Warns of a public data path without encryption, and refuses address pools that would have no effect. */
+/** Warns of a public data path without encryption, and of address pools that have no effect. Restarts no node for those. */
 export async function checkNetworks(
   context: CommandContext,
   { nodes, plan, swarm }: NetworkPlan,
@@ -37,17 +42,14 @@ export async function checkNetworks(
   const cluster = nodes.length === 0 ? undefined : await orWarn(context, swarm.loadCluster());
   if (warning !== undefined && !encryptsNetworks(cluster?.spec))
     context.tell(`Warning: ${toPrintable(`${warning.why}; ${warning.remedy}`)}\n`);
-  if (plan.swarmId === undefined && plan.kit === undefined) return [];
-  return pooled
-    .filter(
-      (host) => cluster === undefined || !hasAddressPools(addressPoolsOf(cluster), toPools(host)),
-    )
-    .map(({ host }) => ({
-      host: host.wanted.name,
-      what: "the address pool would have no effect",
-      why: "that setting applies only when a swarm is initialized",
-      remedy: "omit it, and run 'swarmctl cluster update --default-addr-pool RANGE'",
-    }));
+  if (cluster === undefined) return [];
+  const ignored = pooled.filter((host) => !hasAddressPools(addressPoolsOf(cluster), toPools(host)));
+  const members = ignored.filter((host) => !joining.includes(host));
+  const { what, why, remedy } = ignoredPool;
+  // A new host may have the setting from the inventory with which the swarm was created.
+  if (ignored.length > 0 && members.length === 0)
+    context.tell(`Warning: ${what}: ${why}; ${remedy}\n`);
+  return members.map(({ host }) => ({ host: host.wanted.name, ...ignoredPool }));
 }
 
 function findPublicPaths({ host, settings }: HostPlan): readonly NamedPath[] {

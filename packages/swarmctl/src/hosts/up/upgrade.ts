@@ -69,6 +69,8 @@ ${isDeb ? revertPackageScript : ""}  if [ -e lib/swarmkit/files.txt ]; then xarg
   cp -a "$old/." "$home"
   systemctl daemon-reload
   systemctl reenable swarmd.service >/dev/null 2>&1 || true
+  # The old release may not maintain these rules, and one that does adds them again.
+  nft delete table inet swarmkit-senders 2>/dev/null || true
   restart_swarmd || fail "$reason; the old release is restored, but fails too: $why"
   rm -rf "$old"
   fail "$reason; the old release is running again$note"

@@ -162,7 +162,7 @@ function chooseSubnet(
     findFreeSubnet(used, defaults);
   if (subnet !== undefined) return allocated(subnet);
   const why =
-    "the default address pools have no free subnet: remove unused networks, specify a subnet, or add a range with 'swarmctl cluster update --default-addr-pool'";
+    "the default address pools have no free subnet: remove unused networks, specify a subnet, or choose larger pools with 'swarmctl cluster update --default-addr-pool'";
   return waitFor(why, subnetKey);
 }
 

@@ -61,6 +61,10 @@ export function sendersScript(
     ([port, same]) =>
       `udp dport ${port} ${field(at.vxlanId, 3)} ${setOf(same.map(({ vxlanId }) => vxlanId))} goto overlay`,
   );
+  // Without conntrack, IPv6 fragments are reassembled after this hook, and the first need not contain the VXLAN ID.
+  const ipv6Ports = tunnels.filter(({ source }) => isIpv6(source)).map(({ port }) => port);
+  if (ipv6Ports.length > 0)
+    ours.push(`udp dport ${setOf(ipv6Ports)} exthdr frag exists goto overlay`);
   const known = (["ip", "ip6"] as const).flatMap((family) => {
     const own = hosts.filter((host) => isIpv6(host) === (family === "ip6"));
     return own.length === 0 ? [] : `${family} saddr ${setOf(own)} accept`;

@@ -29,7 +29,8 @@ export class ClusterFollower {
     const { keyKeeper, listeners } = this.#options;
     tellAutoAccept({ before: this.#cluster, cluster, ...this.#options });
     const { flags, log } = this.#options;
-    if (!this.#cluster && !hasAddressPools(addressPoolsOf(cluster), flags.addressPools)) {
+    const pools = [addressPoolsOf(cluster), cluster];
+    if (!this.#cluster && !pools.some((known) => hasAddressPools(known, flags.addressPools))) {
       log.warn(
         "--default-addr-pool applies only when a swarm is initialized; for this swarm, run `swarmctl cluster update --default-addr-pool`",
       );

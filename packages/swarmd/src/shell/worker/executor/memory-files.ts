@@ -101,8 +101,8 @@ export function readFiles(
 /** Removes the files that `writeFiles` created, if any. */
 export function removeFiles(task: FilesOwner): void {
   if (!isFileName(task.id) || !isFileName(task.nodeId)) return;
-  if (process.getuid?.() === 0) rmSync(shelterOf(task), { recursive: true, force: true });
   rmSync(filesDirectory(task), { recursive: true, force: true });
+  if (process.getuid?.() === 0) rmSync(shelterOf(task), { recursive: true, force: true });
   try {
     rmdirSync(nodeDirectory(task.nodeId));
   } catch {

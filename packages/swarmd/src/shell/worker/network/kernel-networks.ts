@@ -16,7 +16,7 @@ import { HostRules, type HostRulesOptions } from "./host-rules.ts";
 import { readKernelChecksum } from "./kernel-checksum.ts";
 import { changeLinks, changeRules } from "./kernel-tools.ts";
 import { MeshKernel, removeMesh } from "./mesh-kernel.ts";
-import { listDetached, readLinkMtu, removeUnusedNamespaces } from "./namespaces.ts";
+import { listDetached, listOurs, readLinkMtu, removeUnusedNamespaces } from "./namespaces.ts";
 import { removePlaintextTunnels } from "./network-interfaces.ts";
 import { NetworkNamespace } from "./network-namespace.ts";
 import type { PublishedPorts } from "./published-ports.ts";
@@ -53,6 +53,8 @@ export interface KernelNetworksOptions extends HostRulesOptions {
 export class KernelNetworks {
   readonly #options: KernelNetworksOptions;
   readonly #namespaces = new Map<string, NetworkNamespace>();
+  /** The last plan of each namespace. A network that the node has left stays until its containers are gone. */
+  readonly #guarded = new Map<string, NetworkPlan>();
   readonly #mesh: MeshKernel;
   readonly #hostRules: HostRules;
   readonly #senders: SenderFilter;
@@ -188,7 +190,8 @@ export class KernelNetworks {
 
   async #bringAbout(wanted: WantedNetworks): Promise<boolean> {
     const { encryption, mesh, plans } = wanted;
-    await this.#senders.apply(plans);
+    for (const plan of plans) this.#guarded.set(plan.namespace, plan);
+    const hasSenders = await this.#senders.apply([...this.#guarded.values()]);
     const hasHostRules = await this.#try("host rules", () =>
       this.#hostRules.apply({
         forwardsMesh: mesh !== undefined,
@@ -222,7 +225,7 @@ export class KernelNetworks {
     this.#failures = this.#newFailures;
     this.#newFailures = new Map();
     this.#options.problems.noteKernelFailures(this.#failures);
-    return hasHostRules && done.every((isDone) => isDone);
+    return hasSenders && hasHostRules && done.every((isDone) => isDone);
   }
 
   async #try(network: string, work: () => Promise<void>): Promise<boolean> {
@@ -273,6 +276,11 @@ export class KernelNetworks {
       await namespace.close();
     }
     await removeUnusedNamespaces(new Set(plans.map(({ namespace }) => namespace)));
+    if (this.#guarded.size === plans.length) return;
+    const present = await listOurs();
+    for (const name of this.#guarded.keys())
+      if (!present.includes(name)) this.#guarded.delete(name);
+    await this.#senders.apply([...this.#guarded.values()]);
   }
 
   /**

@@ -39,8 +39,10 @@ export class SenderFilter {
   readonly #sockets = new Map<boolean, Socket>();
   #challenges: ReadonlyMap<string, Challenge> = new Map();
   #plans: readonly NetworkPlan[] = [];
-  /** The applied rules without their secret. Undefined if the kernel's state is unknown. */
-  #last: string | undefined;
+  /** The last applied rules, without their secret. */
+  #rules: string | undefined;
+  /** Whether the kernel may differ from them. */
+  #isStale = true;
   #secret = "";
   #isLearning = false;
   #cancelLearning = (): void => {};
@@ -52,28 +54,33 @@ export class SenderFilter {
   }
 
   invalidate(): void {
-    this.#last = undefined;
+    this.#isStale = true;
   }
 
-  /** Call it before new networks are set up. A failure is reported, and does not block the networks. */
-  async apply(all: readonly NetworkPlan[]): Promise<void> {
+  /**
+   * Call it before new networks are set up. Returns false if outdated rules may be shutting out a node. Rules that have
+   * never loaded are only reported.
+   */
+  async apply(all: readonly NetworkPlan[]): Promise<boolean> {
     const { problems } = this.#options;
     const plans = all.filter(({ isEncrypted }) => !isEncrypted);
     const isSame =
       plans.length === this.#plans.length && plans.every((it, n) => it === this.#plans[n]);
-    if (isSame && this.#last !== undefined) return;
+    if (isSame && !this.#isStale) return true;
     this.#plans = plans;
     try {
       await this.#write(plans);
       problems.clear(problemKey);
+      return true;
     } catch (error) {
       this.invalidate();
       problems.set(problemKey, {
         why: `cannot restrict overlay traffic to the swarm's nodes: ${messageOf(error)}`,
         remedy:
-          "allow the overlay port only between nodes in a firewall, and upgrade nftables and the kernel",
-        affectsPaths: false,
+          "fix this error on the host, or allow the overlay port only between nodes in a firewall",
+        affectsPaths: this.#rules !== undefined,
       });
+      return this.#rules === undefined;
     }
   }
 
@@ -87,24 +94,28 @@ export class SenderFilter {
 
   async #write(plans: readonly NetworkPlan[]): Promise<void> {
     const { clock } = this.#options;
-    if (this.#last === undefined && plans.length > 0) await this.#learnIfUnfiltered();
-    const isEnforced = !this.#isLearning;
+    const wasStale = this.#isStale;
+    this.#isStale = false;
+    // The rules are missing after an upgrade, and after another program has flushed the ruleset.
+    const isMissing = wasStale && plans.length > 0 && !(await hasTable(sendersTable));
+    const mustLearn = isMissing && (await hasNetworks());
+    const isEnforced = !mustLearn && !this.#isLearning;
     const rules = sendersScript(plans, { secret: "", isEnforced });
-    if (rules === this.#last) return;
-    this.#last = rules;
-    // A node that has left knows the previous secret.
-    const secret = randomBytes(secretBytes).toString("hex");
+    if (rules === this.#rules && !wasStale) return;
+    // A node that has left knows the previous secret. A repair keeps it, or the kernel would never look unchanged.
+    const secret = rules === this.#rules ? this.#secret : randomBytes(secretBytes).toString("hex");
     await changeRules(sendersScript(plans, { secret, isEnforced }));
+    this.#rules = rules;
     this.#secret = secret;
+    if (mustLearn) this.#learn();
     this.#challenges = listChallenges(plans);
     this.#schedule.setPeers(this.#challenges.keys(), clock.now());
     this.#challenge();
   }
 
-  /** The rules are missing after an upgrade, and after another program has flushed the ruleset. */
-  async #learnIfUnfiltered(): Promise<void> {
+  #learn(): void {
     const { changed, clock } = this.#options;
-    if ((await hasTable(sendersTable)) || !(await hasNetworks()) || this.#isStopped) return;
+    if (this.#isStopped) return;
     this.#isLearning = true;
     this.#schedule.setPeers([], clock.now());
     this.#cancelLearning();
@@ -141,10 +152,10 @@ export class SenderFilter {
 }
 
 /**
- * Removes the rules if swarmd's program has been replaced by a release without them. That release would leave them
+ * Removes the rules if swarmd's program has been removed, or replaced by a release without them. That release would leave them
  * unchanged, and so cut this node off from every node that joins later.
  */
 export async function removeFilterBeforeDowngrade(): Promise<void> {
   const installed = await readFile(process.argv[1] ?? "").catch(() => undefined);
-  if (installed?.includes(sendersTable) === false) await changeRules(removeSendersScript);
+  if (!installed?.includes(sendersTable)) await changeRules(removeSendersScript);
 }

@@ -49,7 +49,8 @@ export async function awaitSandboxPath(
 
 /**
  * Finds the ports of the engine's resolver with ss, because reading /proc/net/udp skips lines while other sockets are
- * being closed. Routing of loopback addresses is turned on only after the rules that guard it.
+ * being closed. Routing of loopback addresses is turned on only after the rules that guard it. Conntrack zones are
+ * optional in the kernel, and matter only after a restart of the engine.
  */
 const toProgram = (redirect: DnsRedirect): string => `
 sockets=$(ss -Hlntu src ${engineResolverAddress})
@@ -59,7 +60,8 @@ while read -r protocol _ _ _ address _; do
 done << END
 $sockets
 END
-printf '%s\\n' "define udp_port = $udp" "define tcp_port = $tcp" ${formatShellLine([redirectScript(redirect)])} | nft -f -
+rules() { printf '%s\\n' "define udp_port = $udp" "define tcp_port = $tcp" ${formatShellLine([redirectScript(redirect)])}; }
+rules | nft -f - 2> /dev/null || rules | grep -v ' ct zone ' | nft -f -
 echo 1 > /proc/sys/net/ipv4/conf/all/route_localnet
 [ $udp != 0 ] && [ $tcp != 0 ] || exit ${notYetStatus}
 `;
