@@ -1,11 +1,12 @@
 // Runs the engine tests on every Docker engine that Debian has: the installed one, and those of newer suites.
 // `pnpm engines sid test/integration/docker-executor.test.ts` runs one file on one engine.
+// `pnpm engines --path` prints the directories of the full suite's engine.
 import { mkdtempDisposableSync, readFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { buildPrograms } from "./build.ts";
 import { say } from "./lib/base/run.ts";
-import { newerSuites, unpackEngine } from "./lib/debian/debian-engine.ts";
+import { ensureNewestEngine, newerSuites, unpackEngine } from "./lib/debian/debian-engine.ts";
 import { canStartEngines } from "./test/engine-setup.ts";
 import { onEngine, toSwarmJob } from "./test/jobs.ts";
 import { type JobResult, runJobs } from "./test/run-jobs.ts";
@@ -30,6 +31,10 @@ async function testSuite(suite: string, files: readonly string[]): Promise<reado
   return await runJobs(jobs.map((job) => onEngine(job, engine)));
 }
 
+if (process.argv.includes("--path")) {
+  console.log((await ensureNewestEngine()).path);
+  process.exit(0);
+}
 if (!canStartEngines()) throw new Error("only root can start Docker engines, and needs dockerd");
 const chosen = process.argv.slice(2).filter((argument) => suites.includes(argument));
 const files = process.argv.slice(2).filter((argument) => !suites.includes(argument));
