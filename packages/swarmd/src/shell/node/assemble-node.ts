@@ -127,6 +127,8 @@ function createSupervisor(
   const clock = systemClock;
   const plugins = createPluginFinder(flags);
   let clusterInit = options.clusterInit;
+  // By the time of a later promotion, the manager that admitted this node may be gone.
+  let entrance = security.identity.role === "swarm-manager" ? options.entrance : undefined;
   return new ManagerSupervisor({
     security,
     clock,
@@ -135,7 +137,9 @@ function createSupervisor(
       // Loaded on demand, so that a worker does not keep the manager's code in memory.
       const { Manager } = await import("../manager/manager.ts");
       const joinAddress =
-        hasLog(paths) || clusterInit !== undefined ? undefined : findJoinAddress(options, route);
+        hasLog(paths) || clusterInit !== undefined
+          ? undefined
+          : (entrance ?? findJoinAddress(options, route));
       const mayBeUninitialized = !existsSync(journalPath(paths));
       const manager = new Manager({
         security,
@@ -164,6 +168,7 @@ function createSupervisor(
     },
     started: async () => {
       clusterInit = undefined;
+      entrance = undefined;
       options.executor.socketCreated?.(flags.listenControlApi);
       await unmarkJoining(paths);
     },
@@ -179,13 +184,13 @@ function createSupervisor(
   });
 }
 
-/** The address through which a manager without a log joins Raft: the manager that just admitted it, or any other. */
+/** The address through which a manager without a log joins Raft, unless it has just been admitted. */
 function findJoinAddress(
-  { entrance, flags, paths }: AssemblyOptions,
+  { flags, paths }: AssemblyOptions,
   route: ManagerRoute,
 ): string | undefined {
   const mayJoin = flags.join !== undefined || isJoining(paths);
-  return entrance ?? (mayJoin ? route.remote()?.address : undefined);
+  return mayJoin ? route.remote()?.address : undefined;
 }
 
 /** The journal is created when the node first joins a swarm. */

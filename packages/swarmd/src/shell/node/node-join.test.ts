@@ -156,6 +156,21 @@ test("a worker restarts although the manager in its join settings is gone", asyn
   );
 });
 
+test("a worker is promoted although the manager that admitted it is gone", async () => {
+  const founder = await nodes.start("founder");
+  const { address, tokens } = await founder.readJoinInfo();
+  const flags = ["--join-addr", address, "--join-token"];
+  const heir = await nodes.start("heir", ...flags, tokens.manager);
+  await nodes.start("promoted", ...flags, tokens.worker);
+  // An update fails if it conflicts with the node's own status, or while there is no leader.
+  const patience = { timeout: 30_000 };
+  await expect.poll(() => heir.setRole("founder", "WORKER"), patience).toBeUndefined();
+  await founder.untilLogged("the manager on this node has stopped");
+  await expect.poll(() => heir.setRole("promoted", "MANAGER"), patience).toBeUndefined();
+  const listManagers = async () => (await heir.listNodes()).filter((it) => it.managerStatus);
+  await expect.poll(listManagers, patience).toHaveLength(2);
+});
+
 test("a clone of a worker is detected and reported", async () => {
   const original = await nodes.start("original", ...joinFlags(tokens.worker));
   await original.untilLogged("registered with a manager");

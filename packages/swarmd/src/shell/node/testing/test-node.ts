@@ -116,6 +116,15 @@ export class TestNode {
     return (await this.#use((client) => client.call(CreateJoinToken, request, callOptions))).token;
   }
 
+  /** Promotes or demotes a node. Requires a manager. */
+  async setRole(hostname: string, desiredRole: Node["role"]): Promise<void> {
+    const node = (await this.listNodes()).find((it) => it.description?.hostname === hostname);
+    if (node === undefined) throw new Error(`there is no node ${hostname}`);
+    const { id: nodeId, meta, spec } = node;
+    const request = { nodeId, nodeVersion: meta.version, spec: { ...spec, desiredRole } };
+    await this.#use((client) => client.call(services.Control.UpdateNode, request, callOptions));
+  }
+
   async #use<Value>(use: (client: RpcClient) => Promise<Value>): Promise<Value> {
     const client = new RpcClient(this.#socket, { kind: "local" });
     try {
