@@ -1,115 +1,133 @@
-// Migrates a Docker swarm to swarmd node by node and back (docs/how-to/migrate-from-docker.md) while its containers
-// exchange requests. The services have no VIPs, because Docker nodes need IPVS for them.
+// Adds swarmd nodes to a Docker swarm, then migrates it to swarmd node by node and back (docs/how-to/migrate-from-docker.md)
+// while its containers exchange requests. The services have no VIPs, because Docker nodes need IPVS for them.
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { ContainerHosts } from "../../scripts/lib/hosts/container-hosts.ts";
 import { hasGoEngine } from "../../scripts/lib/hosts/go-engine.ts";
 import { hasNetworkLabFor } from "../../scripts/lib/hosts/network-lab.ts";
 import type { LocalNode } from "../../scripts/lib/swarm/local-node.ts";
+import { SwarmApi } from "../../scripts/lib/swarm/swarm-api.ts";
 import { ContainerCaller } from "../lib/apps/container-caller.ts";
+import { untilTasksConnect } from "./networks/mixed-tasks.ts";
 
-const title = "a migration from Docker to swarmd and back";
+const title = "a Docker swarm that swarmd nodes have joined";
 const isPossible = hasGoEngine("engine-migration.test.ts") && hasNetworkLabFor(title);
 const image = "swarmkit-test:latest";
-const theirs = ["docker-1", "docker-2", "docker-3"] as const;
-const ours = ["one", "two", "three"] as const;
+const theirs = ["docker-1", "docker-2"] as const;
+const ours = ["one", "two"] as const;
+/** The tasks of api and db. */
+const taskCount = 4;
 
 let hosts: ContainerHosts;
-const managers: LocalNode[] = [];
+/** Node one, which is a manager throughout. */
+let manager: LocalNode;
+const api = new SwarmApi(() => [manager.controlSocket]);
+/** A timeline of the commands, to explain a failed request. */
+const steps: string[] = [];
 
 describe.runIf(isPossible)(title, () => {
-  beforeAll(async () => {
-    hosts = await ContainerHosts.startDocker("em", theirs);
-    const docker = (...words: readonly string[]) => hosts.engine("docker-1").docker(...words);
-    for (const name of ["front", "back"])
-      await docker("network", "create", "--driver", "overlay", "--attachable", name);
-    const create = ["service", "create", "--detach", "--no-resolve-image"];
-    const tasks = ["--endpoint-mode", "dnsrr", "--replicas", "3", "--health-interval", "1s"];
-    // No drain takes all tasks of a service at once.
-    const spread = ["--replicas-max-per-node", "1"];
-    // Whoever has no check is called before his program listens, by Docker too.
-    const check = ["--health-cmd", "wget -q -O /dev/null http://127.0.0.1/"];
-    for (const [name, networks] of Object.entries({
-      web: ["front"],
-      api: ["front", "back"],
-      db: ["back"],
-    })) {
-      const joined = networks.flatMap((network) => ["--network", network]);
-      await docker(...create, ...tasks, ...spread, ...check, ...joined, "--name", name, image);
+  beforeAll(startSwarm);
+  afterAll(() => hosts?.destroy());
+
+  test("connects a service's tasks on all nodes", async () => {
+    await create("web --mode global --endpoint-mode dnsrr --network front");
+    await docker(`run --detach --name hand --network front ${image}`);
+    await untilTasksConnect(hosts, "web", ["hand"]);
+  });
+
+  test("routes published ports of every swarmd node to the task", async () => {
+    await create("shown --constraint node.hostname==two --publish 8083:80");
+    for (const name of ours) {
+      const url = `http://${hosts.engine(name).address}:8083/`;
+      await hosts.until(url, () => hosts.runOutside("curl", "-sSm5", url), /^swarmkit-test/);
     }
   });
 
-  afterAll(() => hosts?.destroy());
-
-  test("fails no request", { timeout: 1_800_000 }, async () => {
+  test("fails no request in a migration to swarmd and back", async () => {
+    await docker("service rm web shown");
+    await untilRunning("the tasks of api and db to be the only ones");
     const callers = await startCallers();
-    for (const [index, name] of ours.entries()) {
-      const node = await hosts.joinDocker(name, "manager");
-      managers.push(node);
-      await untilManagers(theirs.length + 1);
-      await demote(theirs[index] ?? "");
-    }
-    for (const name of theirs) await drain(name, "drain");
-    for (const name of theirs) await drain(name, "active");
-    for (const [index, name] of theirs.entries()) {
-      await ctl("node", "promote", name);
-      await untilManagers(ours.length + 1);
-      // The last of ours is asked until the end.
-      if (index < ours.length - 1) await demote(ours[index] ?? "");
-    }
-    for (const name of ours) await drain(name, "drain");
+    await changeRole("demote", "docker-1");
+    await changeRole("promote", "two");
+    await changeRole("demote", "docker-2");
+    for (const name of theirs) await drain(name);
+    for (const name of theirs) await ctl(`node update ${name} --availability active`);
+    await changeRole("promote", "docker-1");
+    await changeRole("demote", "two");
+    await changeRole("promote", "docker-2");
+    for (const name of ours) await drain(name);
     const missed = await Promise.all(callers.map((caller) => caller.stop()));
     expect(missed.flat(), steps.join("\n")).toEqual([]);
   });
 });
 
-/** What was done when, for whoever asks why a call was missed. */
-const steps: string[] = [];
-
-async function ctl(...words: readonly string[]): Promise<string> {
-  const node = managers.at(-1);
-  if (node === undefined) throw new Error("no manager of ours has joined yet");
-  steps.push(`${new Date().toISOString()} ${words.join(" ")}`);
-  return await hosts.local.mustCtlOn(node, ...words);
+async function startSwarm(): Promise<void> {
+  hosts = await ContainerHosts.startDocker("em", theirs);
+  for (const name of ["front", "back"])
+    await docker(`network create -d overlay --attachable ${name}`);
+  // No drain stops all tasks of a service at once.
+  const tasks = "--endpoint-mode dnsrr --replicas 2 --replicas-max-per-node 1 --health-interval 3s";
+  // Without a health check, Docker nodes call a task before its program listens.
+  const check = "--health-cmd=wget -q -O /dev/null http://127.0.0.1/";
+  await create(`api ${tasks} --network front --network back`, check);
+  await create(`db ${tasks} --network back`, check);
+  manager = await hosts.joinDocker("one", "manager");
+  await (await hosts.joinDocker("two")).waitUntilReady();
+  await untilManagers(3);
+  await untilRunning("api and db to run");
 }
 
-async function demote(name: string): Promise<void> {
-  await ctl("node", "demote", name);
-  await untilManagers(theirs.length);
-  if (!name.startsWith("docker")) return;
-  const status = async (): Promise<string> => {
-    const { ControlAvailable: isManager } = await hosts.engine(name).swarmInfo();
-    return isManager ? "manager" : "worker";
-  };
-  await hosts.until(`${name} to be a worker`, status, /worker/);
+function docker(line: string, ...words: readonly string[]): Promise<string> {
+  return hosts.engine("docker-1").docker(...line.split(" "), ...words);
+}
+
+function create(line: string, ...words: readonly string[]): Promise<string> {
+  return docker(`service create --detach --no-resolve-image --name ${line}`, ...words, image);
+}
+
+function ctl(line: string): Promise<string> {
+  steps.push(`${new Date().toISOString()} ${line}`);
+  return hosts.local.mustCtlOn(manager, ...line.split(" "));
+}
+
+/** The swarm alternates between three managers and two. */
+async function changeRole(verb: "promote" | "demote", name: string): Promise<void> {
+  await ctl(`node ${verb} ${name}`);
+  await untilManagers(verb === "promote" ? 3 : 2);
+  if (verb === "promote" || !name.startsWith("docker")) return;
+  const isManager = async () => String((await hosts.engine(name).swarmInfo()).ControlAvailable);
+  await hosts.until(`${name} to be a worker`, isManager, /^false$/);
 }
 
 async function untilManagers(count: number): Promise<void> {
   const countReachable = async (): Promise<string> => {
-    const listed = await hosts.local.listManagers(managers.at(-1));
+    const listed = await hosts.local.listManagers(manager);
     return String(listed.every(({ isReachable }) => isReachable) && listed.length);
   };
   await hosts.until(`${count} reachable managers`, countReachable, new RegExp(`^${count}$`));
 }
 
-/** Its tasks go to other nodes, or may come back. */
-async function drain(name: string, availability: "drain" | "active"): Promise<void> {
-  await ctl("node", "update", name, "--availability", availability);
-  if (availability === "active") return;
-  const left = (): Promise<string> =>
-    hosts.engine(name).docker("ps", "--quiet", "--filter", "label=com.docker.swarm.service.name");
-  await hosts.until(`${name} to be empty`, left, /^$/);
+async function drain(name: string): Promise<void> {
+  await ctl(`node update ${name} --availability drain`);
+  const list = async () => (await hosts.engine(name).findContainers("^(api|db)\\.")).join();
+  await hosts.until(`${name} to be empty`, list, /^$/);
+  await untilRunning(`the tasks of ${name} to be replaced`);
+}
+
+async function untilRunning(what: string): Promise<void> {
+  await api.until(what, ({ tasks }) => {
+    const running = tasks.filter((it) => it.serviceId !== "" && it.status.state === "RUNNING");
+    const isSettled = running.every(({ desiredState }) => desiredState === "RUNNING");
+    return (isSettled && running.length === taskCount) || undefined;
+  });
 }
 
 async function startCallers(): Promise<readonly ContainerCaller[]> {
   const callers: ContainerCaller[] = [];
   for (const [network, service] of Object.entries({ front: "api", back: "db" })) {
-    const engine = hosts.engine("docker-3");
+    const engine = hosts.engine("docker-2");
     const caller = await ContainerCaller.start(engine, { image, network, service });
-    await hosts.until(
-      `${service} to be called`,
-      async () => String(await caller.count()),
-      /^\d{2,}/,
-    );
+    const count = async () => String(await caller.count());
+    await hosts.until(`${service} to be called`, count, /^\d{2,}/);
     await caller.forget();
     callers.push(caller);
   }

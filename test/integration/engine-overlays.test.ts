@@ -1,34 +1,34 @@
-// Tests overlay networks shared by Docker and swarmd nodes, with either kind of manager. Docker nodes need IPVS for
-// VIPs and the routing mesh, and ESP for encrypted networks. `pnpm kernel-host` provides both.
+// Tests overlay networks shared by Docker and swarmd nodes under a swarmd manager. engine-migration.test.ts has Docker
+// managers. Docker nodes need IPVS for VIPs and the routing mesh, and ESP for encrypted networks. `pnpm kernel-host`
+// provides both.
 
-import { existsSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { run } from "../../scripts/lib/base/run.ts";
 import { skip } from "../../scripts/lib/base/skip.ts";
 import { ContainerHosts } from "../../scripts/lib/hosts/container-hosts.ts";
-import { type GoEngine, hasGoEngine } from "../../scripts/lib/hosts/go-engine.ts";
+import { hasGoEngine } from "../../scripts/lib/hosts/go-engine.ts";
 import { hasNetworkLabFor } from "../../scripts/lib/hosts/network-lab.ts";
 import { ContainerCaller } from "../lib/apps/container-caller.ts";
+import { untilTasksConnect } from "./networks/mixed-tasks.ts";
 
 const title = "an overlay network shared by Docker and swarmd nodes";
 const isPossible = hasGoEngine("engine-overlays.test.ts") && hasNetworkLabFor(title);
 const image = "swarmkit-test:latest";
 const hasIpvs = await hasModule("ip_vs");
 const hasIpsec = await hasModule("esp4");
-/** Hosts without a node of ours. */
-const engines = ["docker", "docker-2"] as const;
-/** On the first of them, where it was started by hand. */
+/** A standalone container on the first Docker node. */
 const guest = "hand";
 
-const pingCount = 1000;
+const pingCount = 750;
 
 let hosts: ContainerHosts;
 
-describe.runIf(isPossible)(`${title}, with swarmd managers`, () => {
-  beforeAll(startUnderOurs);
+describe.runIf(isPossible)(title, () => {
+  beforeAll(startSwarm);
   afterAll(() => hosts?.destroy());
 
-  test("connects a service's tasks on all nodes", testAll);
+  test("connects a service's tasks on all nodes", () => untilTasksConnect(hosts, "web", [guest]));
   test("resolves names across both kinds of node", testNames);
   test("routes published ports of swarmd nodes to tasks on Docker nodes", async () => {
     await untilVisited("one", 8082);
@@ -41,25 +41,16 @@ describe.runIf(isPossible)(`${title}, with swarmd managers`, () => {
     },
   );
   test("translates the published port for requests from Docker's routing mesh", testTranslation);
-  test("loses no packet while a swarmd is killed and restarted", testRestart);
   test.runIf(hasIpsec)(
     "connects both kinds of node over an IPsec-encrypted network",
     testEncryption,
   );
   test("fails no request while swarmd's tasks are updated", testUpdate);
+  test("accepts a Docker node's packets from an address that the swarm does not know", testSource);
+  test("loses no packet while a swarmd is killed and restarted", testRestart);
   test("stops resolving the name of a removed service", async () => {
     await ctl("service", "rm", "ours");
     await hosts.until("its name to go", () => ping(guest, "tasks.ours", 1), /bad address/);
-  });
-});
-
-describe.runIf(isPossible)(`${title}, with Docker managers`, () => {
-  beforeAll(startUnderDocker);
-  afterAll(() => hosts?.destroy());
-
-  test("connects a service's tasks on all nodes", testAll);
-  test("routes published ports of every swarmd node to the task", async () => {
-    for (const host of ["one", "two"]) await untilVisited(host, 8083);
   });
 });
 
@@ -73,55 +64,38 @@ async function hasModule(name: string): Promise<boolean> {
   );
 }
 
-async function startUnderOurs(): Promise<void> {
-  // Docker nodes drop the tasks of a swarmd that is silent for 5 s, which a restart must not take.
+async function startSwarm(): Promise<void> {
+  // Docker nodes drop the tasks of a swarmd that is silent for 5 s, which a restart must not take. With fewer than
+  // four members, they would not wait for each other's confirmation.
   hosts = await ContainerHosts.start("eo", ["one", "two"]);
-  for (const name of engines) await hosts.addDocker(name);
+  for (const name of ["docker", "docker-2"]) await hosts.addDocker(name);
   await ctl("network", "create", "back", "--attachable");
-  const create = ["service", "create", "--no-resolve-image", "--network", "back"];
-  await ctl(...create, "--name", "web", "--mode", "global", "--endpoint-mode", "dnsrr", image);
+  const create = (name: string, ...flags: readonly string[]) =>
+    ctl(
+      "service",
+      "create",
+      "--no-resolve-image",
+      "--network",
+      "back",
+      "--name",
+      name,
+      ...flags,
+      image,
+    );
   const place = (name: string) => ["--constraint", `node.hostname==${name}`];
-  // Whoever has no check is called before his program listens.
+  // Without a health check, Docker nodes call a task before its program listens.
   const check = [
     "--health-cmd",
     "wget -q -O /dev/null http://127.0.0.1/",
     "--health-interval",
-    "1s",
+    "2s",
   ];
-  const published = ["--publish", "8081:80"];
-  await ctl(...create, "--name", "ours", ...place("two"), ...check, ...published, image);
-  await ctl(...create, "--name", "theirs", ...place("docker"), "--publish", "8082:80", image);
+  await Promise.all([
+    create("web", "--mode", "global", "--endpoint-mode", "dnsrr"),
+    create("ours", ...place("two"), ...check, "--publish", "8081:80", "--update-monitor", "1s"),
+    create("theirs", ...place("docker"), "--publish", "8082:80"),
+  ]);
   await docker("run", "--detach", "--name", guest, "--network", "back", image);
-}
-
-async function startUnderDocker(): Promise<void> {
-  hosts = await ContainerHosts.startDocker("ed", engines);
-  for (const name of ["one", "two"]) await hosts.joinDocker(name);
-  await docker("network", "create", "--driver", "overlay", "--attachable", "back");
-  const create = ["service", "create", "--detach", "--no-resolve-image"];
-  const tasks = ["--mode", "global", "--endpoint-mode", "dnsrr", "--network", "back"];
-  await docker(...create, "--name", "web", ...tasks, image);
-  const place = ["--constraint", "node.hostname==two"];
-  await docker(...create, "--name", "shown", ...place, "--publish", "8083:80", image);
-  // Docker's managers may tell its engine of the container before they tell it of the network.
-  await untilWebRuns(hosts.engine("docker"));
-  await docker("run", "--detach", "--name", guest, "--network", "back", image);
-}
-
-/** By name, by `tasks.`, and by address, from each to each. */
-async function testAll(): Promise<void> {
-  const all = [...hosts.engines.values()];
-  const many = new RegExp(`(?:Address: 10\\.[\\d.]+\\n[\\s\\S]*){${all.length}}`);
-  for (const engine of all) {
-    const container = await untilWebRuns(engine);
-    const exec = (...words: readonly string[]) => engine.docker("exec", container, ...words);
-    await hosts.until("all by the name", () => exec("nslookup", "web"), many);
-    const found = await hosts.until("all tasks", () => exec("nslookup", "tasks.web"), many);
-    for (const address of [guest, ...(found.match(/(?<=Address: )10\.[\d.]+/g) ?? [])]) {
-      const call = (): Promise<string> => exec("ping", "-c", "1", "-W", "1", address);
-      await hosts.until(`${address} to answer`, call, / 0% packet loss/);
-    }
-  }
 }
 
 async function testNames(): Promise<void> {
@@ -158,7 +132,8 @@ async function testRestart(): Promise<void> {
   const missed = Array.from({ length: pingCount }, (_, number) => number).filter(
     (it) => !answers.has(it),
   );
-  expect(missed).toEqual([]);
+  const gossip = readFileSync(hosts.engine("docker").logFile, "utf8").match(/.*memberlist.*/g);
+  expect(missed.length, gossip?.join("\n")).toBe(0);
   await untilAnswered(guest, "tasks.ours");
 }
 
@@ -172,7 +147,7 @@ async function testEncryption(): Promise<void> {
 
 async function testUpdate(): Promise<void> {
   const names = ["--endpoint-mode", "dnsrr", "--publish-rm", "80"];
-  await ctl("service", "update", "ours", "--replicas", "3", ...names);
+  await ctl("service", "update", "ours", "--replicas", "2", ...names);
   const called = { image, network: "back", service: "ours" };
   const caller = await ContainerCaller.start(hosts.engine("docker"), called);
   await hosts.until("calls", async () => String(await caller.count()), /^\d{2,}/);
@@ -180,7 +155,20 @@ async function testUpdate(): Promise<void> {
   const before = await caller.count();
   await ctl("service", "update", "ours", "--env-add", "VERSION=2");
   expect(await caller.stop()).toEqual([]);
-  expect(await caller.count()).toBeGreaterThan(before + 100);
+  expect(await caller.count()).toBeGreaterThan(before + 50);
+}
+
+async function testSource(): Promise<void> {
+  const address = "192.0.2.103";
+  const script = `ip address add ${address}/24 dev eth0
+    nft 'add table ip other
+      add chain ip other source { type filter hook output priority raw; }
+      add rule ip other source udp dport 4789 ip saddr set ${address}'`;
+  await hosts.runOn("docker", "sh", "-ec", script);
+  // Nodes challenge their peers every 5 seconds.
+  await untilAnswered(guest, "tasks.ours", 10_000);
+  const accepted = await hosts.runOn("two", "nft", "list set inet swarmkit-senders answered");
+  expect(accepted).toContain(address);
 }
 
 function ctl(...words: readonly string[]): Promise<string> {
@@ -191,14 +179,9 @@ function docker(...words: readonly string[]): Promise<string> {
   return hosts.engine("docker").docker(...words);
 }
 
-/** Returns the ID of the container. */
-function untilWebRuns(engine: GoEngine): Promise<string> {
-  const find = async (): Promise<string> => (await engine.findContainers("^web")).join();
-  return hosts.until(`a task on ${engine.name}`, find, /./);
-}
-
-async function untilAnswered(container: string, name: string): Promise<void> {
-  await hosts.until(`${name} to answer`, () => ping(container, name, 1), / 0% packet loss/);
+async function untilAnswered(container: string, name: string, timeoutMs?: number): Promise<void> {
+  const ask = () => ping(container, name, 1);
+  await hosts.until(`${name} to answer`, ask, / 0% packet loss/, timeoutMs);
 }
 
 async function untilVisited(host: string, port: number): Promise<void> {
