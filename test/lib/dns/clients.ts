@@ -31,9 +31,6 @@ const busyboxClient = `#!/bin/sh
 set -f
 echo "busybox-nslookup $1 $2:" $(nslookup "$2" 2>&1)
 `;
-const lookupAll = `#!/bin/sh
-echo "$@" | PATH=/clients:$PATH xargs -n 3 -P ${parallelMax} env
-`;
 
 /** The files that the clients add to the test image. */
 export async function buildClients(): Promise<readonly TarEntry[]> {
@@ -55,7 +52,6 @@ export async function buildClients(): Promise<readonly TarEntry[]> {
       program("clients/glibc", await compile("gcc", "-lresolv")),
       program("clients/musl", await compile("musl-gcc")),
       program("clients/busybox-nslookup", Buffer.from(busyboxClient)),
-      program("bin/lookup-all", Buffer.from(lookupAll)),
       ...["udp", "edns", "tcp", "ttl"].map(
         (name): TarEntry => ({ type: "link", path: `clients/${name}`, target: "musl" }),
       ),
@@ -68,7 +64,11 @@ export async function buildClients(): Promise<readonly TarEntry[]> {
 
 /** Returns the command that performs these lookups in a container. */
 export function toCommand(lookups: readonly Lookup[]): readonly string[] {
-  return ["lookup-all", ...new Set(lookups.map(toKey))];
+  const lines = [...Map.groupBy(lookups, ({ client }) => client)].map(([client, own]) => {
+    const words = new Set(own.map(({ type, name }) => `${type} ${name}`));
+    return `echo ${[...words].join(" ")} | xargs -n 2 -P ${parallelMax} ${client}`;
+  });
+  return ["sh", "-ec", ["PATH=/clients:$PATH", ...lines].join("\n")];
 }
 
 /** Parses the output of `toCommand`. Returns a function that finds each lookup's response. */

@@ -1,5 +1,6 @@
 // Lists a swarm's containers and VIPs and assigns them symbolic names. The symbols are the same in both swarms, whereas
 // IDs, addresses and slot assignments differ.
+import { callEngine } from "../../../scripts/lib/engine/engine-api.ts";
 import type { ContainerHosts } from "../../../scripts/lib/hosts/container-hosts.ts";
 import type { ControlCaller } from "../../../scripts/lib/swarm/control-caller.ts";
 import type { Response } from "./clients.ts";
@@ -36,13 +37,21 @@ interface Inspected {
   };
 }
 
-export async function listContainers(hosts: ContainerHosts): Promise<readonly Container[]> {
+/** Lists the running containers of one workload, or of all. */
+export async function listContainers(
+  hosts: ContainerHosts,
+  workload = "",
+): Promise<readonly Container[]> {
   const list = async (host: Host): Promise<readonly Container[]> => {
     const engine = hosts.engine(host);
-    const ids = (await engine.docker("ps", "--quiet")).split("\n").filter((id) => id !== "");
-    if (ids.length === 0) return [];
-    const inspected: readonly Inspected[] = JSON.parse(await engine.docker("inspect", ...ids));
-    return inspected.map((container) => toContainer(container, host));
+    const inspect = async (id: string): Promise<Container> => {
+      const text = await callEngine(engine.socketPath, {
+        method: "GET",
+        path: `/containers/${id}/json`,
+      });
+      return toContainer(JSON.parse(text), host);
+    };
+    return await Promise.all((await engine.findContainers(`^${workload}`)).map(inspect));
   };
   return (await Promise.all(hostNames.map(list))).flat();
 }

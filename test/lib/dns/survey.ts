@@ -243,16 +243,17 @@ class SurveyLab {
   }
 
   async #waitForContainers(wanted: readonly Workload[]): Promise<void> {
-    const symbols = wanted.flatMap(({ name, hosts }) => hosts.map((host) => `${name}@${host}`));
-    await until("all containers to run", async () => {
-      const running = await listContainers(this.#hosts);
-      return symbols.filter((symbol) => !running.some((one) => one.symbol === symbol));
-    });
+    for (const { name, hosts } of wanted) {
+      for (const host of hosts) await this.#waitFor(`${name}@${host}`);
+    }
   }
 
   async #waitFor(symbol: string, isReady = (_: Container): boolean => true): Promise<Container> {
+    const [workload] = symbol.split("@");
     const find = async (): Promise<Container | undefined> =>
-      (await listContainers(this.#hosts)).find((one) => one.symbol === symbol && isReady(one));
+      (await listContainers(this.#hosts, workload)).find(
+        (one) => one.symbol === symbol && isReady(one),
+      );
     return await waitUntil(find, { what: `the container ${symbol}`, timeoutMs: waitTimeoutMs });
   }
 

@@ -71,7 +71,7 @@ const neverHealthy = [
 ];
 /** As PID 1, `sleep` ignores SIGTERM, so the container keeps running after it becomes unhealthy. */
 const healthyOnRequest = [
-  ...["--health-cmd", "test -e /healthy", "--health-interval", "1s", "--health-retries", "3"],
+  ...["--health-cmd", "test -e /healthy", "--health-interval", "4s", "--health-retries", "1"],
   ...["--health-start-period", "1h", "--stop-grace-period", "1h"],
 ];
 
