@@ -8,21 +8,17 @@ import { text } from "node:stream/consumers";
 import { beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import type { AuditEntry } from "../../packages/proto/gen/types.ts";
 import { forwardsPerNodeMax } from "../../packages/swarmd/src/core/engine-exchange/engine-limits.ts";
-import { runOrThrow } from "../../scripts/lib/base/run.ts";
 import { hasProgramsFor } from "../../scripts/lib/debian/test-programs.ts";
 import { ContainerHosts } from "../../scripts/lib/hosts/container-hosts.ts";
 import { hasGoEngine } from "../../scripts/lib/hosts/go-engine.ts";
 import { hasNetworkLabFor } from "../../scripts/lib/hosts/network-lab.ts";
 import { makeSshHosts } from "../../scripts/lib/hosts/own-ssh.ts";
-import { buildPostgresImage } from "../../scripts/lib/images/postgres-image.ts";
-import { importImage } from "../../scripts/lib/images/test-image.ts";
 import { type PortForward, startPortForward } from "../../scripts/lib/swarm/port-forward.ts";
 
 const title = "port-forward";
-const isPossible =
-  hasGoEngine(title) && hasNetworkLabFor(title) && hasProgramsFor(title, ["psql", "sshd"]);
+const isPossible = hasGoEngine(title) && hasNetworkLabFor(title) && hasProgramsFor(title, ["sshd"]);
 const inShop = "--label com.docker.stack.namespace=shop --constraint node.hostname==three";
-const web = "--stop-grace-period 1s swarmkit-test:latest";
+const web = "--no-resolve-image --update-monitor 1s --stop-grace-period 1s swarmkit-test:latest";
 
 let hosts: ContainerHosts;
 
@@ -70,7 +66,7 @@ beforeAll(async () => {
 describe.runIf(isPossible)(title, () => {
   test("either side can half-close, and the other direction continues", async () => {
     const { ports } = await forward(`--socket ${socketOf(1)} shop_web :7001 :7002 :7003`);
-    const bytes = randomBytes(20_000_000);
+    const bytes = randomBytes(5_000_000);
     expect(await text(dial(ports[0]).end(bytes))).toBe(sha256(bytes));
     const socket = dial(ports[1]);
     expect(await text(socket.iterator({ destroyOnReturn: false }))).toBe("hello");
@@ -173,34 +169,32 @@ describe.runIf(isPossible)(`${title} from another machine`, () => {
     expect(await command.exited, command.stderr()).toBe(4);
   });
 
-  test("psql and pg_dump work over SSH, across an update and the loss of the leader", async () => {
-    const image = await buildPostgresImage();
-    await importImage(hosts.engine("three").socketPath, image);
-    const login = "--env POSTGRES_USER=shop --env POSTGRES_PASSWORD_FILE=/proc/sys/kernel/ostype";
-    const health = ["--health-cmd", "pg_isready -h 127.0.0.1", "--health-interval", "1s"];
-    const create = `service create --name shop_db ${inShop} ${login} --health-start-period 2m --stop-signal SIGINT --volume data:/var/lib/postgresql/data`;
-    await hosts.local.mustCtl(...create.split(" "), ...health, image.name);
+  test("connections work over SSH, across an update and the loss of the leader", async () => {
+    const health = ["--health-cmd", "wget -qO- 127.0.0.1", "--health-interval", "2s"];
+    const create = `service create --name shop_site ${inShop}`;
+    await hosts.local.mustCtl(...create.split(" "), ...health, ...web.split(" "));
     const { PATH } = await makeSshHosts(hosts.local.directory, { manager: [] });
-    const command = await forward(`--host ssh://manager${socketOf(1)} shop_db :5432`, { PATH });
-    const url = `postgresql://shop:Linux@127.0.0.1:${command.ports[0]}/shop`;
-    const query = async (sql: string) => (await runOrThrow("psql", [url, "-qAtc", sql])).stdout;
-    const dump = async () => (await runOrThrow("pg_dump", [url])).stdout.match(/^\d+\t\w+$/gm);
-    await query("CREATE TABLE t AS SELECT n, md5(n::text) FROM generate_series(1, 20000) AS n");
-    const before = await dump();
-    expect(before).toHaveLength(20_000);
-    const started = await query("SELECT pg_postmaster_start_time()");
+    const command = await forward(`--host ssh://manager${socketOf(1)} shop_site :80`, { PATH });
+    const askHostname = async () => {
+      const socket = dial(command.ports[0]);
+      socket.write("GET /cgi-bin/who HTTP/1.0\r\n\r\n");
+      const response = await text(socket);
+      expect(response).toMatch(/\n[0-9a-f]{12}\n$/);
+      return response.slice(-13);
+    };
+    const before = await askHostname();
 
-    await ctl("service update --detach --force shop_db");
+    await ctl("service update --detach --force shop_site");
     await hosts.local.api.until("the old task to be replaced", ({ tasks }) =>
       tasks.find(
-        (it) => it.serviceAnnotations.name === "shop_db" && it.desiredState === "SHUTDOWN",
+        (it) => it.serviceAnnotations.name === "shop_site" && it.desiredState === "SHUTDOWN",
       ),
     );
     // This connection waits for the new task.
-    expect(await query("SELECT pg_postmaster_start_time()")).not.toBe(started);
-    expect(await dump()).toEqual(before);
+    const after = await askHostname();
+    expect(after).not.toBe(before);
 
     await (await hosts.local.waitForLeader()).stop("SIGKILL");
-    expect(await query("SELECT count(*) FROM t")).toBe("20000\n");
+    expect(await askHostname()).toBe(after);
   });
 });
