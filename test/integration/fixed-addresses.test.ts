@@ -33,7 +33,7 @@ function ask(address: string): readonly string[] {
 
 let hosts: ContainerHosts;
 const ctl = (line: string) => hosts.local.mustCtl(...line.split(" "));
-const create = `service create --name web --constraint node.role==worker --stop-grace-period 1s --restart-delay 0s --update-order start-first --update-monitor 1s --rollback-monitor 1s --network name=lan,ip=${lanAddress} --network name=back,ip=${overlayAddress} ${image}`;
+const create = `service create --no-resolve-image --name web --constraint node.role==worker --stop-grace-period 1s --restart-delay 0s --update-order start-first --update-monitor 1s --rollback-monitor 1s --network name=lan,ip=${lanAddress} --network name=back,ip=${overlayAddress} ${image}`;
 let current = { host: "", container: "" };
 
 /** Waits for a new container to answer on both addresses. Returns how long after its start the LAN reached it. */
@@ -84,14 +84,14 @@ for (const driver of ["macvlan", "ipvlan"]) {
         await ctl("network create --subnet 10.77.0.0/24 back");
         await ctl(create);
         await ctl(
-          `service create --name client --constraint node.role==manager --network back ${image}`,
+          `service create --no-resolve-image --update-monitor 1s --name client --constraint node.role==manager --network back ${image}`,
         );
         await untilReplaced();
       });
 
       test("shares the LAN with tasks that get their addresses from one range", async () => {
         await ctl(
-          `service create --name each --mode global --stop-grace-period 1s --network lan ${image}`,
+          `service create --no-resolve-image --update-monitor 2s --name each --mode global --stop-grace-period 1s --network lan ${image}`,
         );
         const replies = await Promise.all(
           [64, 66, 67].map((host) => hosts.runOutside(...ask(`192.0.2.${host}`))),

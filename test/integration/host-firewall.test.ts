@@ -1,5 +1,6 @@
 // Tests the routing mesh alongside an administrator's firewall and routing rules. The hosts start on the previous
 // release.
+import { setTimeout } from "node:timers/promises";
 import { beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { ContainerHosts } from "../../scripts/lib/hosts/container-hosts.ts";
 import { hasGoEngine } from "../../scripts/lib/hosts/go-engine.ts";
@@ -16,6 +17,7 @@ const names = ["one", "two"] as const;
 const image = "swarmkit-test:latest";
 /** The machine outside is the third of the lab. */
 const client = "192.0.2.3";
+const requestIntervalMs = 50;
 const inOrder = /^-A FORWARD -j DOCKER-USER\n-A FORWARD -j SWARMKIT-FORWARD$/m;
 
 let hosts: ContainerHosts;
@@ -47,7 +49,8 @@ beforeAll(async () => {
     swarmd: (await buildRelease(oldCommit)).swarmd,
   });
   const flags = ["--constraint", "node.hostname==two", "--publish", "8080:80"];
-  await ctl("service", "create", "--name", "web", ...flags, image);
+  const quickly = ["--no-resolve-image", "--update-monitor", "1s"];
+  await ctl("service", "create", "--name", "web", ...quickly, ...flags, image);
   for (const name of names) await untilSeen(name);
   return () => hosts.destroy();
 });
@@ -60,7 +63,10 @@ describe.runIf(isPossible)("the routing mesh", () => {
     let isUpgraded = false;
     const seen = new Set<string>();
     const calling = (async () => {
-      while (!isUpgraded) for (const name of names) seen.add(await call(name).catch(String));
+      while (!isUpgraded) {
+        for (const name of names) seen.add(await call(name).catch(String));
+        await setTimeout(requestIntervalMs);
+      }
     })();
     try {
       for (const node of hosts.local.nodes) {

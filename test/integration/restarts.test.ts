@@ -26,7 +26,7 @@ let node: LocalNode;
 
 const ctl = (...words: readonly string[]) => hosts.local.mustCtl(...words);
 const create = (...words: readonly string[]) =>
-  ctl("service", "create", "--no-resolve-image", ...words);
+  ctl("service", "create", "--no-resolve-image", "--update-monitor", "1s", ...words);
 const docker = (...words: readonly string[]) => hosts.engine("one").docker(...words);
 
 beforeAll(async () => {
@@ -155,7 +155,7 @@ function bind(source: string, target: string): readonly string[] {
 }
 
 async function containerOf(service: string): Promise<string> {
-  return (await docker("ps", "--quiet", "--filter", `name=^${service}\\.`)).trim();
+  return (await hosts.engine("one").findContainers(`^${service}\\.`)).join();
 }
 
 async function untilServed(container: string, socket: string): Promise<void> {

@@ -18,10 +18,12 @@ describe.runIf(isPossible)("no request fails", () => {
     hosts = await ContainerHosts.start("s", names);
     await ctl("network", "create", "back");
     const flags = ["--network", "back", "--replicas", "2", "--publish", "8080:80"];
-    await ctl("service", "create", "--name", "web", ...flags, image);
+    const create = ["service", "create", "--no-resolve-image", "--update-monitor", "1s", "--name"];
     const onFirst = ["--constraint", "node.hostname==one"];
-    const idle = [image, "sleep", "10000"];
-    await ctl("service", "create", "--name", "caller", "--network", "back", ...onFirst, ...idle);
+    await Promise.all([
+      ctl(...create, "web", ...flags, image),
+      ctl(...create, "caller", "--network", "back", ...onFirst, image),
+    ]);
     return () => hosts.destroy();
   });
 
@@ -42,7 +44,7 @@ describe.runIf(isPossible)("no request fails", () => {
   });
 
   test("in an update that stops tasks first", async () => {
-    await ctl("service", "update", "web", "--force", "--update-monitor", "1s");
+    await ctl("service", "update", "web", "--force");
   });
 
   test("while a node is drained and a service scales up and down", async () => {
@@ -58,6 +60,6 @@ describe.runIf(isPossible)("no request fails", () => {
     for (const node of hosts.local.nodes) await node.stop("SIGKILL");
     for (const node of hosts.local.nodes) node.start();
     await hosts.local.waitUntilServing();
-    await ctl("service", "update", "web", "--force", "--update-monitor", "1s");
+    await ctl("service", "update", "web", "--force");
   });
 });
