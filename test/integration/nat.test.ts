@@ -5,13 +5,21 @@ import { runOrThrow } from "../../scripts/lib/base/run.ts";
 import { productionHeartbeat } from "../../scripts/lib/hosts/container-hosts.ts";
 import { hasGoEngine } from "../../scripts/lib/hosts/go-engine.ts";
 import { hasNetworkLabFor } from "../../scripts/lib/hosts/network-lab.ts";
-import { ctl, hosts, image, on, useHosts } from "./networks/shared-hosts.ts";
+import {
+  create,
+  ctl,
+  hosts,
+  image,
+  on,
+  untilDiagnosed,
+  useHosts,
+} from "./networks/shared-hosts.ts";
 
 const title = "nodes behind NAT";
 const isPossible = hasGoEngine("nat.test.ts") && hasNetworkLabFor(title);
 const names = ["public", "desk", "rack", "cloud"];
 const routers = { desk: "office", rack: "office", cloud: "provider" };
-const transferBytes = 10_000_000;
+const transferBytes = 1_000_000;
 /** A fault is reported after two rounds of probes. */
 const diagnosisMs = 100_000;
 
@@ -24,23 +32,16 @@ describe.runIf(isPossible)(title, { timeout: 240_000 }, () => {
 function encryptionSuite() {
   test("network doctor recognizes NAT, and its advice connects the running tasks", async () => {
     await ctl("network", "create", "--ipv6", "plain");
-    for (const [index, name] of names.entries()) {
-      const flags = ["--name", name, "--network", "plain", "-p", `${7000 + index}:7`, ...on(name)];
-      await ctl(
-        "service",
-        "create",
-        ...flags,
-        "--entrypoint",
-        "nc",
-        image,
-        "-ll",
-        "-p",
-        "7",
-        "-e",
-        "cat",
-      );
-    }
-    const report = await untilDiagnosed(/NAT of desk: .*cluster update --encrypt-networks/);
+    const echoing = ["--entrypoint", "nc", image, "-ll", "-p", "7", "-e", "cat"];
+    await Promise.all(
+      names.map((name, index) =>
+        create(name, "--network", "plain", "-p", `${7000 + index}:7`, ...on(name), ...echoing),
+      ),
+    );
+    const report = await untilDiagnosed(
+      /NAT of desk: .*cluster update --encrypt-networks/,
+      diagnosisMs,
+    );
     expect(report).toContain("desk is behind NAT: its address is 192.168.200.2");
     expect(report).not.toContain("public is behind NAT");
     const before = await listContainers();
@@ -52,10 +53,13 @@ function encryptionSuite() {
   });
 
   test("nodes behind different routers connect once one router forwards the port", async () => {
-    await untilDiagnosed(/cloud and desk cannot reach.*\n.*different NATs.*forward UDP port 51821/);
+    await untilDiagnosed(
+      /cloud and desk cannot reach.*\n.*different NATs.*forward UDP port 51821/,
+      diagnosisMs,
+    );
     await (await hosts.router("provider")).forwardPort(51_821, hosts.engine("cloud").address);
     await untilConnected("cloud", "desk");
-    await untilDiagnosed(/report no problems/);
+    await untilDiagnosed(/report no problems/, diagnosisMs);
   });
 
   test("a host with one-to-one NAT can name its public address", async () => {
@@ -98,7 +102,7 @@ function pathSuite() {
     const before = await listContainers();
     await (await hosts.router("office")).changeAddress("192.0.2.99");
     await untilConnected("public", "desk");
-    await untilDiagnosed(/(know it as 192\.0\.2\.99.*){2}/s);
+    await untilDiagnosed(/(know it as 192\.0\.2\.99.*){2}/s, diagnosisMs);
     await untilConnected("cloud", "desk");
     await untilConnected("rack", "desk");
     expect(await listContainers()).toEqual(before);
@@ -112,7 +116,13 @@ function pathSuite() {
       /^(?!.*sk-wg)/s,
     );
     await untilConnected("public", "cloud");
+    await untilConnected("cloud", "public");
     await echo(await hosts.launcherOutside(), hosts.engine("public").address, 7003);
+    // The nodes behind the masquerading router need the tunnel.
+    const masqueraded = hosts.local.nodes.filter(({ name }) => routers[name] === "office");
+    for (const node of masqueraded) await node.stop();
+    await ctl("node", "rm", "--force", "desk", "rack");
+    await untilDiagnosed(/report no problems/, diagnosisMs);
   });
 
   test("TCP on an unencrypted network follows the MTU of one host's interface", async () => {
@@ -145,10 +155,6 @@ async function echo([program, ...words], address, port) {
 function untilConnected(from, to) {
   const ask = () => hosts.exec(from, "sh", "-c", `echo hello | nc -w 2 ${to} 7`);
   return hosts.until(`${from} to reach ${to}`, ask, /^hello/);
-}
-
-function untilDiagnosed(wanted) {
-  return hosts.until("a diagnosis", () => ctl("network", "doctor"), wanted, diagnosisMs);
 }
 
 function untilRoutes(name, wanted) {

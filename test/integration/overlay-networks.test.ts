@@ -4,8 +4,9 @@ import { hasGoEngine } from "../../scripts/lib/hosts/go-engine.ts";
 import { hasNetworkLabFor } from "../../scripts/lib/hosts/network-lab.ts";
 import { networkDriversSuite } from "./networks/network-drivers.ts";
 import { networkKindsSuite } from "./networks/network-kinds.ts";
+import { overlayFaultsSuite } from "./networks/overlay-faults.ts";
 import { overlayTrafficSuite } from "./networks/overlay-traffic.ts";
-import { hosts, useHosts } from "./networks/shared-hosts.ts";
+import { ctl, hosts, useHosts } from "./networks/shared-hosts.ts";
 
 const title = "overlay networks";
 
@@ -14,7 +15,6 @@ describe.runIf(hasGoEngine("overlay-networks.test.ts") && hasNetworkLabFor(title
 
   describe("services on three hosts", overlayTrafficSuite);
   describe("network options", networkDriversSuite);
-  // This one leaves its services running on hosts one and two, and the swarmd of host two stopped.
   describe("IPv6, encryption and attachments", networkKindsSuite);
 
   test("a host that leaves the swarm removes its namespaces and firewall rules", async () => {
@@ -25,5 +25,9 @@ describe.runIf(hasGoEngine("overlay-networks.test.ts") && hasNetworkLabFor(title
     await leaving.waitUntilEnded();
     expect(await hosts.listNamespaces("three")).toBe("");
     expect(await hosts.runOn("three", "nft", "list", "tables")).not.toContain("swarmkit");
+    await ctl("node", "rm", "--force", "three");
   });
+
+  // This one removes Docker's firewall rules, so it comes last.
+  describe("tasks on two hosts", overlayFaultsSuite);
 });

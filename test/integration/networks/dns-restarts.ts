@@ -7,7 +7,7 @@ import { run, say } from "../../../scripts/lib/base/run.ts";
 import { startUpstream } from "../../../scripts/lib/hosts/dns-upstream.ts";
 import type { LocalNode } from "../../../scripts/lib/swarm/local-node.ts";
 import { OneSocketClient } from "../../lib/dns/one-socket-client.ts";
-import { clearSwarm, ctl, hosts, image, on } from "./shared-hosts.ts";
+import { clearSwarm, create, ctl, hosts, image, on } from "./shared-hosts.ts";
 
 /** The machine outside the swarm, which is the third of the lab. */
 const upstream = "192.0.2.3";
@@ -33,8 +33,6 @@ const digByTcp = async (name: string) =>
 /** A kill reaches swarmd through its launcher, and a child process may still be opening the port. */
 const untilPortCloses = () =>
   hosts.until("port 53 to close", () => hosts.runOn("two", "ss", "-N", namespace, "-Hlntu"), /^$/);
-const create = (name: string, host: string, ...words: readonly string[]) =>
-  ctl("service", "create", "--no-resolve-image", "--name", name, ...on(host), ...words);
 
 export function dnsRestartsSuite(): void {
   beforeAll(createServices);
@@ -59,8 +57,18 @@ async function createServices(): Promise<void> {
   await ctl("network", "create", "--attachable", "back");
   const network = ["--network", `name=back,alias=${longAlias}`];
   await Promise.all([
-    create("db", "one", ...network, "--hostname", "db-{{.Task.Slot}}", image),
-    create("app", "two", "--network", "back", "--dns", upstream, "--publish", "8080:80", image),
+    create("db", ...on("one"), ...network, "--hostname", "db-{{.Task.Slot}}", image),
+    create(
+      "app",
+      ...on("two"),
+      "--network",
+      "back",
+      "--dns",
+      upstream,
+      "--publish",
+      "8080:80",
+      image,
+    ),
   ]);
   client = new OneSocketClient(await hosts.launcherOf("app"));
   await hosts.until("db to be known", () => client.resolve("tasks.db"), /^10\./);
@@ -188,7 +196,7 @@ function standaloneTests(): void {
     await ctl("service", "rm", "db");
     const containers = () => hosts.engine("one").docker("ps", "--all", "--format", "{{.Names}}");
     await hosts.until("the task's container to be removed", containers, /^tool\n$/);
-    await create("db", "one", "--network", "back", image);
+    await create("db", ...on("one"), "--network", "back", image);
     await hosts.engine("one").docker("start", "tool");
     await hosts.until("its name", () => client.resolve("tool"), /^10\./);
   });

@@ -1,13 +1,22 @@
 // Tests driver options, multiple networks, and the errors that users see when hosts cannot reach each other.
 import { afterAll, expect, test } from "vitest";
-import { clearSwarm, ctl, hosts, image, resolve, untilDiagnosed } from "./shared-hosts.ts";
+import {
+  clearSwarm,
+  create,
+  ctl,
+  hosts,
+  image,
+  on,
+  resolve,
+  untilDiagnosed,
+} from "./shared-hosts.ts";
 
 export function networkDriversSuite(): void {
   afterAll(clearSwarm);
 
   test("a task on an internal network reaches its peers and has no default route", async () => {
     await ctl("network", "create", "--internal", "inner");
-    await start("vault", "inner");
+    await create("vault", "--mode", "global", "--network", "inner", image);
     const peers = await resolve("vault", "tasks.vault");
     expect(peers).toHaveLength(hosts.engines.size);
     for (const peer of peers) await hosts.exec("vault", "ping", "-c", "1", "-W", "3", peer);
@@ -18,7 +27,7 @@ export function networkDriversSuite(): void {
     const options = ["--opt", "com.docker.network.driver.mtu=1300", "--opt", "data-path-port=4790"];
     await ctl("network", "create", ...options, "small");
     await ctl("network", "create", "--driver", "bridge", "local");
-    await start("broker", "inner", "small", "local");
+    await create("broker", "--network=inner", "--network=small", "--network=local", image);
     const links = await hosts.exec("broker", "ip", "link");
     for (const mtu of [1450, 1300, 1500]) expect(links).toContain(`mtu ${mtu} `);
     expect(await routesOf("broker")).toContain("default");
@@ -26,7 +35,7 @@ export function networkDriversSuite(): void {
 
   test("a network passes its options to the engine's driver", async () => {
     await ctl("network", "create", "--driver", "macvlan", "--opt", "parent=eth0", "lan");
-    await start("sensor", "lan");
+    await create("sensor", "--network", "lan", ...on("one"), image);
     const [lan] = JSON.parse(await hosts.engine("one").docker("network", "inspect", "lan"));
     expect(lan).toMatchObject({ Driver: "macvlan", Options: { parent: "eth0" } });
   });
@@ -49,12 +58,6 @@ export function networkDriversSuite(): void {
     await hosts.runOn("two", "nft", "delete table inet closed");
     await untilDiagnosed(/report no problems/);
   });
-}
-
-/** Creates a service with a task on each host. */
-async function start(name: string, ...networks: readonly string[]): Promise<void> {
-  const flags = networks.flatMap((network) => ["--network", network]);
-  await ctl("service", "create", "--mode", "global", "--name", name, ...flags, image);
 }
 
 function routesOf(task: string): Promise<string> {

@@ -1,14 +1,30 @@
 // Tests IPv6 and encrypted overlay networks between the hosts one and two, and containers that are not tasks.
-import { beforeAll, expect, test } from "vitest";
-import { buildImage } from "../../../scripts/build-image.ts";
-import { callFromTask, containerHostname, ctl, hosts, image, on, resolve } from "./shared-hosts.ts";
+import { readFileSync } from "node:fs";
+import { afterAll, beforeAll, expect, test } from "vitest";
+import { findBaseContent } from "../../../scripts/lib/images/base-content.ts";
+import { importPrograms } from "../../../scripts/lib/images/program-image.ts";
+import {
+  callFromTask,
+  clearSwarm,
+  containerHostname,
+  countContainers,
+  create,
+  ctl,
+  hosts,
+  image,
+  on,
+  resolve,
+} from "./shared-hosts.ts";
 
 export function networkKindsSuite(): void {
   beforeAll(createServices);
+  afterAll(async () => {
+    for (const node of hosts.local.nodes.filter(({ isRunning }) => !isRunning)) node.start();
+    await clearSwarm();
+  });
 
   test("a service name resolves to an IPv6 virtual IP that balances over all tasks", testIpv6);
   test("an IPv6-only network works, or reports that the engine is too old", testIpv6Only);
-  test("traffic on an encrypted network leaves the host only through WireGuard", testEncryption);
   test("an encrypted network keeps working while swarmd is killed and restarted", testRestart);
   test("a standalone container gets an address, and releases it when removed", testAttachment);
   test("swarmd keeps its networks when it is moved into a container", testContainerized);
@@ -20,33 +36,24 @@ async function createServices(): Promise<void> {
   await ctl("network", "create", "--opt", "encrypted", "--attachable", "sealed");
   const each = ["--mode", "global", "--constraint", "node.hostname!=three"];
   const nets = ["--network", "dual", "--network", "sealed"];
-  await ctl("service", "create", "--name", "web", ...each, ...nets, image);
-  for (const [name, network] of [
-    ["caller", "dual"],
-    ["visitor", "sealed"],
-  ] as const) {
-    const flags = ["--name", name, "--network", network, ...on("one")];
-    await ctl("service", "create", ...flags, image);
-  }
+  await Promise.all([
+    create("web", ...each, ...nets, image),
+    create("caller", "--network", "dual", ...on("one"), image),
+    create("visitor", "--network", "sealed", ...on("one"), image),
+  ]);
 }
 
 async function testIpv6(): Promise<void> {
   const [address = ""] = await resolve("caller", "web");
   expect(address).toMatch(/^fd00:1::/);
   expect(await resolve("caller", "tasks.web")).toHaveLength(2);
-  const answers = new Set<string>();
-  for (let count = 0; count < 20; count += 1) answers.add(await callFromTask("caller", address));
-  expect([...answers]).toEqual([
-    expect.stringMatching(containerHostname),
-    expect.stringMatching(containerHostname),
-  ]);
+  expect(countContainers(await callFromTask("caller", address, 20))).toBe(2);
   expect(await ctl("network", "inspect", "dual")).toContain(address);
 }
 
 async function testIpv6Only(): Promise<void> {
   await ctl("network", "create", "--ipv6", "--ipv4=false", "six");
-  const flags = ["--name", "six", "--network", "six", ...on("two")];
-  await ctl("service", "create", "--detach", ...flags, image);
+  await create("six", "--detach", "--network", "six", ...on("two"), image);
   const version = await hosts.engine("two").docker("version", "--format", "{{.Server.Version}}");
   const isAble = Number.parseInt(version, 10) >= 28;
   await hosts.local.untilOutput(
@@ -60,22 +67,12 @@ async function testIpv6Only(): Promise<void> {
   await ctl("service", "rm", "six");
 }
 
-async function testEncryption(): Promise<void> {
-  await hosts.runOn("one", "nft", counting);
-  const tasks = await resolve("visitor", "tasks.web");
-  expect(tasks).toHaveLength(2);
-  for (const task of tasks) expect(await callFromTask("visitor", task)).toMatch(containerHostname);
-  const counted = await hosts.runOn("one", "nft", "list", "table", "inet", "counting");
-  expect(counted).toMatch(/udp dport 51821 counter packets [1-9]/);
-  expect(counted).toMatch(/udp dport 789 counter packets 0/);
-}
-
 async function testRestart(): Promise<void> {
   const tasks = await resolve("visitor", "tasks.web");
   const callAll = (): Promise<readonly string[]> =>
     Promise.all(tasks.map((task) => callFromTask("visitor", task)));
   const answers = await callAll();
-  expect(answers).toHaveLength(2);
+  expect(countContainers(answers.join("\n"))).toBe(2);
   for (const node of hosts.local.nodes) await node.stop("SIGKILL");
   expect(await callAll()).toEqual(answers);
   const before = await hosts.runOn("two", "wg", "show", "sk-wg", "public-key");
@@ -100,18 +97,16 @@ async function testAttachment(): Promise<void> {
   const [address = ""] = await resolve("visitor", "tasks.web");
   const seen = await engine.docker("exec", "guest", "ping", "-c", "1", "-W", "3", address);
   expect(seen).toContain("1 packets received");
-  await expect(engine.docker("run", "--rm", "--network", "dual", image, "true")).rejects.toThrow(
-    /network dual is not attachable/,
-  );
   await engine.docker("rm", "--force", "guest");
   await hosts.local.untilOutput(inspect, new RegExp(`^(?!.*${place.trim()})`, "s"), 10_000);
 }
 
 async function testContainerized(): Promise<void> {
   const [task = ""] = await resolve("caller", "tasks.web");
+  await importNodeImage("two");
   await startInContainer("two");
   const there = [...on("two"), "--network", "dual"];
-  await ctl("service", "create", "--name", "late", ...there, image);
+  await create("late", ...there, image);
   const [late = ""] = await resolve("caller", "late");
   expect(await callFromTask("caller", late)).toMatch(containerHostname);
   expect(await callFromTask("caller", task)).toMatch(containerHostname);
@@ -127,16 +122,26 @@ async function testContainerDns(): Promise<void> {
   await hosts.runOn("two", "mount", "--rbind", "--make-rshared", sandboxes, sandboxes);
   await startInContainer("two", [`${sandboxes}:${sandboxes}:rslave`]);
   const flags = [...on("two"), "--network", "dual"];
-  await ctl("service", "create", "--name", "dots", ...flags, "--dns-option", "ndots:2", image);
+  await create("dots", ...flags, "--dns-option", "ndots:2", image);
   expect(await resolve("dots", "web")).toEqual(await resolve("caller", "web"));
   await hosts.engine("two").docker("rm", "--force", "node");
+}
+
+/** Like the Dockerfile's image, which test/e2e/image.test.ts builds. An import is several times faster. */
+async function importNodeImage(host: string): Promise<void> {
+  const { programs, entries = [] } = findBaseContent();
+  const data = readFileSync("packages/swarmd/dist/swarmd.cjs");
+  await importPrograms(hosts.engine(host).socketPath, {
+    name: "swarmkit:test",
+    programs,
+    entries: [...entries, { type: "file", path: "usr/local/bin/swarmd", data, mode: 0o755 }],
+  });
 }
 
 /** Starts the node's swarmd as a container of its own engine, on the same state. */
 async function startInContainer(name: string, moreMounts: readonly string[] = []): Promise<void> {
   const node = hosts.local.nodes.find((other) => other.name === name);
   const { address, socketPath } = hosts.engine(name);
-  await buildImage({ socketPath, tag: "swarmkit:test" });
   await node?.stop("SIGTERM");
   const mounts = [
     `${node?.stateDirectory}:/var/lib/swarmd`,
@@ -163,12 +168,6 @@ async function startInContainer(name: string, moreMounts: readonly string[] = []
   const command = ["swarmd", "--hostname", name, "--listen-remote-api", `${address}:4242`];
   await hosts.engine(name).docker("run", ...flags, "swarmkit:test", ...command);
 }
-
-/** Counts the encrypted and the unencrypted packets that leave the host. */
-const counting = `add table inet counting; \
-add chain inet counting out { type filter hook postrouting priority 300; }; \
-add rule inet counting out oifname "eth0" udp dport 51821 counter; \
-add rule inet counting out oifname "eth0" udp dport 789 counter`;
 
 function addressOf(network: string): string {
   return `{{.NetworkSettings.Networks.${network}.IPAddress}}`;

@@ -1,7 +1,7 @@
 // Tests overlay networks over a second host interface with IPv4 and IPv6, and subnets that are exhausted or already in
 // use.
-import { beforeAll, expect, test } from "vitest";
-import { ctl, hosts, image, on, untilDiagnosed } from "./shared-hosts.ts";
+import { afterAll, beforeAll, expect, test } from "vitest";
+import { clearSwarm, create, ctl, hosts, image, on, untilDiagnosed } from "./shared-hosts.ts";
 
 const names = ["one", "two"];
 /** The response of the image's web server. */
@@ -13,13 +13,15 @@ add rule inet test input iifname eth0 udp dport { 4789, 51821 } drop`;
 
 export function nodeAddressesSuite(): void {
   beforeAll(addSecondInterface);
+  afterAll(clearSwarm);
 
   test("overlay traffic uses one node's data path address and the other's advertised address", async () => {
     await expectTraffic();
   });
 
   test("new subnets avoid the hosts' networks, and network doctor reports a requested overlap", async () => {
-    expect(await ctl("network", "inspect", "plain")).toContain("10.0.2.0/24");
+    // The rest of a host's /16 may be a cloud network.
+    expect(await ctl("network", "inspect", "plain")).toContain("10.1.0.0/24");
     await ctl("network", "create", "--subnet", "10.0.1.128/25", "clash");
     await untilDiagnosed(/network clash overlaps.*10\.0\.1\.0\/24 on one/);
     await ctl("network", "rm", "clash");
@@ -27,8 +29,7 @@ export function nodeAddressesSuite(): void {
 
   test("a full subnet runs the tasks that fit, and explains why the others are pending", async () => {
     await ctl("network", "create", "--subnet", "10.9.0.0/29", "tiny");
-    const flags = ["--name", "many", "--replicas", "4", "--network", "tiny"];
-    await ctl("service", "create", "--detach", ...flags, image);
+    await create("many", "--detach", "--replicas", "4", "--network", "tiny", image);
     await hosts.local.untilOutput(["service", "ls"], /many .* 2\/4/);
     const full = "network tiny has no free address";
     expect(await ctl("service", "ps", "--no-trunc", "many")).toContain(full);
@@ -57,8 +58,9 @@ export function nodeAddressesSuite(): void {
       "add rule inet test input ip saddr 10.0.1.0/24 iifname data0 drop",
     );
     await expectTraffic();
-    await run("late", "one", "--network", "plain", image);
+    await create("late", ...on("one"), "--network", "plain", image);
     expect(await hosts.exec("late", "ip", "link", "show", "eth0")).toContain("mtu 1430");
+    await untilDiagnosed(/report no problems/);
   });
 }
 
@@ -79,9 +81,9 @@ async function addSecondInterface(): Promise<void> {
   await ctl("network", "create", "plain");
   await ctl("network", "create", "--opt", "encrypted", "sealed");
   await Promise.all([
-    run("web", "two", "--network", "plain", "--publish", "8080:80", image),
-    run("vault", "two", "--network", "sealed", image),
-    run("caller", "one", "--network", "plain", "--network", "sealed", image),
+    create("web", ...on("two"), "--network", "plain", "--publish", "8080:80", image),
+    create("vault", ...on("two"), "--network", "sealed", image),
+    create("caller", ...on("one"), "--network", "plain", "--network", "sealed", image),
   ]);
 }
 
@@ -93,10 +95,6 @@ async function restart(name: string, ...flags: readonly string[]): Promise<void>
   const address = flags[1] === "data0" ? "10.0.1.1" : (flags[1] ?? "").replace(":4242", "");
   const inspect = ["node", "inspect", "--format", "json", name];
   await hosts.local.untilOutput(inspect, new RegExp(`-addr": "${address}"`));
-}
-
-function run(service: string, node: string, ...rest: readonly string[]): Promise<string> {
-  return ctl("service", "create", "--name", service, ...on(node), ...rest);
 }
 
 /** Through a virtual IP, an encrypted network and the routing mesh, each from one host to the other. */

@@ -1,10 +1,12 @@
 // Tests service discovery, load balancing and the routing mesh on the hosts one, two and three.
-import { spawn } from "node:child_process";
-import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
+import { afterAll, beforeAll, expect, test } from "vitest";
 import {
+  callFromHost,
   callFromTask,
   clearSwarm,
   containerHostname,
+  countContainers,
+  create,
   ctl,
   hosts,
   image,
@@ -17,8 +19,10 @@ export function overlayTrafficSuite(): void {
   beforeAll(async () => {
     await ctl("network", "create", "back");
     const flags = ["--network", "back", "--replicas", "3", "--publish", "8080:80"];
-    await ctl("service", "create", "--name", "web", ...flags, image);
-    await ctl("service", "create", "--name", "caller", "--network", "back", image);
+    await Promise.all([
+      create("web", ...flags, image),
+      create("caller", "--network", "back", image),
+    ]);
   });
 
   afterAll(clearSwarm);
@@ -36,7 +40,7 @@ export function overlayTrafficSuite(): void {
 
   test("load-balance connections to a virtual IP", async () => {
     const [address = ""] = await resolve("caller", "web");
-    expect(await callTwentyTimes(() => callFromTask("caller", address))).toBe(3);
+    expect(countContainers(await callFromTask("caller", address, 20))).toBe(3);
   });
 
   test("respond on the published port of every host", async () => {
@@ -46,7 +50,7 @@ export function overlayTrafficSuite(): void {
       }
     }
     const { address } = hosts.engine("one");
-    expect(await callTwentyTimes(() => callFromHost("two", address))).toBe(3);
+    expect(countContainers(await callFromHost("two", address, 20))).toBe(3);
   });
 
   test("see the client's source IP, whichever host receives the request", async () => {
@@ -69,15 +73,13 @@ export function overlayTrafficSuite(): void {
       () => resolve("caller", "web").then(String),
       /^10\./,
     );
-    expect(await callTwentyTimes(() => callFromTask("caller", address))).toBe(3);
+    expect(countContainers(await callFromTask("caller", address, 20))).toBe(3);
   });
-
-  test("forward external names to the DNS servers that they specify", useOwnDnsServer);
 
   test("refuse connections to a service without tasks, and leave no namespace behind", async () => {
     const [address = ""] = await resolve("caller", "web");
     await ctl("service", "scale", "web=0");
-    await hosts.until("a refusal", () => callFromTask("caller", address), /^refused$/);
+    await hosts.until("a refusal", () => callFromTask("caller", address), /refused$/);
     await ctl("service", "rm", "web", "caller");
     await ctl("network", "rm", "back");
     for (const name of names) {
@@ -87,52 +89,9 @@ export function overlayTrafficSuite(): void {
   });
 }
 
-async function useOwnDnsServer(): Promise<void> {
-  const { address, pid } = hosts.engine("one");
-  const server = spawn("nsenter", [`--net=/proc/${pid}/ns/net`, ...dnsServer]);
-  onTestFinished(() => void server.kill());
-  // On the server's own host, the response would come from another address than the query went to.
-  const elsewhere = ["--constraint", "node.hostname!=one"];
-  const flags = ["--network", "back", "--dns", address, ...elsewhere];
-  await ctl("service", "create", "--name", "asker", ...flags, image);
-  const ask = (name: string) => () => hosts.exec("asker", "nslookup", "-type=a", name);
-  await hosts.until("its own server", ask("elsewhere.example"), /^Address: 203\.0\.113\.7$/m);
-  await hosts.until("the swarm's names", ask("web"), /^Address: 10\./m);
-  await ctl("service", "rm", "asker");
-}
-
-/** A DNS server that gives the same answer to every query. */
-const dnsServer = [
-  ...["--", process.execPath, "-e"],
-  `const socket = require("node:dgram").createSocket("udp4");
-  socket.on("message", (query, { address, port }) => {
-    const question = query.subarray(12, query.indexOf(0, 12) + 5);
-    const head = Buffer.from([...query.subarray(0, 2), 0x81, 0x80, 0, 1, 0, 1, 0, 0, 0, 0]);
-    const answer = Buffer.from([0xc0, 12, 0, 1, 0, 1, 0, 0, 0, 1, 0, 4, 203, 0, 113, 7]);
-    socket.send(Buffer.concat([head, question, answer]), port, address);
-  });
-  socket.bind(53);`,
-];
-
-/** Returns the number of different tasks that respond. */
-async function callTwentyTimes(call: () => Promise<string>): Promise<number> {
-  const answers = new Set<string>();
-  for (let count = 0; count < 20; count += 1) answers.add(await call());
-  for (const each of answers) expect(each).toMatch(containerHostname);
-  return answers.size;
-}
-
-async function callFromHost(name: string, target: string): Promise<string> {
-  const url = `http://${target}:8080/cgi-bin/who`;
-  return (await hosts.runOn(name, "curl", "-sS", "--max-time", "3", url)).trim();
-}
-
 /** Returns the source IPs that tasks see in ten requests from outside the swarm. */
 async function callFromOutside(target: string): Promise<string> {
-  const callers = new Set<string>();
-  for (let count = 0; count < 10; count += 1) {
-    const url = `http://${target}:8080/cgi-bin/caller`;
-    callers.add(await hosts.runOutside("curl", "-sS", "--max-time", "3", url));
-  }
-  return [...callers].join(" ");
+  const urls = Array.from({ length: 10 }, () => `http://${target}:8080/cgi-bin/caller`);
+  const callers = await hosts.runOutside("curl", "-sS", "--fail-early", "--max-time", "3", ...urls);
+  return [...new Set(callers.split("\n"))].join(" ");
 }

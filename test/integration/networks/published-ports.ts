@@ -6,6 +6,7 @@ import { runOrThrow } from "../../../scripts/lib/base/run.ts";
 import {
   clearSwarm,
   containerHostname,
+  create,
   ctl,
   hosts,
   image,
@@ -24,7 +25,7 @@ export function publishedPortsSuite(): void {
       await hosts.runOn(name, "ip", "-6", "addr", "add", address, "dev", "eth0", "nodad");
     }
     const ports = ["--publish", "8080:80", "--publish", "5353:53/udp"];
-    await ctl("service", "create", "--name", "web", ...on("two"), ...ports, image);
+    await create("web", ...on("two"), ...ports, image);
   });
 
   afterAll(clearSwarm);
@@ -70,7 +71,7 @@ export function publishedPortsSuite(): void {
 
 async function testConflict(): Promise<void> {
   const program = await startProgram("one", 9000);
-  const shop = ["--name", "shop", "--publish", "9000:80", ...on("two")];
+  const shop = ["--name", "shop", "--no-resolve-image", "--publish", "9000:80", ...on("two")];
   const { stderr } = await hosts.local.ctl("service", "create", ...shop, image);
   const warning =
     /port 9000\/tcp does not reach shop on every node: in use by (node|MainThread) on one/;

@@ -1,5 +1,5 @@
 // The hosts that the suites in this directory share. Each test file has its own copy of this module, and so its own hosts.
-import { beforeAll } from "vitest";
+import { beforeAll, expect } from "vitest";
 import { ContainerHosts, type HostsOptions } from "../../../scripts/lib/hosts/container-hosts.ts";
 
 export const image = "swarmkit-test:latest";
@@ -20,26 +20,48 @@ export function ctl(...words: readonly string[]): Promise<string> {
   return hosts.local.mustCtl(...words);
 }
 
+/** Creates a service, and waits until its tasks have run for 2 seconds instead of the default 5. */
+export function create(name: string, ...words: readonly string[]): Promise<string> {
+  const flags = ["--no-resolve-image", "--update-monitor", "2s", "--name", name];
+  return ctl("service", "create", ...flags, ...words);
+}
+
 export function on(host: string): readonly string[] {
   return ["--constraint", `node.hostname==${host}`];
 }
 
 /** Waits until the output of `network doctor` matches. */
-export function untilDiagnosed(wanted: RegExp): Promise<string> {
-  return hosts.local.untilOutput(["network", "doctor"], wanted);
+export function untilDiagnosed(wanted: RegExp, timeoutMs?: number): Promise<string> {
+  return hosts.local.untilOutput(["network", "doctor"], wanted, timeoutMs);
 }
 
-/** Requests the hostname of the container at `address` from inside a task. The image's wget can crash, so it uses nc. */
-export async function callFromTask(task: string, address: string): Promise<string> {
+/**
+ * Requests the hostname of the container at `address` from inside a task, and returns one line per request, up to the
+ * first failure. The image's wget can crash, so it uses nc.
+ */
+export async function callFromTask(task: string, address: string, count = 1): Promise<string> {
   const request = "printf 'GET /cgi-bin/who HTTP/1.0\\r\\n\\r\\n'";
-  const output = await hosts.exec(
-    task,
-    "sh",
-    "-c",
-    `${request} | nc -w 3 ${address} 80 2>&1 || true`,
-  );
-  if (output.includes("refused")) return "refused";
-  return output.trim().split("\n").at(-1) ?? "";
+  const script = `for _ in $(seq ${count}); do
+    answer=$(${request} | nc -w 3 ${address} 80 2>&1) || { echo "$answer"; break; }
+    echo "$answer" | tail -n 1
+  done`;
+  const output = await hosts.exec(task, "sh", "-c", script);
+  return output.replace(/\n$/, "");
+}
+
+/** Like `callFromTask`, for the published port 8080 and from a host. */
+export async function callFromHost(name: string, address: string, count = 1): Promise<string> {
+  const urls = Array.from({ length: count }, () => `http://${address}:8080/cgi-bin/who`);
+  return (
+    await hosts.runOn(name, "curl", "-sS", "--fail-early", "--max-time", "3", ...urls)
+  ).trim();
+}
+
+/** Counts the different containers that have answered. Throws if a request has failed. */
+export function countContainers(answers: string): number {
+  const lines = answers.split("\n");
+  for (const line of lines) expect(line).toMatch(containerHostname);
+  return new Set(lines).size;
 }
 
 /** Resolves a name inside a task. Returns only the IPv6 addresses if there are any. */

@@ -3,17 +3,17 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { createInterface } from "node:readline";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { runOrThrow } from "../../../scripts/lib/base/run.ts";
-import { clearSwarm, ctl, hosts, image, on } from "./shared-hosts.ts";
+import { clearSwarm, create, ctl, hosts, image, on } from "./shared-hosts.ts";
 
 const names = ["one", "two"] as const;
 /** Flows per route, so that a service with two tasks has some on each. */
 const socketCount = 8;
 
-/** Sends its name and the socket's number 25 times a second from each socket. */
+/** Sends its name and the socket's number 5 times a second from each socket. */
 const sender = `const [, name, address, port] = process.argv;
 for (let number = 0; number < ${socketCount}; number += 1) {
   const socket = require("node:dgram").createSocket(address.includes(":") ? "udp6" : "udp4");
-  setInterval(() => socket.send(name + " " + number, Number(port), address, () => {}), 40);
+  setInterval(() => socket.send(name + " " + number, Number(port), address, () => {}), 200);
 }`;
 
 /** Prints each different datagram once, and once more after its source address. */
@@ -30,9 +30,10 @@ const routes = new Set<string>();
 export function udpFlowsSuite(): void {
   beforeAll(async () => {
     await ctl("network", "create", "back");
+    await Promise.all(
+      names.map((name) => create(`client-${name}`, "--network", "back", ...on(name), image)),
+    );
     for (const name of names) {
-      const flags = ["--name", `client-${name}`, "--network", "back", ...on(name)];
-      await ctl("service", "create", ...flags, image);
       send(`port-of-${name}`, await hosts.launcherOutside(), hosts.engine(name).address, 5514);
     }
     send("ipv6", hosts.engine("two").launcher, "::1", 5514);
@@ -49,7 +50,7 @@ export function udpFlowsSuite(): void {
       await hosts.until("an untranslated flow", flows, /dport=5514/);
     }
     const flags = ["--network", "back", "--publish", "5514:514/udp", "--restart-delay", "0s"];
-    await ctl("service", "create", "--name", "log", ...flags, ...on("two"), image);
+    await create("log", ...flags, ...on("two"), image);
     const answer = await hosts.exec("client-one.1", "nslookup", "-type=a", "log");
     const [, virtualIp = ""] = /Name:.*\nAddress: (\S+)/.exec(answer) ?? [];
     for (const name of names) {

@@ -4,48 +4,26 @@ import { once } from "node:events";
 import { existsSync, mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
-import { hasGoEngine } from "../../scripts/lib/hosts/go-engine.ts";
-import { hasNetworkLabFor } from "../../scripts/lib/hosts/network-lab.ts";
-import {
-  callFromTask,
-  containerHostname,
-  ctl,
-  hosts,
-  image,
-  on,
-  useHosts,
-} from "./networks/shared-hosts.ts";
+import { callFromTask, containerHostname, create, ctl, hosts, image, on } from "./shared-hosts.ts";
 
-const title = "network plugins";
-const program = join(import.meta.dirname, "../lib/servers/network-plugin-program.ts");
-const apiSocket = "unix:///run/docker/swarm-api.sock";
+const program = join(import.meta.dirname, "../../lib/servers/network-plugin-program.ts");
+/** The hosts must serve the Docker API here. */
+export const apiSocket = "unix:///run/docker/swarm-api.sock";
 const plugins: ChildProcess[] = [];
 
-describe.runIf(hasGoEngine("network-plugins.test.ts") && hasNetworkLabFor(title))(title, () => {
-  useHosts("np", ["one", "two"], { flags: ["--listen-docker-api", apiSocket] });
+export function networkPluginsSuite(): void {
   afterAll(() => {
     for (const plugin of plugins) plugin.kill();
   });
 
   describe("legacy", legacySuite);
   describe("managed", managedSuite);
-});
+}
 
 function legacySuite(): void {
   test("tasks wait for a legacy plugin, and then run only on its node", async () => {
     await ctl("network", "create", "--driver", "wire", "--config-from", "here", "lan");
-    await ctl(
-      "service",
-      "create",
-      "-d",
-      "--name",
-      "web",
-      "--replicas",
-      "2",
-      "--network",
-      "lan",
-      image,
-    );
+    await create("web", "-d", "--replicas", "2", "--network", "lan", image);
     expect(await untilWhy("web", /2 without config-only network here/)).toContain("--config-only");
     await configure("one", "here", "--subnet=192.0.2.0/24");
     await configure("two", "here", "--subnet=192.0.2.0/24", "--ipam-driver=leases");
@@ -63,9 +41,10 @@ function legacySuite(): void {
 
   test("a Compose service and a standalone container follow the plugin", async () => {
     const file = join(hosts.engine("one").path, "compose.yaml");
-    const services = { app: { image, networks: ["lan", "default"] } };
+    const deploy = { update_config: { monitor: "2s" } };
+    const services = { app: { image, networks: ["lan", "default"], deploy } };
     writeFileSync(file, JSON.stringify({ services, networks: { lan: { external: true } } }));
-    await ctl("stack", "deploy", "-c", file, "shop");
+    await ctl("stack", "deploy", "--no-resolve-image", "-c", file, "shop");
     expect(await nodesOf("shop_app")).toEqual(["two"]);
     expect(await callFromTask("shop_app", await hosts.addressOf("web.1"))).toMatch(
       containerHostname,
@@ -76,7 +55,7 @@ function legacySuite(): void {
   test("a global-scope plugin is refused", async () => {
     const flags = ["--driver", "wide", "--config-from", "here"];
     await ctl("network", "create", ...flags, "early");
-    await ctl("service", "create", "-d", "--name", "far", "--network", "early", image);
+    await create("far", "-d", "--network", "early", image);
     await startLegacy("one", "wide", "global");
     await untilWhy("far", /1 with unsupported global-scope network driver wide/);
     await expect(ctl("network", "create", ...flags, "late")).rejects.toThrow(
@@ -86,7 +65,7 @@ function legacySuite(): void {
 
   test("traffic crosses hosts once the other node has the plugin", async () => {
     await startLegacy("one", "wire");
-    await ctl("service", "create", "--name", "peer", "--network", "lan", ...on("one"), image);
+    await create("peer", "--network", "lan", ...on("one"), image);
     expect(await callFromTask("peer", await hosts.addressOf("web.1"))).toMatch(containerHostname);
   });
 }
@@ -108,7 +87,7 @@ function managedSuite(): void {
         "--config-from=managed",
         name,
       );
-      await ctl("service", "create", "--name", name, "--network", name, image);
+      await create(name, "--network", name, image);
       expect(await nodesOf(name)).toEqual(["two"]);
       expect(await hosts.exec(name, "ip", "address", "show", "wire0")).toContain("198.51.100.24");
       await ctl("service", "rm", name);
