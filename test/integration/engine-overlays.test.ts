@@ -116,7 +116,9 @@ async function testTranslation(): Promise<void> {
 }
 
 async function testRestart(): Promise<void> {
-  const pings = ping(guest, await hosts.addressOf("ours", "back"), pingCount);
+  const address = await hosts.addressOf("ours", "back");
+  const start = new Date().toISOString();
+  const pings = ping(guest, address, pingCount);
   const node = hosts.local.nodes.find(({ name }) => name === "two");
   await node?.stop();
   node?.start();
@@ -132,8 +134,12 @@ async function testRestart(): Promise<void> {
   const missed = Array.from({ length: pingCount }, (_, number) => number).filter(
     (it) => !answers.has(it),
   );
-  const gossip = readFileSync(hosts.engine("docker").logFile, "utf8").match(/.*memberlist.*/g);
-  expect(missed.length, gossip?.join("\n")).toBe(0);
+  // On a busy machine, a restart can take so long that Docker declares the node failed.
+  const gossip = readFileSync(hosts.engine("docker").logFile, "utf8").match(
+    /.*(Suspect|change state).*/g,
+  );
+  const lost = `lost ${missed[0]} to ${missed.at(-1)} of the pings since ${start}`;
+  expect(missed.length, [lost, ...(gossip ?? [])].join("\n")).toBe(0);
   await untilAnswered(guest, "tasks.ours");
 }
 
