@@ -161,7 +161,7 @@ async function testUpdate(): Promise<void> {
   const before = await caller.count();
   await ctl("service", "update", "ours", "--env-add", "VERSION=2");
   expect(await caller.stop()).toEqual([]);
-  expect(await caller.count()).toBeGreaterThan(before + 50);
+  expect(await caller.count()).toBeGreaterThan(before + 30);
 }
 
 async function testSource(): Promise<void> {

@@ -6,11 +6,11 @@ import type { GoEngine } from "../../../scripts/lib/hosts/go-engine.ts";
  */
 const program = `until [ -e /tmp/end ]; do
   wget -q -O /dev/null "http://$0/" && echo >> /tmp/done || date >> /tmp/missed
-  usleep 30000
+  usleep 100000
 done
 exec sleep 3600`;
 
-/** A container that sends sequential requests to a service, about 25 per second. */
+/** A container that sends sequential requests to a service, about 10 per second. */
 export class ContainerCaller {
   readonly #engine: GoEngine;
   readonly #name: string;
