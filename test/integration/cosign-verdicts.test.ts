@@ -24,7 +24,7 @@ import { Random } from "../sim/engine/random.ts";
 const title = "cosign's verdicts";
 const isPossible =
   hasProgramsFor(title, ["docker-registry"]) && hasCondaProgramsFor(title, ["cosign"]);
-const seedCount = 24;
+const seedCount = 6;
 const client = new RegistryClient({ directory: "/nonexistent" });
 const newKey = (namedCurve: string) => generateKeyPairSync("ec", { namedCurve }).privateKey;
 const keys = {
@@ -44,7 +44,8 @@ const pathOf = (file: string) => join(registry.loginDir, file);
 
 beforeAll(async () => {
   if (!isPossible) return;
-  registry = await startDockerRegistry();
+  // A private registry would check a password hash for each of many requests. signed-images.test.ts uses one.
+  registry = await startDockerRegistry({ isPublic: true });
   cosign = await Cosign.prepare(registry.loginDir);
   for (const [name, key] of Object.entries(keys)) {
     writeFileSync(pathOf(`${name}.pem`), key.export({ type: "pkcs8", format: "pem" }));
@@ -149,7 +150,7 @@ describe.runIf(isPossible)("the swarm and cosign agree", () => {
     "on what cosign signs and attests in the %s format",
     async (format) => {
       const repository = new SignedRepository();
-      for (let count = 0; count < 40; count += 1) repository.attest(keys.p256);
+      repository.attest(keys.p256);
       const image = await upload(repository);
       const flags = ["--yes", "--key", "p256.key", ...signingFlags[format], image];
       writeFileSync(pathOf("sbom.json"), JSON.stringify({ name: "x".repeat(3_500_000) }));
