@@ -75,8 +75,8 @@ async function check(text: string | RegExp): Promise<void> {
 async function confirm(): Promise<void> {
   await submit().click();
   await page.getByRole("dialog").waitFor({ state: "detached" });
-  // Removes the toast, which would otherwise expire while axe examines it.
-  await page.reload();
+  // The toast could otherwise expire while axe examines it.
+  await page.evaluate("document.querySelector('.toast').style.display = 'none'");
 }
 
 async function deploy(more: object = {}): Promise<void> {

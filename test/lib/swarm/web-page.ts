@@ -62,6 +62,9 @@ export async function openPage(
   return { page, errors };
 }
 
+/** The rules of axe to run in each theme. The themes differ only in their colors. */
+const rulesByTheme = { light: undefined, dark: ["color-contrast", "link-in-text-block"] };
+
 /** Runs axe on the current screen in both themes. */
 export async function findAxeViolations(page: Page): Promise<readonly string[]> {
   await page.locator(".spinner").first().waitFor({ state: "detached" });
@@ -70,9 +73,11 @@ export async function findAxeViolations(page: Page): Promise<readonly string[]> 
   for (const colorScheme of ["light", "dark"] as const) {
     await page.emulateMedia({ colorScheme });
     await page.locator(`html[data-theme=${colorScheme}]`).waitFor();
+    const runOnly = rulesByTheme[colorScheme];
     // Preloading would fetch the style sheet, which the CSP forbids.
+    const options = { preload: false, resultTypes: ["violations"], runOnly };
     const violations: axe.Result[] = await page.evaluate(
-      "axe.run({ preload: false, resultTypes: ['violations'] }).then((result) => result.violations)",
+      `axe.run(${JSON.stringify(options)}).then((result) => result.violations)`,
     );
     for (const { id, nodes } of violations) {
       found.push(
