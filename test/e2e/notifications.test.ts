@@ -143,7 +143,7 @@ step("notify test succeeds only if the receiver accepts the sample", async () =>
 step("a crash loop and a failed backup open with their causes", async () => {
   const crash =
     "--container-label swarmkit.fake.duration-ms=100 --container-label swarmkit.fake.exit-code=3";
-  await ctl(`service create --detach --name web --restart-delay 500ms ${crash} --image web:1`);
+  await ctl(`service create --detach --name web --restart-delay 2s ${crash} --image web:1`);
   await expectNext("open service web");
   const [reason] = parse("json").at(-1).problems[0].reasons;
   expect(reason.why).toMatch(/exit code 3|exit \(3\)/);
@@ -168,7 +168,7 @@ step("the next leader repeats nothing, and closes each problem once", async () =
       ({ name, queuedMessages = 0, state }) => `${name} ${state} ${queuedMessages}`,
     );
   await expect
-    .poll(queued, polling)
+    .poll(queued, { ...polling, interval: 2000 })
     .toEqual(["alerts ok 0", "down failing 3", "json ok 0", "slow failing 3", "watchdog ok 0"]);
   const leader = await swarm.waitForLeader();
   const other = swarm.managers.find((node) => node !== leader);
