@@ -8,13 +8,17 @@ import { type IncomingHttpHeaders, type OutgoingHttpHeaders, sensitiveHeaders } 
 
 const askKey = "swarmkit-answer-in-headers";
 const answerKey = "swarmkit-answer-bin";
-const redirectKey = "redirect";
 /** Maximum size of a response sent in headers, in bytes. Headers have size limits and are base64-encoded. */
 const answerBytesMax = 1024;
 
 /** Adds the opt-in to a client's metadata. */
 export function askForHeaders(metadata: OutgoingHttpHeaders | undefined): OutgoingHttpHeaders {
-  return { ...metadata, [askKey]: metadata?.[redirectKey] === undefined ? "0" : "1" };
+  return { ...metadata, [askKey]: countForwards(metadata ?? {}) };
+}
+
+/** Recent Docker managers drop `redirect` when they add the client's certificate. */
+function countForwards(headers: OutgoingHttpHeaders): "0" | "1" {
+  return headers["redirect"] === undefined && headers["forwarded_cert"] === undefined ? "0" : "1";
 }
 
 /** Encodes the response as headers, or returns undefined if that is not allowed. */
@@ -22,8 +26,7 @@ export function toHeaders(
   message: Uint8Array,
   asked: IncomingHttpHeaders,
 ): OutgoingHttpHeaders | undefined {
-  const redirects = asked[redirectKey] === undefined ? "0" : "1";
-  if (asked[askKey] !== redirects || message.length > answerBytesMax) return undefined;
+  if (asked[askKey] !== countForwards(asked) || message.length > answerBytesMax) return undefined;
   const { buffer, byteLength, byteOffset } = message;
   const text = Buffer.from(buffer, byteOffset, byteLength).toString("base64");
   // Each value is unique, so indexing it would only evict reusable entries from the HPACK table.
