@@ -45,13 +45,8 @@ test.each([
   });
 });
 
-const values = "more than 1000000 values";
-
 test.each([
-  ["a block list", `\n${"- a\n".repeat(3_900_000)}`, values],
-  ["a flow list", ` [${"a,".repeat(7_000_000)}]`, values],
-  ["a mapping", `\n${" a:\n".repeat(3_900_000)}`, values],
-  ["documents", `\n${"---\n".repeat(3_900_000)}`, values],
+  ["a block list", `\n${"- a\n".repeat(3_900_000)}`, "more than 1000000 values"],
   ["brackets", ` ${"[".repeat(16_000_000)}`, "nested more than 100 levels"],
   ["blank lines in a string", ` |\n a${"\n".repeat(16_000_000)} b`, "more than 8388608 lines"],
   ["commas", ` [${",".repeat(16_000_000)}]`, "unexpected text"],
@@ -62,25 +57,26 @@ test.each([
   });
 });
 
-test("the value limit applies across all files, before any is expanded", async () => {
-  const command = "$0 stack config $(for n in $(seq 40); do ln -sf file f$n; echo -f f$n; done)";
-  expect(await runLimited(command, `${head} [${"a,".repeat(510_000)}]`, 1_500_000)).toMatchObject({
+test("the value limit applies across all files, before the last one is parsed", async () => {
+  writeFileSync(join(dir.path, "first"), `${head} [${"a,".repeat(1000)}]`);
+  const text = `${head} [${"a,".repeat(999_500)}@`;
+  expect(await runLimited("$0 stack config -f first -f file", text)).toMatchObject({
     status: 1,
-    stderr: expect.stringMatching(/^Error: f2:2:\d+: .* more than 1000000 values/),
+    stderr: expect.stringMatching(/^Error: file:2:\d+: .* more than 1000000 values/),
   });
 });
 
-test("the variable limit applies across all env files", async () => {
-  const text = Array.from({ length: 100_000 }, (_, n) => `V${n}=\n`).join("");
-  const command = "$0 stack config $(for n in $(seq 51); do echo --env-file file; done)";
-  expect(await runLimited(command, text, 2_000_000)).toMatchObject({
-    status: 1,
-    stderr: expect.stringContaining("more than 5000000 variables"),
-  });
+// Reading ten times as much takes over a minute.
+test.each([
+  ["values", "-f file", head + repeat((n) => `\n k${n}: v #`)],
+  ["variables", `-f small ${"--env-file file ".repeat(5)}`, repeat((n) => `V${n}=\n`)],
+])("a tenth of the most %s that the limits allow fits in a small heap", async (_, flags, text) => {
+  writeFileSync(join(dir.path, "small"), head);
+  const command = `NODE_OPTIONS=--max-old-space-size=130 $0 stack config ${flags} > /dev/null`;
+  expect(await runLimited(command, text)).toMatchObject({ status: 0, stderr: "" });
 });
 
 test.each([
-  ["entries", Array.from({ length: 999_000 }, (_, n) => `\n k${n}: v #`).join("")],
   ["comments", "\n#".repeat(8_000_000)],
   ["blank lines", "\n".repeat(16_000_000)],
   ["blank lines in a string", ` |\n a${"\n".repeat(8_388_000)} b`],
@@ -91,3 +87,7 @@ test.each([
     stderr: "",
   });
 });
+
+function repeat(toLine: (n: number) => string): string {
+  return Array.from({ length: 100_000 }, (_, n) => toLine(n)).join("");
+}

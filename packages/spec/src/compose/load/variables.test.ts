@@ -1,5 +1,8 @@
 import { describe, expect, test } from "vitest";
+import { Problems } from "../source/problems.ts";
+import { Budget } from "../source/size.ts";
 import { loadTexts } from "../testing/load-texts.ts";
+import { readVariableFiles, Variables } from "./variables.ts";
 
 function load(service: string, variables: string) {
   const files = { "compose.yaml": `services: {s: {image: x, ${service}}}`, ".env": variables };
@@ -40,4 +43,15 @@ test("a quoted value of 12 MB does not overflow the stack", () => {
 test("a directory named .env is ignored", () => {
   const files = { "compose.yaml": "services: {s: {image: x}}", ".env/": "" };
   expect(loadTexts(files).messages).toEqual([]);
+});
+
+test("the variable limit applies across all env files", () => {
+  const budget = new Budget();
+  budget.spendVariables(4_999_996, "earlier");
+  const variables = Variables.fromEnvironment({}, false);
+  const context = { variables, problems: new Problems(), budget };
+  const reading = readVariableFiles(["a", "b", "c"], context);
+  expect(() => {
+    while (!reading.next({ ok: true, text: "A=1\nB=2" }).done);
+  }).toThrow("with c, its env files define more than 5000000 variables");
 });
