@@ -26,12 +26,16 @@ const ctl = (line: string) => hosts.local.mustCtl(...line.split(" "));
 const setPrice = (host: string, price: number) =>
   ctl(`node update ${host} --label-add price=${price}`);
 const nodesOf = async (service: string) => {
-  const listed = await ctl(`service ps ${service} -f desired-state=running --format {{.Node}}`);
-  return listed.trim().split("\n").sort();
+  const { nodes, tasks } = await hosts.local.api.read();
+  return tasks
+    .filter((task) => task.serviceAnnotations.name === service && task.desiredState === "RUNNING")
+    .map(({ nodeId }) => nodes.find(({ id }) => id === nodeId)?.description?.hostname)
+    .sort();
 };
 const toEnvironment = () => ({
   PATH: [hosts.local.directory, dirname(process.execPath), process.env["PATH"]].join(":"),
   HOME: hosts.local.directory,
+  NODE_COMPILE_CACHE: toSwarmctlCommand([]).environment["NODE_COMPILE_CACHE"],
 });
 
 describe.runIf(isPossible)(what, () => {
@@ -97,12 +101,12 @@ async function start(service: string) {
   const script = `cd; ${launch.replace(/web$/m, service)}`;
   const [program = "", ...words] = [...(await hosts.launcherOutside()), "sh", "-c", script];
   const child = spawn(program, words, { env: toEnvironment(), detached: true });
+  // swarmctl notes on stderr when it uses another manager, as it may while a link is limited.
+  child.stderr.pipe(process.stderr);
   let output = "";
-  for (const stream of [child.stdout, child.stderr]) {
-    stream.on("data", (chunk) => {
-      output += chunk;
-    });
-  }
+  child.stdout.on("data", (chunk) => {
+    output += chunk;
+  });
   const kill = (signal = "SIGKILL"): void => {
     if (child.pid && child.exitCode === null && child.signalCode === null)
       process.kill(-child.pid, signal);
