@@ -227,13 +227,19 @@ async function createService(
   await engine.docker(...create, ...flags, image, ...command);
 }
 
+interface ListedService {
+  readonly ServiceStatus: Record<"RunningTasks" | "DesiredTasks" | "CompletedTasks", number>;
+}
+
 /** Waits until so many services run, and jobs are done. */
 async function untilRunning(swarm: MixedSwarm, by: GoEngine, count: number): Promise<void> {
   await swarm.until(`${count} services to run`, async () => {
-    const replicas = await by.docker("service", "ls", "--format", "{{.Replicas}}");
-    const lines = replicas.trim().split("\n");
-    const isWhole = lines.every((line) => line === "1/1" || line.includes("(1/1 completed)"));
-    return isWhole && lines.filter((line) => line === "1/1").length === count ? true : undefined;
+    const call = { method: "GET", path: "/services?status=true" } as const;
+    const services: readonly ListedService[] = JSON.parse(await callEngine(by.socketPath, call));
+    const statuses = services.map(({ ServiceStatus }) => ServiceStatus);
+    const unfinished = statuses.filter(({ CompletedTasks }) => CompletedTasks !== 1);
+    const isWhole = unfinished.every((it) => it.RunningTasks === 1 && it.DesiredTasks === 1);
+    return isWhole && unfinished.length === count ? true : undefined;
   });
 }
 
