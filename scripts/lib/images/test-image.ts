@@ -85,10 +85,8 @@ export async function listTestImageFiles(name: string): Promise<readonly TarEntr
 
 /** Imports an image unless the engine already has an identical one with this name. Returns the image ID. */
 export async function importImage(socketPath: string, options: ImportOptions): Promise<string> {
-  const { name, entries, archive, changes = [] } = options;
-  const packed = packTar(entries);
-  // Drop the last chunk, which is the end-of-archive marker.
-  const tar = archive === undefined ? packed : [...packed.slice(0, -1), archive];
+  const { name, changes = [] } = options;
+  const tar = packImage(options);
   const hash = createHash("sha256").update(JSON.stringify(changes));
   for (const chunk of tar) hash.update(chunk);
   const digest = hash.digest("hex");
@@ -113,6 +111,13 @@ export async function importImage(socketPath: string, options: ImportOptions): P
   return (
     readProgress(progress).id ?? fail(`importing ${name} produced no image: ${progress.trim()}`)
   );
+}
+
+/** Returns the chunks of a tar archive with all files of the image. */
+export function packImage({ entries, archive }: ImportOptions): readonly Uint8Array[] {
+  const packed = packTar(entries);
+  // Drop the last chunk, which is the end-of-archive marker.
+  return archive === undefined ? packed : [...packed.slice(0, -1), archive];
 }
 
 /** Parses the JSON progress stream of an import or build. Throws if the stream reports an error. */

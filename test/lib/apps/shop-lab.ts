@@ -11,6 +11,7 @@ import { ContainerHosts, type HostsOptions } from "../../../scripts/lib/hosts/co
 import { startUpstream } from "../../../scripts/lib/hosts/dns-upstream.ts";
 import { GoEngine } from "../../../scripts/lib/hosts/go-engine.ts";
 import { makeSshHosts } from "../../../scripts/lib/hosts/own-ssh.ts";
+import { installImage } from "../../../scripts/lib/images/install-image.ts";
 import { buildPostgresImage } from "../../../scripts/lib/images/postgres-image.ts";
 import { type ImportOptions, importImage } from "../../../scripts/lib/images/test-image.ts";
 import { buildTraefikImage } from "../../../scripts/lib/images/traefik-image.ts";
@@ -101,7 +102,7 @@ export class ShopLab {
   }
 
   async importImage(image: ImportOptions, names: readonly string[] = hostNames): Promise<void> {
-    await Promise.all(names.map((name) => importImage(this.hosts.engine(name).socketPath, image)));
+    await Promise.all(names.map((name) => installImage(this.hosts.engine(name), image)));
   }
 
   /** The previous release does not have this step of the tutorial. */
