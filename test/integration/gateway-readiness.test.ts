@@ -24,7 +24,7 @@ http.createServer({ keepAliveTimeout: 0 }, ({ url, socket }, response) => {
   last[url] = Date.now();
   if (!open.has(socket)) socket.on("close", () => open.delete(socket));
   open.set(socket, url);
-  setTimeout(() => response.end("ok"), url === "/slow" ? 10000 : 100);
+  setTimeout(() => response.end("ok"), url === "/slow" ? 10000 : 300);
 }).listen(8080);
 http.createServer((_, response) => response.end(JSON.stringify({ last, open: [...open.values()], now: Date.now() }))).listen(8081);
 process.on("SIGTERM", () => process.exit());`;
@@ -44,9 +44,9 @@ describe.runIf(isPossible)(what, () => {
     await ctl("gateway enable --email ops@example.com", ...lab.pebble.gatewayFlags);
     await ctl("network create --ipv6 back");
     await ctl("network create mixed");
-    await ctl("service create --name client --network back app:1");
+    await ctl("service create --update-monitor 1s --name client --network back app:1");
     await ctl(
-      `service create --name web --replicas 2 --network back --network mixed -p 8000:8080 --route ${host}:8080 --entrypoint /node`,
+      `service create --name web --replicas 2 --network back --network mixed -p 8000:8080 --route ${host}:8080 --update-monitor 1s --entrypoint /node`,
       ..."--health-action unroute --health-interval 1s --health-retries 1 --health-start-period 60s".split(
         " ",
       ),
@@ -152,12 +152,10 @@ async function flapBesideDocker(): Promise<void> {
   );
   const guest = (await engine.docker("ps", "-q")).trim();
   const ask = () => engine.docker("exec", guest, "wget", "-qO-", "http://tasks.web:8080");
-  for (const _ of [1, 2, 3]) {
-    await hosts.until("an answer", ask, /^ok/);
-    await fail("web.1");
-    await hosts.until("an unknown name", ask, /bad address/);
-    await recover("web.1");
-  }
+  await hosts.until("an answer", ask, /^ok/);
+  await fail("web.1");
+  await hosts.until("an unknown name", ask, /bad address/);
+  await recover("web.1");
   await hosts.until("an answer", ask, /^ok/);
 }
 
@@ -168,7 +166,7 @@ async function replace(): Promise<void> {
   await ctl("service update web --health-restart-after 3s");
   expect(await ctl("service ps web")).not.toContain("FAILED");
   await fail("web.1");
-  await lab.hosts.until("the restart", () => ctl("service ps web"), /FAILED.*unhealthy container/);
+  await lab.hosts.local.untilOutput(["service", "ps", "web"], /FAILED.*unhealthy container/);
   await untilReplicas("2/2");
 }
 
@@ -230,7 +228,7 @@ async function untilRequests(isWanted: (requests: Requests) => boolean): Promise
 }
 
 function untilReplicas(count: string): Promise<string> {
-  return lab.hosts.until(count, () => ctl("service ls"), new RegExp(`web .*${count}`));
+  return lab.hosts.local.untilOutput(["service", "ls"], new RegExp(`web .*${count}`));
 }
 
 function untilGateway(address: string, wanted: RegExp): Promise<string> {

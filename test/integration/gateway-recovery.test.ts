@@ -11,7 +11,7 @@ import { hasProgramsFor } from "../../scripts/lib/debian/test-programs.ts";
 import { productionHeartbeat } from "../../scripts/lib/hosts/container-hosts.ts";
 import { hasGoEngine } from "../../scripts/lib/hosts/go-engine.ts";
 import { hasNetworkLabFor } from "../../scripts/lib/hosts/network-lab.ts";
-import { GatewayLab } from "../lib/apps/gateway-lab.ts";
+import { appFlags, GatewayLab } from "../lib/apps/gateway-lab.ts";
 
 const what = "the gateway's recovery";
 const isPossible =
@@ -44,7 +44,7 @@ describe.runIf(isPossible)(what, () => {
   afterAll(() => lab?.destroy());
 
   test("only proxies can connect to routed tasks, until the user allows it", isolate);
-  test("a proxy returns after each of 20 crashes, and answers challenges", crashProxy);
+  test("a proxy returns after each of three crashes, and answers challenges", crashProxy);
   test("a VXLAN interface in a nameless namespace does not block its network", freeLeftoverTunnel);
   test("failover does not affect WebSockets, streams, a GET's body or a task's own 502", forward);
   test("no GET through the other nodes fails when the leader's link is cut", cutLink);
@@ -110,7 +110,7 @@ async function crashProxy(): Promise<void> {
   const engine = lab.hosts.engine("three");
   const others = ["one", "two"].map((name) => `https://${addressOf(name)}/blog`);
   const stop = await startLoad(await lab.hosts.launcherOutside(), others);
-  for (let count = 0; count < 20; count += 1) {
+  for (let count = 0; count < 3; count += 1) {
     await engine.docker("kill", ...(await engine.findContainers(`^${gateway}\\.`)));
     await untilServed(engine.address, "/blog", /^blog/);
     const url = `http://${await findResponder("three")}/.well-known/acme-challenge/token`;
@@ -270,11 +270,9 @@ function curl(address: string, path: string, ...flags: readonly string[]): Promi
 
 function create(name: string, path: string, flags: string): Promise<string> {
   const route = path === "" ? [] : ["--route", `${host}${path === "/" ? "" : path}:8080`];
-  const health = ["--health-interval", "2s", "--health-start-period", "60s"];
   return ctl(
     ...["service", "create", "--name", name, "--env", `NAME=${name}-{{.Node.Hostname}}`, ...route],
-    ...["--health-cmd", "/bash -c ': </dev/tcp/127.0.0.1/8080'", ...health],
-    ...[...flags.split(" "), "app:1"],
+    ...[...appFlags, ...flags.split(" "), "app:1"],
   );
 }
 

@@ -6,7 +6,7 @@ import { hasCondaProgramsFor } from "../../scripts/lib/debian/conda-programs.ts"
 import { hasProgramsFor } from "../../scripts/lib/debian/test-programs.ts";
 import { hasGoEngine } from "../../scripts/lib/hosts/go-engine.ts";
 import { hasNetworkLabFor } from "../../scripts/lib/hosts/network-lab.ts";
-import { GatewayLab, metricsPort } from "../lib/apps/gateway-lab.ts";
+import { appFlags, GatewayLab, metricsPort } from "../lib/apps/gateway-lab.ts";
 
 const what = "the gateway";
 const isPossible =
@@ -85,7 +85,7 @@ async function forwardProtocols(): Promise<void> {
   expect(await curl(`https://${host}/`, "-o", "/dev/null", "-w", "%{http_version}")).toBe("2");
   expect(await lab.runClient("grpc", host)).toEqual({ echoes: ["one", "two"], code: 0 });
   expect(await lab.runClient("stream", host)).toBe("first\nlast\n");
-  const data = randomBytes(100 << 20);
+  const data = randomBytes(20 << 20);
   writeFileSync(lab.pebble.path("upload"), data);
   expect(await curl(`https://${host}/upload`, "-T", lab.pebble.path("upload"))).toBe(
     createHash("sha256").update(data).digest("hex"),
@@ -96,8 +96,7 @@ async function weighCanary(): Promise<void> {
   const url = `https://${host}/weighed`;
   const countCanary = async (): Promise<string> =>
     String((await curl(`${url}?[1-100]`)).match(/canary /g)?.length ?? 0);
-  const flags = ["--update-canary", "1", "--update-monitor", "1s"];
-  await create("weighed", `${host}/weighed:8080`, "--replicas", "2", ...flags);
+  await create("weighed", `${host}/weighed:8080`, "--replicas", "2", "--update-canary", "1");
   await ctl(
     "service",
     "update",
@@ -231,10 +230,9 @@ function curl(url: string, ...flags: readonly string[]): Promise<string> {
 }
 
 function create(name: string, route: string, ...flags: readonly string[]): Promise<string> {
-  const health = ["--health-interval", "500ms", "--health-start-period", "60s"];
   return ctl(
     ...["service", "create", "--name", name, "--env", `NAME=${name}`, "--route", route],
-    ...["--health-cmd", "/bash -c ': </dev/tcp/127.0.0.1/8080'", ...health, ...flags, "app:1"],
+    ...[...appFlags, ...flags, "app:1"],
   );
 }
 

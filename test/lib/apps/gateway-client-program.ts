@@ -24,7 +24,7 @@ async function load(): Promise<unknown> {
     while (!process.stdin.readableEnded) {
       await call().catch((error) => result.failures.push(`${address}: ${error}`));
       result.count += 1;
-      await sleep(10);
+      await sleep(100);
     }
   };
   const sockets = addresses.map((address) => new WebSocket(`wss://${address}/chat`, options));

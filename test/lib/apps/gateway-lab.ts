@@ -5,13 +5,19 @@ import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { build } from "esbuild";
 import { ContainerHosts, type HostsOptions } from "../../../scripts/lib/hosts/container-hosts.ts";
+import { installImage } from "../../../scripts/lib/images/install-image.ts";
 import { collectPrograms } from "../../../scripts/lib/images/program-image.ts";
-import { type ImportOptions, importImage } from "../../../scripts/lib/images/test-image.ts";
+import type { ImportOptions } from "../../../scripts/lib/images/test-image.ts";
 import { buildTraefikImage } from "../../../scripts/lib/images/traefik-image.ts";
 import { Pebble } from "./pebble.ts";
 
 const hostNames: readonly string[] = ["one", "two", "three"];
 export const metricsPort = 9323;
+/** The flags of a service that runs `app:1`. Each health check costs CPU, so they are frequent only until the first passes. */
+export const appFlags: readonly string[] = [
+  ...["--health-cmd", "/bash -c ': </dev/tcp/127.0.0.1/8080'", "--health-interval", "30s"],
+  ...["--health-start-period", "60s", "--health-start-interval", "1s", "--update-monitor", "1s"],
+];
 
 export interface LoadResult {
   readonly count: number;
@@ -35,7 +41,7 @@ export class GatewayLab {
     const hosts = await ContainerHosts.start("gtw", names, { managers: 3, flags, ...options });
     try {
       for (const image of [await buildTraefikImage(), await buildAppImage()]) {
-        await Promise.all(names.map((name) => importImage(hosts.engine(name).socketPath, image)));
+        await Promise.all(names.map((name) => installImage(hosts.engine(name), image)));
       }
       return new GatewayLab(
         hosts,

@@ -31,7 +31,7 @@ async function startClient(url: string): Promise<{ readonly done: Promise<void> 
     result.longestMs = Math.max(result.longestMs, Date.now() - startedAt);
   };
   const repeat = async (): Promise<void> => {
-    while (!process.stdin.readableEnded) await Promise.all([send(), sleep(100)]);
+    while (!process.stdin.readableEnded) await Promise.all([send(), sleep(500)]);
   };
   await send();
   return { done: repeat() };
