@@ -1,11 +1,13 @@
-// Tests real applications that share three manager hosts: WordPress from a Compose file, then a three-tier application
-// that loses a host under load.
+// Tests real applications that share three manager hosts: WordPress and etcd from Compose files, then a three-tier
+// application that loses a host under load.
 
+import { resolve } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { hasProgramsFor } from "../../scripts/lib/debian/test-programs.ts";
 import type { ContainerHosts } from "../../scripts/lib/hosts/container-hosts.ts";
 import { hasGoEngine } from "../../scripts/lib/hosts/go-engine.ts";
 import { hasNetworkLabFor } from "../../scripts/lib/hosts/network-lab.ts";
+import { buildDebianImage } from "../../scripts/lib/images/debian-image.ts";
 import { counterPort, startCounterApp } from "../lib/apps/counter-app.ts";
 import { hostNames, StackHosts } from "../lib/apps/stack-hosts.ts";
 import { SteadyCaller } from "../lib/apps/steady-caller.ts";
@@ -66,8 +68,25 @@ describe.runIf(isPossible)("WordPress", () => {
   });
 });
 
+test.runIf(isPossible)("the members of etcd find each other by hostname", async () => {
+  const packages = ["etcd-server", "etcd-client"];
+  await world.install(
+    await buildDebianImage({ name: "etcd:3", packages, changes: ['CMD ["etcd"]'] }),
+  );
+  const file = resolve("test/stacks/etcd/compose.yaml");
+  await world.run("deploy", "--resolve-image", "never", "-f", file, "etcd");
+  const etcdctl = (slot: number, ...words: readonly string[]): Promise<string> =>
+    hosts.exec(`etcd_member.${slot}`, "etcdctl", ...words);
+  await etcdctl(1, "put", "greeting", "hello");
+  for (const slot of [1, 2, 3]) {
+    const member = `--endpoints=http://etcd-${(slot % 3) + 1}:2379`;
+    expect(await etcdctl(slot, member, "get", "greeting")).toBe("greeting\nhello\n");
+  }
+  await world.run("rm", "etcd");
+});
+
 describe.runIf(isPossible)("an application on three hosts", () => {
-  beforeAll(() => startCounterApp(hosts, "one"));
+  beforeAll(() => startCounterApp(world, "one"));
 
   test("does not expose its internal network to machines outside the swarm", async () => {
     const host = hosts.engine("one").address;
@@ -88,7 +107,9 @@ describe.runIf(isPossible)("an application on three hosts", () => {
       await hosts.until(url, () => hosts.runOutside("curl", "-sS", url), /"caller":"192\.0\.2\.4"/);
     }
     const launcher = await hosts.launcherOutside();
-    const callers = [false, true].map((keeps) => new SteadyCaller(launcher, urls, { keeps }));
+    const callers = [false, true].map(
+      (keeps) => new SteadyCaller(launcher, urls, { keeps, everyMs: 100 }),
+    );
     await hosts.lose("three");
     const list = ["node", "ls", "--format", "{{.Hostname}} {{.Status}}"];
     await hosts.local.untilOutput(list, /^three down$/im);

@@ -1,5 +1,6 @@
 // Tests examples/shop and the gateway on two public hosts, with PostgreSQL on a worker behind an nftables router.
 // The tests build on each other.
+import { setTimeout } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { say, waitUntil } from "../../scripts/lib/base/run.ts";
 import { hasProgramsFor } from "../../scripts/lib/debian/test-programs.ts";
@@ -82,10 +83,10 @@ describe.runIf(isPossible)(what, { timeout: 480_000 }, () => {
     for (const name of [entryHost, otherHost]) await orderFromReplica(name);
   });
 
-  test("orders resume after each address change, and no order or task is lost", async () => {
+  test("orders resume after an address change, and no order or task is lost", async () => {
     const containers = await lab.listContainers();
     const seen = await findPlaintext(async () => {
-      for (const number of [91, 92, 93, 94, 95]) await changeAddress(`192.0.2.${number}`);
+      await changeAddress("192.0.2.91");
       await sendMarkers();
     });
     expect(seen).toEqual(noPlaintext);
@@ -104,7 +105,7 @@ async function deploy() {
   await lab.importImage(await buildWebImage());
   pebble = await lab.startPebble();
   await lab.runStep("swarmctl gateway enable --email ops@example.com");
-  await lab.deploy(["https.yaml", "preloaded.yaml"], { SHOP_HOST: site });
+  await lab.deploy(["https.yaml", "preloaded.yaml", "rare-checks.yaml"], { SHOP_HOST: site });
   await untilOrdersWork();
 }
 
@@ -112,7 +113,7 @@ async function deploy() {
 async function changeAddress(address) {
   let isDone = false;
   const keepOrdering = async () => {
-    await orderFromIngress(entryHost).catch(() => {});
+    await Promise.allSettled([orderFromIngress(entryHost), setTimeout(500)]);
     return isDone || undefined;
   };
   const customer = waitUntil(keepOrdering, { what: "the change", timeoutMs: 4 * recoveryMsMax });

@@ -1,5 +1,5 @@
-// Follows the manual's procedures for a restore and a rejoin with examples/shop, and then runs a stack whose services
-// share a volume, on three hosts. The tests run in order.
+// Reboots hosts of examples/shop and follows the manual's procedures for a restore and a rejoin. Then runs a stack whose
+// services share a volume on the same three hosts. The tests run in order.
 import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
@@ -7,8 +7,8 @@ import { hasProgramsFor } from "../../scripts/lib/debian/test-programs.ts";
 import { hasGoEngine } from "../../scripts/lib/hosts/go-engine.ts";
 import { hasNetworkLabFor } from "../../scripts/lib/hosts/network-lab.ts";
 import { buildPostgresImage } from "../../scripts/lib/images/postgres-image.ts";
-import { hasShopProgramsFor } from "../lib/apps/shop-images.ts";
-import { ports, ShopLab } from "../lib/apps/shop-lab.ts";
+import { buildWebImage, hasShopProgramsFor } from "../lib/apps/shop-images.ts";
+import { databaseHost, ports, ShopLab } from "../lib/apps/shop-lab.ts";
 
 const what = "recovery of the reference application";
 const isPossible =
@@ -61,8 +61,8 @@ async function restartEmpty(name: string, flags: readonly string[] = []): Promis
 beforeAll(async () => {
   if (!isPossible) return;
   lab = await ShopLab.start();
-  await lab.preload();
-  await lab.deploy(["preloaded.yaml"]);
+  await lab.importImage(await buildWebImage());
+  await lab.deploy(["preloaded.yaml", "rare-checks.yaml"]);
   await lab.importImage(await buildPostgresImage(), ["host-3"]);
   await ctl("node update host-3 --label-add shop-db=true");
 });
@@ -70,8 +70,15 @@ beforeAll(async () => {
 afterAll(() => lab?.destroy());
 
 describe.runIf(isPossible)(what, () => {
-  test("restoring a backup from before a move uses the current data", async () => {
+  test("the shop has its data after the database's host and the manager reboot", async () => {
     await order();
+    const { length } = await lab.listContainers();
+    await Promise.all([databaseHost, "host-1"].map((name) => lab.hosts.restart(name)));
+    await lab.untilHealthy(length);
+    await order();
+  });
+
+  test("restoring a backup from before a move uses the current data", async () => {
     const backup = join(lab.hosts.local.directory, "swarm.backup");
     const formerId = (await ctl("node ls -q -f role=manager")).trim();
     await ctl(`cluster snapshot save ${backup}`);

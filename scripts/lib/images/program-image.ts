@@ -2,7 +2,7 @@
 import { readFileSync, realpathSync } from "node:fs";
 import { type TarEntry, withDirs } from "../../../packages/swarmctl/src/local/tar.ts";
 import { runOrThrow } from "../base/run.ts";
-import { importImage } from "./test-image.ts";
+import { type ImportOptions, importImage } from "./test-image.ts";
 
 export interface ImageContent {
   /** Maps each program's path in the image to its path on the host. `sh` and `env` are always included. */
@@ -20,9 +20,15 @@ export const searchPath = "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bi
 
 /** Imports an image unless the engine already has an identical one with this name. Returns the image ID. */
 export async function importPrograms(socketPath: string, image: ProgramImage): Promise<string> {
-  const { name } = image;
-  const entries = await collectPrograms(image);
-  return await importImage(socketPath, { name, entries, changes: [`ENV ${searchPath}`] });
+  return await importImage(socketPath, await buildProgramImage(image));
+}
+
+export async function buildProgramImage(image: ProgramImage): Promise<ImportOptions> {
+  return {
+    name: image.name,
+    entries: await collectPrograms(image),
+    changes: [`ENV ${searchPath}`],
+  };
 }
 
 /** Returns all files of the image. */

@@ -2,13 +2,13 @@
 // Redis on an internal network with its password in a secret.
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import type { ContainerHosts } from "../../../scripts/lib/hosts/container-hosts.ts";
-import { importPrograms } from "../../../scripts/lib/images/program-image.ts";
+import { buildProgramImage } from "../../../scripts/lib/images/program-image.ts";
+import type { StackHosts } from "./stack-hosts.ts";
 
 export const counterPort = 8080;
 
-/** A task receives no requests until at least this interval has passed. */
-const healthInterval = ["--health-interval", "2s"];
+/** Each health check costs CPU, so they are frequent only until the first passes. */
+const healthInterval = ["--health-start-period", "60s", "--health-start-interval", "1s"];
 
 const images = [
   { name: "counter-web:1", programs: { "/usr/sbin/nginx": "/usr/sbin/nginx" } },
@@ -58,14 +58,13 @@ const files = {
 };
 
 /** Deploys the application. The in-memory store runs on `storeHost`. */
-export async function startCounterApp(hosts: ContainerHosts, storeHost: string): Promise<void> {
+export async function startCounterApp(world: StackHosts, storeHost: string): Promise<void> {
+  const { hosts } = world;
   const ctl = (...words: readonly string[]) => hosts.local.mustCtl(...words);
   // The images are already on the hosts, so do not contact a registry.
   const create = (...words: readonly string[]) =>
     ctl("service", "create", "--no-resolve-image", "--name", ...words);
-  for (const engine of hosts.engines.values()) {
-    await Promise.all(images.map((image) => importPrograms(engine.socketPath, image)));
-  }
+  for (const image of images) await world.install(await buildProgramImage(image));
   const pathOf = (name: string): string => join(hosts.local.directory, name);
   for (const [name, text] of Object.entries(files)) writeFileSync(pathOf(name), text);
   await ctl("network", "create", "front");

@@ -25,17 +25,22 @@ export function buildBaseImage(): Promise<ImportOptions> {
 }
 
 /** The result of the example's Dockerfile, for hosts that cannot run pushed images. */
-export function buildWebImage(): Promise<ImportOptions> {
+export function buildWebImage(release = "1"): Promise<ImportOptions> {
   const sources = globSync(join(webSources, "*.py")).map((path) => [
     `/app/${basename(path)}`,
-    readFileSync(path, "utf8"),
+    readFileSync(path, "utf8").replace(/^RELEASE = .*/m, `RELEASE = "${release}"`),
   ]);
-  return buildDebianImage({
-    ...describeBaseImage(),
-    name: "shop-web:preloaded",
+  return extendBaseImage({
+    name: `shop-web:release-${release}`,
     files: Object.fromEntries(sources),
     changes: readDockerfile().match(/^(?:WORKDIR|USER|CMD) .+$/gm) ?? [],
   });
+}
+
+export function extendBaseImage(
+  image: Pick<DebianImage, "name" | "files" | "changes">,
+): Promise<ImportOptions> {
+  return buildDebianImage({ ...describeBaseImage(), ...image });
 }
 
 function describeBaseImage(): DebianImage {

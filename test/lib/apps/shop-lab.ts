@@ -111,9 +111,9 @@ export class ShopLab {
   }
 
   /** Joins a worker that has the images of the services without constraints. */
-  async addHost(name: string): Promise<void> {
+  async addHost(name: string, release: string): Promise<void> {
     await (await this.hosts.local.startWorker(name)).waitUntilReady();
-    await this.importImage(await buildWebImage(), [name]);
+    await this.importImage(await buildWebImage(release), [name]);
     await this.importImage(await buildRedisImage(), [name]);
   }
 
@@ -212,19 +212,22 @@ export class ShopLab {
     }
   }
 
-  /** Runs an action while clients call every host, on each port. Those of Traefik keep their connections, as browsers do. */
+  /**
+   * Runs an action while clients call every host, on each port. Those of Traefik keep their connections, as browsers do,
+   * and call the health route, which costs no database connection.
+   */
   async underLoad(
     action: () => Promise<void>,
     path = "",
   ): Promise<Readonly<Record<keyof typeof ports, CallCounts>>> {
     const launcher = await this.hosts.launcherOutside();
-    const call = (port: number, keeps: boolean): SteadyCaller =>
+    const call = (port: number, route: string, keeps: boolean): SteadyCaller =>
       new SteadyCaller(
         launcher,
-        this.urlsOf(port).map((url) => url + path),
+        this.urlsOf(port).map((url) => url + route),
         { keeps, everyMs: requestEveryMs },
       );
-    const [traefik, web] = [call(ports.traefik, true), call(ports.web, false)];
+    const [traefik, web] = [call(ports.traefik, "health", true), call(ports.web, path, false)];
     const stop = () => Promise.all([traefik.stop(), web.stop()]);
     await action().catch(async (error) => {
       await stop();
@@ -241,17 +244,10 @@ export class ShopLab {
     return this.#pebble;
   }
 
-  /** Lets deployments build the example's image. */
-  async startWorkstation(): Promise<void> {
+  /** Lets deployments build the example's image, or one with another base. */
+  async startWorkstation(base?: ImportOptions): Promise<void> {
     await this.#workstation.start();
-    await importImage(this.#workstation.socketPath, await buildBaseImage());
-  }
-
-  /** Imports the images of preloaded.yaml and traefik.yaml. Large images go only where their tasks can run. */
-  async preload(): Promise<void> {
-    const managers = this.hosts.local.managers.map(({ name }) => name);
-    await this.importImage(await buildTraefikImage(), managers);
-    await this.importImage(await buildWebImage());
+    await importImage(this.#workstation.socketPath, base ?? (await buildBaseImage()));
   }
 
   /** Shell functions that direct the tutorial's commands to the lab. It has no registry, so a deployment does not resolve tags. */

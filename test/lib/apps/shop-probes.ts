@@ -41,8 +41,7 @@ function listSeries(lookups: readonly Lookup[]): readonly string[] {
 async function readLogs(hosts: ContainerHosts, sinceMs: number): Promise<readonly Lookup[]> {
   const lookups: Lookup[] = [];
   for (const [host, engine] of hosts.engines) {
-    const names = await engine.docker("ps", "--filter", "name=^shop_probe", "--format={{.Names}}");
-    for (const container of names.match(/\S+/g) ?? []) {
+    for (const { name: container } of await engine.listContainers({ name: ["^shop_probe"] })) {
       const [service] = container.split(".");
       const log = await engine.docker("logs", "--since", String(sinceMs / 1000), container);
       for (const text of log.match(/.+/g) ?? []) {

@@ -3,7 +3,10 @@ import { cpSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { run } from "../../../scripts/lib/base/run.ts";
 import { ContainerHosts } from "../../../scripts/lib/hosts/container-hosts.ts";
-import { importStackImages } from "./stack-images.ts";
+import { installImage } from "../../../scripts/lib/images/install-image.ts";
+import { buildProgramImage } from "../../../scripts/lib/images/program-image.ts";
+import type { ImportOptions } from "../../../scripts/lib/images/test-image.ts";
+import { describePressImages } from "./stack-images.ts";
 
 export const hostNames = ["one", "two", "three"] as const;
 /** The timeout for one command. */
@@ -29,9 +32,15 @@ export class StackHosts {
     const hosts = await ContainerHosts.start("s", hostNames, options);
     const world = new StackHosts(hosts, stack);
     cpSync(join("test/stacks", stack), world.#directory, { recursive: true });
-    const sockets = [...hosts.engines.values()].map(({ socketPath }) => socketPath);
-    await importStackImages(sockets, hosts.local.directory);
+    for (const image of await describePressImages(hosts.local.directory)) {
+      await world.install(await buildProgramImage(image));
+    }
     return world;
+  }
+
+  /** Gives every host an image, because tests cannot reach a registry. */
+  async install(image: ImportOptions): Promise<void> {
+    await Promise.all(hostNames.map((name) => installImage(this.hosts.engine(name), image)));
   }
 
   write(path: string, text: string): void {

@@ -4,22 +4,12 @@ import { basename, join, relative } from "node:path";
 import type { TarEntry } from "../../../packages/swarmctl/src/local/tar.ts";
 import { runOrThrow } from "../../../scripts/lib/base/run.ts";
 import { unpackPackages } from "../../../scripts/lib/debian/debian-packages.ts";
-import { importPrograms, type ProgramImage } from "../../../scripts/lib/images/program-image.ts";
-
-/** Imports the images directly into the engines, because tests cannot reach a registry. */
-export async function importStackImages(
-  socketPaths: readonly string[],
-  dir: string,
-): Promise<void> {
-  for (const image of await pressImages(dir)) {
-    await Promise.all(socketPaths.map((socketPath) => importPrograms(socketPath, image)));
-  }
-}
+import type { ProgramImage } from "../../../scripts/lib/images/program-image.ts";
 
 const packages = ["wordpress", "libphp-phpmailer", "php-getid3"];
 
-/** Builds the WordPress and database images. */
-async function pressImages(dir: string): Promise<readonly ProgramImage[]> {
+/** Lists the contents of the WordPress and database images. */
+export async function describePressImages(dir: string): Promise<readonly ProgramImage[]> {
   const root = join(dir, "wordpress");
   mkdirSync(root, { recursive: true });
   await unpackPackages("bookworm", packages, root);

@@ -230,6 +230,8 @@ describe("a stack", () => {
       3|rollback to 1|deployed|shop_new: removed; shop_old: created; shop_web: image web:2 → web:1, configs
       "
     `);
+    await swarm.ctl("stack rollback shop");
+    expect(swarm.images("shop_web")).toBe("web:2 web:2");
   });
 
   test("refuses before any change if a config of that deployment is gone", async () => {

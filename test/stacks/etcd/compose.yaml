@@ -13,8 +13,8 @@ services:
       ETCD_INITIAL_CLUSTER: etcd-1=http://etcd-1:2380,etcd-2=http://etcd-2:2380,etcd-3=http://etcd-3:2380
     healthcheck:
       test: [CMD, etcdctl, endpoint, health]
-      interval: 2s
       start_period: 60s
+      start_interval: 2s
     deploy:
       replicas: 3
       placement:

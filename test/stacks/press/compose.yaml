@@ -12,8 +12,8 @@ services:
     ports: ["8000:80"]
     healthcheck:
       test: [CMD, php, -r, "exit(fsockopen('127.0.0.1', 80) ? 0 : 1);"]
-      interval: 2s
-      retries: 30
+      start_period: 60s
+      start_interval: 1s
     depends_on:
       db: { condition: service_healthy }
     deploy: { update_config: { monitor: 1s } }
@@ -26,7 +26,8 @@ services:
     volumes: ["tables:/data"]
     healthcheck:
       test: [CMD, test, -S, /run/ready.sock]
-      interval: 1s
+      start_period: 60s
+      start_interval: 1s
     deploy:
       placement:
         constraints: [node.hostname == two]

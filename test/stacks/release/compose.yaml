@@ -2,14 +2,15 @@
 name: release
 
 x-app: &app
-  build: { context: app, args: { VERSION: "${VERSION}" } }
-  pull_policy: build
+  image: release:${VERSION}
+
+x-rare-checks: &rare { interval: 30s, start_period: 60s, start_interval: 1s }
 
 services:
   web:
     <<: *app
     command:
-      [gunicorn, --bind, ":8000", --bind, ":900${VERSION}", --workers, "2", "app:application"]
+      [gunicorn, --preload, --bind, ":8000", --bind, ":900${VERSION}", --workers, "2", "app:application"]
     environment: { MIGRATION: "${MIGRATION:-passes}" }
     x-pre_deploy: { command: [python3, app.py, migrate] }
     ports: ["8000:900${VERSION}", "810${VERSION}:900${VERSION}"]
@@ -17,10 +18,9 @@ services:
     depends_on: { db: { condition: service_healthy } }
     healthcheck:
       test: [CMD, curl, -fsS, "http://localhost:8000/"]
-      interval: 2s
-      start_period: 60s
+      <<: *rare
     deploy:
-      replicas: 3
+      replicas: 2
       labels: { swarmkit.ts.update-canary: "1" }
       update_config: { monitor: 1s }
 
@@ -39,7 +39,7 @@ services:
     command: [python3, app.py, report]
     networks: [worker-data]
     deploy:
-      labels: { swarmkit.ts.cron: "*/10 * * * * *" }
+      labels: { swarmkit.ts.cron: "@yearly" }
 
   db:
     image: postgres:17
@@ -47,8 +47,7 @@ services:
     networks: [web-data, worker-data]
     healthcheck:
       test: [CMD, pg_isready, --host, localhost, --username, app]
-      interval: 2s
-      start_period: 60s
+      <<: *rare
     deploy:
       placement: { constraints: [node.labels.shop-db == true] }
 

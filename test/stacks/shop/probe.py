@@ -1,4 +1,4 @@
-"""Resolves each name in its arguments five times a second, and prints one JSON line for each lookup."""
+"""Resolves each name in its arguments twice a second, and prints one JSON line for each lookup."""
 
 import json
 import os
@@ -18,7 +18,7 @@ def probe(name):
         took_ms = round((time.monotonic() - began) * 1000)
         line = json.dumps({"name": name, "atMs": round(began_at * 1000), "tookMs": took_ms, **result})
         os.write(1, f"{line}\n".encode())
-        time.sleep(0.2)
+        time.sleep(0.5)
 
 
 for name in sys.argv[1:]:

@@ -1,6 +1,6 @@
-# Added to examples/shop/compose.yaml: tasks on every node that resolve names all the time.
+# Added to compose.yaml and traefik.yaml of examples/shop: tasks on every node that resolve names all the time.
 x-probe: &probe
-  image: shop-web:preloaded
+  image: shop-web:release-1
   configs:
     - { source: probe, target: /probe.py }
   environment:
@@ -13,6 +13,10 @@ x-probe: &probe
     update_config: { parallelism: 0, monitor: 1s }
 
 services:
+  # As in rare-checks.yaml.
+  traefik:
+    healthcheck: { interval: 30s, start_period: 60s, start_interval: 2s }
+
   probe-both:
     <<: *probe
     command: [python3, /probe.py, db, redis, web, wiki.corp.test]

@@ -46,7 +46,7 @@ def work():
             record("worker")
         except OSError as error:
             record("worker", repr(error))
-        time.sleep(0.5)
+        time.sleep(1)
 
 
 if __name__ == "__main__":
