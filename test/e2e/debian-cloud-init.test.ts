@@ -5,11 +5,8 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { packTar } from "../../packages/swarmctl/src/local/tar.ts";
 import { waitUntil } from "../../scripts/lib/base/run.ts";
 import { compress } from "../../scripts/release/compress.ts";
-import { makeDebianPackage } from "../../scripts/release/debian-package.ts";
-import { readManifest } from "../../scripts/release/manifest.ts";
-import { ownArchitecture } from "../../scripts/release/pinned-node.ts";
-import { readTree } from "../../scripts/release/read-tree.ts";
 import { DebianHosts, hasDebianHostsFor } from "../lib/hosts/debian-hosts.ts";
+import { makeSmallPackage, readSmallTree } from "../lib/hosts/small-release.ts";
 
 const isPossible = await hasDebianHostsFor("joining through cloud-init", "cloud-init");
 const settingsFile = "/etc/swarmkit/swarmd.conf";
@@ -60,11 +57,9 @@ async function expectRefusal(name: string, output: string, cause: string): Promi
 }
 
 async function startLab(): Promise<void> {
-  const architecture = ownArchitecture();
-  const tree = await readTree(architecture);
-  const { version } = readManifest();
+  const tree = await readSmallTree();
   const packages = {
-    deb: await makeDebianPackage({ version, architecture, tree, timeSeconds: 0 }),
+    deb: await makeSmallPackage(),
     archive: await compress(
       packTar(
         tree.map((file) => ({ type: "file", ...file })),
@@ -72,7 +67,7 @@ async function startLab(): Promise<void> {
       ),
     ),
   };
-  hosts = await DebianHosts.start(["manager", "one", "two", "three"], 1, "cloud-init");
+  hosts = await DebianHosts.start(["manager", "one", "two", "three"], "cloud-init");
   const manager = hosts.host("manager");
   for (const kind of ["deb", "archive"] as const) {
     writeFileSync(manager.pathOf(`/srv/${kind}${awkward}`), packages[kind]);

@@ -6,16 +6,15 @@ import { join } from "node:path";
 import { beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { type RunResult, say, waitUntil } from "../../scripts/lib/base/run.ts";
 import { hasGoEngine } from "../../scripts/lib/hosts/go-engine.ts";
-import { makeDebianPackage } from "../../scripts/release/debian-package.ts";
 import { readManifest } from "../../scripts/release/manifest.ts";
 import { ownArchitecture } from "../../scripts/release/pinned-node.ts";
-import { readTree } from "../../scripts/release/read-tree.ts";
 import { readTutorialStep } from "../lib/apps/shop-tutorial.ts";
 import { SteadyCaller } from "../lib/apps/steady-caller.ts";
 import { installEngine } from "../lib/hosts/debian-engine-host.ts";
 import { DebianHosts, hasDebianHostsFor } from "../lib/hosts/debian-hosts.ts";
 import { useLoginShell } from "../lib/hosts/login-shells.ts";
 import { Operator } from "../lib/hosts/operator.ts";
+import { makeSmallPackage } from "../lib/hosts/small-release.ts";
 import { SteadyWriter } from "../lib/swarm/steady-writer.ts";
 
 const title = "swarmctl up and down";
@@ -24,6 +23,7 @@ const isPossible = hasGoEngine("up.test.ts") && (await hasDebianHostsFor(title))
 const managers = ["host-1", "host-2", "host-3"];
 const up = ["up", ...managers];
 const settingsFile = "/etc/swarmkit/swarmd.conf";
+const needrestartFile = "/etc/needrestart/conf.d/swarmkit.conf";
 
 const inventory = `settings: {executor: process}
 labels: {rack: "4"}
@@ -92,6 +92,7 @@ async function createSwarm(): Promise<void> {
   expect(result).toMatchObject({ status: 0 });
   expect(result.stdout.match(/manager.*READY /gm)).toHaveLength(3);
   expect(await countLogins()).toEqual(["1", "1", "1"]);
+  for (const text of await onManagers(`cat ${needrestartFile}`)) expect(text).toContain("^swarmd");
   const label = "it's a \\ test!";
   const labeled = JSON.stringify({
     labels: { note: label },
@@ -126,6 +127,7 @@ async function runUnderLoad(words: readonly string[], name: string): Promise<Run
   const caller = new SteadyCaller(
     hosts.launcher,
     all.map(({ address }) => `http://${address}:8080/`),
+    { everyMs: 100 },
   );
   const result = await operator.run(words);
   const [writes, calls] = await Promise.all([writer.stop(), caller.stop()]);
@@ -237,8 +239,7 @@ async function addHost(): Promise<void> {
   const architecture = ownArchitecture();
   const { version } = readManifest();
   const path = join(operator.temporaryDirectory, `swarmkit_${version}_${architecture}.deb`);
-  const tree = await readTree(architecture);
-  writeFileSync(path, await makeDebianPackage({ version, architecture, tree, timeSeconds: 1 }));
+  writeFileSync(path, await makeSmallPackage());
   await holdDpkgLock("host-3");
   const words = ["up", "host-3", "--package", path];
   const separate = await operator.run([...words, "--new-swarm", "--dry-run"]);
@@ -287,12 +288,12 @@ async function removeSwarm(): Promise<void> {
   await sh("host-1", "swarmctl node remove --force host-3");
   const result = await operator.runScript(readTutorialStep("Remove the swarm"));
   expect(result).toMatchObject({ status: 0 });
-  const left = "ls -d /usr/local/bin/swarm* /etc/swarmkit /var/lib/swarmd 2>/dev/null || true";
+  const left = `ls -d /usr/local/bin/swarm* /etc/swarmkit /var/lib/swarmd ${needrestartFile} 2>/dev/null || true`;
   expect(await onManagers(left)).toEqual(["", "", ""]);
 }
 
 async function resumeCreation(): Promise<void> {
-  const words = ["up", "--inventory", "-"];
+  const words = ["up", "--inventory", "-", "--default-addr-pool", "172.20.0.0/16"];
   const killed = operator.start(words);
   killed.stdin?.end(inventory);
   let progress = "";
@@ -308,6 +309,7 @@ async function resumeCreation(): Promise<void> {
   expect(stdout.match(/manager.*READY /gm)).toHaveLength(3);
   expect((await readFiles()).join("")).not.toContain("SWMTKN");
   expect(await readLabels()).toContainEqual({ rack: "4", zone: "b" });
+  expect(await sh("host-1", "swarmctl network inspect ingress")).toMatch(/\b172\.20\.\d+\.0\/24/);
   const plan = await operator.run([...words, "--dry-run"], inventory);
   // Only restic is left, because these hosts have no package source.
   expect(stderr.match(/warning: restic was not installed/g)).toHaveLength(3);

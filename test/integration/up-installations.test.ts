@@ -3,13 +3,12 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { hasGoEngine } from "../../scripts/lib/hosts/go-engine.ts";
-import { makeDebianPackage } from "../../scripts/release/debian-package.ts";
 import { readManifest } from "../../scripts/release/manifest.ts";
 import { ownArchitecture } from "../../scripts/release/pinned-node.ts";
-import { readTree } from "../../scripts/release/read-tree.ts";
 import { installEngine } from "../lib/hosts/debian-engine-host.ts";
 import { DebianHosts, hasDebianHostsFor } from "../lib/hosts/debian-hosts.ts";
 import { Operator } from "../lib/hosts/operator.ts";
+import { makeSmallPackage } from "../lib/hosts/small-release.ts";
 
 const title = "a worker that was changed manually";
 const isPossible = hasGoEngine("up-installations.test.ts") && (await hasDebianHostsFor(title));
@@ -39,8 +38,7 @@ describe.runIf(isPossible)(title, () => {
     hosts = await DebianHosts.start(["manager", "worker"]);
     operator = await Operator.install(hosts);
     await installEngine(hosts.host("worker"));
-    const tree = await readTree(architecture, []);
-    const bytes = await makeDebianPackage({ version, architecture, tree, timeSeconds: 0 });
+    const bytes = await makeSmallPackage();
     deb = join(operator.temporaryDirectory, `swarmkit_${version}_${architecture}.deb`);
     for (const path of [deb, hosts.host("worker").pathOf("/opt/new.deb")])
       writeFileSync(path, bytes);
@@ -85,9 +83,8 @@ describe.runIf(isPossible)(title, () => {
   });
 
   test("returns to the archive if the Debian package does not start", async () => {
-    const tree = (await readTree(architecture, [])).filter(({ path }) => !path.endsWith("/node"));
     const broken = join(operator.temporaryDirectory, `broken_${architecture}.deb`);
-    writeFileSync(broken, await makeDebianPackage({ version, architecture, tree, timeSeconds: 0 }));
+    writeFileSync(broken, await makeSmallPackage("lib/swarmkit/node"));
     const { stderr } = await up(`--upgrade --package ${broken}`);
     expect(stderr).toContain("the old release is running again");
     expect(await sh("swarmctl doctor")).not.toMatch(/hides|not the installed|swarmd will not/);

@@ -4,10 +4,12 @@ import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { join } from "node:path";
+import { gzipSync } from "node:zlib";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { packTar } from "../../packages/swarmctl/src/local/tar.ts";
 import { makeTestDir, type TestDir } from "../../scripts/lib/swarm/swarmd-run.ts";
 import { readManifest } from "../../scripts/release/manifest.ts";
-import { manifestFile, packForNpm } from "../../scripts/release/npm-package.ts";
+import { manifestFile } from "../../scripts/release/npm-package.ts";
 import { findNode, nodePackage, ownArchitecture } from "../../scripts/release/pinned-node.ts";
 import { readTree } from "../../scripts/release/read-tree.ts";
 import { DebianHosts, hasDebianHostsFor } from "../lib/hosts/debian-hosts.ts";
@@ -31,14 +33,17 @@ const registry = createServer(({ url, headers }, response) => {
   else response.end(url === `/${name}` ? listing : tarball);
 });
 
+/** Does not compress, which would take seconds. */
+function packNode(data: Uint8Array): Uint8Array {
+  const entries = [manifestFile({ name, version }), { path: "bin/node", data, mode: 0o755 }].map(
+    (file) => ({ ...file, type: "file", path: `package/${file.path}` }) as const,
+  );
+  return gzipSync(Buffer.concat(packTar(entries)), { level: 0 });
+}
+
 /** Sets the executable that the registry has, and gives npm an empty cache. */
-async function publish(data: Uint8Array | undefined): Promise<void> {
-  tarball =
-    data &&
-    (await packForNpm(
-      [manifestFile({ name, version }), { path: "bin/node", data, mode: 0o755 }],
-      1,
-    ));
+function publish(data: Uint8Array | undefined): void {
+  tarball = data && packNode(data);
   const { port } = registry.address() as AddressInfo;
   const settings = `registry=http://127.0.0.1:${port}\ncache=${dir.path}/${crypto.randomUUID()}\n`;
   writeFileSync(join(operator.temporaryDirectory, ".npmrc"), settings);
@@ -72,7 +77,7 @@ describe.runIf(await hasDebianHostsFor(title))(title, () => {
     ["no Node", undefined, "(E404)"],
     ["another Node", Buffer.from("other"), "its checksum differs"],
   ])("installs nothing if the registry has %s", async (_, data, why) => {
-    await publish(data);
+    publish(data);
     expect(await operator.run(up.split(" "))).toMatchObject({
       status: 1,
       stderr: expect.stringContaining(why),
@@ -81,7 +86,7 @@ describe.runIf(await hasDebianHostsFor(title))(title, () => {
   });
 
   test("installs the files of the Linux archive", async () => {
-    await publish((await findNode(architecture, version)).program);
+    publish((await findNode(architecture, version)).program);
     expect(await sh(`swarmctl ${up}`)).toContain("READY");
     for (const { path, data } of await readTree(architecture)) {
       const installed = readFileSync(hosts.host("manager").pathOf(`/usr/local/${path}`));
@@ -90,7 +95,7 @@ describe.runIf(await hasDebianHostsFor(title))(title, () => {
   });
 
   test("needs no registry for a host that is up to date", async () => {
-    await publish(undefined);
+    publish(undefined);
     expect(await sh(`swarmctl ${up} --upgrade`)).toMatch(/READY +[\d.]+\n/);
   });
 

@@ -4,8 +4,8 @@ import { dirname, join } from "node:path";
 import { runOrThrow } from "../../../scripts/lib/base/run.ts";
 import { findProgram } from "../../../scripts/lib/base/search-path.ts";
 import { ensureTestImage } from "../../../scripts/lib/images/test-image.ts";
-import { readTree } from "../../../scripts/release/read-tree.ts";
 import type { DebianHost } from "./debian-host.ts";
+import { readSmallTree } from "./small-release.ts";
 
 const programs = [
   ...["docker", "dockerd", "docker-proxy", "docker-init"],
@@ -59,7 +59,7 @@ export async function installRsync(host: DebianHost): Promise<void> {
 /** Installs the engine and swarmd, and starts a single-node swarm with the test image. */
 export async function installSwarm(host: DebianHost): Promise<void> {
   await installEngine(host);
-  const tree = await readTree(process.arch === "arm64" ? "arm64" : "amd64");
+  const tree = await readSmallTree();
   for (const { path, data, mode } of tree) write(host, `/usr/${path}`, data, mode);
   write(host, "/etc/swarmkit/swarmd.conf", `listen-remote-api = ${host.address}:4242\n`, 0o600);
   await host.run("systemctl", "daemon-reload");

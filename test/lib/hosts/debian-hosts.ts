@@ -3,6 +3,7 @@
 
 import { randomBytes } from "node:crypto";
 import {
+  cpSync,
   existsSync,
   mkdirSync,
   mkdtempSync,
@@ -13,7 +14,7 @@ import {
 } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { describeError } from "../../../scripts/lib/base/run.ts";
+import { describeError, runOrThrow } from "../../../scripts/lib/base/run.ts";
 import { skip } from "../../../scripts/lib/base/skip.ts";
 import { hasProgramsFor } from "../../../scripts/lib/debian/test-programs.ts";
 import { dirsIn } from "../../../scripts/lib/engine/engine-slot.ts";
@@ -22,6 +23,7 @@ import { bootedUnit, bootScript, unwantedUnits } from "./debian-boot.ts";
 import { DebianHost, removeGroups } from "./debian-host.ts";
 import { type DebianImage, ensureDebianRoot } from "./debian-root.ts";
 import { HostsSsh } from "./debian-ssh.ts";
+import { sharedNode } from "./small-release.ts";
 
 /** The number of hosts that boot concurrently. More would only compete for resources. */
 const bootsAtOnce = 8;
@@ -59,15 +61,11 @@ export class DebianHosts {
     this.#ssh = ssh;
   }
 
-  /** Resolves once all hosts have booted. The operator's address ends in `firstNumber`, and those of the hosts follow. */
-  static async start(
-    names: readonly string[],
-    firstNumber = 1,
-    image?: DebianImage,
-  ): Promise<DebianHosts> {
+  /** Resolves once all hosts have booted. */
+  static async start(names: readonly string[], image?: DebianImage): Promise<DebianHosts> {
     await removeLeftHosts();
     const root = await ensureDebianRoot(image);
-    const lab = await NetworkLab.create("dh", firstNumber);
+    const lab = await NetworkLab.create("dh");
     const { launcher } = await lab.add(operator);
     const dir = mkdtempSync(join(tmpdir(), `swarmkit-hosts-${process.pid}-`));
     const ssh = await HostsSsh.create(join(dir, "ssh"), launcher);
@@ -90,6 +88,12 @@ export class DebianHosts {
   /** Appends text to the configuration of the `ssh` in `sshDir`. */
   configureSsh(text: string): void {
     this.#ssh.configure(text);
+  }
+
+  /** Runs a program on the operator's machine and returns its output. */
+  async runOutside(...command: readonly string[]): Promise<string> {
+    const [program = "", ...words] = [...this.launcher, ...command];
+    return (await runOrThrow(program, words)).stdout.trim();
   }
 
   host(name: string): DebianHost {
@@ -141,6 +145,7 @@ export class DebianHosts {
 /** Writes the boot script and the files that all hosts have on top of the base installation. */
 function writeSettings(dir: string, publicKey: string): void {
   writeFileSync(join(dir, "boot.sh"), bootScript);
+  cpSync(process.execPath, join(dir, "settings", sharedNode));
   const settings = join(dir, "settings/etc");
   const units = join(settings, "systemd/system");
   mkdirSync(join(units, "multi-user.target.wants"), { recursive: true });

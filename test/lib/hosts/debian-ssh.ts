@@ -51,6 +51,8 @@ Host *
   UserKnownHostsFile ${dir}/known_hosts
   GlobalKnownHostsFile /dev/null
   BatchMode yes
+  # The default key exchange takes much more CPU time.
+  KexAlgorithms curve25519-sha256
 `;
 }
 

@@ -4,10 +4,10 @@ import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:f
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type RunResult, run } from "../../../scripts/lib/base/run.ts";
-import { ownArchitecture } from "../../../scripts/release/pinned-node.ts";
-import { readTree } from "../../../scripts/release/read-tree.ts";
+import type { TreeFile } from "../../../scripts/release/install-tree.ts";
 import { writeTree } from "../../../scripts/release/write-tree.ts";
 import type { DebianHosts } from "./debian-hosts.ts";
+import { readSmallTree } from "./small-release.ts";
 
 const timeoutMs = 600_000;
 
@@ -70,9 +70,9 @@ export class Operator {
     rmSync(this.#dir, { recursive: true, force: true });
   }
 
-  /** Replaces the installed release with the built programs. */
-  async installBuilt(): Promise<void> {
-    writeTree(this.#dir, await readTree(ownArchitecture(), []));
+  /** Replaces the installed release with the built programs, by default without a real Node. */
+  async installBuilt(tree?: readonly TreeFile[]): Promise<void> {
+    writeTree(this.#dir, tree ?? (await readSmallTree()));
   }
 
   get #program(): string {
