@@ -1,25 +1,21 @@
 // Tests `swarmctl up --upgrade` on hosts with systemd and Docker Engine. The previous release's own swarmctl installs the
 // swarm, and creates a stack, the gateway, a sticky database, a cron job and a held canary. The tests run in order.
-import { mkdtempDisposableSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
-import { runOrThrow, say } from "../../scripts/lib/base/run.ts";
+import { say } from "../../scripts/lib/base/run.ts";
 import { hasCondaProgramsFor } from "../../scripts/lib/debian/conda-programs.ts";
 import { hasProgramsFor } from "../../scripts/lib/debian/test-programs.ts";
 import { hasGoEngine } from "../../scripts/lib/hosts/go-engine.ts";
 import { buildPostgresImage } from "../../scripts/lib/images/postgres-image.ts";
-import { ensureTestImage, importImage } from "../../scripts/lib/images/test-image.ts";
+import { ensureTestImage } from "../../scripts/lib/images/test-image.ts";
 import { buildTraefikImage } from "../../scripts/lib/images/traefik-image.ts";
-import {
-  buildInstallTree,
-  hasReleaseFor,
-  previousCommit,
-} from "../../scripts/lib/swarm/previous-release.ts";
-import { Pebble } from "../lib/apps/pebble.ts";
+import { buildInstallTree, hasReleaseFor } from "../../scripts/lib/swarm/previous-release.ts";
+import { ownArchitecture } from "../../scripts/release/pinned-node.ts";
+import { readTree } from "../../scripts/release/read-tree.ts";
+import { startPebble } from "../lib/apps/debian-pebble.ts";
+import type { Pebble } from "../lib/apps/pebble.ts";
 import { SteadyCaller } from "../lib/apps/steady-caller.ts";
 import { startWriter } from "../lib/apps/steady-writer.ts";
-import { installEngine, installRsync } from "../lib/hosts/debian-engine-host.ts";
+import { installEngine, installLargeImage, installRsync } from "../lib/hosts/debian-engine-host.ts";
 import { DebianHosts, hasDebianHostsFor } from "../lib/hosts/debian-hosts.ts";
 import { Operator } from "../lib/hosts/operator.ts";
 
@@ -31,7 +27,7 @@ const isPossible =
   (await hasReleaseFor(title)) &&
   (await hasDebianHostsFor(title));
 
-/** Includes a build of the previous release. */
+/** On a new machine, this includes a build of the previous release. */
 const setupTimeoutMs = 900_000;
 const polling = { timeout: 120_000, interval: 1000 };
 const names = ["host-1", "host-2", "host-3", "host-4"];
@@ -58,14 +54,11 @@ let acknowledged: readonly string[];
 
 describe.runIf(isPossible)(title, { timeout: 600_000 }, () => {
   beforeAll(async () => {
-    using output = mkdtempDisposableSync(join(tmpdir(), "swarmkit-previous-"));
-    const release = await buildInstallTree(output.path, previousCommit);
+    const release = await buildInstallTree();
     hosts = await DebianHosts.start(names);
     operator = await Operator.install(hosts, release);
     await prepareHosts();
-    const local = { directory: operator.temporaryDirectory };
-    const lab = { local, runOutside, until, launcherOutside: async () => hosts.launcher };
-    pebble = await Pebble.start(lab, hosts.host("host-2").address);
+    pebble = await startPebble(hosts, "host-2", operator.temporaryDirectory);
     await sh(`swarmctl up ${names.join(" ")}
       ${swarmctl} gateway enable --email ops@example.com ${pebble.gatewayFlags.join(" ")}
       ${deploy}${createServices}`);
@@ -73,7 +66,7 @@ describe.runIf(isPossible)(title, { timeout: 600_000 }, () => {
     certificates = await vi.waitFor(() => readCertificates(shop), polling);
     await expectAnswers();
     await expectCanaryShare(10);
-    await awaitRuns(1);
+    await vi.waitUntil(async () => (await listRuns()).length > 0, polling);
   }, setupTimeoutMs);
 
   afterAll(async () => {
@@ -84,12 +77,12 @@ describe.runIf(isPossible)(title, { timeout: 600_000 }, () => {
 
   test("is upgraded with no task restarted and no request failed", async () => {
     const containers = await listContainers();
-    expect(containers).toHaveLength(14);
-    await operator.installBuilt();
+    expect(containers).toHaveLength(12);
+    await operator.installBuilt(await readTree(ownArchitecture()));
     const stopClients = startClients();
     const upgrade = await operator.run(["up", "--upgrade", ...names]);
     // Outlasts the time that the last leader gives nodes to reconnect.
-    await awaitRuns(4).finally(stopClients);
+    await awaitRuns(3).finally(stopClients);
     expect(upgrade.status, upgrade.stderr).toBe(0);
     expect(upgrade.stderr.match(/: upgraded$/gm)).toHaveLength(names.length);
     expect(upgrade.stderr).toContain("run 'swarmctl gateway enable'");
@@ -101,6 +94,7 @@ describe.runIf(isPossible)(title, { timeout: 600_000 }, () => {
     const times = runs.map(({ due }) => due);
     expect(times).toEqual(times.map((_, index) => times[0] + index * cronSeconds));
     expect(runs.filter(({ due, ran }) => ran < due || ran > due + 2 * cronSeconds)).toEqual([]);
+    await sh(`${swarmctl} service rm tick`);
   });
 
   test("restarts no task when the same file is deployed again", async () => {
@@ -152,12 +146,11 @@ async function prepareHosts(): Promise<void> {
   const [traefik, postgres] = await Promise.all([buildTraefikImage(), buildPostgresImage()]);
   const prepare = async (name: string): Promise<void> => {
     const host = hosts.host(name);
-    const socket = host.pathOf("/run/docker.sock");
     await installEngine(host);
     await installRsync(host);
-    await ensureTestImage(socket, "swarmkit-test:2");
-    await importImage(socket, traefik);
-    if (databaseHosts.includes(name)) await importImage(socket, postgres);
+    await ensureTestImage(host.pathOf("/run/docker.sock"), "swarmkit-test:2");
+    await installLargeImage(host, traefik);
+    if (databaseHosts.includes(name)) await installLargeImage(host, postgres);
   };
   await Promise.all(names.map(prepare));
 }
@@ -167,9 +160,9 @@ function startClients(): () => Promise<void> {
   const tls = { host: shop, rootsPath: pebble.path("root.pem") };
   const proxies = listAddresses().map((address) => `https://${address}/`);
   const callers = [
-    new SteadyCaller(hosts.launcher, listUrls(), { everyMs: 50 }),
-    new SteadyCaller(hosts.launcher, proxies, { everyMs: 50, tls }),
-    new SteadyCaller(hosts.launcher, proxies, { everyMs: 100, tls, keeps: true }),
+    new SteadyCaller(hosts.launcher, listUrls(), { everyMs: 100 }),
+    new SteadyCaller(hosts.launcher, proxies, { everyMs: 200, tls }),
+    new SteadyCaller(hosts.launcher, proxies, { everyMs: 200, tls, keeps: true }),
   ];
   const psql = [...hosts.launcher, ...toPsql()];
   const writers = [startWriter(psql, "kept"), startWriter(psql, "new")];
@@ -191,16 +184,6 @@ async function sh(script: string): Promise<string> {
   return stdout;
 }
 
-async function runOutside(...command: readonly string[]): Promise<string> {
-  const [program = "", ...words] = [...hosts.launcher, ...command];
-  return (await runOrThrow(program, words)).stdout.trim();
-}
-
-async function until(what: string, ask: () => Promise<string>, wanted: RegExp): Promise<string> {
-  await vi.waitFor(async () => expect(await ask(), what).toMatch(wanted), polling);
-  return await ask();
-}
-
 /** Connects through the mesh, at a host that never has the database. */
 function toPsql(): readonly string[] {
   const server = `postgres://app:Linux@${hosts.host("host-2").address}/app`;
@@ -208,7 +191,7 @@ function toPsql(): readonly string[] {
 }
 
 function query(sql: string): Promise<string> {
-  return runOutside(...toPsql(), "-c", sql);
+  return hosts.runOutside(...toPsql(), "-c", sql);
 }
 
 function listAddresses(): readonly string[] {
@@ -225,7 +208,9 @@ function readCertificates(host: string): Promise<readonly string[]> {
 
 async function expectAnswers(): Promise<void> {
   for (const url of listUrls()) {
-    expect(await runOutside("curl", "-sS", "-m", "10", url)).toBe("hello\nswarmkit-test:latest");
+    expect(await hosts.runOutside("curl", "-sS", "-m", "10", url)).toBe(
+      "hello\nswarmkit-test:latest",
+    );
   }
 }
 

@@ -32,29 +32,36 @@ export async function hasReleaseFor(
 /** Builds the commit unless it is cached. Several processes may call this at the same time. */
 export async function buildRelease(commit: string = previousCommit): Promise<Release> {
   const directory = findKept("release", [commit]);
-  if (!existsSync(directory)) await buildInto(directory, commit);
+  await buildInto(directory, (staged) =>
+    runScriptOf(commit, ["scripts/build.ts"], (sources) => {
+      for (const name of ["swarmctl", "swarmd"]) {
+        cpSync(join(sources, "packages", name, "dist"), staged, { recursive: true });
+      }
+    }),
+  );
   return { swarmd: join(directory, "swarmd.cjs"), swarmctl: join(directory, "swarmctl.cjs") };
 }
 
-/** Builds the commit's release archive in `output`, and returns the directory that holds its unpacked files. */
-export async function buildInstallTree(output: string, commit: string): Promise<string> {
+/** Builds the commit's release archive unless it is cached, and returns the directory that holds its unpacked files. */
+export async function buildInstallTree(commit: string = previousCommit): Promise<string> {
   const architecture = process.arch === "arm64" ? "arm64" : "amd64";
   const script = ["scripts/release.ts", "--only=archive", `--arch=${architecture}`];
-  await runScriptOf(commit, [...script, `--output=${output}`]);
-  const [tree] = globSync(join(output, `swarmkit-*-${architecture}`));
+  const directory = findKept("release-archive", [commit, script]);
+  await buildInto(directory, (staged) => runScriptOf(commit, [...script, `--output=${staged}`]));
+  const [tree] = globSync(join(directory, `swarmkit-*-${architecture}`));
   if (tree === undefined) throw new Error(`the release of ${commit} has no unpacked archive`);
   return tree;
 }
 
-async function buildInto(directory: string, commit: string): Promise<void> {
+async function buildInto(
+  directory: string,
+  build: (staged: string) => Promise<void>,
+): Promise<void> {
+  if (existsSync(directory)) return;
   mkdirSync(dirname(directory), { recursive: true });
   const staged = mkdtempSync(`${directory}-`);
   try {
-    await runScriptOf(commit, ["scripts/build.ts"], (sources) => {
-      for (const name of ["swarmctl", "swarmd"]) {
-        cpSync(join(sources, "packages", name, "dist"), staged, { recursive: true });
-      }
-    });
+    await build(staged);
     renameSync(staged, directory);
   } catch (error) {
     // The rename fails when another process has finished first.

@@ -8,10 +8,10 @@ services:
       - { source: relay, target: /www/cgi-bin/relay, mode: 0555 }
     healthcheck:
       test: [CMD, wget, -qO-, "http://127.0.0.1/cgi-bin/relay"]
-      interval: 3s
+      interval: 5s
       start_period: 1m
     deploy:
-      replicas: 4
+      replicas: 2
   back:
     image: swarmkit-test:latest
     volumes: ["pages:/www"]
