@@ -1,9 +1,11 @@
 // A node group of real hosts heals, follows an autoscaled service, and keeps data.
 import { availableParallelism } from "node:os";
 import { beforeAll, describe, expect, test } from "vitest";
+import type { Task } from "../../packages/proto/gen/types.ts";
 import { ContainerHosts, productionHeartbeat } from "../../scripts/lib/hosts/container-hosts.ts";
 import { hasGoEngine } from "../../scripts/lib/hosts/go-engine.ts";
 import { hasNetworkLabFor } from "../../scripts/lib/hosts/network-lab.ts";
+import type { SwarmState } from "../../scripts/lib/swarm/swarm-api.ts";
 import { makeTestDir } from "../../scripts/lib/swarm/swarmd-run.ts";
 import { SteadyCaller } from "../lib/apps/steady-caller.ts";
 import { LabProvider } from "../lib/hosts/lab-provider.ts";
@@ -11,12 +13,30 @@ import { LabProvider } from "../lib/hosts/lab-provider.ts";
 const isPossible = hasGoEngine("node-group-hosts.test.ts") && hasNetworkLabFor("node groups");
 const image = "swarmkit-test:latest";
 const inGroup = "--constraint node.labels.swarmkit.ts.node-group==pool";
+const oneReady = /^stable\n\S+ ready .*$/;
 const waitMs = 300_000;
 
 let hosts: ContainerHosts;
 let provider: LabProvider;
 const ctl = (line: string) => hosts.local.mustCtl(...line.split(" "));
-const until = (line: string, wanted: RegExp) => hosts.until(line, () => ctl(line), wanted, waitMs);
+
+/** Waits for the group's state, followed by a line for each machine. The text is empty if there is no group. */
+function untilGroup(wanted: RegExp): Promise<string> {
+  const describeGroup = async (): Promise<string> => {
+    const [group] = (await hosts.local.api.use((it) => it.call("ListNodeGroups", {}))).groups;
+    if (group === undefined) return "";
+    const machines = group.machines.map(({ name, state, note }) => `${name} ${state} ${note}`);
+    return [group.state, ...machines].join("\n");
+  };
+  return hosts.until("the node group", describeGroup, wanted, waitMs);
+}
+
+function untilRunning(count: number): Promise<true> {
+  const isRunning = (task: Task) =>
+    task.desiredState === "RUNNING" && task.status.state === "RUNNING";
+  const check = ({ tasks }: SwarmState) => tasks.filter(isRunning).length === count || undefined;
+  return hosts.local.api.until(`${count} running tasks`, check, waitMs);
+}
 
 beforeAll(async () => {
   if (!isPossible) return;
@@ -46,9 +66,9 @@ describe.runIf(isPossible)("a node group", { timeout: 2 * waitMs }, () => {
   test("replaces a worker that is destroyed", async () => {
     const [victim] = provider.machines;
     await provider.destroy(victim);
-    await until("node-group ls --machines", new RegExp(`^(?!${victim})pool-.* ready`, "m"));
+    await untilGroup(new RegExp(`^(?!${victim})pool-\\S+ ready`, "m"));
     await hosts.until("the tasks to return", () => hosts.countContainers("web"), /^2$/);
-    await until("service ls", /2\/2/);
+    await untilRunning(2);
     expect(await ctl("node ls")).not.toContain(victim);
     expect(provider.machines.size).toBe(1);
   });
@@ -62,18 +82,18 @@ describe.runIf(isPossible)("a node group", { timeout: 2 * waitMs }, () => {
       () => hosts.runOutside("curl", "-fsw", "%{http_code}", url),
       /200$/,
     );
-    const caller = new SteadyCaller(await hosts.launcherOutside(), [url]);
+    const caller = new SteadyCaller(await hosts.launcherOutside(), [url], { everyMs: 100 });
     await ctl("node-group scale pool --min 1 --max 4");
     await ctl("service update web --autoscale min=2,max=5,memory=50,stabilization=1m,warmup=30s");
     await hosts.exec("web.1", "dd", "if=/dev/zero", "of=/dev/shm/load", "bs=1M", "count=60");
-    await until("service ls", /5\/5/);
+    await untilRunning(5);
     expect(provider.machines.size).toBe(3);
 
     await hosts.exec("web.1", "rm", "/dev/shm/load");
-    await until("node-group ls", /1-4 +1 +stable/);
+    await untilGroup(oneReady);
     const { done, failures } = await caller.stop();
     expect(failures).toEqual([]);
-    expect(done).toBeGreaterThan(1000);
+    expect(done).toBeGreaterThan(500);
     expect(provider.machines.size).toBe(1);
     expect(await hosts.countContainers("web")).toBe("2");
     await annotate(`${done} requests`);
@@ -87,8 +107,12 @@ describe.runIf(isPossible)("a node group", { timeout: 2 * waitMs }, () => {
     await ctl("service create --name rare --pull never --update-order start-first only-here");
     await ctl("node activate manager");
     await ctl("node-group scale pool --min 0 --max 1");
-    await until("service ps rare", /REJECTED/);
-    await until("node-group ls", /0-1 +1 +stable/);
+    await hosts.local.api.until(
+      "a rejected task",
+      ({ tasks }) => tasks.find(({ status }) => status.state === "REJECTED"),
+      waitMs,
+    );
+    await untilGroup(oneReady);
     expect(await ctl("node-group ls --format json")).toContain("does not shrink for an hour");
     const resumed = await hosts.local.ctl("node-group", "scale", "pool", "--size", "1", "--quiet");
     expect(resumed).toMatchObject({ status: 0, stderr: "" });
@@ -111,7 +135,7 @@ describe.runIf(isPossible)("a node group that must shrink", () => {
       () => hosts.engine(name).docker("volume", "rm", "mixed"),
       /^mixed/,
     );
-    await until("node-group ls --machines", /ready .*files has written to/);
+    await untilGroup(/ready .*files has written to/);
     await ctl("node-group scale pool --size 1");
     await ctl(`node update --label-rm swarmkit.ts.keep ${name}`);
   });
@@ -128,7 +152,7 @@ describe.runIf(isPossible)("a node group that must shrink", () => {
     });
     await engine.docker("rm", "--force", "writer");
     await engine.docker("volume", "rm", "notes");
-    await until("node-group ls --quiet", /^$/);
+    await untilGroup(/^$/);
     expect(provider.machines.size).toBe(0);
   });
 });
