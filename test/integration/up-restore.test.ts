@@ -1,83 +1,82 @@
-// Loses every host of examples/shop, and recovers it on other hosts from the recovery kit alone. The tests run in order.
+// Loses the host of the tutorial's shop, and recovers it on other hosts from the recovery kit alone. The tests run in order.
 import { once } from "node:events";
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { run, waitUntil } from "../../scripts/lib/base/run.ts";
+import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
+import { waitUntil } from "../../scripts/lib/base/run.ts";
 import { hasCondaProgramsFor } from "../../scripts/lib/debian/conda-programs.ts";
 import { hasProgramsFor } from "../../scripts/lib/debian/test-programs.ts";
 import { hasGoEngine } from "../../scripts/lib/hosts/go-engine.ts";
 import { Minio } from "../../scripts/lib/hosts/minio.ts";
-import { bucketHost, type LostShop, loseShop, prepareNewHost } from "../lib/apps/lost-shop.ts";
-import { hasShopProgramsFor } from "../lib/apps/shop-images.ts";
+import { startPebble } from "../lib/apps/debian-pebble.ts";
+import { type LostShop, loseShop, prepareHost, psql } from "../lib/apps/lost-shop.ts";
+import type { Pebble } from "../lib/apps/pebble.ts";
 import { DebianHosts, hasDebianHostsFor } from "../lib/hosts/debian-hosts.ts";
 import { Operator } from "../lib/hosts/operator.ts";
-import { offerRestic } from "../lib/hosts/restic-source.ts";
 
 const what = "swarmctl up --restore";
 const isPossible =
   hasGoEngine("up-restore.test.ts") &&
-  hasShopProgramsFor(what) &&
-  hasProgramsFor(what, ["restic"]) &&
-  hasCondaProgramsFor(what, ["minio"]) &&
+  hasProgramsFor(what, ["openssl", "pebble", "restic"]) &&
+  hasCondaProgramsFor(what, ["minio", "traefik"]) &&
   (await hasDebianHostsFor(what));
 
-const names = ["new-1", "new-2", "new-3"];
-/** It takes the place of the database's host. */
-const successor = "new-2";
+const lostName = "host-2";
+const names = ["new-1", "new-2"];
 const setupMs = 600_000;
 
-let directory: string;
 let lost: LostShop;
 let hosts: DebianHosts;
 let operator: Operator;
 let minio: Minio;
+let pebble: Pebble;
 
-const pathOf = (name: string) => join(directory, name);
-const restore = (kit = "recovery-kit.txt") => ["up", ...names, "--restore", pathOf(kit)];
+const restore = (kit = lost.kitPath) => ["up", ...names, "--restore", kit];
 const onFirst = (script: string) => hosts.host("new-1").run("sh", "-c", script);
+const ctl = async (line: string) =>
+  (await operator.runScript(`swarmctl --host ssh://new-1 ${line}`)).stdout;
 
 describe.runIf(isPossible)(what, () => {
-  beforeAll(async () => {
-    directory = mkdtempSync(join(tmpdir(), "swarmkit-recovery-"));
-    lost = await loseShop(directory);
-  }, setupMs);
-  beforeAll(startNewHosts, setupMs);
+  beforeAll(prepareLoss, setupMs);
   afterAll(async () => {
+    pebble?.stop();
     await minio?.kill();
     await hosts?.destroy();
     operator?.remove();
-    rmSync(directory, { recursive: true, force: true });
   });
 
   test("gives restic's reason for a wrong password, and creates no swarm", useWrongPassword);
   test("finishes the recovery after it was killed", resumeRecovery, setupMs);
-  test("leaves a shop that answers by HTTPS with its orders and its certificate", expectShop);
-  test("restores the secret and the dumps", async () => {
-    const exec = "--host ssh://new-1 task exec shop_web.1 cat /run/secrets/db-password";
-    expect((await operator.run(exec.split(" "))).stdout).toBe(lost.password);
-    const dumps = "/var/lib/docker/volumes/shop_db-dumps/_data";
-    expect(await hosts.host(successor).run("ls", dumps)).toMatch(/^shop-\w+\.dump\n$/);
+  test("leaves a shop that answers by HTTPS with its image and its certificate", expectShop);
+  test("restores the orders, the secret and the dumps", async () => {
+    expect(await ctl(`${psql} 'SELECT count(*) FROM orders'`)).toBe("2\n");
+    expect(await ctl("task exec shop_web.1 cat /run/secrets/db-password")).toBe(lost.password);
+    const dumps = await onFirst("ls /var/lib/docker/volumes/shop_db-dumps/_data");
+    expect(dumps).toMatch(/^shop-\w+\.dump\n$/);
   });
 });
 
-async function startNewHosts(): Promise<void> {
-  hosts = await DebianHosts.start(names, bucketHost.number);
+async function prepareLoss(): Promise<void> {
+  const all = [lostName, ...names];
+  hosts = await DebianHosts.start(all);
   operator = await Operator.install(hosts);
-  const { address } = bucketHost;
-  minio = new Minio({ launcher: hosts.launcher, address, directory: pathOf("bucket") });
+  await Promise.all(all.map((name) => prepareHost(hosts.host(name), name !== "new-2")));
+  pebble = await startPebble(hosts, lostName, operator.temporaryDirectory);
+  const directory = join(operator.temporaryDirectory, "bucket");
+  minio = new Minio({ launcher: hosts.launcher, address: pebble.address, directory });
   await minio.start();
-  await Promise.all(names.map((name) => prepareNewHost(hosts.host(name), name === successor)));
-  await Promise.all(names.map((name) => offerRestic(hosts.host(name))));
+  lost = await loseShop(hosts.host(lostName), operator, { minio, pebble });
+  // The recovered swarm cannot order another certificate.
+  pebble.stop();
 }
 
 async function useWrongPassword(): Promise<void> {
-  const kit = readFileSync(pathOf("recovery-kit.txt"), "utf8");
-  writeFileSync(pathOf("wrong.txt"), kit.replace(/(RESTIC_PASSWORD=).*/, "$1mistyped"));
-  const { status, stderr } = await operator.run(restore("wrong.txt"));
+  const kit = readFileSync(lost.kitPath, "utf8");
+  const wrong = `${lost.kitPath}.wrong`;
+  writeFileSync(wrong, kit.replace(/(RESTIC_PASSWORD=).*/, "$1mistyped"));
+  const { status, stderr } = await operator.run(restore(wrong));
   expect(stderr).toMatch(/^new-1: .*restic: wrong password/m);
-  expect(stderr.match(/: installed restic$/gm)).toHaveLength(3);
+  expect(stderr).toMatch(/^new-1: installed restic$/m);
   expect(status).toBe(1);
   const left = "ls /etc/swarmkit/* /run/*-kit /var/lib/swarmd/certificates/*";
   expect(await onFirst(`${left}; systemctl is-enabled swarmd; true`)).toBe("disabled\n");
@@ -92,25 +91,20 @@ async function resumeRecovery(): Promise<void> {
   expect([mode, await closed]).toEqual(["600\n", [null, "SIGKILL"]]);
   const { status, stderr, stdout } = await operator.run(restore());
   expect(status, stdout + stderr).toBe(0);
-  expect(stdout.match(/manager.*READY /gm)).toHaveLength(3);
+  expect(stdout.match(/(?:manager|worker).*READY /gm)).toHaveLength(2);
   expect(stdout).toMatch(/shop_db: restored from its backup/);
-  expect(stdout).toContain(`${successor} takes the place of host-2`);
+  expect(stdout).toContain(`new-1 takes the place of ${lostName}`);
   expect(stderr).toMatch(/^shop_db: /m);
   expect(await onFirst("ls /run/*-kit; grep -r restore /etc/swarmkit; true")).toBe("");
 }
 
 async function expectShop(): Promise<void> {
-  const [program = "", ...launcher] = hosts.launcher;
-  const curl = ["curl", "-fs", "-m", "10", "--noproxy", "*", "--cacert", pathOf("root.pem")];
   for (const name of names) {
-    const route = ["--connect-to", `::${hosts.host(name).address}:`, "https://shop.example.com/"];
-    const request = async () => {
-      const answer = await run(program, [...launcher, ...curl, "-w", "%{certs}", ...route]);
-      return answer.status === 0 ? answer.stdout : undefined;
-    };
+    const flags = ["root.pem", "--fail", "-w", "%{certs}"];
+    const request = () =>
+      pebble.curl(hosts.host(name).address, "https://shop.example.com/", ...flags);
     // A gateway task that has just started receives its routes a moment later.
-    const answer = await waitUntil(request, { what: `the shop on ${name}`, timeoutMs: 30_000 });
-    expect(answer).toContain('"orders": 2');
-    expect(answer).toContain(lost.certificate);
+    const answer = await vi.waitFor(request, { timeout: 30_000, interval: 500 });
+    expect(answer).toBe(`shop\n${lost.certificate}`);
   }
 }

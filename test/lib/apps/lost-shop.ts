@@ -1,65 +1,95 @@
-// The shop of the tutorial, backed up to MinIO and then destroyed, and fresh hosts on which it can be recovered.
-import { copyFileSync, readFileSync } from "node:fs";
+// The tutorial's shop on one Debian host, backed up to MinIO and then destroyed. The database and its dump job are
+// those of examples/shop. A static page replaces the web application, whose image takes long to push and to back up.
+import { cpSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { expect } from "vitest";
 import { formatShellLine } from "../../../packages/spec/src/parse/index.ts";
-import { Minio, minioCredentials } from "../../../scripts/lib/hosts/minio.ts";
+import { type Minio, minioCredentials } from "../../../scripts/lib/hosts/minio.ts";
 import { buildPostgresImage } from "../../../scripts/lib/images/postgres-image.ts";
-import { importImage } from "../../../scripts/lib/images/test-image.ts";
 import { buildTraefikImage } from "../../../scripts/lib/images/traefik-image.ts";
-import { installEngine } from "../hosts/debian-engine-host.ts";
+import { installEngine, installLargeImage } from "../hosts/debian-engine-host.ts";
 import type { DebianHost } from "../hosts/debian-host.ts";
-import { buildRedisImage } from "./shop-images.ts";
-import { ShopLab } from "./shop-lab.ts";
+import type { Operator } from "../hosts/operator.ts";
+import { offerRestic } from "../hosts/restic-source.ts";
+import type { Pebble } from "./pebble.ts";
 import { readTutorialStep } from "./shop-tutorial.ts";
 
-/** MinIO keeps this address in the network of the new hosts. */
-export const bucketHost = { number: 100, address: "192.0.2.100" } as const;
+const compose = `name: shop
+services:
+  web:
+    image: shop-web
+    build: web
+    pull_policy: build
+    environment: [PORT=8000]
+    secrets: [db-password]
+    deploy: {replicas: 2}
+  db: {extends: {file: example.yaml, service: db}}
+  dump: {extends: {file: example.yaml, service: dump}}
+networks: {backend: {internal: true}}
+volumes: {db-data: {}, db-dumps: {}}
+secrets: {db-password: {file: db-password.txt}}
+`;
+
+/** A swarmctl command that takes an SQL statement. */
+export const psql = "task exec shop_db.1 psql -qAt --username shop -c";
 
 export interface LostShop {
   /** The certificate chain that the gateway served. */
   readonly certificate: string;
   readonly password: string;
+  readonly kitPath: string;
 }
 
-/** Leaves `recovery-kit.txt`, MinIO's `bucket` and the CA's `root.pem` in the directory. The shop has two orders. */
-export async function loseShop(directory: string): Promise<LostShop> {
-  const lab = await ShopLab.start();
-  const { address } = bucketHost;
-  const launcher = await lab.hosts.launcherOutside();
-  const minio = new Minio({ launcher, address, directory: join(directory, "bucket") });
-  try {
-    await lab.hosts.runOutside("ip", "address", "add", `${address}/24`, "dev", "eth0");
-    await Promise.all([minio.start(), lab.startWorkstation()]);
-    await lab.deploy([]);
-    await lab.untilServing();
-    await lab.runStep(readTutorialStep("Send requests"));
-    await lab.runStep(readTutorialStep("Dump the database"));
-    // The nightly dump lacks this order.
-    await lab.runStep(readTutorialStep("Send requests"));
-    const pebble = await lab.startPebble();
-    await lab.runStep(readTutorialStep("Serve the shop over HTTPS"));
-    const read = (): Promise<string> =>
-      pebble.readCertificate(lab.hosts.engine("host-1").address, "shop.example.com");
-    const certificate = await lab.hosts.until("the certificate", read, /END CERT/);
-    const variables = Object.entries(minioCredentials).map((entry) => entry.join("="));
-    const step = readTutorialStep("Back up the shop").replace(/s3:\S+/, minio.locate("shop"));
-    await lab.runStep(`export ${formatShellLine(variables)}\n${step}`);
-    copyFileSync(join(lab.directory, "recovery-kit.txt"), join(directory, "recovery-kit.txt"));
-    copyFileSync(pebble.path("root.pem"), join(directory, "root.pem"));
-    return { certificate, password: readFileSync(join(lab.directory, "db-password.txt"), "utf8") };
-  } finally {
-    await minio.kill();
-    await lab.destroy();
-  }
+/** The host must have the name of the tutorial's database host. The shop has two orders, and its page says `shop`. */
+export async function loseShop(
+  host: DebianHost,
+  operator: Operator,
+  { minio, pebble }: { readonly minio: Minio; readonly pebble: Pebble },
+): Promise<LostShop> {
+  const directory = join(operator.temporaryDirectory, "shop");
+  writeProject(directory);
+  const variables = {
+    ...minioCredentials,
+    DOCKER_HOST: `unix://${host.pathOf("/run/docker.sock")}`,
+  };
+  const { status, stderr } = await operator.runScript(`cd ${directory}
+export ${formatShellLine(Object.entries(variables).map((entry) => entry.join("=")))}
+swarmctl up ${host.name}
+swarmctl() {
+  [ "$1 $2" != "stack deploy" ] || set -- "$@" --resolve-image never
+  command swarmctl --host ssh://${host.name} --timeout 3m "$@"
+}
+${readTutorialStep("Create the database password")}
+${readTutorialStep("Choose a node for the database")}
+${readTutorialStep("Keep services with their data")}
+swarmctl gateway enable --email ops@example.com ${formatShellLine(pebble.gatewayFlags)}
+SHOP_HOST=shop.example.com swarmctl stack deploy -f compose.yaml -f https.yaml shop
+swarmctl ${psql} 'CREATE TABLE orders AS SELECT 1 AS id'
+swarmctl job run shop_dump
+# The nightly dump lacks this order.
+swarmctl ${psql} 'INSERT INTO orders VALUES (2)'
+timeout 120 sh -c 'until swarmctl --host ssh://${host.name} route ls | grep -qw valid; do sleep 1; done'
+${readTutorialStep("Back up the shop").replace(/s3:\S+/, minio.locate("shop"))}`);
+  expect(status, stderr).toBe(0);
+  const certificate = await pebble.readCertificate(host.address, "shop.example.com");
+  await host.cutPower();
+  const password = readFileSync(join(directory, "db-password.txt"), "utf8");
+  return { certificate, password, kitPath: join(directory, "recovery-kit.txt") };
 }
 
 /** Installs an engine with the images that a real host would pull. The shop's own image is not among them. */
-export async function prepareNewHost(host: DebianHost, hasDatabase: boolean): Promise<void> {
+export async function prepareHost(host: DebianHost, hasDatabase: boolean): Promise<void> {
   await installEngine(host);
-  const builders = [
-    buildRedisImage,
-    buildTraefikImage,
-    ...(hasDatabase ? [buildPostgresImage] : []),
-  ];
-  for (const build of builders) await importImage(host.pathOf("/run/docker.sock"), await build());
+  await offerRestic(host);
+  for (const build of [buildTraefikImage, ...(hasDatabase ? [buildPostgresImage] : [])]) {
+    await installLargeImage(host, await build());
+  }
+}
+
+function writeProject(directory: string): void {
+  cpSync("examples/shop", directory, { recursive: true });
+  cpSync("examples/shop/compose.yaml", join(directory, "example.yaml"));
+  writeFileSync(join(directory, "compose.yaml"), compose);
+  writeFileSync(join(directory, "web/index.html"), "shop\n");
+  writeFileSync(join(directory, "web/Dockerfile"), "FROM swarmkit-test\nCOPY index.html /www/\n");
 }
