@@ -1,6 +1,6 @@
-// Tests image collection with a real engine on a small disk, and a private registry.
+// Tests disk pressure and image collection with a real engine whose images are on a small disk, and a private registry.
 import { randomBytes } from "node:crypto";
-import { mkdirSync, statfsSync } from "node:fs";
+import { rmSync, statfsSync } from "node:fs";
 import { join } from "node:path";
 import { beforeAll, expect, test } from "vitest";
 import { runOrThrow, waitUntil } from "../../scripts/lib/base/run.ts";
@@ -9,6 +9,7 @@ import { GoEngine, hasGoEngine } from "../../scripts/lib/hosts/go-engine.ts";
 import { importImage, listTestImageFiles } from "../../scripts/lib/images/test-image.ts";
 import { LocalSwarm } from "../../scripts/lib/swarm/local-swarm.ts";
 import { makeTestDir } from "../../scripts/lib/swarm/swarmd-run.ts";
+import { hasLoopDisksFor, mountLoopDisk, unmountLoopDisk } from "../lib/base/loop-disk.ts";
 import { type DockerRegistry, startDockerRegistry } from "../lib/servers/docker-registry.ts";
 
 const file = "image-collection.test.ts";
@@ -16,7 +17,8 @@ const file = "image-collection.test.ts";
 const isolate =
   'mount -t tmpfs tmpfs /run; mkdir /run/docker; mount --bind "$0" /run/docker; exec "$@"';
 
-const isPossible = hasGoEngine(file) && hasProgramsFor(file, ["docker-registry"]);
+const isPossible =
+  hasGoEngine(file) && hasLoopDisksFor(file) && hasProgramsFor(file, ["docker-registry"]);
 
 const cleanups: (() => unknown)[] = [];
 const ids = new Map<string, string>();
@@ -30,16 +32,20 @@ beforeAll(() => async () => {
 });
 
 beforeAll(async () => {
+  if (!isPossible) return;
   const dir = makeTestDir();
   cleanups.push(() => dir.remove());
-  disk = join(dir.path, "d");
-  mkdirSync(disk);
-  await runOrThrow("mkfs.ext4", ["-q", "-m", "0", `${disk}.img`, "300M"]);
-  await runOrThrow("mount", ["-o", "loop", `${disk}.img`, disk]);
-  cleanups.push(() => runOrThrow("umount", ["--lazy", disk]));
-  engine = new GoEngine({ parent: disk });
+  engine = new GoEngine();
   cleanups.push(() => engine.destroy());
+  const [data, containerd] = [join(engine.path, "data"), join(engine.path, "containerd")];
+  for (const path of [data, containerd]) {
+    await mountLoopDisk(path);
+    cleanups.push(() => unmountLoopDisk(path));
+  }
   await engine.start();
+  // With containerd's image store, the engine's own disk stays nearly empty.
+  const driver = await engine.docker("info", "--format", "{{.DriverStatus}}");
+  disk = driver.includes("io.containerd.snapshotter") ? containerd : data;
   const { launcher, socketPath } = engine;
   registry = await startDockerRegistry({ host: { address: "127.0.0.1", launcher } });
   cleanups.push(() => registry.stop());
@@ -58,6 +64,16 @@ beforeAll(async () => {
   cleanups.push(() => swarm.stopAll());
   await swarm.startManager("one");
 });
+
+test.runIf(isPossible)(
+  "a node is under pressure while the disk of its images is full",
+  async () => {
+    await fillDisk(0.02 * statfsSync(disk).blocks);
+    await swarm.untilOutput(["node", "ls"], /one.*disk/i);
+    rmSync(join(disk, "filler"));
+    await swarm.untilOutput(["node", "ls"], /^(?!.*disk)/is);
+  },
+);
 
 test.runIf(isPossible)(
   "a node removes the oldest images that it has pulled, can pull again and does not need",
@@ -110,9 +126,7 @@ test.runIf(isPossible)(
     await swarm.waitUntilServing(node);
     await runOnce("recent", await publish("recent"));
 
-    const { bavail, blocks, bsize } = statfsSync(disk);
-    const filler = Math.round(bavail - 0.2 * blocks + 2.5 * imageBlocks) * bsize;
-    await runOrThrow("fallocate", ["-l", String(filler), join(disk, "filler")]);
+    await fillDisk(0.2 * statfsSync(disk).blocks - 2.5 * imageBlocks);
     const check = async () => (await listRemoved()).includes("old") || undefined;
     await waitUntil(check, { what: "the collection", timeoutMs: 100_000 });
     await node.stop();
@@ -120,11 +134,17 @@ test.runIf(isPossible)(
   },
 );
 
+async function fillDisk(freeBlocks: number): Promise<void> {
+  const { bavail, bsize } = statfsSync(disk);
+  const bytes = Math.round(bavail - freeBlocks) * bsize;
+  await runOrThrow("fallocate", ["-l", String(bytes), join(disk, "filler")]);
+}
+
 async function build(name: string): Promise<string> {
   const payload = {
     type: "file",
     path: "payload",
-    data: randomBytes(6 * 2 ** 20),
+    data: randomBytes(4 * 2 ** 20),
     mode: 0o644,
   } as const;
   await importImage(engine.socketPath, {
