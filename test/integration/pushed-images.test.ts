@@ -15,9 +15,9 @@ import type { LocalNode } from "../../scripts/lib/swarm/local-node.ts";
 const what = "pushed images";
 const isPossible = hasGoEngine("pushed-images.test.ts") && hasNetworkLabFor(what);
 const managers = ["one", "two", "three"];
-const containerdStore = {
-  "daemon.json": JSON.stringify({ features: { "containerd-snapshotter": true } }),
-};
+const withStore = (isContainerd: boolean) => ({
+  "daemon.json": JSON.stringify({ features: { "containerd-snapshotter": isContainerd } }),
+});
 const payload = randomBytes(3_000_000);
 
 let hosts: ContainerHosts;
@@ -35,14 +35,17 @@ const listBlobs = (name: string) =>
 const sizeOf = (name: string, blob: string) =>
   statSync(join(blobsOf(name), blob), { throwIfNoEntry: false })?.size ?? 0;
 const create = (name: string, node: string, image: string) =>
-  `service create --name ${name} --constraint node.hostname==${node} --restart-delay 0.1s --stop-grace-period 0.1s ${image}`;
+  `service create --name ${name} --constraint node.hostname==${node} --restart-delay 0.1s --stop-grace-period 0.1s --update-monitor 0.1s ${image}`;
 
 beforeAll(async () => {
   if (!isPossible) return;
   user = await Workstation.start();
   // Engines before 24 have only the classic store.
   const version = await user.engine.docker("version", "--format", "{{.Server.Version}}");
-  const files = Number.parseInt(version, 10) >= 24 ? { worker: containerdStore } : {};
+  const files = {
+    ...Object.fromEntries([...managers, "late"].map((name) => [name, withStore(false)])),
+    worker: withStore(Number.parseInt(version, 10) >= 24),
+  };
   // In the last test, a worker may have to notice that its manager is silent.
   const options = { managers: 3, files, heartbeatSeconds: 5 };
   hosts = await ContainerHosts.start("pi", [...managers, "worker"], options);
@@ -78,10 +81,8 @@ describe.runIf(isPossible)("an image", () => {
 describe.runIf(isPossible)("under faults, an image", () => {
   test("is repaired if a manager's copy is corrupt", async () => {
     await expect.poll(() => listBlobs("three"), { timeout: 30_000 }).toEqual(listBlobs("two"));
-    const blob =
-      listBlobs("three").find((name) =>
-        readFileSync(join(blobsOf("three"), name)).includes(payload),
-      ) ?? "";
+    // The largest blob is the payload's layer, which may be compressed.
+    const [blob = ""] = listBlobs("three").sort((a, b) => sizeOf("three", b) - sizeOf("three", a));
     const path = join(blobsOf("three"), blob);
     const intact = readFileSync(path);
     writeFileSync(path, Buffer.from(intact).fill(0, 1_000_000, 1_000_100));
@@ -101,7 +102,7 @@ describe.runIf(isPossible)("under faults, an image", () => {
   });
 
   test("resumes when its manager is killed during the push", async () => {
-    await user.build("large:1", { large: randomBytes(150_000_000) });
+    await user.build("large:1", { large: randomBytes(50_000_000) });
     const client = user.spawnCtl(nodeOf("two"), "image push large:1");
     const [closed, output] = [once(client, "close"), text(client.stderr)];
     const findPartial = () => listBlobs("two").find((name) => name.endsWith(".partial")) ?? "none";
@@ -122,7 +123,7 @@ describe.runIf(isPossible)("under faults, an image", () => {
     await expect
       .poll(
         () =>
-          managers.flatMap((name) => listBlobs(name).filter((blob) => sizeOf(name, blob) > 1e8)),
+          managers.flatMap((name) => listBlobs(name).filter((blob) => sizeOf(name, blob) > 1e7)),
         { timeout: 30_000 },
       )
       .toEqual([]);
