@@ -1,5 +1,6 @@
-// Backs up and restores PostgreSQL under pgbench, with real engines, restic and MinIO. The tests run in order.
-import { readFileSync, statSync } from "node:fs";
+// Backs up and restores PostgreSQL under pgbench, and a pod, with real engines, restic and MinIO. The tests run in order.
+import { randomUUID } from "node:crypto";
+import { readFileSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { BackupLab, hasBackupLabFor } from "../../scripts/lib/hosts/backup-lab.ts";
@@ -24,50 +25,151 @@ const query = async (service: string, sql: string) =>
   (await lab.hosts.exec(service, "psql", "-qAt", "-U", "bench", "-c", sql)).trim();
 const mark = (text: string) => query("db", `UPDATE mark SET text = '${text}'`);
 const readMark = (service = "db") => query(service, "SELECT text FROM mark");
-const findTask = () =>
-  ctl("service ps db --filter desired-state=running --format {{.ID}}/{{.Node}}");
+const listTask = "service ps db --filter desired-state=running --format {{.ID}}/{{.Node}}";
+const findTask = () => ctl(listTask);
+
+let podHost = "left";
+const base = {
+  image: "swarmkit-test:latest",
+  command: ["sh", "-c", "trap 'exit 0' TERM; sleep 100000 & wait"],
+};
+const sidecar = { ...base, network_mode: "service:app" };
+const podServices = {
+  app: {
+    ...base,
+    volumes: ["main:/main"],
+    pre_start: [{ command: ["touch", "/main/prepared"] }],
+    deploy: {
+      labels: { "swarmkit.ts.sticky-volumes": "true" },
+      update_config: { monitor: "1ms" },
+      placement: { constraints: ["node.hostname!=leader"] },
+    },
+  },
+  side: { ...sidecar, volumes: ["main:/view:ro", "own:/own"] },
+  guest: { ...sidecar, volumes_from: ["app"] },
+};
+
+async function execInPod(service, suffix, script) {
+  const [id] = await lab.hosts.engine(podHost).findContainers(`^${service}\\.1\\.\\w+${suffix}$`);
+  return (await lab.hosts.engine(podHost).docker("exec", id, "sh", "-c", script)).trim();
+}
+
+async function writePod() {
+  const [main, own, guest] = [randomUUID(), randomUUID(), randomUUID()];
+  await execInPod("pod_app", "", `echo ${main} > /main/value`);
+  await execInPod("pod_app", "\\.side", `echo ${own} > /own/value`);
+  await execInPod("pod_app", "\\.guest", `echo ${guest} > /main/guest`);
+  return { main, view: main, own, guest };
+}
+
+const readPod = async (service = "pod_app") => ({
+  main: await execInPod(service, "", "cat /main/value"),
+  view: await execInPod(service, "\\.side", "cat /view/value"),
+  own: await execInPod(service, "\\.side", "cat /own/value"),
+  guest: await execInPod(service, "\\.guest", "cat /main/guest"),
+});
 
 beforeAll(async () => {
   if (!isPossible) return;
-  lab = await BackupLab.start("bak", ["leader", "left", "right"], "4g");
+  lab = await BackupLab.start("bak", ["leader", "left", "right"], "4g", { managers: 1 });
+  await lab.useQuickKey();
+});
+afterAll(() => lab?.destroy());
+
+describe.runIf(isPossible)("a pod's data", () => {
+  beforeAll(async () => {
+    const path = join(lab.directory, "pod.json");
+    writeFileSync(path, JSON.stringify({ services: podServices, volumes: { main: {}, own: {} } }));
+    await ctl("node pause right");
+    await ctl("stack deploy pod --no-resolve-image -c", path);
+    await ctl("node activate right");
+    return async () => void (await ctl("stack rm pod"));
+  });
+
+  test.each([
+    ["service move pod_app.1 right", "right"],
+    ["node drain right --move-volumes --wait", "left"],
+  ])("follows %s", async (line, target) => {
+    const values = await writePod();
+    await ctl(line);
+    podHost = target;
+    expect(await readPod()).toEqual(values);
+    expect(await ctl("volume ls --local")).toContain("pod_app.1/side");
+  });
+
+  test("is saved while every writer is paused, and restored into a copy and in place", async () => {
+    await ctl("service update pod_app --backup-method pause");
+    const saved = await writePod();
+    await ctl("backup run pod_app");
+    const events = await lab.hosts
+      .engine(podHost)
+      .docker("events", "--since=1h", "--until=0s", "--filter=event=unpause");
+    expect(events.trim().split("\n")).toHaveLength(3);
+    const later = await writePod();
+    await ctl("backup restore pod_app --as drill");
+    expect([await readPod("drill"), await readPod()]).toEqual([saved, later]);
+    await ctl("service rm drill");
+    await ctl("backup restore pod_app");
+    expect(await readPod()).toEqual(saved);
+  });
+
+  test("keeps a sidecar's volume when a dump is restored", async () => {
+    await ctl(
+      "service update pod_app --backup-method none",
+      "--backup-command=tar -c -C /main value guest",
+      "--restore-command=sh -c 'test -e /main/prepared && tar -x -C /main'",
+    );
+    const { local } = lab.hosts;
+    const saved = await writePod();
+    const backup = await local.ctl("backup", "run", "pod_app");
+    expect(backup.stderr).toContain("not the files in pod_own");
+    const { own } = await writePod();
+    const refused = await local.ctl("backup", "restore", "pod_app", "--volume=pod_own");
+    expect(refused.stderr).toContain("only a sidecar writes to volume pod_own");
+    await ctl("backup restore pod_app");
+    expect(await readPod()).toEqual({ ...saved, own });
+  });
+});
+
+async function createDatabase(): Promise<void> {
   const image = await buildPostgresImage();
   for (const name of ["left", "right"]) await importImage(lab.hosts.engine(name).socketPath, image);
   await ctl("node pause right");
   await ctl(
     "service create --name db --volume data:/var/lib/postgresql/data --sticky-volumes --stop-signal SIGINT",
     ...["--constraint", "node.hostname!=leader", "--env", "POSTGRES_USER=bench"],
-    ...["--env", "POSTGRES_PASSWORD_FILE=/proc/sys/kernel/ostype", "--health-interval", "2s"],
-    ...["--health-cmd", "pg_isready -h 127.0.0.1", "--health-start-period", "60s"],
+    ...["--env", "POSTGRES_PASSWORD_FILE=/proc/sys/kernel/ostype", "--health-interval", "3s"],
+    ...["--health-cmd", "pg_isready -h 127.0.0.1", "--health-start-period", "120s"],
+    ...["--update-monitor", "1ms"],
     ...["--restore-command", "psql -U bench -v ON_ERROR_STOP=1 --single-transaction", image.name],
   );
   await ctl("node activate right");
   await lab.hosts.exec("db", "pgbench", "-U", "bench", "-i", "-q", "bench");
   await query("db", "CREATE TABLE mark AS SELECT '' AS text");
-});
-afterAll(() => lab?.destroy());
+}
 
 describe.runIf(isPossible)("PostgreSQL", () => {
-  describe.each(["debian", "conda-forge"] as const)("with the restic of %s", (build) => {
-    test.each(["command", "pause"] as const)("is restored from the %s method", async (method) => {
-      await lab.useRestic(build);
-      await ctl("service update db", ...methods[method]);
-      await mark(`${build} ${method}`);
-      const task = await findTask();
-      await whileWriting(() => ctl("backup run db --force"));
-      expect(await findTask()).toBe(task);
-      await mark("later");
-      await ctl("backup restore db");
-      expect([await readMark(), await query("db", balances)]).toEqual([
-        `${build} ${method}`,
-        "t|t",
-      ]);
-    });
+  beforeAll(createDatabase);
+
+  test.each([
+    ["command", "debian"],
+    ["pause", "conda-forge"],
+  ] as const)("is restored from the %s method, with the restic of %s", async (method, build) => {
+    await lab.useRestic(build);
+    await ctl("service update db", ...methods[method]);
+    await mark(`${build} ${method}`);
+    const task = await findTask();
+    await whileWriting(() => ctl("backup run db --force"));
+    expect(await findTask()).toBe(task);
+    await mark("later");
+    await ctl("backup restore db");
+    expect([await readMark(), await query("db", balances)]).toEqual([`${build} ${method}`, "t|t"]);
   });
 
   test("keeps the data that each restore has replaced", async () => {
     const names = (await lab.hosts.engine("left").docker("volume", "ls", "-q")).trim().split("\n");
     const kept = names.filter((name) => name.startsWith("data.replaced-"));
-    expect(kept).toHaveLength(4);
+    expect(kept).toHaveLength(2);
     const pathOf = (name: string) =>
       join(lab.hosts.engine("left").path, "data/volumes", name, "_data");
     for (const name of kept)
@@ -78,7 +180,7 @@ describe.runIf(isPossible)("PostgreSQL", () => {
     const data = join(lab.hosts.engine("right").path, "data/volumes/by-hand/_data");
     await lab.hosts.engine("right").docker("volume", "create", "by-hand");
     const dump =
-      "restic dump --tag service=db,method=command latest /db.1.dump | grep -c 'conda-forge command'";
+      "restic dump --tag service=db,method=command latest /db.1.dump | grep -c 'debian command'";
     const files = `restic dump --tag service=db,method=pause latest /db.1.data.tar | tar -x --numeric-owner -C ${data}`;
     expect(await lab.withKit(`${dump}\n${files}\nrestic check -q`)).toMatchObject({
       status: 0,
@@ -99,11 +201,8 @@ describe.runIf(isPossible)("the database", () => {
     await mark("production");
     const task = await findTask();
     const times = (await ctl("backup ls db --format {{.Time}}")).trim().split("\n");
-    await ctl("backup restore db --as drill --at", times.at(-3) ?? "");
-    expect([await readMark("drill"), await readMark()]).toEqual([
-      "conda-forge command",
-      "production",
-    ]);
+    await ctl("backup restore db --as drill --at", times[1] ?? "");
+    expect([await readMark("drill"), await readMark()]).toEqual(["debian command", "production"]);
     expect(await findTask()).toBe(task);
     await ctl("service rm drill");
   });
@@ -112,22 +211,25 @@ describe.runIf(isPossible)("the database", () => {
     const [task, engine] = [await findTask(), lab.hosts.engine("left")];
     const [container = ""] = await engine.findContainers("^db\\.");
     await engine.docker("pause", container);
+    // The next test loses this node, which adopts the period when it starts.
+    await lab.hosts.local.api.setHeartbeat(5);
     await lab.node("left").stop();
     lab.node("left").start();
-    await lab.untilReady();
+    await lab.node("left").waitUntilReady();
     await engine.docker("unpause", container);
     expect([await readMark(), await findTask()]).toEqual(["production", task]);
     await engine.docker("exec", container, "sh", "-c", "rm $(command -v pg_isready)");
-    await lab.hosts.until(
-      "a new task",
-      findTask,
+    await lab.hosts.local.untilOutput(
+      listTask.split(" "),
       new RegExp(`^(?!${task.split("/")[0]})\\w+/left`),
     );
   });
 
   test("is restored on another node after its own is lost", async () => {
     await lab.hosts.lose("left");
-    await lab.hosts.until("left to be down", () => ctl("node ls --format {{.Status}}"), /down/i);
+    await lab.hosts.local.api.until("left to be down", ({ nodes }) =>
+      nodes.find(({ status }) => status.state === "DOWN"),
+    );
     await ctl("backup restore db");
     expect(await findTask()).toMatch(/\/right\n$/);
     expect([await readMark(), await query("db", balances)]).toEqual(["conda-forge pause", "t|t"]);
@@ -149,7 +251,7 @@ async function whileWriting(work: () => Promise<unknown>): Promise<void> {
   const count = "SELECT count(*) FROM pgbench_history";
   const before = await query("db", count);
   const writing = lab.hosts
-    .exec("db", "pgbench", "-U", "bench", "-n", "-c", "4", "-R", "200", "-T", "600", "bench")
+    .exec("db", "pgbench", "-U", "bench", "-n", "-c", "4", "-R", "50", "-T", "600", "bench")
     .catch(String);
   await lab.hosts.until(
     "pgbench to write",

@@ -1,4 +1,5 @@
-// Three managers with their own engines, and MinIO on a fourth machine.
+// Three hosts with their own engines, and MinIO on a fourth machine.
+import { hash } from "node:crypto";
 import { mkdirSync, readFileSync, rmSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { type RunResult, run, runOrThrow } from "../base/run.ts";
@@ -6,10 +7,11 @@ import { ensureCondaProgram, hasCondaProgramsFor } from "../debian/conda-program
 import { hasProgramsFor } from "../debian/test-programs.ts";
 import type { LocalNode } from "../swarm/local-node.ts";
 import { makeTestDir, type TestDir } from "../swarm/swarmd-run.ts";
-import { ContainerHosts, productionHeartbeat } from "./container-hosts.ts";
+import { ContainerHosts, type HostsOptions, productionHeartbeat } from "./container-hosts.ts";
 import { hasGoEngine } from "./go-engine.ts";
 import { Minio, minioCredentials } from "./minio.ts";
 import { hasNetworkLabFor } from "./network-lab.ts";
+import { toQuickKey } from "./restic-key.ts";
 
 export type ResticBuild = "debian" | "conda-forge";
 
@@ -34,13 +36,18 @@ export class BackupLab {
   }
 
   /** The first host is the leader. MinIO's disk is a tmpfs of the given size, such as `2g`. */
-  static async start(tag: string, names: readonly string[], diskSize: string): Promise<BackupLab> {
+  static async start(
+    tag: string,
+    names: readonly string[],
+    diskSize: string,
+    options: HostsOptions = { ...productionHeartbeat, managers: 3 },
+  ): Promise<BackupLab> {
     const dir = makeTestDir();
     const [bin, directory] = [join(dir.path, "bin"), join(dir.path, "minio")];
     for (const path of [bin, directory]) mkdirSync(path);
     // swarmd and swarmctl inherit these.
     Object.assign(process.env, minioCredentials, { PATH: `${bin}:${process.env["PATH"]}` });
-    const hosts = await ContainerHosts.start(tag, names, { ...productionHeartbeat, managers: 3 });
+    const hosts = await ContainerHosts.start(tag, names, options);
     await runOrThrow("mount", ["-t", "tmpfs", "-o", `size=${diskSize}`, "minio", directory]);
     const [, address = ""] =
       /inet (\S+)\//.exec(await hosts.runOutside("ip", "address", "show", "eth0")) ?? [];
@@ -78,6 +85,19 @@ export class BackupLab {
     if (build === "conda-forge") symlinkSync(await ensureCondaProgram("restic"), link);
   }
 
+  /** Replaces the repository's key file with one that restic opens without a costly key derivation. */
+  async useQuickKey(): Promise<void> {
+    const read = await this.withKit(
+      'echo "$RESTIC_PASSWORD"; restic list keys; restic cat masterkey',
+    );
+    const [password = "", oldId, ...masterKey] = read.stdout.split("\n");
+    const key = toQuickKey(masterKey.join(""), password);
+    const id = hash("sha256", key);
+    await this.minio.put(`swarm/keys/${id}`, key);
+    const { status, stderr } = await this.withKit(`restic --key-hint ${id} key remove ${oldId}`);
+    if (status !== 0) throw new Error(`cannot replace the key: ${read.stderr}${stderr}`);
+  }
+
   /** Runs a script on MinIO's machine, with nothing of the swarm but the kit. */
   async withKit(script: string, launcher?: readonly string[]): Promise<RunResult> {
     const [program = "", ...words] = launcher ?? (await this.hosts.launcherOutside());
@@ -87,9 +107,12 @@ export class BackupLab {
   }
 
   async untilReady(): Promise<void> {
-    const list = (): Promise<string> =>
-      this.hosts.local.mustCtl("node", "ls", "--format", "{{.Status}}");
-    await this.hosts.until("all nodes to be ready", list, /^(ready\n){3}$/i, 120_000);
+    await this.hosts.local.api.until(
+      "all nodes to be ready",
+      ({ nodes }) =>
+        nodes.filter(({ status }) => status.state === "READY").length === 3 || undefined,
+      120_000,
+    );
   }
 
   async destroy(): Promise<void> {

@@ -1,9 +1,10 @@
 // An S3 server for backups: MinIO from conda-forge, with its update check turned off.
 import { type ChildProcess, spawn } from "node:child_process";
+import { hash } from "node:crypto";
 import { once } from "node:events";
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
-import { run, waitUntil } from "../base/run.ts";
+import { run, runOrThrow, waitUntil } from "../base/run.ts";
 import { ensureCondaProgram } from "../debian/conda-programs.ts";
 
 export interface MinioOptions {
@@ -29,6 +30,18 @@ export class Minio {
   /** Returns the restic location of a bucket. */
   locate(bucket: string): string {
     return `s3:${this.#url}/${bucket}`;
+  }
+
+  /** Stores an object. `path` starts with the bucket. */
+  async put(path: string, content: string): Promise<void> {
+    const { AWS_ACCESS_KEY_ID: user, AWS_SECRET_ACCESS_KEY: password } = minioCredentials;
+    const [program = "", ...words] = [
+      ...[...this.#options.launcher, "curl", "-fsS", "--noproxy", "*", "-X", "PUT"],
+      ...["--aws-sigv4", "aws:amz:us-east-1:s3", "--user", `${user}:${password}`],
+      ...["--header", `x-amz-content-sha256: ${hash("sha256", content)}`],
+      ...["--header", "content-type: application/octet-stream", "--data-binary", content],
+    ];
+    await runOrThrow(program, [...words, `${this.#url}/${path}`]);
   }
 
   async start(): Promise<void> {
