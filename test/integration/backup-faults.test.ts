@@ -5,9 +5,10 @@ import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { run } from "../../scripts/lib/base/run.ts";
 import { BackupLab, hasBackupLabFor } from "../../scripts/lib/hosts/backup-lab.ts";
+import type { LocalNode } from "../../scripts/lib/swarm/local-node.ts";
 
 const victims = ["the leader", "the node", "MinIO"] as const;
-const slowLink = "root tbf rate 16mbit burst 64kb latency 100ms".split(" ");
+const slowLink = "root tbf rate 8mbit burst 64kb latency 100ms".split(" ");
 
 const isPossible = hasBackupLabFor("interrupted backups");
 let lab: BackupLab;
@@ -15,7 +16,7 @@ let lab: BackupLab;
 const written = new Set<string>();
 const digestOf = (data: Uint8Array) => createHash("sha256").update(data).digest("hex");
 const tryCtl = (line: string, ...more: string[]) =>
-  lab.hosts.local.ctlOn(lab.node("spare"), ...line.split(" "), ...more);
+  lab.hosts.local.ctl(...line.split(" "), ...more);
 const ctl = (line: string, ...more: string[]) =>
   lab.hosts.local.mustCtl(...line.split(" "), ...more);
 const payloadPath = () => join(lab.hosts.engine("node").path, "data/volumes/data/_data/payload");
@@ -25,7 +26,7 @@ const listBackups = async () => (await ctl("backup ls db --quiet")).split("\n").
 const listVolumes = () => lab.hosts.engine("node").docker("volume", "ls", "-q");
 
 function writePayload(): string {
-  const payload = randomBytes(24_000_000);
+  const payload = randomBytes(12_000_000);
   writeFileSync(payloadPath(), payload);
   written.add(digestOf(payload));
   return digestOf(payload);
@@ -33,19 +34,13 @@ function writePayload(): string {
 
 beforeAll(async () => {
   if (!isPossible) return;
-  lab = await BackupLab.start("baf", ["leader", "node", "spare"], "3g");
+  lab = await BackupLab.start("baf", ["one", "node", "two"], "3g");
+  await lab.useQuickKey();
   await lab.useRestic("conda-forge");
   await ctl(
     "service create --name db --volume data:/data --sticky-volumes --constraint node.hostname==node",
-    ...[
-      "--backup-method",
-      "live",
-      "--backup-keep",
-      "100",
-      "--stop-grace-period",
-      "1s",
-      "swarmkit-test:latest",
-    ],
+    ...["--backup-method", "live", "--backup-keep", "100", "--stop-grace-period", "1s"],
+    ...["--update-monitor", "1ms", "swarmkit-test:latest"],
   );
   writePayload();
   await ctl("backup run db");
@@ -56,13 +51,14 @@ describe.runIf(isPossible)("a service's data", () => {
   test.each(victims)("is saved completely or not at all if %s is killed", async (victim) => {
     const before = await listBackups();
     writePayload();
+    const { leader, follower } = await findManagers();
     await lab.hosts.runOn("node", "tc", "qdisc", "add", "dev", "eth0", ...slowLink);
-    const backup = tryCtl("backup run db");
+    const backup = lab.hosts.local.ctlOn(follower, "backup", "run", "db");
     await untilSent(() => lab.hosts.runOn("node", "tc", "-s", "qdisc", "show", "dev", "eth0"));
-    const revive = await kill(victim);
+    const undo = await kill(victim, leader);
     await lab.hosts.runOn("node", "tc", "qdisc", "del", "dev", "eth0", "root");
     const { status, stderr } = await backup;
-    await revive();
+    await undo();
     // A new leader repeats the backup.
     const added = victim === "the leader" ? 1 : 0;
     expect(status, stderr).toBe(1 - added);
@@ -70,16 +66,17 @@ describe.runIf(isPossible)("a service's data", () => {
   });
 
   test.each(victims)("is restored completely or not at all if %s is killed", async (victim) => {
+    const { leader, follower } = await findManagers();
     const saved = await readPayload();
     await ctl("backup run db");
     const current = writePayload();
     await lab.hosts.runOutside("tc", "qdisc", "add", "dev", "eth0", ...slowLink);
-    const restore = tryCtl("backup restore db");
+    const restore = lab.hosts.local.ctlOn(follower, "backup", "restore", "db");
     await untilSent(() => lab.hosts.runOutside("tc", "-s", "qdisc", "show", "dev", "eth0"));
-    const revive = await kill(victim);
+    const undo = await kill(victim, leader);
     await lab.hosts.runOutside("tc", "qdisc", "del", "dev", "eth0", "root");
     const { status, stderr } = await restore;
-    await revive();
+    await undo();
     expect([status, await readPayload()], stderr).toEqual(
       victim === "the leader" ? [0, saved] : [1, current],
     );
@@ -94,7 +91,7 @@ describe.runIf(isPossible)("the volume", () => {
     writePayload();
     await run("sh", [
       "-c",
-      `fallocate -l $(($(df --output=avail -B1 "$0" | tail -1) - 8000000)) "$1"`,
+      `fallocate -l $(($(df --output=avail -B1 "$0" | tail -1) - 4000000)) "$1"`,
       join(lab.directory, "minio"),
       ballast,
     ]);
@@ -113,7 +110,7 @@ describe.runIf(isPossible)("the volume", () => {
     const before = await listBackups();
     await ctl(
       "service update db --backup-method none --backup-command",
-      "sh -c 'head -c 20000000 /data/payload; echo broken >&2; exit 3'",
+      "sh -c 'head -c 10000000 /data/payload; echo broken >&2; exit 3'",
     );
     expect(await tryCtl("backup run db")).toMatchObject({
       status: 1,
@@ -188,6 +185,7 @@ describe.runIf(isPossible)("a second service", () => {
   test("keeps the volume that its dump does not have", async () => {
     await ctl(
       "service create --name app --volume rows:/rows --volume uploads:/uploads --stop-grace-period 1s",
+      ...["--update-monitor", "1ms"],
       ...["--backup", "@weekly", "--backup-command", "cat /rows/all"],
       ...["--restore-command", "sh -c 'cat > /rows/all'", "swarmkit-test:latest"],
     );
@@ -218,7 +216,8 @@ describe.runIf(isPossible)("an image with a volume of its own", () => {
     await engine.docker("commit", "--change", "VOLUME /outer/inner", id, "nested:1");
     await ctl(
       "service create --no-resolve-image --name nested --constraint node.hostname==node --backup-method live",
-      ...["--volume", "outer:/outer", "--mount", "target=/outer/cache", "nested:1"],
+      ...["--volume", "outer:/outer", "--mount", "target=/outer/cache"],
+      ...["--update-monitor", "1ms", "nested:1"],
     );
     await lab.hosts.exec("nested", "touch", "/outer/cache/file");
     await ctl("backup run nested");
@@ -231,40 +230,52 @@ describe.runIf(isPossible)("an image with a volume of its own", () => {
     await ctl("image push nested:1").finally(vi.unstubAllEnvs);
     await ctl("backup run");
     const listBlobs = ({ stateDirectory }) => globSync(join(stateDirectory, "blobs/*")).sort();
-    const before = listBlobs(lab.node("leader"));
+    const leader = await lab.hosts.local.waitForLeader();
+    const before = listBlobs(leader);
     expect(before).not.toEqual([]);
     for (const path of lab.hosts.local.nodes.flatMap(listBlobs)) rmSync(path);
     expect(await tryCtl("backup run")).toMatchObject({
       status: 0,
       stderr: expect.not.stringContaining("Warning"),
     });
-    expect(listBlobs(lab.node("leader"))).toEqual(before);
+    expect(listBlobs(leader)).toEqual(before);
   });
 });
 
 /** Waits until a part of the payload has crossed the slow link. */
 async function untilSent(readStatistics: () => Promise<string>): Promise<void> {
-  await lab.hosts.until("the transfer to begin", readStatistics, /Sent ([3-9]\d{6}|\d{8,}) bytes/);
+  await lab.hosts.until("the transfer to begin", readStatistics, /Sent ([2-9]\d{6}|\d{8,}) bytes/);
 }
 
-/** Returns the function that undoes it, after which the first host is the leader again. */
-async function kill(victim: (typeof victims)[number]): Promise<() => Promise<void>> {
+/** Returns the two managers that do not run the task, once one of them is the leader. */
+async function findManagers(): Promise<{ leader: LocalNode; follower: LocalNode }> {
+  for (;;) {
+    const leader = await lab.hosts.local.waitForLeader();
+    if (leader.name !== "node")
+      return { leader, follower: lab.node(leader.name === "one" ? "two" : "one") };
+    // A leader that shuts down hands over to another manager.
+    await leader.stop();
+    await revive(leader);
+  }
+}
+
+/** Returns the function that undoes it. */
+async function kill(
+  victim: (typeof victims)[number],
+  leader: LocalNode,
+): Promise<() => Promise<void>> {
   if (victim === "MinIO") {
     await lab.minio.kill();
     return () => lab.minio.start();
   }
-  const node = lab.node(victim === "the leader" ? "leader" : "node");
+  const node = victim === "the leader" ? leader : lab.node("node");
   await node.stop("SIGKILL");
-  return async () => {
-    node.start();
-    await lab.hosts.local.waitUntilReachable();
-    // A leader that shuts down hands over to another manager.
-    for (let leader = await lab.hosts.local.waitForLeader(node); leader.name !== "leader"; ) {
-      await leader.stop();
-      leader.start();
-      await lab.hosts.local.waitUntilReachable();
-      leader = await lab.hosts.local.waitForLeader(lab.node("leader"));
-    }
-    await lab.untilReady();
-  };
+  return () => revive(node);
+}
+
+async function revive(node: LocalNode): Promise<void> {
+  node.start();
+  await node.waitUntilReady();
+  await lab.hosts.local.waitUntilReachable();
+  await lab.untilReady();
 }
