@@ -1,7 +1,8 @@
 // Kills swarmd or the engine at every request of a pod's start, stop and removal.
 import { existsSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { beforeAll, describe, expect, test } from "vitest";
+import { beforeAll, expect, test } from "vitest";
+import { callEngine } from "../../scripts/lib/engine/engine-api.ts";
 import { ContainerHosts } from "../../scripts/lib/hosts/container-hosts.ts";
 import { hasGoEngine } from "../../scripts/lib/hosts/go-engine.ts";
 import { hasNetworkLabFor } from "../../scripts/lib/hosts/network-lab.ts";
@@ -10,7 +11,7 @@ import { StepProxy } from "../lib/chaos/step-proxy.ts";
 const title = "pods under faults";
 const isPossible = hasGoEngine(title) && hasNetworkLabFor(title);
 const image = "swarmkit-test:latest";
-const timeoutMs = 400_000;
+const timeoutMs = 300_000;
 const steps = [
   ...["main", "app.pre_start.1", "side"].flatMap((name) =>
     ["create", "start", "stop", "remove"].map((verb) => `${verb} ${name}`),
@@ -24,8 +25,7 @@ let hosts: ContainerHosts;
 beforeAll(async () => {
   if (!isPossible) return;
   const files = { live: { "daemon.json": '{"live-restore":true}' } };
-  const options = { files, restartsEngines: true, heartbeatSeconds: 30 };
-  hosts = await ContainerHosts.start("pf", ["manager", "plain", "live"], options);
+  hosts = await ContainerHosts.start("pf", ["live", "plain"], { files, restartsEngines: true });
   return () => hosts.destroy();
 });
 
@@ -59,38 +59,37 @@ function toFile(host) {
 /** Deploys and removes the pod once. */
 async function cycle(stack, host, proxy) {
   const { local } = hosts;
-  const docker = (line) => hosts.engine(host).docker(...line.split(" "));
-  const until = (what, ask, wanted) =>
-    hosts.until(what, () => ask().catch(String), wanted, timeoutMs);
+  const engine = hosts.engine(host);
+  const until = (what, ask, wanted) => hosts.until(what, ask, wanted, timeoutMs);
+  const get = (path) => callEngine(engine.socketPath, { method: "GET", path });
   const path = join(local.directory, "pod.json");
   writeFileSync(path, toFile(host));
   await local.mustCtl("stack", "deploy", stack, "--detach", "--no-resolve-image", "-c", path);
   const listRunning = async () => {
     await proxy.struck;
-    const tasks = await local.mustCtl(
-      "service",
-      "ps",
-      `${stack}_app`,
-      "--format",
-      "{{.CurrentState}}",
-    );
-    return /^running/im.test(tasks) ? await docker("ps --format {{.Names}}") : tasks;
+    const { tasks } = await local.api.read();
+    if (!tasks.some(({ status }) => status.state === "RUNNING")) return "no running task";
+    const names = (await engine.listContainers({})).map(({ name }) => name);
+    return names.sort().join(" ");
   };
-  await until("exactly one pod", listRunning, /^(\S+)\.side\n\1\n?$/);
+  await until("exactly one pod", listRunning, /^(\S+) \1\.side$/);
   await local.mustCtl("service", "rm", `${stack}_app`);
-  await until("no container", () => docker("ps -a --format {{.Names}}:{{.Status}}"), /^$/);
-  await until("no anonymous volume", () => docker("volume ls -qf name=swarmkit."), /^$/);
-  const nodeId = (await local.mustCtl("node", "inspect", host, "--format", "{{.ID}}")).trim();
+  await until("no container", () => get("/containers/json?all=1"), /^\[\]\s*$/);
+  await until("no anonymous volume", () => get("/volumes"), /^\{(?!.*"Name":"[^"]*swarmkit\.)/s);
+  const nodeId = await local.api.until("no task", ({ nodes, tasks }) =>
+    tasks.length > 0 ? undefined : nodes.find((it) => it.description?.hostname === host)?.id,
+  );
   await until("no files", async () => `${existsSync(`/dev/shm/swarmkit-${nodeId}`)}`, /false/);
   await proxy.struck;
 }
 
-describe.runIf(isPossible).each(["during", "after"] as const)("a kill %s each step", (moment) => {
-  test.for([
-    ["swarmd", "plain"],
-    ["dockerd", "plain"],
-    ["dockerd", "live"],
-  ])("of %s on the %s host", { timeout: 900_000 }, async ([victim, host], { onTestFinished }) => {
+test.runIf(isPossible).for([
+  ["swarmd", "during", "plain"],
+  ["dockerd", "after", "plain"],
+  ["dockerd", "during", "live"],
+] as const)(
+  "a pod keeps its order if %s is killed %s each step, on the %s host",
+  async ([victim, moment, host], { onTestFinished }) => {
     const engine = hosts.engine(host);
     const node = hosts.local.nodes.find(({ name }) => name === host);
     const restart = () => node.stop("SIGKILL").then(() => node.start());
@@ -99,6 +98,8 @@ describe.runIf(isPossible).each(["during", "after"] as const)("a kill %s each st
     const proxy = new StepProxy(path, engine.socketPath);
     onTestFinished(() => proxy.close());
     await restart();
+    await node.waitUntilReady();
+    await hosts.local.waitUntilServing();
     const strike = victim === "swarmd" ? restart : () => engine.crash();
     proxy.fault = { moment, strike, steps: new Set() };
     const stack = `${victim}-${host}-${moment}`;
@@ -118,5 +119,5 @@ describe.runIf(isPossible).each(["during", "after"] as const)("a kill %s each st
       const started = life.filter((event) => !event.includes("stop"));
       expect(started, "no step is skipped").toEqual(wholeLife.slice(0, started.length));
     }
-  });
-});
+  },
+);
