@@ -2,8 +2,8 @@
 import { execFileSync } from "node:child_process";
 import { subscribe, unsubscribe } from "node:diagnostics_channel";
 import { closeSync, mkdirSync, openSync, readdirSync, rmSync } from "node:fs";
-import { join } from "node:path";
-import { afterEach, describe, expect, onTestFinished, test } from "vitest";
+import { basename, join } from "node:path";
+import { beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import type { DeepPartial, Task, TaskSpec } from "../../packages/proto/gen/types.ts";
 import { hostFaultsOf, isHostFailure } from "../../packages/spec/src/fitness/index.ts";
 import { joinMembers, listMembers } from "../../packages/spec/src/pods/index.ts";
@@ -22,27 +22,25 @@ import { GoEngine, hasGoEngine } from "../../scripts/lib/hosts/go-engine.ts";
 import { ensureTestImage } from "../../scripts/lib/images/test-image.ts";
 import { anEngineTask } from "../lib/specs/engine-task.ts";
 
-const nodeId = `faults-${process.pid}`;
 const image = "swarmkit-test:latest";
+let nodeId: string;
 let directory: ReturnType<typeof makeTempDir>;
 let engine: GoEngine;
 let manager: FakeDispatcher;
 let stopAgent: () => Promise<void>;
+/** The manager of the node with the hung mount. The tests before the one that reads it fill the two minutes of its timeout. */
+let hungManager: FakeDispatcher;
 
-describe.runIf(hasGoEngine("node faults"))("a node", { timeout: 240_000 }, () => {
-  afterEach(async () => {
-    await stopAgent();
-    await engine.destroy();
-    rmSync(`/dev/shm/swarmkit-${nodeId}`, { recursive: true, force: true });
-  });
+describe.runIf(hasGoEngine("node faults"))("a node", () => {
+  beforeAll(startOnHungMount);
   test("reports a stopped engine before the tasks that it stopped", testStopped);
   test.each(["dockerd", "containerd"])("follows its tasks while %s hangs", testHung);
   test("stops a container whose start was the last response of its engine", testUninspected);
   test("keeps its tasks when an engine with live-restore crashes", testLiveRestore);
   test("is unfit if its runtime is broken, but not if a service is", testRuntime);
+  test("fails the tasks on a hung mount, and runs the others", testHungMount);
   test("runs tasks while its state directory hangs or is read-only", testDisk);
   test("follows its tasks while the engine's disk hangs", testEngineDisk);
-  test("fails the tasks on a hung mount, and runs the others", testHungMount);
 });
 
 async function testStopped(): Promise<void> {
@@ -109,8 +107,9 @@ async function testUninspected(): Promise<void> {
   await open();
   const channel = "http.client.response.finish";
   const hang = (message: unknown): void => {
-    const { request } = message as { request: { path: string } };
-    if (request.path.includes("/start")) process.kill(engine.pid, "SIGSTOP");
+    const { path, socketPath } = (message as { request: Record<string, string> }).request;
+    if (socketPath === engine.socketPath && path.includes("/start"))
+      process.kill(engine.pid, "SIGSTOP");
   };
   subscribe(channel, hang);
   onTestFinished(() => void unsubscribe(channel, hang));
@@ -193,28 +192,35 @@ async function testEngineDisk(): Promise<void> {
   await untilFaults("");
 }
 
-async function testHungMount(): Promise<void> {
-  await open();
+/** Returns the function that removes the node. */
+async function startOnHungMount(): Promise<() => Promise<void>> {
+  directory = makeTempDir();
+  await startNode(false);
+  hungManager = manager;
+  const [close, { remove }] = [toClose(), directory];
   mkdirSync(at("hung"));
   // A FUSE file system whose server never responds.
   const device = openSync("/dev/fuse", "r+");
-  try {
-    const mount = "mount -i -t fuse -o fd=0,rootmode=40000,user_id=0,group_id=0,allow_other hung";
-    const words = `--mount --pid --target ${engine.pid} ${mount} ${at("hung")}`.split(" ");
-    execFileSync("nsenter", words, { stdio: [device] });
-    const mounts = [{ type: "BIND", source: at("hung/data"), target: "/data" }] as const;
-    for (let index = 0; index < 10; index++) assign(`hung${index}`, { container: { mounts } });
-    await manager.reported("hung9", "PREPARING");
-    await withinLimit(
-      run("other", { container: { mounts: [], command: ["sleep", "999"] } }),
-      60_000,
-    );
-    const { err } = await withinLimit(manager.reported("hung0", "FAILED"), 150_000);
-    expect(err).toMatch(/^the container did not start within 120 s/);
-    expect(manager.sessions).toHaveLength(1);
-  } finally {
+  const mount = "mount -i -t fuse -o fd=0,rootmode=40000,user_id=0,group_id=0,allow_other hung";
+  const words = `--mount --pid --target ${engine.pid} ${mount} ${at("hung")}`.split(" ");
+  execFileSync("nsenter", words, { stdio: [device] });
+  const mounts = [{ type: "BIND", source: at("hung/data"), target: "/data" }] as const;
+  for (let index = 0; index < 10; index++) assign(`hung${index}`, { container: { mounts } });
+  await manager.reported("hung9", "PREPARING");
+  assign("other", { container: { mounts: [], command: ["sleep", "999"] } });
+  await withinLimit(manager.reported("other", "RUNNING"), 60_000);
+  return async () => {
     closeSync(device);
-  }
+    await close();
+    remove();
+  };
+}
+
+async function testHungMount(): Promise<void> {
+  const { err } = await withinLimit(hungManager.reported("hung0", "FAILED"), 150_000);
+  expect(err).toMatch(/^the container did not start within 120 s/);
+  expect(hungManager.statuses.get("other")).toMatchObject({ state: "RUNNING", err: "" });
+  expect(hungManager.sessions).toHaveLength(1);
 }
 
 function mountDisk(name: string): void {
@@ -226,15 +232,27 @@ function mountDisk(name: string): void {
 
 async function open(hasLiveRestore = false, hasOwnDisk = false): Promise<void> {
   directory = makeTempDir();
-  onTestFinished(() => directory.remove());
-  mkdirSync(at("state"));
+  onTestFinished(directory.remove);
   if (hasOwnDisk) mountDisk("engine");
+  await startNode(hasLiveRestore, hasOwnDisk ? at("engine") : undefined);
+  onTestFinished(() => toClose()());
+}
+
+/** Returns the function that stops the current node, even after another has been started. */
+function toClose(): () => Promise<void> {
+  const [stop, host, id] = [stopAgent, engine, nodeId];
+  return async () => {
+    await stop();
+    await host.destroy();
+    rmSync(`/dev/shm/swarmkit-${id}`, { recursive: true, force: true });
+  };
+}
+
+async function startNode(hasLiveRestore: boolean, parent?: string): Promise<void> {
+  nodeId = basename(directory.path);
+  mkdirSync(at("state"));
   const files = { "daemon.json": JSON.stringify({ "live-restore": hasLiveRestore }) };
-  engine = new GoEngine({
-    files,
-    parent: hasOwnDisk ? at("engine") : undefined,
-    isRestarted: hasLiveRestore,
-  });
+  engine = new GoEngine({ files, parent, isRestarted: hasLiveRestore });
   manager = new FakeDispatcher(aNode({ id: nodeId }));
   await engine.start();
   await ensureTestImage(engine.socketPath);
