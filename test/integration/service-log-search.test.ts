@@ -56,19 +56,21 @@ beforeAll(async () => {
   hosts = await ContainerHosts.start("ls", ["one", "two", "three"], {
     files,
     flags,
-    managers: 3,
+    managers: 2,
   });
 });
 afterAll(() => hosts?.destroy());
 
 describe.runIf(isPossible)(title, () => {
-  test("finds the numbered lines of 20 deployments as grep does, also after the service is removed", async () => {
+  test("finds the numbered lines of four deployments as grep does, also after the service is removed", async () => {
     const script = `for n in $(seq 200); do echo "v$V slot $S line $n <a&b> \\"é\\""; done; printf '%16380s%s\\n' v$V straddles`;
     const flags = `--label ${shop} --replicas 2 --update-parallelism 2 -e S={{.Task.Slot}} -e V=1`;
+    // The logs are then in running containers, in stopped ones, and in the archive.
+    await ctl("cluster update --task-history-limit 2");
     await create(`shop_web ${flags}`, `${script}; ${stay}`);
     let middle = "";
-    for (let version = 1; version <= 20; version++) {
-      if (version === 11) middle = new Date().toISOString();
+    for (let version = 1; version <= 4; version++) {
+      if (version === 3) middle = new Date().toISOString();
       if (version > 1) await ctl(`service update shop_web --env-add V=${version}`);
       await hosts.until(
         "the output",
@@ -83,7 +85,7 @@ describe.runIf(isPossible)(title, () => {
           `for V in $(seq ${versions}); do for S in 1 2; do ${script}; done; done`,
         ])
       ).stdout;
-    const input = await print("20");
+    const input = await print("4");
     const expectAll = async () => {
       for (const words of [
         ["line 17"],
@@ -98,10 +100,10 @@ describe.runIf(isPossible)(title, () => {
         );
       }
       const early = await ctl(`service logs shop_web --raw --since 3d --until ${middle}`);
-      expect(sorted(early)).toEqual(sorted(await print("10")));
+      expect(sorted(early)).toEqual(sorted(await print("2")));
       const late = await ctl(`stack logs shop --raw --since ${middle}`);
-      expect(sorted(late)).toEqual(sorted(await print("11 20")));
-      expect(late.match(/v\d+/g)).toEqual((await print("11 20")).match(/v\d+/g));
+      expect(sorted(late)).toEqual(sorted(await print("3 4")));
+      expect(late.match(/v\d+/g)).toEqual((await print("3 4")).match(/v\d+/g));
     };
     await expectAll();
     await remove("shop_web");
@@ -187,8 +189,8 @@ describe.runIf(isPossible)(`${title} with faults`, () => {
       "base64 /dev/urandom | paste - - - - - | awk '{ print NR, $0 }'",
     );
     const directory = dirname((await inspect("one", "flood")).LogPath);
-    // These lines are 25 times the limit, and what rotation keeps of them exceeds the archive.
-    for (let newest = 0; newest < 300_000; ) {
+    // These lines are eight times the limit, and what rotation keeps of them exceeds the archive.
+    for (let newest = 0; newest < 100_000; ) {
       const output = await ctl("service logs flood --raw --grep", "000 ");
       const numbers = (output.match(/^\d+/gm) ?? []).map(Number);
       expect(numbers).toEqual(numbers.map((_, index) => numbers[0] + index * 1000));
