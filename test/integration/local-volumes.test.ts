@@ -51,22 +51,17 @@ beforeAll(async () => {
 
 describe.runIf(isPossible)("a service with a local volume", () => {
   test("is created with a warning, and keeps its node in an update", async () => {
-    const flags = ["--name", "db", "--volume", "data:/data", "--constraint", "node.hostname!=one"];
+    const flags = [
+      ...["--name", "db", "--volume", "data:/data", "--constraint", "node.hostname!=one"],
+      ...["--update-monitor", "1s"],
+    ];
     await mustCtl("node", "pause", "three");
     const { stderr } = await ctl("service", "create", ...flags, image, "sh", "-c", counter);
     expect(stderr).toMatch(
       /Warning: service db stores data in local volume data.*--sticky-volumes/,
     );
     await mustCtl("node", "activate", "three");
-    await mustCtl(
-      "service",
-      "update",
-      "db",
-      "--force",
-      "--sticky-volumes",
-      "--update-monitor",
-      "1s",
-    );
+    await mustCtl("service", "update", "db", "--force", "--sticky-volumes");
     expect(await whereRuns()).toBe("two");
     await shell(pathOf("two"), fill);
     original = await shell(pathOf("two"), describeTree);
@@ -123,6 +118,7 @@ describe.runIf(isPossible)("a service with a local volume", () => {
 
 describe.runIf(isPossible)("an archive", () => {
   const file = (name: string) => join(hosts.local.directory, name);
+  const listOnOne = () => shell(join(hosts.engine("one").path, "data", "volumes"), "ls");
 
   test("copies a volume to another node", async () => {
     await mustCtl("volume", "export", "data", "--node", "two", "-o", file("data.tar"));
@@ -142,11 +138,11 @@ describe.runIf(isPossible)("an archive", () => {
     ["is not an archive", "seq 10000 > bad.tar"],
   ])("that %s changes nothing", async (_, make) => {
     await shell(hosts.local.directory, make);
-    const before = await listVolumes();
+    const before = await listOnOne();
     expect((await ctl("volume", "import", "copy", file("bad.tar"), "--replace")).status).toBe(1);
     expect(await shell(pathOf("one", "copy"), describeTree)).toBe(original);
     // If the client finds the error, the node removes its staging volume only after the client has gone.
-    await expect.poll(listVolumes, { timeout: 30_000 }).toBe(before);
+    await expect.poll(listOnOne, { timeout: 30_000 }).toBe(before);
   });
 
   test("cannot write outside its volume", async () => {
@@ -217,7 +213,10 @@ describe.runIf(isPossible)("maintenance", () => {
     await hosts.runOn("three", "mount", "-t", "tmpfs", "-o", "size=1m", "full", data);
     await hosts.runOn("three", "fallocate", "-l", "1MiB", join(data, "filler"));
     await hosts.local.untilOutput(["node", "ls"], /three.*disk/i);
-    await mustCtl("service", "create", "--name", "spread", "--replicas", "3", image);
+    await mustCtl(
+      ..."service create --name spread --replicas 3 --update-monitor 1s".split(" "),
+      image,
+    );
     expect(await mustCtl("service", "ps", "spread", "--format", "{{.Node}}")).not.toContain(
       "three",
     );

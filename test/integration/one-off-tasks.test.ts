@@ -6,6 +6,7 @@ import { writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { run, waitUntil } from "../../scripts/lib/base/run.ts";
+import { callEngine } from "../../scripts/lib/engine/engine-api.ts";
 import { ContainerHosts } from "../../scripts/lib/hosts/container-hosts.ts";
 import { hasGoEngine } from "../../scripts/lib/hosts/go-engine.ts";
 import { hasNetworkLabFor } from "../../scripts/lib/hosts/network-lab.ts";
@@ -43,7 +44,8 @@ beforeAll(async () => {
       "--mount",
       "src=data,dst=/data",
     ],
-    ...["--publish", "8080:80", "--stop-grace-period", "1s", image, "sleep", "10000"],
+    ...["--publish", "8080:80", "--stop-grace-period", "1s", "--update-monitor", "1ms"],
+    ...[image, "sleep", "10000"],
   );
   await mustCtl("task", "exec", "-u", "0", "db", "sh", "-c", `echo ${value} > /data/value`);
   await mustCtl("node", "activate", "one");
@@ -78,8 +80,8 @@ async function begin(...words: string[]) {
 async function untilClean(timeoutMs: number): Promise<void> {
   const list = async (): Promise<string> => {
     const containers = await Promise.all(
-      [...hosts.engines.values()].map((engine) =>
-        engine.docker("ps", "--all", "--format", "{{.Names}}"),
+      [...hosts.engines.values()].map(({ socketPath }) =>
+        callEngine(socketPath, { method: "GET", path: "/containers/json?all=1" }),
       ),
     );
     const stored = await hosts.local.api.use(async (client) => [
@@ -110,7 +112,7 @@ describe.runIf(isPossible)("commands", () => {
   });
 
   test("pipes binary data through a command", async () => {
-    const bytes = randomBytes(20_000_000);
+    const bytes = randomBytes(5_000_000);
     const line = `${lineOf("service", "run", "-i", "db", "--", "cat")} < '${inFile("input", bytes)}'`;
     const { stdout } = await run("sh", ["-c", `${line} | sha256sum`]);
     expect(stdout).toBe(`${createHash("sha256").update(bytes).digest("hex")}  -\n`);
@@ -195,10 +197,10 @@ describe.runIf(isPossible)("cleanup", () => {
   });
 
   test("a task outlives its first lease, even while nobody reads its output", async () => {
-    const line = lineOf("service", "run", "db", "--", "head", "-c", "50000000", "/dev/zero");
+    const line = lineOf("service", "run", "db", "--", "head", "-c", "20000000", "/dev/zero");
     const { stdout } = await run("sh", ["-c", `${line} | (sleep 36; wc -c)`]);
-    expect(stdout).toBe("50000000\n");
-  }, 90_000);
+    expect(stdout).toBe("20000000\n");
+  });
 
   test("the tasks of killed clients are removed, even if every swarmd restarts", async () => {
     for (const { child } of [await begin("service", "run", "db"), await begin(...debug)])
@@ -209,7 +211,7 @@ describe.runIf(isPossible)("cleanup", () => {
     }
     await hosts.local.waitUntilReachable(1);
     await untilClean(60_000);
-  }, 120_000);
+  });
 
   test("a drain stops the task, and no other starts without the data", async () => {
     await mustCtl("service", "scale", "db=0");

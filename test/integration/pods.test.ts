@@ -23,7 +23,10 @@ const container = (script, more = {}) => ({
   ...more,
 });
 const sidecar = (script, more = {}) => container(script, { network_mode: "service:app", ...more });
-const onHost = (host) => ({ placement: { constraints: [`node.hostname==${host}`] } });
+const onHost = (host) => ({
+  placement: { constraints: [`node.hostname==${host}`] },
+  update_config: { monitor: "1ms" },
+});
 const noRestart = { deploy: { ...onHost("one"), restart_policy: { condition: "none" } } };
 const serve = (text) => `mkdir /w; echo ${text} > /w/index.html; httpd -p 80 -h /w; ${stay}`;
 
@@ -151,15 +154,18 @@ describe.runIf(isPossible)("a pod's result", () => {
     const app = container(stay, { ...steps, ...noRestart, secrets: ["a"] });
     const services = { app, side: sidecar(script, { secrets: ["a"] }) };
     await mustDeploy(stack, { services, secrets }, ...(steps.pre_stop ? [] : ["--detach"]));
-    const list = () => ctl(`service ps ${stack}_app -q`);
-    await hosts.until("the task", list, /\w/);
-    const id = (await list()).trim();
+    const { api } = hosts.local;
+    const { id } = await api.until("the task", ({ tasks }) =>
+      tasks.find(({ serviceAnnotations }) => serviceAnnotations.name === `${stack}_app`),
+    );
     if (steps.pre_stop)
       await ctl(`service update ${stack}_app --detach --constraint-add node.id==none`);
-    const why = async () => (await hosts.local.ctl("task", "why", id)).stdout;
-    await hosts.until("the failure", why, /exited \(3\)/);
-    expect(await why()).toContain(`${name}: exited (3) with output: cannot use`);
-    expect(await why()).not.toContain("first-secret-value");
+    await api.until("the failure", ({ tasks }) =>
+      tasks.find((task) => task.id === id && JSON.stringify(task.status).includes("exited (3)")),
+    );
+    const { stdout: why } = await hosts.local.ctl("task", "why", id);
+    expect(why).toContain(`${name}: exited (3) with output: cannot use`);
+    expect(why).not.toContain("first-secret-value");
     await awaitNone(stack, "-qf");
   });
 
