@@ -251,7 +251,8 @@ function toClose(): () => Promise<void> {
 }
 
 async function startNode(hasLiveRestore: boolean, parent?: string): Promise<void> {
-  nodeId = basename(directory.path);
+  // The ID becomes part of an image name.
+  nodeId = basename(directory.path).toLowerCase();
   mkdirSync(at("state"));
   const files = { "daemon.json": JSON.stringify({ "live-restore": hasLiveRestore }) };
   engine = new GoEngine({ files, parent, isRestarted: hasLiveRestore });
