@@ -58,7 +58,7 @@ export const areas: Readonly<Record<string, Area>> = {
   ),
   networks: area(
     `dns-* dockerd-networks engine-* fixed-addresses host-firewall host-networking kernel-checksum
-     name-resolution nat* network-plugins overlay-*
+     name-resolution nat* overlay-*
      own-hostname rented-hosts restarts shop steady-calls`,
     core("allocator endpoints gossip network zone"),
     shell("dns gossip worker/network"),
@@ -89,7 +89,7 @@ export const areas: Readonly<Record<string, Area>> = {
     swarmctl("commands/backup operations/backup"),
   ),
   images: area(
-    "cosign-verdicts image-collection images-docker multi-platform-push pods-mixed pushed-images shop shop-deployer signed-*",
+    "cosign-verdicts image-collection images-docker multi-platform-push pods-mixed pushed-images shop stack-release signed-*",
     core("images"),
     ["packages/swarmd/src/shell/worker/docker/image-"],
     shell("manager/images manager/registry"),

@@ -62,14 +62,12 @@ export const gateTests: readonly string[] = [
   "test/integration/process-executor.test.ts",
 ];
 
-/** These require that no request fails while their clients have real timeouts, so nothing runs beside them. */
+/** These require that no request fails while their clients have real timeouts, so no other swarm runs beside them. */
 export const exclusiveTests: readonly string[] = [
   "test/integration/engine-migration.test.ts",
   "test/integration/engine-overlays.test.ts",
   "test/integration/gateway-readiness.test.ts",
   "test/integration/shop.test.ts",
-  "test/integration/shop-maintenance.test.ts",
-  "test/integration/stack-release.test.ts",
   "test/integration/steady-calls.test.ts",
   "test/integration/up-upgrade.test.ts",
 ];

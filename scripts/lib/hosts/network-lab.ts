@@ -67,19 +67,17 @@ export function hasNetworkLabFor(what: string): boolean {
 
 export class NetworkLab {
   readonly #prefix: string;
-  readonly #firstNumber: number;
   readonly #machines = new Map<string, Machine>();
   readonly #routers = new Map<string, NatRouter>();
 
-  private constructor(prefix: string, firstNumber: number) {
+  private constructor(prefix: string) {
     this.#prefix = prefix;
-    this.#firstNumber = firstNumber;
   }
 
-  /** `tag` distinguishes the labs of one process and has at most three letters. Addresses start at `firstNumber`. */
-  static async create(tag: string, firstNumber = 1): Promise<NetworkLab> {
+  /** `tag` distinguishes the labs of one process and has at most three letters. */
+  static async create(tag: string): Promise<NetworkLab> {
     await removeLeftNamespaces();
-    const lab = new NetworkLab(`sk${process.pid}${tag}`, firstNumber);
+    const lab = new NetworkLab(`sk${process.pid}${tag}`);
     const wire = lab.#wire;
     await ip(`netns add ${wire}`);
     await ip(`-n ${wire} link add br0 type bridge`);
@@ -89,7 +87,7 @@ export class NetworkLab {
 
   /** Adds a machine and returns the address and launcher for a node on it. */
   async add(name: string, router?: NatRouter): Promise<NodePlace> {
-    const number = this.#firstNumber + this.#machines.size;
+    const number = this.#machines.size + 1;
     const namespace = `${this.#prefix}-${number}`;
     const machine: Machine = {
       name,

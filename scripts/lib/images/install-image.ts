@@ -7,8 +7,8 @@ import { dirname, join } from "node:path";
 import { pipeline } from "node:stream/promises";
 import { type ImportOptions, importImage, packImage } from "./test-image.ts";
 
-/** The unpacked layers of the classic image store and of containerd's, relative to an engine's directory. */
-const layers = "{data/overlay2/*/diff,containerd/*.overlayfs/snapshots/*/fs}";
+/** The unpacked layers of the classic image store and of containerd's, relative to the parent of an engine's data root. */
+const layers = "{*/overlay2/*/diff,containerd/*.overlayfs/snapshots/*/fs}";
 
 /**
  * Imports an almost empty image, and extracts the files into its unpacked layer. The engine can run the image, but cannot

@@ -1,15 +1,10 @@
 // Installs this machine's Docker Engine and the built release on a Debian host, both as systemd units.
-import { randomUUID } from "node:crypto";
-import { appendFileSync, copyFileSync, existsSync, mkdirSync, writeFileSync } from "node:fs";
+import { copyFileSync, existsSync, mkdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { packTar } from "../../../packages/swarmctl/src/local/tar.ts";
 import { runOrThrow } from "../../../scripts/lib/base/run.ts";
 import { findProgram } from "../../../scripts/lib/base/search-path.ts";
-import {
-  ensureTestImage,
-  type ImportOptions,
-  importImage,
-} from "../../../scripts/lib/images/test-image.ts";
+import { installImage } from "../../../scripts/lib/images/install-image.ts";
+import { ensureTestImage, type ImportOptions } from "../../../scripts/lib/images/test-image.ts";
 import type { DebianHost } from "./debian-host.ts";
 import { readSmallTree } from "./small-release.ts";
 
@@ -54,25 +49,9 @@ export async function installEngine(host: DebianHost): Promise<void> {
   await ensureTestImage(host.pathOf("/run/docker.sock"));
 }
 
-/**
- * Imports an almost empty image, and extracts the files into its unpacked layer. A real import hashes and copies them
- * several times, which takes ten times as long. The image runs, but cannot be saved or pushed.
- */
 export async function installLargeImage(host: DebianHost, image: ImportOptions): Promise<void> {
-  const { archive, changes = [], entries, name } = image;
-  const mark = randomUUID();
-  await importImage(host.pathOf("/run/docker.sock"), {
-    name,
-    changes,
-    entries: [{ type: "file", path: mark, data: Buffer.of() }],
-  });
-  const file = `/var/tmp/${mark}.tar`;
-  for (const chunk of [...packTar(entries), archive ?? ""])
-    appendFileSync(host.pathOf(file), chunk);
-  const script = `layer=$(find /var/lib/containerd /var/lib/docker -name ${mark} -printf %h -quit)
-    tar --extract --ignore-zeros --numeric-owner --file ${file} --directory "\${layer:?}"
-    rm ${file}`;
-  await host.run("sh", "-ec", script);
+  const engine = { path: host.pathOf("/var/lib"), socketPath: host.pathOf("/run/docker.sock") };
+  await installImage(engine, image);
 }
 
 /** Copies this machine's rsync, with the libraries that the host lacks. */

@@ -1,3 +1,4 @@
+export { addressPoolPolicy, subnetSizePolicy } from "../policies/address-pool-policies.ts";
 export { type AddressPools, addressPoolsOf, hasAddressPools } from "./address-pools.ts";
 export {
   type NetworkProblem,

@@ -1,5 +1,4 @@
 // Settings that are stored as labels, and their validation.
-export { addressPoolPolicy, subnetSizePolicy } from "./address-pool-policies.ts";
 export {
   checkClusterPolicies,
   checkNodePolicies,

@@ -1,7 +1,12 @@
 // Checks the hosts' planned network settings against those of the swarm.
 import type { Node } from "@swarmkit/proto/types";
-import { addressPoolsOf, encryptsNetworks, hasAddressPools } from "@swarmkit/spec/overlay";
-import { addressPoolPolicy, subnetSizePolicy } from "@swarmkit/spec/policies";
+import {
+  addressPoolPolicy,
+  addressPoolsOf,
+  encryptsNetworks,
+  hasAddressPools,
+  subnetSizePolicy,
+} from "@swarmkit/spec/overlay";
 import type { CommandContext } from "../../cli/command/context.ts";
 import { explainPublicPaths, type NamedPath } from "../../format/explain-public-paths.ts";
 import { toPrintable } from "../../format/printable.ts";

@@ -1,6 +1,7 @@
 import { getCodec } from "@swarmkit/proto";
 import { parseSubnet } from "@swarmkit/spec";
-import { addressPoolPolicy, subnetSizePolicy, withPolicy } from "@swarmkit/spec/policies";
+import { addressPoolPolicy, subnetSizePolicy } from "@swarmkit/spec/overlay";
+import { withPolicy } from "@swarmkit/spec/policies";
 import { describe, expect, test } from "vitest";
 import { aCluster, aNode } from "../../testing/builders.ts";
 import { ComponentHarness } from "../../testing/component-harness.ts";

@@ -1,6 +1,11 @@
 // The flags that set a new swarm's address pools, as those of `docker swarm init` do.
-import { type AddressPools, addressPoolsOf } from "@swarmkit/spec/overlay";
-import { addressPoolPolicy, type Policy, subnetSizePolicy } from "@swarmkit/spec/policies";
+import {
+  type AddressPools,
+  addressPoolPolicy,
+  addressPoolsOf,
+  subnetSizePolicy,
+} from "@swarmkit/spec/overlay";
+import type { Policy } from "@swarmkit/spec/policies";
 import type { Command } from "commander";
 import { invalid } from "./flag-sources.ts";
 
