@@ -46,7 +46,10 @@ describe.skipIf(!isPossible)("two hosts with the Debian package", () => {
     const token = (await ssh("first", "swarmctl cluster join-token --quiet worker")).trim();
     const manager = `${hosts.host("first").address}:4242`;
     await startNode("second", [`join-addr = ${manager}`, `join-token = ${token}`]);
-    await ssh("first", "swarmctl service create --name web --replicas 4 --replicas-max-per-node 2 none sleep infinity");
+    await ssh(
+      "first",
+      "swarmctl service create --name web --replicas 4 --replicas-max-per-node 2 none sleep infinity",
+    );
     expect(await ssh("first", "swarmctl service ls")).toMatch(/web +none +4\/4/);
     expect((await listTasks("second")).split("\n")).toHaveLength(3);
   });

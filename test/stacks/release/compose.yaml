@@ -10,7 +10,17 @@ services:
   web:
     <<: *app
     command:
-      [gunicorn, --preload, --bind, ":8000", --bind, ":900${VERSION}", --workers, "2", "app:application"]
+      [
+        gunicorn,
+        --preload,
+        --bind,
+        ":8000",
+        --bind,
+        ":900${VERSION}",
+        --workers,
+        "2",
+        "app:application",
+      ]
     environment: { MIGRATION: "${MIGRATION:-passes}" }
     x-pre_deploy: { command: [python3, app.py, migrate] }
     ports: ["8000:900${VERSION}", "810${VERSION}:900${VERSION}"]

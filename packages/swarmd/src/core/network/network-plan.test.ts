@@ -25,6 +25,7 @@ test("a network has a namespace, a tunnel, and routes to all remote endpoints", 
   const [plan] = planNetworks(aMapOf({ networks, endpoints, services: [aCarriedService()] }), "n1");
   expect(plan).toEqual({
     id: "x1",
+    peers: [{ address: "10.0.1.3", host: "192.0.2.2", iface: "vx4097", mac: "02:42:0a:00:01:03" }],
     hostAddress: "",
     name: "back",
     unroutedAddresses: [],

@@ -81,6 +81,11 @@ test("a network stays ready if an update fails, and the retry applies the update
   expect(await failOnce({ ...nothing, plans }, "nft *10.0.1.6")).toMatchObject({ ready: ["back"] });
 });
 
+test("sender rules that could not be updated are reported and retried", async () => {
+  const failed = await failOnce({ ...nothing, plans: aPlan("back") }, "nft *swarmkit-senders");
+  expect(failed).toMatchObject({ ready: ["back"], problems: [expect.stringContaining("refused")] });
+});
+
 test("a network that keeps failing is reported, and does not block the others", async () => {
   host.behave({ "ip -netns */broken ": refuse });
   await host.reconcile({ ...nothing, plans: [...aPlan("broken"), ...aPlan("back")] });

@@ -73,7 +73,8 @@ async function start(): Promise<void> {
 }
 
 async function reconcile(next: WantedNetworks | undefined): Promise<Round> {
-  wanted = next ?? wanted;
+  // A peer would be sent challenges, through a real socket.
+  if (next) wanted = { ...next, plans: next.plans.map((plan) => ({ ...plan, peers: [] })) };
   isDone = false;
   if (next === undefined && retries.size === 0) throw new Error("no retry is scheduled");
   const round = next === undefined ? kernel.nextRound() : kernel.catchUp();
