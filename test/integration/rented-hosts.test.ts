@@ -1,4 +1,4 @@
-// Hosts as providers rent them: on a public network with strangers, with several addresses, and hardened with
+// Tests rented hosts: on a public network with untrusted hosts, with several addresses, and hardened with
 // userns-remap. The swarm starts on the previous release. The tests run in order.
 import { chmodSync } from "node:fs";
 import { beforeAll, describe, expect, test } from "vitest";
