@@ -7,18 +7,19 @@ import { makeTempDir } from "../../manager/raft/testing/temp-dir.ts";
 import { checkProcess, findProcess, readProcessFile } from "../executor/host-process.ts";
 import { probeEngine } from "./engine-probe.ts";
 
+// Using up the descriptors would race with the module loader, which closes its files in the background.
 test("a lack of file descriptors is no verdict", () => {
   const script = `
-    import { openSync } from "node:fs";
+    import { execFileSync } from "node:child_process";
     import { checkProcess, findProcess } from "../executor/host-process.ts";
     import { probeEngine } from "./engine-probe.ts";
     import { locateOldest } from "./locate-process.ts";
     const [own, { stdout }] = [findProcess(process.pid), process];
-    try { for (;;) openSync("/dev/null"); } catch {}
+    execFileSync("prlimit", ["--nofile=0", "--pid=" + process.pid], { stdio: "ignore" });
     const probe = await probeEngine("/nonexistent").catch((error) => error.code);
     stdout.write([checkProcess(own), typeof locateOldest("c".repeat(64)), probe].join());`;
-  const words = ["--nofile=64", process.execPath, "--input-type=module", "-e", script];
-  const output = execFileSync("prlimit", words, { cwd: import.meta.dirname, encoding: "utf8" });
+  const options = { cwd: import.meta.dirname, encoding: "utf8" };
+  const output = execFileSync(process.execPath, ["--input-type=module", "-e", script], options);
   expect(output).toBe("unknown,undefined,EMFILE");
 });
 
