@@ -85,8 +85,11 @@ async function cycle(stack, host, proxy) {
 
 test.runIf(isPossible).for([
   ["swarmd", "during", "plain"],
+  ["swarmd", "after", "plain"],
+  ["dockerd", "during", "plain"],
   ["dockerd", "after", "plain"],
   ["dockerd", "during", "live"],
+  ["dockerd", "after", "live"],
 ] as const)(
   "a pod keeps its order if %s is killed %s each step, on the %s host",
   async ([victim, moment, host], { onTestFinished }) => {
