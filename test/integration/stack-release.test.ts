@@ -146,7 +146,7 @@ describe.runIf(isPossible)("an administrator and a deployer", () => {
     setRelease("6");
     await lab.runStep(`SHOP_HOST=${host} swarmctl stack deploy ${files} shop`);
     const built = await findImage("shop_web");
-    await must("ci", "service update shop_web --image shop-web --detach");
+    await must("ci", "service update shop_web --image shop-web --force --detach");
     expect(await findImage("shop_web")).toBe(built);
     await untilRelease("6");
     const latest = await pushRelease("ci", "7");
