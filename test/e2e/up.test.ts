@@ -307,7 +307,7 @@ async function resumeCreation(): Promise<void> {
   expect(stderr).not.toMatch(/cannot/);
   expect(status).toBe(0);
   expect(stdout.match(/manager.*READY /gm)).toHaveLength(3);
-  expect((await readFiles()).join("")).not.toContain("SWMTKN");
+  expect((await readFiles()).join("")).not.toMatch(/SWMTKN|default-addr-pool/);
   expect(await readLabels()).toContainEqual({ rack: "4", zone: "b" });
   expect(await sh("host-1", "swarmctl network inspect ingress")).toMatch(/\b172\.20\.\d+\.0\/24/);
   const plan = await operator.run([...words, "--dry-run"], inventory);

@@ -26,3 +26,16 @@ export function hasAddressPools(current: AddressPools, wanted: AddressPools): bo
   const hasPools = pools.length === 0 || format(pools) === format(current.defaultAddressPool);
   return hasPools && [0, current.subnetSize].includes(subnetSize);
 }
+
+/** A pool that is smaller than one subnet would stop the allocator of a Docker leader. */
+export function findPoolFault({
+  defaultAddressPool: pools,
+  subnetSize,
+}: AddressPools): { readonly why: string; readonly remedy: string } | undefined {
+  const small = pools.find((pool) => Number(pool.split("/")[1]) > subnetSize);
+  if (small === undefined) return undefined;
+  return {
+    why: `the address pool ${small} has no room for a /${subnetSize} subnet`,
+    remedy: "use a larger --default-addr-pool, or a higher --default-addr-pool-mask-length",
+  };
+}

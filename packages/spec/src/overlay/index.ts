@@ -1,5 +1,10 @@
 export { addressPoolPolicy, subnetSizePolicy } from "../policies/address-pool-policies.ts";
-export { type AddressPools, addressPoolsOf, hasAddressPools } from "./address-pools.ts";
+export {
+  type AddressPools,
+  addressPoolsOf,
+  findPoolFault,
+  hasAddressPools,
+} from "./address-pools.ts";
 export {
   type NetworkProblem,
   type NetworkProblems,

@@ -1,5 +1,6 @@
 // Tests what `up` says about the hosts' data path and the swarm's address pools.
 import { expect, test } from "vitest";
+import { splitLines, withoutJoinLines } from "../hosts/up/settings-file.ts";
 import { FakeSwarmHosts } from "../testing/fake-swarm-hosts.ts";
 import { runSwarmctl } from "../testing/run-swarmctl.ts";
 
@@ -46,7 +47,36 @@ test("an address pool for an existing swarm is refused, unless the swarm already
   expect([refused.exitCode, swarm.restarts]).toEqual([1, []]);
   expect(refused.stderr).toContain("swarmctl cluster update --default-addr-pool");
   swarm.clusterLabels = { "swarmkit.ts.default-addr-pool": "172.20.0.0/16" };
-  expect(await up(line, swarm)).toMatchObject({ exitCode: 0 });
+  expect([(await up(line, swarm)).exitCode, swarm.restarts]).toEqual([0, []]);
+});
+
+function aFreshSwarm(): FakeSwarmHosts {
+  const swarm = new FakeSwarmHosts(3, 0);
+  const flags = "listen-remote-api\ndefault-addr-pool\ndefault-addr-pool-mask-length";
+  for (const member of swarm.members)
+    member.facts = {
+      "up-flag": flags,
+      certificate: "",
+      identity: "no",
+      unit: "ActiveState=inactive",
+    };
+  return swarm;
+}
+
+test("only the first manager gets the address pool, as a setting that is removed again", async () => {
+  const swarm = aFreshSwarm();
+  const { exitCode, stderr } = await up("m1 m2 m3 --default-addr-pool 172.20.0.0/16", swarm);
+  expect(exitCode, stderr).toBe(0);
+  const files = swarm.members.map(({ settings }) => settings);
+  expect(files.map((text) => text.includes("172.20.0.0/16"))).toEqual([true, false, false]);
+  expect(withoutJoinLines(splitLines(files[0]))).toEqual(["listen-remote-api = 10.0.0.1:4242"]);
+});
+
+test("a pool that is smaller than a subnet is refused before any change", async () => {
+  const swarm = aFreshSwarm();
+  const { exitCode, stderr } = await up("m1 m2 m3 --default-addr-pool 172.20.0.0/25", swarm);
+  expect([exitCode, swarm.restarts]).toEqual([1, []]);
+  expect(stderr).toContain("no room for a /24 subnet");
 });
 
 test.each(["10.0.0.0", "10.0.0.0/30", "0.0.0.0/0", "fd00::/48", "010.0.0.0/8"])(

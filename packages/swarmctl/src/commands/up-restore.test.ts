@@ -63,6 +63,14 @@ describe("up --restore", () => {
     expect([exitCode, hostsThatRan("backup recover")]).toEqual([0, ["m1"]]);
   });
 
+  test("keeps the restored swarm's address pools, and says so", async () => {
+    const facts = { ...fresh, "up-flag": `${current["up-flag"]}\ndefault-addr-pool` };
+    const flags = "--restore kit --default-addr-pool 172.20.0.0/16";
+    const { exitCode, stderr, swarm } = await up([facts], { flags });
+    expect([exitCode, stderr]).toEqual([0, expect.stringContaining("pool has no effect")]);
+    expect(swarm.members[0].settings).not.toContain("default-addr-pool");
+  });
+
   test("shows its plan in a dry run, and changes nothing", async () => {
     const facts = [1, 2, 3, 4].map(() => ({ ...fresh, ...lacksRestic }));
     const { hostsThatRan, stdout } = await up(facts, { flags: "--restore kit --dry-run" });

@@ -10,6 +10,7 @@ import { describeTarget } from "../client/ssh/target.ts";
 import { checkResults } from "../hosts/execute/check-results.ts";
 import { HostRunner } from "../hosts/execute/host-runner.ts";
 import { type InventoryFlag, inventoryFlag, loadHosts } from "../hosts/execute/load-hosts.ts";
+import { checkRestoredNetworks } from "../hosts/execute/network-checks.ts";
 import { type PreparedUp, prepareUp } from "../hosts/execute/prepare-up.ts";
 import { Progress } from "../hosts/execute/progress.ts";
 import { loadKit, recoverSwarm } from "../hosts/execute/recover-swarm.ts";
@@ -151,7 +152,10 @@ async function carryOut(
     });
   }
   if (followUp !== undefined) context.tell(`Warning: ${followUp}\n`);
-  if (plan.kit !== undefined) await recoverSwarm(context, plan);
+  if (plan.kit !== undefined) {
+    await checkRestoredNetworks(context, prepared);
+    await recoverSwarm(context, plan);
+  }
   const seconds = Math.round((context.now() - context.nowMs) / 1000);
   const count = plan.hosts.length === 1 ? "1 host" : `${plan.hosts.length} hosts`;
   context.tell(`${count} ready in ${seconds} s. Next step: ${suggestCommand(prepared)}\n`);

@@ -102,8 +102,10 @@ export class FakeSwarmHosts {
     if (step.script.endsWith(surveyScript)) return succeed(tellSurvey(member));
     if (step === statusStep) return succeed(tellStatus(member));
     if (step === nodesStep) return this.#listNodes(member);
-    if (step === clusterStep)
-      return succeed(JSON.stringify({ spec: { annotations: { labels: this.clusterLabels } } }));
+    if (step === clusterStep) {
+      const spec = { annotations: { labels: this.clusterLabels } };
+      return succeed(JSON.stringify({ spec, defaultAddressPool: [], subnetSize: 0 }));
+    }
     if (step === gatewayStep && this.gatewayLabels !== undefined) {
       const annotations = { name: gatewayName, labels: this.gatewayLabels };
       return succeed(JSON.stringify({ spec: { annotations } }));

@@ -1,9 +1,11 @@
 // Checks the hosts' planned network settings against those of the swarm.
 import type { Node } from "@swarmkit/proto/types";
 import {
+  type AddressPools,
   addressPoolPolicy,
   addressPoolsOf,
   encryptsNetworks,
+  findPoolFault,
   hasAddressPools,
   subnetSizePolicy,
 } from "@swarmkit/spec/overlay";
@@ -11,6 +13,7 @@ import type { CommandContext } from "../../cli/command/context.ts";
 import { explainPublicPaths, type NamedPath } from "../../format/explain-public-paths.ts";
 import { toPrintable } from "../../format/printable.ts";
 import { findHostPublicPath } from "../facts/public-path.ts";
+import type { Settings } from "../up/desired-host.ts";
 import type { HostPlan, UpPlan } from "../up/plan.ts";
 import type { Obstacle } from "../up/preflight.ts";
 import { readSettings } from "../up/settings-file.ts";
@@ -24,14 +27,13 @@ export interface NetworkPlan {
   readonly swarm: SwarmAccess;
 }
 
-const poolSettings = [addressPoolPolicy.name, subnetSizePolicy.name];
 const ignoredPool = {
   what: "the address pool has no effect",
   why: "that setting applies only when a swarm is initialized",
   remedy: "omit it, and run 'swarmctl cluster update --default-addr-pool RANGE' to change the pool",
 };
 
-/** Warns of a public data path without encryption, and of address pools that have no effect. Restarts no node for those. */
+/** Warns of a public data path without encryption, and refuses address pools that would have no effect. */
 export async function checkNetworks(
   context: CommandContext,
   { nodes, plan, swarm }: NetworkPlan,
@@ -40,21 +42,30 @@ export async function checkNetworks(
   // A single node sends no overlay traffic.
   const isAlone = Math.max(plan.hosts.length, nodes.length + joining.length) < 2;
   const warning = explainPublicPaths(isAlone ? [] : plan.hosts.flatMap(findPublicPaths));
-  const pooled = plan.hosts.filter(({ settings }) =>
-    poolSettings.some((name) => readSettings(settings.added).has(name)),
-  );
-  if (warning === undefined && pooled.length === 0) return [];
-  const cluster = nodes.length === 0 ? undefined : await orWarn(context, swarm.loadCluster());
+  if (warning === undefined && plan.pools.size === 0) return [];
+  const exists = nodes.length > 0 || plan.kit !== undefined;
+  const cluster = exists ? await orWarn(context, swarm.loadCluster()) : undefined;
   if (warning !== undefined && !encryptsNetworks(cluster?.spec))
     context.tell(`Warning: ${toPrintable(`${warning.why}; ${warning.remedy}`)}\n`);
-  if (cluster === undefined) return [];
-  const ignored = pooled.filter((host) => !hasAddressPools(addressPoolsOf(cluster), toPools(host)));
-  const members = ignored.filter((host) => !joining.includes(host));
-  const { what, why, remedy } = ignoredPool;
-  // A new host may have the setting from the inventory with which the swarm was created.
-  if (ignored.length > 0 && members.length === 0)
+  const wanted = toPools(plan.pools);
+  const host = plan.hosts[0]?.host.wanted.name ?? swarm.name;
+  if (cluster === undefined) {
+    const fault = findPoolFault(addressPoolsOf(wanted));
+    return fault ? [{ host, what: "cannot initialize the swarm", ...fault }] : [];
+  }
+  // An inventory may still have the pools with which the swarm was created.
+  const known = [addressPoolsOf(cluster), cluster];
+  if (known.some((pools) => hasAddressPools(pools, wanted))) return [];
+  return [{ host, ...ignoredPool }];
+}
+
+/** The swarm's settings are unknown until it is restored, and no network setting should delay that. */
+export async function checkRestoredNetworks(
+  context: CommandContext,
+  { plan, swarm }: Omit<NetworkPlan, "nodes">,
+): Promise<void> {
+  for (const { what, why, remedy } of await checkNetworks(context, { nodes: [], plan, swarm }))
     context.tell(`Warning: ${what}: ${why}; ${remedy}\n`);
-  return members.map(({ host }) => ({ host: host.wanted.name, ...ignoredPool }));
 }
 
 function findPublicPaths({ host, settings }: HostPlan): readonly NamedPath[] {
@@ -67,11 +78,10 @@ function findPublicPaths({ host, settings }: HostPlan): readonly NamedPath[] {
   return path === undefined ? [] : [{ ...path, name: host.wanted.name }];
 }
 
-function toPools({ settings }: HostPlan): ReturnType<typeof addressPoolsOf> {
-  const all = readSettings(settings.lines);
-  const pools = addressPoolPolicy.type.parse(all.get(addressPoolPolicy.name)?.join(",") ?? "");
+function toPools(settings: Settings): AddressPools {
+  const pools = addressPoolPolicy.type.parse(settings.get(addressPoolPolicy.name)?.join(",") ?? "");
   return {
     defaultAddressPool: pools.ok ? pools.value : [],
-    subnetSize: Number(all.get(subnetSizePolicy.name)?.at(-1) ?? 0),
+    subnetSize: Number(settings.get(subnetSizePolicy.name)?.at(-1) ?? 0),
   };
 }

@@ -95,7 +95,7 @@ export async function prepareUp(
   const swarm = found.context?.manager ?? toAccess(runner, plan);
   const unsafe = await checkDowngrade(context, { releases, swarm });
   const busy = await findBusyExecutors(swarm, plan);
-  const ignored = await checkNetworks(context, { nodes, plan, swarm });
+  const ignored = plan.kit ? [] : await checkNetworks(context, { nodes, plan, swarm });
   progress.close();
   refuse(context, wanted, [...unsafe, ...busy, ...ignored]);
   const packages = await loadPackages(context, releases).finally(() => checkInterruption(context));

@@ -29,7 +29,7 @@ export interface SwarmAccess {
   readonly name: string;
   loadNodes(): Promise<readonly Node[]>;
   loadTasks(nodeIds: readonly string[]): Promise<readonly Task[]>;
-  loadCluster(): Promise<Pick<Cluster, "spec"> | undefined>;
+  loadCluster(): Promise<Cluster | undefined>;
   loadGateway(): Promise<Service | undefined>;
   loadToken(role: Role): Promise<string>;
   changeNodes(changes: readonly NodeChange[]): Promise<void>;
@@ -76,7 +76,7 @@ export class ManagerHosts implements SwarmAccess {
     return readTasks(await this.#runner.run(this.#current, "list tasks", tasksStep(nodeIds)));
   }
 
-  async loadCluster(): Promise<Pick<Cluster, "spec"> | undefined> {
+  async loadCluster(): Promise<Cluster | undefined> {
     await this.loadNodes();
     return readObjects<Cluster>(await this.#runner.run(this.#current, "check", clusterStep))[0];
   }

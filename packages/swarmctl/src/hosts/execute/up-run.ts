@@ -13,6 +13,7 @@ import { resticStep } from "../up/restic-step.ts";
 import { checkReleaseStep } from "../up/restore.ts";
 import {
   formatJoinSettings,
+  formatPoolSettings,
   formatSettings,
   readSettings,
   restoreLine,
@@ -184,8 +185,9 @@ export class UpRun {
   async #addHosts(): Promise<void> {
     const { plan, swarm } = this.#options;
     const initializers = plan.hosts.filter(({ membership }) => membership === "init");
+    const pools = plan.kit === undefined ? formatPoolSettings(plan.pools) : "";
     await this.#restarts.inGroups([initializers], (host) =>
-      this.#start(host, { level: "manager", settles: true }),
+      this.#start(host, { level: "manager", settles: true }, pools),
     );
     const joining = plan.hosts.filter(({ membership }) => membership === "join");
     if (joining.length === 0) return;

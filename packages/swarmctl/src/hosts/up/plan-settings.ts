@@ -3,6 +3,7 @@ import type { Settings } from "./desired-host.ts";
 import {
   editSettings,
   joinNames,
+  poolPrefix,
   readListenHost,
   readSettings,
   type SettingsEdit,
@@ -17,7 +18,17 @@ export function planSettings(host: SurveyedHost): SettingsEdit {
   if (needsListenAddress(host)) own.set("listen-remote-api", [toJoinAddress(address)]);
   // Existing join settings would conflict with those that `up` adds.
   if (facts.certificate === undefined) for (const name of joinNames) own.set(name, []);
-  return editSettings(settings, new Map([...own, ...wanted.settings]));
+  const lasting = [...wanted.settings].filter((setting) => !setsPool(setting));
+  return editSettings(settings, new Map([...own, ...lasting]));
+}
+
+/** The address pools belong to the swarm, whichever host the inventory gives them to. */
+export function findPoolSettings(hosts: readonly SurveyedHost[]): Settings {
+  return new Map(hosts.flatMap(({ wanted }) => [...wanted.settings].filter(setsPool)));
+}
+
+function setsPool([name, values]: readonly [string, readonly string[]]): boolean {
+  return name.startsWith(poolPrefix) && values.length > 0;
 }
 
 /** An address in the file is kept, unless the inventory sets another or the host no longer has it. */

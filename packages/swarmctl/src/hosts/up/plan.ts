@@ -1,8 +1,8 @@
 // Compares the actual and desired state of the hosts, and plans only the steps needed to reconcile them.
 import type { Node } from "@swarmkit/proto/types";
 import { chooseManagers } from "./choose-managers.ts";
-import type { Role } from "./desired-host.ts";
-import { planSettings } from "./plan-settings.ts";
+import type { Role, Settings } from "./desired-host.ts";
+import { findPoolSettings, planSettings } from "./plan-settings.ts";
 import { findSwarmId } from "./preflight.ts";
 import type { RecoveryKit } from "./restore.ts";
 import type { SettingsEdit } from "./settings-file.ts";
@@ -34,6 +34,8 @@ export interface UpPlan {
   /** The context's manager, if the hosts are being added to its swarm. */
   readonly contextManager: string | undefined;
   readonly hosts: readonly HostPlan[];
+  /** The settings for the address pools of a new swarm. */
+  readonly pools: Settings;
   /** Set if the swarm is being recovered. */
   readonly kit?: RecoveryKit | undefined;
 }
@@ -79,6 +81,7 @@ export function planUp({ hosts, nodes, managerCount, context, kit }: PlanInput):
   return {
     swarmId,
     contextManager: context?.manager.name,
+    pools: findPoolSettings(hosts),
     kit,
     hosts: hosts.map((host) => {
       const { name } = host.wanted;

@@ -14,6 +14,8 @@ export const joinComment = "# 'swarmctl up' removes the join settings when this 
 export const restoreLine: string = `restore = ${kitFile}`;
 
 export const joinNames: readonly string[] = ["join-addr", "join-token", "ca-hash"];
+/** These apply only when a swarm is initialized, so they are written and removed like the join settings. */
+export const poolPrefix = "default-addr-pool";
 export const settingNames: readonly string[] = swarmdSettings.map(({ name }) => name);
 
 /** Formats `host:port`, with an IPv6 address in brackets. */
@@ -50,7 +52,9 @@ export function readListenHost(lines: readonly string[] | undefined): string | u
 export function withoutJoinLines(lines: readonly string[]): readonly string[] {
   const isFormer = lines.includes(formerHeadline) && readSettings(lines).has("join-token");
   if (!isFormer && !lines.includes(joinComment)) return lines.filter((it) => it !== restoreLine);
-  return lines.filter((line) => line !== joinComment && !line.startsWith("join-"));
+  return lines.filter(
+    (line) => ![joinComment, "join-", poolPrefix].some((it) => line.startsWith(it)),
+  );
 }
 
 export interface SettingsEdit {
@@ -110,6 +114,11 @@ export function formatJoinSettings({ addresses, token }: JoinSettings): string {
     `join-addr = ${addresses.join(",")}`,
     `join-token = ${token}`,
   ]);
+}
+
+/** Takes the place of the join settings on the host that initializes a swarm. */
+export function formatPoolSettings(pools: Settings): string {
+  return pools.size === 0 ? "" : formatSettings(editSettings([joinComment], pools).lines);
 }
 
 /** Parses NAME=VALUE items. A boolean setting can be given by its name alone. */

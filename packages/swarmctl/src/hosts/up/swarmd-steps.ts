@@ -12,7 +12,7 @@ import {
   settingsFile,
   takeLockScript,
 } from "./host-files.ts";
-import { joinComment, restoreLine } from "./settings-file.ts";
+import { joinComment, poolPrefix, restoreLine } from "./settings-file.ts";
 import { beginScript, type Step } from "./steps.ts";
 
 /** How long swarmd must keep running before its start counts as successful. */
@@ -170,7 +170,7 @@ export interface StartOptions {
  * has read the file.
  */
 const removeJoinSettingsScript = `modified=$(stat -L -c %Y ${settingsFile})
-sed -i -e '/^join-/d' -e ${formatShellLine([`/^${joinComment}$/d`])} -e '\\|^${restoreLine}$|d' ${settingsFile}
+sed -i -e '/^join-/d' -e '/^${poolPrefix}/d' -e ${formatShellLine([`/^${joinComment}$/d`])} -e '\\|^${restoreLine}$|d' ${settingsFile}
 rm -f ${kitFile}
 touch -d "@$modified" ${settingsFile}
 `;

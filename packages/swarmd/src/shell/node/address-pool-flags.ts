@@ -3,6 +3,7 @@ import {
   type AddressPools,
   addressPoolPolicy,
   addressPoolsOf,
+  findPoolFault,
   subnetSizePolicy,
 } from "@swarmkit/spec/overlay";
 import type { Policy } from "@swarmkit/spec/policies";
@@ -30,10 +31,13 @@ export function defineAddressPoolFlags(command: Command): void {
 }
 
 export function readAddressPoolFlags(raw: RawAddressPoolFlags): AddressPools {
-  return {
+  const pools = {
     defaultAddressPool: parse(addressPoolPolicy, raw.defaultAddrPool.join(",")),
     subnetSize: parse(subnetSizePolicy, raw.defaultAddrPoolMaskLength),
   };
+  const fault = findPoolFault(addressPoolsOf(pools));
+  if (fault !== undefined) throw invalid(`${fault.why}; ${fault.remedy}`);
+  return pools;
 }
 
 function parse<T>(policy: Policy<T>, text: string): T {

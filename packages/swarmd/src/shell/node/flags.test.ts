@@ -196,6 +196,10 @@ describe("invalid flags", () => {
 
 test.each([
   [
+    ["--default-addr-pool", "10.200.0.0/25"],
+    "flag-invalid: the address pool 10.200.0.0/25 has no room for a /24 subnet; use a larger --default-addr-pool, or a higher --default-addr-pool-mask-length",
+  ],
+  [
     ["--state-dri", "/x"],
     "flag-invalid: unknown option '--state-dri' (Did you mean --state-dir?); see swarmd --help",
   ],
