@@ -36,7 +36,7 @@ export interface SenderFilterOptions {
 export class SenderFilter {
   readonly #options: SenderFilterOptions;
   readonly #schedule = new ChallengeSchedule();
-  readonly #sockets = new Map<boolean, Socket>();
+  readonly #sockets = new Map<string, Socket>();
   #challenges: ReadonlyMap<string, Challenge> = new Map();
   #plans: readonly NetworkPlan[] = [];
   /** The last applied rules, without their secret. */
@@ -136,18 +136,21 @@ export class SenderFilter {
       if (challenge === undefined) continue;
       const { peer, tunnel } = challenge;
       const packet = encodeChallenge(challenge, this.#secret);
-      sendDatagram(this.#socketFor(isIpv6(peer.host)), packet, tunnel.port, peer.host);
+      sendDatagram(this.#socketFor(tunnel.source), packet, tunnel.port, peer.host);
     }
     const at = this.#schedule.nextDeadline(now);
     if (at !== undefined) this.#cancelChallenges = clock.setTimer(at, () => this.#challenge());
   }
 
-  #socketFor(isVersion6: boolean): Socket {
-    const socket =
-      this.#sockets.get(isVersion6) ??
-      createSocket(isVersion6 ? "udp6" : "udp4").on("error", () => undefined);
-    this.#sockets.set(isVersion6, socket);
-    return socket;
+  /** A challenge must pass the firewalls that the tunnel's own packets pass, so it has their source address. */
+  #socketFor(address: string): Socket {
+    const known = this.#sockets.get(address);
+    if (known !== undefined) return known;
+    const socket = createSocket(isIpv6(address) ? "udp6" : "udp4");
+    this.#sockets.set(address, socket);
+    // The host may not have the address yet. The next challenge tries again.
+    socket.on("error", () => this.#sockets.delete(address) && socket.close());
+    return socket.bind({ address });
   }
 }
 
