@@ -131,8 +131,16 @@ export async function endingFiles<T>(
 /** Returns the IDs of a node's tasks that have files. */
 export function listTasksWithFiles(nodeId: string): readonly string[] {
   if (!isFileName(nodeId)) return [];
+  // An earlier release removes only the link to a sheltered directory.
+  const sheltered = (process.getuid?.() === 0 ? listDirectory(shelterDirectory) : [])
+    .filter((name) => name.startsWith(`${nodeId}.`))
+    .map((name) => name.slice(nodeId.length + 1));
+  return [...new Set([...listDirectory(nodeDirectory(nodeId)), ...sheltered])];
+}
+
+function listDirectory(path: string): readonly string[] {
   try {
-    return readdirSync(nodeDirectory(nodeId));
+    return readdirSync(path);
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === "ENOENT") return [];
     throw error;
