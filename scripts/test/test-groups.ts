@@ -68,6 +68,7 @@ export const exclusiveTests: readonly string[] = [
   "test/integration/engine-overlays.test.ts",
   "test/integration/gateway-readiness.test.ts",
   "test/integration/shop.test.ts",
+  "test/integration/stack-release.test.ts",
   "test/integration/steady-calls.test.ts",
   "test/integration/up-upgrade.test.ts",
 ];

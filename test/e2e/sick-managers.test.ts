@@ -23,8 +23,8 @@ const leaderFaultMs = 38_000;
 /** Longer than a leader waits for a node's heartbeat, after the 5 s for which a hung follower still forwards them. */
 const faultMs = 25_000;
 
-const hasDisks = hasLoopDisksFor("managers with a failing disk");
-const hasLab = hasNetworkLabFor("a manager that is cut off from the leader");
+const hasDisks = hasLoopDisksFor("sick and suspended managers");
+const hasLab = hasNetworkLabFor("sick and suspended managers");
 
 let world: ManagersWorld;
 

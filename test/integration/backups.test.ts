@@ -153,6 +153,7 @@ describe.runIf(isPossible)("PostgreSQL", () => {
 
   test.each([
     ["command", "debian"],
+    ["command", "conda-forge"],
     ["pause", "conda-forge"],
   ] as const)("is restored from the %s method, with the restic of %s", async (method, build) => {
     await lab.useRestic(build);
@@ -169,7 +170,7 @@ describe.runIf(isPossible)("PostgreSQL", () => {
   test("keeps the data that each restore has replaced", async () => {
     const names = (await lab.hosts.engine("left").docker("volume", "ls", "-q")).trim().split("\n");
     const kept = names.filter((name) => name.startsWith("data.replaced-"));
-    expect(kept).toHaveLength(2);
+    expect(kept).toHaveLength(3);
     const pathOf = (name: string) =>
       join(lab.hosts.engine("left").path, "data/volumes", name, "_data");
     for (const name of kept)
@@ -180,7 +181,7 @@ describe.runIf(isPossible)("PostgreSQL", () => {
     const data = join(lab.hosts.engine("right").path, "data/volumes/by-hand/_data");
     await lab.hosts.engine("right").docker("volume", "create", "by-hand");
     const dump =
-      "restic dump --tag service=db,method=command latest /db.1.dump | grep -c 'debian command'";
+      "restic dump --tag service=db,method=command latest /db.1.dump | grep -c 'conda-forge command'";
     const files = `restic dump --tag service=db,method=pause latest /db.1.data.tar | tar -x --numeric-owner -C ${data}`;
     expect(await lab.withKit(`${dump}\n${files}\nrestic check -q`)).toMatchObject({
       status: 0,

@@ -20,7 +20,7 @@ const hasIpsec = await hasModule("esp4");
 /** A standalone container on the first Docker node. */
 const guest = "hand";
 
-const pingCount = 750;
+const pingCount = 1200;
 
 let hosts: ContainerHosts;
 
@@ -126,6 +126,8 @@ async function testRestart(): Promise<void> {
   const findGossip = (): Promise<string> => hosts.runOn("two", "ss", "-Htln", "sport = :7946");
   await hosts.until("swarmd to rejoin the gossip", findGossip, /LISTEN/);
   await untilAnswered(guest, "tasks.ours");
+  // The pings must outlast the time after which Docker declares a silent node failed.
+  expect(Date.now() - Date.parse(start)).toBeLessThan(pingCount * 20 - 6000);
   await node?.stop("SIGKILL");
   node?.start();
   const answers = new Set(

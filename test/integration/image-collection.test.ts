@@ -2,7 +2,7 @@
 import { randomBytes } from "node:crypto";
 import { rmSync, statfsSync } from "node:fs";
 import { join } from "node:path";
-import { beforeAll, expect, test } from "vitest";
+import { beforeAll, describe, expect, test } from "vitest";
 import { runOrThrow, waitUntil } from "../../scripts/lib/base/run.ts";
 import { hasProgramsFor } from "../../scripts/lib/debian/test-programs.ts";
 import { GoEngine, hasGoEngine } from "../../scripts/lib/hosts/go-engine.ts";
@@ -27,15 +27,25 @@ let engine: GoEngine;
 let registry: DockerRegistry;
 let swarm: LocalSwarm;
 
-beforeAll(() => async () => {
-  for (const cleanup of cleanups.reverse()) await cleanup();
+describe.runIf(isPossible).each(["containerd", "classic"])("with the %s image store", (store) => {
+  beforeAll(() => async () => {
+    ids.clear();
+    for (const cleanup of cleanups.splice(0).reverse()) await cleanup();
+  });
+  beforeAll(() => startNode(store === "containerd"));
+
+  test("a node is under pressure while the disk of its images is full", testPressure);
+  test(
+    "a node removes the oldest images that it has pulled, can pull again and does not need",
+    testCollection,
+  );
 });
 
-beforeAll(async () => {
-  if (!isPossible) return;
+async function startNode(usesContainerd: boolean): Promise<void> {
   const dir = makeTestDir();
   cleanups.push(() => dir.remove());
-  engine = new GoEngine();
+  const features = { "containerd-snapshotter": usesContainerd };
+  engine = new GoEngine({ files: { "daemon.json": JSON.stringify({ features }) } });
   cleanups.push(() => engine.destroy());
   const [data, containerd] = [join(engine.path, "data"), join(engine.path, "containerd")];
   for (const path of [data, containerd]) {
@@ -63,76 +73,70 @@ beforeAll(async () => {
   });
   cleanups.push(() => swarm.stopAll());
   await swarm.startManager("one");
-});
+}
 
-test.runIf(isPossible)(
-  "a node is under pressure while the disk of its images is full",
-  async () => {
-    await fillDisk(0.02 * statfsSync(disk).blocks);
-    await swarm.untilOutput(["node", "ls"], /one.*disk/i);
-    rmSync(join(disk, "filler"));
-    await swarm.untilOutput(["node", "ls"], /^(?!.*disk)/is);
-  },
-);
+async function testPressure(): Promise<void> {
+  await fillDisk(0.02 * statfsSync(disk).blocks);
+  await swarm.untilOutput(["node", "ls"], /one.*disk/i);
+  rmSync(join(disk, "filler"));
+  await swarm.untilOutput(["node", "ls"], /^(?!.*disk)/is);
+}
 
-test.runIf(isPossible)(
-  "a node removes the oldest images that it has pulled, can pull again and does not need",
-  async () => {
-    const lost = await startDockerRegistry({
-      host: { address: "127.0.0.1", launcher: engine.launcher },
-      isPublic: true,
-    });
-    try {
-      await runOnce("lost", await publish("lost", lost));
-    } finally {
-      await lost.stop();
-    }
-    await runOnce(
-      "loaded",
-      await registry.push(engine.socketPath, await build("loaded"), "app:loaded"),
-    );
-    await engine.docker("tag", await runOnce("tagged", await publish("tagged")), "mine:1");
-    await engine.docker("create", await runOnce("container", await publish("container")), "true");
-    const previous = await publish("rollback");
-    await runOnce("rollback", previous);
-    await swarm.mustCtl(
-      "service",
-      "create",
-      "--name",
-      "idle",
-      "--replicas",
-      "0",
-      "--with-registry-auth",
-      previous,
-    );
-    await swarm.mustCtl("image", "push", await build("pushed"));
-    await engine.docker("rmi", "pushed:1");
-    await runOnce("pushed", "pushed:1");
-    await runOnce("unpinned", (await publish("unpinned")).replace(/@.*/, ""), "--no-resolve-image");
-    const before = statfsSync(disk).bavail;
-    await runOnce("old", await publish("old"));
-    const imageBlocks = before - statfsSync(disk).bavail;
-    await swarm.mustCtl(
-      "service",
-      "update",
-      "idle",
-      "--with-registry-auth",
-      "--image",
-      await publish("next"),
-    );
-    const [node] = swarm.nodes;
-    await node.stop();
-    node.start();
-    await swarm.waitUntilServing(node);
-    await runOnce("recent", await publish("recent"));
+async function testCollection(): Promise<void> {
+  const lost = await startDockerRegistry({
+    host: { address: "127.0.0.1", launcher: engine.launcher },
+    isPublic: true,
+  });
+  try {
+    await runOnce("lost", await publish("lost", lost));
+  } finally {
+    await lost.stop();
+  }
+  await runOnce(
+    "loaded",
+    await registry.push(engine.socketPath, await build("loaded"), "app:loaded"),
+  );
+  await engine.docker("tag", await runOnce("tagged", await publish("tagged")), "mine:1");
+  await engine.docker("create", await runOnce("container", await publish("container")), "true");
+  const previous = await publish("rollback");
+  await runOnce("rollback", previous);
+  await swarm.mustCtl(
+    "service",
+    "create",
+    "--name",
+    "idle",
+    "--replicas",
+    "0",
+    "--with-registry-auth",
+    previous,
+  );
+  await swarm.mustCtl("image", "push", await build("pushed"));
+  await engine.docker("rmi", "pushed:1");
+  await runOnce("pushed", "pushed:1");
+  await runOnce("unpinned", (await publish("unpinned")).replace(/@.*/, ""), "--no-resolve-image");
+  const before = statfsSync(disk).bavail;
+  await runOnce("old", await publish("old"));
+  const imageBlocks = before - statfsSync(disk).bavail;
+  await swarm.mustCtl(
+    "service",
+    "update",
+    "idle",
+    "--with-registry-auth",
+    "--image",
+    await publish("next"),
+  );
+  const [node] = swarm.nodes;
+  await node.stop();
+  node.start();
+  await swarm.waitUntilServing(node);
+  await runOnce("recent", await publish("recent"));
 
-    await fillDisk(0.2 * statfsSync(disk).blocks - 2.5 * imageBlocks);
-    const check = async () => (await listRemoved()).includes("old") || undefined;
-    await waitUntil(check, { what: "the collection", timeoutMs: 100_000 });
-    await node.stop();
-    expect(await listRemoved()).toEqual(["pushed", "unpinned", "old"]);
-  },
-);
+  await fillDisk(0.2 * statfsSync(disk).blocks - 2.5 * imageBlocks);
+  const check = async () => (await listRemoved()).includes("old") || undefined;
+  await waitUntil(check, { what: "the collection", timeoutMs: 100_000 });
+  await node.stop();
+  expect(await listRemoved()).toEqual(["pushed", "unpinned", "old"]);
+}
 
 async function fillDisk(freeBlocks: number): Promise<void> {
   const { bavail, bsize } = statfsSync(disk);

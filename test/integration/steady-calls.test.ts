@@ -43,8 +43,9 @@ describe.runIf(isPossible)("no request fails", () => {
     expect(Math.min(...counts.map(({ done }) => done))).toBeGreaterThan(20);
   });
 
-  test("in an update that stops tasks first", async () => {
+  test("in an update that stops tasks first, and in its rollback", async () => {
     await ctl("service", "update", "web", "--force");
+    await ctl("service", "rollback", "web");
   });
 
   test("while a node is drained and a service scales up and down", async () => {

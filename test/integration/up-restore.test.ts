@@ -22,7 +22,8 @@ const isPossible =
   (await hasDebianHostsFor(what));
 
 const lostName = "host-2";
-const names = ["new-1", "new-2"];
+/** The first host runs the recovery. The first by name takes the lost one's place, so the volumes go to another node. */
+const names = ["new-2", "new-1", "new-3"];
 const setupMs = 600_000;
 
 let lost: LostShop;
@@ -32,7 +33,7 @@ let minio: Minio;
 let pebble: Pebble;
 
 const restore = (kit = lost.kitPath) => ["up", ...names, "--restore", kit];
-const onFirst = (script: string) => hosts.host("new-1").run("sh", "-c", script);
+const onFirst = (script: string) => hosts.host("new-2").run("sh", "-c", script);
 const ctl = async (line: string) =>
   (await operator.runScript(`swarmctl --host ssh://new-1 ${line}`)).stdout;
 
@@ -51,7 +52,9 @@ describe.runIf(isPossible)(what, () => {
   test("restores the orders, the secret and the dumps", async () => {
     expect(await ctl(`${psql} 'SELECT count(*) FROM orders'`)).toBe("2\n");
     expect(await ctl("task exec shop_web.1 cat /run/secrets/db-password")).toBe(lost.password);
-    const dumps = await onFirst("ls /var/lib/docker/volumes/shop_db-dumps/_data");
+    const dumps = await hosts
+      .host("new-1")
+      .run("ls", "/var/lib/docker/volumes/shop_db-dumps/_data");
     expect(dumps).toMatch(/^shop-\w+\.dump\n$/);
   });
 });
@@ -60,7 +63,9 @@ async function prepareLoss(): Promise<void> {
   const all = [lostName, ...names];
   hosts = await DebianHosts.start(all);
   operator = await Operator.install(hosts);
-  await Promise.all(all.map((name) => prepareHost(hosts.host(name), name !== "new-2")));
+  await Promise.all(
+    all.map((name) => prepareHost(hosts.host(name), [lostName, "new-1"].includes(name))),
+  );
   pebble = await startPebble(hosts, lostName, operator.temporaryDirectory);
   const directory = join(operator.temporaryDirectory, "bucket");
   minio = new Minio({ launcher: hosts.launcher, address: pebble.address, directory });
@@ -75,8 +80,8 @@ async function useWrongPassword(): Promise<void> {
   const wrong = `${lost.kitPath}.wrong`;
   writeFileSync(wrong, kit.replace(/(RESTIC_PASSWORD=).*/, "$1mistyped"));
   const { status, stderr } = await operator.run(restore(wrong));
-  expect(stderr).toMatch(/^new-1: .*restic: wrong password/m);
-  expect(stderr).toMatch(/^new-1: installed restic$/m);
+  expect(stderr).toMatch(/^new-2: .*restic: wrong password/m);
+  expect(stderr).toMatch(/^new-2: installed restic$/m);
   expect(status).toBe(1);
   const left = "ls /etc/swarmkit/* /run/*-kit /var/lib/swarmd/certificates/*";
   expect(await onFirst(`${left}; systemctl is-enabled swarmd; true`)).toBe("disabled\n");
@@ -91,7 +96,7 @@ async function resumeRecovery(): Promise<void> {
   expect([mode, await closed]).toEqual(["600\n", [null, "SIGKILL"]]);
   const { status, stderr, stdout } = await operator.run(restore());
   expect(status, stdout + stderr).toBe(0);
-  expect(stdout.match(/(?:manager|worker).*READY /gm)).toHaveLength(2);
+  expect(stdout.match(/manager.*READY /gm)).toHaveLength(3);
   expect(stdout).toMatch(/shop_db: restored from its backup/);
   expect(stdout).toContain(`new-1 takes the place of ${lostName}`);
   expect(stderr).toMatch(/^shop_db: /m);

@@ -39,7 +39,9 @@ export class Machine {
     const { console, words } = emulators[architecture];
     const ports = `hostfwd=tcp:127.0.0.1:${sshPort}-:22,hostfwd=tcp:127.0.0.1:${webPort}-:${publishedPort}`;
     const flags = [
-      ...["-nodefaults", "-display", "none", "-accel", "tcg,thread=multi", "-m", "2G", "-smp", "2"],
+      ...["-nodefaults", "-display", "none", "-m", "2G"],
+      // The clock advances 1 ns per instruction, so the guest's timeouts hold however slow the emulation is.
+      ...["-icount", "shift=0"],
       ...["-kernel", `${files}/kernel`, "-initrd", `${files}/ramdisk`],
       ...["-append", `root=/dev/vda console=${console} mitigations=off ${kernelFlags}`],
       ...["-drive", `file=${files}/disk,if=virtio,format=raw,snapshot=on`],

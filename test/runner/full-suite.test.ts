@@ -114,6 +114,7 @@ test("stages do not overlap, but simulations run beside one exclusive job at a t
   // Swarms run one at a time if they have to share the machine's engine.
   const swarm = expect.toBeOneOf([1, Math.floor(1.5 * cores)]);
   expect(widths).toMatchObject({ quick: cores, swarm, exclusive: 1 });
+  expect(Object.keys(widths).slice(0, 3)).toEqual(["quick", "swarm", "exclusive"]);
   expect([...mixes]).toEqual(cores === 1 ? [] : ["exclusive+simulation"]);
 });
 

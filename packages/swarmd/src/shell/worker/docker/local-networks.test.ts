@@ -1,0 +1,19 @@
+import { expect, test } from "vitest";
+import { aTask } from "../../../testing/builders.ts";
+import { LocalNetworks } from "./local-networks.ts";
+
+test("an engine that is too old for an IPv6-only network rejects its task", async () => {
+  const engine = {
+    info: async () => ({ ServerVersion: "20.10.24" }),
+    listNetworks: async () => [],
+    listNetworksOf: async () => [],
+  };
+  const driverState = { name: "overlay", options: { "com.docker.network.enable_ipv4": "false" } };
+  const network = { id: "n1", spec: { annotations: { name: "six" } }, driverState };
+  const task = aTask({ networks: [{ network, addresses: ["10.0.1.2/24"] }] });
+  const endpoints = new LocalNetworks(engine).endpoints(task, new AbortController().signal);
+  await expect(endpoints).rejects.toMatchObject({
+    code: "rejected",
+    message: expect.stringContaining("require Docker 28 or later, but this node has 20.10.24"),
+  });
+});
