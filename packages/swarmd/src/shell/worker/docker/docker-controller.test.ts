@@ -6,6 +6,7 @@ import { createServer, type IncomingMessage, type Server, type ServerResponse } 
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { taskName } from "@swarmkit/spec";
+import { serviceMarkers } from "@swarmkit/spec/labels";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { aTask } from "../../../testing/builders.ts";
 import { type Clock, systemClock } from "../../base/clock.ts";
@@ -149,6 +150,32 @@ test("a task does not start without its second network because connecting it fai
   await connected.start(signal);
   expect(Object.keys(networks).sort()).toEqual(names);
   expect(starts).toBe(1);
+});
+
+async function prepareOneOff(): Promise<Controller> {
+  const network = { spec: { driverConfig: { name: "bridge" }, annotations: { name: "front" } } };
+  const serviceAnnotations = { labels: { [serviceMarkers.oneOff]: "run" } };
+  const oneOff = aTask({ ...task, serviceAnnotations, networks: [{ network }] });
+  const own = executor.controller(oneOff);
+  await own.prepare(signal);
+  executor.attached(taskName(oneOff));
+  return own;
+}
+
+test("a one-off task does not run without its client, whose streams a failed start has closed", async () => {
+  const oneOff = await prepareOneOff();
+  behaviour = { start: (response) => response.writeHead(503).end('{"message":"not yet"}') };
+  await expect(oneOff.start(signal)).rejects.toMatchObject({ retryable: true });
+  behaviour = {};
+  await expect(oneOff.start(signal)).rejects.toThrow("the command has not run");
+  expect(starts).toBe(0);
+});
+
+test("a one-off task gets a network back before its only start", async () => {
+  const oneOff = await prepareOneOff();
+  networks = {};
+  await oneOff.start(signal);
+  expect([Object.keys(networks), starts]).toEqual([["front"], 1]);
 });
 
 test("a start and its wait share one inspection until the engine sends an event", async () => {

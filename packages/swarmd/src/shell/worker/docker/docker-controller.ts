@@ -68,6 +68,7 @@ export class DockerController implements Controller {
   readonly #lifecycle: TaskContainer | Pod;
   readonly #fallback: EngineFallback;
   #task: Task;
+  #hasUsedClient = false;
 
   constructor(task: Task, options: DockerControllerOptions) {
     this.#task = task;
@@ -267,12 +268,22 @@ export class DockerController implements Controller {
     const forbidden = this.#findForbidden();
     if (forbidden !== undefined) throw new ExecutorError("rejected", forbidden);
     await this.#options.networks.awaitAddresses(own, signal);
-    if (isOneOff({ annotations: this.#task.serviceAnnotations }))
-      await this.#options.attachGate.wait(taskName(this.#task), signal);
+    if (isOneOff({ annotations: this.#task.serviceAnnotations })) await this.#awaitClient(signal);
     if (findPeerAddresses(own).length === 0) return;
     const info = await this.#main.inspector.inspect(signal);
     if (!mountsHostsFile(this.#task, info)) return;
     writeHostsFile(this.#task, readFileRules(await this.#options.engine.setup()), info);
+  }
+
+  /** A failed start closes the client's streams. A second one would run the command and lose its output. */
+  async #awaitClient(signal: AbortSignal): Promise<void> {
+    const { attachGate, networks } = this.#options;
+    if (this.#hasUsedClient)
+      throw new ExecutorError("failed", "its container did not start, so the command has not run");
+    await attachGate.wait(taskName(this.#task), signal);
+    // The removal of another task may have taken a network with it while this container was being created.
+    await networks.connect(this.#task, await this.#main.inspector.inspect(signal), signal);
+    this.#hasUsedClient = true;
   }
 }
 

@@ -24,7 +24,7 @@ export interface TaskContainerOptions extends ContainerInspectorOptions {
   readonly stopGraceMs: () => Millis;
   /** Connects the missing networks of a container that has not started. Returns true if anything changed. */
   readonly connectNetworks: (info: ContainerInspectInfo, signal: AbortSignal) => Promise<boolean>;
-  /** Runs only if the container has never been started. Throws to prevent the start. */
+  /** Runs before each attempt, and only if the container has never run. Throws to prevent the start. */
   readonly beforeStart: (signal: AbortSignal) => Promise<void>;
   /** Runs when the container has stopped, and again if its removal is repeated. */
   readonly beforeRemove: (info: ContainerInspectInfo, signal: AbortSignal) => Promise<void>;
@@ -167,12 +167,12 @@ export class TaskContainer {
 
   async #startFresh(id: string, signal: AbortSignal): Promise<void> {
     const { beforeStart, engine, name } = this.#options;
-    await beforeStart(signal);
-    this.inspector.invalidate();
-    // From here on, only an inspection can tell whether the container was started. The response may be lost, and a task
-    // that has since exited must not run twice.
-    this.#freshId = undefined;
     for (let start = 1; ; start++) {
+      await beforeStart(signal);
+      this.inspector.invalidate();
+      // From here on, only an inspection can tell whether the container was started. The response may be lost, and a
+      // task that has since exited must not run twice.
+      this.#freshId = undefined;
       try {
         this.process.expectStart(id);
         await engine.startContainer(name, signal);
