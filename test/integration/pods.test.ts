@@ -163,7 +163,9 @@ describe.runIf(isPossible)("a pod's result", () => {
     await api.until("the failure", ({ tasks }) =>
       tasks.find((task) => task.id === id && JSON.stringify(task.status).includes("exited (3)")),
     );
-    const { stdout: why } = await hosts.local.ctl("task", "why", id);
+    // A sidecar's exit is reported before the task has failed.
+    const ask = async () => (await hosts.local.ctl("task", "why", id)).stdout;
+    const why = await hosts.until("the explanation", ask, /exited \(3\)/);
     expect(why).toContain(`${name}: exited (3) with output: cannot use`);
     expect(why).not.toContain("first-secret-value");
     await awaitNone(stack, "-qf");
