@@ -62,6 +62,10 @@ export async function ensureDisk(name: string, kind: MachineKind): Promise<strin
   mkdirSync(dirname(directory), { recursive: true });
   const words = ["sh", "-euc", script, "sh", directory, architecture, all, readMirror(), setup];
   // The mounts of the build end with its namespace.
-  await runOrThrow("unshare", ["--mount", ...words], { environment, timeoutMs });
+  await runOrThrow("unshare", ["--mount", ...words], {
+    // The default model's pointer authentication is very slow to emulate.
+    environment: { ...environment, QEMU_CPU: "cortex-a72" },
+    timeoutMs,
+  });
   return directory;
 }

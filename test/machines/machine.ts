@@ -11,8 +11,8 @@ import { freePort } from "../../scripts/lib/swarm/local-swarm.ts";
 import type { MachineKind } from "./kinds.ts";
 
 export const publishedPort = 8080;
-/** An emulated CPU is about ten times slower than a real one. */
-export const stepTimeoutMs = 15 * 60_000;
+/** In real time, on a busy host. The guest's clock runs 10 to 30 times slower than that. */
+export const stepTimeoutMs = 45 * 60_000;
 
 /** The newest CPU models have vector and pointer instructions that are slow to emulate. */
 const emulators = {
