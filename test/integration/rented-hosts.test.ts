@@ -96,6 +96,16 @@ describe.runIf(isPossible)(what, () => {
     expect(await ctl("network doctor")).toContain("report no problems");
   });
 
+  test("a removed node's other address is no longer accepted", async () => {
+    const address = await sendFromAnotherAddress("three", 100);
+    await hosts.runOutside("sh", "-ec", rewriteSource(address));
+    const count = async () => `${await countIntrusions()}`;
+    await hosts.until("the address to be learned", count, /3/);
+    await ctl("node rm --force three");
+    await hosts.until("the address to be revoked", count, /0/);
+    await ping("on-two", "on-one");
+  });
+
   test("a new address pool applies to new networks", async () => {
     await ctl(
       "cluster update --default-addr-pool 172.20.0.0/16 --default-addr-pool-mask-length 26",
@@ -112,15 +122,16 @@ function create(name: string, flags = "--restart-delay 1s"): Promise<string> {
 }
 
 /** The address is not the one that the swarm knows, and the managers' connections do not reveal it. */
-async function sendFromAnotherAddress(name: string, offset: number): Promise<void> {
+async function sendFromAnotherAddress(name: string, offset: number): Promise<string> {
   const address = hosts.engine(name).address.replace(/\d+$/, (last) => `${Number(last) + offset}`);
-  await on(
-    name,
-    `ip address add ${address}/24 dev eth0
-    nft 'add table ip other; delete table ip other; add table ip other
-      add chain ip other source { type filter hook output priority raw; }
-      add rule ip other source udp dport 4789 ip saddr set ${address}'`,
-  );
+  await on(name, `ip address add ${address}/24 dev eth0; ${rewriteSource(address)}`);
+  return address;
+}
+
+function rewriteSource(address: string): string {
+  return `nft 'add table ip other; delete table ip other; add table ip other
+    add chain ip other source { type filter hook output priority raw; }
+    add rule ip other source udp dport 4789 ip saddr set ${address}'`;
 }
 
 /** Connects the machine outside the swarm to the network, as far as sending to the task on host two. */

@@ -9,6 +9,10 @@ const intervalMs: Millis = 5000;
 const challengesPerSecond = 20;
 const burstMax = 100;
 
+export function challengeIntervalMs(peerCount: number): Millis {
+  return Math.max(intervalMs, (1000 * peerCount) / challengesPerSecond);
+}
+
 export class ChallengeSchedule {
   #peers = new Map<string, { readonly since: Millis; dueAt: Millis }>();
 
@@ -22,7 +26,7 @@ export class ChallengeSchedule {
 
   /** Returns the peers to challenge now, the longest overdue first. */
   takeDue(now: Millis): readonly string[] {
-    const intervalMsMax = Math.max(intervalMs, (1000 * this.#peers.size) / challengesPerSecond);
+    const intervalMsMax = challengeIntervalMs(this.#peers.size);
     const due = [...this.#peers]
       .filter(([, { dueAt }]) => dueAt <= now)
       .sort(([, left], [, right]) => left.dueAt - right.dueAt)

@@ -6,13 +6,22 @@
 import { parseIpv4 } from "@swarmkit/spec";
 import { isIpv6 } from "@swarmkit/spec/addresses";
 import { bare } from "./addresses.ts";
+import { challengeIntervalMs } from "./challenge-schedule.ts";
 import type { Neighbor, NetworkPlan, Tunnel } from "./network-plan.ts";
 
 export const sendersTable = "inet swarmkit-senders";
 export const secretBytes = 8;
-/** An address that a challenge has revealed must outlast an outage of swarmd, but not a removed node for long. */
+/**
+ * Each answer puts its address into two sets. `answered` outlasts an outage of swarmd, and is emptied when a node leaves.
+ * `recent` lasts for a few challenges, and covers the remaining nodes until they have answered again.
+ */
 const answerTimeout = "1h";
+const recentChallenges = 3;
 const answersMax = 65_536;
+const families = [
+  { family: "ip", suffix: "", type: "ipv4_addr" },
+  { family: "ip6", suffix: "6", type: "ipv6_addr" },
+] as const;
 
 /** Byte offsets in a challenge or its answer, from the start of the VXLAN header. */
 const at = {
@@ -33,7 +42,7 @@ const [echoReply, echoRequest] = [0, 8];
 
 export type PlaintextNetwork = Pick<
   NetworkPlan,
-  "address" | "isIngress" | "mac" | "neighbors" | "peers" | "tunnels"
+  "address" | "hostAddress" | "isIngress" | "mac" | "neighbors" | "peers" | "tunnels"
 >;
 
 export interface SenderPolicy {
@@ -65,27 +74,32 @@ export function sendersScript(
   const ipv6Ports = tunnels.filter(({ source }) => isIpv6(source)).map(({ port }) => port);
   if (ipv6Ports.length > 0)
     ours.push(`udp dport ${setOf(ipv6Ports)} exthdr frag exists goto overlay`);
-  const known = (["ip", "ip6"] as const).flatMap((family) => {
+  const known = families.flatMap(({ family }) => {
     const own = hosts.filter((host) => isIpv6(host) === (family === "ip6"));
     return own.length === 0 ? [] : `${family} saddr ${setOf(own)} accept`;
   });
   const answer = `${isEcho(echoReply)} ${field(at.secret, secretBytes)} 0x${secret}`;
+  const intervalMs = challengeIntervalMs(listChallenges(networks).size);
+  const recentSeconds = Math.ceil((recentChallenges * intervalMs) / 1000);
   const chains = {
     arriving: ours,
     overlay: [
       ...known,
-      `${answer} update @answered { ip saddr } drop`,
-      `${answer} update @answered6 { ip6 saddr } drop`,
-      "ip saddr @answered accept",
-      "ip6 saddr @answered6 accept",
+      ...families.flatMap(({ family, suffix }) => [
+        `${answer} update @answered${suffix} { ${family} saddr } update @recent${suffix} { ${family} saddr timeout ${recentSeconds}s } drop`,
+        `${family} saddr @answered${suffix} accept`,
+        `${family} saddr @recent${suffix} accept`,
+      ]),
       ...networks.flatMap(acceptChallenges),
       ...(isEnforced ? ["drop"] : []),
     ],
   };
   const set = `flags dynamic, timeout; timeout ${answerTimeout}; size ${answersMax};`;
+  const sets = families.flatMap(({ suffix, type }) =>
+    ["answered", "recent"].map((name) => `set ${name}${suffix} { type ${type}; ${set} }`),
+  );
   return `table ${sendersTable} {
-  set answered { type ipv4_addr; ${set} }
-  set answered6 { type ipv6_addr; ${set} }
+  ${sets.join("\n  ")}
   chain arriving { type filter hook input priority raw; policy accept; }
   chain overlay { }
 }
@@ -97,6 +111,11 @@ ${Object.entries(chains)
   .join("\n")}
 `;
 }
+
+/** Revokes the addresses that have not answered lately. */
+export const forgetSendersScript: string = families
+  .map(({ suffix }) => `flush set ${sendersTable} answered${suffix}\n`)
+  .join("");
 
 export const removeSendersScript: string = `table ${sendersTable}\ndelete table ${sendersTable}\n`;
 
@@ -131,7 +150,7 @@ function setOf(items: readonly (string | number)[]): string {
   return `{ ${[...new Set(items)].sort().join(", ")} }`;
 }
 
-/** Challenges each host in one network, preferably ingress. A challenge keeps its key for as long as its peer exists. */
+/** Challenges each host in one network, preferably ingress. A challenge keeps its key for as long as its path exists. */
 export function listChallenges(
   networks: readonly PlaintextNetwork[],
 ): ReadonlyMap<string, Challenge> {
@@ -141,7 +160,9 @@ export function listChallenges(
     // A host that has joined again is two peers, of which only one answers.
     for (const peer of network.peers.filter(({ host }) => !covered.has(host))) {
       const tunnel = network.tunnels.find(({ iface }) => iface === peer.iface);
-      if (tunnel) challenges.set(`${peer.host} ${peer.address}`, { network, tunnel, peer });
+      // A peer's source address depends on the address that it sends to.
+      const key = `${network.hostAddress} ${peer.host} ${peer.address}`;
+      if (tunnel) challenges.set(key, { network, tunnel, peer });
       covered.add(peer.host);
     }
   }

@@ -9,6 +9,7 @@ import type { NetworkPlan } from "../../../core/network/network-plan.ts";
 import {
   type Challenge,
   encodeChallenge,
+  forgetSendersScript,
   listChallenges,
   removeSendersScript,
   secretBytes,
@@ -37,7 +38,7 @@ export class SenderFilter {
   readonly #options: SenderFilterOptions;
   readonly #schedule = new ChallengeSchedule();
   readonly #sockets = new Map<string, Socket>();
-  #challenges: ReadonlyMap<string, Challenge> = new Map();
+  #challenges: ReadonlyMap<string, Challenge> | undefined;
   #plans: readonly NetworkPlan[] = [];
   /** The last applied rules, without their secret. */
   #rules: string | undefined;
@@ -47,6 +48,7 @@ export class SenderFilter {
   #isLearning = false;
   #cancelLearning = (): void => {};
   #cancelChallenges = (): void => {};
+  #cancelForgetting: (() => void) | undefined;
   #isStopped = false;
 
   constructor(options: SenderFilterOptions) {
@@ -88,6 +90,7 @@ export class SenderFilter {
     this.#isStopped = true;
     this.#cancelLearning();
     this.#cancelChallenges();
+    this.#cancelForgetting?.();
     for (const socket of this.#sockets.values()) socket.close();
     this.#sockets.clear();
   }
@@ -108,8 +111,12 @@ export class SenderFilter {
     this.#rules = rules;
     this.#secret = secret;
     if (mustLearn) this.#learn();
-    this.#challenges = listChallenges(plans);
-    this.#schedule.setPeers(this.#challenges.keys(), clock.now());
+    const challenges = listChallenges(plans);
+    // After a restart, it is unknown which nodes have left.
+    const hasLostPeer = [...(this.#challenges?.keys() ?? [""])].some((key) => !challenges.has(key));
+    if (hasLostPeer) this.#forgetSoon();
+    this.#challenges = challenges;
+    this.#schedule.setPeers(challenges.keys(), clock.now());
     this.#challenge();
   }
 
@@ -126,13 +133,23 @@ export class SenderFilter {
     });
   }
 
+  /** Waits for the remaining peers' answers first. A failure means that the table is gone, and the addresses with it. */
+  #forgetSoon(): void {
+    const { clock } = this.#options;
+    if (this.#isStopped) return;
+    this.#cancelForgetting ??= clock.setTimer(clock.now() + learningMs, () => {
+      this.#cancelForgetting = undefined;
+      changeRules(forgetSendersScript).catch(() => undefined);
+    });
+  }
+
   #challenge(): void {
     const { clock } = this.#options;
     this.#cancelChallenges();
     if (this.#isStopped) return;
     const now = clock.now();
     for (const key of this.#schedule.takeDue(now)) {
-      const challenge = this.#challenges.get(key);
+      const challenge = this.#challenges?.get(key);
       if (challenge === undefined) continue;
       const { peer, tunnel } = challenge;
       const packet = encodeChallenge(challenge, this.#secret);
