@@ -444,7 +444,8 @@ export const messages: Readonly<Record<string, string>> = {
 2 path string
 3 slot uint64
 4 source string
-5 hostname string`,
+5 hostname string
+6 id_shift string`,
   BlacklistedCertificate: `docker.swarmkit.v1.BlacklistedCertificate
 1 expiry Timestamp`,
   BlobData: `swarmkit.extension.v1.BlobData

@@ -659,6 +659,8 @@ export interface BackupFile extends Message {
   /** The volume as named in the service's spec. Empty for a command's output. */
   readonly source: string;
   readonly hostname: string;
+  /** The host's `UID.GID` of a container's root. Empty for a command's output, and if it was not recorded. */
+  readonly idShift: string;
 }
 
 /** The certificate of a removed node, which is rejected until it expires. */

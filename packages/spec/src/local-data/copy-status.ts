@@ -21,6 +21,8 @@ export interface VolumeInspection {
   readonly isModified: boolean;
   /** Where containers have an anonymous volume with files inside the request's `outer` volume. */
   readonly nestedPaths?: readonly string[];
+  /** The host's `UID.GID` of a container's root. Set with `nestedPaths`. */
+  readonly idShift?: string;
 }
 
 /** `copies` are the volume's records, and `current` is what `findCurrentCopies` makes of them. */

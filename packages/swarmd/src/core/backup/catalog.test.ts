@@ -30,6 +30,7 @@ test("a backup is read back with any names, and is complete only if it has all o
         slot,
         source: text(),
         hostname: text(),
+        idShift: text(),
       }));
       const files = all.filter(() => prng() < 0.8);
       for (const file of files) {

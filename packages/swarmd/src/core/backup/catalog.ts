@@ -10,7 +10,7 @@ export interface ResticSnapshot {
 }
 
 export type BackupHead = Omit<BackupEntry, "files">;
-export type FileHead = Omit<BackupFile, "snapshotId">;
+export type FileHead = Omit<BackupFile, "snapshotId" | "idShift"> & { readonly idShift?: string };
 
 export interface Catalog {
   /** Oldest first. */
@@ -20,9 +20,10 @@ export interface Catalog {
 
 export function toTags(backup: BackupHead, file: FileHead, fileCount: number): readonly string[] {
   const { id, service, method, epoch } = backup;
-  const { path, slot, source, hostname } = file;
+  const { path, slot, source, hostname, idShift: shift = "" } = file;
   const fields = { service, backup: id, method, epoch, files: fileCount };
-  const entries = Object.entries({ ...fields, file: path.slice(1), slot, source, node: hostname });
+  const origin = { slot, source, node: hostname, shift };
+  const entries = Object.entries({ ...fields, file: path.slice(1), ...origin });
   // restic splits tags at commas and trims them.
   const encode = (text: string): string => text.replace(/[%, \t-\r]/g, encodeURIComponent);
   return entries
@@ -42,6 +43,7 @@ export function readCatalog(snapshots: readonly ResticSnapshot[]): Catalog {
       slot: Number(tag("slot")),
       source: tag("source"),
       hostname: tag("node"),
+      idShift: tag("shift"),
     }));
     const [{ snapshot, tag }] = parts as [(typeof parts)[number]];
     const { timeMs } = snapshot;

@@ -136,7 +136,10 @@ export class RestoreRun {
     const staged = new Map<string, string>();
     this.#staged.set(target.slot, staged);
     for (const { name: volume, archive } of target.volumes) {
-      const source = archive && { query: "archive", body: this.#count(restic.read(archive)) };
+      const source = archive && {
+        query: `archive&${new URLSearchParams({ idShift: archive.idShift })}`,
+        body: this.#count(restic.read(archive)),
+      };
       const call = { volume, operation: "restore", ...source } as const;
       const { staging } = await node.ask<{ staging: string }>(call, signal).catch((error) => {
         throw signal.aborted ? signal.reason : error;

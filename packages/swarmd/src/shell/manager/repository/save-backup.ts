@@ -115,13 +115,14 @@ export class BackupRun {
       for (const [index, file] of files.entries()) {
         const call = { volume: stagings[index] ?? "", operation: "inspect" } as const;
         const inspect = { ...call, query: `outer=${file.volume}` };
-        const { hasFiles, nestedPaths = [] } = await node.ask<VolumeInspection>(inspect, signal);
+        const inspection = await node.ask<VolumeInspection>(inspect, signal);
+        const { hasFiles, idShift = "", nestedPaths = [] } = inspection;
         const problem = checkNested(store.view(), file.volume, nestedPaths);
         if (problem !== undefined) throw new Error(problem);
         const trailer = new Trailer();
         const options = `trailer=${trailer.success}${isPaused ? "&strict" : ""}`;
         const archive = node.stream({ ...call, operation: "export", query: options }, signal);
-        await this.#saveFile(file, confirm(trailer, archive, slot), hasFiles);
+        await this.#saveFile({ ...file, idShift }, confirm(trailer, archive, slot), hasFiles);
       }
     } finally {
       if (isPaused) await removeStaged(node, [volume, ...others]);
@@ -158,7 +159,7 @@ export class BackupRun {
       .filter((restore) => isRestoreActive(restore) || restore.isIncomplete)
       .map(({ backupId }) => backupId);
     const files = (plan?.slots ?? []).flatMap((slot) =>
-      slot.files.map((file) => ({ ...file, snapshotId: "" })),
+      slot.files.map((file) => ({ ...file, snapshotId: "", idShift: "" })),
     );
     const catalog = { ...before, complete: [...before.complete, { ...latest, files }] };
     await restic.forget(selectExpired(catalog, { service, retention, latest, neededIds }));

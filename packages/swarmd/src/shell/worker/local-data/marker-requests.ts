@@ -26,7 +26,8 @@ export async function inspect({
   const inspection: VolumeInspection = { hasFiles: await hasFiles(directory), isModified };
   const outer = query.get("outer");
   if (outer === null) return jsonReply(inspection);
-  return jsonReply({ ...inspection, nestedPaths: await listNestedPaths(volumes, outer, signal) });
+  const nestedPaths = await listNestedPaths(volumes, outer, signal);
+  return jsonReply({ ...inspection, nestedPaths, idShift: await volumes.idShift() });
 }
 
 export async function freeze({ volumes, name, query }: VolumeRequest): Promise<VolumeReply> {

@@ -46,6 +46,12 @@ export async function importVolume(request: VolumeRequest): Promise<VolumeReply>
 /** Creates a staging volume beside one that may be in use, and fills it if there is an `archive`. */
 export async function restoreVolume(request: VolumeRequest): Promise<VolumeReply> {
   const { volumes, name, query, signal } = request;
+  const [saved, own] = [query.get("idShift"), await volumes.idShift()];
+  // The task could not use its files, because an archive has the host's numeric owners.
+  if (saved && saved !== own) {
+    const why = `the backup comes from a node with another userns-remap setting: a container's root was ${saved} there, and is ${own} here`;
+    throw new VolumeError(409, `${why}; restore it on a node with the same setting`);
+  }
   // Fails for a volume that cannot be replaced.
   await volumes.hasData(name, signal);
   const staging = await volumes.stage(name, signal);
