@@ -30,6 +30,10 @@ const remedies: readonly (readonly [RegExp, string])[] = [
     "the node cannot mount the volume: check the volume's options (type, device, o), and that the node can reach the storage",
   ],
   [
+    /its subnet overlaps a Docker network/,
+    "give one of the two another subnet: recreate the swarm's network with a --subnet that no node uses, and choose such a range for new networks with 'swarmctl cluster update --default-addr-pool'",
+  ],
+  [
     /network \S+ cannot be made here/,
     "check the network's options ('swarmctl network inspect'); its driver needs support in the host's kernel, and 'parent' must be an interface of the host",
   ],

@@ -19,6 +19,7 @@ const phrases = new RegExp(
     "no space left on device|disk quota exceeded|out of memory|did not start within",
     "failed to mount local volume(?:: mount)?|(?:error parsing )?mount device url|failed to unescape device URL",
     "(?<=^|: )network(?= \\S+ (?:cannot be made here|is encrypted))|cannot be made here|is encrypted",
+    "its subnet overlaps a Docker network on this node",
     "--with-registry-auth|no basic auth credentials|no manager has blob",
     "no such image|manifest (?:unknown|for)|pull access denied|repository does not exist",
     "port is already allocated|address already in use|ports are not available",

@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
 import { aTask } from "../../../testing/builders.ts";
+import { ExecutorError } from "../executor/port.ts";
 import { LocalNetworks } from "./local-networks.ts";
 
 test("an engine that is too old for an IPv6-only network rejects its task", async () => {
@@ -16,4 +17,19 @@ test("an engine that is too old for an IPv6-only network rejects its task", asyn
     code: "rejected",
     message: expect.stringContaining("require Docker 28 or later, but this node has 20.10.24"),
   });
+});
+
+test("a network that overlaps one of the engine's own names it", async () => {
+  const compose = { Name: "shop_default", IPAM: { Config: [{ Subnet: "172.18.0.0/16" }] } };
+  const engine = {
+    listNetworks: async () => [],
+    listNetworksOf: async (driver) => (driver === "bridge" ? [compose] : []),
+    createNetwork: () => Promise.reject(new ExecutorError("rejected", "Pool overlaps with other")),
+  };
+  const ipam = { configs: [{ subnet: "172.18.0.0/24", gateway: "172.18.0.1" }] };
+  const network = { id: "n1", spec: { annotations: { name: "back" } }, ipam };
+  const task = aTask({ networks: [{ network, addresses: ["172.18.0.2/24"] }] });
+  await expect(
+    new LocalNetworks(engine).endpoints(task, new AbortController().signal),
+  ).rejects.toThrow("overlaps a Docker network on this node (shop_default)");
 });

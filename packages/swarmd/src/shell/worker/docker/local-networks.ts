@@ -239,9 +239,18 @@ export class LocalNetworks {
       await this.#engine.createNetwork(toNetworkOptions({ ...network, driver }, range));
     } catch (error) {
       if (!(error instanceof ExecutorError)) throw error;
-      const message = `network ${network.name} cannot be made here: ${error.message}`;
+      const why = (await this.#findOverlap(network, error)) ?? error.message;
+      const message = `network ${network.name} cannot be made here: ${why}`;
       throw new ExecutorError(error.code, message, { cause: error });
     }
+  }
+
+  /** The engine does not say which of its networks is in the way. */
+  async #findOverlap(network: AttachedNetwork, error: Error): Promise<string | undefined> {
+    if (!/pool overlaps/i.test(error.message)) return undefined;
+    const bridges = await this.#engine.listNetworksOf("bridge");
+    const other = bridges.find((bridge) => holdsSubnetOf(bridge, network));
+    return `its subnet overlaps a Docker network on this node${other ? ` (${other.Name})` : ""}`;
   }
 
   /** The engine registers a managed plugin's network driver only under its full name, which includes the tag. */

@@ -20,10 +20,7 @@ export function isPredecessor(actual: EngineNetwork, wanted: AttachedNetwork): b
   return !hasSubnet || actual.Internal !== options.Internal;
 }
 
-/**
- * Whether an overlay network with another name overlaps the wanted subnet. The current networks of a swarm never
- * overlap.
- */
+/** Whether a network with another name overlaps the wanted subnet. The current networks of a swarm never overlap. */
 export function holdsSubnetOf(actual: EngineNetwork, wanted: AttachedNetwork): boolean {
   if (actual.Name === wanted.name) return false;
   const blocks = blocksOf(toNetworkOptions(wanted));
