@@ -68,6 +68,7 @@ describe.runIf(isPossible)(title, () => {
       environment: { WHO: `${name}-{{.Task.Slot}}` },
       secrets: [{ source: secret, target: "key" }],
       volumes: ["log:/log"],
+      tmpfs: ["/scratch"],
       pre_start: [sh(note(`${name} pre_start $WHO $(wget -qO- peer)`))],
       post_start: [sh(`until [ -e /up ]; do sleep 0.1; done; ${note(`${name} post_start`)}`)],
       pre_stop: [{ ...sh(note(`${name} pre_stop $WHO`)), environment: { WHO: "hook" } }],
@@ -86,6 +87,10 @@ describe.runIf(isPossible)(title, () => {
     await mustDeploy("order", file);
     for (const name of ["app", "side"])
       expect(await hosts.exec("order_peer.1", "wget", "-qO-", name)).toBe("side\n");
+    const [app] = await hosts.engine("one").findContainers("^order_app\\.1\\.\\w+$");
+    expect(await docker("exec", app, "grep", "/scratch", "/proc/mounts")).toMatch(
+      /^tmpfs .*noexec/,
+    );
     const tasks = await ctl("stack ps order -q");
     await mustDeploy("order", file);
     expect(await ctl("stack ps order -q")).toBe(tasks);

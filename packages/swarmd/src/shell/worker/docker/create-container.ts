@@ -21,7 +21,7 @@ import {
 import type { ImagePuller } from "./image-puller.ts";
 import type { LocalNetworks } from "./local-networks.ts";
 import type { LogRetention } from "./log-retention.ts";
-import type { PodLinks } from "./pod-links.ts";
+import { keepTmpfsPrivate, type PodLinks } from "./pod-links.ts";
 import type { TaskContainer } from "./task-container.ts";
 import { leaveMovedVolumesEmpty, nameVolumes } from "./task-volumes.ts";
 
@@ -43,6 +43,7 @@ interface Creation extends CreationOptions {
   readonly files: readonly TaskFile[];
   readonly rules: FileRules | undefined;
   readonly links: PodLinks;
+  readonly isInPod: boolean;
 }
 
 export async function createContainer(creation: Creation, signal: AbortSignal): Promise<void> {
@@ -59,8 +60,9 @@ export async function createContainer(creation: Creation, signal: AbortSignal): 
   const config = toContainerConfig(named, files, rules);
   const joined = await joinDebugTarget(task, engine, allowed, signal);
   const rotation = await orAborted(creation.logs.rotation(task, config), signal);
+  const own = config.HostConfig ?? {};
   const HostConfig = {
-    ...config.HostConfig,
+    ...(creation.isInPod ? keepTmpfsPrivate(own, spec.mounts) : own),
     ...rotation,
     ...toHostAccess(named, allowed),
     ...joined,

@@ -227,6 +227,7 @@ export class DockerController implements Controller {
         container: find(member.name),
         files: selectFiles(allFiles, member),
         rules,
+        isInPod: members.length > 1,
         links: await findLinks(member, members[0].name, (name) =>
           find(name).inspector.inspect(signal),
         ),

@@ -40,9 +40,12 @@ export function toFileBinds(task: FilesOwner, files: readonly TaskFile[]): strin
 }
 
 /** Converts tmpfs mounts with options such as `exec`, which the engine's `Mounts` field cannot express. */
-export function toTmpfs(mounts: readonly Mount[]): Record<string, string> {
+export function toTmpfs(
+  mounts: readonly Mount[],
+  isChosen: (mount: Mount) => boolean = hasTmpfsOptions,
+): Record<string, string> {
   const tmpfs: Record<string, string> = {};
-  for (const { target, readonly, tmpfsOptions } of mounts.filter(hasTmpfsOptions)) {
+  for (const { target, readonly, tmpfsOptions } of mounts.filter(isChosen)) {
     tmpfs[target] = toTmpfsOptions(readonly, tmpfsOptions);
   }
   return tmpfs;

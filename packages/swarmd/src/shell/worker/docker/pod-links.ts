@@ -1,6 +1,8 @@
 // What a sidecar or an init container shares with the earlier containers of its pod.
+import type { Mount } from "@swarmkit/proto/types";
 import type { Member } from "@swarmkit/spec/pods";
 import type { ContainerInspectInfo, HostConfig } from "dockerode";
+import { toTmpfs } from "./mounts.ts";
 
 export interface PodLinks {
   readonly config: HostConfig;
@@ -25,4 +27,10 @@ export async function findLinks(
   if (parent === mainName) return { config: { VolumesFrom }, paths };
   const { Id } = await inspect(mainName);
   return { config: { VolumesFrom, NetworkMode: `container:${Id}` }, paths };
+}
+
+/** The engine takes a tmpfs in `Mounts` for a volume when another container shares the mounts, and fails to find it. */
+export function keepTmpfsPrivate(config: HostConfig, mounts: readonly Mount[]): HostConfig {
+  const Mounts = config.Mounts?.filter(({ Type }) => Type !== "tmpfs");
+  return { ...config, Mounts, Tmpfs: toTmpfs(mounts, ({ type }) => type === "TMPFS") };
 }
