@@ -26,7 +26,8 @@ const namesMax = 10;
 const otherPolicies = clusterPolicies.filter((policy) => policy !== expiryGracePolicy);
 
 /** Formats `cluster inspect`. It includes the join tokens, which are what users usually look for. */
-export function formatCluster({ id, spec, rootCa }: Cluster, progress?: RootProgress): string {
+export function formatCluster(cluster: Cluster, progress?: RootProgress): string {
+  const { id, spec, rootCa } = cluster;
   const { heartbeatPeriod } = spec.dispatcher;
   return formatDetails([
     ...detail(0, "ID", id),
@@ -47,9 +48,16 @@ export function formatCluster({ id, spec, rootCa }: Cluster, progress?: RootProg
     heading(1, "Join Tokens"),
     ...detail(2, "Worker", rootCa.joinTokens.worker),
     ...detail(2, "Manager", rootCa.joinTokens.manager),
+    ...poolDetails(cluster),
     ...under(0, "Policies", policyDetails(1, otherPolicies, spec)),
     ...logDriverDetails("Default Log Driver", spec.taskDefaults.logDriver, 0),
   ]);
+}
+
+/** The policies take precedence, if they are set. */
+function poolDetails({ defaultAddressPool: pools, subnetSize }: Cluster): readonly Detail[] {
+  if (pools.length === 0) return [];
+  return detail(0, "Initial Address Pool", `${pools.join(", ")}, in /${subnetSize} subnets`);
 }
 
 /** Shown only when auto-accept is enabled. */
