@@ -85,6 +85,7 @@ describe.runIf(isPossible)(what, () => {
 
   test("a node with userns-remap joins, and its first task is reached and resolves names", async () => {
     const three = await hosts.local.startWorker("three");
+    await three.waitUntilReady();
     await three.upgrade();
     await three.waitUntilReady();
     await create("three", "--publish 8080:80");
