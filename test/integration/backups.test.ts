@@ -157,7 +157,7 @@ describe.runIf(isPossible)("PostgreSQL", () => {
     ["pause", "conda-forge"],
   ] as const)("is restored from the %s method, with the restic of %s", async (method, build) => {
     await lab.useRestic(build);
-    await ctl("service update db", ...methods[method]);
+    await ctl(`service update db --label-add restic=${build}`, ...methods[method]);
     await mark(`${build} ${method}`);
     const task = await findTask();
     await whileWriting(() => ctl("backup run db --force"));
