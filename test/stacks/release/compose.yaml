@@ -30,7 +30,8 @@ services:
       test: [CMD, curl, -fsS, "http://localhost:8000/"]
       <<: *rare
     deploy:
-      replicas: 2
+      # One more than the worker, so that the last old worker stops before the last old replica on its network.
+      replicas: 3
       labels: { swarmkit.ts.update-canary: "1" }
       update_config: { monitor: 1s }
 
