@@ -203,7 +203,10 @@ describe.runIf(isPossible)("the database", () => {
     const task = await findTask();
     const times = (await ctl("backup ls db --format {{.Time}}")).trim().split("\n");
     await ctl("backup restore db --as drill --at", times[1] ?? "");
-    expect([await readMark("drill"), await readMark()]).toEqual(["debian command", "production"]);
+    expect([await readMark("drill"), await readMark()]).toEqual([
+      "conda-forge command",
+      "production",
+    ]);
     expect(await findTask()).toBe(task);
     await ctl("service rm drill");
   });
