@@ -51,10 +51,10 @@ async function main(): Promise<boolean> {
     process.stdout.write(usage);
     return true;
   }
-  const { code, documents } = await hashWorkingTree();
+  const { code, leaves } = await hashWorkingTree();
   const times = await readChangeTimes();
   const isTreeIntact = async (): Promise<boolean> => (await readChangeTimes()) === times;
-  const store = new ResultStore(join(cacheDirectory(), "test-results", code), documents);
+  const store = new ResultStore(join(cacheDirectory(), "test-results", code), leaves);
   const all = listFullJobs(code);
   if (values.verify) return verify(all, store);
   const selected = await select(all, values, positionals.map(normalize));

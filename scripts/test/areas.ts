@@ -57,14 +57,20 @@ export const areas: Readonly<Record<string, Area>> = {
     swarmctl("commands/task"),
   ),
   networks: area(
-    `dns-* dockerd-networks engine-* fixed-addresses host-firewall host-networking kernel-checksum
-     name-resolution nat* overlay-*
-     own-hostname rented-hosts restarts shop steady-calls`,
-    core("allocator endpoints gossip network zone"),
-    shell("dns gossip worker/network"),
+    `dockerd-networks engine-overlays fixed-addresses host-firewall host-networking kernel-checksum nat* overlay-*
+     rented-hosts restarts steady-calls`,
+    core("allocator endpoints network"),
+    shell("worker/network"),
     spec("addresses overlay"),
     swarmctl("commands/network"),
   ),
+  DNS: area(
+    "dns-* host-networking name-resolution own-hostname rented-hosts shop",
+    ["packages/swarmd/src/core/network/dns-"],
+    core("zone"),
+    shell("dns worker/network/dns"),
+  ),
+  gossip: area("dockerd-networks engine-*", core("gossip"), shell("gossip")),
   gateway: area(
     "acme-client gateway* shop",
     core("gateway"),

@@ -4,7 +4,7 @@ import { globSync, mkdtempDisposableSync, statSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { run, runOrThrow } from "../lib/base/run.ts";
-import { isDocument } from "./job-inputs.ts";
+import { isLeaf } from "./job-inputs.ts";
 import { ioTests } from "./test-groups.ts";
 
 export interface Selection {
@@ -40,10 +40,10 @@ export async function listChangedFiles(since?: string): Promise<readonly string[
 }
 
 export interface WorkingTree {
-  /** The hash of everything but the documents. */
+  /** The hash of everything but the leaves (see `isLeaf`). */
   readonly code: string;
-  /** The hash of each document, by path. */
-  readonly documents: ReadonlyMap<string, string>;
+  /** The hash of each leaf, by path. */
+  readonly leaves: ReadonlyMap<string, string>;
 }
 
 /** Hashes the tree that committing every change would create. */
@@ -58,10 +58,10 @@ export async function hashWorkingTree(): Promise<WorkingTree> {
   const entries = [...stdout.matchAll(/([^\t]+)\t([^\0]+)\0/g)].map(
     ([, blob = "", path = ""]) => [path, blob] as const,
   );
-  const code = entries.filter(([path]) => !isDocument(path));
+  const code = entries.filter(([path]) => !isLeaf(path));
   return {
     code: hash("sha1", code.join()),
-    documents: new Map(entries.filter(([path]) => isDocument(path))),
+    leaves: new Map(entries.filter(([path]) => isLeaf(path))),
   };
 }
 

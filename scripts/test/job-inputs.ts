@@ -5,17 +5,20 @@ import type { Job } from "./jobs.ts";
 
 export const testLibrary: RegExp = /^(scripts\/lib|test\/(lib|integration\/networks))\//;
 
-/** The READMEs of packages are part of a release, so they count as code. */
-export function isDocument(path: string): boolean {
-  return /^(docs\/|[^/]+\.md$)/.test(path);
+/**
+ * Nothing imports a leaf, so its change affects only the jobs that read it: the documents, the test files and their
+ * durations. The READMEs of packages are part of a release, so they count as code.
+ */
+export function isLeaf(path: string): boolean {
+  return /^docs\/|^[^/]+\.md$|\.test\.tsx?$|^test\/durations\.json$/.test(path);
 }
 
-/** A test reads the documents whose paths it or its libraries quote. A job without a file may read any. */
-export function readsDocument({ file }: Job): (path: string) => boolean {
+/** A test reads its own file, and the documents whose paths it or its libraries quote. A job without a file may read any. */
+export function readsLeaf({ file }: Job): (path: string) => boolean {
   if (file === undefined) return () => true;
   const text = [...listImports(file)].map(readIfThere).join("\n");
   const quoted = text.match(/(?<=["`](?:\.\.\/)*)(?:docs\b[\w./-]*|[A-Z]+\.md)/g) ?? [];
-  return (path) => quoted.some((prefix) => path.startsWith(prefix));
+  return (path) => path === file || quoted.some((prefix) => path.startsWith(prefix));
 }
 
 /** A file, and the files of the test libraries that it imports, directly or not. */

@@ -1,11 +1,11 @@
-// Remembers the results of the full suite for one version of the code, and of the documents that each job reads. Each
+// Remembers the results of the full suite for one version of the code, and of the leaves that each job reads. Each
 // job has its own file, so the directories of shards that ran on different machines can be merged by copying.
 import { hash } from "node:crypto";
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Skip } from "../lib/base/skip.ts";
 import type { WorkingTree } from "./changed-files.ts";
-import { readsDocument } from "./job-inputs.ts";
+import { readsLeaf } from "./job-inputs.ts";
 import { describeJob, type Job } from "./jobs.ts";
 import type { JobResult } from "./run-jobs.ts";
 
@@ -20,11 +20,11 @@ export interface StoredResult {
 
 export class ResultStore {
   readonly directory: string;
-  readonly #documents: WorkingTree["documents"];
+  readonly #leaves: WorkingTree["leaves"];
 
-  constructor(directory: string, documents: WorkingTree["documents"] = new Map()) {
+  constructor(directory: string, leaves: WorkingTree["leaves"] = new Map()) {
     this.directory = directory;
-    this.#documents = documents;
+    this.#leaves = leaves;
   }
 
   read(job: Job): StoredResult | undefined {
@@ -61,8 +61,8 @@ export class ResultStore {
   }
 
   #pathOf(job: Job): string {
-    const reads = readsDocument(job);
-    const read = [...this.#documents].filter(([path]) => reads(path));
+    const reads = readsLeaf(job);
+    const read = [...this.#leaves].filter(([path]) => reads(path));
     const suffix = read.length === 0 ? "" : `.${hash("sha1", read.join()).slice(0, 12)}`;
     return join(this.directory, `${encodeURIComponent(describeJob(job))}${suffix}.json`);
   }

@@ -93,6 +93,16 @@ test("a result outlasts a change of the documents that its job does not read", a
   expect(passedWith("b", "a")).toEqual([false, false, true]);
 });
 
+test("a change of a test file keeps the results of the other files", async () => {
+  const directory = createDirectory();
+  const files = ["test/gate/shop.test.ts", "test/e2e/restore.test.ts"];
+  const jobs = [shell("tidy", "true"), ...files.map((file) => ({ ...shell(file, "true"), file }))];
+  const storeFor = (...hashes) =>
+    new ResultStore(directory, new Map(files.map((file, index) => [file, hashes[index]])));
+  await runAndStore(jobs, storeFor("a", "a"));
+  expect(jobs.map((job) => storeFor("b", "a").hasPassed(job))).toEqual([false, false, true]);
+});
+
 test("stages do not overlap, but simulations run beside one exclusive job at a time", async () => {
   const cores = availableParallelism();
   const jobs = ["simulation", "exclusive", "swarm", "quick"].flatMap((stage) =>

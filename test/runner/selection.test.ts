@@ -50,6 +50,12 @@ test("a change selects the tests of its directory", () => {
   expect(selectFiles("packages/raft/src/raft-node.ts")).toContain(plantedBugsTest);
 });
 
+test("a feature's directory selects its own tests instead of its parent's", () => {
+  const gateway = selectFiles("packages/swarmd/src/shell/worker/network/gateway/x.ts");
+  expect(gateway).toContain("test/integration/gateway.test.ts");
+  expect(gateway).not.toContain("test/integration/name-resolution.test.ts");
+});
+
 test("a change of common code selects the gate's tests", () => {
   expect(selectFiles("packages/swarmctl/src/base/errors.ts").sort()).toEqual(gateTests.toSorted());
 });
