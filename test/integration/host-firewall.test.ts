@@ -143,7 +143,8 @@ describe.runIf(isPossible)("the routing mesh", () => {
     expect(await call("two")).toMatch(/^10\.0\.0\.\d+$/);
     await shell("two", `nft insert rule ${chain} meta mark and ${mask} == ${mark} accept`);
     await ctl("service", "scale", "web=4");
-    await hosts.local.untilOutput(doctor, /report no problems/);
+    // Host one still lacks the engine's rules, which the firewall reload has deleted.
+    await hosts.local.untilOutput(doctor, /^Overlay networks are available(?!.*nftables)/s);
     await untilSeen("two");
   });
 });

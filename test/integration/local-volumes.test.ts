@@ -45,7 +45,7 @@ const listVolumes = () =>
 beforeAll(async () => {
   if (!isPossible) return;
   hosts = await ContainerHosts.start("vol", ["one", "two", "three"]);
-  for (const node of hosts.local.nodes) await node.waitUntilReady();
+  await hosts.local.untilOutput(["node", "ls"], /(READY.*){3}/s);
   return () => hosts.destroy();
 });
 

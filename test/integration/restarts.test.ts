@@ -96,7 +96,7 @@ describe.runIf(isPossible)("a network that replaces a removed one", () => {
     await ctl("network", "rm", "app");
     await ctl("network", "create", "--subnet", subnet, name);
     const job = ["--mode", "replicated-job", "--restart-condition", "none", "--network", name];
-    await create("--name", "job", ...job, image, "true");
+    await ctl("service", "create", "--no-resolve-image", "--name", "job", ...job, image, "true");
     expect(await statesOf("job")).toEqual(["COMPLETE"]);
     expect(await hosts.countContainers("slow")).toBe("0");
     await ctl("service", "rm", "job");

@@ -25,6 +25,7 @@ if ! kill -0 "$(cat "$state/pid" 2> /dev/null)" 2> /dev/null; then
   while [ ! -S "$socket" ] && kill -0 $!; do sleep 0.02; done
 fi
 
-grep -Eqs 'containerd-snapshotter|storage-driver|userns-remap' /etc/docker/daemon.json ||
+# dockerd refuses features that come from both a flag and its file.
+grep -Eqs '"features"|storage-driver|userns-remap' /etc/docker/daemon.json ||
   set -- "$@" --feature containerd-snapshotter=true
 DOCKER_MIN_API_VERSION=1.44 exec "$engine" --containerd "$socket" "$@"

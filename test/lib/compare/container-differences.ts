@@ -11,7 +11,7 @@ export interface Difference {
 
 /** Settings that differ even between two containers on the same engine. */
 const own: ReadonlySet<string> = new Set([
-  ...["Created", "State", "GraphDriver", "Image", "LogPath", "ExecIDs"],
+  ...["Created", "State", "GraphDriver", "Image", "ImageManifestDescriptor", "LogPath", "ExecIDs"],
   ...["HostnamePath", "HostsPath", "ResolvConfPath"],
   ...["SandboxID", "SandboxKey", "EndpointID", "NetworkID", "IPAddress", "MacAddress"],
 ]);

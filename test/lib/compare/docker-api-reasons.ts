@@ -75,9 +75,9 @@ export const apiReasons: readonly ApiReason[] = [
     ours: /^400$/,
   },
   {
-    what: "Unsupported old API versions",
-    why: "The error is JSON, like all other errors. Docker returns plain text.",
-    line: /^GET \/v1\.23/,
+    what: "Old API versions",
+    why: "Versions from 1.24 are served, although Docker 29 refuses them. The error for an older one is JSON, like all other errors, where Docker returns plain text.",
+    line: /^GET \/v1\.2[34]\//,
   },
   {
     what: "Engines before version 28",
