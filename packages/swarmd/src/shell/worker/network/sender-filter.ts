@@ -96,7 +96,6 @@ export class SenderFilter {
   }
 
   async #write(plans: readonly NetworkPlan[]): Promise<void> {
-    const { clock } = this.#options;
     const wasStale = this.#isStale;
     this.#isStale = false;
     // The rules are missing after an upgrade, and after another program has flushed the ruleset.
@@ -104,13 +103,19 @@ export class SenderFilter {
     const mustLearn = isMissing && (await hasNetworks());
     const isEnforced = !mustLearn && !this.#isLearning;
     const rules = sendersScript(plans, { secret: "", isEnforced });
-    if (rules === this.#rules && !wasStale) return;
+    // The rules do not contain this node's own address, but the challenges do.
+    if (rules === this.#rules && !wasStale) return this.#updateChallenges(plans);
     // A node that has left knows the previous secret. A repair keeps it, or the kernel would never look unchanged.
     const secret = rules === this.#rules ? this.#secret : randomBytes(secretBytes).toString("hex");
     await changeRules(sendersScript(plans, { secret, isEnforced }));
     this.#rules = rules;
     this.#secret = secret;
     if (mustLearn) this.#learn();
+    this.#updateChallenges(plans);
+  }
+
+  #updateChallenges(plans: readonly NetworkPlan[]): void {
+    const { clock } = this.#options;
     const challenges = listChallenges(plans);
     // After a restart, it is unknown which nodes have left.
     const hasLostPeer = [...(this.#challenges?.keys() ?? [""])].some((key) => !challenges.has(key));
