@@ -65,8 +65,10 @@ function aFreshSwarm(): FakeSwarmHosts {
 
 test("only the first manager gets the address pool, as a setting that is removed again", async () => {
   const swarm = aFreshSwarm();
+  swarm.members[0].settings += "default-addr-pool = 10.9.0.0/16\n";
   const { exitCode, stderr } = await up("m1 m2 m3 --default-addr-pool 172.20.0.0/16", swarm);
   expect(exitCode, stderr).toBe(0);
+  expect(swarm.members[0].settings).not.toContain("10.9.0.0/16");
   const files = swarm.members.map(({ settings }) => settings);
   expect(files.map((text) => text.includes("172.20.0.0/16"))).toEqual([true, false, false]);
   expect(withoutJoinLines(splitLines(files[0]))).toEqual(["listen-remote-api = 10.0.0.1:4242"]);
@@ -87,3 +89,11 @@ test.each(["10.0.0.0", "10.0.0.0/30", "0.0.0.0/0", "fd00::/48", "010.0.0.0/8"])(
     });
   },
 );
+
+test("a pool is refused if the installed release does not know the setting", async () => {
+  const swarm = aFreshSwarm();
+  swarm.members[0].facts = { ...swarm.members[0].facts, "up-flag": "listen-remote-api" };
+  const { exitCode, stderr } = await up("m1 m2 m3 --default-addr-pool 172.20.0.0/16", swarm);
+  expect([exitCode, swarm.restarts]).toEqual([1, []]);
+  expect(stderr).toContain("does not support default-addr-pool");
+});

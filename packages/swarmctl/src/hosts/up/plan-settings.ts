@@ -16,8 +16,9 @@ export function planSettings(host: SurveyedHost): SettingsEdit {
   if (hasOwnUnit) return editSettings(settings, new Map());
   const own = new Map<string, readonly string[]>();
   if (needsListenAddress(host)) own.set("listen-remote-api", [toJoinAddress(address)]);
-  // Existing join settings would conflict with those that `up` adds.
-  if (facts.certificate === undefined) for (const name of joinNames) own.set(name, []);
+  // Existing join and pool settings would conflict with those that `up` adds.
+  const added = [...joinNames, ...findPoolSettings([host]).keys()];
+  if (facts.certificate === undefined) for (const name of added) own.set(name, []);
   const lasting = [...wanted.settings].filter((setting) => !setsPool(setting));
   return editSettings(settings, new Map([...own, ...lasting]));
 }

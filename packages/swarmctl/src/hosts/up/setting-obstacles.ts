@@ -3,6 +3,7 @@ import { findSettingsConflict, findValueFault } from "@swarmkit/spec/swarmd-sett
 import type { Settings } from "./desired-host.ts";
 import { settingsFile } from "./host-files.ts";
 import type { HostPlan } from "./plan.ts";
+import { findPoolSettings } from "./plan-settings.ts";
 import type { Obstacle } from "./preflight.ts";
 import { describeUnknownSetting, readSettings, settingNames } from "./settings-file.ts";
 import type { SurveyedHost } from "./survey.ts";
@@ -75,10 +76,11 @@ export function findSettingObstacles(
  * yet.
  */
 function findUnknownNames(
-  { host, settings }: HostPlan,
+  { host, membership, settings }: HostPlan,
   installed: readonly string[] | undefined,
 ): readonly Fault[] {
-  const names = [...readSettings(settings.added).keys()];
+  const pools = membership === "init" ? findPoolSettings([host]).keys() : [];
+  const names = [...readSettings(settings.added).keys(), ...pools];
   return names
     .filter((name) => !(installed ?? settingNames).includes(name))
     .map((name) => {
