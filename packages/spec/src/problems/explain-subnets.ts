@@ -13,8 +13,12 @@ import {
 import { hostSubnetsOf } from "../overlay/index.ts";
 import { adviseOnFullNetwork, fullNetworksIn } from "../placement/index.ts";
 import { nameSome, nodeName } from "../text/names.ts";
+import { toMs } from "../text/time.ts";
 import { findNetworkUse, type SwarmObjects } from "./network-members.ts";
 import type { Reason } from "./reason.ts";
+
+/** A node gets its address only after a task has been assigned to it. */
+const attachmentMsMax = 3000;
 
 export function explainOverlaps(network: Network, nodes: readonly Node[]): readonly Reason[] {
   if (isLocal(network)) return [];
@@ -72,7 +76,8 @@ export function explainFull(
 }
 
 /** Explains a task whose node could not get an address on one of its networks. */
-export function explainUnattached(task: Task, node: Node): readonly Reason[] {
+export function explainUnattached(task: Task, node: Node, nowMs: number): readonly Reason[] {
+  if (nowMs - toMs(task.status.timestamp) < attachmentMsMax) return [];
   return task.networks.flatMap(({ network }) => {
     if (network === undefined || !isOn(task, network) || isAttached(node, network)) return [];
     const { name } = network.spec.annotations;

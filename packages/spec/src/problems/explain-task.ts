@@ -159,7 +159,7 @@ function explainAssigned(
   if (isDown) return [`is ${place}, which is down`, known];
   if (isUnrouted(task)) return [`is unhealthy ${place}`, [explainUnrouted(task), ...known]];
   if (status.state === "RUNNING") return [`is running ${place}`, known];
-  const unattached = explainUnattached(task, node);
+  const unattached = explainUnattached(task, node, facts.nowMs);
   if (unattached.length > 0) return [`is ${status.state} ${place}`, [...known, ...unattached]];
   // Do not suggest waiting for a start if earlier attempts have failed.
   const start = (past.length > 0 || isDisabled) && status.err === "" ? [] : [explainStart(task)];
