@@ -8,6 +8,7 @@ import {
 import {
   exemptFromRestartsScript,
   removeExemptionScript,
+  removeOrphanedFilterScript,
 } from "../../packages/swarmctl/src/hosts/up/host-files.ts";
 import { packTar, type TarEntry } from "../../packages/swarmctl/src/local/tar.ts";
 import { compress } from "./compress.ts";
@@ -69,6 +70,8 @@ const afterRemoval = `#!/bin/sh
 set -e
 # The compile cache is specific to this release.
 rm -rf /var/cache/swarmctl /var/cache/swarmd
+if [ "$1" = upgrade ]; then
+${removeOrphanedFilterScript(`/${prefix}`)}fi
 if [ "$1" = purge ]; then
 ${removeExemptionScript}fi
 [ -d /run/systemd/system ] || exit 0

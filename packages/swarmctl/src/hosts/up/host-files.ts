@@ -46,3 +46,11 @@ export const exemptFromRestartsScript: string = `[ -e ${needrestartFile} ] || {
 export const removeExemptionScript: string = `rm -f ${needrestartFile}
 rmdir /etc/needrestart/conf.d /etc/needrestart 2>/dev/null || true
 `;
+
+/**
+ * Removes the filter for overlay senders unless the release in `prefix` maintains it. An outdated filter would cut the
+ * node off from every node that joins later, and a stopped swarmd cannot remove it.
+ */
+export function removeOrphanedFilterScript(prefix: string): string {
+  return `grep -qs swarmkit-senders ${prefix}/lib/swarmkit/swarmd* || nft delete table inet swarmkit-senders 2>/dev/null || true\n`;
+}

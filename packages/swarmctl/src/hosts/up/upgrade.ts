@@ -2,7 +2,11 @@
 import type { Release } from "../../cli/command/host-access.ts";
 import { factMark } from "../facts/facts-script.ts";
 import { findSwarmdFunction, isStaleFunction } from "../facts/installation-script.ts";
-import { exemptFromRestartsScript, takeLockScript } from "./host-files.ts";
+import {
+  exemptFromRestartsScript,
+  removeOrphanedFilterScript,
+  takeLockScript,
+} from "./host-files.ts";
 import {
   beginScript,
   dpkgFunction,
@@ -20,7 +24,7 @@ function beginUpgrade(health: HealthCheck): string {
 const prepareRestartScript = `${exemptFromRestartsScript}systemctl daemon-reload
 systemctl reenable swarmd.service >/dev/null 2>&1
 find_swarmd
-# Older releases do not have this command.
+${removeOrphanedFilterScript('"$prefix"')}# Older releases do not have this command.
 "$program" prepare-upgrade >/dev/null 2>&1 9>&- || true
 `;
 
