@@ -3,7 +3,9 @@
 import { chmodSync } from "node:fs";
 import { beforeAll, describe, expect, test } from "vitest";
 import { readNodeStatus } from "../../packages/swarmctl/src/client/node-status.ts";
+import { removeOrphanedFilterScript } from "../../packages/swarmctl/src/hosts/up/host-files.ts";
 import { macOf } from "../../packages/swarmd/src/core/network/addresses.ts";
+import { sendersTable } from "../../packages/swarmd/src/core/network/sender-rules.ts";
 import { ContainerHosts } from "../../scripts/lib/hosts/container-hosts.ts";
 import { hasGoEngine } from "../../scripts/lib/hosts/go-engine.ts";
 import { hasNetworkLabFor } from "../../scripts/lib/hosts/network-lab.ts";
@@ -30,20 +32,21 @@ const ping = async (task: string, target: string, flags = "-c 1") =>
     `ping -q -W 1 ${flags} ${await hosts.addressOf(target, "back")}`,
   );
 
-describe.runIf(isPossible)(what, () => {
-  beforeAll(async () => {
-    hosts = await ContainerHosts.start("rh", ["one", "two"], {
-      swarmd: (await buildRelease()).swarmd,
-      files: { three: remapped },
-      prepare: async ({ path }) => chmodSync(path, 0o711),
-    });
-    for (const name of ["one", "two"]) await sendFromAnotherAddress(name, 100);
-    await ctl("network create back");
-    await Promise.all(["one", "two"].map((name) => create(name)));
-    await hosts.runOutside("sh", "-ec", await describeIntruder());
-    return () => hosts.destroy();
+beforeAll(async () => {
+  if (!isPossible) return;
+  hosts = await ContainerHosts.start("rh", ["one", "two"], {
+    swarmd: (await buildRelease()).swarmd,
+    files: { three: remapped },
+    prepare: async ({ path }) => chmodSync(path, 0o711),
   });
+  for (const name of ["one", "two"]) await sendFromAnotherAddress(name, 100);
+  await ctl("network create back");
+  await Promise.all(["one", "two"].map((name) => create(name)));
+  await hosts.runOutside("sh", "-ec", await describeIntruder());
+  return () => hosts.destroy();
+});
 
+describe.runIf(isPossible)(what, () => {
   test("an upgrade shuts out other hosts, and loses no packet between nodes", async () => {
     expect(await countIntrusions()).toBe(3);
     const pinging = ping("on-one", "on-two", "-i 0.1 -c 200");
@@ -105,6 +108,39 @@ describe.runIf(isPossible)(what, () => {
     await ctl("node rm --force three");
     await hosts.until("the address to be revoked", count, /0/);
     await ping("on-two", "on-one");
+  });
+
+  test("an installer removes the rules only for a release that does not maintain them", async () => {
+    const [, two] = hosts.local.nodes;
+    await two.stop();
+    const install = (program: string) =>
+      on(
+        "two",
+        `prefix=$(mktemp -d); mkdir -p $prefix/lib/swarmkit; echo ${program} > $prefix/lib/swarmkit/swarmd.cjs
+        ${removeOrphanedFilterScript("$prefix")}rm -r $prefix; nft list tables`,
+      );
+    expect(await install(sendersTable)).toContain(sendersTable);
+    expect(await install("older")).not.toContain(sendersTable);
+    two.start();
+    await two.waitUntilReady();
+  });
+});
+
+describe.runIf(isPossible)("address pools", () => {
+  test("new networks and pools avoid a worker's Docker networks", async () => {
+    await on(
+      "two",
+      "ip link add br-0123456789ab up type bridge; ip address add 10.0.2.1/24 dev br-0123456789ab",
+    );
+    await hosts.local.untilOutput(
+      ["node", "inspect", "--format", "json", "two"],
+      /10\.0\.2\.0\/24/,
+    );
+    await ctl("network create beside");
+    await hosts.local.untilOutput(["network", "inspect", "beside"], /10\.1\.0\.0\/24/);
+    await expect(ctl("cluster update --default-addr-pool 10.0.2.0/24")).rejects.toThrow(
+      "10.0.2.0/24 on two",
+    );
   });
 
   test("a new address pool applies to new networks", async () => {

@@ -40,7 +40,7 @@ export function usesNetworkPlugin(spec: NetworkSpec): boolean {
   return Boolean(spec.network) && driver !== overlayDriver && !localDrivers.has(driver);
 }
 
-export function isLocal({ spec }: Network): boolean {
+export function isLocal({ spec }: Pick<Network, "spec">): boolean {
   return localDrivers.has(driverOf(spec)) || usesNetworkPlugin(spec);
 }
 

@@ -12,6 +12,6 @@ export function isLanNetwork({ ipam, spec }: Pick<Network, "ipam" | "spec">): bo
 }
 
 /** Whether the swarm assigns the addresses of the network's containers. */
-export function hasSwarmAddresses(network: Network): boolean {
+export function hasSwarmAddresses(network: Pick<Network, "ipam" | "spec">): boolean {
   return !isLocal(network) || isLanNetwork(network);
 }

@@ -2,8 +2,14 @@ export { addressPoolPolicy, subnetSizePolicy } from "../policies/address-pool-po
 export {
   type AddressPools,
   addressPoolsOf,
+  type DefaultPools,
+  exhaustedPoolsReason,
+  findFreeSubnet,
   findPoolFault,
+  findPoolOverlap,
+  type HostNetwork,
   hasAddressPools,
+  toDefaultPools,
 } from "./address-pools.ts";
 export {
   type NetworkProblem,

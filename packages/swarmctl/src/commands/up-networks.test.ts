@@ -97,3 +97,13 @@ test("a pool is refused if the installed release does not know the setting", asy
   expect([exitCode, swarm.restarts]).toEqual([1, []]);
   expect(stderr).toContain("does not support default-addr-pool");
 });
+
+test("a pool that a host's Docker network fills is refused before any change", async () => {
+  const swarm = aFreshSwarm();
+  const address = `2: eth0 inet ${swarm.members[1].address}/24\n5: br-0123456789ab inet 172.20.0.1/16`;
+  swarm.members[1].facts = { ...swarm.members[1].facts, address };
+  const { exitCode, stderr } = await up("m1 m2 m3 --default-addr-pool 172.20.0.0/16", swarm);
+  expect([exitCode, swarm.restarts]).toEqual([1, []]);
+  expect(stderr).toContain("overlaps a host network (172.20.0.0/16 on m2)");
+  expect((await up("m1 m2 m3 --default-addr-pool 172.20.0.0/15", swarm)).exitCode).toBe(0);
+});

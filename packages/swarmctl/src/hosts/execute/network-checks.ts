@@ -1,11 +1,14 @@
 // Checks the hosts' planned network settings against those of the swarm.
 import type { Node } from "@swarmkit/proto/types";
+import { parseSubnet } from "@swarmkit/spec";
 import {
   type AddressPools,
   addressPoolPolicy,
   addressPoolsOf,
   encryptsNetworks,
   findPoolFault,
+  findPoolOverlap,
+  type HostNetwork,
   hasAddressPools,
   subnetSizePolicy,
 } from "@swarmkit/spec/overlay";
@@ -50,7 +53,9 @@ export async function checkNetworks(
   const wanted = toPools(plan.pools);
   const host = plan.hosts[0]?.host.wanted.name ?? swarm.name;
   if (cluster === undefined) {
-    const fault = findPoolFault(addressPoolsOf(wanted));
+    const pools = addressPoolsOf(wanted);
+    const networks = wanted.defaultAddressPool.length > 0 ? plan.hosts.flatMap(listNetworks) : [];
+    const fault = findPoolFault(pools) ?? findPoolOverlap(pools, networks);
     return fault ? [{ host, what: "cannot initialize the swarm", ...fault }] : [];
   }
   // An inventory may still have the pools with which the swarm was created.
@@ -76,6 +81,12 @@ function findPublicPaths({ host, settings }: HostPlan): readonly NamedPath[] {
   const named = host.facts.addresses?.find((own) => own.interface === chosen);
   const path = findHostPublicPath(host.facts, named?.address ?? chosen);
   return path === undefined ? [] : [{ ...path, name: host.wanted.name }];
+}
+
+function listNetworks({ host }: HostPlan): readonly HostNetwork[] {
+  return (host.facts.addresses ?? [])
+    .flatMap(({ cidr = "" }) => parseSubnet(cidr) ?? [])
+    .map((subnet) => ({ host: host.wanted.name, subnet }));
 }
 
 function toPools(settings: Settings): AddressPools {

@@ -10,6 +10,8 @@ export { hostFactsScript } from "./facts-script.ts";
 export interface HostAddress {
   /** Without a prefix length. */
   readonly address: string;
+  /** The address with its prefix length. */
+  readonly cidr?: string | undefined;
   /** Undefined if the host has no `ip` program. */
   readonly interface?: string | undefined;
 }
@@ -172,8 +174,8 @@ function readDisk(line: string | undefined): Pick<HostFacts, "freeBytes" | "moun
 
 function readAddresses(all: FindLines): readonly HostAddress[] | undefined {
   const named = all("address").flatMap((line) => {
-    const [, name, address] = /^\d+:\s+(\S+)\s+inet6?\s+([\da-f.:]+)/.exec(line) ?? [];
-    return name === undefined || address === undefined ? [] : [{ address, interface: name }];
+    const [, name, cidr, address] = /^\d+:\s+(\S+)\s+inet6?\s+(([\da-f.:]+)\S*)/.exec(line) ?? [];
+    return name === undefined || address === undefined ? [] : [{ address, cidr, interface: name }];
   });
   if (named.length > 0) return named;
   return toWords(all("addresses")[0])?.map((address) => ({ address }));

@@ -14,6 +14,7 @@ import {
 } from "@swarmkit/spec";
 import { chooseIpv6Subnet, findIpv6, hasSwarmAddresses, isIpv6 } from "@swarmkit/spec/addresses";
 import { isGateway } from "@swarmkit/spec/gateway";
+import { type DefaultPools, exhaustedPoolsReason, findFreeSubnet } from "@swarmkit/spec/overlay";
 import { type Allocation, allocated, waitFor } from "./allocation.ts";
 import type { AllocationPool } from "./allocation-pool.ts";
 import { addressSpace, vxlanSpace } from "./claims.ts";
@@ -24,12 +25,6 @@ const vxlanIds = { first: 4096, last: 16_777_215 };
 
 /** The usual size of a cloud's private network. A host sees only its own subnet, and reaches the rest by its default route. */
 const cloudPrefixBits = 16;
-
-/** The address pools from which new subnets are allocated. */
-export interface DefaultPools {
-  readonly pools: readonly Subnet[];
-  readonly prefixBits: number;
-}
 
 /** The subnets of all networks, keyed by network ID. */
 export type SubnetsInUse = ReadonlyMap<string, readonly Subnet[]>;
@@ -160,25 +155,7 @@ function chooseSubnet(
     findFreeSubnet([...used, ...surroundings], defaults) ??
     findFreeSubnet([...used, ...hostSubnets], defaults) ??
     findFreeSubnet(used, defaults);
-  if (subnet !== undefined) return allocated(subnet);
-  const why =
-    "the default address pools have no free subnet: remove unused networks, specify a subnet, or choose larger pools with 'swarmctl cluster update --default-addr-pool'";
-  return waitFor(why, subnetKey);
-}
-
-/** Returns the lowest subnet in the default pools that does not overlap `taken`. */
-function findFreeSubnet(taken: readonly Subnet[], defaults: DefaultPools): Subnet | undefined {
-  const used = [...taken].sort((left, right) => left.first - right.first);
-  for (const pool of defaults.pools) {
-    let candidate = subnetAt(pool.first, Math.max(defaults.prefixBits, pool.prefixBits));
-    for (const other of used) {
-      if (other.first > candidate.last) break;
-      if (other.last < candidate.first) continue;
-      candidate = subnetAt(Math.max(other.last, candidate.last) + 1, candidate.prefixBits);
-    }
-    if (candidate.last <= pool.last) return candidate;
-  }
-  return undefined;
+  return subnet === undefined ? waitFor(exhaustedPoolsReason, subnetKey) : allocated(subnet);
 }
 
 /** Allocates one VXLAN ID per subnet: first the requested IDs, then the next free ones. */

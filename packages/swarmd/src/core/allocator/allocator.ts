@@ -4,9 +4,9 @@
 //
 // Reads those four tables and the cluster's address pools. Writes Network.driverState, Network.ipam, Service.endpoint,
 // Node.attachments, and Task.networks, Task.endpoint and Task.status (NEW and PENDING only).
-import type { Cluster, Network, Service, Task } from "@swarmkit/proto/types";
-import { isIngress, isTerminal, isWanted, parseSubnet, type Subnet } from "@swarmkit/spec";
-import { addressPoolsOf, hostSubnetsOf } from "@swarmkit/spec/overlay";
+import type { Network, Service, Task } from "@swarmkit/proto/types";
+import { isIngress, isTerminal, isWanted, type Subnet } from "@swarmkit/spec";
+import { addressPoolsOf, hostSubnetsOf, toDefaultPools } from "@swarmkit/spec/overlay";
 import { assert } from "../lib/assert.ts";
 import { isEqual } from "../lib/equal.ts";
 import { type Millis, toTimestamp } from "../lib/time.ts";
@@ -18,7 +18,7 @@ import { findCluster } from "../store/find-cluster.ts";
 import type { NodeAddresses } from "../store/node-addresses.ts";
 import { isMereProgress } from "../store/task-progress.ts";
 import type { Batch, Commit, StoreEvent } from "../store/types.ts";
-import { allocateNetwork, type DefaultPools } from "./allocate-network.ts";
+import { allocateNetwork } from "./allocate-network.ts";
 import { allocateNode } from "./allocate-node.ts";
 import { allocateService, isAllocated, type ServiceFacts } from "./allocate-service.ts";
 import { allocateTask } from "./allocate-task.ts";
@@ -196,7 +196,7 @@ export class Allocator implements Component {
       const facts = {
         held: this.#inUse.held,
         subnets: this.#inUse.subnets,
-        defaults: toDefaultPools(findCluster(store)),
+        defaults: toDefaultPools(addressPoolsOf(findCluster(store))),
         hostSubnets: [
           ...(this.#options.readHostSubnets?.() ?? []),
           ...store
@@ -381,11 +381,6 @@ function affectsAllocation(event: StoreEvent & { readonly table: "task" }): bool
     status.state === "NEW" || networks.length > 0;
   if (event.kind !== "update") return isOfInterest(event.object);
   return (isOfInterest(event.old) || isOfInterest(event.object)) && !isMereProgress(event);
-}
-
-function toDefaultPools(cluster: Cluster | undefined): DefaultPools {
-  const { defaultAddressPool: texts, subnetSize: prefixBits } = addressPoolsOf(cluster);
-  return { pools: texts.flatMap((text) => parseSubnet(text) ?? []), prefixBits };
 }
 
 function toPending(task: Task, now: Millis): Task {

@@ -12,6 +12,7 @@ import { pruneBlacklist } from "./blacklist.ts";
 import { checkClusterLabels } from "./check-policies.ts";
 import { redactCluster } from "./clusters.ts";
 import type { ControlContext } from "./context.ts";
+import { checkNewPools } from "./free-subnets.ts";
 import { nextJoinTokens } from "./join-tokens.ts";
 import { invalidArgument, notFound, toOutcome } from "./refusals.ts";
 import { planRootChange, type RootPlan } from "./root-change.ts";
@@ -31,7 +32,7 @@ export function updateCluster(
   if (refusal !== undefined) return refusal;
   const cluster = tx.get("cluster", clusterId);
   if (cluster === undefined) return notFound("cluster", clusterId);
-  const mislabeled = checkClusterLabels(spec, cluster.spec, tx);
+  const mislabeled = checkClusterLabels(spec, cluster.spec, tx) ?? checkNewPools(spec, cluster, tx);
   if (mislabeled !== undefined) return mislabeled;
   const rootCa = decideRoot(cluster, spec, context);
   if (!rootCa.ok) return rootCa;

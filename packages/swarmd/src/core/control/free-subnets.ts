@@ -1,17 +1,39 @@
-import type { NetworkSpec } from "@swarmkit/proto/types";
-import { doBlocksOverlap, parseAddressBlock } from "@swarmkit/spec/addresses";
+import type { Cluster, ClusterSpec, NetworkSpec } from "@swarmkit/proto/types";
+import { parseSubnet } from "@swarmkit/spec";
+import {
+  doBlocksOverlap,
+  hasSwarmAddresses,
+  isIpv6,
+  parseAddressBlock,
+} from "@swarmkit/spec/addresses";
+import {
+  addressPoolPolicy,
+  addressPoolsOf,
+  exhaustedPoolsReason,
+  findFreeSubnet,
+  findPoolOverlap,
+  hasAddressPools,
+  hostSubnetsOf,
+  toDefaultPools,
+} from "@swarmkit/spec/overlay";
+import { readPolicy } from "@swarmkit/spec/policies";
+import { nodeName } from "@swarmkit/spec/text";
 import { type Refusal, refuse } from "../lib/outcome.ts";
+import { isPendingNode } from "../model/pending-node.ts";
+import { findCluster } from "../store/find-cluster.ts";
 import type { ReadView } from "../store/types.ts";
 
 /**
- * Rejects subnets that overlap each other or those of another network. SwarmKit accepts them and then never allocates
- * the network.
+ * Rejects subnets that overlap each other or those of another network, and a network for which the pools have no room.
+ * SwarmKit accepts both and then never allocates the network.
  */
 export function checkFreeSubnets(spec: NetworkSpec, view: ReadView): Refusal | undefined {
   const taken = view.find("network", { by: "all" }).flatMap((network) =>
     (network.ipam?.configs ?? network.spec.ipam?.configs ?? []).flatMap((config) => {
       const subnet = parseAddressBlock(config.subnet);
-      return subnet === undefined ? [] : [{ subnet, owner: network.spec.annotations.name }];
+      return subnet === undefined
+        ? []
+        : [{ subnet, text: config.subnet, owner: network.spec.annotations.name }];
     }),
   );
   for (const { subnet: text } of spec.ipam?.configs ?? []) {
@@ -22,7 +44,40 @@ export function checkFreeSubnets(spec: NetworkSpec, view: ReadView): Refusal | u
       const why = `subnet ${text} overlaps with network ${other.owner}`;
       return refuse("invalid-argument", `ipam configuration: ${why}: choose a different subnet`);
     }
-    taken.push({ subnet, owner: spec.annotations.name });
+    taken.push({ subnet, text, owner: spec.annotations.name });
   }
-  return undefined;
+  // A name that is taken is reported as a conflict, which scripts tolerate.
+  const exists = view.find("network", { by: "name", name: spec.annotations.name }).length > 0;
+  if (exists || !usesPools(spec)) return undefined;
+  const pools = toDefaultPools(addressPoolsOf(findCluster(view)));
+  const free = findFreeSubnet(
+    taken.flatMap(({ text }) => parseSubnet(text) ?? []),
+    pools,
+  );
+  return free === undefined ? refuse("failed-precondition", exhaustedPoolsReason) : undefined;
+}
+
+function usesPools(spec: NetworkSpec): boolean {
+  const wanted = (spec.ipam?.configs ?? []).filter(({ subnet }) => !isIpv6(subnet));
+  return (
+    hasSwarmAddresses({ spec }) &&
+    (wanted.length === 0 || wanted.some(({ subnet }) => subnet === ""))
+  );
+}
+
+/** Rejects new pools that have only subnets which the nodes' hosts already use. */
+export function checkNewPools(
+  spec: ClusterSpec,
+  cluster: Cluster,
+  view: ReadView,
+): Refusal | undefined {
+  const wanted = addressPoolsOf({ ...cluster, spec });
+  const isChosen = readPolicy(addressPoolPolicy, spec).length > 0;
+  if (!isChosen || hasAddressPools(addressPoolsOf(cluster), wanted)) return undefined;
+  const networks = view
+    .find("node", { by: "all" })
+    .filter((node) => !isPendingNode(node))
+    .flatMap((node) => hostSubnetsOf(node).map((subnet) => ({ host: nodeName(node), subnet })));
+  const fault = findPoolOverlap(wanted, networks);
+  return fault && refuse("failed-precondition", `${fault.why}; ${fault.remedy}`);
 }

@@ -12,7 +12,7 @@ sk-ing	0000010A	00000000	0001	0	0	0	00FFFFFF	0	0	0
 br-0123456789ab	000013AC	00000000	0001	0	0	0	0000FFFF	0	0	0
 `;
 
-test("a host's networks are its specific routes, without those of swarmd and of containers", () => {
+test("a host's networks are its specific routes, then the engine's bridges, and never swarmd's own", () => {
   const subnets = chooseHostSubnets(parseRoutes(table));
-  expect(subnets.map(formatSubnet)).toEqual(["10.0.0.0/16", "192.168.1.0/24"]);
+  expect(subnets.map(formatSubnet)).toEqual(["10.0.0.0/16", "192.168.1.0/24", "172.19.0.0/16"]);
 });

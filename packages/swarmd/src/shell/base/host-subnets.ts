@@ -1,11 +1,11 @@
 // Finds the IPv4 subnets that this host is on or has routes to. Tasks cannot reach a subnet that overlaps an overlay
-// network.
+// network, and the engine refuses an overlay network that overlaps one of its bridges.
 import { readFileSync } from "node:fs";
 import { endianness, networkInterfaces } from "node:os";
 import { isInSubnet, parseSubnet, type Subnet, subnetAt } from "@swarmkit/spec";
 
-/** swarmd's own interfaces, and bridges that the engine creates and removes along with containers. */
-const transientDevice = /^(lo$|sk-|br-[0-9a-f]{12}$)/;
+const ownDevice = /^(lo$|sk-)/;
+const engineBridge = /^br-[0-9a-f]{12}$/;
 /** Broader routes, such as a VPN's 0.0.0.0/1 or 10.0.0.0/8, do not indicate which addresses are in use. */
 const routePrefixBitsMin = 9;
 
@@ -18,18 +18,20 @@ export function readHostSubnets(): readonly Subnet[] {
   return chooseHostSubnets([...readInterfaces(), ...parseRoutes(readRoutes())]);
 }
 
-/** Returns the subnets, largest first, omitting those contained in another. */
+/** Omits subnets that another contains. A node reports only the first ones, so small ones and the engine's come last. */
 export function chooseHostSubnets(found: readonly DeviceSubnet[]): readonly Subnet[] {
   const sorted = found
-    .filter(({ device }) => !transientDevice.test(device))
-    .map(({ subnet }) => subnet)
-    .sort((left, right) => left.first - right.first || left.prefixBits - right.prefixBits);
-  const chosen: Subnet[] = [];
-  for (const subnet of sorted) {
+    .filter(({ device }) => !ownDevice.test(device))
+    .sort(({ subnet: a }, { subnet: b }) => a.first - b.first || a.prefixBits - b.prefixBits);
+  const chosen: DeviceSubnet[] = [];
+  for (const next of sorted) {
     const last = chosen.at(-1);
-    if (last === undefined || !isInSubnet(last, subnet.first)) chosen.push(subnet);
+    if (last === undefined || !isInSubnet(last.subnet, next.subnet.first)) chosen.push(next);
   }
-  return chosen.sort((left, right) => left.prefixBits - right.prefixBits);
+  const rank = ({ device }: DeviceSubnet): number => Number(engineBridge.test(device));
+  return chosen
+    .sort((a, b) => rank(a) - rank(b) || a.subnet.prefixBits - b.subnet.prefixBits)
+    .map(({ subnet }) => subnet);
 }
 
 /** Parses the contents of /proc/net/route. */
