@@ -7,6 +7,9 @@ export type { RecordKind };
 
 type Field = string | number | boolean;
 
+/** Holds the fields of later releases. A spread copies it, so a changed record keeps them and a new one does not. */
+const unknownFields: unique symbol = Symbol("unknown fields");
+
 /** A record's name is its kind, the separator and its key. */
 export function defineRecordKind<T extends { readonly [Name in keyof T]: Field }>(
   kind: string,
@@ -15,19 +18,27 @@ export function defineRecordKind<T extends { readonly [Name in keyof T]: Field }
   separator = "/",
 ): RecordKind<T> {
   const namePrefix = kind + separator;
-  const readFields = (labels: Labels): readonly [string, Field][] =>
-    Object.entries(initial).map(([key, value]) => [
-      key,
-      parse(readLabel(labels, key), value as Field),
-    ]);
+  const fields = Object.entries<Field>(initial);
+  const read = (labels: Labels): T => {
+    const known = fields.map(([name, value]) => [name, parse(readLabel(labels, name), value)]);
+    const others = Object.keys(labels).filter((name) => !Object.hasOwn(initial, name));
+    const record = Object.fromEntries(known);
+    if (others.length > 0)
+      record[unknownFields] = Object.fromEntries(others.map((name) => [name, labels[name]]));
+    return record;
+  };
   const toLabels = (fields: Partial<T>): Record<string, string> =>
     Object.fromEntries(Object.entries(fields).map(([name, value]) => [name, String(value)]));
   return {
     kind,
     description,
     namePrefix,
-    read: ({ annotations }) => Object.fromEntries(readFields(annotations.labels)) as T,
-    write: (key, record) => ({ name: namePrefix + key, labels: toLabels(record), indices: [] }),
+    read: ({ annotations }) => read(annotations.labels),
+    write: (key, record: T & { readonly [unknownFields]?: Labels }) => ({
+      name: namePrefix + key,
+      labels: { ...record[unknownFields], ...toLabels(record) },
+      indices: [],
+    }),
     toLabels,
   };
 }
