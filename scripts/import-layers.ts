@@ -158,6 +158,13 @@ export const layers: readonly Layer[] = [
   ),
   // Removes nodes as the Control API does, and predicts drains.
   component("node-groups", `${core}/control`, `${core}/orchestrator`, `${core}/plan`),
+  // Collects what each feature does to its records when the store goes back in time.
+  component(
+    "restore",
+    ...["backup", "control", "node-groups", "notify", "orchestrator", "users"].map(
+      (name) => `${core}/${name}`,
+    ),
+  ),
   component("replica", "@swarmkit/raft"),
   // The Watch API returns the same objects as the Control API, in the same format.
   component("watch", `${core}/control`, `${core}/replica`),
@@ -165,7 +172,6 @@ export const layers: readonly Layer[] = [
   component(
     "manager",
     `${core}/leader`,
-    `${core}/node-groups`,
     `${core}/replica`,
     `${core}/role-manager`,
     "@swarmkit/raft",

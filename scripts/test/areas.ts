@@ -27,7 +27,7 @@ export const areas: Readonly<Record<string, Area>> = {
     `*manager* control-socket-tls copied-* damaged-log event-history go-recovery go-state-dir node-removal operations*
      restore swarmd-roles`,
     ["packages/raft/", "packages/swarmd/src/shell/manager/*.ts"],
-    core("manager replica role-manager store"),
+    core("manager replica restore role-manager store"),
     shell("grpc manager/backup manager/cluster manager/membership manager/raft manager/store"),
     shell("manager/transport"),
     swarmctl("commands/cluster"),
@@ -89,7 +89,7 @@ export const areas: Readonly<Record<string, Area>> = {
   ),
   backups: area(
     "backup*",
-    core("backup"),
+    core("backup restore"),
     shell("manager/repository worker/local-data"),
     spec("backups"),
     swarmctl("commands/backup operations/backup"),

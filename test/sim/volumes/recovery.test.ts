@@ -10,11 +10,7 @@ import {
   restoreRecords,
   statusRecords,
 } from "../../../packages/spec/src/backups/index.ts";
-import {
-  prepareRecovery,
-  resumeRecovery,
-  suspendRepositoryJobs,
-} from "../../../packages/swarmd/src/core/backup/recovery.ts";
+import { resumeRecovery } from "../../../packages/swarmd/src/core/backup/recovery.ts";
 import { finishRestore } from "../../../packages/swarmd/src/core/backup/restore-steps.ts";
 import { succeedNodes } from "../../../packages/swarmd/src/core/backup/successors.ts";
 import { succeed } from "../../../packages/swarmd/src/core/lib/outcome.ts";
@@ -24,6 +20,8 @@ import {
   listRecords,
   putRecord,
 } from "../../../packages/swarmd/src/core/records/records.ts";
+import { prepareRecovery } from "../../../packages/swarmd/src/core/restore/prepare-recovery.ts";
+import { prepareSnapshot } from "../../../packages/swarmd/src/core/restore/record-fates.ts";
 import { Random } from "../engine/random.ts";
 import { DeployWorld } from "../stacks/deploy-world.ts";
 
@@ -146,13 +144,13 @@ test("every service that has backups is restored, even if another holds all of i
 test("a plain snapshot does not repeat the restore that was under way in it, and suspends backups", async () => {
   const world = await createSwarm(1, new Random(1, "recovery"));
   const { swarm } = world;
-  const stamp = { index: 1, now: swarm.now };
-  expect(suspendRepositoryJobs(swarm.save(), stamp)).toBeUndefined();
+  const stamp = { ...swarm.controlContext(), index: 1 };
+  expect(prepareSnapshot({ ...swarm.save(), resources: [] }, stamp)).toBeUndefined();
   const restore = { ...newRestore, phase: "replacing", heldVolumes: "data" } as const;
   swarm.write((tx) => succeed(putRecord(tx, restoreRecords, "db", restore)));
   swarm.write((tx) => succeed(putRecord(tx, statusRecords, "db", newBackupStatus)));
   world.advance(2000);
-  swarm.restore(suspendRepositoryJobs(swarm.save(), stamp) ?? swarm.save());
+  swarm.restore(prepareSnapshot(swarm.save(), stamp) ?? swarm.save());
   expect(findRecord(world.view, statusRecords, "db")?.needsForce).toBe(true);
   expect(findRecord(world.view, restoreRecords, "db")).toMatchObject({
     phase: "failed",

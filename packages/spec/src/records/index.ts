@@ -5,6 +5,7 @@ export {
   deploymentRecords,
   locationRecords,
 } from "./client-records.ts";
+export { parseJson, parseMessage, parseStringMap, selectLike, toStringMap } from "./json-fields.ts";
 export {
   exclusiveOneOff,
   isOneOff,

@@ -26,5 +26,11 @@ export function toSpecPayload(spec: ServiceSpec): Any {
 }
 
 export function readSpecPayload(payload: Any | undefined): ServiceSpec | undefined {
-  return payload?.typeUrl === specType ? getCodec("ServiceSpec").decode(payload.value) : undefined;
+  if (payload?.typeUrl !== specType) return undefined;
+  try {
+    return getCodec("ServiceSpec").decode(payload.value);
+  } catch {
+    // An administrator can edit records, and a damaged one must not stop every leader.
+    return undefined;
+  }
 }

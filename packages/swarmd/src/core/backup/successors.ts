@@ -2,6 +2,7 @@
 import type { Node, ServiceSpec, TaskSpec } from "@swarmkit/proto/types";
 import { compareText } from "@swarmkit/spec";
 import { type Labels, labelPrefix } from "@swarmkit/spec/labels";
+import { parseJson, selectLike, toStringMap } from "@swarmkit/spec/records";
 import { ownerIdOf } from "@swarmkit/spec/releases";
 import { isEqual } from "../lib/equal.ts";
 import { hostOf } from "../model/engine-support.ts";
@@ -28,7 +29,10 @@ export function describeNodes(view: ReadView): string {
 
 /** Copies labels and rewrites the constraints that name a node. Returns what the user should know. It can be repeated. */
 export function succeedNodes(store: Batch, formerNodes: string): readonly string[] {
-  const successors = chooseSuccessors(JSON.parse(formerNodes), listNodes(store));
+  const formers = selectLike(parseJson(formerNodes), { id: "", hostname: "", labels: {} }).map(
+    (former) => ({ ...former, labels: toStringMap(former.labels) }),
+  );
+  const successors = chooseSuccessors(formers, listNodes(store));
   const notes: string[] = [];
   for (const [former, { id }] of successors) {
     store.update((tx) => {

@@ -2,13 +2,13 @@
 
 import type { Cluster } from "@swarmkit/proto/types";
 import { nodeMarkers } from "@swarmkit/spec/labels";
+import { parseStringMap } from "@swarmkit/spec/records";
 import { type Refusal, refuse } from "../lib/outcome.ts";
 import {
   type JoinTokenContext,
   type JoinTokenRecord,
   joinTokenState,
 } from "../records/join-tokens.ts";
-import { parseStringMap } from "../records/records.ts";
 
 /** The cluster object does not exist. The wording is SwarmKit's. */
 export const signerStarting: Refusal = refuse("aborted", "CA signer is still starting");

@@ -8,6 +8,7 @@ import type {
   RevokeJoinTokenResponse,
 } from "@swarmkit/proto/types";
 import { fromDuration } from "@swarmkit/spec";
+import { parseStringMap } from "@swarmkit/spec/records";
 import { type Outcome, refuse, succeed } from "../lib/outcome.ts";
 import { toTimestamp } from "../lib/time.ts";
 import { createNode } from "../model/new-node.ts";
@@ -17,7 +18,7 @@ import {
   joinTokenRecords,
   joinTokenState,
 } from "../records/join-tokens.ts";
-import { changeRecord, findRecord, listRecords, parseStringMap } from "../records/records.ts";
+import { changeRecord, findRecord, listRecords } from "../records/records.ts";
 import { findCluster } from "../store/find-cluster.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
 import { checkNodeLabels } from "./check-policies.ts";

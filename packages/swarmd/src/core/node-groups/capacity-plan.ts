@@ -1,6 +1,6 @@
 // Asks the real scheduler, in a dry run, whether new nodes would help or an existing one is spare.
-import type { NodeDescription } from "@swarmkit/proto/types";
 import { judgeFitness } from "@swarmkit/spec/fitness";
+import { parseMessage } from "@swarmkit/spec/records";
 import { succeed } from "../lib/outcome.ts";
 import type { Millis } from "../lib/time.ts";
 import { createNode } from "../model/new-node.ts";
@@ -59,7 +59,11 @@ function* addNode(planner: Planner, group: GroupRecord, id: string): Generator<v
   const sample = new Census(planner.view, group)
     .withNodes("member")
     .find(({ node }) => judgeFitness(node).placement === "open");
-  const template: NodeDescription = JSON.parse(sample ? toTemplate(sample.node) : group.template);
+  const template = parseMessage(
+    "NodeDescription",
+    sample ? toTemplate(sample.node) : group.template,
+  );
+  if (template === undefined) return;
   const node = createNode({ id, desiredRole: "WORKER", availability: "ACTIVE" });
   const annotations = { ...node.spec.annotations, labels: labelsOf(group, id) };
   const added = {

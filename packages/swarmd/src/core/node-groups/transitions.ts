@@ -1,4 +1,3 @@
-// The writes that move a machine from one phase to another, together with its node and its join token.
 import type { Node, NodeSpecAvailability } from "@swarmkit/proto/types";
 import { withoutHostFaults } from "@swarmkit/spec/fitness";
 import { type Labels, nodeMarkers } from "@swarmkit/spec/labels";
@@ -102,6 +101,10 @@ export function pauseGroups(tx: WriteTransaction): void {
   for (const { id, state } of listRecords(tx, groupRecords).values())
     if (state === "active" || state === "removing")
       changeRecord(tx, groupRecords, id, { state: "paused" });
+}
+
+/** After a restore, any machine may have received data without the store knowing. */
+export function distrustMachines(tx: WriteTransaction): void {
   for (const machine of listRecords(tx, machineRecords).values()) {
     if (machine.phase === "joining") releaseMachine(tx, machine);
     else changeRecord(tx, machineRecords, machine.name, { isInDoubt: true });

@@ -2,7 +2,7 @@
 // problem has closed without having heard of it. Times are Unix milliseconds.
 import { resourceKinds } from "@swarmkit/spec/labels";
 import type { Reason } from "@swarmkit/spec/problems";
-import { defineRecordKind, type RecordKind } from "@swarmkit/spec/records";
+import { defineRecordKind, parseJson, type RecordKind, selectLike } from "@swarmkit/spec/records";
 
 export const formats = ["json", "slack", "ntfy", "alertmanager", "heartbeat"] as const;
 export type Format = (typeof formats)[number];
@@ -103,11 +103,20 @@ export const notificationRecords: RecordKind<NotificationRecord> =
     notices: "[]",
   });
 
-/** An administrator can write any record, and a damaged one must not stop every leader. */
+const anyNotice: Notice = {
+  id: "",
+  kind: "test",
+  name: "",
+  severity: "error",
+  title: "",
+  reasons: [],
+  openedAt: 0,
+  closedAt: 0,
+};
+
 export function readNotices({ notices }: { readonly notices: string }): readonly Notice[] {
-  try {
-    return (JSON.parse(notices) as Notice[]).filter(({ title }) => typeof title === "string");
-  } catch {
-    return [];
-  }
+  return selectLike(parseJson(notices), anyNotice).map((notice) => ({
+    ...notice,
+    reasons: selectLike(notice.reasons, { why: "", remedy: "" }),
+  }));
 }

@@ -1,12 +1,9 @@
 // A backup does not know what the receivers were told after it was saved. A restore therefore announces itself and
 // closes every problem, and the leader opens those that still exist again.
 
-import type { StoreSnapshot } from "@swarmkit/proto/types";
 import { swarmKey } from "@swarmkit/spec/backups";
 import type { IdSource } from "../lib/ids.ts";
 import { listRecords, removeRecord } from "../records/records.ts";
-import { changeSnapshot } from "../store/change-snapshot.ts";
-import type { Stamp } from "../store/draft.ts";
 import type { WriteTransaction } from "../store/types.ts";
 import { noticesPerMessageMax, queueMessage, toClosed } from "./announcer.ts";
 import { type Finding, type Notice, openProblemRecords, receiverRecords } from "./records.ts";
@@ -23,17 +20,6 @@ const announcement: Finding = {
     },
   ],
 };
-
-/** Returns undefined if the swarm has no receivers. `stamp.now` is the wall clock. */
-export function withRestoreAnnounced(
-  snapshot: StoreSnapshot,
-  stamp: Stamp,
-  ids: IdSource,
-): StoreSnapshot | undefined {
-  return changeSnapshot(snapshot, stamp, [receiverRecords.kind], (tx) =>
-    announceRestore(tx, ids, Math.floor(stamp.now)),
-  );
-}
 
 export function announceRestore(tx: WriteTransaction, ids: IdSource, wallNow: number): void {
   for (const { format, id } of listRecords(tx, receiverRecords).values()) {

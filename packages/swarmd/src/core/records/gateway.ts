@@ -24,6 +24,7 @@ import {
   routesOf,
 } from "@swarmkit/spec/gateway";
 import { supportsRouteOptions } from "@swarmkit/spec/policies";
+import { parseMessage } from "@swarmkit/spec/records";
 import { compareTimestamps } from "../lib/time.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
 import { inForce } from "./in-force.ts";
@@ -54,8 +55,7 @@ export function isIsolatedNetwork(view: ReadView, { spec }: Network): boolean {
 /** Returns the settings from when the gateway was last disabled. Release 0.3.0 stored fewer of them. */
 export function findLastSettings(view: ReadView): ProxySettings | undefined {
   const text = findRecord(view, acmeRecords, acmeKey)?.lastSettings;
-  const missing = { args: [], clientConnections: 0, ipv6: false, isolated: false };
-  return text ? { ...missing, ...JSON.parse(text) } : undefined;
+  return text ? parseMessage("ProxySettings", text) : undefined;
 }
 
 /** Returns the managers, and the nodes with a proxy, that run a release without route options. */

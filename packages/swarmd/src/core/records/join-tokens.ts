@@ -8,7 +8,14 @@ import { type Outcome, refuse, succeed } from "../lib/outcome.ts";
 import type { Millis } from "../lib/time.ts";
 import { findCluster } from "../store/find-cluster.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
-import { findRecord, findResources, listRecords, putRecord, removeRecord } from "./records.ts";
+import {
+  changeRecord,
+  findRecord,
+  findResources,
+  listRecords,
+  putRecord,
+  removeRecord,
+} from "./records.ts";
 
 export const joinTokensMax = 1000;
 const idLength = 12;
@@ -131,4 +138,10 @@ export function withNewSecret(token: string, randomBytes: (length: number) => Ui
 
 function permanentToken({ rootCa }: Cluster, role: NodeRole): string {
   return role === "MANAGER" ? rootCa.joinTokens.manager : rootCa.joinTokens.worker;
+}
+
+/** After a restore, any token may have been used or revoked without the store knowing. */
+export function revokeJoinTokens(tx: WriteTransaction): void {
+  for (const id of listRecords(tx, joinTokenRecords).keys())
+    changeRecord(tx, joinTokenRecords, id, { revokedBy: "recovery" });
 }

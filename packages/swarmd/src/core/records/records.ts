@@ -90,16 +90,6 @@ export function removeRecord<T>(
   if (resource !== undefined) transaction.remove("resource", resource.id);
 }
 
-/** Parses a field that holds a JSON object. Tolerates any text, because an administrator can edit records. */
-export function parseStringMap(json: string): Readonly<Record<string, string>> {
-  try {
-    const entries = Object.entries(JSON.parse(json));
-    return Object.fromEntries(entries.map(([key, value]) => [key, String(value)]));
-  } catch {
-    return {};
-  }
-}
-
 function registerKind<T>(
   transaction: WriteTransaction,
   { description, kind }: RecordKind<T>,

@@ -17,6 +17,7 @@ import {
   swarmAudience,
   toGrantFields,
 } from "@swarmkit/spec/access";
+import { parseStringMap } from "@swarmkit/spec/records";
 import { isEqual } from "../lib/equal.ts";
 import { type Outcome, type Refusal, refuse, succeed } from "../lib/outcome.ts";
 import { checkManagers } from "../records/manager-support.ts";
@@ -24,7 +25,6 @@ import {
   findRecord,
   findResource,
   listRecords,
-  parseStringMap,
   putRecord,
   removeRecord,
 } from "../records/records.ts";

@@ -6,9 +6,9 @@ import { keyRecords, loginRuleRecords } from "@swarmkit/spec/access";
 import { nameSome } from "@swarmkit/spec/parse";
 import type { Millis } from "../lib/time.ts";
 import { listRecords } from "../records/records.ts";
-import { changeSnapshot } from "../store/change-snapshot.ts";
-import type { Stamp } from "../store/draft.ts";
-import type { ReadView } from "../store/types.ts";
+import { createRoot, RootView } from "../store/root.ts";
+import { fromSnapshot } from "../store/snapshot.ts";
+import type { ReadView, WriteTransaction } from "../store/types.ts";
 import { isShortLived, isValid, listKeys, revokeKey } from "./keys.ts";
 
 export interface RestoredAccess {
@@ -20,19 +20,19 @@ export interface RestoredAccess {
 export const restoredRootNote: string =
   "the root CA is the one in the backup; if it was rotated since, users need a new credential or CA hash, and if it was stolen, run 'swarmctl cluster ca --rotate' first";
 
-/** Returns undefined if the swarm has neither keys nor rules. `stamp.now` is the wall clock. */
-export function revokeLogins(
+export function revokeLogins(tx: WriteTransaction, wallNow: Millis): void {
+  for (const [id, key] of listKeys(tx))
+    if (isShortLived(key) && !key.isRevoked) revokeKey(tx, id, Math.floor(wallNow));
+}
+
+/** Returns undefined if the swarm has neither keys nor rules. */
+export function findRestoredAccess(
   snapshot: StoreSnapshot,
-  stamp: Stamp,
-): (RestoredAccess & { readonly snapshot: StoreSnapshot }) | undefined {
+  wallNow: Millis,
+): RestoredAccess | undefined {
   const kinds = [keyRecords.kind, loginRuleRecords.kind];
-  let access: RestoredAccess = { keys: [], rules: [] };
-  const changed = changeSnapshot(snapshot, stamp, kinds, (tx) => {
-    for (const [id, key] of listKeys(tx))
-      if (isShortLived(key) && !key.isRevoked) revokeKey(tx, id, Math.floor(stamp.now));
-    access = listAccess(tx, stamp.now);
-  });
-  return changed && { ...access, snapshot: changed };
+  if (!snapshot.resources.some(({ kind }) => kinds.includes(kind))) return undefined;
+  return listAccess(new RootView(fromSnapshot(snapshot, createRoot()).root), wallNow);
 }
 
 /** Returns the notes for the report of a recovery. */

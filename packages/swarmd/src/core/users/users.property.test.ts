@@ -16,7 +16,7 @@ import type { UserContext } from "./keys.ts";
 import { createLink, useLink } from "./links.ts";
 import { logInWithToken, logOut } from "./login.ts";
 import { addLoginRule, removeLoginRule, updateLoginRule } from "./login-rules.ts";
-import { describeRestoredAccess, revokeLogins } from "./restore.ts";
+import { describeRestoredAccess, findRestoredAccess, revokeLogins } from "./restore.ts";
 import { addUser, addUserKey, listUsers, revokeUser, updateUser } from "./users.ts";
 
 const [minute, hour] = [60_000, 3_600_000];
@@ -257,7 +257,7 @@ test("exactly the keys that the model expects are valid, with its roles", () => 
         model.check();
       }
       const { world } = model;
-      const restored = revokeLogins(world.control.store.save(), { index: 1000, now: world.now });
+      const restored = findRestoredAccess(world.control.store.save(), world.now);
       const added = model.keys.filter((key) => key.kind === "added" && model.isLive(key));
       expect((restored?.keys ?? []).toSorted()).toEqual(
         added.map(({ id, owner }) => `${owner}:${id.slice(0, 12)}`).sort(),
@@ -265,10 +265,11 @@ test("exactly the keys that the model expects are valid, with its roles", () => 
       expect(restored?.rules ?? []).toEqual([...model.rules.keys()].sort());
       const notes = describeRestoredAccess(world.control.store.view(), world.now);
       expect(notes.join().includes("root CA")).toBe(added.length + model.rules.size > 0);
-      const kept =
-        restored?.snapshot.resources
-          .filter(({ kind }) => kind === keyRecords.kind)
-          .map(keyRecords.read) ?? [];
+      world.control.change((tx) => revokeLogins(tx, world.now));
+      const kept = world.control.store
+        .save()
+        .resources.filter(({ kind }) => kind === keyRecords.kind)
+        .map(keyRecords.read);
       expect(kept.filter(({ isRevoked, origin }) => origin !== "added" && !isRevoked)).toEqual([]);
     }),
     { seed: 20_261_231, numRuns: 400 },

@@ -12,15 +12,10 @@ import { mkdir, readdir, rm } from "node:fs/promises";
 import { join, resolve } from "node:path";
 import { getCodec } from "@swarmkit/proto";
 import type { Cluster } from "@swarmkit/proto/types";
-import { cronRecords } from "@swarmkit/spec/releases";
-import { suspendRepositoryJobs } from "../../../core/backup/recovery.ts";
 import type { IdSource } from "../../../core/lib/ids.ts";
-import { distrustedKinds, distrustMachines } from "../../../core/manager/distrust-machines.ts";
 import { unlockKeyOf } from "../../../core/model/unlock-key.ts";
-import { withRestoreAnnounced } from "../../../core/notify/restore.ts";
-import { skipRunsBeforeRestore } from "../../../core/orchestrator/releases/cron.ts";
-import { changeSnapshot } from "../../../core/store/change-snapshot.ts";
-import { restoredRootNote, revokeLogins } from "../../../core/users/restore.ts";
+import { prepareSnapshot } from "../../../core/restore/record-fates.ts";
+import { findRestoredAccess, restoredRootNote } from "../../../core/users/restore.ts";
 import { toDiskError } from "../../base/disk-error.ts";
 import { SwarmdError } from "../../base/errors.ts";
 import type { Logger } from "../../base/log.ts";
@@ -184,21 +179,9 @@ async function writeLog(
 ): Promise<void> {
   const { address, nowMs, paths, segmentBytes = segmentBytesDefault } = options;
   const { index, term } = backup.header;
-  const stamp = { index: index + 1, now: nowMs };
-  const suspended = isRecovery ? undefined : suspendRepositoryJobs(backup.store, stamp);
-  const access = revokeLogins(suspended ?? backup.store, stamp);
-  const loggedOut = access?.snapshot ?? suspended;
-  const revoked =
-    changeSnapshot(
-      loggedOut ?? backup.store,
-      stamp,
-      [...distrustedKinds, cronRecords.kind],
-      (tx) => {
-        distrustMachines(tx);
-        skipRunsBeforeRestore(tx, nowMs);
-      },
-    ) ?? loggedOut;
-  const changed = withRestoreAnnounced(revoked ?? backup.store, stamp, options.ids) ?? revoked;
+  const context = { ids: options.ids, index: index + 1, now: nowMs };
+  // `fetchSwarm` has prepared the state of a recovery.
+  const changed = isRecovery ? undefined : prepareSnapshot(backup.store, context);
   await createRestoredLog({
     files: systemWalFiles,
     directories: { wal: paths.wal, snapshots: paths.snapshots },
@@ -209,6 +192,7 @@ async function writeLog(
     term,
     store: changed ? getCodec("StoreSnapshot").encode(changed) : backup.storeBytes,
   });
+  const access = findRestoredAccess(backup.store, nowMs);
   if (access === undefined) return;
   options.log.warn(
     "these keys and login rules were restored, even if they were revoked after the backup; review them with 'swarmctl user ls --keys' and 'swarmctl login-rule ls'",

@@ -10,10 +10,10 @@ import { CertificateOrders } from "../../../core/gateway/certificate-orders.ts";
 import type { IdSource } from "../../../core/lib/ids.ts";
 import type { Load } from "../../../core/lib/load.ts";
 import type { Prng } from "../../../core/lib/prng.ts";
-import { distrustMachines } from "../../../core/manager/distrust-machines.ts";
 import type { ClusterMember } from "../../../core/model/cluster-member.ts";
 import { NodeGroupPlanner } from "../../../core/node-groups/node-group-planner.ts";
 import { Notifier } from "../../../core/notify/notifier.ts";
+import { restoreRecordsAfter } from "../../../core/restore/record-fates.ts";
 import type { Commit } from "../../../core/store/types.ts";
 import type { Clock } from "../../base/clock.ts";
 import type { Logger } from "../../base/log.ts";
@@ -85,6 +85,7 @@ export class LeaderServices implements LeaderService {
   readonly notify: NotifyApi;
   readonly nodeGroups: NodeGroupApi;
   readonly #store: StoreClient;
+  readonly #ids: IdSource;
   #isRecovered: boolean;
   readonly #all: readonly LeaderService[];
 
@@ -92,6 +93,7 @@ export class LeaderServices implements LeaderService {
     const { store, security, clock, ids, log } = options;
     const { nodeId } = security.identity;
     this.#store = store;
+    this.#ids = ids;
     this.#isRecovered = options.isRecovered;
     this.dispatcher = new DispatcherApi({ ...options, nodeId });
     this.logs = new LogApi({ store, clock, ids });
@@ -186,7 +188,11 @@ export class LeaderServices implements LeaderService {
   }
 
   start(): void {
-    if (this.#isRecovered) this.#store.batch((store) => store.update(distrustMachines));
+    const context = { ids: this.#ids, now: Date.now() };
+    if (this.#isRecovered)
+      this.#store.batch((store) =>
+        store.update((tx) => restoreRecordsAfter("quorum", tx, context)),
+      );
     this.#isRecovered = false;
     for (const service of this.#all) service.start();
   }

@@ -1,0 +1,51 @@
+// Parses the fields of records that hold JSON. An administrator can edit records, and an exception would stop every
+// leader in turn, so any text is tolerated.
+import { getCodec } from "@swarmkit/proto";
+import type { MessageTypes } from "@swarmkit/proto/types";
+
+type Fields = Readonly<Record<string, unknown>>;
+
+/** Returns undefined for invalid JSON. */
+export function parseJson(text: string): unknown {
+  try {
+    return JSON.parse(text);
+  } catch {
+    return undefined;
+  }
+}
+
+/** Returns undefined if the text is damaged. The round trip gives every field its type. */
+export function parseMessage<Name extends keyof MessageTypes>(
+  name: Name,
+  text: string,
+): MessageTypes[Name] | undefined {
+  const codec = getCodec(name);
+  try {
+    return codec.decode(codec.encode(codec.create(JSON.parse(text))));
+  } catch {
+    return undefined;
+  }
+}
+
+export function parseStringMap(text: string): Readonly<Record<string, string>> {
+  return toStringMap(parseJson(text));
+}
+
+export function toStringMap(value: unknown): Readonly<Record<string, string>> {
+  const entries = Object.entries(isObject(value) ? value : {});
+  return Object.fromEntries(
+    entries.map(([key, it]) => [key, typeof it === "string" ? it : JSON.stringify(it)]),
+  );
+}
+
+/** Returns the items of a list that have every field of `example`, with the same type. */
+export function selectLike<T extends object>(list: unknown, example: T): readonly (T & Fields)[] {
+  const fields = Object.entries(example);
+  return (Array.isArray(list) ? list : []).filter(
+    (item) => isObject(item) && fields.every(([name, value]) => typeof item[name] === typeof value),
+  );
+}
+
+function isObject(value: unknown): value is Fields {
+  return typeof value === "object" && value !== null;
+}

@@ -1,0 +1,108 @@
+// What happens to each kind of record when the store goes back in time. A kind without a row does not compile.
+import type { StoreSnapshot } from "@swarmkit/proto/types";
+import { resourceKinds } from "@swarmkit/spec/labels";
+import {
+  abandonRestores,
+  removeRestores,
+  resetBackups,
+  suspendBackups,
+} from "../backup/recovery.ts";
+import type { IdSource } from "../lib/ids.ts";
+import type { Millis } from "../lib/time.ts";
+import { distrustMachines, pauseGroups } from "../node-groups/transitions.ts";
+import { announceRestore } from "../notify/restore.ts";
+import { skipRunsBeforeRestore } from "../orchestrator/releases/cron.ts";
+import { revokeJoinTokens } from "../records/join-tokens.ts";
+import { changeSnapshot } from "../store/change-snapshot.ts";
+import type { Stamp } from "../store/draft.ts";
+import type { WriteTransaction } from "../store/types.ts";
+import { revokeLogins } from "../users/restore.ts";
+
+/**
+ * - `snapshot`: `--restore` with a snapshot file. The hosts and their data may still exist.
+ * - `kit`: `--restore` with a recovery kit. Every host is lost.
+ * - `quorum`: `--force-new-cluster`. The surviving manager may lack the latest writes.
+ */
+type RestoreKind = "snapshot" | "kit" | "quorum";
+
+interface RestoreContext {
+  readonly ids: IdSource;
+  /** The wall clock. */
+  readonly now: Millis;
+}
+
+type Step = (tx: WriteTransaction, context: RestoreContext) => void;
+type Fate = "keep" | "drop" | Step;
+type Fates = Readonly<Record<RestoreKind, Fate>>;
+
+const always = (fate: Fate): Fates => ({ snapshot: fate, kit: fate, quorum: fate });
+const afterBackup = (step: Step): Fates => ({ snapshot: step, kit: step, quorum: "keep" });
+const kept = always("keep");
+/** Describes the hosts' disks, or work in progress on them. */
+const onLostHosts: Fates = { snapshot: "keep", kit: "drop", quorum: "keep" };
+const skipsRuns = afterBackup((tx, { now }) => skipRunsBeforeRestore(tx, now));
+const announces = afterBackup((tx, { ids, now }) => announceRestore(tx, ids, Math.floor(now)));
+
+/** Steps run in this order. One that several kinds share runs once. */
+const fates: Readonly<Record<keyof typeof resourceKinds, Fates>> = {
+  deployment: kept,
+  container: kept,
+  volumeLocation: kept,
+  volumeCopy: onLostHosts,
+  slot: onLostHosts,
+  nodeGroup: always(pauseGroups),
+  machine: always(distrustMachines),
+  move: onLostHosts,
+  drain: onLostHosts,
+  autoscale: kept,
+  backup: kept,
+  backupRepository: kept,
+  restore: { snapshot: abandonRestores, kit: removeRestores, quorum: "keep" },
+  backupStatus: { snapshot: suspendBackups, kit: resetBackups, quorum: "keep" },
+  recovery: kept,
+  image: kept,
+  imageTag: kept,
+  acme: kept,
+  certificate: kept,
+  cron: skipsRuns,
+  run: skipsRuns,
+  hold: kept,
+  lease: kept,
+  rebalance: kept,
+  revision: kept,
+  revisionMessage: kept,
+  stackRevision: kept,
+  joinToken: always(revokeJoinTokens),
+  retiredRoot: kept,
+  user: kept,
+  userKey: afterBackup((tx, { now }) => revokeLogins(tx, now)),
+  loginRule: kept,
+  receiver: announces,
+  openProblem: announces,
+  notification: kept,
+};
+
+const fatesByKind: ReadonlyMap<string, Fates> = new Map(
+  Object.entries(fates).map(([name, row]) => [resourceKinds[name as keyof typeof fates], row]),
+);
+
+export function restoreRecordsAfter(
+  restore: RestoreKind,
+  tx: WriteTransaction,
+  context: RestoreContext,
+): void {
+  for (const { id, kind } of tx.find("resource", { by: "all" }))
+    if (fatesByKind.get(kind)?.[restore] === "drop") tx.remove("resource", id);
+  for (const fate of new Set(Object.values(fates).map((row) => row[restore])))
+    if (typeof fate === "function") fate(tx, context);
+}
+
+/** Returns undefined, without loading the snapshot, if all of its records are kept. */
+export function prepareSnapshot(
+  snapshot: StoreSnapshot,
+  context: RestoreContext & Stamp,
+): StoreSnapshot | undefined {
+  if (snapshot.resources.every(({ kind }) => (fatesByKind.get(kind) ?? kept).snapshot === "keep"))
+    return undefined;
+  return changeSnapshot(snapshot, context, (tx) => restoreRecordsAfter("snapshot", tx, context));
+}
