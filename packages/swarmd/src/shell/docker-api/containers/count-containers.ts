@@ -22,8 +22,8 @@ export async function countContainers(engines: Engines): Promise<SystemCounts> {
   const signal = AbortSignal.any([engines.call.signal, AbortSignal.timeout(countMsMax)]);
   const brief = engines.with({ signal });
   const [infos, images] = await Promise.all([
-    isAsked ? brief.askAll<EngineCounts>("/info") : { answers: [] },
-    isAsked ? brief.askAll<readonly ListedImage[]>("/images/json") : { answers: [] },
+    isAsked ? brief.tryAll<EngineCounts>("/info") : { answers: [] },
+    isAsked ? brief.tryAll<readonly ListedImage[]>("/images/json") : { answers: [] },
   ]);
   const askedIds = new Set(infos.answers.map(({ node }) => node.id));
   const tasks = isConfined

@@ -113,7 +113,7 @@ export async function findPastEvents(
   { since, until }: EventSpan,
 ): Promise<readonly ClusterEvent[]> {
   const path = `/events?since=${toSeconds(since)}&until=${toSeconds(until)}`;
-  const { answers } = await engines.askAll(path, parseLines<EngineEvent>);
+  const { answers } = await engines.tryAll(path, parseLines<EngineEvent>);
   return answers.flatMap(({ node, value }) => value.map((event) => toClusterEvent(event, node)));
 }
 

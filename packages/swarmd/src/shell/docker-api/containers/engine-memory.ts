@@ -1,14 +1,20 @@
 import { setNewest } from "../../../core/lib/keyed.ts";
 import { Semaphore } from "../../base/semaphore.ts";
 
+/** The range of API versions that one release of an engine accepts, such as 41 for 1.41. */
+export interface EngineVersions {
+  readonly release: string;
+  readonly newest: number;
+  readonly oldest: number;
+}
+
 /** Cache size. The least recently used entries are evicted, and looked up again when needed. */
 const placesMax = 10_000;
 
 /** Caches facts about the nodes' engines across requests. */
 export class EngineMemory {
-  /** The highest API version of each node's engine, such as 41 for 1.41. It is valid until the engine is upgraded. */
-  readonly versions: Map<string, { readonly release: string; readonly version: number }> =
-    new Map();
+  /** By node ID. */
+  readonly versions: Map<string, EngineVersions> = new Map();
   /** Runs placements one at a time. The connection limit bounds the queue. */
   readonly placements: Semaphore = new Semaphore(1);
   /** Node IDs by container ID or exec ID. */

@@ -15,7 +15,7 @@ import type { ApiCall } from "../http/route.ts";
 import { type DockerApiNode, openSwarm } from "../swarm/context.ts";
 import { unlessMissing } from "../swarm/find-object.ts";
 import type { SwarmClient } from "../swarm/swarm-client.ts";
-import type { EngineMemory } from "./engine-memory.ts";
+import type { EngineMemory, EngineVersions } from "./engine-memory.ts";
 
 /** Per-node timeout of a fan-out request. Slower nodes are omitted from the result. */
 const answerMsMax: Millis = 10_000;
@@ -27,6 +27,13 @@ const detachedMsMax: Millis = 110_000;
 export interface NodeAnswer<T> {
   readonly node: Node;
   readonly value: T;
+}
+
+interface Answers<T> {
+  /** Sorted by hostname. */
+  readonly answers: readonly NodeAnswer<T>[];
+  /** The errors of the engines that could not tell, which excludes 404. */
+  readonly problems: readonly ApiProblem[];
 }
 
 export class Engines {
@@ -102,14 +109,19 @@ export class Engines {
     throw new ApiProblem(404, `node ${id} is no longer in the swarm`);
   }
 
-  /** Sends a GET to every reachable engine, and sorts the answers by hostname. Failures are listed in `problems`. */
-  async askAll<T>(
-    path: string,
-    parse: (text: string) => T = JSON.parse,
-  ): Promise<{
-    readonly answers: readonly NodeAnswer<T>[];
-    readonly problems: readonly ApiProblem[];
-  }> {
+  /**
+   * Like `tryAll`, but there are no answers only if every engine said 404. Clients that reconcile state would take an
+   * engine's silence for a deletion.
+   */
+  async askAll<T>(path: string, parse: (text: string) => T = JSON.parse): Promise<Answers<T>> {
+    const result = await this.tryAll(path, parse);
+    const [problem] = result.problems;
+    if (result.answers.length === 0 && problem !== undefined) throw problem;
+    return result;
+  }
+
+  /** Sends a GET to every reachable engine. */
+  async tryAll<T>(path: string, parse: (text: string) => T = JSON.parse): Promise<Answers<T>> {
     const nodes = (await this.nodes()).filter(hasEngine);
     const answers: NodeAnswer<T>[] = [];
     const problems: ApiProblem[] = [];
@@ -120,7 +132,8 @@ export class Engines {
           answers.push({ node, value: await this.ask(node, path, parse) });
         } catch (error) {
           const { message, status } = toProblem(error);
-          problems.push(new ApiProblem(status, `node ${hostOf(node)}: ${message}`));
+          if (status !== 404)
+            problems.push(new ApiProblem(status, `node ${hostOf(node)}: ${message}`));
         }
       }
     };
@@ -212,25 +225,31 @@ export class Engines {
   async #exchange(node: Node, call: EngineCall, signal: AbortSignal): Promise<EngineReply> {
     if (!hasEngine(node))
       throw new ApiProblem(node.status.state === "READY" ? 501 : 503, whyNot(node));
-    const version = await this.versionOf(node, signal);
-    const path = `/v1.${Math.min(this.call.version, version)}${call.path}`;
+    const { newest, oldest } = await this.#findVersions(node, signal);
+    const path = `/v1.${Math.max(oldest, Math.min(this.call.version, newest))}${call.path}`;
     return await this.swarm.exchange(node.id, { ...call, path }, signal);
   }
 
   /** Returns the highest API version that the node's engine supports; it rejects newer ones. */
-  async versionOf(
-    { description, id }: Node,
-    signal: AbortSignal = this.call.signal,
-  ): Promise<number> {
+  async versionOf(node: Node): Promise<number> {
+    return (await this.#findVersions(node, this.call.signal)).newest;
+  }
+
+  async #findVersions({ description, id }: Node, signal: AbortSignal): Promise<EngineVersions> {
     const release = description?.engine?.engineVersion ?? "";
     const known = this.memory.versions.get(id);
-    if (known?.release === release) return known.version;
+    if (known?.release === release) return known;
     const call = { method: "GET", path: "/version", headers: {} };
     const reply = await this.swarm.exchange(id, call, signal);
-    const { ApiVersion = "" } = JSON.parse(await readText(reply)) as { ApiVersion?: string };
-    const version = Number(/^1\.(\d+)$/.exec(ApiVersion)?.[1] ?? newestVersion);
-    this.memory.versions.set(id, { release, version });
-    return version;
+    const { ApiVersion, MinAPIVersion } = JSON.parse(await readText(reply));
+    const minorOf = (text = ""): number => Number(/^1\.(\d+)$/.exec(text)?.[1] ?? 0);
+    const versions = {
+      release,
+      newest: minorOf(ApiVersion) || newestVersion,
+      oldest: minorOf(MinAPIVersion),
+    };
+    if (reply.status === 200) this.memory.versions.set(id, versions);
+    return versions;
   }
 }
 

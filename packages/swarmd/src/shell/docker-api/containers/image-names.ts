@@ -21,14 +21,14 @@ export interface NamedImage {
 }
 
 export async function resolveImage(engines: Engines, name: string): Promise<NamedImage> {
-  const { answers, problems } = await engines.askAll<InspectedImage>(imagePath(name, "/json"));
+  const { answers, problems } = await engines.tryAll<InspectedImage>(imagePath(name, "/json"));
   const isLocal = ({ node }: ImageCopy): number => Number(node.id === engines.localNodeId);
   const [newest] = answers.toSorted(
     (left, right) => namedAt(right) - namedAt(left) || isLocal(right) - isLocal(left),
   );
   const current = answers.filter(({ value }) => newest && isSameImage(value, newest.value));
   const outdated = answers.filter((copy) => !current.includes(copy));
-  return { name, current, outdated, problem: problems.find(({ status }) => status !== 404) };
+  return { name, current, outdated, problem: problems[0] };
 }
 
 /** The classic image store records no time for a pull or a load. */

@@ -113,8 +113,9 @@ function readTagName(repository: string, tag: string): string | undefined {
 /** Returns the copies of the image that the request names. Throws if no node has it. */
 async function findImage(engines: Engines): Promise<readonly [ImageCopy, ...ImageCopy[]]> {
   const name = engines.call.parameters["id"] ?? "";
-  const [found, ...others] = (await resolveImage(engines, name)).current;
-  if (found === undefined) throw new ApiProblem(404, `No such image: ${name}`);
+  const { current, problem } = await resolveImage(engines, name);
+  const [found, ...others] = current;
+  if (found === undefined) throw problem ?? new ApiProblem(404, `No such image: ${name}`);
   return [found, ...others];
 }
 

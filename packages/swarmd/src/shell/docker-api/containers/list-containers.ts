@@ -56,12 +56,7 @@ async function listOnEngines(
   const query = new URLSearchParams(isDeployer(call) ? toDeployerQuery(engines) : call.query);
   query.set("filters", JSON.stringify(await toEngineFilters(engines, filters)));
   const path = `/containers/json?${query}`;
-  const { answers, problems } = await engines.askAll<readonly ListedContainer[]>(
-    path,
-    call.redaction.parse,
-  );
-  const invalid = problems.find(({ status }) => status === 400);
-  if (answers.length === 0 && invalid !== undefined) throw invalid;
+  const { answers } = await engines.askAll<readonly ListedContainer[]>(path, call.redaction.parse);
   let listed = answers.flatMap(({ node, value }) => value.map((it) => ({ node, value: it })));
   for (const key of orderKeys) {
     for (const word of filters.get(key) ?? [])

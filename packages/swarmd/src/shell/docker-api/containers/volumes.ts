@@ -168,21 +168,23 @@ async function inspectVolume(engines: Engines): Promise<Answer> {
     const found = await engines.ask<LocalVolume>(node, path);
     return answerPlainJson(call.redaction.volume(nameByNode(found, node)));
   }
-  const { answers } = await engines.askAll<LocalVolume>(path);
+  const { answers, problems } = await engines.tryAll<LocalVolume>(path);
   const [local] = answers;
   if (local !== undefined) return answerPlainJson(call.redaction.volume(local.value));
-  return answerJson(toDockerVolume(await findShared(engines, name)));
+  return answerJson(toDockerVolume(await findShared(engines, name, problems[0])));
 }
 
+/** `doubt` is the error of an engine that may have a local volume of this name. */
 async function findShared(
   { swarm }: Engines,
   name: string,
+  doubt?: ApiProblem,
 ): Promise<Parameters<typeof toDockerVolume>[0]> {
   try {
     return await findObject(swarm, "volume", name);
   } catch (error) {
     if (!(error instanceof ApiProblem && error.status === 404)) throw error;
-    throw new ApiProblem(404, `get ${name}: no such volume`, { cause: error });
+    throw doubt ?? new ApiProblem(404, `get ${name}: no such volume`, { cause: error });
   }
 }
 
@@ -252,7 +254,7 @@ async function checkRemovable(engines: Engines, name: string): Promise<void> {
     );
   }
   const { problems } = await engines.askAll(`/volumes/${encodeURIComponent(name)}`);
-  const problem = problems.find(({ status }) => status !== 404);
+  const [problem] = problems;
   if (problem !== undefined) throw problem;
   const [user] = await findVolumeUsers(engines, name);
   if (user !== undefined) {

@@ -17,7 +17,7 @@ async function provide(
 ) {
   const requests: object[] = [];
   const engines = {
-    askAll: async () => ({
+    tryAll: async () => ({
       answers: Object.entries(volumes)
         .filter(([, value]) => !(value instanceof Error))
         .map(([id, value]) => ({ node: toNode(id), value })),

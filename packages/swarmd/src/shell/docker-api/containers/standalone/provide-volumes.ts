@@ -9,7 +9,7 @@ import { hostOf } from "../../../../core/model/engine-support.ts";
 import { ApiProblem, toProblem } from "../../http/api-problem.ts";
 import type { Engines, NodeAnswer } from "../engines.ts";
 
-type VolumeEngines = Pick<Engines, "askAll" | "command">;
+type VolumeEngines = Pick<Engines, "tryAll" | "command">;
 
 interface Definition extends VolumeSource {
   readonly Labels?: Readonly<Record<string, string>> | null;
@@ -28,12 +28,12 @@ export async function provideVolumes(
 
 async function provideVolume(engines: VolumeEngines, node: Node, name: string): Promise<void> {
   const path = `/volumes/${encodeURIComponent(name)}`;
-  const { answers, problems } = await engines.askAll<Definition>(path);
+  const { answers, problems } = await engines.tryAll<Definition>(path);
   const own = answers.find((answer) => answer.node.id === node.id)?.value;
   const source = findSource(name, answers);
   if (source === undefined) {
     // The node that did not answer may be the one with the definition.
-    const problem = problems.find(({ status }) => status !== 404);
+    const [problem] = problems;
     if (own !== undefined || problem === undefined) return;
     throw new ApiProblem(503, `cannot locate volume ${name}: ${problem.message}`);
   }

@@ -52,9 +52,9 @@ async function locateVolume(engines: Engines, name: string): Promise<Located | u
   if (indexed !== undefined) return indexed;
   if (recorded.length > 0) return { name, nodeIds: recordedIds, isRanked: true };
   const path = `/volumes/${encodeURIComponent(name)}`;
-  const { answers, problems } = await engines.askAll<VolumeSource>(path);
+  const { answers, problems } = await engines.tryAll<VolumeSource>(path);
   // The node that did not answer may be the one with the data.
-  const problem = problems.find(({ status }) => status !== 404);
+  const [problem] = problems;
   if (problem !== undefined) {
     throw new ApiProblem(503, `cannot locate volume ${name}: ${problem.message}`);
   }
