@@ -17,6 +17,11 @@ export function parseAddress(text: string): bigint | undefined {
   return text.includes(":") ? parseIpv6(text) : parseIpv4(text);
 }
 
+/** Whether Docker's clients can decode the text as an address. One that they cannot fails their whole response. */
+export function isIpAddress(text: string): boolean {
+  return parseAddress(/^[\da-f]*:/i.test(text) ? text.replace(/%.+/s, "") : text) !== undefined;
+}
+
 /** Formats IPv6 per RFC 5952, as the kernel does, and IPv4 in dotted decimal. */
 export function formatAddress(address: bigint): string {
   if (address >> 32n === 0xffffn) {

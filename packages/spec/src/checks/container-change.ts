@@ -4,6 +4,7 @@
 
 import type { ContainerSpec, Mount, ServiceSpec } from "@swarmkit/proto/types";
 import { findHostNameFault } from "../host-name.ts";
+import { isIpAddress } from "../ip-address.ts";
 import { otherMarkers, serviceMarkers } from "../labels.ts";
 import { isPod, splitMark } from "../pods/members.ts";
 import { findCounterpart } from "../pods/updates.ts";
@@ -69,6 +70,7 @@ function checkContainer(
     checkEnvironment(container, old) ??
     checkNulBytes(container, old) ??
     checkHostName(container, old) ??
+    checkNameServers(container, old) ??
     checkMounts(container, old)
   );
 }
@@ -110,6 +112,19 @@ function checkHostName(
   if (hostname === old?.hostname || hostname.includes("{{")) return undefined;
   const fault = findHostNameFault(hostname);
   return fault === undefined ? undefined : refuse(`ContainerSpec: ${fault}`);
+}
+
+function checkNameServers(
+  { dnsConfig }: ContainerSpec,
+  old: ContainerSpec | undefined,
+): SpecRefusal | undefined {
+  const invalid = dnsConfig?.nameservers.find(
+    (text) => !isIpAddress(text) && !old?.dnsConfig?.nameservers.includes(text),
+  );
+  if (invalid === undefined) return undefined;
+  return refuse(
+    `ContainerSpec: invalid DNS server ${JSON.stringify(invalid)}: use an IP address without a port`,
+  );
 }
 
 function checkMounts(

@@ -2,7 +2,13 @@
 // IPv6 settings, and subnets on node-local networks.
 import type { IPAMConfig, NetworkSpec } from "@swarmkit/proto/types";
 import { isLanNetwork } from "../addresses/lan-networks.ts";
-import { blockContains, findLeadingZero, parseAddress, parseAddressBlock } from "../ip-address.ts";
+import {
+  blockContains,
+  findLeadingZero,
+  isIpAddress,
+  parseAddress,
+  parseAddressBlock,
+} from "../ip-address.ts";
 import { ipv6PrefixBitsMax, isIpv6 } from "../ipv6.ts";
 import {
   driverOf,
@@ -133,11 +139,18 @@ function invalid(why: string): SpecRefusal {
   return refuse(`ipam configuration: ${why}`);
 }
 
-function checkIpamConfig({ subnet, range, gateway }: IPAMConfig): SpecRefusal | undefined {
+function checkIpamConfig({
+  subnet,
+  range,
+  gateway,
+  reserved,
+}: IPAMConfig): SpecRefusal | undefined {
   const unreadable = (what: string, text: string): SpecRefusal => {
     const cause = findLeadingZero(text);
     return invalid(`invalid ${what} ${text}${cause === undefined ? "" : `: ${cause}`}`);
   };
+  const auxiliary = Object.values(reserved).find((text) => !isIpAddress(text));
+  if (auxiliary !== undefined) return unreadable("auxiliary address", auxiliary);
   const pool = parseSubnet(subnet);
   // Without a subnet the manager allocates one, but a range or gateway requires an explicit subnet.
   if (pool === undefined) {

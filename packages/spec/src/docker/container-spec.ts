@@ -6,6 +6,7 @@ import type {
   Privileges,
   SecretReference,
 } from "@swarmkit/proto/types";
+import { isIpAddress } from "../ip-address.ts";
 import type { TemplateFields, TemplateValue } from "../template/template-values.ts";
 import { toMount } from "./mount.ts";
 import {
@@ -42,7 +43,7 @@ export function toContainerSpec(spec: ContainerSpec): TemplateFields {
     Healthcheck: ifSet(spec.healthcheck, toHealthcheck),
     Hosts: spec.hosts,
     DNSConfig: ifSet(spec.dnsConfig, ({ nameservers, search, options }) =>
-      group({ Nameservers: nameservers, Search: search, Options: options }),
+      group({ Nameservers: nameservers.filter(isIpAddress), Search: search, Options: options }),
     ),
     Secrets: spec.secrets.flatMap(toSecretReference),
     Configs: spec.configs.flatMap(toConfigReference),

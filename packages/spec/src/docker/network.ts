@@ -1,4 +1,5 @@
 import type { IPAMOptions, Network, NetworkAttachment, NetworkSpec } from "@swarmkit/proto/types";
+import { isIpAddress } from "../ip-address.ts";
 import { isIngress } from "../networks.ts";
 import { hasVersion4 } from "../overlay/options.ts";
 import {
@@ -42,8 +43,14 @@ function toIpam(ipam: IPAMOptions | undefined): TemplateFields {
     group({
       Subnet: subnet,
       IPRange: range,
-      Gateway: gateway,
-      AuxiliaryAddresses: { entries: reserved },
+      Gateway: toAddress(gateway),
+      AuxiliaryAddresses: {
+        entries: Object.fromEntries(
+          Object.entries(reserved)
+            .map(([name, text]) => [name, toAddress(text)])
+            .filter(([, address]) => address !== ""),
+        ),
+      },
     }),
   );
   const { name = "", options = {} } = ipam?.driver ?? {};
@@ -51,6 +58,12 @@ function toIpam(ipam: IPAMOptions | undefined): TemplateFields {
     { Driver: name, Options: mapOrNull(options), Config: configs ?? noList },
     { always: "all" },
   );
+}
+
+/** A stored address may have a prefix length, or be invalid. */
+function toAddress(text: string): string {
+  const [address = ""] = text.split("/");
+  return isIpAddress(address) ? address : "";
 }
 
 /** Converts a task's network attachment, in which the network has the same layout as other swarm objects. */
@@ -98,7 +111,7 @@ function toIpamOptions(ipam: IPAMOptions | undefined): TemplateValue {
     group({
       Driver: toDriverFields(driver),
       Configs: configs.map(({ subnet, range, gateway }) =>
-        group({ Subnet: subnet, Range: range, Gateway: gateway }),
+        group({ Subnet: subnet, Range: range, Gateway: toAddress(gateway) }),
       ),
     }),
   );

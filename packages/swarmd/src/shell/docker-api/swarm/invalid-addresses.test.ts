@@ -1,0 +1,56 @@
+// Docker 29's client parses addresses while it decodes a response, so one invalid value fails a whole list.
+import { getCodec } from "@swarmkit/proto";
+import { afterEach, beforeEach, expect, test } from "vitest";
+import { aService, aTask } from "../../../testing/builders.ts";
+import { DockerApiWorld } from "../testing/docker-api-world.ts";
+
+let world: DockerApiWorld;
+beforeEach(async () => {
+  world = new DockerApiWorld();
+  await world.open();
+});
+afterEach(() => world.close());
+
+const post = async (path, body) => (await world.ask({ method: "POST", path, body })).status;
+const createService = (server) =>
+  post("/services/create", {
+    TaskTemplate: { ContainerSpec: { Image: "web:1", DNSConfig: { Nameservers: [server] } } },
+  });
+
+test.each(["10.0.0.1:5353", "dns.lan", "10.0.0.4/24", "010.0.0.1", "10.0.0.1%eth0", "[::1]"])(
+  "%s is refused",
+  async (text) => {
+    expect(await createService(text)).toBe(400);
+    const IPAM = { Config: [{ Subnet: "10.0.0.0/24", AuxiliaryAddresses: { a: text } }] };
+    expect(await post("/networks/create", { Name: "back", Driver: "overlay", IPAM })).toBe(400);
+  },
+);
+
+test.each(["10.0.0.1", "::1", "fe80::1%eth0"])("the DNS server %s is accepted", async (text) => {
+  expect(await createService(text)).toBe(201);
+});
+
+test("stored values appear in no list, and their service stays editable", async () => {
+  const task = { container: { image: "web:1", dnsConfig: { nameservers: ["bad", "10.0.0.9"] } } };
+  const reserved = { a: "10.0.0.4/24", b: "bad" };
+  const ipam = { configs: [{ subnet: "10.0.0.0/24", gateway: "10.0.0.1/24", reserved }] };
+  const network = getCodec("Network").create({
+    id: "n",
+    spec: { annotations: { name: "back" }, ipam },
+    ipam,
+  });
+  world.control
+    .add("network", network)
+    .add("service", aService({ id: "s", spec: { task } }))
+    .add("task", aTask({ spec: task, networks: [{ network }] }));
+  for (const path of ["/services", "/tasks", "/networks"]) {
+    const text = JSON.stringify(await world.read(path));
+    expect(text).toMatch(/"10\.0\.0\.[49]"/);
+    expect(text).not.toMatch(/bad|\.[14]\/24/);
+  }
+  const { Spec, Version } = await world.read("/services/s");
+  Spec.TaskTemplate.ContainerSpec.DNSConfig.Nameservers.push("10.0.0.8");
+  expect(await post(`/services/s/update?version=${Version.Index}`, Spec)).toBe(200);
+  const { dnsConfig } = world.control.store.view().get("service", "s").spec.task.container;
+  expect(dnsConfig.nameservers).toEqual(["10.0.0.9", "10.0.0.8"]);
+});
