@@ -1,6 +1,7 @@
 import { readNodeSpec, toDockerNode } from "@swarmkit/spec/docker";
 import { readFilters } from "../../../core/docker-api/filters.ts";
 import { filterKeys, toNodeFilters } from "../../../core/docker-api/list-filters.ts";
+import { keepOmittedPolicies } from "../../../core/docker-api/omitted-policies.ts";
 import { answerEmpty, answerJson, answerList } from "../http/answer.ts";
 import { take } from "../http/api-problem.ts";
 import { isAsked, readObjectVersion } from "../http/read-request.ts";
@@ -35,7 +36,12 @@ export function nodeRoutes(node: DockerApiNode): readonly Route[] {
       answer: async (call) => {
         const nodeVersion = readObjectVersion(call, "node");
         const { found, swarm } = await openObject(node, call, "node");
-        const spec = await readSpec(call, "NodeSpec", readNodeSpec, found.spec);
+        const posted = await readSpec(call, "NodeSpec", readNodeSpec, found.spec);
+        const { spec } = keepOmittedPolicies(
+          posted,
+          found.spec,
+          call.request.headers["user-agent"],
+        );
         await swarm.call("UpdateNode", { nodeId: found.id, nodeVersion, spec });
         return answerEmpty();
       },

@@ -2,9 +2,14 @@ import type { Service, ServiceSpec } from "@swarmkit/proto/types";
 import { insertDefaults, modeOf } from "@swarmkit/spec";
 import { findManualScaling } from "@swarmkit/spec/autoscale";
 import { readServiceSpec, toDockerService } from "@swarmkit/spec/docker";
+import { isPod } from "@swarmkit/spec/pods";
 import { isUpdateHeld } from "@swarmkit/spec/releases";
 import { matches, readFilters } from "../../../core/docker-api/filters.ts";
 import { filterKeys, toServiceFilters } from "../../../core/docker-api/list-filters.ts";
+import {
+  keepOmittedPolicies,
+  removesByOmission,
+} from "../../../core/docker-api/omitted-policies.ts";
 import { type Answer, answerEmpty, answerJson, answerList } from "../http/answer.ts";
 import { ApiProblem, take } from "../http/api-problem.ts";
 import { isAsked, readObjectVersion } from "../http/read-request.ts";
@@ -92,13 +97,26 @@ async function updateService(node: DockerApiNode, call: ApiCall): Promise<Answer
   const { found, swarm } = await openObject(node, call, "service");
   const read = await readSpec(call, "ServiceSpec", readServiceSpec, found.spec);
   const rollback = readRollback(call);
-  const { spec, warnings } = await completeService(read, { call, swarm, stored: found });
+  const userAgent = call.request.headers["user-agent"];
+  if (rollback === "NONE" && !removesByOmission(userAgent)) checkPodKept(read, found.spec);
+  const kept = keepOmittedPolicies(read, found.spec, userAgent);
+  const { spec, warnings } = await completeService(kept.spec, { call, swarm, stored: found });
   await swarm.call("UpdateService", { serviceId: found.id, serviceVersion, spec, rollback });
   const all = warnings.concat(
     findManualScaling(spec, found.spec) ?? [],
-    rollback === "NONE" ? await warnOfHeldCount(swarm, found, spec) : [],
+    rollback === "NONE" ? [...kept.warnings, ...(await warnOfHeldCount(swarm, found, spec))] : [],
   );
   return answerJson({ entries: { Warnings: all.length === 0 ? null : all } });
+}
+
+/** The members' settings are spread over the task spec, so they cannot be kept once a client has replaced it. */
+function checkPodKept(posted: ServiceSpec, { annotations, task }: ServiceSpec): void {
+  if (!isPod(task) || isPod(posted.task)) return;
+  const what = `this update would remove the sidecars and lifecycle hooks of service ${annotations.name}`;
+  throw new ApiProblem(
+    400,
+    `${what}: send its whole current spec, or change its Compose file and deploy that`,
+  );
 }
 
 /** Scaling to the held version's count sends the same request as a repeated deployment, which must not apply it. */

@@ -1,5 +1,6 @@
 import type { Cluster } from "@swarmkit/proto/types";
 import { readSwarmSpec, toDockerSwarm } from "@swarmkit/spec/docker";
+import { keepOmittedPolicies } from "../../../core/docker-api/omitted-policies.ts";
 import { formatUnlockKey } from "../../../core/model/unlock-key.ts";
 import { unwrap } from "../../base/refusal-error.ts";
 import { type Answer, answerEmpty, answerJson } from "../http/answer.ts";
@@ -59,7 +60,8 @@ async function updateSwarm(node: DockerApiNode, call: ApiCall): Promise<Answer> 
   };
   const swarm = openSwarm(node, call);
   const { id: clusterId, spec: stored } = await findCluster(swarm);
-  const spec = await readSpec(call, "ClusterSpec", readSwarmSpec, stored);
+  const posted = await readSpec(call, "ClusterSpec", readSwarmSpec, stored);
+  const { spec } = keepOmittedPolicies(posted, stored, call.request.headers["user-agent"]);
   await swarm.call("UpdateCluster", { clusterId, clusterVersion, spec, rotation });
   return answerEmpty();
 }

@@ -1,0 +1,73 @@
+import { policyTables } from "@swarmkit/spec/policies";
+import { expect, onTestFinished, test } from "vitest";
+import { aService } from "../../../testing/builders.ts";
+import { DockerApiWorld } from "../testing/docker-api-world.ts";
+
+const dockerCli = { "user-agent": "Docker-Client/29.0.0 (linux)" };
+const objects = {
+  cluster: { path: "/swarm", required: {} },
+  node: { path: "/nodes/node1", required: { Role: "manager", Availability: "active" } },
+  service: {
+    path: "/services/web",
+    required: { Name: "web", TaskTemplate: { ContainerSpec: { Image: "web:2" } } },
+  },
+};
+
+/** Gives the object every policy's label, and one of a later release. */
+async function open(table, container = {}) {
+  const world = new DockerApiWorld();
+  world.control.add(
+    "service",
+    aService({
+      spec: { annotations: { name: "web" }, task: { container: { image: "web:1", ...container } } },
+    }),
+  );
+  const ours = { "swarmkit.ts.later": "1" };
+  for (const { default: value, label, type } of policyTables[table])
+    ours[label] = type.format(value);
+  const read = () => world.control.store.view().find(table, { by: "all" })[0];
+  const { spec } = read();
+  const annotations = { ...spec.annotations, labels: { ...ours, theirs: "1" } };
+  world.control.change((tx) => tx.update(table, { ...read(), spec: { ...spec, annotations } }));
+  await world.open();
+  onTestFinished(() => world.close());
+  const update = async (Labels, headers) => {
+    const path = `${objects[table].path}/update?version=${read().meta.version.index}`;
+    const body = { ...objects[table].required, Labels };
+    return {
+      ...(await world.ask({ method: "POST", path, body, headers })),
+      labels: read().spec.annotations.labels,
+    };
+  };
+  return { ours, update };
+}
+
+test.each(Object.keys(objects))(
+  "a partial update of a %s keeps each policy until it is named",
+  async (table) => {
+    const { ours, update } = await open(table);
+    expect((await update(undefined)).labels).toEqual(ours);
+    expect((await update({ other: "" })).labels).toEqual({ ...ours, other: "" });
+    for (const { label } of policyTables[table].filter((it) => ours[it.label] !== "")) {
+      delete ours[label];
+      expect((await update({ [label]: "" })).labels).toEqual(ours);
+      expect((await update({ [label]: "" })).status).toBe(200);
+    }
+  },
+);
+
+test("the Docker CLI removes a policy by omitting it, and both kinds of client are told", async () => {
+  const { update } = await open("service");
+  expect((await update({})).text).toMatch(/keeps .*swarmkit.ts.sticky-volumes/);
+  const { labels, text } = await update({}, dockerCli);
+  expect(labels).toEqual({});
+  expect(text).toMatch(/removes .*swarmkit.ts.sticky-volumes/);
+});
+
+test("a partial update does not remove sidecars", async () => {
+  const { update } = await open("service", { labels: { "swarmkit.ts.pod": "members" } });
+  expect(await update({})).toMatchObject({
+    status: 400,
+    text: expect.stringContaining("sidecars"),
+  });
+});
