@@ -13,6 +13,7 @@ export {
   clusterPolicies,
   defaultStickyVolumesPolicy,
   expiryGracePolicy,
+  mixedManagersPolicy,
   removeDownNodesPolicy,
   signatureKeysPolicy,
   unsignedPushesPolicy,

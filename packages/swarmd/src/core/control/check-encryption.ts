@@ -1,9 +1,8 @@
-import type { ClusterSpec, Node, NodeSpec } from "@swarmkit/proto/types";
+import type { ClusterSpec, Node } from "@swarmkit/proto/types";
 import { encryptsNetworks, findEncryptionNeed } from "@swarmkit/spec/overlay";
 import { findUnawareManagers } from "@swarmkit/spec/policies";
 import { type Refusal, refuse } from "../lib/outcome.ts";
 import { hasOverlays, hostOf } from "../model/engine-support.ts";
-import { findCluster } from "../store/find-cluster.ts";
 import type { ReadView } from "../store/types.ts";
 
 const namedNodesMax = 10;
@@ -30,10 +29,12 @@ export function checkEncryption(
 }
 
 /** An older manager would tell the nodes that follow it that their networks are not encrypted. */
-export function checkPromotion(node: Node, spec: NodeSpec, view: ReadView): Refusal | undefined {
-  if (node.spec.desiredRole === "MANAGER" || spec.desiredRole !== "MANAGER") return undefined;
-  const [unaware] = findUnawareManagers([{ ...node, spec }], "encrypt-networks");
-  if (unaware === undefined || !encryptsNetworks(findCluster(view)?.spec)) return undefined;
+export function checkEncryptionSupport(
+  manager: Node,
+  cluster: ClusterSpec | undefined,
+): Refusal | undefined {
+  const [unaware] = findUnawareManagers([manager], "encrypt-networks");
+  if (unaware === undefined || !encryptsNetworks(cluster)) return undefined;
   return refuse(
     "failed-precondition",
     `cannot promote ${unaware}, which would ignore --encrypt-networks: upgrade it to a current swarmd first`,

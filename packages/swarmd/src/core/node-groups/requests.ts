@@ -70,10 +70,7 @@ export function createNodeGroup(group: GroupRecord, tx: WriteTransaction): Outco
       "resource-exhausted",
       `a swarm can have ${groupsMax} node groups; remove one first`,
     );
-  const older = findUnawareManagers(
-    tx.find("node", { by: "role", role: "MANAGER" }),
-    "node-groups",
-  );
+  const older = findUnawareManagers(tx.find("node", { by: "all" }), "node-groups");
   if (older.length > 0)
     return refuse(
       "failed-precondition",
