@@ -2,11 +2,17 @@
 import {
   currentKey,
   formatVolumeHold,
+  isRestoreActive,
   recoveryHold,
   recoveryRecords,
   restoreRecords,
 } from "@swarmkit/spec/backups";
-import { listVolumeMounts, splitList, type VolumeUser } from "@swarmkit/spec/local-data";
+import {
+  listVolumeMounts,
+  slotOfService,
+  splitList,
+  type VolumeUser,
+} from "@swarmkit/spec/local-data";
 import { isEqual } from "../lib/equal.ts";
 import type { ReadView, StoreEvent } from "../store/types.ts";
 import { findRecord, listRecords } from "./records.ts";
@@ -53,4 +59,15 @@ export class RestoreHolds {
 /** Cron jobs and backups wait while this is true. */
 export function isRecovering(view: ReadView): boolean {
   return (findRecord(view, recoveryRecords, currentKey)?.phase ?? "done") !== "done";
+}
+
+/** Returns the name of a service whose running restore will replace one of the slot's volumes. */
+export function findRestoreOf(view: ReadView, user: VolumeUser): string | undefined {
+  const names = listVolumeMounts(user).map(({ name }) => name);
+  for (const [key, restore] of listRecords(view, restoreRecords)) {
+    const service = isRestoreActive(restore) ? view.get("service", restore.serviceId) : undefined;
+    const mounts = service === undefined ? [] : listVolumeMounts(slotOfService(service, user.slot));
+    if (mounts.some(({ isWritable, name }) => isWritable && names.includes(name))) return key;
+  }
+  return undefined;
 }

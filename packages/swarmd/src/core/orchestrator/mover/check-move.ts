@@ -28,6 +28,7 @@ import { isOneOff } from "@swarmkit/spec/records";
 import { hostOf } from "../../model/engine-support.ts";
 import { listEarlierWriters } from "../../records/data-home.ts";
 import { findMoveGroup, hasOtherData } from "../../records/move-group.ts";
+import { findRestoreOf } from "../../records/restore-holds.ts";
 import { listCopies } from "../../records/volume-copies.ts";
 import { findMount } from "../../records/volume-locator.ts";
 import type { ReadView } from "../../store/types.ts";
@@ -53,7 +54,7 @@ export function checkRequest(
   if (unready !== undefined) return unready;
   if (move.sourceId === "" && !move.skipsCopy) return "the task has no node yet";
   if (move.sourceId === move.targetId) return "it is already on that node";
-  const unaware = findUnawareManagers(view.find("node", { by: "role", role: "MANAGER" }));
+  const unaware = findUnawareManagers(view.find("node", { by: "all" }));
   if (unaware.length > 0) {
     // Such a leader would start the held task on incomplete volumes.
     return `these managers do not support moves: ${unaware.join(", ")}; upgrade or demote them`;
@@ -94,6 +95,10 @@ function findReason(
 function checkSlot(view: ReadView, { service, wanted }: Member): string | undefined {
   const [task] = wanted;
   if (task === undefined) return "the slot has no task";
+  // The restore has chosen its node, and would activate its data there after the task has left.
+  const restored = findRestoreOf(view, slotOfService(service, task.slot));
+  if (restored !== undefined)
+    return `a restore of ${restored} is replacing its volumes; wait for it to finish`;
   if (restartCondition(task) === "NONE") return "its restart condition allows no replacement";
   if (wanted.length === 1 && !awaitsUpdate(view, service, task)) return undefined;
   return "the task is being replaced; wait for the update to finish, or roll it back";

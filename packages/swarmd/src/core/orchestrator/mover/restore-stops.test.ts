@@ -38,3 +38,19 @@ test.each(cases)("%s with the restart condition %s pauses during a hold", (mode,
   expect(countStarted()).toBe(count);
   expect(world.live().filter((task) => task.endsWith("/RUNNING"))).toHaveLength(count);
 });
+
+test("a slot does not move while a restore loads its data", () => {
+  const world = new StatefulWorld();
+  world.deploy(1, { hasVolume: true });
+  const moveDuring = (phase) => {
+    const restore = { ...newRestore, serviceId: "service-1", phase };
+    world.harness.change((tx) => putRecord(tx, restoreRecords, "web", restore));
+    world.requestMove("node-3");
+    return world.move();
+  };
+  expect(moveDuring("loading")).toMatchObject({
+    phase: "failed",
+    error: expect.stringContaining("a restore of web"),
+  });
+  expect(moveDuring("done")).toMatchObject({ phase: "copying" });
+});
