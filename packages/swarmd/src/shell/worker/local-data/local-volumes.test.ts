@@ -1,4 +1,7 @@
-import { expect, test } from "vitest";
+import { writeFileSync } from "node:fs";
+import { expect, onTestFinished, test } from "vitest";
+import { aTask } from "../../../testing/builders.ts";
+import { DirectoryEngine } from "../../../testing/directory-engine.ts";
 import type { VolumeEngine } from "../executor/volume-engine.ts";
 import { LocalVolumes } from "./local-volumes.ts";
 
@@ -34,4 +37,28 @@ test.each([
   const volumes = new LocalVolumes(engine as VolumeEngine, () => {});
   const checked = volumes.checkMovable("data", new AbortController().signal);
   expect(await checked.catch(({ message }) => message)).toBe(refusal);
+});
+
+test("a move is refused for data in an image's nested volume, but not in one that the spec declares", async () => {
+  const engine = new DirectoryEngine();
+  onTestFinished(() => engine.root.remove());
+  const Name = `swarmkit.${"n".repeat(25)}.${"t".repeat(25)}.0`;
+  await engine.createVolume({ Name });
+  const Mounts = [
+    { Name: "data", Destination: "/db", RW: true },
+    { Name, Destination: "/db/inner", RW: true },
+  ];
+  const Labels = { "com.docker.swarm.task.id": "task-1" };
+  engine.listContainers = async () => [{ Id: "1", State: "running", Labels, Mounts }];
+  const check = (mounts) => {
+    const tasks = () => [aTask({ id: "task-1", spec: { container: { mounts } } })];
+    return new LocalVolumes(engine, () => {}, undefined, tasks).checkMovable(
+      "data",
+      new AbortController().signal,
+    );
+  };
+  await expect(check([])).resolves.toBeUndefined();
+  writeFileSync(`${engine.pathOf(Name)}/table`, "rows");
+  await expect(check([])).rejects.toThrow("the data in /db/inner is not in volume data");
+  await expect(check([{ type: "VOLUME", target: "/db/inner/" }])).resolves.toBeUndefined();
 });

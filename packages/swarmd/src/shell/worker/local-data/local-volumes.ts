@@ -2,9 +2,11 @@
 // place of the real one, so an interrupted transfer never leaves a partial volume.
 import { randomBytes } from "node:crypto";
 import { mkdir, rename, rm, stat } from "node:fs/promises";
-import { dirname } from "node:path";
+import { dirname, resolve } from "node:path";
+import type { Task } from "@swarmkit/proto/types";
 import { otherMarkers, readLabel } from "@swarmkit/spec/labels";
 import { isSuperseded } from "@swarmkit/spec/local-data";
+import { listMembers } from "@swarmkit/spec/pods";
 import type { CopyMarker } from "@swarmkit/spec/records";
 import { toImported } from "../../../core/volume-copy/markers.ts";
 import { syncDirectory } from "../../base/atomic-file.ts";
@@ -19,10 +21,16 @@ export interface VolumeReports {
   changed(): void;
 }
 
+/** swarmd names a task's anonymous volumes after its node and the task. */
+const anonymousName = /^swarmkit\.\w{25}\.\w{25}\./;
+
+const taskIdLabel = "com.docker.swarm.task.id";
+
 const noReports: VolumeReports = { report: () => Promise.resolve(), changed: () => undefined };
 
 export class LocalVolumes {
   readonly #engine: VolumeEngine;
+  readonly #tasks: () => readonly Task[];
   /** Removes a staging volume in the background, once its move is over, or soon if it is spent. */
   readonly sweepAfterMove: (staging: string, isSpent?: boolean) => void;
 
@@ -33,11 +41,13 @@ export class LocalVolumes {
     engine: VolumeEngine,
     sweepAfterMove: (staging: string, isSpent?: boolean) => void,
     reports: VolumeReports = noReports,
+    tasks: () => readonly Task[] = () => [],
   ) {
     this.sweepAfterMove = sweepAfterMove;
     this.markers = new VolumeMarkers(engine);
     this.reports = reports;
     this.#engine = engine;
+    this.#tasks = tasks;
   }
 
   /** Returns the directory of a volume that can be copied. */
@@ -71,6 +81,21 @@ export class LocalVolumes {
   /** Creates an empty staging volume, and removes those that interrupted transfers have left. Returns its name. */
   async stage(name: string, signal: AbortSignal): Promise<string> {
     await this.unstage(name, signal);
+    return await this.#createStaging(name);
+  }
+
+  /** Lends `use` a staging volume, and leaves the others alone, because they may belong to a restore or a move. */
+  async withStaging<T>(name: string, use: (staging: string) => Promise<T>): Promise<T> {
+    const staging = await this.#createStaging(name);
+    try {
+      return await use(staging);
+    } catch (error) {
+      await this.#engine.removeVolume(staging).catch(() => this.sweepAfterMove(staging, true));
+      throw error;
+    }
+  }
+
+  async #createStaging(name: string): Promise<string> {
     const Name = `${name}.incoming-${randomBytes(4).toString("hex")}`;
     // The engine would finish a canceled request after the caller has looked for what to remove.
     await this.#engine.createVolume({ Name, Labels: { [otherMarkers.stagingFor]: name } });
@@ -139,11 +164,40 @@ export class LocalVolumes {
     await this.#checkStopped(name, users, signal);
   }
 
-  /** Throws if a standalone container writes to the volume. A move stops only tasks, so its last copy would fail. */
+  /** Returns the container paths with data that seems to be in the volume, but is in an anonymous one inside it. */
+  async listNestedPaths(outer: string, signal: AbortSignal): Promise<readonly string[]> {
+    const paths: string[] = [];
+    for (const { Mounts: mounts } of await this.listWriters([outer], signal)) {
+      const roots = mounts.filter(({ Name }) => Name === outer).map((it) => `${it.Destination}/`);
+      for (const { Name: name = "", Destination: path } of mounts) {
+        if (!anonymousName.test(name) || !roots.some((root) => path.startsWith(root))) continue;
+        // A volume with a driver cannot be read, and so may have files.
+        if (await this.locate(name, signal).then(hasFiles, () => true)) paths.push(path);
+      }
+    }
+    return paths;
+  }
+
+  /** Throws if a move would leave data behind, or if a standalone container, which it cannot stop, writes to the volume. */
   async checkMovable(name: string, signal: AbortSignal): Promise<void> {
     const writers = await this.listWriters([name], signal);
-    const standalone = writers.filter(({ Labels }) => !Labels?.["com.docker.swarm.task.id"]);
+    const standalone = writers.filter(({ Labels }) => !Labels?.[taskIdLabel]);
     await this.#checkStopped(name, standalone, signal);
+    // An anonymous volume in the spec, such as one for a cache, is the user's own choice.
+    const declared = this.#tasks()
+      .filter(({ id }) => writers.some(({ Labels }) => Labels?.[taskIdLabel] === id))
+      .flatMap(({ spec }) => listMembers(spec))
+      .flatMap(({ spec }) => spec.container?.mounts ?? [])
+      .map(({ target }) => resolve("/", target));
+    const path = (await this.listNestedPaths(name, signal)).find(
+      (it) => !declared.includes(resolve("/", it)),
+    );
+    if (path === undefined) return;
+    const why = `the data in ${path} is not in volume ${name}, but in an anonymous volume that a move would lose`;
+    throw new VolumeError(
+      409,
+      `${why}; save it with 'swarmctl task cp' before the task stops, and then mount a named volume at exactly that path`,
+    );
   }
 
   async #checkStopped(

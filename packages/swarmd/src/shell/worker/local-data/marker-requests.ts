@@ -5,7 +5,6 @@ import { toMarker } from "@swarmkit/spec/records";
 import { handOver } from "../../../core/volume-copy/markers.ts";
 import { runConfined } from "./confined.ts";
 import { hasFiles, markerPath } from "./marker-file.ts";
-import { listNestedPaths } from "./nested-volumes.ts";
 import { VolumeError } from "./volume-error.ts";
 import { jsonReply, type VolumeReply, type VolumeRequest } from "./volume-request.ts";
 
@@ -26,7 +25,7 @@ export async function inspect({
   const inspection: VolumeInspection = { hasFiles: await hasFiles(directory), isModified };
   const outer = query.get("outer");
   if (outer === null) return jsonReply(inspection);
-  const nestedPaths = await listNestedPaths(volumes, outer, signal);
+  const nestedPaths = await volumes.listNestedPaths(outer, signal);
   return jsonReply({ ...inspection, nestedPaths, idShift: await volumes.idShift() });
 }
 

@@ -40,10 +40,15 @@ export function createNodeVolumes(options: NodeVolumesOptions): NodeVolumes {
     const hasHeldTask = (): boolean => clock.now() < keptUntil || tasks().some(isHeld);
     void sweepAfterMove(staging, { engine, hasHeldTask, clock, log, signal });
   };
-  const volumes: LocalVolumes = new LocalVolumes(engine, sweep, {
-    report: () => reporter.report(),
-    changed: () => reporter.changed(),
-  });
+  const volumes: LocalVolumes = new LocalVolumes(
+    engine,
+    sweep,
+    {
+      report: () => reporter.report(),
+      changed: () => reporter.changed(),
+    },
+    tasks,
+  );
   const { markers } = volumes;
   const reporter = new CopyReporter({ markers, hostname, clock, log, signal });
   /** The held tasks for which the engine has created volumes, until they start. */

@@ -32,15 +32,10 @@ export async function importVolume(request: VolumeRequest): Promise<VolumeReply>
   await volumes.checkUnused(name, "any", signal);
   const hasData = await volumes.hasData(name, signal);
   if (hasData && !query.has("replace")) throw new VolumeError(409, `volume ${name} is not empty`);
-  const staging = await volumes.stage(name, signal);
-  try {
+  return await volumes.withStaging(name, async (staging) => {
     await extract(await volumes.locateStaging(staging, signal), request);
     return jsonReply({ keptAs: await volumes.activate(name, staging, signal) });
-  } catch (error) {
-    // The next transfer of this volume, or the next start of swarmd, removes what is left.
-    await volumes.unstage(name).catch(() => undefined);
-    throw error;
-  }
+  });
 }
 
 /** Creates a staging volume beside one that may be in use, and fills it if there is an `archive`. */

@@ -206,3 +206,12 @@ test.each<VolumeOperation>([
 test("a transfer fails if its sender hangs up", async () => {
   expect(await request("receive", await stage("data"))).toMatchObject({ status: 0 });
 });
+
+test("an import leaves a restore's staged data alone, whether it fails or succeeds", async () => {
+  const { staging } = JSON.parse((await request("restore", "data", "archive", makeArchive())).body);
+  expect((await request("import", "data", "replace", makeArchive().subarray(0, 1536))).status).toBe(
+    400,
+  );
+  expect((await request("import", "data", "replace", makeArchive())).status).toBe(200);
+  expect(engine.contents()[staging]).toEqual(["a", "b"]);
+});
