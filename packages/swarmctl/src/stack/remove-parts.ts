@@ -22,6 +22,8 @@ export interface RemovalOptions {
   readonly waits: boolean;
   /** Throws to stop the removal. */
   readonly beforeEach?: () => Promise<void>;
+  /** Called once every service has been removed. */
+  readonly afterServices?: () => Promise<void>;
 }
 
 /**
@@ -30,7 +32,7 @@ export interface RemovalOptions {
 export async function removeParts(
   context: CommandContext,
   removals: readonly Removal[],
-  { isQuiet, waits, beforeEach }: RemovalOptions,
+  { isQuiet, waits, beforeEach, afterServices }: RemovalOptions,
 ): Promise<void> {
   const failures: string[] = [];
   const remove = async (removal: Removal): Promise<void> => {
@@ -56,6 +58,7 @@ export async function removeParts(
   const leases = waits && ids.size > 0 ? await listRecords(context.client, leaseRecords) : [];
   const oneOffIds = leases.flatMap(({ key, record }) => (ids.has(record.ownerId) ? [key] : []));
   for (const service of services) await remove(service);
+  if (failures.length === 0) await afterServices?.();
   // The tasks of a service that could not be removed would never stop.
   if (waits && failures.length === 0) await awaitGone(context, [...ids, ...runIds, ...oneOffIds]);
   for (const other of removals.filter(({ kind }) => kind !== "service")) await remove(other);

@@ -29,11 +29,16 @@ export const stackRemove: AnyCommand = defineCommand<Flags>({
     const removals = await findParts(context, names);
     await checkRights(context, removals);
     if (removals.length > 0 && flags.yes !== true) await confirmRemoval(context, names);
-    for (const name of names) {
-      await removeDeploymentRecord(context, name);
-      await removeStackHistory(context.client, name);
-    }
-    await removeParts(context, removals, { isQuiet: false, waits: flags.detach !== true });
+    for (const name of names) await removeDeploymentRecord(context, name);
+    // Until the last service is gone, an interrupted removal can be undone with `stack rollback`.
+    const afterServices = async (): Promise<void> => {
+      for (const name of names) await removeStackHistory(context.client, name);
+    };
+    await removeParts(context, removals, {
+      isQuiet: false,
+      waits: flags.detach !== true,
+      afterServices,
+    });
   },
 });
 
