@@ -12,6 +12,7 @@ import { listMembers } from "@swarmkit/spec/pods";
 import { isPolicySet, showPolicy } from "@swarmkit/spec/policies";
 import type { CommandContext } from "../../cli/command/context.ts";
 import { nameSome } from "../../format/names.ts";
+import { askForWarnings } from "../advisory.ts";
 
 /** Warns about backup settings that will not work, unless the services had them `before`, and about lost schedules. */
 export async function warnOfBackups(
@@ -25,7 +26,9 @@ export async function warnOfBackups(
     return nameSome(names.filter((name) => !known.includes(name)));
   };
   const scheduled = nameNew((spec) => isPolicySet(backupPolicy, spec));
-  if (scheduled !== "" && (await findRecord(client, repositoryRecords, currentKey)) === undefined)
+  const isDisabled = async (): Promise<boolean> =>
+    (await findRecord(client, repositoryRecords, currentKey)) === undefined;
+  if (scheduled !== "" && (await askForWarnings({ tell }, "the backup repository", isDisabled())))
     tell(
       `Warning: ${scheduled} will not be backed up: backups are not enabled; run 'swarmctl backup enable LOCATION'\n`,
     );

@@ -7,6 +7,7 @@ import {
   isUnprotected,
   unprotectedRisk,
 } from "../../format/unprotected-volumes.ts";
+import { askForWarnings } from "../advisory.ts";
 import { warnOfBackups } from "../backup/warn-of-backups.ts";
 
 /** Warns about the risks to a service's local data that a request introduces. `before` is undefined for a new service. */
@@ -18,11 +19,14 @@ export async function warnOfVolumes(
   const { client, tell } = context;
   await warnOfBackups(context, [spec], before === undefined ? [] : [before]);
   if (mountsOf(spec).length === 0 && !hasUnboundVolumes(spec)) return;
-  const [{ nodes }, { services }, { clusters }] = await Promise.all([
+  const lists = Promise.all([
     client.call("ListNodes", {}),
     client.call("ListServices", {}),
     client.call("ListClusters", {}),
   ]);
+  const found = await askForWarnings(context, "the service's volumes", lists);
+  if (found === undefined) return;
+  const [{ nodes }, { services }, { clusters }] = found;
   const cluster = clusters[0]?.spec;
   const { name } = spec.annotations;
   if (isUnprotected(spec, nodes, cluster) && !(before && hasUnboundVolumes(before, cluster))) {
