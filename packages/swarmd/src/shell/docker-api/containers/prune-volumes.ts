@@ -27,9 +27,7 @@ export async function pruneVolumes(engines: Engines, node: Node): Promise<PruneR
   if (more.length > 0 || !/^(1|t|true|0|f|false)$/i.test(all))
     throw new ApiProblem(400, "the all filter takes one value: true or false");
   const isOld = (await engines.versionOf(node)) < namesStaySince;
-  const claimed = (await findServiceData(engines, "existing")).filter(
-    ({ nodeId }) => nodeId === node.id,
-  );
+  const claimed = await findServiceData(engines, "existing", { node });
   if ((version < namesStaySince || !isOld) && claimed.length === 0) {
     return await engines.command(node, "POST", `/volumes/prune?${query}`);
   }

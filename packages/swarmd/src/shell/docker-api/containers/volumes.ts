@@ -237,8 +237,7 @@ async function checkUnclaimed(
   name: string,
   node: Node | undefined,
 ): Promise<void> {
-  const copies = await findServiceData(engines, "any", name);
-  const copy = copies.find(({ nodeId }) => node === undefined || nodeId === node.id);
+  const [copy] = await findServiceData(engines, "any", { name, node });
   if (copy === undefined) return;
   const data = `it holds the data of ${copy.writer || copy.usedBy || "a service"} on ${copy.hostname}`;
   throw new ApiProblem(409, `remove ${name}: volume is in use - ${data}; use --force to remove it`);

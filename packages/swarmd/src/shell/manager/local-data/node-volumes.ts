@@ -1,6 +1,11 @@
 // The leader's client for the volume requests that a node serves.
-import { volumeRequestPrefix } from "@swarmkit/spec/local-data";
+
+import type { Node } from "@swarmkit/proto/types";
+import { type VolumeInspection, volumeRequestPrefix } from "@swarmkit/spec/local-data";
+import { hasFeature } from "@swarmkit/spec/policies";
+import type { CopyRecord } from "@swarmkit/spec/records";
 import type { VolumeOperation } from "../../../core/engine-exchange/volume-request.ts";
+import { hostOf } from "../../../core/model/engine-support.ts";
 import type { CopyEnd } from "../../../core/volume-copy/copy-jobs.ts";
 import { messageOf } from "../../base/message-of.ts";
 import { readBody } from "../../base/read-body.ts";
@@ -50,6 +55,20 @@ export class NodeVolumes {
       throw new Error(`${this.#end.hostname}: ${messageOf(error)}`, { cause: error });
     }
   }
+}
+
+/** Whether something outside the swarm has written to an outdated copy since its move. Only its node can tell. */
+export async function isModifiedCopy(
+  call: CallNode,
+  node: Node,
+  { name, presence, state }: CopyRecord,
+  signal: AbortSignal,
+): Promise<boolean> {
+  if (state !== "outdated" || presence === "missing" || !hasFeature(node, "volume-markers"))
+    return false;
+  const volumes = new NodeVolumes(call, { nodeId: node.id, hostname: hostOf(node) });
+  return (await volumes.ask<VolumeInspection>({ volume: name, operation: "inspect" }, signal))
+    .isModified;
 }
 
 async function readText(body: AsyncIterable<Uint8Array>): Promise<string> {

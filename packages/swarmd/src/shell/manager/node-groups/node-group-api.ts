@@ -1,5 +1,6 @@
 // The I/O of node groups: provider calls, dry runs, and requests for volume reports.
 import type { CreateNodeGroupRequest } from "@swarmkit/proto/types";
+import { copyRecords } from "@swarmkit/spec/records";
 import type { IdSource } from "../../../core/lib/ids.ts";
 import { type Outcome, refuse } from "../../../core/lib/outcome.ts";
 import type { Millis } from "../../../core/lib/time.ts";
@@ -14,12 +15,13 @@ import type {
 } from "../../../core/node-groups/jobs.ts";
 import { createNodeGroup, toGroup } from "../../../core/node-groups/requests.ts";
 import { Planner } from "../../../core/plan/planner.ts";
+import { listRecordsOn } from "../../../core/records/volume-copies.ts";
 import type { Clock } from "../../base/clock.ts";
 import type { Logger } from "../../base/log.ts";
 import { messageOf } from "../../base/message-of.ts";
 import type { SecurityConfig } from "../../identity/security-config.ts";
 import { runInSlices } from "../api/plan-api.ts";
-import { type CallNode, NodeVolumes } from "../local-data/node-volumes.ts";
+import { type CallNode, isModifiedCopy, NodeVolumes } from "../local-data/node-volumes.ts";
 import type { StoreClient } from "../store/store-client.ts";
 import { runProvider } from "./run-provider.ts";
 
@@ -96,8 +98,15 @@ export class NodeGroupApi {
   }
 
   async #requestReport({ node }: ReportJob, signal: AbortSignal): Promise<GroupResult> {
-    const end = { nodeId: node.id, hostname: hostOf(node) };
-    if (hasEngine(node)) await new NodeVolumes(this.#options.callNode, end).ask(reportCall, signal);
+    const { callNode, store } = this.#options;
+    if (!hasEngine(node)) return {};
+    await new NodeVolumes(callNode, { nodeId: node.id, hostname: hostOf(node) }).ask(
+      reportCall,
+      signal,
+    );
+    for (const copy of listRecordsOn(store.view(), copyRecords, node.id)) {
+      if (await isModifiedCopy(callNode, node, copy, signal)) return { names: [copy.name] };
+    }
     return {};
   }
 

@@ -27,6 +27,7 @@ import {
 import { fromTimestamp } from "../../../../core/lib/time.ts";
 import { hasEngine, hostOf } from "../../../../core/model/engine-support.ts";
 import { RefusalError } from "../../../base/refusal-error.ts";
+import { isModifiedCopy } from "../../../manager/local-data/node-volumes.ts";
 import { ApiProblem } from "../../http/api-problem.ts";
 import type { Engines } from "../engines.ts";
 
@@ -55,14 +56,16 @@ export async function loadIndex(engines: Engines, name?: string): Promise<Volume
   return new VolumeIndex(copies, (await swarm.call("ListServices")).services);
 }
 
-/** Returns the copies that may be the only ones with some data of a service, for one volume or for all. */
+/** Returns the copies that may be the only ones with some data of a service. `name` and `node` narrow the search. */
 export async function findServiceData(
   engines: Engines,
   services: "existing" | "any",
-  name?: string,
+  { name, node }: { readonly name?: string; readonly node: Node | undefined },
 ): Promise<readonly CopyRecord[]> {
   const index = await loadIndex(engines);
-  const copies = name === undefined ? index.all : index.copiesOf(name);
+  const copies = (name === undefined ? index.all : index.copiesOf(name)).filter(
+    ({ nodeId }) => node === undefined || nodeId === node.id,
+  );
   if (copies.length === 0) return [];
   // A service that has not written to a volume yet may be waiting to use imported data.
   const mounted = (await engines.swarm.call("ListServices")).services
@@ -83,12 +86,20 @@ export async function findServiceData(
       .flatMap(withRivals)
       .flatMap(({ holders }) => holders)
       .some(({ dataId, nodeId }) => dataId === copy.dataId && upIds.includes(nodeId));
-  return copies.filter(
-    (copy) =>
-      !["missing", "remote"].includes(index.statusOf(copy)) &&
-      isClaimed(copy) &&
-      !isRedundant(copy),
-  );
+  const unique: CopyRecord[] = [];
+  for (const copy of copies) {
+    if (["missing", "remote"].includes(index.statusOf(copy)) || !isClaimed(copy)) continue;
+    if (!isRedundant(copy) || (await isModified(engines, copy))) unique.push(copy);
+  }
+  return unique;
+}
+
+/** Nothing is removed from a node that is unavailable, so it need not be asked. */
+async function isModified(engines: Engines, copy: CopyRecord): Promise<boolean> {
+  const { call, swarm } = engines;
+  const node = await engines.findNode(copy.nodeId);
+  if (node === undefined || !hasEngine(node)) return false;
+  return await isModifiedCopy((...request) => swarm.exchange(...request), node, copy, call.signal);
 }
 
 /** Throws if the data of a volume at, above or below the path has left the node since the container was created. */

@@ -1,0 +1,75 @@
+// A move leaves an outdated copy, which is redundant only until something outside the swarm writes to it.
+import { expect, onTestFinished, test } from "vitest";
+import { blankMarker, copyKey, copyRecords } from "../../packages/spec/src/records/index.ts";
+import { VolumeReports } from "../../packages/swarmd/src/core/node-groups/volume-reports.ts";
+import { newGroup } from "../../packages/swarmd/src/core/records/node-groups.ts";
+import { putRecord } from "../../packages/swarmd/src/core/records/records.ts";
+import { systemClock } from "../../packages/swarmd/src/shell/base/clock.ts";
+import { silentLogger } from "../../packages/swarmd/src/shell/base/log.ts";
+import { toBody } from "../../packages/swarmd/src/shell/docker-api/http/proxy.ts";
+import { DockerApiWorld } from "../../packages/swarmd/src/shell/docker-api/testing/docker-api-world.ts";
+import { NodeGroupApi } from "../../packages/swarmd/src/shell/manager/node-groups/node-group-api.ts";
+import { aNode, aService } from "../../packages/swarmd/src/testing/builders.ts";
+
+/** The volume `data` has moved from the node `old` to the node `new`, which leads. */
+async function open(isModified) {
+  const world = new DockerApiWorld();
+  const labels = {
+    "swarmkit.ts.version": "1.0.0",
+    "swarmkit.ts.features": "volume-index",
+    "swarmkit.ts.feature.volume-markers": "true",
+  };
+  world.control.add("service", aService({ id: "db" }));
+  for (const [id, state, generation] of [
+    ["old", "outdated", 1],
+    ["new", "current", 2],
+  ]) {
+    const description = { hostname: id, engine: { engineVersion: "28.0.0", labels } };
+    world.control.add("node", aNode({ id, description, managerStatus: { leader: id === "new" } }));
+    const marker = { ...blankMarker, dataId: "rows", serviceId: "db", state, generation };
+    const copy = { ...marker, name: "data", nodeId: id, hostname: id, presence: "reported" };
+    world.control.change((tx) => putRecord(tx, copyRecords, copyKey(copy), copy));
+  }
+  const removals = [];
+  world.exchange = async (nodeId, { method, path }) => {
+    if (method === "DELETE" || path.includes("/prune")) removals.push(nodeId);
+    const Volumes = [{ Name: "data", Driver: "local" }];
+    return { status: 200, headers: {}, body: toBody(JSON.stringify({ isModified, Volumes })) };
+  };
+  await world.open();
+  onTestFinished(() => world.close());
+  return { world, removals };
+}
+
+test.each([
+  ["DELETE", "/volumes/old/data"],
+  ["POST", "/v1.41/volumes/prune"],
+])("%s %s removes the copy only if it is unmodified", async (method, path) => {
+  for (const isModified of [false, true]) {
+    const { world, removals } = await open(isModified);
+    await world.ask({ method, path });
+    expect(removals).toEqual(isModified ? [] : ["old"]);
+  }
+});
+
+test.each([false, true])(
+  "a node group keeps the machine if the copy is modified: %s",
+  async (isModified) => {
+    const {
+      control: { store },
+      exchange: callNode,
+    } = (await open(isModified)).world;
+    const api = new NodeGroupApi({ store, callNode, clock: systemClock, log: silentLogger });
+    const reports = new VolumeReports();
+    const [job] = reports.plan(
+      newGroup,
+      [{ name: "old", node: store.view().get("node", "old") }],
+      0,
+    );
+    reports.finished(job, await api.perform(job, new AbortController().signal), 0);
+    expect(reports.error ?? "").toMatch(
+      isModified ? /volume data on old has been written to/ : /^$/,
+    );
+    expect(reports.take("old")).toBe(!isModified);
+  },
+);
