@@ -35,7 +35,8 @@ export function findError(census: Census, facts: GroupFacts): string {
     return `the group has stopped because ${outage.length} workers are down (${nameSome(outage)}); check the network, and run 'swarmctl node rm' only for those whose machines are gone`;
   if (providerError !== undefined)
     return `${providerError}; fix the provider, which the group keeps retrying`;
-  if (reportError !== undefined) return reportError;
+  if (reportError !== undefined)
+    return `cannot check the volumes of ${reportError}; check swarmd and Docker Engine on that node`;
   if (stuck?.phase === "deleting")
     return `the provider still lists the deleted machine ${stuck.name}; check the provider`;
   if (stuck !== undefined)

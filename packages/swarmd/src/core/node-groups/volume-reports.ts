@@ -34,9 +34,8 @@ export class VolumeReports {
   }
 
   finished(job: ReportJob, result: GroupResult, now: Millis): void {
-    const error = explain(job, result);
     if (this.#byName.get(job.name)?.job === job)
-      this.#byName.set(job.name, { ...(error && { error }), job, endedAt: now });
+      this.#byName.set(job.name, { ...result, job, endedAt: now });
   }
 
   /** Returns true once for each successful report. */
@@ -44,15 +43,4 @@ export class VolumeReports {
     const { endedAt, error } = this.#byName.get(name) ?? {};
     return endedAt !== undefined && error === undefined && this.#byName.delete(name);
   }
-}
-
-/** `names` are the outdated copies that have been written to. */
-function explain(
-  { name, node }: ReportJob,
-  { error, names: [volume] = [] }: GroupResult,
-): string | undefined {
-  if (error !== undefined)
-    return `cannot check the volumes of ${error}; check swarmd and Docker Engine on that node`;
-  if (volume === undefined) return undefined;
-  return `volume ${volume} on ${name} has been written to since its data was moved; export it if you need it, and then run 'swarmctl volume rm --force --node ${node.id} ${volume}'`;
 }

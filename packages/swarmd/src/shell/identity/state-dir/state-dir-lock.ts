@@ -19,6 +19,9 @@ import { toDiskError } from "../../base/disk-error.ts";
 import { SwarmdError } from "../../base/errors.ts";
 import { listen } from "../../base/listen.ts";
 
+/** A child that a killed swarmd had just forked shares its lock until it executes its program. */
+const inheritedMsMax = 2000;
+
 /** A lock that is held until it is released or the process exits. */
 export interface DirectoryLock {
   release(): Promise<void>;
@@ -51,13 +54,18 @@ function openDirectory(directory: string): number {
 }
 
 async function tryFlock(descriptor: number): Promise<"taken" | "locked" | "unsupported"> {
-  const child = spawn("flock", ["-x", "-n", "3"], {
-    stdio: ["ignore", "ignore", "ignore", descriptor],
-  });
+  const run = async (flags: readonly string[], timeout?: number): Promise<number | null> => {
+    const child = spawn("flock", ["-x", ...flags, "3"], {
+      stdio: ["ignore", "ignore", "ignore", descriptor],
+      timeout,
+    });
+    return (await once(child, "close"))[0];
+  };
   try {
-    const [status] = (await once(child, "close")) as [number | null];
-    if (status === 0) return "taken";
-    return status === 1 ? "locked" : "unsupported";
+    const status = await run(["-n"]);
+    if (status !== 1) return status === 0 ? "taken" : "unsupported";
+    // BusyBox's flock has no timeout option.
+    return (await run([], inheritedMsMax)) === 0 ? "taken" : "locked";
   } catch {
     // `flock` is not installed.
     return "unsupported";
