@@ -66,7 +66,10 @@ export function findRestoreOf(view: ReadView, user: VolumeUser): string | undefi
   const names = listVolumeMounts(user).map(({ name }) => name);
   for (const [key, restore] of listRecords(view, restoreRecords)) {
     const service = isRestoreActive(restore) ? view.get("service", restore.serviceId) : undefined;
-    const mounts = service === undefined ? [] : listVolumeMounts(slotOfService(service, user.slot));
+    if (service === undefined) continue;
+    const tasks = view.find("task", { by: "service", serviceId: service.id });
+    const slots = new Set([1, ...tasks.map(({ slot }) => slot)]);
+    const mounts = [...slots].flatMap((slot) => listVolumeMounts(slotOfService(service, slot)));
     if (mounts.some(({ isWritable, name }) => isWritable && names.includes(name))) return key;
   }
   return undefined;

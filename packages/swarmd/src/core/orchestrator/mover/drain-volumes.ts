@@ -19,6 +19,7 @@ import { findDataHome } from "../../records/data-home.ts";
 import { findVersionFor } from "../../records/in-force.ts";
 import { findMoveGroup, type MoveGroup } from "../../records/move-group.ts";
 import { listRecords, putRecord } from "../../records/records.ts";
+import { findRestoreOf } from "../../records/restore-holds.ts";
 import { keyOfSlot } from "../../records/slot-data.ts";
 import { listRecordsOn } from "../../records/volume-copies.ts";
 import { VolumeLocator } from "../../records/volume-locator.ts";
@@ -115,8 +116,9 @@ function findSlotsWithData(locator: VolumeLocator, { id: nodeId }: Node): readon
   return [...replicas, ...[...new Set(jobs)].map((service) => ({ service, slot: 0 }))];
 }
 
-/** A move would fail while the slot's task is being replaced. */
+/** A move would fail while the slot's task or its data is being replaced. */
 function isSteady(view: ReadView, { service, slot }: DataSlot): boolean {
+  if (findRestoreOf(view, slotOfService(service, slot)) !== undefined) return false;
   const wanted = view.find("task", { by: "slot", serviceId: service.id, slot }).filter(isWanted);
   return wanted.length < 2 && !wanted.some((task) => awaitsUpdate(view, service, task));
 }

@@ -1,5 +1,6 @@
 // Follows the drained nodes, and runs a pass over each one whenever something may let its drain continue.
 import { isWanted } from "@swarmkit/spec";
+import { restoreRecords } from "@swarmkit/spec/backups";
 import { drainRecords, isIncoming, moveMarkerOf, moveRecords } from "@swarmkit/spec/local-data";
 import { copyRecords } from "@swarmkit/spec/records";
 import { DeadlineQueue } from "../../lib/deadline-queue.ts";
@@ -65,7 +66,11 @@ export class Drains {
 function concerns(event: StoreEvent, nodeId: string, serviceIds: ReadonlySet<string>): boolean {
   if (event.table === "service") return serviceIds.has(event.object.id);
   if (event.table !== "task")
-    return (changedKey(event, moveRecords) ?? changedKey(event, copyRecords)) !== undefined;
+    return (
+      (changedKey(event, moveRecords) ??
+        changedKey(event, copyRecords) ??
+        changedKey(event, restoreRecords)) !== undefined
+    );
   return event.object.nodeId === nodeId || serviceIds.has(event.object.serviceId);
 }
 

@@ -54,3 +54,18 @@ test("a slot does not move while a restore loads its data", () => {
   });
   expect(moveDuring("done")).toMatchObject({ phase: "copying" });
 });
+
+test("a drain moves a slot once its restore has finished", () => {
+  const world = new StatefulWorld();
+  world.deploy(1, { hasVolume: true, policies: { "sticky-volumes": "true" } });
+  const enter = (phase) =>
+    world.harness.change((tx) =>
+      putRecord(tx, restoreRecords, "web", { ...newRestore, serviceId: "service-1", phase }),
+    );
+  enter("loading");
+  world.drain("node-1", { "drain-move-volumes": "true" });
+  world.harness.advance(3_600_000);
+  expect([world.move(), world.live()]).toEqual([undefined, ["1 node-1 RUNNING/RUNNING"]]);
+  enter("done");
+  expect(world.move()).toMatchObject({ phase: "copying" });
+});
