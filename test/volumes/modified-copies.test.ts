@@ -1,6 +1,7 @@
 // A move leaves an outdated copy, which is redundant only until something outside the swarm writes to it.
 import { expect, onTestFinished, test } from "vitest";
 import { blankMarker, copyKey, copyRecords } from "../../packages/spec/src/records/index.ts";
+import { Protection } from "../../packages/swarmd/src/core/node-groups/protection.ts";
 import { VolumeReports } from "../../packages/swarmd/src/core/node-groups/volume-reports.ts";
 import { newGroup } from "../../packages/swarmd/src/core/records/node-groups.ts";
 import { putRecord } from "../../packages/swarmd/src/core/records/records.ts";
@@ -55,21 +56,18 @@ test.each([
 test.each([false, true])(
   "a node group keeps the machine if the copy is modified: %s",
   async (isModified) => {
-    const {
-      control: { store },
-      exchange: callNode,
-    } = (await open(isModified)).world;
+    const { control, exchange: callNode } = (await open(isModified)).world;
+    const { store } = control;
+    const machine = () => ({ name: "old", node: store.view().get("node", "old") });
     const api = new NodeGroupApi({ store, callNode, clock: systemClock, log: silentLogger });
     const reports = new VolumeReports();
-    const [job] = reports.plan(
-      newGroup,
-      [{ name: "old", node: store.view().get("node", "old") }],
-      0,
-    );
-    reports.finished(job, await api.perform(job, new AbortController().signal), 0);
-    expect(reports.error ?? "").toMatch(
-      isModified ? /volume data on old has been written to/ : /^$/,
-    );
-    expect(reports.take("old")).toBe(!isModified);
+    const [job] = reports.plan(newGroup, [machine()], 0);
+    const result = await api.perform(job, new AbortController().signal);
+    reports.finished(job, result, {
+      now: 0,
+      store: { update: (change) => control.change(change) },
+    });
+    const reason = new Protection(store.view()).explain(machine());
+    expect(reason ?? "").toMatch(isModified ? /volume data has been written to/ : /^$/);
   },
 );

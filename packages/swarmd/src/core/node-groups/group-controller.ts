@@ -96,7 +96,7 @@ export class GroupController {
   }
 
   finished(job: GroupJob, result: GroupResult, world: JobWorld): void {
-    if (job.kind === "report") this.#reports.finished(job, result, world.now);
+    if (job.kind === "report") this.#reports.finished(job, result, world);
     else if (job.kind === "grow" || job.kind === "shrink")
       this.#scaler.finished(job, result, world.now);
     else this.#provider.finished(job, result, world);

@@ -1,3 +1,4 @@
+// The writes that move a machine from one phase to another, together with its node and its join token.
 import type { Node, NodeSpecAvailability } from "@swarmkit/proto/types";
 import { withoutHostFaults } from "@swarmkit/spec/fitness";
 import { type Labels, nodeMarkers } from "@swarmkit/spec/labels";

@@ -1,8 +1,10 @@
 // The volume index can lag behind a node, so a running node reports its volumes once more before it is deleted.
 import type { Millis } from "../lib/time.ts";
 import type { GroupRecord } from "../records/node-groups.ts";
+import type { JobWorld } from "../store/job-planner.ts";
 import type { Member } from "./census.ts";
 import type { GroupResult, ReportJob } from "./jobs.ts";
+import { markToKeep } from "./transitions.ts";
 
 /** A failed report is repeated after this long, and so is one that has not been used. */
 const lifetimeMs: Millis = 10_000;
@@ -33,7 +35,16 @@ export class VolumeReports {
     return jobs;
   }
 
-  finished(job: ReportJob, result: GroupResult, now: Millis): void {
+  /** The result names the outdated copies that have been written to. That is stored, because the node may go down. */
+  finished(job: ReportJob, result: GroupResult, { now, store }: JobWorld): void {
+    for (const name of result.names ?? [])
+      store.update((tx) =>
+        markToKeep(
+          tx,
+          job.node.id,
+          `volume ${name} has been written to since its data was moved: export it if you need it, and remove it`,
+        ),
+      );
     if (this.#byName.get(job.name)?.job === job)
       this.#byName.set(job.name, { ...result, job, endedAt: now });
   }
