@@ -51,7 +51,7 @@ export function reportCopies(
     if (!isEqual(next, old)) {
       changedCount += 1;
       if (changedCount > changedCopiesMax) return succeed({ changes, isIncomplete: true });
-      if (next !== undefined) putCopy(transaction, next);
+      if (next !== undefined) putCopy(transaction, { ...old, ...next });
       else if (old !== undefined) removeCopy(transaction, old);
       if (old === undefined && next !== undefined) recognizeHost(transaction, next);
     }
