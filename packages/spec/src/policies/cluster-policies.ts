@@ -81,6 +81,7 @@ export const mixedManagersPolicy: Policy<boolean> = definePolicy({
   summary: "accept policies that need every manager even if some managers would ignore them",
   type: booleanType,
   default: false,
+  grantsAccess: true,
 });
 
 export const signatureKeysPolicy: Policy<readonly string[]> = definePolicy({
@@ -98,6 +99,7 @@ export const unsignedPushesPolicy: Policy<boolean> = definePolicy({
   summary: "exempt the images that are pushed to the swarm from --signature-keys",
   type: booleanType,
   default: false,
+  grantsAccess: true,
 });
 
 export const defaultStickyVolumesPolicy: Policy<boolean> = definePolicy({

@@ -12,6 +12,7 @@ export const privilegedPolicy: Policy<boolean> = definePolicy({
   type: booleanType,
   default: false,
   requires: () => "privileged",
+  grantsAccess: true,
 });
 
 export const devicesPolicy: Policy<readonly Device[]> = definePolicy({
@@ -22,6 +23,7 @@ export const devicesPolicy: Policy<readonly Device[]> = definePolicy({
   type: devicesType,
   default: [],
   requires: () => "device",
+  grantsAccess: true,
 });
 
 function defineNamespace(
@@ -36,6 +38,7 @@ function defineNamespace(
     type: choiceType(["host", ...others, "default"]),
     default: "default",
     requires: (mode) => (mode === "host" ? name : "container-options"),
+    grantsAccess: true,
   });
 }
 

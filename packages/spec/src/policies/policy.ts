@@ -59,6 +59,8 @@ interface PolicyRecord<T> {
   readonly default: T;
   /** True if even the default is stored as a label, because a missing label has another meaning, such as the swarm's default. */
   readonly overridesSwarm?: boolean;
+  /** True if the policy opens something up, so that keeping it against the user's intent would be unsafe. */
+  readonly grantsAccess?: boolean;
   /** The service modes that support the policy. All of them by default. */
   readonly modes?: readonly ServiceMode[];
   /**

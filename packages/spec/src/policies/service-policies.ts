@@ -86,6 +86,7 @@ export const routesPolicy: Policy<readonly Route[]> = definePolicy<readonly Rout
   type: routesType,
   default: [],
   modes: ["replicated", "global"],
+  grantsAccess: true,
 });
 
 export const servicePolicies: readonly Policy[] = [

@@ -1,11 +1,10 @@
 // Policies are labels, and Docker's API replaces all labels in an update. Ansible and the SDKs send only those that
 // their caller has given, which would erase policies that the caller has never heard of.
 import { labelPrefix } from "@swarmkit/spec/labels";
-import { type Labeled, policyTables } from "@swarmkit/spec/policies";
+import { isPolicySet, type Labeled, policyTables } from "@swarmkit/spec/policies";
+import { type Outcome, refuse, succeed } from "../lib/outcome.ts";
 
-const policyLabels = new Set(
-  Object.values(policyTables).flatMap((all) => all.map(({ label }) => label)),
-);
+const policies = Object.values(policyTables).flat();
 
 /** The Docker CLI omits a label only for `--label-rm` or a Compose file without it, and it prints warnings. */
 export function removesByOmission(userAgent: string | undefined): boolean {
@@ -17,7 +16,7 @@ export function keepOmittedPolicies<Spec extends Labeled>(
   posted: Spec,
   stored: Labeled,
   userAgent: string | undefined,
-): { readonly spec: Spec; readonly warnings: readonly string[] } {
+): Outcome<{ readonly spec: Spec; readonly warnings: readonly string[] }> {
   const given = posted.annotations.labels;
   const omitted = Object.entries(stored.annotations.labels).filter(
     ([key]) => key.startsWith(labelPrefix) && !Object.hasOwn(given, key),
@@ -25,15 +24,27 @@ export function keepOmittedPolicies<Spec extends Labeled>(
   const names = omitted.map(([key]) => key).join(", ");
   const warn = (text: string): readonly string[] => (omitted.length > 0 ? [text] : []);
   if (removesByOmission(userAgent))
-    return { spec: posted, warnings: warn(`This update removes ${names}`) };
+    return succeed({ spec: posted, warnings: warn(`This update removes ${names}`) });
+  // The caller may mean to revoke it, so neither keeping nor removing it is safe.
+  const grant = policies.find(
+    (it) => it.grantsAccess && isPolicySet(it, stored) && !Object.hasOwn(given, it.label),
+  );
+  if (grant !== undefined)
+    return refuse(
+      "invalid-argument",
+      `the update omits label ${grant.label}, which grants access: send its current value to keep it, or an empty value to remove it`,
+    );
   const named = Object.entries(given).filter(
-    ([key, text]) => text !== "" || !policyLabels.has(key) || stored.annotations.labels[key] === "",
+    ([key, text]) =>
+      text !== "" ||
+      !policies.some(({ label }) => label === key) ||
+      stored.annotations.labels[key] === "",
   );
   const labels = Object.fromEntries([...named, ...omitted]);
-  return {
+  return succeed({
     spec: { ...posted, annotations: { ...posted.annotations, labels } },
     warnings: warn(
       `This update keeps ${names}; to remove a policy, send its label with an empty value`,
     ),
-  };
+  });
 }

@@ -74,7 +74,8 @@ async function findOwnMember(
   word: string,
 ): Promise<ContainerPlace | undefined> {
   if (!tasks.some(({ spec }) => isPod(spec))) return undefined;
-  const { answers } = await engines.askAll<readonly ListedContainer[]>("/containers/json?all=1");
+  const { answers, problems } =
+    await engines.askAll<readonly ListedContainer[]>("/containers/json?all=1");
   const [place, ...others] = answers
     .filter(({ node }) => tasks.some(({ nodeId }) => nodeId === node.id))
     .flatMap(({ node, value }) =>
@@ -82,6 +83,7 @@ async function findOwnMember(
         .filter(({ Id, Names }) => Id.startsWith(word) || Names.includes(`/${word}`))
         .map(({ Names: [name = ""] }) => ({ node, name: name.slice(1) })),
     );
+  if (place === undefined && problems[0] !== undefined) throw problems[0];
   if (others.length === 0) return place;
   throw new ApiProblem(400, `multiple IDs found with provided prefix: ${word}`);
 }

@@ -30,7 +30,7 @@ test.each(["10.0.0.1", "::1", "fe80::1%eth0"])("the DNS server %s is accepted", 
   expect(await createService(text)).toBe(201);
 });
 
-test("stored values appear in no list, and their service stays editable", async () => {
+test("stored values appear in no list, and an update repairs their service", async () => {
   const task = { container: { image: "web:1", dnsConfig: { nameservers: ["bad", "10.0.0.9"] } } };
   const reserved = { a: "10.0.0.4/24", b: "bad" };
   const ipam = { configs: [{ subnet: "10.0.0.0/24", gateway: "10.0.0.1/24", reserved }] };
@@ -49,8 +49,7 @@ test("stored values appear in no list, and their service stays editable", async 
     expect(text).not.toMatch(/bad|\.[14]\/24/);
   }
   const { Spec, Version } = await world.read("/services/s");
-  Spec.TaskTemplate.ContainerSpec.DNSConfig.Nameservers.push("10.0.0.8");
   expect(await post(`/services/s/update?version=${Version.Index}`, Spec)).toBe(200);
   const { dnsConfig } = world.control.store.view().get("service", "s").spec.task.container;
-  expect(dnsConfig.nameservers).toEqual(["10.0.0.9", "10.0.0.8"]);
+  expect(dnsConfig.nameservers).toEqual(["10.0.0.9"]);
 });

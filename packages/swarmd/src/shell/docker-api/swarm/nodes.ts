@@ -2,6 +2,7 @@ import { readNodeSpec, toDockerNode } from "@swarmkit/spec/docker";
 import { readFilters } from "../../../core/docker-api/filters.ts";
 import { filterKeys, toNodeFilters } from "../../../core/docker-api/list-filters.ts";
 import { keepOmittedPolicies } from "../../../core/docker-api/omitted-policies.ts";
+import { unwrap } from "../../base/refusal-error.ts";
 import { answerEmpty, answerJson, answerList } from "../http/answer.ts";
 import { take } from "../http/api-problem.ts";
 import { isAsked, readObjectVersion } from "../http/read-request.ts";
@@ -37,10 +38,8 @@ export function nodeRoutes(node: DockerApiNode): readonly Route[] {
         const nodeVersion = readObjectVersion(call, "node");
         const { found, swarm } = await openObject(node, call, "node");
         const posted = await readSpec(call, "NodeSpec", readNodeSpec, found.spec);
-        const { spec } = keepOmittedPolicies(
-          posted,
-          found.spec,
-          call.request.headers["user-agent"],
+        const { spec } = unwrap(
+          keepOmittedPolicies(posted, found.spec, call.request.headers["user-agent"]),
         );
         await swarm.call("UpdateNode", { nodeId: found.id, nodeVersion, spec });
         return answerEmpty();

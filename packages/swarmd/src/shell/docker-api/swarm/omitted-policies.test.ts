@@ -71,3 +71,11 @@ test("a partial update does not remove sidecars", async () => {
     text: expect.stringContaining("sidecars"),
   });
 });
+
+test("an update that omits a policy that grants access must say what it means", async () => {
+  const { update } = await open("service");
+  const label = "swarmkit.ts.privileged";
+  await update({ [label]: "true" });
+  expect(await update({})).toMatchObject({ status: 400, labels: { [label]: "true" } });
+  expect((await update({ [label]: "" })).labels[label]).toBeUndefined();
+});

@@ -10,6 +10,7 @@ import {
   keepOmittedPolicies,
   removesByOmission,
 } from "../../../core/docker-api/omitted-policies.ts";
+import { unwrap } from "../../base/refusal-error.ts";
 import { type Answer, answerEmpty, answerJson, answerList } from "../http/answer.ts";
 import { ApiProblem, take } from "../http/api-problem.ts";
 import { isAsked, readObjectVersion } from "../http/read-request.ts";
@@ -99,7 +100,7 @@ async function updateService(node: DockerApiNode, call: ApiCall): Promise<Answer
   const rollback = readRollback(call);
   const userAgent = call.request.headers["user-agent"];
   if (rollback === "NONE" && !removesByOmission(userAgent)) checkPodKept(read, found.spec);
-  const kept = keepOmittedPolicies(read, found.spec, userAgent);
+  const kept = unwrap(keepOmittedPolicies(read, found.spec, userAgent));
   const { spec, warnings } = await completeService(kept.spec, { call, swarm, stored: found });
   await swarm.call("UpdateService", { serviceId: found.id, serviceVersion, spec, rollback });
   const all = warnings.concat(

@@ -61,7 +61,7 @@ async function updateSwarm(node: DockerApiNode, call: ApiCall): Promise<Answer> 
   const swarm = openSwarm(node, call);
   const { id: clusterId, spec: stored } = await findCluster(swarm);
   const posted = await readSpec(call, "ClusterSpec", readSwarmSpec, stored);
-  const { spec } = keepOmittedPolicies(posted, stored, call.request.headers["user-agent"]);
+  const { spec } = unwrap(keepOmittedPolicies(posted, stored, call.request.headers["user-agent"]));
   await swarm.call("UpdateCluster", { clusterId, clusterVersion, spec, rotation });
   return answerEmpty();
 }
