@@ -1,8 +1,13 @@
-// The gate stays within its time budget and covers every feature, and the full suite can select every swarm test.
+// Each tier stays within its time budget, the gate covers every feature, and the full suite can select every swarm test.
 import { expect, test } from "vitest";
-import { covers, holds } from "../../scripts/test/affected-jobs.ts";
+import { covers, holds, selectAffectedJobs } from "../../scripts/test/affected-jobs.ts";
 import { areas } from "../../scripts/test/areas.ts";
-import { estimateSeconds, readDurations, toKey } from "../../scripts/test/durations.ts";
+import {
+  estimateRunSeconds,
+  estimateSeconds,
+  readDurations,
+  toKey,
+} from "../../scripts/test/durations.ts";
 import { listFullJobs, listGateJobs } from "../../scripts/test/jobs.ts";
 import * as groups from "../../scripts/test/test-groups.ts";
 import { listFiles, readText } from "./repository.ts";
@@ -12,6 +17,8 @@ import { listFiles, readText } from "./repository.ts";
  * 11 minutes, and leaves the rest of the 15 for a slower or busy machine.
  */
 const budgets = { quick: { total: 550, job: 275 }, swarm: { total: 750, job: 375 } };
+/** Minutes on two cores. The full suite misses its target of 90, so its limit only keeps it from growing. */
+const minutesMax = { full: 97, feature: 20 };
 const record = "record it with SWARMKIT_TEST_RECORD=true npm run test:full -- FILE";
 
 const durations = readDurations();
@@ -34,6 +41,22 @@ test("the gate is within its budget", () => {
   const jobs = listGateJobs();
   expect(jobs.filter(({ stage }) => !(stage in budgets))).toEqual([]);
   expect(findOverruns(jobs, durations), "move a test to the full suite").toEqual([]);
+});
+
+test("the full suite is within its budget", () => {
+  const minutes = estimateRunSeconds(listFullJobs("0"), durations) / 60;
+  expect(minutes, "share a lab, or move cases to a cheaper level").toBeLessThan(minutesMax.full);
+});
+
+test.each(Object.entries(areas))("a change to %s is tested within the budget", (_, area) => {
+  // A directory that several areas share is more than one feature.
+  const shared = Object.values(areas).flatMap((other) => (other === area ? [] : other.sources));
+  const changed = area.sources
+    .filter((it) => !shared.includes(it))
+    .map((it) => `${it.replace("*.ts", "")}file.ts`);
+  const jobs = selectAffectedJobs(listFullJobs("0"), changed);
+  expect(jobs).not.toEqual([]);
+  expect(estimateRunSeconds(jobs, durations) / 60).toBeLessThan(minutesMax.feature);
 });
 
 test("a slow job, too many jobs, and a file that grew after it was measured exceed the budget", () => {
