@@ -35,3 +35,16 @@ test("new pools need room beside the hosts' networks, and stored pools block no 
   expect(setPool("172.20.0.0/15").ok).toBe(true);
   expect(setPool().ok).toBe(true);
 });
+
+test.each([
+  ["10.5.0.0/24", false],
+  ["10.0.0.0/8", true],
+])("the last subnet, which a host's %s overlaps, is given out: %s", (ofHost, isGiven) => {
+  const engine = { labels: { "swarmkit.ts.host-subnets": ofHost } };
+  const api = new ControlCaller()
+    .add("cluster", aCluster({ defaultAddressPool: ["10.5.0.0/23"] }))
+    .add("node", aNode({ description: { engine } }));
+  const ipam = { configs: [{ subnet: "10.5.1.0/24" }] };
+  api.resultOf("CreateNetwork", { spec: { annotations: { name: "first" }, ipam } });
+  expect(api.call("CreateNetwork", { spec: { annotations: { name: "last" } } }).ok).toBe(isGiven);
+});

@@ -12,6 +12,7 @@ import {
   exhaustedPoolsReason,
   findFreeSubnet,
   findPoolOverlap,
+  type HostNetwork,
   hasAddressPools,
   hostSubnetsOf,
   toDefaultPools,
@@ -50,10 +51,11 @@ export function checkFreeSubnets(spec: NetworkSpec, view: ReadView): Refusal | u
   const exists = view.find("network", { by: "name", name: spec.annotations.name }).length > 0;
   if (exists || !usesPools(spec)) return undefined;
   const pools = toDefaultPools(addressPoolsOf(findCluster(view)));
-  const free = findFreeSubnet(
-    taken.flatMap(({ text }) => parseSubnet(text) ?? []),
-    pools,
-  );
+  const ofHosts = listHostNetworks(view).map(({ subnet }) => subnet);
+  // A host on 10.0.0.0/8 covers the whole default pool, and its swarm must still get networks.
+  const avoided = findFreeSubnet(ofHosts, pools) === undefined ? [] : ofHosts;
+  const used = taken.flatMap(({ text }) => parseSubnet(text) ?? []);
+  const free = findFreeSubnet([...used, ...avoided], pools);
   return free === undefined ? refuse("failed-precondition", exhaustedPoolsReason) : undefined;
 }
 
@@ -74,10 +76,13 @@ export function checkNewPools(
   const wanted = addressPoolsOf({ ...cluster, spec });
   const isChosen = readPolicy(addressPoolPolicy, spec).length > 0;
   if (!isChosen || hasAddressPools(addressPoolsOf(cluster), wanted)) return undefined;
-  const networks = view
+  const fault = findPoolOverlap(wanted, listHostNetworks(view));
+  return fault && refuse("failed-precondition", `${fault.why}; ${fault.remedy}`);
+}
+
+function listHostNetworks(view: ReadView): readonly HostNetwork[] {
+  return view
     .find("node", { by: "all" })
     .filter((node) => !isPendingNode(node))
     .flatMap((node) => hostSubnetsOf(node).map((subnet) => ({ host: nodeName(node), subnet })));
-  const fault = findPoolOverlap(wanted, networks);
-  return fault && refuse("failed-precondition", `${fault.why}; ${fault.remedy}`);
 }
