@@ -117,6 +117,7 @@ describe.runIf(isPossible)(what, () => {
       on(
         "two",
         `prefix=$(mktemp -d); mkdir -p $prefix/lib/swarmkit; echo ${program} > $prefix/lib/swarmkit/swarmd.cjs
+        echo ${sendersTable} > $prefix/lib/swarmkit/swarmd.cjs.dpkg-tmp
         ${removeOrphanedFilterScript("$prefix")}rm -r $prefix; nft list tables`,
       );
     expect(await install(sendersTable)).toContain(sendersTable);

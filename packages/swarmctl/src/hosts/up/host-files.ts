@@ -52,5 +52,5 @@ rmdir /etc/needrestart/conf.d /etc/needrestart 2>/dev/null || true
  * node off from every node that joins later, and a stopped swarmd cannot remove it.
  */
 export function removeOrphanedFilterScript(prefix: string): string {
-  return `grep -qs swarmkit-senders ${prefix}/lib/swarmkit/swarmd* || nft delete table inet swarmkit-senders 2>/dev/null || true\n`;
+  return `grep -qs swarmkit-senders ${prefix}/lib/swarmkit/swarmd.cjs || nft delete table inet swarmkit-senders 2>/dev/null || true\n`;
 }
