@@ -13,7 +13,6 @@ export {
   clusterPolicies,
   defaultStickyVolumesPolicy,
   expiryGracePolicy,
-  mixedManagersPolicy,
   removeDownNodesPolicy,
   signatureKeysPolicy,
   unsignedPushesPolicy,

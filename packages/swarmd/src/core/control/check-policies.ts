@@ -9,10 +9,7 @@ import {
   checkServicePolicies,
   clusterPolicies,
   findNewPolicies,
-  findUnawareManagers,
-  mixedManagersPolicy,
   nodePolicies,
-  readPolicy,
 } from "@swarmkit/spec/policies";
 import { type Refusal, refuse } from "../lib/outcome.ts";
 import { hostOf } from "../model/engine-support.ts";
@@ -58,17 +55,14 @@ export function checkPromotion(node: Node, spec: NodeSpec, view: ReadView): Refu
   const promoted = { ...node, spec };
   const cluster = findCluster(view)?.spec;
   const unencrypted = checkEncryptionSupport(promoted, cluster);
-  if (unencrypted || !cluster || readPolicy(mixedManagersPolicy, cluster)) return unencrypted;
+  if (unencrypted || !cluster) return unencrypted;
   const ignored = [
     ...findNewPolicies(clusterPolicies, cluster, undefined),
     ...view
       .find("node", { by: "all" })
       .flatMap((it) => findNewPolicies(nodePolicies, it.spec, undefined)),
     ...view.find("service", { by: "all" }).flatMap((it) => findLeaderNeeds(it.spec, undefined)),
-  ].find(
-    ({ leaderFeature }) =>
-      leaderFeature && findUnawareManagers([promoted], leaderFeature).length > 0,
-  );
+  ].find((need) => checkManagersSupport([need], [promoted], cluster) !== undefined);
   if (ignored === undefined) return undefined;
   return refuse(
     "failed-precondition",
