@@ -1,4 +1,10 @@
-export { doBlocksOverlap, formatAddress, parseAddress, parseAddressBlock } from "../ip-address.ts";
+export {
+  doBlocksOverlap,
+  formatAddress,
+  isIpAddress,
+  parseAddress,
+  parseAddressBlock,
+} from "../ip-address.ts";
 // The names that earlier releases exported.
 export {
   chooseIpv6Subnet,

@@ -1,5 +1,4 @@
 import type { DeepPartial, EndpointSpec, ServiceSpec } from "@swarmkit/proto/types";
-import { isIpAddress } from "../../ip-address.ts";
 import { toServiceSpec } from "../service-spec.ts";
 import { annotationFields, port, toAnnotations } from "./common.ts";
 import { isSame } from "./is-same.ts";
@@ -106,8 +105,7 @@ export const readServiceSpec: SpecReader<ServiceSpec> = specReader({
   shape: serviceSpec,
   write: toServiceSpec,
   // Legacy services store networks outside the task template. Move them on change, so that no stale entry remains.
-  adjust: (given, posted, shown) => {
-    const stored = withoutInvalidServers(given);
+  adjust: (stored, posted, shown) => {
     const isUnchanged = isSame(posted.task?.networks, shown.task?.networks);
     if (isUnchanged || stored.networks.length === 0) return stored;
     const { networks: old, task } = stored;
@@ -115,14 +113,3 @@ export const readServiceSpec: SpecReader<ServiceSpec> = specReader({
     return { ...stored, networks: [], task: { ...task, networks: moved } };
   },
 });
-
-/** Clients are not shown an invalid DNS server, so they could never remove it. */
-function withoutInvalidServers(spec: ServiceSpec): ServiceSpec {
-  const { container } = spec.task;
-  if (!container?.dnsConfig || container.dnsConfig.nameservers.every(isIpAddress)) return spec;
-  const dnsConfig = {
-    ...container.dnsConfig,
-    nameservers: container.dnsConfig.nameservers.filter(isIpAddress),
-  };
-  return { ...spec, task: { ...spec.task, container: { ...container, dnsConfig } } };
-}

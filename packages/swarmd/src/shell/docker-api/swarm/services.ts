@@ -1,5 +1,6 @@
 import type { Service, ServiceSpec } from "@swarmkit/proto/types";
 import { insertDefaults, modeOf } from "@swarmkit/spec";
+import { isIpAddress } from "@swarmkit/spec/addresses";
 import { findManualScaling } from "@swarmkit/spec/autoscale";
 import { readServiceSpec, toDockerService } from "@swarmkit/spec/docker";
 import { isPod } from "@swarmkit/spec/pods";
@@ -96,7 +97,12 @@ async function createService(node: DockerApiNode, call: ApiCall): Promise<Answer
 async function updateService(node: DockerApiNode, call: ApiCall): Promise<Answer> {
   const serviceVersion = readObjectVersion(call, "service");
   const { found, swarm } = await openObject(node, call, "service");
-  const read = await readSpec(call, "ServiceSpec", readServiceSpec, found.spec);
+  const read = await readSpec(
+    call,
+    "ServiceSpec",
+    readServiceSpec,
+    withoutInvalidServers(found.spec),
+  );
   const rollback = readRollback(call);
   const userAgent = call.request.headers["user-agent"];
   if (rollback === "NONE" && !removesByOmission(userAgent)) checkPodKept(read, found.spec);
@@ -140,4 +146,15 @@ function readRollback({ query }: ApiCall): "NONE" | "PREVIOUS" {
   if (word === "previous") return "PREVIOUS";
   if (word === "" || word === "none") return "NONE";
   throw new ApiProblem(500, `unrecognized rollback option ${word}`);
+}
+
+/** Clients are not shown an invalid DNS server, so they could never remove it. */
+function withoutInvalidServers(spec: ServiceSpec): ServiceSpec {
+  const { container } = spec.task;
+  if (!container?.dnsConfig || container.dnsConfig.nameservers.every(isIpAddress)) return spec;
+  const dnsConfig = {
+    ...container.dnsConfig,
+    nameservers: container.dnsConfig.nameservers.filter(isIpAddress),
+  };
+  return { ...spec, task: { ...spec.task, container: { ...container, dnsConfig } } };
 }
