@@ -10,6 +10,8 @@ const stopGraceMsMax = 20 * 24 * 60 * 60_000;
 export function stopGraceMs(task: Pick<Task, "spec">): Millis {
   const grace = task.spec.container?.stopGracePeriod;
   if (grace === undefined) return defaultStopGracePeriodMs;
+  // Docker reads whole seconds, and takes a negative number of them as no limit.
+  if (grace.seconds < 0) return stopGraceMsMax;
   return Math.min(Math.max(0, fromDuration(grace)), stopGraceMsMax);
 }
 

@@ -244,3 +244,13 @@ test("a container uses the engine's default grace period and log driver if none 
   expect(StopTimeout).toBeUndefined();
   expect(HostConfig.LogConfig).toEqual({ Type: "", Config: options });
 });
+
+test.each([
+  [0, 0, 0],
+  [0, -1, 0],
+  [-1, 0, 20 * 86_400],
+  [-90, -1, 20 * 86_400],
+  [1e9, 0, 20 * 86_400],
+])("a grace period of %i s and %i ns lasts %i s", (seconds, nanos, expected) => {
+  expect(config({ stopGracePeriod: { seconds, nanos } }).StopTimeout).toBe(expected);
+});
