@@ -185,26 +185,31 @@ test.each([
   expect(await reported()).toMatchObject({ state: "current" });
 });
 
-test("a failed move removes only the empty volumes that were created for its task", async () => {
-  const names = ["existing", "written", "data"];
-  const mounts = names.map((source) => ({ type: "VOLUME", source, target: `/${source}` }));
-  const held = aTask({
-    slot: 1,
-    desiredState: "READY",
-    annotations: { labels: { [taskMarkers.move]: "planned" } },
-    spec: { container: { mounts } },
-  });
-  const tasks = [held];
-  await restart(tasks);
-  await engine.createVolume({ Name: "existing" });
-  const create = async () => {
-    for (const Name of names) await engine.createVolume({ Name });
-  };
-  const removed = Promise.withResolvers();
-  await node.guard.prepare(held, signal, create, async () => removed.resolve());
-  await fill("written");
-  tasks[0] = { ...held, desiredState: "SHUTDOWN" };
-  clock.advance(sweepIntervalMs);
-  await removed.promise;
-  await expect.poll(() => engine.contents()).toEqual({ existing: [], written: ["file"] });
-});
+test.each(["prepared", "canceled"])(
+  "a failed move removes only the empty volumes that were created for its %s task",
+  async (outcome) => {
+    const names = ["existing", "written", "data"];
+    const mounts = names.map((source) => ({ type: "VOLUME", source, target: `/${source}` }));
+    const held = aTask({
+      slot: 1,
+      desiredState: "READY",
+      annotations: { labels: { [taskMarkers.move]: "planned" } },
+      spec: { container: { mounts } },
+    });
+    const tasks = [held];
+    await restart(tasks);
+    await engine.createVolume({ Name: "existing" });
+    const create = async () => {
+      for (const Name of names) await engine.createVolume({ Name });
+      if (outcome === "canceled") throw new Error(outcome);
+    };
+    const removed = Promise.withResolvers();
+    const prepared = node.guard.prepare(held, signal, create, async () => removed.resolve());
+    await (outcome === "canceled" ? expect(prepared).rejects.toThrow(outcome) : prepared);
+    await fill("written");
+    tasks[0] = { ...held, desiredState: "SHUTDOWN" };
+    clock.advance(sweepIntervalMs);
+    await removed.promise;
+    await expect.poll(() => engine.contents()).toEqual({ existing: [], written: ["file"] });
+  },
+);

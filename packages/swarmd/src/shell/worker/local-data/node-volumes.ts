@@ -57,22 +57,24 @@ export function createNodeVolumes(options: NodeVolumesOptions): NodeVolumes {
     target: volumeTarget(volumes, log, signal),
     reporter,
     guard: {
-      prepare: async (task, callSignal, create, remove) => {
-        const created = await markers.prepare(task, callSignal, create);
-        if (created.length === 0 || !isHeld(task)) return;
-        unstarted.add(task.id);
-        void sweepAfterWithdrawal(created, {
-          findTask: () => tasks().find(({ id }) => id === task.id),
-          // The container of a task that has started has its logs.
-          removeContainer: async () => {
-            if (unstarted.has(task.id)) await remove(signal);
-          },
-          removeIfEmpty: (name) => markers.removeIfEmpty(name, signal),
-          clock,
-          log,
-          signal,
-        }).finally(() => unstarted.delete(task.id));
-      },
+      prepare: (task, callSignal, create, remove) =>
+        markers.prepare(task, callSignal, (missing) => {
+          if (missing.length === 0 || !isHeld(task)) return create();
+          unstarted.add(task.id);
+          // A refused move cancels `create`, but the engine still finishes it.
+          void sweepAfterWithdrawal(missing, {
+            findTask: () => tasks().find(({ id }) => id === task.id),
+            // The container of a task that has started has its logs.
+            removeContainer: async () => {
+              if (unstarted.has(task.id)) await remove(signal);
+            },
+            removeIfEmpty: (name) => markers.removeIfEmpty(name, signal),
+            clock,
+            log,
+            signal,
+          }).finally(() => unstarted.delete(task.id));
+          return create();
+        }),
       // The engine's mount event then triggers the report.
       start: (task, callSignal) => {
         unstarted.delete(task.id);

@@ -45,13 +45,13 @@ export class VolumeMarkers {
 
   /**
    * Checks the task's volumes before `create` lets the engine create the missing ones and fill them from the image.
-   * Returns the names of those that were missing.
+   * `create` receives the names of the missing ones.
    */
   async prepare(
     task: Task,
     signal: AbortSignal,
-    create: () => Promise<void>,
-  ): Promise<readonly string[]> {
+    create: (missing: readonly string[]) => Promise<void>,
+  ): Promise<void> {
     const blank: string[] = [];
     const missing: string[] = [];
     for (const mount of await this.#listMounts(task)) {
@@ -61,7 +61,7 @@ export class VolumeMarkers {
       if (marker.state === "blank") blank.push(mount.name);
       if (volume === undefined) missing.push(mount.name);
     }
-    await create();
+    await create(missing);
     for (const name of blank) {
       // The image's files are not data.
       await this.change(name, signal, async (marker, directory) =>
@@ -70,7 +70,6 @@ export class VolumeMarkers {
           : marker,
       );
     }
-    return missing;
   }
 
   /** Removes a volume that has never held data and has no files. The engine keeps one that a container uses. */
