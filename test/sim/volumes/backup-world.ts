@@ -80,7 +80,7 @@ export class BackupWorld extends VolumeWorld implements RepositoryWorld {
       if (event === "wait") await this.#wait(Number(word));
       else if (event === "repository")
         Object.assign(this.#repository, { isDown: word === "down", isStalled: word === "stalled" });
-      else await this.#awaitActivation();
+      else await this.#awaitActivation(word === "unanswered");
       return "";
     }
     if (event === "recover") return await this.#recover(word);
@@ -266,11 +266,13 @@ export class BackupWorld extends VolumeWorld implements RepositoryWorld {
     return "";
   }
 
-  /** Lets the next fault fall into the replacement of the volumes. */
-  async #awaitActivation(): Promise<void> {
+  /** Lets the next fault fall into the replacement of the volumes, and optionally before the node's response. */
+  async #awaitActivation(isUnanswered: boolean): Promise<void> {
     const before = this.#activationCount;
-    for (let left = 12; left > 0 && this.#activationCount === before; left -= 1)
+    this.#repository.delaysResponses = isUnanswered;
+    for (let left = isUnanswered ? 30 : 12; left > 0 && this.#activationCount === before; left -= 1)
       await this.#wait(1);
+    this.#repository.delaysResponses = false;
   }
 
   async #wait(seconds: number): Promise<void> {

@@ -85,15 +85,18 @@ test.each(["", "--replicas-max-per-node 1"])("restored replicas are spread: %j",
   expect(log).toMatch(/volume part-1 is on h3.*volume part-2 is on h2/s);
 });
 
-// With seed 2, the leader does not learn the result of the activation.
 const activated = [...db, "backup restore db --node h3 -d", "await activation"];
+const unanswered = [...db, "backup restore db --node h3 -d", "await unanswered activation"];
 const list = "volume ls --local --format '{{.Name}} {{.Node}} {{.State}}'";
 
 test.each(["backup restore db --cancel", "backup restore db"])(
   "a target that went down in mid-restore discards no data when it returns after '%s'",
   async (command) => {
     const steps = ["power-off h3", "wait 40", command, "wait 9", "power-on h3", "wait 20", list];
-    expect(await run([...activated, ...steps], 2)).toMatch(/data h1 separate.*data h3 separate/s);
+    for (const seed of [2, 3])
+      expect(await run([...unanswered, ...steps], seed)).toMatch(
+        /data h1 separate.*data h3 separate/s,
+      );
   },
 );
 
@@ -110,7 +113,7 @@ test("a service that is removed in mid-restore keeps both copies unless the new 
 
 test("a restore gives up the copy that an interrupted one has left", async () => {
   const failure = ["repository down", "new-leader", "wait 20", "repository up"];
-  const log = await run([...activated, ...failure, "backup restore db --node h2", list], 2);
+  const log = await run([...unanswered, ...failure, "backup restore db --node h2", list]);
   expect(log).toContain("data h1 discarded\ndata h2 current\ndata h3 discarded");
 });
 

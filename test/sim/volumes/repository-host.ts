@@ -45,6 +45,8 @@ export interface RepositoryWorld {
 export class RepositoryHost {
   isDown = false;
   isStalled = false;
+  /** While true, each response of a node takes a step, whatever the seed. */
+  delaysResponses = false;
   readonly #world: RepositoryWorld;
   readonly #random: Random;
   readonly #jobs: LeaderJobs<RepositoryJob, RepositoryResult>;
@@ -145,6 +147,7 @@ export class RepositoryHost {
       await reach();
       const reply = world.serve({ ...request, body: text });
       // The response can be lost after the node has acted.
+      if (this.delaysResponses) await new Promise<void>((resolve) => this.#timers.set(resolve, 0));
       await reach();
       const sent = typeof reply === "string" ? reply : JSON.stringify(reply);
       return { status: 200, headers: {}, body: toChunks(sent) };
