@@ -15,6 +15,7 @@ import {
   type AdmittedRpc,
   formatFinding,
   type ReviewFinding,
+  readFindings,
   readIntent,
   reviewChanges,
   toAdmittedChange,
@@ -44,8 +45,11 @@ export function admitted<
     const invalid = checkSpec(change);
     if (invalid !== undefined) return invalid;
     const facts = { ...factsOf(request, context.principal), missingImages: context.missingImages };
-    const findings = reviewChanges(tx, [change], facts);
-    const outcome = refuseFirstError(findings) ?? handle(request, tx, context);
+    // The Docker API's response to a node update has no body, so its own warnings must become events too.
+    const relayed = name === "UpdateNode" ? readFindings(request) : [];
+    const judged = reviewChanges(tx, [change], facts);
+    const findings = [...judged, ...relayed];
+    const outcome = refuseFirstError(judged) ?? handle(request, tx, context);
     if (!outcome.ok || findings.length === 0) return outcome;
     if (facts.intent === undefined) announce(tx, findings, { ...request, ...outcome.value });
     return succeed(withFindings(outcome.value, findings));

@@ -1,5 +1,7 @@
 // Policies are labels, and Docker's API replaces all labels in an update. Ansible and the SDKs send only those that
 // their caller has given, which would erase policies that the caller has never heard of.
+
+import type { Finding } from "@swarmkit/proto/types";
 import { labelPrefix } from "@swarmkit/spec/labels";
 import { isPolicySet, type Labeled, policyTables } from "@swarmkit/spec/policies";
 import { type Outcome, refuse, succeed } from "../lib/outcome.ts";
@@ -46,6 +48,16 @@ export function keepOmittedPolicies<Spec extends Labeled>(
     spec: { ...posted, annotations: { ...posted.annotations, labels } },
     warnings: kept === "" ? [] : [`This update keeps ${kept}; ${remedy}`],
   });
+}
+
+/** Ansible's `labels_to_remove` sends the same request as a repeated partial update, so it cannot be refused. */
+export function warnOfKeptLabels(node: string, posted: Labeled, kept: Labeled): readonly Finding[] {
+  const given = posted.annotations.labels;
+  const names = Object.keys(kept.annotations.labels).filter((key) => !Object.hasOwn(given, key));
+  if (names.length === 0) return [];
+  const reason = `node ${node} keeps ${names.join(", ")}, which an update omitted`;
+  const remedy = `to remove a label, run 'docker node update --label-rm LABEL ${node}'`;
+  return [{ code: "label-kept", severity: "warning", subject: node, reason, remedy }];
 }
 
 function isPolicy(key: string): boolean {

@@ -26,6 +26,17 @@ export function answerEmpty(status = 200): Answer {
   return { status };
 }
 
+/** Clients and proxies limit the size of headers. */
+const warningLengthMax = 1000;
+
+/** For a response whose body has no place for warnings. */
+export function withWarnings(answer: Answer, warnings: readonly string[]): Answer {
+  if (warnings.length === 0) return answer;
+  const text = warnings.join(". ").replace(/[^ -~]/g, "?");
+  const warning = `299 - ${JSON.stringify(text.slice(0, warningLengthMax))}`;
+  return { ...answer, headers: { ...answer.headers, warning } };
+}
+
 /** Number of objects serialized per event loop turn, which takes a few milliseconds. */
 const sliceObjectsMax = 100;
 

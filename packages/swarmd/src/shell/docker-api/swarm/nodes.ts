@@ -1,9 +1,14 @@
+import { formatFinding, withFindings } from "@swarmkit/spec/admission";
 import { readNodeSpec, toDockerNode } from "@swarmkit/spec/docker";
 import { readFilters } from "../../../core/docker-api/filters.ts";
 import { filterKeys, toNodeFilters } from "../../../core/docker-api/list-filters.ts";
-import { keepOmittedPolicies } from "../../../core/docker-api/omitted-policies.ts";
+import {
+  keepOmittedPolicies,
+  warnOfKeptLabels,
+} from "../../../core/docker-api/omitted-policies.ts";
+import { hostOf } from "../../../core/model/engine-support.ts";
 import { unwrap } from "../../base/refusal-error.ts";
-import { answerEmpty, answerJson, answerList } from "../http/answer.ts";
+import { answerEmpty, answerJson, answerList, withWarnings } from "../http/answer.ts";
 import { take } from "../http/api-problem.ts";
 import { isAsked, readObjectVersion } from "../http/read-request.ts";
 import type { Route } from "../http/route.ts";
@@ -41,8 +46,10 @@ export function nodeRoutes(node: DockerApiNode): readonly Route[] {
         const { spec } = unwrap(
           keepOmittedPolicies(posted, found.spec, call.request.headers["user-agent"]),
         );
-        await swarm.call("UpdateNode", { nodeId: found.id, nodeVersion, spec });
-        return answerEmpty();
+        const findings = warnOfKeptLabels(hostOf(found), posted, spec);
+        const request = { nodeId: found.id, nodeVersion, spec };
+        await swarm.call("UpdateNode", withFindings(request, findings));
+        return withWarnings(answerEmpty(), findings.map(formatFinding));
       },
     },
     {

@@ -1,5 +1,7 @@
 import { policyTables } from "@swarmkit/spec/policies";
 import { expect, onTestFinished, test } from "vitest";
+import { findRecord } from "../../../core/records/records.ts";
+import { warningRecords } from "../../../core/records/warnings.ts";
 import { aService } from "../../../testing/builders.ts";
 import { DockerApiWorld } from "../testing/docker-api-world.ts";
 
@@ -122,4 +124,18 @@ test("a partial swarm update changes only the setting that it names, and a whole
     ).toEqual(expected);
   }
   expect((await post({ ...expected, Dispatcher: {} })).Dispatcher).toEqual({});
+});
+
+test("a node update warns of exactly the label that it omits in vain", async () => {
+  const { ours, update, world } = await open("node");
+  const announced = () => findRecord(world.control.store.view(), warningRecords, "latest");
+  expect((await update(ours)).headers.warning).toBeUndefined();
+  expect(announced()).toBeUndefined();
+  for (const label of Object.keys(ours)) {
+    const { [label]: _, ...others } = ours;
+    const message = expect.stringContaining(`keeps ${label}, which`);
+    expect((await update(others)).headers.warning).toEqual(message);
+    expect(announced()).toMatchObject({ node: "node1", message });
+  }
+  expect((await update({}, dockerCli)).headers.warning).toBeUndefined();
 });
