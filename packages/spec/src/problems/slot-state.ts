@@ -13,6 +13,7 @@ import {
   restartDelay,
 } from "../index.ts";
 import { dataLeftOn } from "../local-data/index.ts";
+import { writerObstacles } from "../records/one-offs.ts";
 import { awaitedServicesOf } from "../stack/index.ts";
 import { toMs } from "../text/time.ts";
 import { hasEngineError } from "./explain-engine.ts";
@@ -89,6 +90,7 @@ function findCondition(
     if (crashes < 2) return "ready";
     return nowMs - toMs(task.status.timestamp) < settledMs ? "failing" : "unstable";
   }
+  if (crashes === 0 && awaitsLease(task)) return "starting";
   if (crashes > 0 || (task.status.err !== "" && awaitedServicesOf(task).length === 0))
     return "failing";
   if (task.desiredState !== "READY" && nowMs - toMs(task.status.timestamp) >= stuckMs)
@@ -98,6 +100,11 @@ function findCondition(
     restartDelay(task) >= scheduleDelayMsMin &&
     tasks.some(({ status }) => status.state === "COMPLETE");
   return isBetweenRuns ? "completed" : "starting";
+}
+
+/** A lease expires unless its command is running, so even a long wait for one is no failure. */
+function awaitsLease({ status: { err } }: Task): boolean {
+  return err.endsWith(writerObstacles.import) || err.endsWith(writerObstacles.removal);
 }
 
 /** A global service keeps the failed tasks of nodes on which it no longer runs. */
