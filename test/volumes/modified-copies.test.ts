@@ -25,7 +25,7 @@ import { NodeGroupApi } from "../../packages/swarmd/src/shell/manager/node-group
 import { aNode, aService } from "../../packages/swarmd/src/testing/builders.ts";
 
 /** The volume `data` has moved from the node `old` to the node `new`, which leads. */
-async function open(isModified, listed = "data") {
+async function open(isModified, listed = "data", containers = {}) {
   const world = new DockerApiWorld();
   const labels = {
     "swarmkit.ts.version": "1.0.0",
@@ -46,6 +46,11 @@ async function open(isModified, listed = "data") {
   const removals = [];
   world.exchange = async (nodeId, { method, path }) => {
     if (method === "DELETE" || path.includes("/prune")) removals.push(nodeId);
+    if (path.includes("/containers/json")) {
+      // An engine's filter by volume does not match a bind mount.
+      const running = path.includes("filters") ? [] : (containers[nodeId] ?? []);
+      return { status: 200, headers: {}, body: toBody(JSON.stringify(running)) };
+    }
     const Volumes = [{ Name: listed, Driver: "local", UsageData: { Size: 7 } }];
     return { status: 200, headers: {}, body: toBody(JSON.stringify({ isModified, Volumes })) };
   };
@@ -82,6 +87,26 @@ test.each([
   expect(removals).toEqual([]);
 });
 
+test.each([
+  ["DELETE", "/volumes/old/logs?force=1", ["old"], []],
+  ["DELETE", "/volumes/logs?force=1", ["new", "old"], []],
+  ["POST", "/v1.41/volumes/prune", ["new", "old"], ["new"]],
+])("%s %s keeps a volume that is written through a bind mount", async (method, path, all, free) => {
+  for (const [Source, RW, expected] of [
+    ["/docker/volumes/logs/_data", true, free],
+    ["/docker/volumes/logs/_data/app", true, free],
+    ["/docker/volumes/logs/_data", false, all],
+    ["/docker/volumes/logs2/_data", true, all],
+    ["/docker/volumes", true, all],
+  ]) {
+    const old = [{ Id: "writer", Mounts: [{ Source, RW }] }];
+    const { world, removals } = await open(false, "logs", { old });
+    const { status } = await world.ask({ method, path });
+    expect(removals.sort(), Source).toEqual(expected);
+    expect(status === 409).toBe(expected.length === 0);
+  }
+});
+
 test("a prune reports the space that it frees, also during the swarm's backup", async () => {
   const { world } = await open(false, "unused");
   const status = { ...newBackupStatus, isRunning: true };
@@ -101,8 +126,6 @@ test("a removal renews its lease before each node, and stops once it has lost it
   const { exchange } = world;
   const renewals = [];
   world.exchange = async (nodeId, call) => {
-    if (call.path.includes("/containers/json"))
-      return { status: 200, headers: {}, body: toBody("[]") };
     if (call.method === "DELETE")
       world.control.change((tx) => {
         const [[key, lease]] = listRecords(tx, copyLeaseRecords);

@@ -250,6 +250,35 @@ test.each(["import", "backup"] as const)("a %s leaves other nodes' copies free",
   expect(await world.run({ line, files: { "a.tar": "data" } })).toMatchObject({ exitCode: 0 });
 });
 
+test("a removal is refused while a container writes through a bind mount", async () => {
+  const world = await createWorld();
+  for (const step of ["service scale db=0", "wait 15"]) await world.do(step);
+  world.hosts[0].boundPaths.push("/docker/volumes/data/_data");
+  expect(await world.do(commands.removal)).toContain("container binder uses it");
+  expect(describeData(world).hosts).toEqual(["h1"]);
+  world.hosts[0].boundPaths.pop();
+  await world.do(commands.removal);
+  expect(describeData(world).hosts).toEqual([]);
+});
+
+test.each(["import", "removal"] as const)(
+  "a task that waits for a long %s is not a problem",
+  async (operation) => {
+    const world = await createWorld();
+    await world.do("service scale db=0");
+    await stall(world, operation);
+    await world.do("service scale db=1 --detach");
+    for (let renewal = 0; renewal < 13; renewal += 1) {
+      await world.do("wait 50");
+      call(world, "RenewCopyLease", { leaseId: "first" });
+    }
+    expect(await world.do("task why db.1")).toContain("a command is");
+    const { stdout } = await world.run({ line: "status --format json" });
+    expect(stdout).toMatch(/"problems"/i);
+    expect(stdout).not.toContain("task-failing");
+  },
+);
+
 test("a command that fails releases its lease", async () => {
   const world = await createWorld();
   expect(await world.do(commands.import)).toContain("is in use");

@@ -43,6 +43,8 @@ export class VolumeHost implements OracleHost {
   readonly markers: HostMarkers | undefined;
   /** The volumes that a container outside the swarm writes to. */
   readonly unmanaged = new Set<string>();
+  /** The host paths that such a container writes to. */
+  readonly boundPaths: string[] = [];
   agent!: FakeAgent;
   unavailableAt = Number.NEGATIVE_INFINITY;
   isKnown = true;
@@ -154,9 +156,14 @@ export class VolumeHost implements OracleHost {
   #listContainers(query: string): readonly object[] {
     const users = this.findUsers(/"volume":\["(.+?)"/.exec(query)?.[1] ?? "", "any");
     const Mounts = [...this.unmanaged].map((Name) => ({ Name, Destination: "/a", RW: true }));
+    const binders = this.boundPaths.map((Source) => ({
+      Id: "binder",
+      Mounts: [{ Source, RW: true }],
+    }));
     const all = [
       ...users.map(({ id }) => ({ Id: id })),
       ...(Mounts.length > 0 ? [{ Id: "compose", Mounts }] : []),
+      ...(query.includes('"volume"') ? [] : binders),
     ];
     return all.map((it) => ({ ...it, Names: [`/${it.Id}`], State: "running", Labels: null }));
   }

@@ -17,6 +17,7 @@ export {
   placeOn,
 } from "./requests.ts";
 export {
+  findBindWriters,
   findMountedVolume,
   isSameSlot,
   type ListedContainer,

@@ -92,7 +92,18 @@ export function findMountedVolume(
 ): string | undefined {
   const mounts = (Mounts ?? []).filter(({ RW }) => RW || access === "any");
   return volumes.find((volume) =>
-    mounts.some((it) => it.Name === volume || writesInto(it, volume)),
+    mounts.some((it) => it.Name === volume || listEnclosingVolumes(it).includes(volume)),
+  );
+}
+
+/** Maps each volume that a container writes to through a bind mount to that container. Engines take it for unused. */
+export function findBindWriters(
+  running: readonly ListedContainer[],
+): ReadonlyMap<string, ListedContainer> {
+  return new Map(
+    running.flatMap((it) =>
+      (it.Mounts ?? []).flatMap(listEnclosingVolumes).map((volume) => [volume, it]),
+    ),
   );
 }
 
@@ -100,6 +111,7 @@ export function findMountedVolume(
  * Any data root matches, because a bind mount can reach it through a symbolic link. A parent directory does not count:
  * monitoring agents and swarmd's own container mount those.
  */
-function writesInto({ Name, Source = "", RW }: ListedMount, volume: string): boolean {
-  return !Name && RW && `${Source}/`.includes(`/volumes/${volume}/_data/`);
+function listEnclosingVolumes({ Name, Source = "", RW }: ListedMount): readonly string[] {
+  if (Name || !RW) return [];
+  return `${Source}/`.match(/(?<=\/volumes\/)[^/]+(?=\/_data\/)/g) ?? [];
 }

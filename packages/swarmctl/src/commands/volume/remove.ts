@@ -1,7 +1,11 @@
 import type { Node } from "@swarmkit/proto/types";
 import { isTerminal } from "@swarmkit/spec";
 import { findVolumeLoss } from "@swarmkit/spec/local-data";
-import { type ListedContainer, taskIdOfContainer } from "@swarmkit/spec/local-data-operations";
+import {
+  findBindWriters,
+  type ListedContainer,
+  taskIdOfContainer,
+} from "@swarmkit/spec/local-data-operations";
 import { CliError } from "../../base/errors.ts";
 import { nodeName } from "../../format/names.ts";
 import { askEngine } from "../../operations/ask-engine.ts";
@@ -71,7 +75,7 @@ async function removeLocalVolume(
         `/containers/json?all=1&filters=${filters}`,
       )) as ListedContainer[];
       const { tasks } = await context.client.call("ListTasks", { filters: { nodeIds: [node.id] } });
-      const blocker = users.find((user) => {
+      const mounter = users.find((user) => {
         const taskId = taskIdOfContainer(user);
         const task = tasks.find(({ id }) => id === taskId);
         // The task of a removed service can be deleted before its container is.
@@ -79,6 +83,8 @@ async function removeLocalVolume(
           ? !taskId || user.State === "running"
           : !isTerminal(task.status.state);
       });
+      const running = (await ask("GET", "/containers/json")) as ListedContainer[];
+      const blocker = mounter ?? findBindWriters(running).get(name);
       if (blocker !== undefined) {
         const why = `container ${blocker.Names[0]?.slice(1)} uses it`;
         throw new CliError("failed", {

@@ -1,7 +1,7 @@
 // Container routes that present the containers of all nodes as if they ran on one engine.
 
 import { isDockerCli } from "../../../core/docker-api/omitted-policies.ts";
-import { type Answer, answerPlainJson } from "../http/answer.ts";
+import type { Answer } from "../http/answer.ts";
 import { ApiProblem } from "../http/api-problem.ts";
 import { type ApiCall, isDeployer, type Route } from "../http/route.ts";
 import { findNetwork } from "../swarm/built-in-networks.ts";
@@ -35,7 +35,7 @@ export function containerRoutes(node: DockerApiNode, feed: EventFeed): readonly 
     {
       method: "GET",
       path: "/containers/json",
-      answer: async (call) => answerPlainJson(await listContainers(open(call))),
+      answer: (call) => open(call).answerAll(listContainers),
     },
     { method: "POST", path: "/containers/create", answer: (call) => createContainer(open(call)) },
     ...actionRoutes(open),

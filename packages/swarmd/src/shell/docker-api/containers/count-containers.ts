@@ -41,5 +41,8 @@ export async function countContainers(engines: Engines): Promise<SystemCounts> {
     ContainersStopped: total("ContainersStopped") + tasks.stopped,
   };
   const imageIds = new Set(images.answers.flatMap(({ value }) => value.map(({ Id }) => Id)));
-  return { Containers: sum(Object.values(counts)), ...counts, Images: imageIds.size };
+  // The Docker CLI prints these as they are, so they need the prefix.
+  const warnings = (await engines.listWarnings()).map((it) => `WARNING: ${it}`);
+  const Warnings = warnings.length === 0 ? null : warnings;
+  return { Containers: sum(Object.values(counts)), ...counts, Images: imageIds.size, Warnings };
 }

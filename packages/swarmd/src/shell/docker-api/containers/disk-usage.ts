@@ -1,6 +1,5 @@
 // `docker system df`, aggregated over all nodes.
 import { type DiskUsage, summarizeDiskUsage } from "../../../core/docker-api/disk-summary.ts";
-import { type Answer, answerPlainJson } from "../http/answer.ts";
 import { isAsked } from "../http/read-request.ts";
 import type { ApiCall, Route } from "../http/route.ts";
 import type { Engines } from "./engines.ts";
@@ -19,10 +18,12 @@ interface EngineUsage {
 }
 
 export function diskRoutes(open: (call: ApiCall) => Engines): readonly Route[] {
-  return [{ method: "GET", path: "/system/df", answer: (call) => measureDisks(open(call)) }];
+  return [
+    { method: "GET", path: "/system/df", answer: (call) => open(call).answerAll(measureDisks) },
+  ];
 }
 
-async function measureDisks(engines: Engines): Promise<Answer> {
+async function measureDisks(engines: Engines): Promise<object> {
   const { call } = engines;
   const { answers } = await engines
     .with({ version: Math.min(call.version, summariesSince - 1) })
@@ -38,7 +39,7 @@ async function measureDisks(engines: Engines): Promise<Answer> {
     ),
     BuildCache: parts.flatMap(({ BuildCache }) => BuildCache ?? []),
   };
-  if (call.version < summariesSince) return answerPlainJson(usage);
+  if (call.version < summariesSince) return usage;
   const isVerbose = isAsked(call, "verbose");
-  return answerPlainJson({ ...(!isVerbose && usage), ...summarizeDiskUsage(usage, isVerbose) });
+  return { ...(!isVerbose && usage), ...summarizeDiskUsage(usage, isVerbose) };
 }

@@ -18,7 +18,7 @@ import {
 } from "../../../core/model/engine-support.ts";
 import { RefusalError } from "../../base/refusal-error.ts";
 import type { EngineCall, EngineReply } from "../../manager/api/engine-api.ts";
-import type { Answer } from "../http/answer.ts";
+import { type Answer, answerPlainJson, withWarnings } from "../http/answer.ts";
 import { ApiProblem, toProblem } from "../http/api-problem.ts";
 import { readText, toAnswer, toBody, toEngineCall } from "../http/proxy.ts";
 import type { ApiCall } from "../http/route.ts";
@@ -78,6 +78,8 @@ export class Engines {
   readonly #local: DockerApiNode;
   #nodes: Promise<readonly Node[]> | undefined;
   #nodesById = new Map<string, Promise<Node | undefined>>();
+  /** By node ID, why an engine did not contribute to a request to all engines. */
+  #failures = new Map<string, string>();
 
   constructor(call: ApiCall, local: DockerApiNode, memory: EngineMemory) {
     this.call = call;
@@ -111,6 +113,7 @@ export class Engines {
     const engines = new Engines({ ...this.call, ...changes }, this.#local, this.memory);
     engines.#nodes = this.#nodes;
     engines.#nodesById = this.#nodesById;
+    engines.#failures = this.#failures;
     return engines;
   }
 
@@ -172,7 +175,21 @@ export class Engines {
     };
     await Promise.all(Array.from({ length: nodesAtOnceMax }, work));
     answers.sort((left, right) => compareText(hostOf(left.node), hostOf(right.node)));
+    for (const { node, message } of problems) this.#failures.set(node.id, message);
     return { answers, problems };
+  }
+
+  /** Explains each engine whose objects the answers so far lack, because it has failed or is down. */
+  async listWarnings(): Promise<readonly string[]> {
+    return (await this.nodes()).flatMap((node) => {
+      const why = isEngineDown(node) ? whyNot(node) : this.#failures.get(node.id);
+      return why === undefined ? [] : [`Lists may be incomplete: ${why}`];
+    });
+  }
+
+  /** Responds with what `collect` gathers from all engines, and names those that it lacks. */
+  async answerAll(collect: (engines: Engines) => Promise<unknown>): Promise<Answer> {
+    return withWarnings(answerPlainJson(await collect(this)), await this.listWarnings());
   }
 
   /** Sends a GET and parses the response. Throws an `ApiProblem` with the engine's status code. */

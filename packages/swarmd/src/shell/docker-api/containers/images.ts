@@ -36,7 +36,7 @@ export function imageRoutes(open: (call: ApiCall) => Engines): readonly Route[] 
     {
       method: "GET",
       path: "/images/json",
-      answer: async (call) => answerPlainJson(await listImages(open(call))),
+      answer: (call) => open(call).answerAll(listImages),
     },
     { method: "POST", path: "/images/create", answer: (call) => pull(open(call)) },
     { method: "GET", path: "/images/{id...}/json", answer: (call) => inspect(open(call)) },

@@ -4,7 +4,7 @@
 
 import { listResources } from "@swarmkit/proto/records";
 import type { Node } from "@swarmkit/proto/types";
-import { holderKinds, listHolds } from "@swarmkit/spec/local-data-operations";
+import { findBindWriters, holderKinds, listHolds } from "@swarmkit/spec/local-data-operations";
 import { toSwarmState } from "@swarmkit/spec/swarm-state";
 import { sum } from "@swarmkit/spec/text";
 import { type Filters, readFilters } from "../../../core/docker-api/filters.ts";
@@ -38,7 +38,8 @@ export async function pruneVolumes(engines: Engines, node: Node): Promise<PruneR
     throw new ApiProblem(400, "the all filter takes one value: true or false");
   const isOld = (await engines.versionOf(node)) < namesStaySince;
   const claimed = await findServiceData(engines, "existing", { node });
-  const isAllFree = claimed.length === 0 && !(await hasHeldVolumes(engines));
+  const written = findBindWriters(await engines.ask(node, "/containers/json"));
+  const isAllFree = claimed.length === 0 && written.size === 0 && !(await hasHeldVolumes(engines));
   if ((version < namesStaySince || !isOld) && isAllFree) {
     return await engines.command(node, "POST", `/volumes/prune?${query}`);
   }
@@ -47,7 +48,8 @@ export async function pruneVolumes(engines: Engines, node: Node): Promise<PruneR
   if (isAll && isAllFree)
     return await engines.command(node, "POST", `/volumes/prune?${toQuery(others)}`);
   const isPrunable = (name: string): boolean =>
-    isAll ? !claimed.some((copy) => copy.name === name) : anonymousVolumeName.test(name);
+    !written.has(name) &&
+    (isAll ? !claimed.some((copy) => copy.name === name) : anonymousVolumeName.test(name));
   return await removeUnused(engines, node, others, isPrunable);
 }
 

@@ -204,26 +204,60 @@ test("what is on a silent engine is never reported as missing, and errors name i
   expect((await send(world, "GET /volumes/other")).status).toBe(404);
 });
 
-test("filters by name and driver apply to the volumes recorded on a silent engine", async () => {
+const absences = {
+  silent: () => ({}),
+  drained: ({ spec }) => ({ spec: { ...spec, availability: "DRAIN" } }),
+  down: ({ status }) => ({ status: { ...status, state: "DOWN" } }),
+};
+
+async function openWithAbsent(absence) {
   const world = await open("empty", "stopped");
-  const labels = { [reportedLabels.features]: "volume-index" };
-  const { description } = aNode({ description: { engine: { labels } } });
-  world.control.change((tx) => tx.update("node", { ...tx.get("node", "node1"), description }));
-  const place = { name: "solov", nodeId: "stopped", hostname: "stopped" };
-  const annotations = copyRecords.write(
-    copyKey(place),
-    planCopyRecord([], place, "reported", { dataId: "1" }),
-  );
-  const { kind } = copyRecords;
-  world.control.add(
-    "extension",
-    getCodec("Extension").create({ id: "kind", annotations: { name: kind } }),
-  );
-  world.control.add("resource", getCodec("Resource").create({ id: "copy", kind, annotations }));
-  const list = async (filters) =>
-    (await world.read(`/volumes?filters=${encodeURIComponent(JSON.stringify(filters))}`)).Volumes;
-  for (const filters of [{}, { name: ["olo"] }, { driver: ["local"] }])
-    expect(await list(filters)).toMatchObject([{ Name: "solov" }]);
-  for (const filters of [{ name: ["other"] }, { driver: ["nfs"] }, { dangling: ["true"] }])
-    expect(await list(filters)).toEqual([]);
+  world.control.change((tx) => {
+    const node = tx.get("node", "stopped");
+    tx.update("node", { ...node, ...absences[absence](node) });
+  });
+  return world;
+}
+
+test.each(Object.keys(absences))("every list succeeds and names a %s node", async (absence) => {
+  const healthy = await open("empty");
+  const world = await openWithAbsent(absence);
+  for (const path of [...lists, "/info"]) {
+    const readWarning = async (asked) => {
+      const { status, headers, text } = await asked.ask({ path });
+      expect(status).toBe(200);
+      return JSON.parse(text).Warnings?.join() ?? headers.warning;
+    };
+    expect(await readWarning(world), path).toContain("incomplete: node stopped");
+    expect(await readWarning(healthy), path).toBeUndefined();
+  }
 });
+
+test.each(Object.keys(absences))(
+  "the volumes recorded on a %s node are listed",
+  async (absence) => {
+    const world = await openWithAbsent(absence);
+    const labels = { [reportedLabels.features]: "volume-index" };
+    const { description } = aNode({ description: { engine: { labels } } });
+    world.control.change((tx) => tx.update("node", { ...tx.get("node", "node1"), description }));
+    const place = { name: "solov", nodeId: "stopped", hostname: "stopped" };
+    const annotations = copyRecords.write(
+      copyKey(place),
+      planCopyRecord([], place, "reported", { dataId: "1" }),
+    );
+    const { kind } = copyRecords;
+    world.control.add(
+      "extension",
+      getCodec("Extension").create({ id: "kind", annotations: { name: kind } }),
+    );
+    world.control.add("resource", getCodec("Resource").create({ id: "copy", kind, annotations }));
+    const list = async (filters) =>
+      (await world.read(`/volumes?filters=${encodeURIComponent(JSON.stringify(filters))}`)).Volumes;
+    for (const filters of [{}, { name: ["olo"] }, { driver: ["local"] }])
+      expect(await list(filters)).toMatchObject([{ Name: "solov" }]);
+    for (const filters of [{ name: ["other"] }, { driver: ["nfs"] }, { dangling: ["true"] }])
+      expect(await list(filters)).toEqual([]);
+    for (const line of ["GET /volumes/solov", "DELETE /volumes/solov?force=1"])
+      expect((await send(world, line)).status).toBe(503);
+  },
+);

@@ -3,9 +3,10 @@
 import { randomBytes } from "node:crypto";
 import type { Node } from "@swarmkit/proto/types";
 import { parseJson, readVolumeSpec, toDockerVolume } from "@swarmkit/spec/docker";
+import { findBindWriters } from "@swarmkit/spec/local-data-operations";
 import { writeJson } from "@swarmkit/spec/template";
 import { matches, matchesPart, readFilters } from "../../../core/docker-api/filters.ts";
-import { hasEngine, hostOf } from "../../../core/model/engine-support.ts";
+import { hasEngine, hostOf, isEngineDown } from "../../../core/model/engine-support.ts";
 import { type Answer, answerEmpty, answerJson, answerPlainJson } from "../http/answer.ts";
 import { ApiProblem, take, toProblem } from "../http/api-problem.ts";
 import { isAsked, readJsonText, readObjectVersion } from "../http/read-request.ts";
@@ -57,13 +58,13 @@ export function volumeRoutes(open: (call: ApiCall) => Engines): readonly Route[]
 
 async function listVolumes(engines: Engines): Promise<Answer> {
   const { call, swarm } = engines;
-  const [{ copies, warnings }, { volumes }] = await Promise.all([
+  const [copies, { volumes }] = await Promise.all([
     listCopies(engines, String(call.query)),
     call.version < clusterSince ? { volumes: [] } : swarm.call("ListVolumes"),
   ]);
   // `volume rm NAME` removes all copies, so a volume that is unused on only some nodes is listed per node.
   const isByUse = take(readFilters(call.query.get("filters"))).has("dangling");
-  const all = isByUse ? (await listCopies(engines, "")).copies : copies;
+  const all = isByUse ? await listCopies(engines, "") : copies;
   const [matching, existing] = [copies, all].map((list) =>
     Map.groupBy(list, ({ value }) => value.Name),
   );
@@ -73,6 +74,7 @@ async function listVolumes(engines: Engines): Promise<Answer> {
     return isWhole ? value : nameByNode(value, node);
   });
   const shared = volumes.map((volume) => JSON.parse(writeJson(toDockerVolume(volume))) as unknown);
+  const warnings = await engines.listWarnings();
   return answerPlainJson({
     Volumes: [...mergeVolumes(local, call), ...shared],
     Warnings: warnings.length === 0 ? null : warnings,
@@ -82,7 +84,7 @@ async function listVolumes(engines: Engines): Promise<Answer> {
 async function listCopies(
   engines: Engines,
   query: string,
-): Promise<{ readonly copies: readonly NodeAnswer<LocalVolume>[]; readonly warnings: string[] }> {
+): Promise<readonly NodeAnswer<LocalVolume>[]> {
   type Listed = { readonly Volumes: readonly LocalVolume[] | null };
   const { answers, problems } = await engines.askAll<Listed>(`/volumes?${query}`);
   const copies = answers.flatMap(({ node, value }) =>
@@ -90,15 +92,17 @@ async function listCopies(
   );
   // Most clients ignore the warnings, so the index stands in for a silent engine. It knows only names and drivers.
   const filters = take(readFilters(engines.call.query.get("filters")));
-  if (problems.length > 0 && [...filters.keys()].every((key) => ["name", "driver"].includes(key))) {
+  const down = (await engines.nodes()).filter(isEngineDown);
+  const silent = [...problems.map(({ node }) => node), ...down];
+  if (silent.length > 0 && [...filters.keys()].every((key) => ["name", "driver"].includes(key))) {
     for (const { name, nodeId, presence } of (await loadIndex(engines)).all) {
-      const node = problems.find((it) => it.node.id === nodeId)?.node;
+      const node = silent.find(({ id }) => id === nodeId);
       const value = { Name: name, Driver: "local", Scope: "local", Mountpoint: "" };
       const isMatch = matchesPart(filters, "name", name) && matches(filters, "driver", "local");
       if (node !== undefined && isMatch && presence !== "missing") copies.push({ node, value });
     }
   }
-  return { copies, warnings: problems.map(({ message }) => message) };
+  return copies;
 }
 
 /** Lists a volume once, even if several nodes have it. */
@@ -184,10 +188,19 @@ async function inspectVolume(engines: Engines): Promise<Answer> {
   const { answers, problems } = await engines.tryAll<LocalVolume>(path);
   const [local] = answers;
   if (local !== undefined) return answerPlainJson(call.redaction.volume(local.value));
-  const holder = (await findDataNodes(engines, name)).find((it) => !hasEngine(it));
-  const why = `it has the data of volume ${name}, but is unavailable`;
-  const doubt = holder ? new NodeProblem(holder, new ApiProblem(503, why)) : problems[0];
+  const doubt = (await findAbsentCopy(engines, name)) ?? problems[0];
   return answerJson(toDockerVolume(await findShared(engines, name, doubt)));
+}
+
+/** A volume that is recorded on an unavailable node is listed, so it must not be reported as missing. */
+async function findAbsentCopy(engines: Engines, name: string): Promise<NodeProblem | undefined> {
+  const down = (await engines.nodes()).filter(isEngineDown);
+  const copies = down.length === 0 ? [] : (await loadIndex(engines, name)).all;
+  const holder =
+    (await findDataNodes(engines, name)).find((it) => !hasEngine(it)) ??
+    down.find(({ id }) => copies.some((it) => it.nodeId === id && it.presence !== "missing"));
+  const why = `it has the data of volume ${name}, but is unavailable`;
+  return holder && new NodeProblem(holder, new ApiProblem(503, why));
 }
 
 /** `doubt` is the error of an engine that may have a local volume of this name. */
@@ -232,9 +245,11 @@ async function removeHeld(
   const path = `/volumes/${encodeURIComponent(volume)}?${call.query}`;
   if (node === undefined) await checkRemovable(engines, volume);
   if (!isAsked(call, "force")) await checkUnclaimed(engines, volume, node);
+  const nodes = node === undefined ? await askable(engines) : [node];
+  await Promise.all(nodes.map((each) => checkUnbound(engines, volume, each)));
   let problem: ApiProblem | undefined;
   const removedIds: string[] = [];
-  for (const each of node === undefined ? await askable(engines) : [node]) {
+  for (const each of nodes) {
     try {
       await engines.ask(each, `/volumes/${encodeURIComponent(volume)}`);
       await renew?.();
@@ -252,11 +267,19 @@ async function removeHeld(
   if (removedIds.length > 0) return answerEmpty(204);
   const force = isAsked(call, "force");
   try {
-    await swarm.call("RemoveVolume", { volumeId: (await findShared(engines, name)).id, force });
+    const doubt = node ? undefined : await findAbsentCopy(engines, name);
+    const { id: volumeId } = await findShared(engines, name, doubt);
+    await swarm.call("RemoveVolume", { volumeId, force });
   } catch (error) {
     if (!force || toProblem(error).status !== 404) throw error;
   }
   return answerEmpty(204);
+}
+
+async function checkUnbound(engines: Engines, name: string, node: Node): Promise<void> {
+  const writer = findBindWriters(await engines.ask(node, "/containers/json")).get(name);
+  if (writer !== undefined)
+    throw new ApiProblem(409, `remove ${name}: volume is in use - [${writer.Id}]`);
 }
 
 /** The engine regards the volume of a service that is scaled down or removed as unused. */

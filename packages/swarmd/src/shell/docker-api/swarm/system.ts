@@ -39,6 +39,7 @@ export interface SystemCounts {
   readonly ContainersPaused: number;
   readonly ContainersStopped: number;
   readonly Images: number;
+  readonly Warnings: readonly string[] | null;
 }
 
 type Count = (call: ApiCall) => Promise<SystemCounts>;
