@@ -25,7 +25,6 @@ const owners = [
   "spec/src/stack/awaited-services.ts",
   "spec/src/template/run-template.ts",
   "spec/src/text/wire-texts.ts",
-  "client/rpc-error.ts",
   "grpc/client/failure-meaning.ts",
   "masking/task-text.ts",
 ];

@@ -22,9 +22,21 @@ export const wireTexts = {
   notProxied: define("cannot be proxied to a node's engine") as WireText,
   versionUnknown: define("this manager has not heard of version {} yet") as WireText,
   versionCompacted: define("requested index is unavailable due to compaction") as WireText,
+  outOfSequence: define("update out of sequence") as WireText,
+  wrongRole: define("unauthorized peer role") as WireText,
+  noLeader: define("swarm does not have a leader") as WireText,
+  cutOff: define("^This manager has no contact with a leader") as WireText,
+  diskHung: define("^This manager's disk is not responding") as WireText,
   logsIncomplete: define(
     "^warning: incomplete log stream. some logs could not be retrieved for the following reasons: {}",
   ) as WireText,
+
+  /** Splits the refusal of a user, or an error about a policy, which ends with its own remedy. */
+  parseRemedy(message: string): { readonly why?: string; readonly remedy?: string } | undefined {
+    const ofUser = /^(?<why>.+); (?<remedy>[^;]*\ban administrator\b[^;]*)$/;
+    const ofPolicy = /^(?<why>.*--\S+ \(label \S+\).*): (?<remedy>.+)$/;
+    return (ofUser.exec(message) ?? ofPolicy.exec(message))?.groups;
+  },
 
   /** Returns the node that each of the reasons in `logsIncomplete` is about, if any. */
   parseLogNodes(reasons: string): readonly (string | undefined)[] {

@@ -1,5 +1,6 @@
 // Maps gRPC statuses to user-facing errors.
 import type { Finding } from "@swarmkit/proto/types";
+import { wireTexts } from "@swarmkit/spec/text";
 import { CliError, type ErrorKind, type ErrorParts } from "../base/errors.ts";
 
 /** An error status returned by a manager. */
@@ -120,14 +121,10 @@ export function describeRpcError(error: RpcError, command: string): CliError {
   const { kind, remedy } = getMeaning(error, command);
   // Strip a trailing period, because the reason appears in the middle of the line.
   const why = error.message.replace(/\.$/, "") || "the manager gave no reason";
-  // An error about a policy ends with its own remedy.
-  const ofPolicy = /^(?<why>.*--\S+ \(label \S+\).*): (?<remedy>.+)$/.exec(why);
-  // So does the refusal of a user.
-  const ofUser = /^(?<why>.+); (?<remedy>[^;]*\ban administrator\b[^;]*)$/.exec(why);
   const { finding } = error;
   const own = finding?.remedy
     ? { why: finding.reason, remedy: finding.remedy }
-    : (ofUser ?? ofPolicy)?.groups;
+    : wireTexts.parseRemedy(why);
   return new CliError(
     kind,
     { what: `${command} failed`, why, remedy, ...own },
@@ -140,7 +137,7 @@ export function describeRpcError(error: RpcError, command: string): CliError {
 
 /** Whether an update failed with a version conflict. */
 export function isOutOfSequence(error: unknown): boolean {
-  return error instanceof RpcError && error.message.includes("update out of sequence");
+  return error instanceof RpcError && wireTexts.outOfSequence.parse(error.message) !== undefined;
 }
 
 /** Whether the manager does not implement the call, as with Go SwarmKit or an older swarmd. */
@@ -154,11 +151,11 @@ export function isUnknownCall(error: unknown): boolean {
 function getMeaning(error: RpcError, command: string): Meaning {
   const { status, message } = error;
   if (isOutOfSequence(error)) return outOfSequence;
-  if (message.includes("swarm does not have a leader")) return noLeader;
-  if (message.startsWith("This manager has no contact with a leader")) return cutOff;
-  if (message.startsWith("This manager's disk is not responding")) return hungDisk;
+  if (wireTexts.noLeader.parse(message)) return noLeader;
+  if (wireTexts.cutOff.parse(message)) return cutOff;
+  if (wireTexts.diskHung.parse(message)) return hungDisk;
   // A user must not be sent to the control socket.
-  if (status === "PERMISSION_DENIED" && message.includes("unauthorized peer role")) return noTrust;
+  if (status === "PERMISSION_DENIED" && wireTexts.wrongRole.parse(message)) return noTrust;
   const isFixed = /^(?:secret|config|network) create$/.test(command);
   return status === "ALREADY_EXISTS" && isFixed ? takenForGood : meanings[status];
 }

@@ -1,5 +1,7 @@
 // Identifies the caller of every RPC, and enforces the certificate roles that the .proto files require.
 // `core/access/decide.ts` then applies the rules for the caller's principal.
+
+import { wireTexts } from "@swarmkit/spec/text";
 import type { Outcome } from "../lib/outcome.ts";
 import {
   type GuestPrincipal,
@@ -229,6 +231,6 @@ function allowed(caller: Caller): Outcome<Caller> {
 }
 
 function denied(reason: string): Outcome<Caller> {
-  const message = `Permission denied: unauthorized peer role: rpc error: code = PermissionDenied desc = ${reason}`;
+  const message = `Permission denied: ${wireTexts.wrongRole.format()}: rpc error: code = PermissionDenied desc = ${reason}`;
   return { ok: false, code: "permission-denied", message };
 }

@@ -7,6 +7,7 @@ import type {
 } from "@swarmkit/proto/types";
 import { checkClusterSpec } from "@swarmkit/spec";
 import { findAuthorityUrlFault } from "@swarmkit/spec/parse";
+import { wireTexts } from "@swarmkit/spec/text";
 import { type Outcome, refuse, succeed } from "../lib/outcome.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
 import { pruneBlacklist } from "./blacklist.ts";
@@ -83,7 +84,7 @@ function decideRoot(cluster: Cluster, spec: ClusterSpec, context: ControlContext
   const plan = planOf(cluster, spec, context);
   if (!plan.ok) return plan;
   if (isIdle(plan.value)) return succeed(cluster.rootCa);
-  return context.preparedRoot ?? refuse("unknown", "update out of sequence");
+  return context.preparedRoot ?? refuse("unknown", wireTexts.outOfSequence.format());
 }
 
 function planOf(

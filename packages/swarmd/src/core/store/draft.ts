@@ -1,4 +1,5 @@
 import type { Meta, Timestamp } from "@swarmkit/proto/types";
+import { wireTexts } from "@swarmkit/spec/text";
 import { assert } from "../lib/assert.ts";
 import { isEqual } from "../lib/equal.ts";
 import { type Millis, toTimestamp } from "../lib/time.ts";
@@ -29,7 +30,7 @@ const refusalTexts: Readonly<Record<WriteRefusal, string>> = {
   exists: "object already exists",
   "not-found": "object does not exist",
   "name-conflict": "name conflicts with an existing object",
-  "out-of-sequence": "update out of sequence",
+  "out-of-sequence": wireTexts.outOfSequence.format(),
   "kind-unregistered": "object kind is unregistered",
 };
 

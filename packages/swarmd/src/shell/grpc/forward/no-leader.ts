@@ -1,4 +1,5 @@
-// Explains why a manager cannot route a call to a leader. swarmctl matches the start of each message.
+// Explains why a manager cannot route a call to a leader.
+import { wireTexts } from "@swarmkit/spec/text";
 
 /** A manager's connections to the others. */
 export interface ManagerReach {
@@ -8,11 +9,11 @@ export interface ManagerReach {
   readonly unreached: readonly string[];
 }
 
-export const stalledText = "This manager's disk is not responding: a write to its Raft log hangs.";
+export const stalledText: string = `${wireTexts.diskHung.format()}: a write to its Raft log hangs.`;
 
 /** SwarmKit's message, which users search for and clients match. */
 const noLeader =
-  "The swarm does not have a leader. It's possible that too few managers are online. " +
+  `The ${wireTexts.noLeader.format()}. It's possible that too few managers are online. ` +
   "Make sure more than half of the managers are online.";
 
 /** A manager that reaches a majority may have lost only its own link to a leader that the others still follow. */
@@ -20,7 +21,7 @@ export function describeNoLeader({ managerCount, unreached }: ManagerReach): str
   const reachedCount = managerCount - unreached.length;
   const summary =
     reachedCount > 1 && reachedCount > managerCount / 2
-      ? `This manager has no contact with a leader, but ${reachedCount} of ${managerCount} managers are online, so another manager may work.`
+      ? `${wireTexts.cutOff.format()}, but ${reachedCount} of ${managerCount} managers are online, so another manager may work.`
       : noLeader;
   if (unreached.length === 0) return summary;
   const remedy =
