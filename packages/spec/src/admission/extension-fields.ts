@@ -42,10 +42,6 @@ export function readFindings(response: Message): readonly Finding[] {
   return readFields(response).flatMap(({ findings }) => findings);
 }
 
-export function formatFinding({ reason, remedy }: Pick<Finding, "reason" | "remedy">): string {
-  return remedy === "" ? reason : `${reason}; ${remedy}`;
-}
-
 function readFields({ $unknown = [] }: Message): readonly AdmissionFields[] {
   return $unknown.flatMap((field) => {
     try {

@@ -1,7 +1,7 @@
 // The rules that judge a change, and how their findings reach a client.
+export { formatFinding } from "../text/wire-texts.ts";
 export {
   admissionFeature,
-  formatFinding,
   readFindings,
   readIntent,
   toIntent,

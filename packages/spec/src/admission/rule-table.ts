@@ -67,6 +67,8 @@ export interface AdmissionRule extends Checks {
    * accept it, and gets a warning. Without this property, the rule only warns.
    */
   readonly refuses?: "always" | "unless-accepted";
+  /** `stack deploy --lenient` accepts the finding. */
+  readonly isLenient?: true;
   /** The UIs ask for a stronger confirmation. */
   readonly losesData?: true;
   /** The key of a Compose service at which to report a finding. */
@@ -115,16 +117,19 @@ export const admissionRules: Readonly<Record<string, AdmissionRule>> = {
   "removed-before-hook": {
     summary: "A service is recreated before its pre-deploy hook has run",
     refuses: "unless-accepted",
+    isLenient: true,
     service: findRemovalBeforeHook,
   },
   "lost-dependency": {
     summary: "A held version can no longer reach a service that it depends on",
     refuses: "unless-accepted",
+    isLenient: true,
     service: findLostDependencies,
   },
   "opened-route": {
     summary: "A restricted route is served without its restriction while it moves",
     refuses: "unless-accepted",
+    isLenient: true,
     stack: findOpenedRoutes,
   },
   "failed-handover": {

@@ -3,4 +3,4 @@ export { type NamesById, nameSome, nodeName, serviceName } from "./names.ts";
 export { toPrintable, toPrintableLines } from "./printable.ts";
 export { formatBytes, formatCpus, formatGenericResource, sum } from "./quantity.ts";
 export { formatAgo, formatPast, formatRelative, formatSpan, newestFirst, toMs } from "./time.ts";
-export { wireTexts } from "./wire-texts.ts";
+export { formatFinding, wireTexts } from "./wire-texts.ts";

@@ -1,5 +1,6 @@
 // The messages that one part of the swarm writes and another recognizes, where text is the only channel. Earlier
 // releases, Go SwarmKit and Docker's clients write or match them too, so they must not be reworded.
+import type { Finding } from "@swarmkit/proto/types";
 
 export interface WireText {
   format(...values: readonly (number | string)[]): string;
@@ -55,6 +56,10 @@ export const wireTexts = {
     return /\b(?:sidecar|step) ([\w.-]+): /.exec(err)?.[1];
   },
 } as const;
+
+export function formatFinding({ reason, remedy }: Pick<Finding, "reason" | "remedy">): string {
+  return remedy === "" ? reason : `${reason}; ${remedy}`;
+}
 
 /** `{}` stands for a value. After `^`, the message must start the text. */
 function define(template: string): WireText {

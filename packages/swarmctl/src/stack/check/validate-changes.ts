@@ -42,9 +42,6 @@ interface Planned {
   readonly stack: Stack;
 }
 
-/** The findings that --lenient accepts. */
-const lenientCodes: readonly string[] = ["removed-before-hook", "lost-dependency", "opened-route"];
-
 /** Returns every request of the deployment, with the removals that come last. */
 export function listRequests({
   changes: { objects, volumes, services },
@@ -114,7 +111,7 @@ export async function validateChanges(
       remedy: "fix the file",
     });
   }
-  return lenientCodes.filter((code) => findings.some((finding) => finding.code === code));
+  return findings.map(({ code }) => code).filter((code) => admissionRules[code]?.isLenient);
 }
 
 function noteFinding(
@@ -126,7 +123,7 @@ function noteFinding(
   const service = stack.services.find(({ name }) => name === subject);
   const network = rule?.network && findSubject(stack, { kind: "network", name: subject });
   const { path = subject, place, keyPlaces } = network ?? (service && toSubject(service)) ?? {};
-  const note = severity !== "error" ? "warn" : lenientCodes.includes(code) ? "cannot" : "refuse";
+  const note = severity !== "error" ? "warn" : rule?.isLenient ? "cannot" : "refuse";
   problems[note](keyPlaces?.get(rule?.key ?? "") ?? place, { what: path, why: reason, remedy });
 }
 

@@ -1,4 +1,5 @@
 import type { Finding } from "@swarmkit/proto/types";
+import { formatFinding } from "@swarmkit/spec/text";
 
 /** Stable API error codes. The shell maps each one to a gRPC status. */
 export type ApiCode =
@@ -38,6 +39,5 @@ export function refuse(code: ApiCode, message: string): Refusal {
 }
 
 export function refuseWith(code: ApiCode, finding: Finding): Refusal {
-  const { reason, remedy } = finding;
-  return { ...refuse(code, remedy === "" ? reason : `${reason}; ${remedy}`), finding };
+  return { ...refuse(code, formatFinding(finding)), finding };
 }
