@@ -75,6 +75,7 @@ export async function createToken(
     context.tell(
       `Token ${id} admits ${admitted} within ${formatDuration(ttl)}. It cannot be shown again.\n`,
     );
+  // An older leader's response lacks this finding.
   printFindings(context, judgeFirstUse(nodes, "join-tokens"));
 }
 

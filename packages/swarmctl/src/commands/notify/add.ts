@@ -45,6 +45,7 @@ export const notifyAdd: AnyCommand = defineCommand<AddFlags>({
       .call("AddReceiver", { name, format, url, delay, interval })
       .catch(withOwnRemedy("notify add", "notifications"));
     context.write(`${name}\n`);
+    // An older leader's response lacks this finding.
     printFindings(context, judgeFirstUse(nodes, "notifications"));
     context.tell(`To check the receiver: swarmctl notify test ${name}\n`);
   },

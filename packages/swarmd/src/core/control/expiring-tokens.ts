@@ -17,6 +17,7 @@ import {
   joinTokenRecords,
   joinTokenState,
 } from "../records/join-tokens.ts";
+import { warnOfFirstUse } from "../records/manager-support.ts";
 import { changeRecord, findRecord, listRecords } from "../records/records.ts";
 import { findCluster } from "../store/find-cluster.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
@@ -52,10 +53,10 @@ export function issueJoinToken(
   }
   const { spec } = createNode({ id: "", desiredRole: role, availability: "ACTIVE" });
   const expiresAt = Math.floor(context.wallNow + ttlMs);
-  return (
+  const created =
     checkNodeLabels({ ...spec, annotations: { ...spec.annotations, labels } }, spec, tx) ??
-    createJoinToken(tx, { role, expiresAt, uses, labels }, context)
-  );
+    createJoinToken(tx, { role, expiresAt, uses, labels }, context);
+  return created.ok ? warnOfFirstUse(tx, "join-tokens", created.value) : created;
 }
 
 export function listJoinTokens(view: ReadView, context: JoinTokenContext): ListJoinTokensResponse {

@@ -1,4 +1,5 @@
 import { getCodec } from "@swarmkit/proto";
+import { readFindings } from "@swarmkit/spec/admission";
 import { featureTable, judgePromotion } from "@swarmkit/spec/features";
 import { gatewayName } from "@swarmkit/spec/gateway";
 import { joinMembers, mainRole } from "@swarmkit/spec/pods";
@@ -179,3 +180,18 @@ test.each(leaderFeatures)("%s needs no other feature, in either order", (feature
     }
   }
 });
+
+test.each(["join-tokens", "notifications", "users", "lan-networks", "node-groups"])(
+  "the leader returns a finding for %s only if a manager lacks it",
+  (feature) => {
+    const [use] = uses[feature];
+    for (const missing of leaderFeatures) {
+      const api = aSwarm(missing, false);
+      promote(api);
+      const outcome = use(api);
+      expect(outcome.ok ? readFindings(outcome.value) : [outcome.finding]).toMatchObject(
+        missing === feature ? [{ code: "unsupported-feature", subject: feature }] : [],
+      );
+    }
+  },
+);

@@ -5,6 +5,7 @@ import type { IdSource } from "../lib/ids.ts";
 import { type Outcome, refuse, succeed } from "../lib/outcome.ts";
 import { fromTimestamp, type Millis, toTimestamp } from "../lib/time.ts";
 import { putInternalSecret, removeInternalSecret } from "../records/internal-secrets.ts";
+import { warnOfFirstUse } from "../records/manager-support.ts";
 import { findRecord, listRecords, putRecord, removeRecord } from "../records/records.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
 import {
@@ -64,7 +65,7 @@ export function addReceiver(
     since: Math.floor(now),
   });
   putInternalSecret(tx, urlSecretOf(id), url);
-  return succeed({});
+  return warnOfFirstUse(tx, "notifications", {});
 }
 
 export function findReceiver(view: ReadView, name: string): Outcome<ReceiverRecord> {
