@@ -416,6 +416,24 @@ test("a revision with a value that is now refused can be restored, but not copie
   await world.ctl("service rollback db --to 1");
 });
 
+test("a refused value outside the task is found among the revisions of one version", async () => {
+  const world = new AdmissionSwarm();
+  await world.ctl(create(""));
+  await world.ctl("service update db --label-add a=1");
+  const relabel = (labels) => {
+    const [service] = world.view.find("service", { by: "name", name: "db" });
+    const annotations = { ...service.spec.annotations, labels };
+    return { ...service, spec: { ...service.spec, annotations } };
+  };
+  const send = (name, { id, meta, spec }) =>
+    world.connect().call(name, { serviceId: id, serviceVersion: meta.version, spec });
+  const nameless = { "": "1" };
+  await expect(send("RestoreService", relabel(nameless))).rejects.toThrow("has no name");
+  world.change((tx) => tx.update("service", relabel(nameless)));
+  await send("UpdateService", relabel({}));
+  await send("RestoreService", relabel(nameless));
+});
+
 test("under an older leader, a failed lookup for a warning does not block the change", async () => {
   const ListServices = () => {
     throw new RpcError("DEADLINE_EXCEEDED", "too slow");

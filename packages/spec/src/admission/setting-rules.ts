@@ -36,8 +36,8 @@ export function findInvalidService(change: ProposedService, { state }: Proposal)
   if (refusal === undefined || before === undefined) return toObjection(refusal);
   // A revision that an earlier release has accepted stays restorable. A stack's dry run sends it as an update.
   const stored = findResources(state, revisionRecords, `${before.id}/`).map(readRevisionSpec);
-  const same = stored.find((spec) => spec && isSameVersion(spec.task, after.task));
-  return toObjection(same ? checkServiceSettings(after, same) : refusal);
+  const same = stored.filter((spec) => spec && isSameVersion(spec.task, after.task));
+  return same.every((spec) => checkServiceSettings(after, spec)) ? toObjection(refusal) : undefined;
 }
 
 export function findInvalidNode({ after, before }: ProposedNode): Objections {
