@@ -107,8 +107,8 @@ export function describeRequest(
   const { changes, digest, host, name, rule, serviceIds } = request;
   // A refused deployment ends with its dry run, whose changes are all in one stack.
   const planned = Object.values(changes?.[0] ?? {}).find((value) => typeof value === "object");
-  if (planned)
-    return { kind: "stack", stack: describeRequest(action, planned, before, undefined).stack };
+  const first = planned && describeRequest(action, planned, before, undefined);
+  if (first) return first.stack ? { kind: "stack", stack: first.stack } : first;
   if (action.resource === "user") {
     const isRule = action.name.endsWith("LoginRule");
     const key = (typeof rule === "object" ? rule.name : name) ?? "";

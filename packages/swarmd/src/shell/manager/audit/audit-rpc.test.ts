@@ -9,6 +9,7 @@ import {
 } from "@swarmkit/proto";
 import { createRecord, listRecords, updateRecord } from "@swarmkit/proto/records";
 import type { AuditEntry, DeepPartial, WatchMessage } from "@swarmkit/proto/types";
+import { withIntent } from "@swarmkit/spec/admission";
 import {
   describeCurrent,
   readAuthor,
@@ -81,7 +82,6 @@ test("every RPC that changes or reveals something is recorded, unless it is list
     MaskOutput: "routine",
     ResolveImage: "routine",
     RenewOneOff: "routine",
-    LeaseCopy: "the request to the node follows",
     RenewCopyLease: "routine",
     PushBlob: "CommitImage follows",
     CallEngine: "EngineApi records sessions",
@@ -118,6 +118,50 @@ test("every refusal of an unknown key is recorded", async () => {
       result: "unknown-key",
     });
 });
+
+test.each(["root", "ann", "ci"])(
+  "the rules that refuse %s, or are overridden, are recorded",
+  async (user) => {
+    await addUser("ann");
+    await addUser("ci", "deployer", ["shop"]);
+    const { call } = as(user);
+    const scaled = (replicas: number) =>
+      aStackService("shop", "web", {
+        replicated: { replicas },
+        annotations: { labels: { "swarmkit.ts.autoscale": "min=1,max=3,cpu=50" } },
+        task: { resources: { reservations: { nanoCpus: 1e8 } } },
+      });
+    const {
+      clusters: [cluster],
+    } = await as("root").call("ListClusters", {});
+    const labels = { "swarmkit.ts.allow-mixed-managers": "true" };
+    await as("root").call("UpdateCluster", {
+      clusterId: cluster?.id ?? "",
+      clusterVersion: cluster?.meta.version,
+      spec: { ...cluster?.spec, annotations: { name: "default", labels } },
+    });
+    const serviceId = (await call("CreateService", { spec: scaled(1) })).service?.id ?? "";
+    const change = { serviceId, spec: scaled(3) };
+    const code = "manual-scaling";
+    for (const acceptedCodes of [[], [code]]) {
+      for (const name of ["CheckChanges", "PlanChanges"] as const)
+        await call(name, withIntent({ changes: [{ updateService: change }] }, { acceptedCodes }));
+      const serviceVersion = (await call("GetService", { serviceId })).service?.meta.version;
+      const request = withIntent({ ...change, serviceVersion }, { acceptedCodes });
+      await call("UpdateService", request).catch(() => undefined);
+    }
+    const entries = (await list({ users: [user] })).filter(({ stack }) => stack === "shop");
+    expect(
+      entries.map(({ fields, request, result }) => [request, result, fields[0]]).sort(),
+    ).toEqual([
+      ["CheckChanges", "failed-precondition", `refused:${code}`],
+      ["CreateService", "ok", undefined],
+      ["PlanChanges", "failed-precondition", `refused:${code}`],
+      ["UpdateService", "invalid-argument", `refused:${code}`],
+      ["UpdateService", "ok", `accepted:${code}`],
+    ]);
+  },
+);
 
 test("entries name objects and changed fields, and hold no values", async () => {
   const { paths } = swarm.first.stateDir;

@@ -1,5 +1,10 @@
 // Records the outcome of an RPC in the audit log.
-import type { CommitImageResponse, LoginRequest, LoginResponse } from "@swarmkit/proto/types";
+import type {
+  CommitImageResponse,
+  Finding,
+  LoginRequest,
+  LoginResponse,
+} from "@swarmkit/proto/types";
 import type { Action } from "../../../core/access/action.ts";
 import {
   describeRequest,
@@ -15,11 +20,14 @@ import type { Call } from "../api/call.ts";
 /** Returns a response, a promise of one, or a stream. */
 type Serve<Send> = (apis: Apis, input: unknown, call: Call, send: Send) => unknown;
 
-type Finish = (result: string, response?: unknown) => void;
+type Finish = (code: string, response?: unknown, error?: unknown) => void;
+
+/** A client that a rule refuses in one of these never sends the change itself. */
+const preflights: ReadonlySet<string> = new Set(["CheckChanges", "PlanChanges", "LeaseCopy"]);
 
 /** Returns a function that serves the RPC in the same way, and audits it. */
 export function withAudit<Send>(action: Action, serve: Serve<Send>): Serve<Send> {
-  const isListed = findAuditType(action) !== undefined;
+  const isListed = findAuditType(action) !== undefined || preflights.has(action.name);
   return (apis, input, call, send) => {
     const { kind } = call.caller.principal;
     const mayBeAudited = isListed || (kind !== "local" && kind !== "node");
@@ -32,13 +40,13 @@ export function withAudit<Send>(action: Action, serve: Serve<Send>): Serve<Send>
       if (result instanceof Promise) {
         result.then(
           (response) => finish("ok", response),
-          (error) => finish(codeOf(error)),
+          (error) => finish(codeOf(error), undefined, error),
         );
       } else if (isStream(result)) return isListed ? finishAfter(result, finish) : result;
       else finish("ok", result);
       return result;
     } catch (error) {
-      finish(codeOf(error));
+      finish(codeOf(error), undefined, error);
       throw error;
     }
   };
@@ -46,8 +54,11 @@ export function withAudit<Send>(action: Action, serve: Serve<Send>): Serve<Send>
 
 function begin({ audit }: Apis, action: Action, request: NamingFields, { caller }: Call): Finish {
   const before = audit.view();
-  return (result, response) => {
-    const listedAs = findAuditType(action);
+  return (code, response, error) => {
+    const isPreflight = preflights.has(action.name);
+    const refused = listRefused(isPreflight ? response : undefined, error);
+    const result = code === "ok" && refused.length > 0 ? "failed-precondition" : code;
+    const listedAs = isPreflight && refused.length > 0 ? "change" : findAuditType(action);
     const type = result === "permission-denied" && listedAs !== "login" ? "refusal" : listedAs;
     // Another manager gets the request again, and records it.
     if (type === undefined || result === "not-leader") return;
@@ -76,10 +87,17 @@ function begin({ audit }: Apis, action: Action, request: NamingFields, { caller 
         name,
         stack,
       } = describeRequest(action, request, before, after);
-      const fields = [...listAccepted(request, response ?? {}), ...changed];
+      const fields = [...refused, ...listAccepted(request, response ?? {}), ...changed];
       audit.record(caller, { type, request: action.name, result, kind, name, stack, fields });
     }
   };
+}
+
+function listRefused(preflight: unknown, error: unknown): readonly string[] {
+  if (error instanceof RefusalError && error.finding) return [`refused:${error.finding.code}`];
+  const { findings = [] } = (preflight ?? {}) as { readonly findings?: readonly Finding[] };
+  const errors = findings.filter(({ severity }) => severity === "error");
+  return [...new Set(errors.map(({ code }) => `refused:${code}`))];
 }
 
 async function* finishAfter(
