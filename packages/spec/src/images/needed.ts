@@ -1,4 +1,4 @@
-// Which of an engine's images the swarm needs. Both `node prune` and a node's own collection keep these.
+// Which of an engine's images the swarm needs. `node prune`, `docker image prune` and a node's own collection keep these.
 import type { Service, Task } from "@swarmkit/proto/types";
 import { parseImageName } from "../image-name.ts";
 import { listImages } from "../pods/members.ts";

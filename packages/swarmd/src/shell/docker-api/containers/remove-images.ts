@@ -1,21 +1,32 @@
 // `docker rmi` and `docker image prune`, on all nodes.
 
-import { readFilters } from "../../../core/docker-api/filters.ts";
+import { listRecords } from "@swarmkit/proto/records";
+import type { Node } from "@swarmkit/proto/types";
+import { listImageNames, matchNeededImages } from "@swarmkit/spec/images";
+import { stackRecords } from "@swarmkit/spec/releases";
+import { type Filters, readFilters } from "../../../core/docker-api/filters.ts";
 import {
   type ImageUse,
   isIdOf,
   isRemovalRefused,
   isSameImage,
 } from "../../../core/docker-api/image-copies.ts";
+import { toTimestamp } from "../../../core/lib/time.ts";
 import { hostOf, isEngineDown } from "../../../core/model/engine-support.ts";
 import { ApiProblem, take, toProblem } from "../http/api-problem.ts";
 import { isAsked } from "../http/read-request.ts";
+import { readPruneRule } from "../swarm/prune-rule.ts";
 import { type Engines, type NodeAnswer, whyNot } from "./engines.ts";
 import { type ImageCopy, imagePath, type NamedImage, resolveImage, untag } from "./image-names.ts";
 import type { PruneReport } from "./prune-report.ts";
 
+type Container = { readonly ImageID: string; readonly State: string };
+
 interface ImageSummary {
   readonly Id: string;
+  readonly Created: number;
+  readonly Labels?: Readonly<Record<string, string>> | null;
+  readonly RepoDigests?: readonly string[] | null;
   readonly ParentId?: string;
   readonly RepoTags?: readonly string[] | null;
 }
@@ -77,7 +88,6 @@ function checkRemovable(
 }
 
 async function findUse(engines: Engines, { node, value: { Id } }: ImageCopy): Promise<ImageUse> {
-  type Container = { readonly ImageID: string; readonly State: string };
   const [containers, images] = await Promise.all([
     engines.ask<readonly Container[]>(node, "/containers/json?all=1"),
     engines.ask<readonly ImageSummary[]>(node, "/images/json?all=1"),
@@ -91,13 +101,23 @@ async function findUse(engines: Engines, { node, value: { Id } }: ImageCopy): Pr
 }
 
 export async function pruneImages(engines: Engines): Promise<readonly NodeAnswer<PruneReport>[]> {
-  const { query } = engines.call;
-  const dangling = take(readFilters(query.get("filters"))).get("dangling") ?? [];
-  const isAll = dangling.some((word) => ["false", "0"].includes(word));
-  const disputed = isAll ? await findDisputedNames(engines) : [];
-  const reports = await engines.atAll((node) =>
-    engines.command<PruneReport>(node, "POST", `/images/prune?${query}`),
+  const { call, swarm } = engines;
+  const filters = take(
+    readFilters(call.query.get("filters"), ["dangling", "label", "label!", "until"]),
   );
+  const isAll = filters.get("dangling")?.some((word) => ["false", "0"].includes(word));
+  const disputed = isAll ? await findDisputedNames(engines) : [];
+  const isNeeded = matchNeededImages(
+    (await swarm.call("ListServices")).services,
+    new Map((await listRecords(swarm, stackRecords)).map(({ key, record }) => [key, record])),
+  );
+  const reports = await engines.atAll(async (node) => {
+    const unused = await listUnused(engines, node, isAll ? {} : { dangling: ["true"] });
+    const spare = unused.filter((image) => !isNeeded([image.Id, ...listImageNames(image)]));
+    // An engine would also prune the images that a service needs for its next task or for a rollback.
+    if (spare.length < unused.length) return await removeMatching(engines, node, spare, filters);
+    return await engines.command<PruneReport>(node, "POST", `/images/prune?${call.query}`);
+  });
   // A name whose image was pruned must not fall back to an earlier image that a container still uses.
   for (const { current, name } of disputed) {
     const after = await resolveImage(engines, name);
@@ -109,6 +129,46 @@ export async function pruneImages(engines: Engines): Promise<readonly NodeAnswer
     }
   }
   return reports;
+}
+
+async function listUnused(engines: Engines, node: Node, filters: object): Promise<ImageSummary[]> {
+  const query = new URLSearchParams({ filters: JSON.stringify(filters) });
+  const images = await engines.ask<readonly ImageSummary[]>(node, `/images/json?${query}`);
+  const containers = await engines.ask<readonly Container[]>(node, "/containers/json?all=1");
+  return images.filter(({ Id }) => !containers.some(({ ImageID }) => ImageID === Id));
+}
+
+/** Never forces a removal, so that the engine keeps an image that a container has started to use since. */
+async function removeMatching(
+  engines: Engines,
+  node: Node,
+  images: readonly ImageSummary[],
+  filters: Filters,
+): Promise<PruneReport> {
+  const isUnwanted = take(readPruneRule(filters, Date.now()));
+  // Measuring can time out, which must not keep the disk full. API 1.42 has both `type` and `LayersSize`.
+  const measure = () =>
+    engines
+      .with({ version: 42 })
+      .ask<{ readonly LayersSize: number }>(node, "/system/df?type=image")
+      .catch(() => null);
+  const before = await measure();
+  const removed: object[] = [];
+  // A child image is newer than its parent, and must go first.
+  for (const { Created, Id, Labels, RepoTags } of images.toSorted(
+    (a, b) => b.Created - a.Created,
+  )) {
+    if (!isUnwanted({ labels: Labels ?? {}, createdAt: toTimestamp(Created * 1000) })) continue;
+    try {
+      for (const name of [...listImageNames({ RepoTags }).slice(1), Id])
+        removed.push(...(await engines.command<object[]>(node, "DELETE", imagePath(name, ""))));
+    } catch (error) {
+      if (![404, 409].includes(toProblem(error).status)) throw error;
+    }
+  }
+  const after = await measure();
+  const freed = before && after ? before.LayersSize - after.LayersSize : 0;
+  return { ImagesDeleted: removed, SpaceReclaimed: Math.max(freed, 0) };
 }
 
 /** Returns the names that have different image IDs on different nodes. */
