@@ -8,7 +8,6 @@ import type { ControlClient, ManagerMethod } from "./control-client.ts";
 import { readEngineReply, toEngineRequests } from "./engine-call.ts";
 import type { Http2Connection } from "./http2/http2-connection.ts";
 import { keepAwake } from "./keep-awake.ts";
-import { keepaliveIntervalMs, startKeepalive } from "./keepalive.ts";
 import { leaveSwarm } from "./leave-swarm.ts";
 import { readNodeStatus } from "./node-status.ts";
 import { callStream, type StreamCall } from "./stream-call.ts";
@@ -19,6 +18,8 @@ const defaultReplyBytesMax = 256 * 1024 * 1024;
 
 /** Largest streamed message. Managers use the same limit between each other. */
 const streamedBytesMax = 4 * 1024 * 1024;
+const keepaliveIntervalMs = 5000;
+const silentIntervalsMax = 3;
 
 export interface ClientOptions extends ConnectOptions {
   readonly replyBytesMax?: number;
@@ -169,4 +170,20 @@ async function finish<T>(responses: AsyncIterable<T>): Promise<T | undefined> {
   let last: T | undefined;
   for await (const response of responses) last = response;
   return last;
+}
+
+/**
+ * Pings a silent connection, and closes it if it stays silent, so that the next call reconnects. Intervals are counted
+ * instead of time, because a suspended client has had no chance to read. Returns a stop function.
+ */
+function startKeepalive(connection: Http2Connection, intervalMs: number): () => void {
+  let { receivedBytes } = connection;
+  let silentIntervals = 0;
+  const timer = setInterval(() => {
+    silentIntervals = connection.receivedBytes === receivedBytes ? silentIntervals + 1 : 0;
+    receivedBytes = connection.receivedBytes;
+    if (silentIntervals > silentIntervalsMax) connection.destroy();
+    else if (silentIntervals === 1 && !connection.isClosed) connection.ping();
+  }, intervalMs).unref();
+  return () => clearInterval(timer);
 }

@@ -1,6 +1,5 @@
 // HPACK encoding and decoding of headers (RFC 7541).
 import { decodeHpackString, encodeHpackString, HpackError, readHpackField } from "@swarmkit/proto";
-import { type Header, staticHeaders } from "./static-headers.ts";
 
 export type Headers = ReadonlyMap<string, string>;
 
@@ -10,6 +9,23 @@ const listBytesMax = 64 * 1024;
 const tableBytesMax = 4096;
 /** Per-entry overhead in the RFC's size calculation. */
 const headerBytes = 32;
+
+/** The HPACK static table, indexed from 1 (RFC 7541 appendix A). Entries are `name=value`, with `_` for a space. */
+const listed = `:authority= :method=GET :method=POST :path=/ :path=/index.html :scheme=http :scheme=https
+:status=200 :status=204 :status=206 :status=304 :status=400 :status=404 :status=500 accept-charset=
+accept-encoding=gzip,_deflate accept-language= accept-ranges= accept= access-control-allow-origin= age= allow=
+authorization= cache-control= content-disposition= content-encoding= content-language= content-length=
+content-location= content-range= content-type= cookie= date= etag= expect= expires= from= host= if-match=
+if-modified-since= if-none-match= if-range= if-unmodified-since= last-modified= link= location= max-forwards=
+proxy-authenticate= proxy-authorization= range= referer= refresh= retry-after= server= set-cookie=
+strict-transport-security= transfer-encoding= user-agent= vary= via= www-authenticate=`;
+
+type Header = readonly [name: string, value: string];
+
+const staticHeaders: readonly Header[] = listed.split(/\s/).map((header) => {
+  const [name = "", value = ""] = header.split("=");
+  return [name, value.replace("_", " ")];
+});
 
 /** Encodes every header as a literal. Requests have few headers, and this needs no dynamic table. */
 export function encodeHeaders(headers: Readonly<Record<string, string>>): Buffer {
