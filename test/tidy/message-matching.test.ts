@@ -9,6 +9,7 @@ const matching = new RegExp(
   [
     String.raw`${message}\)?\??\s*\.(?:includes|startsWith|endsWith|indexOf|search|split)\(\s*["\x60/]`,
     String.raw`${message}\)?\??\s*\.match(?:All)?\(`,
+    String.raw`${message}\.replace\(/\^?\w+ \w`,
     String.raw`\.(?:test|exec)\(\s*[\w.?(]*${message}`,
   ].join("|"),
 );

@@ -10,6 +10,7 @@ export interface WireText {
 
 export const wireTexts = {
   engineUnreachable: define("the Docker Engine at {} cannot be reached") as WireText,
+  engineSilent: define("^{}'s Docker Engine is not responding: {}") as WireText,
   constraintsBroken: define("assigned node no longer meets constraints") as WireText,
   nonZeroExit: define("^task: non-zero exit ({})") as WireText,
   startFailed: define("^starting container failed") as WireText,

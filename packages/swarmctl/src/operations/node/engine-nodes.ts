@@ -1,6 +1,7 @@
 // Selects the nodes whose Docker Engines a command asks, and reads their disk usage.
 import type { Node } from "@swarmkit/proto/types";
 import { nameSome } from "@swarmkit/spec/parse";
+import { wireTexts } from "@swarmkit/spec/text";
 import { RpcError } from "../../client/rpc-error.ts";
 import { nodeName } from "../../format/names.ts";
 import { sortNodes } from "../../format/node-table.ts";
@@ -24,9 +25,10 @@ export async function askNodes<Answer>(
     : await findNodesWithEngine(context);
   return await askEngines(context, { items, areNamed }, (node) =>
     ask(node).catch((error: unknown) => {
+      if (!(error instanceof RpcError)) throw error;
       // A node does not name itself in its errors.
-      if (error instanceof RpcError)
-        error.message = error.message.replace(/^the node's/, () => `node ${nodeName(node)}'s`);
+      const [, cause] = wireTexts.engineSilent.parse(error.message) ?? [];
+      if (cause) error.message = wireTexts.engineSilent.format(`node ${nodeName(node)}`, cause);
       throw error;
     }),
   );

@@ -2,6 +2,7 @@
 // as its local volumes. Failures here never close the dispatcher session.
 
 import type { EngineRefusal, EngineRequest, EngineRequestHead } from "@swarmkit/proto/types";
+import { wireTexts } from "@swarmkit/spec/text";
 import {
   exchangesPerNodeMax,
   forwardsPerNodeMax,
@@ -22,7 +23,6 @@ import type { ExchangeTarget, TargetConnection } from "./exchange-target.ts";
 
 /** How often a request that awaits the engine's response checks whether the engine is hung. */
 const hangCheckMs = 2000;
-const notResponding = "the node's Docker Engine is not responding";
 
 export interface EngineExchangesOptions {
   readonly targets?: readonly ExchangeTarget[];
@@ -163,7 +163,10 @@ function connect(
   const { isChange, name, path, target } = action.value;
   // The engine would make the change when it continues. Reads may still work, if only containerd is hung.
   if (isChange && isHung?.())
-    return { reason: "ENGINE_AWAY", message: `${notResponding}: it is hung` };
+    return {
+      reason: "ENGINE_AWAY",
+      message: wireTexts.engineSilent.format("the node", "it is hung"),
+    };
   const engine = new EngineConnection(socketPath, head, path, signal);
   if (name === "POST containers/attach")
     engine.response.then(({ input }) => input && attached?.(target)).catch(() => undefined);
@@ -197,7 +200,7 @@ async function passOn(engine: TargetConnection, line: ExchangeLine, place: Place
     }
   } catch (error) {
     const reason = messageOf(error);
-    const message = isEngine ? `${notResponding}: ${reason}` : reason;
+    const message = isEngine ? wireTexts.engineSilent.format("the node", reason) : reason;
     await line.send({ refusal: { reason: "ENGINE_AWAY", message } });
   }
 }
