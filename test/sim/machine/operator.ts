@@ -4,7 +4,7 @@
 import type { Node } from "../../../packages/proto/gen/types.ts";
 import { applyForMembership } from "../../../packages/swarmd/src/core/ca/admission.ts";
 import type { ControlContext } from "../../../packages/swarmd/src/core/control/context.ts";
-import { withSpec } from "../../../packages/swarmd/src/core/control/node-acceptance.ts";
+import { withSpec } from "../../../packages/swarmd/src/core/control/nodes.ts";
 import { type Outcome, refuse, succeed } from "../../../packages/swarmd/src/core/lib/outcome.ts";
 import { createNode } from "../../../packages/swarmd/src/core/model/new-node.ts";
 import type { WriteTransaction } from "../../../packages/swarmd/src/core/store/types.ts";

@@ -18,7 +18,7 @@ import { checkChange } from "../../../packages/swarmd/src/core/control/check-cha
 import {
   newIngressNetwork,
   newPredefinedNetworks,
-} from "../../../packages/swarmd/src/core/leader/new-networks.ts";
+} from "../../../packages/swarmd/src/core/leader/bootstrap.ts";
 import { type Outcome, succeed } from "../../../packages/swarmd/src/core/lib/outcome.ts";
 import { createPrng, type Prng } from "../../../packages/swarmd/src/core/lib/prng.ts";
 import type { Commit, ReadView } from "../../../packages/swarmd/src/core/store/types.ts";

@@ -3,12 +3,14 @@ import type {
   ContainerSpec,
   FileTarget,
   HealthConfig,
+  Mount,
   Privileges,
   SecretReference,
 } from "@swarmkit/proto/types";
 import { isIpAddress } from "../ip-address.ts";
 import type { TemplateFields, TemplateValue } from "../template/template-values.ts";
-import { toMount } from "./mount.ts";
+import { parseTmpfsOptions } from "../tmpfs-options.ts";
+import { toDriver } from "./common.ts";
 import {
   bytes,
   counted,
@@ -117,4 +119,44 @@ function toConfigReference(reference: ConfigReference): readonly TemplateValue[]
     ConfigName: configName,
   };
   return [group(fields, { always: ["ConfigID", "ConfigName"] })];
+}
+
+/** Consistency is omitted, because Docker converts it in neither direction. */
+function toMount(mount: Mount): TemplateFields {
+  return group({
+    Type: word(mount.type),
+    Source: mount.source,
+    Target: mount.target,
+    ReadOnly: mount.readonly,
+    BindOptions: ifSet(mount.bindOptions, (options) =>
+      group({
+        Propagation: word(options.propagation),
+        NonRecursive: options.nonrecursive,
+        CreateMountpoint: options.createmountpoint,
+        ReadOnlyNonRecursive: options.readonlynonrecursive,
+        ReadOnlyForceRecursive: options.readonlyforcerecursive,
+      }),
+    ),
+    VolumeOptions: ifSet(mount.volumeOptions, (options) =>
+      group({
+        NoCopy: options.nocopy,
+        Labels: { entries: options.labels },
+        Subpath: options.subpath,
+        DriverConfig: toDriver(options.driverConfig),
+      }),
+    ),
+    TmpfsOptions: ifSet(mount.tmpfsOptions, (options) =>
+      group({
+        SizeBytes: integer(options, "sizeBytes"),
+        Mode: fileMode(options.mode),
+        Options: parseTmpfsOptions(options.options).map(splitOption),
+      }),
+    ),
+  });
+}
+
+/** Splits an option into its name and optional value. */
+function splitOption(option: string): readonly string[] {
+  const at = option.indexOf("=");
+  return at === -1 ? [option] : [option.slice(0, at), option.slice(at + 1)];
 }

@@ -3,6 +3,7 @@
 
 import type { ClusterSpec, NodeSpec, ServiceSpec } from "@swarmkit/proto/types";
 import { refuse, type SpecRefusal } from "../checks/refusal.ts";
+import { referenceMs } from "../cron/expression.ts";
 import {
   hasProjectLabel,
   type Labels,
@@ -11,12 +12,17 @@ import {
   readLabel,
   serviceMarkers,
 } from "../labels.ts";
+import { listVolumeMounts, slotOfService } from "../local-data/volume-mounts.ts";
 import { suggest } from "../parse/suggest.ts";
 import { listMembers } from "../pods/members.ts";
 import { modeOf } from "../service-mode.ts";
 import { findAutoscaleProblem } from "./autoscale-policy.ts";
-import { findBackupProblem } from "./check-backup.ts";
-import { findCronProblem } from "./check-cron.ts";
+import {
+  backupCommandPolicy,
+  backupMethodPolicy,
+  backupPolicy,
+  restoreCommandPolicy,
+} from "./backup-policies.ts";
 import { clusterPolicies } from "./cluster-policies.ts";
 import {
   containerPolicies,
@@ -25,6 +31,14 @@ import {
   loopbackPortsPolicy,
   networkModePolicy,
 } from "./container-policies.ts";
+import {
+  cronPolicies,
+  cronPolicy,
+  cronTasksPolicy,
+  cronZonePolicy,
+  findNextRun,
+  isCronJob,
+} from "./cron-policies.ts";
 import { formatLoopbackPort, isSamePort } from "./loopback-ports-type.ts";
 import { nodePolicies } from "./node-policies.ts";
 import { findZoneProblem } from "./placement-policies.ts";
@@ -36,6 +50,7 @@ import {
   readPolicy,
   showPolicy,
 } from "./policy.ts";
+import { canaryPolicy, preDeployPolicy } from "./release-policies.ts";
 import { routesPolicy, servicePolicies } from "./service-policies.ts";
 
 type Owner = "service" | "node" | "cluster";
@@ -214,4 +229,59 @@ function findChanged(labels: Labels, before: Labels | undefined): readonly [stri
 
 function hasLabel(key: string): (policy: Policy) => boolean {
   return ({ label }) => label === key;
+}
+
+/**
+ * Validates the backup policies against the rest of a service's spec. A problem that the service already has does not
+ * block other changes.
+ */
+function findBackupProblem(spec: ServiceSpec, before: ServiceSpec | undefined): string | undefined {
+  const problem = hasProjectLabel(spec.annotations.labels) ? describe(spec) : undefined;
+  return problem !== undefined && problem === (before && describe(before)) ? undefined : problem;
+}
+
+function describe(spec: ServiceSpec): string | undefined {
+  const [command, method] = [backupCommandPolicy, backupMethodPolicy].map(namePolicy);
+  const hasCommand = isPolicySet(backupCommandPolicy, spec);
+  const hasMethod = isPolicySet(backupMethodPolicy, spec);
+  if (hasCommand && hasMethod)
+    return `${command} and ${method} exclude each other: use --backup-command '' or --backup-method none`;
+  if (isPolicySet(backupPolicy, spec) && !hasCommand && !hasMethod)
+    return `a backup needs either ${command} or ${method}`;
+  const needy = [backupMethodPolicy, restoreCommandPolicy].find((it) => isPolicySet(it, spec));
+  const hasVolume = (): boolean =>
+    listVolumeMounts(slotOfService({ id: "", spec }, 1)).some(({ isWritable }) => isWritable);
+  if (needy === undefined || hasVolume()) return undefined;
+  return `${namePolicy(needy)} needs a named local volume that the service writes to: mount one, or remove the setting`;
+}
+
+/**
+ * Validates the cron policies against the rest of a service's spec. `added` are the policies that the request sets.
+ * `before` is undefined for a new service.
+ */
+function findCronProblem(
+  spec: ServiceSpec,
+  before: ServiceSpec | undefined,
+  added: readonly Policy[],
+): string | undefined {
+  if (!isCronJob(spec)) {
+    const orphan = added.find((policy) => cronPolicies.includes(policy));
+    return orphan && `${namePolicy(orphan)} has no effect without a schedule: add --cron`;
+  }
+  const isNew = added.includes(cronPolicy);
+  if ((isNew || added.includes(cronZonePolicy)) && findNextRun(spec, referenceMs) === undefined) {
+    return "the schedule never matches in its time zone: check the expression, and avoid the hour that daylight saving time skips";
+  }
+  const replicas = spec.replicated?.replicas ?? 0;
+  if (replicas > 0 && (isNew || replicas !== before?.replicated?.replicas)) {
+    return `a cron job must have 0 replicas: use --replicas 0, or "replicas: 0" under deploy in a Compose file, and set the number of tasks in each run with ${namePolicy(cronTasksPolicy)}`;
+  }
+  const ports = spec.endpoint?.ports.length ?? 0;
+  if (ports > (isNew ? 0 : (before?.endpoint?.ports.length ?? 0))) {
+    return "a cron job cannot publish ports";
+  }
+  const misplaced = [canaryPolicy, preDeployPolicy, routesPolicy].find((policy) =>
+    isNew ? isPolicySet(policy, spec) : added.includes(policy),
+  );
+  return misplaced && `${namePolicy(misplaced)} does not apply to a cron job: remove it`;
 }

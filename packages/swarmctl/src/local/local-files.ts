@@ -3,7 +3,7 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { createReadStream } from "node:fs";
-import { lstat, mkdir, mkdtemp, stat } from "node:fs/promises";
+import { chmod, lstat, mkdir, mkdtemp, stat } from "node:fs/promises";
 import { basename, dirname, sep } from "node:path";
 import { pipeline } from "node:stream/promises";
 import { createGunzip } from "node:zlib";
@@ -12,7 +12,6 @@ import { fileError } from "../base/file-trouble.ts";
 import { isWindows } from "../base/windows.ts";
 import { type NameTree, recordNames } from "./archive-names.ts";
 import { describeIrreplaceable } from "./check-destination.ts";
-import { archiveRemedy, checkExtracted } from "./check-extracted.ts";
 import {
   below,
   checkReadable,
@@ -25,6 +24,11 @@ import {
 import { listTree, type Tree } from "./list-tree.ts";
 import { chooseTar, toRenameOptions } from "./tar-dialect.ts";
 import { listWindowsTree, packWindowsTree } from "./windows-files.ts";
+
+const shownNamesMax = 20;
+
+const archiveRemedy =
+  "save the files as an archive with 'swarmctl task cp TASK:PATH - > files.tar'";
 
 type Bytes = AsyncIterable<Uint8Array>;
 
@@ -189,4 +193,39 @@ function startTar(cwd: string, words: readonly string[], remedy: string) {
   );
   finished.catch(() => undefined);
   return { input: child.stdin, output: child.stdout, finished };
+}
+
+/**
+ * tar exits with 0 after it has renamed or skipped an entry, or the file system has merged two names. Throws CliError
+ * unless every entry has arrived. With `isRenamed`, the name of the top entry does not matter.
+ */
+async function checkExtracted(root: Buffer, names: NameTree, isRenamed: boolean): Promise<void> {
+  const lost: string[] = [];
+  for await (const path of findLost(root, names, isRenamed)) lost.push(path);
+  if (lost.length === 0) return;
+  const shown = lost.slice(0, shownNamesMax).map((path) => JSON.stringify(path));
+  const more = lost.length > shown.length ? ` and ${lost.length - shown.length} more` : "";
+  throw new CliError("failed", {
+    what: `cannot extract ${shown.join(", ")}${more}`,
+    why: "this machine changes such names, merges them with similar names, or cannot create such links",
+    remedy: `nothing was copied; copy each file to a new name, or ${archiveRemedy}`,
+  });
+}
+
+async function* findLost(path: Buffer, names: NameTree, isRenamed = false): AsyncIterable<string> {
+  const info = await lstat(path);
+  const arrived = await openDirectory(path, info);
+  // macOS may store a name in another Unicode form. That is harmless if the original name opens it, and no other does.
+  const unclaimed = Map.groupBy(arrived, (name) => name.toString().normalize());
+  for (const [key, children] of names) {
+    const original = Buffer.from(key, "latin1");
+    const name = (isRenamed && names.size === 1 && arrived[0]) || original;
+    const entry = below(path, name);
+    const isListed = unclaimed.get(name.toString().normalize())?.pop() !== undefined;
+    const found = isListed ? await lstat(entry).catch(() => undefined) : undefined;
+    if (found?.isDirectory() !== (children !== undefined)) yield original.toString();
+    else if (children)
+      for await (const lost of findLost(entry, children)) yield `${original}/${lost}`;
+  }
+  if ((await lstat(path)).mode !== info.mode) await chmod(path, info.mode);
 }

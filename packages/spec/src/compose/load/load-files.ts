@@ -1,7 +1,7 @@
 // Loads a project's files and merges their YAML documents in order, resolving `include` first and then `extends`.
-import type { ComposeFile, ComposeInclude } from "../model/file.ts";
-import { file as fileShape } from "../model/file.ts";
+import { type ComposeFile, type ComposeInclude, file as fileShape } from "../model/file.ts";
 import { keepOrigin, placeOf } from "../shape/origin.ts";
+import type { Lookup } from "../source/interpolate.ts";
 import { interpolateTree } from "../source/interpolate-tree.ts";
 import { folderOf, resolvePath } from "../source/paths.ts";
 import type { Place } from "../source/place.ts";
@@ -13,8 +13,14 @@ import { isBundle, toCompose } from "./bundle.ts";
 import { resolveExtends } from "./extends.ts";
 import { type Loading, readNeeded } from "./files.ts";
 import { formatCycle } from "./format-cycle.ts";
-import { LoadCache } from "./load-cache.ts";
-import { readDotEnv, readVariableFiles, type Variables } from "./variables.ts";
+import { readDotEnv, readVariableFiles, Variables } from "./variables.ts";
+
+interface Result<T> {
+  readonly value: T;
+  /** The variables that were looked up while loading the file. */
+  readonly used: ReadonlyMap<string, string | undefined>;
+  readonly usedAnyCase: ReadonlyMap<string, string | undefined>;
+}
 
 const filesMax = 500;
 /** Maximum nesting of includes. Loading is recursive, and Node's stack allows about 500 levels. */
@@ -209,4 +215,37 @@ export class FileLoader {
     }
     return model;
   }
+}
+
+/**
+ * Caches loaded files, so that a file is loaded once no matter how many others include or extend it. Each include path
+ * to a file can supply different variables, from the `.env` files along that path. A cached result is reused if the
+ * variables that it actually used have the same values.
+ */
+class LoadCache<T> {
+  readonly #results = new Map<string, Result<T>[]>();
+
+  *get(key: string, outer: Variables, load: (variables: Variables) => Loading<T>): Loading<T> {
+    const results = this.#results.get(key) ?? [];
+    this.#results.set(key, results);
+    const known = results.find(
+      ({ used, usedAnyCase }) =>
+        [...used].every(([name, value]) => outer.lookup(name) === value) &&
+        [...usedAnyCase].every(([name, value]) => outer.lookupAnyCase?.(name) === value),
+    );
+    if (known !== undefined) return known.value;
+    const used = new Map<string, string | undefined>();
+    const usedAnyCase = new Map<string, string | undefined>();
+    const anyCase = outer.lookupAnyCase && memoize(outer.lookupAnyCase, usedAnyCase);
+    const value = yield* load(new Variables(memoize(outer.lookup, used), anyCase));
+    results.push({ value, used, usedAnyCase });
+    return value;
+  }
+}
+
+function memoize(lookup: Lookup, used: Map<string, string | undefined>): Lookup {
+  return (name) => {
+    if (!used.has(name)) used.set(name, lookup(name));
+    return used.get(name);
+  };
 }

@@ -2,18 +2,25 @@
 import { toServiceName } from "../convert/names.ts";
 import type { ComposeProject } from "../model/file.ts";
 import { interpolate } from "../source/interpolate.ts";
-import { folderOf, isWindowsPath, lastPart, resolvePath } from "../source/paths.ts";
+import { folderOf, isWindowsPath, joinPath, lastPart, resolvePath } from "../source/paths.ts";
 import type { Place } from "../source/place.ts";
 import type { Problems } from "../source/problems.ts";
 import { Budget, LimitExceeded } from "../source/size.ts";
 import { checkProject } from "./check-project.ts";
-import { discoverFiles } from "./discover.ts";
 import { type Loading, readingOnce, recording } from "./files.ts";
 import { FileLoader } from "./load-files.ts";
 import { normalizeProject } from "./normalize.ts";
 import { selectServices } from "./profiles.ts";
 import { readServiceFiles } from "./service-files.ts";
 import { readDotEnv, readVariableFiles, Variables } from "./variables.ts";
+
+const names = ["compose.yaml", "compose.yml", "docker-compose.yml", "docker-compose.yaml"] as const;
+const overrides = [
+  "compose.override.yaml",
+  "compose.override.yml",
+  "docker-compose.override.yml",
+  "docker-compose.override.yaml",
+] as const;
 
 export interface ProjectOptions {
   /** The paths as the user gave them; `-` is standard input. If empty, the files are discovered. */
@@ -212,4 +219,37 @@ function toName(text: string): string {
     .toLowerCase()
     .replace(/[^a-z0-9_-]/g, "")
     .replace(/^[_-]+/, "");
+}
+
+/**
+ * Finds a project's Compose files when the user specifies none. Searches the directory and its parents. Returns an
+ * empty list if no file is found.
+ */
+function* discoverFiles(folder: string, problems: Problems): Loading<readonly string[]> {
+  for (let place = folder; ; place = folderOf(place)) {
+    const found = yield* findAll(place, names);
+    const [first, second] = found;
+    if (first !== undefined) {
+      if (second !== undefined) {
+        problems.warn(undefined, {
+          what: `${second} is ignored`,
+          why: `${first} takes precedence`,
+          remedy: "pass both with -f to merge them",
+        });
+      }
+      const [override] = yield* findAll(place, overrides);
+      return override === undefined ? [first] : [first, override];
+    }
+    if (place === folderOf(place)) return [];
+  }
+}
+
+function* findAll(folder: string, candidates: readonly string[]): Loading<readonly string[]> {
+  const found: string[] = [];
+  for (const name of candidates) {
+    const path = joinPath(folder, name);
+    const answer = yield path;
+    if (answer.ok || !answer.isMissing) found.push(path);
+  }
+  return found;
 }

@@ -1,4 +1,4 @@
-import type { DeepPartial, EndpointSpec, ServiceSpec } from "@swarmkit/proto/types";
+import type { DeepPartial, EndpointSpec, ServiceSpec, UpdateConfig } from "@swarmkit/proto/types";
 import { toServiceSpec } from "../service-spec.ts";
 import { annotationFields, port, toAnnotations } from "./common.ts";
 import { isSame } from "./is-same.ts";
@@ -15,8 +15,25 @@ import {
   until,
 } from "./shape.ts";
 import { networks, taskSpec } from "./task-spec.ts";
-import { updateConfig } from "./update-config.ts";
-import { list, uint64, withIntegers, wordOf } from "./values.ts";
+import { duration, list, ratio, uint64, withIntegers, wordOf } from "./values.ts";
+
+const updateConfig: Shape<DeepPartial<UpdateConfig>> = message("swarm.UpdateConfig", {
+  parallelism: uint64,
+  delay: duration,
+  failureAction: wordOf(
+    { pause: "PAUSE", continue: "CONTINUE", rollback: "ROLLBACK" },
+    {
+      goType: "swarm.FailureAction",
+      refusal: (word) => `unrecognized update failure action ${word}`,
+    },
+  ),
+  monitor: duration,
+  maxFailureRatio: ratio,
+  order: wordOf(
+    { "stop-first": "STOP_FIRST", "start-first": "START_FIRST" },
+    { goType: "swarm.UpdateOrder", refusal: (word) => `unrecognized update order ${word}` },
+  ),
+});
 
 const endpointSpec = message<DeepPartial<EndpointSpec>>("swarm.EndpointSpec", {
   mode: wordOf(

@@ -1,5 +1,7 @@
+import { getCodec } from "@swarmkit/proto";
 import type {
   DeepPartial,
+  GenericRuntimeSpec,
   NetworkAttachmentConfig,
   Placement,
   RestartPolicy,
@@ -8,11 +10,11 @@ import type {
 import { driver } from "./common.ts";
 import { containerSpec } from "./container-spec.ts";
 import { message, named } from "./message.ts";
-import { pluginSpec } from "./plugin-spec.ts";
 import { resources } from "./resources.ts";
 import { convert, countZero, group, type Place, refuse, type Shape, since } from "./shape.ts";
 import {
   duration,
+  flag,
   list,
   text,
   textMap,
@@ -22,6 +24,24 @@ import {
   withIntegers,
   wordOf,
 } from "./values.ts";
+
+const pluginFields = group("swarm.RuntimeSpec", {
+  name: text,
+  remote: text,
+  privileges: list(
+    group("swarm.RuntimePrivilege", { name: text, description: text, value: texts }),
+    "[]*swarm.RuntimePrivilege",
+  ),
+  disabled: flag,
+  env: texts,
+});
+
+/** Encodes the spec of a Docker plugin service, which SwarmKit carries as opaque bytes. */
+const pluginSpec: Shape<DeepPartial<GenericRuntimeSpec>> = convert(pluginFields, (given) => {
+  const codec = getCodec("PluginSpec");
+  const value = codec.encode(codec.create(given));
+  return { kind: "plugin", payload: { typeUrl: "types.docker.com/RuntimePlugin", value } };
+});
 
 const restartFields = message<DeepPartial<RestartPolicy>>("swarm.RestartPolicy", {
   condition: wordOf(

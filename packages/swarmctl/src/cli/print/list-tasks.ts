@@ -1,9 +1,11 @@
 // Lists the tasks of the swarm, of services or of nodes.
 
-import type { DeepPartial, ListTasksRequestFilters } from "@swarmkit/proto/types";
+import type { DeepPartial, ListTasksRequestFilters, Task } from "@swarmkit/proto/types";
 import { isCurrent } from "@swarmkit/spec";
 import { isContainerAttachment } from "@swarmkit/spec/container-attachment";
 import type { Filters } from "../../base/parse/filters.ts";
+import { describeCrashLoops } from "../../format/crash-loops.ts";
+import { toPrintable } from "../../format/printable.ts";
 import { sortTasks, toTaskTable } from "../../format/task-table.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
 import type { FlagRecords, FlagValues } from "../../operations/command/define-command.ts";
@@ -15,10 +17,10 @@ import {
   type ListFlags,
   type Listing,
   listFlags,
+  showsTable,
   type UsageFlags,
   writeList,
 } from "./output-flags.ts";
-import { tellCrashLoops } from "./tell-crash-loops.ts";
 
 /** Flags of `service ps` and `node ps`. */
 export interface TaskListFlags extends ListFlags {
@@ -96,4 +98,14 @@ async function resolveNames(
     );
   }
   return resolved;
+}
+
+/** Reports crash loops on stderr, because they are easy to miss in a table. Skipped for machine-readable formats. */
+function tellCrashLoops(
+  { nowMs, tell }: CommandContext,
+  flags: FlagValues<ListFlags>,
+  tasks: readonly Task[],
+): void {
+  if (!showsTable(flags)) return;
+  for (const line of describeCrashLoops(tasks, nowMs)) tell(`${toPrintable(line)}\n`);
 }

@@ -1,7 +1,9 @@
 import { accept } from "@swarmkit/spec/parse";
+import { CliError } from "../../base/errors.ts";
 import { beforeVariables, noComma } from "../../base/parse/commas.ts";
 import {
   fillVariables,
+  parseEnvironmentFile,
   parseFillableVariables,
   parseVariables,
   type Variable,
@@ -11,7 +13,6 @@ import { detail } from "../../format/details.ts";
 import { formatList } from "../../format/inspect-container.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
 import { list } from "../flags/flag-records.ts";
-import { readEnvironmentFiles } from "./environment-files.ts";
 import { type FindItems, partListSetting } from "./list-setting.ts";
 import { asGiven, byName, changing, giving, type ListWords, replacing } from "./list-words.ts";
 import { containerPart } from "./parts.ts";
@@ -80,3 +81,34 @@ export const env: Setting = partListSetting(containerPart, "env", {
   ],
   toDetails: (all, depth) => detail(depth, "Env", formatList(all)),
 });
+
+/** Reads variables from env files. Later definitions override earlier ones. Throws CliError for an invalid file. */
+async function readEnvironmentFiles(
+  context: CommandContext,
+  paths: readonly string[] = [],
+): Promise<readonly Variable[]> {
+  let variables: readonly Variable[] = [];
+  for (const path of paths) {
+    const parsed = parseEnvironmentFile(await context.readInput(path, "env-file"));
+    if (!parsed.ok) {
+      const what = `cannot use ${path === "-" ? "standard input" : path} for --env-file`;
+      throw new CliError("failed", { what, why: parsed.why, remedy: parsed.remedy });
+    }
+    // As in Docker, a bare name takes its value from the user's environment and is dropped if unset.
+    const filled = fillVariables(parsed.value, context.environment);
+    variables = mergeVariables(
+      variables,
+      filled.filter((variable) => variable.includes("=")),
+    );
+  }
+  return variables;
+}
+
+/** Merges two lists of variables. The second list takes precedence. */
+function mergeVariables(
+  first: readonly Variable[],
+  second: readonly Variable[],
+): readonly Variable[] {
+  const names = new Set(second.map(variableName));
+  return [...first.filter((variable) => !names.has(variableName(variable))), ...second];
+}

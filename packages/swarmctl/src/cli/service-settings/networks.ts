@@ -9,6 +9,7 @@ import type {
 } from "@swarmkit/proto/types";
 import { accept, type Parsed } from "@swarmkit/spec/parse";
 import { isSamePort, loopbackPortsPolicy, readPolicy, withPolicy } from "@swarmkit/spec/policies";
+import { supportsOverlays } from "@swarmkit/spec/problems";
 import { everyComma, noComma } from "../../base/parse/commas.ts";
 import { parseHostEntry, withoutHostEntry } from "../../base/parse/host-entry.ts";
 import { parseDomain, parseNameServer } from "../../base/parse/name-server.ts";
@@ -17,6 +18,7 @@ import { parsePort } from "../../base/parse/port.ts";
 import { parsePublish, type WantedPort } from "../../base/parse/publish.ts";
 import { parseName, parseNames } from "../../base/parse/text.ts";
 import { type Detail, detail, heading } from "../../format/details.ts";
+import type { CommandContext } from "../../operations/command/context.ts";
 import { findNetwork } from "../../operations/find-object.ts";
 import { changeTask } from "../../operations/service/change-spec.ts";
 import { choiceFlag } from "../flags/choice-flag.ts";
@@ -24,7 +26,6 @@ import { each } from "../flags/flag-records.ts";
 import { listSetting } from "./list-setting.ts";
 import { asGiven, changing, giving, type ListWords, replacing } from "./list-words.ts";
 import { containerPart, dnsPart } from "./parts.ts";
-import { choosePublishModes } from "./publish-mode.ts";
 import { type Setting, spell, type Topic } from "./setting.ts";
 import { textListSetting } from "./text-list-setting.ts";
 import { valueSetting } from "./value-setting.ts";
@@ -254,3 +255,23 @@ export const networkTopic: Topic = {
   heading: "Ports and networks:",
   settings: [ports, networks, endpointMode, hosts, dns, dnsSearch, dnsOption],
 };
+
+/**
+ * Fills in the default publish mode. As in Docker, the default is the routing mesh. If no node supports the mesh, the
+ * service would stay pending forever, so host mode is used instead, as with `--ports`.
+ */
+async function choosePublishModes(
+  context: CommandContext,
+  ports: readonly WantedPort[],
+): Promise<readonly PortConfig[]> {
+  const isOpen = ports.some(({ publishMode }) => publishMode === undefined);
+  const { nodes } = isOpen ? await context.client.call("ListNodes", {}) : { nodes: [] };
+  const usual = nodes.some(supportsOverlays) ? "INGRESS" : "HOST";
+  if (isOpen && usual === "HOST") {
+    const why = "no node supports the routing mesh";
+    context.tell(
+      `Note: ${why}, so the ports are published only on nodes that run a task (mode=host)\n`,
+    );
+  }
+  return ports.map((port) => ({ ...port, publishMode: port.publishMode ?? usual }));
+}

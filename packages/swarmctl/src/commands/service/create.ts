@@ -1,5 +1,6 @@
 import { getCodec } from "@swarmkit/proto";
 import type { ServiceSpec } from "@swarmkit/proto/types";
+import { parseImageName } from "@swarmkit/spec";
 import { toCronTemplate } from "@swarmkit/spec/releases";
 import { usageError } from "../../base/errors.ts";
 import { type DryRunFlags, dryRunFlags, isDryRun, showTaskPlan } from "../../cli/flags/dry-run.ts";
@@ -15,8 +16,12 @@ import {
 import { type MessageFlag, messageFlag, recordMessage } from "../../operations/history/messages.ts";
 import { findNestedVolumes } from "../../operations/local-data/check-image-volumes.ts";
 import { printFindings } from "../../operations/print-findings.ts";
-import { makeServiceName } from "./make-service-name.ts";
 import { tellUnpacked } from "./tell-unpacked.ts";
+
+const letters = "abcdefghijkmnpqrstuvwxyz23456789";
+const endingLength = 5;
+/** Longer names make lists hard to read. */
+const imagePartMax = 30;
 
 export const serviceCreate: AnyCommand = defineCommand<DryRunFlags & MessageFlag & WaitFlags>({
   summary: "Create a service",
@@ -82,4 +87,21 @@ function addWords(flags: Values, [image, ...args]: readonly string[]): Values {
     throw usageError("the arguments are specified twice", why, "omit --args");
   }
   return { ...flags, image, args };
+}
+
+/**
+ * Generates a service name from its image, such as `nginx-k7f2q`. Docker generates missing names on the manager, but Go
+ * SwarmKit and swarmd require one. `random` returns a number in [0, 1).
+ */
+function makeServiceName(image: string, random: () => number): string {
+  const repository = parseImageName(image)?.repository ?? "";
+  const begin = (repository.split("/").at(-1) ?? "")
+    .replace(/[^A-Za-z0-9]+/g, "-")
+    .slice(0, imagePartMax)
+    .replace(/^-+|-+$/g, "");
+  const ending = Array.from(
+    { length: endingLength },
+    () => letters[Math.floor(random() * letters.length)],
+  );
+  return `${begin || "service"}-${ending.join("")}`;
 }

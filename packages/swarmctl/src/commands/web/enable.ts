@@ -17,9 +17,19 @@ import {
   type FlagValues,
 } from "../../operations/command/define-command.ts";
 import { pushImage, toLocalImage } from "../../operations/images/push-image.ts";
+import { showLastLines } from "../../operations/last-log-lines.ts";
+import { endOf, explainInterruptedWait } from "../../operations/service/rollout-errors.ts";
+import { ServicesWatch } from "../../operations/service/services-watch.ts";
+import { execute } from "../../operations/task/exec.ts";
+import { findRunning } from "../../operations/task/find-running.ts";
 import { withImage } from "../../stack/load/build-images.ts";
-import { awaitWeb } from "./await-web.ts";
-import { findWebService, toWebSpec, type WebSettings, webPort } from "./web-service.ts";
+import {
+  findWebService,
+  serveCommand,
+  toWebSpec,
+  type WebSettings,
+  webPort,
+} from "./web-service.ts";
 
 interface Flags {
   readonly route: Route;
@@ -145,4 +155,32 @@ async function warnOfCertificate(
   const missing = `${host} has no certificate: add one with 'swarmctl certificate add'`;
   for (const problem of id ? describeProblems(own, now()) : [missing])
     tell(`Warning: ${problem}\n`);
+}
+
+/** Resolves once the service runs and has reached a manager. Throws CliError or CommandExit otherwise. */
+async function awaitWeb(
+  context: CommandContext,
+  service: Service,
+  isQuiet: boolean,
+): Promise<void> {
+  const before = await context.client.call("ListTasks", { filters: { serviceIds: [service.id] } });
+  const watch = await ServicesWatch.open(context, { isQuiet, detectsCrashLoops: true });
+  watch.add({ service, sinceIndex: service.meta.version.index, isRollback: false });
+  const failure = await watch.until(new Set([webName])).catch((error: unknown) => {
+    throw explainInterruptedWait(error, webName);
+  });
+  if (failure !== undefined) {
+    const { lastCrash } = failure.watched;
+    if (lastCrash !== undefined) await showLastLines(context, lastCrash);
+    throw endOf(failure.verdict, webName, context.timeoutMs);
+  }
+  // A new task has just reached a manager, or it would not be healthy. A task that was kept has to try again.
+  const container = await findRunning(context, webName);
+  const isKept = before.tasks.some(
+    ({ id, status }) => id === container.task.id && status.state === "RUNNING",
+  );
+  if (!isKept) return;
+  const keyboard = await context.openKeyboard();
+  const check = [...serveCommand, "--check"];
+  await execute(context, container, check, { keyboard, options: {} }).finally(keyboard.close);
 }

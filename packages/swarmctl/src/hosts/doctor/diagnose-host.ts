@@ -17,7 +17,6 @@ import { checkNode, type SwarmSnapshot } from "./check-node.ts";
 import { hasJustFailed } from "./check-swarmd.ts";
 import { sortFindings } from "./finding.ts";
 import type { HostReport } from "./format-report.ts";
-import { findSkippedChecks } from "./skipped-checks.ts";
 
 /** The most managers to probe. */
 const managersMax = 7;
@@ -118,4 +117,22 @@ async function reportSwarm(context: DiagnosisContext): Promise<SwarmSnapshot> {
     hasRepository: findResources(state, repositoryRecords).length > 0,
   }));
   return { kind: "seen", ...objects, problems: await listProblems(context) };
+}
+
+/** Lists the checks that were skipped because they need root, each as a phrase for the report. */
+function findSkippedChecks(facts: HostFacts): readonly string[] {
+  if (facts.userId === 0) return [];
+  const { certificate, engineAnswers, hasIdentity, needsNoEngine, swarmdFailure, swarmdState } =
+    facts;
+  const isDown = swarmdState === "failed" || swarmdState === "activating";
+  return [
+    ...(engineAnswers === undefined && needsNoEngine !== true
+      ? ["whether Docker Engine responds"]
+      : []),
+    ...(isDown && swarmdFailure === undefined ? ["why swarmd exited"] : []),
+    ...(hasIdentity !== false && certificate === undefined ? ["the node's certificate"] : []),
+    ...(facts.takenPorts?.some(({ program }) => program === undefined)
+      ? ["which programs use the swarm's ports"]
+      : []),
+  ];
 }

@@ -2,12 +2,14 @@
 import type { Node } from "@swarmkit/proto/types";
 import { swarmdVersionOf } from "@swarmkit/spec/swarmd-version";
 import { version as ownVersion } from "../../base/version.ts";
-import type { HostPackage } from "../../operations/command/host-access.ts";
-import { findPackageObstacles } from "./package-preflight.ts";
+import type { HostPackage, PackageFormat } from "../../operations/command/host-access.ts";
 import type { HostPlan } from "./plan.ts";
 import type { Obstacle } from "./preflight.ts";
 import type { SurveyedHost } from "./survey.ts";
 import { isDowngrade } from "./versions.ts";
+
+/** The release's Node binary requires glibc 2.28. */
+const glibcMinorMin = 28;
 
 export interface ReleasePlan {
   /** `replace` installs other files and restarts swarmd. `restart` only starts the files that are installed already. */
@@ -162,4 +164,32 @@ function findOwnerConflict(
         why: `${program} is not part of a release archive or package`,
         remedy: "replace that file manually, and restart swarmd",
       };
+}
+
+/** Finds reasons why a release in this format could not be installed or run on the host. */
+function findPackageObstacles(host: SurveyedHost, format: PackageFormat): readonly Obstacle[] {
+  const { facts, libc, missingUnpackers, wanted } = host;
+  const faults: Pick<Obstacle, "why" | "remedy">[] = [];
+  if (format === "deb" && facts.hasDpkg === false) {
+    faults.push({
+      why: "the package is a .deb, and the host has no dpkg",
+      remedy: "specify the release's .tar.gz with --package",
+    });
+  }
+  if (format === "tar.gz" && missingUnpackers.length > 0) {
+    const names = missingUnpackers.join(" and ");
+    faults.push({ why: `the host does not have ${names}`, remedy: `install ${names} on the host` });
+  }
+  const isMusl = libc.includes("musl");
+  if (isMusl || Number(/^glibc 2\.(\d+)/.exec(libc)?.[1]) < glibcMinorMin) {
+    faults.push({
+      why: `it requires glibc 2.${glibcMinorMin} or later, and the host has ${isMusl ? "musl" : libc}`,
+      remedy: "use a newer distribution with glibc",
+    });
+  }
+  return faults.map((fault) => ({
+    host: wanted.name,
+    what: "swarmd cannot be installed",
+    ...fault,
+  }));
 }

@@ -1,10 +1,28 @@
-import { Box, Text, type TextProps, useApp, useInput, useStdout } from "ink";
+import { Box, type Key, Text, type TextProps, useApp, useInput, useStdout } from "ink";
 import { memo, type ReactNode, useEffect, useState } from "react";
 import type { Line, Tone } from "../top/text.ts";
 import { Controller } from "./controller.ts";
 import type { FeedOptions } from "./feed.ts";
-import { toKeyNames } from "./key-names.ts";
 import { runShell, type Streams, sizeOf } from "./shell.ts";
+
+const namedKeys: readonly (readonly [keyof Key, string])[] = [
+  ["upArrow", "up"],
+  ["downArrow", "down"],
+  ["pageUp", "page-up"],
+  ["pageDown", "page-down"],
+  ["home", "home"],
+  ["end", "end"],
+  ["return", "enter"],
+  ["escape", "escape"],
+  ["backspace", "backspace"],
+];
+
+const controlKeys: Readonly<Record<string, string>> = {
+  "\r": "enter",
+  "\n": "enter",
+  "\t": "tab",
+  "\u007f": "backspace",
+};
 
 export interface TopProps extends FeedOptions, Streams {
   readonly hasColor: boolean;
@@ -82,3 +100,21 @@ const Row = memo(
   ),
   (before, after) => JSON.stringify(before.line) === JSON.stringify(after.line),
 );
+
+/** Converts Ink's input to the keys of `pressKey`. Keys that are typed quickly arrive in one string. */
+function toKeyNames(input: string, key: Key): readonly string[] {
+  if (key.tab) return [key.shift ? "shift-tab" : "tab"];
+  const named = namedKeys.find(([flag]) => key[flag]);
+  if (named !== undefined) return [named[1]];
+  if (key.ctrl) return [`ctrl-${input}`];
+  const names = [...input].map(nameOf);
+  // Esc that is quickly followed by a character looks like Alt.
+  return key.meta && input !== "" ? ["escape", ...names] : names;
+}
+
+function nameOf(character: string): string {
+  const code = character.charCodeAt(0);
+  return (
+    controlKeys[character] ?? (code < 0x20 ? `ctrl-${String.fromCharCode(code + 0x60)}` : character)
+  );
+}

@@ -1,6 +1,9 @@
 import type {
   Cluster,
   ClusterSpec,
+  EncryptionKey,
+  JoinTokens,
+  KeyRotation,
   RootCA,
   UpdateClusterRequest,
   UpdateClusterResponse,
@@ -9,16 +12,16 @@ import { checkClusterSpec } from "@swarmkit/spec";
 import { findAuthorityUrlFault } from "@swarmkit/spec/parse";
 import { wireTexts } from "@swarmkit/spec/text";
 import { type Outcome, refuse, succeed } from "../lib/outcome.ts";
+import { managerKeySubsystem, toManagerKey, unlockKeyBytes } from "../model/unlock-key.ts";
+import { withNewSecret } from "../records/join-tokens.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
 import { pruneBlacklist } from "./blacklist.ts";
 import { checkClusterLabels } from "./check-policies.ts";
 import { redactCluster } from "./clusters.ts";
-import type { ControlContext } from "./context.ts";
+import type { ControlContext, RandomBytes } from "./context.ts";
 import { checkNewPools } from "./free-subnets.ts";
-import { nextJoinTokens } from "./join-tokens.ts";
 import { invalidArgument, notFound, toOutcome } from "./refusals.ts";
 import { planRootChange, type RootPlan } from "./root-change.ts";
-import { nextUnlockKeys } from "./unlock-key.ts";
 
 /** Replaces the cluster spec and, on request, rotates the root CA, the join tokens and the unlock key. */
 export function updateCluster(
@@ -97,4 +100,38 @@ function planOf(
 
 function isIdle({ change, demands }: RootPlan): boolean {
   return change.kind === "none" && demands.length === 0;
+}
+
+/** Returns the join tokens, with new secrets for those being rotated. The root CA digest is unchanged. */
+export function nextJoinTokens(
+  tokens: JoinTokens,
+  rotation: KeyRotation,
+  randomBytes: RandomBytes,
+): JoinTokens {
+  const renew = (token: string): string => withNewSecret(token, randomBytes);
+  return {
+    ...tokens,
+    worker: rotation.workerJoinToken ? renew(tokens.worker) : tokens.worker,
+    manager: rotation.managerJoinToken ? renew(tokens.manager) : tokens.manager,
+  };
+}
+
+/**
+ * Returns the cluster's unlock keys after its spec changes to `spec` (swarmkit manager/controlapi/cluster.go). Enabling
+ * autolock generates a key, rotation replaces it, and disabling autolock removes it. Keys of other subsystems are
+ * preserved.
+ */
+function nextUnlockKeys(
+  cluster: Cluster,
+  { spec, rotation }: { readonly spec: ClusterSpec; readonly rotation: KeyRotation },
+  randomBytes: RandomBytes,
+): readonly EncryptionKey[] {
+  const isManagers = ({ subsystem }: EncryptionKey): boolean => subsystem === managerKeySubsystem;
+  const { unlockKeys } = cluster;
+  if (!spec.encryptionConfig.autoLockManagers) return unlockKeys.filter((key) => !isManagers(key));
+  const current = unlockKeys.find(isManagers);
+  if (current === undefined) return [...unlockKeys, toManagerKey(randomBytes(unlockKeyBytes))];
+  if (!rotation.managerUnlockKey) return unlockKeys;
+  const replaced = { ...current, key: randomBytes(unlockKeyBytes) };
+  return unlockKeys.map((key) => (key === current ? replaced : key));
 }

@@ -13,11 +13,11 @@ import { isDemotionForced, withoutForcedDemotion } from "@swarmkit/spec";
 import { nodePolicies, withPolicy } from "@swarmkit/spec/policies";
 import { type Outcome, type Refusal, refuse, succeed } from "../lib/outcome.ts";
 import { withManagerStatus } from "../model/cluster-member.ts";
+import { isPendingNode } from "../model/pending-node.ts";
 import { canRemoveMember } from "../model/quorum.ts";
 import type { Query, ReadView, WriteTransaction } from "../store/types.ts";
 import type { ClusterMember, ControlContext } from "./context.ts";
 import { getById, mapValue } from "./find-objects.ts";
-import { withSpec } from "./node-acceptance.ts";
 import { invalidArgument, notFound, toOutcome } from "./refusals.ts";
 import { matchesLabels, passes, selectAll, type Traits } from "./select.ts";
 
@@ -112,4 +112,23 @@ function checkDemotion(
     "failed-precondition",
     "can't remove member from the raft: this would result in a loss of quorum",
   );
+}
+
+/**
+ * Applies a new spec to a node. Accepting a pending node also sets its role: its first certificate has the role that
+ * the operator chose, whatever the node requested. An accepted node stays accepted, because clients that are unaware of
+ * the membership field omit it.
+ */
+export function withSpec(node: Node, spec: NodeSpec): Outcome<Node> {
+  if (!isPendingNode(node)) {
+    return succeed({ ...node, spec: { ...spec, membership: "ACCEPTED" } });
+  }
+  const { desiredRole: role, membership } = spec;
+  if (membership === "ACCEPTED") {
+    const status = { ...node.status, message: "" };
+    return succeed({ ...node, spec, role, status, certificate: { ...node.certificate, role } });
+  }
+  if (role === "WORKER") return succeed({ ...node, spec });
+  const message = `node ${node.id} is awaiting acceptance: accept it before promoting it`;
+  return refuse("failed-precondition", message);
 }

@@ -1,6 +1,7 @@
 import type {
   CreateServiceRequest,
   CreateServiceResponse,
+  EndpointSpec,
   GetServiceRequest,
   GetServiceResponse,
   JobStatus,
@@ -27,13 +28,13 @@ import { keepGatewaySettings } from "../records/gateway.ts";
 import { listOneOffIds, removeOneOff } from "../records/leases.ts";
 import { recordCreator, recordRevision, removeRevisions } from "../records/revisions.ts";
 import { listRuns } from "../records/runs.ts";
+import { findPortConflict } from "../store/find-port-conflict.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
 import type { ControlContext } from "./context.ts";
 import { checkContainerFiles } from "./file-references.ts";
 import { getById, mapValue, traitsOf } from "./find-objects.ts";
 import { checkFixedAddresses } from "./fixed-addresses.ts";
 import { withSignatures } from "./image-signatures.ts";
-import { checkPortConflicts } from "./port-conflicts.ts";
 import { invalidArgument, notFound, toOutcome } from "./refusals.ts";
 import { checkRoutes, withRoutes } from "./routes.ts";
 import { passes, selectAll } from "./select.ts";
@@ -218,4 +219,21 @@ function startAnew(service: Service, context: ControlContext): Service {
 function startJob(before: JobStatus | undefined, { now }: ControlContext): JobStatus {
   const index = before === undefined ? 0 : before.jobIteration.index + 1;
   return { jobIteration: { index }, lastExecution: toTimestamp(now) };
+}
+
+/** Rejects a port that another service already publishes. The message matches SwarmKit's. */
+function checkPortConflicts(
+  endpoint: EndpointSpec | undefined,
+  view: ReadView,
+  ownServiceId: string | undefined,
+): Refusal | undefined {
+  const conflict = findPortConflict(endpoint, view, ownServiceId);
+  if (conflict === undefined) return undefined;
+  const { port, owner } = conflict;
+  const use = port.publishMode === "HOST" ? "a host-published port" : "an ingress port";
+  const service = `'${owner.spec.annotations.name}' (${owner.id})`;
+  return refuse(
+    "invalid-argument",
+    `port '${port.publishedPort}' is already in use by service ${service} as ${use}`,
+  );
 }

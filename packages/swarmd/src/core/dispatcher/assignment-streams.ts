@@ -1,3 +1,4 @@
+import type { Task, TasksMessage } from "@swarmkit/proto/types";
 import { usesGossip } from "@swarmkit/spec/swarmd-version";
 import { DeadlineQueue } from "../lib/deadline-queue.ts";
 import type { Millis } from "../lib/time.ts";
@@ -12,7 +13,7 @@ import {
   engineSettleMs,
 } from "./limits.ts";
 import { TaskBurst } from "./task-burst.ts";
-import { TaskList } from "./task-list.ts";
+import { isForAgent, isWorthSending } from "./task-updates.ts";
 
 interface AssignmentStream {
   readonly id: StreamId;
@@ -148,4 +149,43 @@ function sendNext(
   if (message === undefined) return secretRequests;
   batcher.recordBatch(message.changes.length, now);
   return [...secretRequests, { kind: "assignments-message", streamId, message }];
+}
+
+/**
+ * Builds messages for agents that predate the Assignments RPC. Each message lists all of the node's tasks and no
+ * dependencies, since such agents support neither secrets nor configs.
+ */
+class TaskList {
+  readonly #nodeId: string;
+  /** The tasks as last sent to the agent. */
+  readonly #sent = new Map<string, Task>();
+  readonly #noted = new Set<string>();
+
+  constructor(nodeId: string) {
+    this.#nodeId = nodeId;
+  }
+
+  /** The number of tasks that have changed since the last message. */
+  get notedCount(): number {
+    return this.#noted.size;
+  }
+
+  /** Records a change to one of this node's tasks. */
+  note(task: Task): void {
+    if (!isForAgent(task)) return;
+    const sent = this.#sent.get(task.id);
+    if (sent === undefined || isWorthSending(sent, task)) this.#noted.add(task.id);
+  }
+
+  noteRemoved(taskId: string): void {
+    if (this.#sent.has(taskId)) this.#noted.add(taskId);
+  }
+
+  toMessage(view: ReadView): TasksMessage {
+    const tasks = view.find("task", { by: "node", nodeId: this.#nodeId }).filter(isForAgent);
+    this.#noted.clear();
+    this.#sent.clear();
+    for (const task of tasks) this.#sent.set(task.id, task);
+    return { tasks };
+  }
 }

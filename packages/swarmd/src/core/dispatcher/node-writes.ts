@@ -2,18 +2,25 @@
 // Task.Status.
 
 import type { Node, NodeDescription, Task } from "@swarmkit/proto/types";
-import { compareTaskStates, isTerminal } from "@swarmkit/spec";
+import { compareTaskStates, isTerminal, overlayDriver } from "@swarmkit/spec";
 import { outageMessages } from "@swarmkit/spec/fitness";
-import { encryptsNetworks } from "@swarmkit/spec/overlay";
+import { readLabel, reportedLabels } from "@swarmkit/spec/labels";
+import {
+  encryptsNetworks,
+  networkHindranceOf,
+  tunnelKeyOf,
+  withTunnelKey,
+} from "@swarmkit/spec/overlay";
+import { swarmdVersionOf } from "@swarmkit/spec/swarmd-version";
 import { isEqual } from "../lib/equal.ts";
 import { type Millis, toTimestamp } from "../lib/time.ts";
+import { hasOverlays } from "../model/engine-support.ts";
 import { findReplaceAfterMs } from "../records/slot-data.ts";
 import { holdsFixedAddress } from "../records/task-liveness.ts";
 import { findCluster } from "../store/find-cluster.ts";
 import type { Batch } from "../store/types.ts";
 import { orphanAfterMs } from "./limits.ts";
 import { excludeIfPlaintext } from "./plaintext-nodes.ts";
-import { keepOverlays } from "./starting-nodes.ts";
 
 const unknownMessage = 'Node moved to "unknown" state due to leadership change in cluster';
 export const heartbeatFailure = "heartbeat failure";
@@ -101,4 +108,22 @@ function changeNode(nodeId: string, store: Batch, change: (node: Node) => Node):
     const current = transaction.get("node", nodeId);
     if (current !== undefined) transaction.update("node", change(current));
   });
+}
+
+/**
+ * After a reboot, swarmd registers before it has set up overlay networks. It keeps them until it reports why they are
+ * unavailable. Otherwise it would lose its addresses, and its tasks would restart on other nodes, without their volumes.
+ */
+function keepOverlays(before: Node, description: NodeDescription): NodeDescription {
+  const { engine } = description;
+  const after = { ...before, description };
+  if (engine === undefined || hasOverlays(after) || !hasOverlays(before)) return description;
+  const isStarting =
+    [before, after].every((node) => swarmdVersionOf(node) !== "") &&
+    readLabel(engine.labels, reportedLabels.executor) !== "process" &&
+    networkHindranceOf(engine) === "";
+  if (!isStarting) return description;
+  const plugins = [...engine.plugins, { type: "Network", name: overlayDriver }];
+  const key = tunnelKeyOf(engine) || tunnelKeyOf(before.description?.engine) || undefined;
+  return { ...description, engine: withTunnelKey({ ...engine, plugins }, key) };
 }

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { Overload } from "./overload.ts";
+import { Overload } from "./session-table.ts";
 
 test("an overloaded manager lengthens the heartbeat period, and shortens it on recovery", () => {
   const overload = new Overload();

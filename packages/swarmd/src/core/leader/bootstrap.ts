@@ -1,11 +1,15 @@
-import type { Cluster } from "@swarmkit/proto/types";
+import type { Cluster, Network, NetworkSpec } from "@swarmkit/proto/types";
+import { ingressName, predefinedLabel } from "@swarmkit/spec";
 import type { IdSource } from "../lib/ids.ts";
+import { emptyAnnotations, emptyMeta } from "../model/empty.ts";
 import { fillNetworkKeys } from "../model/network-keys.ts";
 import { type ClusterInit, createCluster } from "../model/new-cluster.ts";
 import { createNode } from "../model/new-node.ts";
 import { findCluster } from "../store/find-cluster.ts";
 import type { WriteTransaction } from "../store/types.ts";
-import { newIngressNetwork, newPredefinedNetworks } from "./new-networks.ts";
+
+/** Every engine has these built-in networks. A swarm network with the same name lets services use them. */
+const predefinedNames = ["bridge", "host"] as const;
 
 /** Whether the store contains an initialized swarm. */
 export type BootstrapResult =
@@ -48,4 +52,32 @@ export function bootstrap(
     });
   }
   return { ok: true, cluster };
+}
+
+/** Creates the default ingress network for the routing mesh. */
+export function newIngressNetwork(id: string): Network {
+  const spec = { ...newSpec(ingressName), ingress: true, driverConfig: noDriver, ipam: noIpam };
+  return { id, meta: emptyMeta, spec, pendingDelete: false };
+}
+
+/** Creates the swarm objects for the engines' built-in networks. */
+export function newPredefinedNetworks(newId: () => string): readonly Network[] {
+  return predefinedNames.map((name) => {
+    const annotations = { ...emptyAnnotations, name, labels: { [predefinedLabel]: "true" } };
+    const spec = { ...newSpec(name), annotations, driverConfig: { name, options: {} } };
+    return { id: newId(), meta: emptyMeta, spec, pendingDelete: false };
+  });
+}
+
+const noDriver = { name: "", options: {} };
+const noIpam = { configs: [] };
+
+function newSpec(name: string): NetworkSpec {
+  return {
+    annotations: { ...emptyAnnotations, name },
+    ipv6Enabled: false,
+    internal: false,
+    attachable: false,
+    ingress: false,
+  };
 }

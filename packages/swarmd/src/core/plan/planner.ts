@@ -1,21 +1,31 @@
 // Predicts what changes do to the tasks, by running a leader's own components on a copy of the store in virtual time.
 // The work is a generator, so that the caller decides when to pause and when to give up.
 
-import type { PlanChangesResponse, PlannedTask } from "@swarmkit/proto/types";
-import { isJob, isUpdatePaused, isUpdateUnderWay } from "@swarmkit/spec";
-import { rebalanceRecords } from "@swarmkit/spec/placement";
+import type { PlanChangesResponse, PlannedTask, Task } from "@swarmkit/proto/types";
+import {
+  compareTaskStates,
+  isJob,
+  isTerminal,
+  isUpdatePaused,
+  isUpdateUnderWay,
+  meetsConstraints,
+} from "@swarmkit/spec";
+import { takesTasks } from "@swarmkit/spec/fitness";
+import { parseReasons, rebalanceRecords } from "@swarmkit/spec/placement";
 import { createTaskComponents } from "../leader/components.ts";
 import type { IdSource } from "../lib/ids.ts";
 import { type Outcome, refuse } from "../lib/outcome.ts";
 import { earliest, type Millis } from "../lib/time.ts";
+import { hostOf } from "../model/engine-support.ts";
 import { findRebalanceObstacle } from "../records/rebalances.ts";
 import { findRecord } from "../records/records.ts";
 import { nodeStatusWaitMs } from "../scheduler/dependency-gate.ts";
+import { formatAmounts } from "../scheduler/filters.ts";
+import { NodeInfo } from "../scheduler/node-info.ts";
 import type { Component } from "../store/component.ts";
 import type { MemoryStore, StoreFork } from "../store/memory-store.ts";
 import type { Batch, Proposal, ReadView, WriteTransaction } from "../store/types.ts";
 import { IdealNodes } from "./ideal-nodes.ts";
-import { findShortfall } from "./shortfall.ts";
 import { type TaskChange, TaskChanges } from "./task-changes.ts";
 
 const listedTasksMax = 1000;
@@ -192,4 +202,34 @@ function* addShortfalls(
     tasks.push({ ...task, shortfall: (waiting && known.get(key)) ?? "" });
   }
   return tasks;
+}
+
+/**
+ * Says by how much a task misses the node that comes closest to having room for it. Yields after each node. Returns an
+ * empty string unless the task lacks CPUs or memory.
+ */
+function* findShortfall(task: Task, view: ReadView): Generator<void, string> {
+  const { memoryBytes = 0, nanoCpus = 0 } = task.spec.resources?.reservations ?? {};
+  if (!parseReasons(task.status.err).some(({ code }) => code === "resources")) return "";
+  let best = { share: Number.POSITIVE_INFINITY, text: "" };
+  for (const node of view.find("node", { by: "all" })) {
+    const isAvailable = takesTasks(node);
+    if (!isAvailable || !meetsConstraints(task.spec, node) || ![node.id, ""].includes(task.nodeId))
+      continue;
+    const info = new NodeInfo(node);
+    for (const other of view.find("task", { by: "node", nodeId: node.id })) {
+      const { state } = other.status;
+      if (compareTaskStates(state, "ASSIGNED") >= 0 && !isTerminal(state)) info.put(other);
+    }
+    const cpus = Math.max(0, nanoCpus - info.nanoCpusAvailable);
+    const memory = Math.max(0, memoryBytes - info.memoryBytesAvailable);
+    const share = cpus / (nanoCpus || 1) + memory / (memoryBytes || 1);
+    if (share > 0 && share < best.share)
+      best = {
+        share,
+        text: `${hostOf(node)} comes closest, and lacks ${formatAmounts(cpus, memory).join(" and ")}`,
+      };
+    yield;
+  }
+  return best.text;
 }

@@ -2,6 +2,7 @@
 
 import type { Task } from "@swarmkit/proto/types";
 import { nodeMatches, parseConstraints } from "@swarmkit/spec";
+import { isLanNetwork, supportsLanNetworks } from "@swarmkit/spec/addresses";
 import { judgeFitness, takesTasks } from "@swarmkit/spec/fitness";
 import { isGatewayTask } from "@swarmkit/spec/gateway";
 import { isPlatform } from "@swarmkit/spec/images";
@@ -16,7 +17,6 @@ import { addressFilter } from "./address-filter.ts";
 import { borrowReservations, lenderIdOf } from "./borrow-reservations.ts";
 import type { Filter } from "./filter.ts";
 import { type GenericRequest, toGenericRequest } from "./generic-resources.ts";
-import { lanFilter } from "./lan-filter.ts";
 import type { NodeInfo } from "./node-info.ts";
 import { pluginFilter } from "./plugin-filter.ts";
 import type { VolumeSet } from "./volume-set.ts";
@@ -204,5 +204,16 @@ function volumeFilter(task: Task, volumes: VolumeSet): Filter | undefined {
       const choice = volumes.choose(mounts, node);
       return choice.ok ? "" : choice.obstacle;
     },
+  };
+}
+
+/** Keeps the tasks of LAN networks off the nodes that would not announce their addresses. */
+function lanFilter({ networks }: Task): Filter | undefined {
+  if (!networks.some(({ network }) => network && isLanNetwork(network))) return undefined;
+  return {
+    isStatic: true,
+    passes: ({ node }) => supportsLanNetworks(node),
+    reason: "plugin",
+    diagnose: () => diagnoses.lan,
   };
 }

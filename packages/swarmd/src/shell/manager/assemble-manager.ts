@@ -31,8 +31,9 @@ import { LeaderTracker } from "./leader/leader-tracker.ts";
 import { ManagerLog } from "./manager-log.ts";
 import type { ManagerOptions } from "./manager-options.ts";
 import { ManagerMembership } from "./membership/manager-membership.ts";
+import type { RaftHost } from "./raft/raft-host.ts";
 import { replicaCodec } from "./raft/replica-codec.ts";
-import { createRaftHost } from "./raft-host.ts";
+import { encodeStoreSnapshotInSlices } from "./raft/snapshot/encode-in-slices.ts";
 import { createServiceFacts } from "./service-facts.ts";
 import { ManagerListeners } from "./services/manager-listeners.ts";
 import { StoreClient } from "./store/store-client.ts";
@@ -264,4 +265,32 @@ function createLog(
     cluster: () => findCluster(store.view()),
     signal: links.signal,
   });
+}
+
+/** Adapts the manager's core, event history and fatal error handler to the Raft driver. */
+function createRaftHost(
+  core: ManagerCore,
+  events: EventApi,
+  fatal: (error: Error) => void,
+): RaftHost {
+  return {
+    applyEntry: (entry) => core.applyEntry(entry),
+    confChangeApplied: (index) => core.confChangeApplied(index),
+    checkSnapshot: (store) => core.checkSnapshot(store),
+    restoreSnapshot: (store, index, history) => {
+      core.restoreSnapshot(store, index);
+      events.restore(history, index);
+    },
+    leadershipChanged: (isLeader) => core.leadershipChanged(isLeader),
+    leaderChanged: () => core.leaderChanged(),
+    membersChanged: () => core.membersChanged(),
+    removed: () => core.removed(),
+    readReady: (context) => core.readReady(context),
+    takeSnapshot: () => {
+      const snapshot = core.store.save();
+      return () => encodeStoreSnapshotInSlices(snapshot);
+    },
+    saveEvents: () => events.save(),
+    fatal,
+  };
 }

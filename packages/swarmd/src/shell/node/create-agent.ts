@@ -1,12 +1,15 @@
 // Wires the agent to the node's other components: manager selection, certificate renewal and storage plugins.
 
 import { join } from "node:path";
+import { services } from "@swarmkit/proto";
+import type { PulledImage } from "@swarmkit/proto/types";
 import { usagePathPrefix } from "../../core/usage/usage.ts";
 import { systemClock } from "../base/clock.ts";
 import type { SwarmdError } from "../base/errors.ts";
 import type { Logger } from "../base/log.ts";
 import type { SwarmdFlags } from "../base/swarmd-flags.ts";
 import type { SwarmGossip } from "../gossip/swarm-gossip.ts";
+import { RpcClient } from "../grpc/client/client.ts";
 import { fetchBlob } from "../grpc/client/fetch-blob.ts";
 import { NodePlugins } from "../plugins/csi/node-plugins.ts";
 import { Agent } from "../worker/agent/agent.ts";
@@ -19,9 +22,10 @@ import type { UsageSampler } from "../worker/usage/usage-sampler.ts";
 import { journalPath, type NodeParts } from "./assemble-node.ts";
 import type { ConditionKeeper } from "./condition-keeper.ts";
 import { describeNode } from "./describe-node.ts";
-import { judgeImages } from "./judge-images.ts";
-import { connectDispatcher, listBlobHolders } from "./manager-calls.ts";
+import { askInTurn, connectDispatcher, listBlobHolders, toDialTarget } from "./manager-calls.ts";
 import { recoverRoot } from "./root-recovery.ts";
+
+const timeoutMs = 15_000;
 
 export interface NodeAgentOptions {
   readonly flags: SwarmdFlags;
@@ -118,4 +122,21 @@ function createHostMonitor(
   });
   condition.follow(() => host.faults);
   return host;
+}
+
+/** Asks the leader, through any manager, for the IDs of the images that this node may remove. */
+function judgeImages(
+  { route, security }: NodeParts,
+  images: readonly PulledImage[],
+): Promise<readonly string[]> {
+  return askInTurn(route.renewalTargets(), async (target) => {
+    const { address, trust } = toDialTarget(target, security.identity);
+    const client = new RpcClient(address, trust);
+    try {
+      return (await client.call(services.Leftovers.JudgeImages, { images }, { timeoutMs }))
+        .removableIds;
+    } finally {
+      client.close();
+    }
+  });
 }

@@ -2,7 +2,9 @@
 import type { Outcome, TaskConsole, ViewSession } from "../../../view-model/session.ts";
 import { type Call, callsMax, type ServerMessage, tooManyCalls } from "../protocol/messages.ts";
 import type { ParsedMessage } from "./parse-message.ts";
-import { SendWindow } from "./send-window.ts";
+
+/** Messages of one stream that the page has not acknowledged. For updates, this is at least 1.6 s of changes. */
+export const unacknowledgedMax = 16;
 
 /** An allowlist, so that a new method is refused in read-only mode until it is added here. */
 const readingMethods: ReadonlySet<Call["method"]> = new Set([
@@ -149,4 +151,28 @@ function sendUpdates(session: ViewSession, send: SendData): () => void {
 
 function refusal(why: string, remedy: string): Outcome<never> {
   return { ok: false, failure: { what: "the request was refused", why, remedy } };
+}
+
+/** Flow control for one stream. */
+class SendWindow {
+  #unacknowledged = 0;
+  #drained: PromiseWithResolvers<void> | undefined;
+
+  /** Counts a sent message. If the window is now full, returns a promise that resolves once it is empty. */
+  add(): Promise<void> | undefined {
+    this.#unacknowledged += 1;
+    if (this.#unacknowledged >= unacknowledgedMax) this.#drained ??= Promise.withResolvers();
+    return this.#drained?.promise;
+  }
+
+  acknowledge(): void {
+    this.#unacknowledged -= 1;
+    if (this.#unacknowledged <= 0) this.clear();
+  }
+
+  clear(): void {
+    this.#unacknowledged = 0;
+    this.#drained?.resolve();
+    this.#drained = undefined;
+  }
 }

@@ -11,7 +11,7 @@ import type { ViewSession } from "../../../view-model/session.ts";
 import type { ViewUpdate } from "../../../view-model/summaries.ts";
 import { connectPage } from "../protocol/client.ts";
 import { callsMax, closeCodes, messageBytesMax, tooManyCalls } from "../protocol/messages.ts";
-import { unacknowledgedMax } from "./send-window.ts";
+import { unacknowledgedMax } from "./page-calls.ts";
 import { pendingSocketsMax, socketsMax, startWebServer } from "./web-server.ts";
 
 const assets = { "/": { contentType: "text/html", body: "page" } };

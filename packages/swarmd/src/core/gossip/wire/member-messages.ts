@@ -1,8 +1,14 @@
 // The membership messages of Docker's gossip (hashicorp/memberlist, protocol version 2). A packet can hold several
 // messages and can be compressed and checksummed.
-import { crc32 } from "./crc32.ts";
 import { decodeLzw } from "./lzw.ts";
 import { joinBytes, PackedReader, type PackedRecord, packRecord } from "./message-pack.ts";
+
+/** Lookup table for the IEEE polynomial, as used by gzip and Ethernet. */
+const table = Uint32Array.from({ length: 256 }, (_, byte) => {
+  let value = byte;
+  for (let bit = 0; bit < 8; bit += 1) value = (value >>> 1) ^ (value & 1 ? 0xedb88320 : 0);
+  return value;
+});
 
 /** The address on which a member listens. */
 export interface GossipAddress {
@@ -267,4 +273,10 @@ export function readAddress(
   const port = record.count(portField);
   if (port === 0 || port > 65_535) throw new RangeError(`${port} is not a valid port`);
   return { host: record.bytes(hostField), port };
+}
+
+function crc32(bytes: Uint8Array): number {
+  let sum = 0xffffffff;
+  for (const byte of bytes) sum = (sum >>> 8) ^ (table[(sum ^ byte) & 0xff] ?? 0);
+  return (sum ^ 0xffffffff) >>> 0;
 }

@@ -3,8 +3,12 @@
 //
 // Reads services, tasks and nodes. Creates and removes runs, stops their tasks, and writes cron, run and hold records.
 // A hold also sets its service's update status, which the orchestrator writes only while the update is not paused.
+
+import type { Service } from "@swarmkit/proto/types";
 import {
   cronRecords,
+  describeHookWait,
+  findHoldReason,
   holdRecords,
   isCronJob,
   messageRecords,
@@ -14,15 +18,17 @@ import {
 import { DeadlineQueue } from "../../lib/deadline-queue.ts";
 import type { IdSource } from "../../lib/ids.ts";
 import { earliest, type Millis } from "../../lib/time.ts";
+import { findHold } from "../../records/holds.ts";
 import { findRecord, listRecords, removeRecord } from "../../records/records.ts";
 import { removeRevisions } from "../../records/revisions.ts";
 import { listRuns } from "../../records/runs.ts";
 import type { Component } from "../../store/component.ts";
 import type { Batch, Commit, StoreEvent } from "../../store/types.ts";
+import { updateService } from "../writes.ts";
 import { tendCron } from "./cron.ts";
+import { findObstacle } from "./judge-run.ts";
 import { tendHold } from "./tend-hold.ts";
-import { removeRun, tendRuns } from "./tend-runs.ts";
-import { cancelAbandonedHooks, reportHookObstacle } from "./tend-unstarted-hooks.ts";
+import { finishRun, removeRun, tendRuns } from "./tend-runs.ts";
 
 /** Many jobs are due at midnight, and evaluating a schedule takes a good part of a millisecond. */
 const servicesPerPassMax = 50;
@@ -181,4 +187,30 @@ function ownerOfKey(key: string): string {
 
 function toList(id: string | undefined): readonly string[] {
   return id === undefined ? [] : [id];
+}
+
+/**
+ * Handles the hooks for which the scheduler has found no node yet. Such a hook would block the version that fixes its
+ * placement, and might later migrate for a version that is gone.
+ */
+function cancelAbandonedHooks(store: Batch, service: Service, now: Millis): void {
+  const hookId = findHold(store, service)?.hookId;
+  for (const run of listRuns(store, service.id)) {
+    if (run.trigger !== "hook" || run.result !== "running" || run.serviceId === hookId) continue;
+    const tasks = store.find("task", { by: "service", serviceId: run.serviceId });
+    if (tasks.some(({ nodeId }) => nodeId !== "")) continue;
+    const error = "its version was replaced before it started";
+    finishRun(store, run, { result: "replaced", error }, now);
+  }
+}
+
+/** Copies the scheduler's reason to the service's update status. */
+function reportHookObstacle(store: Batch, serviceId: string): void {
+  const service = store.get("service", serviceId);
+  if (service?.updateStatus === undefined || findHoldReason(service) !== "hook") return;
+  const hookId = findHold(store, service)?.hookId ?? "";
+  const message = describeHookWait(hookId === "" ? undefined : findObstacle(store, hookId));
+  if (message === service.updateStatus.message) return;
+  const updateStatus = { ...service.updateStatus, message };
+  store.update((transaction) => updateService(transaction, service, { updateStatus }));
 }

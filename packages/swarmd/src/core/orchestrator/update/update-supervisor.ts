@@ -1,23 +1,23 @@
 // Runs at most one updater per service. Each orchestrator has its own supervisor.
 
 import type { Service, Task } from "@swarmkit/proto/types";
-import { isUpdatePaused, isUpdateUnderWay } from "@swarmkit/spec";
+import { compareTaskStates, isUpdatePaused, isUpdateUnderWay } from "@swarmkit/spec";
 import { isUnrouted } from "@swarmkit/spec/health";
-import { isIncoming } from "@swarmkit/spec/local-data";
+import { isHeld, isIncoming } from "@swarmkit/spec/local-data";
 import { DeadlineQueue } from "../../lib/deadline-queue.ts";
 import { earliest, type Millis } from "../../lib/time.ts";
-import type { Batch } from "../../store/types.ts";
-import { isSlotDirty } from "../dirty-slots.ts";
+import { statusTime } from "../../model/task-time.ts";
+import type { Batch, ReadView } from "../../store/types.ts";
+import { isSlotDirty, isTaskDirtyIn } from "../dirty-slots.ts";
 import { omitPinned } from "../held-versions.ts";
 import { findInstanceTasks, instanceOf } from "../instance.ts";
 import type { RestartSupervisor } from "../restart/restart-supervisor.ts";
 import { isRunning } from "../task-health.ts";
 import { setDesiredState } from "../writes.ts";
-import { findBegun } from "./begun-slots.ts";
-import { LateSettlements } from "./late-settlements.ts";
 import { settleInstance } from "./settle-instance.ts";
 import { findOvertaken } from "./slot-tasks.ts";
 import { isPlaced } from "./task-places.ts";
+import { planUpdate } from "./update-plan.ts";
 import { writeCompleted, writeStarted } from "./update-status.ts";
 import { type DirtySlot, Updater } from "./updater.ts";
 import type { TaskChange } from "./watched-tasks.ts";
@@ -151,5 +151,55 @@ export class UpdateSupervisor {
       const service = transaction.get("service", serviceId);
       if (service !== undefined) writeCompleted(transaction, service, now);
     });
+  }
+}
+
+/**
+ * Finds the replacement tasks that an update has created but that are not running yet, so that a resumed update waits
+ * for them. Otherwise every leader change or scaling operation would start another slot and exceed the update's
+ * parallelism, as it does in SwarmKit.
+ */
+function findBegun(
+  view: ReadView,
+  service: Service,
+  slots: readonly (readonly Task[])[],
+): readonly Task[] {
+  return slots.flatMap((tasks) => {
+    // While the slot's own task runs, a move waits for the update, so the update must not wait for the move.
+    const task = tasks.find((other) => !isHeld(other)) ?? tasks[0];
+    if (task === undefined || compareTaskStates(task.status.state, "RUNNING") >= 0) return [];
+    if (isSlotDirty(view, service, tasks)) return [];
+    // The replaced task may already be deleted, or may have an even older spec that matches the current one.
+    const hadSlot = task.slot > 0 && task.slot <= (service.previousSpec?.replicated?.replicas ?? 0);
+    const others = findInstanceTasks(view, instanceOf(task, service));
+    return hadSlot || others.some((other) => isTaskDirtyIn(view, service, other)) ? [task] : [];
+  });
+}
+
+/**
+ * Delays stopping the old task when both the old and the new task of a slot are running during a paused update. The new
+ * version has already failed once, so the old task is kept until the new one has run for the monitor period. Otherwise
+ * a version that runs only briefly would take down one healthy task after another while the update is paused.
+ */
+class LateSettlements {
+  /** Keyed by the new task's ID. */
+  readonly #deadlines = new DeadlineQueue();
+
+  /** Schedules the settlement for a task that is running. */
+  add(service: Service, task: Task, now: Millis): void {
+    const { monitorMs } = planUpdate(service);
+    this.#deadlines.set(task.id, Math.max(now, statusTime(task) + monitorMs));
+  }
+
+  tick(store: Batch, now: Millis): void {
+    for (const taskId of this.#deadlines.takeDue(now)) {
+      const task = store.get("task", taskId);
+      const service = task && store.get("service", task.serviceId);
+      if (service !== undefined) settleInstance(store, service, taskId);
+    }
+  }
+
+  nextDeadline(): Millis | undefined {
+    return this.#deadlines.next();
   }
 }

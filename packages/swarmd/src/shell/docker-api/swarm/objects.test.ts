@@ -1,6 +1,6 @@
 // Secrets, configs, networks, nodes, tasks and volumes, as clients ask for them.
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { newPredefinedNetworks } from "../../../core/leader/new-networks.ts";
+import { newPredefinedNetworks } from "../../../core/leader/bootstrap.ts";
 import { aNode, aService, aTask } from "../../../testing/builders.ts";
 import { DockerApiWorld, type HttpAnswer } from "../testing/docker-api-world.ts";
 

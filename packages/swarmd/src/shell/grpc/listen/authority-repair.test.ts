@@ -4,8 +4,7 @@ import { type AddressInfo, connect as dial, createServer as listen, type Socket 
 import { Duplex } from "node:stream";
 import { HpackError } from "@swarmkit/proto";
 import { describe, expect, test } from "vitest";
-import { AuthorityRepair, repairAuthority } from "./authority-repair.ts";
-import { rewriteAuthority } from "./rewrite-authority.ts";
+import { AuthorityRepair, repairAuthority, rewriteAuthority } from "./authority-repair.ts";
 
 /** The bytes that Node's own HTTP/2 client sends for one request. */
 async function captureRequest(headers: Record<string, string>): Promise<Buffer> {

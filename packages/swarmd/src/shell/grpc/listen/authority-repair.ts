@@ -2,7 +2,10 @@
 // runs, and has no option to allow them. This module parses the frames from such clients and sanitizes each
 // `:authority`.
 import { Duplex, Transform, type TransformCallback } from "node:stream";
-import { rewriteAuthority } from "./rewrite-authority.ts";
+import { decodeHpackString, encodeHpackString, HpackError, readHpackField } from "@swarmkit/proto";
+
+/** Index of `:authority` in HPACK's static table. */
+const authorityIndex = 1;
 
 /** Length of the connection preface ("PRI * HTTP/2.0...") that every HTTP/2 client sends first (RFC 9113 §3.4). */
 const prefaceBytes = 24;
@@ -161,4 +164,29 @@ function headerBlock({ flags: frameFlags, payload }: Frame): Buffer {
 function makeAcceptable(authority: Uint8Array): Uint8Array {
   const text = Buffer.from(authority).toString("latin1");
   return Buffer.from(text.replace(/[^A-Za-z0-9.:_[\]-]/g, "-"), "latin1");
+}
+
+/**
+ * Rewrites one header value in an HPACK block and leaves the rest unchanged. Replaces the value of every literal
+ * `:authority` in a header block with `rewrite(value)`. The length must not change, so that the dynamic tables of both
+ * ends keep the same size and later references stay valid.
+ */
+export function rewriteAuthority(
+  block: Uint8Array,
+  rewrite: (value: Uint8Array) => Uint8Array,
+): Uint8Array {
+  const parts: Uint8Array[] = [];
+  for (let begin = 0; begin < block.length; ) {
+    const field = readHpackField(block, begin);
+    if (field.kind === "literal" && field.index === authorityIndex) {
+      const text = decodeHpackString(field.value);
+      const replacement = rewrite(text);
+      if (replacement.length !== text.length) throw new HpackError("a rewrite changed the length");
+      parts.push(block.subarray(begin, field.valueBegin), encodeHpackString(replacement));
+    } else {
+      parts.push(block.subarray(begin, field.end));
+    }
+    begin = field.end;
+  }
+  return Buffer.concat(parts);
 }

@@ -19,7 +19,7 @@ import type { Load } from "../../../core/lib/load.ts";
 import { descriptorsMax } from "../../base/descriptors.ts";
 import { listenOnPort } from "../../base/listen.ts";
 import type { Logger } from "../../base/log.ts";
-import { findReason } from "../../tls/peer-chain.ts";
+import { findReason, isPeerTrusted } from "../../tls/peer-chain.ts";
 import type { ServerIdentity } from "../../tls/server-identity.ts";
 import { exchangeWindowBytes, isExchangePath } from "../exchange-traffic.ts";
 import { createInjector, type Inject } from "../server/injector.ts";
@@ -28,7 +28,6 @@ import { ConnectionSweeper } from "./connection-sweeper.ts";
 import { ForwardingSessions } from "./forwarding-sessions.ts";
 import { growWindowWith, isRaftPath, raftWindowBytes } from "./growing-window.ts";
 import { HandshakeQueue } from "./handshake-queue.ts";
-import { identifyPeer } from "./peer.ts";
 
 /** Maximum number of concurrent connections. Each agent uses one or two. */
 const connectionsMax = 20_000;
@@ -218,4 +217,32 @@ export class RemoteListener {
 function toContext(identity: ServerIdentity): SecureContextOptions {
   const { certificatePem, keyPem, rootPem } = identity;
   return { cert: certificatePem, key: keyPem, ca: rootPem, minVersion: "TLSv1.2", secureOptions };
+}
+
+/**
+ * Identifies the peer of a TLS connection after the handshake. Returns undefined if the peer presented a certificate
+ * that does not verify. As with Go's VerifyClientCertIfGiven, such a connection must be rejected and never treated as
+ * anonymous.
+ */
+function identifyPeer(socket: TLSSocket, rootPem: string): Peer | undefined {
+  const address = `${socket.remoteAddress ?? ""}:${socket.remotePort ?? 0}`;
+  const certificate = socket.getPeerCertificate();
+  // Node.js returns an empty object if no certificate was presented.
+  if (certificate === null || Object.keys(certificate).length === 0) {
+    return { kind: "anonymous", address };
+  }
+  if (!isPeerTrusted(socket, rootPem)) return undefined;
+  const { CN, O, OU } = certificate.subject as Record<
+    string,
+    string | readonly string[] | undefined
+  >;
+  const nodeId = single(CN);
+  const organization = single(O);
+  const roles = OU === undefined ? [] : [OU].flat();
+  if (nodeId === "" || organization === "" || roles.length === 0) return undefined;
+  return { kind: "node", address, certificate: { nodeId, organization, roles } };
+}
+
+function single(value: string | readonly string[] | undefined): string {
+  return typeof value === "string" ? value : "";
 }

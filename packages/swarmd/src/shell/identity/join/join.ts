@@ -1,18 +1,26 @@
 // Joins a swarm with a token: fetches the CA certificate, verifies it against the token's digest, and requests a
 // certificate for a key that never leaves this host.
-import { createHash } from "node:crypto";
+import { createHash, createPrivateKey as readPrivateKey } from "node:crypto";
 import { rm } from "node:fs/promises";
 import { services } from "@swarmkit/proto";
 import { formatRootDigest, parseJoinToken } from "../../../core/ca/join-token.ts";
 import { spentTokenRemedy } from "../../../core/ca/refusals.ts";
+import { atomicWrite, readFileIfAny } from "../../base/atomic-file.ts";
 import { SwarmdError } from "../../base/errors.ts";
+import { fieldOf, parseObject } from "../../base/json-fields.ts";
 import { callOnce } from "../../grpc/client/client.ts";
 import { RpcError } from "../../grpc/rpc-error.ts";
 import type { ServerIdentity } from "../../tls/server-identity.ts";
 import { isWrongTime, type JoinAddresses } from "./join-addresses.ts";
-import { openJoinKey } from "./join-key.ts";
-import { firstCallTimeoutMs, requestCertificate } from "./request-certificate.ts";
+import {
+  createRequestKey,
+  firstCallTimeoutMs,
+  type RequestKey,
+  requestCertificate,
+} from "./request-certificate.ts";
 import { JoinClient } from "./round-robin-client.ts";
+
+const secretFileMode = 0o600;
 
 interface JoinOptions {
   readonly managers: JoinAddresses;
@@ -120,4 +128,35 @@ export function joinError(error: RpcError, address: string): SwarmdError {
   return new SwarmdError(code, `cannot join the swarm at ${address}: ${reason}`, {
     cause: error,
   });
+}
+
+/**
+ * The key of a join with a token. It is stored until the node has its certificate, because after a crash only the same
+ * request can claim the node for which a single-use token was spent. The key is encrypted with the token, so another
+ * token starts a new request.
+ */
+async function openJoinKey(path: string, token: string): Promise<RequestKey> {
+  const bytes = await readFileIfAny(path);
+  const saved = bytes && decrypt(bytes, token);
+  if (saved !== undefined) return saved;
+  const { csr, key } = createRequestKey();
+  const keyPem = key.export({
+    type: "pkcs8",
+    format: "pem",
+    cipher: "aes-256-cbc",
+    passphrase: token,
+  });
+  await atomicWrite(path, JSON.stringify({ keyPem, csr }), secretFileMode);
+  return { csr, key };
+}
+
+function decrypt(bytes: Uint8Array, passphrase: string): RequestKey | undefined {
+  const saved = parseObject(Buffer.from(bytes));
+  const [csr, key] = [fieldOf(saved, "csr"), fieldOf(saved, "keyPem")];
+  if (typeof csr !== "string" || typeof key !== "string") return undefined;
+  try {
+    return { csr, key: readPrivateKey({ key, passphrase }) };
+  } catch {
+    return undefined;
+  }
 }

@@ -9,6 +9,8 @@ import type { AuditedRequest } from "../../../core/audit/audit-entry.ts";
 import type { AuthorizationContext, Caller } from "../../../core/ca/authorize.ts";
 import { headCharactersMax, pieceBytesMax } from "../../../core/engine-exchange/engine-limits.ts";
 import { readEngineRequest } from "../../../core/engine-exchange/engine-request.ts";
+import { setNewest } from "../../../core/lib/keyed.ts";
+import type { Millis } from "../../../core/lib/time.ts";
 import type { Principal } from "../../../core/model/principal.ts";
 import type { ReadView } from "../../../core/store/types.ts";
 import type { Clock } from "../../base/clock.ts";
@@ -22,8 +24,11 @@ import type { AuditLog } from "../audit/audit-log.ts";
 import type { Call } from "./call.ts";
 import type { ExchangeApi } from "./exchange-api.ts";
 import { takeFirst } from "./junction.ts";
-import { RecentForwards } from "./recent-forwards.ts";
 import { type AdmittedExchange, type UserExchange, UserExchanges } from "./user-exchanges.ts";
+
+const repeatAfterMs: Millis = 10 * 60_000;
+/** Beyond this, the oldest is forgotten and recorded again. */
+const rememberedMax = 1000;
 
 /** The client of a proxied request. Aborting the signal cancels the request. */
 export interface EngineCaller extends Origin {
@@ -268,5 +273,17 @@ async function* bodyOf(
     for await (const { data } of answers) if (data !== undefined) yield data;
   } finally {
     over.interrupt();
+  }
+}
+
+/** A connection pool or a browser opens thousands of forwarded connections, which must not displace the audit log. */
+export class RecentForwards {
+  readonly #recordedMs = new Map<string, Millis>();
+
+  /** Whether to record a connection. `key` identifies the client, the container and the port. */
+  isDue(key: string, nowMs: Millis): boolean {
+    if (nowMs - (this.#recordedMs.get(key) ?? -Infinity) < repeatAfterMs) return false;
+    setNewest(this.#recordedMs, key, nowMs, rememberedMax);
+    return true;
   }
 }

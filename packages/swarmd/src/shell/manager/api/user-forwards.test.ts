@@ -6,8 +6,7 @@ import { isForwardPath } from "../../../core/engine-exchange/forward-request.ts"
 import { createPrng } from "../../../core/lib/prng.ts";
 import { RefusalError } from "../../base/refusal-error.ts";
 import { containerIds, TwoStacks } from "../../docker-api/testing/two-stacks.ts";
-import type { EngineCaller } from "./engine-api.ts";
-import { RecentForwards } from "./recent-forwards.ts";
+import { type EngineCaller, RecentForwards } from "./engine-api.ts";
 
 let world: TwoStacks;
 

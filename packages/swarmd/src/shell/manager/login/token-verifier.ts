@@ -1,5 +1,7 @@
 // Verifies the signature, issuer and times of ID tokens. The audience and the key binding depend on the rule, so
 // `core/users/login.ts` checks them. This module is loaded at the first login.
+
+import { isSecureUrl } from "@swarmkit/spec/access";
 import {
   createLocalJWKSet,
   decodeJwt,
@@ -13,8 +15,11 @@ import { type Outcome, refuse, succeed } from "../../../core/lib/outcome.ts";
 import type { Millis } from "../../../core/lib/time.ts";
 import type { Claims } from "../../../core/users/login.ts";
 import { messageOf } from "../../base/message-of.ts";
-import type { Environment } from "../gateway/outbound-proxy.ts";
-import { getJson } from "./get-json.ts";
+import { readBody } from "../../base/read-body.ts";
+import { type Environment, findProxy, sendRequest } from "../gateway/outbound-proxy.ts";
+
+const timeoutMs = 5000;
+const responseBytesMax = 256 * 1024;
 
 /** Asymmetric only: with HS256, a public key or a client ID could serve as the secret. */
 const algorithms = [
@@ -138,4 +143,23 @@ function deny(why: string): Outcome<never> {
     "permission-denied",
     `the token is not valid: ${why}; get a new token from an issuer that a login rule names`,
   );
+}
+
+/** `ca` is empty to trust the system's roots. */
+async function getJson(url: string, ca: string, environment: Environment): Promise<unknown> {
+  if (!isSecureUrl(url)) throw new Error("it names an endpoint that does not use HTTPS");
+  const target = new URL(url);
+  const signal = AbortSignal.timeout(timeoutMs);
+  const proxy = findProxy(environment, target);
+  try {
+    const headers = { accept: "application/json" };
+    const response = await sendRequest(target, { headers, ca, allowsHttp: true, proxy, signal });
+    const body = await readBody(response, responseBytesMax);
+    if (response.statusCode !== 200) throw new Error(`HTTP status ${response.statusCode}`);
+    return JSON.parse(body.toString());
+  } catch (error) {
+    // The parser's message quotes the response, which the client may have no right to read.
+    if (error instanceof SyntaxError) throw new Error("the response is not JSON");
+    throw signal.aborted ? new Error("the request timed out") : error;
+  }
 }

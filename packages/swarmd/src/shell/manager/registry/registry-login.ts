@@ -2,9 +2,17 @@
 import { parseObject, textOf } from "../../base/json-fields.ts";
 import { RefusalError } from "../../base/refusal-error.ts";
 import type { RegistryCredentials } from "../../base/registry-credentials.ts";
-import { type Challenge, parseChallenges } from "./challenge.ts";
 import type { HttpAnswer } from "./http-get.ts";
 import type { RegistryConnection } from "./registry-connections.ts";
+
+interface Challenge {
+  /** Lowercase. */
+  readonly scheme: string;
+  readonly parameters: ReadonlyMap<string, string>;
+}
+
+/** Matches a scheme, or a parameter with a quoted or unquoted value. */
+const partPattern = /([!#$%&'*+.^_`|~\w-]+)(?:\s*=\s*(?:"((?:[^"\\]|\\.)*)"|([^\s,"]*)))?/g;
 
 const tokenBytesMax = 64 * 1024;
 /** The characters allowed in an HTTP header. */
@@ -93,4 +101,18 @@ function readToken({ status, body }: HttpAnswer): string {
 
 function toBasic({ username, password }: RegistryCredentials): string {
   return `Basic ${Buffer.from(`${username}:${password}`).toString("base64")}`;
+}
+
+/**
+ * Parses a registry's authentication challenges (RFC 9110, 11.6.1). Parses the challenges of a WWW-Authenticate header,
+ * in order.
+ */
+export function parseChallenges(header: string): readonly Challenge[] {
+  const challenges: { scheme: string; parameters: Map<string, string> }[] = [];
+  for (const [, name = "", quoted, plain] of header.matchAll(partPattern)) {
+    const value = quoted?.replace(/\\(.)/g, "$1") ?? plain;
+    if (value === undefined) challenges.push({ scheme: name.toLowerCase(), parameters: new Map() });
+    else challenges.at(-1)?.parameters.set(name.toLowerCase(), value);
+  }
+  return challenges;
 }

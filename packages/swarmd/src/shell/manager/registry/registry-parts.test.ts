@@ -5,8 +5,8 @@ import { join } from "node:path";
 import fc from "fast-check";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { makeTempDir } from "../raft/testing/temp-dir.ts";
-import { parseChallenges } from "./challenge.ts";
 import { isInsecureHost, readInsecureRegistries } from "./insecure-registries.ts";
+import { parseChallenges } from "./registry-login.ts";
 
 describe("authentication challenges", () => {
   test("have a scheme, and quoted or unquoted parameters", () => {

@@ -7,9 +7,13 @@ import { hostFailurePrefix } from "@swarmkit/spec/fitness";
 import { isPod } from "@swarmkit/spec/pods";
 import type { CallOutcome, ControllerCall, Observation } from "../../../core/agent/call.ts";
 import type { TaskDependencies } from "../../../core/agent/dependencies.ts";
+import { secretPathsOf } from "../../../core/container/task-files.ts";
+import { hideDriverOptions } from "../../../core/model/masking/driver-options.ts";
+import { maskTaskError } from "../../../core/model/masking/task-text.ts";
 import { abortReason } from "../../base/abort-reason.ts";
 import type { Logger } from "../../base/log.ts";
 import { messageOf } from "../../base/message-of.ts";
+import { readFiles } from "../executor/memory-files.ts";
 import {
   type Controller,
   type Executor,
@@ -18,7 +22,9 @@ import {
   UnhealthyError,
 } from "../executor/port.ts";
 import { type DescribeNode, expandTask, makeFiles, mountVolumes } from "./task-inputs.ts";
-import { createTaskMask, type TaskMask } from "./task-mask.ts";
+
+/** Removes a task's secrets, environment values and driver options from a text. Never rejects. */
+type TaskMask = (text: string) => Promise<string>;
 
 /** Each method throws an `ExecutorError` if the task would not run on the right copies of its local volumes. */
 export interface VolumeGuard {
@@ -227,4 +233,26 @@ export class ControllerRunner {
 
 async function maskExit(exit: TaskExit, mask: TaskMask): Promise<TaskExit> {
   return exit.cause === undefined ? exit : { ...exit, cause: await mask(exit.cause) };
+}
+
+/**
+ * Collects the values that must be masked in the outcome of a controller call. Must be called before the controller
+ * call, which removes the task's files if it fails. Those files hold exactly what the task can read, even after swarmd
+ * has restarted, a template was expanded or a driver has returned a new value. `dependencies` is set while the files do
+ * not exist yet.
+ */
+function createTaskMask(
+  task: Task,
+  dependencies: TaskDependencies | undefined,
+  describe: DescribeNode,
+): TaskMask {
+  const secrets = dependencies
+    ? [...dependencies.secrets.values()].map(({ spec }) => spec.data)
+    : readFiles(task, secretPathsOf(task));
+  // Most templates do not need the engine, which may be the reason for the failure.
+  const describeIfPossible: DescribeNode = () => describe().catch(() => ({ hostname: "" }));
+  return async (text) => {
+    const expanded = await expandTask(task, describeIfPossible).catch(() => task);
+    return hideDriverOptions(maskTaskError(text, { task: expanded, secrets }), expanded.spec);
+  };
 }

@@ -1,10 +1,17 @@
 // Finds a disk that rejects writes or hangs. One probe runs at a time, because a hung one occupies one of libuv's threads.
+
+import { constants, realpath, statfs, writeFile } from "node:fs/promises";
 import type { HostFault } from "@swarmkit/spec/fitness";
 import { isEqual } from "../../../core/lib/equal.ts";
 import type { Millis } from "../../../core/lib/time.ts";
 import type { Clock } from "../../base/clock.ts";
 import { pause, settlesWithin } from "../../base/pause.ts";
-import { probeDisk } from "./disk-probe.ts";
+import { readKernelFile } from "../executor/kernel-file.ts";
+
+/** O_TMPFILE: the file has no name, so not even a crash leaves it behind. */
+const unnamedFile = 0o20000000 | constants.O_DIRECTORY | constants.O_WRONLY;
+/** A full disk is reported as pressure, and a missing or forbidden directory says nothing about its disk. */
+const diskErrors: readonly unknown[] = ["EROFS", "EIO", "ESTALE", "ENOTCONN"];
 
 const probeIntervalMs: Millis = 5000;
 const hungMs: Millis = 10_000;
@@ -72,4 +79,37 @@ export class DiskMonitor {
     this.fault = fault;
     this.#options.changed();
   }
+}
+
+/**
+ * Tests whether a directory's file system accepts writes. Hangs if the file system does. With `flush`, also if only its
+ * device does.
+ */
+async function probeDisk(
+  directory: string,
+  flush: boolean,
+): Promise<"writable" | "unwritable" | "read-only-view" | "unknown"> {
+  try {
+    // Network file systems have no unnamed files, but this call reaches their server.
+    await statfs(directory);
+    await writeFile(directory, "probe", { flag: unnamedFile, mode: 0o600, flush });
+    return "writable";
+  } catch (error) {
+    const { code } = error as NodeJS.ErrnoException;
+    if (code === "EROFS" && isReadOnlyView(await realpath(directory).catch(() => directory)))
+      return "read-only-view";
+    return diskErrors.includes(code) ? "unwritable" : "unknown";
+  }
+}
+
+/** A sandbox, such as systemd's ProtectSystem, is a read-only mount of a writable file system. */
+function isReadOnlyView(path: string): boolean {
+  const mount = readKernelFile("/proc/self/mountinfo")
+    .split("\n")
+    .map((line) => line.split(" "))
+    .map((fields) => ({ point: fields[4] ?? "?", own: fields[5], shared: fields.at(-1) }))
+    .filter(({ point }) => point === "/" || `${path}/`.startsWith(`${point}/`))
+    .sort((left, right) => left.point.length - right.point.length)
+    .at(-1);
+  return Boolean(mount?.own?.startsWith("ro") && mount.shared?.startsWith("rw"));
 }

@@ -1,5 +1,6 @@
 // Describes the host and its faults without waiting for an engine or a disk that hangs.
-import { readFile } from "node:fs/promises";
+import { readFile, statfs } from "node:fs/promises";
+import { freemem, totalmem } from "node:os";
 import { getCodec } from "@swarmkit/proto";
 import {
   type HostFault,
@@ -11,6 +12,7 @@ import {
 import { reportedLabels } from "@swarmkit/spec/labels";
 import type { Pressure } from "@swarmkit/spec/local-data";
 import { FaultHolds } from "../../../core/agent/fault-holds.ts";
+import { findPressures } from "../../../core/agent/pressure.ts";
 import { isEqual } from "../../../core/lib/equal.ts";
 import type { Millis } from "../../../core/lib/time.ts";
 import { atomicWrite } from "../../base/atomic-file.ts";
@@ -21,7 +23,6 @@ import type { Logger } from "../../base/log.ts";
 import { waitAtMost } from "../../base/pause.ts";
 import type { Executor, ExecutorDescription } from "../executor/port.ts";
 import { DiskMonitor } from "./disk-monitor.ts";
-import { PressureGauge } from "./pressure-gauge.ts";
 
 const diskWaitMs: Millis = 1000;
 const codec = getCodec("NodeDescription");
@@ -142,5 +143,40 @@ export class HostMonitor {
       log.info("a fault of this host has cleared", { fault: kind });
     for (const { kind, detail } of this.faults.filter((fault) => !before.includes(fault)))
       log.warn("this host has a fault; new tasks avoid it", { fault: kind, detail });
+  }
+}
+
+/** Measures this host's free disk space, inodes and memory, each time the node is described. */
+class PressureGauge {
+  readonly #log: Logger;
+  #current: readonly Pressure[] = [];
+
+  constructor(log: Logger) {
+    this.#log = log;
+  }
+
+  /** Ignores a directory that swarmd cannot see, such as the engine's when swarmd runs in a container. */
+  async measure(directories: readonly string[]): Promise<readonly Pressure[]> {
+    const found = await Promise.all(directories.map((path) => statfs(path).catch(() => [])));
+    const disks = found.flat();
+    const next = findPressures(
+      {
+        disk: disks.map(({ bavail, blocks, bsize }) => ({
+          available: bavail * bsize,
+          total: blocks * bsize,
+        })),
+        inodes: disks.map(({ ffree, files }) => ({ available: ffree, total: files })),
+        // On Linux this includes the page cache that can be reclaimed.
+        memory: [{ available: freemem(), total: totalmem() }],
+      },
+      this.#current,
+    );
+    if (next.join() !== this.#current.join()) {
+      if (next.length === 0) this.#log.info("this node is no longer under pressure");
+      else
+        this.#log.warn("this node is under pressure; new tasks avoid it", { short: next.join() });
+    }
+    this.#current = next;
+    return next;
   }
 }

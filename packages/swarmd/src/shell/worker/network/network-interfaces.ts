@@ -1,6 +1,7 @@
 // Configures the interfaces and settings of a network's namespace. Existing interfaces are kept, and deleted ones are
 // recreated with their configuration.
 import { existsSync } from "node:fs";
+import { readdir, readFile, stat } from "node:fs/promises";
 import { networkInterfaces } from "node:os";
 import { encryptedPort } from "@swarmkit/spec/overlay";
 import { tunnelInterface } from "../../../core/network/encryption.ts";
@@ -11,10 +12,12 @@ import {
   changeKnownSettings,
   changeLinks,
   changeSettings,
+  namespacesDirectory,
+  notYetStatus,
+  runInside,
   setGroTimeout,
 } from "./kernel-tools.ts";
-import { removeLeftoverTunnel } from "./leftover-tunnels.ts";
-import { isPort, listLinks, type ShownLink } from "./namespaces.ts";
+import { isPort, listLinks, listOurs, removeNamespace, type ShownLink } from "./namespaces.ts";
 
 const groTimeoutNs = 50_000;
 
@@ -180,4 +183,48 @@ function isLoose(link: ShownLink): boolean {
 
 function toAttachedPort({ ifalias = "", ifname }: ShownLink): AttachedPort {
   return { iface: ifname, mac: ifalias };
+}
+
+/**
+ * Frees a VXLAN ID that is held by a removed namespace. A process keeps such a namespace alive after its name is gone.
+ * Deletes this host's VXLAN interface of that name from a namespace that belongs to no network. Returns false if there
+ * is none.
+ */
+async function removeLeftoverTunnel(iface: string): Promise<boolean> {
+  const paths = await findNamespacesWith(iface);
+  if (paths.length === 0) return false;
+  // `ip` shows the namespace that carries a tunnel's packets only if that namespace has a name.
+  const name = `sk-probe-host-${process.pid}`;
+  await changeLinks([`netns attach ${name} ${process.pid}`], { isForced: true });
+  // Another swarmd in its own network namespace uses the same interface names.
+  const script = `
+owner=$(ip -oneline link show ${iface} type vxlan | sed -n 's/.* link-netns \\([^ \\]*\\).*/\\1/p')
+[ "${namespacesDirectory}/$owner" -ef ${namespacesDirectory}/${name} ] || exit ${notYetStatus}
+ip link del ${iface}`;
+  try {
+    for (const path of paths) if (await runInside(path, script, "")) return true;
+    return false;
+  } finally {
+    await removeNamespace(name);
+  }
+}
+
+/** Returns one path for each namespace that has a process and this interface, except those of current networks. */
+async function findNamespacesWith(iface: string): Promise<readonly string[]> {
+  const named = (await listOurs()).map((name) => stat(`${namespacesDirectory}/${name}`));
+  const seen = new Set((await Promise.all(named)).map(({ ino }) => ino));
+  const paths: string[] = [];
+  for (const pid of (await readdir("/proc")).filter((name) => /^\d+$/.test(name))) {
+    try {
+      const path = `/proc/${pid}/ns/net`;
+      const { ino } = await stat(path);
+      if (seen.has(ino)) continue;
+      seen.add(ino);
+      const lines = (await readFile(`/proc/${pid}/net/dev`, "utf8")).split("\n");
+      if (lines.some((line) => line.trimStart().startsWith(`${iface}:`))) paths.push(path);
+    } catch {
+      // The process has exited.
+    }
+  }
+  return paths;
 }

@@ -7,9 +7,13 @@ import { macOf } from "../../../core/network/addresses.ts";
 import { balancerScript } from "../../../core/network/balancer-rules.ts";
 import { isolationScript } from "../../../core/network/isolation-rules.ts";
 import {
+  bridgeInterface,
   changeKernelNetwork,
   type KernelNetwork,
+  type ShownForward,
+  type ShownNeighbor,
   toKernelNetwork,
+  toKnownNeighbors,
 } from "../../../core/network/kernel-network.ts";
 import type { MeshPlan } from "../../../core/network/mesh.ts";
 import { clampScript } from "../../../core/network/mtu-rules.ts";
@@ -17,10 +21,15 @@ import type { NetworkPlan } from "../../../core/network/network-plan.ts";
 import { networkTranslations } from "../../../core/network/stale-flows.ts";
 import { unroutedScript } from "../../../core/network/unrouted-rules.ts";
 import { HeldNamespace } from "./held-namespace.ts";
-import { changeBridge, changeLinks, changeRules, forgetConnections } from "./kernel-tools.ts";
-import { isPort, listLinks, type ShownLink } from "./namespaces.ts";
+import {
+  changeBridge,
+  changeLinks,
+  changeRules,
+  forgetConnections,
+  readKernel,
+} from "./kernel-tools.ts";
+import { isPort, listLinks, type ShownAddresses, type ShownLink } from "./namespaces.ts";
 import { attachPorts, setUpInterfaces } from "./network-interfaces.ts";
-import { readBack } from "./read-back.ts";
 import { FlowCleaner } from "./stale-flows.ts";
 
 /** The veth pair of a task's endpoint. */
@@ -168,4 +177,28 @@ function absentOf({ localAddresses }: NetworkPlan, links: readonly ShownLink[]):
 function hasSameInterfaces(last: NetworkPlan | undefined, next: NetworkPlan): boolean {
   const { address, mtu, tunnels } = next;
   return last?.address === address && last.mtu === mtu && isEqual(last.tunnels, tunnels);
+}
+
+/** Reads a namespace's actual state, which may come from a previous swarmd process or have been changed externally. */
+async function readBack({
+  address,
+  namespace,
+  version6Address,
+}: Pick<NetworkPlan, "address" | "namespace" | "version6Address">): Promise<KernelNetwork> {
+  // Global addresses only, because Linux gives every interface an IPv6 link-local address.
+  const showAddresses = ["addr", "show", "dev", bridgeInterface, "scope", "global"];
+  const [neighbors, forwards, [link]] = await Promise.all([
+    readKernel<ShownNeighbor>("ip", ["neigh", "show", "nud", "permanent"], { namespace }),
+    readKernel<ShownForward>("bridge", ["fdb", "show"], { namespace }),
+    readKernel<ShownAddresses>("ip", showAddresses, { namespace }),
+  ]);
+  const addresses = (link?.addr_info ?? []).flatMap(({ local, prefixlen }) =>
+    local === undefined ? [] : [`${local}/${prefixlen}`],
+  );
+  return {
+    neighbors: toKnownNeighbors(neighbors, forwards),
+    serviceAddresses: new Set(
+      addresses.filter((other) => other !== address && other !== version6Address),
+    ),
+  };
 }

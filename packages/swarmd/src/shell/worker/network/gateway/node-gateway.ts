@@ -2,6 +2,7 @@
 // node without a gateway task.
 
 import { createHash } from "node:crypto";
+import { get } from "node:http";
 import type { GatewayMessage, GatewayRoute, Task } from "@swarmkit/proto/types";
 import { isTerminal } from "@swarmkit/spec";
 import {
@@ -14,7 +15,11 @@ import {
 import { type Backend, weighBackends } from "../../../../core/gateway/backends.ts";
 import type { KeyPair } from "../../../../core/gateway/certificate-store.ts";
 import { toClientScript } from "../../../../core/gateway/client-rules.ts";
-import { toProxyConfig } from "../../../../core/gateway/proxy-config.ts";
+import {
+  revisionHeader,
+  revisionHost,
+  toProxyConfig,
+} from "../../../../core/gateway/proxy-config.ts";
 import { withFailover } from "../../../../core/gateway/proxy-failover.ts";
 import type { Millis } from "../../../../core/lib/time.ts";
 import { bare } from "../../../../core/network/addresses.ts";
@@ -34,7 +39,8 @@ import { startResponder } from "./challenge-responder.ts";
 import { GatewaySubscription } from "./gateway-subscription.ts";
 import { LostNodes, type LostNodesOptions } from "./lost-nodes.ts";
 import { replaceConfigFile } from "./proxy-files.ts";
-import { readRevision } from "./read-revision.ts";
+
+const timeoutMs = 1000;
 
 const pollMs: Millis = 25;
 const retryMs: Millis = 1000;
@@ -281,4 +287,23 @@ function createFallback(): KeyPair {
     chainPem: createSelfSigned(gatewayName, Date.now(), key),
     keyPem: exportKey(key),
   };
+}
+
+/** Asks the local proxy which configuration it serves. `closed` means that nothing listens on its port. */
+function readRevision(port: number): Promise<string | "closed" | undefined> {
+  const options = {
+    host: "127.0.0.1",
+    port,
+    agent: false,
+    headers: { host: revisionHost },
+    signal: AbortSignal.timeout(timeoutMs),
+  };
+  return new Promise((resolve) => {
+    get(options, (response) => {
+      response.destroy();
+      resolve(response.headers[revisionHeader]?.toString());
+    }).on("error", ({ code }: NodeJS.ErrnoException) =>
+      resolve(code === "ECONNREFUSED" ? "closed" : undefined),
+    );
+  });
 }
