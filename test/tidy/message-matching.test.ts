@@ -34,6 +34,7 @@ const owners = [
 const foreign = [
   "ask-engine.ts",
   "backups/restic.ts",
+  "base/http-request.ts",
   "client/dry-run.ts",
   "dns/bind-inside.ts",
   "docker/create-container.ts",
@@ -43,7 +44,6 @@ const foreign = [
   "docker/start-check.ts",
   "local-data/rsync-failures.ts",
   "network/networked-engine.ts",
-  "registry/http-get.ts",
   "registry/repository-reader.ts",
   "standalone/create-standalone.ts",
 ];

@@ -4,7 +4,7 @@ import { readdir } from "node:fs/promises";
 import type { PluginDescription } from "@swarmkit/proto/types";
 import type { Millis } from "../../core/lib/time.ts";
 import { pluginTypes } from "../../core/model/network-plugins.ts";
-import { post } from "../base/http-post.ts";
+import { post } from "../base/http-request.ts";
 import { withinLimit } from "../base/within-limit.ts";
 import { specDirectories } from "./plugin-address.ts";
 import {

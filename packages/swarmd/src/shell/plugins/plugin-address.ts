@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { type Outcome, refuse, succeed } from "../../core/lib/outcome.ts";
 import { readBoundedFile } from "../base/bounded-file.ts";
 import { toDiskError } from "../base/disk-error.ts";
-import type { PostOptions } from "../base/http-post.ts";
+import type { PostOptions } from "../base/http-request.ts";
 import { messageOf } from "../base/message-of.ts";
 
 /** The directories that the Docker Engine searches for spec files, in order. */

@@ -8,7 +8,7 @@ import { listMembers } from "@swarmkit/spec/pods";
 import type { DriverValue, SecretRequest } from "../../core/dispatcher/driver-secrets.ts";
 import type { Refusal } from "../../core/lib/outcome.ts";
 import type { Millis } from "../../core/lib/time.ts";
-import { post } from "../base/http-post.ts";
+import { post } from "../base/http-request.ts";
 import { toReasonLine } from "../base/refusal-reason.ts";
 import { withinLimit } from "../base/within-limit.ts";
 import { type PluginFinder, pluginHeaders } from "./plugin-finder.ts";

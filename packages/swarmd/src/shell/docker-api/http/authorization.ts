@@ -2,7 +2,7 @@
 import { Agent, type IncomingMessage } from "node:http";
 import { TLSSocket } from "node:tls";
 import type { Millis } from "../../../core/lib/time.ts";
-import { post } from "../../base/http-post.ts";
+import { post } from "../../base/http-request.ts";
 import { messageOf } from "../../base/message-of.ts";
 import { toReasonLine } from "../../base/refusal-reason.ts";
 import { type PluginFinder, pluginHeaders } from "../../plugins/plugin-finder.ts";

@@ -8,6 +8,7 @@ import { request as requestHttps } from "node:https";
 import { BlockList, isIP, type Socket } from "node:net";
 import { unescape as decodePercent } from "node:querystring";
 import { wireTexts } from "@swarmkit/spec/text";
+import { exchange } from "../../base/http-request.ts";
 import { getSystemContext } from "../../tls/system-roots.ts";
 
 export type Environment = Readonly<Record<string, string | undefined>>;
@@ -31,14 +32,8 @@ export async function sendRequest(
   const socket = proxy && (await openTunnel(proxy, target, signal));
   const options = { method, headers, agent: false, signal, socket, ...trust };
   try {
-    const response = await new Promise<IncomingMessage>((resolve, reject) => {
-      const call = (isPlain ? requestHttp : requestHttps)(target, options, resolve);
-      // A response that switches protocols only closes the request.
-      call.on("close", () =>
-        reject(Object.assign(new Error("socket hang up"), { code: "ECONNRESET" })),
-      );
-      call.on("error", reject).setHeader("user-agent", "swarmd").end(body);
-    });
+    const call = (isPlain ? requestHttp : requestHttps)(target, options);
+    const response = await exchange(call.setHeader("user-agent", "swarmd"), body, async (it) => it);
     return response.once("close", () => socket?.destroy());
   } catch (error) {
     socket?.destroy();

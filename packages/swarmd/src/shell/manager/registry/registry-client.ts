@@ -3,10 +3,10 @@
 import { createHash } from "node:crypto";
 import type { Platform } from "@swarmkit/proto/types";
 import type { ImageName } from "@swarmkit/spec";
+import { describeFailure } from "../../base/http-request.ts";
 import { RefusalError } from "../../base/refusal-error.ts";
 import type { RegistryCredentials } from "../../base/registry-credentials.ts";
 import { findSignatures, type SignatureSearchResult } from "./find-signatures.ts";
-import { describeFailure } from "./http-get.ts";
 import type { EngineSettings } from "./insecure-registries.ts";
 import { manifestTypes, readConfigPlatform, readManifest } from "./manifest.ts";
 import { RegistryConnections } from "./registry-connections.ts";
