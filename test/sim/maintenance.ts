@@ -2,8 +2,8 @@
 // collecting and replicating images, saving backups and ordering certificates. To stay short, it moves all clocks
 // forward every few seconds.
 import { featureLabel } from "../../packages/spec/src/policies/index.ts";
+import { findCluster } from "../../packages/spec/src/swarm-state.ts";
 import { succeed } from "../../packages/swarmd/src/core/lib/outcome.ts";
-import { findCluster } from "../../packages/swarmd/src/core/store/find-cluster.ts";
 import { toPolicyLabels } from "../../packages/swarmd/src/testing/stateful-world.ts";
 import { backupIntervalMs } from "./check/backup-check.ts";
 import type { Checks } from "./check/checks.ts";

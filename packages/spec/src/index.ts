@@ -3,7 +3,6 @@ export { checkClusterSpec } from "./checks/cluster-spec.ts";
 export { checkContainerChange } from "./checks/container-change.ts";
 export { publishedPortKey } from "./checks/endpoint-spec.ts";
 export { checkNetworkSpec } from "./checks/network-spec.ts";
-export type { SpecRefusal } from "./checks/refusal.ts";
 export {
   checkConfigSpec,
   checkSecretSpec,
@@ -31,8 +30,6 @@ export { findLeadingZero, networkOf, parseAddress } from "./ip-address.ts";
 export { isCurrent, isOfThisRun, isWanted, mayBeRunning, wantedTaskStates } from "./liveness.ts";
 export { doesTakeCallers, withMeshCallers } from "./mesh-callers.ts";
 export {
-  defaultAddressPool,
-  defaultSubnetSize,
   driverOf,
   ingressName,
   isIngress,

@@ -25,7 +25,6 @@ export {
   keyRecords,
   type LoginRuleRecord,
   loginRuleRecords,
-  type UserRecord,
   userRecords,
 } from "./records.ts";
 export { type RetiredRoot, retiredRootRecords, usersServerRole } from "./server-trust.ts";

@@ -9,12 +9,11 @@ export {
   type RetentionPeriod,
   restoreCommandPolicy,
 } from "../policies/backup-policies.ts";
-export { backupsFeature, supportsBackups } from "../policies/mixed-managers.ts";
+export { supportsBackups } from "../policies/mixed-managers.ts";
 export { describeRestoreChange, describeStatusChange } from "./changes.ts";
 export { formatVolumeHold, readRestoreHold, recoveryHold } from "./holds.ts";
 export {
   type BackupProblem,
-  type BackupRecords,
   backupRecordKinds,
   findBackupProblems,
   lacksRestoreCommand,

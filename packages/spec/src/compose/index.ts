@@ -3,7 +3,6 @@ export { fromSwarm } from "./convert/from-swarm.ts";
 export { toStack } from "./convert/stack.ts";
 export type {
   BindSource,
-  DataSource,
   Stack,
   StackData,
   StackDependency,
@@ -11,13 +10,11 @@ export type {
   StackService,
   StackVolume,
 } from "./convert/types.ts";
-export type { RunningStack } from "./convert/used-parts.ts";
 export type { FileAnswer, Loading } from "./load/files.ts";
-export { type LoadedProject, loadProject, type ProjectOptions } from "./load/project.ts";
-export type { ComposeProject } from "./model/file.ts";
+export { type LoadedProject, loadProject } from "./load/project.ts";
 export { formatPlace, type Place } from "./source/place.ts";
 export { type Problem, Problems } from "./source/problems.ts";
 export { readYaml } from "./source/read-yaml.ts";
 export { Budget } from "./source/size.ts";
 export type { Entry, MappingNode, Tree } from "./source/tree.ts";
-export { formatProject, toPlainProject } from "./to-output.ts";
+export { formatProject } from "./to-output.ts";

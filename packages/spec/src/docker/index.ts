@@ -3,14 +3,14 @@
 // read a request body, call `parseJson` and then the `read` function for the kind of spec.
 export { toDockerNetwork } from "./network.ts";
 export { toDockerNode } from "./node.ts";
-export type { JsonObject, JsonValue } from "./read/json-value.ts";
+export type { JsonValue } from "./read/json-value.ts";
 export { readNetworkSpec } from "./read/network-spec.ts";
 export { readNodeSpec } from "./read/node-spec.ts";
 export { parseJson } from "./read/parse-json.ts";
 export type { SpecRequest } from "./read/read-spec.ts";
 export { readConfigSpec, readSecretSpec } from "./read/secret-and-config-spec.ts";
 export { readServiceSpec } from "./read/service-spec.ts";
-export { readNewSwarmSpec, readSwarmSpec, readSwarmUpdate } from "./read/swarm-spec.ts";
+export { readSwarmUpdate } from "./read/swarm-spec.ts";
 export { readVolumeSpec } from "./read/volume-spec.ts";
 export { toDockerConfig, toDockerSecret } from "./secret-and-config.ts";
 export { toDockerService } from "./service.ts";

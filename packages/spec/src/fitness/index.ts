@@ -11,7 +11,6 @@ export {
 } from "./host-faults.ts";
 export {
   type Admission,
-  type Fitness,
   isDisabling,
   judgeFitness,
   outageMessages,

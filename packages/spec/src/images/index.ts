@@ -8,7 +8,6 @@ export {
   formatManifest,
   isDigest,
   type Layer,
-  type LayerCompression,
   type Manifest,
   manifestMediaType,
   metadataBytesMax,

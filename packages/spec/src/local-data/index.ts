@@ -1,8 +1,8 @@
 // Local volumes, their copies and their moves, for the leader, the nodes and the clients alike.
 
-export { defineRecordKind, type RecordKind } from "../records/record-kind.ts";
-export { type CopyPlace, chooseCopy, planCopyRecord, versionOf } from "./copy-changes.ts";
-export { type CopyStatus, findCopyStatus, type VolumeInspection } from "./copy-status.ts";
+export type { RecordKind } from "../records/record-kind.ts";
+export { chooseCopy, planCopyRecord, versionOf } from "./copy-changes.ts";
+export type { CopyStatus, VolumeInspection } from "./copy-status.ts";
 export {
   type CurrentCopy,
   findChooser,

@@ -1,14 +1,7 @@
 // The rules for operations on a local volume: who holds it, who else writes to it, and what each request does.
 
 export { describeHolder, findHolder, type Holder, holderKinds, listHolds } from "./holders.ts";
-export {
-  describePath,
-  describeUncopied,
-  listMovingTasks,
-  listSharedSources,
-  toWarning,
-  volumeNamesOf,
-} from "./left-data.ts";
+export { describePath, listMovingTasks, toWarning, volumeNamesOf } from "./left-data.ts";
 export { type CopyLease, copyLeaseMs, copyLeaseRecords } from "./records.ts";
 export {
   checkRecordedRequest,

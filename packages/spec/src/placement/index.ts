@@ -1,7 +1,7 @@
 // Where tasks run: the reasons why they wait, and the policies that steer the scheduler.
 
 export { usesNetworkPlugin } from "../networks.ts";
-export { compilePattern, type Pattern } from "../patterns/pattern.ts";
+export { compilePattern } from "../patterns/pattern.ts";
 export {
   affinityPolicy,
   autoRebalancePolicy,
@@ -13,8 +13,8 @@ export {
   strategyPolicy,
   zoneMaxPolicy,
 } from "../policies/placement-policies.ts";
-export { type AffinityRule, formatAffinity, listImageNames } from "./affinity.ts";
-export { type Condition, formatCondition, splitCondition } from "./condition.ts";
+export { type AffinityRule, listImageNames } from "./affinity.ts";
+export { type Condition, splitCondition } from "./condition.ts";
 export { adviseOnFullNetwork, formatFullNetworks, fullNetworksIn } from "./full-networks.ts";
 export { findHookOwner, isImageMatched, isMatched } from "./match-service.ts";
 export type { NodeAttribute } from "./node-attributes.ts";
@@ -24,7 +24,6 @@ export {
   formatNoNode,
   formatReason,
   hasDiagnosis,
-  isWithoutNode,
   joinReasons,
   parseReasons,
   type ReasonCode,

@@ -141,10 +141,6 @@ export function formatNoNode(joined: string): string {
   return joined === "" ? noNode : `${noNode} (${joined})`;
 }
 
-export function isWithoutNode(err: string): boolean {
-  return err.startsWith(noNode);
-}
-
 export interface WaitReason {
   /** Undefined if another release or implementation has written a reason that this one does not know. */
   readonly code: ReasonCode | undefined;

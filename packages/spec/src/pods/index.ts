@@ -1,6 +1,5 @@
 // Tasks with sidecars, init containers or lifecycle hooks.
 
-export type { LeaderNeed } from "../policies/mixed-managers.ts";
 export { findPodProblem, membersMax } from "./check-pod.ts";
 export {
   containerOfLine,
@@ -9,7 +8,7 @@ export {
   markLine,
   withContainer,
 } from "./container-names.ts";
-export { findLeaderNeeds, podsNeed } from "./leader-support.ts";
+export { findLeaderNeeds } from "./leader-support.ts";
 export { listMounts } from "./member-mounts.ts";
 export {
   isPod,
@@ -33,4 +32,4 @@ export {
 export { joinParts, listParts } from "./stack-parts.ts";
 export { hasPreDeployHook, listSteps, toInitSpec } from "./steps.ts";
 export { findCounterpart, keepCredentials } from "./updates.ts";
-export { listWriters, programOf, type Writer } from "./writers.ts";
+export type { Writer } from "./writers.ts";

@@ -12,7 +12,6 @@ export {
   backupIntervalPolicy,
   backupKeepPolicy,
   clusterPolicies,
-  defaultStickyVolumesPolicy,
   expiryGracePolicy,
   removeDownNodesPolicy,
   signatureKeysPolicy,
@@ -36,10 +35,8 @@ export { isCdiName } from "./devices-type.ts";
 export { isLoopbackAddress, isSamePort } from "./loopback-ports-type.ts";
 export {
   findUnawareManagers,
-  imagesFeature,
   indexesVolumes,
   pullsFirst,
-  statefulFeature,
   storesImages,
   supportsRouteOptions,
   supportsStateful,

@@ -4,7 +4,6 @@
 export { detectors, type Examined, examine, findProblems, listSubjects } from "./detectors.ts";
 export { describeProblems, formatMoment } from "./explain-certificates.ts";
 export { describeBackupTime, hasLostData } from "./explain-data.ts";
-export { hasEngineError, isEngineDown } from "./explain-engine.ts";
 export { describeLoop, type Failures, findFailures } from "./explain-failure.ts";
 export { adviseOnFeatures, meetsOwnConstraints } from "./explain-features.ts";
 export { explainFault } from "./explain-fitness.ts";
@@ -12,10 +11,10 @@ export { supportsOverlays } from "./explain-networks.ts";
 export { explainNowhere } from "./explain-nowhere.ts";
 export { explainFull, explainOverlaps } from "./explain-subnets.ts";
 export { chooseTask, explainTask, type TaskExplanation, type TaskFacts } from "./explain-task.ts";
-export { adviseOnPause, explainUpdate } from "./explain-update.ts";
+export { adviseOnPause } from "./explain-update.ts";
 export { isPending, membershipOf } from "./membership.ts";
 export { type AddressCount, findNetworkUse, type NetworkUse } from "./network-members.ts";
-export { explainUnmoved, findNodeProblem } from "./node-problem.ts";
+export { explainUnmoved } from "./node-problem.ts";
 export { findPredecessor, placeOf, type TasksByPlace, wasAlive } from "./predecessor.ts";
 export { type Problem, readProblem, toProblem, toProblemList, warning } from "./problem.ts";
 export { parseReason, type Reason } from "./reason.ts";
@@ -29,10 +28,5 @@ export {
 export { type SlotCounts, type SlotField, type SlotState, toSlotState } from "./slot-state.ts";
 export { latestTask, servingTask } from "./slot-task.ts";
 export { type SwarmFacts, toSwarmFacts } from "./swarm-facts.ts";
-export {
-  describeTakenPort,
-  findPortProblems,
-  findTakenPorts,
-  hasPortProblem,
-} from "./taken-ports.ts";
+export { describeTakenPort, findPortProblems, findTakenPorts } from "./taken-ports.ts";
 export { isActive, nameTask, phaseOf, placeName, type TaskPhase } from "./task-phase.ts";

@@ -16,7 +16,6 @@ export {
 export {
   exclusiveOneOff,
   isOneOff,
-  type LeaseRecord,
   leaseRecords,
   oneOffLeaseMs,
   writerObstacles,
@@ -31,7 +30,6 @@ export {
 export {
   blankMarker,
   type CopyMarker,
-  type CopyPresence,
   type CopyRecord,
   type CopyState,
   copyKey,

@@ -1,11 +1,7 @@
 // Stacks: which services belong together, and how they depend on each other.
 export { findRefusedField } from "../checks/refused-field.ts";
-export {
-  dependenciesLabel,
-  dependenciesOf,
-  formatDependencies,
-} from "../dependencies.ts";
-export type { Dependencies, DependencyCondition } from "../policies/dependencies-type.ts";
+export { dependenciesLabel, dependenciesOf } from "../dependencies.ts";
+export type { DependencyCondition } from "../policies/dependencies-type.ts";
 export { type AwaitedService, awaitedServicesOf, formatAwaited } from "./awaited-services.ts";
 export { imageLabel, restartsLabel, stackLabel, stackOf } from "./labels.ts";
 export { placeholderId, readPlaceholderName } from "./placeholders.ts";

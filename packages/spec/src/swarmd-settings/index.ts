@@ -1,10 +1,5 @@
 // swarmd's settings file, which swarmd reads and `swarmctl up` writes.
-export {
-  type CloudInit,
-  findHostSetupFault,
-  formatCloudInit,
-  type HostSetup,
-} from "./cloud-init.ts";
+export { findHostSetupFault, formatCloudInit, type HostSetup } from "./cloud-init.ts";
 export {
   findSettingsConflict,
   findValueFault,

@@ -11,7 +11,7 @@ import { readNetworkSpec } from "./network-spec.ts";
 import { readNodeSpec } from "./node-spec.ts";
 import { parseJson } from "./parse-json.ts";
 import { readSecretSpec } from "./secret-and-config-spec.ts";
-import { readNewSwarmSpec, readSwarmSpec } from "./swarm-spec.ts";
+import { readSwarmSpec } from "./swarm-spec.ts";
 import { readVolumeSpec } from "./volume-spec.ts";
 
 const newest = { apiVersion: 51 };
@@ -120,19 +120,6 @@ describe("a swarm", () => {
     expect(change({ CAConfig: { ForceRotate: 2 } }).caConfig).toMatchObject({
       ...none,
       forceRotate: 2,
-    });
-  });
-
-  test("uses defaults for zero values at initialization", () => {
-    const body = {
-      Labels: null,
-      Orchestration: {},
-      Raft: { ElectionTick: 0, SnapshotInterval: 7 },
-    };
-    const request = { ...newest, defaults: stored };
-    expect(create("ClusterSpec", readNewSwarmSpec(toJson(body), request))).toEqual({
-      ...stored,
-      raft: { ...stored.raft, snapshotInterval: 7 },
     });
   });
 });

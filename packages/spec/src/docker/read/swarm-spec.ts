@@ -1,10 +1,9 @@
 import type { ClusterSpec, DeepPartial, ExternalCA } from "@swarmkit/proto/types";
-import { type Parsed, parsed } from "../../template/parsed.ts";
 import { toSwarmSpec } from "../swarm.ts";
 import { annotationFields, toAnnotations } from "./common.ts";
 import { isJsonObject, type JsonValue } from "./json-value.ts";
 import { message, named } from "./message.ts";
-import { readNewSpec, type SpecReader, specReader, toJson } from "./read-spec.ts";
+import { type SpecReader, specReader, toJson } from "./read-spec.ts";
 import { convert, countZero, group, refuse, type Shape } from "./shape.ts";
 import {
   count32,
@@ -116,31 +115,4 @@ export const readSwarmUpdate: SpecReader<ClusterSpec> = (json, request) => {
 
 function entriesOf(json: JsonValue = null): readonly (readonly [string, JsonValue])[] {
   return isJsonObject(json) ? Object.entries(json).filter(([, value]) => value !== null) : [];
-}
-
-/** Reads `Spec` in the body of `swarm/init`. Omitted and zero fields take their defaults. */
-export function readNewSwarmSpec(
-  json: JsonValue,
-  { apiVersion, defaults }: { readonly apiVersion: number; readonly defaults: ClusterSpec },
-): Parsed<DeepPartial<ClusterSpec>> {
-  const given = readNewSpec(swarmSpec, json, apiVersion);
-  if (!given.ok) return given;
-  const { annotations, orchestration, raft, dispatcher, caConfig, encryptionConfig } = given.value;
-  return parsed({
-    ...defaults,
-    annotations: override(defaults.annotations, annotations),
-    orchestration: override(defaults.orchestration, orchestration),
-    raft: override(defaults.raft, raft),
-    dispatcher: override(defaults.dispatcher, dispatcher),
-    caConfig: override(defaults.caConfig, caConfig),
-    encryptionConfig: override(defaults.encryptionConfig, encryptionConfig),
-  });
-}
-
-function override<Part extends object>(
-  defaults: Part,
-  given: DeepPartial<Part> | undefined,
-): DeepPartial<Part> {
-  const fields = Object.entries(given ?? {}).filter(([, value]) => value !== undefined);
-  return { ...defaults, ...Object.fromEntries(fields) } as DeepPartial<Part>;
 }

@@ -7,6 +7,7 @@
 import type { Network, Service, Task } from "@swarmkit/proto/types";
 import { isIngress, isTerminal, isWanted, type Subnet } from "@swarmkit/spec";
 import { addressPoolsOf, hostSubnetsOf, toDefaultPools } from "@swarmkit/spec/overlay";
+import { findCluster } from "@swarmkit/spec/swarm-state";
 import { assert } from "../lib/assert.ts";
 import { isEqual } from "../lib/equal.ts";
 import { type Millis, toTimestamp } from "../lib/time.ts";
@@ -14,7 +15,6 @@ import { overlayNetworkIds } from "../model/overlay-networks.ts";
 import { isPendingNode } from "../model/pending-node.ts";
 import { inForce } from "../records/in-force.ts";
 import type { Component } from "../store/component.ts";
-import { findCluster } from "../store/find-cluster.ts";
 import type { NodeAddresses } from "../store/node-addresses.ts";
 import { isMereProgress } from "../store/task-progress.ts";
 import type { Batch, Commit, StoreEvent } from "../store/types.ts";

@@ -1,9 +1,9 @@
 // Rotates the network encryption keys. Reads and writes Cluster.networkBootstrapKeys and their Lamport clock.
 import type { Cluster } from "@swarmkit/proto/types";
+import { findCluster } from "@swarmkit/spec/swarm-state";
 import type { Millis } from "../lib/time.ts";
 import { fillNetworkKeys, rotateNetworkKeys } from "../model/network-keys.ts";
 import type { Component } from "../store/component.ts";
-import { findCluster } from "../store/find-cluster.ts";
 import type { Batch } from "../store/types.ts";
 
 /** Interval between key rotations, as in SwarmKit. */

@@ -8,10 +8,10 @@ import {
   backupKeepPolicy,
   readPolicy,
 } from "@swarmkit/spec/policies";
+import { findCluster } from "@swarmkit/spec/swarm-state";
 import type { Millis } from "../lib/time.ts";
 import { isRecovering } from "../local-data/restore-holds.ts";
 import { findRecord, putRecord } from "../records/records.ts";
-import { findCluster } from "../store/find-cluster.ts";
 import type { JobPlanner, JobWorld } from "../store/job-planner.ts";
 import type { Commit, ReadView, StoreEvent } from "../store/types.ts";
 

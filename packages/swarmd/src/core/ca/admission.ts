@@ -2,13 +2,13 @@
 // are node objects created by unauthenticated peers, so their number, lifetime and creation rate are limited.
 import type { Cluster, Node } from "@swarmkit/proto/types";
 import { networkOf } from "@swarmkit/spec";
+import { findCluster } from "@swarmkit/spec/swarm-state";
 import { isEqual } from "../lib/equal.ts";
 import type { IdSource } from "../lib/ids.ts";
 import { type Outcome, refuse, succeed } from "../lib/outcome.ts";
 import { fromTimestamp, type Millis } from "../lib/time.ts";
 import { createNode } from "../model/new-node.ts";
 import { isPendingNode } from "../model/pending-node.ts";
-import { findCluster } from "../store/find-cluster.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
 import { freshId, pendingCertificate } from "./certificates.ts";
 import { signerStarting } from "./refusals.ts";

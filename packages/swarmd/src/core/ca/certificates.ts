@@ -7,13 +7,13 @@ import type {
   NodeRole,
 } from "@swarmkit/proto/types";
 import type { Labels } from "@swarmkit/spec/labels";
+import { findCluster } from "@swarmkit/spec/swarm-state";
 import { isEqual } from "../lib/equal.ts";
 import type { IdSource } from "../lib/ids.ts";
 import type { Outcome } from "../lib/outcome.ts";
 import { createNode } from "../model/new-node.ts";
 import { isPendingNode } from "../model/pending-node.ts";
 import { consumeJoinToken, findJoinToken, type JoinTokenContext } from "../records/join-tokens.ts";
-import { findCluster } from "../store/find-cluster.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
 import type { Caller, CertificateRole } from "./authorize.ts";
 import { refuseSpentToken, signerStarting } from "./refusals.ts";

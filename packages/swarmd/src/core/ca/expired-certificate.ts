@@ -2,10 +2,10 @@
 // that the swarm issued the certificate and that the caller holds its private key.
 import type { IssueNodeCertificateResponse, Node } from "@swarmkit/proto/types";
 import { expiryGraceOf } from "@swarmkit/spec";
+import { findCluster } from "@swarmkit/spec/swarm-state";
 import { isEqual } from "../lib/equal.ts";
 import { type Outcome, refuse, succeed } from "../lib/outcome.ts";
 import type { Millis } from "../lib/time.ts";
-import { findCluster } from "../store/find-cluster.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
 import { renew } from "./certificates.ts";
 import { signerStarting } from "./refusals.ts";

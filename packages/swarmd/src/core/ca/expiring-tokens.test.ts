@@ -1,4 +1,5 @@
 import { createHash } from "node:crypto";
+import { findCluster } from "@swarmkit/spec/swarm-state";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { aCluster } from "../../testing/builders.ts";
@@ -6,7 +7,6 @@ import { ComponentHarness } from "../../testing/component-harness.ts";
 import { nextJoinTokens } from "../control/cluster-update.ts";
 import { issueJoinToken, listJoinTokens, revokeJoinToken } from "../control/expiring-tokens.ts";
 import { joinTokensMax } from "../records/join-tokens.ts";
-import { findCluster } from "../store/find-cluster.ts";
 import { requestCertificate } from "./certificates.ts";
 import { formatJoinToken, parseJoinToken } from "./join-token.ts";
 import { JoinTokenReaper } from "./join-token-reaper.ts";

@@ -7,6 +7,7 @@
 // FAILED to ROTATE, and writes Cluster.rootCa, the external CAs' certificates and a record of the retired root when
 // the rotation completes.
 import type { Cluster, Node, RootCA } from "@swarmkit/proto/types";
+import { findCluster } from "@swarmkit/spec/swarm-state";
 import { assert } from "../lib/assert.ts";
 import { isEqual } from "../lib/equal.ts";
 import type { Millis } from "../lib/time.ts";
@@ -18,7 +19,6 @@ import {
   type RootFacts,
 } from "../model/root-certificate.ts";
 import type { Component } from "../store/component.ts";
-import { findCluster } from "../store/find-cluster.ts";
 import type { Batch, Commit, ReadView, WriteTransaction } from "../store/types.ts";
 import { isAwaitingSignature } from "./certificates.ts";
 import { formatJoinToken, joinSecretBytes } from "./join-token.ts";

@@ -1,8 +1,8 @@
 // Removes workers that have been down for longer than the swarm's policy allows, as `node rm` would.
 import { readPolicy, removeDownNodesPolicy } from "@swarmkit/spec/policies";
+import { findCluster } from "@swarmkit/spec/swarm-state";
 import type { Millis } from "../lib/time.ts";
 import type { Component } from "../store/component.ts";
-import { findCluster } from "../store/find-cluster.ts";
 import type { Batch, Commit, StoreEvent } from "../store/types.ts";
 import type { ControlContext } from "./context.ts";
 import { findDownNodes } from "./down-nodes.ts";

@@ -5,12 +5,12 @@ import { isTerminal, isWanted } from "@swarmkit/spec";
 import { moveMarkerOf, slotRecords } from "@swarmkit/spec/local-data";
 import { readPolicy, removeDownNodesPolicy } from "@swarmkit/spec/policies";
 import { copyRecords } from "@swarmkit/spec/records";
+import { findCluster } from "@swarmkit/spec/swarm-state";
 import type { Millis } from "../lib/time.ts";
 import { listRecordsOn } from "../local-data/volume-copies.ts";
 import { downSince } from "../model/down-since.ts";
 import { machineRecords } from "../records/node-groups.ts";
 import { findDataNode, findReplaceAfterMs, isSticky } from "../records/slot-data.ts";
-import { findCluster } from "../store/find-cluster.ts";
 import type { ReadView } from "../store/types.ts";
 
 /** A removed node can never rejoin with its identity, so a node that anything still depends on is kept. */

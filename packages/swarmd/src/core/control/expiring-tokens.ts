@@ -8,6 +8,7 @@ import type {
   RevokeJoinTokenResponse,
 } from "@swarmkit/proto/types";
 import { fromDuration } from "@swarmkit/spec";
+import { findCluster } from "@swarmkit/spec/swarm-state";
 import { type Outcome, refuse, succeed } from "../lib/outcome.ts";
 import { toTimestamp } from "../lib/time.ts";
 import { createNode } from "../model/new-node.ts";
@@ -19,7 +20,6 @@ import {
 } from "../records/join-tokens.ts";
 import { warnOfFirstUse } from "../records/manager-support.ts";
 import { changeRecord, findRecord, listRecords } from "../records/records.ts";
-import { findCluster } from "../store/find-cluster.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
 import { checkNodeLabels } from "./check-policies.ts";
 import type { RandomBytes } from "./context.ts";

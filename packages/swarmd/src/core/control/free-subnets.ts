@@ -18,10 +18,10 @@ import {
   toDefaultPools,
 } from "@swarmkit/spec/overlay";
 import { readPolicy } from "@swarmkit/spec/policies";
+import { findCluster } from "@swarmkit/spec/swarm-state";
 import { nodeName } from "@swarmkit/spec/text";
 import { type Refusal, refuse } from "../lib/outcome.ts";
 import { isPendingNode } from "../model/pending-node.ts";
-import { findCluster } from "../store/find-cluster.ts";
 import type { ReadView } from "../store/types.ts";
 
 /**

@@ -5,8 +5,8 @@ import { isPushedImage } from "@swarmkit/spec/images";
 import { otherMarkers, readLabel } from "@swarmkit/spec/labels";
 import { findCounterpart, listMembers, type Member, mapMembers } from "@swarmkit/spec/pods";
 import { readPolicy, signatureKeysPolicy, unsignedPushesPolicy } from "@swarmkit/spec/policies";
+import { findCluster } from "@swarmkit/spec/swarm-state";
 import { type Outcome, refuse, succeed } from "../lib/outcome.ts";
-import { findCluster } from "../store/find-cluster.ts";
 import type { ReadView } from "../store/types.ts";
 
 /** The signatures that the manager has fetched and verified before the transaction. */

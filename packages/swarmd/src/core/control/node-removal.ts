@@ -5,10 +5,10 @@ import type {
   RemoveNodeResponse,
 } from "@swarmkit/proto/types";
 import { compareTaskStates } from "@swarmkit/spec";
+import { findCluster } from "@swarmkit/spec/swarm-state";
 import { type Outcome, type Refusal, refuse } from "../lib/outcome.ts";
 import { toTimestamp } from "../lib/time.ts";
 import { isPendingNode } from "../model/pending-node.ts";
-import { findCluster } from "../store/find-cluster.ts";
 import type { WriteResult, WriteTransaction } from "../store/types.ts";
 import { pruneBlacklist } from "./blacklist.ts";
 import type { ControlContext } from "./context.ts";

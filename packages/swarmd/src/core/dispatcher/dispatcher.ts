@@ -7,6 +7,7 @@
 import type { Cluster, Node, Peer } from "@swarmkit/proto/types";
 import { judgeFitness, outageMessages } from "@swarmkit/spec/fitness";
 import { encryptsNetworks } from "@swarmkit/spec/overlay";
+import { findCluster } from "@swarmkit/spec/swarm-state";
 import { DeadlineQueue } from "../lib/deadline-queue.ts";
 import type { IdSource } from "../lib/ids.ts";
 import type { Load } from "../lib/load.ts";
@@ -14,7 +15,6 @@ import { type Outcome, type Refusal, succeed } from "../lib/outcome.ts";
 import type { Prng } from "../lib/prng.ts";
 import { earliest, type Millis } from "../lib/time.ts";
 import { isPendingNode } from "../model/pending-node.ts";
-import { findCluster } from "../store/find-cluster.ts";
 import type { Batch, Commit, ReadView, StoreEvent } from "../store/types.ts";
 import { AssignmentStreams } from "./assignment-streams.ts";
 import { CloneDetector, sendEmptyAssignments } from "./clone-detector.ts";

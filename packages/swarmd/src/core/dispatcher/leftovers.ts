@@ -7,8 +7,8 @@ import type {
   Task,
 } from "@swarmkit/proto/types";
 import { compareTaskStates } from "@swarmkit/spec";
+import { findCluster } from "@swarmkit/spec/swarm-state";
 import { type Outcome, refuse, succeed } from "../lib/outcome.ts";
-import { findCluster } from "../store/find-cluster.ts";
 import type { ReadView } from "../store/types.ts";
 
 /** Maximum number of tasks per request. */

@@ -11,13 +11,13 @@ import {
   tunnelKeyOf,
   withTunnelKey,
 } from "@swarmkit/spec/overlay";
+import { findCluster } from "@swarmkit/spec/swarm-state";
 import { swarmdVersionOf } from "@swarmkit/spec/swarmd-version";
 import { isEqual } from "../lib/equal.ts";
 import { type Millis, toTimestamp } from "../lib/time.ts";
 import { hasOverlays } from "../model/engine-support.ts";
 import { findReplaceAfterMs } from "../records/slot-data.ts";
 import { holdsFixedAddress } from "../records/task-liveness.ts";
-import { findCluster } from "../store/find-cluster.ts";
 import type { Batch } from "../store/types.ts";
 import { orphanAfterMs } from "./limits.ts";
 import { excludeIfPlaintext } from "./plaintext-nodes.ts";

@@ -10,6 +10,7 @@ import type {
 } from "@swarmkit/proto/types";
 import { gatewayName } from "@swarmkit/spec/gateway";
 import { encryptsNetworks, withEncryption } from "@swarmkit/spec/overlay";
+import { findCluster } from "@swarmkit/spec/swarm-state";
 import { usesGossip } from "@swarmkit/spec/swarmd-version";
 import { isEqual } from "../lib/equal.ts";
 import {
@@ -22,7 +23,6 @@ import {
 } from "../model/overlay-records.ts";
 import { findGatewayNetwork, isIsolatedNetwork } from "../records/gateway.ts";
 import { inForce } from "../records/in-force.ts";
-import { findCluster } from "../store/find-cluster.ts";
 import type { Commit, ReadView, StoreEvent } from "../store/types.ts";
 import { findTargetPorts, isExposed } from "./target-ports.ts";
 

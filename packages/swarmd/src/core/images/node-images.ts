@@ -10,10 +10,10 @@ import {
 } from "@swarmkit/spec/images";
 import { readPolicy } from "@swarmkit/spec/policies";
 import { stackRecords } from "@swarmkit/spec/releases";
+import { findCluster } from "@swarmkit/spec/swarm-state";
 import { type Outcome, refuse, succeed } from "../lib/outcome.ts";
 import { namesPerImageMax, pulledImagesMax } from "../model/pulled-images.ts";
 import { findRecord, listRecords } from "../records/records.ts";
-import { findCluster } from "../store/find-cluster.ts";
 import type { ReadView } from "../store/types.ts";
 
 export interface UnneededImage {

@@ -1,11 +1,11 @@
 import type { Cluster, Network, NetworkSpec } from "@swarmkit/proto/types";
 import { ingressName, predefinedLabel } from "@swarmkit/spec";
+import { findCluster } from "@swarmkit/spec/swarm-state";
 import type { IdSource } from "../lib/ids.ts";
 import { emptyAnnotations, emptyMeta } from "../model/empty.ts";
 import { fillNetworkKeys } from "../model/network-keys.ts";
 import { type ClusterInit, createCluster } from "../model/new-cluster.ts";
 import { createNode } from "../model/new-node.ts";
-import { findCluster } from "../store/find-cluster.ts";
 import type { WriteTransaction } from "../store/types.ts";
 
 /** Every engine has these built-in networks. A swarm network with the same name lets services use them. */

@@ -9,10 +9,10 @@ import {
   type RecordKind,
   toStringMap,
 } from "@swarmkit/spec/records";
+import { findCluster } from "@swarmkit/spec/swarm-state";
 import { toBase36 } from "../lib/base36.ts";
 import { type Outcome, refuse, succeed } from "../lib/outcome.ts";
 import type { Millis } from "../lib/time.ts";
-import { findCluster } from "../store/find-cluster.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
 import {
   changeRecord,

@@ -17,7 +17,7 @@ import {
   stickyVolumesPolicy,
 } from "@swarmkit/spec/policies";
 import { isCronJob, ownerIdOf } from "@swarmkit/spec/releases";
-import { findCluster } from "../store/find-cluster.ts";
+import { findCluster } from "@swarmkit/spec/swarm-state";
 import type { ReadView, StoreEvent, WriteTransaction } from "../store/types.ts";
 import { findVersionFor, inForce, listVersions } from "./in-force.ts";
 import { findRecord, putRecord } from "./records.ts";

@@ -6,8 +6,8 @@ import {
   strategyPolicy,
 } from "@swarmkit/spec/placement";
 import { readPolicy } from "@swarmkit/spec/policies";
+import { findCluster } from "@swarmkit/spec/swarm-state";
 import { findServiceOf } from "../records/in-force.ts";
-import { findCluster } from "../store/find-cluster.ts";
 import type { ReadView } from "../store/types.ts";
 
 export function findStrategy(

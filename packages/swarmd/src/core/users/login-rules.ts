@@ -18,6 +18,7 @@ import {
   toGrantFields,
 } from "@swarmkit/spec/access";
 import { parseStringMap } from "@swarmkit/spec/records";
+import { findCluster } from "@swarmkit/spec/swarm-state";
 import { isEqual } from "../lib/equal.ts";
 import { type Outcome, type Refusal, refuse, succeed } from "../lib/outcome.ts";
 import { checkFirstUse } from "../records/manager-support.ts";
@@ -28,7 +29,6 @@ import {
   putRecord,
   removeRecord,
 } from "../records/records.ts";
-import { findCluster } from "../store/find-cluster.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
 import { sweepKeys, type UserContext } from "./keys.ts";
 

@@ -2,8 +2,8 @@
 
 import { randomBytes } from "node:crypto";
 import { join } from "node:path";
+import { findCluster } from "@swarmkit/spec/swarm-state";
 import { ManagerCore, type ManagerObserver } from "../../core/manager/manager-core.ts";
-import { findCluster } from "../../core/store/find-cluster.ts";
 import type { ReadView } from "../../core/store/types.ts";
 import { readPastChanges } from "../../core/watch/past-changes.ts";
 import { DeadlineTimer } from "../base/deadline-timer.ts";

@@ -1,9 +1,10 @@
 // A manager: its replica of the store, the services on both listeners and, while it is the leader, the components that
 // turn services into running tasks.
+
+import { findCluster } from "@swarmkit/spec/swarm-state";
 import type { ManagerObserver } from "../../core/manager/manager-core.ts";
 import type { ClusterMember } from "../../core/model/cluster-member.ts";
 import type { Replica } from "../../core/replica/replica.ts";
-import { findCluster } from "../../core/store/find-cluster.ts";
 import type { Commit } from "../../core/store/types.ts";
 import type { ManagerFacts } from "../base/metrics/meter.ts";
 import { chooseOwnAddress } from "../base/own-address.ts";

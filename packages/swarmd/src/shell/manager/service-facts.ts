@@ -1,13 +1,13 @@
 // The state of the manager and its swarm that the API reads on each request.
 import { randomBytes } from "node:crypto";
 import { listFeatures } from "@swarmkit/spec/features";
+import { findCluster } from "@swarmkit/spec/swarm-state";
 import { authenticate } from "../../core/access/authenticate.ts";
 import type { AuthorizationContext } from "../../core/ca/authorize.ts";
 import type { ControlContext } from "../../core/control/context.ts";
 import type { IdSource } from "../../core/lib/ids.ts";
 import { type Outcome, succeed } from "../../core/lib/outcome.ts";
 import type { ManagerCore } from "../../core/manager/manager-core.ts";
-import { findCluster } from "../../core/store/find-cluster.ts";
 import type { Clock } from "../base/clock.ts";
 import { findCertificateExpiry } from "../identity/node-identity.ts";
 import type { SecurityConfig } from "../identity/security-config.ts";

@@ -8,11 +8,11 @@ import {
   defaultRestartMaxDelayPolicy,
   restartMaxDelayPolicy,
 } from "@swarmkit/spec/releases";
+import { findCluster } from "@swarmkit/spec/swarm-state";
 import { isEqual } from "../../lib/equal.ts";
 import type { Millis } from "../../lib/time.ts";
 import { hasFailedToStart } from "../../model/start-failure.ts";
 import { creationTime } from "../../model/task-time.ts";
-import { findCluster } from "../../store/find-cluster.ts";
 import type { ReadView } from "../../store/types.ts";
 
 /** Doubling a restart delay of zero would achieve nothing. */

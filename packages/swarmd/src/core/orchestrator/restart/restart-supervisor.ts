@@ -15,6 +15,7 @@ import {
 import { isHostFailure, judgeFitness } from "@swarmkit/spec/fitness";
 import { isHeld, isIncoming, type MoveMarker, moveMarkerOf } from "@swarmkit/spec/local-data";
 import { backOffOf, withBackOff } from "@swarmkit/spec/releases";
+import { findCluster } from "@swarmkit/spec/swarm-state";
 import { usesGossip } from "@swarmkit/spec/swarmd-version";
 import type { IdSource } from "../../lib/ids.ts";
 import { fromTimestamp, type Millis } from "../../lib/time.ts";
@@ -26,7 +27,6 @@ import { compareByCreation, creationTime } from "../../model/task-time.ts";
 import { findVersionFor } from "../../records/in-force.ts";
 import { changesReplaceAfter } from "../../records/slot-data.ts";
 import { isNodeInvalid } from "../../records/task-liveness.ts";
-import { findCluster } from "../../store/find-cluster.ts";
 import type { Batch, ReadView, StoreEvent, WriteTransaction } from "../../store/types.ts";
 import { availabilityFor } from "../availability.ts";
 import { isTaskDirtyIn } from "../dirty-slots.ts";

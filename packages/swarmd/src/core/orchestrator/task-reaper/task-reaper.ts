@@ -5,11 +5,11 @@
 import type { Cluster, Service, Task } from "@swarmkit/proto/types";
 import { compareTaskStates, isTerminal, isWanted } from "@swarmkit/spec";
 import { isContainerAttachment } from "@swarmkit/spec/container-attachment";
+import { findCluster } from "@swarmkit/spec/swarm-state";
 import type { Millis } from "../../lib/time.ts";
 import { compareByStatusTime } from "../../model/task-time.ts";
 import { findServiceOf } from "../../records/in-force.ts";
 import type { Component } from "../../store/component.ts";
-import { findCluster } from "../../store/find-cluster.ts";
 import type { Batch, Commit, ReadView } from "../../store/types.ts";
 import { findInstanceTasks, type Instance, instanceKey, instanceOf } from "../instance.ts";
 import { isDone } from "../task-health.ts";

@@ -14,6 +14,7 @@ import type {
   NodeCertificateStatusRequest,
   NodeCertificateStatusResponse,
 } from "@swarmkit/proto/types";
+import { findCluster } from "@swarmkit/spec/swarm-state";
 import type { Caller } from "../../../core/ca/authorize.ts";
 import { isIssuanceSettled, requestCertificate } from "../../../core/ca/certificates.ts";
 import { signerStarting } from "../../../core/ca/refusals.ts";
@@ -22,7 +23,6 @@ import type { IdSource } from "../../../core/lib/ids.ts";
 import type { Load } from "../../../core/lib/load.ts";
 import { type Outcome, type Refusal, refuse, succeed } from "../../../core/lib/outcome.ts";
 import { unlockKeyOf } from "../../../core/model/unlock-key.ts";
-import { findCluster } from "../../../core/store/find-cluster.ts";
 import type { Commit } from "../../../core/store/types.ts";
 import { orAborted } from "../../base/or-aborted.ts";
 import { hashOf } from "../../identity/join/hash.ts";

@@ -5,9 +5,9 @@ import type {
   RootCA,
 } from "@swarmkit/proto/types";
 import { readLabel, reportedLabels } from "@swarmkit/spec/labels";
+import { findCluster } from "@swarmkit/spec/swarm-state";
 import { listRetiredRoots } from "../../../core/ca/retired-roots.ts";
 import type { ClusterMember } from "../../../core/model/cluster-member.ts";
-import { findCluster } from "../../../core/store/find-cluster.ts";
 import type { ReadView } from "../../../core/store/types.ts";
 import {
   formatHostPort,

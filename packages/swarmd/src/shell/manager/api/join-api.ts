@@ -6,6 +6,7 @@ import type {
   RenewExpiredRequest,
   RenewExpiredResponse,
 } from "@swarmkit/proto/types";
+import { findCluster } from "@swarmkit/spec/swarm-state";
 import { type ApplicationContext, applyForMembership } from "../../../core/ca/admission.ts";
 import type { Caller } from "../../../core/ca/authorize.ts";
 import { csrBytesMax } from "../../../core/ca/certificates.ts";
@@ -13,7 +14,6 @@ import { type CertificateDetails, renewExpired } from "../../../core/ca/expired-
 import { signerStarting } from "../../../core/ca/refusals.ts";
 import { type Outcome, refuse, succeed } from "../../../core/lib/outcome.ts";
 import type { Millis } from "../../../core/lib/time.ts";
-import { findCluster } from "../../../core/store/find-cluster.ts";
 import { hostOfPeer } from "../../base/address.ts";
 import type { Logger } from "../../base/log.ts";
 import { hashOf } from "../../identity/join/hash.ts";

@@ -8,12 +8,12 @@ import type {
   RecoveryKit,
 } from "@swarmkit/proto/types";
 import { checkVariables, type KitVariables, swarmKey } from "@swarmkit/spec/backups";
+import { findCluster } from "@swarmkit/spec/swarm-state";
 import { enableBackups, findStatus } from "../../../core/backups/backup-status.ts";
 import { checkNoRestore, ensurePassword, findKit } from "../../../core/backups/repository.ts";
 import type { RepositoryJob, RepositoryResult } from "../../../core/backups/repository-planner.ts";
 import { succeed } from "../../../core/lib/outcome.ts";
 import { checkFirstUse } from "../../../core/records/manager-support.ts";
-import { findCluster } from "../../../core/store/find-cluster.ts";
 import type { Logger } from "../../base/log.ts";
 import { messageOf } from "../../base/message-of.ts";
 import { pause } from "../../base/pause.ts";

@@ -3,10 +3,10 @@
 // With the swarm's own CA key, a request is signed immediately. An external CA is called in the background. While it is
 // unavailable, the request stays pending and is retried.
 import type { Cluster, Node } from "@swarmkit/proto/types";
+import { findCluster } from "@swarmkit/spec/swarm-state";
 import { isAwaitingSignature } from "../../../core/ca/certificates.ts";
 import { isEqual } from "../../../core/lib/equal.ts";
 import type { Millis } from "../../../core/lib/time.ts";
-import { findCluster } from "../../../core/store/find-cluster.ts";
 import type { Commit } from "../../../core/store/types.ts";
 import type { CancelTimer, Clock } from "../../base/clock.ts";
 import type { Logger } from "../../base/log.ts";

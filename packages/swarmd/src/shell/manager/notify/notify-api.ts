@@ -1,11 +1,11 @@
 // The parts of notifications that need I/O or a URL parser.
 import type { AddReceiverRequest } from "@swarmkit/proto/types";
+import { findCluster } from "@swarmkit/spec/swarm-state";
 import type { IdSource } from "../../../core/lib/ids.ts";
 import type { Delivery, DeliveryResult } from "../../../core/notify/courier.ts";
 import { addReceiver, findReceiver } from "../../../core/notify/receivers.ts";
 import { type Notice, urlSecretOf } from "../../../core/notify/records.ts";
 import { readInternalSecret } from "../../../core/records/internal-secrets.ts";
-import { findCluster } from "../../../core/store/find-cluster.ts";
 import type { Logger } from "../../base/log.ts";
 import { RefusalError, unwrap } from "../../base/refusal-error.ts";
 import type { StoreClient } from "../store/store-client.ts";

@@ -4,10 +4,10 @@
 import { constants, createPrivateKey as readPrivateKey } from "node:crypto";
 import { createSecureContext, type SecureContext } from "node:tls";
 import { usersServerRole } from "@swarmkit/spec/access";
+import { findCluster } from "@swarmkit/spec/swarm-state";
 import { listRetiredRoots } from "../../../core/ca/retired-roots.ts";
 import { setNewest } from "../../../core/lib/keyed.ts";
 import { signingRootOf } from "../../../core/model/root-certificate.ts";
-import { findCluster } from "../../../core/store/find-cluster.ts";
 import type { ReadView } from "../../../core/store/types.ts";
 import { toText } from "../../base/bytes-to-text.ts";
 import type { NodeIdentity } from "../../identity/node-identity.ts";

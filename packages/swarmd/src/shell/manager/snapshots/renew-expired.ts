@@ -1,7 +1,7 @@
 import { createPublicKey } from "node:crypto";
+import { findCluster } from "@swarmkit/spec/swarm-state";
 import { judgeExpired } from "../../../core/ca/expired-certificate.ts";
 import type { Millis } from "../../../core/lib/time.ts";
-import { findCluster } from "../../../core/store/find-cluster.ts";
 import type { ReadView } from "../../../core/store/types.ts";
 import { SwarmdError } from "../../base/errors.ts";
 import { expiredError } from "../../identity/join/renew.ts";

@@ -1,1 +1,0 @@
-export { findCluster } from "@swarmkit/spec/swarm-state";
