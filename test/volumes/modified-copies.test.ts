@@ -77,7 +77,7 @@ test.each([
   ["POST", "/v1.41/volumes/prune", "data.incoming-0123abcd"],
 ])("%s %s leaves %s alone during a restore", async (method, path, listed) => {
   const { world, removals } = await open(false, listed);
-  const restore = { ...newRestore, serviceId: "db", heldVolumes: "data" };
+  const restore = { ...newRestore, serviceId: "db", heldVolumes: ["data"] };
   world.control.change((tx) => putRecord(tx, restoreRecords, "db", restore));
   expect(await world.ask({ method, path })).toMatchObject(
     method === "POST"

@@ -209,14 +209,14 @@ export class BackupWorld extends VolumeWorld implements RepositoryWorld {
   #checkHolds(): void {
     const restores = listRecords(this.view, restoreRecords);
     for (const [key, volumes] of this.#replaced) {
-      const { phase, heldVolumes = "" } = restores.get(key) ?? {};
+      const { phase, heldVolumes = [] } = restores.get(key) ?? {};
       for (const volume of volumes) {
         const isUsed = this.#listUsingHosts(volume).length > 0;
-        if (isUsed || !splitList(heldVolumes).includes(volume))
+        if (isUsed || !heldVolumes.includes(volume))
           throw new DataViolation("hold", `${volume} is free, but the restore is ${phase}`);
       }
     }
-    const held = [...restores.values()].flatMap(({ heldVolumes }) => splitList(heldVolumes));
+    const held = [...restores.values()].flatMap(({ heldVolumes }) => heldVolumes);
     const used = held.flatMap((volume) =>
       this.#listUsingHosts(volume).map(({ name }) => `${name}/${volume}`),
     );
@@ -236,7 +236,7 @@ export class BackupWorld extends VolumeWorld implements RepositoryWorld {
   async #checkRuns(name: string, printed: string): Promise<void> {
     const restore = findRecord(this.view, restoreRecords, name);
     const isHeld = [...listRecords(this.view, restoreRecords).values()].some(
-      ({ heldVolumes }) => heldVolumes !== "",
+      ({ heldVolumes }) => heldVolumes.length > 0,
     );
     const isHealthy = this.hosts.every(
       (host) => !printed.includes(`is on ${host.name}`) || host.isConnected,
@@ -256,7 +256,7 @@ export class BackupWorld extends VolumeWorld implements RepositoryWorld {
     this.swarm.write((tx) => {
       for (const name of splitList(names)) {
         const [service] = tx.find("service", { by: "name", name });
-        const held = { heldVolumes: listAllVolumes(tx, service).join(), isIncomplete: true };
+        const held = { heldVolumes: listAllVolumes(tx, service), isIncomplete: true };
         const request = { id: name, serviceId: service.id, isRecovery: true };
         putRecord(tx, restoreRecords, name, { ...newRestore, ...held, ...request });
       }

@@ -71,7 +71,7 @@ export function* performCopy(world: CopyWorld, job: CopyJob): Generator<void> {
     if (error !== undefined) return finish(error);
   }
   yield;
-  const copied = { copied: volumes.join(), keptAs: keptAs.join(), keptOnlyAs: keptOnlyAs.join() };
+  const copied = { copied: volumes, keptAs, keptOnlyAs };
   swarm.batch((store) => store.update((tx) => reportCopy(tx, job, copied)));
   finish();
 }

@@ -146,7 +146,7 @@ test("a plain snapshot does not repeat the restore that was under way in it, and
   const { swarm } = world;
   const stamp = { ...swarm.controlContext(), index: 1 };
   expect(prepareSnapshot({ ...swarm.save(), resources: [] }, stamp)).toBeUndefined();
-  const restore = { ...newRestore, phase: "replacing", heldVolumes: "data" } as const;
+  const restore = { ...newRestore, phase: "replacing", heldVolumes: ["data"] } as const;
   swarm.write((tx) => succeed(putRecord(tx, restoreRecords, "db", restore)));
   swarm.write((tx) => succeed(putRecord(tx, statusRecords, "db", newBackupStatus)));
   world.advance(2000);
@@ -154,6 +154,6 @@ test("a plain snapshot does not repeat the restore that was under way in it, and
   expect(findRecord(world.view, statusRecords, "db")?.needsForce).toBe(true);
   expect(findRecord(world.view, restoreRecords, "db")).toMatchObject({
     phase: "failed",
-    heldVolumes: "",
+    heldVolumes: [],
   });
 });

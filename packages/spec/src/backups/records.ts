@@ -116,23 +116,23 @@ export interface RestoreRecord {
   readonly nodeId: string;
   /** Empty for the service's own restore command. */
   readonly command: string;
-  /** Comma-separated volumes that a dump replaces, as named in the spec. Empty if the load must show that. */
-  readonly chosenVolumes: string;
+  /** The volumes that a dump replaces, as named in the spec. Empty if the load must show that. */
+  readonly chosenVolumes: readonly string[];
   /** Whether the user has accepted that the backup lacks some volumes. */
   readonly isForced: boolean;
   /** Precedes the names that the volumes have in the backup. */
   readonly volumePrefix: string;
   readonly isRecovery: boolean;
   readonly phase: "waiting" | "loading" | "replacing" | "done" | "failed" | "canceled";
-  /** Comma-separated volumes that no task may use. */
-  readonly heldVolumes: string;
+  /** The volumes that no task may use. */
+  readonly heldVolumes: readonly string[];
   /** Whether those volumes lack their data, so that they stay held after a failure. */
   readonly isIncomplete: boolean;
   /** The job that is running the restore command. */
   readonly loaderId: string;
   readonly loadedBytes: number;
-  /** Comma-separated `VOLUME/NODE_ID` of the copies that have received the backup's data. */
-  readonly loadedVolumes: string;
+  /** The `VOLUME/NODE_ID` of the copies that have received the backup's data. */
+  readonly loadedVolumes: readonly string[];
   /** The time of the backup, once it has been found. */
   readonly savedAt: number;
   /** Lines that say where the data went, and where the replaced data is. */
@@ -147,16 +147,16 @@ export const newRestore: RestoreRecord = {
   backupId: "",
   nodeId: "",
   command: "",
-  chosenVolumes: "",
+  chosenVolumes: [],
   isForced: false,
   volumePrefix: "",
   isRecovery: false,
   phase: "waiting",
-  heldVolumes: "",
+  heldVolumes: [],
   isIncomplete: false,
   loaderId: "",
   loadedBytes: 0,
-  loadedVolumes: "",
+  loadedVolumes: [],
   savedAt: 0,
   notes: "",
   error: "",

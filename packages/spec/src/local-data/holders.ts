@@ -91,12 +91,12 @@ function listNodes({ operation, nodeIds = [], targetId }: Claim, other: Claim): 
 export function* listHolds(state: SwarmState): Generator<Hold> {
   for (const [key, move] of listRecords(state, moveRecords)) {
     if (isMoveOver(move) || move.phase === "requested") continue;
-    const volumes = [...splitList(move.volumes), ...listWritten(state, move.serviceId, move.slot)];
+    const volumes = [...move.volumes, ...listWritten(state, move.serviceId, move.slot)];
     yield { operation: "move", key, volumes, nodeIds: [move.sourceId], targetId: move.targetId };
   }
   for (const [key, restore] of listRecords(state, restoreRecords)) {
     if (!isRestoreActive(restore)) continue;
-    const volumes = [...splitList(restore.heldVolumes), ...listWritten(state, restore.serviceId)];
+    const volumes = [...restore.heldVolumes, ...listWritten(state, restore.serviceId)];
     yield { operation: "restore", key, volumes };
   }
   for (const [key, { operation, name: volume, nodeId }] of listRecords(state, copyLeaseRecords)) {

@@ -12,8 +12,8 @@ export interface SlotRecord {
   readonly serviceId: string;
   readonly slot: number;
   readonly nodeId: string;
-  /** Comma-separated volume names, with their templates unexpanded. */
-  readonly volumes: string;
+  /** The volume names, with their templates unexpanded. */
+  readonly volumes: readonly string[];
   /** False if the leader that wrote the record kept no index of volume copies. */
   readonly isIndexed: boolean;
 }
@@ -21,7 +21,7 @@ export interface SlotRecord {
 export const slotRecords: RecordKind<SlotRecord> = defineRecordKind<SlotRecord>(
   resourceKinds.slot,
   "The node that has the local volumes of each replica",
-  { serviceId: "", slot: 0, nodeId: "", volumes: "", isIndexed: false },
+  { serviceId: "", slot: 0, nodeId: "", volumes: [], isIndexed: false },
 );
 
 /** docs/inside/stateful.md describes the phases and who advances them. */
@@ -50,23 +50,23 @@ export interface MoveRecord {
   readonly phase: MovePhase;
   /** The task on the target. Its ID also identifies this attempt. */
   readonly taskId: string;
-  /** Comma-separated volumes that the move copies. Only the names that depend on the node are still templates. */
-  readonly volumes: string;
-  /** Comma-separated keys of the other slots that use those volumes, and the IDs of their tasks on the target. */
-  readonly companions: string;
-  readonly companionTaskIds: string;
+  /** The volumes that the move copies. Only the names that depend on the node are still templates. */
+  readonly volumes: readonly string[];
+  /** The keys of the other slots that use those volumes, and the IDs of their tasks on the target. */
+  readonly companions: readonly string[];
+  readonly companionTaskIds: readonly string[];
   /** Set while the slot moves back, because its task did not start on the target. Becomes the move's error. */
   readonly returnReason: string;
   /** Why the move failed. Setting it before the `starting` phase aborts the move. */
   readonly error: string;
   readonly copiedBytes: number;
   readonly totalBytes: number;
-  /** Comma-separated volumes on the source that have been copied. */
-  readonly copied: string;
-  /** Comma-separated volumes on the target that keep the data that the copies replaced. */
-  readonly keptAs: string;
+  /** The volumes on the source that have been copied. */
+  readonly copied: readonly string[];
+  /** The volumes on the target that keep the data that the copies replaced. */
+  readonly keptAs: readonly string[];
   /** Those of them whose data is in no other copy. */
-  readonly keptOnlyAs: string;
+  readonly keptOnlyAs: readonly string[];
 }
 
 export const newMove: MoveRecord = {
@@ -78,16 +78,16 @@ export const newMove: MoveRecord = {
   isDrain: false,
   phase: "requested",
   taskId: "",
-  volumes: "",
-  companions: "",
-  companionTaskIds: "",
+  volumes: [],
+  companions: [],
+  companionTaskIds: [],
   returnReason: "",
   error: "",
   copiedBytes: 0,
   totalBytes: 0,
-  copied: "",
-  keptAs: "",
-  keptOnlyAs: "",
+  copied: [],
+  keptAs: [],
+  keptOnlyAs: [],
 };
 
 export const moveRecords: RecordKind<MoveRecord> = defineRecordKind(
@@ -101,7 +101,7 @@ export const leaderChangedError = "the swarm's leader changed";
 
 /** The IDs of all of a move's tasks on the target, its own first. */
 export function listMoveTaskIds({ taskId, companionTaskIds }: MoveRecord): readonly string[] {
-  return [taskId, ...splitList(companionTaskIds)];
+  return [taskId, ...companionTaskIds];
 }
 
 /** Reads a field that holds a comma-separated list. */
@@ -134,15 +134,15 @@ export const copyLeaseRecords: RecordKind<CopyLease> = defineRecordKind<CopyLeas
 /** Keyed by node ID. Exists while a drained node has tasks or moves its volumes, so that a leader change does not extend the deadline. */
 export interface DrainRecord {
   readonly startedAt: number;
-  /** Whether the leader has looked for volumes to move, and the comma-separated keys of some slots that still have them. */
+  /** Whether the leader has looked for volumes to move, and the keys of some slots that still have them. */
   readonly movesVolumes: boolean;
-  readonly unmoved: string;
+  readonly unmoved: readonly string[];
 }
 
 export const drainRecords: RecordKind<DrainRecord> = defineRecordKind<DrainRecord>(
   resourceKinds.drain,
   "Drains in progress",
-  { startedAt: 0, movesVolumes: false, unmoved: "" },
+  { startedAt: 0, movesVolumes: false, unmoved: [] },
 );
 
 /** The latest scheduled backup. */

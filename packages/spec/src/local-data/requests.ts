@@ -212,7 +212,7 @@ function releaseCopy(
     // No service waits for data that the user has removed, or returns to its node when it is created again.
     if (old !== undefined) writes.push(writeCopy({ ...old, presence: "missing", serviceId: "" }));
     for (const [key, slot] of listVolumeOwners(state, name))
-      if (slot.nodeId === nodeId && slot.volumes === name)
+      if (slot.nodeId === nodeId && slot.volumes.join() === name)
         writes.push(write(slotRecords, key, undefined));
   }
   const isKnown =

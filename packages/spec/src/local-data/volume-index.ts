@@ -4,7 +4,7 @@ import { type CopyRecord, copyKeyPrefix, copyRecords } from "../records/volume-c
 import { listRecords, type SwarmState } from "../swarm-state.ts";
 import { type CopyStatus, findCopyStatus, type VolumeInspection } from "./copy-status.ts";
 import { type CurrentCopy, findCurrentCopies, withRivals } from "./current-copies.ts";
-import { type SlotRecord, slotRecords, splitList } from "./records.ts";
+import { type SlotRecord, slotRecords } from "./records.ts";
 import { stagingName } from "./volume-mounts.ts";
 
 /** A move keeps the data that it replaces under such a name. */
@@ -122,7 +122,7 @@ export function listVolumeOwners(
   volume: string,
 ): readonly (readonly [string, SlotRecord])[] {
   return [...listRecords(state, slotRecords)].filter(([key, slot]) =>
-    splitList(slot.volumes).some((source) => toPattern(source, key, slot).test(volume)),
+    slot.volumes.some((source) => toPattern(source, key, slot).test(volume)),
   );
 }
 

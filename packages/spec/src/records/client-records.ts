@@ -10,13 +10,13 @@ export const deploymentRecords: RecordKind<{ readonly digest: string }> = define
   ".",
 );
 
-/** Keyed by the container's escaped name. `ports`, `volumes` and `bridges` are comma-separated. */
+/** Keyed by the container's escaped name. */
 export interface ContainerFields {
   readonly name: string;
   readonly node: string;
-  readonly ports: string;
-  readonly volumes: string;
-  readonly bridges: string;
+  readonly ports: readonly string[];
+  readonly volumes: readonly string[];
+  readonly bridges: readonly string[];
   readonly project: string;
   /** The container's ID, once the engine has confirmed it. */
   readonly container?: string;
@@ -25,12 +25,17 @@ export interface ContainerFields {
 export const containerRecords: RecordKind<ContainerFields> = defineRecordKind<ContainerFields>(
   resourceKinds.container,
   "Containers created by the Docker API",
-  { name: "", node: "", ports: "", volumes: "", bridges: "", project: "", container: "" },
+  { name: "", node: "", ports: [], volumes: [], bridges: [], project: "", container: "" },
 );
 
-/** Keyed by the volume's escaped name. `nodes` is comma-separated, in the order of first use. */
-export const locationRecords: RecordKind<{ readonly nodes: string; readonly project: string }> =
-  defineRecordKind(resourceKinds.volumeLocation, "Nodes that have a volume's data", {
-    nodes: "",
-    project: "",
-  });
+/** Keyed by the volume's escaped name. `nodes` is in the order of first use. */
+interface LocationFields {
+  readonly nodes: readonly string[];
+  readonly project: string;
+}
+
+export const locationRecords: RecordKind<LocationFields> = defineRecordKind<LocationFields>(
+  resourceKinds.volumeLocation,
+  "Nodes that have a volume's data",
+  { nodes: [], project: "" },
+);

@@ -6,6 +6,7 @@ import { type Labels, readLabel } from "../labels.ts";
 export type { RecordKind };
 
 type Scalar = string | number | boolean;
+type Plain = Scalar | readonly string[];
 
 /** How a field is stored in its label. */
 export interface FieldCodec<T> {
@@ -14,9 +15,9 @@ export interface FieldCodec<T> {
   format(value: T): string;
 }
 
-/** A scalar field needs only its initial value. */
+/** A scalar field needs only its initial value, and a `list` an empty array. */
 type Fields<T> = {
-  readonly [Name in keyof T]-?: Extract<T[Name], Scalar> | FieldCodec<T[Name]>;
+  readonly [Name in keyof T]-?: Extract<T[Name], Plain> | FieldCodec<T[Name]>;
 };
 
 /**
@@ -27,15 +28,23 @@ const unknownLabels: unique symbol = Symbol("unknown labels");
 
 type UnknownLabel = readonly [name: string, text: string, readAs?: string];
 
+/** Comma-separated, so an item must not contain a comma. */
+const list: FieldCodec<readonly string[]> = {
+  parse: (text) => (text ? text.split(",") : []),
+  format: (items) => items.join(),
+};
+
 /** A record's name is its kind, the separator and its key. */
 export function defineRecordKind<T extends object>(
   kind: string,
   description: string,
-  initial: (Required<T> & NoInfer<Record<keyof T, Scalar>>) | NoInfer<Fields<T>>,
+  initial: (Required<T> & NoInfer<Record<keyof T, Plain>>) | NoInfer<Fields<T>>,
   separator = "/",
 ): RecordKind<T> {
   const namePrefix = kind + separator;
-  const fields = new Map(Object.entries<Scalar | FieldCodec<unknown>>(initial));
+  const fields = new Map(
+    Object.entries<Plain | FieldCodec<unknown>>(initial).map(([name, it]) => [name, toField(it)]),
+  );
   const format = (name: string, value: unknown): string => {
     const field = fields.get(name);
     return typeof field === "object" ? field.format(value) : String(value);
@@ -89,6 +98,10 @@ export function oneOf<T extends string>(
 /** Resource names ignore case, whereas the names of containers and volumes do not. */
 export function escapeKey(name: string): string {
   return name.replaceAll(/[A-Z^]/g, "^$&");
+}
+
+function toField(initial: Plain | FieldCodec<unknown>): Scalar | FieldCodec<unknown> {
+  return typeof initial === "object" && !("parse" in initial) ? list : initial;
 }
 
 function parse(text: string | undefined, initial: Scalar | FieldCodec<unknown>): unknown {

@@ -67,7 +67,7 @@ describe("service move", () => {
     ] as const;
     const run = await move(
       "db b",
-      phases.map((phase) => ({ phase, copied: "data,wal" })),
+      phases.map((phase) => ({ phase, copied: ["data", "wal"] })),
     );
     expect(run).toMatchObject({ exitCode: 0, record: { slot: 1, targetId: "nodebid" } });
     expect(run.stderr.split("\n")).toEqual([
@@ -96,7 +96,7 @@ describe("service move", () => {
 
   test("never suggests removing the original after a failure", async () => {
     const run = await move("db b", [
-      { phase: "failed", error: "the disk is full", copied: "data" },
+      { phase: "failed", error: "the disk is full", copied: ["data"] },
     ]);
     expect([run.exitCode, run.stderr]).toEqual([1, expect.stringContaining("the disk is full")]);
     expect(run.stderr).not.toContain("volume rm");

@@ -8,7 +8,6 @@ import {
   moveRecords,
   newMove,
   slotKey,
-  splitList,
 } from "@swarmkit/spec/local-data";
 import { listMovingTasks } from "@swarmkit/spec/local-data-operations";
 import { findUnawareManagers } from "@swarmkit/spec/policies";
@@ -184,7 +183,7 @@ async function locateData(
   const kept = "the task keeps its node and its data";
   const isReturn = move.returnReason !== "";
   const away = isReturn ? move.sourceId : move.targetId;
-  const names = splitList(move.volumes);
+  const names = move.volumes;
   if (names.length === 0 && !isReturn) return kept;
   const { index } = await loadVolumeIndex(client);
   const hasMoved = names

@@ -18,7 +18,7 @@ const slot = (volumes: string) => ({
     serviceId: "dbid",
     slot: 1,
     nodeId: "nodebid",
-    volumes,
+    volumes: volumes.split(","),
   }),
 });
 

@@ -1,5 +1,5 @@
 // Describes the progress and outcome of a move.
-import { isMoveOver, type MovePhase, type MoveRecord, splitList } from "@swarmkit/spec/local-data";
+import { isMoveOver, type MovePhase, type MoveRecord } from "@swarmkit/spec/local-data";
 import { type NamesById, nameSome } from "../names.ts";
 import { formatBytes } from "../quantity.ts";
 
@@ -23,7 +23,7 @@ export function describeMove(
   const target = targetId === "" ? "another node" : (nodeNames.get(targetId) ?? targetId);
   // A job's volumes move without a task.
   const name = move.slot === 0 ? `the data of ${key.replace(/\.0$/, "")}` : key;
-  const along = move.companions === "" ? "" : ` with ${nameSome(splitList(move.companions))}`;
+  const along = move.companions.length === 0 ? "" : ` with ${nameSome(move.companions)}`;
   if (phase === "done") return { text: `${name} moved to ${target}${along}` };
   if (phase === "failed") return { text: `${name} was not moved: ${move.error}` };
   const text = `${name} is moving ${move.returnReason === "" ? "to" : "back to"} ${target}${along}: ${activities[phase]}`;
@@ -35,15 +35,15 @@ export function describeMove(
 /** Tells which old copies a finished move has left, and how to remove them. */
 export function describeOldCopies(move: MoveRecord, nodeNames: NamesById): readonly string[] {
   if (!isMoveOver(move)) return [];
-  const unique = splitList(move.keptOnlyAs);
-  const redundant = splitList(move.keptAs).filter((name) => !unique.includes(name));
+  const unique = move.keptOnlyAs;
+  const redundant = move.keptAs.filter((name) => !unique.includes(name));
   const places = [
     {
       nodeId: move.sourceId,
-      volumes: move.phase === "done" ? move.copied : "",
+      volumes: move.phase === "done" ? move.copied : [],
       what: "The original data",
     },
-    { nodeId: move.targetId, volumes: redundant.join(), what: "The data that the copy replaced" },
+    { nodeId: move.targetId, volumes: redundant, what: "The data that the copy replaced" },
   ];
   const target = nodeNames.get(move.targetId) ?? move.targetId;
   const notes = unique.map(
@@ -51,10 +51,10 @@ export function describeOldCopies(move: MoveRecord, nodeNames: NamesById): reado
       `The data that the copy replaced is in no other copy, and is kept on ${target} in volume ${name}`,
   );
   return places
-    .filter(({ volumes }) => volumes !== "")
+    .filter(({ volumes }) => volumes.length > 0)
     .map(({ nodeId, volumes, what }) => {
       const node = nodeNames.get(nodeId) ?? nodeId;
-      const command = `swarmctl volume rm --node ${node} ${volumes.replaceAll(",", " ")}`;
+      const command = `swarmctl volume rm --node ${node} ${volumes.join(" ")}`;
       return `${what} is kept on ${node}; to remove it, run '${command}'`;
     })
     .concat(notes);

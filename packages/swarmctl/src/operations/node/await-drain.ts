@@ -12,7 +12,6 @@ import {
   moveRecords,
   readOnlyVolumesOf,
   slotRecords,
-  splitList,
 } from "@swarmkit/spec/local-data";
 import { moveVolumesPolicy, readPolicy } from "@swarmkit/spec/policies";
 import { CliError } from "../../base/errors.ts";
@@ -71,9 +70,7 @@ async function check(
     ({ record }) => record.isDrain && record.error !== "" && isMoveOver(record),
   );
   const isAccountedFor = (key: string): boolean =>
-    [...active, ...failed].some(
-      (move) => move.key === key || splitList(move.record.companions).includes(key),
-    );
+    [...active, ...failed].some((move) => move.key === key || move.record.companions.includes(key));
   const lines: ProgressLine[] = [
     ...active.map(({ key, record }) => describeMove(key, record, nodeNames)),
     ...unmoved
@@ -116,7 +113,7 @@ async function findUnmoved(
   const drains = await listRecords(context.client, drainRecords);
   return nodes.flatMap((node) => {
     const record = drains.find(({ key }) => key === node.id)?.record;
-    return record?.movesVolumes ? splitList(record.unmoved) : [nodeName(node)];
+    return record?.movesVolumes ? record.unmoved : [nodeName(node)];
   });
 }
 

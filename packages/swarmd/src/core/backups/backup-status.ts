@@ -16,7 +16,6 @@ import {
   swarmKey,
 } from "@swarmkit/spec/backups";
 import { readLabel } from "@swarmkit/spec/labels";
-import { splitList } from "@swarmkit/spec/local-data";
 import { isPolicySet, readPolicy } from "@swarmkit/spec/policies";
 import { findNextTime } from "@swarmkit/spec/releases";
 import { notFound } from "../control/refusals.ts";
@@ -189,7 +188,7 @@ export function backUpRestored(
   wallNow: Millis,
 ): void {
   if (restore.isRecovery && restore.backupId === "") return;
-  const restored = splitList(restore.heldVolumes);
+  const restored = restore.heldVolumes;
   const due = { isOutdated: true, nextAt: wallNow, plannedAt: wallNow, retryAt: 0, failures: 0 };
   for (const [key, { serviceId }] of listRecords(tx, statusRecords)) {
     const stored = tx.get("service", serviceId);

@@ -1,7 +1,6 @@
 // A recovery restores each service separately, but services can share volumes. These rules span its restores.
 import type { Service } from "@swarmkit/proto/types";
 import { type RestoreRecord, restoreRecords } from "@swarmkit/spec/backups";
-import { splitList } from "@swarmkit/spec/local-data";
 import { nameSome } from "@swarmkit/spec/parse";
 import { listRecords } from "../records/records.ts";
 import type { ReadView } from "../store/types.ts";
@@ -19,7 +18,7 @@ export function omitSuperseded(view: ReadView, service: Service, plan: RestorePl
     ...target,
     volumes: target.volumes.filter(({ name }) => {
       const copy = `${name}/${target.nodeId}`;
-      const [other] = newer.find(([, it]) => splitList(it.loadedVolumes).includes(copy)) ?? [];
+      const [other] = newer.find(([, it]) => it.loadedVolumes.includes(copy)) ?? [];
       if (other !== undefined) notes.push(`volume ${name} has the newer backup of ${other}`);
       return other === undefined;
     }),
@@ -35,7 +34,7 @@ export function describeMissing(view: ReadView, service: Service): string | unde
     own.loadedVolumes,
     ...others.flatMap(([, it]) => [it.loadedVolumes, it.heldVolumes]),
   ]
-    .flatMap((list) => splitList(list))
+    .flat()
     .map((entry) => entry.split("/")[0]);
   const missing = listSlots(view, service)
     .flatMap((slot) => listWrittenVolumes(view, service, slot).map(({ name }) => name))

@@ -2,13 +2,7 @@
 import type { BackupEntry, BackupFile, Node, Service } from "@swarmkit/proto/types";
 import { meetsConstraints } from "@swarmkit/spec";
 import { type RestoreRecord, restoreCommandPolicy } from "@swarmkit/spec/backups";
-import {
-  type CurrentCopy,
-  isHeldBy,
-  slotKey,
-  slotOfService,
-  splitList,
-} from "@swarmkit/spec/local-data";
+import { type CurrentCopy, isHeldBy, slotKey, slotOfService } from "@swarmkit/spec/local-data";
 import { describeHolder, findHolder } from "@swarmkit/spec/local-data-operations";
 import { nameSome } from "@swarmkit/spec/parse";
 import { readPolicy } from "@swarmkit/spec/policies";
@@ -190,7 +184,7 @@ function matchVolumes(
   if (files === undefined) {
     const version = findVersionFor(view, service, { slot, nodeId: "" });
     const others = mounts.filter(({ source }) => !isWrittenByMain(version, source));
-    const chosen = splitList(restore.chosenVolumes);
+    const chosen = restore.chosenVolumes;
     const unloadable = others.find(
       (it) => others.length === mounts.length || chosen.includes(it.source),
     );

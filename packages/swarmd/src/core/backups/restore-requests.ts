@@ -65,13 +65,13 @@ export function restoreBackup(
     backupId,
     nodeId,
     command,
-    chosenVolumes: volumes.join(),
+    chosenVolumes: volumes,
     isForced: force,
   };
   const { heldVolumes, isIncomplete, isRecovery, volumePrefix } = old ?? newRestore;
   const copy = copyName !== "" && {
     volumePrefix: `${copyName}_`,
-    heldVolumes: listAllVolumes(tx, target.value).join(),
+    heldVolumes: listAllVolumes(tx, target.value),
     isIncomplete: true,
   };
   const inherited = {
@@ -97,7 +97,7 @@ export function cancelRestore(
     return obstacle(`service ${name} has no unfinished restore`);
   if (restore.phase === "replacing")
     return obstacle(`the volumes of ${name} are being replaced; wait for the restore to finish`);
-  const released = { heldVolumes: "", isIncomplete: false };
+  const released = { heldVolumes: [], isIncomplete: false };
   changeRecord(tx, restoreRecords, name, { ...released, phase: "canceled" });
   return succeed({});
 }

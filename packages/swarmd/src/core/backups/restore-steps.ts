@@ -6,7 +6,6 @@ import {
   isHeldBy,
   isPerNodeWriter,
   slotOfService,
-  splitList,
   withRivals,
 } from "@swarmkit/spec/local-data";
 import { isPod } from "@swarmkit/spec/pods";
@@ -84,7 +83,7 @@ export function selectLoaded(
 ): Outcome<SlotTarget> {
   if (written.length === 0) return obstacle("the restore command has not changed any volume");
   const restore = findRecord(view, restoreRecords, service.spec.annotations.name) ?? newRestore;
-  const chosen = splitList(restore.chosenVolumes);
+  const chosen = restore.chosenVolumes;
   const changed = target.volumes.filter(({ name, source }) =>
     chosen.length > 0 ? chosen.includes(source) : written.includes(name),
   );
@@ -163,8 +162,8 @@ function describeEmptied(name: string, host: string): string {
 
 /** Makes the swarm stop the volumes' users. */
 export function holdVolumes(tx: WriteTransaction, key: string, plan: RestorePlan): void {
-  const old = splitList(findRecord(tx, restoreRecords, key)?.heldVolumes ?? "");
-  const heldVolumes = [...new Set([...old, ...listTargetNames(plan)])].join();
+  const old = findRecord(tx, restoreRecords, key)?.heldVolumes ?? [];
+  const heldVolumes = [...new Set([...old, ...listTargetNames(plan)])];
   changeRecord(tx, restoreRecords, key, { phase: "replacing", heldVolumes, error: "" });
 }
 
@@ -240,9 +239,9 @@ export function recordRestored(
   }
   recordDataNode(tx, service, slot, nodeId);
   const key = service.spec.annotations.name;
-  const loaded = new Set(splitList(findRecord(tx, restoreRecords, key)?.loadedVolumes ?? ""));
+  const loaded = new Set(findRecord(tx, restoreRecords, key)?.loadedVolumes ?? []);
   for (const { name, isUnfilled } of volumes) if (!isUnfilled) loaded.add(`${name}/${nodeId}`);
-  changeRecord(tx, restoreRecords, key, { loadedVolumes: [...loaded].join() });
+  changeRecord(tx, restoreRecords, key, { loadedVolumes: [...loaded] });
   acceptData(
     tx,
     key,
@@ -254,7 +253,7 @@ export function recordRestored(
 export function finishRestore(tx: WriteTransaction, key: string, error: string): void {
   const old = findRecord(tx, restoreRecords, key);
   if (old === undefined) return;
-  const released: Partial<RestoreRecord> = { heldVolumes: "", isIncomplete: false };
+  const released: Partial<RestoreRecord> = { heldVolumes: [], isIncomplete: false };
   const phase = error === "" ? "done" : "failed";
   const staysHeld = error !== "" && old.isIncomplete;
   changeRecord(tx, restoreRecords, key, { phase, error, ...(!staysHeld && released) });

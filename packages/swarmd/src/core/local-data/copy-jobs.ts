@@ -5,7 +5,6 @@ import {
   listMoveTaskIds,
   type MoveRecord,
   moveRecords,
-  splitList,
 } from "@swarmkit/spec/local-data";
 import { hasFeature } from "@swarmkit/spec/policies";
 import { toMarker } from "@swarmkit/spec/records";
@@ -50,7 +49,7 @@ export function planCopy(view: ReadView, move: MoveRecord): CopyPlan | undefined
   const tasks = listMoveTaskIds(move).flatMap((id) => view.get("task", id) ?? []);
   const [source, target] = [move.sourceId, move.targetId].map((id) => {
     const node = view.get("node", id);
-    return node && toEnd(splitList(move.volumes), tasks, node);
+    return node && toEnd(move.volumes, tasks, node);
   });
   return source && target && { source, target };
 }

@@ -6,7 +6,7 @@ import {
   recoveryRecords,
   restoreRecords,
 } from "@swarmkit/spec/backups";
-import { listVolumeMounts, splitList, type VolumeUser } from "@swarmkit/spec/local-data";
+import { listVolumeMounts, type VolumeUser } from "@swarmkit/spec/local-data";
 import { isEqual } from "../lib/equal.ts";
 import { findRecord, listRecords } from "../records/records.ts";
 import type { ReadView, StoreEvent } from "../store/types.ts";
@@ -21,7 +21,7 @@ export class RestoreHolds {
   refresh(view: ReadView): boolean {
     const before = [this.#byVolume, this.#holdsAll];
     const entries = [...listRecords(view, restoreRecords)].flatMap(([service, restore]) =>
-      splitList(restore.heldVolumes).map((volume) => [
+      restore.heldVolumes.map((volume) => [
         `/${volume}`,
         formatVolumeHold(volume, service, restore.phase === "failed"),
       ]),

@@ -11,7 +11,6 @@ import {
   listVolumeMounts,
   slotOfService,
   slotRecords,
-  splitList,
   type VolumeMount,
   type VolumeUser,
 } from "@swarmkit/spec/local-data";
@@ -119,8 +118,8 @@ export class VolumeLocator {
   ): CopyRecord | undefined {
     if (owner.spec.replicated === undefined) return undefined;
     const key = keyOfSlot(owner, owner.id === service.id ? user.slot : 1);
-    const { nodeId = "", volumes = "" } = findRecord(this.view, slotRecords, key) ?? {};
-    const hasUsed = splitList(volumes).some((name) => name === mount.source || isTemplated(name));
+    const { nodeId = "", volumes = [] } = findRecord(this.view, slotRecords, key) ?? {};
+    const hasUsed = volumes.some((name) => name === mount.source || isTemplated(name));
     const recorded = hasUsed ? copies.find((copy) => copy.nodeId === nodeId) : undefined;
     const written = copies.filter(({ writer }) => writer === key);
     return recorded ?? written.sort((left, right) => right.usedAt - left.usedAt)[0];

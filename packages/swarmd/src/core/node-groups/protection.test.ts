@@ -62,7 +62,7 @@ test.each([
   ],
   [
     "an unreported volume",
-    (tx) => putRecord(tx, locationRecords, "db", { nodes: "n1" }),
+    (tx) => putRecord(tx, locationRecords, "db", { nodes: ["n1"] }),
     "may have the data of volume db",
   ],
   ["a newer node's hostname", otherNode({ description }), "may have rejoined as node n2"],

@@ -10,7 +10,6 @@ import {
   moveRecords,
   readVolumeIndex,
   slotRecords,
-  splitList,
 } from "@swarmkit/spec/local-data";
 import { copyLeaseRecords } from "@swarmkit/spec/local-data-operations";
 import { containerRecords, copyRecords, escapeKey, locationRecords } from "@swarmkit/spec/records";
@@ -100,7 +99,7 @@ export class Protection {
     // The node may have failed before it could report what a standalone container wrote.
     const reported = listRecordsOn(view, copyRecords, node.id).map(({ name }) => escapeKey(name));
     for (const [key, { nodes }] of listRecords(view, locationRecords))
-      if (splitList(nodes).includes(node.id) && !reported.includes(key))
+      if (nodes.includes(node.id) && !reported.includes(key))
         return `may have the data of volume ${key.replaceAll("^", "")}`;
     const successor = view
       .find("node", { by: "all" })

@@ -37,3 +37,14 @@ test.each([
     expect(kind.write("a", { ...record, [name]: next }).labels[name]).toBe(nextText);
   },
 );
+
+test.each([
+  ["", []],
+  ["a", ["a"]],
+  ["b,,a", ["b", "", "a"]],
+])("a list is stored as the label '%s'", (text, items) => {
+  const kind = defineRecordKind("job", "", { items: [] });
+  expect(kind.write("a", { items }).labels).toEqual({ items: text });
+  expect(kind.read({ annotations: { labels: { items: text } } })).toEqual({ items });
+  expect(kind.read({ annotations: { labels: {} } })).toEqual({ items: [] });
+});

@@ -33,8 +33,7 @@ export function findDataNode(view: ReadView, service: Service, slot: number): st
   const record = findRecord(view, slotRecords, keyOfSlot(service, slot));
   if (record === undefined) return undefined;
   if (record.serviceId === service.id && isSticky(view, service)) return record.nodeId;
-  const recorded = record.volumes.split(",");
-  const isUsed = localVolumesOf(spec.task).some((name) => recorded.includes(name));
+  const isUsed = localVolumesOf(spec.task).some((name) => record.volumes.includes(name));
   return isUsed ? record.nodeId : undefined;
 }
 
@@ -84,7 +83,7 @@ export function recordDataNode(
 ): void {
   const { spec } = findVersionFor(transaction, service, { slot, nodeId });
   if (!isStateful(spec)) return;
-  const volumes = localVolumesOf(ran ?? spec.task).join(",");
+  const volumes = localVolumesOf(ran ?? spec.task);
   const record = { serviceId: service.id, slot, nodeId, volumes, isIndexed: true };
   putRecord(transaction, slotRecords, keyOfSlot(service, slot), record);
 }

@@ -104,7 +104,7 @@ function awaitData(tx: WriteTransaction, { ids }: RecoveryContext): readonly str
     const volumes = listAllVolumes(tx, service).filter((name) => hasBackups || !held.has(name));
     if (volumes.length === 0) continue;
     for (const name of volumes) held.add(name);
-    const restore = { id: ids(), serviceId: service.id, heldVolumes: volumes.join() };
+    const restore = { id: ids(), serviceId: service.id, heldVolumes: volumes };
     const record = { ...newRestore, ...restore, isRecovery: true, isIncomplete: true };
     putRecord(tx, restoreRecords, service.spec.annotations.name, record);
   }

@@ -18,7 +18,6 @@ import {
   reconnectingObstacle,
   repairObstacle,
   slotKey,
-  splitList,
   unfitObstacle,
   type VolumeMount,
 } from "@swarmkit/spec/local-data";
@@ -176,8 +175,8 @@ function describeOtherUser(task: Task, nodeId: string, view: ReadView): string |
     ([key, move]) =>
       move.sourceId === nodeId &&
       !isMoveOver(move) &&
-      splitList(move.volumes).some((name) => names.includes(name)) &&
-      ![key, ...splitList(move.companions)].includes(own),
+      move.volumes.some((name) => names.includes(name)) &&
+      ![key, ...move.companions].includes(own),
   );
   return isMoving ? movingObstacle : undefined;
 }

@@ -48,8 +48,8 @@ export function beginMove(world: MoveWorld, request: MoveRecord): Partial<MoveRe
   if (request.isDrain && ![sourceId, ""].includes(runsOn) && group?.volumes.length === 0)
     return { phase: "done", sourceId, targetId: runsOn };
   const targetId = group && request.slot === 0 ? chooseTarget(world, group) : request.targetId;
-  const volumes = group?.volumes.join() ?? "";
-  const companions = group?.companions.join() ?? "";
+  const volumes = group?.volumes ?? [];
+  const companions = group?.companions ?? [];
   const found = { sourceId, targetId, volumes, companions };
   const move = { ...request, ...found };
   const members = listMembers(transaction, service, move);

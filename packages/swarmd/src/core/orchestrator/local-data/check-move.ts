@@ -16,7 +16,6 @@ import {
   type MoveRecord,
   nameVolumes,
   slotOfService,
-  splitList,
 } from "@swarmkit/spec/local-data";
 import {
   findUnawareManagers,
@@ -38,7 +37,7 @@ import { blame, type Member, type MoveWorld } from "./move-members.ts";
 const noCopyAdvice = "use --no-copy to start the task without its data";
 
 export function copiesVolumes(move: MoveRecord): boolean {
-  return move.volumes !== "";
+  return move.volumes.length > 0;
 }
 
 export function checkRequest(
@@ -165,11 +164,11 @@ function checkGroup(world: MoveWorld, move: MoveRecord, target: Node): string | 
   if (move.phase === "syncing" || move.phase === "synced") return undefined;
   const { transaction: view, locator, service } = world;
   const group = findMoveGroup(locator, slotOfService(service, move.slot), move.sourceId);
-  const volumes = splitList(move.volumes);
-  const isNew = (field: string) => (item: string) => !splitList(field).includes(item);
-  const joined = group.companions.find(isNew(move.companions));
+  const { companions, volumes } = move;
+  const joined = group.companions.find((key) => !companions.includes(key));
   if (joined !== undefined) return `${joined} has begun to use its volumes`;
-  if (volumes.some(isNew(group.volumes.join()))) return "the users of its volumes have changed";
+  if (volumes.some((name) => !group.volumes.includes(name)))
+    return "the users of its volumes have changed";
   if (group.globalWriter !== undefined)
     return `global service ${group.globalWriter.serviceAnnotations.name} also writes to its volumes`;
   const host = hostOf(target);

@@ -97,7 +97,7 @@ function recordDrain(
     ...old,
     startedAt,
     movesVolumes: unmoved !== undefined,
-    unmoved: unmoved?.slice(0, listedSlotsMax).join() ?? "",
+    unmoved: unmoved?.slice(0, listedSlotsMax) ?? [],
   };
   store.update((transaction) => putRecord(transaction, drainRecords, node.id, record));
   return startedAt;

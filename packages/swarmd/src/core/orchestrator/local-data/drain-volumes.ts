@@ -11,7 +11,6 @@ import {
   newMove,
   slotOfService,
   slotRecords,
-  splitList,
 } from "@swarmkit/spec/local-data";
 import { copyRecords } from "@swarmkit/spec/records";
 import { isCronJob } from "@swarmkit/spec/releases";
@@ -44,7 +43,7 @@ export function moveNextVolumes(store: Batch, node: Node): DrainedData {
   const moves = listRecords(store, moveRecords);
   const own = [...moves.values()].filter(({ sourceId }) => sourceId === node.id);
   const failed = own.filter(({ isDrain, phase }) => isDrain && phase === "failed");
-  const failedVolumes = failed.flatMap(({ volumes }) => splitList(volumes));
+  const failedVolumes = failed.flatMap(({ volumes }) => volumes);
   const keyOf = ({ service, slot }: DataSlot): string => keyOfSlot(service, slot);
   const hasFailed = (it: DataSlot): boolean => failed.some((move) => move === moves.get(keyOf(it)));
   const groupOf = ({ service, slot }: DataSlot): MoveGroup =>

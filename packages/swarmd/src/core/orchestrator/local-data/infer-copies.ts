@@ -8,7 +8,6 @@ import {
   planCopyRecord,
   type SlotRecord,
   slotRecords,
-  splitList,
   toVolumeMount,
   type VolumeMount,
 } from "@swarmkit/spec/local-data";
@@ -117,7 +116,7 @@ function listSlotMounts(
   const name = key.slice(0, key.lastIndexOf("."));
   const annotations = view.get("service", serviceId)?.spec.annotations;
   const serviceAnnotations = annotations ?? { ...emptyAnnotations, name };
-  return splitList(volumes).flatMap(
+  return volumes.flatMap(
     (source) => toVolumeMount(source, true, { serviceId, serviceAnnotations, slot }) ?? [],
   );
 }

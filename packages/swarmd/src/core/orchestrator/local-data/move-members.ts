@@ -1,7 +1,7 @@
 // The slots that take part in a move: its own, and those that share its volumes.
 import type { Service, Task } from "@swarmkit/proto/types";
 import { isWanted } from "@swarmkit/spec";
-import { listMoveTaskIds, type MoveRecord, splitList } from "@swarmkit/spec/local-data";
+import { listMoveTaskIds, type MoveRecord } from "@swarmkit/spec/local-data";
 import type { Millis } from "../../lib/time.ts";
 import type { VolumeLocator } from "../../local-data/volume-locator.ts";
 import { findVersionFor } from "../../records/in-force.ts";
@@ -34,7 +34,7 @@ export interface Member {
 /** Omits the companions whose services have been removed. A job's volumes move as slot 0, which has no task. */
 export function listMembers(view: ReadView, own: Service, move: MoveRecord): readonly Member[] {
   const taskIds = listMoveTaskIds(move);
-  const keys = [keyOfSlot(own, move.slot), ...splitList(move.companions)];
+  const keys = [keyOfSlot(own, move.slot), ...move.companions];
   return keys.flatMap((key, index) => {
     const dot = key.lastIndexOf(".");
     const [stored] = view.find("service", { by: "name", name: key.slice(0, dot) });

@@ -8,7 +8,6 @@ import {
   planCopyRecord,
   slotOfService,
   slotRecords,
-  splitList,
   withRivals,
 } from "@swarmkit/spec/local-data";
 import { placeOn } from "@swarmkit/spec/local-data-operations";
@@ -22,7 +21,7 @@ import type { MoveWorld } from "./move-members.ts";
 export function recordMovedCopies({ transaction }: MoveWorld, move: MoveRecord): void {
   const { sourceId, targetId, taskId: moveId } = move;
   const [source, target] = [sourceId, targetId].map((id) => transaction.get("node", id));
-  const names = splitList(move.volumes).filter((name) => !isTemplated(name));
+  const names = move.volumes.filter((name) => !isTemplated(name));
   for (const name of names) {
     const copies = listCopies(transaction, name);
     const [original, copy] = [sourceId, targetId].map((id) =>
@@ -42,7 +41,7 @@ export function recordMovedCopies({ transaction }: MoveWorld, move: MoveRecord):
   }
   // Slots that have no task now must not return to the originals, even under a leader that keeps no index.
   for (const [key, slot] of listRecords(transaction, slotRecords)) {
-    const volumes = slot.nodeId === sourceId ? splitList(slot.volumes) : [];
+    const volumes = slot.nodeId === sourceId ? slot.volumes : [];
     if (volumes.length === 0 || !volumes.every((name) => names.includes(name))) continue;
     putRecord(transaction, slotRecords, key, { ...slot, nodeId: targetId });
   }

@@ -2,7 +2,7 @@
 
 import type { Task } from "@swarmkit/proto/types";
 import { isTerminal, isWanted } from "@swarmkit/spec";
-import { isStateful, type MoveRecord, newMove, splitList } from "@swarmkit/spec/local-data";
+import { isStateful, type MoveRecord, newMove } from "@swarmkit/spec/local-data";
 import { awaitedServicesOf } from "@swarmkit/spec/stack";
 import type { Millis } from "../../lib/time.ts";
 import { claimVolumes } from "../../local-data/claim-volumes.ts";
@@ -83,10 +83,10 @@ function place(world: MoveWorld, move: MoveRecord, members: readonly Member[]): 
   if (own !== undefined && own.nodeId === "") return waits;
   const targetId = own?.nodeId ?? move.targetId;
   const companions = members.filter(({ taskId }) => taskId !== move.taskId);
-  if (move.companionTaskIds === "" && companions.length > 0) {
+  if (move.companionTaskIds.length === 0 && companions.length > 0) {
     const ids = companions.map((member) => createIncoming(world, { ...move, targetId }, member));
     const keys = companions.map(({ key }) => key);
-    return { changes: { targetId, companions: keys.join(), companionTaskIds: ids.join() } };
+    return { changes: { targetId, companions: keys, companionTaskIds: ids } };
   }
   if (members.some(({ incoming }) => incoming?.status.state !== "READY")) return waits;
   return { changes: { phase: copiesVolumes(move) ? "copying" : "copied", targetId } };
@@ -120,7 +120,7 @@ function stopSource(world: MoveWorld, move: MoveRecord, members: readonly Member
 
 /** Omits global services, which can only be reading. */
 function findSourceUsers({ transaction }: MoveWorld, move: MoveRecord): readonly Task[] {
-  const names = splitList(move.volumes);
+  const names = move.volumes;
   const tasks =
     names.length === 0 ? [] : transaction.find("task", { by: "node", nodeId: move.sourceId });
   return tasks.filter(

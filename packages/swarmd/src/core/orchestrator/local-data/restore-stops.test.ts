@@ -17,7 +17,7 @@ const cases = Object.keys(modes).flatMap((mode) =>
 
 test.each(cases)("%s with the restart condition %s pauses during a hold", (mode, condition) => {
   const world = new StatefulWorld(2);
-  const hold = (heldVolumes: string): void =>
+  const hold = (...heldVolumes: string[]): void =>
     world.harness.change((tx) =>
       putRecord(tx, restoreRecords, "db", { ...newRestore, heldVolumes }),
     );
@@ -30,11 +30,11 @@ test.each(cases)("%s with the restart condition %s pauses during a hold", (mode,
   expect(count).toBeGreaterThan(0);
   hold("other");
   expect(world.tasks()).toHaveLength(countStarted());
-  hold("other,data");
+  hold("other", "data");
   expect(countStarted()).toBe(0);
   world.changeLeader();
   expect(countStarted()).toBe(0);
-  hold("");
+  hold();
   expect(countStarted()).toBe(count);
   expect(world.live().filter((task) => task.endsWith("/RUNNING"))).toHaveLength(count);
 });

@@ -73,9 +73,9 @@ function recordTask(store: Batch, service: Service, task: Task): void {
 /** A service can be removed while a slot's first task is starting, and be created again before that is reported. */
 function recordLeftover(store: Batch, task: Task): void {
   const { jobIteration, nodeId, serviceAnnotations, serviceId, slot, spec, status } = task;
-  const volumes = localVolumesOf(spec).join(",");
+  const volumes = localVolumesOf(spec);
   if (
-    volumes === "" ||
+    volumes.length === 0 ||
     slot === 0 ||
     jobIteration !== undefined ||
     store.get("node", nodeId) === undefined

@@ -174,7 +174,7 @@ describe("volumes", () => {
     [
       "a standalone container has it",
       () =>
-        world.change((tx) => putRecord(tx, locationRecords, "shop_eu_data", { nodes: "node1" })),
+        world.change((tx) => putRecord(tx, locationRecords, "shop_eu_data", { nodes: ["node1"] })),
     ],
     [
       "an administrator has bound it to a directory",

@@ -72,7 +72,12 @@ async function prepare(keepsMarkers = false) {
       const place = { name, nodeId: "source", hostname: "source" };
       putCopy(tx, planCopyRecord([], place, "reported", { dataId: name }));
     }
-    const ends = { sourceId: "source", targetId: "target", taskId: "task-1", volumes: "data,logs" };
+    const ends = {
+      sourceId: "source",
+      targetId: "target",
+      taskId: "task-1",
+      volumes: ["data", "logs"],
+    };
     putRecord(tx, moveRecords, "db.1", { ...newMove, ...ends, phase: "placing" });
   });
   const move = () => findRecord(leader.store.view(), moveRecords, "db.1") ?? newMove;
@@ -103,7 +108,7 @@ test("a move without faults activates every volume, and reports replaced data", 
   faults.set("target activate logs", { fields: { keptAs: "logs.old" } });
   expect(await run("copying")).toMatchObject({ phase: "copied", error: "" });
   expect(sent("activate")).toEqual([]);
-  expect(await run("syncing")).toMatchObject({ phase: "synced", error: "", keptAs: "logs.old" });
+  expect(await run("syncing")).toMatchObject({ phase: "synced", error: "", keptAs: ["logs.old"] });
   expect(sent("activate")).toEqual(["target activate data", "target activate logs"]);
 });
 

@@ -103,7 +103,7 @@ export class CopyService {
         job.phase === "copying" ? await copy.copy() : await copy.sync(store.view(), job.taskId);
       log.info(`move: ${job.phase} finished`, { task: job.key });
       this.#write(attempt, (transaction) => {
-        reportCopy(transaction, job, { copied: copy.volumes.join(","), ...kept });
+        reportCopy(transaction, job, { copied: copy.volumes, ...kept });
         finishCopy(transaction, job);
       });
     } catch (error) {

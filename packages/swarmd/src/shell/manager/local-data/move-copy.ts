@@ -64,7 +64,8 @@ export class MoveCopy {
    */
   async sync(view: ReadView, moveId: string): Promise<Pick<MoveRecord, "keptAs" | "keptOnlyAs">> {
     const { source, target } = this.#plan;
-    const [originals, replaced] = [findMarkers(view, source), findMarkers(view, target)];
+    const originals = findMarkers(view, source);
+    const replaced = findMarkers(view, target);
     await this.#askSource("freeze", originals, () => ({ move: moveId }));
     await Promise.all(this.#transfers.map((transfer) => transfer.finish()));
     const kept = await Promise.all(
@@ -79,8 +80,9 @@ export class MoveCopy {
       marker: JSON.stringify(marker),
       ...(basedOn !== undefined && { basedOn }),
     }));
-    const unique = kept.filter((name, index) => name && replaced[index]?.state !== "outdated");
-    return { keptAs: kept.filter(Boolean).join(), keptOnlyAs: unique.join() };
+    const unique = kept.filter((_, index) => replaced[index]?.state !== "outdated");
+    const isName = (name: string | undefined): name is string => Boolean(name);
+    return { keptAs: kept.filter(isName), keptOnlyAs: unique.filter(isName) };
   }
 
   /** If either node keeps no markers, the move takes effect only when the mover records it. */

@@ -4,7 +4,6 @@
 
 import * as stored from "@swarmkit/proto/records";
 import type { Node, Resource } from "@swarmkit/proto/types";
-import { splitList } from "@swarmkit/spec/local-data";
 import { type ContainerFields, containerRecords, escapeKey } from "@swarmkit/spec/records";
 import { fromTimestamp, type Millis } from "../../../../core/lib/time.ts";
 import { hasEngine, hostOf } from "../../../../core/model/engine-support.ts";
@@ -74,9 +73,9 @@ export async function createRecord(
   const fields = {
     name,
     node: nodeId,
-    ports: hostPorts.join(","),
-    volumes: volumes.join(","),
-    bridges: bridgeIds.join(","),
+    ports: hostPorts,
+    volumes,
+    bridges: bridgeIds,
     project,
   };
   const resource = await stored
@@ -164,9 +163,9 @@ function toRecord(resource: Resource): ContainerRecord {
     name,
     nodeId: node,
     containerId: container,
-    hostPorts: splitList(ports),
-    volumes: splitList(volumes),
-    bridgeIds: splitList(bridges),
+    hostPorts: ports,
+    volumes,
+    bridgeIds: bridges,
     project,
     resource,
   };

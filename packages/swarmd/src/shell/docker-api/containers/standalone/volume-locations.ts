@@ -14,7 +14,6 @@ import type { Node } from "@swarmkit/proto/types";
 import {
   type CurrentCopy,
   followData,
-  splitList,
   type VolumeIndex,
   withRivals,
 } from "@swarmkit/spec/local-data";
@@ -105,7 +104,7 @@ function locateCopies(
 /** Returns the nodes on which containers have used the volume, in the order of first use. */
 export async function findDataNodes(engines: Engines, name: string): Promise<readonly Node[]> {
   const stored = await findRecord(engines.swarm, locationRecords, escapeKey(name));
-  const nodeIds = splitList(stored?.record.nodes ?? "");
+  const nodeIds = stored?.record.nodes ?? [];
   const nodes = await Promise.all(nodeIds.map((id) => engines.findNode(id)));
   return nodes.filter((node) => node !== undefined);
 }
@@ -125,7 +124,7 @@ export async function findVolumeUsers(
 export async function locateProject(swarm: SwarmClient, project: string): Promise<string[]> {
   if (project === "") return [];
   const stored = await listRecords(swarm, locationRecords, { fields: { project } });
-  return stored.flatMap(({ record }) => splitList(record.nodes));
+  return stored.flatMap(({ record }) => record.nodes);
 }
 
 export async function recordVolumes(
@@ -133,11 +132,12 @@ export async function recordVolumes(
   { nodeId, project, volumes }: ContainerFacts,
 ): Promise<void> {
   for (const name of volumes.filter((volume) => !anonymousVolumeName.test(volume))) {
-    const [key, first] = [escapeKey(name), { nodes: nodeId, project }];
+    const key = escapeKey(name);
+    const first = { nodes: [nodeId], project };
     if (await createRecord(swarm, locationRecords, key, first).catch(ignoreTaken)) continue;
     const stored = await findRecord(swarm, locationRecords, key);
-    if (stored === undefined || splitList(stored.record.nodes).includes(nodeId)) continue;
-    const nodes = [...splitList(stored.record.nodes), nodeId].join(",");
+    if (stored === undefined || stored.record.nodes.includes(nodeId)) continue;
+    const nodes = [...stored.record.nodes, nodeId];
     await updateRecord(swarm, locationRecords, stored.resource, { nodes });
   }
 }
@@ -151,7 +151,7 @@ export async function forgetVolume(
   if (anonymousVolumeName.test(name)) return;
   const stored = await findRecord(swarm, locationRecords, escapeKey(name));
   if (stored === undefined) return;
-  const remaining = splitList(stored.record.nodes).filter((id) => !nodeIds.includes(id));
+  const remaining = stored.record.nodes.filter((id) => !nodeIds.includes(id));
   if (remaining.length === 0) await removeRecord(swarm, stored.resource);
-  else await updateRecord(swarm, locationRecords, stored.resource, { nodes: remaining.join(",") });
+  else await updateRecord(swarm, locationRecords, stored.resource, { nodes: remaining });
 }
