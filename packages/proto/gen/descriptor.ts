@@ -44,6 +44,14 @@ export const enums: Readonly<Record<string, Readonly<Record<string, number>>>> =
     MULTI_NODE_SINGLE_WRITER: 4,
     MULTI_NODE_MULTI_WRITER: 5,
   },
+  DeploymentReportEvent: {
+    RENEW: 0,
+    BEGIN: 1,
+    PROGRESS: 2,
+    END: 3,
+    FAIL: 4,
+    ABANDON: 5,
+  },
   EncryptionKeyAlgorithm: {
     AES_128_GCM: 0,
   },
@@ -376,6 +384,12 @@ export const messages: Readonly<Record<string, string>> = {
   Any: `google.protobuf.Any
 1 type_url string
 2 value bytes`,
+  ApplyChangesRequest: `swarmkit.extension.v1.ApplyChangesRequest
+1 changes PlannedChange repeated
+2 versions ExpectedVersion repeated
+3 deployment DeploymentReport`,
+  ApplyChangesResponse: `swarmkit.extension.v1.ApplyChangesResponse
+1 services Service repeated`,
   ApplyRequest: `swarmkit.extension.v1.ApplyRequest
 1 csr bytes
 2 node_id string
@@ -543,7 +557,8 @@ export const messages: Readonly<Record<string, string>> = {
 2 is_reviewed bool
 3 stack string
 4 is_rollback bool
-5 orphans string repeated`,
+5 orphans string repeated
+6 is_atomic bool`,
   CheckChangesRequest: `swarmkit.extension.v1.CheckChangesRequest
 1 changes PlannedChange repeated`,
   CheckChangesResponse: `swarmkit.extension.v1.CheckChangesResponse
@@ -851,6 +866,13 @@ export const messages: Readonly<Record<string, string>> = {
 3 image string
 4 registry_auth string
 5 container string`,
+  DeploymentReport: `swarmkit.extension.v1.DeploymentReport
+1 event DeploymentReportEvent
+2 stack string
+3 digest string
+4 pending string repeated
+5 cause string
+6 age_ms uint64`,
   DetachNetworkRequest: `docker.swarmkit.v1.DetachNetworkRequest
 1 attachment_id string`,
   DetachNetworkResponse: `docker.swarmkit.v1.DetachNetworkResponse`,
@@ -937,6 +959,10 @@ export const messages: Readonly<Record<string, string>> = {
   ExchangeNotice: `swarmkit.extension.v1.ExchangeNotice
 1 exchange_id string
 2 is_over bool`,
+  ExpectedVersion: `swarmkit.extension.v1.ExpectedVersion
+1 id string
+2 index uint64
+3 is_of_spec bool`,
   Extension: `docker.swarmkit.v1.Extension
 1 id string
 2 meta Meta non-nullable
@@ -1697,7 +1723,9 @@ export const messages: Readonly<Record<string, string>> = {
 13 update_node UpdateNodeRequest oneof=request
 14 remove_node RemoveNodeRequest oneof=request
 15 restore_service RestoreServiceRequest oneof=request
-16 rebalance RebalanceRequest oneof=request`,
+16 rebalance RebalanceRequest oneof=request
+17 stage_service StageServiceRequest oneof=request
+18 resume_update ResumeUpdateRequest oneof=request`,
   PlannedTask: `swarmkit.extension.v1.PlannedTask
 1 action PlannedAction
 2 service_name string

@@ -215,6 +215,15 @@ export interface Services {
      */
     readonly RemoveVolume: Method<"RemoveVolumeRequest", "RemoveVolumeResponse", false, false>;
   };
+  /** A client API, served by the leader. */
+  readonly Deployments: {
+    /**
+     * Applies all of the changes or none. Each is authorized, validated and audited like its own RPC, against the state
+     * that the earlier ones leave. Returns ABORTED if a version does not match or a later deployment has started, and
+     * UNIMPLEMENTED if a manager could start a service beside the one whose data it takes over.
+     */
+    readonly ApplyChanges: Method<"ApplyChangesRequest", "ApplyChangesResponse", false, false>;
+  };
   /** A client API. Each manager answers from its own state, without waiting for a leader. */
   readonly Discovery: {
     /** Returns the managers and the current root CA. Every valid key may call it. */
@@ -708,6 +717,7 @@ export interface Rpcs {
   readonly UpdateVolume: Services["Control"]["UpdateVolume"];
   readonly ListVolumes: Services["Control"]["ListVolumes"];
   readonly RemoveVolume: Services["Control"]["RemoveVolume"];
+  readonly ApplyChanges: Services["Deployments"]["ApplyChanges"];
   readonly ListManagers: Services["Discovery"]["ListManagers"];
   readonly ListRootCertificates: Services["Discovery"]["ListRootCertificates"];
   readonly Session: Services["Dispatcher"]["Session"];
@@ -1584,6 +1594,20 @@ export const services: Services = {
       path: "/docker.swarmkit.v1.Control/RemoveVolume",
       request: "RemoveVolumeRequest",
       response: "RemoveVolumeResponse",
+      clientStreaming: false,
+      serverStreaming: false,
+      isDeprecated: false,
+      authorization: {
+        roles: ["swarm-manager"],
+        insecure: false,
+      },
+    },
+  },
+  Deployments: {
+    ApplyChanges: {
+      path: "/swarmkit.extension.v1.Deployments/ApplyChanges",
+      request: "ApplyChangesRequest",
+      response: "ApplyChangesResponse",
       clientStreaming: false,
       serverStreaming: false,
       isDeprecated: false,

@@ -75,6 +75,15 @@ export type CsiVolumeCapabilityAccessModeMode =
   | "MULTI_NODE_SINGLE_WRITER"
   | "MULTI_NODE_MULTI_WRITER";
 
+/** What has happened. */
+export type DeploymentReportEvent =
+  | "RENEW"
+  | "BEGIN"
+  | "PROGRESS"
+  | "END"
+  | "FAIL"
+  | "ABANDON";
+
 /** The encryption algorithm that the key is used with. */
 export type EncryptionKeyAlgorithm =
   | "AES_128_GCM";
@@ -512,6 +521,21 @@ export interface Any extends Message {
   readonly value: Uint8Array;
 }
 
+/** A transaction. It must fit in one Raft entry. */
+export interface ApplyChangesRequest extends Message {
+  /** At most 100. The versions in them are ignored. */
+  readonly changes: readonly PlannedChange[];
+  readonly versions: readonly ExpectedVersion[];
+  /** The deployment that the changes belong to, if any. */
+  readonly deployment?: DeploymentReport | undefined;
+}
+
+/** The result of a transaction. */
+export interface ApplyChangesResponse extends Message {
+  /** The services that were created or changed, as the transaction has left them. */
+  readonly services: readonly Service[];
+}
+
 /** A request to join the swarm. */
 export interface ApplyRequest extends Message {
   /** PEM-encoded. Only the public key is used. */
@@ -862,6 +886,8 @@ export interface ChangeIntent extends Message {
   readonly isRollback: boolean;
   /** The names of the stack's services that stay although they are no longer in its files. */
   readonly orphans: readonly string[];
+  /** For a dry run: the client will hand over ports and routes with ApplyChanges. */
+  readonly isAtomic: boolean;
 }
 
 /** The changes, in the order in which the client would make them. */
@@ -1509,6 +1535,20 @@ export interface DebugTaskRequest extends Message {
   readonly container: string;
 }
 
+/** Tells the leader how far a deployment is. A deployment without a report for 30 seconds counts as abandoned. */
+export interface DeploymentReport extends Message {
+  readonly event: DeploymentReportEvent;
+  readonly stack: string;
+  /** Identifies the desired state. Deployments with the same digest do not supersede each other. */
+  readonly digest: string;
+  /** For BEGIN and PROGRESS: the names of the objects that remain to be changed after this request. */
+  readonly pending: readonly string[];
+  /** "deploy", "rollback to NUMBER" or "remove". */
+  readonly cause: string;
+  /** For BEGIN: how long ago the command started, so that a slow build does not make it the later one. */
+  readonly ageMs: number;
+}
+
 /** Identifies the attachment to remove. */
 export interface DetachNetworkRequest extends Message {
   readonly attachmentId: string;
@@ -1714,6 +1754,15 @@ export interface ExchangeNotice extends Message {
    * blocked by data that the engine does not read.
    */
   readonly isOver: boolean;
+}
+
+/** A precondition of a transaction. */
+export interface ExpectedVersion extends Message {
+  /** A service or a node. */
+  readonly id: string;
+  readonly index: number;
+  /** Compares a service's spec version, which status updates do not change. */
+  readonly isOfSpec: boolean;
 }
 
 /** Registers a custom resource kind whose payload is opaque to the swarm. */
@@ -3346,6 +3395,16 @@ export interface PlannedChange extends Message {
   readonly restoreService?: RestoreServiceRequest | undefined;
   /** At most one of `request` is set. */
   readonly rebalance?: RebalanceRequest | undefined;
+  /**
+   * Managers that lack Deployments.ApplyChanges reject the following ones as invalid.
+   * At most one of `request` is set.
+   */
+  readonly stageService?: StageServiceRequest | undefined;
+  /**
+   * Does nothing unless the service is staged and has passed its hook.
+   * At most one of `request` is set.
+   */
+  readonly resumeUpdate?: ResumeUpdateRequest | undefined;
 }
 
 /** The change to one slot, or to one node of a global service. */
@@ -5177,6 +5236,8 @@ export interface MessageTypes {
   readonly AdmissionFields: AdmissionFields;
   readonly Annotations: Annotations;
   readonly Any: Any;
+  readonly ApplyChangesRequest: ApplyChangesRequest;
+  readonly ApplyChangesResponse: ApplyChangesResponse;
   readonly ApplyRequest: ApplyRequest;
   readonly ApplyResponse: ApplyResponse;
   readonly Assignment: Assignment;
@@ -5298,6 +5359,7 @@ export interface MessageTypes {
   readonly CsiVolumeCapabilityBlockVolume: CsiVolumeCapabilityBlockVolume;
   readonly CsiVolumeCapabilityMountVolume: CsiVolumeCapabilityMountVolume;
   readonly DebugTaskRequest: DebugTaskRequest;
+  readonly DeploymentReport: DeploymentReport;
   readonly DetachNetworkRequest: DetachNetworkRequest;
   readonly DetachNetworkResponse: DetachNetworkResponse;
   readonly DisableBackupsRequest: DisableBackupsRequest;
@@ -5324,6 +5386,7 @@ export interface MessageTypes {
   readonly EventGap: EventGap;
   readonly EventSegment: EventSegment;
   readonly ExchangeNotice: ExchangeNotice;
+  readonly ExpectedVersion: ExpectedVersion;
   readonly Extension: Extension;
   readonly ExternalCA: ExternalCA;
   readonly FetchBlobRequest: FetchBlobRequest;
@@ -5763,6 +5826,7 @@ export interface EnumTypes {
   readonly CsiNodeServiceCapabilityRPCType: CsiNodeServiceCapabilityRPCType;
   readonly CsiPluginCapabilityServiceType: CsiPluginCapabilityServiceType;
   readonly CsiVolumeCapabilityAccessModeMode: CsiVolumeCapabilityAccessModeMode;
+  readonly DeploymentReportEvent: DeploymentReportEvent;
   readonly EncryptionKeyAlgorithm: EncryptionKeyAlgorithm;
   readonly EndpointSpecResolutionMode: EndpointSpecResolutionMode;
   readonly EndpointState: EndpointState;

@@ -14,6 +14,7 @@ export function toIntent(parts: Partial<ChangeIntent>): ChangeIntent {
     stack: "",
     isRollback: false,
     orphans: [],
+    isAtomic: false,
     ...parts,
   };
 }

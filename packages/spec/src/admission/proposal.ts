@@ -11,10 +11,8 @@ import type {
   PlannedChange,
   PlannedTask,
   PromoteUpdateRequest,
-  ResumeUpdateRequest,
   Service,
   ServiceSpec,
-  StageServiceRequest,
   UpdateLoginRuleRequest,
   UpdateUserRequest,
   UserGrant,
@@ -27,8 +25,6 @@ import type { SwarmState } from "../swarm-state.ts";
 
 /** One request, in the field that is named after its RPC. */
 export interface AdmittedChange extends Partial<PlannedChange> {
-  readonly stageService?: StageServiceRequest;
-  readonly resumeUpdate?: ResumeUpdateRequest;
   readonly promoteUpdate?: PromoteUpdateRequest;
   readonly addUser?: AddUserRequest;
   readonly updateUser?: UpdateUserRequest;

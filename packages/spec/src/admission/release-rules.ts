@@ -2,6 +2,7 @@
 
 import type { ChangeIntent, Service, ServiceSpec } from "@swarmkit/proto/types";
 import { dependenciesOf } from "../dependencies.ts";
+import { deploymentRecords, isUnfinished, listStackRevisions } from "../deployments/records.ts";
 import { findPushedDigest } from "../images/pushed-names.ts";
 import { imageRecords } from "../images/records.ts";
 import { wantedNetworks } from "../networks.ts";
@@ -12,11 +13,10 @@ import { canaryPolicy } from "../policies/release-policies.ts";
 import { adviseOnPause } from "../problems/explain-update.ts";
 import { findHoldReason } from "../releases/holds.ts";
 import { isUpdateHeld, readRevisionSpec, revisionRecords } from "../releases/revisions.ts";
-import { stackRecords } from "../releases/stack-revisions.ts";
 import { isSameVersion } from "../releases/versions.ts";
 import { modeOf } from "../service-mode.ts";
 import { stackOf } from "../stack/labels.ts";
-import { findResource, findResources, listRecords, type SwarmState } from "../swarm-state.ts";
+import { findRecord, findResource, findResources, type SwarmState } from "../swarm-state.ts";
 import { serviceName } from "../text/names.ts";
 import { toMs } from "../text/time.ts";
 import {
@@ -49,9 +49,11 @@ export function findPartialRelease(
 ): Objections {
   const stack = action === "promote" && before && stackOf(before);
   if (!stack) return undefined;
-  const [latest] = [...listRecords(state, stackRecords, `${stack}/`).values()].sort(
-    (left, right) => right.number - left.number,
-  );
+  const remedy = `deploy it again, or run 'swarmctl stack rollback ${stack}'`;
+  const deployment = findRecord(state, deploymentRecords, stack);
+  if (deployment !== undefined && isUnfinished(deployment))
+    return { reason: `the last deployment of stack ${stack} is unfinished`, remedy };
+  const latest = listStackRevisions(state, stack).at(-1);
   if (latest === undefined || latest.outcome === "deployed") return undefined;
   const undone = state
     .find("service", { by: "all" })
@@ -64,7 +66,7 @@ export function findPartialRelease(
   return (
     undone && {
       reason: `a part of the last deployment of stack ${stack} was rolled back: service ${serviceName(undone)}`,
-      remedy: `deploy it again, or run 'swarmctl stack rollback ${stack}'`,
+      remedy,
     }
   );
 }

@@ -1,24 +1,34 @@
 // Rules about who can reach a route.
 
 import type { Finding, Service, ServiceSpec, UserGrant } from "@swarmkit/proto/types";
+import { canReplaceAtomically } from "../deployments/transactions.ts";
 import { isGateway, isGatewayTask } from "../gateway/gateway-service.ts";
 import { routesOf } from "../gateway/routes.ts";
 import { nameSome } from "../parse/name-some.ts";
+import { hasPreDeployHook } from "../pods/steps.ts";
 import { type Route, routeKey } from "../policies/routes-type.ts";
 import { stackOf } from "../stack/labels.ts";
 import type { SwarmState } from "../swarm-state.ts";
 import { nodeName, serviceName } from "../text/names.ts";
 import type { Objections, Proposal, ProposedService } from "./proposal.ts";
 
-/** Between two owners a route does not exist, and its requests go to the next shorter path of its host. */
-export function findOpenedRoutes(_stack: string, { services, specs, state }: Proposal): Objections {
+/** Unless a route moves in one transaction, it has no owner for a while, and its requests go to the next shorter path of its host. */
+export function findOpenedRoutes(
+  _stack: string,
+  { facts, services, specs, state }: Proposal,
+): Objections {
+  const isAtomic = facts.intent?.isAtomic && canReplaceAtomically(state);
+  // A service that has a hook gets its routes only when the hook has passed.
+  const exposed = [...services.values()].filter(
+    ({ action, after }) => !isAtomic || (action !== "restore" && hasPreDeployHook(after)),
+  );
   const present = state
     .find("service", { by: "all" })
     .flatMap((service) =>
       routesOf(service.spec).map((route) => ({ route, owner: serviceName(service) })),
     );
   const all = [...present.map(({ route }) => route), ...specs.flatMap(routesOf)];
-  return [...services.values()].flatMap(({ after, isReplaced, name }) =>
+  return exposed.flatMap(({ after, isReplaced, name }) =>
     routesOf(after).flatMap((route) => {
       const old =
         restrictionsOf(route) && present.find((it) => routeKey(it.route) === routeKey(route));

@@ -2,6 +2,7 @@
 // that it may return, with their descriptions for the manual. Codes are stable.
 import type { Node, Service } from "@swarmkit/proto/types";
 import { ownerIdOf } from "../releases/index.ts";
+import { detectInterruptions } from "./detect-deployments.ts";
 import { detectRelease, detectRuns } from "./detect-releases.ts";
 import {
   detectBackups,
@@ -65,6 +66,10 @@ export const detectors: readonly (Row<"node"> | Row<"service"> | Row<"swarm">)[]
   row("service", detectRelease, {
     "update-failed": "A failure has paused or rolled back the latest update.",
     "update-paused": "An update is waiting to be promoted or resumed.",
+  }),
+  row("swarm", detectInterruptions, {
+    "deployment-interrupted":
+      "The client of a stack's deployment, rollback or removal has gone before its last change.",
   }),
   row("service", detectRuns, {
     "cron-failed": "The latest run of a cron job has failed or cannot start.",

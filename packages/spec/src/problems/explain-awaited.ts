@@ -7,6 +7,7 @@ const aims: Readonly<Record<AwaitedService["condition"], string>> = {
   started: "must start first",
   healthy: "must be running and healthy first",
   completed: "must complete first",
+  stopped: "must stop first",
 };
 
 export function explainAwaited(task: Task): readonly Reason[] {
@@ -14,6 +15,9 @@ export function explainAwaited(task: Task): readonly Reason[] {
   const update = `'swarmctl service update ${name} --label-rm ${dependenciesLabel}'`;
   return awaitedServicesOf(task).map((awaited) => ({
     why: `service ${awaited.name} ${aims[awaited.condition]}: ${awaited.state}`,
-    remedy: `run 'swarmctl task why ${awaited.name}' to find the cause, or ${update} to start ${name} without waiting`,
+    remedy:
+      awaited.condition === "stopped"
+        ? "wait for its stop grace period; if the task remains, check that node's engine"
+        : `run 'swarmctl task why ${awaited.name}' to find the cause, or ${update} to start ${name} without waiting`,
   }));
 }

@@ -1,14 +1,6 @@
-// The records that only clients use: swarmctl, and the Docker API for its standalone containers.
+// The records of the Docker API's standalone containers.
 import { resourceKinds } from "../labels.ts";
 import { defineRecordKind, type RecordKind } from "./record-kind.ts";
-
-/** Keyed by the stack's name. The digest identifies the deployment's files. */
-export const deploymentRecords: RecordKind<{ readonly digest: string }> = defineRecordKind(
-  resourceKinds.deployment,
-  "The newest deployment of each stack",
-  { digest: "" },
-  ".",
-);
 
 /** Keyed by the container's escaped name. */
 export interface ContainerFields {

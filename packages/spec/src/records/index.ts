@@ -1,8 +1,8 @@
 // How records are defined, and the kinds that belong to no other module of this package.
+export { deploymentRecords } from "../deployments/records.ts";
 export {
   type ContainerFields,
   containerRecords,
-  deploymentRecords,
   locationRecords,
 } from "./client-records.ts";
 export {

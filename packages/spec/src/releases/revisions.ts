@@ -20,6 +20,7 @@ export type RevisionOutcome =
   | "in progress"
   | "held"
   | "paused"
+  | "interrupted"
   | "failed"
   | "superseded"
   | "rolled back";

@@ -1,4 +1,5 @@
-// The records of a stack's history. Clients write them, and the leader reads them to keep their images.
+// The records of a stack's history. Clients write them. The leader keeps their images, and records the outcomes
+// that no client has waited for.
 import { DecodeError, getCodec } from "@swarmkit/proto";
 import type { ServiceSpec, StackSnapshot } from "@swarmkit/proto/types";
 import { resourceKinds } from "../labels.ts";
@@ -15,6 +16,8 @@ export interface StackRecord extends Revision {
   readonly message: string;
   /** A service of the deployment was never written, or never got past its pre-deploy hook or its canaries. */
   readonly isUnreleased: boolean;
+  /** The leader has recorded the outcome, and no command has seen it. */
+  readonly isUnattended: boolean;
   /** Repeats the payload's images for the core, which cannot decompress it. See `formatImageUses`. */
   readonly images: string;
 }
@@ -30,6 +33,7 @@ export const stackRecords: RecordKind<StackRecord> = defineRecordKind<StackRecor
     changes: "",
     message: "",
     isUnreleased: false,
+    isUnattended: false,
     images: "",
     author: "",
   },
@@ -52,8 +56,9 @@ export function decodeSnapshot(data: Uint8Array): StackSnapshot | undefined {
   }
 }
 
+/** An interrupted deployment continues when its command is repeated. */
 export function isUndecided(outcome: RevisionOutcome): boolean {
-  return outcome === "in progress" || outcome === "held" || outcome === "paused";
+  return ["in progress", "held", "paused", "interrupted"].includes(outcome);
 }
 
 /** Returns the last `count` successful revisions, and the newest one if it may have succeeded since it was recorded. */

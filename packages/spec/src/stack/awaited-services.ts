@@ -4,7 +4,8 @@ import type { DependencyCondition } from "../policies/dependencies-type.ts";
 
 export interface AwaitedService {
   readonly name: string;
-  readonly condition: DependencyCondition;
+  /** `stopped` is for a removed service whose place the task takes. */
+  readonly condition: DependencyCondition | "stopped";
   /** The dependency's progress, in words. */
   readonly state: string;
 }
@@ -12,10 +13,11 @@ export interface AwaitedService {
 /** The most services that a message names. Any others are only counted. */
 const namedServicesMax = 3;
 
-const aims: Readonly<Record<DependencyCondition, string>> = {
+const aims: Readonly<Record<AwaitedService["condition"], string>> = {
   started: "start",
   healthy: "be healthy",
   completed: "complete",
+  stopped: "stop",
 };
 
 /** Formats a message such as `waits for shop_db to be healthy: STATE; waits for shop_init to complete: STATE`. */
@@ -32,7 +34,7 @@ export function awaitedServicesOf({ status }: Pick<Task, "status">): readonly Aw
   if (status.state !== "PENDING" || !status.err.startsWith("waits for ")) return [];
   return status.err.split("; ").flatMap((part) => {
     const [, name = "", aim, state = ""] = /^waits for (\S+) to ([a-z ]+): (.*)$/.exec(part) ?? [];
-    const condition = (["started", "healthy", "completed"] as const).find(
+    const condition = (["started", "healthy", "completed", "stopped"] as const).find(
       (candidate) => aims[candidate] === aim,
     );
     return condition === undefined ? [] : [{ name, condition, state }];

@@ -29,6 +29,7 @@ export const wireTexts = {
   noLeader: define("swarm does not have a leader") as WireText,
   cutOff: define("^This manager has no contact with a leader") as WireText,
   diskHung: define("^This manager's disk is not responding") as WireText,
+  entryTooLarge: define("raft: raft message is too large and can't be sent") as WireText,
   logsIncomplete: define(
     "^warning: incomplete log stream. some logs could not be retrieved for the following reasons: {}",
   ) as WireText,

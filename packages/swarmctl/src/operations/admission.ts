@@ -99,7 +99,8 @@ export async function checkChanges(
   return { refusals: response?.refusals, findings: await reviewHere(client, changes, intent) };
 }
 
-const steps: ReadonlySet<string> = new Set<AdmittedRpc>([
+const steps: ReadonlySet<string> = new Set<AdmittedRpc | "ApplyChanges">([
+  "ApplyChanges",
   "CreateNetwork",
   "CreateService",
   "RemoveService",
@@ -131,7 +132,8 @@ export async function reviewHere(
   parts: Partial<ChangeIntent>,
   facts: AdmissionFacts = {},
 ): Promise<readonly Finding[]> {
-  const intent = toIntent(parts);
+  // A leader without the rules has no transactions either.
+  const intent = toIntent({ ...parts, isAtomic: false });
   const look = (missingImages?: readonly string[]) =>
     readLocalData(client, (state) => ({
       findings: reviewChanges(state, changes, { ...facts, intent, missingImages }),

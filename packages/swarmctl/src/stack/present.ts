@@ -87,3 +87,12 @@ export function ofStack<T extends Described>(objects: readonly T[], stack: strin
 export function byName<T extends Described>(objects: readonly T[]): ReadonlyMap<string, T> {
   return new Map(objects.map((object) => [nameOf(object), object]));
 }
+
+/** Differs if one of the stack's objects was created or removed, or a service's spec has changed. */
+export function listVersions(present: Present, stack: string): string {
+  const { services, networks, secrets, configs, volumes } = present;
+  return [
+    ...ofStack(services, stack).map(({ id, specVersion }) => `${id}@${specVersion?.index}`),
+    ...ofStack([...networks, ...secrets, ...configs, ...volumes], stack).map(({ id }) => id),
+  ].join(" ");
+}

@@ -41,6 +41,8 @@ export class ViewStore {
   #slots = new SlotIndex();
   readonly #stacks = new Totals<StackField>();
   readonly #dirtyStacks = new Set<string>();
+  /** The stacks that have a problem of their own, although each of their services may be healthy. */
+  #troubledStacks: readonly string[] = [];
   readonly #tables: Tables = {
     problems: new RowTable(),
     stacks: new RowTable(),
@@ -92,6 +94,9 @@ export class ViewStore {
       rows.set(id, { ...problem, id });
     }
     for (const id of [...problems.rows.keys(), ...rows.keys()]) problems.put(id, rows.get(id));
+    const troubled = listed.flatMap(({ kind, name }) => (kind === "stack" ? [name] : []));
+    for (const name of [...this.#troubledStacks, ...troubled]) this.#dirtyStacks.add(name);
+    this.#troubledStacks = troubled;
   }
 
   setConnection(connection: Connection): void {
@@ -186,7 +191,10 @@ export class ViewStore {
   #toStackRow(name: string): StackSummary | undefined {
     const sums = this.#stacks.get(name);
     const { desired = 0, running = 0, services = 0 } = sums;
-    const health = healthOrder.find((word) => (sums[word] ?? 0) > 0);
+    const isTroubled = services > 0 && this.#troubledStacks.includes(name);
+    const health = healthOrder.find(
+      (word) => (sums[word] ?? 0) > 0 || (isTroubled && word === "degraded"),
+    );
     return health && { id: name, name, health, services, running, desired };
   }
 }

@@ -158,8 +158,8 @@ export class SwarmWorld {
   }
 
   /** Runs a user's transaction and proposes it if it succeeds. */
-  write<T>(change: (transaction: WriteTransaction) => Outcome<T>): Outcome<T> {
-    const at = { index: this.#nextIndex, now: this.now };
+  write<T>(change: (transaction: WriteTransaction) => Outcome<T>, author = ""): Outcome<T> {
+    const at = { index: this.#nextIndex, now: this.now, author };
     const done = this.#store.transact(at, change, ({ ok }) => ok);
     if (!done.ok) throw new Error(done.message);
     if (done.proposal !== undefined) this.#enqueue([done.proposal]);

@@ -1,5 +1,5 @@
-// `config update` and `secret update`. The objects stay immutable, so any manager sees only ordinary requests, and
-// running the command again finishes an interrupted one.
+// `config update` and `secret update`. The objects stay immutable, so any manager can serve them. Under one without
+// transactions, running the command again finishes an interrupted one.
 
 import type { DeepPartial, PlannedChange, SecretSpec, Service } from "@swarmkit/proto/types";
 import { placeholderId, stackOf } from "@swarmkit/spec/stack";
@@ -11,6 +11,7 @@ import {
   payloadFlags,
 } from "../../cli/flags/payload-flags.ts";
 import { type WaitFlags, waitFlags } from "../../cli/flags/wait-flags.ts";
+import { hasStatus } from "../../client/rpc-error.ts";
 import { toPrintable } from "../../format/printable.ts";
 import { asReviewed, checkChanges } from "../../operations/admission.ts";
 import { changeNewest } from "../../operations/change-newest.ts";
@@ -23,8 +24,9 @@ import {
 import { findConfig, findSecret, findService } from "../../operations/find-object.ts";
 import { printFindings } from "../../operations/print-findings.ts";
 import { awaitServices } from "../../operations/service/await-service.ts";
+import { expectVersion, tryTransaction } from "../../operations/transaction.ts";
 import { removeParts } from "../../stack/apply/remove-parts.ts";
-import { writeObject } from "../../stack/apply/write-changes.ts";
+import { writeObject } from "../../stack/apply/steps.ts";
 import { compareSecrets } from "../../stack/check/validate-changes.ts";
 import {
   type DataKind,
@@ -147,15 +149,11 @@ async function update(
     context.tell(
       `Note: ${kind} ${name} belongs to stack ${stack}, so its next deployment restores the data from its files\n`,
     );
-  const createdId = planned.request && (await writeObject(context, planned.request));
-  const target = { name: planned.name, id: createdId ?? planned.id };
-  const written: Service[] = [];
-  const skipped = users.filter(({ exemption }) => exemption !== undefined);
-  for (const service of updated) {
-    const user = await switchUser(asReviewed(context), service, series, target);
-    if (user?.exemption !== undefined) skipped.push(user);
-    else if (user !== undefined) written.push(user.service);
-  }
+  const { target, switched } = await switchAll(asReviewed(context), series, planned, updated);
+  const written = switched.flatMap(({ exemption, service }) =>
+    exemption === undefined ? [service] : [],
+  );
+  const skipped = [...users, ...switched].filter(({ exemption }) => exemption !== undefined);
   const isQuiet = flags.quiet === true;
   if (flags.detach !== true) await awaitServices(context, written, { isQuiet });
   const services = await listServices();
@@ -202,6 +200,60 @@ function describe(
   ];
 }
 
+function toChanges(
+  series: Series,
+  target: Target,
+  services: readonly Service[],
+): readonly DeepPartial<PlannedChange>[] {
+  const updates = services.map(({ id: serviceId, spec }) => ({
+    updateService: { serviceId, spec: switchVersion(spec, series, target) },
+  }));
+  return [target.request ?? [], updates].flat();
+}
+
+/** Creates the version and switches its users in one transaction, if the managers can. */
+async function switchAll(
+  context: CommandContext,
+  series: Series,
+  planned: Target,
+  services: readonly Service[],
+): Promise<{ readonly target: FileObject; readonly switched: readonly User[] }> {
+  const { client } = context;
+  const ids = new Set(services.map(({ id }) => id));
+  const together = await changeNewest(services, {
+    look: async () =>
+      (await client.call("ListServices", {})).services.filter(({ id }) => ids.has(id)),
+    async write(newest) {
+      const users = findUsers(series, newest, planned.id);
+      const due = users.flatMap(({ exemption, service }) =>
+        exemption === undefined ? [service] : [],
+      );
+      const response = await tryTransaction(client, {
+        changes: toChanges(series, planned, due),
+        versions: due.map(expectVersion),
+      });
+      const written = byName(response?.services ?? []);
+      return (
+        response &&
+        users.map((user) => ({
+          ...user,
+          service: written.get(nameOf(user.service)) ?? user.service,
+        }))
+      );
+    },
+    isRace: (error) => hasStatus(error, "ABORTED"),
+  });
+  if (together === undefined && planned.request) await writeObject(context, planned.request);
+  const { id } = await (series.kind === "secret" ? findSecret : findConfig)(context, planned.name);
+  const target = { name: planned.name, id };
+  const switched = together ?? [];
+  for (const service of together ? [] : services) {
+    const user = await switchUser(context, service, series, target);
+    if (user !== undefined) switched.push(user);
+  }
+  return { target, switched };
+}
+
 /** Decides again before each attempt, because the service may have been paused since the plan. Undefined if it needs no update. */
 async function switchUser(
   context: CommandContext,
@@ -241,10 +293,7 @@ async function validate(
   target: Target,
   services: readonly Service[],
 ): Promise<void> {
-  const updates = services.map(({ id: serviceId, spec }) => ({
-    updateService: { serviceId, spec: switchVersion(spec, series, target) },
-  }));
-  const changes = [target.request ?? [], updates].flat();
+  const changes = toChanges(series, target, services);
   const { findings, refusals: [refusal] = [] } = await checkChanges(context.client, changes);
   if (refusal === undefined) {
     printFindings(context, findings);

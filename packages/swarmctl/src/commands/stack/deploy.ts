@@ -15,7 +15,6 @@ import { printFindings } from "../../operations/print-findings.ts";
 import { applyPlan } from "../../stack/apply/apply.ts";
 import type { Prepared } from "../../stack/check/plan-and-check.ts";
 import { specsOf } from "../../stack/history/judge-revisions.ts";
-import { withRevision } from "../../stack/history/record-revision.ts";
 import { formatPlan } from "../../stack/plan/format-plan.ts";
 import type { StackPlan } from "../../stack/plan/plan.ts";
 import { type PlanFlags, planFlags, withPreparedStack } from "../../stack/prepare.ts";
@@ -50,19 +49,10 @@ export const stackDeploy: AnyCommand = defineCommand<Flags>({
       const target = { stack: plan.stack, isBuild: true };
       for (const image of images) await pushImage(context, image, target, flags.quiet === true);
       const options = { isDetached: flags.detach === true, isQuiet: flags.quiet === true };
-      const { history, present } = prepared.input;
-      const change = {
-        stack: plan.stack,
-        cause: "deploy",
-        message: flags.message ?? toMessage(await context.describeCommit(prepared.input.dir)),
-        present,
-        history,
-        specs: listPlannedSpecs(prepared),
-        isDetached: options.isDetached,
-      };
-      await withRevision(context, change, () => applyPlan(context, prepared, options));
-      if (!options.isDetached)
-        printFindings(context, await findNestedVolumes(context, change.specs));
+      const message = flags.message ?? toMessage(await context.describeCommit(prepared.input.dir));
+      const specs = listPlannedSpecs(prepared);
+      await applyPlan(context, prepared, options, { message, specs });
+      if (!options.isDetached) printFindings(context, await findNestedVolumes(context, specs));
     });
   },
 });

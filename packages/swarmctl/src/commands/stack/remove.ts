@@ -6,7 +6,7 @@ import {
   defineCommand,
   type FlagRecords,
 } from "../../operations/command/define-command.ts";
-import { removeDeploymentRecord } from "../../stack/apply/deployment-record.ts";
+import { DeploymentLease } from "../../stack/apply/deployment-lease.ts";
 import { removeParts } from "../../stack/apply/remove-parts.ts";
 import { removeStackHistory } from "../../stack/history/stack-history.ts";
 import type { Removal, RemovedKind } from "../../stack/plan/find-removals.ts";
@@ -26,21 +26,44 @@ export const stackRemove: AnyCommand = defineCommand<Flags>({
   argument: { name: "stack", isVariadic: true },
   flags: flagRecords,
   async run(context, { names, flags }) {
-    const removals = await findParts(context, names);
+    const parts = await findParts(context, [...new Set(names)]);
+    const removals = [...parts.values()].flat();
     await checkRights(context, removals);
     if (removals.length > 0 && flags.yes !== true) await confirmRemoval(context, names);
-    for (const name of names) await removeDeploymentRecord(context, name);
-    // Until the last service is gone, an interrupted removal can be undone with `stack rollback`.
-    const afterServices = async (): Promise<void> => {
-      for (const name of names) await removeStackHistory(context.client, name);
-    };
-    await removeParts(context, removals, {
-      isQuiet: false,
-      waits: flags.detach !== true,
-      afterServices,
-    });
+    await removeStacks(context, parts, flags.detach !== true);
   },
 });
+
+/** All services go first, because one stack's may use another's networks. */
+async function removeStacks(
+  context: CommandContext,
+  parts: ReadonlyMap<string, readonly Removal[]>,
+  waits: boolean,
+): Promise<void> {
+  const leases = [...parts].map(([stack, removals]) => {
+    const pending = removals.map(({ name }) => name);
+    return new DeploymentLease(context, {
+      stack,
+      cause: "remove",
+      intent: "remove",
+      startedMs: context.now(),
+      pending,
+    });
+  });
+  // Until the last service is gone, an interrupted removal can be undone with `stack rollback`.
+  const afterServices = async (): Promise<void> => {
+    for (const stack of parts.keys()) await removeStackHistory(context.client, stack);
+  };
+  const remove = (): Promise<void> =>
+    removeParts(context, [...parts.values()].flat(), {
+      isQuiet: false,
+      waits,
+      leases,
+      afterServices,
+    });
+  await leases.reduce((work, lease) => () => lease.hold(work), remove)();
+  for (const lease of leases) await lease.forget();
+}
 
 /** A user who may not remove every service must not lose the stack's history or its other services. */
 async function checkRights(
@@ -59,21 +82,23 @@ type Found = Described & { readonly id: string };
 async function findParts(
   context: CommandContext,
   stacks: readonly string[],
-): Promise<readonly Removal[]> {
+): Promise<ReadonlyMap<string, readonly Removal[]>> {
   const present = await loadPresent(context);
   const unseen = stacks.filter((stack) => ofStack(present.services, stack).length === 0);
   for (const stack of unseen) await checkStackVisible(context.client, stack, "remove");
-  return stacks.flatMap((stack) => {
-    const find = (kind: RemovedKind, objects: readonly Found[]): readonly Removal[] =>
-      ofStack(objects, stack).map((object) => ({ kind, id: object.id, name: nameOf(object) }));
-    const parts = [
-      ...find("service", present.services),
-      ...find("secret", present.secrets),
-      ...find("config", present.configs),
-      ...find("network", present.networks),
-    ];
-    // As in Docker, removing a stack that does not exist is not an error.
-    if (parts.length === 0) context.tell(`Nothing found in stack: ${stack}\n`);
-    return parts;
-  });
+  return new Map(
+    stacks.map((stack) => {
+      const find = (kind: RemovedKind, objects: readonly Found[]): readonly Removal[] =>
+        ofStack(objects, stack).map((object) => ({ kind, id: object.id, name: nameOf(object) }));
+      const parts = [
+        ...find("service", present.services),
+        ...find("secret", present.secrets),
+        ...find("config", present.configs),
+        ...find("network", present.networks),
+      ];
+      // As in Docker, removing a stack that does not exist is not an error.
+      if (parts.length === 0) context.tell(`Nothing found in stack: ${stack}\n`);
+      return [stack, parts];
+    }),
+  );
 }

@@ -4,7 +4,6 @@ import { type AnyCommand, defineCommand } from "../../operations/command/define-
 import { type MessageFlag, messageFlag } from "../../operations/history/messages.ts";
 import { forceFlag } from "../../operations/history/obstacles.ts";
 import { revisionFlag } from "../../operations/history/revision-flag.ts";
-import { awaitUnchanged } from "../../stack/history/await-unchanged.ts";
 import { describeStep } from "../../stack/history/plan-rollback.ts";
 import { applyRollback, prepareRollback } from "../../stack/history/roll-back.ts";
 import { formatLines } from "../../stack/plan/format-plan.ts";
@@ -41,7 +40,6 @@ export const stackRollback: AnyCommand = defineCommand<Flags>({
         `${heading} revision ${revision.number}\n${formatLines(steps.map(describeStep))}`,
       );
     if (flags.dryRun === true) return;
-    if (steps.length === 0) return await awaitUnchanged(context, rollback, options);
     const lost = steps.flatMap((step) => (step.kind === "remove" ? [nameOf(step.service)] : []));
     if (flags.yes !== true) await confirmRemoval(context, lost, { what: "nothing was changed" });
     await applyRollback(context, rollback, options, flags.message);

@@ -2,9 +2,10 @@
 // nothing.
 import type { Service, Task } from "@swarmkit/proto/types";
 import { isOfThisRun, isWanted } from "@swarmkit/spec";
+import { monitorMs } from "@swarmkit/spec/deployments";
 import { toMs } from "../../format/time.ts";
 import { findPrevious } from "./count-instances.ts";
-import { monitorMs, type Verdict } from "./judge.ts";
+import type { Verdict } from "./judge.ts";
 import type { Progress } from "./rollout.ts";
 import type { ServiceView } from "./service-view.ts";
 

@@ -2,7 +2,8 @@
 
 import { isDeepStrictEqual } from "node:util";
 import type { Service, Task } from "@swarmkit/proto/types";
-import { defaultUpdateMonitorMs, fromDuration, isWanted } from "@swarmkit/spec";
+import { isWanted } from "@swarmkit/spec";
+import { monitorMs } from "@swarmkit/spec/deployments";
 import { isUnrouted } from "@swarmkit/spec/health";
 import { readPolicy } from "@swarmkit/spec/policies";
 import {
@@ -152,9 +153,4 @@ function explainFailures({ length }: readonly Task[], { status }: Task): string 
   const what = length === 1 ? "1 task has" : `${length} tasks have`;
   const why = status.err === "" ? status.message : status.err;
   return `${what} failed and will not be restarted (${why})`;
-}
-
-export function monitorMs({ spec }: Service): number {
-  const monitor = spec.update?.monitor;
-  return monitor === undefined ? defaultUpdateMonitorMs : fromDuration(monitor);
 }

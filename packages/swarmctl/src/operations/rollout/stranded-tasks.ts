@@ -1,19 +1,14 @@
 // Ends a wait for a task that can run only on a node that is down or unfit, or that stays unrouted, because no manager will
 // ever replace it.
-import type { Node, Service, Task, TaskSpec } from "@swarmkit/proto/types";
-import {
-  fromDuration,
-  isCurrent,
-  isGlobal,
-  isUpdateUnderWay,
-  meetsConstraints,
-} from "@swarmkit/spec";
+import type { Node, Service, Task } from "@swarmkit/proto/types";
+import { fromDuration, isCurrent, isGlobal, isUpdateUnderWay } from "@swarmkit/spec";
+import { findDownNodes } from "@swarmkit/spec/deployments";
 import { judgeFitness } from "@swarmkit/spec/fitness";
 import { isUnrouted } from "@swarmkit/spec/health";
 import { isAwaitingLostNode, readUnfitWait, replaceAfterMs } from "@swarmkit/spec/local-data";
 import { explainFault, placeName } from "@swarmkit/spec/problems";
 import { findHoldReason } from "@swarmkit/spec/releases";
-import { nameSome, nodeName } from "../../format/names.ts";
+import { nodeName } from "../../format/names.ts";
 import type { Verdict } from "./judge.ts";
 import type { ServiceView } from "./service-view.ts";
 
@@ -91,17 +86,6 @@ function findUnfitNode(view: ServiceView, task: Task, service: Service): string 
   const node = view.findNode(task);
   if (node === undefined || !judgeFitness(node).isDisabled) return undefined;
   return `waits for ${nodeName(node)}, which ${explainFault(node)?.summary}`;
-}
-
-/** Names the nodes that the constraints allow, if all of them are down or cannot start tasks. */
-export function findDownNodes(nodes: readonly Node[], spec: TaskSpec): string | undefined {
-  const isDown = ({ status }: Node): boolean => status.state === "DOWN";
-  const isOut = (node: Node): boolean => isDown(node) || judgeFitness(node).isDisabled;
-  if (!nodes.some(isOut)) return undefined;
-  const eligible = nodes.filter((one) => meetsConstraints(spec, one));
-  if (eligible.length === 0 || !eligible.every(isOut)) return undefined;
-  const state = eligible.every(isDown) ? "down" : eligible.some(isDown) ? "down or unfit" : "unfit";
-  return `can run only on ${nameSome(eligible.map(nodeName))}, which ${eligible.length === 1 ? "is" : "are"} ${state}`;
 }
 
 export function describeDownNode(node: Node): string {

@@ -1,6 +1,8 @@
 // Applies a plan. After each stage and each conflict, it reads the swarm and plans again, so it finishes only when the
 // swarm matches the files. The next deployment resumes an interrupted one in the same way.
 
+import type { Service } from "@swarmkit/proto/types";
+import { listImages } from "@swarmkit/spec/pods";
 import type { DependencyCondition } from "@swarmkit/spec/stack";
 import { CliError } from "../../base/errors.ts";
 import { RpcError } from "../../client/rpc-error.ts";
@@ -8,15 +10,22 @@ import { asReviewed } from "../../operations/admission.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
 import { RetryBudget } from "../../operations/retry-budget.ts";
 import { type Prepared, planAndCheck } from "../check/plan-and-check.ts";
+import { type Change, withRevision } from "../history/record-revision.ts";
+import { digestOf } from "../plan/data-plan.ts";
 import type { Changes, ObjectChange, ServiceChange } from "../plan/list-changes.ts";
-import { type EarlyRole, findEarlyRoles, toEarlyChange } from "../plan/plan-hooks.ts";
-import { loadPresent, nameOf, ofStack } from "../present.ts";
-import { DeploymentRecord, toIntent } from "./deployment-record.ts";
+import type { StackPlan } from "../plan/plan.ts";
+import { type EarlyRole, findEarlyRoles, listEarlyChanges } from "../plan/plan-hooks.ts";
+import { groupServices } from "../plan/service-groups.ts";
+import { toPlannedSpec } from "../plan/service-plan.ts";
+import { listVersions, loadPresent, nameOf, ofStack, type Present } from "../present.ts";
+import { awaitGone, withRuns } from "./await-gone.ts";
+import type { DeploymentLease } from "./deployment-lease.ts";
 import { ExpectedSpecs } from "./expected-specs.ts";
 import { removeParts } from "./remove-parts.ts";
 import { listSafeRemovals } from "./spare-removals.ts";
 import { StackWait } from "./stack-wait.ts";
-import { isConflict, type WriteOptions, writeObject, writeService } from "./write-changes.ts";
+import type { Step } from "./steps.ts";
+import { describeChange, isConflict, toSteps, type WriteOptions } from "./write-changes.ts";
 
 /** Number of consecutive plans without progress after which a deployment gives up. */
 const stallsMax = 5;
@@ -24,11 +33,39 @@ const stallsMax = 5;
 const stallPauseMs = 100;
 
 export async function applyPlan(
-  context: CommandContext,
+  given: CommandContext,
   prepared: Prepared,
   options: WriteOptions,
+  { message, specs }: Pick<Change, "message" | "specs">,
 ): Promise<void> {
-  await new Deployment(asReviewed(context, prepared.acceptedCodes), prepared, options).run();
+  const context = asReviewed(given, prepared.acceptedCodes);
+  const change = {
+    stack: prepared.plan.stack,
+    cause: "deploy",
+    intent: identifyFiles(prepared),
+    startedMs: context.nowMs,
+    pending: listNames(prepared.changes.services, prepared.plan),
+    message,
+    specs,
+    isDetached: options.isDetached,
+  };
+  await withRevision(context, change, (lease, present) =>
+    new Deployment(context, prepared, options, lease).run(present),
+  );
+}
+
+/** Equal for deployments of identical files and images. Two builds of one file can differ. */
+function identifyFiles({ input: { stack, data, present, prunes }, plan }: Prepared): unknown {
+  const specs = [...stack.services, ...stack.networks].map(({ spec }) => spec);
+  const contents = data.map((wanted) => [wanted.spec, digestOf(wanted, present.clusterId)]);
+  const images = plan.services.flatMap((step) => listImages(toPlannedSpec(step).task)).sort();
+  return [specs, stack.volumes, contents, prunes, images];
+}
+
+/** Names the services that the changes write, and those that the plan removes. */
+function listNames(changes: readonly ServiceChange[], { removals }: StackPlan): readonly string[] {
+  const pruned = removals.filter(({ kind }) => kind === "service");
+  return [...changes.map(({ wanted }) => wanted), ...pruned].map(({ name }) => name);
 }
 
 /** `--timeout` applies to the whole deployment rather than to each wait. */
@@ -52,7 +89,7 @@ interface Ordering {
 class Deployment {
   readonly #context: CommandContext;
   readonly #options: WriteOptions;
-  readonly #record: DeploymentRecord;
+  readonly #lease: DeploymentLease;
   readonly #wait: StackWait;
   readonly #expected: ExpectedSpecs;
   /** Each service is written once. If it differs again, it was rolled back or changed by another client. */
@@ -60,17 +97,21 @@ class Deployment {
   /** Dependencies that have already been waited for. */
   readonly #awaited = new Set<string>();
   #prepared: Prepared;
-  #hasClaimed = false;
   /** The services that go before the hooks have passed. Empty after that. */
-  #early: ReadonlyMap<string, EarlyRole>;
+  #early: ReadonlyMap<string, EarlyRole> = new Map();
 
-  constructor(given: CommandContext, prepared: Prepared, options: WriteOptions) {
+  constructor(
+    given: CommandContext,
+    prepared: Prepared,
+    options: WriteOptions,
+    lease: DeploymentLease,
+  ) {
     const context = withOneDeadline(given);
     this.#context = context;
     this.#options = options;
     this.#prepared = prepared;
-    this.#record = new DeploymentRecord(context, prepared.plan.stack, toIntent(prepared.input));
-    const { stack, services } = prepared.plan;
+    this.#lease = lease;
+    const { stack } = prepared.plan;
     const hasWayBack = ofStack(prepared.input.present.services, stack).length > 0;
     this.#wait = new StackWait(
       context,
@@ -78,19 +119,17 @@ class Deployment {
       given.timeoutMs,
       hasWayBack ? stack : undefined,
     );
-    this.#early = findEarlyRoles(services, prepared.input.present);
-    this.#expected = new ExpectedSpecs(prepared.input, this.#early);
+    this.#expected = new ExpectedSpecs(prepared.input);
   }
 
-  async run(): Promise<void> {
-    const { changes, plan } = this.#prepared;
-    if (count(changes) + plan.removals.length + this.#early.size > 0) {
-      await this.#record.claim();
-      this.#hasClaimed = true;
-      await this.#converge().catch((error: unknown) => {
-        throw this.#explainStop(error);
-      });
-    }
+  /** `present` was read after the lease was taken. Until then, an earlier deployment could still write. */
+  async run(present: Present): Promise<void> {
+    const { stack } = this.#prepared.plan;
+    if (listVersions(present, stack) !== listVersions(this.#prepared.input.present, stack))
+      await this.#planAgain();
+    const { changes, input, plan } = this.#prepared;
+    this.#early = findEarlyRoles(plan.services, changes.services, input.present);
+    await this.#converge();
     if (!this.#options.isDetached) {
       const names = new Set(plan.services.map(({ wanted }) => wanted.name));
       await this.#await(names, () => false);
@@ -109,6 +148,7 @@ class Deployment {
       if (stalls > stallsMax) throw this.#changedByOthers(left);
       try {
         await this.#checkUnchanged(left);
+        await this.#reportPending();
         await this.#writeStage(left);
       } catch (error) {
         if (!(error instanceof RpcError)) throw error;
@@ -122,6 +162,18 @@ class Deployment {
       }
       await this.#planAgain();
     }
+    await this.#reportPending();
+  }
+
+  /** An earlier attempt may have staged a service whose hook is still running, and which no plan lists yet. */
+  async #reportPending(): Promise<void> {
+    const hooks = [...this.#early].flatMap(([name, role]) =>
+      role === "hook" && !this.#written.has(name) ? [name] : [],
+    );
+    await this.#lease.setPending([
+      ...listNames(this.#pending().services, this.#prepared.plan),
+      ...hooks,
+    ]);
   }
 
   async #checkUnchanged({ services }: Changes): Promise<void> {
@@ -129,26 +181,16 @@ class Deployment {
     const name = await this.#expected.findOverwritten(
       this.#context.client,
       services,
+      this.#early,
       input.present,
     );
     if (name === undefined) return;
-    await this.#record.check();
+    await this.#lease.check();
     throw new CliError("conflict", {
       what: `the deployment of stack ${plan.stack} stopped partway`,
       why: `service ${name} was changed by another client during the deployment`,
       remedy: `run 'swarmctl stack diff ${plan.stack}', add the change to the files if you want to keep it, and deploy again`,
     });
-  }
-
-  /** The managers finish the updates that have started, but only this command starts the others. */
-  #explainStop(error: unknown): unknown {
-    if (!(error instanceof CliError) || !["interrupted", "timeout"].includes(error.kind))
-      return error;
-    if (count(this.#pending()) === 0) return error;
-    const why = error.kind === "timeout" ? `${error.parts.why}, but ` : "";
-    const remedy = `run the same command to finish it, or 'swarmctl stack rollback ${this.#prepared.plan.stack}' to undo it`;
-    const parts = { ...error.parts, why: `${why}the stack's deployment is unfinished`, remedy };
-    return new CliError(error.kind, parts, { cause: error });
   }
 
   #pending(): Changes {
@@ -160,7 +202,8 @@ class Deployment {
   /** Writes one stage at a time. Later stages need the IDs of earlier ones, which the next plan provides. */
   async #writeStage({ objects, volumes, services }: Changes): Promise<void> {
     const stage = objects.length > 0 ? objects : volumes;
-    for (const change of stage) await this.#writeObject(change);
+    for (const changes of Map.groupBy(stage, ({ kind, name }) => `${kind} ${name}`).values())
+      await this.#writeObject(changes);
     if (stage.length > 0) return;
     if (this.#early.size > 0) return await this.#runHooks(services);
     const waits = !this.#options.isDetached;
@@ -177,8 +220,8 @@ class Deployment {
   async #runHooks(services: readonly ServiceChange[]): Promise<void> {
     const early = this.#early;
     const { input, plan } = this.#prepared;
-    const hooks = new Set([...early].flatMap(([name, role]) => (role === "hook" ? [name] : [])));
-    const first = services.flatMap((change) => toEarlyChange(change, early, input.present) ?? []);
+    const hooks = new Set([...early].flatMap(([name, role]) => (role === "start" ? [] : [name])));
+    const first = listEarlyChanges(services, early, input.present);
     const isMoreToCome =
       hooks.size > 1 ||
       services.some((change) => !first.includes(change)) ||
@@ -197,12 +240,11 @@ class Deployment {
       ...this.#written,
       ...hooks,
     ]);
-    const write = async (changes: readonly ServiceChange[], name: string): Promise<void> => {
-      const isStaged = isMoreToCome && hooks.has(name);
-      await this.#writeServices(changes, isStaged);
-      if (isStaged || changes.some((change) => !services.includes(change)))
-        this.#written.delete(name);
-    };
+    const write = (changes: readonly ServiceChange[]): Promise<void> =>
+      this.#writeServices(changes, (change) => {
+        if (isMoreToCome && early.get(change.wanted.name) === "hook") return "staged";
+        return services.includes(change) ? "whole" : "partial";
+      });
     await this.#writeInOrder(first, write, {
       names: [...early.keys()],
       isAwaited: (name, condition) =>
@@ -212,40 +254,48 @@ class Deployment {
     this.#early = new Map();
   }
 
-  /** Writes each service's changes once its dependencies are ready. */
+  /** Writes each group's changes once its dependencies are ready. */
   async #writeInOrder(
     services: readonly ServiceChange[],
-    write: (changes: readonly ServiceChange[], name: string) => Promise<void>,
+    write: (changes: readonly ServiceChange[]) => Promise<void>,
     { isAwaited, names }: Ordering,
   ): Promise<void> {
-    const byService = Map.groupBy(services, ({ wanted }) => wanted.name);
     const due = new Set<string>();
     const isOptional = new Map<string, boolean>();
     const all = new Map(this.#prepared.plan.services.map(({ wanted }) => [wanted.name, wanted]));
-    for (const wanted of (names ?? [...all.keys()]).flatMap((name) => all.get(name) ?? [])) {
-      for (const [name, { condition, isRequired }] of wanted.dependencies) {
+    const ordered = (names ?? [...all.keys()]).flatMap((name) => all.get(name) ?? []);
+    for (const group of groupServices(ordered, services)) {
+      for (const [name, { condition, isRequired }] of group.flatMap(({ dependencies }) => [
+        ...dependencies,
+      ])) {
         if (!isAwaited(name, condition)) continue;
+        if (group.some((member) => member.name === name)) {
+          const why = "they hand over a port, a route or data";
+          this.#context.tell(
+            `Note: ${name} is deployed together with a service that depends on it, because ${why}\n`,
+          );
+          continue;
+        }
         const wasOptional = isOptional.get(name);
         if (!this.#awaited.has(name) || (isRequired && wasOptional === true)) due.add(name);
         // A failed hook stops the release, even if its service is optional.
-        const isOptionalNow = !isRequired && this.#early.get(name) !== "hook";
+        const isOptionalNow = !isRequired && (this.#early.get(name) ?? "start") === "start";
         isOptional.set(name, wasOptional !== false && isOptionalNow);
       }
-      const changes = byService.get(wanted.name);
-      if (changes === undefined) continue;
+      const changes = services.filter(({ wanted }) => group.includes(wanted));
+      if (changes.length === 0) continue;
       await this.#await(due, (name) => isOptional.get(name) === true);
       due.clear();
-      await write(changes, wanted.name);
+      await write(changes);
     }
   }
 
-  async #writeObject(change: ObjectChange): Promise<void> {
-    await this.#record.check();
+  async #writeObject(changes: readonly ObjectChange[]): Promise<void> {
     try {
-      await writeObject(this.#context, change.request);
+      await this.#lease.apply(changes);
     } catch (error) {
       // Without a dry run, this rejection is the only way to learn that a secret's data differs.
-      const secretId = change.request.updateSecret?.secretId;
+      const secretId = changes[0]?.request.updateSecret?.secretId;
       const isOther = error instanceof RpcError && error.status === "INVALID_ARGUMENT";
       if (secretId === undefined || !isOther) throw error;
       const { input } = this.#prepared;
@@ -254,17 +304,32 @@ class Deployment {
     }
   }
 
-  async #writeServices(changes: readonly ServiceChange[], isStaged = false): Promise<void> {
-    for (const change of changes) {
-      await this.#record.check();
-      const service = await writeService(this.#context, change, this.#options, isStaged);
-      if (service !== undefined) this.#expected.addWritten(service);
-      // After a port release, the service's own update hits a version conflict and is planned again.
-      if (service === undefined || change.kind === "release") continue;
-      this.#written.add(nameOf(service));
-      this.#awaited.delete(nameOf(service));
-      this.#wait.addWritten(service);
-    }
+  /** Makes the changes in one transaction. A service whose change is not whole is written again later. */
+  async #writeServices(
+    changes: readonly ServiceChange[],
+    extentOf: (change: ServiceChange) => "whole" | "partial" | "staged" = () => "whole",
+  ): Promise<void> {
+    const { isDetached, isQuiet } = this.#options;
+    const steps = changes.flatMap((change): readonly Step[] => {
+      if (change.kind === "remove" && change.isRepeated) return [];
+      const own = toSteps(change, extentOf(change) === "staged");
+      const isFinal = extentOf(change) === "whole" && change.kind !== "release";
+      const onApplied = (service: Service | undefined): void => {
+        if (!isQuiet) this.#context.write(describeChange(change));
+        if (service === undefined || change.kind === "remove") return;
+        this.#expected.addWritten(service);
+        // If the service's own update is in a later transaction, it hits a version conflict and is planned again.
+        if (change.kind === "release") return;
+        if (isFinal) this.#written.add(nameOf(service));
+        this.#awaited.delete(nameOf(service));
+        this.#wait.addWritten(service);
+      };
+      return own.map((step) => (step === own.at(-1) ? { ...step, isFinal, onApplied } : step));
+    });
+    const removedIds = steps.flatMap(({ request }) => request.removeService?.serviceId ?? []);
+    const leavingIds = isDetached ? [] : await withRuns(this.#context.client, removedIds);
+    await this.#lease.apply(steps);
+    await awaitGone(this.#context, leavingIds);
   }
 
   async #await(names: ReadonlySet<string>, isTolerated: (name: string) => boolean): Promise<void> {
@@ -278,7 +343,7 @@ class Deployment {
     try {
       await this.#wait.until(names, isTolerated);
     } catch (error) {
-      if (this.#hasClaimed) await this.#record.checkAfter(error);
+      await this.#lease.checkAfter(error);
       throw error;
     }
     for (const name of names) this.#awaited.add(name);
@@ -293,7 +358,7 @@ class Deployment {
       this.#prepared = await planAndCheck(quiet, compose, { ...input, present }, true);
     } catch (error) {
       if (!(error instanceof CliError) || error.kind !== "failed") throw error;
-      if (this.#hasClaimed) await this.#record.check();
+      await this.#lease.check();
       const what = `the deployment stopped partway: ${error.parts.what}`;
       throw new CliError("conflict", { ...error.parts, what }, { cause: error });
     }
@@ -301,17 +366,18 @@ class Deployment {
 
   /** Removals come last, so that a failed deployment removes as little as possible. */
   async #finish(): Promise<void> {
-    const { changes, plan } = this.#prepared;
-    const isPruning = plan.removals.some(({ isOldVersion }) => isOldVersion !== true);
-    if (count(changes) > 0 || (isPruning && !this.#hasClaimed)) {
-      if (this.#hasClaimed) await this.#record.check();
+    const { changes } = this.#prepared;
+    if (count(changes) > 0) {
+      await this.#lease.check();
       throw this.#changedByOthers(changes);
     }
-    if (!this.#hasClaimed) return;
     const { isQuiet, isDetached } = this.#options;
-    const beforeEach = (): Promise<void> => this.#record.check();
     const removals = listSafeRemovals(this.#context, this.#prepared, isDetached);
-    await removeParts(this.#context, removals, { isQuiet, waits: !isDetached, beforeEach });
+    await removeParts(this.#context, removals, {
+      isQuiet,
+      waits: !isDetached,
+      leases: [this.#lease],
+    });
   }
 
   #changedByOthers({ objects, volumes, services }: Changes): CliError {

@@ -1,6 +1,10 @@
 // Waits until the tasks of removed services are gone.
 
+import { listRecords } from "@swarmkit/proto/records";
+import { leaseRecords } from "@swarmkit/spec/records";
+import { runRecords } from "@swarmkit/spec/releases";
 import { CliError } from "../../base/errors.ts";
+import type { ControlClient } from "../../client/control-client.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
 import { watchActions, watchSwarm } from "../../operations/watch-swarm.ts";
 
@@ -28,6 +32,22 @@ export async function awaitGone(
       }
     },
   });
+}
+
+/** Adds the runs and one-off tasks, which are removed with their services and may hold networks and volumes. */
+export async function withRuns(
+  client: ControlClient,
+  serviceIds: readonly string[],
+): Promise<readonly string[]> {
+  const ids = new Set(serviceIds);
+  if (ids.size === 0) return [];
+  const runs = await listRecords(client, runRecords);
+  const leases = await listRecords(client, leaseRecords);
+  return [
+    ...ids,
+    ...runs.flatMap(({ record }) => (ids.has(record.ownerId) ? [record.serviceId] : [])),
+    ...leases.flatMap(({ key, record }) => (ids.has(record.ownerId) ? [key] : [])),
+  ];
 }
 
 async function listTaskIds(

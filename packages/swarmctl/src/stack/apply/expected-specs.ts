@@ -9,12 +9,11 @@ import { resolvePlaceholders } from "../history/rebind-specs.ts";
 import { loadStackHistory } from "../history/stack-history.ts";
 import type { ServiceChange } from "../plan/list-changes.ts";
 import type { PlanInput } from "../plan/plan.ts";
-import { type EarlyRole, toEarlyChange } from "../plan/plan-hooks.ts";
+import { type EarlyRole, listEarlyChanges } from "../plan/plan-hooks.ts";
 import { byName, nameOf, type Present } from "../present.ts";
 
 export class ExpectedSpecs {
   readonly #input: PlanInput;
-  readonly #roles: ReadonlyMap<string, EarlyRole>;
   /** By name, each service as the first plan saw it, or as this deployment has last written it. */
   readonly #seen: Map<string, Service>;
   /** By name, the specs that a request without a response, or a deployment of the same files, may have written. */
@@ -22,9 +21,8 @@ export class ExpectedSpecs {
   /** The services that a plan has meant to remove, and may create again. */
   readonly #removed = new Set<string>();
 
-  constructor(input: PlanInput, roles: ReadonlyMap<string, EarlyRole>) {
+  constructor(input: PlanInput) {
     this.#input = input;
-    this.#roles = roles;
     this.#seen = new Map(byName(input.present.services));
   }
 
@@ -36,9 +34,10 @@ export class ExpectedSpecs {
   async findOverwritten(
     client: ControlClient,
     changes: readonly ServiceChange[],
+    roles: ReadonlyMap<string, EarlyRole>,
     present: Present,
   ): Promise<string | undefined> {
-    const early = changes.flatMap((change) => toEarlyChange(change, this.#roles, present) ?? []);
+    const early = listEarlyChanges(changes, roles, present);
     const writes = [...changes, ...early].filter((change) => "spec" in change);
     for (const write of writes)
       this.#planned.set(nameOf(write), [...(this.#planned.get(nameOf(write)) ?? []), write.spec]);
@@ -82,7 +81,9 @@ export class ExpectedSpecs {
     present: Present,
   ): Promise<readonly (readonly ServiceSpec[])[]> {
     const { history, stack } = this.#input;
-    const finished = history.findLast(({ outcome }) => !isUndecided(outcome))?.number ?? 0;
+    const finished =
+      history.findLast(({ outcome }) => !isUndecided(outcome) && outcome !== "superseded")
+        ?.number ?? 0;
     return (await loadStackHistory(client, stack.name)).flatMap(({ number, specs }) =>
       number > finished && specs !== undefined ? [resolvePlaceholders(specs, present)] : [],
     );

@@ -1,13 +1,11 @@
 // Removes the objects of a stack.
 
-import { listRecords } from "@swarmkit/proto/records";
-import { leaseRecords } from "@swarmkit/spec/records";
-import { runRecords } from "@swarmkit/spec/releases";
 import { CliError } from "../../base/errors.ts";
-import { RpcError } from "../../client/rpc-error.ts";
+import { ignoring, RpcError } from "../../client/rpc-error.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
 import type { Removal, RemovedKind } from "../plan/find-removals.ts";
-import { awaitGone } from "./await-gone.ts";
+import { awaitGone, withRuns } from "./await-gone.ts";
+import type { DeploymentLease } from "./deployment-lease.ts";
 
 const words: Readonly<Record<RemovedKind, string>> = {
   service: "Removing service",
@@ -20,8 +18,8 @@ export interface RemovalOptions {
   readonly isQuiet: boolean;
   /** Whether to wait for tasks to stop. Networks can be removed only after that. */
   readonly waits: boolean;
-  /** Throws to stop the removal. */
-  readonly beforeEach?: () => Promise<void>;
+  /** The removal stops when a later deployment supersedes one of them. */
+  readonly leases?: readonly DeploymentLease[];
   /** Called once every service has been removed. */
   readonly afterServices?: () => Promise<void>;
 }
@@ -32,12 +30,12 @@ export interface RemovalOptions {
 export async function removeParts(
   context: CommandContext,
   removals: readonly Removal[],
-  { isQuiet, waits, beforeEach, afterServices }: RemovalOptions,
+  { isQuiet, waits, leases = [], afterServices }: RemovalOptions,
 ): Promise<void> {
   const failures: string[] = [];
   const remove = async (removal: Removal): Promise<void> => {
     const { kind, name } = removal;
-    await beforeEach?.();
+    for (const lease of leases) await lease.check();
     if (!isQuiet) context.write(`${words[kind]} ${name}\n`);
     try {
       await removeOne(context, removal);
@@ -51,16 +49,25 @@ export async function removeParts(
     }
   };
   const services = removals.filter(({ kind }) => kind === "service");
-  // A service's runs are removed with it, and their tasks may hold the networks.
-  const ids = new Set(services.map(({ id }) => id));
-  const runs = waits && ids.size > 0 ? await listRecords(context.client, runRecords) : [];
-  const runIds = runs.flatMap(({ record }) => (ids.has(record.ownerId) ? [record.serviceId] : []));
-  const leases = waits && ids.size > 0 ? await listRecords(context.client, leaseRecords) : [];
-  const oneOffIds = leases.flatMap(({ key, record }) => (ids.has(record.ownerId) ? [key] : []));
-  for (const service of services) await remove(service);
+  const awaitedIds = waits
+    ? await withRuns(
+        context.client,
+        services.map(({ id }) => id),
+      )
+    : [];
+  const steps = services.map(({ id: serviceId, name }) => ({
+    name,
+    request: { removeService: { serviceId } },
+    isFinal: true,
+    onApplied: () => context.write(isQuiet ? "" : `${words.service} ${name}\n`),
+  }));
+  const isDone =
+    steps.length === 0 ||
+    (await leases[0]?.tryApply(steps).catch(ignoring("NOT_FOUND")).catch(ignoring("ABORTED")));
+  for (const service of isDone ? [] : services) await remove(service);
   if (failures.length === 0) await afterServices?.();
   // The tasks of a service that could not be removed would never stop.
-  if (waits && failures.length === 0) await awaitGone(context, [...ids, ...runIds, ...oneOffIds]);
+  if (waits && failures.length === 0) await awaitGone(context, awaitedIds);
   for (const other of removals.filter(({ kind }) => kind !== "service")) await remove(other);
   if (failures.length === 0) return;
   throw new CliError("failed", {

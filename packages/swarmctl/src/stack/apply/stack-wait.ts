@@ -1,11 +1,12 @@
 // Waits for all services of a deployment, changed or not, and shows the last log lines of a failed task.
 
 import type { Service, Task } from "@swarmkit/proto/types";
+import { monitorMs } from "@swarmkit/spec/deployments";
 import { toPrintable } from "../../format/printable.ts";
 import { toMs } from "../../format/time.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
 import { showHookLog, showLastLines } from "../../operations/last-log-lines.ts";
-import { hasHookFailed, monitorMs } from "../../operations/rollout/judge.ts";
+import { hasHookFailed } from "../../operations/rollout/judge.ts";
 import { endOf, explainInterruptedWait } from "../../operations/service/rollout-errors.ts";
 import { ServicesWatch, type WatchFailure } from "../../operations/service/services-watch.ts";
 import { nameOf } from "../present.ts";

@@ -7,7 +7,7 @@ import type { CommandContext } from "../../operations/command/context.ts";
 import type { Compose } from "../load/load-compose.ts";
 import { type Changes, listChanges } from "../plan/list-changes.ts";
 import { type PlanInput, planStack, type StackPlan } from "../plan/plan.ts";
-import { loadPresent, ofStack, type Present } from "../present.ts";
+import { listVersions, loadPresent } from "../present.ts";
 import { checkOwners } from "./check-owners.ts";
 import { checkPlacement } from "./check-placement.ts";
 import { checkAliases, checkBinds, checkPlan, checkPorts } from "./check-plan.ts";
@@ -92,12 +92,4 @@ async function findProblems(
   const codes = await validateChanges(context, { changes, plan, present, stack }, problems);
   if (problems.count("error") === 0) checkPlacement(plan, present, problems);
   return codes;
-}
-
-function listVersions(present: Present, stack: string): string {
-  const { services, networks, secrets, configs, volumes } = present;
-  return [
-    ...ofStack(services, stack).map(({ id, specVersion }) => `${id}@${specVersion?.index}`),
-    ...ofStack([...networks, ...secrets, ...configs, ...volumes], stack).map(({ id }) => id),
-  ].join(" ");
 }

@@ -91,7 +91,7 @@ export async function validateChanges(
   const { findings, refusals = checkAlone(changes, present) } = await checkChanges(
     client,
     withoutPlainData(changes),
-    { stack: stack.name, orphans },
+    { stack: stack.name, orphans, isAtomic: true },
   );
   // An older leader's refusal of a pod is about labels and targets that are not in the file.
   throwFirstError(findings.filter(({ code }) => code === "unsupported-feature"));

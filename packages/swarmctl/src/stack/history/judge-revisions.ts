@@ -1,15 +1,8 @@
 // Compares a stack's services with the revisions in its history.
-import type { Service, ServiceSpec } from "@swarmkit/proto/types";
-import { isJob, isWanted } from "@swarmkit/spec";
-import { isAvailable } from "@swarmkit/spec/health";
-import {
-  describeCurrent,
-  isUndecided,
-  isUpdateHeld,
-  type RevisionOutcome,
-} from "@swarmkit/spec/releases";
+import type { ServiceSpec } from "@swarmkit/proto/types";
+import { judgeServices } from "@swarmkit/spec/deployments";
+import { isUndecided, isUpdateHeld, type RevisionOutcome } from "@swarmkit/spec/releases";
 import { findChanges } from "../../operations/diff/find-changes.ts";
-import { findDownNodes } from "../../operations/rollout/stranded-tasks.ts";
 import { byName, nameOf, ofStack, type Present } from "../present.ts";
 import { followNetworks, resolvePlaceholders } from "./rebind-specs.ts";
 import type { StackRevision } from "./stack-history.ts";
@@ -54,24 +47,8 @@ export function isSameRelease(
   );
 }
 
-/** Judges the stack as it is now, for a deployment whose result no command has waited for. */
 export function judgeStack(present: Present, stack: string): RevisionOutcome {
-  const services = ofStack(present.services, stack);
-  const outcomes = new Set(services.map((service) => describeCurrent(service, undefined).outcome));
-  const unfinished = (["failed", "paused", "held", "in progress"] as const).find((outcome) =>
-    outcomes.has(outcome),
-  );
-  const lasting = new Set(services.filter(({ spec }) => !isJob(spec)).map(({ id }) => id));
-  const isRunning = present.tasks.every(
-    (task) => !lasting.has(task.serviceId) || !isWanted(task) || isAvailable(task.status),
-  );
-  const isStranded = services.some((service) => awaitsDownNode(service, present));
-  return unfinished ?? (isRunning && !isStranded ? "deployed" : "in progress");
-}
-
-/** A global service has no tasks on the nodes that are down, so its version may never have run. */
-function awaitsDownNode({ spec }: Service, { nodes }: Present): boolean {
-  return spec.global !== undefined && findDownNodes(nodes, spec.task) !== undefined;
+  return judgeServices(ofStack(present.services, stack), present);
 }
 
 export function hasHeldService(present: Present, stack: string): boolean {
@@ -100,6 +77,8 @@ export function judgeHistory(
   const judge = (): RevisionOutcome => {
     if (!isUndecided(latest.outcome)) return latest.outcome;
     const outcome = judgeStack(present, stack);
+    if (latest.outcome === "interrupted" && !(isCurrent && outcome === "deployed"))
+      return "interrupted";
     if (isCurrent) return outcome;
     if (isPartlyRolledBack(latest, present, stack)) return "rolled back";
     if (latest.outcome !== "in progress" || !isBehind(history, present, stack)) return "superseded";
@@ -111,7 +90,7 @@ export function judgeHistory(
 
 /** Returns the final outcome of a revision that a newer one replaces. */
 export function conclude(outcome: RevisionOutcome): RevisionOutcome {
-  return isUndecided(outcome) ? "superseded" : outcome;
+  return isUndecided(outcome) && outcome !== "interrupted" ? "superseded" : outcome;
 }
 
 /** Whether the newest deployment never completed, and has left the stack with a mix of releases. */

@@ -10,8 +10,8 @@ import type { CommandContext } from "../../operations/command/context.ts";
 import { findChanges } from "../../operations/diff/find-changes.ts";
 import { toRestoredSpec } from "../../operations/history/restored-spec.ts";
 import { printFindings } from "../../operations/print-findings.ts";
+import { competes, givesUpClaim, withoutContested } from "../plan/claims.ts";
 import type { Line } from "../plan/format-plan.ts";
-import { competes } from "../plan/list-changes.ts";
 import { sortByDependencies } from "../plan/service-order.ts";
 import { byName, nameOf, ofStack, type Present } from "../present.ts";
 import { isSameRelease, specsOf } from "./judge-revisions.ts";
@@ -29,7 +29,8 @@ export function toRollbackCause({ number }: StackRevision): string {
 /** Repeating a rollback that no command has seen succeed must not return to the version that it was leaving. */
 export function findUnfinishedTarget(stored: readonly StackRevision[]): number | undefined {
   const latest = stored.at(-1);
-  if (latest === undefined || latest.outcome === "deployed") return undefined;
+  if (latest === undefined || (latest.outcome === "deployed" && !latest.isUnattended))
+    return undefined;
   return stored.find((one) => toRollbackCause(one) === latest.cause)?.number;
 }
 
@@ -95,21 +96,42 @@ export async function planRollback(
     written.some(({ spec }) => competes(service, spec, present)),
   );
   const steps = [...first, ...restored, ...removed.filter((step) => !first.includes(step))];
-  const intent = { stack, isRollback: true, acceptedCodes };
-  const { findings, refusals } = await checkChanges(context.client, steps.map(toChange), intent);
+  const intent = { stack, isRollback: true, isAtomic: true, acceptedCodes };
+  const ordered = withReleases(steps);
+  const { findings, refusals } = await checkChanges(
+    context.client,
+    ordered.map((step) => toChange(step)),
+    intent,
+  );
   if (refusals === undefined) throw refuse(["this manager cannot validate the changes"]);
   const errors = findings.filter(
     ({ reason, severity }) =>
       severity === "error" && !refusals.some(({ message }) => message === reason),
   );
   const reasons = refusals.map(({ index, message }) => {
-    const step = steps[index];
-    return `${step && nameOf(step.kind === "remove" ? step.service : step)}: ${message}`;
+    const step = ordered[index];
+    return `${step && nameStep(step)}: ${message}`;
   });
   if (errors.length + reasons.length > 0)
     throw refuse([...errors.map(({ reason }) => reason), ...reasons]);
   printFindings(context, findings);
   return steps;
+}
+
+/** Returns the requests in an order in which every port and route is free when it is taken. */
+export function withReleases(steps: readonly RollbackStep[]): readonly RollbackStep[] {
+  const end = steps.findLastIndex(({ kind }) => kind !== "remove") + 1;
+  const removals = steps.slice(0, end).filter(({ kind }) => kind === "remove");
+  const updates = steps.filter((step) => step.kind === "update");
+  const holders = updates.map(({ service }) => service);
+  // Two services can swap their ports, so a giver may have to be restored without its new ones first.
+  const releases = updates
+    .filter(({ service, spec }) => givesUpClaim(service, spec))
+    .map((step) => {
+      const spec = withoutContested(step.spec, holders);
+      return spec === step.spec ? step : { ...step, spec };
+    });
+  return [...new Set([...removals, ...releases, ...steps])];
 }
 
 /** Returns the specs that the stack has after the steps. */
@@ -123,6 +145,10 @@ export function applySteps(
     else specs.set(nameOf(step), step.spec);
   }
   return [...specs.values()];
+}
+
+export function nameStep(step: RollbackStep): string {
+  return nameOf(step.kind === "remove" ? step.service : step);
 }
 
 export function describeStep(step: RollbackStep): Line {
@@ -160,15 +186,15 @@ function inDependencyOrder(specs: readonly ServiceSpec[]): readonly ServiceSpec[
   ).map(({ spec }) => spec);
 }
 
-export function toChange(step: RollbackStep): DeepPartial<PlannedChange> {
+export function toChange(step: RollbackStep, cause = ""): DeepPartial<PlannedChange> {
   switch (step.kind) {
     case "create":
       return {
         createdId: placeholderId("service", nameOf(step)),
-        createService: { spec: step.spec },
+        restoreService: { spec: step.spec, cause },
       };
     case "update":
-      return { updateService: { serviceId: step.service.id, spec: step.spec } };
+      return { restoreService: { serviceId: step.service.id, spec: step.spec, cause } };
     case "remove":
       return { removeService: { serviceId: step.service.id } };
   }

@@ -1,6 +1,7 @@
 // Points the specs of a revision at the objects that the swarm has now.
 
 import type { ServiceSpec } from "@swarmkit/proto/types";
+import { replaceIds } from "@swarmkit/spec/deployments";
 import { placeholderId } from "@swarmkit/spec/stack";
 import { byName, nameOf, type Present } from "../present.ts";
 
@@ -25,21 +26,4 @@ export function followNetworks(
   const current = byName(networks);
   const ids = Object.entries(names).map(([id, name]) => [id, current.get(name)?.id ?? id] as const);
   return replaceIds(specs, new Map(ids));
-}
-
-function replaceIds(
-  specs: readonly ServiceSpec[],
-  ids: ReadonlyMap<string, string>,
-): readonly ServiceSpec[] {
-  const replace = (id: string): string => ids.get(id) ?? id;
-  return specs.map((spec) => {
-    const { task } = spec;
-    const networks = task.networks.map((one) => ({ ...one, target: replace(one.target) }));
-    const container = task.container && {
-      ...task.container,
-      secrets: task.container.secrets.map((one) => ({ ...one, secretId: replace(one.secretId) })),
-      configs: task.container.configs.map((one) => ({ ...one, configId: replace(one.configId) })),
-    };
-    return { ...spec, task: { ...task, networks, container } };
-  });
 }

@@ -11,6 +11,7 @@ import { hasStatus, isOutOfSequence, RpcError } from "../../client/rpc-error.ts"
 import { toPrintable } from "../../format/printable.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
 import { isNewRevision, writeMessage } from "../../operations/history/messages.ts";
+import { DeploymentLease, type LeaseTerms } from "../apply/deployment-lease.ts";
 import { byName, loadPresent, nameOf, ofStack, type Present } from "../present.ts";
 import {
   conclude,
@@ -30,16 +31,17 @@ import {
   saveRevision,
 } from "./stack-history.ts";
 
-export interface Change {
-  readonly stack: string;
-  readonly cause: string;
+export interface Change extends LeaseTerms {
   readonly message: string;
-  /** The swarm and the history before the change. */
-  readonly present: Present;
-  readonly history: readonly StackRevision[];
   /** The specs that the stack's services are to have. */
   readonly specs: readonly ServiceSpec[];
   readonly isDetached: boolean;
+}
+
+/** With the swarm and the history as the change has found them. */
+interface Started extends Change {
+  readonly present: Present;
+  readonly history: readonly StackRevision[];
 }
 
 /** After any other error, the stack may belong to another deployment, or the managers may be unreachable. */
@@ -51,22 +53,45 @@ const errorOutcomes: Partial<Record<ErrorKind, RevisionOutcome>> = {
 
 export async function withRevision(
   context: CommandContext,
-  change: Change,
-  apply: () => Promise<void>,
+  planned: Change,
+  apply: (lease: DeploymentLease, present: Present) => Promise<void>,
 ): Promise<void> {
-  const changes = describeDifferences(specsOf(change.present, change.stack), change.specs).join(
-    "; ",
-  );
-  if (changes !== "") await tolerate(context, recordBefore(context, change, changes));
-  try {
-    await apply();
-  } catch (error) {
-    const outcome = error instanceof CliError ? errorOutcomes[error.kind] : undefined;
-    if (outcome !== undefined && changes !== "")
-      await tolerate(context, recordAfter(context, change, changes, outcome));
-    throw error;
-  }
-  await tolerate(context, recordAfter(context, change, changes, undefined));
+  const lease = new DeploymentLease(context, planned);
+  await lease.hold(async () => {
+    const [history, present] = await Promise.all([
+      loadStackHistory(context.client, planned.stack),
+      loadPresent(context, planned.stack),
+    ]);
+    const change = {
+      ...planned,
+      history,
+      present,
+      specs: resolvePlaceholders(planned.specs, present),
+    };
+    const changes = summarize(change);
+    if (changes !== "") await tolerate(context, recordBefore(context, change, changes));
+    try {
+      await apply(lease, present);
+    } catch (error) {
+      const outcome = error instanceof CliError ? errorOutcomes[error.kind] : undefined;
+      if (outcome !== undefined && changes !== "")
+        await tolerate(context, recordAfter(context, change, changes, outcome));
+      throw error;
+    }
+    await tolerate(context, recordAfter(context, change, changes, undefined));
+  });
+}
+
+/** Empty if the change needs no revision. It needs one if it ends an unfinished deployment, even without a write. */
+function summarize({ history, present, specs, stack }: Started): string {
+  const differences = describeDifferences(specsOf(present, stack), specs).join("; ");
+  if (differences !== "" || !isCutShort(history.at(-1))) return differences;
+  const isAbandoned = isMixed(judgeHistory(history, present, stack), present, stack);
+  return isAbandoned ? `none; supersedes revision ${history.at(-1)?.number}` : "";
+}
+
+function isCutShort(revision: StackRevision | undefined): boolean {
+  return ["in progress", "interrupted", "superseded"].includes(revision?.outcome ?? "");
 }
 
 /** Once a service has changed again, nothing else shows that the held revision has succeeded. */
@@ -84,7 +109,7 @@ export async function recordPromotion(context: CommandContext, stack: string): P
 /** Records the change before it starts. What an interrupted deployment leaves behind would otherwise pass for a good state. */
 async function recordBefore(
   context: CommandContext,
-  change: Change,
+  change: Started,
   changes: string,
 ): Promise<void> {
   const { cause, message, present, specs, stack } = change;
@@ -117,7 +142,7 @@ function isRecordOf(revision: StackRevision | undefined, specs: readonly Service
 /** Stores the last revision's outcome, and any state that another client has left. Returns the resulting history. */
 async function closeHistory(
   { client, now }: CommandContext,
-  { history: stored, present, stack }: Change,
+  { history: stored, present, stack }: Started,
   judged: readonly StackRevision[],
 ): Promise<readonly StackRevision[]> {
   const target = { client, stack, networks: present.networks };
@@ -133,7 +158,7 @@ async function closeHistory(
   if (specs.length === 0 || (latest !== undefined && isSameRelease(latest, specs))) return history;
   const isMix = isMixed(history, present, stack);
   // The interrupted deployment's own revision accounts for the mix.
-  if (isMix && stored.at(-1)?.outcome === "in progress") return history;
+  if (isMix && (isCutShort(stored.at(-1)) || stored.at(-1)?.isUnattended)) return history;
   await addRevision(target, history, {
     createdAt: Math.floor(now()),
     cause: "other changes",
@@ -148,7 +173,7 @@ async function closeHistory(
 
 async function recordAfter(
   context: CommandContext,
-  change: Change,
+  change: Started,
   changes: string,
   failure: RevisionOutcome | undefined,
 ): Promise<void> {
@@ -180,23 +205,23 @@ async function recordAfter(
       });
     } else if (failure !== "in progress") {
       // After a timeout, only the planned specs can tell whether all services were written.
-      await saveRevision(target, { ...latest, outcome, isUnreleased, specs });
+      await saveRevision(target, { ...latest, outcome, isUnreleased, isUnattended: false, specs });
     }
     if (message !== "") await describeServices(context, { ...change, specs: planned }, present);
   } else if (
     latest &&
     outcome === "deployed" &&
-    latest.outcome !== outcome &&
+    (latest.outcome !== outcome || latest.isUnattended) &&
     isSameRelease(latest, specs)
   ) {
-    await saveRevision(target, { ...latest, outcome, isUnreleased });
+    await saveRevision(target, { ...latest, outcome, isUnreleased, isUnattended: false });
   }
 }
 
 /** Copies the message to the histories of the services that the change has written. */
 async function describeServices(
   { client }: CommandContext,
-  { message, present, specs, stack }: Change,
+  { message, present, specs, stack }: Started,
   after: Present,
 ): Promise<void> {
   const before = new Map(present.services.map((service) => [service.id, service]));

@@ -1,33 +1,38 @@
 // Returns a stack to a revision from its history.
-import type { Service } from "@swarmkit/proto/types";
 import { isJob } from "@swarmkit/spec";
 import { CliError } from "../../base/errors.ts";
 import { asReviewed } from "../../operations/admission.ts";
 import { checkStackVisible } from "../../operations/caller-rights.ts";
-import { changeNewest } from "../../operations/change-newest.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
-import { findService } from "../../operations/find-object.ts";
 import { toAcceptedCodes } from "../../operations/history/obstacles.ts";
 import { findRevision } from "../../operations/history/revision-flag.ts";
-import { DeploymentRecord } from "../apply/deployment-record.ts";
+import { awaitGone } from "../apply/await-gone.ts";
+import type { DeploymentLease } from "../apply/deployment-lease.ts";
 import { removeParts } from "../apply/remove-parts.ts";
 import { StackWait } from "../apply/stack-wait.ts";
+import type { Step } from "../apply/steps.ts";
 import type { WriteOptions } from "../apply/write-changes.ts";
-import { loadPresent, nameOf } from "../present.ts";
+import { claimKeys, givesUpClaim } from "../plan/claims.ts";
+import { listVersions, loadPresent, nameOf, type Present } from "../present.ts";
 import { awaitUnchanged } from "./await-unchanged.ts";
 import { judgeHistory, specsOf } from "./judge-revisions.ts";
 import {
   applySteps,
   chooseRevision,
   findUnfinishedTarget,
+  nameStep,
   planRollback,
   type RollbackStep,
+  toChange,
   toRollbackCause,
+  withReleases,
 } from "./plan-rollback.ts";
 import { type Change, withRevision } from "./record-revision.ts";
 import { loadStackHistory, type StackRevision } from "./stack-history.ts";
 
-export interface PreparedRollback extends Pick<Change, "history" | "present" | "specs" | "stack"> {
+export interface PreparedRollback extends Pick<Change, "specs" | "stack" | "startedMs"> {
+  readonly present: Present;
+  readonly acceptedCodes: readonly string[];
   readonly revision: StackRevision;
   readonly steps: readonly RollbackStep[];
 }
@@ -38,6 +43,7 @@ export async function prepareRollback(
   stack: string,
   flags: { readonly to?: number | undefined; readonly force?: boolean | undefined },
 ): Promise<PreparedRollback> {
+  const startedMs = context.now();
   const [history, present] = await Promise.all([
     loadStackHistory(context.client, stack),
     loadPresent(context, stack),
@@ -58,9 +64,10 @@ export async function prepareRollback(
       remedy: "choose another revision, or use --force to run it anyway",
     });
   }
-  const steps = await planRollback(context, present, stack, revision, toAcceptedCodes(flags));
+  const acceptedCodes = toAcceptedCodes(flags);
+  const steps = await planRollback(context, present, stack, revision, acceptedCodes);
   const specs = applySteps(specsOf(present, stack), steps);
-  return { stack, history, present, revision, steps, specs };
+  return { stack, startedMs, acceptedCodes, present, revision, steps, specs };
 }
 
 export async function applyRollback(
@@ -69,82 +76,81 @@ export async function applyRollback(
   options: WriteOptions,
   message = "",
 ): Promise<void> {
-  const { revision, stack, steps } = rollback;
+  const { acceptedCodes, revision, stack } = rollback;
+  const { isDetached, isQuiet } = options;
   const context = asReviewed(given, toAcceptedCodes({ force: revision.isUnreleased }));
   const cause = toRollbackCause(revision);
-  const record = new DeploymentRecord(context, stack, cause);
-  const change = { ...rollback, cause, message, isDetached: options.isDetached };
-  const restoring = steps.slice(0, steps.findLastIndex(({ kind }) => kind !== "remove") + 1);
-  await withRevision(context, change, async () => {
-    await record.claim();
+  const pending = rollback.steps.map(nameStep);
+  const change = { ...rollback, cause, intent: cause, pending, message, isDetached };
+  await withRevision(context, change, async (lease, present) => {
+    // Until the lease was taken, an earlier deployment could still write.
+    const isStale = listVersions(present, stack) !== listVersions(rollback.present, stack);
+    const steps = isStale
+      ? await planRollback(given, present, stack, revision, acceptedCodes)
+      : rollback.steps;
+    await lease.setPending(steps.map(nameStep));
+    const restoring = steps.slice(0, steps.findLastIndex(({ kind }) => kind !== "remove") + 1);
     try {
-      await restoreAll(context, { steps: restoring, record, cause: `stack ${cause}` }, options);
+      await restoreAll(
+        context,
+        { steps: withReleases(restoring), lease, cause: `stack ${cause}` },
+        options,
+      );
       // A service that an earlier attempt has restored may still need the services that are removed next.
-      await awaitUnchanged(context, rollback, options);
+      await awaitUnchanged(context, { present, stack, steps }, options);
     } catch (error) {
-      await record.checkAfter(error);
+      await lease.checkAfter(error);
       throw error;
     }
-    await record.check();
-    const removals = steps.slice(restoring.length).filter((step) => step.kind === "remove");
-    for (const { service } of removals) {
-      await record.check();
-      await remove(context, service, options);
-    }
+    await lease.check();
+    const removals = steps
+      .slice(restoring.length)
+      .filter((step) => step.kind === "remove")
+      .map(({ service }) => ({ kind: "service", id: service.id, name: nameOf(service) }) as const);
+    await removeParts(context, removals, { isQuiet, waits: !isDetached, leases: [lease] });
   });
 }
 
 interface Rollback {
   readonly steps: readonly RollbackStep[];
-  readonly record: DeploymentRecord;
+  readonly lease: DeploymentLease;
   readonly cause: string;
 }
 
 async function restoreAll(
   context: CommandContext,
-  { cause, record, steps }: Rollback,
+  { cause, lease, steps }: Rollback,
   { isDetached, isQuiet }: WriteOptions,
 ): Promise<void> {
   const wait = new StackWait(context, isQuiet, context.timeoutMs);
   const names = new Set<string>();
-  for (const step of steps) {
-    await record.check();
-    if (step.kind === "remove") {
-      // A service that is restored later may write to the same volume.
-      await remove(context, step.service, { isQuiet, isDetached: false });
-      continue;
-    }
-    const service = await restore(context, step, cause);
-    // A restored job has not been started, so the result of its last run says nothing about the rollback.
-    if (service !== undefined && (step.kind === "create" || !isJob(service.spec))) {
-      wait.addWritten(service);
-      names.add(nameOf(service));
-    }
-  }
-  if (!isDetached) await wait.until(names, () => false);
-}
-
-async function remove(
-  context: CommandContext,
-  service: Service,
-  { isDetached, isQuiet }: WriteOptions,
-): Promise<void> {
-  const removal = { kind: "service", id: service.id, name: nameOf(service) } as const;
-  await removeParts(context, [removal], { isQuiet, waits: !isDetached });
-}
-
-async function restore(
-  context: CommandContext,
-  step: Exclude<RollbackStep, { kind: "remove" }>,
-  cause: string,
-): Promise<Service | undefined> {
-  const { client } = context;
-  const { spec } = step;
-  if (step.kind === "create") return (await client.call("RestoreService", { spec, cause })).service;
-  const { service } = await changeNewest(step.service, {
-    look: () => findService(context, step.service.id),
-    write: ({ id: serviceId, meta }) =>
-      client.call("RestoreService", { serviceId, serviceVersion: meta.version, spec, cause }),
+  const toRequest = (step: RollbackStep): Step => ({
+    name: nameStep(step),
+    request: toChange(step, cause),
+    isFinal: true,
+    onApplied(service) {
+      if (step.kind === "remove")
+        context.write(isQuiet ? "" : `Removing service ${nameStep(step)}\n`);
+      // A restored job has not been started, so the result of its last run says nothing about the rollback.
+      else if (service !== undefined && (step.kind === "create" || !isJob(service.spec))) {
+        wait.addWritten(service);
+        names.add(nameOf(service));
+      }
+    },
   });
-  return service;
+  if (!(await lease.tryApply(steps.map(toRequest)))) {
+    // The replacements and handovers of a large stack may still fit in one transaction.
+    const isAlone = (step: RollbackStep): boolean =>
+      step.kind === "update" &&
+      !givesUpClaim(step.service, step.spec) &&
+      claimKeys(step.spec).join() === claimKeys(step.service.spec).join();
+    await lease.apply(steps.filter((step) => !isAlone(step)).map(toRequest));
+    for (const step of steps.filter(isAlone)) await lease.apply([toRequest(step)]);
+  }
+  if (isDetached) return;
+  await awaitGone(
+    context,
+    steps.flatMap((step) => (step.kind === "remove" ? [step.service.id] : [])),
+  );
+  await wait.until(names, () => false);
 }

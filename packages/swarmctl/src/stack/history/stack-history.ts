@@ -19,6 +19,7 @@ import {
   withoutCredentials,
 } from "@swarmkit/spec/releases";
 import type { ControlClient } from "../../client/control-client.ts";
+import { listReferences } from "../../operations/history/obstacles.ts";
 import { listDataIds } from "../plan/data-plan.ts";
 
 /** Compressed. Keeps a whole history within one response. */
@@ -61,11 +62,20 @@ export async function addRevision(
   {
     specs,
     ...revision
-  }: Omit<StackRecord, "number" | "images" | "author"> & { readonly specs: readonly ServiceSpec[] },
+  }: Omit<StackRecord, "number" | "images" | "author" | "isUnattended"> & {
+    readonly specs: readonly ServiceSpec[];
+  },
 ): Promise<void> {
   const number = (history.at(-1)?.number ?? 0) + 1;
   const changes = revision.changes.slice(0, changesLengthMax);
-  const record = { ...revision, number, changes, images: formatImageUses(specs), author: "" };
+  const record = {
+    ...revision,
+    number,
+    changes,
+    images: formatImageUses(specs),
+    author: "",
+    isUnattended: false,
+  };
   await createRecord(
     client,
     stackRecords,
@@ -81,13 +91,17 @@ export async function addRevision(
   }
 }
 
-/** Writes nothing if the revision's record is unchanged. */
+/** Writes nothing if the revision is unchanged. */
 export async function saveRevision(
   { client, networks }: HistoryTarget,
   { networkNames, resource, specs, ...revision }: StackRevision,
 ): Promise<void> {
   const record = { ...revision, images: specs ? formatImageUses(specs) : revision.images };
-  if (isDeepStrictEqual(record, stackRecords.read(resource))) return;
+  // If the leader has recorded the outcome, the payload may still have the plan's placeholders.
+  const [stored, resolved] = [decode(resource.payload).specs, specs].map((all) =>
+    all?.flatMap((spec) => listReferences(spec)),
+  );
+  if (isDeepStrictEqual([record, resolved], [stackRecords.read(resource), stored])) return;
   const payload = specs && encode(specs, networks, networkNames);
   await updateRecord(client, stackRecords, resource, record, payload);
 }

@@ -2,11 +2,11 @@
 
 import type { Service, Task } from "@swarmkit/proto/types";
 import { isCurrent, isJob, isUpdatePaused, isWanted } from "@swarmkit/spec";
+import { monitorMs } from "@swarmkit/spec/deployments";
 import { isAvailable } from "@swarmkit/spec/health";
 import { findHoldReason } from "@swarmkit/spec/releases";
 import { toMs } from "../../format/time.ts";
 import { countInstances } from "../../operations/rollout/count-instances.ts";
-import { monitorMs } from "../../operations/rollout/judge.ts";
 import { ServiceView } from "../../operations/rollout/service-view.ts";
 import type { Present } from "../present.ts";
 

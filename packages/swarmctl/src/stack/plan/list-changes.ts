@@ -1,13 +1,19 @@
 // Converts a plan to an ordered list of requests. The manager validates the list, and the deployment executes it.
 
 import type { DeepPartial, PlannedChange, Service, ServiceSpec } from "@swarmkit/proto/types";
-import { publishedPortKey, wantedNetworks } from "@swarmkit/spec";
 import type { StackService } from "@swarmkit/spec/compose";
-import { routeKey, routesOf, routesPolicy } from "@swarmkit/spec/gateway";
-import { withPolicy } from "@swarmkit/spec/policies";
 import { findHoldReason } from "@swarmkit/spec/releases";
 import { placeholderId } from "@swarmkit/spec/stack";
 import { nameOf, type Present } from "../present.ts";
+import {
+  claimKeys,
+  competes,
+  heldKeys,
+  isSameProgram,
+  isSuccessor,
+  keepClaims,
+  runningSpecOf,
+} from "./claims.ts";
 import { type DataStep, toDataSpec } from "./data-plan.ts";
 import type { NetworkStep } from "./network-plan.ts";
 import type { StackPlan } from "./plan.ts";
@@ -25,7 +31,7 @@ export interface ObjectChange {
 /** A change to a swarm service, made on behalf of the Compose service `wanted`. */
 export type ServiceChange = { readonly wanted: StackService } & (
   | Exclude<ServiceStep, { readonly kind: "keep" }>
-  /** Removes a service that cannot run alongside the wanted one. Hooks reorder the services, so several may repeat this. */
+  /** Removes a service that cannot run alongside the wanted one. Each of its successors repeats this. */
   | { readonly kind: "remove"; readonly service: Service; readonly isRepeated?: boolean }
   /** Releases the ports and routes of a service that is updated later. */
   | { readonly kind: "release"; readonly service: Service; readonly spec: ServiceSpec }
@@ -94,25 +100,31 @@ function changeVolume(step: VolumeStep): readonly ObjectChange[] {
 
 function changeServices({ services, removals }: StackPlan, present: Present): ServiceChange[] {
   const prunedIds = new Set(removals.map(({ id }) => id));
-  const pruned = new Set(present.services.filter(({ id }) => prunedIds.has(id)));
-  const leaving = findReleases(services);
+  const steps = services.filter(
+    (step) => step.kind !== "keep" || findHoldReason(step.service) === "staged",
+  );
+  const displaced = [
+    ...steps.flatMap((step) =>
+      step.kind === "replace" && step.successors
+        ? { service: step.service, by: [step.wanted.name, ...step.successors] }
+        : [],
+    ),
+    ...present.services
+      .filter(({ id }) => prunedIds.has(id))
+      .map((service) => ({ service, by: findSuccessors(service, steps, present) })),
+  ];
+  const leaving = findReleases(steps);
   const changes: ServiceChange[] = [];
   const done = new Set<string>();
-  const replaced = services.filter((step) => step.kind === "replace");
-  for (const step of services) {
-    if (step.kind === "keep" && findHoldReason(step.service) !== "staged") continue;
-    const [{ wanted }, spec] = [step, toPlannedSpec(step)];
+  const removed = new Set<Service>();
+  for (const step of steps) {
+    const { wanted } = step;
+    const spec = toPlannedSpec(step);
     done.add(wanted.name);
-    for (const { service, successors } of replaced) {
-      if (!successors || ![nameOf(service), ...successors].includes(wanted.name)) continue;
-      const isRepeated = changes.some((it) => it.kind === "remove" && it.service === service);
-      changes.push({ wanted, kind: "remove", service, isRepeated });
+    for (const { service } of displaced.filter(({ by }) => by.includes(wanted.name))) {
+      changes.push({ wanted, kind: "remove", service, isRepeated: removed.has(service) });
+      removed.add(service);
       done.add(nameOf(service));
-    }
-    for (const service of pruned) {
-      if (!competes(service, spec, present)) continue;
-      changes.push({ wanted, kind: "remove", service });
-      pruned.delete(service);
     }
     for (const release of claimKeys(spec).flatMap((key) => leaving.get(key) ?? [])) {
       if (done.has(nameOf(release.service))) continue;
@@ -127,6 +139,27 @@ function changeServices({ services, removals }: StackPlan, present: Present): Se
   return changes;
 }
 
+/** Names the services that are written together with the old one's removal. Empty if it can be removed last. */
+function findSuccessors(
+  old: Service,
+  steps: readonly ServiceStep[],
+  present: Present,
+): readonly string[] {
+  const rivals = steps.filter((step) => competes(old, toPlannedSpec(step), present));
+  if (rivals.length === 0) return [];
+  const runningOf = (step: ServiceStep): ServiceSpec | undefined =>
+    step.kind === "create" ? undefined : runningSpecOf(step.service);
+  const successors = rivals.filter((step) =>
+    isSuccessor(old, toPlannedSpec(step), runningOf(step)),
+  );
+  // A renamed service may leave all that it had to others.
+  const renamed = [...successors, ...rivals, ...steps].find(
+    (step) => !runningOf(step) && isSameProgram(old, toPlannedSpec(step)),
+  );
+  if (renamed !== undefined) successors.push(renamed);
+  return (successors.length > 0 ? successors : rivals.slice(0, 1)).map(({ wanted }) => wanted.name);
+}
+
 interface Release {
   readonly service: Service;
   readonly spec: ServiceSpec;
@@ -136,91 +169,13 @@ interface Release {
 function findReleases(steps: readonly ServiceStep[]): ReadonlyMap<string, Release> {
   const leaving = new Map<string, Release>();
   for (const step of steps) {
-    if (step.kind !== "update" && step.kind !== "replace") continue;
+    if (step.kind === "create") continue;
     const { service } = step;
-    const kept = new Set(claimKeys(step.spec));
+    const kept = new Set(claimKeys(toPlannedSpec(step)));
     const release = { service, spec: keepClaims(service.spec, (key) => kept.has(key)) };
     for (const key of heldKeys(service)) if (!kept.has(key)) leaving.set(key, release);
   }
   return leaving;
-}
-
-/** Leaves out the ports and routes that other services still have. Returns the same object if there are none. */
-export function withoutContested(spec: ServiceSpec, { services }: Present): ServiceSpec {
-  const others = services.filter((service) => nameOf(service) !== spec.annotations.name);
-  const held = new Set(others.flatMap(heldKeys));
-  // Services on different nodes can publish the same port in host mode.
-  const own = services.find((service) => nameOf(service) === spec.annotations.name);
-  for (const key of own === undefined ? [] : heldKeys(own)) held.delete(key);
-  if (!claimKeys(spec).some((key) => held.has(key))) return spec;
-  return keepClaims(spec, (key) => !held.has(key));
-}
-
-/** Leaves out the fixed addresses while another service has one of them. A hook does not use them. */
-export function withoutTakenAddresses(spec: ServiceSpec, { services }: Present): ServiceSpec {
-  const taken = services
-    .filter((service) => nameOf(service) !== spec.annotations.name)
-    .flatMap((service) => addressKeys(service.spec));
-  if (!addressKeys(spec).some((key) => taken.includes(key))) return spec;
-  const networks = spec.task.networks.map((network) => ({ ...network, addresses: [] }));
-  return { ...spec, task: { ...spec.task, networks } };
-}
-
-function keepClaims(spec: ServiceSpec, isKept: (key: string) => boolean): ServiceSpec {
-  const routes = routesOf(spec).filter((route) => isKept(routeKey(route)));
-  const routed = withPolicy(spec, routesPolicy, routes);
-  const { endpoint } = spec;
-  if (endpoint === undefined) return routed;
-  const ports = endpoint.ports.filter((port) => isKept(publishedPortKey(port)));
-  return { ...routed, endpoint: { ...endpoint, ports } };
-}
-
-/**
- * A removed service keeps running until the new ones are up, unless they need the same name, port, route, address or writable
- * storage. Reservations and host networking also count as conflicts, because free capacity and the ports in use are
- * unknown.
- */
-export function competes(old: Service, spec: ServiceSpec, { networks }: Present): boolean {
-  const hostId = networks.find((network) => nameOf(network) === "host")?.id;
-  const isOnHost = (one: ServiceSpec): boolean =>
-    wantedNetworks(one.task, one).some(({ target }) => target === hostId);
-  const listens = (one: ServiceSpec): boolean => isOnHost(one) || portKeys(one).length > 0;
-  const held = new Set(heldKeys(old));
-  const mounts = spec.task.container?.mounts ?? [];
-  return (
-    nameOf(old).toLowerCase() === spec.annotations.name.toLowerCase() ||
-    claimKeys(spec).some((key) => held.has(key)) ||
-    addressKeys(spec).some((key) => addressKeys(old.spec).includes(key)) ||
-    (reserves(old.spec) && reserves(spec)) ||
-    (isOnHost(old.spec) && listens(spec)) ||
-    (isOnHost(spec) && listens(old.spec)) ||
-    (old.spec.task.container?.mounts ?? []).some(({ source, readonly }) =>
-      mounts.some((one) => source !== "" && one.source === source && !(readonly && one.readonly)),
-    )
-  );
-}
-
-function addressKeys({ task }: ServiceSpec): readonly string[] {
-  return task.networks.flatMap(({ addresses, target }) => addresses.map((it) => `${target} ${it}`));
-}
-
-function reserves({ task }: ServiceSpec): boolean {
-  const { nanoCpus = 0, memoryBytes = 0, generic = [] } = task.resources?.reservations ?? {};
-  return nanoCpus + memoryBytes + generic.length > 0;
-}
-
-function portKeys({ endpoint }: Pick<ServiceSpec, "endpoint"> | Service): readonly string[] {
-  return (endpoint?.ports ?? []).filter((port) => port.publishedPort !== 0).map(publishedPortKey);
-}
-
-/** The published ports and the routes, each of which can belong to only one service. */
-function claimKeys(spec: ServiceSpec): readonly string[] {
-  return [...portKeys(spec), ...routesOf(spec).map(routeKey)];
-}
-
-/** Includes the ports that managers assigned. */
-function heldKeys(service: Service): readonly string[] {
-  return [...claimKeys(service.spec), ...portKeys(service)];
 }
 
 /** Converts a service change to requests, for validation. */

@@ -10,19 +10,48 @@ import { hasPreDeployHook, listMembers, listParts, type MemberRole } from "@swar
 import { readPolicy } from "@swarmkit/spec/policies";
 import { awaitsHook, findHoldReason, isSameVersion } from "@swarmkit/spec/releases";
 import { nameOf, type Present } from "../present.ts";
-import { type ServiceChange, withoutContested, withoutTakenAddresses } from "./list-changes.ts";
+import { claimKeys, withOldClaims, withoutContested, withoutTakenAddresses } from "./claims.ts";
+import type { ServiceChange } from "./list-changes.ts";
+import { findHandoverLinks } from "./service-groups.ts";
 import type { ServiceStep } from "./service-plan.ts";
 
-/** `hook` runs its hook and waits for the others. `start` is deployed completely, because a hook needs it. */
-export type EarlyRole = "hook" | "start";
+/**
+ * - `hook` runs its hook and waits for the others.
+ * - `start` is deployed completely, because a hook needs it or the service that it succeeds is removed before the hooks.
+ * - `successor` is such a successor with a hook. It does not wait for the others, because nothing runs in its place.
+ */
+export type EarlyRole = "hook" | "start" | "successor";
 
 /** Returns the roles by service name, in the order of deployment. Empty if no hook is due. `steps` have dependencies first. */
 export function findEarlyRoles(
   steps: readonly ServiceStep[],
+  changes: readonly ServiceChange[],
+  present: Present,
+): ReadonlyMap<string, EarlyRole> {
+  const links = findHandoverLinks(changes.filter(({ kind }) => kind !== "release"));
+  const successors = new Set<string>();
+  for (;;) {
+    const roles = assignRoles(steps, present, successors);
+    const removed = listEarlyRemovals(changes, roles);
+    const removes = (change: ServiceChange): boolean =>
+      (change.kind === "remove" || change.kind === "replace") && removed.has(change.service.id);
+    const known = successors.size;
+    for (const { wanted } of changes.filter(removes)) successors.add(wanted.name);
+    for (const [giver, taker] of links) if (removes(giver)) successors.add(taker);
+    if (successors.size === known) return roles;
+  }
+}
+
+function assignRoles(
+  steps: readonly ServiceStep[],
   { tasks }: Present,
+  successors: ReadonlySet<string>,
 ): ReadonlyMap<string, EarlyRole> {
   const hooked = new Set(steps.filter(runsHook));
-  const needed = new Set([...hooked].flatMap((step) => findFollowed(step, steps)));
+  const needed = new Set([
+    ...successors,
+    ...[...hooked].flatMap((step) => findFollowed(step, steps)),
+  ]);
   for (const step of steps.toReversed()) {
     if (!hooked.has(step) && !needed.has(step.wanted.name)) continue;
     for (const name of step.wanted.dependencies.keys()) needed.add(name);
@@ -44,7 +73,9 @@ export function findEarlyRoles(
       (step.kind === "keep" || step.kind === "update") &&
       runningIds.has(step.service.id) &&
       !isJob(step.service.spec);
-    if (needed.has(name) && !(hasOldVersion && migrated.has(name))) roles.push([name, "start"]);
+    if (successors.has(name)) roles.push([name, hooked.has(step) ? "successor" : "start"]);
+    else if (needed.has(name) && !(hasOldVersion && migrated.has(name)))
+      roles.push([name, "start"]);
     else if (hooked.has(step)) roles.push([name, "hook"]);
   }
   const isLate = ([name]: (typeof roles)[number]): number => Number(migrated.has(name));
@@ -63,28 +94,51 @@ function findFollowed(step: ServiceStep, steps: readonly ServiceStep[]): readonl
   return steps.filter(isFollowed).map(({ wanted }) => wanted.name);
 }
 
+/** Returns the IDs of the services that are removed before the hooks. A renamed one outlasts its successor's hook. */
+function listEarlyRemovals(
+  changes: readonly ServiceChange[],
+  roles: ReadonlyMap<string, EarlyRole>,
+): ReadonlySet<string> {
+  return new Set(
+    changes.flatMap((change) => {
+      const { name } = change.wanted;
+      if (!roles.has(name) || (change.kind !== "remove" && change.kind !== "replace")) return [];
+      const hasSameName = nameOf(change.service).toLowerCase() === name.toLowerCase();
+      return roles.get(name) !== "hook" || hasSameName ? [change.service.id] : [];
+    }),
+  );
+}
+
 /**
- * Returns the part of a change that is made before the hooks have passed, or undefined. Other services keep their ports,
- * routes, addresses and peers until then, and a renamed service keeps running while its successor's hook runs.
+ * Returns the changes, or parts of them, that are made before the hooks have passed. The services that remain keep their
+ * ports, routes, addresses and peers until then.
  */
-export function toEarlyChange(
-  change: ServiceChange,
+export function listEarlyChanges(
+  changes: readonly ServiceChange[],
   roles: ReadonlyMap<string, EarlyRole>,
   present: Present,
-): ServiceChange | undefined {
-  const { name } = change.wanted;
-  const role = roles.get(name);
-  if (role === undefined || change.kind === "release") return undefined;
-  if (change.kind === "resume") return role === "start" ? change : undefined;
-  if (change.kind === "remove") {
-    const hasSameName = nameOf(change.service).toLowerCase() === name.toLowerCase();
-    return role === "start" || hasSameName ? change : undefined;
-  }
-  const addressed = role === "hook" ? withoutTakenAddresses(change.spec, present) : change.spec;
-  const uncontested = withoutContested(addressed, present);
-  const isMoving = change.kind === "update" && role === "start" && !isJob(change.spec);
-  const spec = isMoving ? withUsedNetworks(uncontested, change.service, present) : uncontested;
-  return spec === change.spec ? change : { ...change, spec };
+): readonly ServiceChange[] {
+  const removed = listEarlyRemovals(changes, roles);
+  const remaining = present.services.filter(({ id }) => !removed.has(id));
+  const claimed = new Set(
+    changes.flatMap((change) => ("spec" in change ? claimKeys(change.spec) : [])),
+  );
+  return changes.flatMap((change): ServiceChange | [] => {
+    const role = roles.get(change.wanted.name);
+    if (role === undefined || change.kind === "release") return [];
+    if (change.kind === "resume") return role === "hook" ? [] : change;
+    if (change.kind === "remove") return removed.has(change.service.id) ? change : [];
+    const addressed = role === "hook" ? withoutTakenAddresses(change.spec, remaining) : change.spec;
+    let spec = withoutContested(addressed, remaining);
+    // A staged service keeps what it has until it is resumed.
+    if (change.kind === "update" && role !== "hook" && !isJob(spec))
+      spec = withUsedNetworks(
+        withOldClaims(spec, change.service.spec, claimed),
+        change.service,
+        present,
+      );
+    return spec === change.spec ? change : { ...change, spec };
+  });
 }
 
 /** Keeps the service on the networks where the old versions of other services reach it. */

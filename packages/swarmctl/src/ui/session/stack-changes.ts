@@ -1,7 +1,7 @@
 import { usageError } from "../../base/errors.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
 import { loadCheckedPlan } from "../../operations/task-plan.ts";
-import { describeStep, toChange } from "../../stack/history/plan-rollback.ts";
+import { describeStep, toChange, withReleases } from "../../stack/history/plan-rollback.ts";
 import { applyRollback, prepareRollback } from "../../stack/history/roll-back.ts";
 import { formatLines } from "../../stack/plan/format-plan.ts";
 import { ofStack } from "../../stack/present.ts";
@@ -31,11 +31,7 @@ export async function prepareStackRollback(
   const versions = ofStack(present.services, stack).map(
     ({ id, specVersion }) => `${id}:${specVersion?.index}`,
   );
-  const requests = steps.map((step) =>
-    step.kind === "update"
-      ? { restoreService: { serviceId: step.service.id, spec: step.spec } }
-      : toChange(step),
-  );
+  const requests = withReleases(steps).map((step) => toChange(step));
   return {
     title: `Roll back stack ${stack} to revision ${to}`,
     message: `${isDetached ? "Rolling" : "Rolled"} back stack ${stack} to revision ${to}`,

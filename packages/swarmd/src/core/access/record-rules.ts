@@ -48,8 +48,7 @@ const forViewers: RecordRule = { viewer: shown, deployer: hidden };
 
 /** Does not compile unless every kind has a rule. */
 const rules: { readonly [Kind in keyof typeof resourceKinds]: RecordRule } = {
-  // The digest could confirm a guess of the stack's files.
-  deployment: { viewer: hidden, deployer: byStack },
+  deployment: { viewer: withoutDigests, deployer: byStack },
   stackRevision: {
     viewer: (resource, scope) => ({
       ...resource,
@@ -131,14 +130,20 @@ export function checkRecordWrite(
   const owner = firstPart(keyOf(record));
   if (kind === messageRecords)
     return ownsServiceId(scope, owner) ? [] : [`record ${name} is outside the user's stacks`];
-  if (!ownsStack(scope, owner)) return [describeForeignStack(owner, scope)];
+  const problems = checkOwnStack(owner, scope);
+  return problems.length === 0 && kind === stackRecords
+    ? checkSnapshot(owner, payload, old, scope)
+    : problems;
+}
+
+export function checkOwnStack(stack: string, scope: Scope): Problems {
+  if (!ownsStack(scope, stack)) return [describeForeignStack(stack, scope)];
   // The names of records ignore case, so the two stacks would share one history.
-  const twin = listSpellings(scope.view, owner).find((other) => other !== owner);
-  if (twin !== undefined)
-    return [
-      `stack ${owner} differs only in case from stack ${twin}, so deploying it needs the admin role`,
-    ];
-  return kind === stackRecords ? checkSnapshot(owner, payload, old, scope) : [];
+  const twin = listSpellings(scope.view, stack).find((other) => other !== stack);
+  if (twin === undefined) return [];
+  return [
+    `stack ${stack} differs only in case from stack ${twin}, so deploying it needs the admin role`,
+  ];
 }
 
 export function prepareRecordPayload(
@@ -157,6 +162,12 @@ function keyOf({ annotations, kind }: Named): string {
 
 function firstPart(key: string): string {
   return key.replace(/\/[^/]*$/, "");
+}
+
+/** A digest could confirm a guess of the stack's files. */
+function withoutDigests(resource: Resource): Resource {
+  const { digest: _digest, fingerprint: _fingerprint, ...labels } = resource.annotations.labels;
+  return { ...resource, annotations: { ...resource.annotations, labels } };
 }
 
 /** Clients match revisions by their digests, which must therefore be those of the specs that the viewer sees. */

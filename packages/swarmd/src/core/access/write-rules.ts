@@ -6,13 +6,21 @@ import type {
   ServiceSpec,
   UpdateServiceRequest,
 } from "@swarmkit/proto/types";
+import { type Outcome, succeed } from "../lib/outcome.ts";
+import type { Principal } from "../model/principal.ts";
 import { checkPlacement, confine } from "./confinement.ts";
 import { checkConfigAccess, checkNetworkAccess, checkSecretAccess } from "./object-rules.ts";
 import { ownsObject, ownsServiceName } from "./ownership.ts";
 import { checkVisible, findNetworkId, showService } from "./read-rules.ts";
-import { checkRecordWrite, checkWritableKind, prepareRecordPayload } from "./record-rules.ts";
-import { keepAuth } from "./registry-auth.ts";
 import {
+  checkOwnStack,
+  checkRecordWrite,
+  checkWritableKind,
+  prepareRecordPayload,
+} from "./record-rules.ts";
+import { hideServiceAuth, keepAuth } from "./registry-auth.ts";
+import {
+  deny,
   findRule,
   type Problems,
   type RequestScope,
@@ -80,11 +88,13 @@ const steerService = {
   },
 };
 
-/** The RPCs that a dry run can contain. */
+/** The RPCs that a dry run or a transaction can contain. */
 const plannable: RpcRules = {
   CreateService: writeService,
   UpdateService: writeService,
   RestoreService: writeService,
+  StageService: writeService,
+  ResumeUpdate: steerService,
   RemoveService: { deployer: { check: checkRemoval } },
   Rebalance: { deployer: { check: ({ serviceIds }, scope) => checkServices(serviceIds, scope) } },
   CreateNetwork: { deployer: { check: ({ spec }, scope) => checkNetworkAccess(spec, scope) } },
@@ -120,9 +130,7 @@ const plannable: RpcRules = {
 
 export const writeRules: RpcRules = {
   ...plannable,
-  StageService: writeService,
   PauseUpdate: steerService,
-  ResumeUpdate: steerService,
   RunJob: steerService,
   PromoteUpdate: {
     deployer: {
@@ -152,6 +160,13 @@ export const writeRules: RpcRules = {
   },
   RemoveConfig: {
     deployer: { check: ({ configId }, scope) => checkVisible("config", configId, scope) },
+  },
+  // The handler has `authorizeChange` decide on each change.
+  ApplyChanges: {
+    deployer: {
+      check: ({ deployment }, scope) => (deployment ? checkOwnStack(deployment.stack, scope) : []),
+      show: (response) => ({ ...response, services: response.services.map(hideServiceAuth) }),
+    },
   },
   CheckChanges: { deployer: { check: checkChanges, prepare: prepareChanges } },
   PlanChanges: { deployer: { check: checkChanges, prepare: prepareChanges, show: showPlan } },
@@ -216,23 +231,37 @@ function listRequests({ createdId: _, ...requests }: PlannedChange): readonly Pl
 
 /** Reports all problems of a deployment before its first change. */
 function checkChanges({ changes }: Changes, scope: RequestScope): Problems {
-  return changes
-    .flatMap(listRequests)
-    .flatMap(
-      ([field, request, rule]) =>
-        rule?.check?.(request, { ...scope, isDryRun: true }) ?? [`${field} needs the admin role`],
-    );
+  return changes.flatMap((change) => checkChange(change, { ...scope, isDryRun: true }));
 }
 
 function prepareChanges<Request extends Changes>(request: Request, scope: RequestScope): Request {
-  const changes = request.changes.map((change) => {
-    const prepared = listRequests(change).map(([field, inner, rule]) => [
-      field,
-      rule?.prepare?.(inner, scope) ?? inner,
-    ]);
-    return { ...change, ...Object.fromEntries(prepared) };
-  });
-  return { ...request, changes };
+  return { ...request, changes: request.changes.map((change) => prepareChange(change, scope)) };
+}
+
+/** Returns one change of a transaction as its handler must receive it. */
+export function authorizeChange(
+  change: PlannedChange,
+  user: Principal,
+  state: Omit<RequestScope, "user">,
+): Outcome<PlannedChange> {
+  if (user.kind !== "user" || user.role === "admin") return succeed(change);
+  const scope = { ...state, user };
+  const problems = checkChange(change, scope);
+  return problems.length > 0 ? deny(user, problems) : succeed(prepareChange(change, scope));
+}
+
+function checkChange(change: PlannedChange, scope: RequestScope): Problems {
+  return listRequests(change).flatMap(
+    ([field, request, rule]) => rule?.check?.(request, scope) ?? [`${field} needs the admin role`],
+  );
+}
+
+function prepareChange(change: PlannedChange, scope: RequestScope): PlannedChange {
+  const prepared = listRequests(change).map(([field, inner, rule]) => [
+    field,
+    rule?.prepare?.(inner, scope) ?? inner,
+  ]);
+  return { ...change, ...Object.fromEntries(prepared) };
 }
 
 /** A plan also lists the tasks of other stacks that happen to change. */

@@ -44,6 +44,8 @@ const typesByVerb: Readonly<Record<Action["verb"], AuditType>> = {
 
 /** The RPCs whose verbs say what they may reveal or who may call them, rather than what they do. */
 const typesByRpc: ReadonlyMap<string, AuditType> = new Map([
+  // Each of its changes is listed as a request of its own.
+  ["ApplyChanges", undefined],
   ["CheckChanges", undefined],
   ["PlanChanges", undefined],
   ["MaskOutput", undefined],

@@ -40,20 +40,31 @@ export function admitted<
   Response extends Message,
   Context extends object & Partial<Pick<RequestContext, "missingImages" | "principal">>,
 >(name: AdmittedRpc, handle: Handler<Request, Context, Response>): typeof handle {
-  return (request, tx, context) => {
-    const change = toAdmittedChange(name, request);
-    const invalid = checkSpec(change);
-    if (invalid !== undefined) return invalid;
-    const facts = { ...factsOf(request, context.principal), missingImages: context.missingImages };
-    // The Docker API's response to a node update has no body, so its own warnings must become events too.
-    const relayed = name === "UpdateNode" ? readFindings(request) : [];
-    const judged = reviewChanges(tx, [change], facts);
-    const findings = [...judged, ...relayed];
-    const outcome = refuseFirstError(judged) ?? handle(request, tx, context);
-    if (!outcome.ok || findings.length === 0) return outcome;
-    if (facts.intent === undefined) announce(tx, findings, { ...request, ...outcome.value });
-    return succeed(withFindings(outcome.value, findings));
-  };
+  return (request, tx, context) =>
+    admit(toAdmittedChange(name, request), request, tx, context, () =>
+      handle(request, tx, context),
+    );
+}
+
+/** `request` has the client's intent. */
+export function admit<Response extends Message>(
+  change: AdmittedChange,
+  request: Message,
+  tx: WriteTransaction,
+  context: Partial<Pick<RequestContext, "missingImages" | "principal">>,
+  handle: () => Outcome<Response>,
+): Outcome<Response> {
+  const invalid = checkSpec(change);
+  if (invalid !== undefined) return invalid;
+  const facts = { ...factsOf(request, context.principal), missingImages: context.missingImages };
+  // The Docker API's response to a node update has no body, so its own warnings must become events too.
+  const relayed = change.updateNode ? readFindings(change.updateNode) : [];
+  const judged = reviewChanges(tx, [change], facts);
+  const findings = [...judged, ...relayed];
+  const outcome = refuseFirstError(judged) ?? handle();
+  if (!outcome.ok || findings.length === 0) return outcome;
+  if (facts.intent === undefined) announce(tx, findings, { ...request, ...outcome.value });
+  return succeed(withFindings(outcome.value, findings));
 }
 
 export function factsOf(request: Message, principal: Principal | undefined): AdmissionFacts {

@@ -1,15 +1,19 @@
-// Dry runs for the Control API. Changes go through the normal handlers, but against a scratch copy of the store.
+// Runs planned changes through the normal handlers: in a transaction, or for a dry run on a scratch copy of the store.
 
 import type {
+  Message,
   PlannedChange,
   RefusedChange,
+  ResumeUpdateRequest,
   Service,
   ServiceSpec,
-  UpdateServiceRequest,
   Version,
 } from "@swarmkit/proto/types";
+import { publishedPortKey } from "@swarmkit/spec";
+import { findHoldReason } from "@swarmkit/spec/releases";
 import { findRefusedField } from "@swarmkit/spec/stack";
-import { type Outcome, refuse } from "../lib/outcome.ts";
+import type { Tables } from "@swarmkit/spec/swarm-state";
+import { type Outcome, refuse, succeed } from "../lib/outcome.ts";
 import { resolvePorts } from "../model/merge-specs.ts";
 import { findHold, findHoldAfterHook, writeHold } from "../records/holds.ts";
 import { inForce } from "../records/in-force.ts";
@@ -17,12 +21,13 @@ import { transactionBytesMax } from "../store/limits.ts";
 import type { ReadView, TableName, WriteResult, WriteTransaction } from "../store/types.ts";
 import { checkValidity } from "./admission.ts";
 import type { ControlContext } from "./context.ts";
+import { getById } from "./find-objects.ts";
 import { createNetwork, removeNetwork } from "./networks.ts";
 import { removeNode } from "./node-removal.ts";
 import { updateNode } from "./nodes.ts";
 import { rebalance } from "./rebalance.ts";
 import { invalidArgument } from "./refusals.ts";
-import { restoreService } from "./releases.ts";
+import { restoreService, resumeUpdate, stageService } from "./releases.ts";
 import { createConfig, createSecret, updateConfig, updateSecret } from "./secrets-and-configs.ts";
 import { createService, removeService, updateService } from "./services.ts";
 import { createVolume, updateVolume } from "./volumes.ts";
@@ -50,18 +55,42 @@ function runChange(
   tx: WriteTransaction,
   context: ControlContext,
 ): Outcome<object> {
-  if (change.updateService) return updateAndReleasePorts(change.updateService, tx, context);
-  return applyChange(change, tx, context);
+  const outcome = applyChange(change, tx, context);
+  const { serviceId = "" } = change.updateService ?? change.restoreService ?? {};
+  const updated = outcome.ok ? tx.get("service", serviceId) : undefined;
+  if (updated === undefined) return outcome;
+  // A deployment goes on only after the hook has succeeded.
+  if (findHold(tx, updated)?.stage === "hook")
+    writeHold(tx, updated, findHoldAfterHook(updated, context.now), context.now);
+  releasePorts(tx, serviceId);
+  return outcome;
 }
 
-/** Runs the change's handler on the latest version of its object. */
 export function applyChange(
   change: PlannedChange,
   tx: WriteTransaction,
   context: ControlContext,
 ): Outcome<object> {
-  const invalid = checkValidity(tx, change);
-  if (invalid !== undefined) return invalid;
+  return checkValidity(tx, change) ?? runHandler(change, tx, context);
+}
+
+/** The objects that a handler's response may have. */
+type Written = object & Message & { readonly [Table in TableName]?: Tables[Table] | undefined };
+
+/** Runs the change's handler on the latest version of its object. */
+export function runHandler(
+  change: PlannedChange,
+  tx: WriteTransaction,
+  context: ControlContext,
+): Outcome<Written> {
+  const { stageService: staged, resumeUpdate: resumed } = change;
+  if (staged)
+    return stageService(
+      { ...staged, serviceVersion: versionOf(tx, "service", staged.serviceId) },
+      tx,
+      context,
+    );
+  if (resumed) return resumeIfStaged(resumed, tx, context);
   const { updateService: service, restoreService: restored, updateNode: node } = change;
   if (service)
     return updateService(
@@ -99,6 +128,18 @@ export function applyChange(
   return invalidArgument;
 }
 
+/** A concurrent deployment of the same files may have been first. */
+function resumeIfStaged(
+  request: ResumeUpdateRequest,
+  tx: WriteTransaction,
+  context: ControlContext,
+): Outcome<Written> {
+  const found = getById(tx, "service", request.serviceId);
+  if (found.ok && findHoldReason(found.value) !== "staged")
+    return succeed({ service: found.value });
+  return resumeUpdate(request, tx, context);
+}
+
 function findField(
   change: PlannedChange,
   message: string,
@@ -131,25 +172,16 @@ function withoutWrites(view: ReadView): WriteTransaction {
   };
 }
 
-/**
- * The allocator does not run between the changes of a dry run, so this function releases the ports that it would
- * release.
- */
-function updateAndReleasePorts(
-  request: UpdateServiceRequest,
-  tx: WriteTransaction,
-  context: ControlContext,
-): Outcome<object> {
-  const outcome = applyChange({ createdId: "", updateService: request }, tx, context);
-  const updated = outcome.ok ? tx.get("service", request.serviceId) : undefined;
-  // A deployment goes on only after the hook has succeeded.
-  if (updated !== undefined && findHold(tx, updated)?.stage === "hook")
-    writeHold(tx, updated, findHoldAfterHook(updated, context.now), context.now);
-  const service = tx.get("service", request.serviceId);
-  if (!outcome.ok || service?.endpoint === undefined) return outcome;
-  const ports = resolvePorts(inForce(tx, service).spec.endpoint, service.endpoint);
-  tx.update("service", { ...service, endpoint: { ...service.endpoint, ports } });
-  return outcome;
+/** The allocator does not run between two changes, so this function releases the ports that it would release. */
+export function releasePorts(tx: WriteTransaction, serviceId: string): void {
+  const service = tx.get("service", serviceId);
+  if (service?.endpoint === undefined) return;
+  const wanted = resolvePorts(inForce(tx, service).spec.endpoint, service.endpoint).map(
+    publishedPortKey,
+  );
+  const ports = service.endpoint.ports.filter((port) => wanted.includes(publishedPortKey(port)));
+  if (ports.length < service.endpoint.ports.length)
+    tx.update("service", { ...service, endpoint: { ...service.endpoint, ports } });
 }
 
 /**

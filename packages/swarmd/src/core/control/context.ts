@@ -1,9 +1,11 @@
 import type {
+  ApplyChangesRequest,
   Driver,
   PlannedChange,
   RootCA,
   ServiceSpec,
   UpdateClusterRequest,
+  Version,
 } from "@swarmkit/proto/types";
 import type { IdSource } from "../lib/ids.ts";
 import type { Outcome, Refusal } from "../lib/outcome.ts";
@@ -35,6 +37,13 @@ export interface ControlContext {
   readonly signatures?: Outcome<FoundSignatures> | undefined;
   /** The digests of the pushed images whose data no manager has. Only a rollback has them. */
   readonly missingImages?: readonly string[] | undefined;
+  /** What was prepared for each change of a transaction. */
+  readonly steps?: readonly Prepared[] | undefined;
+  /**
+   * The service's version before a transaction that may update it twice. The transaction's own version cannot become a
+   * spec version, because the next update would get the same one.
+   */
+  readonly specVersion?: Version | undefined;
 }
 
 /** The context of one request. */
@@ -52,11 +61,13 @@ export type Need =
   | { readonly kind: "signatures"; readonly spec: ServiceSpec; readonly serviceId: string }
   /** The same, and find out whether the managers still have the images of the earlier version. */
   | { readonly kind: "rollback"; readonly change: Partial<PlannedChange> }
+  /** Do what each change of a transaction needs. */
+  | { readonly kind: "steps"; readonly request: ApplyChangesRequest }
   /** Carry out the plan for the swarm's root CA. */
   | { readonly kind: "root"; readonly request: UpdateClusterRequest };
 
 /** The result of the work described by a `Need`. */
 export type Prepared = Pick<
   ControlContext,
-  "preparedRoot" | "driverRefusal" | "signatures" | "missingImages"
+  "preparedRoot" | "driverRefusal" | "signatures" | "missingImages" | "steps"
 >;

@@ -42,7 +42,10 @@ export function replaceSpec(
   const staysPaused = isUpdatePaused(service) && isUnrelatedChange(service.spec, next.spec);
   const updateStatus = staysPaused ? service.updateStatus : undefined;
   const spec = withLiveReplicas(next.spec, service.spec);
-  return { ...service, ...next, spec, ...versionsToKeep(service, moment), updateStatus };
+  // Two specs of one transaction have the same version, which must identify only the second.
+  const isRepeated = service.specVersion?.index === next.specVersion.index;
+  const replaced = isRepeated ? { ...service, specVersion: undefined } : service;
+  return { ...service, ...next, spec, ...versionsToKeep(replaced, moment), updateStatus };
 }
 
 /**

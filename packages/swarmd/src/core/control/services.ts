@@ -131,7 +131,7 @@ export function updateService(
         service,
         {
           spec: withRoutes(withTaskPolicies(signed.value), service.spec, tx),
-          specVersion: serviceVersion,
+          specVersion: context.specVersion ?? serviceVersion,
         },
         moment,
       );

@@ -4,6 +4,7 @@ import { JoinTokenReaper } from "../ca/join-token-reaper.ts";
 import { PendingNodeReaper } from "../ca/pending-node-reaper.ts";
 import { RootRotator, type RootRotatorOptions } from "../ca/root-rotator.ts";
 import { DownNodeReaper, type DownNodeReaperOptions } from "../control/down-node-reaper.ts";
+import { DeploymentMonitor } from "../deployments/deployment-monitor.ts";
 import { ImageCollector } from "../images/image-collector.ts";
 import type { IdSource } from "../lib/ids.ts";
 import { ConstraintEnforcer } from "../orchestrator/constraint-enforcer/constraint-enforcer.ts";
@@ -46,6 +47,7 @@ export function createComponents(options: ComponentOptions): readonly Component[
     new DownNodeReaper(options),
     new ImageCollector(),
     new LeaseReaper(),
+    new DeploymentMonitor(),
   ];
 }
 

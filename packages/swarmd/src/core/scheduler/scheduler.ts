@@ -26,6 +26,7 @@ import { explainFailures, type Filter, judge } from "./filter.ts";
 import { filtersFor } from "./filters.ts";
 import { chooseFollowedNode, type FollowedNode, findFollowedNode } from "./followed-node.ts";
 import { chooseHome, type HomeDecision, mayHaveHome } from "./home-node.ts";
+import { LeavingTasks } from "./leaving-tasks.ts";
 import type { NodeInfo } from "./node-info.ts";
 import { NodeSet } from "./node-set.ts";
 import { placeGroup } from "./place-group.ts";
@@ -55,6 +56,7 @@ export class Scheduler implements Component {
   /** Tasks that are waiting for their dependencies and are not being scheduled yet. */
   readonly #gate = new DependencyGate();
   readonly #holds = new RestoreHolds();
+  readonly #leaving = new LeavingTasks();
   /** Groups of pending tasks that can go to any node. */
   readonly #groups = new Map<string, TaskGroup>();
   /** The group key of each task in `#groups`. */
@@ -95,7 +97,9 @@ export class Scheduler implements Component {
     this.#volumes.refresh(store.find("volume", { by: "all" }));
     for (const service of store.find("service", { by: "all" })) this.#rules.put(service.id, store);
     this.#rebalancer.start(store, now);
-    for (const task of store.find("task", { by: "all" })) this.#putTask(task, store, now);
+    const tasks = store.find("task", { by: "all" });
+    for (const { id } of tasks) this.#leaving.note(id, store);
+    for (const task of tasks) this.#putTask(task, store, now);
     this.#letIn(store, now);
     this.#pass(store, now);
   }
@@ -142,6 +146,7 @@ export class Scheduler implements Component {
     this.#gate.observe(event, store, now);
     this.#rebalancer.observe(event, now);
     this.#learnRules(event, store);
+    for (const task of this.#leaving.observe(event, store)) this.#putTask(task, store, now);
     if (this.#holds.observe(event, store)) {
       for (const task of store.find("task", { by: "all" }))
         if (task.status.state === "PENDING") this.#putWaiting(task, store, now);
@@ -239,7 +244,7 @@ export class Scheduler implements Component {
       if (task.desiredState === "SHUTDOWN") shutDownTask(task, store, now);
       return;
     }
-    const hold = this.#holds.explain(task);
+    const hold = this.#holds.explain(task) ?? this.#leaving.explain(task, store);
     if (hold !== undefined) {
       this.#dropWaiting(task.id);
       describeFailure(task.id, hold, store, now);

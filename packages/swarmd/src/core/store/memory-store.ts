@@ -4,6 +4,7 @@
 // Invariant: the speculative root equals the committed root with all in-flight transactions applied in order. Entries
 // from other leaders are applied only when nothing is in flight.
 import type { StoreAction, StoreSnapshot } from "@swarmkit/proto/types";
+import { wireTexts } from "@swarmkit/spec/text";
 import { assert } from "../lib/assert.ts";
 import type { Millis } from "../lib/time.ts";
 import { fromStoreAction } from "./actions.ts";
@@ -244,6 +245,5 @@ function isWrittenAgain(event: StoreEvent, index: number): boolean {
 const tooLarge = {
   ok: false,
   refusal: "too-large",
-  // SwarmKit's message, which its clients recognize.
-  message: "raft: raft message is too large and can't be sent",
+  message: wireTexts.entryTooLarge.format(),
 } as const;

@@ -1,6 +1,7 @@
 import { hostname } from "node:os";
 import type { GenericResource, NodeDescription } from "@swarmkit/proto/types";
 import { admissionFeature } from "@swarmkit/spec/admission";
+import { deploymentsFeature } from "@swarmkit/spec/deployments";
 import { reportedLabels } from "@swarmkit/spec/labels";
 import { withNodeAddresses } from "@swarmkit/spec/overlay";
 import { isCdiName, leaderFeatures } from "@swarmkit/spec/policies";
@@ -57,6 +58,7 @@ export async function describeNode(
       usageFeature,
       logSearchFeature,
       admissionFeature,
+      deploymentsFeature,
     ].join(","),
     ...(flags.listenUsers && { [reportedLabels.listenUsers]: formatHostPort(flags.listenUsers) }),
   };

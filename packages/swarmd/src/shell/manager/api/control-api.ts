@@ -17,6 +17,7 @@ import {
   restoresPushedImage,
   reviewInSteps,
 } from "@swarmkit/spec/admission";
+import { transactionChangesMax } from "@swarmkit/spec/deployments";
 import type { Caller } from "../../../core/ca/authorize.ts";
 import { factsOf } from "../../../core/control/admission.ts";
 import { checkChange } from "../../../core/control/check-change.ts";
@@ -63,12 +64,15 @@ function findNeed({
   createSecret,
   createService,
   restoreService,
+  stageService,
   updateService,
 }: Partial<PlannedChange>): Need | undefined {
   const driver = createSecret?.spec?.driver;
   if (driver !== undefined) return { kind: "driver", driver };
   const changed =
-    updateService?.rollback === "PREVIOUS" ? undefined : (updateService ?? restoreService);
+    updateService?.rollback === "PREVIOUS"
+      ? undefined
+      : (updateService ?? restoreService ?? stageService);
   const spec = (createService ?? changed)?.spec;
   return spec && { kind: "signatures", spec, serviceId: changed?.serviceId ?? "" };
 }
@@ -164,6 +168,15 @@ export class ControlApi {
         const intent = readIntent(need.change.restoreService ?? {});
         const { missingImages } = await this.factsFor([need.change], { intent });
         return { ...(signatures && (await this.#prepare(signatures))), missingImages };
+      }
+      case "steps": {
+        const changes = need.request.changes.slice(0, transactionChangesMax);
+        const steps: Prepared[] = [];
+        for (const step of changes.map(findNeed)) steps.push(step ? await this.#prepare(step) : {});
+        const { missingImages } = await this.factsFor(changes, {
+          intent: readIntent(need.request),
+        });
+        return { steps, missingImages };
       }
       case "driver":
         return { driverRefusal: await secrets.check(need.driver) };

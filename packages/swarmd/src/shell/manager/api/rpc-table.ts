@@ -77,6 +77,7 @@ import {
   removeVolume,
   updateVolume,
 } from "../../../core/control/volumes.ts";
+import { applyChanges } from "../../../core/deployments/apply-changes.ts";
 import { judgeLeftovers } from "../../../core/dispatcher/leftovers.ts";
 import { removeImage } from "../../../core/images/pushed-images.ts";
 import { reportCopies } from "../../../core/local-data/copy-reports.ts";
@@ -105,6 +106,7 @@ import {
   whoAmI,
 } from "../../../core/users/users.ts";
 import { unwrap } from "../../base/refusal-error.ts";
+import { gzip } from "./gzip.ts";
 import { inTransaction, inView, onAnyManager, onLeader, type Row } from "./rpc.ts";
 
 /** Raft and health checks belong to a listener, and `LocalNode` is served without a manager. */
@@ -190,6 +192,12 @@ export const rpcTable: RpcTable = {
   ),
   RenewOneOff: inTransaction("exec", "service", renewOneOff),
   EndOneOff: inTransaction("exec", "service", endOneOff),
+  ApplyChanges: inTransaction(
+    "update",
+    "service",
+    (request, tx, context) => applyChanges(request, tx, context, gzip),
+    (request) => ({ kind: "steps", request }),
+  ),
   // A dry run changes nothing, but its errors are those of a change.
   CheckChanges: onLeader("update", "service", ({ control }, request, { caller }) =>
     control.checkChanges(request, caller.principal).then(unwrap),

@@ -1,12 +1,15 @@
 // Authorizes a call and runs its handler on this manager. Every call passes through here, whatever its protocol.
 import { rpcs } from "@swarmkit/proto";
+import type { ApplyChangesRequest } from "@swarmkit/proto/types";
+import { transactionChangesMax } from "@swarmkit/spec/deployments";
 import type { Action } from "../../../core/access/action.ts";
 import { decide, type Target } from "../../../core/access/decide.ts";
+import type { NamingFields } from "../../../core/audit/describe-request.ts";
 import type { RequestContext } from "../../../core/control/context.ts";
 import { type Outcome, succeed } from "../../../core/lib/outcome.ts";
 import type { ReadView } from "../../../core/store/types.ts";
 import { unwrap } from "../../base/refusal-error.ts";
-import { withAudit } from "../audit/audit-rpc.ts";
+import { type AuditedPart, withAudit } from "../audit/audit-rpc.ts";
 import type { Apis } from "./apis.ts";
 import type { Call } from "./call.ts";
 import { gzip } from "./gzip.ts";
@@ -41,7 +44,26 @@ export function bindRpc(name: TableRpc): ServeRpc {
       send,
     );
   };
-  return withAudit(action, serve);
+  return withAudit(action, serve, name === "ApplyChanges" ? listAuditedChanges : undefined);
+}
+
+/** The log lists a change in the same way whether or not it is part of a transaction, whose intent it shares. */
+function listAuditedChanges({
+  changes,
+  $unknown = [],
+}: ApplyChangesRequest): readonly AuditedPart[] {
+  return changes
+    .slice(0, transactionChangesMax)
+    .flatMap(({ createdId: _id, $unknown: _fields, ...requests }) => Object.entries(requests))
+    .flatMap(([field, request]) => {
+      const name = field.replace(/^./, (letter) => letter.toUpperCase()) as TableRpc;
+      return request
+        ? {
+            action: toAction(name, rpcTable[name]),
+            request: { ...request, $unknown } as NamingFields,
+          }
+        : [];
+    });
 }
 
 /** Returns the row for a user whose rights depend on the request. A write is decided in its own transaction. */

@@ -20,21 +20,36 @@ import type { Call } from "../api/call.ts";
 /** Returns a response, a promise of one, or a stream. */
 type Serve<Send> = (apis: Apis, input: unknown, call: Call, send: Send) => unknown;
 
+export interface AuditedPart {
+  readonly action: Action;
+  readonly request: NamingFields;
+}
+
 type Finish = (code: string, response?: unknown, error?: unknown) => void;
 
 /** A client that a rule refuses in one of these never sends the change itself. */
 const preflights: ReadonlySet<string> = new Set(["CheckChanges", "PlanChanges", "LeaseCopy"]);
 
-/** Returns a function that serves the RPC in the same way, and audits it. */
-export function withAudit<Send>(action: Action, serve: Serve<Send>): Serve<Send> {
+/** Returns a function that serves the RPC in the same way, and audits it, or else each of its parts. */
+export function withAudit<Send>(
+  action: Action,
+  serve: Serve<Send>,
+  listParts?: (input: never) => readonly AuditedPart[],
+): Serve<Send> {
   const isListed = findAuditType(action) !== undefined || preflights.has(action.name);
   return (apis, input, call, send) => {
     const { kind } = call.caller.principal;
-    const mayBeAudited = isListed || (kind !== "local" && kind !== "node");
+    const mayBeAudited = isListed || listParts || (kind !== "local" && kind !== "node");
     // The request that adds the first user enables the log, and is its first entry.
     if (!mayBeAudited || !(apis.audit.isEnabled || action.resource === "user"))
       return serve(apis, input, call, send);
-    const finish = begin(apis, action, input as NamingFields, call);
+    const parts = listParts?.(input as never) ?? [];
+    const entries = (parts.length > 0 ? parts : [{ action, request: input as NamingFields }]).map(
+      (part) => begin(apis, part.action, part.request, call),
+    );
+    const finish: Finish = (...outcome) => {
+      for (const finishEntry of entries) finishEntry(...outcome);
+    };
     try {
       const result = serve(apis, input, call, send);
       if (result instanceof Promise) {

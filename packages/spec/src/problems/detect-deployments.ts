@@ -1,0 +1,81 @@
+// Deployments that only another command can finish.
+
+import {
+  type DeploymentRecord,
+  deploymentRecords,
+  isUnfinished,
+  keptNamesMax,
+  listStackRevisions,
+} from "../deployments/records.ts";
+import { stackOf } from "../stack/labels.ts";
+import { listRecords, type SwarmState } from "../swarm-state.ts";
+import type { Verdicts } from "./problem.ts";
+import type { Reason } from "./reason.ts";
+import type { SwarmFacts } from "./swarm-facts.ts";
+
+export function detectInterruptions({ state }: SwarmFacts): Verdicts<"deployment-interrupted"> {
+  const code = "deployment-interrupted";
+  return [...listRecords(state, deploymentRecords)].flatMap(
+    ([name, record]): Verdicts<typeof code> => {
+      // The problem ends when the next attempt has made its changes, and not when it starts.
+      if (record.state === "running" && isUnfinished(record))
+        return [{ undecided: `${code}/${name}` }];
+      if (record.state !== "interrupted" || isRemoved(state, name)) return [];
+      const { noun, ...reason } = explain(state, name, record);
+      const title = `The ${noun} of stack ${name} was interrupted`;
+      return [
+        {
+          code,
+          kind: "stack",
+          name,
+          severity: "error",
+          title,
+          reasons: [reason],
+          changedAt: record.startedAt,
+        },
+      ];
+    },
+  );
+}
+
+/** Docker's clients remove a stack without its records. */
+function isRemoved(state: SwarmState, stack: string): boolean {
+  return (["service", "network", "secret", "config"] as const).every((table) =>
+    state.find(table, { by: "all" }).every((object) => stackOf(object) !== stack),
+  );
+}
+
+function explain(
+  state: SwarmState,
+  stack: string,
+  { cause, changed, pending }: DeploymentRecord,
+): Reason & { readonly noun: string } {
+  if (cause === "remove")
+    return {
+      noun: "removal",
+      why: `these may remain: ${pending.join(", ")}`,
+      remedy: `run 'swarmctl stack rm ${stack}' again`,
+    };
+  const exists = (name: string): boolean => state.find("service", { by: "name", name }).length > 0;
+  const groups = {
+    "on the new version": changed.filter(exists),
+    "on the old version": pending.filter(exists),
+    "not created yet": pending.filter((name) => !exists(name)),
+    removed: changed.filter((name) => !exists(name)),
+  };
+  const lists = Object.entries(groups).filter(([, names]) => names.length > 0);
+  const more =
+    Math.max(changed.length, pending.length) >= keptNamesMax ? ["others are not listed"] : [];
+  const why = [...lists.map(([label, names]) => `${label}: ${names.join(", ")}`), ...more].join(
+    "; ",
+  );
+  const rollBack = (number: number): string =>
+    `run 'swarmctl stack rollback ${stack} --to ${number}'`;
+  const [verb, , target = ""] = cause.split(" ");
+  if (verb === "rollback")
+    return { noun: "rollback", why, remedy: `${rollBack(Number(target))} to finish it` };
+  const good = listStackRevisions(state, stack).findLast(({ outcome }) => outcome === "deployed");
+  const wayBack = good ? rollBack(good.number) : "deploy the earlier files";
+  const remedy = `repeat 'swarmctl stack deploy ${stack}' with the same files and flags to finish it, or ${wayBack} to go back`;
+  return { noun: "deployment", why, remedy };
+}

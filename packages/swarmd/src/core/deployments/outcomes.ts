@@ -1,0 +1,101 @@
+// Writes a deployment's outcome to its revision in the stack's history.
+
+import type { Service, ServiceSpec, Task } from "@swarmkit/proto/types";
+import { isJob, isOfThisRun, isTerminal, isWanted } from "@swarmkit/spec";
+import {
+  type DeploymentRecord,
+  findOwnRevision,
+  judgeServices,
+  monitorMs,
+} from "@swarmkit/spec/deployments";
+import { deploymentRecords } from "@swarmkit/spec/records";
+import {
+  digestRevision,
+  type RevisionOutcome,
+  revisionKey,
+  stackRecords,
+} from "@swarmkit/spec/releases";
+import { stackOf } from "@swarmkit/spec/stack";
+import { toMs } from "@swarmkit/spec/text";
+import type { Millis } from "../lib/time.ts";
+import { statusTime } from "../model/task-time.ts";
+import { changeRecord } from "../records/records.ts";
+import type { ReadView, WriteTransaction } from "../store/types.ts";
+
+/** For a deployment that is applied. A failed update can be resumed, so only success and a later change end it. */
+export function recordOutcome(
+  tx: WriteTransaction,
+  stack: string,
+  record: DeploymentRecord,
+  now: Millis,
+): void {
+  const revision = findOwnRevision(tx, stack, record);
+  const outcome = revision?.outcome === "deployed" ? undefined : judge(tx, stack, record, now);
+  if (revision !== undefined && outcome !== undefined) {
+    const isUnreleased = revision.isUnreleased && outcome !== "deployed";
+    changeRecord(tx, stackRecords, revisionKey(stack, revision.number), {
+      outcome,
+      isUnreleased,
+      isUnattended: true,
+    });
+    if (outcome !== "deployed" && outcome !== "rolled back") return;
+  }
+  changeRecord(tx, deploymentRecords, stack, { state: "ended" });
+}
+
+/** Undefined if another client has changed a service since, so that the stack says nothing about the deployment. */
+function judge(
+  view: ReadView,
+  stack: string,
+  { fingerprint, startedAt }: DeploymentRecord,
+  now: Millis,
+): RevisionOutcome | undefined {
+  const services = listServices(view, stack);
+  const isUndone = ({ updateStatus }: Service): boolean =>
+    updateStatus?.state.startsWith("ROLLBACK") === true && toMs(updateStatus.startedAt) > startedAt;
+  if (services.some(isUndone)) return "rolled back";
+  if (takeFingerprint(view, stack) !== fingerprint) return undefined;
+  const tasksOf = ({ id }: Service): readonly Task[] =>
+    view.find("task", { by: "service", serviceId: id });
+  const nodes = view.find("node", { by: "all" });
+  const outcome = judgeServices(services, { nodes, tasks: services.flatMap(tasksOf) });
+  if (outcome !== "deployed") return outcome;
+  const doubts = services.map((service) => findDoubt(service, tasksOf(service), now));
+  return doubts.find((doubt) => doubt !== undefined) ?? "deployed";
+}
+
+/** A task in a crash loop is running for a moment, and one that is not restarted leaves no wanted task behind. */
+function findDoubt(
+  service: Service,
+  tasks: readonly Task[],
+  now: Millis,
+): RevisionOutcome | undefined {
+  const current = tasks.filter(
+    (task) => task.desiredState !== "REMOVE" && isOfThisRun(task, service),
+  );
+  const live = current.filter((task) => isWanted(task) && !isTerminal(task.status.state));
+  const isUnproven = (task: Task): boolean =>
+    isJob(service.spec) || now - statusTime(task) < monitorMs(service);
+  if (live.length > 0) return live.some(isUnproven) ? "in progress" : undefined;
+  const [last] = current.toSorted((left, right) => statusTime(right) - statusTime(left));
+  return last?.status.state === "FAILED" || last?.status.state === "REJECTED"
+    ? "failed"
+    : undefined;
+}
+
+const digests = new WeakMap<ServiceSpec, number>();
+
+/** Changes with any new revision of a service of the stack, but not with scaling. */
+export function takeFingerprint(view: ReadView, stack: string): number {
+  let sum = 0;
+  for (const { spec } of listServices(view, stack)) {
+    const digest = digests.get(spec) ?? Number.parseInt(digestRevision(spec), 16);
+    digests.set(spec, digest);
+    sum += digest;
+  }
+  return sum;
+}
+
+function listServices(view: ReadView, stack: string): readonly Service[] {
+  return view.find("service", { by: "all" }).filter((service) => stackOf(service) === stack);
+}
