@@ -1,4 +1,5 @@
-import type { NodeSpec } from "@swarmkit/proto/types";
+import type { DeepPartial, Node, NodeSpec, PlannedChange } from "@swarmkit/proto/types";
+import { readFindings, withIntent } from "@swarmkit/spec/admission";
 import {
   drainDeadlinePolicy,
   moveVolumesPolicy,
@@ -8,6 +9,9 @@ import {
 import { usageError } from "../../base/errors.ts";
 import { type DryRunFlags, dryRunFlags, isDryRun, showTaskPlan } from "../../cli/flags/dry-run.ts";
 import { applyPolicyFlags, policyFlags } from "../../cli/flags/policy-flags.ts";
+import { hasStatus } from "../../client/rpc-error.ts";
+import { changeNewest } from "../../operations/change-newest.ts";
+import type { CommandContext } from "../../operations/command/context.ts";
 import {
   type AnyCommand,
   defineCommand,
@@ -17,6 +21,7 @@ import { findNode } from "../../operations/find-object.ts";
 import { checkNodeContainers, prepareMoves } from "../../operations/local-data/prepare-moves.ts";
 import { changeNode, noChange } from "../../operations/node/change-node.ts";
 import { printFindings } from "../../operations/print-findings.ts";
+import { expectVersion, tryTransaction } from "../../operations/transaction.ts";
 
 interface Flags extends DryRunFlags {
   readonly now: boolean;
@@ -50,18 +55,8 @@ export const nodeDrain: AnyCommand = defineCommand<Flags>({
       if (readPolicy(moveVolumesPolicy, change(node.spec)))
         printFindings(context, await checkNodeContainers(context, node));
     if (settings[moveVolumesPolicy.flag] === true && !isPlan) await prepareMoves(context, nodes);
-    // Close the other nodes before the first one is drained, so that no task moves to one of them.
-    const closing = nodes.slice(1).filter(({ spec }) => spec.availability === "ACTIVE");
-    if (isPlan) {
-      return await showTaskPlan(context, flags, [
-        ...closing.map(({ id, spec }) => ({
-          updateNode: { nodeId: id, spec: { ...spec, availability: "PAUSE" as const } },
-        })),
-        ...nodes.map(({ id, spec }) => ({ updateNode: { nodeId: id, spec: change(spec) } })),
-      ]);
-    }
-    for (const node of closing) await changeNode(context, node, { availability: "PAUSE" });
-    for (const node of nodes) await changeNode(context, node, change);
+    if (isPlan) return await showTaskPlan(context, flags, toChanges(nodes, change));
+    await drainAll(context, nodes, change);
     if (!(flags.wait ?? context.terminal !== undefined)) return;
     const { awaitDrain } = await import("../../operations/node/await-drain.ts");
     await awaitDrain(
@@ -71,6 +66,46 @@ export const nodeDrain: AnyCommand = defineCommand<Flags>({
     );
   },
 });
+
+type Drain = (spec: NodeSpec) => NodeSpec;
+
+/** These are paused before the first node is drained, so that no task moves to one of them. */
+function listClosing(nodes: readonly Node[]): readonly Node[] {
+  return nodes.slice(1).filter(({ spec }) => spec.availability === "ACTIVE");
+}
+
+function toChanges(nodes: readonly Node[], drain: Drain): readonly DeepPartial<PlannedChange>[] {
+  return [
+    ...listClosing(nodes).map(({ id, spec }) => ({
+      updateNode: { nodeId: id, spec: { ...spec, availability: "PAUSE" as const } },
+    })),
+    ...nodes.map(({ id, spec }) => ({ updateNode: { nodeId: id, spec: drain(spec) } })),
+  ];
+}
+
+async function drainAll(
+  context: CommandContext,
+  nodes: readonly Node[],
+  drain: Drain,
+): Promise<void> {
+  const response =
+    nodes.length > 1 &&
+    (await changeNewest(nodes, {
+      look: () => Promise.all(nodes.map(({ id }) => findNode(context, id))),
+      write: (newest) =>
+        tryTransaction(
+          context.client,
+          withIntent(
+            { changes: toChanges(newest, drain), versions: newest.map(expectVersion) },
+            {},
+          ),
+        ),
+      isRace: (error) => hasStatus(error, "ABORTED"),
+    }));
+  if (response) return printFindings(context, readFindings(response));
+  for (const node of listClosing(nodes)) await changeNode(context, node, { availability: "PAUSE" });
+  for (const node of nodes) await changeNode(context, node, drain);
+}
 
 function toSettings(flags: FlagValues<Flags>): Readonly<Record<string, unknown>> {
   const given: Readonly<Record<string, unknown>> = flags;
