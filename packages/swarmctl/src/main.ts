@@ -226,6 +226,13 @@ process.stdout.on("error", exitOnOutputError);
 
 // Handle only the first Ctrl-C. A second one terminates the process.
 process.once("SIGINT", () => interruption.abort());
+// CI systems cancel a job with SIGTERM. Nobody is there to repeat it for a command that is stuck.
+const terminationMsMax = 10_000;
+process.once("SIGTERM", async () => {
+  interruption.abort();
+  await setTimeout(terminationMsMax, undefined, { ref: false });
+  process.kill(process.pid, "SIGTERM");
+});
 
 // If a command waits for something that can no longer happen, Node would exit with code 0 and no output.
 process.once("beforeExit", () => {
