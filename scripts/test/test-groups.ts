@@ -31,6 +31,7 @@ export const slowSimTests: readonly string[] = [
   "test/sim/stacks/release-model.test.ts",
   "test/sim/stacks/repeated-removals.test.ts",
   "test/sim/stacks/stack-model.test.ts",
+  "test/sim/stacks/kill-model.test.ts",
   "test/sim/volumes/data-warnings.test.ts",
 ];
 

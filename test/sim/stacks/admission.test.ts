@@ -160,7 +160,10 @@ const cases = {
   "opened-route": {
     steps: [
       pair(1, policy("routes", `a.test:80,${admin}`), {}),
-      pair(1, policy("routes", "a.test:80"), policy("routes", admin)),
+      pair(1, policy("routes", "a.test:80"), {
+        ...policy("routes", admin),
+        "x-pre_deploy": { command: ["migrate"] },
+      }),
     ],
   },
   "failed-handover": {

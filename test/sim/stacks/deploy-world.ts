@@ -21,6 +21,7 @@ import {
 } from "../../../packages/swarmd/src/core/leader/bootstrap.ts";
 import { type Outcome, succeed } from "../../../packages/swarmd/src/core/lib/outcome.ts";
 import { createPrng, type Prng } from "../../../packages/swarmd/src/core/lib/prng.ts";
+import type { UserPrincipal } from "../../../packages/swarmd/src/core/model/principal.ts";
 import type { Commit, ReadView } from "../../../packages/swarmd/src/core/store/types.ts";
 import { compileFilter } from "../../../packages/swarmd/src/core/watch/event-filter.ts";
 import { toWatchMessage } from "../../../packages/swarmd/src/core/watch/watch-message.ts";
@@ -28,6 +29,7 @@ import { rpcTable } from "../../../packages/swarmd/src/shell/manager/api/rpc-tab
 import { aCluster, aNode } from "../../../packages/swarmd/src/testing/builders.ts";
 import { asLocal } from "../../../packages/swarmd/src/testing/control-caller.ts";
 import { SwarmWorld } from "../../../packages/swarmd/src/testing/swarm-world.ts";
+import { callAs, isServedForUsers } from "./user-calls.ts";
 
 export interface Command {
   readonly line: string;
@@ -35,10 +37,16 @@ export interface Command {
   readonly files?: Readonly<Record<string, string>>;
   /** Called before each request. Returning true kills the process. */
   readonly isKilled?: (writes: readonly string[], requests: number) => boolean;
+  /** Delays a request, for example to run another command first. */
+  readonly meanwhile?: (requests: number) => Promise<void>;
   /** Called before each request is answered. */
-  readonly observe?: () => void;
+  readonly observe?: (name: string) => void;
   /** Simulates a Docker manager or an older release, which has no dry-run API. */
   readonly lacksDryRun?: boolean;
+  /** Simulates a manager without ApplyChanges. */
+  readonly lacksTransactions?: boolean;
+  /** By default, the command uses the control socket. */
+  readonly user?: UserPrincipal;
   readonly startsAfterMs?: number;
   /** The credentials stored by `docker login`, by registry. */
   readonly logins?: Readonly<Record<string, string>>;
@@ -47,7 +55,7 @@ export interface Command {
 export interface Result extends Pick<Run, "stdout" | "stderr"> {
   /** Undefined if the command was killed. */
   readonly exitCode: number | undefined;
-  /** The method names of the requests that changed the store. */
+  /** The method names of the requests that changed the store. A transaction counts as its changes, without its report. */
   readonly writes: readonly string[];
   readonly elapsedMs: number;
 }
@@ -63,6 +71,7 @@ export interface NodeParts {
 interface Process {
   readonly requests: (() => void)[];
   readonly timers: Map<() => void, number>;
+  servedCount: number;
   result: Result | undefined;
 }
 
@@ -82,6 +91,7 @@ export class DeployWorld {
   onCommit: (commit: Commit) => void = () => undefined;
   readonly #prng: Prng;
   readonly #watchers = new Set<(commit: Commit) => void>();
+  #runCount = 0;
 
   constructor(seed = 1, nodes: readonly NodeParts[] = [{ id: "node-1" }, { id: "node-2" }]) {
     this.#prng = createPrng(seed);
@@ -145,6 +155,7 @@ export class DeployWorld {
   /** Runs commands concurrently. Time advances only when no request is pending. */
   async runTogether(commands: readonly Command[]): Promise<readonly Result[]> {
     const processes = commands.map((command) => this.#start(command));
+    this.#runCount += 1;
     const endMs = this.swarm.now + commandMsMax;
     for (;;) {
       await new Promise(setImmediate);
@@ -152,13 +163,15 @@ export class DeployWorld {
       if (live.length === 0) break;
       // A command with no pending request or timer is still loading its modules.
       if (live.some(({ requests, timers }) => requests.length + timers.size === 0)) continue;
+      if (live.some(({ servedCount }) => servedCount > 0)) continue;
       const asking = live.filter(({ requests }) => requests.length > 0);
       const next = asking[Math.floor(this.#prng() * asking.length)];
       if (next !== undefined) next.requests.shift()?.();
       else if (this.swarm.now < endMs) this.#passTime(live);
       else throw new Error(`a command has not ended within an hour: ${commands[0]?.line}`);
     }
-    this.#watchers.clear();
+    this.#runCount -= 1;
+    if (this.#runCount === 0) this.#watchers.clear();
     return processes.flatMap(({ result }) => result ?? []);
   }
 
@@ -179,7 +192,7 @@ export class DeployWorld {
   }
 
   #start(command: Command): Process {
-    const process: Process = { requests: [], timers: new Map(), result: undefined };
+    const process: Process = { requests: [], timers: new Map(), servedCount: 0, result: undefined };
     const writes: string[] = [];
     const startMs = this.swarm.now;
     const end = (run: Pick<Result, "stdout" | "stderr" | "exitCode">): void => {
@@ -196,8 +209,18 @@ export class DeployWorld {
           else end({ stdout: "", stderr: "", exitCode: undefined });
         });
       });
-      command.observe?.();
-      return await direct.call(name, request);
+      process.servedCount += 1;
+      try {
+        await command.meanwhile?.(count);
+        command.observe?.(name);
+        if (command.user === undefined || !isServedForUsers(name))
+          return await direct.call(name, request);
+        const response = await callAs(this.swarm, command.user, name, request);
+        writes.push(...listWrites(name, request));
+        return response;
+      } finally {
+        process.servedCount -= 1;
+      }
     };
     const files = Object.entries(command.files ?? {});
     void runSwarmctl(command.line, {
@@ -228,10 +251,13 @@ export class DeployWorld {
     });
   }
 
-  #toHandlers({ lacksDryRun = false }: Command, writes: string[]): Handlers {
+  #toHandlers(
+    { lacksDryRun = false, lacksTransactions = lacksDryRun }: Command,
+    writes: string[],
+  ): Handlers {
     const { swarm } = this;
     const control = Object.entries(rpcTable).flatMap(([method, handler]) => {
-      if (handler.kind === "shell") return [];
+      if (handler.kind === "shell" || (lacksTransactions && method === "ApplyChanges")) return [];
       const run = handler.run as (...parts: readonly unknown[]) => Outcome<object>;
       const answer = (request: object): object => {
         if (handler.kind === "read")
@@ -241,7 +267,7 @@ export class DeployWorld {
             run(request, tx, asLocal({ ...swarm.controlContext(), missingImages: this.missing })),
           ),
         );
-        writes.push(method);
+        writes.push(...listWrites(method, request));
         swarm.settle();
         return response;
       };
@@ -300,6 +326,14 @@ export class DeployWorld {
       else await new Promise<void>((resolve) => (wake = resolve));
     }
   }
+}
+
+function listWrites(method: string, { changes = [] }: { changes?: readonly object[] }): string[] {
+  if (method !== "ApplyChanges") return rpcTable[method].kind === "write" ? [method] : [];
+  return changes
+    .flatMap((change) => Object.entries(change))
+    .filter(([, request]) => typeof request === "object")
+    .map(([field]) => field.replace(/^./, (letter) => letter.toUpperCase()));
 }
 
 function unwrap<T>(outcome: Outcome<T>): T {

@@ -51,19 +51,27 @@ describe("a rotation", () => {
     );
   });
 
-  test("skips a service that is paused after the plan was made", async () => {
-    const swarm = await aSwarm();
-    await swarm.ctl("service update -d web --image web:2");
-    const observe = (): void => {
-      const web = findWeb(swarm);
-      if (web === undefined || swarm.names("config").length < 2) return;
-      const { swarm: world } = swarm;
-      world.write((tx) => pauseUpdate({ serviceId: web.id }, tx, world.controlContext()));
-      world.settle();
-    };
-    const { exitCode, writes } = await swarm.run({ line: rotate, files: { site: "two" }, observe });
-    expect([exitCode, writes]).toEqual([7, ["CreateConfig"]]);
-  });
+  test.each([false, true])(
+    "skips a service that is paused after the plan was made (older manager: %s)",
+    async (lacksTransactions) => {
+      const swarm = await aSwarm();
+      await swarm.ctl("service update -d web --image web:2");
+      const observe = (name): void => {
+        const web = findWeb(swarm);
+        if (web === undefined || name !== "CheckChanges") return;
+        const { swarm: world } = swarm;
+        world.write((tx) => pauseUpdate({ serviceId: web.id }, tx, world.controlContext()));
+        world.settle();
+      };
+      const { exitCode, writes } = await swarm.run({
+        line: rotate,
+        files: { site: "two" },
+        observe,
+        lacksTransactions,
+      });
+      expect([exitCode, writes]).toEqual([7, ["CreateConfig"]]);
+    },
+  );
 
   test("replaces an earlier rotation that has failed, but does not repeat it", async () => {
     const swarm = await aSwarm();

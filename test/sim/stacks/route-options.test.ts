@@ -1,7 +1,7 @@
 // Deploys Compose files with routes against a real leader.
 import { describe, expect, test } from "vitest";
 import { succeed } from "../../../packages/swarmd/src/core/lib/outcome.ts";
-import { aService } from "../../../packages/swarmd/src/testing/builders.ts";
+import { aNode, aService } from "../../../packages/swarmd/src/testing/builders.ts";
 import { Swarm } from "./user-swarm.ts";
 
 class GatewaySwarm extends Swarm {
@@ -39,8 +39,22 @@ test("the users of a route can come from a file, and change with it", async () =
   expect((await swarm.deployRoutes(routes, "bob:plain")).stderr).toContain("has no bcrypt");
 });
 
-test("a restricted path moves only while its host's shorter route is as restricted", async () => {
+test("with an older manager, a restricted path moves only while its host's shorter route is as restricted", async () => {
   const swarm = await GatewaySwarm.start();
+  const engine = { labels: { "swarmkit.ts.features": "route-options" } };
+  swarm.swarm.write((tx) =>
+    succeed(
+      tx.create(
+        "node",
+        aNode({
+          id: "older",
+          role: "MANAGER",
+          spec: { availability: "DRAIN" },
+          description: { engine },
+        }),
+      ),
+    ),
+  );
   const [open, closed, admin] = ["a.test:80", "a.test:80 auth=staff", "a.test/admin:80 auth=staff"];
   await swarm.deployRoutes({ web: `${open},${admin}` });
   expect(await swarm.deployRoutes({ web: open, admin })).toMatchObject({
