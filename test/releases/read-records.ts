@@ -14,7 +14,6 @@ import { copyLeaseRecords } from "../../packages/spec/src/local-data/operations.
 import { rebalanceRecords } from "../../packages/spec/src/placement/index.ts";
 import { copyRecords, leaseRecords } from "../../packages/spec/src/records/index.ts";
 import * as releases from "../../packages/spec/src/releases/index.ts";
-import { DeploymentRecord } from "../../packages/swarmctl/src/stack/apply/deployment-record.ts";
 import { loadStackHistory } from "../../packages/swarmctl/src/stack/history/stack-history.ts";
 import { listResources } from "../../packages/swarmd/src/core/control/resources.ts";
 import { readKeyPair } from "../../packages/swarmd/src/core/gateway/certificate-store.ts";
@@ -30,6 +29,7 @@ import { unwrap } from "../../packages/swarmd/src/shell/base/refusal-error.ts";
 import * as containers from "../../packages/swarmd/src/shell/docker-api/containers/standalone/container-records.ts";
 import * as volumes from "../../packages/swarmd/src/shell/docker-api/containers/standalone/volume-locations.ts";
 import { BlobFiles } from "../../packages/swarmd/src/shell/manager/images/blob-files.ts";
+import { leaseOf } from "./lease-of.ts";
 
 export const kinds: readonly string[] = Object.values(resourceKinds);
 
@@ -62,10 +62,12 @@ export async function readRecords(view: ReadView): Promise<Record<string, readon
     warning: await read(warningRecords),
     copyLease: await read(copyLeaseRecords),
     cron: await read(releases.cronRecords),
-    deployment: await new DeploymentRecord({ client } as never, "claimed", "intent").check().then(
-      () => [{ stack: "claimed" }],
-      () => [],
-    ),
+    deployment: await leaseOf(client, "claimed", "intent")
+      .check()
+      .then(
+        () => [{ stack: "claimed" }],
+        () => [],
+      ),
     drain: await read(stateful.drainRecords),
     hold: await read(releases.holdRecords),
     image: await read(imageRecords, (record) => ({ blobs: parseBlobs(record) })),

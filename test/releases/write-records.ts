@@ -21,7 +21,6 @@ import * as stateful from "../../packages/spec/src/local-data/index.ts";
 import { planCopyRecord } from "../../packages/spec/src/local-data/index.ts";
 import { copyLeaseRecords } from "../../packages/spec/src/local-data/operations.ts";
 import { copyKey, copyRecords, leaseRecords } from "../../packages/spec/src/records/index.ts";
-import { DeploymentRecord } from "../../packages/swarmctl/src/stack/apply/deployment-record.ts";
 import * as notify from "../../packages/swarmd/src/core/notify/records.ts";
 import {
   groupRecords,
@@ -37,6 +36,7 @@ import { BlobFiles } from "../../packages/swarmd/src/shell/manager/images/blob-f
 import { exportKey } from "../../packages/swarmd/src/shell/tls/export-key.ts";
 import * as x509 from "../../packages/swarmd/src/shell/tls/x509.ts";
 import type { ControlCaller, ControlMethod } from "../../scripts/lib/swarm/control-caller.ts";
+import { leaseOf } from "./lease-of.ts";
 import { digestOf } from "./sample.ts";
 
 export interface RunningRelease {
@@ -235,7 +235,7 @@ async function writeDirectly({ control }: RunningRelease): Promise<void> {
   const copy = planCopyRecord([], place, "chosen", { dataId: "test-data", replaces: "a,b" });
   await createRecord(client, copyRecords, copyKey(copy), copy);
   // `stack deploy` stored one too, but a deployment record can be read only by comparing it with its intent.
-  await new DeploymentRecord({ client } as never, "claimed", "intent").claim();
+  await leaseOf(client, "claimed", "intent").hold(async () => undefined);
 
   const facts = {
     name: "Standalone",

@@ -2,11 +2,11 @@
 // labels, which older clients and managers read.
 import { expect, test } from "vitest";
 import { RpcError } from "../../packages/swarmctl/src/client/rpc-error.ts";
-import { DeploymentRecord } from "../../packages/swarmctl/src/stack/apply/deployment-record.ts";
 import { RefusalError } from "../../packages/swarmd/src/shell/base/refusal-error.ts";
 import * as containers from "../../packages/swarmd/src/shell/docker-api/containers/standalone/container-records.ts";
 import * as volumes from "../../packages/swarmd/src/shell/docker-api/containers/standalone/volume-locations.ts";
 import { ControlCaller } from "../../packages/swarmd/src/testing/control-caller.ts";
+import { leaseOf } from "./lease-of.ts";
 
 /** A client of an empty store that throws the errors of one program. */
 function open(program: "swarmctl" | "swarmd") {
@@ -36,12 +36,13 @@ const facts = {
 
 test("the last of two concurrent deployments owns the record", async () => {
   const { client, stored } = open("swarmctl");
-  const claim = (intent: number) =>
-    new DeploymentRecord({ client } as never, "Shop", intent).claim();
+  const claim = (intent: number) => leaseOf(client, "Shop", intent).hold(async () => undefined);
   await Promise.all([claim(1), claim(2)]);
   // The SHA-256 digest of "2".
   const digest = "d4735e3a265e16eee03f59718b9b5d03019c07d8b6c51f90da3a666eec13ab35";
-  expect(stored()).toEqual([["swarmkit.ts.deployment", "swarmkit.ts.deployment.Shop", { digest }]]);
+  expect(stored()).toEqual([
+    ["swarmkit.ts.deployment", "swarmkit.ts.deployment.Shop", expect.objectContaining({ digest })],
+  ]);
 });
 
 test("a container's record gets its ID label only when it is confirmed", async () => {

@@ -315,7 +315,7 @@ describe("records", () => {
   const ofName = ["shop_db", "blog_db"];
   const ofSlot = ["shop_db.1", "blog_db.1"];
   const kinds = {
-    deployment: [["shop", "blog"], "deployer writes"],
+    deployment: [["shop", "blog"], "viewer deployer writes"],
     stackRevision: [["shop/1", "blog/1"], "viewer deployer writes"],
     revisionMessage: [numbered, "viewer deployer writes"],
     revision: [numbered, "viewer deployer"],

@@ -77,6 +77,7 @@ const allRpcs = Object.keys(rpcTable) as readonly TableRpc[];
 
 test("every RPC that changes or reveals something is recorded, unless it is listed here", async () => {
   const unlisted: Partial<Record<TableRpc, string>> = {
+    ApplyChanges: "its changes are listed",
     CheckChanges: "a dry run",
     PlanChanges: "a dry run",
     MaskOutput: "routine",
@@ -117,6 +118,29 @@ test("every refusal of an unknown key is recorded", async () => {
       address: "192.0.2.7",
       result: "unknown-key",
     });
+});
+
+test("each change of a transaction is authorized and recorded like its own request", async () => {
+  await addUser("ci", "deployer", ["shop"]);
+  const { call } = as("ci");
+  const create = (stack: string) => ({ createService: { spec: aStackService(stack, "web") } });
+  const begin = (stack: string) => ({ event: "BEGIN", stack, digest: "1", cause: "deploy" });
+  for (const request of [
+    { changes: [create("shop"), create("bank")], deployment: begin("shop") },
+    { changes: [{ updateNode: { nodeId: "any" } }] },
+    { deployment: begin("bank") },
+  ])
+    await expect(call("ApplyChanges", request)).rejects.toThrow(/permission denied/);
+  expect((await call("ListServices", {})).services).toEqual([]);
+  await call("ApplyChanges", { deployment: begin("shop") });
+  await call("ApplyChanges", { changes: [create("shop")] });
+  const entries = await list({ users: ["ci"] });
+  expect(entries.filter(({ result }) => result === "ok")).toMatchObject([
+    { request: "CreateService", name: "shop_web", stack: "shop" },
+  ]);
+  expect(entries).toContainEqual(
+    expect.objectContaining({ request: "UpdateNode", result: "permission-denied" }),
+  );
 });
 
 test.each(["root", "ann", "ci"])(
