@@ -7,7 +7,7 @@ import type {
   UpdateServiceRequest,
 } from "@swarmkit/proto/types";
 import { type Outcome, succeed } from "../lib/outcome.ts";
-import type { Principal } from "../model/principal.ts";
+import type { Principal, UserPrincipal } from "../model/principal.ts";
 import { checkPlacement, confine } from "./confinement.ts";
 import { checkConfigAccess, checkNetworkAccess, checkSecretAccess } from "./object-rules.ts";
 import { ownsObject, ownsServiceName } from "./ownership.ts";
@@ -161,15 +161,15 @@ export const writeRules: RpcRules = {
   RemoveConfig: {
     deployer: { check: ({ configId }, scope) => checkVisible("config", configId, scope) },
   },
-  // The handler has `authorizeChange` decide on each change.
+  // These three handlers authorize each change against the state that the earlier ones leave.
   ApplyChanges: {
     deployer: {
       check: ({ deployment }, scope) => (deployment ? checkOwnStack(deployment.stack, scope) : []),
       show: (response) => ({ ...response, services: response.services.map(hideServiceAuth) }),
     },
   },
-  CheckChanges: { deployer: { check: checkChanges, prepare: prepareChanges } },
-  PlanChanges: { deployer: { check: checkChanges, prepare: prepareChanges, show: showPlan } },
+  CheckChanges: { deployer: {} },
+  PlanChanges: { deployer: { show: showPlan } },
 
   CreateExtension: {
     deployer: { check: ({ annotations }) => checkWritableKind(annotations?.name ?? "") },
@@ -211,8 +211,6 @@ export const writeRules: RpcRules = {
   },
 };
 
-type Changes = { readonly changes: readonly PlannedChange[] };
-
 type PlannedRequest = readonly [
   field: string,
   request: unknown,
@@ -229,13 +227,8 @@ function listRequests({ createdId: _, ...requests }: PlannedChange): readonly Pl
     });
 }
 
-/** Reports all problems of a deployment before its first change. */
-function checkChanges({ changes }: Changes, scope: RequestScope): Problems {
-  return changes.flatMap((change) => checkChange(change, { ...scope, isDryRun: true }));
-}
-
-function prepareChanges<Request extends Changes>(request: Request, scope: RequestScope): Request {
-  return { ...request, changes: request.changes.map((change) => prepareChange(change, scope)) };
+export function isRestricted(principal: Principal | undefined): principal is UserPrincipal {
+  return principal?.kind === "user" && principal.role !== "admin";
 }
 
 /** Returns one change of a transaction as its handler must receive it. */
@@ -244,19 +237,19 @@ export function authorizeChange(
   user: Principal,
   state: Omit<RequestScope, "user">,
 ): Outcome<PlannedChange> {
-  if (user.kind !== "user" || user.role === "admin") return succeed(change);
+  if (!isRestricted(user)) return succeed(change);
   const scope = { ...state, user };
-  const problems = checkChange(change, scope);
+  const problems = checkChangeAccess(change, scope);
   return problems.length > 0 ? deny(user, problems) : succeed(prepareChange(change, scope));
 }
 
-function checkChange(change: PlannedChange, scope: RequestScope): Problems {
+export function checkChangeAccess(change: PlannedChange, scope: RequestScope): Problems {
   return listRequests(change).flatMap(
     ([field, request, rule]) => rule?.check?.(request, scope) ?? [`${field} needs the admin role`],
   );
 }
 
-function prepareChange(change: PlannedChange, scope: RequestScope): PlannedChange {
+export function prepareChange(change: PlannedChange, scope: RequestScope): PlannedChange {
   const prepared = listRequests(change).map(([field, inner, rule]) => [
     field,
     rule?.prepare?.(inner, scope) ?? inner,

@@ -18,6 +18,12 @@ import {
   reviewInSteps,
 } from "@swarmkit/spec/admission";
 import { transactionChangesMax } from "@swarmkit/spec/deployments";
+import { deny } from "../../../core/access/scope.ts";
+import {
+  checkChangeAccess,
+  isRestricted,
+  prepareChange,
+} from "../../../core/access/write-rules.ts";
 import type { Caller } from "../../../core/ca/authorize.ts";
 import { factsOf } from "../../../core/control/admission.ts";
 import { checkChange } from "../../../core/control/check-change.ts";
@@ -34,6 +40,7 @@ import type { SecretProvider } from "../../plugins/secret-provider.ts";
 import type { RootChanges } from "../ca/root-changes.ts";
 import type { StoreClient } from "../store/store-client.ts";
 import type { BlobApi } from "./blob-api.ts";
+import { gzip } from "./gzip.ts";
 import type { ImageApi } from "./image-api.ts";
 
 export interface ControlApiOptions {
@@ -44,6 +51,13 @@ export interface ControlApiOptions {
   readonly blobs: Pick<BlobApi, "findMissingImages">;
   /** Returns the current context. Called for each request. */
   context(): ControlContext;
+}
+
+interface Trial {
+  readonly before: ReadView;
+  /** The changes as their handlers have received them. */
+  readonly changes: readonly PlannedChange[];
+  readonly refusals: readonly RefusedChange[];
 }
 
 const plannedChangesMax = 20_000;
@@ -116,19 +130,9 @@ export class ControlApi {
     request: CheckChangesRequest,
     principal?: Principal,
   ): Promise<Outcome<CheckChangesResponse>> {
-    const { changes } = request;
-    const tooMany = checkChangeCount(changes);
-    if (tooMany !== undefined) return tooMany;
-    const scratch = await this.#options.store.scratch();
-    if (!scratch.ok) return scratch;
-    const before = this.#options.store.view();
-    const refusals: RefusedChange[] = [];
-    for (const [index, change] of changes.entries()) {
-      const context = { ...(await this.contextFor(change)), measure };
-      const refusal = scratch.value((tx) => checkChange(change, tx, context));
-      if (refusal !== undefined) refusals.push({ ...refusal, index });
-      if ((index + 1) % changesPerTurn === 0) await setImmediate();
-    }
+    const tried = await this.tryChanges(request.changes, principal);
+    if (!tried.ok) return tried;
+    const { before, changes, refusals } = tried.value;
     const review = reviewInSteps(
       before,
       changes,
@@ -139,6 +143,35 @@ export class ControlApi {
       if (step.done) return succeed({ refusals, findings: step.value, isReviewed: true });
       await setImmediate();
     }
+  }
+
+  /** Authorizes and applies each change on a scratch copy of the store. A denial lists the problems of all changes. */
+  async tryChanges(planned: readonly PlannedChange[], user?: Principal): Promise<Outcome<Trial>> {
+    const scratch = checkChangeCount(planned) ?? (await this.#options.store.scratch());
+    if (!scratch.ok) return scratch;
+    const before = this.#options.store.view();
+    const scope = isRestricted(user) ? { user, gzip, isDryRun: true } : undefined;
+    const changes: PlannedChange[] = [];
+    const refusals: RefusedChange[] = [];
+    const problems: string[] = [];
+    for (const [index, given] of planned.entries()) {
+      if ((index + 1) % changesPerTurn === 0) await setImmediate();
+      const denied = scope
+        ? scratch.value((view) => checkChangeAccess(given, { ...scope, view }))
+        : [];
+      for (const problem of denied) problems.push(problem);
+      // Preparing a change can contact a registry or a secret driver.
+      if (denied.length > 0) continue;
+      const change = scope
+        ? scratch.value((view) => prepareChange(given, { ...scope, view }))
+        : given;
+      const context = { ...(await this.contextFor(change)), measure };
+      const refusal = scratch.value((tx) => checkChange(change, tx, context));
+      changes.push(change);
+      if (refusal !== undefined) refusals.push({ ...refusal, index });
+    }
+    if (scope && problems.length > 0) return deny(scope.user, problems);
+    return succeed({ before, changes, refusals });
   }
 
   async factsFor(

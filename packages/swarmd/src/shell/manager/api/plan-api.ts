@@ -1,8 +1,9 @@
 // Runs plans on the leader, in slices, so that Raft and the nodes are served in between.
 import { setImmediate } from "node:timers/promises";
 import type { PlanChangesRequest, PlanChangesResponse } from "@swarmkit/proto/types";
+import { isRestricted } from "../../../core/access/write-rules.ts";
 import { factsOf } from "../../../core/control/admission.ts";
-import { type Outcome, refuse } from "../../../core/lib/outcome.ts";
+import { type Outcome, refuse, succeed } from "../../../core/lib/outcome.ts";
 import type { Millis } from "../../../core/lib/time.ts";
 import type { Principal } from "../../../core/model/principal.ts";
 import { computePlan, type PlanStep } from "../../../core/plan/plan-request.ts";
@@ -20,7 +21,7 @@ const planMsMax: Millis = 20_000;
 
 export interface PlanApiOptions {
   readonly store: Pick<StoreClient, "fork">;
-  readonly control: Pick<ControlApi, "contextFor" | "factsFor">;
+  readonly control: Pick<ControlApi, "contextFor" | "factsFor" | "tryChanges">;
   readonly ids: () => string;
   readonly clock: Clock;
 }
@@ -54,7 +55,12 @@ export class PlanApi {
     principal?: Principal,
   ): Promise<Outcome<PlanChangesResponse>> {
     const { clock, control, ids, store } = this.#options;
-    const { changes, serviceIds } = request;
+    const authorized = isRestricted(principal)
+      ? await control.tryChanges(request.changes, principal)
+      : succeed(request);
+    if (!authorized.ok) return authorized;
+    const { changes } = authorized.value;
+    const { serviceIds } = request;
     const facts = await control.factsFor(changes, factsOf(request, principal));
     const steps: PlanStep[] = [];
     for (const change of changes) steps.push({ change, context: await control.contextFor(change) });
