@@ -29,13 +29,13 @@ export function findPlace(flags: PlaceFlags, { environment, contexts }: PlaceWor
   if (host !== undefined) return host.address ? withCredential(SWARM_CREDENTIAL, host) : host;
   if (socket !== undefined) return { socketPath: socket };
   if (context !== undefined) return placeOf(context, contexts);
+  if (SWARM_CREDENTIAL === "") throw emptyVariable("SWARM_CREDENTIAL", "other rights");
   refuseSeveral({ $SWARM_SOCKET: SWARM_SOCKET || undefined, $SWARM_HOST: SWARM_HOST || undefined });
   const named = SWARM_HOST ? readVariable("SWARM_HOST", SWARM_HOST, parseManagerPlace) : undefined;
   if (named?.address !== undefined) return withCredential(SWARM_CREDENTIAL, named);
   // Ignoring the credential would give a pipeline more rights than it was meant to have.
-  const $SWARM_CREDENTIAL = SWARM_CREDENTIAL || undefined;
   refuseSeveral({
-    $SWARM_CREDENTIAL,
+    $SWARM_CREDENTIAL: SWARM_CREDENTIAL,
     $SWARM_SOCKET: SWARM_SOCKET || undefined,
     $SWARM_HOST: named,
   });
@@ -44,7 +44,20 @@ export function findPlace(flags: PlaceFlags, { environment, contexts }: PlaceWor
   if (SWARM_SOCKET) {
     return { socketPath: readVariable("SWARM_SOCKET", SWARM_SOCKET, parseSocketPath) };
   }
-  return placeOf(SWARM_CONTEXT || contexts.findCurrent(), contexts);
+  if (SWARM_CONTEXT) return placeOf(SWARM_CONTEXT, contexts);
+  const current = contexts.findCurrent();
+  // As with Docker, scripts clear these to reach the local manager. A saved context could be any swarm.
+  const empty = ["SWARM_HOST", "SWARM_SOCKET", "SWARM_CONTEXT"].find(
+    (it) => environment[it] === "",
+  );
+  if (empty && current !== defaultContext) throw emptyVariable(empty, `the context ${current}`);
+  return placeOf(current, contexts);
+}
+
+/** CI systems expand a missing secret to an empty string. */
+function emptyVariable(name: string, fallback: string): CliError {
+  const why = `without it, the command would run with ${fallback}`;
+  return usageError(`$${name} is set but empty`, why, "give it a value, or unset it");
 }
 
 /** `named` replaces the credential's addresses. */
