@@ -190,6 +190,9 @@ test("a renewal keeps the rule that the user chose over a stronger one", async (
   const people = `--issuer ${provider.issuer} --client-id ${provider.clientId}`;
   await root(`login-rule add look ${people} --claim groups=ops --role viewer`);
   expect(await logInAt("modest", `${logIn} --rule look`, as("alice"))).toMatch(/^0: /);
+  expect(await ctl("modest", "logout")).toMatchObject({ status: 0 });
+  expect(await root("user ls")).not.toContain(" look ");
+  expect(await whoami("modest")).toMatch(/^4: .*swarmctl login/);
   expect(await logInAt("modest", "login", as("alice"))).toMatch(/^0: /);
   expect(await whoami("modest")).toMatchObject({ rule: "look" });
   await root("login-rule rm look");

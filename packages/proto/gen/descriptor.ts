@@ -1206,6 +1206,16 @@ export const messages: Readonly<Record<string, string>> = {
   IssueNodeCertificateResponse: `docker.swarmkit.v1.IssueNodeCertificateResponse
 1 node_id string
 2 node_membership NodeSpecMembership`,
+  IssuedAccess: `swarmkit.extension.v1.IssuedAccess
+1 items IssuedItem repeated
+2 unattributed uint32
+3 roles string repeated`,
+  IssuedItem: `swarmkit.extension.v1.IssuedItem
+1 kind string
+2 name string
+3 id string
+4 created_by string
+5 is_in_use bool`,
   JobStatus: `docker.swarmkit.v1.JobStatus
 1 job_iteration Version non-nullable
 2 last_execution Timestamp`,
@@ -1223,7 +1233,8 @@ export const messages: Readonly<Record<string, string>> = {
 5 uses uint32
 6 used uint32
 7 labels string map
-8 node_id string`,
+8 node_id string
+9 created_by string oneof=_created_by`,
   JoinTokens: `docker.swarmkit.v1.JoinTokens
 1 worker string
 2 manager string`,
@@ -1496,7 +1507,8 @@ export const messages: Readonly<Record<string, string>> = {
 7 ca_certificates string
 8 allow_bearer_tokens bool
 9 grant UserGrant
-10 version uint64`,
+10 version uint64
+11 created_by string oneof=_created_by`,
   LoginRuleResponse: `swarmkit.extension.v1.LoginRuleResponse
 1 rule LoginRule
 2 audience string`,
@@ -2057,11 +2069,13 @@ export const messages: Readonly<Record<string, string>> = {
 1 id string`,
   RevokeUserRequest: `swarmkit.extension.v1.RevokeUserRequest
 1 name string
-2 key_id string`,
+2 key_id string
+3 may_be_revoked bool oneof=_may_be_revoked`,
   RevokeUserResponse: `swarmkit.extension.v1.RevokeUserResponse
 1 name string
 2 key_ids string repeated
-3 rules string repeated`,
+3 rules string repeated
+4 issued IssuedAccess`,
   RootCA: `docker.swarmkit.v1.RootCA
 1 ca_key bytes
 2 ca_cert bytes
@@ -2459,7 +2473,8 @@ export const messages: Readonly<Record<string, string>> = {
 2 grant UserGrant
 3 rule string
 4 keys UserKey repeated
-5 version uint64`,
+5 version uint64
+6 created_by string oneof=_created_by`,
   UserGrant: `swarmkit.extension.v1.UserGrant
 1 role string
 2 stacks string repeated
@@ -2472,7 +2487,8 @@ export const messages: Readonly<Record<string, string>> = {
 2 origin string
 3 created_at Timestamp
 4 expires_at Timestamp
-5 is_expired bool`,
+5 is_expired bool
+6 created_by string oneof=_created_by`,
   UserResponse: `swarmkit.extension.v1.UserResponse
 1 user User`,
   Version: `docker.swarmkit.v1.Version

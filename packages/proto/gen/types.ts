@@ -2294,6 +2294,28 @@ export interface IssueNodeCertificateResponse extends Message {
   readonly nodeMembership: NodeSpecMembership;
 }
 
+/** The access that a user or key has issued, directly or through other issued access, and that is still valid. */
+export interface IssuedAccess extends Message {
+  /** Each item precedes those that were issued through it. */
+  readonly items: readonly IssuedItem[];
+  /** The number of valid items in the swarm whose creator was not recorded. */
+  readonly unattributed: number;
+  /** The user's roles. They tell which secrets the user could read. */
+  readonly roles: readonly string[];
+}
+
+/** One way into the swarm. */
+export interface IssuedItem extends Message {
+  /** "user", "key", "login rule" or "join token". */
+  readonly kind: string;
+  /** The name of the user or rule, the user of the key, or the role of the token. */
+  readonly name: string;
+  readonly id: string;
+  readonly createdBy: string;
+  /** The caller's own access depends on it. */
+  readonly isInUse: boolean;
+}
+
 /** The current iteration of a job. Each update of the job starts a new iteration. */
 export interface JobStatus extends Message {
   readonly jobIteration: Version;
@@ -2334,6 +2356,11 @@ export interface JoinTokenStatus extends Message {
   readonly labels: Readonly<Record<string, string>>;
   /** The node that last joined with the token. */
   readonly nodeId: string;
+  /**
+   * The user who created the token. Unset if that was not recorded.
+   * At most one of `_created_by` is set.
+   */
+  readonly createdBy?: string | undefined;
 }
 
 /** The tokens that a host presents to join as a worker or manager. Sensitive. */
@@ -2890,7 +2917,7 @@ export interface LoginRequest extends Message {
   readonly idToken: string;
   /** From CreateLoginLink. */
   readonly linkToken: string;
-  /** The rule to use. By default, the matching rule with the strongest role, and among those the first by name. */
+  /** The rule to use. By default, the matching rule with the strongest role. Several deployers' rules are combined. */
   readonly rule: string;
 }
 
@@ -2923,6 +2950,11 @@ export interface LoginRule extends Message {
   readonly grant?: UserGrant | undefined;
   /** Set by the manager. Unless it is 0, UpdateLoginRule returns ABORTED if the rule has another version. */
   readonly version: number;
+  /**
+   * Set by the manager: the user who added the rule. Unset if that was not recorded.
+   * At most one of `_created_by` is set.
+   */
+  readonly createdBy?: string | undefined;
 }
 
 /** A rule as stored. */
@@ -4155,6 +4187,11 @@ export interface RevokeUserRequest extends Message {
   readonly name: string;
   /** A unique prefix of a key's ID. Empty for the user and all its keys. */
   readonly keyId: string;
+  /**
+   * Also succeed if the user or key is no longer valid, but access that it has issued still is.
+   * At most one of `_may_be_revoked` is set.
+   */
+  readonly mayBeRevoked?: boolean | undefined;
 }
 
 /** What was revoked. */
@@ -4163,6 +4200,8 @@ export interface RevokeUserResponse extends Message {
   readonly keyIds: readonly string[];
   /** The rules through which the user had logged in, and can log in again. */
   readonly rules: readonly string[];
+  /** Unset if the leader does not record who issues access. */
+  readonly issued?: IssuedAccess | undefined;
 }
 
 /** The swarm's root CA. */
@@ -4998,12 +5037,20 @@ export interface User extends Message {
   /** After a login, a readable name, "#" and a digest of the issuer and the subject. "root" on the control socket. */
   readonly name: string;
   readonly grant?: UserGrant | undefined;
-  /** The login rule that gives the grant. Empty for an added user. */
+  /**
+   * The login rule that gives the grant. Empty for an added user. WhoAmI and Login separate several rules by commas, and
+   * return the union of their grants.
+   */
   readonly rule: string;
   /** Oldest first. WhoAmI and Login return only the caller's key. */
   readonly keys: readonly UserKey[];
   /** Changes with the grant. */
   readonly version: number;
+  /**
+   * The user who added this one. Unset if that was not recorded.
+   * At most one of `_created_by` is set.
+   */
+  readonly createdBy?: string | undefined;
 }
 
 /** What a user may do. Only a deployer has the fields other than the role. */
@@ -5028,6 +5075,11 @@ export interface UserKey extends Message {
   /** Unset if the key does not expire. */
   readonly expiresAt?: Timestamp | undefined;
   readonly isExpired: boolean;
+  /**
+   * The user who added the key. Unset if that was not recorded.
+   * At most one of `_created_by` is set.
+   */
+  readonly createdBy?: string | undefined;
 }
 
 /** A user as stored. */
@@ -5461,6 +5513,8 @@ export interface MessageTypes {
   readonly IssuanceStatus: IssuanceStatus;
   readonly IssueNodeCertificateRequest: IssueNodeCertificateRequest;
   readonly IssueNodeCertificateResponse: IssueNodeCertificateResponse;
+  readonly IssuedAccess: IssuedAccess;
+  readonly IssuedItem: IssuedItem;
   readonly JobStatus: JobStatus;
   readonly JoinRequest: JoinRequest;
   readonly JoinResponse: JoinResponse;

@@ -64,3 +64,18 @@ export function toGrantFields(grant: Grant): GrantFields {
     workersOnly,
   };
 }
+
+/** Returns every right that one of the grants gives. They must have the same role. */
+export function combineGrants(grants: readonly Grant[]): Grant {
+  const unite = (field: "ports" | "routes" | "stacks"): readonly string[] => [
+    ...new Set(grants.flatMap((grant) => grant[field])),
+  ];
+  return {
+    role: grants[0]?.role ?? "",
+    stacks: unite("stacks"),
+    exec: grants.some(({ exec }) => exec),
+    routes: unite("routes"),
+    ports: unite("ports"),
+    workersOnly: grants.every(({ workersOnly }) => workersOnly),
+  };
+}

@@ -1,6 +1,7 @@
 // Users, roles and keys.
 export { findGrantFault, findNameFault } from "./check-grant.ts";
 export {
+  combineGrants,
   type Grant,
   type GrantFields,
   noGrantFields,
@@ -15,16 +16,20 @@ export {
   findRuleFault,
   githubIssuer,
   gitlabIssuer,
+  isSameIssuer,
   isSecureUrl,
   loginKinds,
   swarmAudience,
 } from "./login-rule.ts";
 export {
+  expiryNoticeMs,
   type GrantHolder,
   type KeyRecord,
   keyRecords,
   type LoginRuleRecord,
   loginRuleRecords,
+  noProvenance,
+  type Provenance,
   userRecords,
 } from "./records.ts";
 export { type RetiredRoot, retiredRootRecords, usersServerRole } from "./server-trust.ts";

@@ -23,6 +23,11 @@ export function bindToKey(audience: string, keyId: string): string {
   return `${audience}:${keyId}`;
 }
 
+/** Both spellings have the same discovery document, which names the one that tokens must have. */
+export function isSameIssuer(left: string, right: string): boolean {
+  return left.replace(/\/$/, "") === right.replace(/\/$/, "");
+}
+
 /** Whether a URL uses HTTPS, or HTTP on the loopback interface. */
 export function isSecureUrl(url: string): boolean {
   return /^(?:https:\/\/(?:[\w.-]+|\[[\da-f:]+\])|http:\/\/(?:localhost|127\.0\.0\.1|\[::1\]))(?::\d{1,5})?(?:\/[!-~]*)?$/.test(
@@ -90,7 +95,7 @@ function findPipelineFault(rule: LoginRule): string | undefined {
     if (allowBearerTokens)
       return "GitHub Actions binds each token to a key; omit --allow-bearer-tokens";
   }
-  if (kind === "gitlab" || issuer === gitlabIssuer) {
+  if (kind === "gitlab" || isSameIssuer(issuer, gitlabIssuer)) {
     // A tag can have the name of a branch.
     const hasRef = has("ref_path") || (has("ref") && has("ref_type"));
     if (!hasId("project_id") || !(hasRef || has("environment")))

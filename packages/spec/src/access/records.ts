@@ -3,8 +3,17 @@ import { resourceKinds } from "../labels.ts";
 import { defineRecordKind, type RecordKind } from "../records/record-kind.ts";
 import { type GrantFields, noGrantFields } from "./grant.ts";
 
+/** Who has issued a user, key, login rule or join token. Empty in the records of earlier releases. */
+export interface Provenance {
+  readonly createdBy?: string;
+  /** The ID of the creator's added key or login rule. Someone other than the named user may hold that key. */
+  readonly createdWith?: string;
+}
+
+export const noProvenance: Required<Provenance> = { createdBy: "", createdWith: "" };
+
 /** A record from which keys get their rights. */
-export interface GrantHolder extends GrantFields {
+export interface GrantHolder extends GrantFields, Provenance {
   /** Random, so that the keys of a removed holder stay invalid if its name is used again. */
   readonly id: string;
   readonly createdAt: number;
@@ -13,7 +22,7 @@ export interface GrantHolder extends GrantFields {
 /** A user that an administrator has added. Keyed by the user's name. */
 export type UserRecord = GrantHolder;
 
-const noHolder: GrantHolder = { ...noGrantFields, id: "", createdAt: 0 };
+const noHolder: Required<GrantHolder> = { ...noGrantFields, ...noProvenance, id: "", createdAt: 0 };
 
 export const userRecords: RecordKind<UserRecord> = defineRecordKind<UserRecord>(
   resourceKinds.user,
@@ -54,13 +63,15 @@ export const loginRuleRecords: RecordKind<LoginRuleRecord> = defineRecordKind<Lo
  * Keyed by the key's ID: the SHA-256 digest of its SubjectPublicKeyInfo, in lowercase hexadecimal. A login link that has
  * not been used is stored as a key too, under `link-` and the digest of its token, which no client's key can have as its ID.
  */
-export interface KeyRecord {
+export interface KeyRecord extends Provenance {
   /** The name under which the key's requests are audited. */
   readonly user: string;
   /** The login rule that holds the key's grant. Empty if the record of `user` holds it. */
   readonly rule: string;
   /** The `id` of that holder. */
   readonly holderId: string;
+  /** Further rules that the login matched, as `NAME:ID`, separated by commas. Earlier releases ignore them. */
+  readonly otherRules?: string;
   readonly createdAt: number;
   /** 0 if the key does not expire. */
   readonly expiresAt: number;
@@ -78,9 +89,11 @@ export const keyRecords: RecordKind<KeyRecord> = defineRecordKind<KeyRecord>(
   resourceKinds.userKey,
   "The public keys of users",
   {
+    ...noProvenance,
     user: "",
     rule: "",
     holderId: "",
+    otherRules: "",
     createdAt: 0,
     expiresAt: 0,
     isRevoked: false,
@@ -89,3 +102,11 @@ export const keyRecords: RecordKind<KeyRecord> = defineRecordKind<KeyRecord>(
     tokenId: "",
   },
 );
+
+const noticeMsMin = 10 * 60_000;
+const noticeMsMax = 7 * 24 * 3_600_000;
+
+/** How long before its expiry a key is reported. A key that is meant to be short-lived is not reported from the start. */
+export function expiryNoticeMs(lifetimeMs: number): number {
+  return Math.min(noticeMsMax, Math.max(noticeMsMin, lifetimeMs / 4));
+}

@@ -3,6 +3,7 @@
 import type { Node, Service } from "@swarmkit/proto/types";
 import { ownerIdOf } from "../releases/index.ts";
 import { detectInterruptions } from "./detect-deployments.ts";
+import { detectExpiringKeys } from "./detect-keys.ts";
 import { detectRelease, detectRuns } from "./detect-releases.ts";
 import {
   detectBackups,
@@ -92,6 +93,9 @@ export const detectors: readonly (Row<"node"> | Row<"service"> | Row<"swarm">)[]
   }),
   row("service", detectUnrestorable, {
     "restore-command-missing": "A service has a backup command but no restore command.",
+  }),
+  row("swarm", detectExpiringKeys, {
+    "key-expiring": "The last key of an added user expires soon, or has just expired.",
   }),
   row("swarm", detectMissedSnapshot, {
     "snapshot-missed": "The leader has not saved the swarm's state on schedule.",

@@ -337,6 +337,7 @@ export const topLevelVerbs: readonly Verb[] = [
   verb("down", async () => (await import("./down.ts")).downCommand),
   verb("events", async () => (await import("./events.ts")).eventsCommand),
   verb("login", async () => (await import("./login/login.ts")).loginCommand),
+  verb("logout", async () => (await import("./login/logout.ts")).logoutCommand),
   verb("port-forward", async () => (await import("./port-forward.ts")).portForwardCommand),
   verb("status", async () => (await import("./status.ts")).statusCommand),
   verb("top", async () => (await import("./top.ts")).topCommand),

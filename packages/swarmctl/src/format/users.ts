@@ -5,8 +5,8 @@ import { formatAgo, formatRelative, toMs } from "./time.ts";
 
 export function toUserTable(users: readonly User[], nowMs: number): Table {
   return {
-    columns: ["Name", "Role", "Stacks", "Options", "Rule", "Keys", "Expires"],
-    rows: users.map(({ grant, keys, name, rule }) => {
+    columns: ["Name", "Role", "Stacks", "Options", "Rule", "Keys", "Expires", "Created By"],
+    rows: users.map(({ createdBy = "", grant, keys, name, rule }) => {
       const latest = keys.toSorted((a, b) => expiryMsOf(b) - expiryMsOf(a))[0];
       const validCount = keys.filter(({ isExpired }) => !isExpired).length;
       return [
@@ -15,9 +15,10 @@ export function toUserTable(users: readonly User[], nowMs: number): Table {
         rule,
         String(validCount),
         latest ? formatExpiry(latest, nowMs) : "",
+        createdBy,
       ];
     }),
-    spares: ["Options"],
+    spares: ["Created By", "Options"],
   };
 }
 
@@ -26,25 +27,26 @@ export function toKeyTable(
   nowMs: number,
 ): Table {
   return {
-    columns: ["ID", "User", "Origin", "Created", "Expires"],
+    columns: ["ID", "User", "Origin", "Created", "Expires", "Created By"],
     rows: keys.map((key) => [
       shortenId(key.id),
       key.user,
       key.origin,
       formatAgo(key.createdAt, nowMs),
       formatExpiry(key, nowMs),
+      key.createdBy ?? "",
     ]),
   };
 }
 
 export function toRuleTable(rules: readonly LoginRule[]): Table {
   return {
-    columns: ["Name", "Kind", "Issuer", "Claims", "Role", "Stacks", "Options"],
-    rows: rules.map(({ claims, grant, issuer, kind, name }) => {
+    columns: ["Name", "Kind", "Issuer", "Claims", "Role", "Stacks", "Options", "Created By"],
+    rows: rules.map(({ claims, createdBy = "", grant, issuer, kind, name }) => {
       const pairs = Object.entries(claims).map((pair) => pair.join("="));
-      return [name, kind, issuer, pairs.sort().join(" "), ...toGrantCells(grant)];
+      return [name, kind, issuer, pairs.sort().join(" "), ...toGrantCells(grant), createdBy];
     }),
-    spares: ["Issuer", "Options"],
+    spares: ["Created By", "Issuer", "Options"],
   };
 }
 

@@ -1,8 +1,13 @@
 // What commands say about the things that a role hides, and about changes that affect users.
+
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
 import { userRecords } from "@swarmkit/spec/access";
 import { routesPolicy } from "@swarmkit/spec/gateway";
 import { stackLabel } from "@swarmkit/spec/stack";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test } from "vitest";
+import { ContextStore } from "../client/contexts/context-store.ts";
 import { formatCredential } from "../client/tls/credential.ts";
 import { createUserKey } from "../client/tls/user-key.ts";
 import { aNode, aService } from "../testing/builders.ts";
@@ -100,3 +105,48 @@ test.each(["node promote old", "node accept --manager new", "doctor"])(
     }
   },
 );
+
+async function withLogin(): Promise<string> {
+  const settingsDir = mkdtempSync(join(tmpdir(), "contexts-"));
+  onTestFinished(() => rmSync(settingsDir, { recursive: true }));
+  const contexts = new ContextStore(settingsDir);
+  await contexts.create("prod", {
+    description: "",
+    host: "tcp://manager.test:4243",
+    ca: "PEM",
+    key: createUserKey(),
+  });
+  await contexts.use("prod");
+  return settingsDir;
+}
+
+test.each(["SWARM_CREDENTIAL", "SWARM_HOST", "SWARM_SOCKET", "SWARM_CONTEXT"])(
+  "an empty $%s does not select the current context",
+  async (name) => {
+    const options = {
+      handlers: smallTeam,
+      environment: { [name]: "" },
+      settingsDir: await withLogin(),
+    };
+    expect(await runSwarmctl("whoami", options)).toMatchObject({
+      exitCode: 2,
+      stderr: expect.stringContaining(`${name} is set but empty`),
+    });
+    for (const line of ["--context prod whoami", "context ls"])
+      expect(await runSwarmctl(line, options)).toMatchObject({ exitCode: 0 });
+  },
+);
+
+test("logout revokes the key once, and keeps the context without it", async () => {
+  const settingsDir = await withLogin();
+  let count = 0;
+  const Logout = () => {
+    count += 1;
+    return {};
+  };
+  for (const _ of [1, 2])
+    expect(await runSwarmctl("logout", { handlers: { Logout }, settingsDir })).toMatchObject({
+      exitCode: 0,
+    });
+  expect([count, new ContextStore(settingsDir).read("prod").key]).toEqual([1, undefined]);
+});

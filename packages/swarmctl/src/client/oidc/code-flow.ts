@@ -3,7 +3,7 @@
 import type { IncomingMessage } from "node:http";
 import { request } from "node:https";
 import type { LoginProvider } from "@swarmkit/proto/types";
-import { isSecureUrl } from "@swarmkit/spec/access";
+import { isSameIssuer, isSecureUrl } from "@swarmkit/spec/access";
 import * as oidc from "openid-client";
 import { readWithinLimit } from "../../base/input-limits.ts";
 
@@ -31,15 +31,20 @@ export async function beginCodeFlow({
   redirectUri,
 }: CodeFlowOptions): Promise<CodeFlow> {
   const { caCertificates, clientId, issuer, scopes } = provider;
+  // Given the issuer itself, the library would insist on the rule's trailing slash.
+  const document = new URL(`${issuer.replace(/\/$/, "")}/.well-known/openid-configuration`);
   const config = await oidc
-    .discovery(new URL(issuer), clientId, undefined, oidc.None(), {
+    .discovery(document, clientId, undefined, oidc.None(), {
       timeout: timeoutSeconds,
       // `send` applies a stricter rule, which allows HTTP only on the loopback interface.
       execute: [oidc.allowInsecureRequests],
       [oidc.customFetch]: (url, options) => send(url, options, caCertificates),
     })
     .catch(rethrow);
-  const [pkceCodeVerifier, state] = [oidc.randomPKCECodeVerifier(), oidc.randomState()];
+  if (!isSameIssuer(config.serverMetadata().issuer, issuer))
+    throw new Error("the provider's discovery document names another issuer");
+  const pkceCodeVerifier = oidc.randomPKCECodeVerifier();
+  const state = oidc.randomState();
   const { href: url } = oidc.buildAuthorizationUrl(config, {
     redirect_uri: redirectUri,
     scope: scopes.join(" "),

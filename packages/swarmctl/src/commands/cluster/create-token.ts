@@ -1,7 +1,7 @@
 // The flags with which `cluster join-token` creates an expiring token instead of showing a permanent one.
 import type { Duration } from "@swarmkit/proto/types";
 import { judgeFirstUse } from "@swarmkit/spec/features";
-import { formatDuration, formatShellLine } from "@swarmkit/spec/parse";
+import { formatDuration, formatShellLine, parseDurationWithDays } from "@swarmkit/spec/parse";
 import {
   findHostSetupFault,
   formatCloudInit,
@@ -10,7 +10,7 @@ import {
 import { usageError } from "../../base/errors.ts";
 import { parseNumberWithin } from "../../base/parse/whole-number.ts";
 import { choiceFlag } from "../../cli/flags/choice-flag.ts";
-import { durationFlag, value } from "../../cli/flags/flag-records.ts";
+import { value } from "../../cli/flags/flag-records.ts";
 import { type HostSetupFlags, hostSetupFlags } from "../../cli/flags/host-setup-flags.ts";
 import { keyValueFlag } from "../../cli/flags/key-value-flag.ts";
 import { formatJoinCommand, listJoinAddresses, type TokenRole } from "../../format/join-token.ts";
@@ -32,7 +32,11 @@ const usesMax = 1_000_000;
 const failed = "cannot create the join token";
 
 export const createFlags: FlagRecords<CreateFlags> = {
-  ttl: durationFlag("create a token that expires after this time (default 30m for a new token)"),
+  ttl: value(
+    "duration",
+    "create a token that expires after this time (default 30m for a new token)",
+    parseDurationWithDays,
+  ),
   uses: value(
     "count",
     "create a token that admits this many nodes (default 1 for a new token)",

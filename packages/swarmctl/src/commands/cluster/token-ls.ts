@@ -26,7 +26,7 @@ export const clusterTokenLs: AnyCommand = defineCommand<ListFlags>({
 
 function toTable(tokens: readonly JoinTokenStatus[], nowMs: number): Table {
   return {
-    columns: ["ID", "Role", "State", "Used", "Expires", "Last Node", "Labels"],
+    columns: ["ID", "Role", "State", "Used", "Expires", "Last Node", "Labels", "Created By"],
     rows: tokens.map((token) => [
       token.id,
       token.role,
@@ -37,6 +37,7 @@ function toTable(tokens: readonly JoinTokenStatus[], nowMs: number): Table {
       Object.entries(token.labels)
         .map((pair) => pair.join("="))
         .join(),
+      token.createdBy ?? "",
     ]),
   };
 }

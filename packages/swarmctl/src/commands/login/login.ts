@@ -28,7 +28,10 @@ export const loginCommand: AnyCommand = defineCommand<
   flags: {
     caHash: textFlag("hash", "hash of the swarm's root CA, for the first login"),
     name: textFlag("name", "context to save the login in (default: the host's name)"),
-    rule: textFlag("name", "login rule to use (default: the matching one with the strongest role)"),
+    rule: textFlag(
+      "name",
+      "login rule to use (default: the matching ones with the strongest role)",
+    ),
     issuer: textFlag("url", "provider to use, if the swarm has several"),
     clientId: textFlag("id", "client to use, if the provider has several"),
     noBrowser: toggle("print the provider's URL without opening it"),

@@ -1,9 +1,12 @@
 // Finds the user who holds a key. It runs for every request, so a revocation takes effect with its commit.
 import {
+  combineGrants,
+  type GrantHolder,
   type KeyRecord,
   keyRecords,
   loginRuleRecords,
   readGrant,
+  roles,
   userRecords,
 } from "@swarmkit/spec/access";
 import { wireTexts } from "@swarmkit/spec/text";
@@ -30,12 +33,8 @@ export function authenticate(
   });
   if (keyId === "") return asGuest("the client presented no key");
   if (key === undefined) return asGuest("the key is unknown to this swarm, or has been revoked");
-  const holder =
-    key.rule === ""
-      ? findRecord(view, userRecords, name)
-      : findRecord(view, loginRuleRecords, key.rule);
-  if (key.isRevoked || holder === undefined || holder.id !== key.holderId)
-    return asGuest(`the key of ${name} has been revoked`);
+  const grants = [...findHolders(view, key).values()].map(readGrant);
+  if (key.isRevoked || grants.length === 0) return asGuest(`the key of ${name} has been revoked`);
   const expiresAt = key.expiresAt === 0 ? Infinity : key.expiresAt;
   if (expiresAt <= wallNow) return asGuest(wireTexts.keyExpired.format(name));
   const { parentKeyId = "" } = key;
@@ -43,7 +42,29 @@ export function authenticate(
     return asGuest(
       `the key that created the link for ${name} has been revoked or has lost its rights`,
     );
-  return { kind: "user", name, keyId, expiresAt, ...readGrant(holder) };
+  return {
+    kind: "user",
+    name,
+    keyId,
+    expiresAt,
+    ...combineGrants(grants),
+    ...(grants.length > 1 && { grants }),
+  };
+}
+
+/** Returns the records that give a key its rights now, by rule. An added user is under the empty name. */
+export function findHolders(view: ReadView, key: KeyRecord): ReadonlyMap<string, GrantHolder> {
+  const others = key.otherRules ? key.otherRules.split(",").map((it) => it.split(":")) : [];
+  const current = [[key.rule, key.holderId], ...others].flatMap(([rule = "", id]) => {
+    const holder =
+      rule === ""
+        ? findRecord(view, userRecords, key.user)
+        : findRecord(view, loginRuleRecords, rule);
+    return holder !== undefined && holder.id === id ? [[rule, holder] as const] : [];
+  });
+  // A rule's role can change after the login.
+  const strongest = roles.findLast((role) => current.some(([, holder]) => holder.role === role));
+  return new Map(current.filter(([, { role }]) => strongest === undefined || role === strongest));
 }
 
 /** A parent that is newer than its child was revoked and then registered again, possibly for another user. */

@@ -5,7 +5,8 @@ import { readLabel, reportedLabels } from "@swarmkit/spec/labels";
 import { noProcessesConstraint } from "@swarmkit/spec/policies";
 import { isEqual } from "../lib/equal.ts";
 import { hostOf } from "../model/engine-support.ts";
-import type { Problems, Scope } from "./scope.ts";
+import { findServiceStack } from "./ownership.ts";
+import { grantIn, type Problems, type Scope } from "./scope.ts";
 
 /** The process executor runs a task as a process of the host. Scaling brings no new code, and must not look like an update. */
 export function confine(spec: ServiceSpec, current?: ServiceSpec): ServiceSpec {
@@ -37,7 +38,8 @@ export function checkPlacement(
       `${where}: deploying needs the admin role until these nodes with the process executor are upgraded or removed: ${hosts}`,
     ];
   }
-  if (!user.workersOnly || excludesManagers(task.placement?.constraints ?? [])) return [];
+  const { workersOnly } = grantIn(user, findServiceStack(view, { annotations }));
+  if (!workersOnly || excludesManagers(task.placement?.constraints ?? [])) return [];
   return [
     `${where}: the user's tasks may run only on workers, so add the constraint node.role==worker`,
   ];

@@ -8,10 +8,10 @@ import { readFields } from "../docker-api/read-fields.ts";
 import type { EngineAction } from "../engine-exchange/engine-request.ts";
 import { type Outcome, type Refusal, succeed } from "../lib/outcome.ts";
 import type { ReadView } from "../store/types.ts";
-import { ownsTask } from "./ownership.ts";
+import { findTaskStack, ownsTask } from "./ownership.ts";
 import { withoutSecrets } from "./redaction.ts";
 import { describeRight } from "./route-actions.ts";
-import { adviseGrant, deny, type RpcRules, type Scope } from "./scope.ts";
+import { adviseGrant, deny, grantIn, type RpcRules, type Scope } from "./scope.ts";
 import { checkTaskAccess, describeForeign } from "./service-rules.ts";
 
 export interface EngineQuestion
@@ -82,6 +82,8 @@ function decideForDeployer(question: EngineQuestion, scope: Scope): Outcome<Engi
   const task = findContainerTask(view, nodeId, container);
   if (task === undefined || !ownsTask(scope, task))
     return deny(user, [describeForeign("container", container)]);
+  if (right === "with exec" && !grantIn(user, findTaskStack(view, task)).exec)
+    return denyRequest(question, scope);
   const problems = right === "with exec" ? checkTaskAccess(task, scope) : [];
   if (problems.length > 0) return deny(user, problems);
   // This holds even for a network that an administrator has given to the stack.

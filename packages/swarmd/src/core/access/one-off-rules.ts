@@ -3,30 +3,36 @@ import type { OneOffRequest } from "@swarmkit/proto/types";
 import { findInForce } from "../records/in-force.ts";
 import { checkPlacement } from "./confinement.ts";
 import { checkImageUse } from "./image-rules.ts";
-import { findTaskStack, ownsService } from "./ownership.ts";
-import { adviseGrant, type Problems, type RpcRules, type Scope } from "./scope.ts";
+import { findServiceStack, findTaskStack, ownsService } from "./ownership.ts";
+import { adviseGrant, grantIn, type Problems, type RpcRules, type Scope } from "./scope.ts";
 import { checkStoredService, checkTaskAccess, describeForeign } from "./service-rules.ts";
 
 /** The handlers reject an object that does not exist. No node with the process executor gets a one-off task. */
 export const oneOffRules: RpcRules = {
   RunOneOff: {
     deployer: {
-      check: ({ serviceId }, scope) => checkGrant(scope) ?? checkService(serviceId, scope),
+      check: ({ serviceId }, scope) =>
+        checkGrant(serviceId, scope) ?? checkService(serviceId, scope),
     },
   },
   DebugTask: {
     deployer: {
-      check: ({ image, taskId }, scope) => checkGrant(scope) ?? checkDebug(taskId, image, scope),
+      check: ({ image, taskId }, scope) =>
+        checkGrant(scope.view.get("task", taskId)?.serviceId ?? "", scope) ??
+        checkDebug(taskId, image, scope),
     },
   },
   RenewOneOff: {
-    deployer: { check: (request, scope) => checkGrant(scope) ?? checkOwner(request, scope) },
+    deployer: {
+      check: (request, scope) => checkGrant(request.serviceId, scope) ?? checkOwner(request, scope),
+    },
   },
   EndOneOff: { deployer: { check: checkOwner } },
 };
 
-function checkGrant(scope: Scope): Problems | undefined {
-  if (scope.user.exec) return undefined;
+function checkGrant(serviceId: string, scope: Scope): Problems | undefined {
+  const spec = scope.view.get("service", serviceId)?.spec;
+  if (grantIn(scope.user, spec && findServiceStack(scope.view, spec)).exec) return undefined;
   return ["a one-off task needs the exec grant", adviseGrant(scope, "--exec")];
 }
 

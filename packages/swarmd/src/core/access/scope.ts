@@ -1,6 +1,6 @@
 // What the rules for users receive, and how they word a refusal.
 import type { RpcName, RpcRequest, RpcResponse } from "@swarmkit/proto";
-import { keyRecords } from "@swarmkit/spec/access";
+import { combineGrants, type Grant, keyRecords } from "@swarmkit/spec/access";
 import { type Refusal, refuse } from "../lib/outcome.ts";
 import type { UserPrincipal } from "../model/principal.ts";
 import { findRecord } from "../records/records.ts";
@@ -58,6 +58,11 @@ export function findRule(
   return rules[name as RpcName]?.[role] as Rule<unknown, unknown> | undefined;
 }
 
+/** Returns a deployer's options in one stack. Those of one login rule do not apply to the stacks of another. */
+export function grantIn(user: UserPrincipal, stack = ""): Grant {
+  return user.grants ? combineGrants(user.grants.filter((it) => it.stacks.includes(stack))) : user;
+}
+
 const problemsShownMax = 10;
 
 export function deny({ name, role, stacks }: UserPrincipal, problems: Problems): Refusal {
@@ -75,7 +80,8 @@ export function deny({ name, role, stacks }: UserPrincipal, problems: Problems):
 
 /** Says how to get a right. `flags` are those of `swarmctl user update`. */
 export function adviseGrant({ user, view }: Scope, flags: string): string {
-  const rule = findRecord(view, keyRecords, user.keyId)?.rule;
+  const key = findRecord(view, keyRecords, user.keyId);
+  const rule = key?.otherRules ? "RULE" : key?.rule;
   const command = rule ? `login-rule update ${rule}` : `user update ${user.name}`;
   return `an administrator can grant it with 'swarmctl ${command} ${flags}'`;
 }

@@ -7,11 +7,12 @@ import { inForce } from "../records/in-force.ts";
 import { listRecords } from "../records/records.ts";
 import { type FieldRule, type Place, problem } from "./field-rules.ts";
 import { findServiceStack } from "./ownership.ts";
-import { adviseGrant, type Problems } from "./scope.ts";
+import { adviseGrant, grantIn, type Problems } from "./scope.ts";
 
 /** The swarm chooses a free port for 0. */
 export const publishedPortRule: FieldRule<number> = (port, place) => {
-  if (port === 0 || place.user.ports.some((range) => isInRange(port, range))) return [];
+  if (port === 0 || grantIn(place.user, place.stack).ports.some((range) => isInRange(port, range)))
+    return [];
   const isHeld = ({ publishedPort }: PortConfig): boolean => publishedPort === port;
   if (listSpecs(place).own.some(({ endpoint }) => endpoint?.ports.some(isHeld))) return [];
   return problem(
@@ -51,7 +52,7 @@ function checkClaim(route: Route, foreign: readonly Route[], place: Place): Prob
   const rivals = foreign
     .filter(({ host }) => host === route.host)
     .map((rival) => routeKey(rival).toLowerCase());
-  const grants = place.user.routes.filter((grant) =>
+  const grants = grantIn(place.user, place.stack).routes.filter((grant) =>
     isWildcard(grant) ? route.host.endsWith(grant.slice(1)) : isBelow(path, grant),
   );
   const advice = adviseGrant(place, `--route-add ${key}`);

@@ -8,6 +8,7 @@ import type {
   RevokeJoinTokenResponse,
 } from "@swarmkit/proto/types";
 import { fromDuration } from "@swarmkit/spec";
+import type { Provenance } from "@swarmkit/spec/access";
 import { findCluster } from "@swarmkit/spec/swarm-state";
 import { type Outcome, refuse, succeed } from "../lib/outcome.ts";
 import { toTimestamp } from "../lib/time.ts";
@@ -38,6 +39,7 @@ export function issueJoinToken(
   request: CreateJoinTokenRequest,
   tx: WriteTransaction,
   context: JoinTokenContext & { readonly randomBytes: RandomBytes },
+  provenance?: Provenance,
 ): Outcome<CreateJoinTokenResponse> {
   const { labels, ttl, uses } = request;
   const role = roles.get(request.role);
@@ -55,7 +57,7 @@ export function issueJoinToken(
   const expiresAt = Math.floor(context.wallNow + ttlMs);
   const created =
     checkNodeLabels({ ...spec, annotations: { ...spec.annotations, labels } }, spec, tx) ??
-    createJoinToken(tx, { role, expiresAt, uses, labels }, context);
+    createJoinToken(tx, { role, expiresAt, uses, labels, provenance }, context);
   return created.ok ? warnOfFirstUse(tx, "join-tokens", created.value) : created;
 }
 
@@ -73,6 +75,7 @@ export function listJoinTokens(view: ReadView, context: JoinTokenContext): ListJ
       used: record.used,
       labels: record.labels,
       nodeId: record.nodeId,
+      createdBy: record.createdBy || undefined,
     }));
   return { tokens };
 }

@@ -33,6 +33,8 @@ export interface UserPrincipal extends Grant {
   readonly keyId: string;
   /** When the key expires, by the wall clock. Infinity if it does not. */
   readonly expiresAt: Millis;
+  /** Set if several login rules apply. The other fields are then their union, so read a stack's options with `grantIn`. */
+  readonly grants?: readonly Grant[];
 }
 
 /** A client of the users' port whose key is unknown, expired or revoked. It may only log in. */

@@ -1,6 +1,7 @@
 // Expiring join tokens. They have the format of the swarm's two permanent tokens, but only their hashes are stored.
 // All times are on the wall clock, because they must mean the same to the next leader.
 import type { Cluster, NodeRole } from "@swarmkit/proto/types";
+import { noProvenance, type Provenance } from "@swarmkit/spec/access";
 import { type Labels, resourceKinds } from "@swarmkit/spec/labels";
 import {
   defineRecordKind,
@@ -29,7 +30,7 @@ const secretBytes = 16;
 const secretDigits = 25;
 
 /** Keyed by the token's ID, which is the end of its hash. */
-export interface JoinTokenRecord {
+export interface JoinTokenRecord extends Provenance {
   readonly hash: string;
   /** The hash of the role's permanent token. Rotating that token or the root CA thus revokes this one, under any leader. */
   readonly parentHash: string;
@@ -48,6 +49,7 @@ export const joinTokenRecords: RecordKind<JoinTokenRecord> = defineRecordKind<Jo
   resourceKinds.joinToken,
   "Expiring join tokens",
   {
+    ...noProvenance,
     hash: "",
     parentHash: "",
     role: oneOf(["WORKER", "MANAGER"], { unknown: "WORKER" }),
@@ -61,6 +63,7 @@ export const joinTokenRecords: RecordKind<JoinTokenRecord> = defineRecordKind<Jo
 );
 
 export interface JoinTokenSpec {
+  readonly provenance?: Provenance | undefined;
   readonly role: NodeRole;
   readonly expiresAt: Millis;
   readonly uses: number;
@@ -78,7 +81,7 @@ export type JoinTokenState = "active" | "used" | "revoked" | "expired";
 /** At the limit, the new token replaces one that is no longer active. A refusal writes nothing. */
 export function createJoinToken(
   tx: WriteTransaction,
-  { role, expiresAt, uses, labels }: JoinTokenSpec,
+  { role, expiresAt, uses, labels, provenance }: JoinTokenSpec,
   context: JoinTokenContext & { readonly randomBytes: (length: number) => Uint8Array },
 ): Outcome<{ readonly id: string; readonly token: string }> {
   const cluster = findCluster(tx);
@@ -97,6 +100,7 @@ export function createJoinToken(
   const hash = context.hash(token);
   const id = hash.slice(-idLength);
   putRecord(tx, joinTokenRecords, id, {
+    ...provenance,
     hash,
     parentHash: context.hash(parent),
     role,

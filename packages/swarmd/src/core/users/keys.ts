@@ -1,14 +1,7 @@
 // Registers, revokes and sweeps the records of keys. No timer is involved: every write of this component sweeps.
 import type { Resource, User, UserKey } from "@swarmkit/proto/types";
-import {
-  type GrantHolder,
-  type KeyRecord,
-  keyRecords,
-  loginRuleRecords,
-  readGrant,
-  userRecords,
-} from "@swarmkit/spec/access";
-import { authenticate } from "../access/authenticate.ts";
+import { combineGrants, type KeyRecord, keyRecords, userRecords } from "@swarmkit/spec/access";
+import { authenticate, findHolders } from "../access/authenticate.ts";
 import { assert } from "../lib/assert.ts";
 import type { IdSource } from "../lib/ids.ts";
 import { type Outcome, refuse, succeed } from "../lib/outcome.ts";
@@ -27,6 +20,8 @@ export interface UserContext {
   /** The wall clock, because expiry times outlive a leader and are compared with an issuer's. */
   readonly wallNow: Millis;
   readonly ids: IdSource;
+  /** The hash function of join tokens. */
+  readonly hash: (text: string) => string;
   readonly principal: Principal;
 }
 
@@ -59,14 +54,11 @@ export function identityOf(name: string): string {
   return name.slice(Math.max(0, name.indexOf("#"))).toLowerCase();
 }
 
-/** Returns the user or rule that gives a key its grant, unless it has been removed. */
-export function findHolder(
-  view: ReadView,
-  { holderId, rule, user }: KeyRecord,
-): GrantHolder | undefined {
-  const holder =
-    rule === "" ? findRecord(view, userRecords, user) : findRecord(view, loginRuleRecords, rule);
-  return holder?.id === holderId ? holder : undefined;
+/** A person's name without a verified address. It must not look like one. */
+export function toUnverifiedName(text: string): string {
+  const name = text.toLowerCase();
+  // Among ASCII letters, those of other scripts could imitate a colleague's name.
+  return name.replaceAll(/[a-z]/.test(name) ? /[^\w.+-]/g : /[^\p{L}\p{M}\w.+-]/gu, "_");
 }
 
 /** Removes some records that are no longer needed, and returns the others, oldest first. */
@@ -140,6 +132,7 @@ export function describeKey(id: string, key: KeyRecord, wallNow: Millis): UserKe
   return {
     id,
     origin,
+    createdBy: key.createdBy || undefined,
     createdAt: toTimestamp(createdAt),
     expiresAt: expiresAt === 0 ? undefined : toTimestamp(expiresAt),
     isExpired: expiresAt !== 0 && expiresAt <= wallNow,
@@ -155,10 +148,10 @@ export function describeOwner(
   const principal = authenticate(view, keyId, wallNow);
   if (principal.kind === "guest") return refuse("permission-denied", principal.reason);
   const key = findRecord(view, keyRecords, keyId);
-  const holder = key && findHolder(view, key);
-  assert(key !== undefined && holder !== undefined, "a valid key has a holder");
+  assert(key !== undefined, "a valid key has a record");
+  const rule = [...findHolders(view, key).keys()].join();
   const keys = [describeKey(keyId, key, wallNow)];
   return succeed({
-    user: { name: key.user, grant: readGrant(holder), rule: key.rule, keys, version: 0 },
+    user: { name: key.user, grant: combineGrants([principal]), rule, keys, version: 0 },
   });
 }

@@ -47,6 +47,7 @@ export function createLink(
     user,
     rule,
     holderId,
+    otherRules: (isOwn && parent.otherRules) || "",
     createdAt: wallNow,
     expiresAt,
     isRevoked: false,

@@ -30,6 +30,7 @@ import {
   removeRecord,
 } from "../records/records.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
+import { provenanceOf } from "./issued.ts";
 import { sweepKeys, type UserContext } from "./keys.ts";
 
 const rulesMax = 500;
@@ -99,7 +100,7 @@ export function audienceOf(view: ReadView): string {
 function putRule(
   rule: LoginRule | undefined,
   tx: WriteTransaction,
-  { ids, wallNow }: UserContext,
+  { ids, principal, wallNow }: UserContext,
 ): Outcome<LoginRuleResponse> {
   if (rule?.grant === undefined)
     return refuse("invalid-argument", "the request has no rule with a role");
@@ -113,6 +114,7 @@ function putRule(
   // The claims of a login are not stored, so its key cannot be checked against new conditions.
   const keepsKeys = old !== undefined && isEqual(old, { ...old, ...conditions });
   const record = {
+    ...(old ?? provenanceOf(tx, principal)),
     ...toGrantFields(rule.grant),
     ...conditions,
     scopes: rule.scopes.join(" "),
@@ -138,6 +140,7 @@ function describeRule(view: ReadView, name: string, record: LoginRuleRecord): Lo
     caCertificates,
     allowBearerTokens,
     grant: readGrant(record),
+    createdBy: record.createdBy || undefined,
     version: findResource(view, loginRuleRecords, name)?.meta.version?.index ?? 0,
   };
 }

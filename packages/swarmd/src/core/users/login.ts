@@ -9,6 +9,7 @@ import type {
 } from "@swarmkit/proto/types";
 import {
   bindToKey,
+  isSameIssuer,
   keyRecords,
   loginKinds,
   loginRuleRecords,
@@ -24,6 +25,7 @@ import {
   isShortLived,
   registerKey,
   revokeKey,
+  toUnverifiedName,
   type UserContext,
 } from "./keys.ts";
 import { audienceOf, readRules } from "./login-rules.ts";
@@ -51,8 +53,9 @@ const hiddenClaims = /^(iss|aud|azp|nonce|exp|iat|nbf|jti|sid|auth_time|.+_hash)
 export function describeLogins(view: ReadView): LoginResponse {
   const providers = new Map<string, LoginProvider>();
   const rules = readRules(view);
-  for (const { clientId, issuer, kind, scopes } of rules) {
+  for (const { clientId, issuer: written, kind, scopes } of rules) {
     if (kind !== "people") continue;
+    const issuer = rules.find((it) => isSameIssuer(it.issuer, written))?.issuer ?? written;
     const known = providers.get(`${issuer} ${clientId}`)?.scopes ?? ["openid", "email", "profile"];
     const caCertificates = certificatesOf(rules, issuer) ?? "";
     providers.set(`${issuer} ${clientId}`, {
@@ -67,7 +70,9 @@ export function describeLogins(view: ReadView): LoginResponse {
 
 /** Returns the CA certificates of all rules for an issuer, or undefined if no rule names it. */
 export function certificatesOf(rules: readonly LoginRule[], issuer: string): string | undefined {
-  const own = rules.filter((rule) => rule.issuer === issuer).map((rule) => rule.caCertificates);
+  const own = rules
+    .filter((rule) => isSameIssuer(rule.issuer, issuer))
+    .map((rule) => rule.caCertificates);
   return own.length === 0 ? undefined : [...new Set(own)].join("\n").trim();
 }
 
@@ -79,9 +84,10 @@ export function logInWithToken(
   const { claims, digest, keyId } = login;
   if (textOf(claims["sub"]) === "")
     return deny("the token has no subject; check the issuer's settings");
-  const chosen = chooseRule(login, tx);
+  const chosen = chooseRules(login, tx);
   if (!chosen.ok) return chosen;
-  const rule = chosen.value;
+  const [rule, ...others] = chosen.value;
+  const idOf = ({ name }: LoginRule): string => findRecord(tx, loginRuleRecords, name)?.id ?? "";
   const who = rule.kind === "people" ? "person" : "pipeline";
   if (!(wallNow - Number(claims["iat"]) * 1000 <= tokenAgesMsMax[who]))
     return deny(
@@ -90,12 +96,13 @@ export function logInWithToken(
   const registered = registerKey(tx, keyId, {
     user: nameOf(rule, login),
     rule: rule.name,
-    holderId: findRecord(tx, loginRuleRecords, rule.name)?.id ?? "",
+    holderId: idOf(rule),
+    otherRules: others.map((other) => `${other.name}:${idOf(other)}`).join(),
     createdAt: wallNow,
     expiresAt: wallNow + lifetimesMs[who],
     isRevoked: false,
     origin: "login",
-    tokenId: textOf(claims["jti"]) && digest(JSON.stringify([rule.issuer, claims["jti"]])),
+    tokenId: textOf(claims["jti"]) && digest(JSON.stringify([claims["iss"], claims["jti"]])),
   });
   if (registered.ok) return describeOwner(tx, keyId, wallNow);
   const isReplay = registered.code === "already-exists";
@@ -120,12 +127,16 @@ export function logOut(
   return succeed({});
 }
 
-/** The strongest role wins, and among equal roles the first name. Grants are never combined. */
-function chooseRule(login: TokenLogin, view: ReadView): Outcome<LoginRule> {
+/** The strongest role wins, and among equal roles the first name. A deployer gets the stacks of every matching rule. */
+function chooseRules(
+  login: TokenLogin,
+  view: ReadView,
+): Outcome<readonly [LoginRule, ...LoginRule[]]> {
   const { claims, keyId } = login;
   const audience = audienceOf(view);
   const addressed = readRules(view).filter(
-    (rule) => rule.issuer === claims["iss"] && isAddressed(rule, login, audience),
+    (rule) =>
+      isSameIssuer(rule.issuer, textOf(claims["iss"])) && isAddressed(rule, login, audience),
   );
   if (addressed.length === 0) {
     const binding = bindToKey(audience, keyId);
@@ -136,10 +147,12 @@ function chooseRule(login: TokenLogin, view: ReadView): Outcome<LoginRule> {
     );
   }
   const strength = ({ grant }: LoginRule): number => roles.indexOf(grant?.role as Role);
-  const [rule] = addressed
+  const [rule, ...others] = addressed
     .filter((it) => [it.name, ""].includes(login.rule.toLowerCase()) && matches(it, claims))
     .sort((a, b) => strength(b) - strength(a));
-  if (rule !== undefined) return succeed(rule);
+  const isDeployer = ({ grant }: LoginRule): boolean => grant?.role === "deployer";
+  if (rule !== undefined)
+    return succeed([rule, ...(isDeployer(rule) ? others.filter(isDeployer) : [])]);
   const which =
     login.rule === "" ? "no login rule matches" : "the requested login rule does not match";
   return deny(
@@ -167,8 +180,17 @@ function matches(rule: LoginRule, claims: Claims): boolean {
   const wanted = Object.entries(rule.claims);
   const has = ([name, value]: readonly [string, string]): boolean =>
     (name !== "email" || isEmailVerified(claims)) &&
-    [claims[name]].flat().some((item) => textOf(item) === value);
+    [findClaim(claims, name)].flat().some((item) => textOf(item) === value);
   return wanted.length > 0 && wanted.every(has);
+}
+
+/** Follows a path such as `realm_access.roles`. Names can contain dots too, and an exact name wins. */
+function findClaim(claims: unknown, path: string): unknown {
+  if (typeof claims !== "object" || claims === null) return undefined;
+  if (Object.hasOwn(claims, path)) return (claims as Claims)[path];
+  return Object.entries(claims)
+    .filter(([name]) => path.startsWith(`${name}.`))
+    .flatMap(([name, inner]) => findClaim(inner, path.slice(name.length + 1)));
 }
 
 /** Some providers send the flag as a string. */
@@ -177,23 +199,20 @@ function isEmailVerified(claims: Claims): boolean {
 }
 
 /** The subject chooses the readable part, so only the digest after "#" identifies it. */
-function nameOf({ issuer, kind }: LoginRule, { claims, digest }: TokenLogin): string {
+function nameOf({ kind }: LoginRule, { claims, digest }: TokenLogin): string {
   const first = (...names: readonly string[]): string =>
     names.map((name) => textOf(claims[name])).find((text) => text !== "") ?? "";
-  const email = isEmailVerified(claims) ? first("email") : "";
-  const [readable, subject] =
-    kind === "people"
-      ? // A user name must not look like a verified address.
-        [email || first("preferred_username", "sub").replaceAll("@", "_"), first("sub")]
-      : kind === "github"
-        ? [`github:${first("repository")}`, first("repository_id")]
-        : kind === "gitlab"
-          ? [`gitlab:${first("project_path")}`, first("project_id")]
-          : [`ci:${first("sub")}`, first("sub")];
-  const safe = readable
-    .toLowerCase()
-    .replaceAll(kind === "people" ? /[^\w.@+-]/g : /[^\w.:/-]/g, "_");
-  return `${safe.slice(0, 80)}#${digest(JSON.stringify([issuer, kind, subject])).slice(0, 12)}`;
+  const toName = (readable: string, subject: string): string => {
+    const identity = digest(JSON.stringify([claims["iss"], kind, first(subject)])).slice(0, 12);
+    return `${[...readable].slice(0, 80).join("")}#${identity}`;
+  };
+  const clean = (name: string, unsafe = /[^\w.:/-]/g): string =>
+    first(name).toLowerCase().replaceAll(unsafe, "_");
+  if (kind === "github") return toName(`github:${clean("repository")}`, "repository_id");
+  if (kind === "gitlab") return toName(`gitlab:${clean("project_path")}`, "project_id");
+  if (kind !== "people") return toName(`ci:${clean("sub")}`, "sub");
+  const email = isEmailVerified(claims) ? clean("email", /[^\w.@+-]/g) : "";
+  return toName(email || toUnverifiedName(first("preferred_username", "sub")), "sub");
 }
 
 function showClaims(claims: Claims): string {

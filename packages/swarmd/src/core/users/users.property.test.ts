@@ -39,7 +39,7 @@ class World {
   }
 
   contextOf(principal: Principal = localPrincipal): UserContext {
-    return { wallNow: this.now, ids: this.control.context.ids, principal };
+    return { hash: String, wallNow: this.now, ids: this.control.context.ids, principal };
   }
 
   run<Request, Response>(

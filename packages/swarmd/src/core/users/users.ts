@@ -17,11 +17,14 @@ import {
   findNameFault,
   type Grant,
   type GrantFields,
+  type GrantHolder,
   noGrantFields,
   readGrant,
+  rootAuthor,
   toGrantFields,
   userRecords,
 } from "@swarmkit/spec/access";
+import { findHolders } from "../access/authenticate.ts";
 import { type Outcome, type Refusal, refuse, succeed } from "../lib/outcome.ts";
 import { fromTimestamp, type Millis } from "../lib/time.ts";
 import { checkFirstUse } from "../records/manager-support.ts";
@@ -35,18 +38,18 @@ import {
   removeRecord,
 } from "../records/records.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
+import { listIssued, provenanceOf, traceIssued } from "./issued.ts";
 import {
   describeKey,
   describeOwner,
-  findHolder,
   identityOf,
   isShortLived,
   isValid,
-  type Keys,
   listKeys,
   registerKey,
   revokeKey,
   sweepKeys,
+  toUnverifiedName,
   type UserContext,
 } from "./keys.ts";
 
@@ -73,6 +76,7 @@ export function addUser(
     );
   putRecord(tx, userRecords, name, {
     ...grant.value,
+    ...provenanceOf(tx, context.principal),
     id: context.ids(),
     createdAt: context.wallNow,
   });
@@ -82,7 +86,7 @@ export function addUser(
 export function addUserKey(
   request: AddUserKeyRequest,
   tx: WriteTransaction,
-  { wallNow }: UserContext,
+  { principal, wallNow }: UserContext,
 ): Outcome<UserResponse> {
   const name = request.name.toLowerCase();
   const holder = findRecord(tx, userRecords, name);
@@ -101,6 +105,7 @@ export function addUserKey(
   const unaware = checkFirstUse(tx, "users");
   if (unaware !== undefined) return unaware;
   const key = {
+    ...provenanceOf(tx, principal),
     user: name,
     rule: "",
     holderId: holder.id,
@@ -143,31 +148,40 @@ export function listUsers(
 export function revokeUser(
   request: RevokeUserRequest,
   tx: WriteTransaction,
-  { wallNow }: UserContext,
+  context: UserContext,
 ): Outcome<RevokeUserResponse> {
+  const { wallNow } = context;
   const all = sweepKeys(tx, wallNow);
-  const found = resolveName(tx, all, request.name.toLowerCase(), wallNow);
+  const found = resolveName(tx, request, context);
   if (!found.ok) return found;
   const name = found.value;
-  const keys = all.filter(
-    ([id, key]) =>
-      identityOf(key.user) === identityOf(name) &&
-      id.startsWith(request.keyId) &&
-      isValid(tx, id, wallNow),
+  const known = all.filter(
+    ([id, key]) => identityOf(key.user) === identityOf(name) && id.startsWith(request.keyId),
   );
+  const keys = known.filter(([id]) => isValid(tx, id, wallNow));
+  const holders = known.flatMap(([, key]) => [...findHolders(tx, key).values()]);
+  const { length: matches } = request.mayBeRevoked ? known : keys;
   if (request.keyId === "") removeRecord(tx, userRecords, name);
-  else if (keys.length !== 1) {
-    const what = `${keys.length === 0 ? "no" : "more than one"} valid key of ${name} has an ID that starts with that prefix`;
+  else if (matches !== 1) {
+    const what = `${matches === 0 ? "no" : "more than one"} valid key of ${name} has an ID that starts with that prefix`;
     return refuse(
-      keys.length === 0 ? "not-found" : "invalid-argument",
+      matches === 0 ? "not-found" : "invalid-argument",
       `${what}; see 'swarmctl user ls --keys'`,
     );
   }
   for (const [id] of keys) revokeKey(tx, id, wallNow);
+  // The swarm does not record with which of a person's logins something was issued.
+  const keyPrefix = name.includes("#") ? "" : request.keyId;
   return succeed({
     name,
     keyIds: keys.flatMap(([id, { origin }]) => (origin === "unused-link" ? [] : id)),
-    rules: [...new Set(keys.flatMap(([, { rule }]) => rule || []))],
+    rules: [
+      ...new Set(keys.flatMap(([, key]) => (key.rule ? [...findHolders(tx, key).keys()] : []))),
+    ],
+    issued: {
+      ...traceIssued(listIssued(tx, context), name, keyPrefix),
+      roles: [...new Set(holders.map(({ role }) => role))],
+    },
   });
 }
 
@@ -197,14 +211,38 @@ function checkGrant(grant: Grant = readGrant(noGrantFields)): Outcome<GrantField
 }
 
 /** An added user's name takes precedence over the readable part of a login's name. */
-function resolveName(view: ReadView, keys: Keys, name: string, wallNow: Millis): Outcome<string> {
+function resolveName(
+  view: ReadView,
+  request: RevokeUserRequest,
+  context: UserContext,
+): Outcome<string> {
+  const name = request.name.toLowerCase();
   if (findRecord(view, userRecords, name) !== undefined) return succeed(name);
-  const isNamed = (user: string): boolean =>
+  const isExact = (user: string): boolean =>
     identityOf(user) === identityOf(name) || user.startsWith(`${name}#`);
-  const matching = keys.flatMap(([id, { user }]) =>
-    isNamed(user) && isValid(view, id, wallNow) ? user : [],
+  const isNamed = (user: string): boolean =>
+    isExact(user) || user.startsWith(`${toUnverifiedName(name)}#`);
+  const loggedIn = listKeys(view).flatMap(([id, { user }]) =>
+    isNamed(user) && isValid(view, id, context.wallNow) ? user : [],
   );
+  const issued = listIssued(view, context);
+  const creators = [...new Set(issued.map(({ createdBy }) => createdBy))].filter(
+    (user) =>
+      user !== "" &&
+      user !== rootAuthor &&
+      isNamed(user) &&
+      traceIssued(issued, user, "").items.length > 0,
+  );
+  const named = request.mayBeRevoked ? [...creators, ...loggedIn] : loggedIn;
+  const matching = named.some(isExact) ? named.filter(isExact) : named;
   const [first, ...others] = new Map(matching.map((it) => [identityOf(it), it])).values();
+  if (first === undefined && creators.length > 0) {
+    const remedy = `see 'swarmctl user ls --keys', 'login-rule ls' and 'cluster token ls', or add --issued to revoke it`;
+    return refuse(
+      "not-found",
+      `user ${creators[0]} not found, but access that the user has issued is still valid; ${remedy}`,
+    );
+  }
   if (first === undefined) return notFound(name);
   return others.length === 0
     ? succeed(first)
@@ -221,18 +259,15 @@ function findUsers(view: ReadView, only: string, wallNow: Millis): readonly User
   for (const [name, holder] of listRecords(view, userRecords, only))
     if (isWanted(name)) users.set(`${name} `, describeUser(view, name, holder, []));
   for (const [id, key] of listKeys(view)) {
-    const holder = isWanted(key.user) ? findHolder(view, key) : undefined;
-    if (holder === undefined || key.isRevoked || key.origin === "unused-link") continue;
+    const { user: name } = key;
+    if (!isWanted(name) || key.isRevoked || key.origin === "unused-link") continue;
     if (isShortLived(key) && !isValid(view, id, wallNow)) continue;
-    const { rule, user: name } = key;
-    const user = users.get(`${name} ${rule}`) ?? {
-      name,
-      grant: readGrant(holder),
-      rule,
-      keys: [],
-      version: 0,
-    };
-    users.set(`${name} ${rule}`, { ...user, keys: [...user.keys, describeKey(id, key, wallNow)] });
+    for (const [rule, holder] of findHolders(view, key)) {
+      const grant = readGrant(holder);
+      const user = users.get(`${name} ${rule}`) ?? { name, grant, rule, keys: [], version: 0 };
+      const keys = [...user.keys, describeKey(id, key, wallNow)];
+      users.set(`${name} ${rule}`, { ...user, keys });
+    }
   }
   return [...users].sort(([a], [b]) => (a < b ? -1 : 1)).map(([, user]) => user);
 }
@@ -240,9 +275,16 @@ function findUsers(view: ReadView, only: string, wallNow: Millis): readonly User
 function describeUser(
   view: ReadView,
   name: string,
-  holder: GrantFields,
+  holder: GrantHolder,
   keys: readonly UserKey[],
 ): User {
   const version = findResource(view, userRecords, name)?.meta.version?.index ?? 0;
-  return { name, grant: readGrant(holder), rule: "", keys, version };
+  return {
+    name,
+    grant: readGrant(holder),
+    rule: "",
+    keys,
+    version,
+    createdBy: holder.createdBy || undefined,
+  };
 }

@@ -22,8 +22,10 @@ import { issueJoinToken, listJoinTokens } from "../../../core/control/expiring-t
 import type { IdSource } from "../../../core/lib/ids.ts";
 import type { Load } from "../../../core/lib/load.ts";
 import { type Outcome, type Refusal, refuse, succeed } from "../../../core/lib/outcome.ts";
+import { authorOf } from "../../../core/model/author.ts";
 import { unlockKeyOf } from "../../../core/model/unlock-key.ts";
 import type { Commit } from "../../../core/store/types.ts";
+import { provenanceOf } from "../../../core/users/issued.ts";
 import { orAborted } from "../../base/or-aborted.ts";
 import { hashOf } from "../../identity/join/hash.ts";
 import type { StoreClient } from "../store/store-client.ts";
@@ -98,10 +100,13 @@ export class CaApi {
 
   createToken(
     request: CreateJoinTokenRequest,
-    author: string,
+    { principal }: Caller,
   ): Promise<Outcome<CreateJoinTokenResponse>> {
     const context = { hash: hashOf, randomBytes, wallNow: Date.now() };
-    return this.#options.store.write((tx) => issueJoinToken(request, tx, context), author);
+    return this.#options.store.write(
+      (tx) => issueJoinToken(request, tx, context, provenanceOf(tx, principal)),
+      authorOf(principal),
+    );
   }
 
   async listTokens(): Promise<Outcome<ListJoinTokensResponse>> {

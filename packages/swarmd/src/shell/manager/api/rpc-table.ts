@@ -127,7 +127,7 @@ export const rpcTable: RpcTable = {
   })),
   GetUnlockKey: onLeader("reveal", "unlock-key", ({ ca }) => ca.getUnlockKey().then(unwrap)),
   CreateJoinToken: onLeader("create", "join-token", ({ ca }, request, { caller }) =>
-    ca.createToken(request, authorOf(caller.principal)).then(unwrap),
+    ca.createToken(request, caller).then(unwrap),
   ),
   ListJoinTokens: onLeader("read", "join-token", ({ ca }) => ca.listTokens().then(unwrap)),
   RevokeJoinToken: inTransaction("delete", "join-token", revokeJoinToken),

@@ -253,11 +253,11 @@ test("an email address counts only if it is verified, and no subject can take an
   ).toHaveLength(2);
 });
 
-test("the strongest role wins, then the first name, unless the client chooses", async () => {
+test("the strongest role wins, with the stacks of all its rules, unless the client chooses", async () => {
   for (const name of ["z", "y"])
     await addRule({ name, claims: { groups: "dev" }, grant: { role: "deployer", stacks: [name] } });
   const groups = ["staff", "dev"];
-  expect((await logInAs({ groups }))?.grant?.stacks).toEqual(["y"]);
+  expect((await logInAs({ groups }))?.grant?.stacks).toEqual(["y", "z"]);
   expect((await logInAs({ groups }, "z"))?.grant?.stacks).toEqual(["z"]);
   await expect(logInAs({}, "z")).rejects.toThrow(/requested login rule does not match/);
 });
@@ -404,4 +404,24 @@ test("the store has only the digest of a link's token, and wrong links do not bl
   expect(
     (await api.login({ idToken: "", linkToken: token, rule: "" }, { ...root, caller })).user?.rule,
   ).toBe("staff");
+});
+
+test.each([
+  ["realm_access.roles", { realm_access: { roles: ["a", "swarm"] } }],
+  ["access.my.app.role", { access: { "my.app": { role: "swarm" } } }],
+  ["https://example.com/roles", { "https://example.com/roles": ["swarm"] }],
+])("the claim %s matches, whether or not the issuer ends in a slash", async (name, claims) => {
+  await addRule({ name: "deep", issuer: `${issuer.url}/`, claims: { [name]: "swarm" } });
+  expect((await logInAs(claims, "deep"))?.name).toBe((await logInAs({}))?.name);
+  await expect(logInAs({ roles: "swarm" }, "deep")).rejects.toThrow(/does not match/);
+});
+
+test.each([
+  ["entra@team.test", "entra_team.test"],
+  ["张三", "张三"],
+  ["José", "jos_"],
+])("the user name %s is shown as %s, and can be revoked as written", async (name, shown) => {
+  const user = await logInAs({ preferred_username: name });
+  expect(user?.name.split("#")[0]).toBe(shown);
+  expect((await api.write(revokeUser, { name, keyId: "" }, root)).keyIds).toHaveLength(1);
 });

@@ -18,6 +18,7 @@ import { LoginLimiter } from "../../../core/users/login-limiter.ts";
 import { readRules } from "../../../core/users/login-rules.ts";
 import type { Clock } from "../../base/clock.ts";
 import { RefusalError, unwrap } from "../../base/refusal-error.ts";
+import { hashOf } from "../../identity/join/hash.ts";
 import type { TokenVerifier } from "../login/token-verifier.ts";
 import type { StoreClient } from "../store/store-client.ts";
 import type { Call } from "./call.ts";
@@ -113,6 +114,7 @@ export class UserApi {
     return {
       wallNow: this.#options.wallNow(),
       ids: this.#options.ids,
+      hash: hashOf,
       principal: caller.principal,
     };
   }

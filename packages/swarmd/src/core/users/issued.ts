@@ -1,0 +1,74 @@
+// Records who issues access, and finds the access that outlives its creator.
+import type { IssuedAccess, IssuedItem } from "@swarmkit/proto/types";
+import { keyRecords, loginRuleRecords, type Provenance, userRecords } from "@swarmkit/spec/access";
+import { findCluster } from "@swarmkit/spec/swarm-state";
+import { findHolders } from "../access/authenticate.ts";
+import { authorOf } from "../model/author.ts";
+import type { Principal } from "../model/principal.ts";
+import { joinTokenRecords, joinTokenState } from "../records/join-tokens.ts";
+import { findRecord, listRecords } from "../records/records.ts";
+import type { ReadView } from "../store/types.ts";
+import { identityOf, isShortLived, isValid, listKeys, type UserContext } from "./keys.ts";
+
+export interface Issued extends IssuedItem, Required<Provenance> {
+  readonly isValid: boolean;
+}
+
+/** What is issued through a login link is attributed to the link's creator. */
+export function provenanceOf(view: ReadView, principal: Principal): Required<Provenance> {
+  const ownId = principal.kind === "user" ? principal.keyId : "";
+  const keyId = findRecord(view, keyRecords, ownId)?.parentKeyId || ownId;
+  const key = findRecord(view, keyRecords, keyId);
+  // The record of a login's key is removed within hours.
+  const [rule] = key?.rule ? findHolders(view, key).values() : [];
+  return { createdBy: key?.user ?? authorOf(principal), createdWith: rule?.id ?? keyId };
+}
+
+/** Includes revoked and expired keys, because what was issued with them may still be valid. */
+export function listIssued(view: ReadView, context: UserContext): readonly Issued[] {
+  const caller = provenanceOf(view, context.principal);
+  const cluster = findCluster(view);
+  const toItem = (kind: string, name: string, id: string, record: Provenance): Issued => {
+    const { createdBy = "", createdWith = "" } = record;
+    const isInUse = kind === "user" ? name === caller.createdBy : id === caller.createdWith;
+    return { kind, name, id, createdBy, createdWith, isInUse, isValid: true };
+  };
+  const addedKeys = listKeys(view).filter(([, key]) => !isShortLived(key));
+  return [
+    ...[...listRecords(view, userRecords)].map(([name, it]) => toItem("user", name, it.id, it)),
+    ...[...listRecords(view, loginRuleRecords)].map(([name, it]) =>
+      toItem("login rule", name, it.id, it),
+    ),
+    ...addedKeys.map(([id, key]) => ({
+      ...toItem("key", key.user, id, key),
+      isValid: isValid(view, id, context.wallNow),
+    })),
+    ...[...listRecords(view, joinTokenRecords)].map(([id, token]) => ({
+      ...toItem("join token", token.role.toLowerCase(), id, token),
+      isValid: cluster !== undefined && joinTokenState(token, cluster, context) === "active",
+    })),
+  ];
+}
+
+/** Starts at a user, or at its keys with a prefix. What the caller has issued with its own access is trusted. */
+export function traceIssued(
+  all: readonly Issued[],
+  user: string,
+  keyPrefix: string,
+): Omit<IssuedAccess, "roles"> {
+  const byUser = Map.groupBy(all, ({ createdBy }) => identityOf(createdBy));
+  const byMeans = Map.groupBy(all, ({ createdWith }) => createdWith);
+  const found = new Set(
+    byUser.get(identityOf(user))?.filter((it) => it.createdWith.startsWith(keyPrefix)),
+  );
+  // The loop also visits the items that it adds.
+  for (const { id, isInUse, kind, name } of found) {
+    if (isInUse) continue;
+    for (const next of (kind === "user" ? byUser.get(name) : byMeans.get(id)) ?? [])
+      found.add(next);
+  }
+  return {
+    items: [...found].flatMap(({ createdWith: _, isValid, ...item }) => (isValid ? item : [])),
+    unattributed: all.filter((it) => it.isValid && it.createdBy === "").length,
+  };
+}
