@@ -12,6 +12,15 @@ export {
   toGrantFields,
 } from "./grant.ts";
 export {
+  hiddenText,
+  maskAnnotations,
+  maskLabels,
+  maskServiceSpec,
+  maskTaskSpec,
+  withoutOptions,
+  withoutValues,
+} from "./hidden-values.ts";
+export {
   bindToKey,
   findRuleFault,
   githubIssuer,

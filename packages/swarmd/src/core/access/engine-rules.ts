@@ -8,8 +8,8 @@ import { readFields } from "../docker-api/read-fields.ts";
 import type { EngineAction } from "../engine-exchange/engine-request.ts";
 import { type Outcome, type Refusal, succeed } from "../lib/outcome.ts";
 import type { ReadView } from "../store/types.ts";
+import { hideInEngineResponse } from "./hide-commands.ts";
 import { findTaskStack, ownsTask } from "./ownership.ts";
-import { withoutSecrets } from "./redaction.ts";
 import { describeRight } from "./route-actions.ts";
 import { adviseGrant, deny, grantIn, type RpcRules, type Scope } from "./scope.ts";
 import { checkTaskAccess, describeForeign } from "./service-rules.ts";
@@ -54,17 +54,14 @@ export function decideEngineRequest(question: EngineQuestion, scope: Scope): Out
 
 function decideForViewer(question: EngineQuestion, scope: Scope): Outcome<EnginePermit> {
   const { isChange, isFromRoute, name, path, target } = question;
-  if (isFromRoute && !isChange && name.startsWith("GET ")) return asItIs;
+  const redacted = succeed({ show: hideInEngineResponse });
+  const isList =
+    target === "" && ["GET containers/json", "GET volumes", "GET system/df"].includes(name);
+  if (isFromRoute && !isChange && name.startsWith("GET "))
+    return isList || name === "GET exec/json" ? redacted : asItIs;
   if (name === "GET version" || name === "GET containers/stats") return asItIs;
-  const isList = ["GET containers/json", "GET volumes", "GET system/df"].includes(name);
-  if (isList && target === "" && plainQuery.test(path)) return succeed({ show: hideInList });
+  if (isList && plainQuery.test(path)) return redacted;
   return denyRequest(question, scope);
-}
-
-/** Driver options can contain passwords, and their place in a response depends on the API version. */
-function hideInList(response: string): string {
-  const list = withoutSecrets.parse(response);
-  return JSON.stringify(list, (key, value: unknown) => (key === "Options" ? null : value));
 }
 
 function decideForDeployer(question: EngineQuestion, scope: Scope): Outcome<EnginePermit> {

@@ -3,11 +3,9 @@ import type {
   Annotations,
   Cluster,
   Config,
-  Driver,
   FileTarget,
   MessageName,
   MessageTypes,
-  Mount,
   Secret,
   Service,
   ServiceSpec,
@@ -16,6 +14,7 @@ import type {
   TaskSpec,
   Volume,
 } from "@swarmkit/proto/types";
+import { withoutOptions, withoutValues } from "@swarmkit/spec/access";
 import { containerOfLine, type Member, mapMembers, markLine } from "@swarmkit/spec/pods";
 import { type CommonFilters, matchesLabels } from "../control/select.ts";
 import { hideDigests, withoutDigests } from "../docker-api/content-digests.ts";
@@ -144,14 +143,19 @@ function hideInService(service: Service): Service {
 }
 
 export function hideInServiceSpec(spec: ServiceSpec): ServiceSpec {
-  return { ...spec, task: mapMembers(spec.task, hideInMember) };
+  return { ...spec, task: mapMembers(withoutValues(spec.task), hideInMember) };
 }
 
 function hideInTask(task: Task): Task {
   const { spec, status } = task;
   const err = hideInMessage(maskReportedError(task), spec);
   const logDriver = task.logDriver && withoutOptions(task.logDriver);
-  return { ...task, logDriver, spec: mapMembers(spec, hideInMember), status: { ...status, err } };
+  return {
+    ...task,
+    logDriver,
+    spec: mapMembers(withoutValues(spec), hideInMember),
+    status: { ...status, err },
+  };
 }
 
 /**
@@ -163,17 +167,11 @@ function hideInMessage(message: string, spec: TaskSpec): string {
 }
 
 function hideInMember({ spec }: Member): TaskSpec {
-  const { container, generic, logDriver } = spec;
+  const { container } = spec;
   return {
     ...spec,
-    logDriver: logDriver && withoutOptions(logDriver),
-    // A plugin's settings include its environment variables.
-    generic: generic && { ...generic, payload: undefined },
     container: container && {
       ...container,
-      env: [],
-      pullOptions: undefined,
-      mounts: container.mounts.map(hideInMount),
       secrets: container.secrets.map((reference) => ({
         ...reference,
         secretName: hideDigests(reference.secretName),
@@ -191,17 +189,6 @@ function hideInMember({ spec }: Member): TaskSpec {
 /** The file name defaults to the name of the secret or config. */
 function hideInFile(file: FileTarget | undefined): FileTarget | undefined {
   return file && { ...file, name: hideDigests(file.name) };
-}
-
-function hideInMount(mount: Mount): Mount {
-  const { volumeOptions } = mount;
-  const driverConfig = volumeOptions?.driverConfig && withoutOptions(volumeOptions.driverConfig);
-  return { ...mount, volumeOptions: volumeOptions && { ...volumeOptions, driverConfig } };
-}
-
-/** Volume and log driver options can contain passwords. */
-function withoutOptions(driver: Driver): Driver {
-  return { ...driver, options: {} };
 }
 
 function hideInSecret(secret: Secret): Secret {

@@ -18,6 +18,7 @@ import { hideDigests } from "../docker-api/content-digests.ts";
 import { authorOf } from "../model/author.ts";
 import { withoutHealthOutput } from "../model/masking/task-text.ts";
 import type { ReadView, TableName, Tables } from "../store/types.ts";
+import { hideCommands, maskLabelFilters, maskQuotedCommand } from "./hide-commands.ts";
 import { hideInCluster, hideInObject, hideSecrets, withoutSecretFilters } from "./hide-secrets.ts";
 import {
   ownsName,
@@ -119,7 +120,8 @@ export const readRules: RpcRules = {
       // Masking an error needs the task's spec, which an outline lacks.
       prepare: (request) =>
         request.detail === "TASK_ID" ? request : { ...request, detail: "TASK_WHOLE" },
-      show: (page) => ({ ...page, ...hideSecrets("ListTasksResponse", { tasks: page.tasks }, {}) }),
+      show: (page) =>
+        hideCommands({ ...page, ...hideSecrets("ListTasksResponse", { tasks: page.tasks }, {}) }),
     },
     deployer: {
       show: ({ ids, tasks }, scope) => ({
@@ -285,11 +287,13 @@ function shownIf<T>(isVisible: (scope: Scope, object: T) => boolean): Show<T> {
   return (object, scope) => (isVisible(scope, object) ? object : undefined);
 }
 
-/** Applies the rules of the read-only Docker socket. */
+/** Applies the rules of the read-only Docker socket, and hides commands. */
 function withoutSecrets<Request extends object, Response>(rpc: string): Rule<Request, Response> {
   return {
-    prepare: (request) => withoutSecretFilters(`${rpc}Request` as MessageName, request),
-    show: (response, _, request) => hideSecrets(`${rpc}Response` as MessageName, response, request),
+    prepare: (request) =>
+      withoutSecretFilters(`${rpc}Request` as MessageName, maskLabelFilters(request)),
+    show: (response, _, request) =>
+      hideCommands(hideSecrets(`${rpc}Response` as MessageName, response, request)),
   };
 }
 
@@ -305,7 +309,7 @@ function showObject(holder: StoreObject | undefined, scope: RequestScope): Store
   const [table, object] =
     Object.entries(holder ?? {}).find(([name, value]) => name in shows && value) ?? [];
   if (table === undefined) return undefined;
-  if (scope.user.role === "viewer" && table !== "resource") return holder;
+  if (scope.user.role === "viewer" && table !== "resource") return hideCommands(holder);
   const shown = shows[table as TableName](object as never, scope);
   return shown && { [table]: shown };
 }
@@ -335,7 +339,7 @@ function hideInEvent(event: SwarmEvent): SwarmEvent {
   return {
     ...event,
     name: hideDigests(event.name),
-    message: hideDigests(withoutHealthOutput(event.message)),
+    message: hideDigests(withoutHealthOutput(maskQuotedCommand(event.message))),
   };
 }
 

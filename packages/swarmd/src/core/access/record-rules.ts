@@ -1,5 +1,6 @@
 // The records that viewers and deployers may see and write. Kinds that extensions register are for administrators.
 import type { Any, Resource } from "@swarmkit/proto/types";
+import { maskAnnotations } from "@swarmkit/spec/access";
 import { resourceKinds } from "@swarmkit/spec/labels";
 import { copyRecords, deploymentRecords } from "@swarmkit/spec/records";
 import {
@@ -13,7 +14,7 @@ import {
 import { findResources } from "../records/records.ts";
 import type { ReadView } from "../store/types.ts";
 import { describeForeignStack } from "./field-rules.ts";
-import { hideInServiceSpec } from "./hide-secrets.ts";
+import { toViewersSpec } from "./hide-commands.ts";
 import { showImageRecord } from "./image-rules.ts";
 import { listSpellings, ownsName, ownsServiceId, ownsServiceName, ownsStack } from "./ownership.ts";
 import type { Problems, RequestScope, Scope } from "./scope.ts";
@@ -33,6 +34,11 @@ const shown: Show = (resource) => resource;
 const hidden: Show = () => undefined;
 /** Payloads hold specs, with their environment variables. */
 const withoutPayload: Show = (resource) => ({ ...resource, payload: undefined });
+
+const withoutCommand: Show = (resource) => ({
+  ...resource,
+  annotations: maskAnnotations(resource.annotations),
+});
 
 function shownIf(isOwn: (scope: Scope, key: string, resource: Resource) => boolean): Show {
   return (resource, scope) => (isOwn(scope, keyOf(resource), resource) ? resource : undefined);
@@ -68,7 +74,7 @@ const rules: { readonly [Kind in keyof typeof resourceKinds]: RecordRule } = {
   slot: { viewer: shown, deployer: bySlot },
   move: { viewer: shown, deployer: bySlot },
   backupStatus: { viewer: shown, deployer: byServiceName },
-  restore: { viewer: shown, deployer: byServiceName },
+  restore: { viewer: withoutCommand, deployer: byServiceName },
   volumeCopy: {
     viewer: shown,
     deployer: shownIf((scope, _, resource) => ownsName(scope, copyRecords.read(resource).name)),
@@ -179,7 +185,7 @@ function hideInRevision(resource: Resource, { view }: Scope): Resource {
   return {
     ...resource,
     annotations: { ...annotations, labels: { ...annotations.labels, [field]: digest } },
-    payload: spec && toRevisionPayload(hideInServiceSpec(spec)),
+    payload: spec && toRevisionPayload(toViewersSpec(spec)),
   };
 }
 
@@ -187,5 +193,5 @@ function findHiddenDigest(view: ReadView, serviceId: string, digest: string | un
   const stored = findResources(view, revisionRecords, `${serviceId}/`);
   const specs = [view.get("service", serviceId)?.spec, ...stored.map(readRevisionSpec)];
   const spec = specs.find((candidate) => candidate && digestRevision(candidate) === digest);
-  return spec === undefined ? "" : digestRevision(hideInServiceSpec(spec));
+  return spec === undefined ? "" : digestRevision(toViewersSpec(spec));
 }

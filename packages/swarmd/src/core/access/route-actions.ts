@@ -3,7 +3,8 @@
 import { type Outcome, succeed } from "../lib/outcome.ts";
 import type { UserPrincipal } from "../model/principal.ts";
 import type { Action, ResourceType, Verb } from "./action.ts";
-import { type Redaction, unredacted, withoutSecrets } from "./redaction.ts";
+import { viewersRedaction } from "./hide-commands.ts";
+import { type Redaction, unredacted } from "./redaction.ts";
 import { deny } from "./scope.ts";
 
 /** An administrator may use every route that has a rule. */
@@ -117,7 +118,7 @@ export function decideRoute(user: UserPrincipal, route: string): Outcome<Redacti
   if (role === "admin") return succeed(unredacted);
   // Without the tokens, `docker swarm join-token` would print an unusable command and succeed. `/info` has the rest.
   if (route === "GET /swarm") return deny(user, [`${name} needs the admin role`]);
-  if (role === "viewer" && rule.viewer) return succeed(withoutSecrets);
+  if (role === "viewer" && rule.viewer) return succeed(viewersRedaction);
   if (role === "deployer" && (rule.deployer === true || (rule.deployer && exec)))
     return succeed(unredacted);
   return deny(user, [`${name} needs ${describeRight(user, rule)}`]);

@@ -10,7 +10,7 @@ import {
 import { placeholderId, stackOf } from "@swarmkit/spec/stack";
 import { isEqual } from "../lib/equal.ts";
 import { confine } from "./confinement.ts";
-import { hideInServiceSpec } from "./hide-secrets.ts";
+import { toViewersSpec } from "./hide-commands.ts";
 import type { Problems, RequestScope } from "./scope.ts";
 import { checkServiceAccess, networkRule } from "./service-rules.ts";
 
@@ -66,7 +66,7 @@ export function hideInSnapshot(payload: Any | undefined, scope: RequestScope): A
   const snapshot = readSnapshot(payload, scope);
   return (
     snapshot &&
-    writeSnapshot({ ...snapshot, services: snapshot.services.map(hideInServiceSpec) }, scope)
+    writeSnapshot({ ...snapshot, services: snapshot.services.map(toViewersSpec) }, scope)
   );
 }
 

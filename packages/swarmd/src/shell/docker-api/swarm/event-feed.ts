@@ -132,7 +132,8 @@ export class EventFeed {
       if (past !== undefined) {
         const told = await this.#findPast(reader, past, signal);
         const others = isEngineWanted ? await this.#askEngines(past, pastUntil) : [];
-        const events = [...told, ...others.filter((event) => isWanted(event, filters))];
+        const shown = others.map((event) => selection.redaction.event(event));
+        const events = [...told, ...shown.filter((event) => isWanted(event, filters))];
         const lines = events
           .sort((left, right) => compareTimestamps(left.time, right.time))
           .map(writeEvent);
