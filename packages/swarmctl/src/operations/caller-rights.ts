@@ -1,9 +1,11 @@
 // Managers leave out what a role may not see. Before a command reports an empty result, it asks whether that is why.
 
-import type { UserGrant } from "@swarmkit/proto/types";
+import type { User, UserGrant } from "@swarmkit/proto/types";
+import { expiryNoticeMs } from "@swarmkit/spec/access";
 import { CliError } from "../base/errors.ts";
 import type { ControlClient } from "../client/control-client.ts";
 import { ignoring } from "../client/rpc-error.ts";
+import { formatRelative, toMs } from "../format/time.ts";
 import type { CommandContext } from "./command/context.ts";
 
 /** Returns undefined unless the caller is a deployer, to which the objects of other stacks seem not to exist. */
@@ -49,18 +51,41 @@ export async function checkNotHidden(
 }
 
 /** Makes no request unless the client uses a users' port. */
-export async function hasUserRole(
-  { client, findPlace }: CommandContext,
-  role: string,
-): Promise<boolean> {
-  return findPlace().address !== undefined && (await findGrant(client))?.role === role;
+export async function identifyUser({
+  client,
+  findPlace,
+}: CommandContext): Promise<User | undefined> {
+  return findPlace().address === undefined ? undefined : await askWhoAmI(client);
+}
+
+export async function hasUserRole(context: CommandContext, role: string): Promise<boolean> {
+  return (await identifyUser(context))?.grant?.role === role;
+}
+
+export function warnOfExpiry({ now, tell }: CommandContext, user: User | undefined): void {
+  const key = user?.keys[0];
+  if (user === undefined || key?.expiresAt === undefined) return;
+  const expiresAt = toMs(key.expiresAt);
+  const isAdded = key.origin === "added";
+  // A login takes no time to replace, so it gets the shortest notice.
+  if (expiresAt - now() > expiryNoticeMs(isAdded ? expiresAt - toMs(key.createdAt) : 0)) return;
+  const remedy = isAdded
+    ? `ask an administrator to run 'swarmctl user add-key ${user.name}'`
+    : "run 'swarmctl login'";
+  tell(
+    `Warning: your key expires ${formatRelative(expiresAt, now())}, which interrupts any deployment in progress; ${remedy}\n`,
+  );
 }
 
 export async function noteHiddenEnvironment(context: CommandContext): Promise<void> {
   if (await hasUserRole(context, "viewer"))
-    context.tell("Note: environment variables are hidden from the viewer role\n");
+    context.tell("Note: commands and environment variables are hidden from the viewer role\n");
 }
 
 export async function findGrant(client: ControlClient): Promise<UserGrant | undefined> {
-  return (await client.call("WhoAmI", {}).catch(ignoring("UNIMPLEMENTED")))?.user?.grant;
+  return (await askWhoAmI(client))?.grant;
+}
+
+async function askWhoAmI(client: ControlClient): Promise<User | undefined> {
+  return (await client.call("WhoAmI", {}).catch(ignoring("UNIMPLEMENTED")))?.user;
 }

@@ -3,6 +3,7 @@
 import type { Node } from "@swarmkit/proto/types";
 import { usageError } from "../base/errors.ts";
 import { parseChoice } from "../base/parse/choice.ts";
+import { identifyUser, warnOfExpiry } from "../operations/caller-rights.ts";
 import type { CommandContext } from "../operations/command/context.ts";
 import type { FlagRecords, FlagValues } from "../operations/command/define-command.ts";
 import type { LocalImage } from "../operations/images/push-image.ts";
@@ -21,6 +22,7 @@ import { findRetries } from "./plan/find-retries.ts";
 import { omitForbidden } from "./plan/omit-forbidden.ts";
 import { type PlanInput, planAllData } from "./plan/plan.ts";
 import { foldStack, unfoldPresent, unfoldStack } from "./plan/pod-parts.ts";
+import { toViewersInput } from "./plan/viewers-plan.ts";
 import { byName, loadPresent, ofStack } from "./present.ts";
 
 export interface PlanFlags extends FileFlags {
@@ -65,6 +67,8 @@ export const planFlags: FlagRecords<PlanFlags> = {
   },
 };
 
+type PrepareFlags = FlagValues<PlanFlags & { readonly quiet: boolean; readonly dryRun: boolean }>;
+
 /** The built images exist only until `use` has finished. */
 export async function withPreparedStack(
   context: CommandContext,
@@ -72,7 +76,7 @@ export async function withPreparedStack(
     flags,
     name,
   }: {
-    readonly flags: FlagValues<PlanFlags & { readonly quiet: boolean }>;
+    readonly flags: PrepareFlags;
     readonly name: string | undefined;
   },
   use: (prepared: Prepared, images: readonly LocalImage[]) => Promise<void>,
@@ -87,7 +91,7 @@ export async function withPreparedStack(
 
 async function prepareStack(
   context: CommandContext,
-  flags: FlagValues<PlanFlags & { readonly quiet: boolean }>,
+  flags: PrepareFlags,
   name: string | undefined,
   built: BuiltImages,
 ): Promise<Prepared> {
@@ -112,6 +116,10 @@ async function prepareStack(
     await checkBeforeBuild(context, compose, { stack, present: before, prunes }, isLenient);
     await built.build(context, parts.services, before.nodes, flags.quiet === true);
   }
+  const user = await identifyUser(context);
+  warnOfExpiry(context, user);
+  const isViewer = flags.dryRun === true && user?.grant?.role === "viewer";
+  const lookup = isViewer ? { noResolveImage: true } : flags;
   const present = await loadPresent(context, stack.name);
   const known = byName(ofStack(present.services, stack.name));
   warnOfInactiveServices(context, loaded, known, prunes);
@@ -120,10 +128,13 @@ async function prepareStack(
     (part) => part.spec.task?.container?.image && !changes.has(part.name),
   );
   const images = new Map([
-    ...(await findImages(context, pulled, { flags, present: unfoldPresent(known, pulled) })),
+    ...(await findImages(context, pulled, {
+      flags: lookup,
+      present: unfoldPresent(known, pulled),
+    })),
     ...changes,
   ]);
-  const dataSteps = planAllData({ data, present, comparisons: new Map() });
+  const dataSteps = isViewer ? [] : planAllData({ data, present, comparisons: new Map() });
   const input: PlanInput = {
     stack,
     dir: loaded.folder,
@@ -137,7 +148,12 @@ async function prepareStack(
     profiles,
     prunes,
   };
-  const prepared = await planAndCheck(context, compose, input, isLenient);
+  const prepared = await planAndCheck(
+    context,
+    compose,
+    isViewer ? toViewersInput(input) : input,
+    isLenient,
+  );
   if (flags.quiet !== true) context.tell(describePorts(prepared.plan));
   return prepared;
 }

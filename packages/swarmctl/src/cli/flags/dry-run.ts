@@ -47,7 +47,7 @@ export async function showTaskPlan(
 
 export function exitAsFlagged(
   { exitCode }: FlagValues<DryRunFlags>,
-  { counts, partial, tasks }: PlanChangesResponse,
+  { counts, partial, tasks }: Pick<PlanChangesResponse, "counts" | "partial" | "tasks">,
 ): void {
   if (exitCode !== true || (tasks.length === 0 && !partial)) return;
   throw new CommandExit((counts["WAIT"] ?? 0) > 0 ? exitCodes["not-converged"] : changesExitCode);

@@ -10,8 +10,10 @@ export const stackDiff: AnyCommand = defineCommand<PlanFlags>({
   async run(context, { more: [name], flags }) {
     if (name && context.findPlace().address)
       await checkStackVisible(context.client, name, "compare");
-    await withPreparedStack(context, { flags, name }, async ({ plan }) =>
-      context.write(formatPlan(plan)),
+    await withPreparedStack(
+      context,
+      { flags: { ...flags, dryRun: true }, name },
+      async ({ plan }) => context.write(formatPlan(plan)),
     );
   },
 });

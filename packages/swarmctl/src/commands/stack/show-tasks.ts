@@ -16,6 +16,8 @@ export async function showStackTasks(
   flags: FlagValues<DryRunFlags>,
   { changes, input, plan }: Prepared,
 ): Promise<void> {
+  // Hidden values decide which tasks are replaced.
+  if (plan.isRedacted) return exitAsFlagged(flags, { counts: {}, partial: true, tasks: [] });
   const isChange =
     changes.services.length > 0 || plan.removals.some(({ kind }) => kind === "service");
   const keptIds = plan.services.flatMap((step) => (step.kind === "keep" ? [step.service.id] : []));

@@ -88,11 +88,13 @@ export async function validateChanges(
   const orphans = ofStack(present.services, stack.name)
     .map(nameOf)
     .filter((name) => !known.has(name));
-  const { findings, refusals = checkAlone(changes, present) } = await checkChanges(
-    client,
-    withoutPlainData(changes),
-    { stack: stack.name, orphans, isAtomic: true },
-  );
+  const { findings, refusals = checkAlone(changes, present) } = plan.isRedacted
+    ? { findings: [] }
+    : await checkChanges(client, withoutPlainData(changes), {
+        stack: stack.name,
+        orphans,
+        isAtomic: true,
+      });
   // An older leader's refusal of a pod is about labels and targets that are not in the file.
   throwFirstError(findings.filter(({ code }) => code === "unsupported-feature"));
   // A refusal says the same about an invalid setting, and also where it is.
@@ -185,7 +187,7 @@ export function withoutPlainData(
 }
 
 /**
- * Client-side fallback for Docker's managers and older swarmd releases. Applies the rules that depend only on the spec.
+ * Client-side fallback for viewers, Docker's managers and older swarmd releases. Applies the rules that depend only on the spec.
  */
 function checkAlone(changes: readonly PlannedChange[], present: Present): readonly RefusedChange[] {
   const specs = new Map(present.services.map(({ id, spec }) => [id, spec]));

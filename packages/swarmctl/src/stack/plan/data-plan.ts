@@ -13,7 +13,7 @@ import type {
 } from "@swarmkit/proto/types";
 import { otherMarkers } from "@swarmkit/spec/labels";
 import { versionPrefixLengthMax } from "@swarmkit/spec/stack";
-import { nameOf } from "../present.ts";
+import { nameOf, type Present } from "../present.ts";
 
 /**
  * Label with a digest that identifies a secret's data without revealing it. Configs need none, because their data is
@@ -59,12 +59,13 @@ export function versionName(name: string, digest: string): string {
   return `${name.slice(0, versionPrefixLengthMax)}-${digest}`;
 }
 
-/** Whether an object is a version of the named secret or config. */
+/** Whether an object is a version of the named secret or config. A viewer sees each digit of a digest as x. */
 export function isVersionOf(name: string, object: DataObject): boolean {
   const begin = versionName(name, "");
   const other = nameOf(object);
   return (
-    other === name || (other.startsWith(begin) && /^[0-9a-f]{12}$/.test(other.slice(begin.length)))
+    other === name ||
+    (other.startsWith(begin) && /^(?:[0-9a-f]{12}|x{12})$/.test(other.slice(begin.length)))
   );
 }
 
@@ -90,6 +91,16 @@ export function planData(
   if (sameness === "unknown") return { wanted, kind: "compare", object: first, nextName };
   if (nextName === undefined) return { wanted, kind: "conflict", object: first };
   return next === undefined ? { wanted, kind: "create", name: nextName } : useObject(wanted, next);
+}
+
+/** Without the data and its digests, assumes that the version in use stays. */
+export function planHiddenData(wanted: WantedData, present: Present): DataStep {
+  const objects: readonly DataObject[] =
+    wanted.kind === "secret" ? present.secrets : present.configs;
+  const versions = objects.filter((object) => isVersionOf(wanted.name, object));
+  const used = new Set(present.services.flatMap(({ spec }) => listDataIds(spec)));
+  const object = versions.find(({ id }) => used.has(id)) ?? versions[0];
+  return object ? useObject(wanted, object) : { wanted, kind: "create", name: wanted.name };
 }
 
 function useObject(wanted: WantedData, object: DataObject): DataStep {

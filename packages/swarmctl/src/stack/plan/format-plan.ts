@@ -33,6 +33,11 @@ export function formatPlan(plan: StackPlan): string {
   const changes = lines.filter(([sign]) => sign !== "=");
   const kept = lines.length - changes.length;
   const text = formatLines(changes);
+  if (plan.isRedacted) {
+    const hidden =
+      "environment, commands, credentials in labels, driver options, the data of secrets and configs, new images for a tag";
+    return `${text || `Stack ${plan.stack} has no changes that a viewer can see\n`}Not compared: ${hidden}\n`;
+  }
   if (changes.length === 0) return `Stack ${plan.stack} is up to date\n`;
   return kept === 0 ? text : `${text}${kept} unchanged\n`;
 }

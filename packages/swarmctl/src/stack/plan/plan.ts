@@ -9,6 +9,7 @@ import {
   type DataObject,
   type DataStep,
   planData,
+  planHiddenData,
   type WantedData,
 } from "./data-plan.ts";
 import { findRemovals, type Removal, type RemovalInput } from "./find-removals.ts";
@@ -29,6 +30,8 @@ export interface StackPlan {
   readonly data: readonly DataStep[];
   readonly services: readonly ServiceStep[];
   readonly removals: readonly Removal[];
+  /** Hidden values were not compared, so the objects that the plan keeps may change too. */
+  readonly isRedacted?: boolean;
 }
 
 export interface PlanInput
@@ -38,12 +41,16 @@ export interface PlanInput
   readonly dir: string;
   readonly data: readonly WantedData[];
   readonly comparisons: Comparisons;
+  /** The state is a viewer's. */
+  readonly isRedacted?: boolean;
 }
 
 export function planStack(input: PlanInput): StackPlan {
   const { stack, present, retries, images, profiles } = input;
   const networks = planNetworks(stack, present);
-  const data = planAllData(input);
+  const data = input.isRedacted
+    ? input.data.map((it) => planHiddenData(it, present))
+    : planAllData(input);
   const references = toReferences(present, networks, data);
   const services = planServices(stack.services, {
     present: byName(ofStack(present.services, stack.name)),
@@ -55,7 +62,15 @@ export function planStack(input: PlanInput): StackPlan {
   });
   const volumes = planVolumes(stack, present, references);
   const removals = findRemovals(input, { networks, data, services });
-  return { stack: stack.name, networks, volumes, data, services, removals };
+  return {
+    stack: stack.name,
+    networks,
+    volumes,
+    data,
+    services,
+    removals,
+    ...(input.isRedacted && { isRedacted: true }),
+  };
 }
 
 export function planAllData({
