@@ -5,8 +5,8 @@ import { formatAgo, formatRelative, toMs } from "./time.ts";
 
 export function toUserTable(users: readonly User[], nowMs: number): Table {
   return {
-    columns: ["Name", "Role", "Stacks", "Options", "Rule", "Keys", "Expires", "Created By"],
-    rows: users.map(({ createdBy = "", grant, keys, name, rule }) => {
+    columns: ["Name", "Role", "Stacks", "Options", "Rule", "Keys", "Expires"],
+    rows: users.map(({ grant, keys, name, rule }) => {
       const latest = keys.toSorted((a, b) => expiryMsOf(b) - expiryMsOf(a))[0];
       const validCount = keys.filter(({ isExpired }) => !isExpired).length;
       return [
@@ -15,10 +15,9 @@ export function toUserTable(users: readonly User[], nowMs: number): Table {
         rule,
         String(validCount),
         latest ? formatExpiry(latest, nowMs) : "",
-        createdBy,
       ];
     }),
-    spares: ["Created By", "Options"],
+    spares: ["Options"],
   };
 }
 
