@@ -1,12 +1,13 @@
 // Tells a recovery from the other ways in which a problem can disappear.
 
+import { keyRecords } from "@swarmkit/spec/access";
 import { statusRecords } from "@swarmkit/spec/backups";
 import { backupKey, backupRecords } from "@swarmkit/spec/local-data";
 import { isCronJob } from "@swarmkit/spec/releases";
 import { describeGateway } from "../gateway/gateway-status.ts";
 import type { Millis } from "../lib/time.ts";
 import { groupRecords } from "../records/node-groups.ts";
-import { findRecord } from "../records/records.ts";
+import { findRecord, listRecords } from "../records/records.ts";
 import { listRuns } from "../records/runs.ts";
 import type { ReadView } from "../store/types.ts";
 import type { Resolution } from "./records.ts";
@@ -37,6 +38,10 @@ export function findResolution(
       return findRecord(view, statusRecords, id)?.schedule ? "recovered" : "stopped";
     case "restore-failed":
       return view.find("service", { by: "name", name: id }).length > 0 ? "settled" : "removed";
+    case "key-expiring": {
+      const keys = [...listRecords(view, keyRecords).values()].filter(({ user }) => user === id);
+      return keys.some((key) => (key.expiresAt || Infinity) > wallNow) ? "recovered" : "removed";
+    }
     case "snapshot":
       return findRecord(view, backupRecords, backupKey)?.error ? "stopped" : "recovered";
     case "certificate": {
