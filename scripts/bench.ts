@@ -26,6 +26,7 @@ import { measureIdleCron } from "./bench/idle-cron.ts";
 import { measureIdleMemory } from "./bench/idle-memory.ts";
 import { measureImageLookups } from "./bench/image-lookups.ts";
 import { measureImagePush } from "./bench/image-push.ts";
+import { measureKilledDeployments } from "./bench/killed-deployments.ts";
 import { measureLists } from "./bench/lists.ts";
 import { measureLogSearch } from "./bench/log-search.ts";
 import type { Place } from "./bench/managers.ts";
@@ -59,6 +60,7 @@ const roundsMax = 1000;
 const sizeDefault: ScaleSize = { nodes: 1000, tasks: 10_000 };
 const minutesDefault = 50;
 const minutesMax = 10_000;
+const seedMax = 1_000_000;
 /** Already more sockets than the default per-process limit allows. */
 const nodesMax = 10_000;
 const tasksMax = 1_000_000;
@@ -67,6 +69,7 @@ interface LonePlace extends Place {
   readonly size: ScaleSize;
   readonly dockerRounds: number;
   readonly minutes: number;
+  readonly seed: number;
   readonly baseline: string | undefined;
   readonly faults: FaultOptions;
 }
@@ -94,6 +97,7 @@ const alone: Readonly<Record<string, Measure<LonePlace>>> = {
   gateway: measureGateway,
   "idle-cron": measureIdleCron,
   "image-push": measureImagePush,
+  "killed-deployments": measureKilledDeployments,
   lists: measureLists,
   "mass-join": measureMassJoin,
   nat: measureNat,
@@ -116,8 +120,8 @@ const alone: Readonly<Record<string, Measure<LonePlace>>> = {
 };
 
 const partNames: readonly string[] = [...Object.keys(shared), ...Object.keys(alone)];
-/** Excluded by default because each takes tens of minutes. */
-const onlyWhenNamed: readonly string[] = ["churn", "faults"];
+/** Excluded by default because each takes about ten minutes or more. */
+const onlyWhenNamed: readonly string[] = ["churn", "faults", "killed-deployments"];
 /** The benchmarks that support --baseline. */
 const pairedNames: readonly string[] = [
   "failover",
@@ -140,6 +144,7 @@ const usage = `usage: pnpm bench [--only NAME ...] [--rounds N] [--nodes N] [--t
   --docker-rounds N rounds of scale with Docker's manager, from 0 to --rounds (default: all)
   --minutes N       duration of churn after a ten-minute warm-up (default ${minutesDefault});
                     churn runs only if selected with --only
+  --seed N          seed of killed-deployments, which also runs only if selected (default 1)
   --baseline COMMIT compare the working tree with this commit instead of with Docker;
                     supported by ${pairedNames.join(", ")}
   --directory PATH  where to store state, which selects the disk to measure (default ${tmpdir()})
@@ -153,6 +158,7 @@ interface Options {
   readonly size: ScaleSize;
   readonly dockerRounds: number;
   readonly minutes: number;
+  readonly seed: number;
   readonly baseline: string | undefined;
   readonly directory: string;
   readonly install: boolean;
@@ -178,6 +184,7 @@ async function bench(options: Options, signal: AbortSignal): Promise<void> {
     size,
     dockerRounds,
     minutes,
+    seed,
     baseline,
     directory: parent,
     install,
@@ -219,7 +226,7 @@ async function bench(options: Options, signal: AbortSignal): Promise<void> {
       await measure(shared, world);
     });
   }
-  await measure(alone, { parent, signal, size, dockerRounds, minutes, baseline, faults });
+  await measure(alone, { parent, signal, size, dockerRounds, minutes, seed, baseline, faults });
   const repeats = figures.length > 0 ? `; ${rounds} rounds` : "";
   process.stdout.write(`Conditions: ${conditions}; ${describeStolen()}${repeats}.\n\n`);
   if (figures.length > 0) process.stdout.write(formatTable(figures));
@@ -236,6 +243,7 @@ function parseOptions(words: readonly string[]): Options | undefined {
       tasks: { type: "string" },
       "docker-rounds": { type: "string" },
       minutes: { type: "string" },
+      seed: { type: "string" },
       baseline: { type: "string" },
       directory: { type: "string" },
       install: { type: "boolean" },
@@ -245,7 +253,7 @@ function parseOptions(words: readonly string[]): Options | undefined {
   });
   if (values.help === true) return undefined;
   const count = (
-    name: "rounds" | "nodes" | "tasks" | "docker-rounds" | "minutes",
+    name: "rounds" | "nodes" | "tasks" | "docker-rounds" | "minutes" | "seed",
     standard: number,
     max: number,
     min = 1,
@@ -276,6 +284,7 @@ function parseOptions(words: readonly string[]): Options | undefined {
     size,
     dockerRounds,
     minutes,
+    seed: count("seed", 1, seedMax),
     baseline: values.baseline,
     directory,
     install: values.install ?? false,
