@@ -152,6 +152,7 @@ export const layers: readonly Layer[] = [
   // The only layer that knows which components run on the leader.
   component(
     "leader",
+    `${core}/access`,
     `${core}/allocator`,
     `${core}/ca`,
     `${core}/control`,

@@ -12,7 +12,7 @@ import { resourceKinds } from "../../packages/spec/src/labels.ts";
 import * as stateful from "../../packages/spec/src/local-data/index.ts";
 import { copyLeaseRecords } from "../../packages/spec/src/local-data/operations.ts";
 import { rebalanceRecords } from "../../packages/spec/src/placement/index.ts";
-import { copyRecords, leaseRecords } from "../../packages/spec/src/records/index.ts";
+import { claimRecords, copyRecords, leaseRecords } from "../../packages/spec/src/records/index.ts";
 import * as releases from "../../packages/spec/src/releases/index.ts";
 import { loadStackHistory } from "../../packages/swarmctl/src/stack/history/stack-history.ts";
 import { listResources } from "../../packages/swarmd/src/core/control/resources.ts";
@@ -60,6 +60,7 @@ export async function readRecords(view: ReadView): Promise<Record<string, readon
     }),
     container: (await containers.listRecords(client)).map(({ resource, ...record }) => record),
     warning: await read(warningRecords),
+    ownership: await read(claimRecords),
     copyLease: await read(copyLeaseRecords),
     cron: await read(releases.cronRecords),
     deployment: await leaseOf(client, "claimed", "intent")

@@ -112,6 +112,7 @@ export const otherMarkers = {
 /** The kinds of store resources in which state is kept. */
 export const resourceKinds = {
   deployment: "swarmkit.ts.deployment",
+  ownership: "swarmkit.ts.ownership",
   container: "swarmkit.ts.container",
   volumeLocation: "swarmkit.ts.volume-location",
   copyLease: "swarmkit.ts.copy-lease",

@@ -252,8 +252,19 @@ describe("a secret", () => {
     "from Docker's client is compared (older manager: %s)",
     async (lacksDryRun) => {
       const world = new DeployWorld();
-      const label = "--label com.docker.stack.namespace=shop";
-      await world.run({ line: `secret create ${label} shop_key /shop/key`, files: { key: "1" } });
+      // The requests of `docker stack deploy`.
+      const { call } = world.connect();
+      const labels = { "com.docker.stack.namespace": "shop" };
+      await call("CreateSecret", {
+        spec: { annotations: { name: "shop_key", labels }, data: Buffer.from("1") },
+      });
+      await call("CreateService", {
+        spec: {
+          annotations: { name: "shop_web", labels },
+          task: { container: { image: "box" } },
+          replicated: { replicas: 1 },
+        },
+      });
       const { exitCode, stdout, stderr } = await world.run({ ...using("2"), lacksDryRun });
       expect(exitCode, stderr).toBe(0);
       expect(`${stdout}${stderr}`).toContain(lacksDryRun ? "may have changed" : "new version");
@@ -330,5 +341,7 @@ test("`stack rm` stops a deployment in progress", async () => {
     { line: "stack rm shop", startsAfterMs: 2000 },
   ]);
   expect([deployed?.exitCode, listRunning(world)]).toEqual([5, []]);
-  expect(world.view.find("resource", { by: "all" })).toEqual([]);
+  expect(world.view.find("resource", { by: "all" })).toMatchObject([
+    { id: "swarmkit.ts.ownership/service/shop_db/shop" },
+  ]);
 });

@@ -178,10 +178,9 @@ secrets: {key: {file: key}}`;
     expect(await swarm.ctl("stack deploy --prune", files)).toContain("is up to date");
     await swarm.ctl("job run -d shop_dump");
     await swarm.ctl("stack rm shop");
-    expect([swarm.names("service"), swarm.names("secret"), swarm.view.count("resource")]).toEqual([
-      [],
-      [],
-      0,
+    expect([swarm.names("service"), swarm.names("secret")]).toEqual([[], []]);
+    expect(swarm.view.find("resource", { by: "all" })).toMatchObject([
+      { id: "swarmkit.ts.ownership/service/shop_dump/shop" },
     ]);
   });
 });

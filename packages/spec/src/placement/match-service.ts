@@ -1,5 +1,6 @@
 import type { Service } from "@swarmkit/proto/types";
 import { isCronJob } from "../policies/cron-policies.ts";
+import { noProcessesConstraint } from "../policies/node-features.ts";
 import { ownerIdOf } from "../releases/runs.ts";
 import { stackOf } from "../stack/labels.ts";
 import { type AffinityRule, listImageNames } from "./affinity.ts";
@@ -22,11 +23,18 @@ export function isMatched(
   if (rule.subject === "image") return isImageMatched(rule, other.spec.task.container?.image);
   const named = toOwner(other, view);
   const { name } = named.spec.annotations;
-  if (rule.matches(name)) return true;
   const stack = stackOf(named);
+  if (rule.matches(name)) return !leavesStack(rule, toOwner(owner, view), stack);
   const isShort =
     stack !== undefined && stack === stackOf(toOwner(owner, view)) && name.startsWith(`${stack}_`);
   return isShort && rule.matches(name.slice(stack.length + 1));
+}
+
+/** A deployer's `service!=shop_*` must not keep a later stack `shop_eu` off the nodes. The constraint marks a deployer's service. */
+function leavesStack(rule: AffinityRule, owner: Service, other: string | undefined): boolean {
+  const stack = stackOf(owner);
+  if (rule.isEqual || stack === other || !rule.value.startsWith(`${stack}_`)) return false;
+  return owner.spec.task.placement?.constraints.includes(noProcessesConstraint) === true;
 }
 
 export function isImageMatched({ matches }: AffinityRule, image: string | undefined): boolean {

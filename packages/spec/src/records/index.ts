@@ -21,6 +21,14 @@ export {
   writerObstacles,
 } from "./one-offs.ts";
 export {
+  type Claim,
+  type ClaimKey,
+  claimKey,
+  claimRecords,
+  isObjectKind,
+  newClaim,
+} from "./ownership.ts";
+export {
   defineRecordKind,
   escapeKey,
   type FieldCodec,

@@ -1,5 +1,6 @@
 // The current state of the swarm, as needed for planning stacks.
 
+import { listRecords } from "@swarmkit/proto/records";
 import type {
   ClusterSpec,
   Config,
@@ -10,6 +11,7 @@ import type {
   Task,
   Volume,
 } from "@swarmkit/proto/types";
+import { claimRecords } from "@swarmkit/spec/records";
 import { stackOf } from "@swarmkit/spec/stack";
 import { ignoring } from "../client/rpc-error.ts";
 import type { CommandContext } from "../operations/command/context.ts";
@@ -26,6 +28,8 @@ export interface Present {
   readonly secrets: readonly Secret[];
   readonly configs: readonly Config[];
   readonly volumes: readonly Volume[];
+  /** The networks, secrets and configs that were created by hand or are lent. */
+  readonly manualIds?: ReadonlySet<string>;
 }
 
 /** Without a stack, no tasks are listed. */
@@ -41,6 +45,11 @@ export async function loadPresent(context: CommandContext, stack?: string): Prom
       client.call("ListConfigs", {}),
       listVolumes(context),
     ]);
+  // Read after the objects, so that none lacks its record.
+  const manual = await listRecords(client, claimRecords, {
+    keyPrefix: "",
+    fields: { isManual: true },
+  }).catch(ignoring("UNIMPLEMENTED"));
   const clusterId = clusters[0]?.id ?? "";
   const serviceIds = stack === undefined ? [] : ofStack(services, stack).map(({ id }) => id);
   const { tasks } =
@@ -57,6 +66,7 @@ export async function loadPresent(context: CommandContext, stack?: string): Prom
     secrets,
     configs,
     volumes,
+    manualIds: new Set(manual?.map(({ record }) => record.objectId)),
   };
 }
 

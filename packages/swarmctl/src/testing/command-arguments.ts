@@ -79,6 +79,8 @@ export const commandArguments: Readonly<Record<string, string>> = {
   "service scale": "web=3",
   "service update": "web --image busybox:2",
   "stack deploy": "--dry-run",
+  "stack lend": "shop secret/key",
+  "stack release": "shop",
   "stack logs": "shop",
   "stack ps": "shop",
   "stack remove": "shop",

@@ -1,3 +1,4 @@
+import { withIntent } from "@swarmkit/spec/admission";
 import {
   describePayload,
   findPayloadFile,
@@ -16,7 +17,8 @@ export const configCreate: AnyCommand = defineCommand<PayloadFlags>({
     const { names, flags } = input;
     const data = await context.readInput(findPayloadFile(input) ?? "-", "config");
     const spec = { ...describePayload(names[0], flags), data };
-    const { config } = await context.client.call("CreateConfig", { spec });
+    // The intent tells the leader that this is not a step of a deployment.
+    const { config } = await context.client.call("CreateConfig", withIntent({ spec }, {}));
     context.write(`${config?.id ?? ""}\n`);
   },
 });

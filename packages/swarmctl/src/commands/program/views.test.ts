@@ -31,11 +31,18 @@ const views: readonly (readonly [string, string, RunOptions])[] = [
   ["As JSON", " --format json", {}],
 ];
 
+const labels = { kind: "port", name: "8080", stack: "shop", creator: "ci", isIdle: "true" };
+const withClaim = {
+  ListResources: () => ({ resources: [{ annotations: { labels } }] }),
+  RemoveResource: () => ({}),
+};
+
 function chooseHandlers(words) {
   if (words.startsWith("backup ")) return smallBackups();
   if (/^(?:cluster token |user |login-rule |node-group |notify |web link|whoami)/.test(words))
     return smallTeam;
   if (words === "service run" || words === "task debug") return smallOneOffs();
+  if (words === "stack resources" || words === "stack release") return withClaim;
   if (words === "stack promote") return smallCanaries;
   return releaseCommands.test(words) ? smallReleases : smallSwarm;
 }

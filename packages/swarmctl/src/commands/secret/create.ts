@@ -1,3 +1,4 @@
+import { withIntent } from "@swarmkit/spec/admission";
 import { usageError } from "../../base/errors.ts";
 import { textFlag } from "../../cli/flags/flag-records.ts";
 import {
@@ -37,7 +38,8 @@ export const secretCreate: AnyCommand = defineCommand<Flags>({
         ? { data: await context.readInput(file ?? "-", "secret") }
         : { driver: { name: driver } };
     const spec = { ...describePayload(names[0], flags), ...source };
-    const { secret } = await context.client.call("CreateSecret", { spec });
+    // The intent tells the leader that this is not a step of a deployment.
+    const { secret } = await context.client.call("CreateSecret", withIntent({ spec }, {}));
     context.write(`${secret?.id ?? ""}\n`);
   },
 });

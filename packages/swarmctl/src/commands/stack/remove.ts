@@ -98,7 +98,10 @@ async function findParts(
       ];
       // As in Docker, removing a stack that does not exist is not an error.
       if (parts.length === 0) context.tell(`Nothing found in stack: ${stack}\n`);
-      return [stack, parts];
+      const kept = parts.filter(({ id }) => present.manualIds?.has(id));
+      for (const { kind, name } of kept)
+        context.tell(`Note: ${kind} ${name} is kept, because it is lent or was created by hand\n`);
+      return [stack, parts.filter((part) => !kept.includes(part))];
     }),
   );
 }

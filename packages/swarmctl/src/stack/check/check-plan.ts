@@ -33,7 +33,7 @@ export function checkPlan(
       why: `${kind} ${name} does not exist in ${isDeployer ? "your stacks" : "the swarm"}`,
       remedy:
         isDeployer && !name.startsWith(`${stack}_`)
-          ? `define the ${kind} in this stack, or ask an administrator to deploy it`
+          ? `define the ${kind} in this stack, or ask an administrator to run 'swarmctl stack lend ${stack} ${kind}/${name}'`
           : `create it: swarmctl ${kind} create ${label}${name}${file}`,
     };
   };

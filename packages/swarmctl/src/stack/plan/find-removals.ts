@@ -48,10 +48,13 @@ export function findRemovals(input: RemovalInput, steps: Steps): readonly Remova
   const pruned = new Set(prunes ? own.filter((service) => !wanted.has(nameOf(service))) : []);
   const remaining = present.services.filter((service) => !pruned.has(service));
   const after = { ...input, present: { ...present, services: remaining } };
-  return [
-    ...[...pruned].map((one): Removal => ({ kind: "service", id: one.id, name: nameOf(one) })),
+  const unused = [
     ...(prunes ? findUnusedNetworks(after, steps) : []),
     ...findUnusedData(after, steps),
+  ];
+  return [
+    ...[...pruned].map((one): Removal => ({ kind: "service", id: one.id, name: nameOf(one) })),
+    ...unused.filter(({ id }) => !present.manualIds?.has(id)),
   ];
 }
 
@@ -105,7 +108,8 @@ function findUsedData({ present }: RemovalInput, { data, services }: Steps): Rea
         step.kind === kind && "service" in step ? [step.service.id] : [],
       ),
     );
-  const [updated, replaced] = [idsOf("update"), idsOf("replace")];
+  const updated = idsOf("update");
+  const replaced = idsOf("replace");
   const kept = present.services.filter(({ id }) => !replaced.has(id));
   const remaining = new Set(kept.map(({ id }) => id));
   return new Set([

@@ -6,8 +6,9 @@ import { readLabel } from "@swarmkit/spec/labels";
 import { deploymentRecords } from "@swarmkit/spec/records";
 import { ownerIdOf } from "@swarmkit/spec/releases";
 import { stackLabel, stackOf } from "@swarmkit/spec/stack";
+import { listClaims, listObjectClaims, type ObjectKind } from "../records/claims.ts";
 import { listRecords } from "../records/records.ts";
-import type { ReadView } from "../store/types.ts";
+import type { ReadView, Tables } from "../store/types.ts";
 import type { Scope } from "./scope.ts";
 
 type Described = Pick<Service["spec"], "annotations">;
@@ -27,7 +28,36 @@ export function ownsObject(scope: Scope, object: { readonly spec: Described }): 
 export function findServiceStack(view: ReadView, spec: Described): string | undefined {
   const ownerId = ownerIdOf(spec);
   const labeled = ownerId === undefined ? spec : view.get("service", ownerId)?.spec;
-  return readLabel(labeled?.annotations.labels, stackLabel);
+  return labeled && (stackOf({ spec: labeled }) ?? findBorrower(view, labeled));
+}
+
+/** A copy that was restored from a backup is lent to the original's stack. */
+export function findBorrower(view: ReadView, { annotations }: Described): string | undefined {
+  return listClaims(view, "service", annotations.name).find(
+    ({ isLent, objectId }) => isLent && view.get("service", objectId),
+  )?.stack;
+}
+
+export function findOwner(
+  view: ReadView,
+  kind: "service" | "volume",
+  name: string,
+): string | undefined {
+  return listClaims(view, kind, name)[0]?.stack;
+}
+
+/** Returns the stacks that may use an object. */
+export function listUserStacks(
+  view: ReadView,
+  kind: ObjectKind,
+  object: Tables[ObjectKind],
+): readonly string[] {
+  const shared = listObjectClaims(view, kind, object).filter(({ isShared }) => isShared);
+  return [stackOf(object) ?? [], shared.map(({ stack }) => stack)].flat();
+}
+
+export function seesObject(scope: Scope, kind: ObjectKind, object: Tables[ObjectKind]): boolean {
+  return listUserStacks(scope.view, kind, object).some((stack) => ownsStack(scope, stack));
 }
 
 /** A task that outlives its service keeps the stack that the service had when the task was created. */
@@ -59,19 +89,21 @@ export function ownsServiceId(scope: Scope, serviceId: string): boolean {
 /** For the records and events that outlive their service. */
 export function ownsServiceName(scope: Scope, name: string): boolean {
   const [service] = scope.view.find("service", { by: "name", name });
-  return service === undefined ? ownsName(scope, name) : ownsService(scope, service);
+  return service === undefined ? ownsName(scope, name, "service") : ownsService(scope, service);
 }
 
 export function seesNetwork(scope: Scope, network: Network): boolean {
   return (
-    ownsObject(scope, network) ||
+    seesObject(scope, "network", network) ||
     isIngress(network) ||
     network.spec.annotations.name === gatewayName
   );
 }
 
-/** Whether the name is in the namespace of one of the user's stacks. */
-export function ownsName(scope: Scope, name: string): boolean {
+/** Without a record, the name must be in the namespace of one of the user's stacks. */
+export function ownsName(scope: Scope, name: string, kind?: "service" | "volume"): boolean {
+  const owner = kind && findOwner(scope.view, kind, name);
+  if (owner !== undefined) return ownsStack(scope, owner);
   return scope.user.stacks.some((stack) => isNameOf(scope.view, stack, name));
 }
 

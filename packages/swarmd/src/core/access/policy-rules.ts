@@ -1,6 +1,6 @@
 // The labels in the project's namespace that a deployer may set on a service. Any other needs the admin role.
 import { labelPrefix, otherMarkers, serviceMarkers } from "@swarmkit/spec/labels";
-import { affinityPolicy } from "@swarmkit/spec/placement";
+import { type AffinityRule, affinityPolicy } from "@swarmkit/spec/placement";
 import {
   cgroupnsPolicy,
   devicesPolicy,
@@ -11,10 +11,13 @@ import {
   pidPolicy,
   privilegedPolicy,
   pullPolicy,
+  readPolicy,
   usernsPolicy,
   utsPolicy,
 } from "@swarmkit/spec/policies";
+import { stackOf } from "@swarmkit/spec/stack";
 import { allowed, type FieldRule, needsAdmin, type Place, problem } from "./field-rules.ts";
+import { findRivalStack, findServiceStack } from "./ownership.ts";
 
 type Entry = readonly [label: string, rule: FieldRule<string>];
 
@@ -75,17 +78,39 @@ const containerEntries: readonly Entry[] = [
 const affinity = byValue(affinityPolicy, (rules, place) =>
   rules
     .filter(({ isEqual, subject }) => !isEqual && subject !== "node")
-    .filter(({ subject, value }) => subject === "image" || !namesOwnServices(value, place))
+    .filter((rule) => rule.subject === "image" || !namesOwnServices(rule, place))
     .flatMap(({ text }) =>
-      needsAdmin(place, `anti-affinity (${text}) to anything but services named ${place.stack}_*`),
+      needsAdmin(
+        place,
+        `anti-affinity (${text}) to anything but the services of stack ${place.stack}`,
+      ),
     ),
 );
 
 /** A name without the stack's prefix also matches a service outside any stack that has exactly that name. */
-function namesOwnServices(pattern: string, { stack, view }: Place): boolean {
-  if (pattern.startsWith(`${stack}_`)) return true;
+function namesOwnServices(rule: AffinityRule, place: Place): boolean {
+  const { stack, view } = place;
+  const pattern = rule.value;
+  if (pattern.startsWith(`${stack}_`)) return !reachesOthers(rule, place);
   return (
     /^[a-z\d-]+$/i.test(pattern) && view.find("service", { by: "name", name: pattern }).length === 0
+  );
+}
+
+/** `shop_*web` also matches `shop_eu_web`. A stack keeps the rules that it has, so that a new stack does not lock it out. */
+function reachesOthers({ matches, text, value }: AffinityRule, { stack, view }: Place): boolean {
+  const { own = [], others = [] } = Object.groupBy(
+    view.find("service", { by: "name-prefix", prefix: `${stack}_` }),
+    ({ spec }) => (findServiceStack(view, spec) === stack ? "own" : "others"),
+  );
+  if (own.some(({ spec }) => readPolicy(affinityPolicy, spec).some((it) => it.text === text)))
+    return false;
+  const start = value.replace(/\*.*/, "").toLowerCase();
+  const mayMatch = (other: string): boolean =>
+    value.includes("*") && `${other.toLowerCase()}_`.startsWith(start);
+  return (
+    findRivalStack(view, stack, value) !== undefined ||
+    others.some((it) => matches(it.spec.annotations.name) || mayMatch(stackOf(it) ?? ""))
   );
 }
 

@@ -28,6 +28,7 @@ import {
   ownsServiceName,
   ownsTask,
   seesNetwork,
+  seesObject,
 } from "./ownership.ts";
 import { showRecord } from "./record-rules.ts";
 import { hideServiceAuth, hideTaskAuth } from "./registry-auth.ts";
@@ -45,8 +46,8 @@ const shows: { readonly [Table in TableName]: Show<Tables[Table]> } = {
   service: (service, scope) => (ownsService(scope, service) ? hideServiceAuth(service) : undefined),
   task: (task, scope) => (ownsTask(scope, task) ? hideTaskAuth(task) : undefined),
   network: shownIf(seesNetwork),
-  secret: shownIf<Tables["secret"]>(ownsObject),
-  config: shownIf<Tables["config"]>(ownsObject),
+  secret: shownIf((scope, secret) => seesObject(scope, "secret", secret)),
+  config: shownIf((scope, config) => seesObject(scope, "config", config)),
   volume: shownIf<Tables["volume"]>(ownsObject),
   resource: showRecord,
   extension: () => undefined,
@@ -280,7 +281,9 @@ export function seesEvent(
     return object === undefined ? ownsName(scope, name) : ownsObject(scope, object);
   }
   const service = scope.view.get("service", ownerId || serviceId);
-  return service === undefined ? ownsName(scope, serviceName) : ownsService(scope, service);
+  return service === undefined
+    ? ownsName(scope, serviceName, "service")
+    : ownsService(scope, service);
 }
 
 function shownIf<T>(isVisible: (scope: Scope, object: T) => boolean): Show<T> {

@@ -2,7 +2,7 @@
 import type { Any, Resource } from "@swarmkit/proto/types";
 import { maskAnnotations } from "@swarmkit/spec/access";
 import { resourceKinds } from "@swarmkit/spec/labels";
-import { copyRecords, deploymentRecords } from "@swarmkit/spec/records";
+import { claimRecords, copyRecords, deploymentRecords, isObjectKind } from "@swarmkit/spec/records";
 import {
   digestRevision,
   messageRecords,
@@ -11,12 +11,20 @@ import {
   stackRecords,
   toRevisionPayload,
 } from "@swarmkit/spec/releases";
+import { withoutDigest } from "@swarmkit/spec/stack";
 import { findResources } from "../records/records.ts";
 import type { ReadView } from "../store/types.ts";
 import { describeForeignStack } from "./field-rules.ts";
 import { toViewersSpec } from "./hide-commands.ts";
 import { showImageRecord } from "./image-rules.ts";
-import { listSpellings, ownsName, ownsServiceId, ownsServiceName, ownsStack } from "./ownership.ts";
+import {
+  listSpellings,
+  ownsName,
+  ownsObject,
+  ownsServiceId,
+  ownsServiceName,
+  ownsStack,
+} from "./ownership.ts";
 import type { Problems, RequestScope, Scope } from "./scope.ts";
 import { checkSnapshot, confineSnapshot, hideInSnapshot } from "./snapshot-rules.ts";
 
@@ -55,6 +63,11 @@ const forViewers: RecordRule = { viewer: shown, deployer: hidden };
 /** Does not compile unless every kind has a rule. */
 const rules: { readonly [Kind in keyof typeof resourceKinds]: RecordRule } = {
   deployment: { viewer: withoutDigests, deployer: byStack },
+  // The name of a secret's version has a digest of its data.
+  ownership: {
+    viewer: shownIf((_, key) => withoutDigest(firstPart(key)) === firstPart(key)),
+    deployer: shownIf(seesClaim),
+  },
   stackRevision: {
     viewer: (resource, scope) => ({
       ...resource,
@@ -77,7 +90,9 @@ const rules: { readonly [Kind in keyof typeof resourceKinds]: RecordRule } = {
   restore: { viewer: withoutCommand, deployer: byServiceName },
   volumeCopy: {
     viewer: shown,
-    deployer: shownIf((scope, _, resource) => ownsName(scope, copyRecords.read(resource).name)),
+    deployer: shownIf((scope, _, resource) =>
+      ownsName(scope, copyRecords.read(resource).name, "volume"),
+    ),
   },
   image: { viewer: showImageRecord, deployer: showImageRecord },
   imageTag: { viewer: showImageRecord, deployer: showImageRecord },
@@ -159,6 +174,13 @@ export function prepareRecordPayload(
   scope: RequestScope,
 ): Any | undefined {
   return kind === stackRecords.kind ? confineSnapshot(payload, old, scope) : payload;
+}
+
+/** A stack must know which of its objects others have borrowed, because it may not remove them. */
+function seesClaim(scope: Scope, _: string, resource: Resource): boolean {
+  const { kind, objectId, stack } = claimRecords.read(resource);
+  const object = isObjectKind(kind) ? scope.view.get(kind, objectId) : undefined;
+  return ownsStack(scope, stack) || (object !== undefined && ownsObject(scope, object));
 }
 
 /** One character separates the kind from the key. */

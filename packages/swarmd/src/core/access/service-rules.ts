@@ -22,7 +22,7 @@ import { isUpdatePaused, isUpdateUnderWay } from "@swarmkit/spec";
 import { serviceMarkers } from "@swarmkit/spec/labels";
 import { findPodProblem, isPod, joinMembers, listMembers } from "@swarmkit/spec/pods";
 import { ownerIdOf } from "@swarmkit/spec/releases";
-import { readPlaceholderName, stackOf } from "@swarmkit/spec/stack";
+import { readPlaceholderName } from "@swarmkit/spec/stack";
 import { findGatewayNetwork, isIsolatedNetwork } from "../records/gateway.ts";
 import {
   adminOnly,
@@ -39,9 +39,10 @@ import {
   problem,
 } from "./field-rules.ts";
 import { checkImageUse } from "./image-rules.ts";
-import { findTaskStack, ownsService, ownsStack } from "./ownership.ts";
+import { findTaskStack, listUserStacks, ownsService, ownsStack } from "./ownership.ts";
 import { containerLabelRules, serviceLabelRules } from "./policy-rules.ts";
 import type { Problems, Scope } from "./scope.ts";
+import { checkSharedNames } from "./shared-networks.ts";
 import { checkRouteClaims, publishedPortRule } from "./stack-claims.ts";
 import { checkMount, type TaskPlace } from "./volume-rules.ts";
 
@@ -59,7 +60,9 @@ export function ownReference(table: "config" | "network" | "secret"): FieldRule<
     const object =
       name === undefined ? view.get(table, id) : view.find(table, { by: "name", name })[0];
     if (object === undefined) return name === undefined ? [] : ownName(name, place);
-    return stackOf(object) === stack ? [] : needsAdmin(place, `a ${table} outside stack ${stack}`);
+    return listUserStacks(view, table, object).includes(stack)
+      ? []
+      : needsAdmin(place, `a ${table} outside stack ${stack}`);
   };
 }
 
@@ -231,6 +234,7 @@ export function checkServiceAccess(
   return checkInStack(title, spec, scope, (checked, place) => [
     ...service(checked, { ...place, serviceName: checked.annotations.name }),
     ...checkRouteClaims(checked, place),
+    ...checkSharedNames(checked, place),
   ]);
 }
 

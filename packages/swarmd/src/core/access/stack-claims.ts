@@ -1,18 +1,27 @@
-// Published ports and routes belong to the whole swarm. A stack keeps those that it has, and needs a grant for others.
+// Published ports and routes belong to the whole swarm. A stack keeps those that it owns, and needs a grant for others.
 import type { PortConfig, ServiceSpec } from "@swarmkit/proto/types";
-import { loginRuleRecords, readGrant, userRecords, webName } from "@swarmkit/spec/access";
+import {
+  type Grant,
+  loginRuleRecords,
+  readGrant,
+  userRecords,
+  webName,
+} from "@swarmkit/spec/access";
 import { isIsolated, type Route, routeKey, routesOf, routesPolicy } from "@swarmkit/spec/gateway";
+import type { ClaimKey } from "@swarmkit/spec/records";
+import { stackOf } from "@swarmkit/spec/stack";
+import { findClaim, listClaims } from "../records/claims.ts";
 import { findGateway } from "../records/gateway.ts";
 import { inForce } from "../records/in-force.ts";
 import { listRecords } from "../records/records.ts";
 import { type FieldRule, type Place, problem } from "./field-rules.ts";
-import { findServiceStack } from "./ownership.ts";
 import { adviseGrant, grantIn, type Problems } from "./scope.ts";
 
 /** The swarm chooses a free port for 0. */
 export const publishedPortRule: FieldRule<number> = (port, place) => {
   if (port === 0 || grantIn(place.user, place.stack).ports.some((range) => isInRange(port, range)))
     return [];
+  if (findClaim(place.view, { kind: "port", name: String(port), stack: place.stack })) return [];
   const isHeld = ({ publishedPort }: PortConfig): boolean => publishedPort === port;
   if (listSpecs(place).own.some(({ endpoint }) => endpoint?.ports.some(isHeld))) return [];
   return problem(
@@ -43,6 +52,10 @@ export function checkRouteClaims(spec: ServiceSpec, place: Place): Problems {
     return problem(at, `no grant covers ${onWebHost.host}, the host of the web UI`);
   return routes
     .filter((route) => !held.has(routeKey(route)))
+    .filter(
+      (route) =>
+        !findClaim(place.view, { kind: "route", name: routeKey(route), stack: place.stack }),
+    )
     .flatMap((route) => checkClaim(route, foreign, at));
 }
 
@@ -52,9 +65,7 @@ function checkClaim(route: Route, foreign: readonly Route[], place: Place): Prob
   const rivals = foreign
     .filter(({ host }) => host === route.host)
     .map((rival) => routeKey(rival).toLowerCase());
-  const grants = grantIn(place.user, place.stack).routes.filter((grant) =>
-    isWildcard(grant) ? route.host.endsWith(grant.slice(1)) : isBelow(path, grant),
-  );
+  const grants = grantIn(place.user, place.stack).routes.filter((grant) => coversRoute(grant, key));
   const advice = adviseGrant(place, `--route-add ${key}`);
   if (rivals.includes(path))
     return problem(
@@ -75,8 +86,10 @@ function checkClaim(route: Route, foreign: readonly Route[], place: Place): Prob
       );
 }
 
-/** Whether a grant for other stacks names the host. Those stacks may not be deployed at present. */
-function isReserved(host: string, { stack, view }: Place): boolean {
+/** Whether other stacks own a route on the host, or their grant names it. Those stacks may not be deployed at present. */
+function isReserved(host: string, { stack, user, view }: Place): boolean {
+  if (listClaims(view, "route", host).some((claim) => !user.stacks.includes(claim.stack)))
+    return true;
   return [
     ...listRecords(view, userRecords).values(),
     ...listRecords(view, loginRuleRecords).values(),
@@ -86,6 +99,21 @@ function isReserved(host: string, { stack, view }: Place): boolean {
       ({ routes, stacks }) =>
         !stacks.includes(stack) && routes.some((grant) => isBelow(grant, host)),
     );
+}
+
+export function isGranted(
+  { ports, routes, stacks }: Grant,
+  { kind, name, stack }: ClaimKey,
+): boolean {
+  if (!stacks.includes(stack)) return false;
+  return kind === "port"
+    ? ports.some((range) => isInRange(Number(name), range))
+    : routes.some((grant) => coversRoute(grant, name));
+}
+
+function coversRoute(grant: string, key: string): boolean {
+  const [host = ""] = key.split("/");
+  return isWildcard(grant) ? host.endsWith(grant.slice(1)) : isBelow(key.toLowerCase(), grant);
 }
 
 function isWildcard(grant: string): boolean {
@@ -110,7 +138,7 @@ function listSpecs({
     .find("service", { by: "all" })
     .flatMap((service) => [service.spec, inForce(view, service).spec]);
   const { own = [], others = [] } = Object.groupBy(specs, (spec) =>
-    findServiceStack(view, spec) === stack ? "own" : "others",
+    stackOf({ spec }) === stack ? "own" : "others",
   );
   return { own, others };
 }

@@ -1,4 +1,4 @@
-// The mounts that a deployer may use. Engines know a local volume only by its name, so a stack must have the sole claim to it.
+// The mounts that a deployer may use. Engines know a local volume only by its name, so a stack must own its data.
 import type { Driver, Mount, MountVolumeOptions, Service } from "@swarmkit/proto/types";
 import { copyRecords, escapeKey, locationRecords } from "@swarmkit/spec/records";
 import { stackOf } from "@swarmkit/spec/stack";
@@ -14,8 +14,9 @@ import {
   ownName,
   type Place,
 } from "./field-rules.ts";
-import { findServiceStack } from "./ownership.ts";
+import { findOwner, findServiceStack } from "./ownership.ts";
 import type { Problems } from "./scope.ts";
+import { isOwnData } from "./volume-owners.ts";
 
 /** A field of a task's spec. */
 export interface TaskPlace extends Place {
@@ -71,7 +72,7 @@ function checkClusterVolume(name: string, place: Place): Problems {
 }
 
 function checkLocalVolume(source: string, place: TaskPlace): Problems {
-  if (source.replace(serviceNameTemplate, "").replace(harmlessTemplates, "").includes("{{"))
+  if (expandHarmless(source, place.serviceName).includes("{{"))
     return needsAdmin(
       place,
       "a template other than the service's, task's or node's name, ID or slot",
@@ -92,6 +93,11 @@ function checkLocalVolume(source: string, place: TaskPlace): Problems {
     : [];
 }
 
+/** Leaves only the templates whose result the deployer could choose. */
+export function expandHarmless(text: string, serviceName: string): string {
+  return text.replace(serviceNameTemplate, () => serviceName).replace(harmlessTemplates, "0");
+}
+
 function toPattern(source: string, serviceName: string): NamePattern {
   const [prefix = "", ...rest] = source.replace(serviceNameTemplate, () => serviceName).split("{{");
   return { prefix, isTemplated: rest.length > 0 };
@@ -108,7 +114,10 @@ function hasOtherClaim({ spec }: Service, pattern: NamePattern, { stack, view }:
     const other = toPattern(source, spec.annotations.name);
     const isSameName = canMatch(pattern, other.prefix) || canMatch(other, pattern.prefix);
     if (type !== "VOLUME" || !other.prefix.startsWith(`${stack}_`) || !isSameName) return false;
-    return hasDriverSettings(mount) || findServiceStack(view, spec) !== stack;
+    const isOwned = [pattern, other].some(
+      (it) => !it.isTemplated && findOwner(view, "volume", it.prefix) === stack,
+    );
+    return hasDriverSettings(mount) || (!isOwned && findServiceStack(view, spec) !== stack);
   });
 }
 
@@ -117,27 +126,19 @@ export function hasDriverSettings({ volumeOptions }: Mount): boolean {
   return !["", "local"].includes(name) || Object.keys(options).length > 0;
 }
 
-/** Data outlives its service. The index knows the slot that last wrote to each copy. */
-function hasForeignData(pattern: NamePattern, place: Place): boolean {
+/** Data outlives its service. */
+function hasForeignData(pattern: NamePattern, { stack, view }: Place): boolean {
   const keyPrefix = escapeKey(pattern.prefix);
-  const ofContainers = [...listRecords(place.view, locationRecords, keyPrefix)].filter(([key]) =>
-    canMatch({ ...pattern, prefix: keyPrefix }, key),
-  );
-  if (ofContainers.some(([, { project }]) => project !== place.stack)) return true;
-  return [...listRecords(place.view, copyRecords, keyPrefix).values()]
-    .filter(({ name, presence }) => canMatch(pattern, name) && presence !== "missing")
+  const isOfContainer = [...listRecords(view, locationRecords, keyPrefix)]
+    .filter(([key]) => canMatch({ ...pattern, prefix: keyPrefix }, key))
     .some(
-      ({ name, state, writer }) =>
-        state === "remote" || (writer !== "" && !isOwnWriter(writer, name, place)),
+      ([key, { project }]) =>
+        project !== stack && findOwner(view, "volume", key.replaceAll("^", "")) !== stack,
     );
-}
-
-function isOwnWriter(writer: string, volume: string, { stack, view }: Place): boolean {
-  const serviceName = writer.replace(/\.[^.]*$/, "");
-  const [service] = view.find("service", { by: "name", name: serviceName });
-  if (service !== undefined) return findServiceStack(view, service.spec) === stack;
-  if (!serviceName.startsWith(`${stack}_`)) return false;
-  // If `shop_eu_db` has written `shop_eu_data`, both probably belonged to a stack `shop_eu`.
-  const longerPrefix = serviceName.slice(0, serviceName.indexOf("_", stack.length + 1) + 1);
-  return longerPrefix === "" || !volume.startsWith(longerPrefix) || volume.startsWith(serviceName);
+  return (
+    isOfContainer ||
+    [...listRecords(view, copyRecords, keyPrefix).values()]
+      .filter(({ name, presence }) => canMatch(pattern, name) && presence !== "missing")
+      .some((copy) => copy.state === "remote" || !isOwnData(view, stack, copy))
+  );
 }

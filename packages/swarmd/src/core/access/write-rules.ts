@@ -6,11 +6,13 @@ import type {
   ServiceSpec,
   UpdateServiceRequest,
 } from "@swarmkit/proto/types";
+import { stackOf } from "@swarmkit/spec/stack";
 import { type Outcome, succeed } from "../lib/outcome.ts";
 import type { Principal, UserPrincipal } from "../model/principal.ts";
+import { listObjectClaims, type ObjectKind } from "../records/claims.ts";
 import { checkPlacement, confine } from "./confinement.ts";
 import { checkConfigAccess, checkNetworkAccess, checkSecretAccess } from "./object-rules.ts";
-import { ownsObject, ownsServiceName } from "./ownership.ts";
+import { findBorrower, ownsObject, ownsServiceName, seesObject } from "./ownership.ts";
 import { checkVisible, findNetworkId, showService } from "./read-rules.ts";
 import {
   checkOwnStack,
@@ -67,10 +69,26 @@ function confineRequest<Request extends ServiceWrite>(request: Request, { view }
 function checkRemoval({ serviceId }: RemoveServiceRequest, scope: RequestScope): Problems {
   const hidden = checkVisible("service", serviceId, scope);
   const spec = scope.view.get("service", serviceId)?.spec;
+  if (hidden.length === 0 && spec && findBorrower(scope.view, spec))
+    return [describeLoan("service", spec.annotations.name)];
   if (hidden.length > 0 || !spec?.task.container?.mounts.some(hasDriverSettings)) return hidden;
   return [
     `service ${spec.annotations.name} mounts a volume with a driver or driver options, so removing it needs the admin role`,
   ];
+}
+
+/** `nextStack` is the object's stack after an update. A removal has none. */
+function checkOwnObject(kind: ObjectKind, id: string, scope: Scope, nextStack?: string): Problems {
+  const object = scope.view.get(kind, id);
+  if (object === undefined) return [];
+  if (!seesObject(scope, kind, object)) return [describeForeign(kind, id)];
+  const isLent = listObjectClaims(scope.view, kind, object).some((claim) => claim.isLent);
+  const isAllowed = ownsObject(scope, object) && (!isLent || nextStack === stackOf(object));
+  return isAllowed ? [] : [describeLoan(kind, object.spec.annotations.name)];
+}
+
+function describeLoan(kind: string, name: string): string {
+  return `an administrator has lent ${kind} ${name}, so removing or reassigning it needs the admin role`;
 }
 
 function checkServices(ids: readonly string[], scope: Scope): Problems {
@@ -100,19 +118,15 @@ const plannable: RpcRules = {
   CreateNetwork: { deployer: { check: ({ spec }, scope) => checkNetworkAccess(spec, scope) } },
   RemoveNetwork: {
     deployer: {
-      check: ({ name, networkId }, scope) => {
-        const network = scope.view.get("network", networkId || findNetworkId(name, scope));
-        return network === undefined || ownsObject(scope, network)
-          ? []
-          : [describeForeign("network", network.id)];
-      },
+      check: ({ name, networkId }, scope) =>
+        checkOwnObject("network", networkId || findNetworkId(name, scope), scope),
     },
   },
   CreateSecret: { deployer: { check: ({ spec }, scope) => checkSecretAccess(spec, scope) } },
   UpdateSecret: {
     deployer: {
       check: ({ secretId, spec }, scope) => [
-        ...checkVisible("secret", secretId, scope),
+        ...checkOwnObject("secret", secretId, scope, spec && stackOf({ spec })),
         ...checkSecretAccess(spec, scope),
       ],
     },
@@ -121,7 +135,7 @@ const plannable: RpcRules = {
   UpdateConfig: {
     deployer: {
       check: ({ configId, spec }, scope) => [
-        ...checkVisible("config", configId, scope),
+        ...checkOwnObject("config", configId, scope, spec && stackOf({ spec })),
         ...checkConfigAccess(spec, scope),
       ],
     },
@@ -156,10 +170,10 @@ export const writeRules: RpcRules = {
     },
   },
   RemoveSecret: {
-    deployer: { check: ({ secretId }, scope) => checkVisible("secret", secretId, scope) },
+    deployer: { check: ({ secretId }, scope) => checkOwnObject("secret", secretId, scope) },
   },
   RemoveConfig: {
-    deployer: { check: ({ configId }, scope) => checkVisible("config", configId, scope) },
+    deployer: { check: ({ configId }, scope) => checkOwnObject("config", configId, scope) },
   },
   // These three handlers authorize each change against the state that the earlier ones leave.
   ApplyChanges: {

@@ -18,13 +18,14 @@ import { serviceMarkers } from "@swarmkit/spec/labels";
 import { localVolumesOf } from "@swarmkit/spec/local-data";
 import { mapMembers } from "@swarmkit/spec/pods";
 import { containerPolicies, stickyVolumesPolicy } from "@swarmkit/spec/policies";
-import { stackLabel } from "@swarmkit/spec/stack";
+import { stackLabel, stackOf } from "@swarmkit/spec/stack";
 import type { ControlContext } from "../control/context.ts";
 import { notFound } from "../control/refusals.ts";
 import { type Outcome, refuse, succeed } from "../lib/outcome.ts";
 import { listCopies } from "../local-data/volume-copies.ts";
 import { VolumeLocator } from "../local-data/volume-locator.ts";
 import { emptyMeta } from "../model/empty.ts";
+import { listClaims, putClaim, removeClaims } from "../records/claims.ts";
 import { inForce } from "../records/in-force.ts";
 import { checkFirstUse } from "../records/manager-support.ts";
 import { changeRecord, findRecord, putRecord } from "../records/records.ts";
@@ -128,7 +129,7 @@ export function withVolumes(spec: ServiceSpec, rename: (source: string) => strin
   return { ...spec, task: { ...spec.task, container: container && { ...container, mounts } } };
 }
 
-/** The copy has no networks, ports, routes, schedules or stack, so it neither receives requests nor acts for the original. */
+/** The copy has no networks, ports, routes, schedules or stack label, so it neither receives requests nor acts for the original. */
 function createCopy(
   tx: WriteTransaction,
   original: Service,
@@ -167,5 +168,9 @@ function createCopy(
       `the copy would use volume ${taken}, which has other data or users; choose another name`,
     );
   tx.create("service", copy);
+  const stack = stackOf(original);
+  removeClaims(tx, listClaims(tx, "service", name));
+  if (stack)
+    putClaim(tx, { kind: "service", name, stack, creator: tx.author, objectId: id, isLent: true });
   return succeed(copy);
 }

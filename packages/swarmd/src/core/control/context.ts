@@ -23,6 +23,7 @@ export type RandomBytes = (length: number) => Uint8Array;
 /** The dependencies of the Control API other than the store. */
 export interface ControlContext {
   readonly now: Millis;
+  readonly principal?: Principal;
   readonly ids: IdSource;
   readonly randomBytes: RandomBytes;
   readonly members: readonly ClusterMember[];
@@ -44,6 +45,10 @@ export interface ControlContext {
    * spec version, because the next update would get the same one.
    */
   readonly specVersion?: Version | undefined;
+}
+
+export function isByDeployer({ principal }: ControlContext): boolean {
+  return principal?.kind === "user" && principal.role !== "admin";
 }
 
 /** The context of one request. */

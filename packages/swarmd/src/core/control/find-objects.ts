@@ -1,6 +1,9 @@
+import type { Message } from "@swarmkit/proto/types";
 import { type Outcome, type Refusal, refuse, succeed } from "../lib/outcome.ts";
+import { type ObjectKind, recordObject } from "../records/claims.ts";
 import { findUserSecret } from "../records/internal-secrets.ts";
 import type { ReadView, TableName, Tables, WriteTransaction } from "../store/types.ts";
+import { type ControlContext, isByDeployer } from "./context.ts";
 import { invalidArgument, notFound, toOutcome } from "./refusals.ts";
 import type { Traits } from "./select.ts";
 
@@ -49,4 +52,17 @@ export function createNamed<K extends SpecTable>(
     return refuse("already-exists", `${kind} ${object.spec.annotations.name} already exists`);
   }
   return toOutcome(created, () => tx.get(kind, object.id) ?? object);
+}
+
+/** Also records the object for its stack. */
+export function createOwned<K extends ObjectKind>(
+  kind: K,
+  object: Tables[K],
+  request: Message,
+  tx: WriteTransaction,
+  context: ControlContext,
+): Outcome<Tables[K]> {
+  const created = createNamed(kind, object, tx);
+  if (created.ok) recordObject(tx, kind, object, request, isByDeployer(context));
+  return created;
 }

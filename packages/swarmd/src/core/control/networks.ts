@@ -36,7 +36,7 @@ import { checkFirstUse } from "../records/manager-support.ts";
 import { findIngress } from "../store/find-ingress.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
 import type { ControlContext } from "./context.ts";
-import { createNamed, getById, mapValue, traitsOf } from "./find-objects.ts";
+import { createOwned, getById, mapValue, traitsOf } from "./find-objects.ts";
 import { checkFreeSubnets } from "./free-subnets.ts";
 import { invalidArgument, notFound, toOutcome } from "./refusals.ts";
 import { selectAll } from "./select.ts";
@@ -59,10 +59,11 @@ export function listNetworks(
 }
 
 export function createNetwork(
-  { spec }: CreateNetworkRequest,
+  request: CreateNetworkRequest,
   tx: WriteTransaction,
   context: ControlContext,
 ): Outcome<CreateNetworkResponse> {
+  const { spec } = request;
   if (spec === undefined) return invalidArgument;
   const refusal =
     checkNetworkSpec(spec) ??
@@ -82,7 +83,9 @@ export function createNetwork(
     return refuse("already-exists", `ingress network (${holder}) is already present`);
   }
   const network: Network = { id: context.ids(), meta: emptyMeta, spec, pendingDelete: false };
-  return mapValue(createNamed("network", network, tx), (created) => ({ network: created }));
+  return mapValue(createOwned("network", network, request, tx, context), (created) => ({
+    network: created,
+  }));
 }
 
 /** Accepts a plugin that no node has yet, because the tasks wait for it. */

@@ -35,7 +35,7 @@ import { emptyMeta } from "../model/empty.ts";
 import type { ReadView, Tables, WriteTransaction } from "../store/types.ts";
 import type { ControlContext } from "./context.ts";
 import { findFileUsers } from "./file-users.ts";
-import { createNamed, getById, mapValue, traitsOf } from "./find-objects.ts";
+import { createOwned, getById, mapValue, traitsOf } from "./find-objects.ts";
 import { invalidArgument, toOutcome } from "./refusals.ts";
 import { selectAny } from "./select.ts";
 
@@ -58,15 +58,16 @@ export function listSecrets(
 }
 
 export function createSecret(
-  { spec }: CreateSecretRequest,
+  request: CreateSecretRequest,
   tx: WriteTransaction,
   context: ControlContext,
 ): Outcome<CreateSecretResponse> {
+  const { spec } = request;
   if (spec === undefined) return invalidArgument;
   const refusal = checkSecretSpec(spec) ?? context.driverRefusal;
   if (refusal !== undefined) return refusal;
   const secret: Secret = { id: context.ids(), meta: emptyMeta, spec, internal: false };
-  return mapValue(createNamed("secret", secret, tx), withoutData);
+  return mapValue(createOwned("secret", secret, request, tx, context), withoutData);
 }
 
 export function updateSecret(
@@ -113,15 +114,18 @@ export function listConfigs(
 }
 
 export function createConfig(
-  { spec }: CreateConfigRequest,
+  request: CreateConfigRequest,
   tx: WriteTransaction,
   context: ControlContext,
 ): Outcome<CreateConfigResponse> {
+  const { spec } = request;
   if (spec === undefined) return invalidArgument;
   const refusal = checkConfigSpec(spec);
   if (refusal !== undefined) return refusal;
   const config: Config = { id: context.ids(), meta: emptyMeta, spec };
-  return mapValue(createNamed("config", config, tx), (created) => ({ config: created }));
+  return mapValue(createOwned("config", config, request, tx, context), (created) => ({
+    config: created,
+  }));
 }
 
 export function updateConfig(

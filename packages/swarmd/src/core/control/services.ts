@@ -24,13 +24,14 @@ import { type Outcome, type Refusal, refuse, succeed } from "../lib/outcome.ts";
 import { toTimestamp } from "../lib/time.ts";
 import { findSecondWriter } from "../local-data/second-writers.ts";
 import { emptyMeta } from "../model/empty.ts";
+import { confirmDeployed, recordService } from "../records/claims.ts";
 import { keepGatewaySettings } from "../records/gateway.ts";
 import { listOneOffIds, removeOneOff } from "../records/leases.ts";
 import { recordCreator, recordRevision, removeRevisions } from "../records/revisions.ts";
 import { listRuns } from "../records/runs.ts";
 import { findPortConflict } from "../store/find-port-conflict.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
-import type { ControlContext } from "./context.ts";
+import { type ControlContext, isByDeployer } from "./context.ts";
 import { checkContainerFiles } from "./file-references.ts";
 import { getById, mapValue, traitsOf } from "./find-objects.ts";
 import { checkFixedAddresses } from "./fixed-addresses.ts";
@@ -71,11 +72,12 @@ export interface Restoration {
 type WriteContext = ControlContext & { readonly isStaged?: boolean };
 
 export function createService(
-  { spec }: CreateServiceRequest,
+  request: CreateServiceRequest,
   tx: WriteTransaction,
   context: WriteContext,
   restoration?: Restoration,
 ): Outcome<CreateServiceResponse> {
+  const { spec } = request;
   if (spec === undefined) return invalidArgument;
   const signed = withSignatures(spec, undefined, tx, context.signatures);
   if (!signed.ok) return signed;
@@ -97,6 +99,8 @@ export function createService(
     return refuse("already-exists", `${created.message}: service ${name} already exists`);
   }
   recordCreator(tx, service.id);
+  recordService(tx, undefined, service.spec);
+  confirmDeployed(tx, spec, request, context.now);
   return toOutcome(created, () => ({ service: tx.get("service", service.id) }));
 }
 
@@ -145,6 +149,9 @@ export function updateService(
   const held = isReturn ? skipHold(tx, changed) : holdUpdate(tx, service, changed, now);
   const meta = { ...service.meta, version: serviceVersion };
   const updated = tx.update("service", { ...held, meta });
+  // A deployer must be able to undo its own change, but not an administrator's.
+  recordService(tx, service.spec, held.spec, isByDeployer(context) ? "kept" : "released");
+  confirmDeployed(tx, spec, request, now);
   return toOutcome(updated, () => ({ service: tx.get("service", serviceId) }));
 }
 
@@ -188,6 +195,7 @@ export function removeService(
   removeRevisions(tx, serviceId);
   for (const run of listRuns(tx, serviceId)) tx.remove("service", run.serviceId);
   const removed = tx.remove("service", serviceId);
+  recordService(tx, service.spec, undefined);
   for (const id of isOneOff(service.spec) ? [serviceId] : listOneOffIds(tx, serviceId))
     removeOneOff(tx, id);
   return toOutcome(removed, () => ({}));

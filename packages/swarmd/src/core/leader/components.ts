@@ -1,3 +1,4 @@
+import { ClaimKeeper } from "../access/claim-keeper.ts";
 import { Allocator, type AllocatorOptions } from "../allocator/allocator.ts";
 import { KeyManager } from "../allocator/key-manager.ts";
 import { JoinTokenReaper } from "../ca/join-token-reaper.ts";
@@ -48,6 +49,7 @@ export function createComponents(options: ComponentOptions): readonly Component[
     new ImageCollector(),
     new LeaseReaper(),
     new DeploymentMonitor(),
+    new ClaimKeeper(),
   ];
 }
 

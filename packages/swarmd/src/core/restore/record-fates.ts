@@ -46,6 +46,7 @@ const announces = afterBackup((tx, { ids, now }) => announceRestore(tx, ids, Mat
 /** Steps run in this order. One that several kinds share runs once. */
 const fates: Readonly<Record<keyof typeof resourceKinds, Fates>> = {
   deployment: kept,
+  ownership: kept,
   container: kept,
   volumeLocation: kept,
   volumeCopy: onLostHosts,

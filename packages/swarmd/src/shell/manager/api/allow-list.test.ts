@@ -334,6 +334,8 @@ describe("records", () => {
         "acme backup certificate container copyLease drain recovery volumeLocation warning",
       ).map((kind) => [kind, [ofName, "viewer"]]),
     ),
+    // test/sim/stacks/ownership.test.ts covers a stack's own records.
+    ownership: [["port/80/blog"], "viewer"],
     // image-rules.test.ts covers the owners of images.
     image: [["blog"], "viewer"],
     imageTag: [["blog"], "viewer"],

@@ -34,7 +34,7 @@ import type {
   RequestContext,
 } from "../../../core/control/context.ts";
 import { type Outcome, type Refusal, refuse, succeed } from "../../../core/lib/outcome.ts";
-import type { Principal } from "../../../core/model/principal.ts";
+import { localPrincipal, type Principal } from "../../../core/model/principal.ts";
 import type { ReadView, WriteTransaction } from "../../../core/store/types.ts";
 import type { SecretProvider } from "../../plugins/secret-provider.ts";
 import type { RootChanges } from "../ca/root-changes.ts";
@@ -151,6 +151,7 @@ export class ControlApi {
     if (!scratch.ok) return scratch;
     const before = this.#options.store.view();
     const scope = isRestricted(user) ? { user, gzip, isDryRun: true } : undefined;
+    const principal = user ?? localPrincipal;
     const changes: PlannedChange[] = [];
     const refusals: RefusedChange[] = [];
     const problems: string[] = [];
@@ -165,7 +166,7 @@ export class ControlApi {
       const change = scope
         ? scratch.value((view) => prepareChange(given, { ...scope, view }))
         : given;
-      const context = { ...(await this.contextFor(change)), measure };
+      const context = { ...(await this.contextFor(change)), measure, principal };
       const refusal = scratch.value((tx) => checkChange(change, tx, context));
       changes.push(change);
       if (refusal !== undefined) refusals.push({ ...refusal, index });

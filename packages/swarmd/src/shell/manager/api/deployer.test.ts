@@ -358,7 +358,9 @@ test("a viewer sees a service's history without its environment", async () => {
   const { id } = await createAsRoot(withEnv("hush1"));
   await world.asRoot("UpdateService", toUpdate({ id }, withEnv("hush2")));
   const viewer = aUser({ role: "viewer" });
-  const { resources } = await world.as(viewer, "ListResources", {});
+  const { resources } = await world.as(viewer, "ListResources", {
+    filters: { kind: revisionRecords.kind },
+  });
   const { service } = await world.as(viewer, "GetService", { serviceId: id });
   expect(Buffer.from(resources[0].payload.value).toString()).not.toContain("hush");
   expect(describeCurrent(service, revisionRecords.read(resources[0]))).toMatchObject({

@@ -1,0 +1,55 @@
+// What a stack owns, or has been lent. docs/inside/ownership.md explains the model.
+import { resourceKinds } from "../labels.ts";
+import { defineRecordKind, escapeKey, type RecordKind } from "./record-kind.ts";
+
+export interface Claim {
+  /** `service`, `port`, `route`, `volume`, `network`, `secret` or `config`. */
+  readonly kind: string;
+  readonly name: string;
+  /** Empty for a volume that only looks like a stack's. */
+  readonly stack: string;
+  /** Empty if the leader has adopted the resource. */
+  readonly creator: string;
+  /** The ID of the object or of the volume's data. An older leader may have given the name to another. */
+  readonly objectId: string;
+  /** No service of the stack has this name, port or route at present. */
+  readonly isIdle: boolean;
+  /** No deployment has created the object, so none removes it. */
+  readonly isManual: boolean;
+  /** The stack's deployers may not remove the object. */
+  readonly isLent: boolean;
+  /** The stack may use the object although it lacks the stack's label. */
+  readonly isShared: boolean;
+  /** The client did not say whether it was deploying. */
+  readonly isPresumed: boolean;
+}
+
+export type ClaimKey = Pick<Claim, "kind" | "name" | "stack">;
+
+export const newClaim: Claim = {
+  kind: "",
+  name: "",
+  stack: "",
+  creator: "",
+  objectId: "",
+  isIdle: false,
+  isManual: false,
+  isLent: false,
+  isShared: false,
+  isPresumed: false,
+};
+
+export const claimRecords: RecordKind<Claim> = defineRecordKind<Claim>(
+  resourceKinds.ownership,
+  "What stacks own or have been lent",
+  newClaim,
+);
+
+/** Several stacks can have one port or network. Without a stack, the key is the prefix of all their claims. */
+export function claimKey({ kind, name, stack }: ClaimKey): string {
+  return escapeKey(`${kind}/${name}/${stack}`);
+}
+
+export function isObjectKind(kind: string): kind is "config" | "network" | "secret" {
+  return kind === "config" || kind === "network" || kind === "secret";
+}
