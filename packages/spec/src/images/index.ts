@@ -2,6 +2,11 @@
 export { isPlatform } from "../platform.ts";
 export { keepImagesPolicy } from "../policies/cluster-policies.ts";
 export {
+  type RegistryCredentials,
+  readRegistryCredentials,
+  registryAuthFor,
+} from "../registry-credentials.ts";
+export {
   type Blob,
   blobsMax,
   blobsOf,

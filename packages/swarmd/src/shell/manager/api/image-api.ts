@@ -5,6 +5,9 @@ import { formatImageName, type ImageName, parseImageName } from "@swarmkit/spec"
 import {
   isPushedImage,
   manifestMediaType,
+  type RegistryCredentials,
+  readRegistryCredentials,
+  registryAuthFor,
   toPlacementPlatform,
   toPushedReference,
 } from "@swarmkit/spec/images";
@@ -25,11 +28,6 @@ import { type Outcome, succeed } from "../../../core/lib/outcome.ts";
 import { localPrincipal, type Principal } from "../../../core/model/principal.ts";
 import type { ReadView } from "../../../core/store/types.ts";
 import { RefusalError } from "../../base/refusal-error.ts";
-import {
-  type RegistryCredentials,
-  readRegistryCredentials,
-  registryAuthFor,
-} from "../../base/registry-credentials.ts";
 import { type ImageDescription, RegistryClient } from "../registry/registry-client.ts";
 
 /** The engine versions reported by nodes that do not use Docker Engine. */

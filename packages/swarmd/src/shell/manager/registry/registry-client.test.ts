@@ -2,8 +2,8 @@
 // one is shown by test/e2e/images-docker.test.ts.
 import { createHash } from "node:crypto";
 import { parseImageName } from "@swarmkit/spec";
+import type { RegistryCredentials } from "@swarmkit/spec/images";
 import { expect, onTestFinished, test } from "vitest";
-import type { RegistryCredentials } from "../../base/registry-credentials.ts";
 import { type ImageDescription, RegistryClient } from "./registry-client.ts";
 import {
   challengeFor,

@@ -3,9 +3,9 @@
 import { createHash } from "node:crypto";
 import type { Platform } from "@swarmkit/proto/types";
 import type { ImageName } from "@swarmkit/spec";
+import type { RegistryCredentials } from "@swarmkit/spec/images";
 import { describeFailure } from "../../base/http-request.ts";
 import { RefusalError } from "../../base/refusal-error.ts";
-import type { RegistryCredentials } from "../../base/registry-credentials.ts";
 import { findSignatures, type SignatureSearchResult } from "./find-signatures.ts";
 import type { EngineSettings } from "./insecure-registries.ts";
 import { manifestTypes, readConfigPlatform, readManifest } from "./manifest.ts";

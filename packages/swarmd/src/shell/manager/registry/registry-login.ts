@@ -1,9 +1,9 @@
 // Answers a registry's authentication challenge, and decides where credentials may be sent.
 
+import type { RegistryCredentials } from "@swarmkit/spec/images";
 import type { HttpAnswer } from "../../base/http-request.ts";
 import { parseObject, textOf } from "../../base/json-fields.ts";
 import { RefusalError } from "../../base/refusal-error.ts";
-import type { RegistryCredentials } from "../../base/registry-credentials.ts";
 import type { RegistryConnection } from "./registry-connections.ts";
 
 interface Challenge {

@@ -3,7 +3,7 @@
 // A task between its pull and its container is safe: the leader knows of a task that asked for the image before the
 // candidates were chosen, and the ledger refuses the removal if a task has asked since.
 import { statfs } from "node:fs/promises";
-import { isPushedImage, listImageNames } from "@swarmkit/spec/images";
+import { isPushedImage, listImageNames, registryAuthFor } from "@swarmkit/spec/images";
 import type { Millis } from "../../../core/lib/time.ts";
 import {
   CollectionBackOff,
@@ -16,7 +16,6 @@ import type { Clock } from "../../base/clock.ts";
 import type { Logger } from "../../base/log.ts";
 import { messageOf } from "../../base/message-of.ts";
 import { pause } from "../../base/pause.ts";
-import { registryAuthFor } from "../../base/registry-credentials.ts";
 import type { JudgeImages } from "../executor/port.ts";
 import type { Engine } from "./engine.ts";
 import type { ImageLedger } from "./image-ledger.ts";

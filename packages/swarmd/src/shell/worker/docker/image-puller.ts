@@ -1,8 +1,12 @@
-import { isPushedImage, listImageNames, toEngineImage } from "@swarmkit/spec/images";
+import {
+  isPushedImage,
+  listImageNames,
+  registryAuthFor,
+  toEngineImage,
+} from "@swarmkit/spec/images";
 import type { PullPolicy } from "@swarmkit/spec/policies";
 import type { ImageInfo } from "dockerode";
 import type { ImageNames, ImageUse } from "../../../core/model/pulled-images.ts";
-import { registryAuthFor } from "../../base/registry-credentials.ts";
 import { ExecutorError, type FetchBlob } from "../executor/port.ts";
 import type { Engine } from "./engine.ts";
 import type { ImageLedger } from "./image-ledger.ts";

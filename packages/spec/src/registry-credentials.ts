@@ -1,6 +1,7 @@
 // Registry credentials as stored in PullOptions: base64-encoded JSON, as in Docker's X-Registry-Auth header.
-import { defaultRegistry, parseImageName } from "@swarmkit/spec";
-import { parseObject, textOf } from "./json-fields.ts";
+import { decodeBase64 } from "./base64.ts";
+import { defaultRegistry, parseImageName } from "./image-name.ts";
+import { decodeUtf8 } from "./template/utf8.ts";
 
 /** Aliases that clients use when logging in to Docker Hub. */
 const dockerHubNames: ReadonlySet<string> = new Set([
@@ -22,7 +23,7 @@ export interface RegistryCredentials {
 
 /** Returns undefined if the text contains no credentials. */
 export function readRegistryCredentials(text: string): RegistryCredentials | undefined {
-  const fields = decode(text);
+  const fields = decodeFields(text);
   const [name, password] = splitAccount(textOf(fields, "auth"));
   const credentials = {
     username: textOf(fields, "username") || name,
@@ -38,15 +39,30 @@ export function readRegistryCredentials(text: string): RegistryCredentials | und
  * its credentials when its image moves to another registry, and Docker Engine would send them there.
  */
 export function registryAuthFor(image: string, text: string): string {
-  const address = textOf(decode(text), "serveraddress");
+  const address = textOf(decodeFields(text), "serveraddress");
   const registry = parseImageName(image)?.registry;
   if (address === "" || registry === undefined) return text;
   return toRegistry(address) === toRegistry(registry) ? text : "";
 }
 
 /** Clients use either base64 alphabet, with or without padding. */
-function decode(text: string): object | undefined {
-  return parseObject(Buffer.from(text, "base64url"));
+function decodeText(text: string): string {
+  return decodeUtf8(decodeBase64(text.replaceAll("-", "+").replaceAll("_", "/"))) ?? "";
+}
+
+type Fields = Readonly<Record<string, unknown>>;
+
+/** The parser's error is dropped, because it could quote a token. */
+export function decodeFields(text: string): Fields {
+  try {
+    return Object(JSON.parse(decodeText(text)));
+  } catch {
+    return {};
+  }
+}
+
+function textOf(fields: Fields, name: string): string {
+  return typeof fields[name] === "string" ? fields[name] : "";
 }
 
 /** Clients send either a host name or a URL with a path. */
@@ -61,7 +77,7 @@ function toRegistry(address: string): string {
 
 /** Some clients send `username:password` in one field. */
 function splitAccount(auth: string): readonly [string, string] {
-  const account = Buffer.from(auth, "base64").toString("utf8");
+  const account = decodeText(auth);
   const colon = account.indexOf(":");
   return colon < 0 ? ["", ""] : [account.slice(0, colon), account.slice(colon + 1)];
 }
