@@ -102,7 +102,10 @@ export function findBindWriters(
 ): ReadonlyMap<string, ListedContainer> {
   return new Map(
     running.flatMap((it) =>
-      (it.Mounts ?? []).flatMap(listEnclosingVolumes).map((volume) => [volume, it]),
+      (it.Mounts ?? [])
+        .filter(({ RW }) => RW)
+        .flatMap(listEnclosingVolumes)
+        .map((volume) => [volume, it]),
     ),
   );
 }
@@ -111,7 +114,7 @@ export function findBindWriters(
  * Any data root matches, because a bind mount can reach it through a symbolic link. A parent directory does not count:
  * monitoring agents and swarmd's own container mount those.
  */
-function listEnclosingVolumes({ Name, Source = "", RW }: ListedMount): readonly string[] {
-  if (Name || !RW) return [];
+function listEnclosingVolumes({ Name, Source = "" }: ListedMount): readonly string[] {
+  if (Name) return [];
   return `${Source}/`.match(/(?<=\/volumes\/)[^/]+(?=\/_data\/)/g) ?? [];
 }

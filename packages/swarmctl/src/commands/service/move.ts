@@ -119,7 +119,14 @@ async function placeAtData({ client }: CommandContext, task: Task, key: string):
   if (task.nodeId !== "") return task;
   const { index } = await loadVolumeIndex(client);
   const copies = listVolumeMounts(task).flatMap(({ name }) => index.currentOf(name));
-  const copy = copies.find(({ record }) => record.writer === key) ?? copies[0];
+  // A shared volume, or that of a renamed service, has another writer. Another replica's copy is not this task's data.
+  const usable = copies.filter(
+    ({ record: { isPerNode, serviceId, writer } }) =>
+      writer === "" ||
+      writer.endsWith(`.${task.slot}`) ||
+      !(isPerNode || serviceId === task.serviceId),
+  );
+  const copy = usable.find(({ record }) => record.writer === key) ?? usable[0];
   return { ...task, nodeId: copy?.record.nodeId ?? "" };
 }
 

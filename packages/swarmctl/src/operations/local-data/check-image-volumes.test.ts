@@ -1,11 +1,13 @@
 import { getCodec } from "@swarmkit/proto";
 import { joinMembers, mainRole } from "@swarmkit/spec/pods";
+import { copyRecords } from "@swarmkit/spec/records";
 import { describe, expect, test } from "vitest";
 import { aNode, aService, aTask, statefulEngine } from "../../testing/builders.ts";
 import type { Handlers } from "../../testing/fake-client.ts";
 import { fakeCluster } from "../../testing/fake-cluster.ts";
 import { type Entry, toArchive } from "../../testing/file-trees.ts";
 import { runSwarmctl } from "../../testing/run-swarmctl.ts";
+import { listing } from "../../testing/small-backups.ts";
 import { checkUnmanaged } from "./check-image-volumes.ts";
 
 const named = { type: "VOLUME", source: "db", target: "/srv/db/" } as const;
@@ -20,6 +22,22 @@ interface Setup {
   readonly entries?: Entry[];
   /** The engine fails the requests whose path contains this text. */
   readonly failing?: string;
+  /** The task has no node, and this slot has written the only copy of its volume. */
+  readonly writer?: string;
+}
+
+function aCopy(writer: string, serviceId: string) {
+  const record = {
+    name: "db",
+    nodeId: "nodeaid",
+    dataId: "d",
+    generation: 1,
+    state: "current",
+    serviceId,
+    writer,
+  };
+  const annotations = copyRecords.write("db/nodeaid", record);
+  return getCodec("Resource").create({ id: "copy", kind: copyRecords.kind, annotations });
 }
 
 /** Runs a command for the task db.1, whose container has an anonymous volume at `path`. */
@@ -38,6 +56,7 @@ async function run(line: string, setup: Setup = {}) {
   });
   const status = { state: "RUNNING", container: { containerId: "c1" } } as const;
   const description = { hostname: "a", engine: statefulEngine() };
+  const managerStatus = setup.writer ? { leader: true } : undefined;
   const Mounts = [
     { Name: "db", Destination: "/srv/db" },
     { Name: volumeName, Destination: path },
@@ -46,11 +65,13 @@ async function run(line: string, setup: Setup = {}) {
   const requests: string[] = [];
   const handlers: Handlers = {
     ...fakeCluster({
-      nodes: [aNode("a", { role: "MANAGER", description }), aNode("b")],
+      nodes: [aNode("a", { role: "MANAGER", description, managerStatus }), aNode("b")],
       services: [service],
-      tasks: [aTask("db", 1, { spec: task, status })],
+      tasks: [aTask("db", 1, { spec: task, status, ...(setup.writer && { nodeId: "" }) })],
     }),
+    ...(setup.writer && listing([aCopy(setup.writer, service.id)])),
     CreateService: () => ({ service }),
+    ...(setup.writer && { MoveTask: () => ({}) }),
     CreateExtension: () => ({}),
     CreateResource: () => ({}),
     async *watch() {
@@ -158,4 +179,12 @@ test.each([
   const container = { Id: "1", Names: ["/tool"], Labels: null, Mounts };
   const { reason, remedy } = checkUnmanaged(container, ["data"], skipsCopy);
   expect(`${reason}; ${remedy}`).toContain(warning);
+});
+
+test.each([
+  ["db.1", 1],
+  ["db.2", 0],
+])("a waiting task is checked only at its own data: copy of %s", async (writer, count) => {
+  const { exitCode, requests } = await run("service move -d --no-copy db.1 b", { writer });
+  expect([exitCode, requests.length]).toEqual([0, count]);
 });

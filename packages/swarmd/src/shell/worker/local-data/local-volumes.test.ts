@@ -1,4 +1,5 @@
 import { writeFileSync } from "node:fs";
+import { findMountedVolume } from "@swarmkit/spec/local-data-operations";
 import { expect, onTestFinished, test } from "vitest";
 import { aTask } from "../../../testing/builders.ts";
 import { DirectoryEngine } from "../../../testing/directory-engine.ts";
@@ -130,4 +131,23 @@ test("an import does not bring back a volume that is removed meanwhile", async (
   const { engine, runImport } = await withData();
   await expect(runImport(() => engine.removeVolume("data"))).rejects.toThrow("was removed");
   expect(engine.contents()).toEqual({});
+});
+
+test("an import's staging volume is safe as soon as the engine has it", async () => {
+  const engine = new DirectoryEngine();
+  onTestFinished(() => engine.root.remove());
+  const volumes = new LocalVolumes(engine, () => {});
+  const create = engine.createVolume.bind(engine);
+  engine.createVolume = (options) => create(options).then(() => volumes.unstage("data"));
+  expect(await volumes.withStaging("data", (it) => engine.findVolume(it))).toBeDefined();
+});
+
+test.each([
+  ["/var/lib/docker/volumes/data/_data/logs", "data"],
+  ["/var/lib/docker/volumes", undefined],
+  ["/", undefined],
+])("a read-only bind mount of %s uses volume %s", (Source, used) => {
+  const container = { Mounts: [{ Source, Destination: "/host", RW: false }] };
+  expect(findMountedVolume(container, ["data"], "any")).toBe(used);
+  expect(findMountedVolume(container, ["data"], "write")).toBeUndefined();
 });

@@ -99,15 +99,19 @@ export class LocalVolumes {
   async stage(name: string, signal: AbortSignal): Promise<string> {
     this.#checkNoImport(name);
     await this.unstage(name, signal);
-    return await this.#createStaging(name);
+    const staging = toStagingName(name);
+    await this.#createStaging(name, staging);
+    return staging;
   }
 
   /** Lends an import a staging volume, and leaves the others alone, because they may belong to a restore or a move. */
   async withStaging<T>(name: string, use: (staging: string) => Promise<T>): Promise<T> {
     const before = await this.#findCopy(name);
-    const staging = await this.#createStaging(name);
+    const staging = toStagingName(name);
+    // The engine lists the volume before it responds, and `unstage` must already spare it then.
     this.#imports.set(staging, { name, before });
     try {
+      await this.#createStaging(name, staging);
       return await use(staging);
     } catch (error) {
       await this.#engine.removeVolume(staging).catch(() => this.sweepAfterMove(staging, true));
@@ -139,11 +143,9 @@ export class LocalVolumes {
       throw new VolumeError(409, `volume ${name} moved to another node during the import`);
   }
 
-  async #createStaging(name: string): Promise<string> {
-    const Name = `${name}.incoming-${randomBytes(4).toString("hex")}`;
+  async #createStaging(name: string, staging: string): Promise<void> {
     // The engine would finish a canceled request after the caller has looked for what to remove.
-    await this.#engine.createVolume({ Name, Labels: { [otherMarkers.stagingFor]: name } });
-    return Name;
+    await this.#engine.createVolume({ Name: staging, Labels: { [otherMarkers.stagingFor]: name } });
   }
 
   /** Removes the staging volumes of one volume, or of all, except those of running imports. */
@@ -329,4 +331,8 @@ export class LocalVolumes {
     // With `userns-remap`, the engine names its data directory `UID.GID`.
     return /\/(\d+\.\d+)\/?$/.exec((await this.#engine.setup()).DockerRootDir)?.[1] ?? "0.0";
   }
+}
+
+function toStagingName(name: string): string {
+  return `${name}.incoming-${randomBytes(4).toString("hex")}`;
 }
