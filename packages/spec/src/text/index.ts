@@ -1,6 +1,11 @@
 // Names, times and quantities as people read them.
 export { type NamesById, nameSome, nodeName, serviceName } from "./names.ts";
-export { toPrintable, toPrintableLines } from "./printable.ts";
+export {
+  deceptiveCharacters,
+  replaceDeceptive,
+  toPrintable,
+  toPrintableLines,
+} from "./printable.ts";
 export { formatBytes, formatCpus, formatGenericResource, sum } from "./quantity.ts";
 export { formatAgo, formatPast, formatRelative, formatSpan, newestFirst, toMs } from "./time.ts";
 export { formatFinding, wireTexts } from "./wire-texts.ts";

@@ -1,16 +1,24 @@
-const controlCharacter = /\p{Cc}/u;
+const controlCharacter = /[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/u;
+
+/** Invisible characters that reorder, break or disguise text. Persian, Indic scripts and emoji need the two joiners. */
+export const deceptiveCharacters: RegExp = /(?!\p{Join_Control})[\p{Cf}\p{Zl}\p{Zp}]/gu;
+
+/** Also works on serialized JSON, which does not escape these characters. */
+export function replaceDeceptive(text: string): string {
+  return text.replace(deceptiveCharacters, "?");
+}
 
 /**
  * Sanitizes untrusted text for one line of a terminal. Newlines and tabs become spaces, and other control characters
- * become `?`, so that the text cannot move the cursor.
+ * become `?`, so that the text cannot move the cursor or reverse what follows.
  */
 export function toPrintable(text: string): string {
   // Fast path for long lists, where almost no cell has a control character.
   if (!controlCharacter.test(text)) return text;
-  return text.replace(/[\t\n\r]+/g, " ").replace(/\p{Cc}/gu, "?");
+  return toPrintableLines(text.replace(/[\t\n\r]+/g, " "));
 }
 
 /** Like `toPrintable`, but keeps newlines and tabs. */
 export function toPrintableLines(text: string): string {
-  return text.replace(/(?![\t\n])\p{Cc}/gu, "?");
+  return replaceDeceptive(text).replace(/(?![\t\n])\p{Cc}/gu, "?");
 }

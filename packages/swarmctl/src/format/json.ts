@@ -1,3 +1,5 @@
+import { deceptiveCharacters } from "@swarmkit/spec/text";
+
 /**
  * Formats a protocol object as one line of JSON, with bytes as base64. Omits codec-internal fields and registry
  * credentials.
@@ -11,12 +13,11 @@ export function formatJson(value: object): string {
   return `${escapeControls(JSON.stringify(value, toPlain, 2))}\n`;
 }
 
-/** JSON allows DEL and the 8-bit controls unescaped, and terminals act on them. */
+/** JSON allows DEL, the 8-bit controls and bidirectional controls unescaped, and terminals act on them. */
 function escapeControls(json: string): string {
-  return json.replace(
-    /[\u007f-\u009f]/g,
-    (control) => `\\u00${control.charCodeAt(0).toString(16)}`,
-  );
+  const toEscapes = (text: string): string =>
+    text.replace(/./gs, (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, "0")}`);
+  return json.replace(/[\u007f-\u009f]/g, toEscapes).replace(deceptiveCharacters, toEscapes);
 }
 
 const hidden: ReadonlySet<string> = new Set(["$unknown", "$exact", "registryAuth"]);

@@ -19,13 +19,8 @@ export function span(text: string, tone: Tone = "plain"): Span {
   return { text, tone };
 }
 
-/** Also replaces the characters that reorder or break a line. */
-function escapeText(text: string): string {
-  return toPrintable(text).replace(/[\p{Bidi_Control}\u2028\u2029]/gu, "?");
-}
-
 export function widthOf(text: string): number {
-  return narrow.test(text) ? text.length : stringWidth(escapeText(text));
+  return narrow.test(text) ? text.length : stringWidth(toPrintable(text));
 }
 
 export function lineWidth(line: Line): number {
@@ -45,7 +40,7 @@ function prefixOf(text: string, width: number): string {
 
 function clip(raw: string, width: number): string {
   if (width <= 0) return "";
-  const text = escapeText(raw);
+  const text = toPrintable(raw);
   return prefixOf(text, width) === text ? text : `${prefixOf(text, width - 1)}…`;
 }
 
@@ -75,7 +70,7 @@ export function wrap({ text, tone }: Span, width: number, label: Span = span("")
   const indent = span(" ".repeat(widthOf(label.text)));
   const room = Math.max(1, width - indent.text.length);
   const lines: Line[] = [];
-  let rest = escapeText(text);
+  let rest = toPrintable(text);
   do {
     // A character that is wider than the line ends the wrapping.
     const head = prefixOf(rest, room) || rest;

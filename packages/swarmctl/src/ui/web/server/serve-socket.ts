@@ -1,5 +1,6 @@
 // One WebSocket. It gets nothing until its first message has presented the key.
 import { hash, timingSafeEqual } from "node:crypto";
+import { replaceDeceptive } from "@swarmkit/spec/text";
 import type { WebSocket } from "ws";
 import type { ViewSession } from "../../../view-model/session.ts";
 import {
@@ -29,7 +30,7 @@ export function serveSocket(
   const helloTimer = setTimeout(() => socket.terminate(), helloTimeoutMs);
   const send = (message: ServerMessage): void => {
     if (socket.bufferedAmount > bufferedBytesMax) socket.terminate();
-    else socket.send(JSON.stringify(message));
+    else socket.send(replaceDeceptive(JSON.stringify(message)));
   };
   socket.on("message", (data, isBinary) => {
     // ws still delivers messages during the closing handshake.

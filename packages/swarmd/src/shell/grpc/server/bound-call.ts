@@ -32,6 +32,11 @@ import { RpcError, StatusError, toStatus } from "../rpc-error.ts";
 import type { CallContext, Gate } from "./call-context.ts";
 import type { ReadMetadata } from "./header-metadata.ts";
 
+const detailsBytesMax = 16_000;
+/** A longer message keeps this many characters at each end of itself, and of each word. */
+const detailsEndLength = 800;
+const wordEndLength = 40;
+
 /** Maximum number of messages queued for a slow reader before its stream is aborted. */
 const queuedMessagesMax = 1000;
 /** Some clients accept only 8 KiB of trailers, which also hold the message. */
@@ -261,8 +266,7 @@ export function toServiceError(
   error: unknown,
 ): Error & { code: status; details: string; metadata?: Metadata } {
   if (error instanceof RefusalError || error instanceof StatusError) {
-    // grpc-js throws on a lone surrogate, which a truncated string may end with.
-    const details = error.message.toWellFormed();
+    const details = toDetails(error.message);
     const code = error instanceof RefusalError ? toStatus(error.code) : error.code;
     const metadata = toTrailers(error);
     return Object.assign(new Error(details), { code, details, ...(metadata && { metadata }) });
@@ -274,6 +278,17 @@ export function toServiceError(
   });
   const details = `internal error in ${binding.method.path}; see the manager's log for details`;
   return Object.assign(new Error(details, { cause: error }), { code: status.INTERNAL, details });
+}
+
+/** A refusal can quote a name of any length. An oversized trailer is never sent, which leaves the outcome in doubt. */
+function toDetails(message: string): string {
+  // grpc-js throws on a lone surrogate, which a truncated string may end with.
+  const whole = message.toWellFormed();
+  if (encodeURI(whole).length <= detailsBytesMax) return whole;
+  const abridge = (text: string, kept: number): string =>
+    text.length > 2 * kept ? `${text.slice(0, kept)}...${text.slice(-kept)}` : text;
+  const shortened = whole.replace(/\S+/g, (word) => abridge(word, wordEndLength));
+  return abridge(shortened, detailsEndLength).toWellFormed();
 }
 
 function toTrailers(error: RefusalError | StatusError): Metadata | undefined {
