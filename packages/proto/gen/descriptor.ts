@@ -363,7 +363,9 @@ export const messages: Readonly<Record<string, string>> = {
 2 format string
 3 url string
 4 delay Duration
-5 interval Duration`,
+5 interval Duration
+6 deployments bool
+7 swarm_name string`,
   AddReceiverResponse: `swarmkit.extension.v1.AddReceiverResponse`,
   AddUserKeyRequest: `swarmkit.extension.v1.AddUserKeyRequest
 1 name string
@@ -1918,7 +1920,9 @@ export const messages: Readonly<Record<string, string>> = {
 7 error string
 8 open_problems uint32
 9 queued_messages uint32
-10 dropped_messages uint32`,
+10 dropped_messages uint32
+11 deployments bool
+12 swarm_name string`,
   RecoveryKit: `swarmkit.extension.v1.RecoveryKit
 1 variables string map`,
   RefusedChange: `swarmkit.extension.v1.RefusedChange

@@ -479,6 +479,10 @@ export interface AddReceiverRequest extends Message {
   readonly delay?: Duration | undefined;
   /** The time between the requests of a heartbeat. Absent for the default. */
   readonly interval?: Duration | undefined;
+  /** Also report the outcome of each deployment and rollback of a stack. Only for "json", "slack" and "ntfy". */
+  readonly deployments: boolean;
+  /** What messages call the swarm. Empty for its ID. Only for "slack" and "ntfy". */
+  readonly swarmName: string;
 }
 
 /** Empty. */
@@ -3821,6 +3825,8 @@ export interface ReceiverStatus extends Message {
   readonly queuedMessages: number;
   /** The messages that the leader has given up on. */
   readonly droppedMessages: number;
+  readonly deployments: boolean;
+  readonly swarmName: string;
 }
 
 /** Everything that is needed to read the repository. */

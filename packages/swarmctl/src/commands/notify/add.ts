@@ -3,7 +3,7 @@ import { judgeFirstUse } from "@swarmkit/spec/features";
 import { usageError } from "../../base/errors.ts";
 import { decodeText } from "../../base/parse/decode-text.ts";
 import { choiceFlag } from "../../cli/flags/choice-flag.ts";
-import { durationFlag, textFlag } from "../../cli/flags/flag-records.ts";
+import { durationFlag, textFlag, toggle } from "../../cli/flags/flag-records.ts";
 import { type AnyCommand, defineCommand } from "../../operations/command/define-command.ts";
 import { printFindings } from "../../operations/print-findings.ts";
 import { withOwnRemedy } from "../user/own-remedy.ts";
@@ -13,6 +13,8 @@ interface AddFlags {
   readonly urlFile: string;
   readonly delay: Duration;
   readonly interval: Duration;
+  readonly deployments: boolean;
+  readonly swarmName: string;
 }
 
 const formats = ["json", "slack", "ntfy", "alertmanager", "heartbeat"];
@@ -28,9 +30,18 @@ export const notifyAdd: AnyCommand = defineCommand<AddFlags>({
     urlFile: textFlag("file", "file that contains the URL (default standard input)"),
     delay: durationFlag("how long a problem must last before it is reported (default 30s)"),
     interval: durationFlag("time between the requests of a heartbeat (default 1m)"),
+    deployments: toggle("also report the outcome of each stack deployment and rollback"),
+    swarmName: textFlag("name", "what Slack and ntfy messages call the swarm (default its ID)"),
   },
   async run(context, { flags, names: [name] }) {
-    const { delay, format = "json", interval, urlFile = "-" } = flags;
+    const {
+      delay,
+      deployments = false,
+      format = "json",
+      interval,
+      swarmName = "",
+      urlFile = "-",
+    } = flags;
     // The audit log and error messages quote both arguments.
     if (`${name} ${urlFile}`.includes("://"))
       throw usageError(
@@ -42,9 +53,16 @@ export const notifyAdd: AnyCommand = defineCommand<AddFlags>({
     const url = (decodeText(bytes) ?? new TextDecoder().decode(bytes)).trim();
     const { nodes } = await context.client.call("ListNodes", {});
     await context.client
-      .call("AddReceiver", { name, format, url, delay, interval })
+      .call("AddReceiver", { name, format, url, delay, interval, deployments, swarmName })
       .catch(withOwnRemedy("notify add", "notifications"));
     context.write(`${name}\n`);
+    if (deployments || swarmName) {
+      const { receivers } = await context.client.call("ListReceivers", {});
+      if (!receivers.some((it) => it.name === name && (it.deployments || it.swarmName)))
+        context.tell(
+          "Warning: the leader has ignored --deployments and --swarm-name; upgrade the managers, and add the receiver again\n",
+        );
+    }
     // An older leader's response lacks this finding.
     printFindings(context, judgeFirstUse(nodes, "notifications"));
     context.tell(`To check the receiver: swarmctl notify test ${name}\n`);

@@ -1,12 +1,18 @@
 import { getCodec } from "@swarmkit/proto";
 import type { DeepPartial, TaskStatus } from "@swarmkit/proto/types";
+import { noDeployment } from "@swarmkit/spec/deployments";
 import { reportedLabels } from "@swarmkit/spec/labels";
+import { deploymentRecords } from "@swarmkit/spec/records";
+import { stackRecords } from "@swarmkit/spec/releases";
+import { stackLabel } from "@swarmkit/spec/stack";
 import { describe, expect, test } from "vitest";
 import { aNode, aService, aTask } from "../../testing/builders.ts";
 import { ComponentHarness, type Participant } from "../../testing/component-harness.ts";
 import { countingIds } from "../../testing/orchestration-world.ts";
 import { createPrng } from "../lib/prng.ts";
 import { toTimestamp } from "../lib/time.ts";
+import { ProblemScan } from "../problems/problem-scan.ts";
+import { putRecord } from "../records/records.ts";
 import type { JobWorld } from "../store/job-planner.ts";
 import type { Batch } from "../store/types.ts";
 import { queuedMessagesMax } from "./announcer.ts";
@@ -34,8 +40,13 @@ class World {
     for (const format of formats) this.add(format);
   }
 
-  add(format: string): void {
-    const request = getCodec("AddReceiverRequest").create({ name: format, format, url: "url" });
+  add(format: string, deployments = false): void {
+    const request = getCodec("AddReceiverRequest").create({
+      name: format,
+      format,
+      url: "url",
+      deployments,
+    });
     this.harness.change((tx) => addReceiver(request, tx, { ids: this.#ids, now: 0 }));
   }
 
@@ -378,3 +389,73 @@ test("after the last receiver is removed, no record, secret or deadline remains"
   ]);
   expect(world.notifier.concerns({ table: "task", kind: "create", object: aTask() })).toBe(false);
 });
+
+function putRevision({ harness }: World, number: number, outcome: string, changes = ""): void {
+  const record = { number, outcome, changes, cause: "deploy", author: "ci", message: "" };
+  harness.change((tx) => putRecord(tx, stackRecords, `Shop/${number}`, record));
+}
+
+test("a receiver that opts in hears each later outcome once, also if the leader changes first", () => {
+  const world = new World(1, "slack");
+  putRevision(world, 1, "deployed");
+  world.run(minuteMs);
+  world.add("json", true);
+  for (const [number, outcome] of [
+    [2, "deployed"],
+    [3, "failed"],
+  ]) {
+    putRevision(world, number, "in progress");
+    world.run(minuteMs);
+    putRevision(world, number, outcome);
+    if (number === 3) world.changeLeader(1);
+    world.run(minuteMs);
+    putRevision(world, number, outcome, "rewritten");
+    world.run(minuteMs);
+    world.changeLeader(0);
+  }
+  world.run(minuteMs);
+  expect(world.messages().map(({ notices }) => notices[0]?.title)).toEqual([
+    "Stack Shop, revision 2: deployed (deploy by ci)",
+    "Stack Shop, revision 3: failed (deploy by ci)",
+  ]);
+  expect(world.messages("slack")).toEqual([]);
+});
+
+test.each(["recovered", "superseded", "removed"])(
+  "an interrupted deployment reaches those who may see it, and closes as %s",
+  (resolution) => {
+    const world = new World(1, "json");
+    const { harness } = world;
+    const setState = (state: string): void => {
+      const record = { ...noDeployment, state, cause: "deploy", pending: ["Shop_web"] };
+      harness.change((tx) => putRecord(tx, deploymentRecords, "Shop", record));
+      world.run(5 * minuteMs);
+    };
+    const annotations = { name: "Shop_web", labels: { [stackLabel]: "Shop" } };
+    harness.create(
+      "service",
+      aService({ id: "web", spec: { annotations, replicated: { replicas: 0 } } }),
+    );
+    setState("interrupted");
+    const scan = new ProblemScan();
+    scan.step(harness.view, 0, 0);
+    const isShown = (role: string, ...stacks: string[]): boolean => {
+      const user = { kind: "user", role, stacks, ports: [], routes: [] };
+      return scan
+        .forUser({ user, view: harness.view })
+        .step(harness.view, 0, 0)
+        .has("deployment-interrupted/shop");
+    };
+    expect([isShown("viewer"), isShown("deployer", "Shop"), isShown("deployer", "bank")]).toEqual([
+      true,
+      true,
+      false,
+    ]);
+    setState("running");
+    expect(world.summary()).toEqual(["+Shop"]);
+    if (resolution === "removed") harness.change((tx) => tx.remove("service", "web"));
+    putRevision(world, 1, resolution === "recovered" ? "deployed" : "failed");
+    setState("ended");
+    expect(world.messages()[1]?.notices).toMatchObject([{ resolution }]);
+  },
+);

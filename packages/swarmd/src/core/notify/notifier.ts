@@ -1,6 +1,7 @@
 // Tells the receivers when problems open and close. Reads nodes, services, tasks and records, and writes only the
 // records in records.ts. Without a receiver, it has no deadline and ignores all other events.
 import type { RecordKind } from "@swarmkit/spec/records";
+import { stackRecords } from "@swarmkit/spec/releases";
 import type { IdSource } from "../lib/ids.ts";
 import { earliest, type Millis } from "../lib/time.ts";
 import type { ClusterMember } from "../model/cluster-member.ts";
@@ -10,6 +11,7 @@ import type { JobPlanner, JobWorld } from "../store/job-planner.ts";
 import type { Commit, StoreEvent } from "../store/types.ts";
 import { Announcer } from "./announcer.ts";
 import { Courier, type Delivery, type DeliveryResult } from "./courier.ts";
+import { announceMissedRevisions, announceRevisions } from "./deployments.ts";
 import { periodMsMin } from "./receivers.ts";
 import { notificationRecords, openProblemRecords, receiverRecords } from "./records.ts";
 
@@ -42,6 +44,7 @@ export class Notifier implements JobPlanner<Delivery, DeliveryResult> {
 
   start(world: JobWorld): readonly Delivery[] {
     this.#loadReceivers(world);
+    announceMissedRevisions(world.store, this.#options.ids);
     return this.#deliver(world);
   }
 
@@ -49,6 +52,10 @@ export class Notifier implements JobPlanner<Delivery, DeliveryResult> {
     for (const event of events) this.#scan?.mark(event);
     if (events.some((event) => event.kind !== "update" && changedKey(event, receiverRecords)))
       this.#loadReceivers(world);
+    const revisions = events
+      .filter((event) => event.table === "resource")
+      .filter((event) => event.kind !== "remove" && changedKey(event, stackRecords));
+    if (revisions.length > 0) announceRevisions(revisions, world.store, this.#options.ids);
     const isDue = (event: StoreEvent): unknown =>
       changedKey(event, receiverRecords) ?? changedKey(event, notificationRecords);
     return events.some(isDue) ? this.#deliver(world) : [];

@@ -25,15 +25,20 @@ const defaultInterval: Duration = { seconds: 60, nanos: 0 };
 
 /** The caller has checked the URL. */
 export function addReceiver(
-  { delay, format: word, interval, name, url }: AddReceiverRequest,
+  { delay, deployments, format: word, interval, name, swarmName, url }: AddReceiverRequest,
   tx: WriteTransaction,
   { ids, now }: { readonly ids: IdSource; readonly now: Millis },
 ): Outcome<object> {
-  const fault = findNameFault(name);
+  const fault = findNameFault(name) ?? (swarmName ? findNameFault(swarmName) : undefined);
   if (fault !== undefined) return refuse("invalid-argument", fault);
   const format = formats.find((known) => known === word);
   if (format === undefined)
     return refuse("invalid-argument", `the format is unknown; use one of ${formats.join(", ")}`);
+  const isChat = format === "slack" || format === "ntfy";
+  if (swarmName && !isChat)
+    return refuse("invalid-argument", "--swarm-name needs the format slack or ntfy");
+  if (deployments && !isChat && format !== "json")
+    return refuse("invalid-argument", "--deployments needs the format json, slack or ntfy");
   const isHeartbeat = format === "heartbeat";
   if (isHeartbeat && delay !== undefined)
     return refuse("invalid-argument", "a heartbeat has no delay; use --interval");
@@ -62,6 +67,8 @@ export function addReceiver(
     id,
     format,
     periodMs,
+    deployments,
+    swarmName,
     since: Math.floor(now),
   });
   putInternalSecret(tx, urlSecretOf(id), url);
@@ -92,7 +99,7 @@ export function removeReceiver(
 
 export function listReceivers(_request: object, view: ReadView): Outcome<ListReceiversResponse> {
   const receivers = [...listRecords(view, receiverRecords)].map(
-    ([name, { dropped, error, format, id, periodMs, since, state }]) => ({
+    ([name, { deployments, dropped, error, format, id, periodMs, since, state, swarmName }]) => ({
       name,
       format,
       [format === "heartbeat" ? "interval" : "delay"]: toTimestamp(periodMs),
@@ -102,6 +109,8 @@ export function listReceivers(_request: object, view: ReadView): Outcome<ListRec
       openProblems: listRecords(view, openProblemRecords, `${id}/`).size,
       queuedMessages: listRecords(view, notificationRecords, `${id}/`).size,
       droppedMessages: dropped,
+      deployments,
+      swarmName,
     }),
   );
   return succeed({ receivers });

@@ -3,6 +3,7 @@
 import { resourceKinds } from "@swarmkit/spec/labels";
 import type { Problem } from "@swarmkit/spec/problems";
 import { defineRecordKind, json, type RecordKind, selectLike } from "@swarmkit/spec/records";
+import type { StackRecord } from "@swarmkit/spec/releases";
 
 export const formats = ["json", "slack", "ntfy", "alertmanager", "heartbeat"] as const;
 export type Format = (typeof formats)[number];
@@ -18,6 +19,10 @@ export interface ReceiverRecord {
   readonly since: number;
   readonly error: string;
   readonly dropped: number;
+  readonly swarmName: string;
+  readonly deployments: boolean;
+  /** The version of the last stack revision that was considered for a message. */
+  readonly revisionIndex: number;
 }
 
 export const newReceiver: ReceiverRecord = {
@@ -28,6 +33,9 @@ export const newReceiver: ReceiverRecord = {
   since: 0,
   error: "",
   dropped: 0,
+  swarmName: "",
+  deployments: false,
+  revisionIndex: 0,
 };
 
 export const receiverRecords: RecordKind<ReceiverRecord> = defineRecordKind(
@@ -41,16 +49,25 @@ export function urlSecretOf(receiverId: string): string {
 }
 
 /** Why a problem has closed. */
-export type Resolution = "recovered" | "removed" | "stopped" | "settled" | "restored";
+export type Resolution =
+  | "recovered"
+  | "removed"
+  | "stopped"
+  | "settled"
+  | "restored"
+  | "superseded";
 
 /** One occurrence of a problem. It keeps the words with which it opened. */
-export interface Notice extends Pick<Problem, "kind" | "name" | "severity" | "title" | "reasons"> {
+export interface Notice extends Pick<Problem, "kind" | "name" | "title" | "reasons"> {
+  readonly severity: Problem["severity"] | "info";
   readonly id: string;
   readonly openedAt: number;
   /** 0 while the problem is open. */
   readonly closedAt: number;
   /** Absent while the problem is open, and if an earlier release has closed it. */
   readonly resolution?: Resolution;
+  /** Set if the notice reports a deployment instead of a problem. Such a notice never closes. */
+  readonly deployment?: Pick<StackRecord, "author" | "cause" | "number" | "outcome">;
 }
 
 /** Keyed by `RECEIVER_ID/PROBLEM_KEY`. */

@@ -2,8 +2,10 @@
 
 import { keyRecords } from "@swarmkit/spec/access";
 import { statusRecords } from "@swarmkit/spec/backups";
+import { listStackRevisions } from "@swarmkit/spec/deployments";
 import { backupKey, backupRecords } from "@swarmkit/spec/local-data";
 import { isCronJob } from "@swarmkit/spec/releases";
+import { stackOf } from "@swarmkit/spec/stack";
 import { describeGateway } from "../gateway/gateway-status.ts";
 import type { Millis } from "../lib/time.ts";
 import { groupRecords } from "../records/node-groups.ts";
@@ -48,6 +50,14 @@ export function findResolution(
       const { certificates, serviceId } = describeGateway(view, wallNow);
       if (serviceId === "") return "stopped";
       return certificates.some((one) => one.id.toLowerCase() === id) ? "recovered" : "removed";
+    }
+    case "deployment-interrupted": {
+      const stacks = view.find("service", { by: "all" }).map(stackOf);
+      const stack = stacks.find((name) => name?.toLowerCase() === id);
+      if (stack === undefined) return "removed";
+      return listStackRevisions(view, stack).at(-1)?.outcome === "deployed"
+        ? "recovered"
+        : "superseded";
     }
     default:
       return "recovered";

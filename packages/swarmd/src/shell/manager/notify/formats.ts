@@ -1,5 +1,5 @@
 // Turns a delivery into the request that its receiver expects. Names and errors come from users, and must stay text.
-import { toPrintable } from "@swarmkit/spec/text";
+import { replaceDeceptive, toPrintable } from "@swarmkit/spec/text";
 import { shorten } from "../../../core/notify/announcer.ts";
 import type { Delivery } from "../../../core/notify/courier.ts";
 import type { Notice, Resolution } from "../../../core/notify/records.ts";
@@ -23,6 +23,7 @@ const closingWords: Readonly<Record<Resolution, string>> = {
   stopped: "Closed (turned off)",
   settled: "Closed (continuing with the data that it has now)",
   restored: "Closed (swarm restored)",
+  superseded: "Closed (a later deployment has taken over)",
 };
 
 export function toRequest(
@@ -39,20 +40,24 @@ export function toRequest(
     },
     body,
   });
-  const postJson = (value: unknown): WebRequest => post("application/json", JSON.stringify(value));
+  const postJson = (value: unknown): WebRequest =>
+    post("application/json", replaceDeceptive(JSON.stringify(value)));
+  const origin = `[swarm ${receiver.swarmName || swarmId}]`;
   switch (receiver.format) {
     case "heartbeat":
       return { method: "GET", headers: {}, body: "" };
     case "alertmanager":
       return postJson(notices.map((notice) => toAlert(notice, swarmId, nowMs)));
     case "slack":
-      return postJson(toSlack(notices));
+      return post("application/json", JSON.stringify(toSlack(`${origin} ${toText(notices)}`)));
     case "ntfy": {
-      const open = notices.filter(({ closedAt }) => closedAt === 0);
+      const open = notices.filter(
+        ({ closedAt, severity }) => closedAt === 0 && severity !== "info",
+      );
       const closedTag = notices.every(isRecovered) ? "white_check_mark" : "information_source";
       const { read } = new TextEncoder().encodeInto(toText(notices), new Uint8Array(ntfyBytesMax));
       return post("text/plain; charset=utf-8", shorten(toText(notices), read), {
-        title: encodeHeader(toTitle(notices)),
+        title: encodeHeader(`${origin} ${toTitle(notices)}`),
         priority: open.some(({ severity }) => severity === "error") ? "high" : "default",
         tags: open.length > 0 ? "warning" : closedTag,
       });
@@ -63,7 +68,8 @@ export function toRequest(
         swarm: swarmId,
         title: toTitle(notices),
         text: toText(notices),
-        problems: notices.map(toJson),
+        problems: notices.filter((it) => !it.deployment).map(toJson),
+        deployment: notices[0]?.deployment && { stack: notices[0].name, ...notices[0].deployment },
       });
   }
 }
@@ -118,8 +124,8 @@ function toAlert(notice: Notice, swarm: string, nowMs: number): object {
 }
 
 /** Slack neither links nor formats plain text. Compatible servers read only `text`, and take a bare `@name` for a mention. */
-function toSlack(notices: readonly Notice[]): object {
-  const escaped = toText(notices)
+function toSlack(message: string): object {
+  const escaped = message
     .replaceAll("&", "&amp;")
     .replaceAll("<", "&lt;")
     .replaceAll(">", "&gt;")

@@ -119,3 +119,17 @@ test("losing the leadership cancels a request", async () => {
   const { error } = await send(`http://${host}/`, format("heartbeat", ""), {}, term.signal);
   expect(error).toBe("the request failed: ABORT_ERR");
 });
+
+test("chat messages name the swarm", () => {
+  expect(format("ntfy", "Down").headers["title"]).toBe("[swarm swarm] Down");
+  expect(JSON.parse(format("slack", "Down").body).text).toMatch(/^\[swarm swarm\] Down/);
+});
+
+test.each(["json", "slack", "ntfy", "alertmanager"] as const)(
+  "%s gets no invisible control",
+  (name) => {
+    for (const control of "\u202a\u202e\u2066\u2069\u200f\u061c\u2028\u200b\ufeff\u{e0041}")
+      expect(format(name, `a${control}b`)).toEqual(format(name, "a?b"));
+    expect(format(name, "\u0645\u200c\u062e").body).toContain("\u0645\u200c\u062e");
+  },
+);
