@@ -16,7 +16,9 @@ const silenceMaxMs = 5000;
 export interface HttpRequest {
   readonly url: URL;
   readonly headers: Readonly<Record<string, string>>;
-  /** If set, sent as a POST body. Otherwise the request is a GET. */
+  /** Defaults to GET. */
+  readonly method?: "HEAD" | undefined;
+  /** If set, sent as a POST body. */
   readonly form?: URLSearchParams | undefined;
   readonly answerBytesMax: number;
 }
@@ -80,7 +82,7 @@ export function httpGet(wanted: HttpRequest, connection: HttpOptions): Promise<H
   const body = form?.toString();
   const options: RequestOptions = {
     ...connection,
-    method: body === undefined ? "GET" : "POST",
+    method: body === undefined ? (wanted.method ?? "GET") : "POST",
     headers: {
       ...headers,
       ...(body !== undefined && { "content-type": "application/x-www-form-urlencoded" }),

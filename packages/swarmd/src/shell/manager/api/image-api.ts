@@ -18,6 +18,7 @@ import {
   findUnverifiable,
   refuseImage,
 } from "../../../core/control/image-signatures.ts";
+import { findDeployedPlatforms } from "../../../core/images/deployed-platforms.ts";
 import { toImageScope } from "../../../core/images/image-owners.ts";
 import {
   findPushedImage,
@@ -28,7 +29,11 @@ import { type Outcome, succeed } from "../../../core/lib/outcome.ts";
 import { localPrincipal, type Principal } from "../../../core/model/principal.ts";
 import type { ReadView } from "../../../core/store/types.ts";
 import { RefusalError } from "../../base/refusal-error.ts";
-import { type ImageDescription, RegistryClient } from "../registry/registry-client.ts";
+import {
+  type DescribeOptions,
+  type ImageDescription,
+  RegistryClient,
+} from "../registry/registry-client.ts";
 
 /** The engine versions reported by nodes that do not use Docker Engine. */
 const enginesThatPullNothing: ReadonlySet<string | undefined> = new Set(["process", "fake"]);
@@ -64,7 +69,12 @@ export class ImageApi {
     }
     if (isPushedImage(image)) throw notPushed();
     if (!this.#isPulled()) return { image, platforms: [] };
-    const { digest, platforms } = await this.describe(request, signal, principal);
+    const { digest, platforms } = await this.describe(
+      request,
+      signal,
+      principal,
+      (found, isSingle) => findDeployedPlatforms(this.#view(), request.stack, found, isSingle),
+    );
     const name = parseImageName(image);
     const pinned = name === undefined ? image : formatImageName({ ...name, digest });
     return { image: pinned, platforms: platforms.map(toPlacementPlatform) };
@@ -75,13 +85,14 @@ export class ImageApi {
     request: ResolveImageRequest,
     signal: AbortSignal,
     principal: Principal = localPrincipal,
+    recall?: DescribeOptions["recall"],
   ): Promise<ImageDescription> {
     const scope = toImageScope(principal, request.stack);
     if (isPushedImage(request.image))
       return describePushed(findUnambiguousImage(this.#view(), request.image, scope));
     const registries = scope.granted === undefined ? this.#registries : this.#anonymousRegistries;
     return await this.#ask(request, (name, credentials) =>
-      registries.describe(name, { credentials, signal }),
+      registries.describe(name, { credentials, recall, signal }),
     );
   }
 

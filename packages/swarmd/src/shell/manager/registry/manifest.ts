@@ -6,7 +6,7 @@ const listTypes: ReadonlySet<string> = new Set([
   "application/vnd.docker.distribution.manifest.list.v2+json",
   "application/vnd.oci.image.index.v1+json",
 ]);
-const singleTypes: ReadonlySet<string> = new Set([
+export const singleTypes: ReadonlySet<string> = new Set([
   "application/vnd.docker.distribution.manifest.v2+json",
   "application/vnd.oci.image.manifest.v1+json",
 ]);

@@ -4,16 +4,17 @@ import { createHash } from "node:crypto";
 import type { Platform } from "@swarmkit/proto/types";
 import type { ImageName } from "@swarmkit/spec";
 import type { RegistryCredentials } from "@swarmkit/spec/images";
-import { describeFailure } from "../../base/http-request.ts";
+import { describeFailure, type HttpAnswer } from "../../base/http-request.ts";
 import { RefusalError } from "../../base/refusal-error.ts";
 import { findSignatures, type SignatureSearchResult } from "./find-signatures.ts";
 import type { EngineSettings } from "./insecure-registries.ts";
-import { manifestTypes, readConfigPlatform, readManifest } from "./manifest.ts";
+import { manifestTypes, readConfigPlatform, readManifest, singleTypes } from "./manifest.ts";
 import { RegistryConnections } from "./registry-connections.ts";
 import { RepositoryReader } from "./repository-reader.ts";
 
 /** Timeout for all requests about one image. The user is waiting for the result. */
 const totalTimeoutMs = 15_000;
+const cachedImagesMax = 1000;
 
 export interface ImageDescription {
   readonly digest: string;
@@ -27,10 +28,16 @@ export interface ImageDescription {
 export interface DescribeOptions {
   readonly credentials?: RegistryCredentials | undefined;
   readonly signal: AbortSignal;
+  /** Returns the image's platforms if the caller knows them, which saves fetching the manifest. */
+  readonly recall?:
+    | ((digest: string, isSinglePlatform: boolean) => readonly Platform[] | undefined)
+    | undefined;
 }
 
 export class RegistryClient {
   readonly #connections: RegistryConnections;
+  /** By repository and digest, oldest first. */
+  readonly #images = new Map<string, Promise<ImageDescription | undefined>>();
 
   constructor(engine: EngineSettings) {
     this.#connections = new RegistryConnections(engine);
@@ -42,7 +49,30 @@ export class RegistryClient {
    * and contains no secrets.
    */
   describe(name: ImageName, options: DescribeOptions): Promise<ImageDescription> {
-    return this.#read(name, options, (reader, signal) => readImage(reader, name, signal));
+    return this.#read(name, options, async (reader, signal) => {
+      // Registries count a GET as a pull, but not a HEAD. It also proves that this caller may see what is cached.
+      const headers = await reader.readHeaders(toManifestPath(name), manifestTypes.join(", "));
+      const digest = name.digest ?? headers?.["docker-content-digest"];
+      if (headers === undefined || typeof digest !== "string")
+        return await readImage(reader, name, signal);
+      const key = `${name.registry}/${name.repository}@${digest}`;
+      const pending = this.#images.get(key);
+      const cached = pending && (await pending);
+      // The tag may have moved between the two requests, or the configuration may have been unavailable.
+      if (cached?.digest === digest && cached.platforms.length > 0) return cached;
+      const mediaType = mediaTypeOf(headers);
+      const platforms = options.recall?.(digest, singleTypes.has(mediaType));
+      if (platforms)
+        return { digest, mediaType, size: Number(headers["content-length"] ?? 0), platforms };
+      const reading = readImage(reader, name, signal);
+      this.#images.set(
+        key,
+        reading.catch(() => undefined),
+      );
+      const [oldest = ""] = this.#images.keys();
+      if (this.#images.size > cachedImagesMax) this.#images.delete(oldest);
+      return await reading;
+    });
   }
 
   /**
@@ -94,14 +124,22 @@ export class RegistryClient {
   }
 }
 
+function toManifestPath({ tag, digest }: ImageName): string {
+  return `manifests/${digest ?? tag ?? ""}`;
+}
+
+function mediaTypeOf(headers: HttpAnswer["headers"]): string {
+  return headers["content-type"]?.split(";")[0]?.trim() ?? "";
+}
+
 async function readImage(
   reader: RepositoryReader,
-  { tag, digest }: ImageName,
+  name: ImageName,
   signal: AbortSignal,
 ): Promise<ImageDescription> {
-  const path = `manifests/${digest ?? tag ?? ""}`;
-  const { headers, body } = await reader.read(path, manifestTypes.join(", "));
-  const mediaType = headers["content-type"]?.split(";")[0]?.trim() ?? "";
+  const { digest } = name;
+  const { headers, body } = await reader.read(toManifestPath(name), manifestTypes.join(", "));
+  const mediaType = mediaTypeOf(headers);
   const contents = readManifest(mediaType, body);
   if (contents === undefined) {
     throw new RefusalError("unavailable", "the response is not an image manifest");

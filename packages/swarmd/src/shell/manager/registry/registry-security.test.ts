@@ -84,7 +84,11 @@ describe("a host that the registry redirects to", () => {
     const second = await serve(wantsToken(`http://${tokens.host}`));
     const first = await serve((request) => redirectTo(`http://${second.host}`, request));
     expect(await lookUp(first.host, credentials)).toMatchObject(found);
-    expect([first.seen, tokens.seen, second.seen]).toEqual([[""], [""], ["", "Bearer t"]]);
+    expect([first.seen, tokens.seen, second.seen]).toEqual([
+      ["", ""],
+      [""],
+      ["", "Bearer t", "Bearer t"],
+    ]);
   });
 
   test("is named when it wants a password", async () => {
@@ -93,7 +97,7 @@ describe("a host that the registry redirects to", () => {
       request.headers.authorization ? redirectTo(`http://${second.host}`, request) : wantsPassword,
     );
     await expect(lookUp(first.host, account)).rejects.toThrow(`redirected to ${second.host}`);
-    expect(second.seen).toEqual([""]);
+    expect(second.seen).toEqual(["", ""]);
   });
 });
 
@@ -204,13 +208,13 @@ describe("connections", () => {
       tls,
     );
     await lookUp(registry.host, account);
-    expect([registry.seen.length, registry.connectionCount()]).toEqual([2, 1]);
+    expect([registry.seen.length, registry.connectionCount()]).toEqual([3, 1]);
   });
 
   test("are shared by the lookups of a deployment", async () => {
     const registry = await serve(() => image, tls);
     await Promise.all(Array.from({ length: 16 }, () => lookUp(registry.host)));
-    expect([registry.seen.length, registry.connectionCount()]).toEqual([16, 4]);
+    expect([registry.seen.length, registry.connectionCount()]).toEqual([32, 4]);
   });
 
   test("carry no credentials from one lookup to the next", async () => {

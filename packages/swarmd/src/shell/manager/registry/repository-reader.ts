@@ -2,6 +2,7 @@
 
 import type { RegistryCredentials } from "@swarmkit/spec/images";
 import type { HttpAnswer } from "../../base/http-request.ts";
+import { textOf } from "../../base/json-fields.ts";
 import { RefusalError } from "../../base/refusal-error.ts";
 import type { RegistryConnection } from "./registry-connections.ts";
 import { answerChallenge, credentialsWanted } from "./registry-login.ts";
@@ -38,6 +39,7 @@ export class StatusError extends RefusalError {
 }
 
 interface Wanted {
+  readonly method?: "HEAD";
   readonly accept: string;
   readonly bytesMax: number;
 }
@@ -54,12 +56,25 @@ export class RepositoryReader {
   }
 
   /** `path` is relative to the repository. Throws a `RefusalError` unless the request succeeds. */
-  async read(
+  read(
     path: string,
     accept: string,
     bytesMax: number = manifestBytesMax,
   ): Promise<RepositoryAnswer> {
-    const wanted = { accept, bytesMax };
+    return this.#request(path, { accept, bytesMax });
+  }
+
+  /** Returns undefined if only a GET can tell: some registries lack HEAD, and its errors have no body. */
+  async readHeaders(path: string, accept: string): Promise<HttpAnswer["headers"] | undefined> {
+    try {
+      return (await this.#request(path, { method: "HEAD", accept, bytesMax: 0 })).headers;
+    } catch (error) {
+      if (error instanceof RefusalError || textOf(error, "code") === "ECONNRESET") return undefined;
+      throw error;
+    }
+  }
+
+  async #request(path: string, wanted: Wanted): Promise<RepositoryAnswer> {
     const { connection, repository } = this.#options;
     const origin = this.#origin ?? `https://${connection.host}`;
     let url = new URL(`${origin}/v2/${repository}/${path}`);
@@ -124,11 +139,11 @@ export class RepositoryReader {
     }
   }
 
-  #get(url: URL, { accept, bytesMax }: Wanted): Promise<HttpAnswer> {
+  #get(url: URL, { accept, bytesMax, method }: Wanted): Promise<HttpAnswer> {
     const { connection, signal } = this.#options;
     const authorization = this.#authorizations.get(url.origin);
     const headers = { accept, ...(authorization !== undefined && { authorization }) };
-    return connection.get({ url, headers, answerBytesMax: bytesMax }, signal);
+    return connection.get({ url, method, headers, answerBytesMax: bytesMax }, signal);
   }
 
   #denied({ host, origin }: URL): RefusalError {

@@ -29,6 +29,9 @@ export async function startMockServer(
     const chunks: Buffer[] = [];
     for await (const chunk of request) chunks.push(chunk);
     const answer = answers(request, request.url ?? "", Buffer.concat(chunks).toString());
+    // As in a real registry. Without a length, the client cannot reuse the connection.
+    if (request.method === "HEAD")
+      response.setHeader("content-length", Buffer.byteLength(answer.body ?? ""));
     response.writeHead(answer.status ?? 200, answer.headers).end(answer.body);
   };
   const server = tls === undefined ? createServer() : createSecureServer(tls);
