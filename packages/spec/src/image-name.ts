@@ -70,3 +70,9 @@ export function isSameTag(left: string, right: string): boolean {
     formatImageName({ ...other, digest: undefined })
   );
 }
+
+/** Includes the registry. An invalid name is returned unchanged. */
+export function repositoryOf(image: string): string {
+  const name = parseImageName(image);
+  return name === undefined ? image : `${name.registry}/${name.repository}`;
+}

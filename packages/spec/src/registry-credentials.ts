@@ -45,6 +45,12 @@ export function registryAuthFor(image: string, text: string): string {
   return toRegistry(address) === toRegistry(registry) ? text : "";
 }
 
+/** Returns the registry that the credentials name, or else that of the image with which they are stored. */
+export function findRegistry(image: string, registryAuth = ""): string {
+  const address = textOf(decodeFields(registryAuth), "serveraddress");
+  return toRegistry(address || (parseImageName(image)?.registry ?? ""));
+}
+
 /** Clients use either base64 alphabet, with or without padding. */
 function decodeText(text: string): string {
   return decodeUtf8(decodeBase64(text.replaceAll("-", "+").replaceAll("_", "/"))) ?? "";

@@ -108,6 +108,14 @@ const rollback = { kind: "rollback" };
 
 /** The last step is the request. `ui` is the same request as an action. */
 const cases = {
+  "expiring-credentials": {
+    steps: [
+      {
+        line: create("--with-registry-auth"),
+        logins: { "docker.io": btoa('{"username":"ci","password":"ghs_test"}') },
+      },
+    ],
+  },
   "invalid-setting": { steps: [create("--label swarmkit.ts.update-canary=many")] },
   "unsupported-feature": { steps: [create(sticky), "node promote node-2"] },
   "manual-scaling": {
@@ -275,7 +283,12 @@ function toDockerRequest(name, { nodeId, rollback, serviceId, spec }, view) {
       body: show("Node", toDockerNode).Spec,
     };
   const body = show("Service", toDockerService).Spec;
-  if (name === "CreateService") return { path: "/services/create", body };
+  if (name === "CreateService")
+    return {
+      path: "/services/create",
+      body,
+      headers: { "x-registry-auth": spec.task.container.pullOptions?.registryAuth ?? "" },
+    };
   return {
     path: `/services/${serviceId}/update?version=${version("service", serviceId)}&rollback=${rollback.toLowerCase()}`,
     body,

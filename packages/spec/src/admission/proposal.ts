@@ -46,6 +46,8 @@ export interface AdmissionFacts {
   readonly missingImages?: readonly string[] | undefined;
   /** A deployer's stacks. Its findings must not name the services of any other. */
   readonly stacks?: readonly string[] | undefined;
+  /** The leader's time. */
+  readonly nowMs?: number | undefined;
   /** Runs only the rules that can refuse. */
   readonly skipsWarnings?: boolean;
   /** The effect on tasks, which takes too long to compute for every write. */

@@ -2,6 +2,7 @@
 
 import type { NetworkSpec, Node, Service, UserGrant } from "@swarmkit/proto/types";
 import { findDroppedBackups, findUnsavedVolumes, findUnusableBackups } from "./backup-rules.ts";
+import { findExpiringCredentials } from "./credential-rules.ts";
 import { findLeftByDrain, findLeftByRemoval } from "./drain-rules.ts";
 import { findFailedHandovers } from "./handovers.ts";
 import type { Objections, Proposal, ProposedNode, ProposedService } from "./proposal.ts";
@@ -180,6 +181,11 @@ export const admissionRules: Readonly<Record<string, AdmissionRule>> = {
     summary: "A service or a volume is no longer backed up",
     service: findDroppedBackups,
     removedService: findUnsavedVolumes,
+  },
+  "expiring-credentials": {
+    summary: "Registry credentials expire soon, after which nodes cannot pull the image",
+    key: "image",
+    service: findExpiringCredentials,
   },
   "lost-peer": {
     summary: "A held version no longer shares a network with another service",

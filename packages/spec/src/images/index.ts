@@ -1,4 +1,6 @@
 // Images that users push to the swarm instead of a registry.
+
+export { repositoryOf } from "../image-name.ts";
 export { isPlatform } from "../platform.ts";
 export { keepImagesPolicy } from "../policies/cluster-policies.ts";
 export {

@@ -31,5 +31,11 @@ export {
 } from "./service-parts.ts";
 export { joinParts, listParts } from "./stack-parts.ts";
 export { hasPreDeployHook, listSteps, toInitSpec } from "./steps.ts";
-export { findCounterpart, keepCredentials } from "./updates.ts";
+export {
+  type CredentialReach,
+  findCounterpart,
+  keepCredentials,
+  listCredentialSources,
+  withCurrentCredentials,
+} from "./updates.ts";
 export type { Writer } from "./writers.ts";

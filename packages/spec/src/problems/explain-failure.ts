@@ -15,6 +15,12 @@ export const scheduleDelayMsMin = 60_000;
 /** Includes the container's startup. A task that exits with 0 after a longer time has done some work. */
 const earlyExitMsMax = 30_000;
 
+const rateLimited =
+  /toomanyrequests|pull rate limit|(?:no such image|failed to resolve).*too many requests/i;
+const loginRefused =
+  /--with-registry-auth|no basic auth credentials|no such image: \S+ .*(?:unauthorized|denied:|: denied|403 forbidden|token has expired)/i;
+const expiryAdvice = "if the stored credentials have expired, use a long-lived read-only token";
+
 /**
  * Remedies by error message. TASK is replaced by the task ID, and UPDATE by the command that updates its service. Nodes
  * keep these phrases when they mask an error, so add a new one to swarmd's `task-text.ts` too.
@@ -42,8 +48,12 @@ const remedies: readonly (readonly [RegExp, string])[] = [
     "recreate the network without '--opt encrypted', or detach the service from it ('UPDATE --network-rm')",
   ],
   [
-    /--with-registry-auth|no basic auth credentials/,
-    "run 'docker login' for the registry, then 'UPDATE --with-registry-auth'; or check the image name",
+    rateLimited,
+    "the registry's pull rate limit is reached: wait until it resets, raise it with 'docker login' and --with-registry-auth, give the nodes a registry mirror, or use 'swarmctl image push'",
+  ],
+  [
+    loginRefused,
+    `run 'docker login' for the registry, then 'UPDATE --with-registry-auth'; or check the image name; ${expiryAdvice}`,
   ],
   [
     /no manager has blob/,
@@ -250,8 +260,8 @@ function adviseOnMember({ id, status }: Task, isStep: boolean, name: string): st
   const error = status.err.replace(memberPrefix, "").replace(/( with output|container): .*/s, "");
   if (error === "exited (0)")
     return `if ${name} is meant to exit, give it restart: "no" in the Compose file, and deploy again`;
-  if (/--with-registry-auth|no basic auth credentials/.test(error))
-    return "run 'docker login' for the registry, and deploy again with --with-registry-auth; or check the image name";
+  if (loginRefused.test(error) && !rateLimited.test(error))
+    return `run 'docker login' for the registry, and deploy again with --with-registry-auth; or check the image name; ${expiryAdvice}`;
   const general = remedies.find(([pattern]) => pattern.test(error))?.[1];
   if (general !== undefined && !/UPDATE|TASK|--command/.test(general)) return general;
   const fix = `fix ${name} in the Compose file, and deploy again`;

@@ -3,6 +3,7 @@
 import type { DeepPartial, PlannedChange, Service, ServiceSpec } from "@swarmkit/proto/types";
 import { isJob, modeOf } from "@swarmkit/spec";
 import { findHandovers } from "@swarmkit/spec/admission";
+import { listCredentialSources, withCurrentCredentials } from "@swarmkit/spec/pods";
 import { dependenciesOf, placeholderId, restartsLabel } from "@swarmkit/spec/stack";
 import { CliError } from "../../base/errors.ts";
 import { checkChanges } from "../../operations/admission.ts";
@@ -84,8 +85,9 @@ export async function planRollback(
   const handovers = findHandovers([...services.values()], specs);
   const givers = [...new Set(handovers.map(({ from }) => from))];
   const staying = byName([...services.values()].filter((one) => !givers.includes(one)));
+  const current = listCredentialSources([...services.values()]);
   const restored = inDependencyOrder(specs).flatMap((spec) =>
-    planService(staying.get(nameOf({ spec })), spec),
+    planService(staying.get(nameOf({ spec })), withCurrentCredentials(spec, current)),
   );
   const names = new Set(specs.map((spec) => nameOf({ spec })));
   const removed = [...services.values()]

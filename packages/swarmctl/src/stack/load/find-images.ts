@@ -1,9 +1,9 @@
 // Resolves the image and registry credentials of each service in a stack.
 
 import type { Platform, Service, ServiceSpec } from "@swarmkit/proto/types";
-import { defaultPlacement, parseImageName } from "@swarmkit/spec";
+import { defaultPlacement } from "@swarmkit/spec";
 import type { StackService } from "@swarmkit/spec/compose";
-import { isPushedImage } from "@swarmkit/spec/images";
+import { isPushedImage, repositoryOf } from "@swarmkit/spec/images";
 import { pullPolicy } from "@swarmkit/spec/policies";
 import { imageLabel, stackLabel } from "@swarmkit/spec/stack";
 import { CliError, usageError } from "../../base/errors.ts";
@@ -70,11 +70,6 @@ function withPlace(error: unknown, { keyPlaces }: StackService): unknown {
     return error;
   const what = `${place.file}:${place.line}:${place.column}: ${error.parts.what}`;
   return new CliError(error.kind, { ...error.parts, what }, { cause: error });
-}
-
-function repositoryOf(image: string): string {
-  const name = parseImageName(image);
-  return name === undefined ? image : `${name.registry}/${name.repository}`;
 }
 
 function chooseLookup({ noResolveImage, resolveImage }: ImageFlags): ImageLookup {

@@ -173,7 +173,11 @@ function planCredentials(
   step: Extract<ServiceStep, { kind: "keep" }>,
   facts: ServiceFacts,
 ): ServiceStep {
-  const { spec } = step.service;
+  const { id, spec, specVersion } = step.service;
+  const before = facts.initial.get(step.wanted.name);
+  const isWritten = before?.id !== id || before.specVersion?.index !== specVersion?.index;
+  // A deployer cannot read back the credentials that this command has stored.
+  if (isWritten && spec.task.container?.pullOptions === undefined) return step;
   const task = withCredentials(spec.task, toSpec(step.wanted, facts));
   if (task === spec.task || isJob(spec)) return step;
   const changes = { fields: ["registry credentials"], replacesTasks: false };

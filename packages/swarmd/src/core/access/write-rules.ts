@@ -20,7 +20,7 @@ import {
   checkWritableKind,
   prepareRecordPayload,
 } from "./record-rules.ts";
-import { hideServiceAuth, keepAuth } from "./registry-auth.ts";
+import { hideServiceAuth, keepAuth, restoreAuth } from "./registry-auth.ts";
 import {
   deny,
   findRule,
@@ -179,10 +179,11 @@ export const writeRules: RpcRules = {
   ApplyChanges: {
     deployer: {
       check: ({ deployment }, scope) => (deployment ? checkOwnStack(deployment.stack, scope) : []),
+      prepare: restoreAuth,
       show: (response) => ({ ...response, services: response.services.map(hideServiceAuth) }),
     },
   },
-  CheckChanges: { deployer: {} },
+  CheckChanges: { deployer: { prepare: restoreAuth } },
   PlanChanges: { deployer: { show: showPlan } },
 
   CreateExtension: {

@@ -51,12 +51,16 @@ export function admit<Response extends Message>(
   change: AdmittedChange,
   request: Message,
   tx: WriteTransaction,
-  context: Partial<Pick<RequestContext, "missingImages" | "principal">>,
+  context: Partial<Pick<RequestContext, "missingImages" | "now" | "principal">>,
   handle: () => Outcome<Response>,
 ): Outcome<Response> {
   const invalid = checkSpec(change);
   if (invalid !== undefined) return invalid;
-  const facts = { ...factsOf(request, context.principal), missingImages: context.missingImages };
+  const facts = {
+    ...factsOf(request, context.principal),
+    missingImages: context.missingImages,
+    nowMs: context.now,
+  };
   // The Docker API's response to a node update has no body, so its own warnings must become events too.
   const relayed = change.updateNode ? readFindings(change.updateNode) : [];
   const judged = reviewChanges(tx, [change], facts);

@@ -14,6 +14,7 @@ import {
 import { findManualScaling, withLiveReplicas } from "@swarmkit/spec/autoscale";
 import { isAvailable } from "@swarmkit/spec/health";
 import { affinityPolicy, zoneMaxPolicy } from "@swarmkit/spec/placement";
+import type { CredentialReach } from "@swarmkit/spec/pods";
 import { isCronJob } from "@swarmkit/spec/releases";
 import { dependenciesLabel, stackLabel } from "@swarmkit/spec/stack";
 import { isEqual } from "../lib/equal.ts";
@@ -67,10 +68,10 @@ export function checkManualScaling(
  * If the current spec is known to work, it becomes the previous spec, so that a second rollback restores it. Otherwise
  * it is discarded. The update status tells the updater that this is a rollback.
  */
-export function rollBack(service: Service, moment: Moment): Service {
+export function rollBack(service: Service, moment: Moment, reach: CredentialReach): Service {
   return {
     ...service,
-    spec: findRollbackSpec(moment.view, service) ?? service.spec,
+    spec: findRollbackSpec(moment.view, service, reach) ?? service.spec,
     specVersion: service.previousSpecVersion,
     ...versionsToKeep(service, moment),
     updateStatus: {

@@ -130,7 +130,7 @@ export function updateService(
   if (!signed.ok) return signed;
   const moment = { view: tx, now: context.now };
   const next = isRollback
-    ? rollBack(service, moment)
+    ? rollBack(service, moment, isByDeployer(context) ? "repository" : "registry")
     : replaceSpec(
         service,
         {

@@ -2,6 +2,7 @@
 
 import type { Service, ServiceSpec, UpdateStatus } from "@swarmkit/proto/types";
 import { withLiveReplicas } from "@swarmkit/spec/autoscale";
+import { type CredentialReach, withCurrentCredentials } from "@swarmkit/spec/pods";
 import { readPolicy } from "@swarmkit/spec/policies";
 import {
   canaryPolicy,
@@ -38,15 +39,20 @@ export function findBaseSettings(view: ReadView, service: Service): ServiceSpec 
  * Returns the spec that a rollback restores. A held update may have brought its canary settings with it. They stay,
  * because the next attempt would otherwise replace every task at once. Scaling during the hold stays too.
  */
-export function findRollbackSpec(view: ReadView, service: Service): ServiceSpec | undefined {
+export function findRollbackSpec(
+  view: ReadView,
+  service: Service,
+  reach?: CredentialReach,
+): ServiceSpec | undefined {
+  if (service.previousSpec === undefined) return undefined;
   const { spec } = service;
   const base = findBaseSettings(view, service);
+  const earlier = withCurrentCredentials(service.previousSpec, [spec], reach);
   const previousSpec =
-    service.previousSpec &&
-    (base === undefined
-      ? withLiveReplicas(service.previousSpec, spec)
-      : { ...service.previousSpec, replicated: base.replicated });
-  if (previousSpec === undefined || findHold(view, service) === undefined) return previousSpec;
+    base === undefined
+      ? withLiveReplicas(earlier, spec)
+      : { ...earlier, replicated: base.replicated };
+  if (findHold(view, service) === undefined) return previousSpec;
   if (readPolicy(canaryPolicy, previousSpec).amount > 0) return previousSpec;
   const kept = Object.entries(spec.annotations.labels).filter(([label]) => canaryLabels.has(label));
   const labels = { ...previousSpec.annotations.labels, ...Object.fromEntries(kept) };

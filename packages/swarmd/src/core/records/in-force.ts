@@ -2,6 +2,7 @@
 // The services that these functions return are for reading, and must never be stored.
 import type { Resource, Service, ServiceSpec, Task } from "@swarmkit/proto/types";
 import { isUpdatePaused, isUpdateUnderWay } from "@swarmkit/spec";
+import { withCurrentCredentials } from "@swarmkit/spec/pods";
 import { type HoldRecord, holdRecords, readSpecPayload } from "@swarmkit/spec/releases";
 import { addNetworks, mergeSpecs, networksOf, withNetworks } from "../model/merge-specs.ts";
 import type { ReadView } from "../store/types.ts";
@@ -102,7 +103,11 @@ function decide(view: ReadView, service: Service, resource: Resource | undefined
   const { replicated } = whole;
   const pinned = {
     ...service,
-    spec: { ...proven, annotations: (base ?? proven).annotations, replicated },
+    spec: {
+      ...withCurrentCredentials(proven, [spec]),
+      annotations: (base ?? proven).annotations,
+      replicated,
+    },
     specVersion: service.previousSpecVersion,
   };
   return { hold, whole: withSpec(whole), newest: withSpec({ ...spec, replicated }), pinned };

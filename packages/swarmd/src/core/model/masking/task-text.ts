@@ -22,6 +22,8 @@ const phrases = new RegExp(
     "its subnet overlaps a Docker network on this node",
     "--with-registry-auth|no basic auth credentials|no manager has blob",
     "no such image|manifest (?:unknown|for)|pull access denied|repository does not exist",
+    "toomanyrequests|too many requests|pull rate limit|failed to resolve",
+    "unauthorized|denied:|: denied|403 forbidden|token has expired",
     "port is already allocated|address already in use|ports are not available",
     "bind source path does not exist|invalid mount config",
     "executable file not found|command not found|no such file or directory|permission denied",

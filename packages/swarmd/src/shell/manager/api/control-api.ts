@@ -177,9 +177,10 @@ export class ControlApi {
 
   async factsFor(
     changes: readonly AdmittedChange[],
-    known: AdmissionFacts,
+    given: AdmissionFacts,
   ): Promise<AdmissionFacts> {
-    const { blobs, store } = this.#options;
+    const { blobs, context, store } = this.#options;
+    const known = { ...given, nowMs: context().now };
     if (!restoresPushedImage(store.view(), changes, known.intent)) return known;
     return { ...known, missingImages: (await blobs.findMissingImages()).digests };
   }
