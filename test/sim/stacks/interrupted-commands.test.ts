@@ -208,3 +208,48 @@ test("the client waits for the removed task if an older manager could become the
   );
   expect([elapsedMs >= 10_000, world.names("service")]).toEqual([true, ["shop_front"]]);
 });
+
+test("a service that only read a volume waits for its removed writer", async () => {
+  const [world, conduct] = await startWithWeb();
+  const using = (mode) => ({
+    image: "db",
+    volumes: [`/srv/data:/data:${mode}`],
+    deploy: { update_config: { order: "start-first" } },
+  });
+  await world.run(release("deploy", { db: using("rw"), standby: using("ro") }));
+  conduct.isStubborn = true;
+  await world.run(release("deploy -d --prune", { standby: using("rw") }));
+  world.advance(20_000);
+  expect(
+    world
+      .tasksOf("shop_standby")
+      .map(({ status }) => status.state)
+      .sort(),
+  ).toEqual(["PENDING", "RUNNING"]);
+});
+
+test("a removal wins, wherever an earlier deployment is", async () => {
+  for (let point = 1; point < 60; point += 4) {
+    const [world] = await startWithWeb();
+    const meanwhile = async (request) => {
+      if (request !== point) return;
+      world.advance(1000);
+      await world.ctl("stack rm shop");
+    };
+    await world.run({ ...release("deploy", afterCache), meanwhile });
+    expect(world.names("service"), `at request ${point}`).toEqual([]);
+  }
+});
+
+test("the problem ends when another client has changed the remaining services, but not with a restart", async () => {
+  const [world] = await startWithWeb();
+  await world.run({
+    ...release("deploy", afterCache),
+    isKilled: (writes) => writes.includes("CreateService"),
+  });
+  world.advance(40_000);
+  await world.ctl("service update shop_web --force --replicas 2");
+  expect(world.problem).toBeDefined();
+  await world.ctl("service update shop_web --image web:2");
+  expect(world.problem).toBeUndefined();
+});

@@ -18,10 +18,11 @@ export function findOpenedRoutes(
   { facts, services, specs, state }: Proposal,
 ): Objections {
   const isAtomic = facts.intent?.isAtomic && canReplaceAtomically(state);
-  // A service that has a hook gets its routes only when the hook has passed.
-  const exposed = [...services.values()].filter(
-    ({ action, after }) => !isAtomic || (action !== "restore" && hasPreDeployHook(after)),
-  );
+  // A service gets its routes only when its hook has passed, and an automatic rollback takes them away again.
+  const mayLackRoutes = ({ action, after, before, isReplaced }: ProposedService): boolean =>
+    (action !== "restore" && hasPreDeployHook(after)) ||
+    (before !== undefined && !isReplaced && after.update?.failureAction === "ROLLBACK");
+  const exposed = [...services.values()].filter((service) => !isAtomic || mayLackRoutes(service));
   const present = state
     .find("service", { by: "all" })
     .flatMap((service) =>

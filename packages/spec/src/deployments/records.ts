@@ -28,6 +28,8 @@ export interface DeploymentRecord {
   readonly firstRevision: number;
   readonly changed: readonly string[];
   readonly pending: readonly string[];
+  /** Identifies the spec of each pending service at the interruption. */
+  readonly pendingDigests: readonly string[];
   /** Identifies the specs of the stack's services after the last change. */
   readonly fingerprint: number;
 }
@@ -41,6 +43,7 @@ export const noDeployment: DeploymentRecord = {
   firstRevision: 0,
   changed: [],
   pending: [],
+  pendingDigests: [],
   fingerprint: 0,
 };
 

@@ -16,6 +16,7 @@ import type { CommandContext } from "../../operations/command/context.ts";
 import { expectSpec, tryTransaction } from "../../operations/transaction.ts";
 import { byName } from "../present.ts";
 import { applyOneByOne, type Step } from "./steps.ts";
+import { RetryBudget } from "../../operations/retry-budget.ts";
 
 const renewalMs = deploymentLeaseMs / 4;
 /** CI systems kill a canceled job after a few seconds. */
@@ -38,6 +39,8 @@ export class DeploymentLease {
   #pending: readonly string[];
   /** False under Docker's managers and earlier releases, which only store the digest. */
   #isTracked = false;
+  /** Until the first write, the history may lack the deployment, and a rollback would undo the one before it. */
+  #mayHaveWritten = false;
 
   constructor(context: CommandContext, { cause, intent, pending, stack, startedMs }: LeaseTerms) {
     const digest = createHash("sha256").update(JSON.stringify(intent)).digest("hex");
@@ -49,9 +52,7 @@ export class DeploymentLease {
 
   /** Makes this deployment the stack's newest, and holds the lease until `work` has ended. */
   async hold(work: () => Promise<void>): Promise<void> {
-    const ageMs = Math.max(0, Math.floor(this.#context.now() - this.#startedMs));
-    this.#isTracked =
-      (await this.#report({ event: "BEGIN", ageMs, pending: this.#pending })) !== undefined;
+    this.#isTracked = await this.#announce("BEGIN");
     const over = new AbortController();
     if (this.#isTracked) void this.#renew(over.signal);
     else await this.#storeDigest();
@@ -72,11 +73,12 @@ export class DeploymentLease {
   async setPending(names: readonly string[]): Promise<void> {
     if (isDeepStrictEqual(new Set(names), new Set(this.#pending))) return;
     this.#pending = [...new Set(names)];
-    if (this.#isTracked) await this.#report({ event: "PROGRESS", pending: this.#pending });
+    if (this.#isTracked) await this.#announce("PROGRESS");
   }
 
   /** Applies the steps in one transaction. Returns false, with nothing changed, if the managers cannot. */
   async tryApply(steps: readonly Step[]): Promise<boolean> {
+    this.#mayHaveWritten = true;
     if (!this.#isTracked) return false;
     const pending = this.#listPendingAfter(steps);
     const response = await this.#report({ event: "PROGRESS", pending }, steps);
@@ -89,6 +91,13 @@ export class DeploymentLease {
 
   async apply(steps: readonly Step[]): Promise<void> {
     if (await this.tryApply(steps)) return;
+    if (this.#isTracked && steps.length > 1) {
+      const names = nameSome([...new Set(steps.map(({ name }) => name))]);
+      const why = "the change is too large, or a manager runs an earlier release";
+      this.#context.tell(
+        `Warning: ${names} cannot change in one transaction: ${why}; if this command is stopped now, repeat it\n`,
+      );
+    }
     await applyOneByOne(this.#context, steps, () => this.check());
     await this.setPending(this.#listPendingAfter(steps));
   }
@@ -114,8 +123,9 @@ export class DeploymentLease {
     });
   }
 
-  /** Deletes the record, unless it has become a later deployment's. */
+  /** Deletes the record, unless the leader will, or it has become a later deployment's. */
   async forget(): Promise<void> {
+    if (this.#isTracked) return;
     const { client } = this.#context;
     const stored = await findRecord(client, deploymentRecords, this.#identity.stack);
     if (stored?.record.digest === this.#identity.digest)
@@ -129,7 +139,10 @@ export class DeploymentLease {
       error instanceof CliError && ["interrupted", "timeout", "unavailable"].includes(error.kind);
     if (!isStop || this.#pending.length === 0) return error;
     const reason = error.kind === "interrupted" ? "" : `${error.parts.why}, but `;
-    const wayBack = cause === "deploy" ? `, or 'swarmctl stack rollback ${stack}' to undo it` : "";
+    const wayBack =
+      cause === "deploy" && this.#mayHaveWritten
+        ? `, or 'swarmctl stack rollback ${stack}' to undo it`
+        : "";
     const parts = {
       what: error.kind === "unavailable" ? "lost contact with the managers" : error.parts.what,
       why: `${reason}the stack's ${cause === "remove" ? "removal" : "deployment"} is unfinished (remaining: ${nameSome(this.#pending)})`,
@@ -141,6 +154,19 @@ export class DeploymentLease {
   #listPendingAfter(steps: readonly Step[]): readonly string[] {
     const lastSteps = new Map(steps.map((step) => [step.name, step]));
     return this.#pending.filter((name) => lastSteps.get(name)?.isFinal !== true);
+  }
+
+  /** Returns false if the leader takes no reports. One without changes can be repeated after a leader change. */
+  async #announce(event: "BEGIN" | "PROGRESS"): Promise<boolean> {
+    const retries = new RetryBudget(this.#context);
+    for (;;) {
+      const ageMs = Math.max(0, Math.floor(this.#context.now() - this.#startedMs));
+      try {
+        return (await this.#report({ event, ageMs, pending: this.#pending })) !== undefined;
+      } catch (error) {
+        await retries.backOff(error);
+      }
+    }
   }
 
   async #report(

@@ -61,6 +61,7 @@ export async function removeParts(
     isFinal: true,
     onApplied: () => context.write(isQuiet ? "" : `${words.service} ${name}\n`),
   }));
+  for (const other of leases.slice(1)) await other.check();
   const isDone =
     steps.length === 0 ||
     (await leases[0]?.tryApply(steps).catch(ignoring("NOT_FOUND")).catch(ignoring("ABORTED")));

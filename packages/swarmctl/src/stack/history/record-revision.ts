@@ -69,6 +69,8 @@ export async function withRevision(
       specs: resolvePlaceholders(planned.specs, present),
     };
     const changes = summarize(change);
+    // The history must not have the revision of a later deployment.
+    if (changes !== "") await lease.check();
     if (changes !== "") await tolerate(context, recordBefore(context, change, changes));
     try {
       await apply(lease, present);

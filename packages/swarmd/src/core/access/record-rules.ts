@@ -194,7 +194,12 @@ function firstPart(key: string): string {
 
 /** A digest could confirm a guess of the stack's files. */
 function withoutDigests(resource: Resource): Resource {
-  const { digest: _digest, fingerprint: _fingerprint, ...labels } = resource.annotations.labels;
+  const {
+    digest: _digest,
+    fingerprint: _fingerprint,
+    pendingDigests: _pending,
+    ...labels
+  } = resource.annotations.labels;
   return { ...resource, annotations: { ...resource.annotations, labels } };
 }
 

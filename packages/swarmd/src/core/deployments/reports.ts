@@ -15,11 +15,13 @@ import {
   type RevisionOutcome,
   revisionKey,
   stackRecords,
+  digestRevision,
+  isUpdateHeld,
 } from "@swarmkit/spec/releases";
 import { type Outcome, refuse, succeed } from "../lib/outcome.ts";
 import type { Millis } from "../lib/time.ts";
 import { changeRecord, findRecord, putRecord } from "../records/records.ts";
-import type { WriteTransaction } from "../store/types.ts";
+import type { WriteTransaction, ReadView } from "../store/types.ts";
 import { takeFingerprint } from "./outcomes.ts";
 
 /** Problems quote these in commands and send them to receivers. */
@@ -89,7 +91,30 @@ export function detach(tx: WriteTransaction, stack: string, record: DeploymentRe
   const isOpen = revision !== undefined && isUndecided(revision.outcome);
   const state = isUnfinished(record) ? "interrupted" : isOpen ? "applied" : "ended";
   if (isOpen && state === "interrupted") changeOutcome(tx, stack, record, revision.outcome, state);
-  putRecord(tx, deploymentRecords, stack, { ...record, state });
+  putRecord(tx, deploymentRecords, stack, {
+    ...record,
+    state,
+    pendingDigests: digestPending(tx, record),
+  });
+}
+
+/** Someone may finish an interrupted deployment by hand, or with Docker's client, which sends no reports. */
+export function endIfOverwritten(
+  tx: WriteTransaction,
+  stack: string,
+  record: DeploymentRecord,
+): void {
+  if (digestPending(tx, record).every((digest, index) => digest !== record.pendingDigests[index]))
+    changeRecord(tx, deploymentRecords, stack, { state: "ended" });
+}
+
+/** Neither scaling nor a restart gives a service its new version, but resuming a staged one does. */
+function digestPending(view: ReadView, { pending }: DeploymentRecord): readonly string[] {
+  return pending.map((name) => {
+    const [service] = view.find("service", { by: "name", name });
+    const spec = service && (isUpdateHeld(service) ? service.previousSpec : service.spec);
+    return spec ? digestRevision({ ...spec, task: { ...spec.task, forceUpdate: 0 } }) : "none";
+  });
 }
 
 function changeOutcome(

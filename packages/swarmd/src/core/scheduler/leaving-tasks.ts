@@ -7,6 +7,7 @@ import { readLabel } from "@swarmkit/spec/labels";
 import { formatAwaited, stackLabel } from "@swarmkit/spec/stack";
 import { nodeName } from "@swarmkit/spec/text";
 import type { ReadView, StoreEvent } from "../store/types.ts";
+import { isEqual } from "../lib/equal.ts";
 
 export class LeavingTasks {
   /** The tasks of stacks' removed services that may still be running, by ID. */
@@ -40,7 +41,7 @@ export class LeavingTasks {
       if (node === undefined || node.status.state === "DOWN" || !collide(old, task)) continue;
       // A service that has been running beside the removed one is meant to, and must be able to fail over.
       const siblings = view.find("task", { by: "service", serviceId: task.serviceId });
-      if (siblings.some((one) => isPlaced(one) && collide(old, one))) continue;
+      if (siblings.some((one) => isPlaced(one) && hasSameAccess(one, task))) continue;
       this.#heldIds.add(task.id);
       const state = `it was removed, but still has a task on ${nodeName(node)}`;
       return formatAwaited([{ name: old.serviceAnnotations.name, condition: "stopped", state }]);
@@ -61,6 +62,18 @@ function isLeaving(task: Task, view: ReadView): boolean {
 
 function isPlaced({ nodeId, status }: Task): boolean {
   return nodeId !== "" && compareTaskStates(status.state, "PENDING") > 0;
+}
+
+/** A task that ended under an earlier spec says nothing about what runs together now. */
+function hasSameAccess(placed: Task, task: Task): boolean {
+  const accessOf = (one: Task): unknown => [
+    one.spec.container?.mounts,
+    isOnHost(one),
+    listens(one),
+  ];
+  const isCurrent =
+    !isTerminal(placed.status.state) || isEqual(placed.specVersion, task.specVersion);
+  return isCurrent && isEqual(accessOf(placed), accessOf(task));
 }
 
 /** The scheduler does not know which ports a task on the host network uses. */
