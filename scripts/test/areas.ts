@@ -109,7 +109,7 @@ export const areas: Readonly<Record<string, Area>> = {
     swarmctl("cli/filters cli/flags format"),
   ),
   stacks: area(
-    "application dockerd-stacks large-stack plans.property shop stack-*",
+    "application ci-workflows dockerd-stacks large-stack plans.property shop stack-*",
     spec("admission compose stack"),
     swarmctl("commands/stack operations/diff operations/history stack commands/rotation"),
   ),
@@ -134,7 +134,7 @@ export const areas: Readonly<Record<string, Area>> = {
     swarmctl("commands/notify"),
   ),
   logins: area(
-    "user-roles users-login",
+    "ci-workflows user-roles users-login",
     core("access users"),
     shell("manager/login"),
     spec("access"),

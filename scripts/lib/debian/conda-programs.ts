@@ -7,6 +7,7 @@ import { findKept, isOnPath } from "./debian-packages.ts";
 
 /** The package of each program, which must be a single executable that needs no library from conda-forge. */
 const packages = {
+  actionlint: "actionlint=1.7",
   cosign: "cosign=3",
   docker: "docker-cli=29",
   "docker-compose": "docker-compose=5",
