@@ -48,7 +48,7 @@ const world: World = {
   random: () => Math.random(),
   pause: async (delayMs, signal) => {
     // Node fires a timer immediately if its delay exceeds 32 bits.
-    const timer = setTimeout(Math.min(delayMs, 2 ** 31 - 1), undefined, { signal });
+    const timer = setTimeout(Math.min(Math.max(0, delayMs), 2 ** 31 - 1), undefined, { signal });
     await timer.catch(() => undefined);
   },
   writeOutput: (text) => void process.stdout.write(text),
