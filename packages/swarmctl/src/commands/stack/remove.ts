@@ -54,13 +54,16 @@ async function removeStacks(
   const afterServices = async (): Promise<void> => {
     for (const stack of parts.keys()) await removeStackHistory(context.client, stack);
   };
-  const remove = (): Promise<void> =>
-    removeParts(context, [...parts.values()].flat(), {
+  const remove = async (): Promise<void> => {
+    // Until the leases were taken, a deployment could still add objects.
+    const current = await findParts({ ...context, tell: () => undefined }, [...parts.keys()]);
+    await removeParts(context, [...current.values()].flat(), {
       isQuiet: false,
       waits,
       leases,
       afterServices,
     });
+  };
   await leases.reduce((work, lease) => () => lease.hold(work), remove)();
   for (const lease of leases) await lease.forget();
 }

@@ -124,7 +124,9 @@ export function listSpellings(view: ReadView, stack: string): readonly string[] 
   const labeled = namedTables.flatMap((table) =>
     view.find(table, query).flatMap((object) => stackOf(object) ?? []),
   );
-  const deployed = listRecords(view, deploymentRecords, stack).keys();
+  const deployed = [...listRecords(view, deploymentRecords, stack)].flatMap(([name, { cause }]) =>
+    cause === "remove" ? [] : [name],
+  );
   return [...new Set([...labeled, ...deployed])].filter(
     (other) => other.toLowerCase() === stack.toLowerCase(),
   );
