@@ -5,4 +5,4 @@ export type { DependencyCondition } from "../policies/dependencies-type.ts";
 export { type AwaitedService, awaitedServicesOf, formatAwaited } from "./awaited-services.ts";
 export { imageLabel, restartsLabel, stackLabel, stackOf } from "./labels.ts";
 export { placeholderId, readPlaceholderName } from "./placeholders.ts";
-export { versionPrefixLengthMax, withoutDigest } from "./version-names.ts";
+export { seriesOf, versionPrefixLengthMax, withoutDigest } from "./version-names.ts";

@@ -1,14 +1,7 @@
 // The versions of a config or secret form a series. The first has the plain name, and the others have a digest of their
 // data as a suffix, as in a stack. Outside a stack, labels say which version is the newest.
 import { otherMarkers, readLabel } from "@swarmkit/spec/labels";
-import { stackOf, withoutDigest } from "@swarmkit/spec/stack";
 import { type Described, nameOf } from "../stack/present.ts";
-
-export function seriesOf(object: Described): string {
-  const name = nameOf(object);
-  const labeled = readLabel(object.spec.annotations.labels, otherMarkers.series);
-  return labeled ?? (stackOf(object) === undefined ? name : withoutDigest(name));
-}
 
 export function numberOf({ spec }: Described): number {
   return Number(readLabel(spec.annotations.labels, otherMarkers.seriesNumber)) || 1;

@@ -1,8 +1,8 @@
 // Plans everything that a deployment will do, before any change is made.
 
-import { placeholderId } from "@swarmkit/spec/stack";
+import { placeholderId, seriesOf } from "@swarmkit/spec/stack";
 import { byName, type Described, nameOf, ofStack, type Present } from "../present.ts";
-import { numberOf, seriesOf } from "../series.ts";
+import { numberOf } from "../series.ts";
 import {
   type Comparisons,
   type DataKind,
