@@ -5,6 +5,7 @@ import {
   blankMarker,
   claimRecords,
   copyRecords,
+  deploymentRecords,
 } from "../../../packages/spec/src/records/index.ts";
 import { ClaimKeeper } from "../../../packages/swarmd/src/core/access/claim-keeper.ts";
 import { checkServiceAccess } from "../../../packages/swarmd/src/core/access/service-rules.ts";
@@ -107,6 +108,44 @@ describe("ports", () => {
     expect((await world.ctl("stack resources", shop)).includes("port/8090")).toBe(isKept);
   });
 
+  test.each([
+    ["--prune", false, (it) => it.deploy("shop", web)],
+    ["service rm", false, (it) => it.ctl("service rm shop_debug")],
+    ["its deployer's --prune", true, (it) => it.deploy("shop", web, shop)],
+    ["stack rm", true, remove],
+    [
+      "docker stack rm",
+      true,
+      async (it) => {
+        for (const { id } of it.view.find("service", { by: "all" }))
+          await it.connect().call("RemoveService", { serviceId: id });
+      },
+    ],
+    [
+      "a rename and its rollback",
+      true,
+      async (it) => {
+        await it.deploy("shop", { ...web, ssh: { ports: ["2222:22"] } });
+        await it.ctl("stack rollback shop", shop);
+      },
+    ],
+  ])("after %s, a stack has the port of an admin's service: %s", async (_, isKept, step) => {
+    const world = new World();
+    await world.deploy("shop", { ...web, debug: { ports: ["2222:22"] } });
+    await step(world);
+    expect([2222, 8090].map((port) => mayUse(world.view, "shop", { port }))).toEqual([
+      isKept,
+      true,
+    ]);
+  });
+
+  test("a deployer's port outlasts an admin's removal of its service", async () => {
+    const world = new World();
+    await world.deploy("shop", { ...web, db: {} }, { ...shop, ports: ["8090"] });
+    await world.ctl("service rm shop_web");
+    expect(mayUse(world.view, "shop", { port: 8090 })).toBe(true);
+  });
+
   test("unused claims are limited, and the oldest go first", async () => {
     const world = new World();
     for (const first of [1000, 2000, 3000]) {
@@ -201,14 +240,35 @@ describe.each(["secret", "config"])("a %s", (kind) => {
       spec: { annotations: inStack("shop", name), data: Buffer.from("x") },
     });
 
+  const useAsDocker = (world, files) => {
+    const references = Object.entries(files).map(([name, { [kind]: object }]) => ({
+      [`${kind}Id`]: object.id,
+      [`${kind}Name`]: object.spec.annotations.name,
+      file: { name, uid: "0", gid: "0" },
+    }));
+    const spec = aStackService("shop", "old", {
+      task: { container: { [`${kind}s`]: references } },
+    });
+    return world.connect().call("CreateService", { spec });
+  };
+
+  test("from the Docker CLI is not taken for part of a deployment at the same time", async () => {
+    const world = new World();
+    await createAsDocker(world, "unused");
+    await useAsDocker(world, { shop_external: await createAsDocker(world, "external") });
+    world.change((tx) => putRecord(tx, deploymentRecords, "shop", { state: "running" }));
+    await createAsDocker(world, "during");
+    await world.ctl("stack rm --yes shop");
+    expect(world.names(kind)).toEqual(["shop_during", "shop_external", "shop_unused"]);
+  });
+
   test.each([undefined, shop])(
     "is removed only if a deployment has created it (%#)",
     async (user) => {
       const world = new World();
       await world.ctl(`${kind} create ${label} shop_lent /shop/data`);
       await world.ctl(`${kind} create ${label} shop_mine /shop/data`, shop);
-      await createAsDocker(world, "deployed");
-      await world.connect().call("CreateService", { spec: aStackService("shop", "web") });
+      await useAsDocker(world, { shop_key: await createAsDocker(world, "shop_key") });
       await createAsDocker(world, "next");
       const declared = { shop_lent: { external: true }, own: { file: "data" } };
       await world.deploy("shop", { web: { [`${kind}s`]: Object.keys(declared) } }, user, {
@@ -221,6 +281,64 @@ describe.each(["secret", "config"])("a %s", (kind) => {
       expect(world.names(kind)).toEqual(["shop_lent", "shop_next"]);
     },
   );
+});
+
+describe.each(["secret", "config"])("a rotated %s", (kind) => {
+  const use = (world, stack, name, user) =>
+    world.deploy(stack, { web: { [`${kind}s`]: [name] } }, user, {
+      [`${kind}s`]: { [name]: { external: true } },
+    });
+  const rotate = (world, name, data, user) =>
+    world.ctl(`${kind} update --detach ${name} /shop/data`, user, { data });
+  const usedName = (world) =>
+    world.view.find("service", { by: "name", name: "shop_web" })[0].spec.task.container[
+      `${kind}s`
+    ][0][`${kind}Name`];
+
+  test.each(["shop_key", `${label} shop_key`])(
+    "is lent with all of its versions (%s)",
+    async (args) => {
+      const world = new World();
+      await world.ctl(`${kind} create ${args} /shop/data`);
+      await rotate(world, "shop_key", "before");
+      await world.ctl(`stack lend shop ${kind}/shop_key`);
+      await use(world, "shop", "shop_key", shop);
+      for (const data of "abcd") await rotate(world, "shop_key", data);
+      const newest = usedName(world);
+      await world.ctl("stack rm --yes shop", shop);
+      await use(world, "shop", "shop_key", shop);
+      expect(usedName(world)).toBe(newest);
+      expect(world.names(kind)).toHaveLength(4);
+      await world.ctl(`stack release shop ${kind}/shop_key`);
+      world.swarm.changeLeader();
+      expect(await world.ctl("stack resources shop")).not.toContain("lent");
+    },
+  );
+
+  test("that was deployed and rotated is protected by a later loan", async () => {
+    const world = new World();
+    await world.deploy("shop", { web: { [`${kind}s`]: ["key"] } }, shop, {
+      [`${kind}s`]: { key: { file: "data" } },
+    });
+    await rotate(world, "shop_key", "live");
+    await world.ctl(`stack lend shop ${kind}/shop_key`);
+    await world.ctl("stack rm --yes shop");
+    expect(world.names(kind)).toHaveLength(2);
+  });
+
+  test.each([
+    ["uses", (world) => use(world, "bank", "shop_key")],
+    ["borrows", (world) => world.ctl(`stack lend bank ${kind}/shop_key`)],
+  ])("that is lent can be updated by a deployer until another stack %s it", async (_, share) => {
+    const world = new World();
+    await world.ctl(`${kind} create ${label} shop_key /shop/data`);
+    await rotate(world, "shop_key", "admin");
+    for (const data of "abcd") await rotate(world, "shop_key", data, shop);
+    expect(world.names(kind)).toHaveLength(5);
+    await share(world);
+    for (const data of "cz")
+      await expect(rotate(world, "shop_key", data, shop)).rejects.toThrow("another stack uses");
+  });
 });
 
 test("stacks share a network, but not their DNS names", async () => {
@@ -244,6 +362,47 @@ test("stacks share a network, but not their DNS names", async () => {
   }
   await world.ctl("stack release shop network/bank_default");
   await expect(join("web")).rejects.toThrow("does not exist");
+});
+
+test("the advice for a name that is taken on a shared network works", async () => {
+  const world = new World();
+  await world.deploy("data", { db: {} });
+  const join = (user, name, aliases = []) =>
+    world.deploy(
+      user.stacks[0],
+      { [name]: { networks: { data_default: {}, default: { aliases } } } },
+      user,
+      { networks: { data_default: { external: true } } },
+    );
+  for (const stack of ["bank", "shop"]) await world.ctl(`stack lend ${stack} network/data_default`);
+  await join(bank, "web");
+  await expect(join(shop, "web")).rejects.toThrow("rename the service");
+  await join(shop, "shop-web", ["web"]);
+  await world.ctl("stack rm --yes bank", bank);
+  await join(bank, "web");
+});
+
+test("a viewer's filters match only what the viewer sees", async () => {
+  const world = new World();
+  await world.deploy("shop", { web: { environment: { A: "b" }, secrets: ["key"] } }, shop, {
+    secrets: { key: { file: "data" } },
+  });
+  await world.ctl("secret update shop_key /shop/data", shop, { data: "y" });
+  const [, version] = world.names("secret");
+  const pending = [version, "shop_default"];
+  world.change((tx) => changeRecord(tx, deploymentRecords, "shop", { pending }));
+  const list = async (filters) =>
+    (await callAs(world.swarm, aUser({ role: "viewer" }), "ListResources", { filters })).resources;
+  const seen = await list({});
+  expect(JSON.stringify(seen)).not.toContain(version.slice(-12));
+  for (const { annotations } of [...world.view.find("resource", { by: "all" }), ...seen]) {
+    const { labels, name } = annotations;
+    const named = seen.filter((it) => it.annotations.name === name);
+    for (const [key, value] of Object.entries(labels).filter(([, it]) => it !== ""))
+      expect(await list({ names: [name], labels: { [key]: value } })).toEqual(
+        named.filter((it) => it.annotations.labels[key] === value),
+      );
+  }
 });
 
 test("anti-affinity reaches neither an existing stack nor a later one", async () => {

@@ -99,9 +99,11 @@ export async function checkChanges(
   return { refusals: response?.refusals, findings: await reviewHere(client, changes, intent) };
 }
 
-const steps: ReadonlySet<string> = new Set<AdmittedRpc | "ApplyChanges">([
+const steps: ReadonlySet<string> = new Set<keyof typeof rpcs>([
   "ApplyChanges",
+  "CreateConfig",
   "CreateNetwork",
+  "CreateSecret",
   "CreateService",
   "RemoveService",
   "RestoreService",

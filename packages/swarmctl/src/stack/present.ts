@@ -45,11 +45,6 @@ export async function loadPresent(context: CommandContext, stack?: string): Prom
       client.call("ListConfigs", {}),
       listVolumes(context),
     ]);
-  // Read after the objects, so that none lacks its record.
-  const manual = await listRecords(client, claimRecords, {
-    keyPrefix: "",
-    fields: { isManual: true },
-  }).catch(ignoring("UNIMPLEMENTED"));
   const clusterId = clusters[0]?.id ?? "";
   const serviceIds = stack === undefined ? [] : ofStack(services, stack).map(({ id }) => id);
   const { tasks } =
@@ -66,8 +61,15 @@ export async function loadPresent(context: CommandContext, stack?: string): Prom
     secrets,
     configs,
     volumes,
-    manualIds: new Set(manual?.map(({ record }) => record.objectId)),
+    manualIds: await loadManualIds(context),
   };
+}
+
+/** Call this after listing the objects, so that none lacks its record. */
+export async function loadManualIds({ client }: CommandContext): Promise<ReadonlySet<string>> {
+  const filter = { keyPrefix: "", fields: { isManual: true } };
+  const manual = await listRecords(client, claimRecords, filter).catch(ignoring("UNIMPLEMENTED"));
+  return new Set(manual?.map(({ record }) => record.objectId));
 }
 
 /** Docker managers before version 23 do not support cluster volumes. */

@@ -1,5 +1,5 @@
 // The versions of a config or secret form a series. The first has the plain name, and the others have a digest of their
-// data as a suffix, as in a stack. Outside a stack, labels say which version is the newest.
+// data as a suffix, as in a stack. Unless a stack's files decide, labels say which version is the newest.
 import { otherMarkers, readLabel } from "@swarmkit/spec/labels";
 import { type Described, nameOf } from "../stack/present.ts";
 

@@ -36,6 +36,8 @@ export interface Series {
   readonly kind: DataKind;
   readonly name: string;
   readonly newest: DataObject;
+  /** No deployment removes its versions. */
+  readonly isManual: boolean;
   /** Newest first. */
   readonly versions: readonly DataObject[];
 }
@@ -52,6 +54,7 @@ export function findSeries(
   kind: DataKind,
   objects: readonly DataObject[],
   member: DataObject,
+  manualIds: ReadonlySet<string>,
 ): Series {
   const name = seriesOf(member);
   const versions = objects
@@ -60,17 +63,21 @@ export function findSeries(
       (left, right) =>
         numberOf(right) - numberOf(left) || right.meta.version.index - left.meta.version.index,
     );
-  return { kind, name, newest: versions[0] ?? member, versions };
+  const isManual = stackOf(member) === undefined || manualIds.has(member.id);
+  return { kind, name, isManual, newest: versions[0] ?? member, versions };
 }
 
 /** The new version inherits the labels and the template driver. A stack's files decide which of its versions is current. */
-export function toWantedData({ kind, name, newest }: Series, data: Uint8Array): WantedData {
+export function toWantedData(
+  { isManual, kind, name, newest }: Series,
+  data: Uint8Array,
+): WantedData {
   const { [contentLabel]: _, ...inherited } = newest.spec.annotations.labels;
   const numbering = {
     [otherMarkers.series]: name,
     [otherMarkers.seriesNumber]: String(numberOf(newest) + 1),
   };
-  const labels = stackOf(newest) === undefined ? { ...inherited, ...numbering } : inherited;
+  const labels = isManual || numberOf(newest) > 1 ? { ...inherited, ...numbering } : inherited;
   const spec: DeepPartial<SecretSpec & ConfigSpec> = {
     annotations: { labels },
     templating: newest.spec.templating,
@@ -182,7 +189,7 @@ export function findObsolete(
   services: readonly Service[],
   targetId: string,
 ): readonly DataObject[] {
-  if (stackOf(series.newest) !== undefined) return [];
+  if (!series.isManual) return [];
   const used = new Set(
     services.flatMap(({ previousSpec, spec }) => [spec, previousSpec].flatMap(listDataIds)),
   );

@@ -37,7 +37,7 @@ import {
 import { formatLines, type Line } from "../../stack/plan/format-plan.ts";
 import { changeData } from "../../stack/plan/list-changes.ts";
 import type { FileObject } from "../../stack/plan/service-plan.ts";
-import { byName, nameOf } from "../../stack/present.ts";
+import { byName, loadManualIds, nameOf } from "../../stack/present.ts";
 import { findNewest } from "../../stack/series.ts";
 import {
   findObsolete,
@@ -89,7 +89,8 @@ async function loadSeries(
   const member =
     findNewest(objects, wanted) ??
     (await (kind === "secret" ? findSecret : findConfig)(context, wanted));
-  if ((member.spec as SecretSpec).driver === undefined) return findSeries(kind, objects, member);
+  if ((member.spec as SecretSpec).driver === undefined)
+    return findSeries(kind, objects, member, await loadManualIds(context));
   throw new CliError("failed", {
     what: `secret ${wanted} cannot be updated`,
     why: "a driver supplies its data",
@@ -147,7 +148,7 @@ async function update(
   const stack = stackOf(newest);
   if (stack !== undefined)
     context.tell(
-      `Note: ${kind} ${name} belongs to stack ${stack}, so its next deployment restores the data from its files\n`,
+      `Note: ${kind} ${name} belongs to stack ${stack}, so its next deployment restores the data from its files${series.isManual ? ", unless they declare it external" : ""}\n`,
     );
   const { target, switched } = await switchAll(asReviewed(context), series, planned, updated);
   const written = switched.flatMap(({ exemption, service }) =>

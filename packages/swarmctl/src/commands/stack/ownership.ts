@@ -8,7 +8,7 @@ import {
 } from "@swarmkit/proto/records";
 import { driverOf, isIngress, overlayDriver } from "@swarmkit/spec";
 import { type Claim, claimKey, claimRecords, isObjectKind, newClaim } from "@swarmkit/spec/records";
-import { stackOf } from "@swarmkit/spec/stack";
+import { seriesOf, stackOf } from "@swarmkit/spec/stack";
 import { CliError, usageError } from "../../base/errors.ts";
 import { type ListFlags, listFlags, writeList } from "../../cli/print/output-flags.ts";
 import {
@@ -16,7 +16,7 @@ import {
   defineCommand,
   type FlagRecords,
 } from "../../operations/command/define-command.ts";
-import { loadPresent, nameOf, type Present } from "../../stack/present.ts";
+import { type Described, loadPresent, nameOf, type Present } from "../../stack/present.ts";
 
 type Flags = Omit<ListFlags, "filter">;
 
@@ -69,7 +69,7 @@ export const stackLend: AnyCommand = defineCommand({
         "write, for example, 'stack lend shop network/db'",
       );
     const present = await loadPresent(context);
-    for (const loan of more.map((id) => toLoan(present, stack, id))) {
+    for (const loan of more.flatMap((id) => toLoans(present, stack, id))) {
       const old = await findRecord(client, claimRecords, claimKey(loan));
       const creator = old?.record.creator ?? "";
       await putRecord(client, claimRecords, claimKey(loan), { ...loan, creator }, old?.resource);
@@ -83,13 +83,17 @@ export const stackRelease: AnyCommand = defineCommand({
   argument: { name: "stack" },
   moreArguments: resourceArguments,
   flags: {},
-  async run({ client, write }, { more, names: [stack] }) {
+  async run(context, { more, names: [stack] }) {
+    const { client, write } = context;
+    const present = await loadPresent(context);
+    const versionIds = more.flatMap((id) => findVersions(present, id)).map(({ id }) => id);
     const chosen = (await listRecords(client, claimRecords)).filter(
       ({ record }) =>
         record.stack === stack &&
         (more.length === 0
           ? record.isIdle
-          : more.includes(idOf(record)) && (record.isIdle || record.isManual)),
+          : (more.includes(idOf(record)) || versionIds.includes(record.objectId)) &&
+            (record.isIdle || record.isManual)),
     );
     const refused = more.find((id) => !chosen.some(({ record }) => idOf(record) === id));
     if (refused !== undefined)
@@ -106,8 +110,17 @@ export const stackRelease: AnyCommand = defineCommand({
   },
 });
 
-function toLoan(present: Present, stack: string, id: string): Claim {
-  const [, kind = "", name = ""] = /^(\w+)\/(.+)$/.exec(id) ?? [];
+/** A loan covers every version of a secret or config. */
+function findVersions(present: Present, id: string): readonly (Described & { id: string })[] {
+  const [kind = ""] = id.split("/");
+  const objects = isObjectKind(kind) ? present[`${kind}s`] : [];
+  const named = objects.find((it) => `${kind}/${nameOf(it)}` === id);
+  if (named === undefined || kind === "network") return named ? [named] : [];
+  return objects.filter((it) => seriesOf(it) === seriesOf(named) && stackOf(it) === stackOf(named));
+}
+
+function toLoans(present: Present, stack: string, id: string): readonly Claim[] {
+  const [, kind = ""] = /^(\w+)\/./.exec(id) ?? [];
   const what = `cannot lend ${id}`;
   if (!isObjectKind(kind))
     throw usageError(
@@ -119,22 +132,21 @@ function toLoan(present: Present, stack: string, id: string): Claim {
   const networks = present.networks.filter(
     (it) => driverOf(it.spec) === overlayDriver && !isIngress(it),
   );
-  const object = { ...present, networks }[`${kind}s` as const].find((it) => nameOf(it) === name);
-  if (object === undefined) {
+  const versions = findVersions({ ...present, networks }, id);
+  if (versions.length === 0) {
     const why = `no ${kind === "network" ? "user-defined overlay network" : kind} has that name`;
     throw new CliError("not-found", { what, why, remedy: `run 'swarmctl ${kind} ls'` });
   }
-  const isShared = stackOf(object) !== stack;
-  return {
+  return versions.map((object) => ({
     ...newClaim,
     kind,
-    name,
+    name: nameOf(object),
     stack,
     objectId: object.id,
     isManual: true,
     isLent: true,
-    isShared,
-  };
+    isShared: stackOf(object) !== stack,
+  }));
 }
 
 function idOf({ kind, name }: Claim): string {

@@ -43,8 +43,12 @@ export async function removeParts(
       // Another client already removed it.
       if (error instanceof RpcError && error.status === "NOT_FOUND") return;
       if (!(error instanceof RpcError)) throw error;
-      // Another service has started to use the old version, which does not affect this stack.
-      if (removal.isOldVersion === true && error.status === "INVALID_ARGUMENT") return;
+      // Another service has started to use the old version, or it is lent, which does not affect this stack.
+      if (
+        removal.isOldVersion === true &&
+        ["INVALID_ARGUMENT", "PERMISSION_DENIED"].includes(error.status)
+      )
+        return;
       failures.push(`${kind} ${name} (${error.message})`);
     }
   };

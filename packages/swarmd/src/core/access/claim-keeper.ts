@@ -8,6 +8,7 @@ import { listCopies } from "../local-data/volume-copies.ts";
 import {
   claimUses,
   findClaim,
+  inheritClaims,
   listClaims,
   listUses,
   type ObjectKind,
@@ -55,7 +56,7 @@ export class ClaimKeeper implements Component {
       });
     }
     for (const kind of ["config", "network", "secret"] as const)
-      for (const { spec } of store.find(kind, { by: "all" }).filter(stackOf))
+      for (const { spec } of store.find(kind, { by: "all" }))
         store.update((tx) => followObject(tx, kind, spec.annotations.name));
     const volumes = [...listRecords(store, copyRecords).values()].map(({ name }) => name);
     for (const name of new Set(volumes)) store.update((tx) => recordVolume(tx, name));
@@ -111,6 +112,7 @@ function followObject(
     (it) => it.objectId !== object?.id || (it.stack !== stack && !it.isShared),
   );
   removeClaims(tx, stale);
+  if (object && listClaims(tx, kind, name).length === 0) inheritClaims(tx, kind, object);
   if (stack && object.spec.annotations.name === name && !findClaim(tx, { kind, name, stack }))
     putClaim(tx, { kind, name, stack, objectId: object.id, isManual: isRelabeled });
 }

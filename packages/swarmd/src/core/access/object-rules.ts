@@ -9,6 +9,8 @@ import type {
 } from "@swarmkit/proto/types";
 import { overlayDriver } from "@swarmkit/spec";
 import { otherMarkers } from "@swarmkit/spec/labels";
+import { seriesOf } from "@swarmkit/spec/stack";
+import { listFiles, listObjectClaims, listVersions } from "../records/claims.ts";
 import {
   adminOnly,
   allowed,
@@ -20,6 +22,7 @@ import {
   oneOf,
   ownName,
 } from "./field-rules.ts";
+import { ownsService, ownsStack } from "./ownership.ts";
 import type { Problems, Scope } from "./scope.ts";
 
 const network = fields<NetworkSpec>({
@@ -78,9 +81,34 @@ export function checkNetworkAccess(spec: NetworkSpec | undefined, scope: Scope):
 }
 
 export function checkSecretAccess(spec: SecretSpec | undefined, scope: Scope): Problems {
-  return checkInStack("secret", spec, scope, secret);
+  return [...checkInStack("secret", spec, scope, secret), ...checkSeries("secret", spec, scope)];
 }
 
 export function checkConfigAccess(spec: ConfigSpec | undefined, scope: Scope): Problems {
-  return checkInStack("config", spec, scope, config);
+  return [...checkInStack("config", spec, scope, config), ...checkSeries("config", spec, scope)];
+}
+
+/** A numbered version would reach the other users of a lent series with their next deployment. */
+function checkSeries(
+  kind: "config" | "secret",
+  spec: ConfigSpec | undefined,
+  scope: Scope,
+): Problems {
+  const given = spec?.annotations.labels ?? {};
+  if (!spec || !(otherMarkers.series in given || otherMarkers.seriesNumber in given)) return [];
+  const { view } = scope;
+  const versions = listVersions(view, kind, { spec });
+  const loans = versions
+    .flatMap((it) => listObjectClaims(view, kind, it))
+    .filter((it) => it.isLent);
+  const isUsedByOthers = view
+    .find("service", { by: "all" })
+    .filter((service) => !ownsService(scope, service))
+    .flatMap((service) => listFiles(service.spec, ""))
+    .some(
+      (file) => file.kind === kind && versions.some((it) => it.spec.annotations.name === file.name),
+    );
+  return loans.some(({ stack }) => isUsedByOthers || !ownsStack(scope, stack))
+    ? [`another stack uses ${kind} ${seriesOf({ spec })}, so updating it needs the admin role`]
+    : [];
 }

@@ -5,6 +5,7 @@ import type {
   GetResourceRequest,
   GetResourceResponse,
   GetServiceResponse,
+  ListResourcesRequest,
   ListResourcesResponse,
   MessageName,
   Node,
@@ -14,6 +15,7 @@ import type {
   SwarmEvent,
   WatchMessage,
 } from "@swarmkit/proto/types";
+import { matchesLabels } from "../control/select.ts";
 import { hideDigests } from "../docker-api/content-digests.ts";
 import { authorOf } from "../model/author.ts";
 import { withoutHealthOutput } from "../model/masking/task-text.ts";
@@ -58,8 +60,14 @@ const getRecord: Rule<GetResourceRequest, GetResourceResponse> = {
   show: ({ resource }, scope) => ({ resource: resource && showRecord(resource, scope) }),
 };
 
-const listRecords: Rule<object, ListResourcesResponse> = {
-  show: ({ resources }, scope) => ({ resources: showAll("resource", resources, scope) }),
+/** Labels are matched after redaction, because a filter could confirm a guess. No visible record's name is redacted. */
+const listRecords: Rule<ListResourcesRequest, ListResourcesResponse> = {
+  prepare: ({ filters }) => ({ filters: filters && { ...filters, labels: {} } }),
+  show: ({ resources }, scope, { filters }) => ({
+    resources: showAll("resource", resources, scope).filter(({ annotations }) =>
+      matchesLabels(annotations.labels, filters?.labels ?? {}),
+    ),
+  }),
 };
 
 export const readRules: RpcRules = {

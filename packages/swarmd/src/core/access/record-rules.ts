@@ -12,6 +12,7 @@ import {
   toRevisionPayload,
 } from "@swarmkit/spec/releases";
 import { withoutDigest } from "@swarmkit/spec/stack";
+import { hideDigests } from "../docker-api/content-digests.ts";
 import { findResources } from "../records/records.ts";
 import type { ReadView } from "../store/types.ts";
 import { describeForeignStack } from "./field-rules.ts";
@@ -198,8 +199,9 @@ function withoutDigests(resource: Resource): Resource {
     digest: _digest,
     fingerprint: _fingerprint,
     pendingDigests: _pending,
-    ...labels
+    ...rest
   } = resource.annotations.labels;
+  const labels = { ...rest, ...(rest["pending"] && { pending: hideDigests(rest["pending"]) }) };
   return { ...resource, annotations: { ...resource.annotations, labels } };
 }
 

@@ -32,7 +32,7 @@ export function checkSharedNames(spec: ServiceSpec, place: Place): Problems {
       if (!isReserved && !taken.has(lower)) return [];
       return problem(
         at,
-        `the DNS name ${given} belongs to another stack ${where}, so choose another service name, alias or hostname`,
+        `the DNS name ${given} belongs to another stack ${where}, so rename the service, alias or hostname that has it (a renamed service can keep it as an alias on the stack's own networks)`,
       );
     });
   });

@@ -109,7 +109,7 @@ export function runHandler(
   if (change.removeNode) return removeNode(change.removeNode, tx, context);
   if (change.rebalance) return rebalance(change.rebalance, tx);
   if (change.createService) return createService(change.createService, tx, context);
-  if (change.removeService) return removeService(change.removeService, tx);
+  if (change.removeService) return removeService(change.removeService, tx, context);
   if (change.createNetwork) return createNetwork(change.createNetwork, tx, context);
   if (change.removeNetwork) return removeNetwork(change.removeNetwork, tx);
   if (change.createSecret) return createSecret(change.createSecret, tx, context);

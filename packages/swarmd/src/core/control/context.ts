@@ -47,7 +47,7 @@ export interface ControlContext {
   readonly specVersion?: Version | undefined;
 }
 
-export function isByDeployer({ principal }: ControlContext): boolean {
+export function isByDeployer({ principal }: Pick<ControlContext, "principal">): boolean {
   return principal?.kind === "user" && principal.role !== "admin";
 }
 

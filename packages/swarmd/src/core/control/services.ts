@@ -15,6 +15,7 @@ import type {
   UpdateServiceResponse,
 } from "@swarmkit/proto/types";
 import { insertDefaults, isJob, modeOf, runtimeName } from "@swarmkit/spec";
+import { readIntent } from "@swarmkit/spec/admission";
 import { withLiveReplicas } from "@swarmkit/spec/autoscale";
 import { withTaskPolicies } from "@swarmkit/spec/policies";
 import { isOneOff } from "@swarmkit/spec/records";
@@ -100,7 +101,7 @@ export function createService(
   }
   recordCreator(tx, service.id);
   recordService(tx, undefined, service.spec);
-  confirmDeployed(tx, spec, request, context.now);
+  confirmDeployed(tx, undefined, spec, request, context.now);
   return toOutcome(created, () => ({ service: tx.get("service", service.id) }));
 }
 
@@ -151,7 +152,7 @@ export function updateService(
   const updated = tx.update("service", { ...held, meta });
   // A deployer must be able to undo its own change, but not an administrator's.
   recordService(tx, service.spec, held.spec, isByDeployer(context) ? "kept" : "released");
-  confirmDeployed(tx, spec, request, now);
+  confirmDeployed(tx, service.spec, spec, request, now);
   return toOutcome(updated, () => ({ service: tx.get("service", serviceId) }));
 }
 
@@ -185,9 +186,11 @@ export function checkWriters({ id, spec }: Service, view: ReadView): Refusal | u
 
 /** Deletes the service and its runs immediately. The orchestrator then stops and removes their tasks. */
 export function removeService(
-  { serviceId }: RemoveServiceRequest,
+  request: RemoveServiceRequest,
   tx: WriteTransaction,
+  context: Pick<ControlContext, "principal"> = {},
 ): Outcome<RemoveServiceResponse> {
+  const { serviceId } = request;
   if (serviceId === "") return invalidArgument;
   const service = tx.get("service", serviceId);
   if (service === undefined) return notFound("service", serviceId);
@@ -195,7 +198,9 @@ export function removeService(
   removeRevisions(tx, serviceId);
   for (const run of listRuns(tx, serviceId)) tx.remove("service", run.serviceId);
   const removed = tx.remove("service", serviceId);
-  recordService(tx, service.spec, undefined);
+  // A request without an intent may be one of those that remove a whole stack.
+  const isKept = isByDeployer(context) || readIntent(request) === undefined;
+  recordService(tx, service.spec, undefined, isKept ? "kept" : "released");
   for (const id of isOneOff(service.spec) ? [serviceId] : listOneOffIds(tx, serviceId))
     removeOneOff(tx, id);
   return toOutcome(removed, () => ({}));

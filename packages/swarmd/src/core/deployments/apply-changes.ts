@@ -8,7 +8,7 @@ import type {
   Service,
   Version,
 } from "@swarmkit/proto/types";
-import { readFindings, withFindings } from "@swarmkit/spec/admission";
+import { readFindings, readIntent, withFindings, withIntent } from "@swarmkit/spec/admission";
 import {
   canReplaceAtomically,
   replaceIds,
@@ -52,7 +52,9 @@ export function applyChanges(
     );
     const specVersion = before && (versions.get(before.id) ?? before.meta.version);
     const own = { ...context, ...context.steps?.[index], specVersion };
-    const outcome = admit(change.value, request, tx, own, () => runHandler(change.value, tx, own));
+    const outcome = admit(change.value, request, tx, own, () =>
+      runHandler(withIntentOf(request, change.value), tx, own),
+    );
     if (!outcome.ok) return outcome;
     findings.push(...readFindings(outcome.value));
     const { config, network, secret, service } = outcome.value;
@@ -97,6 +99,16 @@ function listRemoved(changes: readonly PlannedChange[], view: ReadView): readonl
   return changes.flatMap(
     ({ removeService }) => view.get("service", removeService?.serviceId ?? "") ?? [],
   );
+}
+
+/** These handlers record ownership by the client's intent. */
+function withIntentOf(request: ApplyChangesRequest, change: PlannedChange): PlannedChange {
+  const intent = readIntent(request);
+  const fields = ["createConfig", "createNetwork", "createSecret", "removeService"] as const;
+  const field = fields.find((it) => change[it]);
+  return intent && field
+    ? { ...change, [field]: withIntent({ ...change[field] }, intent) }
+    : change;
 }
 
 /** Points a service's spec at the objects that the earlier changes have created. */

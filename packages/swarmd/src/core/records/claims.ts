@@ -1,5 +1,6 @@
 // Records what stacks own, in the transactions that create, change and remove their objects.
-import type { Message, ServiceSpec } from "@swarmkit/proto/types";
+import type { FileTarget, Message, ServiceSpec } from "@swarmkit/proto/types";
+import { rootAuthor, userRecords } from "@swarmkit/spec/access";
 import { readIntent } from "@swarmkit/spec/admission";
 import { routeKey, routesOf } from "@swarmkit/spec/gateway";
 import { otherMarkers } from "@swarmkit/spec/labels";
@@ -12,7 +13,7 @@ import {
   newClaim,
 } from "@swarmkit/spec/records";
 import { ownerIdOf } from "@swarmkit/spec/releases";
-import { stackOf, withoutDigest } from "@swarmkit/spec/stack";
+import { seriesOf, stackOf, versionPrefixLengthMax, withoutDigest } from "@swarmkit/spec/stack";
 import { fromTimestamp, type Millis } from "../lib/time.ts";
 import type { ReadView, Tables, WriteTransaction } from "../store/types.ts";
 import { changeRecord, findRecord, findResources, putRecord, removeRecord } from "./records.ts";
@@ -40,6 +41,33 @@ export function listObjectClaims(
   { id, spec }: Tables[ObjectKind],
 ): readonly Claim[] {
   return listClaims(view, kind, spec.annotations.name).filter(({ objectId }) => objectId === id);
+}
+
+/** Returns the stored versions of a secret or config, whatever their stacks. */
+export function listVersions(
+  view: ReadView,
+  kind: ObjectKind,
+  member: Pick<Tables[ObjectKind], "spec">,
+): readonly Tables[ObjectKind][] {
+  const series = seriesOf(member);
+  return view
+    .find(kind, { by: "name-prefix", prefix: series.slice(0, versionPrefixLengthMax) })
+    .filter((it) => kind !== "network" && seriesOf(it) === series);
+}
+
+/** A new version is lent or manual if its series is. */
+export function inheritClaims(
+  tx: WriteTransaction,
+  kind: ObjectKind,
+  object: Tables[ObjectKind],
+): void {
+  const own = { name: object.spec.annotations.name, objectId: object.id, creator: tx.author };
+  const claims = listVersions(tx, kind, object)
+    .filter((version) => stackOf(version) === stackOf(object))
+    .flatMap((version) => listObjectClaims(tx, kind, version));
+  for (const claim of claims)
+    if (claim.isManual && !findClaim(tx, { ...claim, ...own }))
+      putClaim(tx, { ...claim, ...own, isPresumed: false });
 }
 
 export function putClaim(tx: WriteTransaction, claim: ClaimKey & Partial<Claim>): void {
@@ -77,7 +105,10 @@ export function claimUses(tx: WriteTransaction, uses: readonly ClaimKey[]): void
   }
 }
 
-/** Call this after the write. `dropped` says what becomes of the claims that the stack no longer uses. */
+/**
+ * Call this after the write. `dropped` says what becomes of the claims that the stack no longer uses. A removal releases
+ * only the ports and routes that an administrator has added, and only if the stack remains.
+ */
 export function recordService(
   tx: WriteTransaction,
   before: ServiceSpec | undefined,
@@ -95,8 +126,22 @@ export function recordService(
     given,
     siblings.flatMap(({ spec }) => listUses(spec)),
   );
-  if (dropped === "released") removeClaims(tx, unused);
-  else for (const use of unused) changeRecord(tx, claimRecords, claimKey(use), { isIdle: true });
+  for (const use of unused) {
+    const mayRelease =
+      after !== undefined ||
+      (siblings.length > 0 && use.kind !== "service" && isFromAdmin(tx, use));
+    if (dropped === "released" && mayRelease) removeClaims(tx, [use]);
+    else changeRecord(tx, claimRecords, claimKey(use), { isIdle: true });
+  }
+}
+
+/** For an administrator's transaction. An adopted claim counts, because a removal ended it under the older leader too. */
+function isFromAdmin(tx: WriteTransaction, key: ClaimKey): boolean {
+  const creator = findClaim(tx, key)?.creator ?? "";
+  return (
+    ["", rootAuthor, tx.author].includes(creator) ||
+    findRecord(tx, userRecords, creator)?.role === "admin"
+  );
 }
 
 export function without<T extends ClaimKey>(
@@ -107,7 +152,7 @@ export function without<T extends ClaimKey>(
   return claims.filter((claim) => !keys.has(claimKey(claim)));
 }
 
-/** Records an object that has just joined a stack. */
+/** Records a new object for its stack and its borrowers. */
 export function recordObject(
   tx: WriteTransaction,
   kind: ObjectKind,
@@ -115,6 +160,7 @@ export function recordObject(
   request: Message,
   isByDeployer: boolean,
 ): void {
+  inheritClaims(tx, kind, object);
   const stack = stackOf(object);
   if (!stack) return;
   const key = { kind, name: object.spec.annotations.name, stack };
@@ -133,41 +179,56 @@ export function recordObject(
 function findOrigin(
   view: ReadView,
   key: ClaimKey,
-  { spec }: Tables[ObjectKind],
+  { id, spec }: Tables[ObjectKind],
   request: Message,
 ): "deployment" | "manual" | "unknown" {
-  if (isSingleCommand(request)) return "manual";
+  const intent = readIntent(request);
+  if (intent?.isReviewed === false || findClaim(view, key)?.objectId === id) return "manual";
   // A rerun of `docker stack deploy` does not touch its networks, so they could not be confirmed.
-  if (key.kind === "network" || isDeploying(view, key.stack)) return "deployment";
-  const series = withoutDigest(key.name);
-  if (series !== key.name)
-    return findClaim(view, { ...key, name: series })?.isManual ? "manual" : "deployment";
+  if (intent || key.kind === "network" || withoutDigest(key.name) !== key.name) return "deployment";
   return otherMarkers.content in spec.annotations.labels ? "deployment" : "unknown";
 }
 
-/** `docker stack deploy` and `docker secret create` send the same request, but only the first goes on to write a service. */
+/** `docker stack deploy` and `docker secret create` send the same request, but the first goes on to give the object to a service. */
 export function confirmDeployed(
   tx: WriteTransaction,
+  before: ServiceSpec | undefined,
   spec: ServiceSpec,
   request: Message,
   now: Millis,
 ): void {
   const stack = stackOf({ spec });
-  if (!stack || isSingleCommand(request) || isDeploying(tx, stack)) return;
-  for (const kind of ["config", "secret"] as const) {
-    for (const claim of listClaims(tx, kind)) {
-      if (!claim.isPresumed || claim.stack !== stack || claim.creator !== tx.author) continue;
-      const writtenAt = tx.get(kind, claim.objectId)?.meta.updatedAt;
-      if (writtenAt && now - fromTimestamp(writtenAt) <= deploymentGapMsMax)
-        putClaim(tx, { ...claim, isManual: false, isLent: false, isPresumed: false });
-    }
+  if (!stack || readIntent(request)?.isReviewed === false) return;
+  // A client with a lease has said which objects it deploys.
+  if (findRecord(tx, deploymentRecords, stack)?.state === "running") return;
+  for (const { file, ...key } of without(listFiles(spec, stack), listFiles(before, stack))) {
+    const claim = findClaim(tx, key);
+    // A deployment names the file after its key, to which the object's name adds the prefix.
+    const isExternal =
+      key.name.startsWith(`${stack}_`) && file?.name.replace(/^\//, "") === key.name;
+    if (!claim?.isPresumed || claim.creator !== tx.author || isExternal) continue;
+    const writtenAt = tx.get(key.kind, claim.objectId)?.meta.updatedAt;
+    if (writtenAt && now - fromTimestamp(writtenAt) <= deploymentGapMsMax)
+      putClaim(tx, { ...claim, isManual: false, isLent: false, isPresumed: false });
   }
 }
 
-function isSingleCommand(request: Message): boolean {
-  return readIntent(request)?.isReviewed === false;
-}
+type FileUse = ClaimKey & { readonly kind: ObjectKind; readonly file: FileTarget | undefined };
 
-function isDeploying(view: ReadView, stack: string): boolean {
-  return findRecord(view, deploymentRecords, stack)?.state === "running";
+export function listFiles(spec: ServiceSpec | undefined, stack: string): readonly FileUse[] {
+  const { configs = [], secrets = [] } = spec?.task.container ?? {};
+  return [
+    ...configs.map(({ configName: name, file }) => ({
+      kind: "config" as const,
+      name,
+      stack,
+      file,
+    })),
+    ...secrets.map(({ secretName: name, file }) => ({
+      kind: "secret" as const,
+      name,
+      stack,
+      file,
+    })),
+  ];
 }
