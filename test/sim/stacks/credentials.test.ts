@@ -145,3 +145,21 @@ test.each([
     expect(adviseAfter(aTask({ status: { state: "REJECTED", err } }))).toMatch(advice);
   }
 });
+
+test.each([
+  ["ci", "new"],
+  ["another", "old"],
+])(
+  "a rollback from a repository of the account %s pulls with the %s token",
+  async (account, token) => {
+    const swarm = new Swarm(1, nodes);
+    await swarm.run(deploy(1, "old"));
+    const second = deploy(2, "new", { image: "a.test/other:2" });
+    await swarm.run({
+      ...second,
+      logins: { ...second.logins, "a.test": login("a.test", "new", account) },
+    });
+    await swarm.ctl("service rollback shop_web");
+    expect(storedPulls(swarm)[0]).toBe(`a.test/web:1 a.test ${token}`);
+  },
+);

@@ -1,7 +1,8 @@
 // Relates the members of a pod to those of its earlier version.
 import type { ContainerSpec, Service, ServiceSpec, TaskSpec } from "@swarmkit/proto/types";
 import { repositoryOf } from "../image-name.ts";
-import { findRegistry } from "../registry-credentials.ts";
+import { findRegistry, readRegistryCredentials } from "../registry-credentials.ts";
+import { isJob } from "../service-mode.ts";
 import { listMembers, type MemberRole, mapMembers } from "./members.ts";
 
 /** The main container has no name until the service becomes a pod. */
@@ -39,24 +40,34 @@ export function withCurrentCredentials(
   reach: CredentialReach = "registry",
 ): ServiceSpec {
   const holders = current
+    // A deployment does not renew the credentials of an unchanged job.
+    .filter((spec) => !isJob(spec) || isJob(earlier))
     .flatMap(({ task }) => (task.container?.pullOptions ? listMembers(task) : []))
     .flatMap(({ spec }) => (spec.container?.pullOptions?.registryAuth ? spec.container : []));
   if (holders.length === 0) return earlier;
   const same = current.find(({ annotations }) => annotations.name === earlier.annotations.name);
-  const task = replaceCredentials(earlier.task, ({ image }, role) => {
+  const task = replaceCredentials(earlier.task, (own, role) => {
+    const { image } = own;
     if (image === "") return undefined;
     const registry = findRegistry(image);
     const repository = repositoryOf(image);
     const sharesRepository = (one: ContainerSpec): boolean =>
       repositoryOf(one.image) === repository;
+    // The token of another account may be limited to its repository.
+    const isRenewal = (one: ContainerSpec): boolean =>
+      reach === "registry" && [undefined, accountOf(one)].includes(accountOf(own));
     const fits = (one: ContainerSpec): boolean =>
-      (reach === "registry" || sharesRepository(one)) &&
+      (sharesRepository(one) || isRenewal(one)) &&
       findRegistry(one.image, one.pullOptions?.registryAuth) === registry;
     const counterpart = findCounterpart(role, same?.task)?.container;
     if (counterpart && fits(counterpart)) return counterpart;
     return holders.filter(sharesRepository).find(fits) ?? holders.find(fits);
   });
   return { ...earlier, task };
+}
+
+function accountOf({ pullOptions }: ContainerSpec): string | undefined {
+  return readRegistryCredentials(pullOptions?.registryAuth ?? "")?.username;
 }
 
 /** The services that were written last have the newest credentials. */
