@@ -237,7 +237,7 @@ services:
     command: --requirepass ${password}
     environment: { PW: ${password} }
     healthcheck: { test: "ping -a ${password}" }
-    labels: { app.password: ${password}, url: "db://app:${password}@db" }
+    labels: { app.password: ${password}, url: "db://app:${password}@db?user=app&password=${password}" }
     secrets: [pw]
     configs: [settings]
     deploy:

@@ -70,10 +70,16 @@ export function maskLabels(labels: Labels): Labels {
   const mask = (name: string, value: string): string =>
     value !== "" && sensitiveLabel.test(name)
       ? hiddenText
-      : value.replace(/(?<=:\/\/)[^\s/]+@/g, `${hiddenText}@`);
+      : value
+          .replace(/(?<=:\/\/)[^\s/]+@/g, `${hiddenText}@`)
+          .replace(/(?<=[?&;])([\w.-]+)=[^&;\s]+/g, maskParameter);
   return Object.fromEntries(
     Object.entries(labels).map(([name, value]) => [name, mask(name, value)]),
   );
+}
+
+function maskParameter(whole: string, name: string): string {
+  return sensitiveLabel.test(name) ? `${name}=${hiddenText}` : whole;
 }
 
 function maskWords(words: readonly string[]): readonly string[] {
