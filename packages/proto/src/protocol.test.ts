@@ -27,6 +27,7 @@ const EXTENSION = "swarmkit.extension.v1";
 
 const ownEnums: readonly string[] = [
   "CertificateState",
+  "DeploymentReportEvent",
   "EndpointState",
   "EngineRefusalReason",
   "LogGapKind",

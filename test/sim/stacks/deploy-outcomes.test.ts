@@ -342,6 +342,7 @@ test("`stack rm` stops a deployment in progress", async () => {
   ]);
   expect([deployed?.exitCode, listRunning(world)]).toEqual([5, []]);
   expect(world.view.find("resource", { by: "all" })).toMatchObject([
+    { id: "swarmkit.ts.deployment.shop" },
     { id: "swarmkit.ts.ownership/service/shop_db/shop" },
   ]);
 });

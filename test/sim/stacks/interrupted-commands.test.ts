@@ -253,3 +253,30 @@ test("the problem ends when another client has changed the remaining services, b
   await world.ctl("service update shop_web --image web:2");
   expect(world.problem).toBeUndefined();
 });
+
+test("a new service in a crash loop fails a detached deployment, until it has settled", async () => {
+  const [world] = await startWithWeb();
+  await world.run(release("deploy -d", { worker: { image: "worker" } }));
+  for (const runsMs of [1000, 20_000, 20_000, 20_000]) {
+    world.advance(runsMs);
+    expect(world.outcomes[1]).not.toBe("deployed");
+    world.swarm.agents.get("node-1").exit(world.tasksOf("shop_worker")[0].id, "FAILED");
+  }
+  expect(world.outcomes[1]).toBe("failed");
+  world.advance(120_000);
+  expect(world.outcomes[1]).toBe("deployed");
+});
+
+test("a revert by Docker's client, which writes the same spec again, stops the release", async () => {
+  const [world] = await startWithWeb();
+  world.onStep = () => {
+    const [{ id: serviceId, meta, spec }] = world.view.find("service", {
+      by: "name",
+      name: "shop_web",
+    });
+    void world.connect().call("UpdateService", { serviceId, serviceVersion: meta.version, spec });
+    world.onStep = () => undefined;
+  };
+  const { exitCode } = await world.run(release("deploy", afterCache));
+  expect([exitCode, world.images("shop_web")]).toEqual([5, "web:1"]);
+});

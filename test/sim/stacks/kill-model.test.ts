@@ -99,22 +99,26 @@ describe.each([
   });
 });
 
-test.each(seeds)("a revert wins, wherever the earlier deployment is (seed %i)", async (seed) => {
-  const [old, next] = await findDeployable(seed);
-  const points = await listKillPoints(await KillWorld.start(old), toDeployment(next));
-  // At request 1 the earlier job is still building its images.
-  for (const [index, point] of [1, ...points].entries()) {
-    const world = await KillWorld.start(old);
-    const revert = index % 2 === 0 ? toDeployment(old) : { line: "stack rollback shop --to 1" };
-    const meanwhile = async (request) => {
-      if (request !== point) return;
-      world.advance(1000);
-      await expectSuccess(world, revert);
-    };
-    const { exitCode, stderr } = await world.run(toDeployment(next, { meanwhile }));
-    const where = `at request ${point}: ${stderr}\n${JSON.stringify([old, next])}`;
-    expect([0, 5], where).toContain(exitCode);
-    if (exitCode === 5) seen.add("superseded");
-    expectVersion(world, old, where);
-  }
-});
+// With seed 12, the revert prunes a service that is staged.
+test.each([...new Set([...seeds, 12])])(
+  "a revert wins, wherever the earlier deployment is (seed %i)",
+  async (seed) => {
+    const [old, next] = await findDeployable(seed);
+    const points = await listKillPoints(await KillWorld.start(old), toDeployment(next));
+    // At request 1 the earlier job is still building its images.
+    for (const [index, point] of [1, ...points].entries()) {
+      const world = await KillWorld.start(old);
+      const revert = index % 2 === 0 ? toDeployment(old) : { line: "stack rollback shop --to 1" };
+      const meanwhile = async (request) => {
+        if (request !== point) return;
+        world.advance(1000);
+        await expectSuccess(world, revert);
+      };
+      const { exitCode, stderr } = await world.run(toDeployment(next, { meanwhile }));
+      const where = `at request ${point}: ${stderr}\n${JSON.stringify([old, next])}`;
+      expect([0, 5], where).toContain(exitCode);
+      if (exitCode === 5) seen.add("superseded");
+      expectVersion(world, old, where);
+    }
+  },
+);

@@ -180,6 +180,7 @@ secrets: {key: {file: key}}`;
     await swarm.ctl("stack rm shop");
     expect([swarm.names("service"), swarm.names("secret")]).toEqual([[], []]);
     expect(swarm.view.find("resource", { by: "all" })).toMatchObject([
+      { id: "swarmkit.ts.deployment.shop" },
       { id: "swarmkit.ts.ownership/service/shop_dump/shop" },
     ]);
   });

@@ -3,6 +3,7 @@
 import {
   type DeploymentRecord,
   deploymentRecords,
+  findOwnRevision,
   isUnfinished,
   keptNamesMax,
   listStackRevisions,
@@ -48,8 +49,9 @@ function isRemoved(state: SwarmState, stack: string): boolean {
 function explain(
   state: SwarmState,
   stack: string,
-  { cause, changed, pending }: DeploymentRecord,
+  record: DeploymentRecord,
 ): Reason & { readonly noun: string } {
+  const { cause, changed, pending } = record;
   if (cause === "remove")
     return {
       noun: "removal",
@@ -75,7 +77,10 @@ function explain(
   if (verb === "rollback")
     return { noun: "rollback", why, remedy: `${rollBack(Number(target))} to finish it` };
   const good = listStackRevisions(state, stack).findLast(({ outcome }) => outcome === "deployed");
-  const wayBack = good ? rollBack(good.number) : "deploy the earlier files";
+  // The state of a stack that existed before would be revision 1.
+  const isFirst = findOwnRevision(state, stack, record)?.number === 1;
+  const otherWay = isFirst ? `run 'swarmctl stack rm ${stack}'` : "deploy the earlier files";
+  const wayBack = good ? rollBack(good.number) : otherWay;
   const remedy = `repeat 'swarmctl stack deploy ${stack}' with the same files and flags to finish it, or ${wayBack} to go back`;
   return { noun: "deployment", why, remedy };
 }

@@ -68,7 +68,7 @@ test.each([
     handlers: storingCluster({ clusters: [{ id: "clusterid" }] }),
     world: { describeCommit: async (dir) => `commit of ${dir}` },
   });
-  expect(calls.find(({ method }) => method === "CreateResource")?.request).toMatchObject({
+  expect(calls.findLast(({ method }) => method === "CreateResource")?.request).toMatchObject({
     annotations: { labels: { message } },
   });
 });

@@ -44,6 +44,7 @@ export async function applyPlan(
     cause: "deploy",
     intent: identifyFiles(prepared),
     startedMs: context.nowMs,
+    hasWayBack: ofStack(prepared.input.present.services, prepared.plan.stack).length > 0,
     pending: listNames(prepared.changes.services, prepared.plan),
     message,
     specs,

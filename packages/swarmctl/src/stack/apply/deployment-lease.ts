@@ -13,10 +13,10 @@ import type { ControlClient } from "../../client/control-client.ts";
 import { hasStatus, isOutOfSequence } from "../../client/rpc-error.ts";
 import { changeNewest } from "../../operations/change-newest.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
+import { RetryBudget } from "../../operations/retry-budget.ts";
 import { expectSpec, tryTransaction } from "../../operations/transaction.ts";
 import { byName } from "../present.ts";
 import { applyOneByOne, type Step } from "./steps.ts";
-import { RetryBudget } from "../../operations/retry-budget.ts";
 
 const renewalMs = deploymentLeaseMs / 4;
 /** CI systems kill a canceled job after a few seconds. */
@@ -30,23 +30,30 @@ export interface LeaseTerms {
   readonly startedMs: number;
   /** The names of the objects that are to change. */
   readonly pending: readonly string[];
+  /** Whether `stack rollback` would undo the changes. */
+  readonly hasWayBack?: boolean;
 }
 
 export class DeploymentLease {
   readonly #context: CommandContext;
   readonly #identity: Pick<DeploymentReport, "cause" | "digest" | "stack">;
   readonly #startedMs: number;
+  readonly #hasWayBack: boolean;
   #pending: readonly string[];
   /** False under Docker's managers and earlier releases, which only store the digest. */
   #isTracked = false;
   /** Until the first write, the history may lack the deployment, and a rollback would undo the one before it. */
   #mayHaveWritten = false;
 
-  constructor(context: CommandContext, { cause, intent, pending, stack, startedMs }: LeaseTerms) {
+  constructor(
+    context: CommandContext,
+    { cause, hasWayBack = false, intent, pending, stack, startedMs }: LeaseTerms,
+  ) {
     const digest = createHash("sha256").update(JSON.stringify(intent)).digest("hex");
     this.#context = context;
     this.#identity = { stack, cause, digest };
     this.#startedMs = startedMs;
+    this.#hasWayBack = hasWayBack;
     this.#pending = [...new Set(pending)];
   }
 
@@ -140,7 +147,7 @@ export class DeploymentLease {
     if (!isStop || this.#pending.length === 0) return error;
     const reason = error.kind === "interrupted" ? "" : `${error.parts.why}, but `;
     const wayBack =
-      cause === "deploy" && this.#mayHaveWritten
+      this.#hasWayBack && this.#mayHaveWritten
         ? `, or 'swarmctl stack rollback ${stack}' to undo it`
         : "";
     const parts = {

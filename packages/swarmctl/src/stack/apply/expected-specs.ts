@@ -2,8 +2,10 @@
 // This module tells such a change from the work of this deployment, of a concurrent one, or of the managers.
 import type { Service, ServiceSpec } from "@swarmkit/proto/types";
 import { modeOf } from "@swarmkit/spec";
+import { autoscaleOf } from "@swarmkit/spec/autoscale";
 import { isUndecided } from "@swarmkit/spec/releases";
 import type { ControlClient } from "../../client/control-client.ts";
+import { findChanges } from "../../operations/diff/find-changes.ts";
 import { isSameRelease } from "../history/judge-revisions.ts";
 import { resolvePlaceholders } from "../history/rebind-specs.ts";
 import { loadStackHistory } from "../history/stack-history.ts";
@@ -20,6 +22,8 @@ export class ExpectedSpecs {
   readonly #planned = new Map<string, readonly ServiceSpec[]>();
   /** The services that a plan has meant to remove, and may create again. */
   readonly #removed = new Set<string>();
+  /** Like `#seen`, but from the first plan under the lease. */
+  #leased: Map<string, Service> | undefined;
 
   constructor(input: PlanInput) {
     this.#input = input;
@@ -28,6 +32,7 @@ export class ExpectedSpecs {
 
   addWritten(service: Service): void {
     this.#seen.set(nameOf(service), service);
+    this.#leased?.set(nameOf(service), service);
   }
 
   /** Must see every plan. Returns the name of a service on which the plan would overwrite someone else's change. */
@@ -44,6 +49,7 @@ export class ExpectedSpecs {
     for (const change of changes)
       if (change.kind === "remove") this.#removed.add(change.service.id);
     const current = byName(present.services);
+    this.#leased ??= new Map(current);
     const changed = writes
       .map(nameOf)
       .filter((name) => !this.#isExpected(name, current.get(name), this.#planned.get(name) ?? []));
@@ -70,8 +76,19 @@ export class ExpectedSpecs {
     const mayRollBack =
       seen?.spec.update?.failureAction === "ROLLBACK" && seen.updateStatus?.state !== "COMPLETED";
     if (mayRollBack && service.updateStatus?.state.startsWith("ROLLBACK")) return true;
-    return [...(seen ? [seen.spec] : []), ...specs].some((spec) =>
+    return [...(seen && !this.#isReasserted(service) ? [seen.spec] : []), ...specs].some((spec) =>
       isSameRelease({ specs: [spec] }, [service.spec], { comparesReplicas: true }),
+    );
+  }
+
+  /** `docker stack deploy` takes no lease, but writes every service of its file, even one that is unchanged. */
+  #isReasserted(service: Service): boolean {
+    const leased = this.#leased?.get(nameOf(service));
+    if (leased === undefined || leased.specVersion?.index === service.specVersion?.index)
+      return false;
+    return (
+      autoscaleOf(service.spec) === undefined &&
+      findChanges(leased.spec, service.spec).fields.length === 0
     );
   }
 

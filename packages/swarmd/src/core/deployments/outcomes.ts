@@ -1,7 +1,7 @@
 // Writes a deployment's outcome to its revision in the stack's history.
 
 import type { Service, ServiceSpec, Task } from "@swarmkit/proto/types";
-import { isJob, isOfThisRun, isTerminal, isWanted } from "@swarmkit/spec";
+import { isJob, isOfThisRun, isTaskDirty, isTerminal, isWanted } from "@swarmkit/spec";
 import {
   type DeploymentRecord,
   findOwnRevision,
@@ -21,6 +21,11 @@ import type { Millis } from "../lib/time.ts";
 import { statusTime } from "../model/task-time.ts";
 import { changeRecord } from "../records/records.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
+
+const failedStates: ReadonlySet<string> = new Set(["FAILED", "REJECTED"]);
+const crashLoopCrashesMin = 3;
+/** After a crash, the next task must run this long. */
+const settledMs: Millis = 60_000;
 
 /** For a deployment that is applied. A failed update can be resumed, so only success and a later change end it. */
 export function recordOutcome(
@@ -59,28 +64,46 @@ function judge(
     view.find("task", { by: "service", serviceId: id });
   const nodes = view.find("node", { by: "all" });
   const outcome = judgeServices(services, { nodes, tasks: services.flatMap(tasksOf) });
-  if (outcome !== "deployed") return outcome;
-  const doubts = services.map((service) => findDoubt(service, tasksOf(service), now));
-  return doubts.find((doubt) => doubt !== undefined) ?? "deployed";
+  const doubts = services.map((service) => findDoubt(service, tasksOf(service), startedAt, now));
+  if (doubts.includes("failed")) return "failed";
+  return outcome === "deployed" && doubts.includes("in progress") ? "in progress" : outcome;
 }
 
 /** A task in a crash loop is running for a moment, and one that is not restarted leaves no wanted task behind. */
 function findDoubt(
   service: Service,
   tasks: readonly Task[],
+  startedAt: Millis,
   now: Millis,
 ): RevisionOutcome | undefined {
   const current = tasks.filter(
-    (task) => task.desiredState !== "REMOVE" && isOfThisRun(task, service),
+    (task) =>
+      task.desiredState !== "REMOVE" &&
+      isOfThisRun(task, service) &&
+      !isTaskDirty(service, task, undefined),
   );
-  const live = current.filter((task) => isWanted(task) && !isTerminal(task.status.state));
-  const isUnproven = (task: Task): boolean =>
-    isJob(service.spec) || now - statusTime(task) < monitorMs(service);
-  if (live.length > 0) return live.some(isUnproven) ? "in progress" : undefined;
-  const [last] = current.toSorted((left, right) => statusTime(right) - statusTime(left));
-  return last?.status.state === "FAILED" || last?.status.state === "REJECTED"
-    ? "failed"
-    : undefined;
+  const doubts = [...Map.groupBy(current, ({ nodeId, slot }) => slot || nodeId).values()].map(
+    (slot) => {
+      const crashes = slot.filter(
+        (task) => failedStates.has(task.status.state) && statusTime(task) >= startedAt,
+      );
+      const live = slot.find((task) => isWanted(task) && !isTerminal(task.status.state));
+      if (live === undefined) {
+        const hasEnded =
+          crashes.length === 0 || slot.some(({ status }) => status.state === "COMPLETE");
+        return hasEnded ? undefined : "failed";
+      }
+      const provenMs = Math.max(monitorMs(service), crashes.length > 0 ? settledMs : 0);
+      if (
+        !isJob(service.spec) &&
+        live.status.state === "RUNNING" &&
+        now - statusTime(live) >= provenMs
+      )
+        return undefined;
+      return crashes.length >= crashLoopCrashesMin ? "failed" : "in progress";
+    },
+  );
+  return doubts.includes("failed") ? "failed" : doubts.find(Boolean);
 }
 
 const digests = new WeakMap<ServiceSpec, number>();

@@ -52,6 +52,7 @@ const firstWords: readonly string[] = [
   "down",
   "events",
   "login",
+  "logout",
   "port-forward",
   "status",
   "top",
