@@ -116,6 +116,16 @@ const cases = {
       },
     ],
   },
+  "lost-credentials": {
+    steps: [
+      {
+        ...deploy({ a: { image: "a:1" } }, "--with-registry-auth"),
+        logins: { "docker.io": btoa('{"username":"ci","password":"test"}') },
+      },
+      deploy({ b: { image: "b:1" } }, "--prune"),
+      "stack rollback shop",
+    ],
+  },
   "invalid-setting": { steps: [create("--label swarmkit.ts.update-canary=many")] },
   "unsupported-feature": { steps: [create(sticky), "node promote node-2"] },
   "manual-scaling": {

@@ -1,7 +1,10 @@
 // Nodes pull with the stored credentials for as long as a service exists. Findings never quote any part of them.
 
 import { listMembers } from "../pods/members.ts";
+import { claimKey, claimRecords } from "../records/ownership.ts";
 import { decodeFields, findRegistry, readRegistryCredentials } from "../registry-credentials.ts";
+import { stackOf } from "../stack/labels.ts";
+import { findRecord } from "../swarm-state.ts";
 import type { Objections, Proposal, ProposedService } from "./proposal.ts";
 
 const nearExpiryMs = 7 * 24 * 60 * 60_000;
@@ -33,6 +36,24 @@ export function findExpiringCredentials(
         "log in with a long-lived read-only token and use --with-registry-auth again, or store the image in the swarm with 'swarmctl image push'",
     };
   });
+}
+
+export function findLostCredentials(
+  { action, after, before, name }: ProposedService,
+  { state }: Proposal,
+): Objections {
+  if (
+    action !== "restore" ||
+    before !== undefined ||
+    after.task.container?.pullOptions?.registryAuth
+  )
+    return undefined;
+  const key = claimKey({ kind: "service", name, stack: stackOf({ spec: after }) ?? "" });
+  if (findRecord(state, claimRecords, key)?.hadCredentials !== true) return undefined;
+  return {
+    reason: `service ${name} is recreated without its registry credentials, so a node without its image cannot run it`,
+    remedy: `afterward, log in and run 'swarmctl service update ${name} --with-registry-auth'`,
+  };
 }
 
 function describeToken(registryAuth: string, nowMs: number | undefined): string | undefined {

@@ -2,7 +2,7 @@
 
 import type { NetworkSpec, Node, Service, UserGrant } from "@swarmkit/proto/types";
 import { findDroppedBackups, findUnsavedVolumes, findUnusableBackups } from "./backup-rules.ts";
-import { findExpiringCredentials } from "./credential-rules.ts";
+import { findExpiringCredentials, findLostCredentials } from "./credential-rules.ts";
 import { findLeftByDrain, findLeftByRemoval } from "./drain-rules.ts";
 import { findFailedHandovers } from "./handovers.ts";
 import type { Objections, Proposal, ProposedNode, ProposedService } from "./proposal.ts";
@@ -186,6 +186,10 @@ export const admissionRules: Readonly<Record<string, AdmissionRule>> = {
     summary: "Registry credentials expire soon, after which nodes cannot pull the image",
     key: "image",
     service: findExpiringCredentials,
+  },
+  "lost-credentials": {
+    summary: "A rollback recreates a service without its registry credentials",
+    service: findLostCredentials,
   },
   "lost-peer": {
     summary: "A held version no longer shares a network with another service",

@@ -18,6 +18,10 @@ export interface Claim {
   readonly isManual: boolean;
   /** The stack's deployers may not remove the object. */
   readonly isLent: boolean;
+  /** The loan is from `stack lend`, so not even an administrator removes the object before its release. */
+  readonly isPinned: boolean;
+  /** The removed service had registry credentials, which no history keeps. */
+  readonly hadCredentials: boolean;
   /** The stack may use the object although it lacks the stack's label. */
   readonly isShared: boolean;
   /** The client did not say whether it was deploying. */
@@ -35,6 +39,8 @@ export const newClaim: Claim = {
   isIdle: false,
   isManual: false,
   isLent: false,
+  isPinned: false,
+  hadCredentials: false,
   isShared: false,
   isPresumed: false,
 };

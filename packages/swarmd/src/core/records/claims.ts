@@ -126,12 +126,13 @@ export function recordService(
     given,
     siblings.flatMap(({ spec }) => listUses(spec)),
   );
+  const hadCredentials = Boolean(before?.task.container?.pullOptions?.registryAuth);
   for (const use of unused) {
     const mayRelease =
       after !== undefined ||
       (siblings.length > 0 && use.kind !== "service" && isFromAdmin(tx, use));
     if (dropped === "released" && mayRelease) removeClaims(tx, [use]);
-    else changeRecord(tx, claimRecords, claimKey(use), { isIdle: true });
+    else changeRecord(tx, claimRecords, claimKey(use), { isIdle: true, hadCredentials });
   }
 }
 
@@ -199,18 +200,42 @@ export function confirmDeployed(
 ): void {
   const stack = stackOf({ spec });
   if (!stack || readIntent(request)?.isReviewed === false) return;
-  // A client with a lease has said which objects it deploys.
-  if (findRecord(tx, deploymentRecords, stack)?.state === "running") return;
+  // swarmctl says which objects it deploys.
+  if (isDeployedBySwarmctl(tx, stack)) return;
   for (const { file, ...key } of without(listFiles(spec, stack), listFiles(before, stack))) {
     const claim = findClaim(tx, key);
-    // A deployment names the file after its key, to which the object's name adds the prefix.
-    const isExternal =
-      key.name.startsWith(`${stack}_`) && file?.name.replace(/^\//, "") === key.name;
-    if (!claim?.isPresumed || claim.creator !== tx.author || isExternal) continue;
+    if (!claim?.isPresumed || claim.creator !== tx.author || isExternal({ file, ...key })) continue;
     const writtenAt = tx.get(key.kind, claim.objectId)?.meta.updatedAt;
     if (writtenAt && now - fromTimestamp(writtenAt) <= deploymentGapMsMax)
       putClaim(tx, { ...claim, isManual: false, isLent: false, isPresumed: false });
   }
+}
+
+/** For an object from before ownership was recorded. */
+export function looksManual(view: ReadView, kind: ObjectKind, object: Tables[ObjectKind]): boolean {
+  const { labels, name } = object.spec.annotations;
+  const stack = stackOf(object) ?? "";
+  if (kind === "network" || otherMarkers.content in labels || withoutDigest(name) !== name)
+    return false;
+  // swarmctl labels every secret whose data it deploys.
+  const hasData = kind === "secret" && view.get(kind, object.id)?.spec.driver === undefined;
+  if (hasData && isDeployedBySwarmctl(view, stack)) return true;
+  return view
+    .find("service", { by: "name-prefix", prefix: `${stack}_` })
+    .flatMap(({ spec }) => listFiles(spec, stack))
+    .some(
+      (use) =>
+        use.kind === kind && withoutDigest(use.name) === name && isExternal({ ...use, name }),
+    );
+}
+
+function isDeployedBySwarmctl(view: ReadView, stack: string): boolean {
+  return (findRecord(view, deploymentRecords, stack)?.cause ?? "remove") !== "remove";
+}
+
+/** A deployment names the file after its key, to which the object's name adds the prefix. */
+function isExternal({ file, name, stack }: FileUse): boolean {
+  return name.startsWith(`${stack}_`) && file?.name.replace(/^\//, "") === name;
 }
 
 type FileUse = ClaimKey & { readonly kind: ObjectKind; readonly file: FileTarget | undefined };
