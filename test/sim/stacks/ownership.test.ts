@@ -24,45 +24,8 @@ import {
   inStack,
 } from "../../../packages/swarmd/src/testing/access-world.ts";
 import { aService } from "../../../packages/swarmd/src/testing/builders.ts";
-import { DeployWorld } from "./deploy-world.ts";
+import { bank, label, shop, World } from "./ownership-world.ts";
 import { callAs } from "./user-calls.ts";
-
-const shop = aUser({ stacks: ["shop"] });
-const bank = aUser({ stacks: ["bank"] });
-const label = "--label com.docker.stack.namespace=shop";
-
-class World extends DeployWorld {
-  constructor() {
-    super(1, [{ id: "node-1" }]);
-  }
-
-  async ctl(line, user, files = { data: "x" }) {
-    const { exitCode, stderr, stdout } = await this.run({ line, user, files });
-    if (exitCode !== 0) throw new Error(stderr);
-    this.advance(6000);
-    return stdout;
-  }
-
-  deploy(stack, given, user, more = {}) {
-    const services = Object.fromEntries(
-      Object.entries(given).map(([name, it]) => [name, { image: "nginx", ...it }]),
-    );
-    const files = { "compose.yaml": JSON.stringify({ services, ...more }), data: "x" };
-    return this.ctl(`stack deploy --prune --resolve-image never ${stack}`, user, files);
-  }
-
-  names(table) {
-    return this.view
-      .find(table, { by: "name-prefix", prefix: "shop_" })
-      .map(({ spec }) => spec.annotations.name)
-      .sort();
-  }
-
-  change(run) {
-    this.swarm.write((tx) => succeed(run(tx)));
-    this.advance(1000);
-  }
-}
 
 function aSpec(stack, name, { port, route, volume }) {
   return aStackService(stack, name, {
@@ -262,6 +225,35 @@ describe.each(["secret", "config"])("a %s", (kind) => {
     expect(world.names(kind)).toEqual(["shop_during", "shop_external", "shop_unused"]);
   });
 
+  test("that is external survives an upgrade and stack rm, with its later versions", async () => {
+    const world = new World();
+    await createAsDocker(world, "key");
+    const declared = { shop_key: { external: true }, own: { file: "data" } };
+    await world.deploy("shop", { web: { [`${kind}s`]: Object.keys(declared) } }, shop, {
+      [`${kind}s`]: declared,
+    });
+    await world.ctl(`${kind} update shop_key /shop/data`, undefined, { data: "y" });
+    world.swarm.write((tx) => {
+      for (const { id } of tx.find("resource", { by: "name-prefix", prefix: claimRecords.kind }))
+        tx.remove("resource", id);
+      return succeed();
+    });
+    world.swarm.changeLeader(1);
+    world.advance(6000);
+    await world.ctl("stack rm --yes shop", shop);
+    expect(world.names(kind)).toEqual(["shop_key", expect.stringMatching(/^shop_key-/)]);
+  });
+
+  test("that is lent by name is removed only after its release", async () => {
+    const world = new World();
+    await createAsDocker(world, "key");
+    await world.ctl(`stack lend shop ${kind}/shop_key`);
+    const { message } = await world.ctl(`${kind} rm shop_key`).catch((error) => error);
+    await world.ctl(/'swarmctl (stack release .*?)'/.exec(message)[1]);
+    await world.ctl(`${kind} rm shop_key`);
+    expect(world.names(kind)).toEqual([]);
+  });
+
   test.each([undefined, shop])(
     "is removed only if a deployment has created it (%#)",
     async (user) => {
@@ -360,6 +352,7 @@ test("stacks share a network, but not their DNS names", async () => {
     await world.ctl(`stack rm --yes ${user.stacks[0]}`, user);
     await expect(world.ctl("network rm bank_default", user)).rejects.toThrow("has lent");
   }
+  await expect(join("db")).rejects.toThrow("the DNS name");
   await world.ctl("stack release shop network/bank_default");
   await expect(join("web")).rejects.toThrow("does not exist");
 });

@@ -104,7 +104,12 @@ export const stackRelease: AnyCommand = defineCommand({
       });
     for (const { record, resource } of chosen) {
       if (record.isIdle || record.isShared) await removeRecord(client, resource);
-      else await updateRecord(client, claimRecords, resource, { isManual: false, isLent: false });
+      else
+        await updateRecord(client, claimRecords, resource, {
+          isManual: false,
+          isLent: false,
+          isPinned: false,
+        });
       write(`${idOf(record)}\n`);
     }
   },
@@ -145,6 +150,7 @@ function toLoans(present: Present, stack: string, id: string): readonly Claim[] 
     objectId: object.id,
     isManual: true,
     isLent: true,
+    isPinned: true,
     isShared: stackOf(object) !== stack,
   }));
 }

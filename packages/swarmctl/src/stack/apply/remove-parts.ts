@@ -1,5 +1,6 @@
 // Removes the objects of a stack.
 
+import { withIntent } from "@swarmkit/spec/admission";
 import { CliError } from "../../base/errors.ts";
 import { ignoring, RpcError } from "../../client/rpc-error.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
@@ -82,14 +83,15 @@ export async function removeParts(
   });
 }
 
+/** The intent says that this client respects loans, so that it may remove the old versions of a lent series. */
 async function removeOne({ client }: CommandContext, { kind, id }: Removal): Promise<void> {
   switch (kind) {
     case "service":
       return void (await client.call("RemoveService", { serviceId: id }));
     case "secret":
-      return void (await client.call("RemoveSecret", { secretId: id }));
+      return void (await client.call("RemoveSecret", withIntent({ secretId: id }, {})));
     case "config":
-      return void (await client.call("RemoveConfig", { configId: id }));
+      return void (await client.call("RemoveConfig", withIntent({ configId: id }, {})));
     case "network":
       return void (await client.call("RemoveNetwork", { networkId: id }));
   }

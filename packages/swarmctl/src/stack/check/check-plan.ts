@@ -8,7 +8,7 @@ import type { BindSource, Problems, Stack, StackService } from "@swarmkit/spec/c
 import { isPushedImage } from "@swarmkit/spec/images";
 import { listParts, splitService } from "@swarmkit/spec/pods";
 import { findHoldReason } from "@swarmkit/spec/releases";
-import { imageLabel, stackLabel, stackOf } from "@swarmkit/spec/stack";
+import { imageLabel, seriesOf, stackLabel, stackOf } from "@swarmkit/spec/stack";
 import { nodeName } from "../../format/names.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
 import { uploadedFilesMax, wasUploaded } from "../load/upload-binds.ts";
@@ -16,6 +16,7 @@ import type { NetworkStep } from "../plan/network-plan.ts";
 import type { PlanInput, StackPlan } from "../plan/plan.ts";
 import { unfoldPresent } from "../plan/pod-parts.ts";
 import { byName, nameOf, ofStack, type Present } from "../present.ts";
+import { numberOf } from "../series.ts";
 
 type Noting = Pick<Problems, "refuse" | "cannot" | "warn">;
 
@@ -51,6 +52,14 @@ export function checkPlan(
   ] as const) {
     const names = new Set<string>(objects.map(nameOf));
     for (const { key, name, spec, place } of all) {
+      // A stack's own versions are not numbered, because its files say which one is current.
+      const versions = spec === undefined ? objects.filter((one) => seriesOf(one) === name) : [];
+      if (versions.length > 1 && versions.every((one) => numberOf(one) === 1))
+        problems.warn(place, {
+          what: `${kind}s.${key} may be outdated`,
+          why: `it refers to the first version of ${kind} ${name}, which has later ones`,
+          remedy: `set its name to the current version in 'swarmctl ${kind} ls', or share a ${kind} that no stack deploys`,
+        });
       if (spec !== undefined || names.has(name)) continue;
       problems.refuse(place, missing(`${kind}s.${key}`, kind, name, " FILE"));
     }

@@ -11,6 +11,7 @@ import {
   inheritClaims,
   listClaims,
   listUses,
+  looksManual,
   type ObjectKind,
   putClaim,
   recordService,
@@ -55,9 +56,11 @@ export class ClaimKeeper implements Component {
         if (isLost) removeClaims(tx, [claim]);
       });
     }
-    for (const kind of ["config", "network", "secret"] as const)
-      for (const { spec } of store.find(kind, { by: "all" }))
-        store.update((tx) => followObject(tx, kind, spec.annotations.name));
+    for (const kind of ["config", "network", "secret"] as const) {
+      // The later versions of a series inherit from the first.
+      const names = store.find(kind, { by: "all" }).map(({ spec }) => spec.annotations.name);
+      for (const name of names.sort()) store.update((tx) => followObject(tx, kind, name));
+    }
     const volumes = [...listRecords(store, copyRecords).values()].map(({ name }) => name);
     for (const name of new Set(volumes)) store.update((tx) => recordVolume(tx, name));
   }
@@ -98,7 +101,7 @@ function follow(tx: WriteTransaction, event: StoreEvent): void {
     recordService(tx, event.old.spec, tx.get("service", object.id)?.spec);
 }
 
-/** An adopted object counts as a deployment's, as it did for the leader that created it. */
+/** An adopted object is not lent, because its stack's deployers could remove it under the leader that created it. */
 function followObject(
   tx: WriteTransaction,
   kind: ObjectKind,
@@ -114,7 +117,13 @@ function followObject(
   removeClaims(tx, stale);
   if (object && listClaims(tx, kind, name).length === 0) inheritClaims(tx, kind, object);
   if (stack && object.spec.annotations.name === name && !findClaim(tx, { kind, name, stack }))
-    putClaim(tx, { kind, name, stack, objectId: object.id, isManual: isRelabeled });
+    putClaim(tx, {
+      kind,
+      name,
+      stack,
+      objectId: object.id,
+      isManual: isRelabeled || looksManual(tx, kind, object),
+    });
 }
 
 /** Covers a restored copy, which has no stack label, and a service that an older leader has removed or replaced. */

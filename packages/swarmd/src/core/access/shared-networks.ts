@@ -1,7 +1,9 @@
 // On a network that stacks share, a deployer's DNS names must not attract requests that are meant for someone else.
-import type { ServiceSpec } from "@swarmkit/proto/types";
+import type { Network, ServiceSpec } from "@swarmkit/proto/types";
 import { wantedNetworks } from "@swarmkit/spec";
+import type { Claim } from "@swarmkit/spec/records";
 import { readPlaceholderName, stackOf } from "@swarmkit/spec/stack";
+import { findClaim } from "../records/claims.ts";
 import { inForce } from "../records/in-force.ts";
 import { needsAdmin, type Place, problem } from "./field-rules.ts";
 import { findServiceStack, isNameOf, listUserStacks } from "./ownership.ts";
@@ -29,13 +31,29 @@ export function checkSharedNames(spec: ServiceSpec, place: Place): Problems {
       if (!/^[\w-]+$/.test(name)) return needsAdmin(at, `the DNS name ${given} ${where}`);
       const isReserved =
         !isNameOf(view, stack, name) && prefixes.some((it) => lower.startsWith(it));
-      if (!isReserved && !taken.has(lower)) return [];
+      if (
+        !isReserved &&
+        !taken.has(lower) &&
+        !stacks.some((other) => mayReturn(other, lower, network, place))
+      )
+        return [];
       return problem(
         at,
         `the DNS name ${given} belongs to another stack ${where}, so rename the service, alias or hostname that has it (a renamed service can keep it as an alias on the stack's own networks)`,
       );
     });
   });
+}
+
+/** A database must find its name free after `stack rm`. Between two stacks that have both had it, the network's owner wins. */
+function mayReturn(other: string, name: string, network: Network, { stack, view }: Place): boolean {
+  const claimOf = (one: string): Claim | undefined =>
+    findClaim(view, { kind: "service", name: `${one}_${name}`, stack: one });
+  if (other === stack || stackOf(network) === stack || claimOf(other)?.isIdle !== true)
+    return false;
+  const services = view.find("service", { by: "name-prefix", prefix: `${other}_` });
+  const isRemoved = services.every((service) => stackOf(service) !== other);
+  return isRemoved && (stackOf(network) === other || claimOf(stack) === undefined);
 }
 
 function listNames(

@@ -15,6 +15,7 @@ import type {
   ListConfigsResponse,
   ListSecretsRequest,
   ListSecretsResponse,
+  Message,
   RemoveConfigRequest,
   RemoveConfigResponse,
   RemoveSecretRequest,
@@ -29,9 +30,11 @@ import type {
   Version,
 } from "@swarmkit/proto/types";
 import { checkConfigSpec, checkSecretSpec } from "@swarmkit/spec";
+import { readIntent } from "@swarmkit/spec/admission";
 import { isEqual } from "../lib/equal.ts";
 import { type Outcome, refuse, succeed } from "../lib/outcome.ts";
 import { emptyMeta } from "../model/empty.ts";
+import { listObjectClaims } from "../records/claims.ts";
 import type { ReadView, Tables, WriteTransaction } from "../store/types.ts";
 import type { ControlContext } from "./context.ts";
 import { findFileUsers } from "./file-users.ts";
@@ -81,9 +84,10 @@ export function updateSecret(
 }
 
 export function removeSecret(
-  { secretId }: RemoveSecretRequest,
+  request: RemoveSecretRequest,
   tx: WriteTransaction,
 ): Outcome<RemoveSecretResponse> {
+  const { secretId } = request;
   const secret = tx.get("secret", secretId);
   const volume = tx
     .find("volume", { by: "all" })
@@ -94,7 +98,7 @@ export function removeSecret(
     const { name } = secret.spec.annotations;
     return refuse("invalid-argument", `secret '${name}' is in use by ${user}`);
   }
-  return remove("secret", secretId, tx, ({ container }) =>
+  return remove("secret", secretId, request, tx, ({ container }) =>
     (container?.secrets ?? []).some((reference) => reference.secretId === secretId),
   );
 }
@@ -137,10 +141,11 @@ export function updateConfig(
 }
 
 export function removeConfig(
-  { configId }: RemoveConfigRequest,
+  request: RemoveConfigRequest,
   tx: WriteTransaction,
 ): Outcome<RemoveConfigResponse> {
-  return remove("config", configId, tx, ({ container }) =>
+  const { configId } = request;
+  return remove("config", configId, request, tx, ({ container }) =>
     (container?.configs ?? []).some((reference) => reference.configId === configId),
   );
 }
@@ -186,11 +191,21 @@ function updateLabels<K extends Kind>(
 function remove(
   kind: Kind,
   id: string,
+  request: Message,
   tx: WriteTransaction,
   isUsedBy: (spec: TaskSpec) => boolean,
 ): Outcome<object> {
   const found = getById(tx, kind, id);
   if (!found.ok) return found;
+  // The `stack rm` of a client that knows no loans sends the same request as `secret rm`.
+  const loan = listObjectClaims(tx, kind, found.value).find(({ isPinned }) => isPinned);
+  if (loan !== undefined && readIntent(request) === undefined) {
+    const release = `swarmctl stack release ${loan.stack} ${kind}/${loan.name}`;
+    return refuse(
+      "failed-precondition",
+      `${kind} '${loan.name}' is lent to stack ${loan.stack}: to delete it, run '${release}' first`,
+    );
+  }
   const users = findFileUsers(tx, (task) => isUsedBy(task) || refersTo(task, id));
   if (users.length === 0) return toOutcome(tx.remove(kind, id), () => ({}));
   const names = users.map(({ service }) => service.spec.annotations.name).join(", ");
