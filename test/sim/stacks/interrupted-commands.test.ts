@@ -269,6 +269,12 @@ test("a new service in a crash loop fails a detached deployment, until it has se
 
 test("a revert by Docker's client, which writes the same spec again, stops the release", async () => {
   const [world] = await startWithWeb();
+  // A stack that Docker has deployed has no history.
+  for (const { id: resourceId } of world.view.find("resource", {
+    by: "name-prefix",
+    prefix: "swarmkit.ts.stack-revision",
+  }))
+    await world.connect().call("RemoveResource", { resourceId });
   world.onStep = () => {
     const [{ id: serviceId, meta, spec }] = world.view.find("service", {
       by: "name",

@@ -101,8 +101,10 @@ export class ExpectedSpecs {
     const finished =
       history.findLast(({ outcome }) => !isUndecided(outcome) && outcome !== "superseded")
         ?.number ?? 0;
-    return (await loadStackHistory(client, stack.name)).flatMap(({ number, specs }) =>
-      number > finished && specs !== undefined ? [resolvePlaceholders(specs, present)] : [],
+    return (await loadStackHistory(client, stack.name)).flatMap(({ cause, number, specs }) =>
+      number > finished && cause !== "other changes" && specs !== undefined
+        ? [resolvePlaceholders(specs, present)]
+        : [],
     );
   }
 }
