@@ -242,16 +242,27 @@ describe.each(["secret", "config"])("a %s", (kind) => {
     world.advance(6000);
     await world.ctl("stack rm --yes shop", shop);
     expect(world.names(kind)).toEqual(["shop_key", expect.stringMatching(/^shop_key-/)]);
+    const [{ id }] = world.view.find(kind, { by: "name", name: "shop_key" });
+    const asDocker = callAs(
+      world.swarm,
+      shop,
+      kind === "secret" ? "RemoveSecret" : "RemoveConfig",
+      { [`${kind}Id`]: id },
+    );
+    await expect(asDocker).rejects.toThrow("created by hand");
+    await world.ctl(`${kind} rm shop_key`, shop);
   });
 
   test("that is lent by name is removed only after its release", async () => {
     const world = new World();
     await createAsDocker(world, "key");
     await world.ctl(`stack lend shop ${kind}/shop_key`);
-    const { message } = await world.ctl(`${kind} rm shop_key`).catch((error) => error);
+    await world.ctl(`${kind} update shop_key /shop/data`, undefined, { data: "y" });
+    const removal = `${kind} rm ${world.names(kind)[1]}`;
+    const { message } = await world.ctl(removal).catch((error) => error);
     await world.ctl(/'swarmctl (stack release .*?)'/.exec(message)[1]);
-    await world.ctl(`${kind} rm shop_key`);
-    expect(world.names(kind)).toEqual([]);
+    await world.ctl(removal);
+    expect(world.names(kind)).toEqual(["shop_key"]);
   });
 
   test.each([undefined, shop])(

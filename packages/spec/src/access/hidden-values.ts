@@ -79,7 +79,9 @@ export function maskLabels(labels: Labels): Labels {
 }
 
 function maskParameter(whole: string, name: string): string {
-  return sensitiveLabel.test(name) ? `${name}=${hiddenText}` : whole;
+  return sensitiveLabel.test(name) || /sig(?:nature)?$/i.test(name)
+    ? `${name}=${hiddenText}`
+    : whole;
 }
 
 function maskWords(words: readonly string[]): readonly string[] {

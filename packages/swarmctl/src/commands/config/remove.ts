@@ -1,6 +1,7 @@
 import { type AnyCommand, defineCommand } from "../../operations/command/define-command.ts";
 import { findConfig } from "../../operations/find-object.ts";
 import { removeEach } from "../../operations/remove-each.ts";
+import { withIntent } from "@swarmkit/spec/admission";
 
 export const configRemove: AnyCommand = defineCommand<object>({
   summary: "Remove configs that are not in use",
@@ -9,7 +10,7 @@ export const configRemove: AnyCommand = defineCommand<object>({
   async run(context, { names }) {
     await removeEach(context, names, async (wanted) => {
       const { id: configId } = await findConfig(context, wanted);
-      await context.client.call("RemoveConfig", { configId });
+      await context.client.call("RemoveConfig", withIntent({ configId }, {}));
     });
   },
 });

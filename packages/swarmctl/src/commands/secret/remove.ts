@@ -1,6 +1,7 @@
 import { type AnyCommand, defineCommand } from "../../operations/command/define-command.ts";
 import { findSecret } from "../../operations/find-object.ts";
 import { removeEach } from "../../operations/remove-each.ts";
+import { withIntent } from "@swarmkit/spec/admission";
 
 export const secretRemove: AnyCommand = defineCommand<object>({
   summary: "Remove secrets that are not in use",
@@ -9,7 +10,7 @@ export const secretRemove: AnyCommand = defineCommand<object>({
   async run(context, { names }) {
     await removeEach(context, names, async (wanted) => {
       const { id: secretId } = await findSecret(context, wanted);
-      await context.client.call("RemoveSecret", { secretId });
+      await context.client.call("RemoveSecret", withIntent({ secretId }, {}));
     });
   },
 });

@@ -89,9 +89,15 @@ async function removeOne({ client }: CommandContext, { kind, id }: Removal): Pro
     case "service":
       return void (await client.call("RemoveService", { serviceId: id }));
     case "secret":
-      return void (await client.call("RemoveSecret", withIntent({ secretId: id }, {})));
+      return void (await client.call(
+        "RemoveSecret",
+        withIntent({ secretId: id }, { isReviewed: true }),
+      ));
     case "config":
-      return void (await client.call("RemoveConfig", withIntent({ configId: id }, {})));
+      return void (await client.call(
+        "RemoveConfig",
+        withIntent({ configId: id }, { isReviewed: true }),
+      ));
     case "network":
       return void (await client.call("RemoveNetwork", { networkId: id }));
   }

@@ -1,5 +1,6 @@
 // What a deployer may change. A viewer may change nothing.
 import type {
+  Message,
   PlanChangesResponse,
   PlannedChange,
   RemoveServiceRequest,
@@ -37,6 +38,7 @@ import {
   describeForeign,
 } from "./service-rules.ts";
 import { hasDriverSettings } from "./volume-rules.ts";
+import { readIntent } from "@swarmkit/spec/admission";
 
 interface ServiceWrite {
   /** Empty or absent for a new service. */
@@ -85,6 +87,19 @@ function checkOwnObject(kind: ObjectKind, id: string, scope: Scope, nextStack?: 
   const isLent = listObjectClaims(scope.view, kind, object).some((claim) => claim.isLent);
   const isAllowed = ownsObject(scope, object) && (!isLent || nextStack === stackOf(object));
   return isAllowed ? [] : [describeLoan(kind, object.spec.annotations.name)];
+}
+
+/** Nobody knows who created an adopted object, so a deployer may remove it, but only with a client that means to. */
+function checkFileRemoval(kind: ObjectKind, id: string, request: Message, scope: Scope): Problems {
+  const problems = checkOwnObject(kind, id, scope);
+  const object = scope.view.get(kind, id);
+  if (problems.length > 0 || object === undefined || readIntent(request)) return problems;
+  return listObjectClaims(scope.view, kind, object)
+    .filter(({ creator, isManual }) => isManual && creator === "")
+    .map(
+      ({ name }) =>
+        `${kind} ${name} was created by hand and is kept; a current 'swarmctl ${kind} rm' can delete it`,
+    );
 }
 
 function describeLoan(kind: string, name: string): string {
@@ -170,10 +185,14 @@ export const writeRules: RpcRules = {
     },
   },
   RemoveSecret: {
-    deployer: { check: ({ secretId }, scope) => checkOwnObject("secret", secretId, scope) },
+    deployer: {
+      check: (request, scope) => checkFileRemoval("secret", request.secretId, request, scope),
+    },
   },
   RemoveConfig: {
-    deployer: { check: ({ configId }, scope) => checkOwnObject("config", configId, scope) },
+    deployer: {
+      check: (request, scope) => checkFileRemoval("config", request.configId, request, scope),
+    },
   },
   // These three handlers authorize each change against the state that the earlier ones leave.
   ApplyChanges: {

@@ -199,7 +199,7 @@ function remove(
   if (!found.ok) return found;
   // The `stack rm` of a client that knows no loans sends the same request as `secret rm`.
   const loan = listObjectClaims(tx, kind, found.value).find(({ isPinned }) => isPinned);
-  if (loan !== undefined && readIntent(request) === undefined) {
+  if (loan !== undefined && readIntent(request)?.isReviewed !== true) {
     const release = `swarmctl stack release ${loan.stack} ${kind}/${loan.name}`;
     return refuse(
       "failed-precondition",

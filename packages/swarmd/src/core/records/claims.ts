@@ -173,6 +173,7 @@ export function recordObject(
     objectId: object.id,
     isManual,
     isLent: isManual && !isByDeployer,
+    isPinned: isManual && findClaim(tx, key)?.isPinned === true,
     isPresumed: origin === "unknown",
   });
 }
