@@ -1,7 +1,7 @@
+import { withIntent } from "@swarmkit/spec/admission";
 import { type AnyCommand, defineCommand } from "../../operations/command/define-command.ts";
 import { findConfig } from "../../operations/find-object.ts";
 import { removeEach } from "../../operations/remove-each.ts";
-import { withIntent } from "@swarmkit/spec/admission";
 
 export const configRemove: AnyCommand = defineCommand<object>({
   summary: "Remove configs that are not in use",

@@ -1,7 +1,7 @@
+import { withIntent } from "@swarmkit/spec/admission";
 import { type AnyCommand, defineCommand } from "../../operations/command/define-command.ts";
 import { findSecret } from "../../operations/find-object.ts";
 import { removeEach } from "../../operations/remove-each.ts";
-import { withIntent } from "@swarmkit/spec/admission";
 
 export const secretRemove: AnyCommand = defineCommand<object>({
   summary: "Remove secrets that are not in use",

@@ -7,6 +7,7 @@ import type {
   ServiceSpec,
   UpdateServiceRequest,
 } from "@swarmkit/proto/types";
+import { readIntent } from "@swarmkit/spec/admission";
 import { stackOf } from "@swarmkit/spec/stack";
 import { type Outcome, succeed } from "../lib/outcome.ts";
 import type { Principal, UserPrincipal } from "../model/principal.ts";
@@ -38,7 +39,6 @@ import {
   describeForeign,
 } from "./service-rules.ts";
 import { hasDriverSettings } from "./volume-rules.ts";
-import { readIntent } from "@swarmkit/spec/admission";
 
 interface ServiceWrite {
   /** Empty or absent for a new service. */

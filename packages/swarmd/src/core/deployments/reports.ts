@@ -11,17 +11,17 @@ import {
 } from "@swarmkit/spec/deployments";
 import { deploymentRecords } from "@swarmkit/spec/records";
 import {
+  digestRevision,
   isUndecided,
+  isUpdateHeld,
   type RevisionOutcome,
   revisionKey,
   stackRecords,
-  digestRevision,
-  isUpdateHeld,
 } from "@swarmkit/spec/releases";
 import { type Outcome, refuse, succeed } from "../lib/outcome.ts";
 import type { Millis } from "../lib/time.ts";
 import { changeRecord, findRecord, putRecord } from "../records/records.ts";
-import type { WriteTransaction, ReadView } from "../store/types.ts";
+import type { ReadView, WriteTransaction } from "../store/types.ts";
 import { takeFingerprint } from "./outcomes.ts";
 
 /** Problems quote these in commands and send them to receivers. */

@@ -6,8 +6,8 @@ import { sharesStorage } from "@swarmkit/spec/deployments";
 import { readLabel } from "@swarmkit/spec/labels";
 import { formatAwaited, stackLabel } from "@swarmkit/spec/stack";
 import { nodeName } from "@swarmkit/spec/text";
-import type { ReadView, StoreEvent } from "../store/types.ts";
 import { isEqual } from "../lib/equal.ts";
+import type { ReadView, StoreEvent } from "../store/types.ts";
 
 export class LeavingTasks {
   /** The tasks of stacks' removed services that may still be running, by ID. */
