@@ -199,7 +199,10 @@ describe.each(Object.entries(levels))("a held change of the %s's", (_, { names, 
     expect(Object.keys(table).sort()).toEqual(names.toSorted());
   });
 
-  test.each(Object.keys(table))("%s does not reach the old version", async (name) => {
+  // The old version pulls with the newest credentials, which credentials.test.ts checks.
+  const held = Object.keys(table).filter((name) => name !== "pullOptions");
+
+  test.each(held)("%s does not reach the old version", async (name) => {
     const change = (spec, ids) => {
       const value = changes(ids)[name];
       return set(spec, name, value.rejected ?? value);
