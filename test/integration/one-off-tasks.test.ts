@@ -132,7 +132,8 @@ describe.runIf(isPossible)("commands", () => {
     const view =
       "readlink /proc/self/ns/net; readlink /proc/self/ns/pid; cut -d' ' -f22 /proc/1/stat";
     const before = await mustCtl("task", "exec", "db", "sh", "-c", view);
-    const script = `${view}; cat /proc/1/root/data/value; sleep 1000 & exit 9`;
+    // Docker Engine can miss a prompt exit in a shared PID namespace while a child keeps the output open.
+    const script = `${view}; cat /proc/1/root/data/value; sleep 1000 >/dev/null 2>&1 & exit 9`;
     const result = await ctl(...debug, "--", "sh", "-c", script);
     expect(result).toMatchObject({ status: 9, stdout: `${before}${value}\n` });
     await untilClean(10_000);
