@@ -255,16 +255,19 @@ describe("a secret", () => {
       // The requests of `docker stack deploy`.
       const { call } = world.connect();
       const labels = { "com.docker.stack.namespace": "shop" };
-      await call("CreateSecret", {
+      const { secret } = await call("CreateSecret", {
         spec: { annotations: { name: "shop_key", labels }, data: Buffer.from("1") },
       });
-      await call("CreateService", {
+      const file = { name: "key", uid: "0", gid: "0" };
+      const secrets = [{ secretId: secret.id, secretName: "shop_key", file }];
+      const { service } = await call("CreateService", {
         spec: {
           annotations: { name: "shop_web", labels },
-          task: { container: { image: "box" } },
+          task: { container: { image: "box", secrets } },
           replicated: { replicas: 1 },
         },
       });
+      await call("RemoveService", { serviceId: service.id });
       const { exitCode, stdout, stderr } = await world.run({ ...using("2"), lacksDryRun });
       expect(exitCode, stderr).toBe(0);
       expect(`${stdout}${stderr}`).toContain(lacksDryRun ? "may have changed" : "new version");

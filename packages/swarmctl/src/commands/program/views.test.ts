@@ -33,6 +33,7 @@ const views: readonly (readonly [string, string, RunOptions])[] = [
 
 const labels = { kind: "port", name: "8080", stack: "shop", creator: "ci", isIdle: "true" };
 const withClaim = {
+  ...smallSwarm,
   ListResources: () => ({ resources: [{ annotations: { labels } }] }),
   RemoveResource: () => ({}),
 };
