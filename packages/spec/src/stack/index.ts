@@ -5,4 +5,10 @@ export type { DependencyCondition } from "../policies/dependencies-type.ts";
 export { type AwaitedService, awaitedServicesOf, formatAwaited } from "./awaited-services.ts";
 export { imageLabel, restartsLabel, stackLabel, stackOf } from "./labels.ts";
 export { placeholderId, readPlaceholderName } from "./placeholders.ts";
-export { seriesOf, versionPrefixLengthMax, withoutDigest } from "./version-names.ts";
+export {
+  findNewest,
+  numberOf,
+  seriesOf,
+  versionPrefixLengthMax,
+  withoutDigest,
+} from "./version-names.ts";

@@ -10,10 +10,24 @@ export function withoutDigest(name: string): string {
   return name.replace(/-[0-9a-f]{12}$/, "");
 }
 
-export function seriesOf(object: {
+interface Version {
   readonly spec: { readonly annotations: Pick<Annotations, "labels" | "name"> };
-}): string {
+}
+
+export function seriesOf(object: Version): string {
   const { labels, name } = object.spec.annotations;
   const labeled = readLabel(labels, otherMarkers.series);
   return labeled ?? (stackOf(object) === undefined ? name : withoutDigest(name));
+}
+
+/** A stack's own versions are not numbered, because its files say which one is current. */
+export function numberOf({ spec }: Version): number {
+  return Number(readLabel(spec.annotations.labels, otherMarkers.seriesNumber)) || 1;
+}
+
+/** Returns the object that a name stands for: the newest version of its series, or the object with exactly that name. */
+export function findNewest<T extends Version>(objects: readonly T[], name: string): T | undefined {
+  const isMeant = ({ spec: { annotations } }: T): boolean =>
+    annotations.name === name || readLabel(annotations.labels, otherMarkers.series) === name;
+  return objects.filter(isMeant).sort((left, right) => numberOf(right) - numberOf(left))[0];
 }

@@ -1,13 +1,12 @@
 // Resolves the secrets and configs that a service references.
 
 import type { ConfigReference, FileTarget, SecretReference } from "@swarmkit/proto/types";
-import { versionPrefixLengthMax } from "@swarmkit/spec/stack";
+import { findNewest, versionPrefixLengthMax } from "@swarmkit/spec/stack";
 import type { FileReference } from "../../base/parse/file-reference.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
 import type { ObjectKind } from "../../operations/command/define-command.ts";
 import { notFound } from "../../operations/find-object.ts";
 import { type Described, nameOf } from "../../stack/present.ts";
-import { findNewest } from "../../stack/series.ts";
 
 /** Resolves secret names to references. Throws CliError if a secret does not exist. */
 export async function findSecrets(

@@ -16,7 +16,7 @@ import {
   ownerIdOf,
   pinPolicy,
 } from "@swarmkit/spec/releases";
-import { seriesOf, stackOf } from "@swarmkit/spec/stack";
+import { numberOf, seriesOf, stackOf } from "@swarmkit/spec/stack";
 import { findChanges } from "../../operations/diff/find-changes.ts";
 import {
   contentLabel,
@@ -27,7 +27,6 @@ import {
 } from "../../stack/plan/data-plan.ts";
 import type { FileObject } from "../../stack/plan/service-plan.ts";
 import { nameOf } from "../../stack/present.ts";
-import { numberOf } from "../../stack/series.ts";
 
 /** Versions that are kept although nothing uses them, so that `service rollback --to` can return to them. */
 const versionsKept = 3;

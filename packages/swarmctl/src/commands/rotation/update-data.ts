@@ -2,7 +2,7 @@
 // transactions, running the command again finishes an interrupted one.
 
 import type { DeepPartial, PlannedChange, SecretSpec, Service } from "@swarmkit/proto/types";
-import { placeholderId, stackOf } from "@swarmkit/spec/stack";
+import { findNewest, placeholderId, stackOf } from "@swarmkit/spec/stack";
 import { CliError } from "../../base/errors.ts";
 import {
   findPayloadFile,
@@ -38,7 +38,6 @@ import { formatLines, type Line } from "../../stack/plan/format-plan.ts";
 import { changeData } from "../../stack/plan/list-changes.ts";
 import type { FileObject } from "../../stack/plan/service-plan.ts";
 import { byName, loadManualIds, nameOf } from "../../stack/present.ts";
-import { findNewest } from "../../stack/series.ts";
 import {
   findObsolete,
   findSeries,

@@ -8,7 +8,7 @@ import type { BindSource, Problems, Stack, StackService } from "@swarmkit/spec/c
 import { isPushedImage } from "@swarmkit/spec/images";
 import { listParts, splitService } from "@swarmkit/spec/pods";
 import { findHoldReason } from "@swarmkit/spec/releases";
-import { imageLabel, seriesOf, stackLabel, stackOf } from "@swarmkit/spec/stack";
+import { imageLabel, numberOf, seriesOf, stackLabel, stackOf } from "@swarmkit/spec/stack";
 import { nodeName } from "../../format/names.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
 import { uploadedFilesMax, wasUploaded } from "../load/upload-binds.ts";
@@ -16,7 +16,6 @@ import type { NetworkStep } from "../plan/network-plan.ts";
 import type { PlanInput, StackPlan } from "../plan/plan.ts";
 import { unfoldPresent } from "../plan/pod-parts.ts";
 import { byName, nameOf, ofStack, type Present } from "../present.ts";
-import { numberOf } from "../series.ts";
 
 type Noting = Pick<Problems, "refuse" | "cannot" | "warn">;
 

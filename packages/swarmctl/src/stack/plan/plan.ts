@@ -1,8 +1,7 @@
 // Plans everything that a deployment will do, before any change is made.
 
-import { placeholderId, seriesOf } from "@swarmkit/spec/stack";
+import { numberOf, placeholderId, seriesOf } from "@swarmkit/spec/stack";
 import { byName, type Described, nameOf, ofStack, type Present } from "../present.ts";
-import { numberOf } from "../series.ts";
 import {
   type Comparisons,
   type DataKind,
