@@ -6,12 +6,22 @@ import { isUpdatePaused, meetsConstraints } from "@swarmkit/spec";
 import { doBlocksOverlap, parseAddressBlock } from "@swarmkit/spec/addresses";
 import type { BindSource, Problems, Stack, StackService } from "@swarmkit/spec/compose";
 import { isPushedImage } from "@swarmkit/spec/images";
+import { nameSome } from "@swarmkit/spec/parse";
 import { listParts, splitService } from "@swarmkit/spec/pods";
 import { findHoldReason } from "@swarmkit/spec/releases";
-import { imageLabel, numberOf, seriesOf, stackLabel, stackOf } from "@swarmkit/spec/stack";
+import {
+  findNewest,
+  imageLabel,
+  numberOf,
+  seriesOf,
+  stackLabel,
+  stackOf,
+  withoutDigest,
+} from "@swarmkit/spec/stack";
 import { nodeName } from "../../format/names.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
 import { uploadedFilesMax, wasUploaded } from "../load/upload-binds.ts";
+import type { DataObject } from "../plan/data-plan.ts";
 import type { NetworkStep } from "../plan/network-plan.ts";
 import type { PlanInput, StackPlan } from "../plan/plan.ts";
 import { unfoldPresent } from "../plan/pod-parts.ts";
@@ -39,6 +49,7 @@ export function checkPlan(
   };
   warnOfPausedUpdates(services, problems);
   checkDroppedBuilds(services, problems);
+  warnOfBorrowers(data, stack, present, problems);
   for (const step of networks) {
     if (step.kind === "conflict") refuseNetwork(step, stack, problems);
     if (step.kind !== "missing") continue;
@@ -51,13 +62,12 @@ export function checkPlan(
   ] as const) {
     const names = new Set<string>(objects.map(nameOf));
     for (const { key, name, spec, place } of all) {
-      // A stack's own versions are not numbered, because its files say which one is current.
-      const versions = spec === undefined ? objects.filter((one) => seriesOf(one) === name) : [];
-      if (versions.length > 1 && versions.every((one) => numberOf(one) === 1))
+      const later = spec === undefined ? findLaterVersion(objects, name) : undefined;
+      if (later !== undefined)
         problems.warn(place, {
           what: `${kind}s.${key} may be outdated`,
-          why: `it refers to the first version of ${kind} ${name}, which has later ones`,
-          remedy: `set its name to the current version in 'swarmctl ${kind} ls', or share a ${kind} that no stack deploys`,
+          why: `it refers to ${kind} ${name}, which has the later version ${nameOf(later)}`,
+          remedy: `set its name to the current version, or share a ${kind} that no stack deploys, whose plain name follows '${kind} update'`,
         });
       if (spec !== undefined || names.has(name)) continue;
       problems.refuse(place, missing(`${kind}s.${key}`, kind, name, " FILE"));
@@ -80,6 +90,43 @@ export function checkPlan(
         remedy: "remove its 'name' field, so that each version gets a generated name",
       });
     }
+  }
+}
+
+function findLaterVersion(objects: readonly DataObject[], name: string): DataObject | undefined {
+  const used = findNewest(objects, name);
+  const [last] = objects
+    .filter((one) => used !== undefined && seriesOf(one) === seriesOf(used))
+    .sort(
+      (left, right) =>
+        numberOf(right) - numberOf(left) || right.meta.version.index - left.meta.version.index,
+    );
+  return last === used ? undefined : last;
+}
+
+/** A deployment switches only its own services to a new version. */
+function warnOfBorrowers(
+  data: StackPlan["data"],
+  stack: string,
+  present: Present,
+  problems: Noting,
+): void {
+  for (const { kind, name } of data.flatMap((step) =>
+    step.kind === "create" ? step.wanted : [],
+  )) {
+    const isBorrower = (service: Service): boolean => {
+      const { configs = [], secrets = [] } = service.spec.task.container ?? {};
+      const used =
+        kind === "secret" ? secrets.map((it) => it.secretName) : configs.map((it) => it.configName);
+      return stackOf(service) !== stack && used.map(withoutDigest).includes(name);
+    };
+    const borrowers = present.services.filter(isBorrower).map(nameOf);
+    if (borrowers.length > 0)
+      problems.warn(undefined, {
+        what: `the old data of ${kind} ${name} stays in use`,
+        why: `this deployment does not update ${nameSome(borrowers)}`,
+        remedy: "switch those services to the new version before you revoke the old data",
+      });
   }
 }
 
