@@ -185,6 +185,38 @@ describe.runIf(isPossible)("once the stack is running,", () => {
       docker service rm shop_extra`,
     );
   });
+});
+
+describe.runIf(isPossible)("after those changes,", () => {
+  test.each(["boss", "rival"])(
+    "%s's stack commands respect lent and rotated files",
+    async (user) => {
+      const label = "com.docker.stack.namespace=bank";
+      const files = {
+        key: { external: true, name: `bank_${user}` },
+        unused: { file: "bank.json" },
+      };
+      const web = { image, secrets: ["key"], configs: ["key"], deploy: { replicas: 0 } };
+      const file = { version: "3.9", services: { web }, secrets: files, configs: files };
+      writeFileSync(join(hosts.local.directory, "bank.json"), JSON.stringify(file));
+      const each = (command: string) => `for kind in secret config; do ${command}; done`;
+      const list = each(`docker $kind ls --filter label=${label} --format {{.Name}}`);
+      await sh("boss", each(`echo 1 | docker $kind create --label ${label} bank_${user} -`));
+      await sh("boss", each(`echo 2 | swarmctl $kind update bank_${user} -`));
+      const before = await sh("boss", list);
+      for (const remove of ["docker stack rm bank", "swarmctl stack rm bank"]) {
+        await sh(user, `${deploy.replace("shop", "bank")} bank`);
+        const [{ Spec }] = JSON.parse(await sh(user, "docker service inspect bank_web"));
+        const { Configs, Secrets } = Spec.TaskTemplate.ContainerSpec;
+        for (const name of [Configs[0].ConfigName, Secrets[0].SecretName])
+          expect(name).toMatch(/-[0-9a-f]{12}$/);
+        await sh(user, remove);
+        expect(await sh("boss", list)).toBe(before);
+      }
+      await sh("boss", each(`docker $kind rm $(docker $kind ls --quiet --filter label=${label})`));
+      expect(await sh("boss", list)).toBe("");
+    },
+  );
 
   test("revocation ends a log stream, and the next command says why", async () => {
     const revoke = "HOME=$PWD/boss swarmctl user revoke ci";

@@ -191,7 +191,7 @@ function findOrigin(
   return otherMarkers.content in spec.annotations.labels ? "deployment" : "unknown";
 }
 
-/** `docker stack deploy` and `docker secret create` send the same request, but the first goes on to give the object to a service. */
+/** Without an intent, a deployment and a single creation send the same request, but the first goes on to give the object to a service. */
 export function confirmDeployed(
   tx: WriteTransaction,
   before: ServiceSpec | undefined,

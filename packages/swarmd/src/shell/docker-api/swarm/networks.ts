@@ -29,6 +29,7 @@ import { describeBuiltIn, findNetwork, noneNetwork } from "./built-in-networks.t
 import { type DockerApiNode, openSwarm } from "./context.ts";
 import { readPruneRule } from "./prune-rule.ts";
 import { readSpec } from "./read-spec.ts";
+import { noteNetworkList } from "./stack-commands.ts";
 import type { SwarmClient } from "./swarm-client.ts";
 
 const filterKeys = ["name", "id", "driver", "scope", "type", "label", "dangling"];
@@ -100,6 +101,7 @@ export function networkRoutes(node: DockerApiNode, members: NetworkMembers): rea
 
 async function list(node: DockerApiNode, call: ApiCall): Promise<Answer> {
   const asked = take(readFilters(call.query.get("filters"), filterKeys));
+  noteNetworkList(call, asked);
   const dangling = readDangling(asked);
   const swarm = openSwarm(node, call);
   const { networks } = await swarm.call("ListNetworks");

@@ -13,6 +13,7 @@ import type { ApiCall, Route } from "../http/route.ts";
 import { type DockerApiNode, openSwarm } from "./context.ts";
 import { openObject } from "./find-object.ts";
 import { readSpec } from "./read-spec.ts";
+import { findStackCommand, omitManual, withOrigin } from "./stack-commands.ts";
 
 export function secretRoutes(node: DockerApiNode): readonly Route[] {
   return [
@@ -21,8 +22,9 @@ export function secretRoutes(node: DockerApiNode): readonly Route[] {
       path: "/secrets",
       answer: async (call) => {
         const filters = readDataFilters(call);
-        const { secrets } = await openSwarm(node, call).call("ListSecrets", { filters });
-        return answerList(secrets, toDockerSecret);
+        const swarm = openSwarm(node, call);
+        const { secrets } = await swarm.call("ListSecrets", { filters });
+        return answerList(await omitManual(call, swarm, filters.labels, secrets), toDockerSecret);
       },
     },
     {
@@ -31,7 +33,7 @@ export function secretRoutes(node: DockerApiNode): readonly Route[] {
       answer: async (call) => {
         const swarm = openSwarm(node, call);
         const spec = await readSpec(call, "SecretSpec", readSecretSpec);
-        const { secret } = await swarm.call("CreateSecret", { spec });
+        const { secret } = await swarm.call("CreateSecret", withOrigin(call, { spec }));
         return answerJson({ entries: { ID: secret?.id ?? "" } }, 201);
       },
     },
@@ -51,6 +53,7 @@ export function secretRoutes(node: DockerApiNode): readonly Route[] {
         const { found, swarm } = await openObject(node, call, "secret");
         const spec = await readSpec(call, "SecretSpec", readSecretSpec, found.spec);
         await swarm.call("UpdateSecret", { secretId: found.id, secretVersion, spec });
+        findStackCommand(call)?.definedIds.add(found.id);
         return answerEmpty();
       },
     },
@@ -73,8 +76,9 @@ export function configRoutes(node: DockerApiNode): readonly Route[] {
       path: "/configs",
       answer: async (call) => {
         const filters = readDataFilters(call);
-        const { configs } = await openSwarm(node, call).call("ListConfigs", { filters });
-        return answerList(configs, toDockerConfig);
+        const swarm = openSwarm(node, call);
+        const { configs } = await swarm.call("ListConfigs", { filters });
+        return answerList(await omitManual(call, swarm, filters.labels, configs), toDockerConfig);
       },
     },
     {
@@ -83,7 +87,7 @@ export function configRoutes(node: DockerApiNode): readonly Route[] {
       answer: async (call) => {
         const swarm = openSwarm(node, call);
         const spec = await readSpec(call, "ConfigSpec", readConfigSpec);
-        const { config } = await swarm.call("CreateConfig", { spec });
+        const { config } = await swarm.call("CreateConfig", withOrigin(call, { spec }));
         return answerJson({ entries: { ID: config?.id ?? "" } }, 201);
       },
     },
@@ -103,6 +107,7 @@ export function configRoutes(node: DockerApiNode): readonly Route[] {
         const { found, swarm } = await openObject(node, call, "config");
         const spec = await readSpec(call, "ConfigSpec", readConfigSpec, found.spec);
         await swarm.call("UpdateConfig", { configId: found.id, configVersion, spec });
+        findStackCommand(call)?.definedIds.add(found.id);
         return answerEmpty();
       },
     },

@@ -16,6 +16,7 @@ import { stackOf } from "@swarmkit/spec/stack";
 import { messageOf } from "../../base/message-of.ts";
 import { ApiProblem } from "../http/api-problem.ts";
 import type { ApiCall } from "../http/route.ts";
+import { resolveFileVersions } from "./file-versions.ts";
 import { findObject } from "./find-object.ts";
 import type { SwarmClient } from "./swarm-client.ts";
 
@@ -48,10 +49,15 @@ export async function completeService(
     facts,
   );
   const pullOptions = registryAuth === "" ? undefined : { registryAuth };
-  const container = { ...task.container, image, pullOptions };
+  const { warnings: outdated, ...files } = await resolveFileVersions(
+    task.container,
+    facts.call,
+    facts.swarm,
+  );
+  const container = { ...task.container, ...files, image, pullOptions };
   // Docker's clients know only the main container, so the other members of a pod keep their credentials.
   const whole = keepCredentials({ ...task, container, networks }, source, () => true);
-  return { spec: { ...spec, task: whole }, warnings };
+  return { spec: { ...spec, task: whole }, warnings: [...warnings, ...outdated] };
 }
 
 /** Returns the spec that `registryAuthFrom` names. As in Docker, the request's own credentials override that parameter. */
