@@ -108,6 +108,8 @@ export const defaultStickyVolumesPolicy: Policy<boolean> = definePolicy({
   summary: "apply --sticky-volumes to the services with local volumes that do not set it",
   type: booleanType,
   default: false,
+  // An explicit `false` is the user's choice, whereas a missing label means that nobody has chosen yet.
+  overridesSwarm: true,
   leaderFeature: "volume-index",
 });
 
