@@ -16,7 +16,7 @@ test.each(["secret", "config"])("both stacks hear of an outdated borrowed %s", a
       `${kind}s`
     ][0][`${kind}Name`];
   await deploy("shop", { file: "data" }, "1");
-  for (const data of ["2", "3"]) {
+  for (const data of ["2", "3", "2"]) {
     const borrowed = { external: true, name: current() };
     expect(await deploy("bank", borrowed)).not.toContain("outdated");
     expect(await deploy("shop", { file: "data" }, data)).toContain("does not update bank_web");

@@ -16,12 +16,11 @@ import {
   seriesOf,
   stackLabel,
   stackOf,
-  withoutDigest,
 } from "@swarmkit/spec/stack";
 import { nodeName } from "../../format/names.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
 import { uploadedFilesMax, wasUploaded } from "../load/upload-binds.ts";
-import type { DataObject } from "../plan/data-plan.ts";
+import { type DataObject, isVersionOf, listDataIds } from "../plan/data-plan.ts";
 import type { NetworkStep } from "../plan/network-plan.ts";
 import type { PlanInput, StackPlan } from "../plan/plan.ts";
 import { unfoldPresent } from "../plan/pod-parts.ts";
@@ -62,7 +61,7 @@ export function checkPlan(
   ] as const) {
     const names = new Set<string>(objects.map(nameOf));
     for (const { key, name, spec, place } of all) {
-      const later = spec === undefined ? findLaterVersion(objects, name) : undefined;
+      const later = spec === undefined ? findLaterVersion(objects, name, present) : undefined;
       if (later !== undefined)
         problems.warn(place, {
           what: `${kind}s.${key} may be outdated`,
@@ -93,13 +92,22 @@ export function checkPlan(
   }
 }
 
-function findLaterVersion(objects: readonly DataObject[], name: string): DataObject | undefined {
+/** A stack can return to an earlier version, so the one that it uses outranks a more recently created one. */
+function findLaterVersion(
+  objects: readonly DataObject[],
+  name: string,
+  { services }: Present,
+): DataObject | undefined {
+  const isDeployed = (one: DataObject): boolean =>
+    services.some((it) => stackOf(it) === stackOf(one) && listDataIds(it.spec).includes(one.id));
   const used = findNewest(objects, name);
   const [last] = objects
     .filter((one) => used !== undefined && seriesOf(one) === seriesOf(used))
     .sort(
       (left, right) =>
-        numberOf(right) - numberOf(left) || right.meta.version.index - left.meta.version.index,
+        numberOf(right) - numberOf(left) ||
+        Number(isDeployed(right)) - Number(isDeployed(left)) ||
+        right.meta.version.index - left.meta.version.index,
     );
   return last === used ? undefined : last;
 }
@@ -111,15 +119,14 @@ function warnOfBorrowers(
   present: Present,
   problems: Noting,
 ): void {
-  for (const { kind, name } of data.flatMap((step) =>
-    step.kind === "create" ? step.wanted : [],
-  )) {
-    const isBorrower = (service: Service): boolean => {
-      const { configs = [], secrets = [] } = service.spec.task.container ?? {};
-      const used =
-        kind === "secret" ? secrets.map((it) => it.secretName) : configs.map((it) => it.configName);
-      return stackOf(service) !== stack && used.map(withoutDigest).includes(name);
-    };
+  for (const step of data) {
+    const { kind, name } = step.wanted;
+    const currentId = step.kind === "create" ? undefined : step.object.id;
+    const oldIds = present[`${kind}s`].flatMap((it) =>
+      isVersionOf(name, it) && it.id !== currentId ? it.id : [],
+    );
+    const isBorrower = (service: Service): boolean =>
+      stackOf(service) !== stack && listDataIds(service.spec).some((id) => oldIds.includes(id));
     const borrowers = present.services.filter(isBorrower).map(nameOf);
     if (borrowers.length > 0)
       problems.warn(undefined, {
