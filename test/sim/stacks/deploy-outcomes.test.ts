@@ -1,5 +1,7 @@
 // How `stack deploy` ends when tasks crash, when it is interrupted, and when another deployment runs beside it.
 import { describe, expect, test } from "vitest";
+import { stackRecords } from "../../../packages/spec/src/releases/index.ts";
+import { listRecords } from "../../../packages/swarmd/src/core/records/records.ts";
 import { type Command, DeployWorld } from "./deploy-world.ts";
 
 function deploy(services: string, flags = "", more: Command["files"] = {}): Command {
@@ -348,4 +350,16 @@ test("`stack rm` stops a deployment in progress", async () => {
     { id: "swarmkit.ts.deployment.shop" },
     { id: "swarmkit.ts.ownership/service/shop_db/shop" },
   ]);
+});
+
+test("a global service's crash on a node that is then drained does not fail a detached deployment", async () => {
+  const world = new DeployWorld();
+  await world.run(deploy(`{web: {${crashing}, deploy: {mode: global}}}`, "--detach"));
+  world.advance(4000);
+  expect(world.view.find("task", { by: "task-state", state: "FAILED" })).toHaveLength(2);
+  world.isCauseFixed = true;
+  await world.run({ line: "node update --availability drain node-2" });
+  world.advance(120_000);
+  const revisions = [...listRecords(world.view, stackRecords).values()];
+  expect(revisions.map(({ outcome }) => outcome)).toEqual(["deployed"]);
 });

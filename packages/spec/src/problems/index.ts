@@ -25,7 +25,13 @@ export {
   type ServiceCounts,
   toCounts,
 } from "./service-health.ts";
-export { type SlotCounts, type SlotField, type SlotState, toSlotState } from "./slot-state.ts";
+export {
+  isNeeded,
+  type SlotCounts,
+  type SlotField,
+  type SlotState,
+  toSlotState,
+} from "./slot-state.ts";
 export { latestTask, servingTask } from "./slot-task.ts";
 export { type SwarmFacts, toSwarmFacts } from "./swarm-facts.ts";
 export { describeTakenPort, findPortProblems, findTakenPorts } from "./taken-ports.ts";

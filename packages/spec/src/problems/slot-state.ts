@@ -108,7 +108,7 @@ function awaitsLease({ status: { err } }: Task): boolean {
 }
 
 /** A global service keeps the failed tasks of nodes on which it no longer runs. */
-function isNeeded({ spec }: Service, node: Node | undefined): boolean {
+export function isNeeded({ spec }: Service, node: Node | undefined): boolean {
   if (!isGlobal(spec) || isJob(spec)) return true;
   return isUp(node) && node.spec.availability !== "DRAIN" && meetsConstraints(spec.task, node);
 }

@@ -8,6 +8,7 @@ import {
   judgeServices,
   monitorMs,
 } from "@swarmkit/spec/deployments";
+import { isNeeded } from "@swarmkit/spec/problems";
 import { deploymentRecords } from "@swarmkit/spec/records";
 import {
   digestRevision,
@@ -64,7 +65,12 @@ function judge(
     view.find("task", { by: "service", serviceId: id });
   const nodes = view.find("node", { by: "all" });
   const outcome = judgeServices(services, { nodes, tasks: services.flatMap(tasksOf) });
-  const doubts = services.map((service) => findDoubt(service, tasksOf(service), startedAt, now));
+  const doubts = services.map((service) => {
+    const tasks = tasksOf(service).filter(({ nodeId }) =>
+      isNeeded(service, view.get("node", nodeId)),
+    );
+    return findDoubt(service, tasks, startedAt, now);
+  });
   if (doubts.includes("failed")) return "failed";
   return outcome === "deployed" && doubts.includes("in progress") ? "in progress" : outcome;
 }
