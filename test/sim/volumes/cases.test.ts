@@ -1,6 +1,7 @@
 // Sequences that once lost data. The oracle judges each of them, and the test adds where the tasks must end up.
 import { expect, test } from "vitest";
 import { create, runSequence } from "./sequences.ts";
+import { VolumeWorld } from "./volume-world.ts";
 
 const sticky = (name, volume, more = "") =>
   `${create} ${name} --sticky-volumes --volume ${volume}:/d ${more} box`;
@@ -337,3 +338,29 @@ test.each([
     expect(await world.do("task why db.1")).not.toContain("without");
   },
 );
+
+// No task starts on the target of a job's move, so its marker stays `incoming` until its next report.
+test.each([
+  ["the original is replaced", ["volume import logs /shop/a.tar --node h1 --replace"]],
+  ["the original is removed", ["volume rm --node h1 logs"]],
+  ["the source leaves", ["service rm job", "leave h1"]],
+  ["the copy is imported into", ["volume import logs /shop/a.tar --node h2 --replace"]],
+  [
+    "the original is replaced and the target rejoins",
+    ["leave h2", "volume import logs /shop/a.tar --node h1 --replace", "rejoin h2"],
+  ],
+])("a moved copy that no task has used stays current if %s", async (_, steps) => {
+  for (const seed of [1, 2, 3, 4]) {
+    const world = new VolumeWorld(seed);
+    const move = [
+      "service create -d --name job --cron @yearly --volume logs:/l box",
+      "job run job",
+      "node drain h1 --move-volumes",
+      "wait 40",
+    ];
+    for (const step of [...move, ...steps, "wait 40"]) await world.do(step);
+    const listed = await world.do("volume ls --local --format '{{.Name}} {{.Node}} {{.State}}'");
+    const state = steps.join().includes("h1 --replace") ? "separate" : "current";
+    expect(listed, world.log.join("\n")).toContain(`logs h2 ${state}`);
+  }
+});

@@ -71,9 +71,11 @@ export function findChooser(copies: readonly CopyRecord[], dataId: string): Copy
   return copies.find(({ replaces }) => splitList(replaces).includes(dataId));
 }
 
-/** A move takes effect when its source marks the original as outdated. */
+/** A move takes effect when its source marks the original as outdated. A target that has rejoined also has its former record as proof. */
 export function isMoveCommitted(copies: readonly CopyRecord[], { moveId }: CopyRecord): boolean {
-  return copies.some((copy) => copy.state === "outdated" && copy.moveId === moveId);
+  return copies.some(
+    (copy) => ["outdated", "current"].includes(copy.state) && copy.moveId === moveId,
+  );
 }
 
 export function isHeldBy({ holders }: CurrentCopy, nodeId: string): boolean {

@@ -114,7 +114,8 @@ function recognizeHost(transaction: WriteTransaction, copy: CopyRecord): void {
       hostname === copy.hostname &&
       (transaction.get("node", nodeId)?.status.state ?? "DOWN") === "DOWN",
   );
-  if (former === undefined) return;
+  // The former record may be the last proof that the copy's move has taken effect.
+  if (former === undefined || (copy.state === "incoming" && copy.moveId === former.moveId)) return;
   const { dataId, generation, state, successor } = copy;
   putCopy(transaction, { ...former, dataId, generation, state, successor });
 }

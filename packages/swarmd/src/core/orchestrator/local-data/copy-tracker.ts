@@ -1,12 +1,20 @@
 // Keeps the index of volume copies in step with the tasks, services and nodes. The nodes' reports do the rest.
 // Writes copy records, slot records that it has adopted, and the status and labels of tasks on superseded copies.
-import { type CurrentCopy, slotRecords, versionOf, withRivals } from "@swarmkit/spec/local-data";
+import {
+  type CurrentCopy,
+  isMoveCommitted,
+  planCopyRecord,
+  slotRecords,
+  versionOf,
+  withRivals,
+} from "@swarmkit/spec/local-data";
 import { type CopyRecord, copyRecords } from "@swarmkit/spec/records";
 import type { Millis } from "../../lib/time.ts";
 import {
   findCurrent,
   listCopies,
   listRecordsOn,
+  putCopy,
   removeCopy,
 } from "../../local-data/volume-copies.ts";
 import { VolumeLocator } from "../../local-data/volume-locator.ts";
@@ -23,7 +31,10 @@ export class CopyTracker implements Component {
     adoptSlots(store);
     for (const task of store.find("task", { by: "all" })) followTask(store, task);
     const locator = new VolumeLocator(store);
-    for (const name of pruneAllCopies(store)) enforceCopies(store, locator, name, now);
+    for (const name of pruneAllCopies(store)) {
+      recordArrivals(store, name);
+      enforceCopies(store, locator, name, now);
+    }
   }
 
   handle({ events }: Commit, store: Batch, now: Millis): void {
@@ -37,6 +48,7 @@ export class CopyTracker implements Component {
     if (names === undefined) return;
     const locator = new VolumeLocator(store);
     for (const name of names) {
+      recordArrivals(store, name);
       enforceCopies(store, locator, name, now);
       pruneCopies(store, name);
     }
@@ -46,6 +58,17 @@ export class CopyTracker implements Component {
 
   nextDeadline(): undefined {
     return undefined;
+  }
+}
+
+/** The original's marker, which commits a move, can be overwritten long before the target reports again. */
+function recordArrivals(store: Batch, name: string): void {
+  const copies = listCopies(store, name);
+  for (const copy of copies) {
+    const isIncoming = copy.state === "incoming" && copy.presence === "reported";
+    if (!isIncoming || !isMoveCommitted(copies, copy)) continue;
+    const arrived = planCopyRecord(copies, copy, "assumed", { ...copy, state: "current" });
+    store.update((transaction) => putCopy(transaction, arrived));
   }
 }
 
