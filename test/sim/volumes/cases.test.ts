@@ -364,3 +364,13 @@ test.each([
     expect(listed, world.log.join("\n")).toContain(`logs h2 ${state}`);
   }
 });
+
+test("a finished run does not draw its job to other data on its node", async () => {
+  const { world } = await run(
+    "service create -d --name job --cron @yearly --volume logs:/l box",
+    ["job run job", "node drain h1 --move-volumes", "wait 40", "node activate h1"],
+    ["volume import logs /shop/a.tar --node h1 --replace", "job run job"],
+  );
+  const runs = world.view.find("task", { by: "task-state", state: "COMPLETE" });
+  expect(runs.map(({ nodeId }) => world.hostOf(nodeId).name).sort()).toEqual(["h1", "h2"]);
+});

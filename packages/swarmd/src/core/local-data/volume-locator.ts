@@ -1,6 +1,6 @@
 // Decides which copy of a local volume a task must use. This is the one rule for replicas, jobs, cron runs and hooks.
 import type { Node, Service, Task } from "@swarmkit/proto/types";
-import { isGlobal, isWanted, meetsConstraints } from "@swarmkit/spec";
+import { isGlobal, isTerminal, isWanted, meetsConstraints } from "@swarmkit/spec";
 import {
   type CurrentCopy,
   followData,
@@ -67,10 +67,11 @@ export class VolumeLocator {
     return this.#sharers.get(name) ?? [];
   }
 
-  /** Returns the tasks that are meant to run on the node's copy of the volume. */
+  /** Returns the tasks that are meant to run on the node's copy of the volume. A job's task stays wanted after it ends. */
   usersOn(nodeId: string, name: string): readonly Task[] {
     return this.view
       .find("task", { by: "node", nodeId })
+      .filter(({ jobIteration, status }) => jobIteration === undefined || !isTerminal(status.state))
       .filter((task) => isWanted(task) && !isHeld(task) && findMount(task, name) !== undefined);
   }
 
