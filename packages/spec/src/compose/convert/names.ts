@@ -16,9 +16,13 @@ export function withStackLabel(
   return Object.fromEntries([...labels, [stackLabel, stack]]);
 }
 
-/** Compose service names may contain dots, but swarm service names may not. */
+/** The name of a service or network in a swarm is one DNS label, whereas Compose allows dots and punctuation at its ends. */
+export function toSwarmName(name: string): string {
+  return (/[^-_.](?:.*[^-_.])?/s.exec(name)?.[0] ?? name).replaceAll(".", "-");
+}
+
 export function toServiceName(stack: string, key: string): string {
-  return scopedName(stack, key.replaceAll(".", "-"));
+  return toSwarmName(scopedName(stack, key));
 }
 
 /** Removes the stack label, leaving the labels that a Compose file would contain. */

@@ -8,7 +8,7 @@ import type { ComposeAttachment, ComposeNetwork, ComposePool } from "../model/ne
 import type { ComposeService } from "../model/service.ts";
 import { placeOf } from "../shape/origin.ts";
 import type { Problems } from "../source/problems.ts";
-import { findMainKey, withStackLabel } from "./names.ts";
+import { findMainKey, toSwarmName, withStackLabel } from "./names.ts";
 import type { ServiceReport } from "./service-report.ts";
 import type { ServiceInput, StackNetwork } from "./types.ts";
 
@@ -51,7 +51,7 @@ export function convertNetworks(
         remedy: "remove it, and change any firewall rules that name the interface",
       });
     }
-    return [{ key, name: network.name ?? key, spec, place }];
+    return [{ key, name: toSwarmName(network.name ?? key), spec, place }];
   });
 }
 
@@ -89,7 +89,7 @@ function toNetworkSpec(
   if (ipam?.options !== undefined) report("ipam", "IPAM options are not supported", "remove them");
   const pools = ipam?.config ?? [];
   return {
-    annotations: { name, labels: withStackLabel(stack, labels) },
+    annotations: { name: toSwarmName(name), labels: withStackLabel(stack, labels) },
     driverConfig: {
       name: isOverlay(network) ? overlayDriver : driver,
       options: Object.fromEntries(options),
@@ -158,10 +158,14 @@ export function convertAttachments(
     const own = attachment ?? {};
     reportAttachment(own, report, name);
     const aliases = [...(own.aliases ?? []), ...names];
+    const written = project.networks.get(name)?.name ?? name;
+    const target = toSwarmName(written);
+    // DNS answers SERVICE.NETWORK, but knows the network only by its name in the swarm.
+    const qualified = target === written ? [] : aliases.map((alias) => `${alias}.${written}`);
     const address = own.ipv4_address ?? own.ipv6_address;
     return {
-      target: project.networks.get(name)?.name ?? name,
-      aliases: [...new Set(aliases)],
+      target,
+      aliases: [...new Set([...aliases, ...qualified])],
       ...(address === undefined ? {} : { addresses: [address] }),
       ...(own.driver_opts === undefined
         ? {}

@@ -10,7 +10,7 @@ import { convertData } from "./data.ts";
 import { convertNetworks } from "./networks.ts";
 import { foldPods } from "./pods.ts";
 import { convertService } from "./service.ts";
-import type { Stack, StackService } from "./types.ts";
+import type { Stack, StackNetwork, StackService } from "./types.ts";
 import { convertClusterVolumes, listVolumes } from "./volumes.ts";
 
 export function toStack(
@@ -35,15 +35,42 @@ export function toStack(
   });
   checkSharedImages(services, problems);
   warnOfUnusedHook(project, problems);
+  const pods = foldPods(services, project, problems);
+  const networks = convertNetworks(project, problems);
+  checkDistinctNames("services", services, (key) => key, problems);
+  checkDistinctNames("networks", networks, (key) => project.networks.get(key)?.name, problems);
   return {
     name,
-    services: foldPods(services, project, problems),
-    networks: convertNetworks(project, problems),
+    services: pods,
+    networks,
     secrets: convertData<SecretSpec>("secrets", loaded, problems),
     configs: convertData<ConfigSpec>("configs", loaded, problems),
     volumes: convertClusterVolumes(project, problems),
     declaredVolumes: listVolumes(project),
   };
+}
+
+/** `a.b` and `a-b` get the same name in the swarm, which would merge two objects that the file keeps apart. */
+function checkDistinctNames(
+  section: "services" | "networks",
+  objects: readonly (StackService | StackNetwork)[],
+  writtenNameOf: (key: string) => string | undefined,
+  problems: Problems,
+): void {
+  const keys = new Map<string, string>();
+  for (const { key, name, place } of objects) {
+    const first = keys.get(name) ?? key;
+    keys.set(name, first);
+    if (writtenNameOf(first) === writtenNameOf(key)) continue;
+    problems.refuse(place, {
+      what: `${section}.${key} cannot be used`,
+      why: `its name in the swarm, ${name}, is also that of ${section}.${first}`,
+      remedy:
+        section === "services"
+          ? "rename one of them, and keep its old name as a network alias"
+          : "give one of them another name with the key 'name'",
+    });
+  }
 }
 
 /** An image is built once, so the services that share it must agree on how. */

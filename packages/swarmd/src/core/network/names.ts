@@ -151,8 +151,10 @@ export class Names {
 
   /** A service name takes precedence over an identical task hostname, which would otherwise bypass load balancing. */
   #findAddresses(name: string, scope: NameScope): AddressMatch | undefined {
-    const isOfTasks = name.startsWith(tasksPrefix);
-    const match = this.#findServices(isOfTasks ? name.slice(tasksPrefix.length) : name, scope);
+    // A Compose service can itself be called `tasks.api`.
+    const exact = this.#findServices(name, scope);
+    const isOfTasks = exact === undefined && name.startsWith(tasksPrefix);
+    const match = isOfTasks ? this.#findServices(name.slice(tasksPrefix.length), scope) : exact;
     if (match !== undefined) {
       const { network, services } = match;
       const addresses = services.flatMap((service) => {
