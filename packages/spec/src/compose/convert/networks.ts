@@ -114,7 +114,7 @@ function toPool({ subnet = "", ip_range = "", gateway = "", aux_addresses }: Com
 }
 
 /** The node-local network that the service uses instead of swarm networks, if any. */
-function nodeNetworkOf(
+export function nodeNetworkOf(
   { network_mode, networks }: ComposeService,
   project: ComposeProject,
 ): string | undefined {
@@ -127,11 +127,6 @@ function nodeNetworkOf(
       : (network.name ?? key);
   });
   return names.find((name) => nodeNetworks.has(name));
-}
-
-/** Whether the service uses a node-local network instead of swarm networks. */
-export function isOfNode(service: ComposeService, project: ComposeProject): boolean {
-  return nodeNetworkOf(service, project) !== undefined;
 }
 
 export function convertAttachments(

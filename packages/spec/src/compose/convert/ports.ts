@@ -15,13 +15,15 @@ interface ConvertedPorts {
   readonly labels: Labels;
 }
 
-/** `isOnNode` means that the containers use a node-local network, where ports are not published. */
+/** `nodeNetwork` is the node-local network that the containers use, which the routing mesh does not reach. */
 export function convertPorts(
   service: ComposeService,
-  isOnNode: boolean,
+  nodeNetwork: string | undefined,
   report: ServiceReport,
 ): ConvertedPorts {
-  const usable = findUsable(service, isOnNode, report);
+  const usable = findUsable(service, nodeNetwork, report).map(
+    (port): ComposePort => (nodeNetwork === undefined ? port : { ...port, mode: "host" }),
+  );
   const loopback = usable
     .filter(isLoopback)
     .map((port) => ({ ...convertPort(port), address: port.host_ip ?? "" }));
@@ -45,12 +47,15 @@ function isLoopback({ host_ip = "" }: ComposePort): boolean {
 
 function findUsable(
   { ports = [] }: ComposeService,
-  isOnNode: boolean,
+  nodeNetwork: string | undefined,
   report: ServiceReport,
 ): readonly ComposePort[] {
-  if (isOnNode) {
+  if (nodeNetwork !== undefined && nodeNetwork !== "bridge") {
     if (ports.length === 0) return [];
-    const why = "the containers use the node's network, so their ports are already open there";
+    const why =
+      nodeNetwork === "none"
+        ? "the containers have no network, so nothing can reach their ports"
+        : "the containers use the node's network, so their ports are already open there";
     report.warn("ports", "is ignored", [why, "remove it"]);
     return [];
   }

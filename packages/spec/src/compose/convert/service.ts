@@ -25,7 +25,7 @@ import {
 } from "./lifecycle.ts";
 import { convertMounts } from "./mounts.ts";
 import { toServiceName, withStackLabel } from "./names.ts";
-import { convertAttachments, isOfNode } from "./networks.ts";
+import { convertAttachments, nodeNetworkOf } from "./networks.ts";
 import { convertPorts } from "./ports.ts";
 import { findSeccompPath } from "./privileges.ts";
 import { convertResources } from "./resources.ts";
@@ -57,6 +57,9 @@ export function convertService(input: ServiceInput): StackService | undefined {
     spec: toCronTemplate(toSpec(input, { name, mounts, report })),
     seccompPath: findSeccompPath(service, input.folder),
     isAwaited: input.isJob,
+    impliesHostPorts:
+      nodeNetworkOf(service, project) === "bridge" &&
+      service.ports?.every(({ mode }) => mode !== "host"),
     isAlwaysPulled: service.pull_policy === "always",
     refreshAfterMs: findRefreshPeriod(service),
     build: convertBuild(input, report),
@@ -85,7 +88,11 @@ function toSpec(input: ServiceInput, converted: Converted): DeepPartial<ServiceS
   const { deploy = {}, logging } = service;
   const mode = convertMode(service, isJob, report);
   const isEnding = mode.replicatedJob !== undefined || mode.globalJob !== undefined;
-  const { ports, labels: portLabels } = convertPorts(service, isOfNode(service, project), report);
+  const { ports, labels: portLabels } = convertPorts(
+    service,
+    nodeNetworkOf(service, project),
+    report,
+  );
   return {
     annotations: {
       name,

@@ -72,6 +72,8 @@ export interface StackService {
   readonly seccompPath: string | undefined;
   /** Whether other services wait for this one to complete. */
   readonly isAwaited: boolean;
+  /** Whether the ports are in host mode only because the service uses the node's bridge network. */
+  readonly impliesHostPorts?: boolean | undefined;
   /** Whether the tag is resolved on every deploy, regardless of the user's image resolution option. */
   readonly isAlwaysPulled: boolean;
   /** The tag is also resolved if the service has not been updated for this long. Infinity if there is no such period. */

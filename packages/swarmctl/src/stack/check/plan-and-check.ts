@@ -8,6 +8,7 @@ import type { Compose } from "../load/load-compose.ts";
 import { type Changes, listChanges } from "../plan/list-changes.ts";
 import { type PlanInput, planStack, type StackPlan } from "../plan/plan.ts";
 import { listVersions, loadPresent } from "../present.ts";
+import { checkUnpublishedPorts } from "./check-meaning.ts";
 import { checkOwners } from "./check-owners.ts";
 import { checkPlacement } from "./check-placement.ts";
 import { checkAliases, checkBinds, checkPlan, checkPorts } from "./check-plan.ts";
@@ -86,6 +87,7 @@ async function findProblems(
   checkPlan(plan, stack, present, problems, await hasUserRole(context, "deployer"));
   checkVolumes(plan, stack, present, problems);
   checkPorts(input, problems);
+  checkUnpublishedPorts(plan, problems);
   checkAliases(stack, present, problems);
   await checkBinds(context, stack, present, problems);
   if (problems.count("error") > 0) return [];

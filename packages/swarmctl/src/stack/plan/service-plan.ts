@@ -7,6 +7,7 @@ import { findHandovers } from "@swarmkit/spec/admission";
 import { withLiveReplicas } from "@swarmkit/spec/autoscale";
 import type { StackService } from "@swarmkit/spec/compose";
 import { joinService, listParts } from "@swarmkit/spec/pods";
+import { loopbackPortsPolicy } from "@swarmkit/spec/policies";
 import { findHoldReason } from "@swarmkit/spec/releases";
 import { type Changes, findChanges } from "../../operations/diff/find-changes.ts";
 import { findOwedRestart, withOwedRestarts } from "./dependent-restarts.ts";
@@ -196,8 +197,24 @@ function withCredentials(task: TaskSpec, wanted: ServiceSpec): TaskSpec {
 function toSpec(wanted: StackService, facts: ServiceFacts): ServiceSpec {
   const parts = listParts(wanted);
   return joinService(
-    parts.map(({ role, service }) => ({ role, spec: toPartSpec(service, facts) })),
+    parts.map(({ role, service }) => {
+      const spec = toPartSpec(service, facts);
+      const before = facts.present.get(service.name)?.spec;
+      return {
+        role,
+        spec: service.impliesHostPorts && before ? keepUnpublished(spec, before) : spec,
+      };
+    }),
   );
+}
+
+/** Releases up to 0.4.0 ignore ports on the bridge network. The same file must not restart a service and expose it. */
+function keepUnpublished(spec: ServiceSpec, before: ServiceSpec): ServiceSpec {
+  const wasOnBridge = before.task.networks[0]?.target === spec.task.networks[0]?.target;
+  if (!wasOnBridge || before.endpoint?.ports.length) return spec;
+  const { [loopbackPortsPolicy.label]: _, ...labels } = spec.annotations.labels;
+  const endpoint = spec.endpoint && { ...spec.endpoint, ports: [] };
+  return { ...spec, annotations: { ...spec.annotations, labels }, endpoint };
 }
 
 function toPartSpec({ name, spec }: StackService, facts: ServiceFacts): ServiceSpec {
