@@ -38,7 +38,7 @@ import {
   writePaused,
   writeRolledBack,
 } from "./update-status.ts";
-import { type TaskChange, WatchedTasks } from "./watched-tasks.ts";
+import { runsOnce, type TaskChange, WatchedTasks } from "./watched-tasks.ts";
 
 export interface UpdaterOptions {
   readonly service: Service;
@@ -248,7 +248,8 @@ export class Updater {
 
   #waitFor({ store, service }: World, slot: Slot, task: Task): void {
     this.#places.enter(store, service, slot, task);
-    if (task.status.state !== "RUNNING") this.#watched.add(task.id);
+    if (task.status.state !== "RUNNING")
+      this.#watched.add(task.id, runsOnce(task, findInstanceTasks(store, slot.instance)));
   }
 
   /**

@@ -1,5 +1,5 @@
 import type { Task } from "@swarmkit/proto/types";
-import { isTerminal, isWanted } from "@swarmkit/spec";
+import { isTerminal, isWanted, restartCondition } from "@swarmkit/spec";
 import { isHostFailure } from "@swarmkit/spec/fitness";
 import { isUnrouted } from "@swarmkit/spec/health";
 import type { Millis } from "../../lib/time.ts";
@@ -14,6 +14,8 @@ export interface TaskChange {
 type TaskEnd = "by-itself" | "stopped";
 
 interface WatchedTask {
+  /** Whether exit code 0 is a success. */
+  readonly mayComplete: boolean;
   /** When the task started running. */
   readonly startedAt?: Millis;
   readonly end?: TaskEnd;
@@ -33,8 +35,8 @@ export class WatchedTasks {
     this.#monitorMs = monitorMs;
   }
 
-  add(taskId: string): void {
-    this.#tasks.set(taskId, {});
+  add(taskId: string, mayComplete = false): void {
+    this.#tasks.set(taskId, { mayComplete });
   }
 
   /** Stops monitoring the task. */
@@ -74,7 +76,17 @@ export class WatchedTasks {
     const end = isWanted(before) && !isHostFailure(task.status) ? "by-itself" : "stopped";
     this.#tasks.set(task.id, { ...watched, end });
     if (watched.wasUnrouted) return "no-failure";
+    if (watched.mayComplete && task.status.state === "COMPLETE") return "no-failure";
     const ranMs = now - (watched.startedAt ?? now);
     return end === "by-itself" && ranMs <= this.#monitorMs ? "failure" : "no-failure";
   }
+}
+
+/** The restart policy alone does not tell: a server may have `on-failure`, and a version of it that exits is broken. */
+export function runsOnce(task: Task, siblings: readonly Task[]): boolean {
+  if (restartCondition(task) === "ANY") return false;
+  const wasRepeated = siblings.some(
+    (other) => other.status.state === "COMPLETE" && restartCondition(other) === "ANY",
+  );
+  return wasRepeated || siblings.every(({ status }) => status.state !== "RUNNING");
 }
