@@ -4,6 +4,7 @@ import type { Node, Task } from "@swarmkit/proto/types";
 import { isHostFailure } from "../fitness/index.ts";
 import { restartCondition, restartDelay } from "../index.ts";
 import { backOffOf } from "../releases/index.ts";
+import { stackLabel } from "../stack/labels.ts";
 import { nodeName } from "../text/names.ts";
 import { formatPast, formatRelative, formatSpan, toMs } from "../text/time.ts";
 import type { Reason } from "./reason.ts";
@@ -99,9 +100,6 @@ const remedies: readonly (readonly [RegExp, string])[] = [
 
 /** Starts the errors that concern a sidecar or a step. The usual remedies would change the main container. */
 const memberPrefix = /^(sidecar|step) ([\w.-]+): /;
-
-const earlyExitRemedy =
-  "keep the command in the foreground, and check 'swarmctl task logs TASK'; if it is meant to exit, create the service as a job ('--mode replicated-job')";
 
 /** The status message of a starting task. It stays in place if the start fails. */
 const startingMessage = "starting";
@@ -235,6 +233,26 @@ export function describeEnd(task: Task): string {
   return ` with exit code ${code}${cause === undefined ? "" : ` (${cause})`}`;
 }
 
+/** Names the missing setting if the program may be sound, but runs once or starts slowly. Compose needs neither. */
+export function suggestSetting(task: Task): string | undefined {
+  const { err, message } = task.status;
+  const isOfStack = stackLabel in task.serviceAnnotations.labels;
+  if (hasExitedEarly(task)) {
+    const once = isOfStack
+      ? 'set restart: "no" in the Compose file, in place of any deploy.restart_policy'
+      : "create the service as a job ('--mode replicated-job')";
+    return `if the command is meant to run once, ${once}; otherwise, keep it in the foreground`;
+  }
+  if (message !== startingMessage || isHostFailure(task.status)) return undefined;
+  if (err.includes("exited (0) before it became healthy")) {
+    const key = isOfStack ? "healthcheck: {disable: true}" : "--no-healthcheck";
+    return `if the command is meant to exit, turn off its health check with ${key}`;
+  }
+  if (!/unhealthy (?:container|process)/.test(err)) return undefined;
+  const key = isOfStack ? "healthcheck.start_period in the Compose file" : "--health-start-period";
+  return `the health check failed before it had ever passed: if the program needs longer to start, set ${key} to more than its startup time`;
+}
+
 export function adviseAfter(task: Task): string {
   const { id, serviceAnnotations, status } = task;
   const words = lastWords(task);
@@ -242,9 +260,9 @@ export function adviseAfter(task: Task): string {
     return `the service is not at fault: run 'swarmctl node inspect ${task.nodeId}' to see whether its node has recovered`;
   const [, kind, name] = memberPrefix.exec(words) ?? [];
   if (name !== undefined) return adviseOnMember(task, kind === "step", name);
-  const known = hasExitedEarly(task)
-    ? earlyExitRemedy
-    : remedies.find(([pattern]) => pattern.test(words))?.[1];
+  const setting = suggestSetting(task);
+  if (setting !== undefined) return `${setting}; run 'swarmctl task logs ${id}' to see the logs`;
+  const known = remedies.find(([pattern]) => pattern.test(words))?.[1];
   if (hasFollowedData(task)) return "nothing; its replacement goes to that node";
   // A task that never ran has no logs.
   const usual =
@@ -256,7 +274,8 @@ export function adviseAfter(task: Task): string {
     .replace("UPDATE", `swarmctl service update ${serviceAnnotations.name}`);
 }
 
-function adviseOnMember({ id, status }: Task, isStep: boolean, name: string): string {
+function adviseOnMember(task: Task, isStep: boolean, name: string): string {
+  const { id, status } = task;
   const error = status.err.replace(memberPrefix, "").replace(/( with output|container): .*/s, "");
   if (error === "exited (0)")
     return `if ${name} is meant to exit, give it restart: "no" in the Compose file, and deploy again`;
@@ -266,5 +285,7 @@ function adviseOnMember({ id, status }: Task, isStep: boolean, name: string): st
   if (general !== undefined && !/UPDATE|TASK|--command/.test(general)) return general;
   const fix = `fix ${name} in the Compose file, and deploy again`;
   const hasLog = /^(?:exited|unhealthy)/.test(error) && (!isStep || name.includes(".pre_start."));
-  return hasLog ? `check 'swarmctl task logs --container ${name} ${id}', or ${fix}` : fix;
+  if (!hasLog) return fix;
+  const check = `check 'swarmctl task logs --container ${name} ${id}', or ${fix}`;
+  return [suggestSetting(task), check].filter(Boolean).join("; ");
 }

@@ -4,7 +4,7 @@
 export { detectors, type Examined, examine, findProblems, listSubjects } from "./detectors.ts";
 export { describeProblems, formatMoment } from "./explain-certificates.ts";
 export { describeBackupTime, hasLostData } from "./explain-data.ts";
-export { describeLoop, type Failures, findFailures } from "./explain-failure.ts";
+export { describeLoop, type Failures, findFailures, suggestSetting } from "./explain-failure.ts";
 export { adviseOnFeatures, meetsOwnConstraints } from "./explain-features.ts";
 export { explainFault } from "./explain-fitness.ts";
 export { supportsOverlays } from "./explain-networks.ts";

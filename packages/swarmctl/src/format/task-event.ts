@@ -4,7 +4,7 @@ import { describeLeftData } from "@swarmkit/spec/events";
 import { isUnrouted } from "@swarmkit/spec/health";
 import { isAwaitingData } from "@swarmkit/spec/local-data";
 import { hasDiagnosis, parseReasons } from "@swarmkit/spec/placement";
-import { findPredecessor, placeName, wasAlive } from "@swarmkit/spec/problems";
+import { findPredecessor, placeName, suggestSetting, wasAlive } from "@swarmkit/spec/problems";
 import { awaitedServicesOf } from "@swarmkit/spec/stack";
 import type { NamesById } from "./names.ts";
 import { toPrintable } from "./printable.ts";
@@ -48,7 +48,10 @@ export function describeTaskEvent(task: Task, facts: TaskEventFacts): TaskEvent 
     case "COMPLETE":
       return event(`completed on ${node}`, false);
     case "FAILED":
-      return event(`failed on ${node}${why}`, true);
+      return event(
+        [`failed on ${node}${why}`, suggestSetting(task)].filter(Boolean).join("; "),
+        true,
+      );
     case "REJECTED":
       return event(`was rejected by ${node}${why}`, true);
     case "ORPHANED":

@@ -7,6 +7,7 @@ import { identifyUser, warnOfExpiry } from "../operations/caller-rights.ts";
 import type { CommandContext } from "../operations/command/context.ts";
 import type { FlagRecords, FlagValues } from "../operations/command/define-command.ts";
 import type { LocalImage } from "../operations/images/push-image.ts";
+import { describeRestarts } from "./check/check-meaning.ts";
 import { checkBeforeBuild, type Prepared, planAndCheck } from "./check/plan-and-check.ts";
 import { reportProblems } from "./check/report-problems.ts";
 import { compareSecrets } from "./check/validate-changes.ts";
@@ -154,7 +155,8 @@ async function prepareStack(
     isViewer ? toViewersInput(input) : input,
     isLenient,
   );
-  if (flags.quiet !== true) context.tell(describePorts(prepared.plan));
+  if (flags.quiet !== true)
+    context.tell(describePorts(prepared.plan) + describeRestarts(prepared.plan));
   return prepared;
 }
 

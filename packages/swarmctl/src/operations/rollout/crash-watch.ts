@@ -1,7 +1,7 @@
 // Distinguishes a crash loop from a slow start. A task is RUNNING between crashes, so a single observation proves
 // nothing.
 import type { Service, Task } from "@swarmkit/proto/types";
-import { isOfThisRun, isWanted } from "@swarmkit/spec";
+import { isOfThisRun, isWanted, restartDelay } from "@swarmkit/spec";
 import { monitorMs } from "@swarmkit/spec/deployments";
 import { toMs } from "../../format/time.ts";
 import { findPrevious } from "./count-instances.ts";
@@ -134,8 +134,11 @@ function hasCrashed(task: Task, service: Service): boolean {
 
 function findProofTime(service: Service, running: Task, previous: Task, nowMs: number): number {
   const lifeMs = toMs(previous.status.timestamp) - toMs(previous.meta.createdAt);
-  // Some workers exit with 0 after each batch and are meant to be restarted.
-  const wasShort = previous.status.state !== "COMPLETE" && lifeMs > 0 && lifeMs <= shortLifeMsMax;
+  // Some workers exit with 0 after each batch and are meant to be restarted. A command that exits at once is not one
+  // of them, even if a busy node is slow to report its next exit.
+  const wasBatch =
+    previous.status.state === "COMPLETE" && lifeMs > restartDelay(previous) + monitorMs(service);
+  const wasShort = !wasBatch && lifeMs > 0 && lifeMs <= shortLifeMsMax;
   const proofMs = monitorMs(service) + (wasShort ? lifeMs : 0);
   const isOld = nowMs - toMs(running.status.timestamp) > proofMs + clockSkewMsMax;
   return isOld ? nowMs : nowMs + proofMs;

@@ -1,6 +1,9 @@
 // Errors for a service that did not converge.
+
+import type { Task } from "@swarmkit/proto/types";
 import { toDuration } from "@swarmkit/spec";
 import { formatDuration } from "@swarmkit/spec/parse";
+import { suggestSetting } from "@swarmkit/spec/problems";
 import { findHookObstacle } from "@swarmkit/spec/releases";
 import { CliError, type ErrorKind } from "../../base/errors.ts";
 import { describeRpcError, RpcError } from "../../client/rpc-error.ts";
@@ -12,6 +15,7 @@ interface Advice {
   readonly update?: string;
   /** Set if the service is part of a stack's release, which only a rollback of the stack undoes completely. */
   readonly stack?: string | undefined;
+  readonly lastCrash?: Task | undefined;
 }
 
 /** Builds the error for a failed wait. */
@@ -19,7 +23,7 @@ export function endOf(
   verdict: Exclude<Verdict, { kind: "done" }>,
   name: string,
   timeoutMs: number | undefined,
-  { update = `'swarmctl service update ${name}'`, stack }: Advice = {},
+  { update = `'swarmctl service update ${name}'`, stack, lastCrash }: Advice = {},
 ): CliError {
   const stackWays =
     stack === undefined
@@ -27,8 +31,10 @@ export function endOf(
       : [`run 'swarmctl stack rollback ${stack}' to return to the last good deployment`];
   const orBack = (remedy: string): string => [remedy, ...stackWays].join(", or ");
   const see = `run 'swarmctl service ps ${name}' to see its tasks`;
+  const setting = lastCrash && suggestSetting(lastCrash);
+  const advise = (remedy: string): string => (setting ? `${setting}; ${remedy}` : remedy);
   const error = (kind: ErrorKind, outcome: string, why: string, remedy: string): CliError =>
-    new CliError(kind, { what: `service ${name} ${outcome}`, why, remedy });
+    new CliError(kind, { what: `service ${name} ${outcome}`, why, remedy: advise(remedy) });
   switch (verdict.kind) {
     case "under-way": {
       const why = `timed out after ${formatTimeout(timeoutMs ?? 0)}; the update continues in the background`;
@@ -43,7 +49,7 @@ export function endOf(
         describeWayOn(verdict, name, update),
         ...(stack ? [] : describeWayBack(verdict, name)),
       ];
-      const remedy = orBack(ways.join(", or "));
+      const remedy = advise(orBack(ways.join(", or ")));
       const parts = { what: `the update of service ${name} is paused`, why: verdict.why, remedy };
       return new CliError("not-converged", parts);
     }
@@ -59,8 +65,11 @@ export function endOf(
       return error("not-converged", "has an unhealthy task", verdict.why, remedy);
     }
     case "crash-loop": {
-      const remedy = `${orBack("fix the cause and deploy again")}; run 'swarmctl service logs ${name}' for details`;
-      return error("not-converged", "keeps crashing", verdict.why, remedy);
+      const fix = setting ? "then deploy again" : "fix the cause and deploy again";
+      const remedy = `${orBack(fix)}; run 'swarmctl service logs ${name}' for details`;
+      const outcome =
+        lastCrash?.status.state === "COMPLETE" ? "keeps rerunning its command" : "keeps crashing";
+      return error("not-converged", outcome, verdict.why, remedy);
     }
     case "rolled-back": {
       const fix = "it is running its previous configuration; fix the cause, then repeat the update";

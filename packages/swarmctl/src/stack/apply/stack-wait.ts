@@ -76,6 +76,7 @@ export class StackWait {
       const error = endOf(failure.verdict, name, this.#timeoutMs, {
         update: "'swarmctl stack deploy'",
         stack: isUpdateSuspect ? this.#stack : undefined,
+        lastCrash,
       });
       if (!isTolerated(name) || error.kind !== "not-converged") {
         if (hasHookFailed(failure.verdict)) await showHookLog(this.#context, failure.watched.id);

@@ -8,7 +8,7 @@ import type { Compose } from "../load/load-compose.ts";
 import { type Changes, listChanges } from "../plan/list-changes.ts";
 import { type PlanInput, planStack, type StackPlan } from "../plan/plan.ts";
 import { listVersions, loadPresent } from "../present.ts";
-import { checkUnpublishedPorts } from "./check-meaning.ts";
+import { checkReruns, checkUnpublishedPorts } from "./check-meaning.ts";
 import { checkOwners } from "./check-owners.ts";
 import { checkPlacement } from "./check-placement.ts";
 import { checkAliases, checkBinds, checkPlan, checkPorts } from "./check-plan.ts";
@@ -88,6 +88,7 @@ async function findProblems(
   checkVolumes(plan, stack, present, problems);
   checkPorts(input, problems);
   checkUnpublishedPorts(plan, problems);
+  checkReruns(plan, present, problems);
   checkAliases(stack, present, problems);
   await checkBinds(context, stack, present, problems);
   if (problems.count("error") > 0) return [];
