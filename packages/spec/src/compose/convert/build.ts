@@ -45,7 +45,7 @@ export function convertBuild(input: ServiceInput, report: ServiceReport): StackB
     const why = "a pushed image has one platform, so only that of the nodes is built";
     report.warn("build.platforms", "is only partly applied", [
       why,
-      "use a registry for multi-platform images",
+      "list one platform, or push the image to a registry and deploy it without building",
     ]);
   }
   const image = imageOf(project, key);

@@ -89,7 +89,10 @@ function toRole(source: PodSource, group: Group): MemberRole {
 }
 
 /** Only an explicit `no` allows an exit. A server that exits with 0 would leave a task that looks healthy. */
-function toCompletion({ converted, report }: PodSource, main: PodSource): MemberRole["completion"] {
+function toCompletion(
+  { converted, report, written }: PodSource,
+  main: PodSource,
+): MemberRole["completion"] {
   const condition = converted.spec.task?.restart?.condition;
   if (converted.isAwaited) return "AWAITED";
   if (condition === "NONE") return "ALLOWED";
@@ -97,7 +100,9 @@ function toCompletion({ converted, report }: PodSource, main: PodSource): Member
   if (condition !== "ANY" && main.converted.spec.task?.restart?.condition === "ANY") {
     report.warn("restart", `differs from that of ${main.converted.key}`, [
       "the whole task is replaced when this sidecar exits, even with 0",
-      'set restart: "no" if it is meant to exit, and otherwise restart: always',
+      written.deploy?.restart_policy
+        ? "set deploy.restart_policy.condition to none if it is meant to exit, and otherwise to any"
+        : 'set restart: "no" if it is meant to exit, and otherwise restart: always',
     ]);
   }
   return "UNEXPECTED";

@@ -83,7 +83,7 @@ function findUnsupportedReason({
       "remove the port, since services do not need published ports to reach each other";
     return [
       why,
-      `${inside}; for external clients, use mode: host and restrict access with a firewall`,
+      `${inside}; for external clients, remove the address, use mode: host and restrict access with a firewall`,
     ];
   }
   if (published?.includes("-") === true && mode !== undefined) {

@@ -134,9 +134,10 @@ function checkImage(
   { buildsAll, key, project, service }: ServiceInput,
   report: ServiceReport,
 ): boolean {
-  if (service.build !== undefined && !isBuilt(service, buildsAll)) {
+  // A pull policy says that the image is meant to come from elsewhere.
+  if (service.build !== undefined && !isBuilt(service, buildsAll) && !service.pull_policy) {
     const remedy =
-      "use --build to build it and push it to the swarm, or push it to a registry: docker compose build --push";
+      "use --build to build it and push it to the swarm, or set pull_policy: missing and push it to a registry: docker compose build --push";
     report.warn("build", "is ignored", [
       "the service names an image, which the nodes pull",
       remedy,
@@ -200,7 +201,7 @@ function convertPlacement(
     const why = `nodes do not report their CPU variant, so ${variant} is ignored`;
     report.warn("platform", "is only partly applied", [
       why,
-      "remove the variant, or use a constraint on a node label",
+      "remove the variant; a constraint on a node label can take its place",
     ]);
   }
   return {

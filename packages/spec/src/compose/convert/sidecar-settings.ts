@@ -54,7 +54,7 @@ function checkScheduling(main: StackService, { converted, report, written }: Pod
     "is only partly applied",
     [
       `a failed sidecar fails the whole task, which has the restart policy of ${main.key}`,
-      `set attempts and delays in services.${main.key}`,
+      `move the attempts and delays to services.${main.key}`,
     ],
   );
 }

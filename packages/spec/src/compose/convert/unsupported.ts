@@ -19,10 +19,13 @@ const reasons: { readonly [Key in Keys]?: Reason } = {
   cpuset: [noField, "use deploy.resources.limits.cpus"],
   credential_spec: ["it applies only to Windows", leaveOut],
   device_cgroup_rules: [noField, "list the devices under devices"],
-  domainname: [noField, "include the domain in hostname, as in hostname: web.example.com"],
+  domainname: [
+    noField,
+    "remove it, and include the domain in hostname, as in hostname: web.example.com",
+  ],
   external_links: [
     "containers outside the stack are not attached to its networks",
-    "attach both to an external network",
+    "remove it, and attach both to an external network",
   ],
   isolation: ["it applies only to Windows", leaveOut],
   mac_address: [noField, leaveOut],
@@ -31,10 +34,13 @@ const reasons: { readonly [Key in Keys]?: Reason } = {
   provider: ["a swarm runs only containers, not services from external providers", leaveOut],
   runtime: [
     "each node uses the same runtime for all tasks",
-    "set the default runtime in Docker Engine on the nodes, and use a constraint",
+    "remove it, set the default runtime in Docker Engine on the nodes, and use a constraint",
   ],
   storage_opt: [noField, leaveOut],
-  use_api_socket: [noField, "mount the Docker socket, and constrain the service to managers"],
+  use_api_socket: [
+    noField,
+    "remove it, mount the Docker socket, and constrain the service to managers",
+  ],
 };
 
 export function reportUnsupported(service: ComposeService, report: ServiceReport): void {

@@ -268,10 +268,14 @@ export function checkAliases(
       .map((network) => [nameOf(network), network.id] as const),
   );
   const others = present.services.filter((service) => stackOf(service) !== stack);
-  for (const { key, spec, place } of services) {
+  const deployed = byName(present.services);
+  for (const { key, name, spec, place } of services) {
+    const before = deployed.get(name);
     for (const { target = "", aliases = [] } of spec.task?.networks ?? []) {
       const id = external.get(target);
-      const alias = aliases.find((one) => others.some((other) => isCalled(other, one, id)));
+      // The remedy is up to the clients, so no later deployment could tell that it was followed.
+      const added = aliases.filter((one) => before === undefined || !isCalled(before, one, id));
+      const alias = added.find((one) => others.some((other) => isCalled(other, one, id)));
       if (id === undefined || alias === undefined) continue;
       const owner = others.find((other) => isCalled(other, alias, id));
       problems.warn(place, {
