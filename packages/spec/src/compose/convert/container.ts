@@ -14,7 +14,7 @@ import { placeOf } from "../shape/origin.ts";
 import { imageOf } from "./build.ts";
 import { toWireDuration } from "./lifecycle.ts";
 import type { ConvertedMounts } from "./mounts.ts";
-import { withStackLabel } from "./names.ts";
+import { trimName, withStackLabel } from "./names.ts";
 import { convertCapabilities, convertPrivileges } from "./privileges.ts";
 import { findPidsLimit } from "./resources.ts";
 import type { ServiceReport } from "./service-report.ts";
@@ -121,7 +121,7 @@ function convertFiles(
 ): readonly ConvertedFile[] {
   return references
     .map(({ source, target = source, uid = "0", gid = "0", mode = "0444" }) => ({
-      name: data.get(source)?.name ?? source,
+      name: trimName(data.get(source)?.name ?? source),
       file: {
         name:
           target.startsWith(folder) && !target.slice(folder.length).includes("/")

@@ -6,7 +6,7 @@ import type { ComposeData } from "../model/storage.ts";
 import { placeOf } from "../shape/origin.ts";
 import type { Problems } from "../source/problems.ts";
 import { findBuildSecrets } from "./build.ts";
-import { withStackLabel } from "./names.ts";
+import { trimName, withStackLabel } from "./names.ts";
 import type { DataSource, StackData } from "./types.ts";
 
 export function convertData<Spec extends SecretSpec | ConfigSpec>(
@@ -20,7 +20,7 @@ export function convertData<Spec extends SecretSpec | ConfigSpec>(
   return deployed.map(([key, data]) => {
     const place = placeOf(project[section], key);
     const isExternal = data.external !== undefined && data.external !== false;
-    const name = data.name ?? key;
+    const name = trimName(data.name ?? key);
     const isNamed = isExternal || placeOf(data, "name") !== undefined;
     const source = isExternal
       ? ({ kind: "elsewhere" } as const)

@@ -16,9 +16,14 @@ export function withStackLabel(
   return Object.fromEntries([...labels, [stackLabel, stack]]);
 }
 
-/** The name of a service or network in a swarm is one DNS label, whereas Compose allows dots and punctuation at its ends. */
+/** Compose allows punctuation at the ends of a name, as in `.env`, but a swarm does not. */
+export function trimName(name: string): string {
+  return /[^-_.](?:.*[^-_.])?/s.exec(name)?.[0] ?? name;
+}
+
+/** The name of a service or network in a swarm is one DNS label, whereas Compose allows dots. */
 export function toSwarmName(name: string): string {
-  return (/[^-_.](?:.*[^-_.])?/s.exec(name)?.[0] ?? name).replaceAll(".", "-");
+  return trimName(name).replaceAll(".", "-");
 }
 
 export function toServiceName(stack: string, key: string): string {

@@ -10,7 +10,7 @@ import { convertData } from "./data.ts";
 import { convertNetworks } from "./networks.ts";
 import { foldPods } from "./pods.ts";
 import { convertService } from "./service.ts";
-import type { Stack, StackNetwork, StackService } from "./types.ts";
+import type { Stack, StackService } from "./types.ts";
 import { convertClusterVolumes, listVolumes } from "./volumes.ts";
 
 export function toStack(
@@ -35,25 +35,25 @@ export function toStack(
   });
   checkSharedImages(services, problems);
   warnOfUnusedHook(project, problems);
-  const pods = foldPods(services, project, problems);
-  const networks = convertNetworks(project, problems);
-  checkDistinctNames("services", services, (key) => key, problems);
-  checkDistinctNames("networks", networks, (key) => project.networks.get(key)?.name, problems);
-  return {
+  const stack: Stack = {
     name,
-    services: pods,
-    networks,
+    services: foldPods(services, project, problems),
+    networks: convertNetworks(project, problems),
     secrets: convertData<SecretSpec>("secrets", loaded, problems),
     configs: convertData<ConfigSpec>("configs", loaded, problems),
     volumes: convertClusterVolumes(project, problems),
     declaredVolumes: listVolumes(project),
   };
+  checkDistinctNames("services", services, (key) => key, problems);
+  for (const section of ["networks", "secrets", "configs"] as const)
+    checkDistinctNames(section, stack[section], (key) => project[section].get(key)?.name, problems);
+  return stack;
 }
 
 /** `a.b` and `a-b` get the same name in the swarm, which would merge two objects that the file keeps apart. */
 function checkDistinctNames(
-  section: "services" | "networks",
-  objects: readonly (StackService | StackNetwork)[],
+  section: string,
+  objects: readonly Pick<StackService, "key" | "name" | "place">[],
   writtenNameOf: (key: string) => string | undefined,
   problems: Problems,
 ): void {
