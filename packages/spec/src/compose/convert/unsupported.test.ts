@@ -4,7 +4,7 @@ import { convertService } from "../testing/convert-text.ts";
 test.each([
   [
     "domainname: example.com",
-    "swarm tasks do not support this setting; include the domain in hostname",
+    "swarm tasks do not support this setting; remove it, and include the domain in hostname",
   ],
   ["mac_address: '02:42:ac:11:00:02'", "swarm tasks do not support this setting"],
   ["cpuset: 0-1", "swarm tasks do not support this setting; use deploy.resources.limits.cpus"],

@@ -27,7 +27,13 @@ const places = [
 ];
 const services = [
   aCarriedService({
-    places: [{ networkId: "x1", virtualAddress: "10.0.1.9/24", aliases: ["www", "shop.example."] }],
+    places: [
+      {
+        networkId: "x1",
+        virtualAddress: "10.0.1.9/24",
+        aliases: ["www", "shop.example.", "tasks.caller"],
+      },
+    ],
   }),
   aCarriedService({ id: "s0", name: "caller", places: [{ networkId: "x1" }] }),
 ];
@@ -37,6 +43,7 @@ test.each([
   ["a service is its address", "web", ["10.0.1.9"]],
   ["cases and a dot at the end do not matter", "WEB.", ["10.0.1.9"]],
   ["an alias may end with a dot", "shop.example", ["10.0.1.9"]],
+  ["an alias may start like the name of a task list", "tasks.caller", ["10.0.1.9"]],
   ["an alias is the same", "www", ["10.0.1.9"]],
   ["its tasks are those that take connections", "tasks.web", ["10.0.1.5"]],
   ["a task is found by its place, also while it ends", "web.2", ["10.0.1.6"]],
