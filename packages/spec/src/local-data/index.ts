@@ -69,6 +69,7 @@ export {
 } from "./task-moves.ts";
 export { findVolumeLoss, listVolumeOwners, readVolumeIndex, VolumeIndex } from "./volume-index.ts";
 export {
+  anonymousVolumeName,
   isPerNodeWriter,
   isSpread,
   listVolumeMounts,

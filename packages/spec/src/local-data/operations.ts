@@ -1,5 +1,17 @@
 // The rules for operations on a local volume: who holds it, who else writes to it, and what each request does.
 
+export {
+  type AdoptedVolume,
+  composeLabels,
+  containerName,
+  isActive,
+  listAdoptedVolumes,
+  type ProjectOperation,
+  projectOf,
+  projectOperations,
+  projectRequestPrefix,
+  suspensionLeaseMs,
+} from "./compose-projects.ts";
 export { describeHolder, findHolder, type Holder, holderKinds, listHolds } from "./holders.ts";
 export { describePath, listMovingTasks, toWarning, volumeNamesOf } from "./left-data.ts";
 export { type CopyLease, copyLeaseMs, copyLeaseRecords } from "./records.ts";
@@ -15,6 +27,7 @@ export {
   isSameSlot,
   type ListedContainer,
   listSharedWrites,
+  listWrittenData,
   listWrittenNames,
   taskIdOfContainer,
   writesDataOf,

@@ -20,6 +20,9 @@ export interface VolumeMount {
 
 const slotTemplate = /\.Task\.Slot\b/;
 
+/** The names that the engine gives to anonymous volumes. */
+export const anonymousVolumeName: RegExp = /^[0-9a-f]{64}$/;
+
 /** A restore loads data into such a volume, which is not a copy of anything until it replaces the real one. */
 export const stagingName: RegExp = /\.incoming-[0-9a-f]{8}$/;
 

@@ -84,6 +84,20 @@ export function taskIdOfContainer({ Labels }: ListedContainer): string | undefin
   return Labels?.["com.docker.swarm.task.id"] || undefined;
 }
 
+/** Returns the volumes and host paths that the container can write to, by their paths in the container. */
+export function listWrittenData({
+  Mounts,
+}: Pick<ListedContainer, "Mounts">): ReadonlyMap<string, string> {
+  return new Map(
+    (Mounts ?? [])
+      .filter(({ RW }) => RW)
+      .map(({ Destination, Name, Source = "" }) => [Destination, Name || Source] as const)
+      .filter(
+        ([, source]) => source !== "" && !source.endsWith(".sock") && !notSharedData.test(source),
+      ),
+  );
+}
+
 /** Returns one of the volumes that the container mounts with this access. */
 export function findMountedVolume(
   { Mounts }: ListedContainer,

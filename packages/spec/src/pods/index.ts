@@ -38,4 +38,4 @@ export {
   listCredentialSources,
   withCurrentCredentials,
 } from "./updates.ts";
-export type { Writer } from "./writers.ts";
+export { listWriters, type Writer } from "./writers.ts";

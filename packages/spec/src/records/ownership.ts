@@ -26,6 +26,9 @@ export interface Claim {
   readonly isShared: boolean;
   /** The client did not say whether it was deploying. */
   readonly isPresumed: boolean;
+  /** Where an anonymous volume that the stack has adopted belongs, which its files do not say. */
+  readonly service: string;
+  readonly path: string;
 }
 
 export type ClaimKey = Pick<Claim, "kind" | "name" | "stack">;
@@ -43,6 +46,8 @@ export const newClaim: Claim = {
   hadCredentials: false,
   isShared: false,
   isPresumed: false,
+  service: "",
+  path: "",
 };
 
 export const claimRecords: RecordKind<Claim> = defineRecordKind<Claim>(

@@ -1,5 +1,7 @@
 // Says which stack the data of a local volume belongs to. The record lasts as long as a node has a copy.
 import type { Service } from "@swarmkit/proto/types";
+import { anonymousVolumeName } from "@swarmkit/spec/local-data";
+import { listAdoptedVolumes } from "@swarmkit/spec/local-data-operations";
 import type { CopyRecord } from "@swarmkit/spec/records";
 import { stackOf } from "@swarmkit/spec/stack";
 import { listCopies } from "../local-data/volume-copies.ts";
@@ -9,6 +11,7 @@ import { findOwner, findServiceStack, isNameOf } from "./ownership.ts";
 
 /** A later writer takes a volume over only if the name is in its stack's namespace, so a temporary mount changes nothing. */
 export function recordVolume(tx: WriteTransaction, name: string): void {
+  if (anonymousVolumeName.test(name)) recordAdopted(tx, name);
   const prefix = name.slice(0, name.indexOf("_") + 1);
   // No deployer could mount it.
   if (prefix === "") return;
@@ -32,6 +35,18 @@ export function recordVolume(tx: WriteTransaction, name: string): void {
   const creator = listClaims(tx, "service", spec?.annotations.name ?? "")[0]?.creator ?? "";
   const old = claims.find((claim) => claim.stack === stack);
   putClaim(tx, { kind: "volume", name, stack, creator, ...old, objectId: copies[0].dataId });
+}
+
+/** Only an administrator can mount such a volume before it has a claim. */
+function recordAdopted(tx: WriteTransaction, name: string): void {
+  const copies = listCopies(tx, name).filter(({ presence }) => presence !== "missing");
+  if (copies.length === 0) removeClaims(tx, listClaims(tx, "volume", name));
+  for (const { dataId, serviceId } of copies) {
+    const spec = tx.get("service", serviceId)?.spec;
+    const stack = spec && stackOf({ spec });
+    const use = spec && listAdoptedVolumes(spec).find((it) => it.name === name);
+    if (stack && use) putClaim(tx, { kind: "volume", stack, objectId: dataId, ...use });
+  }
 }
 
 function listMounters(view: ReadView, name: string, prefix: string): readonly Service[] {

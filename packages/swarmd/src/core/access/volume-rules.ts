@@ -1,5 +1,6 @@
 // The mounts that a deployer may use. Engines know a local volume only by its name, so a stack must own its data.
 import type { Driver, Mount, MountVolumeOptions, Service } from "@swarmkit/proto/types";
+import { anonymousVolumeName } from "@swarmkit/spec/local-data";
 import { copyRecords, escapeKey, locationRecords } from "@swarmkit/spec/records";
 import { stackOf } from "@swarmkit/spec/stack";
 import { listRecords } from "../records/records.ts";
@@ -78,7 +79,9 @@ function checkLocalVolume(source: string, place: TaskPlace): Problems {
       "a template other than the service's, task's or node's name, ID or slot",
     );
   const pattern = toPattern(source, place.serviceName);
-  const problems = ownName(pattern.prefix, place);
+  const isAdopted =
+    anonymousVolumeName.test(source) && findOwner(place.view, "volume", source) === place.stack;
+  const problems = isAdopted ? [] : ownName(pattern.prefix, place);
   if (problems.length > 0) return problems;
   const isShared = place.view
     .find("service", { by: "all" })

@@ -1,6 +1,11 @@
 // The allowlist of Docker API requests that can be proxied to a node's engine. Nodes reject all other requests, and
 // managers use the same table to decide what to log about a request.
 
+import {
+  type ProjectOperation,
+  projectOperations,
+  projectRequestPrefix,
+} from "@swarmkit/spec/local-data-operations";
 import { wireTexts } from "@swarmkit/spec/text";
 import { type Outcome, refuse, succeed } from "../lib/outcome.ts";
 import { readVolumeRequest, type VolumeOperation } from "../local-data/volume-request.ts";
@@ -18,6 +23,7 @@ export interface EngineAction {
   readonly isChange: boolean;
   /** Set if swarmd serves the request itself. */
   readonly volumeOperation?: VolumeOperation;
+  readonly projectOperation?: ProjectOperation;
   /** Set for a forwarded connection, which swarmd also serves itself. */
   readonly forwardedPort?: number;
 }
@@ -109,6 +115,8 @@ const routes: readonly Route[] = rules.flatMap(({ methods, paths, isChange }) =>
 /** Matches the API version, which engines accept as the first path segment. */
 const versionForm = /^v\d+(\.\d+)*$/;
 
+const projectPath = new RegExp(`^${projectRequestPrefix}([\\w-]+)/([a-z]+)$`);
+
 /** Identifies a request, and rejects it if it is not on the allowlist. The path may include a query string. */
 export function readEngineRequest(method: string, pathAndQuery: string): Outcome<EngineAction> {
   const [path = "", ...queries] = pathAndQuery.split("?");
@@ -132,6 +140,18 @@ export function readEngineRequest(method: string, pathAndQuery: string): Outcome
     const { operation: volumeOperation, volume: target, isAudited: isChange } = ofVolume;
     const name = `volumes/${volumeOperation}`;
     return succeed({ path: pathAndQuery, name, target, isChange, volumeOperation });
+  }
+  const [, project, operation] = projectPath.exec(`/${parts.join("/")}`) ?? [];
+  const projectOperation = projectOperations.find((known) => known === operation);
+  if (method === "POST" && project !== undefined && projectOperation !== undefined) {
+    const name = `projects/${projectOperation}`;
+    return succeed({
+      path,
+      name,
+      target: project,
+      isChange: operation !== "renew",
+      projectOperation,
+    });
   }
   const version = versionForm.test(parts[0] ?? "") ? parts.slice(0, 1) : [];
   const plain = parts.slice(version.length).join("/");

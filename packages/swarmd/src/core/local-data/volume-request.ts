@@ -26,6 +26,7 @@ const audited = {
   snapshot: true,
   restore: true,
   unused: false,
+  track: false,
 } as const;
 
 export type VolumeOperation = keyof typeof audited;

@@ -13,10 +13,11 @@ import { RpcClient } from "../grpc/client/client.ts";
 import { fetchBlob } from "../grpc/client/fetch-blob.ts";
 import { NodePlugins } from "../plugins/csi/node-plugins.ts";
 import { Agent } from "../worker/agent/agent.ts";
-import { readOnlyTarget } from "../worker/agent/exchange-target.ts";
+import { type ExchangeTarget, readOnlyTarget } from "../worker/agent/exchange-target.ts";
 import { forwardTarget } from "../worker/agent/forward-target.ts";
 import { HostMonitor } from "../worker/agent/host-monitor.ts";
 import { Journal } from "../worker/agent/journal.ts";
+import { projectTarget } from "../worker/agent/project-target.ts";
 import { LogArchive } from "../worker/logs/log-archive.ts";
 import type { UsageSampler } from "../worker/usage/usage-sampler.ts";
 import { journalPath, type NodeParts } from "./assemble-node.ts";
@@ -79,10 +80,7 @@ export async function createAgent(parts: NodeParts, options: NodeAgentOptions): 
     prng: Math.random,
     host,
     describe: () => describeNode(executor, { identity: security.identity, flags, storage, host }),
-    exchangeTargets: [
-      readOnlyTarget(usagePathPrefix, (query) => options.usage.serve(query)),
-      ...(executor.connectToTask ? [forwardTarget(executor.connectToTask)] : []),
-    ],
+    exchangeTargets: await listTargets(parts, options),
     callForVolume: (request) => storage.perform(request),
     log,
     observer: {
@@ -107,6 +105,18 @@ export async function createAgent(parts: NodeParts, options: NodeAgentOptions): 
       },
     },
   });
+}
+
+async function listTargets(
+  { executor, paths }: NodeParts,
+  { usage }: NodeAgentOptions,
+): Promise<readonly ExchangeTarget[]> {
+  const projects = await executor.openProjects?.(join(paths.worker, "projects"));
+  return [
+    readOnlyTarget(usagePathPrefix, (query) => usage.serve(query)),
+    ...(executor.connectToTask ? [forwardTarget(executor.connectToTask)] : []),
+    ...(projects ? [projectTarget(projects)] : []),
+  ];
 }
 
 function createHostMonitor(

@@ -41,6 +41,7 @@ import { driverVolumes } from "./mounts.ts";
 import { Pod } from "./pod.ts";
 import { findLinks } from "./pod-links.ts";
 import { toPortStatus } from "./ports.ts";
+import { checkNoRival } from "./rival-containers.ts";
 import type { StartCheck } from "./start-check.ts";
 import { TaskContainer } from "./task-container.ts";
 import { removeVolumes } from "./task-volumes.ts";
@@ -206,6 +207,7 @@ export class DockerController implements Controller {
       stopGraceMs: () => stopGraceMs(own()),
       connectNetworks: (info, signal) => networks.connect(own(), info, signal),
       beforeStart: async (signal) => {
+        await this.#checkNoRival(member, signal);
         await this.#beforeStart(own(), signal);
         await this.#options.monitor.confirmResponding(signal);
       },
@@ -262,6 +264,12 @@ export class DockerController implements Controller {
       if (!signal.aborted) await this.shutdown(signal);
       throw error;
     });
+  }
+
+  async #checkNoRival({ name, spec }: Member, signal: AbortSignal): Promise<void> {
+    const container = this.#containers.get(name);
+    if (container && spec.container?.mounts.some(({ readonly, source }) => source && !readonly))
+      await checkNoRival(this.#options.engine, await container.inspector.inspect(signal), signal);
   }
 
   async #beforeStart(own: Task, signal: AbortSignal): Promise<void> {

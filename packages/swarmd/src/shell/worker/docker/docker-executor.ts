@@ -20,6 +20,7 @@ import type {
   LogKeeper,
   OutputOptions,
   OutputPiece,
+  ProjectHost,
   TaskPorts,
   TaskReadings,
   TaskTrace,
@@ -62,6 +63,7 @@ import { SidecarFinder } from "./sidecar-finder.ts";
 import { SocketMounts } from "./socket-mounts.ts";
 import { StandaloneController } from "./standalone-controller.ts";
 import { StartCheck } from "./start-check.ts";
+import { SuspendedProjects } from "./suspended-projects.ts";
 import { createTaskPorts } from "./task-ports.ts";
 import { listTasksWithVolumes, removeVolumes } from "./task-volumes.ts";
 
@@ -297,6 +299,17 @@ export class DockerExecutor implements Executor {
     const layerDirectory = (): string | undefined => this.#layerDirectory;
     const collector = new ImageCollector({ clock, engine, judge, layerDirectory, ledger, log });
     void collector.run(this.#closing.signal);
+  }
+
+  async openProjects(directory: string): Promise<ProjectHost> {
+    return await SuspendedProjects.open({
+      directory,
+      engine: this.#engine,
+      images: this.#images,
+      clock: this.#clock,
+      log: this.#log,
+      signal: this.#closing.signal,
+    });
   }
 
   keepLogs(keeper: LogKeeper): void {

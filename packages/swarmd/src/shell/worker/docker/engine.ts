@@ -166,10 +166,33 @@ export class Engine {
     );
   }
 
+  /** Does nothing if the container is missing. */
+  async setRestartPolicy(reference: string, policy: Docker.HostRestartPolicy): Promise<void> {
+    await this.#api.find({}, () =>
+      this.#api.short.getContainer(reference).update({ RestartPolicy: policy }),
+    );
+  }
+
+  /** Lists the running containers that have a mount at one of the paths. */
+  async listMounting(
+    paths: readonly string[],
+    signal: AbortSignal,
+  ): Promise<readonly Docker.ContainerInfo[]> {
+    return await this.#api.call({ signal }, (abortSignal) =>
+      this.#api.short.listContainers({ filters: { volume: [...paths] }, abortSignal }),
+    );
+  }
+
   /** Force-removes a container and its anonymous volumes. Does nothing if it is missing. */
-  async removeContainer(reference: string, signal?: AbortSignal): Promise<void> {
+  async removeContainer(
+    reference: string,
+    signal?: AbortSignal,
+    { keepsVolumes = false }: { readonly keepsVolumes?: boolean } = {},
+  ): Promise<void> {
     await this.#api.find({ signal }, (abortSignal) =>
-      this.#api.short.getContainer(reference).remove({ force: true, v: true, abortSignal }),
+      this.#api.short
+        .getContainer(reference)
+        .remove({ force: true, v: !keepsVolumes, abortSignal }),
     );
   }
 
@@ -330,8 +353,11 @@ export class Engine {
     return networks.filter(({ Name }) => Name === name);
   }
 
-  async listNetworksOf(driver: string): Promise<readonly Docker.NetworkInspectInfo[]> {
-    const filters = { driver: [driver] };
+  async listNetworksOf(
+    value: string,
+    key: "driver" | "label" = "driver",
+  ): Promise<readonly Docker.NetworkInspectInfo[]> {
+    const filters = { [key]: [value] };
     return await this.#api.call({}, (abortSignal) =>
       this.#api.short.listNetworks({ filters, abortSignal }),
     );

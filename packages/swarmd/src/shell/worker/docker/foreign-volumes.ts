@@ -1,12 +1,11 @@
 // The managers check a deployer's volumes by their names, but only the engine knows what a name already stands for.
 import type { Mount, Task } from "@swarmkit/proto/types";
 import { type Labels, readLabel } from "@swarmkit/spec/labels";
+import { composeLabels } from "@swarmkit/spec/local-data-operations";
 import { noProcessesConstraint } from "@swarmkit/spec/policies";
 import { stackLabel } from "@swarmkit/spec/stack";
 import type { Engine } from "./engine.ts";
 import type { ExistingVolume } from "./volume-conflict.ts";
-
-const projectLabel = "com.docker.compose.project";
 
 /** Returns why a deployer's task may not mount one of its volumes. The leader's constraint marks such a task. */
 export async function findForeignVolume(
@@ -51,7 +50,8 @@ function describeForeign(
   if (!isPlain(Driver, Options)) return "has a driver or driver options";
   // A stack takes over the volumes of the Compose project that had its name.
   const owner =
-    readLabel(Labels ?? undefined, stackLabel) ?? readLabel(Labels ?? undefined, projectLabel);
+    readLabel(Labels ?? undefined, stackLabel) ??
+    readLabel(Labels ?? undefined, composeLabels.project);
   const isForeign = owner !== undefined && stack !== undefined && owner !== stack;
   return isForeign ? "belongs to another stack or Compose project" : undefined;
 }

@@ -8,6 +8,7 @@ import { createHash } from "node:crypto";
 import { stat } from "node:fs/promises";
 import type { Task } from "@swarmkit/proto/types";
 import { isLanNetwork } from "@swarmkit/spec/addresses";
+import { composeLabels } from "@swarmkit/spec/local-data-operations";
 import { usesNetworkPlugin } from "@swarmkit/spec/placement";
 import type { ContainerInfo, ContainerInspectInfo, NetworkInspectInfo } from "dockerode";
 import { isFixed, isStandby } from "../../../core/model/fixed-addresses.ts";
@@ -282,11 +283,15 @@ export class LocalNetworks {
 
   /** Returns matching networks, oldest first. A network with another driver is used only if there is no other. */
   async #find(
-    { name, driver }: AttachedNetwork,
+    { name, driver, isOverlay }: AttachedNetwork,
     signal?: AbortSignal,
   ): Promise<readonly NetworkInspectInfo[]> {
     const named = [...(await this.#engine.listNetworks(name, signal))].sort(byAge);
     const ours = named.filter(({ Driver }) => isPluginNamed(Driver, driver));
+    const foreign = named.find(
+      ({ Labels, Scope }) => Scope === "local" && Labels?.[networkIdLabel] === undefined,
+    );
+    if (isOverlay && ours.length === 0 && foreign !== undefined) throw nameTaken(foreign);
     return ours.length > 0 ? ours : named.slice(0, 1);
   }
 
@@ -346,6 +351,18 @@ function checkHasAddress({ attachment: { addresses, network }, name }: AttachedN
   if (addresses.length > 0 || network?.ipam === undefined || !isLanNetwork(network)) return;
   const why = `the leader assigned no address on network ${name}`;
   throw new ExecutorError("rejected", `${why}: run a current swarmd on every manager`);
+}
+
+function nameTaken({ Driver, Labels, Name }: NetworkInspectInfo): ExecutorError {
+  const project = Labels?.[composeLabels.project];
+  const owner = project ? `Compose project ${project}` : `a ${Driver} network outside the swarm`;
+  const remedy = project
+    ? "remove the stack and deploy it with 'swarmctl stack deploy --adopt', or rename one of them"
+    : "remove or rename one of the two networks";
+  return new ExecutorError(
+    "rejected",
+    `on this node, the name of network ${Name} belongs to ${owner}: ${remedy}`,
+  );
 }
 
 /** Returns a retryable error. The agent retries every second. */

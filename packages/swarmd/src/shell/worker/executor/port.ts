@@ -174,6 +174,18 @@ export type TaskPorts = (
   signal: AbortSignal,
 ) => Promise<Socket | string>;
 
+/** Hands the Compose projects of this host over to the stacks of the same names. Every operation is idempotent. */
+export interface ProjectHost {
+  /** Fetches an image that the stack needs, while the project is still running. */
+  pull(image: string, registryAuth: string): Promise<void>;
+  /** Stops the project and frees its networks, in a way that `resume` can undo. */
+  suspend(project: string): Promise<void>;
+  renew(project: string): Promise<void>;
+  resume(project: string): Promise<void>;
+  /** Removes the project's containers, and keeps their volumes. */
+  remove(project: string): Promise<void>;
+}
+
 /** Runs tasks on this host. */
 export interface Executor {
   /** Called before the first task, if the executor can run pushed images. */
@@ -182,6 +194,8 @@ export interface Executor {
   collectImages?(ledgerPath: string, judge: JudgeImages): Promise<void>;
   /** Called before the first task. From then on, a task's log is saved before it is removed. */
   keepLogs?(keeper: LogKeeper): void;
+  /** Called once. The directory records the suspended projects. */
+  openProjects?(directory: string): Promise<ProjectHost>;
   readonly kind: ExecutorKind;
   /** Undefined where tasks cannot join networks. */
   readonly networks?: HostNetworks;

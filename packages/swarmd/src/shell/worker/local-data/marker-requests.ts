@@ -57,3 +57,12 @@ async function isChangedSinceMarker(directory: string, signal: AbortSignal): Pro
   const words = [(Math.ceil(mtimeMs) / 1000).toFixed(3)];
   return (await runConfined({ directory, access: "ro", script, words, signal })) !== "";
 }
+
+/** Puts a volume in the index before any task has used it, even if it is anonymous or still empty. */
+export async function track({ volumes, name, signal }: VolumeRequest): Promise<VolumeReply> {
+  await volumes.markers.change(name, signal, (marker) =>
+    marker.generation === 0 ? { ...marker, generation: 1, state: "current" } : marker,
+  );
+  await volumes.reports.report();
+  return jsonReply({});
+}

@@ -6,7 +6,7 @@ import type { Logger } from "../../base/log.ts";
 import { drained } from "../../grpc/drained.ts";
 import type { ExchangeTarget, TargetConnection } from "../agent/exchange-target.ts";
 import type { LocalVolumes } from "./local-volumes.ts";
-import { freeze, handover, inspect } from "./marker-requests.ts";
+import { freeze, handover, inspect, track } from "./marker-requests.ts";
 import { exportVolume, importVolume, restoreVolume } from "./volume-archives.ts";
 import * as checks from "./volume-checks.ts";
 import { VolumeError } from "./volume-error.ts";
@@ -35,6 +35,7 @@ const handlers: Readonly<
   repair: checks.repair,
   activate: sync.activate,
   inspect,
+  track,
   freeze,
   handover,
   snapshot,

@@ -1,7 +1,13 @@
 // Reads and changes the markers of this node's volumes. Changes are serialized, so that either a task starts on a copy
 // or a move takes the copy away, but never both.
 import type { MarkerChange, Task, VolumeCopy } from "@swarmkit/proto/types";
-import { isOnDisk, listVolumeMounts, type VolumeMount, versionOf } from "@swarmkit/spec/local-data";
+import {
+  anonymousVolumeName,
+  isOnDisk,
+  listVolumeMounts,
+  type VolumeMount,
+  versionOf,
+} from "@swarmkit/spec/local-data";
 import { blankMarker, type CopyMarker, toMarker } from "@swarmkit/spec/records";
 import { isEqual } from "../../../core/lib/equal.ts";
 import type { Millis } from "../../../core/lib/time.ts";
@@ -11,8 +17,8 @@ import { ExecutorError } from "../executor/port.ts";
 import { type EngineVolume, keepsMarkers, type VolumeEngine } from "../executor/volume-engine.ts";
 import { hasFiles, readMarker, writeMarker } from "./marker-file.ts";
 
-/** Anonymous volumes, those of one task, and the staging volumes of transfers. */
-const temporaryName = /^[0-9a-f]{64}$|^swarmkit\.|\.incoming-[0-9a-f]{8}$/;
+/** The volumes of one task, and the staging volumes of transfers. */
+const temporaryName = /^swarmkit\.|\.incoming-[0-9a-f]{8}$/;
 
 export function isTrackedVolume(name: string): boolean {
   return !temporaryName.test(name);
@@ -37,6 +43,8 @@ export class VolumeMarkers {
       const copies: VolumeCopy[] = [];
       for (const volume of volumes) {
         const marker = isTrackedVolume(volume.Name) ? await read(volume) : blankMarker;
+        // A used host can have thousands of anonymous volumes. One counts once a task has mounted it by its name.
+        if (marker.generation === 0 && anonymousVolumeName.test(volume.Name)) continue;
         if (marker.dataId !== "") copies.push({ name: volume.Name, marker });
       }
       return copies;

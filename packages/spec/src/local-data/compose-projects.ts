@@ -1,0 +1,55 @@
+// The Compose projects that run on a node's engine outside the swarm, and the requests with which a stack takes one over.
+import type { ServiceSpec } from "@swarmkit/proto/types";
+import { listWriters } from "../pods/writers.ts";
+import { stackLabel } from "../stack/labels.ts";
+import { anonymousVolumeName } from "./volume-mounts.ts";
+import type { ListedContainer } from "./writers.ts";
+
+export const composeLabels = {
+  project: "com.docker.compose.project",
+  service: "com.docker.compose.service",
+  directory: "com.docker.compose.project.working_dir",
+  dependencies: "com.docker.compose.depends_on",
+  oneOff: "com.docker.compose.oneoff",
+} as const;
+
+/** The project's name and an operation follow. */
+export const projectRequestPrefix = "/swarmd/projects/";
+export const projectOperations = ["pull", "suspend", "renew", "resume", "remove"] as const;
+export type ProjectOperation = (typeof projectOperations)[number];
+
+/** If no task has taken its place, a suspended project runs again this long after its client's last request. */
+export const suspensionLeaseMs = 15_000;
+
+/** Undefined for a one-off container, and for one that has merely inherited the labels of an image that Compose has built. */
+export function projectOf({ Labels }: Pick<ListedContainer, "Labels">): string | undefined {
+  return Labels?.[composeLabels.oneOff] === "False" ? Labels[composeLabels.project] : undefined;
+}
+
+/** An anonymous volume that a stack has taken over. */
+export interface AdoptedVolume {
+  readonly name: string;
+  /** For a sidecar, the name that it would have as a service. */
+  readonly service: string;
+  readonly path: string;
+}
+
+/** Omits a volume that the files name as an external one, whose mount has no labels. */
+export function listAdoptedVolumes(spec: ServiceSpec): readonly AdoptedVolume[] {
+  return listWriters(spec)
+    .filter(
+      ({ mount }) =>
+        anonymousVolumeName.test(mount.source) && mount.volumeOptions?.labels[stackLabel],
+    )
+    .map(({ mount, name }) => ({ name: mount.source, service: name, path: mount.target }));
+}
+
+/** Whether the container runs, or will do so again without a request. */
+export function isActive({ State }: Pick<ListedContainer, "State">): boolean {
+  return ["running", "paused", "restarting"].includes(State);
+}
+
+export function containerName({ Id, Names }: Pick<ListedContainer, "Id" | "Names">): string {
+  // A legacy link adds a name with a second slash.
+  return Names.find((name) => name.lastIndexOf("/") === 0)?.slice(1) ?? Id;
+}

@@ -1,0 +1,123 @@
+// Stops a Compose project and starts it again, without Compose or its files. Its containers are kept, because only they
+// say which anonymous volume belongs where.
+import { composeLabels, isActive, projectOf } from "@swarmkit/spec/local-data-operations";
+import type {
+  ContainerInfo,
+  EndpointSettings,
+  HostRestartPolicy,
+  NetworkInspectInfo,
+} from "dockerode";
+import type { Engine } from "./engine.ts";
+
+/** What stopping a project changes. */
+export interface ProjectState {
+  /** In the order of their dependencies. The containers of one stage do not depend on each other. */
+  readonly stages: readonly (readonly ContainerState[])[];
+  readonly networks: readonly NetworkInspectInfo[];
+}
+
+interface ContainerState {
+  readonly id: string;
+  readonly isRunning: boolean;
+  readonly graceSeconds: number;
+  readonly restartPolicy: HostRestartPolicy;
+  readonly endpoints: Readonly<Record<string, EndpointSettings>>;
+}
+
+const noRestart: HostRestartPolicy = { Name: "no" };
+const defaultGraceSeconds = 10;
+
+export async function readProject(engine: Engine, name: string): Promise<ProjectState> {
+  const label = `${composeLabels.project}=${name}`;
+  const containers = (await engine.listContainers([label])).filter((it) => projectOf(it) === name);
+  const read = async (listed: ContainerInfo): Promise<ContainerState> => {
+    const info = await engine.findContainer(listed.Id);
+    return {
+      id: listed.Id,
+      isRunning: isActive(listed),
+      graceSeconds:
+        (info?.Config as { StopTimeout?: number } | undefined)?.StopTimeout ?? defaultGraceSeconds,
+      restartPolicy: info?.HostConfig.RestartPolicy ?? noRestart,
+      endpoints: info?.NetworkSettings.Networks ?? {},
+    };
+  };
+  return {
+    stages: await Promise.all(toStages(containers).map((stage) => Promise.all(stage.map(read)))),
+    networks: await engine.listNetworksOf(label, "label"),
+  };
+}
+
+function toStages(containers: readonly ContainerInfo[]): readonly (readonly ContainerInfo[])[] {
+  const services = new Set(containers.map(({ Labels }) => Labels[composeLabels.service]));
+  const later = containers.filter(({ Labels }) =>
+    Labels[composeLabels.dependencies]?.split(",").some((it) => services.has(it.split(":")[0])),
+  );
+  if (later.length === 0 || later.length === containers.length) return [containers];
+  return [containers.filter((it) => !later.includes(it)), ...toStages(later)];
+}
+
+export async function stopProject(
+  engine: Engine,
+  { networks, stages }: ProjectState,
+): Promise<void> {
+  // After a reboot, the engine starts even a stopped container whose policy is `always`.
+  await forAll(stages.flat(), ({ id }) => engine.setRestartPolicy(id, noRestart));
+  for (const stage of stages.toReversed())
+    await forAll(stage, ({ graceSeconds, id }) => engine.stopContainer(id, graceSeconds * 1000));
+  // The stack's networks may need their names and subnets. The engine keeps one that another container uses.
+  await forAll(networks, ({ Id }) => engine.removeNetwork(Id));
+}
+
+export async function startProject(
+  engine: Engine,
+  { networks, stages }: ProjectState,
+  signal: AbortSignal,
+): Promise<void> {
+  const networkIds = new Map<string, string>();
+  for (const network of networks)
+    networkIds.set(network.Name, await restoreNetwork(engine, network));
+  for (const { endpoints, id, isRunning, restartPolicy } of stages.flat()) {
+    const current = (await engine.findContainer(id))?.NetworkSettings.Networks;
+    if (current === undefined) continue;
+    for (const [name, { Aliases, DriverOpts, IPAMConfig, Links }] of Object.entries(endpoints)) {
+      const NetworkID = networkIds.get(name);
+      if (NetworkID === undefined || current[name]?.NetworkID === NetworkID) continue;
+      if (name in current) await engine.disconnectNetwork(name, id);
+      const EndpointConfig = { Aliases, DriverOpts, IPAMConfig, Links, NetworkID };
+      await engine.connectNetwork(name, { Container: id, EndpointConfig });
+    }
+    await engine.setRestartPolicy(id, restartPolicy);
+    if (isRunning) await engine.startContainer(id, signal);
+  }
+}
+
+async function restoreNetwork(engine: Engine, network: NetworkInspectInfo): Promise<string> {
+  const { Attachable, Driver, EnableIPv6, IPAM, Internal, Labels, Name, Options } = network;
+  const options = {
+    Attachable,
+    Driver,
+    EnableIPv6,
+    Internal,
+    Labels,
+    Name,
+    Options,
+    CheckDuplicate: true,
+  };
+  if ((await engine.listNetworks(Name)).length === 0)
+    // The engine may have given the subnet to another network in the meantime.
+    await engine.createNetwork({ ...options, IPAM }).catch(() => engine.createNetwork(options));
+  const [found] = await engine.listNetworks(Name);
+  if (found?.Labels?.[composeLabels.project] === undefined)
+    throw new Error(`the stack's network ${Name} has not been removed yet`);
+  return found.Id;
+}
+
+/** Waits for every request even if one fails, so that none can overtake the request that undoes it. */
+async function forAll<T>(
+  items: readonly T[],
+  request: (item: T) => Promise<unknown>,
+): Promise<void> {
+  const requests = items.map(request);
+  await Promise.allSettled(requests);
+  await Promise.all(requests);
+}
