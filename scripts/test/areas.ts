@@ -109,7 +109,7 @@ export const areas: Readonly<Record<string, Area>> = {
     swarmctl("cli/filters cli/flags format"),
   ),
   stacks: area(
-    "application ci-workflows dockerd-stacks large-stack plans.property shop stack-*",
+    "adopt application ci-workflows dockerd-stacks large-stack plans.property shop stack-*",
     spec("admission compose stack"),
     swarmctl("commands/stack operations/diff operations/history stack commands/rotation"),
   ),

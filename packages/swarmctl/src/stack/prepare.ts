@@ -7,6 +7,9 @@ import { identifyUser, warnOfExpiry } from "../operations/caller-rights.ts";
 import type { CommandContext } from "../operations/command/context.ts";
 import type { FlagRecords, FlagValues } from "../operations/command/define-command.ts";
 import type { LocalImage } from "../operations/images/push-image.ts";
+import { keepAdoptedVolumes } from "./adopt/adopted-volumes.ts";
+import { checkAdoption, findAdoption } from "./adopt/adoption.ts";
+import { checkObstacles } from "./adopt/check-obstacles.ts";
 import { describeRestarts } from "./check/check-meaning.ts";
 import { checkBeforeBuild, type Prepared, planAndCheck } from "./check/plan-and-check.ts";
 import { reportProblems } from "./check/report-problems.ts";
@@ -68,7 +71,9 @@ export const planFlags: FlagRecords<PlanFlags> = {
   },
 };
 
-type PrepareFlags = FlagValues<PlanFlags & { readonly quiet: boolean; readonly dryRun: boolean }>;
+type PrepareFlags = FlagValues<
+  PlanFlags & { readonly quiet: boolean; readonly dryRun: boolean; readonly adopt: boolean }
+>;
 
 /** The built images exist only until `use` has finished. */
 export async function withPreparedStack(
@@ -96,21 +101,12 @@ async function prepareStack(
   name: string | undefined,
   built: BuiltImages,
 ): Promise<Prepared> {
-  checkName(name);
-  const { compose, loaded } = await loadStackFiles(context, flags, name);
-  if (flags.quiet !== true) context.tell(describeFiles(loaded, context.dir));
-  const problems = new compose.Problems();
+  const { adoption, compose, data, loaded, parts, profiles, stack } = await loadStack(
+    context,
+    flags,
+    name,
+  );
   const isLenient = flags.lenient === true;
-  const written = compose.toStack(loaded, problems, { buildsAll: flags.build === true });
-  const listNodes = async (): Promise<readonly Node[]> =>
-    (await context.client.call("ListNodes", {})).nodes;
-  const unfolded = unfoldStack(written);
-  const allowed = isLenient ? omitForbidden(unfolded, await listNodes(), problems) : unfolded;
-  const parts = await uploadBinds(context, allowed, problems, flags.uploadBinds === true);
-  const stack = foldStack(parts, written);
-  const data = await loadData(context, stack, problems);
-  const profiles = await loadSeccompProfiles(context, parts.services, problems);
-  reportProblems(context, problems, { isLenient });
   const prunes = flags.prune === true;
   if (parts.services.some(({ build }) => build !== undefined)) {
     const before = await loadPresent(context);
@@ -120,7 +116,9 @@ async function prepareStack(
   const user = await identifyUser(context);
   warnOfExpiry(context, user);
   const isViewer = flags.dryRun === true && user?.grant?.role === "viewer";
-  const lookup = isViewer ? { noResolveImage: true } : flags;
+  // A newer image could change the data so that the project cannot run again.
+  const own = adoption ? { ...flags, resolveImage: flags.resolveImage ?? "never" } : flags;
+  const lookup = isViewer ? { noResolveImage: true } : own;
   const present = await loadPresent(context, stack.name);
   const known = byName(ofStack(present.services, stack.name));
   warnOfInactiveServices(context, loaded, known, prunes);
@@ -155,9 +153,34 @@ async function prepareStack(
     isViewer ? toViewersInput(input) : input,
     isLenient,
   );
+  const problems = new compose.Problems();
+  if (adoption !== undefined) checkAdoption(adoption, prepared.plan, problems);
+  await checkObstacles(context, prepared, adoption, problems);
+  reportProblems(context, problems, { isLenient });
   if (flags.quiet !== true)
     context.tell(describePorts(prepared.plan) + describeRestarts(prepared.plan));
-  return prepared;
+  return { ...prepared, adoption };
+}
+
+async function loadStack(context: CommandContext, flags: PrepareFlags, name: string | undefined) {
+  checkName(name);
+  const { compose, loaded } = await loadStackFiles(context, flags, name);
+  if (flags.quiet !== true) context.tell(describeFiles(loaded, context.dir));
+  const problems = new compose.Problems();
+  const isLenient = flags.lenient === true;
+  const written = compose.toStack(loaded, problems, { buildsAll: flags.build === true });
+  const listNodes = async (): Promise<readonly Node[]> =>
+    (await context.client.call("ListNodes", {})).nodes;
+  const unfolded = unfoldStack(written);
+  const allowed = isLenient ? omitForbidden(unfolded, await listNodes(), problems) : unfolded;
+  const adoption = flags.adopt === true ? await findAdoption(context, written.name) : undefined;
+  const kept = await keepAdoptedVolumes(context, allowed, adoption, problems);
+  const parts = await uploadBinds(context, kept, problems, flags.uploadBinds === true);
+  const stack = foldStack(parts, written);
+  const data = await loadData(context, stack, problems);
+  const profiles = await loadSeccompProfiles(context, parts.services, problems);
+  reportProblems(context, problems, { isLenient });
+  return { adoption, compose, data, loaded, parts, profiles, stack };
 }
 
 /** The stack name is the prefix of service names, so it follows their rules. */

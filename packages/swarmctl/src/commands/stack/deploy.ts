@@ -1,4 +1,5 @@
-import type { ServiceSpec } from "@swarmkit/proto/types";
+import type { Finding, ServiceSpec } from "@swarmkit/proto/types";
+import { CliError, usageError } from "../../base/errors.ts";
 import { type DryRunFlags, dryRunFlags, isDryRun } from "../../cli/flags/dry-run.ts";
 import { type WaitFlags, waitFlags } from "../../cli/flags/wait-flags.ts";
 import { confirmRemoval, type YesFlag, yesFlag } from "../../cli/flags/yes-flag.ts";
@@ -12,18 +13,29 @@ import { type MessageFlag, messageFlag, toMessage } from "../../operations/histo
 import { pushImage } from "../../operations/images/push-image.ts";
 import { findNestedVolumes } from "../../operations/local-data/check-image-volumes.ts";
 import { printFindings } from "../../operations/print-findings.ts";
+import { describeAdoption } from "../../stack/adopt/adoption.ts";
 import { applyPlan } from "../../stack/apply/apply.ts";
 import type { Prepared } from "../../stack/check/plan-and-check.ts";
 import { specsOf } from "../../stack/history/judge-revisions.ts";
-import { formatPlan } from "../../stack/plan/format-plan.ts";
+import { formatLines, formatPlan } from "../../stack/plan/format-plan.ts";
 import type { StackPlan } from "../../stack/plan/plan.ts";
 import { type PlanFlags, planFlags, withPreparedStack } from "../../stack/prepare.ts";
+import { describeNewVolumes, findAnonymousVolumes, findLosses } from "./anonymous-volumes.ts";
 import { showStackTasks } from "./show-tasks.ts";
+import { Takeover } from "./take-over.ts";
 
-type Flags = PlanFlags & DryRunFlags & MessageFlag & WaitFlags & YesFlag;
+type Flags = PlanFlags &
+  DryRunFlags &
+  MessageFlag &
+  WaitFlags &
+  YesFlag & { readonly adopt: boolean };
 
 const flagRecords: FlagRecords<Flags> = {
   ...planFlags,
+  adopt: {
+    kind: "switch",
+    summary: "take over the running Compose project of the same name, with its data",
+  },
   message: {
     ...messageFlag.message,
     summary: "describe the deployment in the history (default: the project's Git commit)",
@@ -40,19 +52,40 @@ export const stackDeploy: AnyCommand = defineCommand<Flags>({
   flags: flagRecords,
   async run(context, { more: [name], flags }) {
     const isPlan = isDryRun(flags);
+    if (flags.adopt === true && flags.detach === true)
+      throw usageError(
+        "--adopt and --detach cannot be used together",
+        "the project must run again if the stack fails",
+        "omit --detach",
+      );
     await withPreparedStack(context, { flags, name }, async (prepared, images) => {
-      const { plan } = prepared;
-      if (flags.quiet !== true || isPlan) context.write(formatPlan(plan));
+      const { adoption, plan } = prepared;
+      if (flags.quiet !== true || isPlan)
+        context.write(
+          formatPlan(plan) + formatLines(adoption ? describeAdoption(adoption, plan.stack) : []),
+        );
       if (flags.detach === true) warnOfUnorderedUpdates(context, plan);
       if (isPlan) return await showStackTasks(context, flags, prepared);
-      if (flags.yes !== true) await askFirst(context, plan);
+      const anonymous = await findAnonymousVolumes(context, plan);
+      const losses = await findLosses(context, anonymous);
+      printFindings(context, losses);
+      if (flags.yes !== true) await askFirst(context, prepared, losses);
       const target = { stack: plan.stack, isBuild: true };
       for (const image of images) await pushImage(context, image, target, flags.quiet === true);
       const options = { isDetached: flags.detach === true, isQuiet: flags.quiet === true };
       const message = flags.message ?? toMessage(await context.describeCommit(prepared.input.dir));
       const specs = listPlannedSpecs(prepared);
-      await applyPlan(context, prepared, options, { message, specs });
-      if (!options.isDetached) printFindings(context, await findNestedVolumes(context, specs));
+      const apply = (own: CommandContext, takeOver?: () => Promise<void>): Promise<void> =>
+        applyPlan(own, prepared, { ...options, takeOver }, { message, specs });
+      await (adoption
+        ? new Takeover(context, prepared, adoption).run(apply, options.isQuiet)
+        : apply(context));
+      if (options.isDetached) return;
+      printFindings(context, await findNestedVolumes(context, specs));
+      printFindings(
+        context,
+        describeNewVolumes(anonymous, await findAnonymousVolumes(context, plan)),
+      );
     });
   },
 });
@@ -86,13 +119,32 @@ function warnOfUnorderedUpdates({ tell }: CommandContext, { services }: StackPla
 }
 
 /** On a terminal, asks for confirmation before anything is permanently removed. */
-async function askFirst(context: CommandContext, { services, removals }: StackPlan): Promise<void> {
+async function askFirst(
+  context: CommandContext,
+  { adoption, plan: { services, removals, stack } }: Prepared,
+  losses: readonly Finding[],
+): Promise<void> {
+  const what = "nothing was changed";
+  if (
+    adoption &&
+    (await context.confirm?.(`Stop Compose project ${stack} and start the stack?`)) === false
+  )
+    throw new CliError("failed", {
+      what,
+      why: "you did not confirm",
+      remedy: "answer y, or use --yes",
+    });
+  await confirmRemoval(
+    context,
+    losses.map(({ subject }) => subject),
+    { what },
+  );
   const lost = [
     ...services.flatMap(({ kind, wanted }) => (kind === "replace" ? [wanted.name] : [])),
     ...removals.flatMap(({ name, isOldVersion }) => (isOldVersion === true ? [] : [name])),
   ];
   await confirmRemoval(context, lost, {
-    what: "nothing was changed",
+    what,
     remedy: "omit --prune to keep objects that are not in the Compose files",
   });
 }

@@ -34,6 +34,10 @@ export const stackRemove: AnyCommand = defineCommand<Flags>({
   },
 });
 
+export async function removeStack(context: CommandContext, stack: string): Promise<void> {
+  await removeStacks(context, await findParts(context, [stack]), true);
+}
+
 /** All services go first, because one stack's may use another's networks. */
 async function removeStacks(
   context: CommandContext,

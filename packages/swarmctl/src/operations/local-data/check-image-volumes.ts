@@ -21,6 +21,7 @@ import {
   type ImageVolume,
   isEmptyVolume,
   listRunningContainers,
+  type Selection,
   selectImageVolumes,
 } from "./image-volumes.ts";
 
@@ -89,14 +90,23 @@ export async function findNestedVolumes(
   const names = specs
     .filter(({ task }) => localVolumesOf(task).length > 0)
     .map(({ annotations }) => annotations.name);
+  return (await sampleImageVolumes(context, names))
+    .filter(({ outerVolume }) => outerVolume !== undefined)
+    .map((volume) => toFinding(describeTask(volume.task), volume));
+}
+
+/** Examines one running task of each named service. Never fails. */
+export async function sampleImageVolumes(
+  context: CommandContext,
+  names: readonly string[],
+  selection?: Selection,
+): Promise<readonly ImageVolume[]> {
   const tasks = names.length === 0 ? [] : await findOneTaskEach(context, names).catch(() => []);
   const nodeIds = [...new Set(tasks.map(({ nodeId }) => nodeId))];
   const listed = await Promise.all(
     nodeIds.map((id) => listRunningContainers(context, id).catch(() => [])),
   );
-  return selectImageVolumes(tasks, listed.flat())
-    .filter(({ outerVolume }) => outerVolume !== undefined)
-    .map((volume) => toFinding(describeTask(volume.task), volume));
+  return selectImageVolumes(tasks, listed.flat(), selection);
 }
 
 /** Finds what makes a volume's archive incomplete or inconsistent: image volumes inside it, and its writers. */

@@ -3,7 +3,7 @@
 import { posix } from "node:path";
 import type { Mount, Task } from "@swarmkit/proto/types";
 import { taskName } from "@swarmkit/spec";
-import { localVolumesOf, readOnlyVolumesOf } from "@swarmkit/spec/local-data";
+import { anonymousVolumeName, localVolumesOf, readOnlyVolumesOf } from "@swarmkit/spec/local-data";
 import type { ListedContainer } from "@swarmkit/spec/local-data-operations";
 import { listContainers, listMounts, toContainerName } from "@swarmkit/spec/pods";
 import { askEngine } from "../ask-engine.ts";
@@ -24,6 +24,11 @@ export interface ImageVolume extends RunningContainer {
   readonly outerVolume: string | undefined;
 }
 
+export interface Selection {
+  /** Whether to include the anonymous volumes that the spec mounts. */
+  readonly withDeclared?: boolean;
+}
+
 /** The tasks must be on one node. Makes at most one request, and throws if the engine cannot be asked. */
 export async function findImageVolumes(
   context: CommandContext,
@@ -37,11 +42,18 @@ export async function findImageVolumes(
 export function selectImageVolumes(
   tasks: readonly Task[],
   listed: readonly ListedContainer[],
+  { withDeclared = false }: Selection = {},
 ): readonly ImageVolume[] {
-  return tasks.flatMap((task) => toRunning(task) ?? []).flatMap((main) => findInTask(main, listed));
+  return tasks
+    .flatMap((task) => toRunning(task) ?? [])
+    .flatMap((main) => findInTask(main, listed, withDeclared));
 }
 
-function findInTask(main: RunningContainer, listed: readonly ListedContainer[]): ImageVolume[] {
+function findInTask(
+  main: RunningContainer,
+  listed: readonly ListedContainer[],
+  withDeclared: boolean,
+): ImageVolume[] {
   const { task } = main;
   const members = listContainers(task.spec);
   // `volumes_from` shows a volume in several containers.
@@ -63,7 +75,12 @@ function findInTask(main: RunningContainer, listed: readonly ListedContainer[]):
     // An anonymous volume in the spec is the user's own choice.
     return anonymous
       .map(({ Destination }) => normalize(Destination))
-      .filter((path) => !mounts.some(({ target }) => normalize(target) === path))
+      .filter(
+        (path) =>
+          !mounts.some(
+            ({ source, target }) => normalize(target) === path && (source !== "" || !withDeclared),
+          ),
+      )
       .sort()
       .map((path) => ({
         ...place,
@@ -83,7 +100,7 @@ export async function listRunningContainers(
 
 /** swarmd names these volumes after their task. Under Docker's agent, the engine gives them random names. */
 function isAnonymous({ id, nodeId }: Task, name: string): boolean {
-  return name.startsWith(`swarmkit.${nodeId}.${id}.`) || /^[0-9a-f]{64}$/.test(name);
+  return name.startsWith(`swarmkit.${nodeId}.${id}.`) || anonymousVolumeName.test(name);
 }
 
 function findOuterVolume(

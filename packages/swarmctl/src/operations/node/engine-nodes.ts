@@ -60,6 +60,6 @@ async function findNodesWithEngine({ client, tell }: CommandContext): Promise<re
 }
 
 /** Nodes with another executor report its name instead of an engine version. */
-function hasEngine({ description }: Node): boolean {
+export function hasEngine({ description }: Node): boolean {
   return /^\d/.test(description?.engine?.engineVersion ?? "");
 }

@@ -206,7 +206,9 @@ class Deployment {
     for (const changes of Map.groupBy(stage, ({ kind, name }) => `${kind} ${name}`).values())
       await this.#writeObject(changes);
     if (stage.length > 0) return;
+    await this.#options.takeOver?.();
     if (this.#early.size > 0) return await this.#runHooks(services);
+    if (this.#options.takeOver !== undefined) return await this.#writeServices(services);
     const waits = !this.#options.isDetached;
     await this.#writeInOrder(services, (changes) => this.#writeServices(changes), {
       // Managers hold tasks back until their dependencies have started.

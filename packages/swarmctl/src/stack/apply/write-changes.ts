@@ -10,6 +10,8 @@ import type { Step } from "./steps.ts";
 export interface WriteOptions {
   readonly isDetached: boolean;
   readonly isQuiet: boolean;
+  /** Stops what the stack replaces. It runs as late as possible, and the services then follow in one transaction. */
+  readonly takeOver?: (() => Promise<void>) | undefined;
 }
 
 /** A staged update stays held after its hook. */

@@ -4,6 +4,7 @@ import type { Problems } from "@swarmkit/spec/compose";
 import { CliError } from "../../base/errors.ts";
 import { hasUserRole } from "../../operations/caller-rights.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
+import type { Adoption } from "../adopt/adoption.ts";
 import type { Compose } from "../load/load-compose.ts";
 import { type Changes, listChanges } from "../plan/list-changes.ts";
 import { type PlanInput, planStack, type StackPlan } from "../plan/plan.ts";
@@ -23,6 +24,7 @@ export interface Prepared {
   readonly changes: Changes;
   /** The findings that --lenient has overridden. */
   readonly acceptedCodes?: readonly string[];
+  readonly adoption?: Adoption | undefined;
 }
 
 /** Planning attempts while another client keeps changing the stack. The delay grows by one step per attempt. */

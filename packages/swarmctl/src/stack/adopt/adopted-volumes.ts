@@ -1,0 +1,107 @@
+// An adopted service keeps its anonymous volumes, as under Compose. It mounts them by the names that the engine has given
+// them, so they are placed, moved and backed up like any other volume.
+import { posix } from "node:path";
+import { listRecords } from "@swarmkit/proto/records";
+import type { Problems, Stack, StackService } from "@swarmkit/spec/compose";
+import { anonymousVolumeName } from "@swarmkit/spec/local-data";
+import {
+  type AdoptedVolume,
+  listAdoptedVolumes,
+  listWrittenData,
+} from "@swarmkit/spec/local-data-operations";
+import { claimRecords } from "@swarmkit/spec/records";
+import { stackLabel } from "@swarmkit/spec/stack";
+import { ignoring } from "../../client/rpc-error.ts";
+import type { CommandContext } from "../../operations/command/context.ts";
+import { type Adoption, serviceKeyOf } from "./adoption.ts";
+
+/** `stack` is unfolded. */
+export async function keepAdoptedVolumes(
+  context: CommandContext,
+  stack: Stack,
+  adoption: Adoption | undefined,
+  problems: Problems,
+): Promise<Stack> {
+  const volumes = adoption
+    ? listAnonymous(adoption, stack)
+    : await loadAdopted(context, stack.name);
+  const services = stack.services.map((service) =>
+    volumes
+      .filter((it) => it.service === service.name)
+      .reduce((result, volume) => withVolume(result, volume, stack.name, problems), service),
+  );
+  for (const { name, path, service } of volumes) {
+    const isNamed = stack.declaredVolumes.some((it) => it.name === name);
+    if (isNamed || services.some((it) => it.name === service)) continue;
+    problems.warn(undefined, {
+      what: `the data of ${service} at ${path} is no longer used`,
+      why: "it is in an anonymous volume, and that service is not in the files",
+      remedy: `if you have renamed the service, ${adviseName(name, path)}; otherwise, delete it with 'swarmctl volume rm ${name}'`,
+    });
+  }
+  return { ...stack, services };
+}
+
+function listAnonymous({ containers }: Adoption, { services }: Stack): readonly AdoptedVolume[] {
+  return containers.flatMap((container) => {
+    const service = services.find(({ key }) => key === serviceKeyOf(container))?.name;
+    return [...listWrittenData(container)].flatMap(([path, name]) =>
+      service !== undefined && anonymousVolumeName.test(name) ? { name, path, service } : [],
+    );
+  });
+}
+
+/** The claims outlive `stack rm`, but an older leader does not write them. */
+async function loadAdopted(
+  { client }: CommandContext,
+  stack: string,
+): Promise<readonly AdoptedVolume[]> {
+  const [{ services }, claims = []] = await Promise.all([
+    client.call("ListServices", { filters: { labels: { [stackLabel]: stack } } }),
+    listRecords(client, claimRecords, { keyPrefix: "", fields: { kind: "volume", stack } }).catch(
+      ignoring("UNIMPLEMENTED"),
+    ),
+  ]);
+  const mounted = services.flatMap(({ spec }) => listAdoptedVolumes(spec));
+  const idle = claims.filter(
+    ({ record }) => record.path && !mounted.some(({ name }) => name === record.name),
+  );
+  return [...mounted, ...idle.map(({ record }) => record)];
+}
+
+/** Any other mount at the path takes precedence. */
+function withVolume(
+  service: StackService,
+  { name, path }: AdoptedVolume,
+  stack: string,
+  problems: Problems,
+): StackService {
+  const { key, place, spec } = service;
+  const old = spec.task?.container?.mounts ?? [];
+  const written = old.find(
+    ({ target = "" }) => posix.resolve("/", target) === posix.resolve("/", path),
+  );
+  if (written !== undefined && (written.type !== "VOLUME" || written.source)) return service;
+  if (spec.global !== undefined || (spec.replicated?.replicas ?? 1) > 1)
+    problems.refuse(place, {
+      what: `services.${key} cannot have several replicas`,
+      why: `they would share the anonymous volume at ${path}, which it has from Compose`,
+      remedy: `mount a tmpfs there if you do not need the data or, to share it, ${adviseName(name, path)}`,
+    });
+  const mount = {
+    target: path,
+    ...written,
+    type: "VOLUME",
+    source: name,
+    volumeOptions: { labels: { [stackLabel]: stack } },
+  } as const;
+  const mounts = [...old.filter((it) => it !== written), mount];
+  return {
+    ...service,
+    spec: { ...spec, task: { ...spec.task, container: { ...spec.task?.container, mounts } } },
+  };
+}
+
+function adviseName(name: string, path: string): string {
+  return `mount 'kept:${path}' and declare 'volumes: {kept: {external: true, name: ${name}}}'`;
+}

@@ -1,0 +1,138 @@
+// `stack deploy` beside a real Compose project, and what becomes of the project when `--adopt` goes wrong.
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { beforeAll, describe, expect, test } from "vitest";
+import { hasCondaProgramsFor } from "../../scripts/lib/debian/conda-programs.ts";
+import { ContainerHosts } from "../../scripts/lib/hosts/container-hosts.ts";
+import { hasGoEngine } from "../../scripts/lib/hosts/go-engine.ts";
+import { hasNetworkLabFor } from "../../scripts/lib/hosts/network-lab.ts";
+import { toNodeCommand } from "../../scripts/lib/swarm/local-swarm.ts";
+import { type DockerShell, openDockerShell } from "../lib/docker/docker-shell.ts";
+
+const title = "a running Compose project";
+const isPossible =
+  hasGoEngine(title) &&
+  hasNetworkLabFor(title) &&
+  hasCondaProgramsFor(title, ["docker", "docker-compose"]);
+
+const image = "swarmkit-test:latest";
+const deploy = { update_config: { monitor: "1s" } };
+const common = { image, restart: "always", stop_grace_period: "1s", deploy };
+const serve = "httpd -f -h /w";
+const project = {
+  services: {
+    db: { ...common, command: serve, volumes: ["pg:/w/named", "/w/anonymous", "./data:/w/bind"] },
+    web: { ...common, command: "nc -ll -p 80 -e nc db 80", ports: ["8080:80"], depends_on: ["db"] },
+  },
+  volumes: { pg: { name: "ledger" } },
+};
+const places = ["named", "anonymous", "bind"];
+
+let hosts: ContainerHosts;
+let shell: DockerShell;
+let original: string;
+
+const describeProject = () =>
+  shell.sh(
+    "docker inspect -f '{{.Id}} {{.State.Status}} {{.HostConfig.RestartPolicy.Name}}' app-db-1 app-web-1",
+  );
+
+function toDeploy(line, edit = () => undefined) {
+  const file = structuredClone(project);
+  edit(file.services, file);
+  const path = join(hosts.local.directory, "stack.json");
+  writeFileSync(path, JSON.stringify(file));
+  return ["stack", "deploy", "--no-resolve-image", "--compose-file", path, ...line.split(" ")];
+}
+
+async function expectData() {
+  const urls = places.map((place) => `http://${hosts.engine("one").address}:8080/${place}/id`);
+  const ask = () => hosts.runOutside("curl", "-sm2", "--noproxy", "*", ...urls);
+  await hosts.until("the data to be served", ask, new RegExp(`^${places.join("\n")}$`));
+}
+
+async function expectProject() {
+  await expectData();
+  expect(await describeProject()).toBe(original);
+  expect(await hosts.local.list("service", "ls")).toEqual([]);
+}
+
+beforeAll(async () => {
+  if (!isPossible) return;
+  hosts = await ContainerHosts.start("ad", ["one"]);
+  writeFileSync(join(hosts.local.directory, "compose.yaml"), JSON.stringify(project));
+  shell = await openDockerShell(hosts.engine("one").socketPath, hosts.local.directory);
+  await shell.sh("compose up -d");
+  for (const place of places)
+    await shell.sh(`docker exec app-db-1 sh -c 'echo ${place} >/w/${place}/id'`);
+  original = await describeProject();
+  return () => hosts.destroy();
+}, 300_000);
+
+describe.runIf(isPossible)(title, () => {
+  test.each([
+    ["app", undefined, /Compose project app exists on one.*--adopt/],
+    ["--lenient other", undefined, /share .* with container app-db-1.*app-web-1 .* has that port/s],
+    [
+      "other",
+      (_, file) => Object.assign(file, { networks: { default: { name: "app_default" } } }),
+      /network of Compose project app has that name/,
+    ],
+    ["--adopt other", undefined, /only those of app/],
+    ["--adopt app", (all) => delete all.web, /the stack has no service web/],
+    ["--adopt app", ({ db }) => db.volumes.shift(), /it has ledger at \/w\/named/],
+    [
+      "--adopt app",
+      ({ web }) => Object.assign(web, { image: "127.0.0.1:1/none" }),
+      /No such image/,
+    ],
+  ])("is left alone by deploy %s (%#)", async (line, edit, reason) => {
+    const { status, stderr, stdout } = await hosts.local.ctl(...toDeploy(line, edit));
+    expect(stderr).toMatch(reason);
+    expect(status).toBe(1);
+    expect(stdout).not.toMatch(/Creating|Stopping/);
+    await expectProject();
+  });
+
+  test("gets no second writer from any client", async () => {
+    await hosts.local.mustCtl(
+      ...`service create -d --name rival --volume ledger:/w/named ${image} ${serve}`.split(" "),
+    );
+    const ask = () => hosts.local.mustCtl("task", "why", "rival.1");
+    await hosts.until("the reason", ask, /waiting for container app-db-1 to stop/);
+    expect(await hosts.countContainers("rival")).toBe("0");
+    await hosts.local.mustCtl("service", "rm", "rival");
+  });
+
+  test("runs again if the stack fails", async () => {
+    const words = toDeploy("--adopt app", ({ web }) => Object.assign(web, { command: "false" }));
+    const { status, stderr } = await hosts.local.ctl(...words);
+    expect(stderr).toContain("is back as it was");
+    expect(status).toBe(7);
+    await expectProject();
+  });
+
+  test.each(["SIGINT", "SIGKILL"])("runs again after %s", async (signal) => {
+    const { words, environment } = toNodeCommand(hosts.local.manager, toDeploy("--adopt app"));
+    const child = spawn(process.execPath, words, { env: environment, stdio: "ignore" });
+    const exited = once(child, "exit");
+    await hosts.until("the suspension", describeProject, / no$/m);
+    child.kill(signal);
+    await exited;
+    await hosts.until("the project to run", describeProject, new RegExp(original));
+    await expectProject();
+  });
+
+  test("is adopted with all its data, which the stack keeps", async () => {
+    await hosts.local.startWorker("two");
+    await hosts.local.mustCtl(...toDeploy("--adopt app"));
+    await expectData();
+    expect(await shell.sh("compose ps --all --quiet")).toBe("");
+    expect(await hosts.local.mustCtl(...toDeploy("--adopt app"))).not.toMatch(/^[-+~]/m);
+    await hosts.local.mustCtl("stack", "rm", "app");
+    await hosts.local.mustCtl(...toDeploy("app"));
+    await expectData();
+  });
+});
