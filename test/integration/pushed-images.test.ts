@@ -178,7 +178,7 @@ services:
       "www/bin/run me.sh": "#!/bin/sh\necho ran",
     });
     chmodSync(join(user.project, "www/bin/run me.sh"), 0o700);
-    expect((await ctl("stack deploy")).stderr).toContain("use --upload-binds");
+    expect((await ctl("stack diff")).stderr).toContain("Relative bind mounts refer to");
     await mustCtl("stack deploy --upload-binds");
     const script =
       "echo $GREETING; cat /version /etc/app.conf /www/.empty; '/www/bin/run me.sh'; ls -A /www; touch /www/new 2> /dev/null || echo read-only";

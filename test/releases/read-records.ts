@@ -9,6 +9,7 @@ import * as backups from "../../packages/spec/src/backups/index.ts";
 import * as gateway from "../../packages/spec/src/gateway/index.ts";
 import { imageRecords, parseBlobs, tagRecords } from "../../packages/spec/src/images/index.ts";
 import { resourceKinds } from "../../packages/spec/src/labels.ts";
+import { directoryRecords, homeRecords } from "../../packages/spec/src/local-data/directories.ts";
 import * as stateful from "../../packages/spec/src/local-data/index.ts";
 import { copyLeaseRecords } from "../../packages/spec/src/local-data/operations.ts";
 import { rebalanceRecords } from "../../packages/spec/src/placement/index.ts";
@@ -61,6 +62,8 @@ export async function readRecords(view: ReadView): Promise<Record<string, readon
     container: (await containers.listRecords(client)).map(({ resource, ...record }) => record),
     warning: await read(warningRecords),
     ownership: await read(claimRecords),
+    directory: await read(directoryRecords),
+    stackHome: await read(homeRecords),
     copyLease: await read(copyLeaseRecords),
     cron: await read(releases.cronRecords),
     deployment: await leaseOf(client, "claimed", "intent")

@@ -31,6 +31,8 @@ import { type Report, sampleFiles, samplesDirectory, toPlain } from "./sample.ts
 /** Record kinds that were added after the latest release. Recording the next release empties this list. */
 const unreleasedKinds: readonly string[] = [
   "swarmkit.ts.copy-lease",
+  "swarmkit.ts.directory",
+  "swarmkit.ts.stack-home",
   "swarmkit.ts.ownership",
   "swarmkit.ts.warning",
 ];

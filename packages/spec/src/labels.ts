@@ -118,6 +118,8 @@ export const resourceKinds = {
   copyLease: "swarmkit.ts.copy-lease",
   volumeCopy: "swarmkit.ts.volume-copy",
   slot: "swarmkit.ts.slot",
+  directory: "swarmkit.ts.directory",
+  stackHome: "swarmkit.ts.stack-home",
   nodeGroup: "swarmkit.ts.node-group",
   machine: "swarmkit.ts.machine",
   move: "swarmkit.ts.move",

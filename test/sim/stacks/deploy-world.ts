@@ -13,6 +13,7 @@ import { ownerIdOf } from "../../../packages/spec/src/releases/index.ts";
 import type { ControlClient } from "../../../packages/swarmctl/src/client/control-client.ts";
 import { RpcError } from "../../../packages/swarmctl/src/client/rpc-error.ts";
 import { fakeClient, type Handlers } from "../../../packages/swarmctl/src/testing/fake-client.ts";
+import { fakeHost } from "../../../packages/swarmctl/src/testing/fake-host.ts";
 import { type Run, runSwarmctl } from "../../../packages/swarmctl/src/testing/run-swarmctl.ts";
 import { checkChange } from "../../../packages/swarmd/src/core/control/check-change.ts";
 import {
@@ -35,6 +36,12 @@ export interface Command {
   readonly line: string;
   /** The contents of files in the project directory, by name. */
   readonly files?: Readonly<Record<string, string>>;
+  /** The project directory, and the host on which the command runs. By default, /shop on a workstation. */
+  readonly checkout?: {
+    readonly dir: string;
+    readonly hostname: string;
+    readonly addresses: readonly string[];
+  };
   /** Called before each request. Returning true kills the process. */
   readonly isKilled?: (writes: readonly string[], requests: number) => boolean;
   /** Delays a request, for example to run another command first. */
@@ -62,6 +69,7 @@ export interface Result extends Pick<Run, "stdout" | "stderr"> {
 
 export interface NodeParts {
   readonly id: string;
+  readonly hostname?: string;
   readonly labels?: Readonly<Record<string, string>>;
   readonly engineLabels?: Readonly<Record<string, string>>;
   readonly resources?: { readonly nanoCpus: number; readonly memoryBytes?: number };
@@ -113,9 +121,15 @@ export class DeployWorld {
   }
 
   /** The node connects when time next advances. */
-  addNode({ id, labels = {}, engineLabels = {}, resources = { nanoCpus: 1e9 } }: NodeParts): void {
+  addNode({
+    id,
+    hostname = id,
+    labels = {},
+    engineLabels = {},
+    resources = { nanoCpus: 1e9 },
+  }: NodeParts): void {
     const plugins = ["overlay", "host", "bridge"].map((name) => ({ type: "Network", name }));
-    const description = { hostname: id, resources, engine: { plugins, labels: engineLabels } };
+    const description = { hostname, resources, engine: { plugins, labels: engineLabels } };
     const node = aNode({
       id,
       spec: { annotations: { labels } },
@@ -223,10 +237,17 @@ export class DeployWorld {
       }
     };
     const files = Object.entries(command.files ?? {});
+    const { checkout } = command;
+    const dir = checkout?.dir ?? "/shop";
     void runSwarmctl(command.line, {
-      files: new Map(files.map(([name, text]) => [`/shop/${name}`, Buffer.from(text)])),
+      files: new Map(files.map(([name, text]) => [`${dir}/${name}`, Buffer.from(text)])),
       logins: command.logins ?? {},
       world: {
+        ...(checkout && {
+          dir,
+          environment: { PWD: dir, HOME: `/home/${checkout.hostname}` },
+          findHost: async () => ({ ...fakeHost(), identify: () => checkout }),
+        }),
         now: () => this.swarm.now,
         pause: (delayMs, signal) => this.#pause(process, delayMs, signal),
         connect: async () => {

@@ -34,6 +34,7 @@ import {
   findDroppedByPlan,
   findDroppedVolumes,
   findLeftByPlan,
+  findReplacedDirectories,
   type PlannedService,
 } from "./task-rules.ts";
 import {
@@ -165,6 +166,12 @@ export const admissionRules: Readonly<Record<string, AdmissionRule>> = {
     key: "volumes",
     service: findDroppedVolumes,
     tasks: findDroppedByPlan,
+  },
+  "dropped-directory": {
+    summary: "New tasks lack a host directory that the old ones write to",
+    losesData: true,
+    key: "volumes",
+    service: findReplacedDirectories,
   },
   "data-left-behind": {
     summary: "Local data stays on a node that its tasks leave",

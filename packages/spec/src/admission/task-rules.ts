@@ -3,10 +3,12 @@
 
 import type { Finding, Node, PlannedTask, Service, ServiceSpec } from "@swarmkit/proto/types";
 import { isHeldBy } from "../local-data/current-copies.ts";
+import { hostPathOf, isDataPath } from "../local-data/directories.ts";
 import { describePath } from "../local-data/left-data.ts";
-import { isWritableBind, localVolumesOf } from "../local-data/local-volumes.ts";
+import { isLocalVolume, isWritableBind, localVolumesOf } from "../local-data/local-volumes.ts";
 import { readVolumeIndex } from "../local-data/volume-index.ts";
 import { slotOfService, toVolumeMount } from "../local-data/volume-mounts.ts";
+import { formatShellLine } from "../parse/index.ts";
 import { nameSome } from "../parse/name-some.ts";
 import { splitMark } from "../pods/members.ts";
 import { moveVolumesPolicy } from "../policies/node-policies.ts";
@@ -41,6 +43,34 @@ export function findDroppedVolumes(
       reason: `service ${name} will no longer mount volume ${volume}, which keeps its data`,
     })),
   ];
+}
+
+/** A volume that already has data has been filled on purpose. */
+export function findReplacedDirectories(
+  { after, before, name }: ProposedService,
+  { state }: Proposal,
+): Objections {
+  const mounts = after.task.container?.mounts ?? [];
+  const written = (before?.spec.task.container?.mounts ?? []).filter((it) => !it.readonly);
+  return written.flatMap((old) => {
+    const path = hostPathOf(old);
+    if (!isDataPath(path) || mounts.some((it) => hostPathOf(it) === path)) return [];
+    const reason = `service ${name} will no longer see the files in ${path}`;
+    const next = mounts.find(({ target }) => target === old.target);
+    if (next === undefined) return { reason };
+    if (hostPathOf(next) !== "")
+      return {
+        reason,
+        remedy: `to keep them, stop the service and copy them to ${hostPathOf(next)}`,
+      };
+    if (!isLocalVolume(next)) return { reason };
+    if (readVolumeIndex(state, next.source).meantBy(next.source).length > 0) return [];
+    const pack = formatShellLine(["sudo", "tar", "-cf", "-", "-C", path, "."]);
+    return {
+      reason: `${reason}, and volume ${next.source} starts empty`,
+      remedy: `to keep them, stop the service, and run on its node: ${pack} | swarmctl volume import ${next.source} - --node NODE --replace`,
+    };
+  });
 }
 
 export function findDroppedByPlan(

@@ -23,6 +23,8 @@ export interface VolumeInspection {
   readonly nestedPaths?: readonly string[];
   /** The host's `UID.GID` of a container's root. Set with `nestedPaths`. */
   readonly idShift?: string;
+  /** Set if the request names a path of the host. */
+  readonly pathType?: "directory" | "file" | "missing";
 }
 
 /** `copies` are the volume's records, and `current` is what `findCurrentCopies` makes of them. */

@@ -15,6 +15,22 @@ export {
   withRivals,
 } from "./current-copies.ts";
 export {
+  type DirectoryRecord,
+  directoryRecords,
+  findHomeOf,
+  findHost,
+  findMissingBind,
+  type HostName,
+  homeRecords,
+  hostPathOf,
+  isDataPath,
+  readRequestName,
+  type StackHome,
+  toHostName,
+  toRequestName,
+  usesHome,
+} from "./directories.ts";
+export {
   hasStickyVolumes,
   isLocalVolume,
   isOnDisk,
@@ -60,6 +76,7 @@ export {
   type MoveMarker,
   moveMarkerOf,
   movingObstacle,
+  readAwaitedPath,
   readAwaitedVolume,
   readUnfitWait,
   reconnectingObstacle,

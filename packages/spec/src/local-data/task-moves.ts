@@ -36,8 +36,18 @@ export function dataLeftOn({ annotations }: Task): string | undefined {
 const awaitedNodePrefix = "waits for node ";
 
 /** Formats a status such as `waits for node host-1, which has its data: the node is drained`. */
-export function formatAwaitedNode(name: string, hasData: boolean, obstacle: string): string {
-  return `${awaitedNodePrefix}${name}${hasData ? ", which has its data" : ""}: ${obstacle}`;
+export function formatAwaitedNode(
+  name: string,
+  hasData: boolean,
+  obstacle: string,
+  path = "",
+): string {
+  const data = hasData ? `, which has its data${path && ` in ${path}`}` : "";
+  return `${awaitedNodePrefix}${name}${data}: ${obstacle}`;
+}
+
+export function readAwaitedPath({ status }: Task): string | undefined {
+  return /, which has its data in (.*?): /.exec(status.err)?.[1];
 }
 
 const awaitedVolumePrefix = "waits for volume ";

@@ -34,6 +34,7 @@ export {
 export { isCdiName } from "./devices-type.ts";
 export { isLoopbackAddress, isSamePort } from "./loopback-ports-type.ts";
 export {
+  directoriesFeature,
   findUnawareManagers,
   indexesVolumes,
   pullsFirst,

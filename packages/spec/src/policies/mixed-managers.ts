@@ -8,6 +8,7 @@ export const imagesFeature: LeaderFeature = "images";
 export const volumeIndexFeature: LeaderFeature = "volume-index";
 export const backupsFeature: LeaderFeature = "backups";
 export const lanNetworksFeature: LeaderFeature = "lan-networks";
+export const directoriesFeature = "directories";
 const routeOptionsFeature: LeaderFeature = "route-options";
 
 /** Whether the node can enforce the policies as a leader, and copy volumes as an agent. */

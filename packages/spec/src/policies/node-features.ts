@@ -28,8 +28,12 @@ export const builtInFeatures = [
   "readiness",
 ] as const;
 
-/** A node has `volume-markers` if it can write to its engine's data directory. */
-export type NodeFeature = Permission | (typeof builtInFeatures)[number] | "volume-markers";
+/** A node has `volume-markers` if it can write to its engine's data directory, and `host-paths` if it sees all of its host's files. */
+export type NodeFeature =
+  | Permission
+  | (typeof builtInFeatures)[number]
+  | "volume-markers"
+  | "host-paths";
 
 export function featureLabel(feature: NodeFeature): string {
   return reportedLabels.feature + feature;

@@ -15,6 +15,7 @@ import {
   type MoveRecord,
   moveMarkerOf,
   movingObstacle,
+  readAwaitedPath,
   readUnfitWait,
   reconnectingObstacle,
   repairObstacle,
@@ -48,9 +49,9 @@ export function explainAwaitedNode(task: Task, siblings: readonly Task[] = []): 
     const repair = `repair that node${err.endsWith(repairObstacle) ? activate : ""}`;
     return { why, remedy: `${repair}; ${adviseOnUnfit(task, siblings)}` };
   }
-  // Nothing identifies bind mounts and the volumes that are named after a node.
+  // Nothing identifies the volumes that are named after a node.
   const rejoin =
-    listVolumeMounts(task).length > 0
+    listVolumeMounts(task).length > 0 || readAwaitedPath(task) !== undefined
       ? "and the task finds its data"
       : `and run 'swarmctl service move ${placeName(task, false)} HOST --no-copy'`;
   const first = err.endsWith(lostNodeObstacles.removed)
@@ -167,6 +168,9 @@ export function explainKeptTask(
 }
 
 function adviseOnMove(task: Task, isDataLost: boolean): string {
+  const path = readAwaitedPath(task);
+  if (path !== undefined)
+    return `put the files of ${path} on another node, and then run 'swarmctl stack deploy --home NODE' if the Compose file has a relative path, or else 'swarmctl service move ${placeName(task, false)} NODE --no-copy'`;
   if (task.jobIteration !== undefined) {
     return isDataLost
       ? "run 'swarmctl volume choose VOLUME --node NODE --force' to continue without its data"

@@ -86,7 +86,7 @@ const remedies: readonly (readonly [RegExp, string])[] = [
   ],
   [
     /bind source path does not exist|invalid mount config/i,
-    "create that directory on every eligible node, or mount another one ('UPDATE --bind')",
+    "if that path has had data, bring back the node or the disk that has it ('swarmctl volume ls --local' names the node), or restore it; to start without data, create the directory on the task's node",
   ],
   [
     /executable file not found|command not found|no such file or directory|permission denied/i,

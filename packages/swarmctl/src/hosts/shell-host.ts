@@ -1,6 +1,7 @@
 // Runs scripts in the local host's shell, and probes managers from this host.
 import { spawn } from "node:child_process";
 import { type ClientHttp2Session, connect } from "node:http2";
+import { hostname, networkInterfaces } from "node:os";
 import { CliError } from "../base/errors.ts";
 import type { ManagerProbe, ThisHost } from "../operations/command/world.ts";
 
@@ -15,6 +16,13 @@ export class ShellHost implements ThisHost {
   /** `signal` aborts any running script. */
   constructor(signal: AbortSignal) {
     this.#signal = signal;
+  }
+
+  identify(): ReturnType<ThisHost["identify"]> {
+    const addresses = Object.values(networkInterfaces()).flatMap((all = []) =>
+      all.map((it) => it.address),
+    );
+    return { hostname: hostname(), addresses };
   }
 
   runScript(script: string): Promise<string> {

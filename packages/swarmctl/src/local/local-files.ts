@@ -3,7 +3,7 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { createReadStream } from "node:fs";
-import { chmod, lstat, mkdir, mkdtemp, stat } from "node:fs/promises";
+import { chmod, lstat, mkdir, mkdtemp, readdir, stat } from "node:fs/promises";
 import { basename, dirname, sep } from "node:path";
 import { pipeline } from "node:stream/promises";
 import { createGunzip } from "node:zlib";
@@ -47,6 +47,8 @@ export interface LocalFiles {
    */
   unpack(archive: Bytes, destination: string, layout: ArchiveLayout): Promise<void>;
   listTree(root: string, filesMax: number): Promise<Tree>;
+  /** False only if the path is missing or an empty directory. */
+  hasFiles(path: string): Promise<boolean>;
 }
 
 export const localFiles: LocalFiles = {
@@ -54,6 +56,11 @@ export const localFiles: LocalFiles = {
   pack,
   unpack,
   listTree: isWindows ? listWindowsTree : listTree,
+  hasFiles: (path) =>
+    readdir(path).then(
+      (names) => names.length > 0,
+      ({ code }) => code !== "ENOENT",
+    ),
 };
 
 const gzipMagic = Buffer.of(0x1f, 0x8b);

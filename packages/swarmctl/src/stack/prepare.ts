@@ -1,6 +1,7 @@
 // Builds a plan from the command line. `deploy` applies it, and `diff` only prints it.
 
 import type { Node } from "@swarmkit/proto/types";
+import { accept, refuse } from "@swarmkit/spec/parse";
 import { usageError } from "../base/errors.ts";
 import { parseChoice } from "../base/parse/choice.ts";
 import { identifyUser, warnOfExpiry } from "../operations/caller-rights.ts";
@@ -15,6 +16,7 @@ import { checkBeforeBuild, type Prepared, planAndCheck } from "./check/plan-and-
 import { reportProblems } from "./check/report-problems.ts";
 import { compareSecrets } from "./check/validate-changes.ts";
 import { loadStackHistory } from "./history/stack-history.ts";
+import { placeStack } from "./home/place-stack.ts";
 import { BuiltImages } from "./load/build-images.ts";
 import { describeFiles, describePorts, warnOfInactiveServices } from "./load/describe-inputs.ts";
 import { type FileFlags, fileFlags } from "./load/file-flags.ts";
@@ -36,6 +38,7 @@ export interface PlanFlags extends FileFlags {
   readonly withRegistryAuth: boolean;
   readonly build: boolean;
   readonly uploadBinds: boolean;
+  readonly home: string;
   readonly lenient: boolean;
 }
 
@@ -64,6 +67,18 @@ export const planFlags: FlagRecords<PlanFlags> = {
   uploadBinds: {
     kind: "switch",
     summary: "send the files of read-only bind mounts such as ./nginx.conf to the nodes",
+  },
+  home: {
+    kind: "value",
+    placeholder: "node[:directory]",
+    summary: "set or move the place that relative bind mounts such as ./data refer to",
+    parse: (text) =>
+      /^[^:]+(:\/.*)?$/.test(text)
+        ? accept(text)
+        : refuse(
+            "it is not NODE or NODE:DIRECTORY",
+            "use an absolute path, as in host-1:/srv/shop",
+          ),
   },
   lenient: {
     kind: "switch",
@@ -101,7 +116,7 @@ async function prepareStack(
   name: string | undefined,
   built: BuiltImages,
 ): Promise<Prepared> {
-  const { adoption, compose, data, loaded, parts, profiles, stack } = await loadStack(
+  const { adoption, compose, data, loaded, parts, profiles, recordHome, stack } = await loadStack(
     context,
     flags,
     name,
@@ -159,12 +174,14 @@ async function prepareStack(
   reportProblems(context, problems, { isLenient });
   if (flags.quiet !== true)
     context.tell(describePorts(prepared.plan) + describeRestarts(prepared.plan));
+  if (flags.dryRun !== true) await recordHome();
   return { ...prepared, adoption };
 }
 
 async function loadStack(context: CommandContext, flags: PrepareFlags, name: string | undefined) {
   checkName(name);
-  const { compose, loaded } = await loadStackFiles(context, flags, name);
+  const files = await loadStackFiles(context, flags, name);
+  const { compose, loaded } = files;
   if (flags.quiet !== true) context.tell(describeFiles(loaded, context.dir));
   const problems = new compose.Problems();
   const isLenient = flags.lenient === true;
@@ -176,11 +193,22 @@ async function loadStack(context: CommandContext, flags: PrepareFlags, name: str
   const adoption = flags.adopt === true ? await findAdoption(context, written.name) : undefined;
   const kept = await keepAdoptedVolumes(context, allowed, adoption, problems);
   const parts = await uploadBinds(context, kept, problems, flags.uploadBinds === true);
-  const stack = foldStack(parts, written);
+  const adopted = adoption && {
+    nodeId: adoption.node.id,
+    directory: adoption.directory || undefined,
+  };
+  const options = { files, adopted, requested: flags.home };
+  const { note, recordHome, stack } = await placeStack(
+    context,
+    foldStack(parts, written),
+    options,
+    problems,
+  );
   const data = await loadData(context, stack, problems);
   const profiles = await loadSeccompProfiles(context, parts.services, problems);
   reportProblems(context, problems, { isLenient });
-  return { adoption, compose, data, loaded, parts, profiles, stack };
+  if (flags.quiet !== true) context.tell(note);
+  return { adoption, compose, data, loaded, parts, profiles, recordHome, stack };
 }
 
 /** The stack name is the prefix of service names, so it follows their rules. */

@@ -31,6 +31,8 @@ export interface StackVolume {
   readonly key: string;
   readonly name: string;
   readonly isExternal: boolean;
+  /** With `o: bind`, the device as written in the file. */
+  readonly writtenDevice?: string | undefined;
   readonly place: Place | undefined;
 }
 

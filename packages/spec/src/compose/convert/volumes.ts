@@ -3,7 +3,7 @@ import type { DeepPartial, VolumeSpec } from "@swarmkit/proto/types";
 import { parseBytes } from "../../parse/index.ts";
 import type { ComposeProject } from "../model/file.ts";
 import type { ComposeVolume } from "../model/storage.ts";
-import { placeOf } from "../shape/origin.ts";
+import { placeOf, writtenAs } from "../shape/origin.ts";
 import type { Raw, RawMapping } from "../shape/raw.ts";
 import type { Problems } from "../source/problems.ts";
 import { withStackLabel } from "./names.ts";
@@ -20,10 +20,11 @@ export function isClusterVolume(volume: ComposeVolume): boolean {
 }
 
 export function listVolumes({ volumes }: ComposeProject): readonly StackVolume[] {
-  return [...volumes].map(([key, { name = key, external = false }]) => ({
+  return [...volumes].map(([key, { name = key, external = false, driver_opts }]) => ({
     key,
     name,
     isExternal: external !== false,
+    writtenDevice: driver_opts && writtenAs(driver_opts, "device"),
     place: placeOf(volumes, key),
   }));
 }

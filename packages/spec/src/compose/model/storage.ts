@@ -1,5 +1,6 @@
 // The top-level volumes, secrets and configs of a Compose file.
 import { type Pairs, pairs } from "../shape/dictionary.ts";
+import { withWritten } from "../shape/origin.ts";
 import { record } from "../shape/record.ts";
 import { text } from "../shape/scalars.ts";
 import type { Reading, Shape } from "../shape/shape.ts";
@@ -36,13 +37,11 @@ export function findBindDevice({
 function resolveDevice(value: ComposeVolume, { folder, home }: Reading): ComposeVolume {
   const device = findBindDevice(value);
   if (device === undefined) return value;
-  return {
-    ...value,
-    driver_opts: new Map([
-      ...(value.driver_opts ?? []),
-      ["device", resolveMountSource(folder, device, home)],
-    ]),
-  };
+  const options = new Map(value.driver_opts).set(
+    "device",
+    resolveMountSource(folder, device, home),
+  );
+  return { ...value, driver_opts: withWritten({}, options, ["device", device]) };
 }
 
 /** A secret or a config. */

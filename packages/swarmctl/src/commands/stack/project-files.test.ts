@@ -138,9 +138,9 @@ test("--lenient ignores only the host access that no node allows", async () => {
 test("an error in the mounts or ports is reported before any build", async () => {
   const twice = "web: {build: ., ports: ['80:80']}, api: {image: api, ports: ['80:80']}";
   expect((await deploy(twice)).stderr).toContain("already publishes port 80");
-  const mounted =
-    "web: {build: ., volumes: ['./conf:/etc/app:ro'], deploy: {placement: {constraints: [node.hostname==b]}}}";
-  expect((await deploy(mounted)).stderr).toContain("your files are only on this host");
+  const volumes = "volumes: ['./conf:/etc/app:ro']";
+  await deploy(`web: {image: web, ${volumes}}`, "--upload-binds", { "conf/a": "1" });
+  expect((await deploy(`web: {build: ., ${volumes}}`)).stderr).toContain("would lose them");
   expect(engine.builds).toEqual([]);
 });
 

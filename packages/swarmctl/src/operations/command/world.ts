@@ -68,6 +68,7 @@ export type ManagerProbe =
 
 /** The host that the program runs on. */
 export interface ThisHost {
+  identify(): { readonly hostname: string; readonly addresses: readonly string[] };
   /** Runs a script with `sh` and returns its output up to the timeout. Throws CliError if there is no shell. */
   runScript(script: string): Promise<string>;
   /** `address` is `host:port`. */

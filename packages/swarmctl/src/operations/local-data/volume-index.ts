@@ -1,11 +1,17 @@
 import { json } from "node:stream/consumers";
 import { listRecords } from "@swarmkit/proto/records";
 import type { Node, Service } from "@swarmkit/proto/types";
-import { VolumeIndex, type VolumeInspection, volumeRequestPrefix } from "@swarmkit/spec/local-data";
+import {
+  toRequestName,
+  VolumeIndex,
+  type VolumeInspection,
+  volumeRequestPrefix,
+} from "@swarmkit/spec/local-data";
 import { hasFeature, indexesVolumes } from "@swarmkit/spec/policies";
 import { copyRecords } from "@swarmkit/spec/records";
 import type { ControlClient } from "../../client/control-client.ts";
 import { toRefusal } from "../ask-engine.ts";
+import type { CommandContext } from "../command/context.ts";
 
 export interface SwarmVolumes {
   /** Empty if the leader keeps no index. */
@@ -47,4 +53,20 @@ export async function inspectCopy(
   });
   if (reply.status !== 200) throw await toRefusal(reply);
   return (await json(reply.body)) as VolumeInspection;
+}
+
+const pathAnswerMsMax = 10_000;
+
+/** Returns undefined if the node cannot tell, or the user may not ask. */
+export async function inspectPath(
+  { client, pause }: CommandContext,
+  node: Node,
+  path: string,
+): Promise<VolumeInspection | undefined> {
+  if (node.status.state !== "READY" || !hasFeature(node, "host-paths")) return undefined;
+  const answered = new AbortController();
+  const timeout = pause(pathAnswerMsMax, answered.signal).then(() => undefined);
+  return await Promise.race([inspectCopy(client, node, toRequestName(path)), timeout])
+    .catch(() => undefined)
+    .finally(() => answered.abort());
 }

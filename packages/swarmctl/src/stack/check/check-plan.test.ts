@@ -1,7 +1,5 @@
 import { type Problem, Problems } from "@swarmkit/spec/compose";
 import { describe, expect, test } from "vitest";
-import { aNode } from "../../testing/builders.ts";
-import { fakeLocalFiles } from "../../testing/fake-files.ts";
 import {
   aPlanInput,
   aPresent,
@@ -10,7 +8,7 @@ import {
   shopLabels,
 } from "../../testing/stack-builders.ts";
 import { planStack } from "../plan/plan.ts";
-import { checkAliases, checkBinds, checkPlan, checkPorts } from "./check-plan.ts";
+import { checkAliases, checkPlan, checkPorts } from "./check-plan.ts";
 
 const place = { file: "compose.yaml", line: 7, column: 3 };
 
@@ -137,50 +135,4 @@ test("a name that another stack uses on a shared network is reported", () => {
       "clients should use the name shop_db to reach services.db",
   ]);
   expect(told((problems) => checkAliases(on("shop_default"), present, problems))).toEqual([]);
-});
-
-describe("a bind mount from the project directory", () => {
-  const nodes = [aNode("a"), aNode("b"), aNode("c", { spec: { availability: "DRAIN" } })];
-  const check = async (written: string, constraints: readonly string[], isThere = false) => {
-    const problems = new Problems();
-    const files = new Map(isThere ? [["/shop/site", Buffer.of()]] : []);
-    const service = aStackService("web", {
-      bindSources: [{ path: "/shop/site", written, target: "/site", isReadOnly: true, place }],
-      spec: { task: { placement: { constraints } } },
-    });
-    const context = { openLocalFiles: async () => fakeLocalFiles(files) };
-    await checkBinds(context, aStack({ services: [service] }), aPresent({ nodes }), problems);
-    return problems.all.map(format);
-  };
-
-  test.each([
-    [
-      "./site",
-      [],
-      "unsupported",
-      "2 nodes can run the service, but your files are only on this host",
-    ],
-    [
-      "./site",
-      ["node.hostname==a"],
-      "warning",
-      "the service runs on a and mounts that node's path",
-    ],
-  ])("%s with %j", async (written, constraints, kind, why) => {
-    expect(await check(written, constraints)).toEqual([
-      expect.stringContaining(
-        `${kind} in line 7: services.web.volumes: ./site resolves to /shop/site on each node: ${why}; `,
-      ),
-    ]);
-  });
-
-  test("is not reported if its path is absolute", async () => {
-    expect(await check("/shop/site", [])).toEqual([]);
-  });
-
-  test("that is a file can be uploaded", async () => {
-    expect(await check("./site", [], true)).toEqual([
-      expect.stringContaining("; use --upload-binds to send it to the nodes, or "),
-    ]);
-  });
 });

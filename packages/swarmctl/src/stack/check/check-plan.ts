@@ -1,10 +1,10 @@
 // Checks a stack against the current state of the swarm.
 
 import { getCodec } from "@swarmkit/proto";
-import type { Node, PortConfig, Service } from "@swarmkit/proto/types";
-import { isUpdatePaused, meetsConstraints } from "@swarmkit/spec";
+import type { PortConfig, Service } from "@swarmkit/proto/types";
+import { isUpdatePaused } from "@swarmkit/spec";
 import { doBlocksOverlap, parseAddressBlock } from "@swarmkit/spec/addresses";
-import type { BindSource, Problems, Stack, StackService } from "@swarmkit/spec/compose";
+import type { Problems, Stack } from "@swarmkit/spec/compose";
 import { isPushedImage } from "@swarmkit/spec/images";
 import { nameSome } from "@swarmkit/spec/parse";
 import { listParts, splitService } from "@swarmkit/spec/pods";
@@ -17,14 +17,10 @@ import {
   stackLabel,
   stackOf,
 } from "@swarmkit/spec/stack";
-import { nodeName } from "../../format/names.ts";
-import type { CommandContext } from "../../operations/command/context.ts";
-import { uploadedFilesMax, wasUploaded } from "../load/upload-binds.ts";
 import { type DataObject, isVersionOf, listDataIds } from "../plan/data-plan.ts";
 import type { NetworkStep } from "../plan/network-plan.ts";
 import type { PlanInput, StackPlan } from "../plan/plan.ts";
-import { unfoldPresent } from "../plan/pod-parts.ts";
-import { byName, nameOf, ofStack, type Present } from "../present.ts";
+import { byName, nameOf, type Present } from "../present.ts";
 
 type Noting = Pick<Problems, "refuse" | "cannot" | "warn">;
 
@@ -291,69 +287,4 @@ function isCalled({ spec }: Service, alias: string, networkId: string | undefine
   return spec.task.networks.some(
     ({ target, aliases }) => target === networkId && aliases.includes(alias),
   );
-}
-
-/** A bind mount path relative to the Compose file may not exist on other hosts. */
-export async function checkBinds(
-  context: Pick<CommandContext, "openLocalFiles">,
-  { name: stack, services }: Stack,
-  present: Present,
-  problems: Noting,
-): Promise<void> {
-  const parts = services.flatMap((pod) => listParts(pod).map(({ service }) => ({ pod, service })));
-  const deployed = unfoldPresent(
-    byName(ofStack(present.services, stack)),
-    parts.map(({ service }) => service),
-  );
-  for (const { pod, service } of parts) {
-    const local = service.bindSources.filter(({ written }) => !written.startsWith("/"));
-    if (local.length === 0) continue;
-    const nodes = findNodes(pod, present.nodes);
-    for (const bind of local) {
-      const what = `services.${service.key}.volumes: ${bind.written} resolves to ${bind.path} on each node`;
-      const before = deployed.get(service.name);
-      if (before !== undefined && wasUploaded(stack, service.key, bind, before)) {
-        const upload = `${bind.isReadOnly ? "" : "add :ro and "}use --upload-binds or set x-upload-binds: true`;
-        problems.refuse(bind.place, {
-          what,
-          why: "the running service has uploaded files there, and would lose them",
-          remedy: `${upload}, or write an absolute path to mount the node's files`,
-        });
-        continue;
-      }
-      const [only, second] = nodes;
-      if (only !== undefined && second === undefined) {
-        const why = `the service runs on ${nodeName(only)} and mounts that node's path`;
-        const remedy = await findRemedy(
-          context,
-          "make sure that it exists there, or use a volume",
-          bind,
-        );
-        problems.warn(bind.place, { what, why, remedy });
-        continue;
-      }
-      const why = `${nodes.length} nodes can run the service, but your files are only on this host`;
-      const pin =
-        "use a volume, or pin the service to one node: deploy.placement.constraints: [node.hostname == …]";
-      problems.cannot(bind.place, { what, why, remedy: await findRemedy(context, pin, bind) });
-    }
-  }
-}
-
-function findNodes({ spec }: StackService, nodes: readonly Node[]): readonly Node[] {
-  const task = getCodec("TaskSpec").create(spec.task ?? {});
-  return nodes.filter((node) => node.spec.availability !== "DRAIN" && meetsConstraints(task, node));
-}
-
-async function findRemedy(
-  context: Pick<CommandContext, "openLocalFiles">,
-  otherwise: string,
-  bind: BindSource,
-): Promise<string> {
-  if (!bind.written.startsWith(".")) return otherwise;
-  // Reading the path would block on a named pipe, and consume its data.
-  const tree = await (await context.openLocalFiles()).listTree(bind.path, uploadedFilesMax);
-  if (!tree.ok) return otherwise;
-  const upload = `${bind.isReadOnly ? "" : "add :ro and "}use --upload-binds to send it to the nodes`;
-  return `${upload}, or ${otherwise}`;
 }

@@ -12,7 +12,7 @@ import { listVersions, loadPresent } from "../present.ts";
 import { checkReruns, checkUnpublishedPorts } from "./check-meaning.ts";
 import { checkOwners } from "./check-owners.ts";
 import { checkPlacement } from "./check-placement.ts";
-import { checkAliases, checkBinds, checkPlan, checkPorts } from "./check-plan.ts";
+import { checkAliases, checkPlan, checkPorts } from "./check-plan.ts";
 import { checkVolumes } from "./check-volumes.ts";
 import { reportProblems } from "./report-problems.ts";
 import { validateChanges } from "./validate-changes.ts";
@@ -70,7 +70,6 @@ export async function checkBeforeBuild(
 ): Promise<void> {
   const problems = new compose.Problems();
   checkPorts(input, problems);
-  await checkBinds(context, input.stack, input.present, problems);
   // Warnings alone are left to the check of the plan, which finds them again.
   if (problems.count("error") + (isLenient ? 0 : problems.count("unsupported")) > 0)
     reportProblems(context, problems, { isLenient });
@@ -92,7 +91,6 @@ async function findProblems(
   checkUnpublishedPorts(plan, problems);
   checkReruns(plan, present, problems);
   checkAliases(stack, present, problems);
-  await checkBinds(context, stack, present, problems);
   if (problems.count("error") > 0) return [];
   const codes = await validateChanges(context, { changes, plan, present, stack }, problems);
   if (problems.count("error") === 0) checkPlacement(plan, present, problems);

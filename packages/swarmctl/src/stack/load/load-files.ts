@@ -10,6 +10,8 @@ import { type Compose, loadCompose } from "./load-compose.ts";
 export interface StackFiles {
   readonly compose: Compose;
   readonly loaded: LoadedProject;
+  /** Which of PWD and HOME the files mention. Paths that start with them differ between checkouts. */
+  readonly pathVariables: ReadonlySet<string>;
 }
 
 /** Reports every problem in the files, then throws CliError if they are unusable. */
@@ -31,13 +33,17 @@ export async function loadStackFiles(
     profiles: flags.profile ?? [],
     environment: context.environment,
   };
-  const loaded = await carryOut(compose.loadProject(options, problems), (path) =>
-    readText(context, path),
-  );
+  const pathVariables = new Set<string>();
+  const loaded = await carryOut(compose.loadProject(options, problems), async (path) => {
+    const file = await readText(context, path);
+    const names = file.ok ? file.text.match(/(?<=(?<!\$)\$\{?)(?:PWD|HOME)\b/g) : [];
+    for (const variable of names ?? []) pathVariables.add(variable);
+    return file;
+  });
   reportProblems(context, problems, { isStrict: flags.strict });
   // If loading failed, `reportProblems` has already thrown.
   if (loaded === undefined) throw new Error("no project was loaded, but no problem was reported");
-  return { compose, loaded };
+  return { compose, loaded, pathVariables };
 }
 
 async function carryOut<T>(

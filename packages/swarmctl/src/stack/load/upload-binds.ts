@@ -5,12 +5,11 @@ import { join, posix } from "node:path";
 import type { ConfigSpec, DeepPartial, Mount, Service } from "@swarmkit/proto/types";
 import type { BindSource, Problems, Stack, StackData, StackService } from "@swarmkit/spec/compose";
 import { stackLabel } from "@swarmkit/spec/stack";
-import { isWindows } from "../../base/windows.ts";
 import type { TreeFile } from "../../local/list-tree.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
 
 /** Each file is one config and one mount. */
-export const uploadedFilesMax = 100;
+const uploadedFilesMax = 100;
 /** Every manager keeps the configs in memory. */
 const uploadedBytesMax = 4 * 1024 * 1024;
 
@@ -47,26 +46,9 @@ export async function uploadBinds(
       for (const { config } of uploads) configs.set(config.name, config);
       service = replaceBind(service, bind, uploads, files[0]?.path !== "");
     }
-    if (isWindows) refuseLocalBinds(service, problems);
     services.push(service);
   }
   return { ...stack, services, configs: [...stack.configs, ...configs.values()] };
-}
-
-/** Even a service that is pinned to one node cannot mount a Windows path. */
-function refuseLocalBinds(
-  { bindSources, key }: StackService,
-  problems: Pick<Problems, "refuse">,
-): void {
-  for (const { isReadOnly, path, place, written } of bindSources) {
-    if (path.startsWith("/")) continue;
-    const upload = `${isReadOnly ? "" : "add :ro and "}use --upload-binds to send it to the nodes, or `;
-    problems.refuse(place, {
-      what: `services.${key}.volumes: ${written} cannot be mounted`,
-      why: `the nodes do not have the Windows path ${path}`,
-      remedy: `${written.startsWith(".") ? upload : ""}use a volume or an absolute Linux path`,
-    });
-  }
 }
 
 /** Whether the deployed service has uploaded files where the bind would now mount a path of the node. */

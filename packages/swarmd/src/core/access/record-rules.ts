@@ -104,6 +104,8 @@ const rules: { readonly [Kind in keyof typeof resourceKinds]: RecordRule } = {
   certificate: forViewers,
   container: forViewers,
   copyLease: forViewers,
+  directory: forViewers,
+  stackHome: forViewers,
   drain: forViewers,
   recovery: forViewers,
   volumeLocation: forViewers,

@@ -2,11 +2,18 @@
 import type { Node, ServiceSpec, TaskSpec } from "@swarmkit/proto/types";
 import { compareText } from "@swarmkit/spec";
 import { type Labels, labelPrefix } from "@swarmkit/spec/labels";
-import { parseJson, selectLike, toStringMap } from "@swarmkit/spec/records";
+import {
+  directoryRecords,
+  type HostName,
+  homeRecords,
+  toHostName,
+} from "@swarmkit/spec/local-data";
+import { parseJson, type RecordKind, selectLike, toStringMap } from "@swarmkit/spec/records";
 import { ownerIdOf } from "@swarmkit/spec/releases";
 import { isEqual } from "../lib/equal.ts";
 import { hostOf } from "../model/engine-support.ts";
 import { isPendingNode } from "../model/pending-node.ts";
+import { changeRecord, listRecords } from "../records/records.ts";
 import type { Batch, ReadView } from "../store/types.ts";
 
 interface FormerNode {
@@ -48,6 +55,10 @@ export function succeedNodes(store: Batch, formerNodes: string): readonly string
         notes.push(`${hostOf(node)} takes the place of ${former.hostname}, with its labels`);
     });
   }
+  for (const [former, node] of successors) {
+    passOn(store, homeRecords, former, node);
+    passOn(store, directoryRecords, former, node);
+  }
   const rewrite = (task: TaskSpec): TaskSpec => rewriteConstraints(task, successors);
   const rewriteSpec = (spec: ServiceSpec): ServiceSpec => ({ ...spec, task: rewrite(spec.task) });
   for (const service of store.find("service", { by: "all" })) {
@@ -64,6 +75,14 @@ export function succeedNodes(store: Batch, formerNodes: string): readonly string
     );
   }
   return notes;
+}
+
+function passOn(store: Batch, kind: RecordKind<HostName>, former: FormerNode, node: Node): void {
+  for (const [key, { hostname, nodeId }] of listRecords(store, kind)) {
+    const hasRejoined = hostname === former.hostname && store.get("node", nodeId) === undefined;
+    if (nodeId === former.id || hasRejoined)
+      store.update((tx) => changeRecord(tx, kind, key, toHostName(node)));
+  }
 }
 
 /** A host with the same name comes first. The others are paired in order, and take several places if there are too few. */

@@ -19,7 +19,7 @@ export function rebalance(
   for (const id of serviceIds) {
     const found = getById(tx, "service", id);
     if (!found.ok) return found;
-    const obstacle = findRebalanceObstacle(found.value);
+    const obstacle = findRebalanceObstacle(found.value, tx);
     if (obstacle === undefined) startRebalance(tx, found.value, false);
     else skipped[id] = obstacle;
   }

@@ -2,7 +2,9 @@
 import type { Service, Task } from "@swarmkit/proto/types";
 import { isGlobal, isTerminal } from "@swarmkit/spec";
 import {
+  findMissingBind,
   formatDoubt,
+  hostPathOf,
   isSuperseded,
   isWritableBind,
   listVolumeMounts,
@@ -15,10 +17,12 @@ import { writesDataOf } from "@swarmkit/spec/local-data-operations";
 import { nameSome } from "@swarmkit/spec/parse";
 import { isOneOff } from "@swarmkit/spec/records";
 import { hostOf } from "../model/engine-support.ts";
+import { compareByCreation } from "../model/task-time.ts";
 import { findServiceOf } from "../records/in-force.ts";
 import { findDataNode, isSticky } from "../records/slot-data.ts";
 import { isNodeInvalid } from "../records/task-liveness.ts";
 import type { ReadView } from "../store/types.ts";
+import { findStackHome, listDirectoryMounts, locateDirectories } from "./directories.ts";
 import type { Location, VolumeLocator } from "./volume-locator.ts";
 
 export interface DataHome {
@@ -27,6 +31,8 @@ export interface DataHome {
   readonly hostname: string;
   /** If false, the task may start without the data while the node is unavailable. */
   readonly isRequired: boolean;
+  /** The host path that binds the task to the node, if one does. */
+  readonly path?: string | undefined;
   /** Set if no node can run the task on its data, whatever the state of the nodes. */
   readonly doubt?: string | undefined;
 }
@@ -35,7 +41,11 @@ export interface DataHome {
 export function findDataHome(locator: VolumeLocator, user: VolumeUser): DataHome | undefined {
   const located = locator.locateAll(user);
   const homes = located.map((location) => toHome(locator, user, location));
-  const untracked = findUntrackedHome(locator, user, located);
+  const directories = findDirectoryHome(locator.view, user);
+  // An absolute path may be on shared storage, so it yields to the task's other data.
+  const untracked = directories?.isRequired
+    ? directories
+    : (findUntrackedHome(locator, user, located) ?? (homes.length === 0 ? directories : undefined));
   const all = untracked === undefined ? homes : [...homes, untracked];
   const binding = all.filter(
     ({ doubt, isRequired, nodeId }) =>
@@ -46,7 +56,8 @@ export function findDataHome(locator: VolumeLocator, user: VolumeUser): DataHome
   const doubtful = binding.find(({ doubt }) => doubt !== undefined);
   if (doubtful !== undefined) return doubtful;
   const distant = binding.find(({ nodeId }) => nodeId !== first.nodeId);
-  if (distant === undefined) return { ...first, isRequired: binding.some((it) => it.isRequired) };
+  if (distant === undefined)
+    return { ...first, path: untracked?.path, isRequired: binding.some((it) => it.isRequired) };
   const name = located[homes.indexOf(first)]?.mount.name ?? "";
   const doubt = `it is on ${first.hostname}, ${splitDataDoubt} ${distant.hostname}`;
   return { ...first, isRequired: true, doubt: formatDoubt(name, doubt) };
@@ -110,6 +121,29 @@ function mustWait(locator: VolumeLocator, user: VolumeUser, location: Location):
     const service = view.get("service", serviceId);
     return serviceId !== user.serviceId && service !== undefined && !isGlobal(service.spec);
   });
+}
+
+function findDirectoryHome(view: ReadView, user: VolumeUser): DataHome | undefined {
+  const host = locateDirectories(view, user);
+  if (host === undefined) return undefined;
+  const { hostname, nodeId } = host;
+  const isDown = view.get("node", nodeId)?.status.state === "DOWN";
+  const isRequired =
+    findStackHome(view, user) !== undefined || (isDown && hasMissedDirectory(view, user));
+  const [path = findStackHome(view, user)?.directory] = listDirectoryMounts(view, user).map(
+    hostPathOf,
+  );
+  return { nodeId, hostname, isRequired, path };
+}
+
+/** Whether the slot's last attempt on a node has shown that its directory is not on shared storage. */
+function hasMissedDirectory(view: ReadView, { serviceId, slot }: VolumeUser): boolean {
+  const tasks = view.find("task", { by: "slot", serviceId, slot });
+  const last = tasks
+    .filter((it) => isTerminal(it.status.state))
+    .sort(compareByCreation)
+    .at(-1);
+  return last !== undefined && findMissingBind(last)?.bindOptions?.createmountpoint === true;
 }
 
 /** Bind mounts and volumes that are named after their node have no markers, so the slot's record stands for them. */

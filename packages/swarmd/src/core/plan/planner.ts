@@ -145,7 +145,7 @@ export class Planner {
       const service = this.#before.get("service", id);
       const reason =
         service &&
-        (findRebalanceObstacle(service) ?? findRecord(view, rebalanceRecords, id)?.reason);
+        (findRebalanceObstacle(service, view) ?? findRecord(view, rebalanceRecords, id)?.reason);
       return service && reason ? [[service.spec.annotations.name, reason] as const] : [];
     });
     const heldServices = subjects.filter(isUpdatePaused).map(({ spec }) => spec.annotations.name);

@@ -2,19 +2,25 @@
 import type { Service } from "@swarmkit/proto/types";
 import { isUpdatePaused, isUpdateUnderWay } from "@swarmkit/spec";
 import { serviceMarkers } from "@swarmkit/spec/labels";
-import { hasStickyVolumes, isLocalVolume, isWritableBind } from "@swarmkit/spec/local-data";
+import {
+  findHomeOf,
+  hasStickyVolumes,
+  isLocalVolume,
+  isWritableBind,
+} from "@swarmkit/spec/local-data";
 import { newRebalance, rebalanceRecords } from "@swarmkit/spec/placement";
-import type { WriteTransaction } from "../store/types.ts";
+import type { ReadView, WriteTransaction } from "../store/types.ts";
 import { findRecord, putRecord } from "./records.ts";
 
 /** Returns why the service cannot be rebalanced, as a clause. */
-export function findRebalanceObstacle(service: Service): string | undefined {
+export function findRebalanceObstacle(service: Service, view?: ReadView): string | undefined {
   const { spec } = service;
   const mounts = spec.task.container?.mounts ?? [];
   if (spec.replicated === undefined || serviceMarkers.run in spec.annotations.labels)
     return "it is not a replicated service";
   if (hasStickyVolumes(spec) || mounts.some(isLocalVolume)) return "it has local volumes";
   if (mounts.some(isWritableBind)) return "it writes to a bind mount";
+  if (view && findHomeOf(view, spec)) return "it mounts files of its stack's directory";
   if (mounts.some(({ type }) => type === "CLUSTER")) return "it has cluster volumes";
   if (spec.task.restart?.condition === "NONE") return "its restart condition allows no replacement";
   if (isUpdateUnderWay(service)) return "its update is in progress";

@@ -52,6 +52,9 @@ const fates: Readonly<Record<keyof typeof resourceKinds, Fates>> = {
   volumeCopy: onLostHosts,
   copyLease: onLostHosts,
   slot: onLostHosts,
+  // New hosts must not create these directories empty. `succeedNodes` passes both kinds on.
+  directory: kept,
+  stackHome: kept,
   nodeGroup: always(pauseGroups),
   machine: always(distrustMachines),
   move: onLostHosts,

@@ -27,6 +27,7 @@ import { exclusiveOneOff, writerObstacles } from "@swarmkit/spec/records";
 import { ownerIdOf } from "@swarmkit/spec/releases";
 import type { Millis } from "../lib/time.ts";
 import { type DataHome, findDataHome, listEarlierWriters } from "../local-data/data-home.ts";
+import { locateDirectories } from "../local-data/directories.ts";
 import type { VolumeLocator } from "../local-data/volume-locator.ts";
 import { hostOf } from "../model/engine-support.ts";
 import { findServiceOf } from "../records/in-force.ts";
@@ -58,6 +59,7 @@ export function mayHaveHome(task: Task, view: ReadView): boolean {
   return (
     isStateful(service.spec) ||
     listVolumeMounts(task).length > 0 ||
+    locateDirectories(view, task) !== undefined ||
     findReplaceAfterMs(view, service) > 0 ||
     moveMarkerOf(task) === "planned" ||
     findSharedNode(task, view) !== undefined
@@ -96,7 +98,7 @@ export function chooseHome(
   if (home === undefined) return findUnfitWait(view, task, undefined, context) ?? anywhere;
   const wait = (obstacle: string): HomeDecision => {
     const name = node === undefined ? home.hostname : hostOf(node.node);
-    return { kind: "wait", reason: formatAwaitedNode(name, home.hasData, obstacle) };
+    return { kind: "wait", reason: formatAwaitedNode(name, home.hasData, obstacle, home.path) };
   };
   if (node === undefined) return home.isRequired ? wait(lostNodeObstacles.removed) : anywhere;
   const user = home.hasData ? describeOtherUser(task, node.id, view) : undefined;

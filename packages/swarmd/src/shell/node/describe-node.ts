@@ -4,7 +4,7 @@ import { admissionFeature } from "@swarmkit/spec/admission";
 import { deploymentsFeature } from "@swarmkit/spec/deployments";
 import { reportedLabels } from "@swarmkit/spec/labels";
 import { withNodeAddresses } from "@swarmkit/spec/overlay";
-import { isCdiName, leaderFeatures } from "@swarmkit/spec/policies";
+import { directoriesFeature, isCdiName, leaderFeatures } from "@swarmkit/spec/policies";
 import { withSwarmdVersion } from "@swarmkit/spec/swarmd-version";
 import { logSearchFeature } from "../../core/log-search/sources.ts";
 import { standaloneLabel } from "../../core/model/engine-support.ts";
@@ -59,6 +59,7 @@ export async function describeNode(
       logSearchFeature,
       admissionFeature,
       deploymentsFeature,
+      directoriesFeature,
     ].join(","),
     ...(flags.listenUsers && { [reportedLabels.listenUsers]: formatHostPort(flags.listenUsers) }),
   };

@@ -25,6 +25,7 @@ import {
 } from "@swarmkit/spec/policies";
 import { isOneOff } from "@swarmkit/spec/records";
 import { listEarlierWriters } from "../../local-data/data-home.ts";
+import { findNodeOf, findStackHome } from "../../local-data/directories.ts";
 import { findMoveGroup, hasOtherData } from "../../local-data/move-group.ts";
 import { listCopies } from "../../local-data/volume-copies.ts";
 import { findMount } from "../../local-data/volume-locator.ts";
@@ -122,8 +123,15 @@ function checkNodes(
   members: readonly Member[],
 ): string | undefined {
   const { transaction: view } = world;
-  const bind = findReason(world, move, move.skipsCopy ? [] : members, ({ service: { spec } }) => {
-    const mount = hasStickyVolumes(spec) && spec.task.container?.mounts.find(isWritableBind);
+  const bind = findReason(world, move, members, ({ service, slot }) => {
+    const { spec } = service;
+    const home = findStackHome(view, slotOfService(service, slot));
+    if (home !== undefined)
+      return findNodeOf(view, home)?.id === move.targetId
+        ? undefined
+        : `it needs directory ${home.directory} on ${home.hostname}; remove the stack, copy the directory, and run 'swarmctl stack deploy --home NODE'`;
+    const mount =
+      !move.skipsCopy && hasStickyVolumes(spec) && spec.task.container?.mounts.find(isWritableBind);
     if (!mount) return undefined;
     if (localVolumesOf(spec.task).length > 0)
       return `bind mount ${mount.source} cannot be copied, and --no-copy would leave ${nameVolumes(spec)} behind too; activate the task's node if it is drained, copy the directory's files into a volume, remove the bind mount, and try again`;

@@ -1,14 +1,21 @@
 // Records on which node each slot of a stateful service has written its data, so that the scheduler can return to it.
-// Reads tasks, services and nodes, and writes slot records. During a move, the mover writes the record instead.
-import type { Service, Task } from "@swarmkit/proto/types";
-import { isTerminal, isWanted } from "@swarmkit/spec";
+// Reads tasks, services and nodes, and writes slot and directory records. During a move, the mover writes the record instead.
+import type { Service, ServiceSpec, Task } from "@swarmkit/proto/types";
+import { isGlobal, isTerminal, isWanted } from "@swarmkit/spec";
 import {
+  directoryRecords,
+  findMissingBind,
   isStateful,
   localVolumesOf,
   moveMarkerOf,
   slotKey,
   slotRecords,
 } from "@swarmkit/spec/local-data";
+import {
+  isLeftOver,
+  listDirectoryMounts,
+  recordDirectories,
+} from "../../local-data/directories.ts";
 import { hasStarted } from "../../model/start-failure.ts";
 import { compareByCreation } from "../../model/task-time.ts";
 import { findVersionFor, listVersions } from "../../records/in-force.ts";
@@ -50,24 +57,35 @@ export class SlotRecorder implements Component {
 }
 
 function recordService(store: Batch, service: Service): void {
-  if (!listVersions(store, service).some(({ spec }) => isStateful(spec))) return;
+  const mayHaveData = ({ spec }: Service): boolean => isStateful(spec) || hasMounts(spec);
+  if (!listVersions(store, service).some(mayHaveData)) return;
   for (const task of store.find("task", { by: "service", serviceId: service.id })) {
     if (hasStarted(task)) recordTask(store, service, task);
   }
 }
 
 function recordTask(store: Batch, service: Service, task: Task): void {
+  const { nodeId, slot } = task;
+  const hasDirectories = listDirectoryMounts(store, task).length > 0 && !findMissingBind(task);
+  if (hasDirectories && (isGlobal(service.spec) || !isOutdated(store, task)))
+    store.update((transaction) => recordDirectories(transaction, task, nodeId));
   if (!isStateful(findVersionFor(store, service, task).spec)) return;
-  const { nodeId, serviceId, slot } = task;
   const known = findDataNode(store, service, slot);
   const mayOverrule = isWanted(task) && moveMarkerOf(task) !== "planned";
   if (known !== undefined && known !== nodeId && !mayOverrule) return;
-  const isOutdated = store
-    .find("task", { by: "slot", serviceId, slot })
+  if (!isOutdated(store, task))
+    store.update((transaction) => recordDataNode(transaction, service, slot, nodeId, task.spec));
+}
+
+function hasMounts({ task }: ServiceSpec): boolean {
+  return Boolean(task.container?.mounts.length);
+}
+
+function isOutdated(store: Batch, task: Task): boolean {
+  return store
+    .find("task", { by: "slot", serviceId: task.serviceId, slot: task.slot })
     .filter((other) => hasStarted(other) && (isWanted(other) || !isWanted(task)))
     .some((other) => compareByCreation(other, task) > 0);
-  if (!isOutdated)
-    store.update((transaction) => recordDataNode(transaction, service, slot, nodeId, task.spec));
 }
 
 /** A service can be removed while a slot's first task is starting, and be created again before that is reported. */
@@ -92,11 +110,17 @@ function recordLeftover(store: Batch, task: Task): void {
 
 function mayFreeRecords(event: StoreEvent): boolean {
   if (event.kind !== "remove") return false;
-  return event.table === "node" || (event.table === "service" && isStateful(event.object.spec));
+  if (event.table !== "service") return event.table === "node";
+  return isStateful(event.object.spec) || hasMounts(event.object.spec);
 }
 
 /** Removes the records of removed services whose nodes are gone too, and any beyond the limit. */
 function removeUnused(store: Batch): void {
+  const leftOver = [...listRecords(store, directoryRecords)].filter(([, it]) =>
+    isLeftOver(store, it),
+  );
+  for (const [key] of leftOver.slice(unusedRecordsMax))
+    store.update((transaction) => removeRecord(transaction, directoryRecords, key));
   let count = 0;
   for (const [key, { nodeId, serviceId }] of listRecords(store, slotRecords)) {
     if (store.get("service", serviceId) !== undefined) continue;

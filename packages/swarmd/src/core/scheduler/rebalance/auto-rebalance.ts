@@ -53,7 +53,7 @@ export class AutoRebalance {
     this.#dueAt = next === undefined ? undefined : Math.max(next, now + pauseMs);
     for (const id of this.#serviceIds) {
       const service = store.get("service", id);
-      if (service === undefined || findRebalanceObstacle(service) !== undefined) continue;
+      if (service === undefined || findRebalanceObstacle(service, store) !== undefined) continue;
       store.update((transaction) => startRebalance(transaction, service, true));
     }
   }

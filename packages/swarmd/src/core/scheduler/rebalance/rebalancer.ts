@@ -163,7 +163,7 @@ export class Rebalancer {
 
 /** Returns the tasks by slot, or why none of them may move. */
 function findMovable(store: Batch, { record, service }: Rebalance): Task[] | string {
-  const obstacle = findRebalanceObstacle(service);
+  const obstacle = findRebalanceObstacle(service, store);
   if (obstacle !== undefined) return obstacle;
   // Other changes to the swarm could otherwise keep a rebalance going forever.
   if (record.movesCount >= 3 * replicasOf(service) && record.movesCount > 0)

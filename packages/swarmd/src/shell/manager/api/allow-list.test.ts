@@ -331,7 +331,7 @@ describe("records", () => {
     backupRepository: [["current"], "viewer deployer"],
     ...Object.fromEntries(
       words(
-        "acme backup certificate container copyLease drain recovery volumeLocation warning",
+        "acme backup certificate container copyLease directory drain recovery stackHome volumeLocation warning",
       ).map((kind) => [kind, [ofName, "viewer"]]),
     ),
     // test/sim/stacks/ownership.test.ts covers a stack's own records.

@@ -1,0 +1,151 @@
+// Directories of a host that tasks mount. They belong to the user, so unlike volumes they carry no markers.
+import type { Mount, Node, ServiceSpec, Task } from "@swarmkit/proto/types";
+import { resourceKinds } from "../labels.ts";
+import { defineRecordKind, type FieldCodec, type RecordKind } from "../records/record-kind.ts";
+import { stackOf } from "../stack/labels.ts";
+import { findRecord, type SwarmState } from "../swarm-state.ts";
+import { isTemplated } from "./local-volumes.ts";
+
+/** Identifies a host even after it has rejoined under a new node ID. */
+export interface HostName {
+  readonly nodeId: string;
+  readonly hostname: string;
+}
+
+/** Where a stack's relative paths are, whichever checkout deploys it. Keyed by stack, and written by clients. */
+export interface StackHome extends HostName {
+  /** The meaning of `.`. */
+  readonly directory: string;
+  /** The meaning of `~`. */
+  readonly userDirectory: string;
+  /** The resolved paths. Those of earlier deployments stay, for rollbacks. */
+  readonly paths: readonly string[];
+  /** The local volumes that are used together with the paths, and must therefore be on the same node. */
+  readonly volumes: readonly string[];
+  /** The services that mount one of these, but may run on other nodes. */
+  readonly exempt: readonly string[];
+}
+
+/** A path can contain a comma. */
+const lines: FieldCodec<readonly string[]> = {
+  parse: (text) => (text ? text.split("\n") : []),
+  format: (items) => items.join("\n"),
+};
+
+export const homeRecords: RecordKind<StackHome> = defineRecordKind<StackHome>(
+  resourceKinds.stackHome,
+  "The node and the directory of each stack's relative bind mounts",
+  {
+    nodeId: "",
+    hostname: "",
+    directory: "",
+    userDirectory: "",
+    paths: lines,
+    volumes: lines,
+    exempt: [],
+  },
+);
+
+/** Where a slot has last had a path. Written by the leader. */
+export interface DirectoryRecord extends HostName {
+  readonly path: string;
+  readonly target: string;
+  readonly service: string;
+  readonly stack: string;
+  readonly isWritable: boolean;
+  /** Set once a backup has found that the path is a single file. */
+  readonly isFile: boolean;
+}
+
+export const directoryRecords: RecordKind<DirectoryRecord> = defineRecordKind<DirectoryRecord>(
+  resourceKinds.directory,
+  "The node on which each task has had its bind mounts",
+  {
+    nodeId: "",
+    hostname: "",
+    path: "",
+    target: "",
+    service: "",
+    stack: "",
+    isWritable: false,
+    isFile: false,
+  },
+);
+
+/** The host's own files, and those that do not survive a reboot. */
+const systemPath =
+  /^\/(etc|tmp|usr|var|var\/log)?\/?$|^\/(dev|lib|proc|run|sys|var\/run|var\/lib\/docker)(\/|$)|^\/etc\/(localtime|timezone)$|\.sock$/;
+
+export function isDataPath(path: string): boolean {
+  return path.startsWith("/") && !systemPath.test(path) && !isTemplated(path);
+}
+
+/** Returns the source of a bind mount, or the device of a volume with `o: bind`. Empty for any other mount. */
+export function hostPathOf({ source, type, volumeOptions }: Mount): string {
+  if (type === "BIND") return source;
+  const { device = "", o = "" } = volumeOptions?.driverConfig?.options ?? {};
+  return o.split(",").includes("bind") ? device : "";
+}
+
+export function usesHome(
+  home: Pick<StackHome, "paths" | "volumes">,
+  mounts: readonly Mount[],
+): boolean {
+  return mounts.some(
+    (it) => home.paths.includes(hostPathOf(it)) || home.volumes.includes(it.source),
+  );
+}
+
+/** Returns the home of the service's stack, if the service must run there. */
+export function findHomeOf(
+  state: SwarmState,
+  spec: Pick<ServiceSpec, "annotations" | "task">,
+): StackHome | undefined {
+  const mounts = spec.task.container?.mounts ?? [];
+  const stack = stackOf({ spec });
+  const home = stack && mounts.length > 0 ? findRecord(state, homeRecords, stack) : undefined;
+  return home && usesHome(home, mounts) && !home.exempt.includes(spec.annotations.name)
+    ? home
+    : undefined;
+}
+
+export function toHostName({ description, id }: Node): HostName {
+  return { nodeId: id, hostname: description?.hostname ?? id };
+}
+
+/** A namesake counts only once the node has been removed, because two hosts can have one name. */
+export function findHost(nodes: readonly Node[], { hostname, nodeId }: HostName): Node | undefined {
+  return (
+    nodes.find(({ id }) => id === nodeId) ??
+    nodes.find((it) => it.description?.hostname === hostname)
+  );
+}
+
+/** Returns the bind mount for whose missing source the engine has rejected the task. */
+export function findMissingBind({ spec, status }: Task): Mount | undefined {
+  const [, path] = /bind source path does not exist: (.*)/.exec(status.err) ?? [];
+  return spec.container?.mounts
+    .filter(({ source, type }) => type === "BIND" && path?.startsWith(source.replace(/\/$/, "")))
+    .sort((left, right) => right.source.length - left.source.length)[0];
+}
+
+const directoryPrefix = "swarmkit.path.";
+
+/**
+ * Returns the name under which a node's volume requests reach a path. It has no underscore, so it can never be the name
+ * of a deployer's volume.
+ */
+export function toRequestName(path: string): string {
+  const escaped = path.replace(/[^a-zA-Z0-9/]/g, (it) => `-${it.charCodeAt(0).toString(36)}-`);
+  return directoryPrefix + escaped.replaceAll("/", ".");
+}
+
+/** Returns undefined for the name of a volume, including a directory's staging volume. */
+export function readRequestName(name: string): string | undefined {
+  if (!name.startsWith(directoryPrefix)) return undefined;
+  const path = name
+    .slice(directoryPrefix.length)
+    .replaceAll(".", "/")
+    .replace(/-(\w+)-/g, (_, code) => String.fromCharCode(Number.parseInt(code, 36)));
+  return toRequestName(path) === name ? path : undefined;
+}

@@ -1,0 +1,169 @@
+// Gives a stack with relative bind mounts its home: one node and one directory, whichever checkout deploys it.
+import { isDeepStrictEqual } from "node:util";
+import { findRecord, listRecords, putRecord } from "@swarmkit/proto/records";
+import type { Problems, Stack, StackService } from "@swarmkit/spec/compose";
+import {
+  directoryRecords,
+  findHost,
+  homeRecords,
+  hostPathOf,
+  isLocalVolume,
+  type StackHome,
+  toHostName,
+  usesHome,
+} from "@swarmkit/spec/local-data";
+import { nameSome } from "@swarmkit/spec/parse";
+import { ignoring } from "../../client/rpc-error.ts";
+import type { CommandContext } from "../../operations/command/context.ts";
+import { findNode } from "../../operations/find-object.ts";
+import type { StackFiles } from "../load/load-files.ts";
+import { loadPresent } from "../present.ts";
+import { checkHome, checkMove } from "./check-home.ts";
+import {
+  chooseNode,
+  findSelf,
+  type HomeFacts,
+  inferRoot,
+  isEligible,
+  isSettled,
+  listUses,
+} from "./choose-home.ts";
+import {
+  findLocalRoots,
+  listRelativeMounts,
+  mountsOf,
+  relocate,
+  resolveIn,
+} from "./relative-mounts.ts";
+
+interface Place {
+  readonly nodeId: string;
+  readonly directory?: string | undefined;
+}
+
+export interface HomeOptions {
+  readonly files: StackFiles;
+  /** The value of --home. */
+  readonly requested?: string | undefined;
+  /** Where the Compose project runs that the stack takes over. */
+  readonly adopted?: Place | undefined;
+}
+
+export interface PlacedStack {
+  /** Has the paths of the home. */
+  readonly stack: Stack;
+  /** Says where the home is, unless it is known to be this checkout. */
+  readonly note: string;
+  /** Must be called before any service is written. */
+  recordHome(): Promise<void>;
+}
+
+export async function placeStack(
+  context: CommandContext,
+  stack: Stack,
+  options: HomeOptions,
+  problems: Problems,
+): Promise<PlacedStack> {
+  const { client } = context;
+  const homeless = { stack, note: "", recordHome: () => Promise.resolve() };
+  if (stack.services.flatMap(mountsOf).every(({ source }) => source === "")) return homeless;
+  const relative = listRelativeMounts(context, options.files, stack);
+  const stored = await findRecord(client, homeRecords, stack.name).catch(ignoring("UNIMPLEMENTED"));
+  if (relative.length === 0 && stored === undefined) return homeless;
+  const present = await loadPresent(context, stack.name);
+  const records = await listRecords(client, directoryRecords, {
+    fields: { stack: stack.name },
+  }).catch(ignoring("UNIMPLEMENTED"));
+  const uses = listUses(stack.name, present, records?.map(({ record }) => record) ?? []);
+  const local = findLocalRoots(context, options.files);
+  const facts = { present, relative, uses, local, self: await findSelf(context, present.nodes) };
+  const old = stored && isSettled(stored.record, uses) ? stored.record : undefined;
+  const forced = options.adopted ?? (await findRequested(context, options.requested));
+  const before = old ?? proposeHome(facts);
+  const node = findHost(present.nodes, { ...before, ...forced });
+  const place = {
+    ...before,
+    ...(node && toHostName(node)),
+    directory: forced?.directory ?? before.directory,
+  };
+  const services = stack.services.map((service) => relocate(service, relative, place));
+  const home = bindServices(place, services, forced ? { ...facts, uses: [] } : facts);
+  if (forced) await checkMove(context, { stack: stack.name, before, home }, facts, problems);
+  await checkHome(context, { stack: stack.name, before, home }, facts, problems);
+  const bound = services.filter(
+    (it) => usesHome(home, mountsOf(it)) && !home.exempt.includes(it.name),
+  );
+  const isHere = facts.self === node && home.directory === local.directory;
+  const where = `${home.directory} on ${home.hostname}${isHere ? "" : ", not to this checkout"}`;
+  const users = bound.length === 0 ? "" : `; that node runs ${nameSome(bound.map((it) => it.key))}`;
+  const isNews = relative.length > 0 && (!isHere || old === undefined || forced !== undefined);
+  return {
+    stack: { ...stack, services },
+    note: isNews ? `Relative bind mounts refer to ${where}${users}\n` : "",
+    recordHome: async () => {
+      if (records !== undefined && !isDeepStrictEqual(home, stored?.record))
+        await putRecord(client, homeRecords, stack.name, home, stored?.resource);
+    },
+  };
+}
+
+async function findRequested(
+  context: CommandContext,
+  text: string | undefined,
+): Promise<Place | undefined> {
+  if (text === undefined) return undefined;
+  const [name = "", directory] = text.split(/:(.*)/);
+  return { nodeId: (await findNode(context, name)).id, directory };
+}
+
+function proposeHome(facts: HomeFacts): StackHome {
+  const roots = {
+    directory: inferRoot(facts, "directory"),
+    userDirectory: inferRoot(facts, "userDirectory"),
+  };
+  const node = chooseNode(facts, roots);
+  const host = node === undefined ? { nodeId: "", hostname: "" } : toHostName(node);
+  return { ...host, ...roots, paths: [], volumes: [], exempt: [] };
+}
+
+/** Decides which services the leader keeps on the home's node. */
+function bindServices(
+  home: StackHome,
+  services: readonly StackService[],
+  facts: HomeFacts,
+): StackHome {
+  const { relative } = facts;
+  const candidates = services.filter((service) => canBind(home, service, facts));
+  const bound = new Set(
+    candidates.filter(({ name }) => relative.some((it) => it.owner.name === name)),
+  );
+  const volumes = new Set<string>();
+  for (const service of bound) {
+    for (const { source } of mountsOf(service).filter(isLocalVolume)) volumes.add(source);
+    for (const other of candidates)
+      if (mountsOf(other).some(({ source }) => volumes.has(source))) bound.add(other);
+  }
+  const paths = new Set([...home.paths, ...relative.map((mount) => resolveIn(home, mount))]);
+  const next = { ...home, paths: [...paths], volumes: [...volumes] };
+  const absent = home.exempt.filter((name) => !services.some((it) => it.name === name));
+  const free = services.filter((it) => !bound.has(it) && usesHome(next, mountsOf(it)));
+  return { ...next, exempt: [...absent, ...free.map(({ name }) => name)] };
+}
+
+/** False if the file asks for other nodes, or if the service already has its data on one. */
+function canBind(home: StackHome, service: StackService, { present, uses }: HomeFacts): boolean {
+  const { endpoint, global, globalJob, replicated, task } = service.spec;
+  const hasHostPort = endpoint?.ports?.some((it) => it.publishMode === "HOST" && it.publishedPort);
+  const perNodeMax = hasHostPort ? 1 : task?.placement?.maxReplicas || Number.POSITIVE_INFINITY;
+  if (global || globalJob || (replicated?.replicas ?? 1) > perNodeMax) return false;
+  const node = findHost(present.nodes, home);
+  // Constraints that no node meets yet say nothing against the home.
+  const eligible = present.nodes.filter((it) => isEligible(service, it));
+  if (node !== undefined && eligible.length > 0 && !eligible.includes(node)) return false;
+  const own = uses.filter((it) => it.service === service.name);
+  if (isSettled(home, own) && !home.exempt.includes(service.name)) return true;
+  const sources = mountsOf(service).map((mount) => hostPathOf(mount) || mount.source);
+  return own.every(
+    ({ nodeId, path }) => !sources.includes(path) || ["", home.nodeId].includes(nodeId),
+  );
+}

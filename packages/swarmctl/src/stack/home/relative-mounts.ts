@@ -1,0 +1,114 @@
+// The mounts whose paths depend on the checkout, and their paths in a stack's home.
+import { posix } from "node:path";
+import { getCodec } from "@swarmkit/proto";
+import type { Mount } from "@swarmkit/proto/types";
+import type { BindSource, Stack, StackService } from "@swarmkit/spec/compose";
+import { hostPathOf, type StackHome } from "@swarmkit/spec/local-data";
+import { joinParts, listParts } from "@swarmkit/spec/pods";
+import type { CommandContext } from "../../operations/command/context.ts";
+import type { StackFiles } from "../load/load-files.ts";
+
+export type Roots = Pick<StackHome, "directory" | "userDirectory">;
+
+export interface RelativeMount extends BindSource {
+  /** The swarm service, and the Compose service, which differ for a sidecar. */
+  readonly owner: StackService;
+  readonly part: StackService;
+  readonly root: keyof Roots;
+  /** The path from the root. */
+  readonly tail: string;
+}
+
+export function mountsOf({ spec }: Pick<StackService, "spec">): readonly Mount[] {
+  return (spec.task?.container?.mounts ?? []).map((it) => getCodec("Mount").create(it));
+}
+
+export function findLocalRoots({ environment }: CommandContext, { loaded }: StackFiles): Roots {
+  return {
+    directory: loaded.folder,
+    userDirectory: environment["HOME"] ?? environment["USERPROFILE"] ?? "",
+  };
+}
+
+export function listRelativeMounts(
+  context: CommandContext,
+  files: StackFiles,
+  stack: Stack,
+): readonly RelativeMount[] {
+  const roots = findLocalRoots(context, files);
+  const findRoot = (written: string): keyof Roots | undefined => {
+    const isBelow = (name: string): boolean =>
+      files.pathVariables.has(name) &&
+      `${written}/`.startsWith(`${context.environment[name] || "-"}/`);
+    if (written.startsWith("~")) return "userDirectory";
+    if (!written.startsWith("/") || isBelow("PWD")) return "directory";
+    return isBelow("HOME") ? "userDirectory" : undefined;
+  };
+  return stack.services.flatMap((owner) =>
+    listParts(owner).flatMap(({ service: part }) =>
+      [...part.bindSources, ...listDevices(stack, part)].flatMap((bind) => {
+        const root = findRoot(bind.written);
+        if (root === undefined) return [];
+        return {
+          ...bind,
+          owner,
+          part,
+          root,
+          tail: posix.relative(toPosix(roots[root]), toPosix(bind.path)),
+        };
+      }),
+    ),
+  );
+}
+
+function toPosix(path: string): string {
+  return path.startsWith("/") ? path : `/${path.replaceAll("\\", "/")}`;
+}
+
+function listDevices({ declaredVolumes }: Stack, part: StackService): readonly BindSource[] {
+  return mountsOf(part).flatMap((mount) => {
+    const { place, writtenDevice: written } =
+      declaredVolumes.find(({ name }) => name === mount.source) ?? {};
+    if (written === undefined) return [];
+    return {
+      path: hostPathOf(mount),
+      written,
+      target: mount.target,
+      isReadOnly: mount.readonly,
+      place,
+    };
+  });
+}
+
+export function resolveIn(roots: Roots, { path, root, tail }: RelativeMount): string {
+  if (!roots[root].startsWith("/")) return path;
+  const resolved = posix.resolve(roots[root], tail);
+  // Another spelling of the same path would replace the tasks.
+  return path.endsWith("/") && resolved !== "/" ? `${resolved}/` : resolved;
+}
+
+export function relocate(
+  owner: StackService,
+  relative: readonly RelativeMount[],
+  roots: Roots,
+): StackService {
+  const parts = listParts(owner).map(({ role, service }) => {
+    const mounts = mountsOf(service).map((mount) => {
+      const found = relative.find(
+        ({ part, target }) => part.key === service.key && target === mount.target,
+      );
+      return found === undefined ? mount : withHostPath(mount, resolveIn(roots, found));
+    });
+    const task = { ...service.spec.task, container: { ...service.spec.task?.container, mounts } };
+    return { role, service: { ...service, spec: { ...service.spec, task } } };
+  });
+  return joinParts(parts);
+}
+
+function withHostPath(mount: Mount, path: string): Mount {
+  const { volumeOptions } = mount;
+  if (volumeOptions?.driverConfig === undefined) return { ...mount, source: path };
+  const { name, options } = volumeOptions.driverConfig;
+  const driverConfig = { name, options: { ...options, device: path } };
+  return { ...mount, volumeOptions: { ...volumeOptions, driverConfig } };
+}

@@ -1,0 +1,207 @@
+// Every task must see the directory that the first task saw. The hosts model only the engine's rule for bind sources.
+import { expect, test } from "vitest";
+import { homeRecords } from "../../../packages/spec/src/local-data/index.ts";
+import { succeed } from "../../../packages/swarmd/src/core/lib/outcome.ts";
+import { createPrng } from "../../../packages/swarmd/src/core/lib/prng.ts";
+import { removeRecord } from "../../../packages/swarmd/src/core/records/records.ts";
+import { DeployWorld } from "./deploy-world.ts";
+
+const server = { dir: "/srv/shop", hostname: "node-2", addresses: ["10.9.0.2"] };
+const colleague = { dir: "/opt/ci/shop", hostname: "node-3", addresses: ["10.9.0.3"] };
+const namesake = { dir: "/Users/me/shop", hostname: "node-3", addresses: ["192.168.1.5"] };
+
+class Hosts extends DeployWorld {
+  /** The directories that exist, and those on which tasks have started, as `HOST:PATH`. */
+  readonly existing = new Set<string>();
+  readonly seen = new Set<string>();
+
+  constructor(seed = 1) {
+    super(seed, []);
+    for (const number of [1, 2, 3]) this.join(`node-${number}`, number);
+    this.advance(10_000);
+  }
+
+  join(id: string, number: number): void {
+    const hostname = `node-${number}`;
+    this.addNode({
+      id,
+      hostname,
+      engineLabels: { "swarmkit.ts.advertise-addr": `10.9.0.${number}` },
+    });
+    this.agent(id).enter = ({ spec }, state) => {
+      for (const { bindOptions, source, volumeOptions } of spec.container?.mounts ?? []) {
+        const path = volumeOptions?.driverConfig?.options["device"] ?? source;
+        const place = `${hostname}:${path}`;
+        if (!path.startsWith("/") || !["READY", "RUNNING"].includes(state)) continue;
+        if (bindOptions?.createmountpoint === false && !this.existing.has(place))
+          return `bind source path does not exist: ${path}`;
+        this.existing.add(place);
+        this.seen.add(place);
+      }
+      return undefined;
+    };
+  }
+
+  agent(id: string) {
+    const agent = this.swarm.agents.get(id);
+    if (agent === undefined) throw new Error(`${id} has no agent`);
+    return agent;
+  }
+
+  get tasks() {
+    return this.view.find("task", { by: "all" }).filter((it) => it.desiredState === "RUNNING");
+  }
+
+  get runningOn(): readonly string[] {
+    return this.tasks
+      .filter((it) => it.status.state === "RUNNING")
+      .map((it) => it.nodeId)
+      .sort();
+  }
+
+  setPower(id: string, isOn: boolean): void {
+    if (!isOn) this.agent(id).loseAll();
+    this.agent(id).isCutOff = !isOn;
+    this.advance(120_000);
+  }
+
+  async ctl(line: string, compose = "", checkout = server, exitCode = 0): Promise<string> {
+    const result = await this.run({ line, checkout, files: { "compose.yaml": compose } });
+    expect(result.exitCode, `${line}\n${result.stderr}`).toBe(exitCode);
+    return result.stdout + result.stderr;
+  }
+}
+
+function web(source: string, more = ""): string {
+  return `services: {web: {image: web, volumes: ['${source}:/data'], ${more}}}\nvolumes: {plain: {}}`;
+}
+
+const spellings = [
+  ["./data", "/srv/shop/data"],
+  ["../data", "/srv/data"],
+  [".", "/srv/shop"],
+  ["~/data", "/home/node-2/data"],
+  ["$PWD/data", "/srv/shop/data"],
+  ["$HOME/data", "/home/node-2/data"],
+  ["device", "/srv/shop/disk"],
+] as const;
+
+test.each(spellings.map((it, seed) => [...it, seed + 1] as const))(
+  "%s stays %s through random events",
+  async (source, path, seed) => {
+    const hosts = new Hosts(seed);
+    const random = createPrng(seed);
+    const pick = <T>(items: readonly T[]): T => items[Math.floor(random() * items.length)] as T;
+    const compose = (): string => `services:
+  ${pick(["web", "app"])}: {image: 'web:${pick([1, 2])}', volumes: ['${source}:/data'], x-pre_deploy: {command: migrate}}
+  proxy: {image: proxy, volumes: ['${source}:/site:ro', 'cache:/cache']}
+  cache: {image: cache, volumes: ['cache:/cache']}
+  seed: {image: seed, volumes: ['${source}:/data'], deploy: {mode: replicated-job}}
+volumes: {cache: {}, device: {driver_opts: {type: none, o: bind, device: ./disk}}}`;
+    const events = [
+      () => hosts.ctl("stack rm shop"),
+      () => hosts.swarm.changeLeader(),
+      () => [false, true].map((isOn) => hosts.setPower("node-2", isOn)),
+      // As if an earlier release had deployed the stack.
+      () => hosts.swarm.write((tx) => succeed(removeRecord(tx, homeRecords, "shop"))),
+    ];
+    expect(await hosts.ctl("stack deploy", compose())).toContain("/srv/shop on node-2;");
+    for (let step = 0; step < 8; step += 1) {
+      await pick(events)();
+      hosts.advance(10_000);
+      await hosts.ctl("stack deploy --prune", compose(), pick([server, colleague, namesake]));
+      expect([...hosts.seen]).toEqual([`node-2:${path}`]);
+      expect(hosts.runningOn).toEqual(["node-2", "node-2", "node-2"]);
+    }
+  },
+);
+
+test("a stack of an earlier release gets its home without a restart or a warning", async () => {
+  const hosts = new Hosts();
+  await hosts.ctl("stack deploy", web("/srv/shop/data"));
+  const { tasks } = hosts;
+  const output = await hosts.ctl("stack deploy", web("./data"), colleague);
+  expect(output).toContain(`/srv/shop on ${tasks[0]?.nodeId}, not to this checkout`);
+  expect(output).not.toContain("Warning");
+  expect(hosts.tasks).toEqual(tasks);
+});
+
+test.each([false, true])(
+  "an absolute path fails over only if it is shared: %s",
+  async (isShared) => {
+    const hosts = new Hosts();
+    if (isShared) for (const number of [1, 2, 3]) hosts.existing.add(`node-${number}:/mnt/a`);
+    await hosts.ctl("stack deploy", web("plain:/db', '/mnt/a"));
+    const [first = ""] = hosts.runningOn;
+    hosts.setPower(first, false);
+    expect(hosts.runningOn).toHaveLength(isShared ? 1 : 0);
+    if (isShared) return;
+    expect(await hosts.ctl(`task why ${hosts.tasks[0]?.id}`)).toContain(
+      `${first}, which has its data in /mnt/a`,
+    );
+    hosts.setPower(first, true);
+    expect(hosts.runningOn).toEqual([first]);
+    expect(hosts.existing.size).toBe(1);
+  },
+);
+
+test("a directory that has disappeared is not created again", async () => {
+  const hosts = new Hosts();
+  await hosts.ctl("stack deploy", web("./data"));
+  await hosts.ctl("stack rm shop");
+  hosts.existing.clear();
+  await hosts.ctl("stack deploy", web("./data").replace("web", "app"), server, 7);
+  expect(hosts.existing.size).toBe(0);
+});
+
+test("a host that rejoins is the home again", async () => {
+  const hosts = new Hosts();
+  await hosts.ctl("stack deploy", web("./data"));
+  hosts.setPower("node-2", false);
+  hosts.swarm.removeNode("node-2");
+  hosts.advance(60_000);
+  expect(hosts.runningOn).toEqual([]);
+  hosts.join("again", 2);
+  hosts.advance(60_000);
+  expect(hosts.runningOn).toEqual(["again"]);
+});
+
+test("the home moves only on request, and not under a running writer", async () => {
+  const hosts = new Hosts();
+  const move = "stack deploy --home node-1:/new";
+  await hosts.ctl("stack deploy", web("./data"));
+  expect(await hosts.ctl(move, web("./data"), server, 1)).toContain("a task is writing to");
+  await hosts.ctl("stack rm shop");
+  await hosts.ctl(move, web("./data"));
+  await hosts.ctl("stack deploy", web("./data", "command: other"));
+  expect([...hosts.seen]).toEqual(["node-2:/srv/shop/data", "node-1:/new/data"]);
+});
+
+test.each([
+  ["mode: global", ["node-1", "node-2", "node-3"]],
+  ["replicas: 3, placement: {max_replicas_per_node: 1}", ["node-1", "node-2", "node-3"]],
+  ["placement: {constraints: [node.hostname==node-3]}", ["node-3"]],
+  ["replicas: 2", ["node-2", "node-2"]],
+])("a service with %s runs on %j", async (deploy, nodes) => {
+  const hosts = new Hosts();
+  await hosts.ctl("stack deploy", web("./data", `deploy: {${deploy}}`));
+  expect(hosts.runningOn).toEqual(nodes);
+});
+
+test("local files are reported unless the checkout is the home", async () => {
+  const files = { "compose.yaml": web("./data"), "data/upload": "1" };
+  const diff = async (checkout: typeof server) =>
+    (await new Hosts().run({ line: "stack diff", files, checkout })).stderr;
+  expect(await diff(server)).not.toContain("Warning");
+  expect(await diff(namesake)).toMatch(/may be missing on node-1.* \| ssh node-1 /);
+  expect(await diff(namesake)).not.toContain("--upload-binds");
+});
+
+test.each([
+  ["plain", ", and volume shop_plain starts empty"],
+  ["./other", "; to keep them, stop the service and copy them to /srv/shop/other"],
+])("replacing a directory by %s is reported", async (source, text) => {
+  const hosts = new Hosts();
+  await hosts.ctl("stack deploy", web("./data"));
+  expect(await hosts.ctl("stack diff", web(source))).toContain(`/srv/shop/data${text}`);
+});
