@@ -248,7 +248,7 @@ export function suggestSetting(task: Task): string | undefined {
     const key = isOfStack ? "healthcheck: {disable: true}" : "--no-healthcheck";
     return `if the command is meant to exit, turn off its health check with ${key}`;
   }
-  if (!/unhealthy (?:container|process)/.test(err)) return undefined;
+  if (!err.includes("unhealthy ")) return undefined;
   const key = isOfStack ? "healthcheck.start_period in the Compose file" : "--health-start-period";
   return `the health check failed before it had ever passed: if the program needs longer to start, set ${key} to more than its startup time`;
 }
