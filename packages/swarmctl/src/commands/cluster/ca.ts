@@ -1,6 +1,7 @@
 import type { Cluster, ClusterSpec, Duration } from "@swarmkit/proto/types";
 import { usageError } from "../../base/errors.ts";
 import { durationFlag } from "../../cli/flags/flag-records.ts";
+import { changeCluster } from "../../operations/change-cluster.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
 import {
   type AnyCommand,
@@ -9,7 +10,6 @@ import {
 } from "../../operations/command/define-command.ts";
 import { findCluster } from "../../operations/find-object.ts";
 import { type AuthorityFlags, authorityFlags, readAuthorityFlags } from "./authority-flags.ts";
-import { changeCluster } from "./change-cluster.ts";
 
 interface Flags extends Omit<AuthorityFlags, "rotateCa"> {
   readonly certExpiry: Duration;

@@ -3,10 +3,10 @@ import { usageError } from "../../base/errors.ts";
 import { parseChoice } from "../../base/parse/choice.ts";
 import { formatJoinToken, joinTokenOf, type TokenRole } from "../../format/join-token.ts";
 import { checkNotHidden } from "../../operations/caller-rights.ts";
+import { changeCluster } from "../../operations/change-cluster.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
 import { type AnyCommand, defineCommand } from "../../operations/command/define-command.ts";
 import { findCluster } from "../../operations/find-object.ts";
-import { changeCluster } from "./change-cluster.ts";
 import { type CreateFlags, createFlags, createToken, wantsNewToken } from "./create-token.ts";
 
 interface Flags extends CreateFlags {

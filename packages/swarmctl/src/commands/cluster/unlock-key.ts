@@ -1,7 +1,7 @@
 import { formatManagerLock, formatUnlockKey } from "../../format/unlock-key.ts";
+import { changeCluster } from "../../operations/change-cluster.ts";
 import { type AnyCommand, defineCommand } from "../../operations/command/define-command.ts";
 import { findCluster } from "../../operations/find-object.ts";
-import { changeCluster } from "./change-cluster.ts";
 
 interface Flags {
   readonly quiet: boolean;

@@ -15,6 +15,7 @@ import { keyValueFlag } from "../../cli/flags/key-value-flag.ts";
 import { readPolicyFiles } from "../../cli/flags/policy-files.ts";
 import { applyPolicyFlags, policyFlags } from "../../cli/flags/policy-flags.ts";
 import { formatManagerLock } from "../../format/unlock-key.ts";
+import { changeCluster } from "../../operations/change-cluster.ts";
 import {
   type AnyCommand,
   defineCommand,
@@ -23,7 +24,6 @@ import {
 } from "../../operations/command/define-command.ts";
 import { findCluster } from "../../operations/find-object.ts";
 import { type AuthorityFlags, authorityFlags, readAuthorityFlags } from "./authority-flags.ts";
-import { changeCluster } from "./change-cluster.ts";
 import { writeJoinToken } from "./join-token.ts";
 
 interface SpecFlags {

@@ -1,8 +1,8 @@
 import type { Cluster, ClusterSpec, DeepPartial, KeyRotation } from "@swarmkit/proto/types";
-import { CliError } from "../../base/errors.ts";
-import { changeNewest } from "../../operations/change-newest.ts";
-import type { CommandContext } from "../../operations/command/context.ts";
-import { findCluster } from "../../operations/find-object.ts";
+import { CliError } from "../base/errors.ts";
+import { changeNewest } from "./change-newest.ts";
+import type { CommandContext } from "./command/context.ts";
+import { findCluster } from "./find-object.ts";
 
 /** Updates the spec, and rotates join tokens or the unlock key. Retries on version conflicts. */
 export async function changeCluster(
