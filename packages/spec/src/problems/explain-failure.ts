@@ -2,6 +2,7 @@
 
 import type { Node, Task } from "@swarmkit/proto/types";
 import { isHostFailure } from "../fitness/index.ts";
+import { isGatewayTask } from "../gateway/index.ts";
 import { restartCondition, restartDelay } from "../index.ts";
 import { backOffOf } from "../releases/index.ts";
 import { stackLabel } from "../stack/labels.ts";
@@ -15,6 +16,8 @@ const recoveredMs = 10 * 60_000;
 export const scheduleDelayMsMin = 60_000;
 /** Includes the container's startup. A task that exits with 0 after a longer time has done some work. */
 const earlyExitMsMax = 30_000;
+
+const portTaken = /port is already allocated|address already in use|ports are not available/i;
 
 const rateLimited =
   /toomanyrequests|pull rate limit|(?:no such image|failed to resolve).*too many requests/i;
@@ -81,7 +84,7 @@ const remedies: readonly (readonly [RegExp, string])[] = [
     "the health check failed: run 'swarmctl task logs TASK' to see the logs",
   ],
   [
-    /port is already allocated|address already in use|ports are not available/i,
+    portTaken,
     "another process on the node is using the port: stop it, or publish another port ('UPDATE --publish-rm' and '--publish-add')",
   ],
   [
@@ -253,6 +256,13 @@ export function suggestSetting(task: Task): string | undefined {
   return `the health check failed before it had ever passed: if the program needs longer to start, set ${key} to more than its startup time`;
 }
 
+/** Reduces the engine's long error about a host port to its cause. Returns other errors unchanged. */
+export function shortenPortError(error: string): string {
+  const port = /(?:\d\.\d+|\]|::):(\d+)/.exec(error)?.[1];
+  const cause = portTaken.exec(error)?.[0];
+  return port && cause ? `cannot publish port ${port}: ${cause}` : error;
+}
+
 export function adviseAfter(task: Task): string {
   const { id, serviceAnnotations, status } = task;
   const words = lastWords(task);
@@ -260,6 +270,8 @@ export function adviseAfter(task: Task): string {
     return `the service is not at fault: run 'swarmctl node inspect ${task.nodeId}' to see whether its node has recovered`;
   const [, kind, name] = memberPrefix.exec(words) ?? [];
   if (name !== undefined) return adviseOnMember(task, kind === "step", name);
+  if (isGatewayTask(task) && portTaken.test(words))
+    return "stop the process or container that uses the port, or run 'swarmctl gateway enable --http-port PORT --https-port PORT'";
   const setting = suggestSetting(task);
   if (setting !== undefined) return `${setting}; run 'swarmctl task logs ${id}' to see the logs`;
   const known = remedies.find(([pattern]) => pattern.test(words))?.[1];

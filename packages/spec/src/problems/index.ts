@@ -4,7 +4,14 @@
 export { detectors, type Examined, examine, findProblems, listSubjects } from "./detectors.ts";
 export { describeProblems, formatMoment } from "./explain-certificates.ts";
 export { describeBackupTime, hasLostData } from "./explain-data.ts";
-export { describeLoop, type Failures, findFailures, suggestSetting } from "./explain-failure.ts";
+export {
+  adviseAfter,
+  describeLoop,
+  type Failures,
+  findFailures,
+  shortenPortError,
+  suggestSetting,
+} from "./explain-failure.ts";
 export { adviseOnFeatures, meetsOwnConstraints } from "./explain-features.ts";
 export { explainFault } from "./explain-fitness.ts";
 export { supportsOverlays } from "./explain-networks.ts";

@@ -1,4 +1,5 @@
 import type { DeepPartial, Node, WatchMessage } from "@swarmkit/proto/types";
+import { shortenPortError } from "@swarmkit/spec/problems";
 import { expect, test } from "vitest";
 import { aNode, aService, aTask } from "../testing/builders.ts";
 import { fakeCluster } from "../testing/fake-cluster.ts";
@@ -57,4 +58,14 @@ test("port conflicts are reported once per port, and for all nodes at the end", 
   const handlers = { ...cluster, CreateService: () => ({ service: updating }), watch };
   const text = await transcribe(["service create --name web shop:1"], { handlers });
   await expect(text).toMatchFileSnapshot("../../testdata/taken-ports-waiting.txt");
+});
+
+test.each([
+  ["Bind for 0.0.0.0:80 failed", "port is already allocated"],
+  ["Bind for :::80 failed", "port is already allocated"],
+  ["Error starting userland proxy: listen tcp6 [::]:80: bind", "address already in use"],
+  ["failed to bind host port for 0.0.0.0:80:172.18.0.2:8080/tcp", "address already in use"],
+])("the engine's error '%s' is reduced to the host port", (text, cause) => {
+  const error = `driver failed programming external connectivity on endpoint web.1.x (3f): ${text}: ${cause}`;
+  expect(shortenPortError(error)).toBe(`cannot publish port 80: ${cause}`);
 });

@@ -4,7 +4,13 @@ import { describeLeftData } from "@swarmkit/spec/events";
 import { isUnrouted } from "@swarmkit/spec/health";
 import { isAwaitingData } from "@swarmkit/spec/local-data";
 import { hasDiagnosis, parseReasons } from "@swarmkit/spec/placement";
-import { findPredecessor, placeName, suggestSetting, wasAlive } from "@swarmkit/spec/problems";
+import {
+  findPredecessor,
+  placeName,
+  shortenPortError,
+  suggestSetting,
+  wasAlive,
+} from "@swarmkit/spec/problems";
 import { awaitedServicesOf } from "@swarmkit/spec/stack";
 import type { NamesById } from "./names.ts";
 import { toPrintable } from "./printable.ts";
@@ -30,7 +36,7 @@ export function describeTaskEvent(task: Task, facts: TaskEventFacts): TaskEvent 
   const { state, message } = task.status;
   const err = describeTaskProblem(task, facts.places);
   const node = facts.nodeNames.get(task.nodeId) ?? task.nodeId;
-  const why = `: ${err === "" ? message : err}`;
+  const why = `: ${err === "" ? message : shortenPortError(err)}`;
   const event = (text: string, isProblem: boolean): TaskEvent => ({
     text: toPrintable(`${placeName(task, facts.isByNode)} ${text}`),
     isProblem,

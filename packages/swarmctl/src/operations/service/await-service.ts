@@ -1,6 +1,9 @@
 // Waits for services to converge, and reports progress on stderr.
 
 import type { Service } from "@swarmkit/proto/types";
+import { isGateway } from "@swarmkit/spec/gateway";
+import { adviseAfter, shortenPortError } from "@swarmkit/spec/problems";
+import { CliError } from "../../base/errors.ts";
 import type { CommandContext } from "../command/context.ts";
 import { showHookLog, showLastLines } from "../last-log-lines.ts";
 import { hasHookFailed } from "../rollout/judge.ts";
@@ -29,12 +32,21 @@ export async function awaitServices(
   const names = services.map(({ spec }) => spec.annotations.name);
   if (names[0] === undefined) return;
   try {
-    const watch = await ServicesWatch.open(context, { isQuiet, detectsCrashLoops: false });
+    // Other services are awaited indefinitely, as with Docker.
+    const detectsCrashLoops = services.every(({ spec }) => isGateway(spec.annotations));
+    const watch = await ServicesWatch.open(context, { isQuiet, detectsCrashLoops });
     for (const service of services)
       watch.add({ service, sinceIndex: service.meta.version.index, isRollback, isScaling });
     const failure = await watch.until(new Set(names));
     if (failure === undefined) return;
     const { verdict, watched } = failure;
+    if (verdict.kind === "crash-loop" && watched.lastCrash !== undefined) {
+      throw new CliError("not-converged", {
+        what: "the gateway cannot start",
+        why: shortenPortError(verdict.why),
+        remedy: adviseAfter(watched.lastCrash),
+      });
+    }
     if (hasHookFailed(verdict)) await showHookLog(context, watched.id);
     else if (verdict.kind === "failed" && watched.view?.service?.jobStatus !== undefined) {
       // The error quotes this task.
