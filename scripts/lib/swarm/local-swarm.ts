@@ -228,7 +228,10 @@ export class LocalSwarm {
   async untilOutput(words: readonly string[], wanted: RegExp, timeoutMs?: number): Promise<string> {
     let last = "";
     const check = async (): Promise<string | undefined> => {
-      last = await this.mustCtl(...words);
+      const result = await this.ctl(...words);
+      // A doctor that finds a fault exits with 1.
+      const isDiagnosis = words.includes("doctor") && result.stderr === "";
+      last = isDiagnosis ? result.stdout : outputOf(result, words);
       return wanted.test(last) ? last : undefined;
     };
     const what = `swarmctl ${words.join(" ")} to print ${wanted}`;

@@ -51,11 +51,7 @@ export function findNetworkHealth(
       ...(encryptsNetworks(cluster?.spec) ? explainOlderManagers(nodes) : []),
       ...shown.flatMap((node) => explainNode(node)),
       ...shown.filter(isUp).flatMap((node) => explainProblems(node)),
-      ...explainPaths(
-        nodes.filter((node) => isUp(node) && supportsOverlays(node)),
-        wanted,
-        encryptsNetworks(cluster?.spec),
-      ),
+      ...findBrokenPaths(nodes, wanted, cluster),
       ...networks.flatMap((network) => [
         ...explainOverlaps(network, shown),
         ...explainFull(network, { nodes, services, tasks }, carriers),
@@ -63,6 +59,19 @@ export function findNetworkHealth(
       ...services.flatMap((service) => [...findTakenPorts(service, shown).values()]),
     ],
   };
+}
+
+/** Explains why running nodes cannot reach each other. */
+export function findBrokenPaths(
+  nodes: readonly Node[],
+  wanted: Node | undefined,
+  cluster: Cluster | undefined,
+): readonly Reason[] {
+  return explainPaths(
+    nodes.filter((node) => isUp(node) && supportsOverlays(node)),
+    wanted,
+    encryptsNetworks(cluster?.spec),
+  );
 }
 
 export function formatNetworkHealth(

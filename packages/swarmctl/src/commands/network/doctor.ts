@@ -1,5 +1,10 @@
+import { CommandExit, exitCodes } from "../../base/errors.ts";
 import { type ReportFlags, reportFlags, writeReport } from "../../cli/print/inspect-output.ts";
-import { findNetworkHealth, formatNetworkHealth } from "../../format/network-health.ts";
+import {
+  findBrokenPaths,
+  findNetworkHealth,
+  formatNetworkHealth,
+} from "../../format/network-health.ts";
 import { type AnyCommand, defineCommand } from "../../operations/command/define-command.ts";
 import { findNode } from "../../operations/find-object.ts";
 
@@ -21,5 +26,7 @@ export const networkDoctor: AnyCommand = defineCommand<ReportFlags>({
       wanted,
     );
     await writeReport(context, flags, health, () => formatNetworkHealth(health, context.widthMax));
+    if (findBrokenPaths(nodes, wanted, clusters[0]).length > 0)
+      throw new CommandExit(exitCodes.failed);
   },
 });
