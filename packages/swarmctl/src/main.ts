@@ -86,6 +86,9 @@ const world: World = {
       const { runScript } = await import("./client/ssh/run-script.ts");
       return await runScript(target, script, interruption.signal);
     },
+    findLocal: async () => (await import("./hosts/execute/local-host.ts")).localHost,
+    tryManager: async (place) =>
+      (await import("./client/ssh/run-script.ts")).tryManager(place, interruption.signal),
     readPackage: async (path) => {
       const { readPackage } = await import("./hosts/execute/host-package.ts");
       return await readPackage(path);
@@ -136,15 +139,20 @@ function findScreen(): ShowTop | undefined {
   };
 }
 
-async function confirm(question: string): Promise<boolean> {
+async function confirm(question: string, byDefault = false): Promise<boolean> {
   const { createInterface } = await import("node:readline/promises");
   const { stdin: input, stderr: output } = process;
   const reader = createInterface({ input, output });
   try {
-    const answer = await reader.question(`${question} [y/N] `, { signal: interruption.signal });
+    const choices = byDefault ? "[Y/n]" : "[y/N]";
+    const answer = await reader.question(`${question} ${choices} `, {
+      signal: interruption.signal,
+    });
+    if (byDefault) return !/^no?$/i.test(answer.trim());
     return /^y(?:es)?$/i.test(answer.trim());
   } catch {
-    // An interrupt counts as no.
+    // An interrupt counts as no, unless that would be a choice against the default.
+    if (byDefault) interruption.abort();
     return false;
   } finally {
     reader.close();

@@ -3,6 +3,7 @@ import { copyFileSync, existsSync, mkdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { runOrThrow } from "../../../scripts/lib/base/run.ts";
 import { findProgram } from "../../../scripts/lib/base/search-path.ts";
+import type { UnpackedEngine } from "../../../scripts/lib/debian/debian-engine.ts";
 import { installImage } from "../../../scripts/lib/images/install-image.ts";
 import { ensureTestImage, type ImportOptions } from "../../../scripts/lib/images/test-image.ts";
 import type { DebianHost } from "./debian-host.ts";
@@ -35,9 +36,13 @@ WantedBy=multi-user.target
 };
 
 /** Installs and starts the engine, and imports the test image. */
-export async function installEngine(host: DebianHost): Promise<void> {
+export async function installEngine(host: DebianHost, engine?: UnpackedEngine): Promise<void> {
   for (const program of programs) {
-    const path = findProgram(program) ?? program;
+    const unpacked = engine?.path
+      .split(":")
+      .map((dir) => join(dir, program))
+      .find(existsSync);
+    const path = unpacked ?? findProgram(program) ?? program;
     copyFileSync(path, host.pathOf(`/usr/bin/${program}`));
     // The newest engine's dockerd is a script that runs this file.
     const binary = join(path, "../../libexec", program);
@@ -72,7 +77,12 @@ export async function installSwarm(host: DebianHost): Promise<void> {
   await host.run("systemctl", "enable", "--now", "swarmd");
 }
 
-function write(host: DebianHost, path: string, data: string | Uint8Array, mode = 0o644): void {
+export function write(
+  host: DebianHost,
+  path: string,
+  data: string | Uint8Array,
+  mode = 0o644,
+): void {
   mkdirSync(dirname(host.pathOf(path)), { recursive: true });
   writeFileSync(host.pathOf(path), data, { mode });
 }

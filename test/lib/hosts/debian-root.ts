@@ -16,6 +16,7 @@ const timeoutMs = 20 * 60_000;
 /** The packages that an image adds to the installation, and the script that configures them. */
 const images = {
   bare: { packages: [], script: "" },
+  server: { packages: ["ufw", "curl", "rsync", "restic"], script: "" },
   // cloud-init must never probe for a metadata service: its only data source is a seed directory on the host.
   "cloud-init": {
     // debootstrap does not resolve the virtual packages that python3-cffi-backend provides.

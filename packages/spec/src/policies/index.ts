@@ -12,6 +12,7 @@ export {
   backupIntervalPolicy,
   backupKeepPolicy,
   clusterPolicies,
+  defaultStickyVolumesPolicy,
   expiryGracePolicy,
   removeDownNodesPolicy,
   signatureKeysPolicy,

@@ -15,7 +15,7 @@ import { HostRunner } from "../hosts/execute/host-runner.ts";
 import { type InventoryFlag, inventoryFlag, loadHosts } from "../hosts/execute/load-hosts.ts";
 import { Progress } from "../hosts/execute/progress.ts";
 import { surveyHosts } from "../hosts/execute/survey-hosts.ts";
-import type { DesiredHost } from "../hosts/up/desired-host.ts";
+import { type DesiredHost, isLocal } from "../hosts/up/desired-host.ts";
 import { isManagerNow, type SurveyedHost } from "../hosts/up/survey.ts";
 import type { CommandContext } from "../operations/command/context.ts";
 import {
@@ -56,6 +56,8 @@ export const downCommand: AnyCommand = defineCommand<Flags>({
           "omit those hosts, and use 'swarmctl node remove' to remove them from the node list",
       });
     }
+    if (hosts.some(({ facts, wanted }) => isLocal(wanted) && facts.canBeRoot === false))
+      throw usageError("nothing was changed", "only root can remove this host", "use sudo");
     const runner = new HostRunner(context, progress);
     const search = await findDownManager(context, runner, { hosts, others });
     const { manager: helper, nodes } = search;
@@ -71,7 +73,13 @@ export const downCommand: AnyCommand = defineCommand<Flags>({
     else if (!plan.endsSwarm) await warnOfLocalData(context, helper, hosts);
     if (flags.yes !== true) await askFirst(context, describeDown(plan));
     const purges = flags.purge === true;
-    const run = new DownRun(context, runner, { plan, helper, purges, isForced });
+    const run = new DownRun(context, runner, {
+      plan,
+      helper,
+      purges,
+      isForced,
+      keepsOwnPrograms: flags.local === true,
+    });
     await run.run();
     progress.close();
     report(context, run, plan);
@@ -84,7 +92,7 @@ async function loadChosen(
   words: readonly string[],
   flags: FlagValues<InventoryFlag>,
 ): Promise<{ readonly wanted: readonly DesiredHost[]; readonly others: readonly DesiredHost[] }> {
-  if (flags.inventory === undefined || words.length === 0) {
+  if (flags.inventory === undefined || (words.length === 0 && !flags.local)) {
     return { wanted: await loadHosts(context, words, flags), others: [] };
   }
   const all = await loadHosts(context, [], flags);
@@ -93,7 +101,8 @@ async function loadChosen(
     const why = `it is not listed in ${flags.inventory}`;
     throw usageError(`unknown host ${unknown}`, why, "use the name from the inventory");
   }
-  const isChosen = ({ name }: DesiredHost): boolean => words.includes(name);
+  const isChosen = (host: DesiredHost): boolean =>
+    words.includes(host.name) || (flags.local === true && isLocal(host));
   return { wanted: all.filter(isChosen), others: all.filter((host) => !isChosen(host)) };
 }
 

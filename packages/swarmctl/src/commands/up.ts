@@ -1,22 +1,26 @@
-import { CliError } from "../base/errors.ts";
+import { CliError, usageError } from "../base/errors.ts";
 import { noComma } from "../base/parse/commas.ts";
 import { parseName, parseTexts } from "../base/parse/text.ts";
 import { refuseOnWindows } from "../base/windows.ts";
 import { choiceFlag } from "../cli/flags/choice-flag.ts";
 import { textFlag } from "../cli/flags/flag-records.ts";
-import { describeTarget } from "../client/ssh/target.ts";
+import { checkOverlay } from "../hosts/execute/check-overlay.ts";
 import { checkResults } from "../hosts/execute/check-results.ts";
+import { chooseStickyVolumes } from "../hosts/execute/choose-sticky-volumes.ts";
 import { HostRunner } from "../hosts/execute/host-runner.ts";
 import { type InventoryFlag, inventoryFlag, loadHosts } from "../hosts/execute/load-hosts.ts";
 import { checkRestoredNetworks } from "../hosts/execute/network-checks.ts";
+import { findNextStep } from "../hosts/execute/next-step.ts";
 import { type PreparedUp, prepareUp } from "../hosts/execute/prepare-up.ts";
 import { Progress } from "../hosts/execute/progress.ts";
 import { loadKit, recoverSwarm } from "../hosts/execute/recover-swarm.ts";
 import { findFollowUp } from "../hosts/execute/release-checks.ts";
 import { UpRun } from "../hosts/execute/up-run.ts";
-import type { Role } from "../hosts/up/desired-host.ts";
+import { isLocal, type Role } from "../hosts/up/desired-host.ts";
 import { formatPlan, formatResults, formatSettingChanges } from "../hosts/up/format-up.ts";
+import type { UpPlan } from "../hosts/up/plan.ts";
 import { readSettingFlags } from "../hosts/up/setting-flags.ts";
+import { markLocalStep } from "../hosts/up/steps.ts";
 import type { CommandContext } from "../operations/command/context.ts";
 import {
   type AnyCommand,
@@ -34,12 +38,13 @@ interface Flags extends InventoryFlag {
   readonly defaultAddrPoolMaskLength: string;
   readonly newSwarm: boolean;
   readonly restore: string;
+  readonly stickyVolumes: boolean;
   readonly upgrade: boolean;
   readonly dryRun: boolean;
 }
 
 export const upCommand: AnyCommand = defineCommand<Flags>({
-  summary: "Create a swarm over SSH, add hosts to it, or change their settings",
+  summary: "Create a swarm here or over SSH, add hosts, or change their settings",
   moreArguments: [{ name: "host", isVariadic: true }],
   flags: {
     ...inventoryFlag,
@@ -90,6 +95,10 @@ export const upCommand: AnyCommand = defineCommand<Flags>({
       summary: "rebuild a lost swarm and its data on these hosts, from its recovery kit",
       parse: parseName,
     },
+    stickyVolumes: {
+      kind: "switch",
+      summary: "keep tasks on the node that has their volumes (default: ask on a terminal)",
+    },
     upgrade: {
       kind: "switch",
       summary: "upgrade hosts that run another release, workers first, leader last",
@@ -112,13 +121,14 @@ export const upCommand: AnyCommand = defineCommand<Flags>({
       wanted,
       managerCount,
       packages,
-      upgrades: flags.upgrade === true,
+      upgrades: flags.upgrade ?? (flags.local && wanted.length === 1 ? "if-newer" : false),
       ignoresContext: flags.newSwarm === true || kit !== undefined,
       kit,
     });
     const { plan, releases } = prepared;
+    if (flags.local === true) refuseImplicitJoin(plan);
     if (flags.dryRun === true) context.write(formatPlan(plan, context.widthMax, releases));
-    else await carryOut(context, runner, prepared);
+    else await carryOut(context, runner, prepared, flags);
   },
 });
 
@@ -136,11 +146,17 @@ async function carryOut(
   context: CommandContext,
   runner: HostRunner,
   prepared: PreparedUp,
+  flags: FlagValues<Flags>,
 ): Promise<void> {
   const { plan, releases, swarm } = prepared;
   context.tell(formatSettingChanges(plan));
-  const run = new UpRun(runner, prepared);
+  const stickyVolumes = await chooseStickyVolumes(context, prepared, flags.stickyVolumes);
+  const run = new UpRun(runner, { ...prepared, stickyVolumes });
   const unrestored = await run.run();
+  const own = plan.hosts.find(({ host, role }) => role === "manager" && isLocal(host.wanted))?.host
+    .wanted;
+  if (flags.local === true && own !== undefined && !runner.hasFailed)
+    await runner.guard(own.name, () => runner.run(own, "finish", markLocalStep));
   const results = await checkResults(runner, plan, swarm);
   const followUp = run.upgraded.size > 0 ? await findFollowUp(context, prepared) : undefined;
   runner.progress.close();
@@ -160,15 +176,32 @@ async function carryOut(
     await checkRestoredNetworks(context, prepared);
     await recoverSwarm(context, plan);
   }
+  await checkOverlay(runner, results, swarm);
+  runner.progress.close();
+  if (runner.hasFailed) {
+    const error = new CliError("failed", {
+      what: "the swarm is running, but not ready",
+      why: "published ports and connections between tasks fail across those nodes",
+      remedy:
+        "check the hosts' and the provider's firewalls, then run the command again; 'swarmctl network doctor' finds other causes, such as NAT",
+    });
+    // An upgrade has done its job, and its scripts must not fail because of an older fault.
+    if (!flags.upgrade || plan.hosts.some(({ membership }) => membership !== "stay")) throw error;
+    return context.tell(`Warning: ${error.message}\n`);
+  }
+  const nextStep = await findNextStep(context, plan);
   const seconds = Math.round((context.now() - context.nowMs) / 1000);
   const count = plan.hosts.length === 1 ? "1 host" : `${plan.hosts.length} hosts`;
-  context.tell(`${count} ready in ${seconds} s. Next step: ${suggestCommand(prepared)}\n`);
+  context.tell(`${count} ready in ${seconds} s. Next step: ${nextStep}\n`);
 }
 
-function suggestCommand({ plan }: PreparedUp): string {
-  const manager = plan.hosts.find(({ role }) => role === "manager");
-  if (manager === undefined) return "swarmctl node ls";
-  const { host, ...target } = manager.host.wanted.target;
-  const place = describeTarget({ ...target, host: host.includes(":") ? `[${host}]` : host });
-  return `swarmctl --host ssh://${place} node ls`;
+/** A context that was selected long ago must not turn a workstation into a node of its swarm. */
+function refuseImplicitJoin({ contextManager, hosts }: UpPlan): void {
+  const own = hosts.find(({ host }) => isLocal(host.wanted));
+  if (contextManager === undefined || own?.membership !== "join" || own.host.wanted.role) return;
+  throw usageError(
+    "nothing was changed",
+    `this host would join the swarm of ${contextManager}`,
+    "add --role worker or --role manager to join it, or --new-swarm to create a separate swarm",
+  );
 }

@@ -30,6 +30,13 @@ export const noHosts: HostAccess = {
     output: "",
     errors: `ssh: Could not resolve hostname ${host}: Name or service not known`,
   }),
+  findLocal: async () => ({
+    name: "m1",
+    isSetUp: false,
+    findAddress: async () => undefined,
+    authenticate: () => undefined,
+  }),
+  tryManager: async () => undefined,
   readPackage: async () => aPackage(),
   findOwnPackages: async () => [],
 };

@@ -144,11 +144,18 @@ export class FakeSwarmHosts {
       return { exitCode: 6, output: "", errors: JSON.stringify({ error }) };
     }
     if (pid === 0 || !this.canListNodes()) return { exitCode: 6, output: "", errors: "no leader" };
-    const nodes = this.members.map(({ address, name, role, state, version }, index) => ({
+    const joined = this.members.filter(
+      ({ facts, name }) => facts["certificate"] !== "" || this.restarts.includes(name),
+    );
+    const nodes = joined.map(({ address, name, role, state, version }, index) => ({
       id: name,
+      attachments: [],
       spec: { annotations: { labels: {} }, desiredRole: role.toUpperCase() },
       status: { state, addr: address },
-      description: { hostname: name, engine: { labels: { [swarmdVersionLabel]: version } } },
+      description: {
+        hostname: name,
+        engine: { plugins: [], labels: { [swarmdVersionLabel]: version } },
+      },
       ...(role === "manager" && {
         managerStatus: {
           addr: `${address}:4242`,

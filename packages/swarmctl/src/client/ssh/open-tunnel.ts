@@ -47,9 +47,11 @@ export interface Tunnel {
 export interface TunnelOptions {
   /** Whether ssh may prompt the user, for example for a passphrase. */
   readonly mayAsk: boolean;
+  /** The ssh options that select an open connection. */
+  readonly sharing?: readonly string[];
 }
 
-export function openTunnel(place: FarPlace, { mayAsk }: TunnelOptions): Tunnel {
+export function openTunnel(place: FarPlace, { mayAsk, sharing = [] }: TunnelOptions): Tunnel {
   const dir = createSocketDirectory();
   const socketPath = join(dir, "swarmd.sock");
   const marker = join(dir, "ready");
@@ -58,6 +60,7 @@ export function openTunnel(place: FarPlace, { mayAsk }: TunnelOptions): Tunnel {
   forwards.push(`${marker}:${place.socketPath}`);
   const settings = [
     ...unattendedOptions,
+    ...sharing,
     "ConnectTimeout=30",
     "ServerAliveInterval=15",
     "ExitOnForwardFailure=no",

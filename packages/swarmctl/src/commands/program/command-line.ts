@@ -53,6 +53,10 @@ const summaryWidthMin = 20;
 const flagsOfAll: Readonly<Record<string, AnyFlag>> = globalFlags;
 
 const epilogue = `
+Get started:
+  sudo swarmctl up --local    Make this host a swarm
+  swarmctl stack deploy       Deploy the Compose file in this directory
+
 Exit codes: 0 success, 1 failure, 2 usage error, 3 not found,
 4 permission denied, 5 conflict, 6 unavailable, 7 service did not converge,
 8 rolled back, 9 timeout, 130 interrupted.`;

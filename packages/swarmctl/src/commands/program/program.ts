@@ -51,7 +51,7 @@ function withPrintableText(world: World): World {
     writeOutput: (text) =>
       world.writeOutput(outputs.stdout.isTerminal ? toPrintableLines(text) : text),
     writeError: (text) => world.writeError(toPrintableLines(text)),
-    confirm: confirm && ((question) => confirm(toPrintableLines(question))),
+    confirm: confirm && ((question, byDefault) => confirm(toPrintableLines(question), byDefault)),
   };
 }
 

@@ -140,16 +140,6 @@ const cases: readonly (readonly [Partial<HostFacts>, string, string])[] = [
     "ss -Hlnpu sport = :4789",
   ],
   [
-    { firewall: { program: "ufw", closedPorts: ["4242/tcp", "4789/udp"] }, userId: 1000 },
-    "ports limits: ufw blocks 4242/tcp and 4789/udp",
-    "sudo ufw allow 4242/tcp && sudo ufw allow proto udp from NETWORK to any port 4789 ",
-  ],
-  [
-    { firewall: { program: "firewalld", closedPorts: ["4242/tcp"] } },
-    "ports limits: firewalld blocks 4242/tcp",
-    "firewall-cmd --permanent --add-port=4242/tcp && firewall-cmd --reload",
-  ],
-  [
     { missingPrograms: ["ip", "bridge", "nft"] },
     "kernel limits: required programs are missing: ip, bridge, nft",
     "apt-get install --yes iproute2 nftables",

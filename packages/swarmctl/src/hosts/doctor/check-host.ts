@@ -9,7 +9,6 @@ import {
   installEngine,
   installPackages,
   installPrograms,
-  openPorts,
   setClock,
   startUnit,
 } from "./host-commands.ts";
@@ -40,7 +39,6 @@ export function checkHost(facts: HostFacts): readonly Finding[] {
     ...checkDisk(facts),
     ...checkCertificate(facts),
     ...checkPorts(facts),
-    ...checkFirewall(facts),
     ...checkKernel(facts),
     ...checkRsync(facts),
   ]);
@@ -65,7 +63,8 @@ function checkInstallation(facts: HostFacts): readonly Finding[] {
       weight: "blocks",
       what: "this user cannot install software",
       why: "the user is not root, and sudo requires a password",
-      remedy: "log in as root, or as a user with passwordless sudo",
+      remedy:
+        "log in as root, or as a user with passwordless sudo, or run 'sudo swarmctl up --local' on that host, followed by any other hosts",
     });
   }
   if (systemName !== undefined && systemdVersion === undefined) {
@@ -215,23 +214,6 @@ function checkPorts(facts: HostFacts): readonly Finding[] {
       },
     ] satisfies readonly Finding[];
   });
-}
-
-function checkFirewall(facts: HostFacts): readonly Finding[] {
-  const { certificate, firewall } = facts;
-  const closed = firewall?.closedPorts.filter(
-    (port) => !(port === "4242/tcp" && certificate?.role === "worker"),
-  );
-  if (firewall === undefined || closed === undefined || closed.length === 0) return [];
-  return [
-    {
-      subject: "ports",
-      weight: "limits",
-      what: `${firewall.program} blocks ${closed.join(" and ")}`,
-      why: closed.map((port) => portUses.get(port)).join(", "),
-      remedy: openPorts(facts, firewall.program, closed),
-    },
-  ];
 }
 
 function checkRsync(facts: HostFacts): readonly Finding[] {

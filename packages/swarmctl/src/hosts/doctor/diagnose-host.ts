@@ -12,6 +12,7 @@ import type { ManagerProbe } from "../../operations/command/world.ts";
 import { listProblems } from "../../operations/list-problems.ts";
 import { factMark, ownFactsScript } from "../facts/facts-script.ts";
 import { type HostFacts, readHostFacts } from "../facts/host-facts.ts";
+import { addressOf, checkFirewall } from "./check-firewall.ts";
 import { checkHost } from "./check-host.ts";
 import { checkNode, type SwarmSnapshot } from "./check-node.ts";
 import { hasJustFailed } from "./check-swarmd.ts";
@@ -39,7 +40,7 @@ export async function diagnoseHost(context: DiagnosisContext): Promise<Diagnosis
   const facts = correctState(readHostFacts(output), status);
   const hasRestic = !output.includes(`${factMark}restic no`);
   const ofHost = checkHost(facts).filter(({ subject }) => subject !== "installation");
-  const [ofNode, isSwarmHidden] =
+  const [ofNode, isSwarmHidden, peers] =
     status === undefined ? [[], false] : await diagnoseNode(context, { facts, status }, hasRestic);
   const unseen = [
     ...findSkippedChecks(facts),
@@ -49,6 +50,11 @@ export async function diagnoseHost(context: DiagnosisContext): Promise<Diagnosis
   const isLacking = ofHost.some(({ subject }) => subject === "kernel");
   const findings = sortFindings([
     ...ofHost,
+    ...checkFirewall(facts, {
+      isManager: facts.certificate?.role !== "worker",
+      peers,
+      settings: facts.listeners,
+    }),
     ...ofNode.filter(({ subject }) => !(isLacking && subject === "networks")),
   ]);
   const isBlocked = findings.some(({ weight }) => weight === "blocks");
@@ -72,7 +78,7 @@ async function diagnoseNode(
   context: DiagnosisContext,
   { facts, status }: { readonly facts: HostFacts; readonly status: NodeStatus },
   hasRestic: boolean,
-): Promise<readonly [ReturnType<typeof checkNode>, boolean]> {
+): Promise<readonly [ReturnType<typeof checkNode>, boolean, readonly string[] | undefined]> {
   const host = await context.findHost();
   const isReady = status.state === "manager" && status.nodeId !== undefined;
   const [swarm, ...probes] = await Promise.all([
@@ -84,7 +90,9 @@ async function diagnoseNode(
   ]);
   const managers: ReadonlyMap<string, ManagerProbe> = new Map(probes);
   const findings = checkNode({ facts, status, hasRestic, managers, swarm, nowMs: context.now() });
-  return [findings, isReady && swarm.kind === "unseen"];
+  const others =
+    swarm.kind === "seen" ? swarm.nodes.filter(({ id }) => id !== status.nodeId) : undefined;
+  return [findings, isReady && swarm.kind === "unseen", others?.map(addressOf)];
 }
 
 function isLeaderless(error: RpcError): boolean {

@@ -22,9 +22,9 @@ const installers: ReadonlyMap<string, Installer> = new Map([
   ["pacman", { words: "pacman -S --noconfirm", names: { procps: "procps-ng" }, engine: "docker" }],
 ]);
 
-/** Prefixes a command with sudo unless the user is root. */
-export function asRoot({ userId }: HostFacts, line: string): string {
-  return userId === 0 || userId === undefined ? line : `sudo ${line}`;
+/** Prefixes a command with sudo unless the user logs in as root. */
+export function asRoot({ sudoUser, userId }: HostFacts, line: string): string {
+  return userId || sudoUser ? `sudo ${line}` : line;
 }
 
 export function installPrograms(facts: HostFacts, programs: readonly string[]): string {
@@ -52,31 +52,6 @@ export function setClock(facts: HostFacts): string {
   const set = asRoot(facts, "timedatectl set-ntp true");
   const installer = installers.get(facts.installer ?? "");
   return installer === undefined ? set : `${set} || ${asRoot(facts, `${installer.words} chrony`)}`;
-}
-
-/**
- * Managers require a certificate, but anyone who reaches port 4789 can enter the overlay networks, so it is opened only
- * to nodes.
- */
-export function openPorts(
-  facts: HostFacts,
-  program: "ufw" | "firewalld",
-  ports: readonly string[],
-): string {
-  const isForNodes = ports.includes("4789/udp");
-  const zone = facts.firewall?.zone === undefined ? "" : ` --zone=${facts.firewall.zone}`;
-  const lines = ports.map((port) => {
-    const isPlain = port !== "4789/udp";
-    if (program === "ufw") {
-      return `ufw allow ${isPlain ? port : "proto udp from NETWORK to any port 4789"}`;
-    }
-    const rule =
-      'rule family="ipv4" source address="NETWORK" port port="4789" protocol="udp" accept';
-    return `firewall-cmd --permanent${zone} ${isPlain ? `--add-port=${port}` : `--add-rich-rule='${rule}'`}`;
-  });
-  if (program === "firewalld") lines.push("firewall-cmd --reload");
-  const line = lines.map((text) => asRoot(facts, text)).join(" && ");
-  return isForNodes ? `${line}   # NETWORK is the nodes' subnet, such as 10.0.0.0/24` : line;
 }
 
 /** Shows the last lines of swarmd's log. */

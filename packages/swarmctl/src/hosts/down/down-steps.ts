@@ -61,7 +61,20 @@ if [ -S "$engine" ]; then
 fi
 `;
 
+const uninstallScript = `if dpkg-query --show swarmkit >/dev/null 2>&1; then run_dpkg --purge swarmkit || fail "$why"; fi
+for prefix in /usr/local /usr; do
+  cd $prefix
+  if [ -e lib/swarmkit/files.txt ]; then xargs rm -f <lib/swarmkit/files.txt; fi
+  # A release that was extracted over another leaves files that no list names.
+  if [ -d lib/swarmkit ]; then rm -rf lib/systemd/system/swarmd-standby* lib/swarmkit; fi
+  rm -rf lib/swarmkit.old lib/swarmkit.old.making share/doc/swarmkit
+done
+${removeExemptionScript}`;
+
+const stopStandbyScript = "systemctl stop swarmd-standby.socket 2>/dev/null || true\n";
+
 export interface LeaveOptions {
+  readonly keepsPrograms?: boolean;
   /** Leave the swarm even if the node is a manager. */
   readonly isForced: boolean;
   /** Also remove the rest of the state directory. */
@@ -72,7 +85,7 @@ export interface LeaveOptions {
  * Makes the host leave its swarm, which stops its tasks, and removes what `up` or a package installed. The step is
  * idempotent.
  */
-export function leaveStep({ isForced, purges }: LeaveOptions): Step {
+export function leaveStep({ isForced, keepsPrograms, purges }: LeaveOptions): Step {
   const leave = isForced ? "swarmctl swarm leave --force" : "swarmctl swarm leave";
   const script = `${beginScript}${dpkgFunction}${findSwarmdFunction}directory=$(read_setting state-dir)
 directory=\${directory:-/var/lib/swarmd}
@@ -86,28 +99,24 @@ if [ -e "$directory/certificates/swarm-node.crt" ]; then
 fi
 systemctl disable --now swarmd.service >&2 2>/dev/null || true
 rm -f "$directory/worker/executor"
-${reportContainersScript}if dpkg-query --show swarmkit >/dev/null 2>&1; then run_dpkg --purge swarmkit || fail "$why"; fi
-for prefix in /usr/local /usr; do
-  cd $prefix
-  if [ -e lib/swarmkit/files.txt ]; then xargs rm -f <lib/swarmkit/files.txt; fi
-  # A release that was extracted over another leaves files that no list names.
-  if [ -d lib/swarmkit ]; then rm -rf lib/systemd/system/swarmd-standby* lib/swarmkit; fi
-  rm -rf lib/swarmkit.old lib/swarmkit.old.making share/doc/swarmkit
-done
-{ umount /run/swarmkit-files && rmdir /run/swarmkit-files; } 2>/dev/null || true
-${removeExemptionScript}systemctl daemon-reload
+${reportContainersScript}${keepsPrograms ? stopStandbyScript : uninstallScript}{ umount /run/swarmkit-files && rmdir /run/swarmkit-files; } 2>/dev/null || true
+systemctl daemon-reload
 rm -rf /etc/swarmkit /var/cache/swarmd /var/cache/swarmctl
 ${purges ? 'rm -rf "$directory" /var/cache/swarmkit\n' : ""}if find_swarmd; then echo "${factMark}remains $program"; fi
 `;
   return { script };
 }
 
+const uninstallRemedies: Readonly<Record<string, string>> = {
+  npm: "run 'npm uninstall --global swarmkit'",
+  archive: "if you no longer need swarmctl, uninstall the swarmkit package or archive",
+};
+
 /** Describes what `leaveStep` has left on the host. */
 export function describeRemains(output: string): readonly string[] {
   const all = readFactLines(output);
   const texts = all("remains").map((program) => {
-    const remedy =
-      toKind(program) === "npm" ? "run 'npm uninstall --global swarmkit'" : "delete it";
+    const remedy = uninstallRemedies[toKind(program)] ?? "delete it";
     return `swarmd is disabled, but ${program} is still installed; ${remedy} on that host`;
   });
   if (all("container").length > 0) {

@@ -4,6 +4,7 @@ import { isGatewayTask } from "@swarmkit/spec/gateway";
 import { inTurns } from "../../base/in-turns.ts";
 import { describeRemains, leaveStep, startSwarmdStep } from "../down/down-steps.ts";
 import type { DownPlan } from "../down/plan-down.ts";
+import { isLocal } from "../up/desired-host.ts";
 import { isManagerNow, type SurveyedHost } from "../up/survey.ts";
 import { isManager } from "../up/swarm-node.ts";
 import type { DownManager } from "./down-manager.ts";
@@ -20,6 +21,8 @@ export interface DownOptions {
   /** The manager that drains, demotes and removes the nodes. Undefined if none is reachable. */
   readonly helper: DownManager | undefined;
   readonly purges: boolean;
+  /** `up --local` runs from an installation that the user made, so `down --local` leaves it. */
+  readonly keepsOwnPrograms: boolean;
   /** Whether managers leave even though they could not be demoted. */
   readonly isForced: boolean;
 }
@@ -133,7 +136,8 @@ export class DownRun {
     const { progress } = this.#runner;
     const { name } = host.wanted;
     await this.#runner.guard(name, async () => {
-      const step = leaveStep({ isForced: isForced || plan.endsSwarm, purges });
+      const keepsPrograms = this.#options.keepsOwnPrograms && isLocal(host.wanted);
+      const step = leaveStep({ isForced: isForced || plan.endsSwarm, keepsPrograms, purges });
       const remains = describeRemains(await this.#runner.run(host.wanted, "leave", step));
       this.removed.add(host);
       progress.say(name, "removed");

@@ -69,7 +69,7 @@ async function findContextManager(
 ): Promise<readonly DownManager[]> {
   const place = context.findPlace();
   const { socketPath, ssh } = place;
-  if (place === defaultPlace) return [];
+  if (place === defaultPlace && !(await context.hosts.findLocal()).isSetUp) return [];
   if (ssh === undefined) {
     // A socket that does not respond is reported when it is asked for the nodes.
     const nodeId = await context.client.findNodeId().catch(() => undefined);

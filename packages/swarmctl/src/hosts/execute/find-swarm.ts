@@ -5,7 +5,7 @@ import { CliError } from "../../base/errors.ts";
 import { defaultPlace } from "../../client/contexts/find-place.ts";
 import { describeTarget } from "../../client/ssh/target.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
-import type { DesiredHost } from "../up/desired-host.ts";
+import { type DesiredHost, isLocal } from "../up/desired-host.ts";
 import type { Obstacle } from "../up/preflight.ts";
 import { isManagerNow, type SurveyedHost } from "../up/survey.ts";
 import { HostError } from "./host-error.ts";
@@ -37,7 +37,7 @@ export async function findSwarm(
   const demotesAll = wanted.every(({ role }) => role === "worker");
   if (first !== undefined && !demotesAll) return await askManagers(runner, first, others);
   const manager =
-    ignoresContext || hosts.length === 0 ? undefined : findContextManager(context, wanted);
+    ignoresContext || hosts.length === 0 ? undefined : await findContextManager(context, wanted);
   if (manager !== undefined) return await askContext(manager);
   if (first !== undefined) {
     const obstacle = {
@@ -83,17 +83,18 @@ async function askManagers(
   }
 }
 
-function findContextManager(
+async function findContextManager(
   context: CommandContext,
   wanted: readonly DesiredHost[],
-): ContextManager | undefined {
+): Promise<ContextManager | undefined> {
   const place = context.findPlace();
   const { socketPath, ssh } = place;
   // A context that was created in advance for one of these hosts has no swarm yet.
   const isAmongHosts = wanted.some(
     ({ target }) => target.host === ssh?.host && target.port === ssh.port,
   );
-  if (place === defaultPlace || isAmongHosts) return undefined;
+  const hasOwnSwarm = (await context.hosts.findLocal()).isSetUp && !wanted.some(isLocal);
+  if ((place === defaultPlace && !hasOwnSwarm) || isAmongHosts) return undefined;
   return new ContextManager(context, ssh === undefined ? socketPath : describeTarget(ssh));
 }
 

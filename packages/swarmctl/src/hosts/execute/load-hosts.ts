@@ -8,16 +8,18 @@ import type { CommandContext } from "../../operations/command/context.ts";
 import type { FlagRecords, FlagValues } from "../../operations/command/define-command.ts";
 import { reportProblems } from "../../stack/check/report-problems.ts";
 import { loadCompose } from "../../stack/load/load-compose.ts";
-import type { DesiredHost } from "../up/desired-host.ts";
+import { type DesiredHost, isLocal } from "../up/desired-host.ts";
 import { loadVariableFiles } from "../up/inventory/load-variable-files.ts";
 import { parseHostWord } from "../up/inventory/read-host.ts";
 import { readInventory } from "../up/inventory/read-inventory.ts";
 
 export interface InventoryFlag {
   readonly inventory: string;
+  readonly local: boolean;
 }
 
 export const inventoryFlag: FlagRecords<InventoryFlag> = {
+  local: { kind: "switch", summary: "include this host, without SSH" },
   inventory: {
     kind: "value",
     short: "i",
@@ -31,16 +33,33 @@ export const inventoryFlag: FlagRecords<InventoryFlag> = {
 export async function loadHosts(
   context: CommandContext,
   words: readonly string[],
-  { inventory }: FlagValues<InventoryFlag>,
+  { inventory, local = false }: FlagValues<InventoryFlag>,
 ): Promise<readonly DesiredHost[]> {
-  if ((inventory === undefined) === (words.length === 0)) {
+  if (inventory === undefined ? words.length === 0 && !local : words.length > 0) {
     const why =
       words.length === 0
         ? "no host or inventory was specified"
         : "both hosts and an inventory were specified";
-    throw usageError("cannot select hosts", why, "either list hosts or use --inventory");
+    throw usageError(
+      "cannot select hosts",
+      why,
+      "either list hosts or use --inventory; for this host, use --local",
+    );
   }
-  return inventory === undefined ? readWords(words) : await loadInventory(context, inventory);
+  const listed =
+    inventory === undefined ? readWords(words) : await loadInventory(context, inventory);
+  const { authenticate, findAddress, name } = await context.hosts.findLocal();
+  const hosts: DesiredHost[] = [];
+  for (const host of listed) {
+    const localAddress = await findAddress(host.target);
+    hosts.push(localAddress ? { ...host, target: { ...host.target, localAddress } } : host);
+  }
+  if (local && !hosts.some(isLocal)) {
+    const target = { host: name, localAddress: "" };
+    hosts.unshift({ name, target, labels: new Map(), settings: new Map() });
+  }
+  if (hosts.some(isLocal)) authenticate();
+  return hosts;
 }
 
 /** The plan identifies hosts by name, so those behind one address are named with their ports. */

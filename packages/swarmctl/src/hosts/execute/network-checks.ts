@@ -15,6 +15,7 @@ import {
 import { explainPublicPaths, type NamedPath } from "../../format/explain-public-paths.ts";
 import { toPrintable } from "../../format/printable.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
+import { addressOf, checkFirewall } from "../doctor/check-firewall.ts";
 import { findHostPublicPath } from "../facts/public-path.ts";
 import type { Settings } from "../up/desired-host.ts";
 import type { HostPlan, UpPlan } from "../up/plan.ts";
@@ -36,6 +37,9 @@ const ignoredPool = {
   remedy: "omit it, and run 'swarmctl cluster update --default-addr-pool RANGE' to change the pool",
 };
 
+const openTunnelFirst =
+  "in each host's firewall, allow 51821/udp from the other nodes, and 789/udp and 790/udp on the interface sk-wg, then ";
+
 /** Warns of a public data path without encryption, and refuses address pools that would have no effect. */
 export async function checkNetworks(
   context: CommandContext,
@@ -48,8 +52,9 @@ export async function checkNetworks(
   if (warning === undefined && plan.pools.size === 0) return [];
   const exists = nodes.length > 0 || plan.kit !== undefined;
   const cluster = exists ? await orWarn(context, swarm.loadCluster()) : undefined;
+  const first = plan.hosts.some(({ host }) => host.facts.firewall) ? openTunnelFirst : "";
   if (warning !== undefined && !encryptsNetworks(cluster?.spec))
-    context.tell(`Warning: ${toPrintable(`${warning.why}; ${warning.remedy}`)}\n`);
+    context.tell(`Warning: ${toPrintable(`${warning.why}; ${first}${warning.remedy}`)}\n`);
   const wanted = toPools(plan.pools);
   const host = plan.hosts[0]?.host.wanted.name ?? swarm.name;
   if (cluster === undefined) {
@@ -71,6 +76,27 @@ export async function checkRestoredNetworks(
 ): Promise<void> {
   for (const { what, why, remedy } of await checkNetworks(context, { nodes: [], plan, swarm }))
     context.tell(`Warning: ${what}: ${why}; ${remedy}\n`);
+}
+
+/** Prints the commands that open the hosts' firewalls. */
+export function warnOfFirewalls(
+  { tell }: CommandContext,
+  { nodes, plan }: Omit<NetworkPlan, "swarm">,
+): void {
+  const addresses = new Set([
+    ...plan.hosts.map(({ host }) => host.address),
+    ...nodes.map(addressOf),
+  ]);
+  for (const { host, role, settings } of plan.hosts) {
+    const { name } = host.wanted;
+    const findings = checkFirewall(host.facts, {
+      isManager: role === "manager",
+      peers: [...addresses].filter((address) => address !== "" && address !== host.address),
+      settings: readSettings(settings.lines),
+    });
+    for (const { what, why, remedy } of findings)
+      tell(`Warning: ${name}: ${what}, so ${why}. Run this on ${name}:\n  ${remedy}\n`);
+  }
 }
 
 function findPublicPaths({ host, settings }: HostPlan): readonly NamedPath[] {

@@ -10,6 +10,7 @@ import type { HostPackage, Release } from "../../operations/command/host-access.
 import { checkInstalledFiles } from "../doctor/check-installation.ts";
 import type { DesiredHost } from "../up/desired-host.ts";
 import { type HostPlan, planUp, type UpPlan } from "../up/plan.ts";
+import { compareAccess, describeGrant, groupSetting } from "../up/plan-access.ts";
 import {
   changesExecutor,
   describeKeptExecutor,
@@ -25,12 +26,14 @@ import { checkSurvey, findObstacles, findRemoved, type Obstacle } from "../up/pr
 import { type ManagerAddress, reachScript, readReach } from "../up/reachability.ts";
 import { findRestoreObstacles, type RecoveryKit } from "../up/restore.ts";
 import { findSettingObstacles, findUnknownRemovals } from "../up/setting-obstacles.ts";
+import { readSettings } from "../up/settings-file.ts";
 import { isManagerNow } from "../up/survey.ts";
 import { isManager, isReachable } from "../up/swarm-node.ts";
+import { isDowngrade } from "../up/versions.ts";
 import { findSwarm } from "./find-swarm.ts";
 import { HostError } from "./host-error.ts";
 import type { HostRunner } from "./host-runner.ts";
-import { checkNetworks } from "./network-checks.ts";
+import { checkNetworks, warnOfFirewalls } from "./network-checks.ts";
 import type { Progress } from "./progress.ts";
 import { checkDowngrade } from "./release-checks.ts";
 import { checkInterruption, hostsAtOnceMax, surveyHosts } from "./survey-hosts.ts";
@@ -43,13 +46,13 @@ export interface UpRequest {
   /** Paths of release packages. */
   readonly packages: readonly string[];
   /** Whether to bring every host to the same release. */
-  readonly upgrades: boolean;
+  readonly upgrades: boolean | "if-newer";
   /** Whether hosts outside any swarm initialize a new one even though a context is in use. */
   readonly ignoresContext: boolean;
   readonly kit: RecoveryKit | undefined;
 }
 
-export type PreparedUp = UpRunOptions;
+export type PreparedUp = UpRunOptions & { readonly nodes: readonly Node[] };
 
 /** Prints every blocking problem, then throws CliError if there were any. */
 export async function prepareUp(
@@ -57,7 +60,7 @@ export async function prepareUp(
   runner: HostRunner,
   request: UpRequest,
 ): Promise<PreparedUp> {
-  const { ignoresContext, kit, upgrades, wanted } = request;
+  const { ignoresContext, kit, wanted } = request;
   const { progress } = runner;
   // Report an invalid package before contacting what may be a hundred hosts.
   const given = await Promise.all(request.packages.map((path) => context.hosts.readPackage(path)));
@@ -74,7 +77,12 @@ export async function prepareUp(
   const listed = new Set(hosts.map(({ facts }) => facts.certificate?.nodeId));
   const others = nodes.filter((node) => isManager(node) && !listed.has(node.id));
   const managerCount = plan.hosts.filter(({ role }) => role === "manager").length + others.length;
-  const releases = await planReleases(context, plan, { given, nodes, upgrades });
+  const planWith = (upgrades: boolean) => planReleases(context, plan, { given, nodes, upgrades });
+  const upgrades =
+    request.upgrades === "if-newer"
+      ? [...(await planWith(true)).values()].some(isUpgrade)
+      : request.upgrades;
+  const releases = await planWith(upgrades);
   const obstacles = [
     ...unreached,
     ...findObstacles(hosts, kit?.swarmId ?? plan.swarmId),
@@ -90,6 +98,7 @@ export async function prepareUp(
   checkInterruption(context);
   progress.close();
   printWarnings(context, releases);
+  warnOfFirewalls(context, { nodes, plan });
   refuse(context, wanted, obstacles);
   checkCount(managerCount, request.managerCount);
   const swarm = found.context?.manager ?? toAccess(runner, plan);
@@ -99,7 +108,26 @@ export async function prepareUp(
   progress.close();
   refuse(context, wanted, [...unsafe, ...busy, ...ignored]);
   const packages = await loadPackages(context, releases).finally(() => checkInterruption(context));
-  return { plan, releases, packages, swarm };
+  announceAccess(context, plan);
+  return { nodes, plan, releases, packages, swarm };
+}
+
+function isUpgrade({ action, after, before, offered }: ReleasePlan): boolean {
+  return action !== "keep" && offered !== undefined && !isDowngrade(before, after);
+}
+
+function announceAccess({ tell }: CommandContext, { hosts, swarmId }: UpPlan): void {
+  const managers = hosts.filter(({ role }) => role === "manager");
+  const granting = managers.filter(({ settings }) =>
+    readSettings(settings.added).has(groupSetting),
+  );
+  for (const [text, alike] of Map.groupBy(granting, ({ host }) => describeGrant(host)))
+    tell(`Note: ${nameHosts(alike.map(({ host }) => host.wanted.name))}: ${text}\n`);
+  const warnings = compareAccess(
+    managers.map(({ host }) => host),
+    swarmId === undefined,
+  );
+  for (const text of warnings) tell(`Warning: ${text}\n`);
 }
 
 async function findBusyExecutors(swarm: SwarmAccess, plan: UpPlan): Promise<readonly Obstacle[]> {

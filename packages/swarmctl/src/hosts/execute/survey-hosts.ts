@@ -18,7 +18,12 @@ export interface Survey {
 
 /** Inspects every host without changing it. */
 export async function surveyHosts(
-  { hosts: { run }, now, signal }: Pick<CommandContext, "hosts" | "now" | "signal">,
+  {
+    environment,
+    hosts: { run },
+    now,
+    signal,
+  }: Pick<CommandContext, "environment" | "hosts" | "now" | "signal">,
   wanted: readonly DesiredHost[],
   progress: Progress,
 ): Promise<Survey> {
@@ -33,7 +38,12 @@ export async function surveyHosts(
   checkInterruption({ signal });
   for (const { host, answer, nowMs } of answers) {
     if (answer.exitCode === 0) hosts.push(readSurvey(host, answer.output, nowMs));
-    else unreached.push({ host: host.name, ...explainFailure(host, "check the host", answer) });
+    else {
+      const { what, why, remedy } = explainFailure(host, "check the host", answer);
+      const lacksAgent = environment["SUDO_USER"] && answer.errors.includes("Permission denied");
+      const more = lacksAgent ? "; to use your SSH agent, run this command without sudo" : "";
+      unreached.push({ host: host.name, what, why, remedy: remedy + more });
+    }
   }
   return { hosts, unreached };
 }

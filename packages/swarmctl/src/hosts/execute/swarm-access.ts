@@ -1,10 +1,12 @@
 // How `up` talks to the swarm: through a manager among its hosts, or through the manager of the current context.
-import type { Cluster, Network, Node, Service, Task } from "@swarmkit/proto/types";
+import type { Cluster, ClusterSpec, Network, Node, Service, Task } from "@swarmkit/proto/types";
 import { gatewayName, isGateway } from "@swarmkit/spec/gateway";
+import { defaultStickyVolumesPolicy } from "@swarmkit/spec/policies";
 import { CliError } from "../../base/errors.ts";
 import { describeRpcError, RpcError } from "../../client/rpc-error.ts";
+import { changeCluster } from "../../operations/change-cluster.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
-import { findNode } from "../../operations/find-object.ts";
+import { findCluster, findNode } from "../../operations/find-object.ts";
 import { changeNode } from "../../operations/node/change-node.ts";
 import { readTasks, tasksStep } from "../down/down-steps.ts";
 import type { DesiredHost, Role } from "../up/desired-host.ts";
@@ -16,6 +18,7 @@ import {
   networksStep,
   nodesStep,
   servicesStep,
+  stickyVolumesStep,
   tokenStep,
 } from "../up/steps.ts";
 import { readNodes, readObjects } from "../up/swarm-node.ts";
@@ -36,6 +39,7 @@ export interface SwarmAccess {
   loadServices(): Promise<readonly Service[]>;
   loadNetworks(): Promise<readonly Network[]>;
   loadToken(role: Role): Promise<string>;
+  setStickyVolumes(isOn: boolean): Promise<void>;
   changeNodes(changes: readonly NodeChange[]): Promise<void>;
 }
 
@@ -98,6 +102,10 @@ export class ManagerHosts implements SwarmAccess {
     return readObjects(await this.#runner.run(this.#current, "check", networksStep));
   }
 
+  async setStickyVolumes(isOn: boolean): Promise<void> {
+    await this.#runner.run(this.#current, "set sticky volumes", stickyVolumesStep(isOn));
+  }
+
   async loadToken(role: Role): Promise<string> {
     const output = await this.#runner.run(this.#current, "read the join token", tokenStep(role));
     return /^SWMTKN-.*$/m.exec(output)?.[0] ?? "";
@@ -149,6 +157,15 @@ export class ContextManager implements SwarmAccess {
   async loadTasks(nodeIds: readonly string[]): Promise<readonly Task[]> {
     const call = this.#context.client.call("ListTasks", { filters: { nodeIds } });
     return (await toHostError(call)).tasks;
+  }
+
+  async setStickyVolumes(isOn: boolean): Promise<void> {
+    const cluster = await toHostError(findCluster(this.#context, undefined));
+    const change = ({ annotations, ...spec }: ClusterSpec): ClusterSpec => {
+      const labels = { ...annotations.labels, [defaultStickyVolumesPolicy.label]: String(isOn) };
+      return { ...spec, annotations: { ...annotations, labels } };
+    };
+    await toHostError(changeCluster(this.#context, cluster, { change }));
   }
 
   async loadToken(role: Role): Promise<string> {

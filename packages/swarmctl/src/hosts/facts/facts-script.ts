@@ -44,6 +44,7 @@ bounded() {
 
 report_system() {
   report_file hostname /proc/sys/kernel/hostname
+  [ "\${SUDO_USER:-root}" = root ] || report sudo-user "$SUDO_USER"
   has uname && report machine "$(uname -m)"
   has getconf && report word-bits "$(getconf LONG_BIT)"
   for file in /etc/os-release /usr/lib/os-release; do
@@ -166,6 +167,7 @@ report_ports() {
 }
 
 report_firewall() {
+  for name in listen-dns listen-users; do find_setting $name | report_lines $name; done
   bounded ufw status verbose | report_lines ufw
   zone=$(bounded firewall-cmd --get-default-zone) || return 0
   report firewalld-default "$zone"

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { openPorts } from "../doctor/host-commands.ts";
+import { openPorts } from "../doctor/check-firewall.ts";
 import { type Firewall, readFirewall } from "./firewall.ts";
 
 const ufw = ["Status: active", "Default: deny (incoming), allow (outgoing), disabled (routed)"];
@@ -43,7 +43,9 @@ test.each<readonly [string, readonly string[], Firewall | undefined]>([
   ],
   ["firewalld", ["trusted (active)", "target: ACCEPT", "ports:"], undefined],
 ])("%s %j", (program, lines, expected) => {
-  expect(readFirewall((key) => (key === program ? lines : []))).toEqual(expected);
+  expect(readFirewall((key) => (key === program ? lines : []))).toEqual(
+    expected && { ...expected, ruleSets: expect.any(Array) },
+  );
 });
 
 // The lines below are as ufw 0.36 and firewalld 1.3 print them.
@@ -119,7 +121,7 @@ test.each([
 
 test("ports are opened in the zone of the host's interface", () => {
   const firewall = read({ firewalld: [...zone, "work (active)", "interfaces: eth0"] });
-  expect(openPorts({ firewall, userId: 0 }, "firewalld", ["4242/tcp"])).toBe(
-    "firewall-cmd --permanent --zone=work --add-port=4242/tcp && firewall-cmd --reload",
+  expect(openPorts({ firewall, userId: 0 }, ["4242/tcp"], ["10.0.0.2"])).toBe(
+    'firewall-cmd --permanent --zone=work --add-rich-rule="rule family=ipv4 source address=10.0.0.2 port port=4242 protocol=tcp accept" && firewall-cmd --reload',
   );
 });

@@ -11,6 +11,8 @@ export interface Firewall {
   readonly closedPorts: readonly string[];
   /** The firewalld zone to open them in, unless it is the default zone. */
   readonly zone?: string | undefined;
+  /** For checking the ports that depend on settings. */
+  readonly ruleSets?: readonly RuleSet[];
 }
 
 const neededPorts = ["4242/tcp", "4789/udp"] as const;
@@ -35,5 +37,5 @@ function evaluate(
   const isPermissive = closedPorts.length === 0 && ruleSets.some((set) => set.allowsByDefault);
   const [first] = ruleSets;
   if (first === undefined || isPermissive) return undefined;
-  return { program, closedPorts, zone: first.zone };
+  return { program, closedPorts, zone: first.zone, ruleSets };
 }

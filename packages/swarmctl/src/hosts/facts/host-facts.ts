@@ -38,6 +38,8 @@ export interface HostFacts {
   /** The host's time when it responded, with a resolution of one second. */
   readonly clockMs?: number | undefined;
   readonly userId?: number | undefined;
+  /** The user who became root through sudo. */
+  readonly sudoUser?: string | undefined;
   /** Whether the user is root or can use `sudo` without a password. */
   readonly canBeRoot?: boolean | undefined;
   /** Also undefined if systemd is not the host's init system. */
@@ -84,6 +86,8 @@ export interface HostFacts {
   readonly hasOwnNetworks?: boolean | undefined;
   /** Set only if a firewall is active. */
   readonly firewall?: Firewall | undefined;
+  /** The settings that open ports for clients. Set only along with `firewall`. */
+  readonly listeners?: ReadonlyMap<string, readonly string[]> | undefined;
   readonly addresses?: readonly HostAddress[] | undefined;
 }
 
@@ -92,6 +96,7 @@ const kibibyte = 1024;
 /** Parses the output of `hostFactsScript`, ignoring unrelated lines. Never throws. */
 export function readHostFacts(output: string): HostFacts {
   const all = readFactLines(output);
+  const firewall = readFirewall(all);
   const userId = toNumber(all("user")[0]);
   return {
     hostname: all("hostname")[0] || undefined,
@@ -99,6 +104,7 @@ export function readHostFacts(output: string): HostFacts {
     systemName: readSetting(all("os-release"), "PRETTY_NAME"),
     clockMs: toNumber(all("clock")[0], 1000),
     userId,
+    sudoUser: all("sudo-user")[0] || undefined,
     canBeRoot: userId === 0 ? true : toSwitch(all("sudo")[0]),
     systemdVersion: toNumber(/^systemd (\d+)/.exec(all("systemd")[0] ?? "")?.[1]),
     hasDpkg: toSwitch(all("dpkg")[0]),
@@ -114,7 +120,8 @@ export function readHostFacts(output: string): HostFacts {
     blockedModules: toWords(all("blocked-modules")[0]),
     takenPorts: all("ports-seen").length === 0 ? undefined : readTakenPorts(all),
     hasOwnNetworks: toSwitch(all("own-networks")[0]),
-    firewall: readFirewall(all),
+    firewall,
+    listeners: firewall && new Map(["listen-dns", "listen-users"].map((it) => [it, all(it)])),
     addresses: readAddresses(all),
   };
 }

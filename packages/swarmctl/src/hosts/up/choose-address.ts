@@ -1,4 +1,6 @@
 // Chooses the address at which other hosts reach a host, when the inventory does not set one.
+
+import { containerBridge } from "../facts/firewall/rules.ts";
 import type { HostAddress } from "../facts/host-facts.ts";
 import { readListenHost } from "./settings-file.ts";
 
@@ -8,7 +10,7 @@ export function isLinkLocal(address: string): boolean {
 
 export interface AddressFacts {
   readonly addresses: readonly HostAddress[];
-  /** The host's `SSH_CONNECTION`. Empty for the local machine. */
+  /** The host's `SSH_CONNECTION`. */
   readonly connection: string;
   /** The lines of the host's settings file. */
   readonly settings: readonly string[];
@@ -16,7 +18,7 @@ export interface AddressFacts {
 
 /**
  * Picks an address of the interface that ssh connected to, preferring IPv4. For the local machine, uses the first
- * interface.
+ * interface that is not Docker's.
  */
 export function chooseAddress({
   addresses,
@@ -35,7 +37,8 @@ export function chooseAddress({
   const device = zone ?? addresses.find(({ address }) => address === reached)?.interface;
   const onDevice = usable.filter((own) => device !== undefined && own.interface === device);
   const ipv4 = onDevice.find(({ address }) => isIpv4(address))?.address;
-  return ipv4 ?? (isUsable ? reached : (onDevice[0] ?? usable[0])?.address);
+  const first = usable.find((own) => !containerBridge.test(own.interface ?? "")) ?? usable[0];
+  return ipv4 ?? (isUsable ? reached : (onDevice[0] ?? first)?.address);
 }
 
 function isIpv4(address: string): boolean {

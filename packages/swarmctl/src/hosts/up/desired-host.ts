@@ -1,4 +1,4 @@
-import type { SshTarget } from "../../client/ssh/target.ts";
+import type { HostTarget } from "../../client/ssh/run-script.ts";
 
 export type Role = "manager" | "worker";
 
@@ -12,7 +12,7 @@ export type Settings = ReadonlyMap<string, readonly string[]>;
 export interface DesiredHost {
   /** The name from the command line or the inventory. */
   readonly name: string;
-  readonly target: SshTarget;
+  readonly target: HostTarget;
   /** Undefined to let `up` choose the role. */
   readonly role?: Role;
   /** The failure domain. Managers are spread across zones. */
@@ -21,4 +21,8 @@ export interface DesiredHost {
   readonly address?: string;
   readonly labels: ReadonlyMap<string, string>;
   readonly settings: Settings;
+}
+
+export function isLocal({ target }: DesiredHost): boolean {
+  return target.localAddress !== undefined;
 }

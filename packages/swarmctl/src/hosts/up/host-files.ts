@@ -9,6 +9,8 @@ export const previousFile: string = `${settingsFile}.previous`;
 export const pendingFile: string = `${settingsFile}.pending`;
 /** Exists while a package is being unpacked, so that a partial installation can be detected. */
 export const unfinishedMark = "/etc/swarmkit/unfinished";
+/** Written by `up --local`. On such a host, `up` and `down` use its swarm as they would use a context's. */
+export const localMark = "/etc/swarmkit/local";
 /** Earlier releases of `up` record the package that they installed here, and trust the record. */
 export const releaseFile = "/etc/swarmkit/release";
 /** Exists only while swarmd starts from it, and never on a disk. swarmd records the path in its state directory. */
@@ -21,7 +23,7 @@ const lockFile = "/run/swarmkit-up.lock";
 const lockSecondsMax = 1500;
 
 /** Takes the host's exclusive lock, and lets the rest of the script finish even if the connection is lost. */
-export const takeLockScript: string = `trap '' HUP PIPE
+export const takeLockScript: string = `trap '' HUP INT PIPE
 (umask 077 && : >>${lockFile})
 exec 9>>${lockFile}
 flock -w ${lockSecondsMax} 9 || { echo "another 'swarmctl up' is still changing this host" >&2; exit 1; }

@@ -1,12 +1,13 @@
 // Compares the actual and desired state of the hosts, and plans only the steps needed to reconcile them.
 import type { Node } from "@swarmkit/proto/types";
 import { chooseManagers } from "./choose-managers.ts";
-import type { Role, Settings } from "./desired-host.ts";
+import { isLocal, type Role, type Settings } from "./desired-host.ts";
+import { withAccess } from "./plan-access.ts";
 import { findPoolSettings, planSettings } from "./plan-settings.ts";
 import { findSwarmId } from "./preflight.ts";
 import type { RecoveryKit } from "./restore.ts";
 import type { SettingsEdit } from "./settings-file.ts";
-import type { SurveyedHost } from "./survey.ts";
+import { isManagerNow, type SurveyedHost } from "./survey.ts";
 import { isManager } from "./swarm-node.ts";
 
 export interface HostPlan {
@@ -86,7 +87,9 @@ export function planUp({ hosts, nodes, managerCount, context, kit }: PlanInput):
     hosts: hosts.map((host) => {
       const { name } = host.wanted;
       const role = managers.has(name) ? "manager" : "worker";
-      return planHost(host, { role, initializes: name === initializer, node: ownNode(host) });
+      const isNewManager = role === "manager" && !isManagerNow(host);
+      const planned = isNewManager ? withAccess(host, hosts.filter(isManagerNow)) : host;
+      return planHost(planned, { role, initializes: name === initializer, node: ownNode(host) });
     }),
   };
 }
@@ -106,6 +109,8 @@ function planHost(
   // An unconfirmed change may be the reason why the swarm does not answer.
   const isBroken = host.isCrashing || (host.isUnconfirmed && node === undefined);
   const isRunning = isMember && facts.swarmdState === "active" && !isBroken;
+  // npm installs swarmd along with swarmctl, but no unit.
+  const lacksUnit = isLocal(wanted) && !isMember && facts.swarmdState === "missing";
   const labels = node?.spec.annotations.labels ?? {};
   const wantedLabels = new Map([
     ...(wanted.zone === undefined ? [] : [[zoneLabel, wanted.zone] as const]),
@@ -114,7 +119,7 @@ function planHost(
   return {
     host,
     role,
-    installs: facts.swarmdVersion === undefined || host.isUnfinished,
+    installs: facts.swarmdVersion === undefined || host.isUnfinished || lacksUnit,
     installsRestic: role === "manager" && host.lacksRestic,
     membership: isMember ? "stay" : initializes ? "init" : "join",
     isRunning,

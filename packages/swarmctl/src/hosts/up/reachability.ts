@@ -40,7 +40,7 @@ export function readReach(
       host: host.wanted.name,
       what: `it cannot reach ${name} at ${address}, port ${port}/tcp`,
       why,
-      remedy: `open that port on ${name}, or set a different address for it in the inventory`,
+      remedy: `open that port and 4789/udp on ${name} to ${host.address}, or set a different address for it in the inventory`,
     };
   });
 }

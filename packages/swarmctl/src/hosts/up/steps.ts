@@ -8,6 +8,7 @@ import { systemPath } from "../facts/installation-script.ts";
 import type { Role } from "./desired-host.ts";
 import {
   exemptFromRestartsScript,
+  localMark,
   releaseFile,
   settingsFile,
   takeLockScript,
@@ -112,6 +113,12 @@ export const networksStep: Step = { script: `${beginScript}swarmctl network ls -
 export const gatewayStep: Step = {
   script: `${beginScript}swarmctl service ls --filter name=${gatewayName} --format json\n`,
 };
+
+export const markLocalStep: Step = { script: `${beginScript}: >${localMark}\n` };
+
+export function stickyVolumesStep(isOn: boolean): Step {
+  return { script: `${beginScript}swarmctl cluster update default --sticky-volumes=${isOn}\n` };
+}
 
 export interface NodeChange {
   readonly nodeId: string;

@@ -33,6 +33,8 @@ engine_settings=$file
 export const surveyScript: string = `${awaitLockScript}${findSettingsScript}${hostFactsScript}
 exec </dev/null 2>/dev/null
 report up-connection "\${SSH_CONNECTION:-}"
+cut -d : -f 1,3,4 /etc/group | report_lines up-group
+cut -d : -f 1,4 /etc/passwd | report_lines up-account
 [ -e ${unfinishedMark} ] && report up-unfinished yes
 unit=$(systemctl cat swarmd.service) &&
   case $unit in *${settingsFile}*) ;; *) report up-own-unit yes ;; esac
@@ -75,6 +77,8 @@ export interface SurveyedHost {
   readonly facts: HostFacts;
   /** The address at which other hosts reach this host. */
   readonly address: string;
+  /** The members of each local group. */
+  readonly groups: ReadonlyMap<string, readonly string[]>;
   /** The lines of the last confirmed settings file, or undefined if there is no file. */
   readonly settings: readonly string[] | undefined;
   /** The raw bytes of that file, so that it can be restored exactly. */
@@ -135,6 +139,7 @@ export function readSurvey(wanted: DesiredHost, output: string, nowMs: number): 
     wanted,
     facts,
     address: wanted.address ?? chosen ?? wanted.target.host,
+    groups: readGroups(all),
     ...file,
     settingsDigest: all("up-digest")[0] ?? "",
     confirmedDigest: all("up-confirmed-digest")[0] ?? "",
@@ -155,6 +160,17 @@ export function readSurvey(wanted: DesiredHost, output: string, nowMs: number): 
     isFromKit: restore.includes('"done"'),
     clockAheadMs: facts.clockMs === undefined ? undefined : facts.clockMs - nowMs,
   };
+}
+
+function readGroups(all: FindLines): SurveyedHost["groups"] {
+  const accounts = all("up-account").map((line) => line.split(":"));
+  return new Map(
+    all("up-group").map((line) => {
+      const [name = "", id, listed = ""] = line.split(":");
+      const primary = accounts.flatMap(([user = "", group]) => (group === id ? user : []));
+      return [name, [...new Set([...primary, ...listed.split(",")])].filter(Boolean)];
+    }),
+  );
 }
 
 function readSettingsFile(

@@ -1,4 +1,6 @@
+import type { FarPlace } from "../../client/ssh/open-tunnel.ts";
 import type { RunScript } from "../../client/ssh/run-script.ts";
+import type { SshTarget } from "../../client/ssh/target.ts";
 
 export type PackageFormat = "deb" | "tar.gz";
 
@@ -21,9 +23,22 @@ export interface HostPackage {
   load(context: { readonly signal: AbortSignal; tell(text: string): void }): Promise<Uint8Array>;
 }
 
+export interface LocalHost {
+  readonly name: string;
+  /** Whether `up --local` has made this host a manager. */
+  readonly isSetUp: boolean;
+  /** Returns the target's address if a login there would reach this host, and give no other rights. */
+  findAddress(target: SshTarget): Promise<string | undefined>;
+  /** Lets sudo ask for its password, if there is a terminal. */
+  authenticate(): void;
+}
+
 /** Access to remote hosts, and to the release packages that can be installed on them. */
 export interface HostAccess {
   readonly run: RunScript;
+  findLocal(): Promise<LocalHost>;
+  /** Lists the nodes as `swarmctl --host URL node ls` would, without prompts. Throws if that fails. */
+  tryManager(place: FarPlace): Promise<void>;
   /** Throws CliError if the file is not a release package. */
   readPackage(path: string): Promise<HostPackage>;
   /** Returns at most one package per architecture, and none if this swarmctl was not installed from a release. */

@@ -115,7 +115,7 @@ export interface World {
   openKeyboard(): Promise<Keyboard>;
   readonly hosts: HostAccess;
   /** Asks the user a yes/no question. Undefined if there is no terminal. */
-  readonly confirm: ((question: string) => Promise<boolean>) | undefined;
+  readonly confirm: ((question: string, byDefault?: boolean) => Promise<boolean>) | undefined;
   /** Returns the user's registry credentials, encoded for a service spec, or undefined if there are none. Throws CliError. */
   findRegistryAuth(registry: string): Promise<string | undefined>;
   findHost(): Promise<ThisHost>;

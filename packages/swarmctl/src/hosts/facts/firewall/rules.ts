@@ -31,7 +31,7 @@ export interface RuleSet {
 const addressBits = 128;
 /** Clouds assign a /32 or /128, but neighboring hosts are still within a /24 or /64. The values are in 128-bit form. */
 const prefixBitsMax = { ipv4: 120, ipv6: 64 } as const;
-const containerBridge = /^(docker0|docker_gwbridge|br-[0-9a-f]{12})$/;
+export const containerBridge: RegExp = /^(docker0|docker_gwbridge|br-[0-9a-f]{12})$/;
 
 /** Parses the output of `ip -o addr`. */
 export function readInterfaces(lines: readonly string[]): readonly LocalInterface[] {

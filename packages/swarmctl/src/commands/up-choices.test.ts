@@ -1,0 +1,131 @@
+// Tests what `up` decides and announces about sticky volumes, access and firewalls, on in-memory hosts.
+import { expect, test } from "vitest";
+import { FakeSwarmHosts } from "../testing/fake-swarm-hosts.ts";
+import { runSwarmctl } from "../testing/run-swarmctl.ts";
+
+/** The first `memberCount` hosts are in the swarm already. */
+function someHosts(swarm: FakeSwarmHosts, memberCount: number, facts: object = {}): FakeSwarmHosts {
+  const fresh = { certificate: "", identity: "no", unit: "ActiveState=inactive" };
+  for (const [index, member] of swarm.members.entries())
+    member.facts = { ...facts, ...(index >= memberCount && fresh) };
+  return swarm;
+}
+
+async function up(swarm: FakeSwarmHosts, flags = "", answer?: boolean): Promise<string> {
+  const line = ["up", ...swarm.members.map(({ name }) => name), flags].join(" ").trim();
+  const { exitCode, stderr } = await runSwarmctl(line, {
+    hosts: swarm.access,
+    ...(answer !== undefined && { answer }),
+  });
+  expect(exitCode, stderr).toBe(0);
+  return stderr;
+}
+
+const choices = [undefined, true, false];
+const situations = choices.flatMap((answer) =>
+  choices.flatMap((stored) => choices.map((flag) => ({ answer, stored, flag }))),
+);
+
+test.each([
+  [0, 1],
+  [0, 2],
+  [1, 1],
+  [1, 2],
+  [2, 3],
+])(
+  "from %i to %i nodes, sticky volumes follow the flag, an earlier choice, or the answer",
+  async (before, after) => {
+    for (const { answer, flag, stored } of situations.filter(
+      (it) => before > 0 || it.stored === undefined,
+    )) {
+      const swarm = someHosts(new FakeSwarmHosts(1, after - 1), before);
+      if (stored !== undefined) swarm.clusterLabels = { "swarmkit.ts.sticky-volumes": `${stored}` };
+      const stderr = await up(
+        swarm,
+        `--managers 1 ${flag === undefined ? "" : `--sticky-volumes=${flag}`}`,
+        answer,
+      );
+      const written = /--sticky-volumes=(\w+)/.exec(swarm.scripts.join())?.[1];
+      const isOffered = before < 2 && after > before;
+      const expected = flag ?? stored ?? (isOffered ? answer : undefined);
+      expect(written ?? `${stored}`).toBe(`${expected}`);
+      expect(stderr.includes("Warning: if a node fails")).toBe(
+        isOffered && after > 1 && expected === undefined,
+      );
+    }
+  },
+);
+
+test.each([
+  ["al:1:\ndocker:9:al,bo", "al:1\nbo:2", "al (al)"],
+  ["al:1:bo\ndocker:9:al,cy", "al:1\nbo:2", "docker (al, cy)"],
+  ["al:1:\ndocker:9:bo", "al:1\nbo:1", undefined],
+  ["users:1:", "al:1", undefined],
+])(
+  "with the groups %j and accounts %j, a new swarm admits %s",
+  async (groups, accounts, admitted) => {
+    for (const flags of ["", "--setting-rm control-socket-group"]) {
+      const swarm = someHosts(new FakeSwarmHosts(1, 0), 0, {
+        "sudo-user": "al",
+        "up-group": groups,
+        "up-account": accounts,
+      });
+      const announced = /the group (.*) gets .* root access/.exec(await up(swarm, flags))?.[1];
+      expect(announced).toBe(flags ? undefined : admitted);
+      expect(/socket-group = (.*)/.exec(swarm.members[0].settings)?.[1]).toBe(
+        announced?.split(" ")[0],
+      );
+    }
+  },
+);
+
+test("new managers get the access settings that they can use, and the others are reported", async () => {
+  const swarm = someHosts(new FakeSwarmHosts(3, 0), 1, { "up-group": "ops:5:al" });
+  const [first, second, third] = swarm.members;
+  first.settings +=
+    "control-socket-group = ops\nlisten-users = 10.0.0.1:4243\ndocker-api-group = ops\n";
+  third.facts = { ...third.facts, "up-group": undefined };
+  expect((await up(swarm)).match(/\S+ differs.*\)/g)).toEqual([
+    "control-socket-group differs between the managers (ops on m1, m2; unset on m3)",
+    "docker-api-group differs between the managers (ops on m1; unset on m2, m3)",
+  ]);
+  expect(second.settings).toContain("control-socket-group = ops\nlisten-users = 10.0.0.2:4243");
+  expect(swarm.restarts).toEqual(["m2", "m3"]);
+});
+
+const ufw = { ufw: "Status: active", "sudo-user": "al", address: "2: eth0 inet 10.0.0.1/24" };
+const firewalld = { firewalld: "public (active)\ntarget: default", "firewalld-default": "public" };
+
+test.each([
+  [ufw, 1, "", []],
+  [ufw, 1, "--setting listen-dns=127.0.0.1:53", []],
+  [
+    ufw,
+    1,
+    "--setting listen-dns=0.0.0.0:53",
+    ["sudo ufw allow from 10.0.0.1/24 to any port 53 proto udp && sudo"],
+  ],
+  [
+    ufw,
+    2,
+    "",
+    [
+      "sudo ufw allow from 10.0.0.2 to any port 4242 proto tcp && sudo",
+      "sudo ufw allow from 10.0.0.1 to any port 4789",
+    ],
+  ],
+  [
+    firewalld,
+    2,
+    "",
+    ["address=10.0.0.2 port port=4242", 'port=4789 protocol=udp accept" && firewall-cmd --reload'],
+  ],
+])(
+  "a firewall is opened only to those who need a port: %#",
+  async (facts, count, flags, expected) => {
+    const stderr = await up(someHosts(new FakeSwarmHosts(1, count - 1), count, facts), flags);
+    expect(stderr.match(/(?<=Run this on \w+:\n).*/g) ?? []).toEqual(
+      expected.map((it) => expect.stringContaining(it)),
+    );
+  },
+);

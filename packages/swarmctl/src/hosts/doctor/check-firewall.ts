@@ -1,0 +1,76 @@
+// Finds the ports that a host's firewall blocks, and the commands that open them to those who need them.
+
+import type { Node } from "@swarmkit/proto/types";
+import { formatShellLine } from "@swarmkit/spec/parse";
+import { isOpen } from "../facts/firewall/rules.ts";
+import type { HostFacts } from "../facts/host-facts.ts";
+import type { Finding } from "./finding.ts";
+import { asRoot } from "./host-commands.ts";
+
+export interface FirewallNeeds {
+  readonly isManager: boolean;
+  /** The addresses of the other nodes. Undefined if they are unknown. */
+  readonly peers: readonly string[] | undefined;
+  readonly settings: ReadonlyMap<string, readonly string[]> | undefined;
+}
+
+const listeners = { "listen-dns": ["udp", "tcp"], "listen-users": ["tcp"] };
+const privateAddress = /^(10|192\.168|172\.(1[6-9]|2\d|3[01]))\./;
+
+export function checkFirewall(facts: HostFacts, needs: FirewallNeeds): readonly Finding[] {
+  if (facts.firewall === undefined) return [];
+  const { closedPorts, program, ruleSets } = facts.firewall;
+  const { isManager, peers, settings } = needs;
+  const findings: Finding[] = [];
+  const report = (ports: readonly string[], sources: readonly string[], why: string): void => {
+    if (ports.length === 0 || sources.length === 0) return;
+    const what = `${program} blocks ${ports.join(" and ")}`;
+    const remedy = openPorts(facts, ports, sources);
+    findings.push({ subject: "ports", weight: "limits", what, why, remedy });
+  };
+  report(
+    closedPorts.filter((port) => isManager || port !== "4242/tcp"),
+    peers ?? ["NODE_IP"],
+    `other nodes cannot reach this one${peers ? "" : "; run the fix with each node's address as NODE_IP"}`,
+  );
+  for (const [name, protocols] of isManager ? Object.entries(listeners) : []) {
+    const [, host = "", number] = /^(.*):(\d+)$/.exec(settings?.get(name)?.[0] ?? "") ?? [];
+    if (number === undefined || /^(127\.|\[::1\]|localhost)/.test(host)) continue;
+    const ports = protocols.map((protocol) => `${number}/${protocol}`);
+    const own = facts.addresses?.find(({ address }) => address === host) ?? facts.addresses?.[0];
+    // A public subnet holds other tenants, not the user's clients.
+    const subnet = privateAddress.test(own?.address ?? "") ? own?.cidr : undefined;
+    report(
+      ports.filter((port) => ruleSets?.every((set) => !isOpen(set, port))),
+      [subnet ?? "CLIENT_SUBNET"],
+      `clients cannot reach the port of ${name}`,
+    );
+  }
+  return findings;
+}
+
+/** Returns a command that opens ports such as `4242/tcp`, only to `sources`. */
+export function openPorts(
+  facts: HostFacts,
+  ports: readonly string[],
+  sources: readonly string[],
+): string {
+  const { program, zone } = facts.firewall ?? {};
+  const list = formatShellLine(sources);
+  const source = sources.length === 1 ? list : "$ip";
+  const rules = ports.map((port) => {
+    const [number, protocol] = port.split("/");
+    if (program === "ufw")
+      return `ufw allow from ${source} to any port ${number} proto ${protocol}`;
+    const rule = `rule family=${list.includes(":") ? "ipv6" : "ipv4"} source address=${source} port port=${number} protocol=${protocol} accept`;
+    return `firewall-cmd --permanent${zone ? ` --zone=${zone}` : ""} --add-rich-rule="${rule}"`;
+  });
+  const line = rules.map((rule) => asRoot(facts, rule)).join(" && ");
+  const all = sources.length === 1 ? line : `for ip in ${list}; do ${line}; done`;
+  return program === "ufw" ? all : `${all} && ${asRoot(facts, "firewall-cmd --reload")}`;
+}
+
+/** The address at which the managers know a node. */
+export function addressOf({ managerStatus, status }: Node): string {
+  return managerStatus?.addr.replace(/^\[|\]?:\d+$/g, "") || status.addr;
+}
