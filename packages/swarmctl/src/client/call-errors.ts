@@ -2,6 +2,8 @@
 import { CliError } from "../base/errors.ts";
 import type { NodeStatus } from "./node-status.ts";
 
+export const anotherManagerAdvice = "; to use another manager, add --host ssh://ANOTHER-MANAGER";
+
 /** The connection closed during a request. */
 export function connectionLost(cause: Error | undefined): CliError {
   return new CliError(
@@ -86,7 +88,10 @@ export function noManager({ state, managers }: NodeStatus, socketPath: string): 
   return new CliError("unavailable", { what: `cannot reach swarmd at ${socketPath}`, ...parts });
 }
 
-const denied = ["permission denied", "run as root, or as a member of the socket's group"] as const;
+const denied = [
+  "permission denied",
+  "use sudo, or give your group root-equivalent access with 'sudo swarmctl up --local --setting control-socket-group=GROUP'",
+] as const;
 const silent = ["nothing is listening on the socket", "start swarmd, then try again"] as const;
 
 /** The reason and the remedy for each connection error code. */

@@ -273,7 +273,7 @@ describe("no server", () => {
     expect(error).toMatchObject({ kind: "unavailable", background: "EACCES" });
     expect(error.message).toBe(
       `cannot reach swarmd at ${socketPath}: permission denied; ` +
-        "run as root, or as a member of the socket's group",
+        "use sudo, or give your group root-equivalent access with 'sudo swarmctl up --local --setting control-socket-group=GROUP'",
     );
   });
 });

@@ -1,6 +1,7 @@
 import { expect, onTestFinished, test } from "vitest";
+import { CliError } from "../../base/errors.ts";
 import { fakeClient } from "../../testing/fake-client.ts";
-import { connectionLost } from "../call-errors.ts";
+import { anotherManagerAdvice, connectionLost } from "../call-errors.ts";
 import type { ControlClient } from "../control-client.ts";
 import { RpcError } from "../rpc-error.ts";
 import { createFailoverClient } from "./failover-client.ts";
@@ -52,4 +53,24 @@ test.each([
   ];
   const answer = { clusterId: "c", nodeId: "1", hasLeader: true, rootCertificate: "", managers };
   expect(learn({ host }, host, answer).managers).toEqual(expected);
+});
+
+test("if every manager fails, each reason is stated once, and no other manager is suggested", async () => {
+  const open = async (url: string): Promise<never> => {
+    const why = url === "ssh://a" ? "down" : "stopped";
+    throw new CliError("unavailable", {
+      what: "cannot reach it",
+      why,
+      remedy: `start it${anotherManagerAdvice}`,
+    });
+  };
+  const options = { open, timeoutMs: 1000, signal: new AbortController().signal, mayAsk: false };
+  const client = createFailoverClient(
+    { host: "ssh://a", fallbackHosts: ["ssh://b", "ssh://c"] },
+    options,
+  );
+  onTestFinished(client.close);
+  await expect(client.call("ListNodes", {})).rejects.toThrow(
+    /^cannot reach any manager: a: down; b, c: stopped; start it$/,
+  );
 });

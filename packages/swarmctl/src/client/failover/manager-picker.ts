@@ -1,6 +1,6 @@
 // Keeps a link to a manager that responds and has a leader, and moves to another manager when that changes.
 import { CliError } from "../../base/errors.ts";
-import { interrupted } from "../call-errors.ts";
+import { anotherManagerAdvice, interrupted } from "../call-errors.ts";
 import type { ControlClient } from "../control-client.ts";
 import type { ConnectOptions } from "../ssh/connect-options.ts";
 import type { KnownSwarm } from "../ssh/manager-place.ts";
@@ -130,7 +130,9 @@ export class ManagerPicker {
       if (old !== undefined) this.#checkLater(troubleCheckMs);
       else if (isReplaced(error, urls.indexOf(this.#known.host)))
         return await this.#startOver(mayAsk);
-      throw error instanceof AggregateError ? toOneError(error.errors, hosts.length) : error;
+      throw error instanceof AggregateError
+        ? toOneError(error.errors, own ? [own.url, ...urls] : urls)
+        : error;
     } finally {
       for (const link of opened.filter((other) => other !== this.#current)) {
         link.abandon();
@@ -192,11 +194,26 @@ function isReplaced(error: unknown, hostIndex: number): boolean {
   return error instanceof AggregateError && error.errors[hostIndex] instanceof OtherSwarmError;
 }
 
-/** Reports the first failure in full, and the others briefly. */
-function toOneError(errors: readonly unknown[], hostCount: number): unknown {
+/** States each reason once, with the managers that it applies to. `urls` are in the order of `errors`. */
+function toOneError(errors: readonly unknown[], urls: readonly string[]): unknown {
   const [first] = errors;
-  if (!(first instanceof CliError) || first.kind === "interrupted" || hostCount < 2) return first;
-  const others = [...new Set(errors.slice(1).map(describeTrouble))].slice(0, 4).join("; ");
-  const why = `${first.parts.why} (no other manager is available either: ${others})`;
-  return new CliError(first.kind, { ...first.parts, why }, { cause: first });
+  if (!(first instanceof CliError) || first.kind === "interrupted" || new Set(urls).size < 2)
+    return first;
+  const reasons = errors.map((error) =>
+    error instanceof CliError ? error.parts.why : describeTrouble(error),
+  );
+  const names = urls.slice(0, errors.length).map((url) => URL.parse(url)?.host ?? url);
+  const why = [...Map.groupBy(names, (_, index) => reasons[index])]
+    .map(([reason, alike]) => `${[...new Set(alike)].join(", ")}: ${reason}`)
+    .join("; ");
+  // A manager that is up but refuses this user is the quickest to repair.
+  const refusal = errors
+    .filter((error) => error instanceof CliError)
+    .find(({ kind }) => kind === "auth");
+  const remedy = (refusal ?? first).parts.remedy.replace(anotherManagerAdvice, "");
+  return new CliError(
+    first.kind,
+    { what: "cannot reach any manager", why, remedy },
+    { cause: first },
+  );
 }

@@ -1,4 +1,5 @@
 import { CliError } from "../../base/errors.ts";
+import { anotherManagerAdvice } from "../call-errors.ts";
 import type { ControlClient } from "../control-client.ts";
 import { createGrpcClient } from "../grpc-client.ts";
 import type { ConnectOptions } from "./connect-options.ts";
@@ -52,7 +53,7 @@ async function untilOpen(tunnel: Tunnel, signal: AbortSignal): Promise<void> {
 function suggestAnother(error: CliError): CliError {
   const { background, kind, parts } = error;
   if (kind !== "unavailable") return error;
-  const remedy = `${parts.remedy}; to use another manager, add --host ssh://ANOTHER-MANAGER`;
+  const remedy = parts.remedy + anotherManagerAdvice;
   return new CliError(kind, { ...parts, remedy }, background === undefined ? {} : { background });
 }
 

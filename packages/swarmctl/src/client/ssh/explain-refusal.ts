@@ -42,7 +42,7 @@ export function explainSocket(
       why: `only the socket's owner and the group ${group} may use it`,
       remedy:
         group === "root"
-          ? "log in as root, or start swarmd on that host with --control-socket-group"
+          ? `log in as root, or give one of your groups root-equivalent access with 'swarmctl up ${describeTarget(ssh)} --setting control-socket-group=GROUP'`
           : `log in as root, or add your user to the group on that host: sudo usermod -aG ${group} ${ssh.user ?? "USER"}`,
     },
     silent: {
@@ -51,7 +51,7 @@ export function explainSocket(
     },
     heard: {
       why: "sshd on that host does not allow forwarding to Unix sockets",
-      remedy: `set 'AllowStreamLocalForwarding yes' in its sshd_config, or log in with '${command}' and run swarmctl there`,
+      remedy: `set 'AllowStreamLocalForwarding yes' and 'AllowTcpForwarding local' in its sshd_config, and allow port forwarding for your key in authorized_keys, or log in with '${command}' and run swarmctl there`,
     },
     unknown: {
       why: "the socket does not respond",

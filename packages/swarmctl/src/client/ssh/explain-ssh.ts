@@ -46,8 +46,9 @@ const reasons: readonly Reason[] = [
   {
     sign: /Connection refused/,
     kind: "unavailable",
-    why: "the host refused the connection, so sshd is not listening on that port",
-    remedy: "start sshd on the host, or specify its port, as in ssh://HOST:2222",
+    why: "the host refused the connection: a firewall rule such as 'ufw limit' rejects frequent connections, or sshd is not listening on that port",
+    remedy:
+      "if it worked a moment ago, wait 30 seconds, and set ControlMaster, ControlPath and ControlPersist in ~/.ssh/config to share one connection; otherwise start sshd on the host, or specify its port, as in ssh://HOST:2222",
   },
   {
     sign: /timed out|No route to host|unreachable/,

@@ -5,7 +5,25 @@ import { suggestFlag } from "./suggest-flag.ts";
 
 const severalNames = "with several names; objects in use are not removed";
 
+const deploy = "use 'swarmctl stack deploy' in the directory of your Compose file";
+const stop =
+  "use 'swarmctl service scale NAME=0' to stop a service, or 'swarmctl stack rm STACK' to remove a stack and keep its volumes";
+const restart = "use 'swarmctl service update NAME --force' to replace a service's tasks";
+
 const answers: Readonly<Record<string, string>> = {
+  "swarmctl build": deploy,
+  "swarmctl compose": `${deploy}; 'swarmctl stack --help' lists the other commands`,
+  "swarmctl deploy": deploy,
+  "swarmctl init":
+    "use 'sudo swarmctl up --local' for this host, or 'swarmctl up HOST...' over SSH",
+  "swarmctl join": "use 'swarmctl up MANAGER NEW-HOST' to add a host",
+  "swarmctl restart": restart,
+  "swarmctl scale": "use 'swarmctl service scale NAME=COUNT'",
+  "swarmctl start": deploy,
+  "swarmctl stop": stop,
+  "swarmctl stack restart": restart,
+  "swarmctl stack start": deploy,
+  "swarmctl stack stop": stop,
   "swarmctl container":
     "use 'swarmctl task ls' to list tasks, or 'docker' on a node to manage its containers",
   "swarmctl exec": "use 'swarmctl task exec TASK COMMAND' to run a command in a task's container",
