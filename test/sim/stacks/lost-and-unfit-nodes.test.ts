@@ -108,7 +108,7 @@ describe("when most nodes fall silent", () => {
       while (order.pop()) swarm.cut(order, prng() * 10 * second);
       swarm.world.advance(minute);
       expect(swarm.ids()).toEqual(ids);
-      expect(swarm.problems()).toEqual([]);
+      expect(swarm.problems()).toEqual(["Services are not bound to their local volumes: db"]);
     },
   );
 

@@ -18,6 +18,8 @@ import {
 import { listSharedWrites } from "../local-data/writers.ts";
 import { listMembers } from "../pods/members.ts";
 import { programOf } from "../pods/writers.ts";
+import { defaultStickyVolumesPolicy } from "../policies/cluster-policies.ts";
+import { showPolicy } from "../policies/policy.ts";
 import { stickyVolumesPolicy } from "../policies/service-policies.ts";
 import { isPending } from "../problems/membership.ts";
 import { ownerIdOf } from "../releases/runs.ts";
@@ -167,7 +169,7 @@ function findStray(
 export const unprotectedRisk =
   "if the task's node fails or is drained, it starts on another node without its data";
 
-/** A service that can run on only one node is safe without the policy. */
+/** Whether the data is at risk although nobody has chosen that. A service that can run on only one node is safe. */
 export function isUnprotected(
   spec: ServiceSpec,
   nodes: readonly Node[],
@@ -175,6 +177,8 @@ export function isUnprotected(
 ): boolean {
   const hasVolumes = spec.replicated !== undefined && localVolumesOf(spec.task).length > 0;
   if (!hasVolumes || hasStickyVolumes(spec, cluster)) return false;
+  if (showPolicy(stickyVolumesPolicy, spec) !== "") return false;
+  if (cluster && showPolicy(defaultStickyVolumesPolicy, cluster) !== "") return false;
   const isEligible = (node: Node): boolean => !isPending(node) && meetsConstraints(spec.task, node);
   return nodes.find(isEligible) !== nodes.findLast(isEligible);
 }

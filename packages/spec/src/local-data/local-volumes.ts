@@ -2,8 +2,9 @@
 import type { ClusterSpec, Mount, ServiceSpec, TaskSpec } from "@swarmkit/proto/types";
 import { readLabel } from "../labels.ts";
 import { nameSome } from "../parse/name-some.ts";
+import { backupPolicy } from "../policies/backup-policies.ts";
 import { defaultStickyVolumesPolicy } from "../policies/cluster-policies.ts";
-import { readPolicy } from "../policies/policy.ts";
+import { isPolicySet, readPolicy } from "../policies/policy.ts";
 import { replaceAfterPolicy, stickyVolumesPolicy } from "../policies/service-policies.ts";
 
 /** The path of the requests that swarmd serves for its node's volumes. A volume's name and an operation follow. */
@@ -48,11 +49,17 @@ export function isTemplated(name: string): boolean {
   return name.includes("{{");
 }
 
-/** The swarm's default applies to the services that write to local volumes and do not set the policy. */
+export function writesLocalData(task: Pick<TaskSpec, "container">): boolean {
+  return localVolumesOf(task).length > 0 || (task.container?.mounts ?? []).some(isWritableBind);
+}
+
+/** The service's own policy decides, then its backup schedule, and then the swarm's default. */
 export function hasStickyVolumes(spec: ServiceSpec, cluster?: ClusterSpec): boolean {
   if (spec.replicated === undefined) return false;
-  if (cluster === undefined || readLabel(spec.annotations.labels, stickyVolumesPolicy.label))
+  if (readLabel(spec.annotations.labels, stickyVolumesPolicy.label))
     return readPolicy(stickyVolumesPolicy, spec);
+  if (writesLocalData(spec.task) && isPolicySet(backupPolicy, spec)) return true;
+  if (cluster === undefined) return false;
   return localVolumesOf(spec.task).length > 0 && readPolicy(defaultStickyVolumesPolicy, cluster);
 }
 

@@ -1,6 +1,12 @@
 // The problems of backups, volumes, zones, node groups and certificates.
 import type { Node, Service, ServiceSpec } from "@swarmkit/proto/types";
-import { comparedServicesMax, explainRivalry, volumeMountsOf } from "../admission/volume-rules.ts";
+import {
+  comparedServicesMax,
+  explainRivalry,
+  isUnprotected,
+  unprotectedRisk,
+  volumeMountsOf,
+} from "../admission/volume-rules.ts";
 import {
   type BackupProblem,
   backupRecordKinds,
@@ -103,6 +109,24 @@ export function detectDivergedVolumes({ nodes, state }: SwarmFacts): Verdicts<"v
     const tasks = state.find("task", { by: "service", serviceId: current.record.serviceId });
     return { ...found, isQuiet: tasks.some((task) => isWanted(task) && dataLeftOn(task)) };
   });
+}
+
+export function detectUnprotectedData({ nodes, state }: SwarmFacts): Verdicts<"data-unprotected"> {
+  const cluster = findCluster(state);
+  if (cluster === undefined) return [];
+  const names = state
+    .find("service", { by: "all" })
+    .filter(({ spec }) => isUnprotected(spec, nodes, cluster.spec))
+    .map(({ spec }) => spec.annotations.name);
+  if (names.length === 0) return [];
+  const title = `Services are not bound to their local volumes: ${nameSome(names.sort())}`;
+  return [
+    warning("data-unprotected", "swarm", "sticky-volumes", title, {
+      why: unprotectedRisk,
+      remedy:
+        "run 'swarmctl cluster update --sticky-volumes' to make tasks wait for their data, or accept the risk with --sticky-volumes=false; 'service update' has the same flag",
+    }),
+  ];
 }
 
 /** Sticky volumes bring both services to one node. Without them, sharing is too often intended to be a problem. */

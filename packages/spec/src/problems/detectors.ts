@@ -14,6 +14,7 @@ import {
   detectNodeGroups,
   detectSecondWriters,
   detectUnawareManagers,
+  detectUnprotectedData,
   detectUnrestorable,
 } from "./detect-swarm.ts";
 import { detectLostManager, detectNode, detectOutage } from "./node-problem.ts";
@@ -77,6 +78,10 @@ export const detectors: readonly (Row<"node"> | Row<"service"> | Row<"swarm">)[]
     "cron-skipped": "A long run makes a cron job skip later runs.",
   }),
   row("service", detectLostData, { "data-missing": "A task is running without its local data." }),
+  row("swarm", detectUnprotectedData, {
+    "data-unprotected":
+      "A task could start without its local volumes, and nobody has chosen for or against sticky volumes.",
+  }),
   row("swarm", detectDivergedVolumes, {
     "volume-diverged": "Copies of a local volume have different writes.",
   }),

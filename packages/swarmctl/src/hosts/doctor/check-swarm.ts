@@ -1,17 +1,14 @@
 // What `doctor` says about the whole swarm: its problems, and advice on settings that may be intended.
 import type { Cluster, Node, Service } from "@swarmkit/proto/types";
-import { isUnprotected, unprotectedRisk } from "@swarmkit/spec/admission";
-import { readLabel } from "@swarmkit/spec/labels";
 import type { BackupRecord } from "@swarmkit/spec/local-data";
 import {
   backupIntervalPolicy,
   readPolicy,
   signatureKeysPolicy,
-  stickyVolumesPolicy,
   storesImages,
 } from "@swarmkit/spec/policies";
 import type { Problem } from "@swarmkit/spec/problems";
-import { nameSome, nodeName, serviceName } from "../../format/names.ts";
+import { nameSome, nodeName } from "../../format/names.ts";
 import { formatSpan } from "../../format/time.ts";
 import type { Finding, Subject } from "./finding.ts";
 
@@ -35,10 +32,11 @@ const subjects: Readonly<Record<string, Subject>> = {
   service: "services",
   release: "services",
   cron: "services",
+  "data-unprotected": "services",
 };
 
 export function checkSwarm(swarm: SwarmReport, nowMs: number): readonly Finding[] {
-  const advice = [adviseOnManagers, adviseOnBackup, adviseOnVolumes, adviseOnSignatures];
+  const advice = [adviseOnManagers, adviseOnBackup, adviseOnSignatures];
   return [
     ...swarm.problems.map(toFinding),
     ...advice.flatMap((advise) => advise(swarm, nowMs) ?? []),
@@ -78,20 +76,6 @@ function adviseOnBackup(swarm: SwarmReport, nowMs: number): Finding | undefined 
     `the latest backup was saved ${formatSpan(nowMs - backup.savedAt) || "a moment"} ago`,
     `it is ${backup.path} on ${node ? nodeName(node) : backup.nodeId}`,
     "run 'swarmctl backup enable LOCATION' to keep backups outside the swarm",
-  );
-}
-
-function adviseOnVolumes({ cluster, nodes, services }: SwarmReport): Finding | undefined {
-  const exposed = services
-    .filter(({ spec }) => isUnprotected(spec, nodes, cluster?.spec))
-    .filter(
-      ({ spec }) => readLabel(spec.annotations.labels, stickyVolumesPolicy.label) === undefined,
-    );
-  if (exposed.length === 0) return undefined;
-  return note(
-    `services are not bound to their local volumes: ${nameSome(exposed.map(serviceName))}`,
-    unprotectedRisk,
-    "swarmctl cluster update --sticky-volumes",
   );
 }
 

@@ -120,7 +120,7 @@ test("a stopped engine is one problem of its node", () => {
 test("a task without its data is a problem until the user keeps the new data", () => {
   const world = new ReleaseWorld();
   const scan = follow(world);
-  world.deploy(1, { hasVolume: true });
+  world.deploy(1, { hasVolume: true, policies: { "sticky-volumes": "false" } });
   const { nodeId } = world.taskOf(1);
   world.setNode(nodeId, { state: "DOWN" });
   world.harness.advance(minuteMs);
@@ -154,7 +154,7 @@ test.each([
 test("a drain's failed move is a problem of the node until the drain is canceled", () => {
   const world = new ReleaseWorld();
   const scan = follow(world);
-  world.deploy(1, { hasVolume: true });
+  world.deploy(1, { hasVolume: true, policies: { "sticky-volumes": "false" } });
   const { nodeId } = world.taskOf(1);
   world.label(nodeId, { "swarmkit.ts.drain-move-volumes": "true" });
   world.setNode(nodeId, { availability: "DRAIN" });

@@ -1,6 +1,7 @@
 // Finds and records the node on which a replicated service's slot has last run with local data.
 
 import type { Service, TaskSpec } from "@swarmkit/proto/types";
+import { backupPolicy } from "@swarmkit/spec/backups";
 import { readLabel } from "@swarmkit/spec/labels";
 import {
   hasStickyVolumes,
@@ -69,7 +70,7 @@ export function changesReplaceAfter(event: StoreEvent): boolean {
 }
 
 function differ({ annotations: before }: Labeled, { annotations: after }: Labeled): boolean {
-  return [stickyVolumesPolicy, replaceAfterPolicy].some(
+  return [stickyVolumesPolicy, backupPolicy, replaceAfterPolicy].some(
     ({ label }) => readLabel(before.labels, label) !== readLabel(after.labels, label),
   );
 }
