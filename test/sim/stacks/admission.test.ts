@@ -7,6 +7,7 @@ import {
   readIntent,
   withIntent,
 } from "../../../packages/spec/src/admission/index.ts";
+import { newBackupStatus, statusRecords } from "../../../packages/spec/src/backups/index.ts";
 import {
   toDockerNetwork,
   toDockerNode,
@@ -207,6 +208,18 @@ const cases = {
   "data-left-behind": {
     steps: [create(`${data} --constraint node.id==node-1`), "node drain node-1"],
     ui: { kind: "drain" },
+  },
+  "empty-start": {
+    steps: [
+      (tx) =>
+        putRecord(tx, statusRecords, "db", {
+          ...newBackupStatus,
+          backupId: "first",
+          savedAt: 1,
+          dataIds: '{"data/1":"rows"}',
+        }),
+      create(sticky),
+    ],
   },
   "unusable-backup": { steps: [create(`${sticky} ${backup}`)] },
   "dropped-backup": {

@@ -2,12 +2,14 @@
 
 import type { Service, ServiceSpec } from "@swarmkit/proto/types";
 import { lacksRestoreCommand } from "../backups/problems.ts";
-import { currentKey, repositoryRecords } from "../backups/records.ts";
+import { currentKey, repositoryRecords, statusRecords } from "../backups/records.ts";
 import { localVolumesOf } from "../local-data/local-volumes.ts";
+import { readVolumeIndex } from "../local-data/volume-index.ts";
+import { listVolumeMounts, slotOfService } from "../local-data/volume-mounts.ts";
 import { listMembers } from "../pods/members.ts";
 import { backupCommandPolicy, backupPolicy } from "../policies/backup-policies.ts";
 import { isPolicySet, showPolicy } from "../policies/policy.ts";
-import { findResource } from "../swarm-state.ts";
+import { findRecord, findResource } from "../swarm-state.ts";
 import type { Objection, Objections, Proposal, ProposedService } from "./proposal.ts";
 
 export function findUnusableBackups(
@@ -64,6 +66,30 @@ export function findUnsavedVolumes({ spec }: Service, proposal: Proposal): Objec
           remedy: "set the backup options on that service, in the Compose file if there is one",
         };
   });
+}
+
+/** While the service that wrote a lost volume exists, the index remembers the volume, and the scheduler reports it. */
+export function findEmptyStart(
+  { after, before, name }: ProposedService,
+  { state }: Proposal,
+): Objections {
+  if (localVolumesOf(after.task).length === 0) return undefined;
+  const backup = findRecord(state, statusRecords, name);
+  if (!backup?.savedAt) return undefined;
+  const lost = Object.keys(JSON.parse(backup.dataIds)).flatMap((key) => {
+    const [volume = "", slot] = key.split("/");
+    const uses = (spec: ServiceSpec): boolean =>
+      Number(slot) <= (spec.replicated?.replicas ?? 0) &&
+      listVolumeMounts(slotOfService({ id: name, spec }, Number(slot))).some(
+        (it) => it.name === volume,
+      );
+    if (!uses(after) || (before && uses(before.spec))) return [];
+    return readVolumeIndex(state, volume).currentOf(volume).length === 0 ? volume : [];
+  });
+  return [...new Set(lost)].map((volume) => ({
+    reason: `${name} will start with an empty volume ${volume}: no node has its data, but backup ${backup.backupId} does`,
+    remedy: `to get the data back, run 'swarmctl backup restore ${name}'`,
+  }));
 }
 
 function isScheduled(spec: ServiceSpec): boolean {

@@ -1,7 +1,12 @@
 // Every rule about the validity or the safety of a change. Run `pnpm generate` to update the manual's list.
 
 import type { NetworkSpec, Node, Service, UserGrant } from "@swarmkit/proto/types";
-import { findDroppedBackups, findUnsavedVolumes, findUnusableBackups } from "./backup-rules.ts";
+import {
+  findDroppedBackups,
+  findEmptyStart,
+  findUnsavedVolumes,
+  findUnusableBackups,
+} from "./backup-rules.ts";
 import { findExpiringCredentials, findLostCredentials } from "./credential-rules.ts";
 import { findLeftByDrain, findLeftByRemoval } from "./drain-rules.ts";
 import { findFailedHandovers } from "./handovers.ts";
@@ -179,6 +184,11 @@ export const admissionRules: Readonly<Record<string, AdmissionRule>> = {
     node: findLeftByDrain,
     removedNode: findLeftByRemoval,
     tasks: findLeftByPlan,
+  },
+  "empty-start": {
+    summary: "A service starts with an empty volume whose data is in a backup",
+    key: "volumes",
+    service: findEmptyStart,
   },
   "unusable-backup": {
     summary: "Backups are scheduled, but will not run or cannot be restored",

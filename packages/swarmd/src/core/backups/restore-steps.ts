@@ -129,7 +129,7 @@ export function describeReplacement(
           .sharersOf(name)
           .filter((sharer) => sharer.service.id !== service.id)
           .map((sharer) => `${sharer.service.spec.annotations.name} also uses volume ${name}`),
-        ...(isHeldBy(current, nodeId)
+        ...(isHeldBy(current, nodeId) || current.holders.length === 0
           ? []
           : [`the previous data of volume ${name} stays on ${current.record.hostname}`]),
         ...(volumes.some((it) => it.name === name && it.isUnfilled)
