@@ -51,7 +51,7 @@ const forNodes = words(`
   AnswerExchange Apply Assignments AttachNetwork AwaitDrained Check DetachNetwork FetchBlob FollowEndpoints FollowGateway
   GetRootCACertificate Heartbeat IssueNodeCertificate Join JudgeImages JudgeLeftovers Leave LeaveSwarm Link ListenExchanges
   ListenSubscriptions NodeCertificateStatus ProcessRaftMessage PublishLogs RenewExpired ReplicateBlobs
-  ReportContainerNames ReportCopies ReportDrained RequestExchange ResolveAddress Session StreamRaftMessage Tasks
+  AnnounceShutdown ReportContainerNames ReportCopies ReportDrained RequestExchange ResolveAddress Session StreamRaftMessage Tasks
   UpdateTaskStatus UpdateVolumeStatus`);
 const [permissionDenied, unimplemented] = ["7", "12"];
 /** Ends the caller's own key, so it comes last. */

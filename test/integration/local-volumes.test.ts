@@ -270,3 +270,28 @@ describe.runIf(isPossible)("an image's volume inside a named volume", () => {
     expect(await mustCtl("task", "exec", "app_db.1", "cat", "/srv/db/data/f")).toBe("rows\n");
   });
 });
+
+describe.runIf(isPossible)("a removed service's sticky volume", () => {
+  test("survives its host's prunes, as does the data that an import has replaced", async () => {
+    const engine = hosts.engine("one");
+    const list = () => engine.docker("volume", "ls", "-q", "-f", "name=ledger");
+    const flags = "--name ledger --sticky-volumes --init --volume ledger:/data --update-monitor 1s";
+    const place = ["--constraint", "node.hostname==one"];
+    await mustCtl("service", "create", ...flags.split(" "), ...place, image, "sh", "-c", counter);
+    await mustCtl("service", "rm", "ledger");
+    const users = () => engine.docker("ps", "-f", "volume=ledger", "--format", "{{.Names}}");
+    await hosts.until("only the keeper to run", users, /^swarmkit-volume-keeper-\w+\s*$/);
+    const archive = join(hosts.local.directory, "data.tar");
+    await mustCtl("volume", "import", "ledger", archive, "--replace");
+    await engine.docker("volume", "create", "ledger-unused");
+    await engine.docker("container", "prune", "--force");
+    // Up to API 1.41, a prune includes named volumes, and has no such filter.
+    const api = Number(await engine.docker("version", "--format", "{{.Client.APIVersion}}"));
+    await engine.docker("volume", "prune", "--force", ...(api > 1.41 ? ["--filter=all=1"] : []));
+    const names = (await list()).trim().split("\n");
+    expect(names).toEqual(["ledger", expect.stringMatching(/^ledger\.replaced-/)]);
+    expect(await listVolumes()).not.toContain("keeper");
+    await mustCtl("volume", "rm", "--node", "one", "--force", ...names);
+    expect(await list()).toBe("");
+  });
+});

@@ -132,7 +132,7 @@ describe.runIf(isPossible)("a node group that must shrink", () => {
     await ctl("service rm files");
     await hosts.until(
       "the volume to be unused",
-      () => hosts.engine(name).docker("volume", "rm", "mixed"),
+      () => ctl(`volume rm --force --node ${name} mixed`),
       /^mixed/,
     );
     await untilGroup(/ready .*files has written to/);

@@ -107,6 +107,28 @@ test.each([
   }
 });
 
+test.each([
+  ["logs", { serviceId: "removed" }, true],
+  ["logs", { usedBy: "volume import" }, true],
+  ["logs.replaced-0123abcd", {}, true],
+  ["a".repeat(64), { serviceId: "removed" }, true],
+  ["logs", { usedBy: "container" }, false],
+])("a removal and every prune agree on %s with %j", async (name, use, isKept) => {
+  for (const [method, path] of [
+    ["DELETE", `/volumes/new/${name}`],
+    ["POST", "/v1.41/volumes/prune"],
+    ["POST", `/v1.44/volumes/prune?filters=${encodeURIComponent('{"all":["true"]}')}`],
+    ...(isKept ? [["POST", "/v1.44/volumes/prune"]] : []),
+  ]) {
+    const { world, removals } = await open(false, name);
+    const marker = { ...blankMarker, dataId: "lines", state: "current", generation: 1, ...use };
+    const copy = { ...marker, name, nodeId: "new", hostname: "new", presence: "reported" };
+    world.control.change((tx) => putRecord(tx, copyRecords, copyKey(copy), copy));
+    await world.ask({ method, path });
+    expect(removals.includes("new"), path).toBe(!isKept);
+  }
+});
+
 test("a prune reports the space that it frees, also during the swarm's backup", async () => {
   const { world } = await open(false, "unused");
   const status = { ...newBackupStatus, isRunning: true };

@@ -383,6 +383,8 @@ export const messages: Readonly<Record<string, string>> = {
 1 name string
 2 labels string map
 4 indices IndexEntry repeated`,
+  AnnounceShutdownRequest: `swarmkit.extension.v1.AnnounceShutdownRequest`,
+  AnnounceShutdownResponse: `swarmkit.extension.v1.AnnounceShutdownResponse`,
   Any: `google.protobuf.Any
 1 type_url string
 2 value bytes`,
@@ -2010,7 +2012,9 @@ export const messages: Readonly<Record<string, string>> = {
 2 copies VolumeCopy repeated`,
   ReportCopiesResponse: `swarmkit.extension.v1.ReportCopiesResponse
 1 changes MarkerChange repeated
-2 is_incomplete bool`,
+2 is_incomplete bool
+3 kept string repeated
+4 released string repeated`,
   ReportDrainedRequest: `swarmkit.extension.v1.ReportDrainedRequest
 1 task_ids string repeated`,
   ReportDrainedResponse: `swarmkit.extension.v1.ReportDrainedResponse`,

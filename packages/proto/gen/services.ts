@@ -640,6 +640,11 @@ export interface Services {
      * opens a session, and after every change. Returns INVALID_ARGUMENT for more than 5,000 volumes.
      */
     readonly ReportCopies: Method<"ReportCopiesRequest", "ReportCopiesResponse", false, false>;
+    /**
+     * Tells the managers that the calling node is shutting down cleanly, so that its tasks with local data wait for it.
+     * The announcement lasts until the node registers again.
+     */
+    readonly AnnounceShutdown: Method<"AnnounceShutdownRequest", "AnnounceShutdownResponse", false, false>;
   };
   /** Streams changes to the store. */
   readonly Watch: {
@@ -812,6 +817,7 @@ export interface Rpcs {
   readonly Login: Services["Users"]["Login"];
   readonly Logout: Services["Users"]["Logout"];
   readonly ReportCopies: Services["VolumeCopies"]["ReportCopies"];
+  readonly AnnounceShutdown: Services["VolumeCopies"]["AnnounceShutdown"];
   readonly Watch: Services["Watch"]["Watch"];
 }
 
@@ -2808,6 +2814,18 @@ export const services: Services = {
       path: "/swarmkit.extension.v1.VolumeCopies/ReportCopies",
       request: "ReportCopiesRequest",
       response: "ReportCopiesResponse",
+      clientStreaming: false,
+      serverStreaming: false,
+      isDeprecated: false,
+      authorization: {
+        roles: ["swarm-worker","swarm-manager"],
+        insecure: false,
+      },
+    },
+    AnnounceShutdown: {
+      path: "/swarmkit.extension.v1.VolumeCopies/AnnounceShutdown",
+      request: "AnnounceShutdownRequest",
+      response: "AnnounceShutdownResponse",
       clientStreaming: false,
       serverStreaming: false,
       isDeprecated: false,

@@ -519,6 +519,12 @@ export interface Annotations extends Message {
   readonly indices: readonly IndexEntry[];
 }
 
+/** The caller's certificate identifies the node. */
+export interface AnnounceShutdownRequest extends Message {}
+
+/** The announcement has been stored. */
+export interface AnnounceShutdownResponse extends Message {}
+
 /** A message of any type: its encoded bytes and a URL that ends in its full type name. */
 export interface Any extends Message {
   readonly typeUrl: string;
@@ -4047,6 +4053,12 @@ export interface ReportCopiesResponse extends Message {
   readonly changes: readonly MarkerChange[];
   /** True if only part of the report fitted into one transaction. */
   readonly isIncomplete: boolean;
+  /**
+   * The volumes that the node must keep from its engine's prune, and those that it must no longer keep. A volume that
+   * is in neither list stays as it is, so its protection outlives its service.
+   */
+  readonly kept: readonly string[];
+  readonly released: readonly string[];
 }
 
 /** Identifies draining tasks. */
@@ -5293,6 +5305,8 @@ export interface MessageTypes {
   readonly AddUserRequest: AddUserRequest;
   readonly AdmissionFields: AdmissionFields;
   readonly Annotations: Annotations;
+  readonly AnnounceShutdownRequest: AnnounceShutdownRequest;
+  readonly AnnounceShutdownResponse: AnnounceShutdownResponse;
   readonly Any: Any;
   readonly ApplyChangesRequest: ApplyChangesRequest;
   readonly ApplyChangesResponse: ApplyChangesResponse;

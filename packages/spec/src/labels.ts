@@ -18,6 +18,8 @@ export function hasProjectLabel(labels: Labels): boolean {
 
 /** Engine labels that a node reports about itself. A name that ends with a dot is followed by a key. */
 export const reportedLabels = {
+  /** Added by the leader when the node announces a clean shutdown. */
+  shutDown: "swarmkit.ts.shut-down",
   version: "swarmkit.ts.version",
   features: "swarmkit.ts.features",
   feature: "swarmkit.ts.feature.",
@@ -107,6 +109,8 @@ export const otherMarkers = {
   seriesNumber: "swarmkit.ts.series-number",
   signatures: "swarmkit.ts.signatures",
   stagingFor: "swarmkit.ts.staging-for",
+  /** On the container that keeps volumes from the engine's prune, and on its image. */
+  volumeKeeper: "swarmkit.ts.volume-keeper",
 } as const;
 
 /** The kinds of store resources in which state is kept. */

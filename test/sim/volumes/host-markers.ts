@@ -29,6 +29,8 @@ type Original = ReturnType<typeof findMarkers>[number];
 export class HostMarkers {
   /** Whether a volume has changed since the last report. */
   isChanged = false;
+  /** The volumes that the keeper mounts. */
+  readonly kept = new Set<string>();
   readonly #hostname: string;
   readonly #volumes: ReadonlyMap<string, Contents>;
   readonly #markers = new Map<string, CopyMarker>();
@@ -57,7 +59,12 @@ export class HostMarkers {
     const copies = [...this.#volumes.keys()].map((name) => ({ name, marker: this.#read(name) }));
     const request = { hostname: this.#hostname, copies };
     const response = swarm.write((tx) => reportCopies(request, tx, nodeId));
-    if (!response.ok || response.value.changes.length === 0) return;
+    if (!response.ok) return;
+    if (response.value.changes.length === 0) {
+      for (const name of response.value.kept) this.kept.add(name);
+      for (const name of response.value.released) this.kept.delete(name);
+      return;
+    }
     for (const { name, marker, basedOn } of response.value.changes) {
       if (versionOf(this.#read(name)) === basedOn) this.#write(name, toMarker(marker ?? {}));
     }
@@ -98,6 +105,7 @@ export class HostMarkers {
 
   remove(name: string): void {
     this.#markers.delete(name);
+    this.kept.delete(name);
     this.isChanged = true;
   }
 

@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
-import { generateSequence, runOrShrink } from "./sequences.ts";
+import { generateSequence, runOrShrink, runSequence } from "./sequences.ts";
+import { hostNames } from "./volume-world.ts";
 
 /** As `FIRST+COUNT`. */
 const { SWARMKIT_TEST_SEEDS: range = "1+40" } = process.env;
@@ -15,4 +16,14 @@ test(`${count} random sequences from seed ${from} see the last write and keep th
   }
   // A run in which no task starts finds nothing.
   expect(accessCount).toBeGreaterThan(5 * count);
+});
+
+test("the hosts' own prunes take no only copy from a swarm with sticky volumes", async () => {
+  const prunes = hostNames.map((name) => `prune ${name}`);
+  for (let seed = from; seed < from + count / 2; seed += 1) {
+    const steps = generateSequence(seed).steps.flatMap((step) =>
+      step.startsWith("wait") ? [step, ...prunes] : step,
+    );
+    await runSequence({ seed, steps: ["cluster update --sticky-volumes", ...steps] });
+  }
 });

@@ -121,6 +121,16 @@ export class VolumeHost implements OracleHost {
     this.#world.oracle.removed(contents, isForced);
   }
 
+  /** The host's own `docker system prune -a --volumes`, some time after its last periodic report. */
+  prune(): void {
+    if (!this.isConnected) return;
+    this.report();
+    for (const volume of [...this.volumes.keys()]) {
+      const isUsed = this.markers?.kept.has(volume) || this.findUsers(volume, "any").length > 0;
+      if (!isUsed) this.remove(volume, false);
+    }
+  }
+
   answer({ method, path }: EngineCall): FakeEngineReply {
     const [route = "", query = ""] = decodeURIComponent(path).split("?");
     const [, volume = "", operation] = /\/volumes\/([^/]+)\/?(.*)/.exec(route) ?? [];

@@ -7,6 +7,7 @@ import { RpcError } from "../../../packages/swarmctl/src/client/rpc-error.ts";
 import type { Handlers } from "../../../packages/swarmctl/src/testing/fake-client.ts";
 import { succeed } from "../../../packages/swarmd/src/core/lib/outcome.ts";
 import { findCopyJob } from "../../../packages/swarmd/src/core/local-data/copy-jobs.ts";
+import { announceShutdown } from "../../../packages/swarmd/src/core/local-data/copy-reports.ts";
 import { listRecords } from "../../../packages/swarmd/src/core/records/records.ts";
 import { aNode } from "../../../packages/swarmd/src/testing/builders.ts";
 import { Random } from "../engine/random.ts";
@@ -165,6 +166,8 @@ export class VolumeWorld extends DeployWorld implements CopyWorld {
     else if (event === "restore") this.#restore();
     else if (host === undefined) return false;
     else if (event === "power-off") Object.assign(host.agent, { isCutOff: true }).loseAll();
+    else if (event === "shut-down") this.#shutDown(host);
+    else if (event === "prune") host.prune();
     else if (event === "power-on") host.agent.isCutOff = false;
     else if (event === "break" || event === "repair") host.isUnhealthy = event === "break";
     else if (event === "leave") this.#leave(host);
@@ -172,6 +175,12 @@ export class VolumeWorld extends DeployWorld implements CopyWorld {
     else return false;
     this.noteAvailability();
     return true;
+  }
+
+  #shutDown({ agent }: VolumeHost): void {
+    agent.description ??= this.view.get("node", agent.nodeId)?.description;
+    this.swarm.write((tx) => announceShutdown(tx, agent.nodeId));
+    Object.assign(agent, { isCutOff: true }).loseAll();
   }
 
   #changeLeader(): void {

@@ -14,6 +14,8 @@ export {
 } from "./compose-projects.ts";
 export { describeHolder, findHolder, type Holder, holderKinds, listHolds } from "./holders.ts";
 export { describePath, listMovingTasks, toWarning, volumeNamesOf } from "./left-data.ts";
+export { writesLocalData } from "./local-volumes.ts";
+export { findRebootWaitMs } from "./reboots.ts";
 export { type CopyLease, copyLeaseMs, copyLeaseRecords } from "./records.ts";
 export {
   checkRecordedRequest,
@@ -21,6 +23,7 @@ export {
   localDataRequests,
   placeOn,
 } from "./requests.ts";
+export { isSwarmData, replacedName } from "./volume-index.ts";
 export {
   findBindWriters,
   findMountedVolume,

@@ -8,7 +8,7 @@ import { type SlotRecord, slotRecords } from "./records.ts";
 import { stagingName } from "./volume-mounts.ts";
 
 /** A move keeps the data that it replaces under such a name. */
-const replacedName = /\.replaced-\w+$/;
+export const replacedName: RegExp = /\.replaced-\w+$/;
 const onlyCopy = "it holds the only copy of its data";
 
 /** What the nodes have told. A copy has files unless its node has denied it. */
@@ -138,4 +138,9 @@ function toPattern(source: string, key: string, record: SlotRecord): RegExp {
     return text?.replace(/\W/g, "\\$&") ?? ".*";
   });
   return new RegExp(`^${parts.join("")}$`);
+}
+
+/** Whether a service, even a removed one, or an import has put the data there, as opposed to a standalone container. */
+export function isSwarmData({ name, serviceId, usedBy }: CopyRecord): boolean {
+  return serviceId !== "" || usedBy === "volume import" || replacedName.test(name);
 }

@@ -4,6 +4,7 @@ import type { Node, Service, Task } from "@swarmkit/proto/types";
 import type { BackupStatus } from "../backups/index.ts";
 import { formatTime } from "../docker/time.ts";
 import { describeLeftData } from "../events/index.ts";
+import { readLabel, taskMarkers } from "../labels.ts";
 import {
   dataLeftOn,
   hasStickyVolumes,
@@ -16,17 +17,20 @@ import {
   moveMarkerOf,
   movingObstacle,
   readAwaitedPath,
+  readAwaitedVolume,
   readUnfitWait,
   reconnectingObstacle,
   repairObstacle,
   replaceAfterMs,
   splitDataDoubt,
 } from "../local-data/index.ts";
+import { findRebootWaitMs } from "../local-data/reboots.ts";
 import { formatShellLine } from "../parse/index.ts";
 import { hasReason } from "../placement/reasons.ts";
 import { writerObstacles } from "../records/one-offs.ts";
+import { isGlobal } from "../service-mode.ts";
 import { nodeName } from "../text/names.ts";
-import { formatRelative } from "../text/time.ts";
+import { formatRelative, formatSpan } from "../text/time.ts";
 import type { Reason } from "./reason.ts";
 import { placeName } from "./task-phase.ts";
 
@@ -111,11 +115,37 @@ export function explainLeftData(task: Task, nodes: readonly Node[]): readonly Re
 /** Whether the task's data is on a node that is down or was removed, or has disappeared from its node. */
 export function hasLostData(task: Task, nodes: readonly Node[]): boolean {
   if (isAwaitingNode(task)) return isAwaitingLostNode(task);
+  if (readAwaitedVolume(task) !== undefined) return !task.status.err.includes(splitDataDoubt);
   const leftOn = dataLeftOn(task);
   const nodeId = leftOn ?? task.nodeId;
   if (nodeId === "" || listVolumeMounts(task).length === 0) return false;
   const { state = "DOWN" } = nodes.find(({ id }) => id === nodeId)?.status ?? {};
   return state === "DOWN" || leftOn === task.nodeId;
+}
+
+/** Returns the volumes that a task of the slot found empty, with their data IDs. New data is named after its first task. */
+export function listCreatedVolumes(
+  task: Task,
+  siblings: readonly Task[] = [],
+): readonly { readonly name: string; readonly dataId: string }[] {
+  const claims = readLabel(task.annotations.labels, taskMarkers.volumeClaims) ?? "{}";
+  return Object.entries<{ readonly dataId: string }>(JSON.parse(claims))
+    .map(([name, { dataId }]) => ({ name, dataId }))
+    .filter(({ dataId }) => [task, ...siblings].some(({ id }) => id === dataId));
+}
+
+export function explainEmptyStart(
+  task: Task,
+  siblings: readonly Task[] | undefined,
+  backup: BackupStatus,
+): readonly Reason[] {
+  const saved: Readonly<Record<string, string>> = JSON.parse(backup.dataIds);
+  return listCreatedVolumes(task, siblings)
+    .filter(({ name, dataId }) => (saved[`${name}/${task.slot}`] ?? dataId) !== dataId)
+    .map(({ name }) => ({
+      why: `it started with an empty volume ${name}, because no node had the data that was backed up`,
+      remedy: `restore the backup, or keep the new data with 'swarmctl backup run --force ${task.serviceAnnotations.name}'`,
+    }));
 }
 
 export function explainBackup(
@@ -156,6 +186,14 @@ export function explainKeptTask(
   if (service === undefined || node.status.state !== "DOWN") return [];
   // Without a policy of its own, only the swarm's default can have kept the task.
   const isDelayed = replaceAfterMs(service.spec) > 0;
+  const rebootMs = isDelayed || isGlobal(service.spec) ? 0 : findRebootWaitMs(task, node);
+  if (rebootMs > 0)
+    return [
+      {
+        why: `it has local data on ${nodeName(node)}, which was shut down cleanly, so it waits for ${formatSpan(rebootMs)}, or without a limit if its volumes are sticky`,
+        remedy: `if the node will not come back, ${adviseOnMove(task, true)}`,
+      },
+    ];
   if (!isDelayed && !isStateful(service.spec)) return [];
   const flag =
     isDelayed && !hasStickyVolumes(service.spec) ? "--replace-after" : "--sticky-volumes";

@@ -6,6 +6,7 @@ import { isHostFailure, judgeFitness } from "../fitness/index.ts";
 import { isAvailable, isUnrouted, unhealthyMsMax } from "../health.ts";
 import { engineShutdownMessage, isTerminal, isWanted, restartCondition } from "../index.ts";
 import {
+  dataLeftOn,
   isAwaitingNode,
   isHeld,
   type MoveRecord,
@@ -26,6 +27,7 @@ import {
   explainAwaitedNode,
   explainAwaitedVolume,
   explainBackup,
+  explainEmptyStart,
   explainFailedMove,
   explainKeptTask,
   explainLeftData,
@@ -204,9 +206,14 @@ function rankTrouble(task: Task, facts: TaskFacts): number {
   return (state === "RUNNING" && !isUnrouted(task) ? 1 : 2) + (hasReasons ? 1 : 0);
 }
 
-function offerBackup(task: Task, { backup, nodes, nowMs, service }: TaskFacts): readonly Reason[] {
+function offerBackup(task: Task, facts: TaskFacts): readonly Reason[] {
+  const { backup, nodes, nowMs, service, siblings } = facts;
   if (!service || !backup?.savedAt || !isWanted(task) || readRestoreHold(task)) return [];
-  return hasLostData(task, nodes) ? [explainBackup(service, backup, nowMs)] : [];
+  const offer = explainBackup(service, backup, nowMs);
+  if (hasLostData(task, nodes)) return [offer];
+  // Data that was left on an available node is newer than its backup.
+  const empty = dataLeftOn(task) ? [] : explainEmptyStart(task, siblings, backup);
+  return empty.length > 0 ? [...empty, offer] : [];
 }
 
 /** An evicted task is rescheduled automatically, so warn if its data stays behind. */

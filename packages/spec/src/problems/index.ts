@@ -3,7 +3,7 @@
 
 export { detectors, type Examined, examine, findProblems, listSubjects } from "./detectors.ts";
 export { describeProblems, formatMoment } from "./explain-certificates.ts";
-export { describeBackupTime, hasLostData } from "./explain-data.ts";
+export { describeBackupTime, hasLostData, listCreatedVolumes } from "./explain-data.ts";
 export {
   adviseAfter,
   describeLoop,

@@ -2,6 +2,7 @@
 // them through the dispatcher core, without running any processes.
 import type {
   AssignmentsMessage,
+  NodeDescription,
   Task,
   TaskState,
   UpdateTaskStatusRequestTaskStatusUpdate,
@@ -40,6 +41,8 @@ export class FakeAgent {
   enter: (task: Task, state: TaskState) => string | undefined = () => undefined;
   /** Called before each attempt to register. */
   beforeSession: () => void = () => undefined;
+  /** If undefined, the node keeps its stored description when it registers. */
+  description: NodeDescription | undefined;
   readonly nodeId: string;
   readonly conduct: AgentConduct = {
     failureShare: 0,

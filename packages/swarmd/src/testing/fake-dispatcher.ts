@@ -186,8 +186,10 @@ class FakeConnection implements DispatcherConnection {
   async updateVolumeStatus(): Promise<void> {}
 
   async reportCopies(): ReturnType<DispatcherConnection["reportCopies"]> {
-    return { changes: [], isIncomplete: false };
+    return { changes: [], isIncomplete: false, kept: [], released: [] };
   }
+
+  async announceShutdown(): Promise<void> {}
 
   async judgeLeftovers(): ReturnType<DispatcherConnection["judgeLeftovers"]> {
     return { endedTaskIds: [], unknownNodeIds: [] };

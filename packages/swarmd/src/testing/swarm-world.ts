@@ -325,10 +325,10 @@ export class SwarmWorld {
   /** Opens a session stream, resuming the agent's session if it has one. */
   openSession(agent: FakeAgent): void {
     agent.beforeSession();
-    const { nodeId, sessionId } = agent;
+    const { description, nodeId, sessionId } = agent;
     const streamId = this.#nextStreamId++;
     agent.sessionStream = streamId;
-    const input = { streamId, nodeId, sessionId, address: "10.0.0.1", description: undefined };
+    const input = { streamId, nodeId, sessionId, address: "10.0.0.1", description };
     let effects: readonly DispatcherEffect[] = [];
     this.batch((store) => {
       effects = this.#dispatcher?.openSession(input, this.view, store, this.now) ?? [];

@@ -5,6 +5,7 @@ import { moveMarkerOf, moveRecords, slotKey } from "@swarmkit/spec/local-data";
 import {
   explainTask,
   hasLostData,
+  listCreatedVolumes,
   placeOf,
   type TaskExplanation,
   type TaskFacts,
@@ -38,7 +39,9 @@ export async function loadExplanation(
   const isMoving = siblings.some((other) => moveMarkerOf(other) !== undefined);
   const key = slotKey(task.serviceAnnotations.name, task.slot);
   const move = isMoving ? await findRecord(context.client, moveRecords, key) : undefined;
-  const backup = hasLostData(task, facts.nodes)
+  const mayLackData =
+    hasLostData(task, facts.nodes) || listCreatedVolumes(task, siblings).length > 0;
+  const backup = mayLackData
     ? await findRecord(context.client, statusRecords, task.serviceAnnotations.name)
     : undefined;
   return explainTask(task, { ...facts, siblings, move: move?.record, backup: backup?.record });

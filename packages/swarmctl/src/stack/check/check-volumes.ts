@@ -64,7 +64,7 @@ function checkLocal(
   const differences = (created.get(mount.source) ?? []).map((old) => findDifferences(old, mount));
   const [fields] = differences.sort((left, right) => left.length - right.length);
   if (mount.type !== "VOLUME" || fields === undefined || fields.length === 0) return;
-  const remove = `remove the stack and run 'docker volume rm ${volume.name}' on each node`;
+  const remove = `remove the stack and run 'swarmctl volume rm ${volume.name} --node NODE --force' for each node`;
   const text = cannotChange(volume, fields, remove);
   if (fields.some((field) => !field.startsWith("labels."))) problems.refuse(volume.place, text);
   else {

@@ -10,7 +10,8 @@ import type { Millis } from "../lib/time.ts";
 import { listRecordsOn } from "../local-data/volume-copies.ts";
 import { downSince } from "../model/down-since.ts";
 import { machineRecords } from "../records/node-groups.ts";
-import { findDataNode, findReplaceAfterMs, isSticky } from "../records/slot-data.ts";
+import { findDataNode, isSticky } from "../records/slot-data.ts";
+import { replaceAfterMsOf } from "../records/task-liveness.ts";
 import type { ReadView } from "../store/types.ts";
 
 /** A removed node can never rejoin with its identity, so a node that anything still depends on is kept. */
@@ -41,7 +42,7 @@ export function hasAwaitedTask(view: ReadView, nodeId: string): boolean {
   return view.find("task", { by: "node", nodeId }).some((task) => {
     const service = view.get("service", task.serviceId);
     if (service === undefined || isTerminal(task.status.state)) return false;
-    const afterMs = findReplaceAfterMs(view, service);
+    const afterMs = replaceAfterMsOf(view, task);
     return isWanted(task)
       ? afterMs > 0
       : !Number.isFinite(afterMs) && moveMarkerOf(task) !== "abandoned";

@@ -1,10 +1,12 @@
 // Corrects the index with a node's report of its volumes, and tells the node which markers to change.
 import type {
+  AnnounceShutdownResponse,
   MarkerChange,
   ReportCopiesRequest,
   ReportCopiesResponse,
 } from "@swarmkit/proto/types";
 import { isTerminal, isWanted } from "@swarmkit/spec";
+import { reportedLabels } from "@swarmkit/spec/labels";
 import { findChooser, isMoveCommitted, versionOf } from "@swarmkit/spec/local-data";
 import {
   blankMarker,
@@ -17,6 +19,7 @@ import {
 import { isEqual } from "../lib/equal.ts";
 import { type Outcome, refuse, succeed } from "../lib/outcome.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
+import { listKeptVolumes } from "./kept-volumes.ts";
 import { canReplace, hasReached } from "./markers.ts";
 import { listCopies, listRecordsOn, putCopy, removeCopy } from "./volume-copies.ts";
 import { findMount } from "./volume-locator.ts";
@@ -50,7 +53,8 @@ export function reportCopies(
     const next = correct(transaction, old, copy);
     if (!isEqual(next, old)) {
       changedCount += 1;
-      if (changedCount > changedCopiesMax) return succeed({ changes, isIncomplete: true });
+      if (changedCount > changedCopiesMax)
+        return succeed({ changes, isIncomplete: true, kept: [], released: [] });
       if (next !== undefined) putCopy(transaction, { ...old, ...next });
       else if (old !== undefined) removeCopy(transaction, old);
       if (old === undefined && next !== undefined) recognizeHost(transaction, next);
@@ -58,7 +62,20 @@ export function reportCopies(
     const marker = copy && next && findWantedMarker(transaction, next);
     if (copy && marker) changes.push({ name, marker, basedOn: versionOf(copy) });
   }
-  return succeed({ changes, isIncomplete: false });
+  return succeed({ changes, isIncomplete: false, ...listKeptVolumes(transaction, reported) });
+}
+
+/** The description that the node sends when it registers again replaces this one. */
+export function announceShutdown(
+  transaction: WriteTransaction,
+  nodeId: string,
+): Outcome<AnnounceShutdownResponse> {
+  const node = transaction.get("node", nodeId);
+  if (node?.description?.engine === undefined) return succeed({});
+  const labels = { ...node.description.engine.labels, [reportedLabels.shutDown]: "true" };
+  const engine = { ...node.description.engine, labels };
+  transaction.update("node", { ...node, description: { ...node.description, engine } });
+  return succeed({});
 }
 
 function isValid(copy: CopyRecord): boolean {

@@ -1,9 +1,10 @@
 // Whether a task may still be running. The Control API and the orchestrator must agree on this.
 
 import type { Node, Task } from "@swarmkit/proto/types";
-import { compareTaskStates, isTerminal } from "@swarmkit/spec";
+import { compareTaskStates, isGlobal, isTerminal } from "@swarmkit/spec";
 import { judgeFitness } from "@swarmkit/spec/fitness";
 import { moveMarkerOf } from "@swarmkit/spec/local-data";
+import { findRebootWaitMs } from "@swarmkit/spec/local-data-operations";
 import { readPolicy, replaceAfterPolicy } from "@swarmkit/spec/policies";
 import { isFixed } from "../model/fixed-addresses.ts";
 import type { ReadView } from "../store/types.ts";
@@ -34,9 +35,11 @@ export function isWrittenOff(view: ReadView, task: Task): boolean {
   return isNodeLost(node) && !mustConfirmStop(view, task) && !holdsFixedAddress(view, task);
 }
 
-export function replaceAfterMsOf(view: ReadView, { serviceId }: Task): number {
-  const service = view.get("service", serviceId);
-  return service === undefined ? 0 : findReplaceAfterMs(view, service);
+export function replaceAfterMsOf(view: ReadView, task: Task): number {
+  const service = view.get("service", task.serviceId);
+  if (service === undefined) return 0;
+  const node = isGlobal(service.spec) ? undefined : view.get("node", task.nodeId);
+  return Math.max(findReplaceAfterMs(view, service), findRebootWaitMs(task, node));
 }
 
 /** Whether the task may still be running, as far as its replacement is concerned. */

@@ -9,6 +9,7 @@ import {
   readUnfitWait,
   unfitObstacle,
 } from "@swarmkit/spec/local-data";
+import { findRebootWaitMs } from "@swarmkit/spec/local-data-operations";
 import { type Millis, toTimestamp } from "../lib/time.ts";
 import { changedAt, downSince } from "../model/down-since.ts";
 import { hostOf } from "../model/engine-support.ts";
@@ -61,7 +62,8 @@ export function findUnfitWait(
   const endOf = (since: Millis, waitMs: Millis): Millis => (waitMs > 0 ? since + waitMs : now);
   if (contact === "down") {
     // A node that was unfit is probably being rebooted for its repair.
-    const waitMs = Math.max(replaceAfterMs, hasData && hasReportedFault(node) ? dataWaitMs : 0);
+    const repairMs = hasData && hasReportedFault(node) ? dataWaitMs : 0;
+    const waitMs = Math.max(replaceAfterMs, repairMs, findRebootWaitMs(task, node));
     const until = endOf(downSince(node), waitMs);
     return waitUntil(hasData ? Math.max(until, failovers.awaitedUntil(node.id)) : until);
   }

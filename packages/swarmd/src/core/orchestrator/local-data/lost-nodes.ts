@@ -5,7 +5,8 @@ import { isWanted } from "@swarmkit/spec";
 import { DeadlineQueue } from "../../lib/deadline-queue.ts";
 import type { Millis } from "../../lib/time.ts";
 import { downSince } from "../../model/down-since.ts";
-import { changesReplaceAfter, findReplaceAfterMs } from "../../records/slot-data.ts";
+import { changesReplaceAfter } from "../../records/slot-data.ts";
+import { replaceAfterMsOf } from "../../records/task-liveness.ts";
 import type { Batch, ReadView, StoreEvent } from "../../store/types.ts";
 import type { RestartSupervisor } from "../restart/restart-supervisor.ts";
 import { isDone } from "../task-health.ts";
@@ -47,7 +48,7 @@ export class LostNodes {
     for (const task of store.find("task", { by: "node", nodeId: node.id }).filter(isWanted)) {
       const service = store.get("service", task.serviceId);
       if (service === undefined || service.spec.global !== undefined || isDone(task)) continue;
-      const dueAt = Math.min(now, downSince(node)) + findReplaceAfterMs(store, service);
+      const dueAt = Math.min(now, downSince(node)) + replaceAfterMsOf(store, task);
       if (dueAt > now) nextAt = Math.min(nextAt, dueAt);
       else store.update((transaction) => this.#restarts.restart(transaction, task, service, now));
     }

@@ -1,6 +1,7 @@
 // Follows the event streams of all nodes' engines while at least one client is subscribed.
 
 import type { Node } from "@swarmkit/proto/types";
+import { otherMarkers } from "@swarmkit/spec/labels";
 import type { ClusterEvent } from "../../../core/docker-api/events.ts";
 import { fromTimestamp, type Millis } from "../../../core/lib/time.ts";
 import { hasEngine, hostOf } from "../../../core/model/engine-support.ts";
@@ -94,7 +95,7 @@ export class EngineEvents {
       for await (const line of splitLines(body)) {
         const event = toClusterEvent(JSON.parse(line) as EngineEvent, node);
         engine.heardUntil = fromTimestamp(event.time) + afterEventMs;
-        this.#options.publish(event);
+        if (isVisible(event)) this.#options.publish(event);
       }
     } catch (error) {
       this.#options.log.debug("engine event stream closed", {
@@ -114,7 +115,13 @@ export async function findPastEvents(
 ): Promise<readonly ClusterEvent[]> {
   const path = `/events?since=${toSeconds(since)}&until=${toSeconds(until)}`;
   const { answers } = await engines.tryAll(path, parseLines<EngineEvent>);
-  return answers.flatMap(({ node, value }) => value.map((event) => toClusterEvent(event, node)));
+  return answers
+    .flatMap(({ node, value }) => value.map((event) => toClusterEvent(event, node)))
+    .filter(isVisible);
+}
+
+function isVisible({ attributes }: ClusterEvent): boolean {
+  return !(otherMarkers.volumeKeeper in attributes) || "com.docker.swarm.service.id" in attributes;
 }
 
 /** Formats a timestamp for the Engine API, which treats zero as unset. */

@@ -37,7 +37,7 @@ export async function pruneVolumes(engines: Engines, node: Node): Promise<PruneR
   if (more.length > 0 || !/^(1|t|true|0|f|false)$/i.test(all))
     throw new ApiProblem(400, "the all filter takes one value: true or false");
   const isOld = (await engines.versionOf(node)) < namesStaySince;
-  const claimed = await findServiceData(engines, "existing", { node });
+  const claimed = await findServiceData(engines, { node });
   const written = findBindWriters(await engines.ask(node, "/containers/json"));
   const isAllFree = claimed.length === 0 && written.size === 0 && !(await hasHeldVolumes(engines));
   if ((version < namesStaySince || !isOld) && isAllFree) {
@@ -49,7 +49,8 @@ export async function pruneVolumes(engines: Engines, node: Node): Promise<PruneR
     return await engines.command(node, "POST", `/volumes/prune?${toQuery(others)}`);
   const isPrunable = (name: string): boolean =>
     !written.has(name) &&
-    (isAll ? !claimed.some((copy) => copy.name === name) : anonymousVolumeName.test(name));
+    !claimed.some((copy) => copy.name === name) &&
+    (isAll || anonymousVolumeName.test(name));
   return await removeUnused(engines, node, others, isPrunable);
 }
 

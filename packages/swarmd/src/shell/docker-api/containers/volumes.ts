@@ -288,7 +288,7 @@ async function checkUnclaimed(
   name: string,
   node: Node | undefined,
 ): Promise<void> {
-  const [copy] = await findServiceData(engines, "any", { name, node });
+  const [copy] = await findServiceData(engines, { name, node });
   if (copy === undefined) return;
   const data = `it holds the data of ${copy.writer || copy.usedBy || "a service"} on ${copy.hostname}`;
   throw new ApiProblem(409, `remove ${name}: volume is in use - ${data}; use --force to remove it`);

@@ -80,7 +80,7 @@ import {
 import { applyChanges } from "../../../core/deployments/apply-changes.ts";
 import { judgeLeftovers } from "../../../core/dispatcher/leftovers.ts";
 import { removeImage } from "../../../core/images/pushed-images.ts";
-import { reportCopies } from "../../../core/local-data/copy-reports.ts";
+import { announceShutdown, reportCopies } from "../../../core/local-data/copy-reports.ts";
 import { serveLocalData } from "../../../core/local-data/requests.ts";
 import { authorOf } from "../../../core/model/author.ts";
 import {
@@ -422,6 +422,9 @@ export const rpcTable: RpcTable = {
   ),
   ReportCopies: inTransaction("participate", "volume", (request, tx, { nodeId }) =>
     reportCopies(request, tx, nodeId),
+  ),
+  AnnounceShutdown: inTransaction("participate", "node", (_, tx, { nodeId }) =>
+    announceShutdown(tx, nodeId),
   ),
   JudgeLeftovers: inView("participate", "task", judgeLeftovers),
 

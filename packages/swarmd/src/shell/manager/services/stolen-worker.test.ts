@@ -178,6 +178,7 @@ function attacks(ownSessionId: string): readonly Attack[] {
     attack(Leftovers.JudgeImages, { images: [] }),
     attack(Leftovers.JudgeLeftovers, { tasks: [{ taskId, nodeId }] }),
     attack(services.VolumeCopies.ReportCopies, { copies: [] }),
+    attack(services.VolumeCopies.AnnounceShutdown, {}),
     attack(Admission.Apply, { csr, nodeId }),
     attack(Admission.RenewExpired, { csr, certificate: Buffer.from(certificatePem) }),
     // Last, as it ends his own session.

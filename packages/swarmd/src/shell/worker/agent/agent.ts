@@ -2,6 +2,7 @@
 // the core's effects.
 
 import type { Node, NodeDescription, SessionMessage, Task } from "@swarmkit/proto/types";
+import { writesLocalData } from "@swarmkit/spec/local-data-operations";
 import { AgentCore, type AgentEffect, type AgentInput } from "../../../core/agent/agent-core.ts";
 import type { ManagerFailure } from "../../../core/agent/manager-failure.ts";
 import type { ResourceCall, ResourceOutcome } from "../../../core/agent/node-resource.ts";
@@ -114,6 +115,7 @@ export class Agent {
     this.#exchanges = new EngineExchanges({
       targets: this.#listTargets(),
       socketPath: executor.engineSocket,
+      keeper: executor.volumeKeeper,
       isHung: () => executor.faults?.some(({ kind }) => kind === "engine-hung") ?? false,
       attached: (name) => executor.attached?.(name),
       clock,
@@ -153,6 +155,8 @@ export class Agent {
 
   /** Closes the session. Tasks keep running, and the next agent that uses this journal resumes them. */
   async stop(): Promise<void> {
+    if (this.tasks().some(({ spec }) => writesLocalData(spec)))
+      await this.#local?.reporter.announceShutdown();
     this.#step({ type: "stop" });
     this.#exchanges.stop();
     this.#stopping.abort();
@@ -169,13 +173,21 @@ export class Agent {
     await this.#left.promise;
     for (const { taskId } of await executor.list()) await executor.removeOrphan(taskId);
     await this.stop();
+    await executor.volumeKeeper?.remove();
   }
 
   #createVolumes(): NodeVolumes | undefined {
     const { executor, clock, log } = this.#options;
-    const [engine, signal] = [executor.volumeEngine, this.#stopping.signal];
-    const [tasks, hostname] = [() => this.tasks(), () => this.#hostname];
-    return engine && createNodeVolumes({ engine, tasks, hostname, clock, log, signal });
+    if (executor.volumeEngine === undefined) return undefined;
+    return createNodeVolumes({
+      engine: executor.volumeEngine,
+      keeper: executor.volumeKeeper,
+      tasks: () => this.tasks(),
+      hostname: () => this.#hostname,
+      clock,
+      log,
+      signal: this.#stopping.signal,
+    });
   }
 
   #listTargets(): readonly ExchangeTarget[] {

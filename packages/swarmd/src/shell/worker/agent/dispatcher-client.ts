@@ -57,6 +57,7 @@ export function dialDispatcher(
     updateTaskStatus: unary(Dispatcher.UpdateTaskStatus),
     updateVolumeStatus: unary(Dispatcher.UpdateVolumeStatus),
     judgeLeftovers: unary(Leftovers.JudgeLeftovers, judgeTimeoutMs),
+    announceShutdown: unary(services.VolumeCopies.AnnounceShutdown),
     reportCopies: unary(services.VolumeCopies.ReportCopies),
     followEndpoints: stream(Endpoints.FollowEndpoints),
     followGateway: stream(services.GatewayNodes.FollowGateway),

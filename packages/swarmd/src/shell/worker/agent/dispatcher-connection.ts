@@ -1,4 +1,5 @@
 import type {
+  AnnounceShutdownRequest,
   AssignmentsMessage,
   AssignmentsRequest,
   HeartbeatRequest,
@@ -35,6 +36,7 @@ export interface DispatcherConnection extends EndpointSource {
   judgeLeftovers(request: JudgeLeftoversRequest): Promise<JudgeLeftoversResponse>;
   /** Reports all local volumes of this node. Managers without this RPC return `unimplemented`. */
   reportCopies(request: ReportCopiesRequest): Promise<ReportCopiesResponse>;
+  announceShutdown(request: AnnounceShutdownRequest): Promise<unknown>;
   readonly logs: LogBrokerConnection;
   /** Proxied Docker Engine requests. Managers without these RPCs return `unimplemented`. */
   readonly exchanges: ExchangeConnection;

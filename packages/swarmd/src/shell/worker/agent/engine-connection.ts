@@ -5,9 +5,12 @@ import {
   type IncomingMessage,
   request,
 } from "node:http";
-import type { Duplex, Readable, Writable } from "node:stream";
+import { type Duplex, Readable, type Writable } from "node:stream";
+import { buffer } from "node:stream/consumers";
 import type { EngineRequestHead } from "@swarmkit/proto/types";
+import { otherMarkers } from "@swarmkit/spec/labels";
 import { drained } from "../../grpc/drained.ts";
+import { isKeeper } from "../executor/volume-engine.ts";
 
 /** The request headers that are forwarded to the engine. All others are dropped. */
 const headersForEngine = ["accept", "content-type", "x-registry-auth", "x-registry-config"];
@@ -18,6 +21,8 @@ const ownHeaders: ReadonlySet<string> = new Set([
   "transfer-encoding",
   "upgrade",
 ]);
+
+const listPath = /^(\/v[\d.]+)?\/(containers\/json|images\/json|system\/df)(\?|$)/;
 
 /** The engine's response, available as soon as its headers have arrived. */
 export interface EngineResponse {
@@ -66,7 +71,8 @@ export class EngineConnection {
         ...(this.#isUpgrade ? { connection: "Upgrade", upgrade: "tcp" } : {}),
       },
     });
-    this.response = toResponse(this.#request, signal);
+    const response = toResponse(this.#request, signal);
+    this.response = listPath.test(path) ? response.then(hideKeeper) : response;
     this.response.catch(() => undefined);
     if (this.#bodyBytes === 0) this.#request.end();
     else this.#request.flushHeaders();
@@ -117,6 +123,19 @@ async function toResponse(sent: ClientRequest, signal: AbortSignal): Promise<Eng
     resolve({ status, headers: toHeaders(headers), output: socket, input: socket });
   });
   return await promise;
+}
+
+/** Clients and managers of every release would take the volume keeper for a container that blocks its volumes. */
+async function hideKeeper(response: EngineResponse): Promise<EngineResponse> {
+  if (response.status !== 200) return response;
+  const body = await buffer(response.output);
+  if (!body.includes(otherMarkers.volumeKeeper))
+    return { ...response, output: Readable.from(body) };
+  const visible: unknown = JSON.parse(body.toString(), (_, value: unknown) =>
+    Array.isArray(value) ? value.filter((it) => !isKeeper(it ?? {})) : value,
+  );
+  const { "content-length": _, ...headers } = response.headers;
+  return { ...response, headers, output: Readable.from(Buffer.from(JSON.stringify(visible))) };
 }
 
 function toHeaders(headers: IncomingHttpHeaders): Readonly<Record<string, string>> {

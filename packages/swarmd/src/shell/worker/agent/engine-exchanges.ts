@@ -17,6 +17,7 @@ import type { Logger } from "../../base/log.ts";
 import { messageOf } from "../../base/message-of.ts";
 import { settlesWithin } from "../../base/pause.ts";
 import { splitBytes } from "../../base/split-bytes.ts";
+import type { VolumeKeeper } from "../executor/volume-engine.ts";
 import { EngineConnection } from "./engine-connection.ts";
 import type { ExchangeConnection, ExchangeLine } from "./exchange-connection.ts";
 import type { ExchangeTarget, TargetConnection } from "./exchange-target.ts";
@@ -28,6 +29,7 @@ export interface EngineExchangesOptions {
   readonly targets?: readonly ExchangeTarget[];
   /** The engine's Unix socket. Undefined if the node has no engine. */
   readonly socketPath: string | undefined;
+  readonly keeper?: Pick<VolumeKeeper, "without"> | undefined;
   /** The node's own finding. The managers' copy of it lags behind a recovery. */
   readonly isHung?: () => boolean;
   /** Called when the engine has accepted a request to attach to a container. */
@@ -124,6 +126,20 @@ async function answer(line: ExchangeLine, place: Place): Promise<void> {
   const first = await requests.next();
   const head = first.done ? undefined : first.value.head;
   if (head === undefined) return;
+  const serve = (): Promise<void> => exchange(head, requests, line, place);
+  const action = readEngineRequest(head.method, head.path);
+  // The client of a removal has already checked what it would lose.
+  if (place.keeper && action.ok && action.value.name === "DELETE volumes" && !place.isHung?.())
+    await place.keeper.without(action.value.target, serve);
+  else await serve();
+}
+
+async function exchange(
+  head: EngineRequestHead,
+  requests: AsyncIterator<EngineRequest>,
+  line: ExchangeLine,
+  place: Place,
+): Promise<void> {
   const answered = new AbortController();
   const signal = AbortSignal.any([place.signal, answered.signal]);
   const engine = connect(head, { ...place, signal });

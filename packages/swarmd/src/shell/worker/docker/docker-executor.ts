@@ -53,6 +53,7 @@ import { removeHostsFile, taskIdOfDirectory } from "./hosts-file.ts";
 import { ImageCollector } from "./image-collector.ts";
 import { ImageLedger } from "./image-ledger.ts";
 import { ImagePuller } from "./image-puller.ts";
+import { KeeperContainer } from "./keeper-container.ts";
 import { findLayerDirectory } from "./layer-directory.ts";
 import { LocalNetworks } from "./local-networks.ts";
 import { LogRetention } from "./log-retention.ts";
@@ -93,6 +94,7 @@ export class DockerExecutor implements Executor {
   readonly shared: SharedEngine;
   readonly networks?: OverlayNetworks;
   readonly volumeEngine: VolumeEngine;
+  readonly volumeKeeper: KeeperContainer;
   readonly connectToTask: TaskPorts;
   dataDirectories: readonly string[] = [];
   readonly #engine: Engine;
@@ -136,6 +138,7 @@ export class DockerExecutor implements Executor {
     this.volumeEngine = this.#engine;
     this.connectToTask = createTaskPorts(this.#engine);
     const { signal } = this.#closing;
+    this.volumeKeeper = new KeeperContainer({ engine: this.#engine, clock, log, signal });
     this.#monitor = new EngineMonitor(this.#engine, clock, signal);
     this.#startCheck = new StartCheck({ socketPath, nodeId: () => this.#nodeId, clock, signal });
     const suspect = this.#monitor.suspect.bind(this.#monitor);
@@ -237,6 +240,7 @@ export class DockerExecutor implements Executor {
 
   async configure(node: Node): Promise<void> {
     this.#nodeId = node.id;
+    this.volumeKeeper.configure(node.id);
     this.networks?.configure(node);
   }
 

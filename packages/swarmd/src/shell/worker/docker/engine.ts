@@ -1,11 +1,13 @@
 // The Docker Engine API calls that the executor needs. Calls throw an `ExecutorError` unless noted otherwise.
-import { PassThrough } from "node:stream";
+import { PassThrough, Readable } from "node:stream";
 import { finished } from "node:stream/promises";
 import type { Timestamp } from "@swarmkit/proto/types";
+import { otherMarkers } from "@swarmkit/spec/labels";
 import type Docker from "dockerode";
 import type { Millis } from "../../../core/lib/time.ts";
 import { orAborted } from "../../base/or-aborted.ts";
 import { ExecutorError } from "../executor/port.ts";
+import { isKeeper } from "../executor/volume-engine.ts";
 import { createAgent, createClient } from "./engine-client.ts";
 import { reasonOf, statusCodeOf, unreachable } from "./engine-error.ts";
 import type { DockerInfo, EngineSetup } from "./engine-info.ts";
@@ -203,16 +205,20 @@ export class Engine {
     ]);
   }
 
-  /** Lists running and stopped containers that have all of the labels and, if given, are on the network. */
+  /**
+   * Lists running and stopped containers that have all of the labels and, if given, are on the network. Only its own
+   * label finds the volume keeper.
+   */
   async listContainers(
     labels: readonly string[],
     signal?: AbortSignal,
     network?: string,
   ): Promise<readonly Docker.ContainerInfo[]> {
     const filters = { label: [...labels], ...(network !== undefined && { network: [network] }) };
-    return await this.#api.call({ signal }, (abortSignal) =>
+    const all = await this.#api.call({ signal }, (abortSignal) =>
       this.#api.short.listContainers({ all: true, filters, abortSignal }),
     );
+    return all.filter((it) => isKeeper(it) === labels.includes(otherMarkers.volumeKeeper));
   }
 
   async findImage(reference: string): Promise<Docker.ImageInspectInfo | undefined> {
@@ -246,6 +252,17 @@ export class Engine {
       }
       throw unreachable(this.socketPath, error);
     }
+  }
+
+  /** Creates an image from a tar archive of its files, and Dockerfile instructions. */
+  async importImage(repo: string, archive: Buffer, instructions: readonly string[]): Promise<void> {
+    const failure = await this.#api.call({}, async (abortSignal) => {
+      const options = { repo, changes: instructions.join("\n"), abortSignal };
+      return await findPullFailure(
+        await this.#api.long.importImage(Readable.from(archive), options),
+      );
+    });
+    if (failure !== undefined) throw new ExecutorError("rejected", failure);
   }
 
   /** Includes the intermediate images of builds. */

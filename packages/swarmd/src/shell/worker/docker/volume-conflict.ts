@@ -63,6 +63,6 @@ function explain(name: string, difference: string): string {
   return (
     `volume ${name} already exists on this node with ${difference}, and a volume cannot be changed: ` +
     "use a new volume name, or, if you no longer need its data, remove the volume on this node " +
-    `(remove the stopped containers that use it, then run 'docker volume rm ${name}')`
+    `with 'swarmctl volume rm ${name} --node NODE --force'`
   );
 }

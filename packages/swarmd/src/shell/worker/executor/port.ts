@@ -34,7 +34,7 @@ import type { UsageCounters } from "../../../core/usage/usage.ts";
 import type { NetworkFacts } from "../../base/metrics/metrics.ts";
 import type { ExecutorKind } from "../../base/swarmd-flags.ts";
 import type { LogEntry, LogRecords } from "../../log-search/records.ts";
-import type { VolumeEngine } from "./volume-engine.ts";
+import type { VolumeEngine, VolumeKeeper } from "./volume-engine.ts";
 
 export type { TaskFile };
 
@@ -205,6 +205,7 @@ export interface Executor {
   readonly connectToTask?: TaskPorts;
   /** Undefined if tasks have no local volumes. */
   readonly volumeEngine?: VolumeEngine;
+  readonly volumeKeeper?: VolumeKeeper;
   /** The directories that hold the images and volumes. Empty until the host has been described. */
   readonly dataDirectories?: readonly string[];
   /** Undefined if the executor shares nothing with other nodes. */

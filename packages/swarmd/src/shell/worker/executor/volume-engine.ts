@@ -1,5 +1,6 @@
 import { access, constants } from "node:fs/promises";
 import { join } from "node:path";
+import { otherMarkers } from "@swarmkit/spec/labels";
 import type { ListedContainer } from "@swarmkit/spec/local-data-operations";
 
 /** The engine operations that volume transfers need. */
@@ -23,6 +24,25 @@ export interface VolumeEngine {
   ): Promise<{ readonly State: { readonly Running: boolean } } | undefined>;
   setPaused(id: string, isPaused: boolean): Promise<void>;
   setup(): Promise<{ readonly DockerRootDir: string }>;
+}
+
+/** Keeps volumes from the engine's own prune. Its failures are logged, and never fail the caller. */
+export interface VolumeKeeper {
+  /** Volumes in neither list stay as they are. */
+  update(kept: readonly string[], released: readonly string[]): Promise<void>;
+  /** Keeps `heir` if `name` is kept. */
+  inherit(name: string, heir: string): Promise<void>;
+  /** Releases the volume while `remove` runs. */
+  without(name: string, remove: () => Promise<void>): Promise<void>;
+  /** Releases all volumes when the node leaves the swarm. */
+  remove(): Promise<void>;
+}
+
+/** Whether an entry of the engine's lists is the keeper's container or image, which no user of a volume needs to see. */
+export function isKeeper({ Labels }: { readonly Labels?: object | null }): boolean {
+  const labels = Labels ?? {};
+  // A task inherits the labels of its image, and must stay visible.
+  return otherMarkers.volumeKeeper in labels && !("com.docker.swarm.service.id" in labels);
 }
 
 export interface EngineVolume {

@@ -1,11 +1,16 @@
 // Reports this node's volumes to the managers, and applies the changes to their markers that the managers ask for.
-import type { ReportCopiesRequest, ReportCopiesResponse } from "@swarmkit/proto/types";
+import type {
+  AnnounceShutdownRequest,
+  ReportCopiesRequest,
+  ReportCopiesResponse,
+} from "@swarmkit/proto/types";
 import type { Millis } from "../../../core/lib/time.ts";
 import { reportedCopiesMax } from "../../../core/local-data/copy-reports.ts";
 import type { CancelTimer, Clock } from "../../base/clock.ts";
 import type { Logger } from "../../base/log.ts";
 import { messageOf } from "../../base/message-of.ts";
 import { waitAtMost } from "../../base/pause.ts";
+import type { VolumeKeeper } from "../executor/volume-engine.ts";
 import type { VolumeMarkers } from "./volume-markers.ts";
 
 /** Starting a task changes its volumes several times, and one report covers them all. */
@@ -13,15 +18,21 @@ const reportDelayMs: Millis = 100;
 const retryDelayMs: Millis = 2000;
 /** A volume plugin that does not answer blocks the engine's list of volumes, and must not keep the node down. */
 const registrationDelayMsMax: Millis = 2000;
+/** A manager that does not answer must not hold up the host's shutdown. */
+const announcementMsMax: Millis = 3000;
+/** Nothing tells a node that a stopped service has become sticky, or that its keeper has been removed. */
+const refreshMs: Millis = 30_000;
 /** Enough for the largest report, of which one round stores only a part. */
 const roundsMax = 200;
 
 export interface CopyIndex {
   reportCopies(request: ReportCopiesRequest): Promise<ReportCopiesResponse>;
+  announceShutdown(request: AnnounceShutdownRequest): Promise<unknown>;
 }
 
 export interface CopyReporterOptions {
   readonly markers: Pick<VolumeMarkers, "list" | "apply">;
+  readonly keeper?: Pick<VolumeKeeper, "update"> | undefined;
   readonly hostname: () => string;
   readonly clock: Clock;
   readonly log: Logger;
@@ -39,6 +50,7 @@ export class CopyReporter {
   /** The number of volumes that the current manager knows of. Undefined until it has received a report. */
   #reportedCount: number | undefined;
   #cancelTimer: CancelTimer | undefined;
+  #cancelRefresh: CancelTimer | undefined;
 
   constructor(options: CopyReporterOptions) {
     this.#options = options;
@@ -63,7 +75,17 @@ export class CopyReporter {
     });
   }
 
+  /** Never rejects. Without the announcement, the managers treat the shutdown as a failure. */
+  async announceShutdown(): Promise<void> {
+    const { clock, log } = this.#options;
+    const announced = this.#index?.announceShutdown({}).catch((error: unknown) => {
+      log.info("cannot announce the shutdown to the managers", { reason: messageOf(error) });
+    });
+    if (announced !== undefined) await waitAtMost(clock, announcementMsMax, announced);
+  }
+
   disconnected(): void {
+    this.#cancelRefresh?.();
     this.#index = undefined;
     this.#cancelTimer?.();
     this.#cancelTimer = undefined;
@@ -107,9 +129,18 @@ export class CopyReporter {
       for (const change of response.changes) await markers.apply(change, signal);
       if (response.changes.length > 0 || response.isIncomplete) continue;
       this.#reportedCount = copies.length;
+      if (copies.length > 0) this.#protect(response);
       return;
     }
     throw new Error("the managers keep asking for changes");
+  }
+
+  #protect({ kept, released }: ReportCopiesResponse): void {
+    const { clock, keeper } = this.#options;
+    if (keeper === undefined || this.#index === undefined) return;
+    void keeper.update(kept, released);
+    this.#cancelRefresh?.();
+    this.#cancelRefresh = clock.setTimer(clock.now() + refreshMs, () => this.changed());
   }
 }
 

@@ -25,6 +25,8 @@ import { VolumeMarkers } from "./volume-markers.ts";
 export interface VolumeReports {
   report(): Promise<void>;
   changed(): void;
+  /** Resolves when the replaced data is as safe from a prune as it was under its own name. */
+  replaced?(name: string, keptAs: string): Promise<void>;
 }
 
 /** swarmd names a task's anonymous volumes after its node and the task. */
@@ -297,6 +299,7 @@ export class LocalVolumes {
       if (incoming === undefined) await writeMarker(directory, marker).catch(() => undefined);
       return isKept ? keptAs : undefined;
     });
+    if (kept !== undefined) await this.reports.replaced?.(name, kept);
     this.reports.changed();
     // The data is in place, so nothing below may fail the request. The next transfer removes what remains.
     await mkdir(staged)

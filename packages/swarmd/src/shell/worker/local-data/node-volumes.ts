@@ -6,7 +6,7 @@ import type { Clock } from "../../base/clock.ts";
 import type { Logger } from "../../base/log.ts";
 import type { VolumeGuard } from "../agent/controller-runner.ts";
 import type { ExchangeTarget } from "../agent/exchange-target.ts";
-import type { VolumeEngine } from "../executor/volume-engine.ts";
+import type { VolumeEngine, VolumeKeeper } from "../executor/volume-engine.ts";
 import { CopyReporter } from "./copy-reporter.ts";
 import { LocalVolumes } from "./local-volumes.ts";
 import { sweepAfterMove, sweepAfterWithdrawal } from "./staging-sweeper.ts";
@@ -18,6 +18,7 @@ const tasklessMoveMsMax: Millis = 24 * 3_600_000;
 
 export interface NodeVolumesOptions {
   readonly engine: VolumeEngine;
+  readonly keeper?: VolumeKeeper | undefined;
   readonly tasks: () => readonly Task[];
   readonly hostname: () => string;
   readonly clock: Clock;
@@ -34,7 +35,7 @@ export interface NodeVolumes {
 }
 
 export function createNodeVolumes(options: NodeVolumesOptions): NodeVolumes {
-  const { engine, tasks, hostname, clock, log, signal } = options;
+  const { engine, keeper, tasks, hostname, clock, log, signal } = options;
   const sweep = (staging: string, isSpent = false): void => {
     const keptUntil = isSpent || tasks().some(isHeld) ? 0 : clock.now() + tasklessMoveMsMax;
     const hasHeldTask = (): boolean => clock.now() < keptUntil || tasks().some(isHeld);
@@ -46,11 +47,12 @@ export function createNodeVolumes(options: NodeVolumesOptions): NodeVolumes {
     {
       report: () => reporter.report(),
       changed: () => reporter.changed(),
+      replaced: async (name, keptAs) => await keeper?.inherit(name, keptAs),
     },
     tasks,
   );
   const { markers } = volumes;
-  const reporter = new CopyReporter({ markers, hostname, clock, log, signal });
+  const reporter = new CopyReporter({ markers, keeper, hostname, clock, log, signal });
   /** The held tasks for which the engine has created volumes, until they start. */
   const unstarted = new Set<string>();
   return {

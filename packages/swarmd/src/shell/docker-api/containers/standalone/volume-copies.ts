@@ -15,6 +15,7 @@ import {
   slotOfService,
   VolumeIndex,
 } from "@swarmkit/spec/local-data";
+import { isSwarmData } from "@swarmkit/spec/local-data-operations";
 import { indexesVolumes } from "@swarmkit/spec/policies";
 import {
   type CopyRecord,
@@ -43,7 +44,7 @@ interface ContainerMount {
   readonly RW?: boolean;
 }
 
-/** An anonymous volume exists on one node only, so it needs no record. */
+/** An anonymous volume exists on one node only, so it needs no record unless a service mounts it by name. */
 export const anonymousVolumeName: RegExp = /^[0-9a-f]{64}$/;
 
 /** Loads the records of one volume, or of all. Empty under an older leader, whose records would be outdated. */
@@ -55,10 +56,12 @@ export async function loadIndex(engines: Engines, name?: string): Promise<Volume
   return new VolumeIndex(copies, (await swarm.call("ListServices")).services);
 }
 
-/** Returns the copies that may be the only ones with some data of a service. `name` and `node` narrow the search. */
+/**
+ * Returns the copies that may be the only ones with some data of a service, even a removed one. No prune removes them,
+ * and `volume rm` needs `--force`. `name` and `node` narrow the search.
+ */
 export async function findServiceData(
   engines: Engines,
-  services: "existing" | "any",
   { name, node }: { readonly name?: string; readonly node: Node | undefined },
 ): Promise<readonly CopyRecord[]> {
   const index = await loadIndex(engines);
@@ -70,11 +73,7 @@ export async function findServiceData(
   const mounted = (await engines.swarm.call("ListServices")).services
     .flatMap((service) => listVolumeMounts(slotOfService(service, 1)))
     .map((mount) => mount.name);
-  const isClaimed = ({ name: volume, serviceId, usedBy }: CopyRecord): boolean =>
-    index.hasService(serviceId) ||
-    mounted.includes(volume) ||
-    volume.includes(".replaced-") ||
-    (services === "any" && (serviceId !== "" || usedBy === "volume import"));
+  const isClaimed = (copy: CopyRecord): boolean => isSwarmData(copy) || mounted.includes(copy.name);
   const upIds = (await engines.nodes()).filter(hasEngine).map(({ id }) => id);
   const isUp = (nodeId: string): boolean => upIds.includes(nodeId);
   const unique: CopyRecord[] = [];
@@ -87,12 +86,14 @@ export async function findServiceData(
 
 /** Keeps other operations off the volume while `remove` runs and renews. Without a node, holds all of its copies. */
 export async function withRemovalLease<T>(
-  { swarm }: Engines,
+  engines: Engines,
   name: string,
   node: Node | undefined,
   remove: (renew?: () => Promise<unknown>) => Promise<T>,
 ): Promise<T> {
-  if (anonymousVolumeName.test(name)) return await remove();
+  if (anonymousVolumeName.test(name) && (await loadIndex(engines, name)).all.length === 0)
+    return await remove();
+  const { swarm } = engines;
   const lease = { leaseId: randomUUID(), name, nodeId: node?.id ?? "" };
   try {
     await swarm.call("LeaseCopy", { ...lease, operation: "removal" });
@@ -188,7 +189,7 @@ export async function forgetCopies(
   name: string,
   nodeIds: readonly string[],
 ): Promise<void> {
-  for (const nodeId of anonymousVolumeName.test(name) ? [] : nodeIds) {
+  for (const nodeId of nodeIds) {
     // The node's own report of the removal can come first, but changes the record only once.
     for (const _ of [1, 2]) {
       const old = await findRecord(engines.swarm, copyRecords, copyKey({ name, nodeId }));

@@ -1,0 +1,54 @@
+// Decides which volumes a node keeps from its own engine's prune: the sticky data that `volume rm` would refuse to remove.
+import type { ReportCopiesResponse } from "@swarmkit/proto/types";
+import { readVolumeIndex } from "@swarmkit/spec/local-data";
+import { copyLeaseRecords, isSwarmData, replacedName } from "@swarmkit/spec/local-data-operations";
+import { defaultStickyVolumesPolicy, readPolicy } from "@swarmkit/spec/policies";
+import type { CopyRecord } from "@swarmkit/spec/records";
+import { findCluster } from "@swarmkit/spec/swarm-state";
+import { listRecords } from "../records/records.ts";
+import { isSticky } from "../records/slot-data.ts";
+import { isNodeLost } from "../records/task-liveness.ts";
+import type { ReadView } from "../store/types.ts";
+import { VolumeLocator } from "./volume-locator.ts";
+
+export function listKeptVolumes(
+  view: ReadView,
+  reported: readonly CopyRecord[],
+): Pick<ReportCopiesResponse, "kept" | "released"> {
+  const locator = new VolumeLocator(view);
+  const leases = [...listRecords(view, copyLeaseRecords).values()];
+  const lists = { kept: [] as string[], released: [] as string[] };
+  for (const { name, nodeId } of reported) {
+    // Another node on the same engine may just have released the volume for its removal.
+    if (leases.some((it) => it.name === name && it.operation === "removal")) continue;
+    const verdict = judge(locator, name, nodeId);
+    if (verdict !== undefined) lists[verdict].push(name);
+  }
+  return lists;
+}
+
+/** Returns undefined if the last verdict stands, as it does after the removal of the service. */
+function judge(
+  locator: VolumeLocator,
+  name: string,
+  nodeId: string,
+): "kept" | "released" | undefined {
+  const { view } = locator;
+  const index = readVolumeIndex(view, name);
+  const copy = index.find(name, nodeId);
+  if (copy === undefined) return undefined;
+  const isUp = (id: string): boolean => !isNodeLost(view.get("node", id));
+  // An incoming copy becomes the current one without any event on its node.
+  if (copy.state !== "incoming" && index.findLoss(copy, { isUp }) === undefined) return "released";
+  const original = name.replace(replacedName, "");
+  const sharers = locator.sharersOf(original);
+  const users = sharers.map(({ service }) => service);
+  const writerId = index.find(original, nodeId)?.serviceId ?? "";
+  const writer = view.get("service", writerId);
+  if ([writer, ...users].some((it) => it && isSticky(view, it))) return "kept";
+  if (sharers.some(({ mount, service }) => mount.isWritable && service.id === writerId))
+    return "released";
+  const cluster = findCluster(view);
+  const isDefault = cluster !== undefined && readPolicy(defaultStickyVolumesPolicy, cluster.spec);
+  return isDefault && isSwarmData(copy) ? "kept" : undefined;
+}
