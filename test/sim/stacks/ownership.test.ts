@@ -318,6 +318,16 @@ describe.each(["secret", "config"])("a rotated %s", (kind) => {
     },
   );
 
+  test("stays lent by name when a deployer rotates it", async () => {
+    const world = new World();
+    await world.ctl(`${kind} create ${label} shop_key /shop/data`);
+    await world.ctl(`stack lend shop ${kind}/shop_key`);
+    for (const data of "abcd") await rotate(world, "shop_key", data, shop);
+    expect(await world.ctl("stack resources shop")).not.toContain("manual");
+    for (const name of world.names(kind))
+      await expect(world.ctl(`${kind} rm ${name}`, shop)).rejects.toThrow("has lent");
+  });
+
   test("that was deployed and rotated is protected by a later loan", async () => {
     const world = new World();
     await world.deploy("shop", { web: { [`${kind}s`]: ["key"] } }, shop, {

@@ -167,13 +167,15 @@ export function recordObject(
   const key = { kind, name: object.spec.annotations.name, stack };
   const origin = findOrigin(tx, key, object, request);
   const isManual = origin !== "deployment";
+  const isPinned = isManual && findClaim(tx, key)?.isPinned === true;
   putClaim(tx, {
     ...key,
     creator: tx.author,
     objectId: object.id,
     isManual,
-    isLent: isManual && !isByDeployer,
-    isPinned: isManual && findClaim(tx, key)?.isPinned === true,
+    // Without `stack lend`, a deployer's own versions stay removable, so that its rotations can prune them.
+    isLent: isPinned || (isManual && !isByDeployer),
+    isPinned,
     isPresumed: origin === "unknown",
   });
 }
