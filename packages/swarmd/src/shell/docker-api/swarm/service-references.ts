@@ -13,6 +13,7 @@ import { parseImageName } from "@swarmkit/spec";
 import { isPushedImage } from "@swarmkit/spec/images";
 import { keepCredentials, listMembers } from "@swarmkit/spec/pods";
 import { stackOf } from "@swarmkit/spec/stack";
+import { isEqual } from "../../../core/lib/equal.ts";
 import { messageOf } from "../../base/message-of.ts";
 import { ApiProblem } from "../http/api-problem.ts";
 import type { ApiCall } from "../http/route.ts";
@@ -54,10 +55,20 @@ export async function completeService(
     facts.call,
     facts.swarm,
   );
-  const container = { ...task.container, ...files, image, pullOptions };
+  const before = facts.stored?.spec.task.container;
+  const secrets = keepOrder(files.secrets, before?.secrets);
+  const configs = keepOrder(files.configs, before?.configs);
+  const container = { ...task.container, secrets, configs, image, pullOptions };
   // Docker's clients know only the main container, so the other members of a pod keep their credentials.
   const whole = keepCredentials({ ...task, container, networks }, source, () => true);
   return { spec: { ...spec, task: whole }, warnings: [...warnings, ...outdated] };
+}
+
+/** The Docker CLI sends several references to one object in random order, and a new order would replace the tasks. */
+function keepOrder<T>(posted: readonly T[], stored: readonly T[] = []): readonly T[] {
+  const isSame =
+    posted.length === stored.length && stored.every((old) => posted.some((it) => isEqual(it, old)));
+  return isSame ? stored : posted;
 }
 
 /** Returns the spec that `registryAuthFrom` names. As in Docker, the request's own credentials override that parameter. */

@@ -40,6 +40,30 @@ test("a service is created, inspected and removed", async () => {
   expect(await world.read("/services")).toEqual([]);
 });
 
+test.each(["Secret", "Config"])("reordering %s references is no change", async (kind) => {
+  const path = `/${kind.toLowerCase()}s/create`;
+  const made = await world.ask({ method: "POST", path, body: { Name: "a", Data: "eA==" } });
+  const source = { [`${kind}ID`]: JSON.parse(made.text).ID, [`${kind}Name`]: "a" };
+  const withTargets = (names: string): object => {
+    const files = [...names].map((Name) => ({
+      ...source,
+      File: { Name, UID: "0", GID: "0", Mode: 292 },
+    }));
+    return { ...spec, TaskTemplate: { ContainerSpec: { Image: image, [`${kind}s`]: files } } };
+  };
+  await create(withTargets("ba"));
+  for (const [posted, stored] of Object.entries({
+    ab: "ba",
+    ac: "ac",
+    cab: "cab",
+    bca: "cab",
+    a: "a",
+  })) {
+    expect((await update(withTargets(posted))).status).toBe(200);
+    expect(await world.read("/services/web")).toMatchObject({ Spec: withTargets(stored) });
+  }
+});
+
 test("a service without a name gets one", async () => {
   await create({ TaskTemplate: spec.TaskTemplate });
   expect(await world.read("/services")).toMatchObject([
