@@ -175,6 +175,16 @@ const cases = {
   "lost-dependency": {
     steps: ["old", "new"].map((name) => onNetwork(name, { depends_on: ["b"] })),
   },
+  "outdated-data": {
+    steps: [
+      ...["shop_key", "shop_key-0123456789ab"].map((name) => ({
+        line: `secret create --label com.docker.stack.namespace=shop ${name} /shop/data`,
+        files: { data: name },
+      })),
+      create("--label com.docker.stack.namespace=shop --secret shop_key-0123456789ab", "shop_web"),
+      create("--secret shop_key"),
+    ],
+  },
   "lost-peer": { steps: ["old", "new"].map((name) => onNetwork(name)) },
   "opened-route": {
     steps: [
@@ -323,7 +333,7 @@ async function sendToDockerApi({ view }, name, request) {
   const docker = new DockerApiWorld();
   onTestFinished(() => docker.close());
   docker.control.change((tx) => tx.remove("node", "node1"));
-  for (const table of ["extension", "resource", "node", "network", "service", "task"])
+  for (const table of ["extension", "resource", "node", "network", "secret", "service", "task"])
     docker.control.add(table, ...view.find(table, { by: "all" }));
   await docker.open();
   const { store } = docker.control;

@@ -11,6 +11,7 @@ import type {
   PlannedChange,
   PlannedTask,
   PromoteUpdateRequest,
+  SecretSpec,
   Service,
   ServiceSpec,
   UpdateLoginRuleRequest,
@@ -83,6 +84,11 @@ export class Proposal {
   readonly removedNodes: Node[] = [];
   readonly networks: NetworkSpec[] = [];
   readonly grants: Map<string, UserGrant> = new Map();
+  readonly createdFiles: Record<"config" | "secret", Pick<SecretSpec, "annotations">[]> = {
+    config: [],
+    secret: [],
+  };
+  readonly #wholeState: SwarmState;
   readonly #displaced: Service[] = [];
   readonly #eligible = new Map<string, ReadonlySet<Node>>();
   #specs: readonly ServiceSpec[] | undefined;
@@ -90,6 +96,7 @@ export class Proposal {
   /** Ignores requests for objects that do not exist, which their handlers refuse. */
   constructor(state: SwarmState, changes: readonly AdmittedChange[], facts: AdmissionFacts) {
     this.state = facts.stacks === undefined ? state : confine(state, facts.stacks);
+    this.#wholeState = state;
     this.facts = facts;
     for (const change of changes) {
       this.#addService(change);
@@ -99,16 +106,29 @@ export class Proposal {
 
   /** The specs of all services after the last request. */
   get specs(): readonly ServiceSpec[] {
+    this.#specs ??= this.#listSpecs(this.state);
+    return this.#specs;
+  }
+
+  /** Includes the services that a deployer cannot see, which no finding may name. */
+  get unconfinedSpecs(): readonly ServiceSpec[] {
+    return this.#listSpecs(this.#wholeState);
+  }
+
+  sees(stack: string | undefined): boolean {
+    return this.facts.stacks?.includes(stack ?? "") ?? true;
+  }
+
+  #listSpecs(state: SwarmState): readonly ServiceSpec[] {
     const isUnchanged = ({ annotations: { name } }: ServiceSpec): boolean =>
       !this.services.has(name) && !this.removedServices.has(name);
-    this.#specs ??= [
+    return [
       ...Array.from(this.services.values(), ({ after }) => after),
-      ...this.state
+      ...state
         .find("service", { by: "all" })
         .map(({ spec }) => spec)
         .filter(isUnchanged),
     ];
-    return this.#specs;
   }
 
   get isDeployment(): boolean {
@@ -182,12 +202,14 @@ export class Proposal {
   }
 
   #addOther(change: AdmittedChange): void {
-    const { createNetwork, removeNode, updateNode } = change;
+    const { createConfig, createNetwork, createSecret, removeNode, updateNode } = change;
     const nodeId = (updateNode ?? removeNode)?.nodeId;
     const before = nodeId ? this.state.get("node", nodeId) : undefined;
     if (before && updateNode?.spec) this.nodes.set(before.id, { before, after: updateNode.spec });
     if (before && removeNode) this.removedNodes.push(before);
     if (createNetwork?.spec) this.networks.push(createNetwork.spec);
+    if (createConfig?.spec) this.createdFiles.config.push(createConfig.spec);
+    if (createSecret?.spec) this.createdFiles.secret.push(createSecret.spec);
     const holder =
       change.addUser ?? change.updateUser ?? (change.addLoginRule ?? change.updateLoginRule)?.rule;
     if (holder?.grant) this.grants.set(holder.name, holder.grant);

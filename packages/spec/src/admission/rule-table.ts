@@ -9,6 +9,7 @@ import {
 } from "./backup-rules.ts";
 import { findExpiringCredentials, findLostCredentials } from "./credential-rules.ts";
 import { findLeftByDrain, findLeftByRemoval } from "./drain-rules.ts";
+import { findOutdatedByStack, findOutdatedFiles } from "./file-rules.ts";
 import { findFailedHandovers } from "./handovers.ts";
 import type { Objections, Proposal, ProposedNode, ProposedService } from "./proposal.ts";
 import {
@@ -207,6 +208,11 @@ export const admissionRules: Readonly<Record<string, AdmissionRule>> = {
   "lost-credentials": {
     summary: "A rollback recreates a service without its registry credentials",
     service: findLostCredentials,
+  },
+  "outdated-data": {
+    summary: "A service keeps an earlier version of a secret or config from outside its stack",
+    service: findOutdatedFiles,
+    stack: findOutdatedByStack,
   },
   "lost-peer": {
     summary: "A held version no longer shares a network with another service",

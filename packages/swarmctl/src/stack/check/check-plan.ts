@@ -6,18 +6,9 @@ import { isUpdatePaused } from "@swarmkit/spec";
 import { doBlocksOverlap, parseAddressBlock } from "@swarmkit/spec/addresses";
 import type { Problems, Stack } from "@swarmkit/spec/compose";
 import { isPushedImage } from "@swarmkit/spec/images";
-import { nameSome } from "@swarmkit/spec/parse";
 import { listParts, splitService } from "@swarmkit/spec/pods";
 import { findHoldReason } from "@swarmkit/spec/releases";
-import {
-  findNewest,
-  imageLabel,
-  numberOf,
-  seriesOf,
-  stackLabel,
-  stackOf,
-} from "@swarmkit/spec/stack";
-import { type DataObject, isVersionOf, listDataIds } from "../plan/data-plan.ts";
+import { imageLabel, stackLabel, stackOf } from "@swarmkit/spec/stack";
 import type { NetworkStep } from "../plan/network-plan.ts";
 import type { PlanInput, StackPlan } from "../plan/plan.ts";
 import { byName, nameOf, type Present } from "../present.ts";
@@ -44,7 +35,6 @@ export function checkPlan(
   };
   warnOfPausedUpdates(services, problems);
   checkDroppedBuilds(services, problems);
-  warnOfBorrowers(data, stack, present, problems);
   for (const step of networks) {
     if (step.kind === "conflict") refuseNetwork(step, stack, problems);
     if (step.kind !== "missing") continue;
@@ -57,13 +47,6 @@ export function checkPlan(
   ] as const) {
     const names = new Set<string>(objects.map(nameOf));
     for (const { key, name, spec, place } of all) {
-      const later = spec === undefined ? findLaterVersion(objects, name, present) : undefined;
-      if (later !== undefined)
-        problems.warn(place, {
-          what: `${kind}s.${key} may be outdated`,
-          why: `it refers to ${kind} ${name}, which has the later version ${nameOf(later)}`,
-          remedy: `set its name to the current version, or share a ${kind} that no stack deploys, whose plain name follows '${kind} update'`,
-        });
       if (spec !== undefined || names.has(name)) continue;
       problems.refuse(place, missing(`${kind}s.${key}`, kind, name, " FILE"));
     }
@@ -85,51 +68,6 @@ export function checkPlan(
         remedy: "remove its 'name' field, so that each version gets a generated name",
       });
     }
-  }
-}
-
-/** A stack can return to an earlier version, so the one that it uses outranks a more recently created one. */
-function findLaterVersion(
-  objects: readonly DataObject[],
-  name: string,
-  { services }: Present,
-): DataObject | undefined {
-  const isDeployed = (one: DataObject): boolean =>
-    services.some((it) => stackOf(it) === stackOf(one) && listDataIds(it.spec).includes(one.id));
-  const used = findNewest(objects, name);
-  const [last] = objects
-    .filter((one) => used !== undefined && seriesOf(one) === seriesOf(used))
-    .sort(
-      (left, right) =>
-        numberOf(right) - numberOf(left) ||
-        Number(isDeployed(right)) - Number(isDeployed(left)) ||
-        right.meta.version.index - left.meta.version.index,
-    );
-  return last === used ? undefined : last;
-}
-
-/** A deployment switches only its own services to a new version. */
-function warnOfBorrowers(
-  data: StackPlan["data"],
-  stack: string,
-  present: Present,
-  problems: Noting,
-): void {
-  for (const step of data) {
-    const { kind, name } = step.wanted;
-    const currentId = step.kind === "create" ? undefined : step.object.id;
-    const oldIds = present[`${kind}s`].flatMap((it) =>
-      isVersionOf(name, it) && it.id !== currentId ? it.id : [],
-    );
-    const isBorrower = (service: Service): boolean =>
-      stackOf(service) !== stack && listDataIds(service.spec).some((id) => oldIds.includes(id));
-    const borrowers = present.services.filter(isBorrower).map(nameOf);
-    if (borrowers.length > 0)
-      problems.warn(undefined, {
-        what: `the old data of ${kind} ${name} stays in use`,
-        why: `this deployment does not update ${nameSome(borrowers)}`,
-        remedy: "switch those services to the new version before you revoke the old data",
-      });
   }
 }
 

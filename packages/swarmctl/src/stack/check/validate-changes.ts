@@ -78,7 +78,8 @@ export async function validateChanges(
 ): Promise<readonly string[]> {
   const { plan, present, stack } = planned;
   const all = listRequests(planned);
-  if (all.length === 0) return [];
+  // The secrets and configs of an unchanged stack can still be outdated.
+  if (all.length + stack.secrets.length + stack.configs.length === 0) return [];
   const changes = all.map(({ request }) => request);
   const known = new Set(
     [...stack.services, ...plan.removals.filter(({ kind }) => kind === "service")].map(
