@@ -100,7 +100,7 @@ async function grow(): Promise<void> {
   expect(closed.stderr).toContain("nothing was changed");
   const advice = [...closed.stderr.matchAll(/Run this on (\w+):\n(.*)/g)];
   expect(advice.map(([, name]) => name)).toEqual(serverNames);
-  for (const [, name, command] of advice)
+  for (const [, name, command = ""] of advice)
     await servers.mustRun(name === "srv3" ? command.replace("4789", "4790") : command, name);
 
   const cut = await servers.run("sudo swarmctl up srv1 srv2 srv3");

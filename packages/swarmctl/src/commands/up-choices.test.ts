@@ -72,7 +72,7 @@ test.each([
       });
       const announced = /the group (.*) gets .* root access/.exec(await up(swarm, flags))?.[1];
       expect(announced).toBe(flags ? undefined : admitted);
-      expect(/socket-group = (.*)/.exec(swarm.members[0].settings)?.[1]).toBe(
+      expect(/socket-group = (.*)/.exec(swarm.member("m1").settings)?.[1]).toBe(
         announced?.split(" ")[0],
       );
     }
@@ -81,15 +81,17 @@ test.each([
 
 test("new managers get the access settings that they can use, and the others are reported", async () => {
   const swarm = someHosts(new FakeSwarmHosts(3, 0), 1, { "up-group": "ops:5:al" });
-  const [first, second, third] = swarm.members;
-  first.settings +=
+  const third = swarm.member("m3");
+  swarm.member("m1").settings +=
     "control-socket-group = ops\nlisten-users = 10.0.0.1:4243\ndocker-api-group = ops\n";
   third.facts = { ...third.facts, "up-group": undefined };
   expect((await up(swarm)).match(/\S+ differs.*\)/g)).toEqual([
     "control-socket-group differs between the managers (ops on m1, m2; unset on m3)",
     "docker-api-group differs between the managers (ops on m1; unset on m2, m3)",
   ]);
-  expect(second.settings).toContain("control-socket-group = ops\nlisten-users = 10.0.0.2:4243");
+  expect(swarm.member("m2").settings).toContain(
+    "control-socket-group = ops\nlisten-users = 10.0.0.2:4243",
+  );
   expect(swarm.restarts).toEqual(["m2", "m3"]);
 });
 
