@@ -24,7 +24,13 @@ const serve = "httpd -f -h /w";
 const project = {
   services: {
     db: { ...common, command: serve, volumes: ["pg:/w/named", "/w/anonymous", "./data:/w/bind"] },
-    web: { ...common, command: "nc -ll -p 80 -e nc db 80", ports: ["8080:80"], depends_on: ["db"] },
+    web: {
+      ...common,
+      command: "nc -ll -p 80 -e nc db 80",
+      ports: ["8080:80"],
+      depends_on: ["db"],
+      volumes: ["/run/uploads:/uploads"],
+    },
   },
   volumes: { pg: { name: "ledger" } },
 };
@@ -129,6 +135,7 @@ describe.runIf(isPossible)(title, () => {
     await hosts.local.startWorker("two");
     await hosts.local.mustCtl(...toDeploy("--adopt app"));
     await expectData();
+    expect(await hosts.engine("two").docker("ps", "--quiet")).toBe("");
     expect(await shell.sh("compose ps --all --quiet")).toBe("");
     expect(await hosts.local.mustCtl(...toDeploy("--adopt app"))).not.toMatch(/^[-+~]/m);
     await hosts.local.mustCtl("stack", "rm", "app");

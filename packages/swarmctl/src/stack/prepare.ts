@@ -9,20 +9,20 @@ import type { CommandContext } from "../operations/command/context.ts";
 import type { FlagRecords, FlagValues } from "../operations/command/define-command.ts";
 import type { LocalImage } from "../operations/images/push-image.ts";
 import { keepAdoptedVolumes } from "./adopt/adopted-volumes.ts";
-import { checkAdoption, findAdoption } from "./adopt/adoption.ts";
+import { type Adoption, checkAdoption, findAdoption, listHostPaths } from "./adopt/adoption.ts";
 import { checkObstacles } from "./adopt/check-obstacles.ts";
 import { describeRestarts } from "./check/check-meaning.ts";
 import { checkBeforeBuild, type Prepared, planAndCheck } from "./check/plan-and-check.ts";
 import { reportProblems } from "./check/report-problems.ts";
 import { compareSecrets } from "./check/validate-changes.ts";
 import { loadStackHistory } from "./history/stack-history.ts";
-import { placeStack } from "./home/place-stack.ts";
+import { type PlacedStack, placeStack } from "./home/place-stack.ts";
 import { BuiltImages } from "./load/build-images.ts";
 import { describeFiles, describePorts, warnOfInactiveServices } from "./load/describe-inputs.ts";
 import { type FileFlags, fileFlags } from "./load/file-flags.ts";
 import { findImages, type ImageLookup } from "./load/find-images.ts";
 import { loadData, loadSeccompProfiles } from "./load/load-data.ts";
-import { loadStackFiles } from "./load/load-files.ts";
+import { loadStackFiles, type StackFiles } from "./load/load-files.ts";
 import { uploadBinds } from "./load/upload-binds.ts";
 import { findRetries } from "./plan/find-retries.ts";
 import { omitForbidden } from "./plan/omit-forbidden.ts";
@@ -178,7 +178,20 @@ async function prepareStack(
   return { ...prepared, adoption };
 }
 
-async function loadStack(context: CommandContext, flags: PrepareFlags, name: string | undefined) {
+interface LoadedStack
+  extends Pick<StackFiles, "compose" | "loaded">,
+    Pick<PlanInput, "data" | "profiles" | "stack">,
+    Pick<PlacedStack, "recordHome"> {
+  readonly adoption: Adoption | undefined;
+  /** The stack with each container of a pod as a service. */
+  readonly parts: PlanInput["stack"];
+}
+
+async function loadStack(
+  context: CommandContext,
+  flags: PrepareFlags,
+  name: string | undefined,
+): Promise<LoadedStack> {
   checkName(name);
   const files = await loadStackFiles(context, flags, name);
   const { compose, loaded } = files;
@@ -196,6 +209,7 @@ async function loadStack(context: CommandContext, flags: PrepareFlags, name: str
   const adopted = adoption && {
     nodeId: adoption.node.id,
     directory: adoption.directory || undefined,
+    paths: listHostPaths(adoption),
   };
   const options = { files, adopted, requested: flags.home };
   const { note, recordHome, stack } = await placeStack(

@@ -1,7 +1,7 @@
 // Replaces a running Compose project with its stack, and goes back if the stack does not come up.
 
-import { meetsConstraints } from "@swarmkit/spec";
-import { volumeRequestPrefix } from "@swarmkit/spec/local-data";
+import { isWanted, meetsConstraints } from "@swarmkit/spec";
+import { isHeldBy, readVolumeIndex, volumeRequestPrefix } from "@swarmkit/spec/local-data";
 import {
   listWrittenData,
   type ProjectOperation,
@@ -9,15 +9,19 @@ import {
   suspensionLeaseMs,
 } from "@swarmkit/spec/local-data-operations";
 import { listMembers } from "@swarmkit/spec/pods";
-import { CliError } from "../../base/errors.ts";
+import { suggestSetting } from "@swarmkit/spec/problems";
+import { CliError, type ErrorKind } from "../../base/errors.ts";
 import { hasStatus } from "../../client/rpc-error.ts";
 import { nodeName } from "../../format/names.ts";
 import { toPrintable } from "../../format/printable.ts";
 import { askEngine } from "../../operations/ask-engine.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
+import { readLocalData } from "../../operations/local-data/requests.ts";
+import { describeTask } from "../../operations/task/find-running.ts";
 import type { Adoption } from "../../stack/adopt/adoption.ts";
 import type { Prepared } from "../../stack/check/plan-and-check.ts";
 import { toPlannedSpec } from "../../stack/plan/service-plan.ts";
+import { loadPresent } from "../../stack/present.ts";
 import { removeStack } from "./remove.ts";
 
 /** The application is down meanwhile, so a task that stays pending must not be awaited forever. */
@@ -84,11 +88,25 @@ export class Takeover {
       const { image, pullOptions } = spec.container ?? {};
       if (image) await this.#request("pull", this.#context, { image, ...pullOptions });
     }
-    for (const source of new Set(containers.flatMap((it) => [...listWrittenData(it).values()]))) {
-      const path = `${volumeRequestPrefix}${source}/track`;
-      if (!source.startsWith("/"))
-        await askEngine(this.#context, { nodeId: node.id, method: "POST", path });
-    }
+    for (const source of new Set(containers.flatMap((it) => [...listWrittenData(it).values()])))
+      if (!source.startsWith("/")) await this.#trackVolume(source);
+  }
+
+  /** The scheduler follows the index, which must therefore lead to this node and to no other. */
+  async #trackVolume(name: string): Promise<void> {
+    const { node } = this.#adoption;
+    const path = `${volumeRequestPrefix}${name}/track`;
+    await askEngine(this.#context, { nodeId: node.id, method: "POST", path });
+    const copies = await readLocalData(this.#context.client, (state) =>
+      readVolumeIndex(state, name).meantBy(name),
+    );
+    const other = copies.find((copy) => !isHeldBy(copy, node.id));
+    if (other !== undefined)
+      throw new CliError("failed", {
+        what: `cannot adopt ${this.#title}`,
+        why: `${other.record.hostname} also has a volume ${name}, on which the stack might start`,
+        remedy: `if the project's copy is the right one, run 'swarmctl volume choose ${name} --node ${nodeName(node)}'`,
+      });
   }
 
   async #keepSuspended(signal: AbortSignal): Promise<void> {
@@ -117,12 +135,9 @@ export class Takeover {
     };
     try {
       context.tell(`The stack did not come up; returning to ${this.#title}\n`);
+      const remedy = await advise(context, plan.stack, kind).catch(() => "adopt again");
       await removeStack(context, plan.stack);
       await this.#resume(context);
-      const remedy =
-        kind === "timeout"
-          ? "if it needs more time, adopt again with a longer --timeout"
-          : "fix the cause and adopt again";
       return new CliError(
         kind,
         { what: `${this.#title} was not adopted, and is back as it was`, why, remedy },
@@ -167,6 +182,20 @@ export class Takeover {
       isTransfer: true,
     });
   }
+}
+
+/** The tasks are about to be removed, so the user cannot ask about them later. */
+async function advise(context: CommandContext, stack: string, kind: ErrorKind): Promise<string> {
+  const { tasks } = await loadPresent(context, stack);
+  const waiting = tasks.filter((task) => isWanted(task) && task.status.err !== "");
+  for (const task of waiting)
+    context.tell(`${toPrintable(`${describeTask(task)}: ${task.status.err}`)}\n`);
+  const [setting] = tasks
+    .filter((task) => !isWanted(task))
+    .flatMap((task) => suggestSetting(task) ?? []);
+  if (setting !== undefined) return `${setting}; then adopt again`;
+  if (kind === "interrupted") return "adopt again when you are ready";
+  return `fix the cause and adopt again${kind === "timeout" ? ", with a longer --timeout if it starts slowly" : ""}`;
 }
 
 /** Omits what refers to the stack, which no longer exists. */

@@ -72,6 +72,14 @@ export function serviceKeyOf({ Labels }: ForeignContainer): string {
   return Labels?.[composeLabels.service] ?? "";
 }
 
+/** Omits the time zone, which every host has. */
+export function listHostPaths({ containers }: Adoption): readonly string[] {
+  return containers
+    .flatMap(({ Mounts }) => Mounts ?? [])
+    .flatMap(({ Name, Source }) => (!Name && Source ? posix.resolve(Source) : []))
+    .filter((path) => path !== "/etc/localtime" && path !== "/etc/timezone");
+}
+
 /** The files may differ from those that Compose has read, as may the profiles and the variables. */
 export function checkAdoption(
   { containers, node }: Adoption,

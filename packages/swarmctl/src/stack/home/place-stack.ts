@@ -39,6 +39,8 @@ import {
 interface Place {
   readonly nodeId: string;
   readonly directory?: string | undefined;
+  /** Host paths that only this node is known to have, whether the files write them as relative or not. */
+  readonly paths?: readonly string[];
 }
 
 export interface HomeOptions {
@@ -69,7 +71,8 @@ export async function placeStack(
   if (stack.services.flatMap(mountsOf).every(({ source }) => source === "")) return homeless;
   const relative = listRelativeMounts(context, options.files, stack);
   const stored = await findRecord(client, homeRecords, stack.name).catch(ignoring("UNIMPLEMENTED"));
-  if (relative.length === 0 && stored === undefined) return homeless;
+  if (relative.length === 0 && stored === undefined && !options.adopted?.paths?.length)
+    return homeless;
   const present = await loadPresent(context, stack.name);
   const records = await listRecords(client, directoryRecords, {
     fields: { stack: stack.name },
@@ -85,6 +88,7 @@ export async function placeStack(
     ...before,
     ...(node && toHostName(node)),
     directory: forced?.directory ?? before.directory,
+    paths: [...before.paths, ...(forced?.paths ?? [])],
   };
   const services = stack.services.map((service) => relocate(service, relative, place));
   const home = bindServices(place, services, forced ? { ...facts, uses: [] } : facts);
@@ -135,7 +139,11 @@ function bindServices(
   const { relative } = facts;
   const candidates = services.filter((service) => canBind(home, service, facts));
   const bound = new Set(
-    candidates.filter(({ name }) => relative.some((it) => it.owner.name === name)),
+    candidates.filter(
+      (service) =>
+        relative.some((it) => it.owner.name === service.name) ||
+        usesHome({ paths: home.paths, volumes: [] }, mountsOf(service)),
+    ),
   );
   const volumes = new Set<string>();
   for (const service of bound) {

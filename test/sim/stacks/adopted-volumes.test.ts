@@ -1,0 +1,29 @@
+import { expect, test } from "vitest";
+import { bank, label, shop, World } from "./ownership-world.ts";
+
+const name = "ab".repeat(32);
+
+test("an adopted anonymous volume stays with its service, and only its stack may mount it", async () => {
+  const world = new World();
+  const mount = `type=volume,source=${name},target=/state,volume-label=com.docker.stack.namespace=shop`;
+  await world.ctl(`service create --name shop_web ${label} --mount ${mount} nginx`);
+  const sources = () =>
+    world.view
+      .find("service", { by: "all" })
+      .flatMap(({ spec }) => spec.task.container.mounts.map(({ source }) => source));
+  for (const web of [{}, { volumes: ["/state/"] }, {}]) {
+    await world.deploy("shop", { web }, shop);
+    expect(sources()).toEqual([name]);
+    await world.ctl("stack rm shop", shop);
+  }
+  const named = { app: { volumes: ["kept:/state"] } };
+  const volumes = { kept: { external: true, name } };
+  await expect(world.deploy("bank", named, bank, { volumes })).rejects.toThrow(name);
+  await expect(world.deploy("shop", { web: { deploy: { replicas: 2 } } })).rejects.toThrow(
+    "several replicas",
+  );
+  await world.deploy("shop", { web: { tmpfs: "/state" } }, shop);
+  expect(sources()).toEqual([""]);
+  await world.deploy("shop", named, shop, { volumes });
+  expect(sources()).toEqual([name]);
+});
