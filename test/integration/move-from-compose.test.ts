@@ -6,11 +6,17 @@ import {
   sudoPassword,
   UsedServers,
 } from "../lib/hosts/used-servers.ts";
+import { readFileSync } from "node:fs";
+import { Notes } from "../lib/apps/notes.ts";
 
 const title = "from Compose on one server to three hosts";
 const isPossible = await hasUsedServersFor(title);
 const timeout = 400_000;
 
+const page = readFileSync("docs/how-to/move-from-compose.md", "utf8");
+const [takeOver, addHosts, deployAgain, ...untested] = page.match(/(?<=```sh\n)[^`]*/g);
+
+let notes: Notes;
 let servers: UsedServers;
 let bystander: string;
 
@@ -41,16 +47,19 @@ describe.runIf(isPossible)(title, { timeout }, () => {
   beforeAll(async () => {
     servers = await UsedServers.start();
     await servers.mustRun(`${writeProject("other", 8000)}; docker compose up -d`);
+    notes = new Notes(servers);
+    await notes.start();
     bystander = await describeBystander();
   }, timeout);
   afterAll(() => servers?.destroy());
 
   test("up --local asks for the sudo password, and down --local undoes it", upAndDown);
-  test("after sudo up --local, only that user can deploy, in the same session", upLocal);
+  test("two commands adopt the project, and only that user gets access", upLocal);
   test("a repeated up --local restarts swarmd only for a new release", upgrade);
   test("the swarm grows from the server, and is ready once overlay packets pass", grow);
   test("from a workstation, up reports managers that the user cannot use", checkAccess);
   test("a context fails over while the first server has no power", losePower);
+  test("another checkout deploys to the same data", deployElsewhere);
 });
 
 async function upAndDown(): Promise<void> {
@@ -70,11 +79,15 @@ async function upAndDown(): Promise<void> {
 }
 
 async function upLocal(): Promise<void> {
-  const script = `sudo swarmctl up --local; echo DEPLOY; ${writeProject("site", 8080)}; swarmctl stack deploy --resolve-image never`;
-  const output = await servers.type(script, { "password for": sudoPassword, "[Y/n]": "" });
+  let output = "";
+  await notes.writeDuring(async () => {
+    const answers = { "password for": sudoPassword, "[Y/n]": "", "start the stack?": "y" };
+    output = await servers.type(`cd notes; ${takeOver}`, answers);
+  });
   expect(output).toMatch(/group alice \(alice\).*root access.*Next step: swarmctl node ls/s);
-  expect(output.split("DEPLOY")[0]).not.toContain("Warning");
-  expect(await request("srv1", 8080)).toMatch(/\w/);
+  expect(output).not.toContain("Warning");
+  expect(await notes.listMissing()).toEqual([]);
+  expect(await servers.mustRun("cd notes; docker compose ps --all --quiet")).toBe("");
   expect(await servers.mustRun("swarmctl cluster ls --format json")).toContain(
     'sticky-volumes":"true"',
   );
@@ -112,12 +125,12 @@ async function grow(): Promise<void> {
     "srv3",
   );
 
-  const output = await servers.type("swarmctl up --local srv2 srv3", {
+  const output = await servers.type(addHosts, {
     "password for": sudoPassword,
   });
   expect(output).toContain("3 hosts ready");
   expect(output).not.toContain("Warning: srv");
-  for (const name of serverNames) expect(await request(name, 8080)).toMatch(/\w/);
+  for (const name of serverNames) await notes.awaitWrite(name);
   expect(await describeBystander()).toBe(bystander);
 }
 
@@ -138,9 +151,23 @@ async function losePower(): Promise<void> {
   await workstation.runScript(
     "swarmctl context create prod --host ssh://srv1; swarmctl context use prod; swarmctl node ls",
   );
-  await first.cutPower();
-  const { status, stderr } = await workstation.run(["node", "ls"]);
-  expect(status, stderr).toBe(0);
-  await first.start();
-  expect(await servers.mustRun("swarmctl service ls")).toContain("site_web");
+  await notes.writeDuring(async () => {
+    await first.cutPower();
+    const list = async () => (await workstation.run(["node", "ls"])).stdout;
+    await expect.poll(list, { interval: 2000, timeout: 120_000 }).toMatch(/srv1.*DOWN/);
+    await first.start();
+  }, "srv2");
+  await notes.awaitWrite();
+  expect(await notes.listMissing()).toEqual([]);
+}
+
+async function deployElsewhere(): Promise<void> {
+  expect(untested).toEqual([]);
+  await notes.checkOut("second/notes");
+  await notes.writeDuring(async () => {
+    const output = await servers.mustRun(`cd second/notes; export RELEASE=2; ${deployAgain}`);
+    expect(output).toContain("Updating service notes_web");
+  });
+  expect(await notes.listMissing()).toEqual([]);
+  expect(await servers.mustRun("ls second/notes")).not.toContain("data");
 }

@@ -22,7 +22,7 @@ const composeFile = `services:
   db:
     image: postgres:17
     pull_policy: never
-    command: sh -c 'sed -i s/md5/trust/ /entrypoint.sh; exec sh /entrypoint.sh'
+    command: sh -c 'echo host all all all trust >/hba; eval "$$(cat /entrypoint.sh) -c hba_file=/hba"'
     environment: {POSTGRES_USER: notes, POSTGRES_PASSWORD_FILE: /etc/hostname}
     volumes: [pg:/var/lib/postgresql/data]
     restart: always
