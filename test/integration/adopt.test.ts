@@ -137,7 +137,8 @@ describe.runIf(isPossible)(title, () => {
     await expectData();
     expect(await hosts.engine("two").docker("ps", "--quiet")).toBe("");
     expect(await shell.sh("compose ps --all --quiet")).toBe("");
-    expect(await hosts.local.mustCtl(...toDeploy("--adopt app"))).not.toMatch(/^[-+~]/m);
+    expect((await shell.attempt("compose up -d")).stderr).toContain("not attachable");
+    expect(await hosts.local.mustCtl(...toDeploy("--adopt app"))).toContain("is up to date");
     await hosts.local.mustCtl("stack", "rm", "app");
     await hosts.local.mustCtl(...toDeploy("app"));
     await expectData();

@@ -208,7 +208,7 @@ async function loadStack(
   const parts = await uploadBinds(context, kept, problems, flags.uploadBinds === true);
   const adopted = adoption && {
     nodeId: adoption.node.id,
-    directory: adoption.directory || undefined,
+    directory: adoption.directory,
     paths: listHostPaths(adoption),
   };
   const options = { files, adopted, requested: flags.home };

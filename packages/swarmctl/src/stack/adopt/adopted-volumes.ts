@@ -22,9 +22,9 @@ export async function keepAdoptedVolumes(
   adoption: Adoption | undefined,
   problems: Problems,
 ): Promise<Stack> {
-  const volumes = adoption
-    ? listAnonymous(adoption, stack)
-    : await loadAdopted(context, stack.name);
+  const { idle, mounted } = await loadAdopted(context, stack.name);
+  // The first volume for a path wins.
+  const volumes = [...mounted, ...(adoption ? listAnonymous(adoption, stack) : []), ...idle];
   const services = stack.services.map((service) =>
     volumes
       .filter((it) => it.service === service.name)
@@ -55,7 +55,7 @@ function listAnonymous({ containers }: Adoption, { services }: Stack): readonly 
 async function loadAdopted(
   { client }: CommandContext,
   stack: string,
-): Promise<readonly AdoptedVolume[]> {
+): Promise<Record<"idle" | "mounted", readonly AdoptedVolume[]>> {
   const [{ services }, claims = []] = await Promise.all([
     client.call("ListServices", { filters: { labels: { [stackLabel]: stack } } }),
     listRecords(client, claimRecords, { keyPrefix: "", fields: { kind: "volume", stack } }).catch(
@@ -66,7 +66,7 @@ async function loadAdopted(
   const idle = claims.filter(
     ({ record }) => record.path && !mounted.some(({ name }) => name === record.name),
   );
-  return [...mounted, ...idle.map(({ record }) => record)];
+  return { mounted, idle: idle.map(({ record }) => record) };
 }
 
 /** Any other mount at the path takes precedence. */

@@ -24,7 +24,7 @@ import { type ForeignContainer, surveyNodes } from "./survey-nodes.ts";
 export interface Adoption {
   readonly node: Node;
   /** The directory on the node against which Compose has resolved relative paths. */
-  readonly directory: string;
+  readonly directory: string | undefined;
   readonly containers: readonly ForeignContainer[];
 }
 
@@ -40,11 +40,13 @@ export async function findAdoption(
   const { nodes, services } = await loadPresent(context);
   const surveys = await surveyNodes(context, nodes);
   const found = surveys.flatMap(({ containers: all, node }) => {
-    const containers = all.filter((container) => projectOf(container) === stack);
-    const directory = (containers.find(isActive) ?? containers[0])?.Labels?.[
-      composeLabels.directory
-    ];
-    return directory === undefined ? [] : { node, directory, containers };
+    const own = all.filter((container) => projectOf(container) === stack);
+    // A habitual `docker compose up` beside the stack leaves containers that have never run, with empty anonymous volumes.
+    const containers = own.map((it) => (it.State === "created" ? { ...it, Mounts: [] } : it));
+    const sample = own.find(isActive) ?? own.find(({ State }) => State !== "created");
+    return own.length === 0
+      ? []
+      : { node, directory: sample?.Labels?.[composeLabels.directory], containers };
   });
   const [adoption, second] = found;
   const exists = ofStack(services, stack).length > 0;

@@ -45,7 +45,12 @@ function recordAdopted(tx: WriteTransaction, name: string): void {
     const spec = tx.get("service", serviceId)?.spec;
     const stack = spec && stackOf({ spec });
     const use = spec && listAdoptedVolumes(spec).find((it) => it.name === name);
-    if (stack && use) putClaim(tx, { kind: "volume", stack, objectId: dataId, ...use });
+    if (!stack || !use) continue;
+    // A project that is adopted a second time has a new volume at the same path.
+    for (const old of listClaims(tx, "volume"))
+      if (old.name !== name && old.service === use.service && old.path === use.path)
+        putClaim(tx, { ...old, path: "" });
+    putClaim(tx, { kind: "volume", stack, objectId: dataId, ...use });
   }
 }
 
