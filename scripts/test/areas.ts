@@ -79,7 +79,7 @@ export const areas: Readonly<Record<string, Area>> = {
     swarmctl("commands/certificate commands/gateway commands/route operations/gateway"),
   ),
   volumes: area(
-    "*volumes move-faults old-util-linux shop* stateful-mixed",
+    "*volumes compose-data move-faults old-util-linux shop* stateful-mixed",
     core("csi local-data orchestrator/local-data records"),
     shell("manager/local-data plugins worker/local-data"),
     spec("local-data records"),
@@ -109,7 +109,7 @@ export const areas: Readonly<Record<string, Area>> = {
     swarmctl("cli/filters cli/flags format"),
   ),
   stacks: area(
-    "adopt application ci-workflows dockerd-stacks large-stack plans.property shop stack-*",
+    "adopt application ci-workflows compose-data dockerd-stacks large-stack plans.property shop stack-*",
     spec("admission compose stack"),
     swarmctl("commands/stack operations/diff operations/history stack commands/rotation"),
   ),
