@@ -17,6 +17,8 @@ FROM ${BASE} AS runtime
 # Holds the node's identity, the swarm state and the log. Reuse the volume to run the same node in a new container.
 VOLUME /var/lib/swarmd
 EXPOSE 4242
+# Tells swarmd that its paths are not those of the engine's host.
+ENV container=swarmkit
 # Clear the base image's entrypoint, so that the command runs exactly as given.
 ENTRYPOINT []
 CMD ["swarmd", "--help"]

@@ -1,6 +1,8 @@
 // Backs up and restores PostgreSQL under pgbench, and a pod, with real engines, restic and MinIO. The tests run in order.
+
+import { execFileSync } from "node:child_process";
 import { randomUUID } from "node:crypto";
-import { readFileSync, statSync, writeFileSync } from "node:fs";
+import { mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { BackupLab, hasBackupLabFor } from "../../scripts/lib/hosts/backup-lab.ts";
@@ -75,6 +77,88 @@ beforeAll(async () => {
   await lab.useQuickKey();
 });
 afterAll(() => lab?.destroy());
+
+describe.runIf(isPossible)("a project's directory", () => {
+  const pathOf = (name: string) => join(lab.directory, "my notes", name);
+  const deploy = (volumes: readonly string[]) => {
+    const web = { ...base, volumes, deploy: { update_config: { monitor: "1ms" } } };
+    writeFileSync(
+      pathOf("compose.json"),
+      JSON.stringify({ services: { web }, volumes: { data: {} } }),
+    );
+    return ctl("stack deploy notes --home left --no-resolve-image -c", pathOf("compose.json"));
+  };
+  const read = (path: string, service = "notes_web") => lab.hosts.exec(service, "cat", path);
+  const write = () => {
+    const value = randomUUID();
+    for (const name of ["data/value", "state.db"]) writeFileSync(pathOf(name), value);
+    return value;
+  };
+
+  beforeAll(async () => {
+    mkdirSync(pathOf("data"), { recursive: true });
+    write();
+    await deploy(["./data:/data", "./state.db:/state.db"]);
+    return async () => void (await ctl("stack rm notes"));
+  });
+
+  test("is listed, but not among the names of volumes", async () => {
+    expect(await ctl("volume ls --local")).toMatch(/notes\/data +left +notes_web.1 +bind/);
+    expect(await ctl("volume ls --local -q")).not.toContain("notes");
+  });
+
+  test.each(["live", "pause"])(
+    "is restored with a single file by the %s method",
+    async (method) => {
+      await ctl(`service update notes_web --backup-method ${method}`);
+      const saved = write();
+      await ctl("backup run notes_web");
+      write();
+      if (method === "pause") rmSync(pathOf(""), { recursive: true });
+      await ctl("backup restore notes_web");
+      expect([await read("/data/value"), await read("/state.db")]).toEqual([saved, saved]);
+    },
+  );
+
+  test("is left alone by a drill", async () => {
+    const saved = await read("/data/value");
+    const later = write();
+    await ctl("backup restore notes_web --as copy");
+    expect([await read("/data/value", "copy"), await read("/data/value")]).toEqual([saved, later]);
+    await ctl("service rm copy");
+  });
+
+  test("is filled from a dump", async () => {
+    await ctl(
+      "service update notes_web --backup-method none",
+      "--backup-command=tar -c -C /data value",
+      "--restore-command=tar -x -C /data",
+    );
+    const saved = write();
+    await ctl("backup run notes_web");
+    const later = write();
+    await ctl("backup restore notes_web");
+    expect([await read("/data/value"), await read("/state.db")]).toEqual([saved, later]);
+  });
+
+  test("becomes a volume that can move, by the manual's commands", async () => {
+    const value = write();
+    const manual = readFileSync("docs/how-to/directories.md", "utf8");
+    const [, script = ""] =
+      /## Turn a directory into a volume.*?```sh\n(.*?)\n```/s.exec(manual) ?? [];
+    const local = script.replaceAll("host-1", "left").replaceAll("host-2", "right");
+    for (const line of local.split("\n").filter((it) => !it.startsWith("#"))) {
+      const [program, ...words] = line
+        .split(" ")
+        .map((it) => (it.startsWith("./") ? pathOf(it) : it));
+      if (program === "sudo") execFileSync("env", words);
+      else if (line === "swarmctl stack deploy") await deploy(["data:/data"]);
+      else await lab.hosts.local.mustCtl(...words);
+    }
+    expect(await ctl(listTask.replace("db", "notes_web"))).toContain("/right");
+    expect(await read("/data/value")).toBe(value);
+  });
+});
 
 describe.runIf(isPossible)("a pod's data", () => {
   beforeAll(async () => {

@@ -40,6 +40,7 @@ const foreign = [
   "docker/create-container.ts",
   "docker/host-access.ts",
   "docker/image-puller.ts",
+  "local-data/directories.ts",
   "docker/local-networks.ts",
   "docker/start-check.ts",
   "local-data/rsync-failures.ts",

@@ -215,6 +215,9 @@ const cases = {
     steps: [create("--mount target=/data"), "service update -d db --image db:2"],
     ui: { kind: "image", image: "db:2" },
   },
+  "dropped-directory": {
+    steps: [create("--bind /srv/a:/data"), "service update -d db --mount-rm /data"],
+  },
   "data-left-behind": {
     steps: [create(`${data} --constraint node.id==node-1`), "node drain node-1"],
     ui: { kind: "drain" },

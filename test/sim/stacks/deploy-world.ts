@@ -245,7 +245,7 @@ export class DeployWorld {
       world: {
         ...(checkout && {
           dir,
-          environment: { PWD: dir, HOME: `/home/${checkout.hostname}` },
+          environment: { PWD: dir, HOME: `/users/${checkout.hostname}` },
           findHost: async () => ({ ...fakeHost(), identify: () => checkout }),
         }),
         now: () => this.swarm.now,

@@ -1,6 +1,6 @@
 // Every task must see the directory that the first task saw. The hosts model only the engine's rule for bind sources.
 import { expect, test } from "vitest";
-import { homeRecords } from "../../../packages/spec/src/local-data/index.ts";
+import { homeRecords } from "../../../packages/spec/src/local-data/directories.ts";
 import { succeed } from "../../../packages/swarmd/src/core/lib/outcome.ts";
 import { createPrng } from "../../../packages/swarmd/src/core/lib/prng.ts";
 import { removeRecord } from "../../../packages/swarmd/src/core/records/records.ts";
@@ -80,9 +80,9 @@ const spellings = [
   ["./data", "/srv/shop/data"],
   ["../data", "/srv/data"],
   [".", "/srv/shop"],
-  ["~/data", "/home/node-2/data"],
+  ["~/data", "/users/node-2/data"],
   ["$PWD/data", "/srv/shop/data"],
-  ["$HOME/data", "/home/node-2/data"],
+  ["$HOME/data", "/users/node-2/data"],
   ["device", "/srv/shop/disk"],
 ] as const;
 
@@ -171,6 +171,7 @@ test("the home moves only on request, and not under a running writer", async () 
   const move = "stack deploy --home node-1:/new";
   await hosts.ctl("stack deploy", web("./data"));
   expect(await hosts.ctl(move, web("./data"), server, 1)).toContain("a task is writing to");
+  expect(await hosts.ctl("node drain node-2")).toContain("needs directory /srv/shop on node-2");
   await hosts.ctl("stack rm shop");
   await hosts.ctl(move, web("./data"));
   await hosts.ctl("stack deploy", web("./data", "command: other"));

@@ -25,6 +25,7 @@ import { prepareSnapshot } from "../../../packages/swarmd/src/core/restore/recor
 import { Random } from "../engine/random.ts";
 import { DeployWorld } from "../stacks/deploy-world.ts";
 
+const project = "services: {files: {image: box, volumes: [./data:/data]}}";
 const create = "service create -d --name";
 
 async function createSwarm(seed: number, random: Random): Promise<DeployWorld> {
@@ -42,7 +43,7 @@ async function createSwarm(seed: number, random: Random): Promise<DeployWorld> {
       `--constraint node.labels.${host()}==yes`,
     ]);
   const run = async (line: string): Promise<void> => {
-    const { exitCode, stderr } = await world.run({ line });
+    const { exitCode, stderr } = await world.run({ line, files: { "compose.yaml": project } });
     expect(exitCode, stderr).toBe(0);
     world.advance(2000);
   };
@@ -50,6 +51,7 @@ async function createSwarm(seed: number, random: Random): Promise<DeployWorld> {
   await run(`${create} parts --replicas 6 --volume 'part-{{.Task.Slot}}:/a' box`);
   await run(`${create} db --sticky-volumes --volume data:/a ${constraint()} box`);
   await run(`${create} reader --volume data:/a:ro box`);
+  await run("stack deploy -d website");
   await run(`${create} agent --mode global box`);
   await run(`${create} once --mode replicated-job ${constraint()} box`);
   await run(`${create} nightly --cron '* * * * *' box`);

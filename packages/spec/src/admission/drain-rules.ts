@@ -4,6 +4,7 @@ import type { Node, Task } from "@swarmkit/proto/types";
 import { isEqual } from "../equal.ts";
 import { takesTasks } from "../fitness/judge-fitness.ts";
 import { isWanted } from "../liveness.ts";
+import { findHomeOf } from "../local-data/directories.ts";
 import { describeUncopied, listSharedSources, volumeNamesOf } from "../local-data/left-data.ts";
 import {
   hasStickyVolumes,
@@ -67,8 +68,13 @@ export function findLeftByRemoval(node: Node, proposal: Proposal): Objections {
 
 function findSeparated(task: Task, node: Node, state: SwarmState): Objection | undefined {
   const spec = state.get("service", task.serviceId)?.spec;
-  if (spec === undefined || !isStateful(spec)) return undefined;
   const name = placeName(task, false);
+  const home = spec && findHomeOf(state, spec);
+  if (home !== undefined)
+    return {
+      reason: `${name} needs directory ${home.directory} on ${nodeName(node)}, so it stops until the node is active again`,
+    };
+  if (spec === undefined || !isStateful(spec)) return undefined;
   const remedy = "use --move-volumes to move the data with it";
   if (hasStickyVolumes(spec, findCluster(state)?.spec))
     return {

@@ -20,6 +20,7 @@ import type {
 } from "@swarmkit/proto/types";
 import type { SpecRefusal } from "../checks/refusal.ts";
 import { nodeMatches, parseConstraints } from "../constraint.ts";
+import { findHomeOf } from "../local-data/directories.ts";
 import { isPending } from "../problems/membership.ts";
 import { stackOf } from "../stack/labels.ts";
 import type { SwarmState } from "../swarm-state.ts";
@@ -136,8 +137,10 @@ export class Proposal {
   }
 
   /** Returns the nodes that meet the service's constraints. Services that share a volume usually have the same ones. */
-  eligibleNodes({ task }: ServiceSpec): ReadonlySet<Node> {
-    const constraints = task.placement?.constraints ?? [];
+  eligibleNodes(spec: ServiceSpec): ReadonlySet<Node> {
+    const home = findHomeOf(this.state, spec);
+    const own = spec.task.placement?.constraints ?? [];
+    const constraints = home === undefined ? own : [...own, `node.id==${home.nodeId}`];
     const known = this.#eligible.get(constraints.join());
     if (known !== undefined) return known;
     const parsed = parseConstraints(constraints);

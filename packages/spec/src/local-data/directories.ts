@@ -4,7 +4,7 @@ import { resourceKinds } from "../labels.ts";
 import { defineRecordKind, type FieldCodec, type RecordKind } from "../records/record-kind.ts";
 import { stackOf } from "../stack/labels.ts";
 import { findRecord, type SwarmState } from "../swarm-state.ts";
-import { isTemplated } from "./local-volumes.ts";
+import { isTemplated, isWritableBind } from "./local-volumes.ts";
 
 /** Identifies a host even after it has rejoined under a new node ID. */
 export interface HostName {
@@ -87,6 +87,17 @@ export function hostPathOf({ source, type, volumeOptions }: Mount): string {
   return o.split(",").includes("bind") ? device : "";
 }
 
+export function listWrittenPaths({ container }: ServiceSpec["task"]): readonly string[] {
+  return (container?.mounts ?? [])
+    .filter(isWritableBind)
+    .map(({ source }) => source)
+    .filter(isDataPath);
+}
+
+export function isWithin(path: string, directory: string | undefined): boolean {
+  return directory !== undefined && `${path}/`.startsWith(directory.replace(/\/?$/, "/"));
+}
+
 export function usesHome(
   home: Pick<StackHome, "paths" | "volumes">,
   mounts: readonly Mount[],
@@ -129,13 +140,19 @@ export function findMissingBind({ spec, status }: Task): Mount | undefined {
     .sort((left, right) => right.source.length - left.source.length)[0];
 }
 
+/** Names a volume that has a copy of the path's files. A volume's own name is returned unchanged. */
+export function toVolumeName(source: string): string {
+  return source.startsWith("/") ? `bind${source.replace(/[^a-zA-Z0-9.]/g, "-")}` : source;
+}
+
 const directoryPrefix = "swarmkit.path.";
 
 /**
  * Returns the name under which a node's volume requests reach a path. It has no underscore, so it can never be the name
- * of a deployer's volume.
+ * of a deployer's volume. A volume's own name is returned unchanged.
  */
 export function toRequestName(path: string): string {
+  if (!path.startsWith("/")) return path;
   const escaped = path.replace(/[^a-zA-Z0-9/]/g, (it) => `-${it.charCodeAt(0).toString(36)}-`);
   return directoryPrefix + escaped.replaceAll("/", ".");
 }

@@ -15,22 +15,6 @@ export {
   withRivals,
 } from "./current-copies.ts";
 export {
-  type DirectoryRecord,
-  directoryRecords,
-  findHomeOf,
-  findHost,
-  findMissingBind,
-  type HostName,
-  homeRecords,
-  hostPathOf,
-  isDataPath,
-  readRequestName,
-  type StackHome,
-  toHostName,
-  toRequestName,
-  usesHome,
-} from "./directories.ts";
-export {
   hasStickyVolumes,
   isLocalVolume,
   isOnDisk,
@@ -76,7 +60,6 @@ export {
   type MoveMarker,
   moveMarkerOf,
   movingObstacle,
-  readAwaitedPath,
   readAwaitedVolume,
   readUnfitWait,
   reconnectingObstacle,

@@ -1,6 +1,7 @@
 // Answers who else writes to a volume: among services, among the tasks of a node, and among its other containers.
 import type { ServiceSpec } from "@swarmkit/proto/types";
 import { listWriters, type Writer } from "../pods/writers.ts";
+import { isWithin, readRequestName } from "./directories.ts";
 import { localVolumesOf } from "./local-volumes.ts";
 import { listVolumeMounts, toVolumeMount, type VolumeUser } from "./volume-mounts.ts";
 
@@ -106,7 +107,12 @@ export function findMountedVolume(
 ): string | undefined {
   const mounts = (Mounts ?? []).filter(({ RW }) => RW || access === "any");
   return volumes.find((volume) =>
-    mounts.some((it) => it.Name === volume || listEnclosingVolumes(it).includes(volume)),
+    mounts.some(
+      (it) =>
+        it.Name === volume ||
+        isWithin(it.Source ?? "", readRequestName(volume)) ||
+        listEnclosingVolumes(it).includes(volume),
+    ),
   );
 }
 

@@ -54,7 +54,11 @@ test.each<[Record<string, string>, DeepPartial<Mount>, string | undefined]>([
   [{ backup: "0 0 30 2 *", "backup-method": "live" }, volume, "never occurs"],
   [{ "backup-method": "live" }, { ...volume, readonly: true }, "needs a named local volume"],
   [{ "backup-method": "live" }, { ...volume, source: "" }, "needs a named local volume"],
-  [{ "restore-command": "load" }, { ...volume, type: "BIND" }, "needs a named local volume"],
+  [
+    { "restore-command": "load" },
+    { ...volume, type: "BIND", source: "/run/a.sock" },
+    "needs a named local volume",
+  ],
 ])("%j with the mount %j has the problem: %s", (policies, mount, problem) => {
   const message = checkServicePolicies(aSpec(policies, mount), undefined)?.message;
   expect(message).toEqual(problem && expect.stringContaining(problem));

@@ -12,6 +12,7 @@ import {
   readLabel,
   serviceMarkers,
 } from "../labels.ts";
+import { listWrittenPaths } from "../local-data/directories.ts";
 import { listVolumeMounts, slotOfService } from "../local-data/volume-mounts.ts";
 import { suggest } from "../parse/suggest.ts";
 import { listMembers } from "../pods/members.ts";
@@ -251,8 +252,9 @@ function describe(spec: ServiceSpec): string | undefined {
   const needy = [backupMethodPolicy, restoreCommandPolicy].find((it) => isPolicySet(it, spec));
   const hasVolume = (): boolean =>
     listVolumeMounts(slotOfService({ id: "", spec }, 1)).some(({ isWritable }) => isWritable);
-  if (needy === undefined || hasVolume()) return undefined;
-  return `${namePolicy(needy)} needs a named local volume that the service writes to: mount one, or remove the setting`;
+  if (needy === undefined || hasVolume() || listWrittenPaths(spec.task).length > 0)
+    return undefined;
+  return `${namePolicy(needy)} needs a named local volume or a bind mount that the service writes to: mount one, or remove the setting`;
 }
 
 /**

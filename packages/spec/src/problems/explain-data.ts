@@ -16,7 +16,6 @@ import {
   type MoveRecord,
   moveMarkerOf,
   movingObstacle,
-  readAwaitedPath,
   readAwaitedVolume,
   readUnfitWait,
   reconnectingObstacle,
@@ -25,6 +24,7 @@ import {
   splitDataDoubt,
 } from "../local-data/index.ts";
 import { findRebootWaitMs } from "../local-data/reboots.ts";
+import { readAwaitedPath } from "../local-data/task-moves.ts";
 import { formatShellLine } from "../parse/index.ts";
 import { hasReason } from "../placement/reasons.ts";
 import { writerObstacles } from "../records/one-offs.ts";

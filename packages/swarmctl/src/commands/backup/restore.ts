@@ -1,6 +1,7 @@
 import { findRecord } from "@swarmkit/proto/records";
 import type { BackupEntry } from "@swarmkit/proto/types";
 import { isRestoreActive, type RestoreRecord, restoreRecords } from "@swarmkit/spec/backups";
+import { listWrittenPaths } from "@swarmkit/spec/directories";
 import { localVolumesOf } from "@swarmkit/spec/local-data";
 import { describeBackupTime } from "@swarmkit/spec/problems";
 import { CliError, usageError } from "../../base/errors.ts";
@@ -85,12 +86,10 @@ export const backupRestore: AnyCommand = defineCommand<Flags>({
     const failed = await findRepeated(context, serviceName(service), flags);
     const backup = await (failed?.backupId
       ? chooseBackup(context, "", { id: failed.backupId })
-      : chooseBackup(
-          context,
-          flags.from ?? serviceName(service),
-          flags,
-          localVolumesOf(service.spec.task),
-        ));
+      : chooseBackup(context, flags.from ?? serviceName(service), flags, [
+          ...localVolumesOf(service.spec.task),
+          ...listWrittenPaths(service.spec.task),
+        ]));
     const nodeId = flags.node === undefined ? "" : (await findNode(context, flags.node)).id;
     const { as: copyName = "", command = failed?.command ?? "" } = flags;
     const { volume: volumes = [], force = false } = flags;

@@ -1,13 +1,23 @@
 // `volume ls --local`, which asks each node's engine.
 
+import { listRecords } from "@swarmkit/proto/records";
+import { directoryRecords, findHost, hostPathOf } from "@swarmkit/spec/directories";
+import { stackLabel } from "@swarmkit/spec/stack";
 import { usageError } from "../../base/errors.ts";
 import { filterObjects } from "../../cli/filters/filter-key.ts";
 import { commonKeys } from "../../cli/filters/keys/common.ts";
 import { type ListFlags, writeList } from "../../cli/print/output-flags.ts";
-import { toLocalVolumeRows, toLocalVolumeTable } from "../../format/local-data/local-volumes.ts";
+import { ignoring } from "../../client/rpc-error.ts";
+import {
+  type LocalVolume,
+  toLocalVolumeRows,
+  toLocalVolumeTable,
+} from "../../format/local-data/local-volumes.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
 import type { FlagValues } from "../../operations/command/define-command.ts";
+import { findNode } from "../../operations/find-object.ts";
 import { loadLocalVolumes } from "../../operations/local-data/local-volumes.ts";
+import { inspectPath } from "../../operations/local-data/volume-index.ts";
 
 export async function listLocalVolumes(
   context: CommandContext,
@@ -22,7 +32,10 @@ export async function listLocalVolumes(
     );
   }
   const all = await loadLocalVolumes(context, flags.node);
-  const described = all.map((volume) => ({
+  // Scripts pass the names from the other formats to commands that take only volumes.
+  const isTable = flags.quiet !== true && (flags.format ?? "table") === "table";
+  const directories = isTable ? await loadDirectories(context, flags.node) : [];
+  const described = [...all, ...directories].map((volume) => ({
     id: volume.name,
     spec: { annotations: volume },
     volume,
@@ -33,4 +46,47 @@ export async function listLocalVolumes(
     makeTable: () => toLocalVolumeTable(volumes, context.nowMs),
     makeRows: async () => toLocalVolumeRows(volumes, context.nowMs),
   });
+}
+
+/** Omits a directory that no task needs and that its node says is gone. */
+async function loadDirectories(
+  context: CommandContext,
+  wanted: string | undefined,
+): Promise<readonly LocalVolume[]> {
+  const { client } = context;
+  const filter = { fields: { isWritable: true } };
+  const stored = await listRecords(client, directoryRecords, filter).catch(
+    ignoring("UNIMPLEMENTED"),
+  );
+  if (!stored?.length) return [];
+  const { nodes } = await client.call("ListNodes", {});
+  const { tasks } = await client.call("ListTasks", {
+    filters: { desiredStates: ["READY", "RUNNING"] },
+  });
+  const only = wanted === undefined ? undefined : await findNode(context, wanted);
+  const unique = new Map(stored.map(({ record }) => [`${record.hostname}:${record.path}`, record]));
+  const rows = [...unique.values()].map(async (record): Promise<LocalVolume[]> => {
+    const { hostname, path, service, stack } = record;
+    const node = findHost(nodes, record);
+    const nodeId = node?.id ?? record.nodeId;
+    if (only !== undefined && only.id !== nodeId) return [];
+    const mounting = tasks.filter(({ spec }) =>
+      spec.container?.mounts.some((it) => hostPathOf(it) === path),
+    );
+    const users = mounting
+      .filter((task) => task.nodeId === nodeId && task.status.state === "RUNNING")
+      .map(({ serviceAnnotations, slot }) => `${serviceAnnotations.name}.${slot || nodeId}`);
+    if (
+      mounting.length === 0 &&
+      node &&
+      (await inspectPath(context, node, path))?.pathType === "missing"
+    )
+      return [];
+    const place = { name: path, nodeId, node: context.resolvesNames ? hostname : nodeId };
+    const labels = stack === "" ? {} : { [stackLabel]: stack };
+    return [
+      { ...place, bytes: undefined, users, labels, state: "bind", usedBy: service, usedAt: 0 },
+    ];
+  });
+  return (await Promise.all(rows)).flat();
 }

@@ -1,12 +1,8 @@
 import { json } from "node:stream/consumers";
 import { listRecords } from "@swarmkit/proto/records";
 import type { Node, Service } from "@swarmkit/proto/types";
-import {
-  toRequestName,
-  VolumeIndex,
-  type VolumeInspection,
-  volumeRequestPrefix,
-} from "@swarmkit/spec/local-data";
+import { toRequestName } from "@swarmkit/spec/directories";
+import { VolumeIndex, type VolumeInspection, volumeRequestPrefix } from "@swarmkit/spec/local-data";
 import { hasFeature, indexesVolumes } from "@swarmkit/spec/policies";
 import { copyRecords } from "@swarmkit/spec/records";
 import type { ControlClient } from "../../client/control-client.ts";

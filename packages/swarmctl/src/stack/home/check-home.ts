@@ -3,7 +3,7 @@ import { posix } from "node:path";
 import type { Node } from "@swarmkit/proto/types";
 import { isWanted } from "@swarmkit/spec";
 import type { Problems } from "@swarmkit/spec/compose";
-import { findHost, hostPathOf, type StackHome } from "@swarmkit/spec/local-data";
+import { findHost, hostPathOf, type StackHome } from "@swarmkit/spec/directories";
 import { formatShellLine, nameSome } from "@swarmkit/spec/parse";
 import { directoriesFeature, findUnawareManagers } from "@swarmkit/spec/policies";
 import { nodeName } from "../../format/names.ts";

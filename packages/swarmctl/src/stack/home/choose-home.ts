@@ -4,14 +4,14 @@ import { getCodec } from "@swarmkit/proto";
 import type { Node } from "@swarmkit/proto/types";
 import { isWanted, meetsConstraints } from "@swarmkit/spec";
 import type { StackService } from "@swarmkit/spec/compose";
-import { takesTasks } from "@swarmkit/spec/fitness";
 import {
   type DirectoryRecord,
   findHost,
   hostPathOf,
-  localVolumesOf,
   type StackHome,
-} from "@swarmkit/spec/local-data";
+} from "@swarmkit/spec/directories";
+import { takesTasks } from "@swarmkit/spec/fitness";
+import { localVolumesOf } from "@swarmkit/spec/local-data";
 import { advertisedAddressOf, privateAddressOf } from "@swarmkit/spec/overlay";
 import { splitMark } from "@swarmkit/spec/pods";
 import type { CommandContext } from "../../operations/command/context.ts";

@@ -7,11 +7,11 @@ import {
   findHost,
   homeRecords,
   hostPathOf,
-  isLocalVolume,
   type StackHome,
   toHostName,
   usesHome,
-} from "@swarmkit/spec/local-data";
+} from "@swarmkit/spec/directories";
+import { isLocalVolume } from "@swarmkit/spec/local-data";
 import { nameSome } from "@swarmkit/spec/parse";
 import { ignoring } from "../../client/rpc-error.ts";
 import type { CommandContext } from "../../operations/command/context.ts";

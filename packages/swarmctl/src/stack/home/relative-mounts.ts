@@ -3,7 +3,7 @@ import { posix } from "node:path";
 import { getCodec } from "@swarmkit/proto";
 import type { Mount } from "@swarmkit/proto/types";
 import type { BindSource, Stack, StackService } from "@swarmkit/spec/compose";
-import { hostPathOf, type StackHome } from "@swarmkit/spec/local-data";
+import { hostPathOf, type StackHome } from "@swarmkit/spec/directories";
 import { joinParts, listParts } from "@swarmkit/spec/pods";
 import type { CommandContext } from "../../operations/command/context.ts";
 import type { StackFiles } from "../load/load-files.ts";

@@ -2,6 +2,7 @@
 import type { Mount, Node, Service, Task } from "@swarmkit/proto/types";
 import { isWanted } from "@swarmkit/spec";
 import { backupCommandPolicy, backupMethodPolicy, supportsBackups } from "@swarmkit/spec/backups";
+import { toRequestName } from "@swarmkit/spec/directories";
 import {
   isHeld,
   isLocalVolume,
@@ -18,6 +19,7 @@ import { listMembers } from "@swarmkit/spec/pods";
 import { readPolicy } from "@swarmkit/spec/policies";
 import { type Outcome, type Refusal, refuse, succeed } from "../lib/outcome.ts";
 import { describeDoubt } from "../local-data/data-home.ts";
+import { findDirectoryNode } from "../local-data/directories.ts";
 import { RestoreHolds } from "../local-data/restore-holds.ts";
 import { VolumeLocator } from "../local-data/volume-locator.ts";
 import { hostOf } from "../model/engine-support.ts";
@@ -26,12 +28,15 @@ import { listRecords } from "../records/records.ts";
 import type { ReadView } from "../store/types.ts";
 import type { FileHead } from "./catalog.ts";
 import { checkDataIds, type DataIds, listHandedOver, omitVolumes } from "./data-checks.ts";
+import { isPath, listSavedPaths } from "./saved-paths.ts";
 
 export interface SlotSource {
   readonly nodeId: string;
   readonly hostname: string;
   /** Set for the command method, which has one file without a volume. */
   readonly exec?: { readonly task: Task; readonly words: readonly string[] };
+  /** The bind mounts that a restore would replace. */
+  readonly paths?: readonly string[];
   readonly files: readonly (FileHead & { readonly volume: string })[];
 }
 
@@ -71,11 +76,15 @@ export function planBackup(
       return obstacle(`${key} has no ${method === "command" ? "running task" : "data yet"}`);
     const unusable = checkNode(node);
     if (unusable !== undefined) return unusable;
-    const place = { nodeId: node.id, hostname: hostOf(node) };
+    const place = {
+      nodeId: node.id,
+      hostname: hostOf(node),
+      paths: listSavedPaths(view, service, slot),
+    };
     const file = { slot, hostname: place.hostname, source: "", volume: "" };
     const files = listWrittenVolumes(view, service, slot).map(({ name, source }) => ({
       ...file,
-      path: `/${key}.${name}.tar`,
+      path: `/${key}.${toRequestName(name)}.tar`,
       source,
       volume: name,
     }));
@@ -120,7 +129,7 @@ function listUndumped(view: ReadView, service: Service): readonly string[] {
 
 function describeOmissions(view: ReadView, service: Service, method: BackupPlan["method"]): string {
   if (method !== "command") {
-    const omitted = listOtherMounts(service);
+    const omitted = listUnsaved(view, service);
     return omitted.length === 0 ? "" : `the backup omits ${nameSome(omitted)}`;
   }
   const names = listWrittenVolumes(view, service, 1).map(({ source }) => source);
@@ -155,13 +164,23 @@ export function listWrittenVolumes(
 ): readonly VolumeMount[] {
   const version = findVersionFor(view, service, { slot, nodeId: "" });
   const others = listOtherMounts(version);
-  return listVolumeMounts(slotOfService(version, slot)).filter(
+  const volumes = listVolumeMounts(slotOfService(version, slot)).filter(
     ({ isWritable, source }) => isWritable && !others.includes(source),
   );
+  const paths = listSavedPaths(view, version, slot);
+  return [
+    ...volumes,
+    ...paths.map((name) => ({ name, source: name, isWritable: true, isPerSlot: false })),
+  ];
 }
 
-/** Returns the sources of the writable mounts that backups cannot read. */
-export function listOtherMounts(service: Pick<Service, "id" | "spec">): readonly string[] {
+export function listUnsaved(view: ReadView, service: Service): readonly string[] {
+  const saved = listSavedPaths(view, service, 1);
+  return listOtherMounts(service).filter((source) => !saved.includes(source));
+}
+
+/** Returns the sources of the writable mounts that are not plain volumes. */
+function listOtherMounts(service: Pick<Service, "id" | "spec">): readonly string[] {
   const tracked = listVolumeMounts(slotOfService(service, 1)).map(({ source }) => source);
   const sources = (service.spec.task.container?.mounts ?? [])
     .filter((mount) => (mount.type === "BIND" ? isWritableBind(mount) : !mount.readonly))
@@ -204,7 +223,8 @@ function findDataNode(
   const user = slotOfService(findVersionFor(view, service, { slot, nodeId: "" }), slot);
   const mounts = listWrittenVolumes(view, service, slot);
   const nodes = new Set<Node | undefined>();
-  for (const mount of mounts) {
+  if (mounts.some(isPath)) nodes.add(findDirectoryNode(view, user));
+  for (const mount of mounts.filter((it) => !isPath(it))) {
     const location = locator.locate(user, mount);
     nodes.add(location?.current.record.presence === "reserved" ? undefined : location?.node);
     if (location === undefined) continue;

@@ -30,12 +30,11 @@ export function omitSuperseded(view: ReadView, service: Service, plan: RestorePl
 export function describeMissing(view: ReadView, service: Service): string | undefined {
   const { own, others } = listRestores(view, service);
   if (own === undefined) return undefined;
+  const loaded = [own, ...others.map(([, it]) => it)].flatMap((it) => it.loadedVolumes);
   const covered = [
-    own.loadedVolumes,
-    ...others.flatMap(([, it]) => [it.loadedVolumes, it.heldVolumes]),
-  ]
-    .flat()
-    .map((entry) => entry.split("/")[0]);
+    ...loaded.map((entry) => entry.slice(0, entry.lastIndexOf("/"))),
+    ...others.flatMap(([, it]) => it.heldVolumes),
+  ];
   const missing = listSlots(view, service)
     .flatMap((slot) => listWrittenVolumes(view, service, slot).map(({ name }) => name))
     .filter((name) => !covered.includes(name));

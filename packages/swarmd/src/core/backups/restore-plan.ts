@@ -2,12 +2,20 @@
 import type { BackupEntry, BackupFile, Node, Service } from "@swarmkit/proto/types";
 import { meetsConstraints } from "@swarmkit/spec";
 import { type RestoreRecord, restoreCommandPolicy } from "@swarmkit/spec/backups";
-import { type CurrentCopy, isHeldBy, slotKey, slotOfService } from "@swarmkit/spec/local-data";
+import { toVolumeName } from "@swarmkit/spec/directories";
+import {
+  type CurrentCopy,
+  isHeldBy,
+  slotKey,
+  slotOfService,
+  type VolumeMount,
+} from "@swarmkit/spec/local-data";
 import { describeHolder, findHolder } from "@swarmkit/spec/local-data-operations";
 import { nameSome } from "@swarmkit/spec/parse";
-import { readPolicy } from "@swarmkit/spec/policies";
+import { hasFeature, readPolicy } from "@swarmkit/spec/policies";
 import { copyRecords } from "@swarmkit/spec/records";
 import { type Outcome, type Refusal, succeed } from "../lib/outcome.ts";
+import { findDirectoryNode, findNodeOf, findStackHome } from "../local-data/directories.ts";
 import { findCurrent, listCopies, listRecordsOn } from "../local-data/volume-copies.ts";
 import { type Location, VolumeLocator } from "../local-data/volume-locator.ts";
 import { hostOf } from "../model/engine-support.ts";
@@ -24,6 +32,7 @@ import {
   splitCommand,
 } from "./backup-plan.ts";
 import { listAllVolumes } from "./restore-requests.ts";
+import { isPath } from "./saved-paths.ts";
 
 export interface TargetVolume {
   readonly name: string;
@@ -188,10 +197,14 @@ function matchVolumes(
     const unloadable = others.find(
       (it) => others.length === mounts.length || chosen.includes(it.source),
     );
+    // The program may need the files in its other directories to start.
+    const emptied = mounts.filter(
+      (it) => !isPath(it) || chosen.length === 0 || chosen.includes(it.source),
+    );
     if (unloadable === undefined)
       return (
         checkStranded(request, slot, others) ??
-        succeed(mounts.map((it) => ({ ...it, archive: undefined })))
+        succeed(emptied.map((it) => ({ ...it, archive: undefined })))
       );
     const why = `only a sidecar writes to volume ${unloadable.source}, and a dump is loaded without sidecars`;
     return obstacle(
@@ -201,10 +214,10 @@ function matchVolumes(
   const volumes: TargetVolume[] = [];
   const skipped: string[] = [];
   for (const archive of files) {
-    const sources = [restore.volumePrefix + archive.source, archive.source];
+    const sources = [restore.volumePrefix + toVolumeName(archive.source), archive.source];
     const named = mounts.find(({ source }) => sources.includes(source));
     // A service that was renamed with its stack has renamed volumes too.
-    const mount = named ?? (mounts.length === 1 && files.length === 1 ? mounts[0] : undefined);
+    const mount = named ?? findRenamed(archive, files, mounts);
     if (mount === undefined) skipped.push(archive.source);
     else volumes.push({ ...mount, archive });
   }
@@ -217,6 +230,20 @@ function matchVolumes(
   return obstacle(
     `${what}, and lacks ${lacking.name}; add --force to restore only the other volumes`,
   );
+}
+
+/** Pairs the only archive with the only mount: of all, of the volumes, or of the paths with the same last name. */
+function findRenamed(
+  archive: BackupFile,
+  files: readonly BackupFile[],
+  mounts: readonly VolumeMount[],
+): VolumeMount | undefined {
+  if (mounts.length === 1 && files.length === 1) return mounts[0];
+  const endOf = (source: string): string | undefined => /\/[^/]*$/.exec(source)?.[0];
+  const isAlike = ({ source }: { readonly source: string }): boolean =>
+    endOf(source) === endOf(archive.source);
+  const alike = mounts.filter(isAlike);
+  return alike.length === 1 && files.filter(isAlike).length === 1 ? alike[0] : undefined;
 }
 
 /** `rivals` get volumes of the same names. `placed` has the node of each slot of the service. */
@@ -242,7 +269,8 @@ function chooseNode(
       (!meetsConstraints(spec.task, node) && "does not meet the service's constraints") ||
       (rivals.some((it) => it.nodeId === node.id) && "gets the volume of another replica") ||
       (taken && `has the data of ${taken.writer || taken.usedBy} in volume ${taken.name}`) ||
-      (isFull && "has the maximum number of replicas");
+      (isFull && "has the maximum number of replicas") ||
+      checkDirectories(view, service, slot, node);
     const place = succeed({ nodeId: node.id, hostname });
     return checkNode(node) ?? (why ? obstacle(`node ${hostname} ${why}`) : place);
   };
@@ -276,6 +304,19 @@ function chooseNode(
   );
 }
 
+function checkDirectories(
+  view: ReadView,
+  service: Service,
+  slot: number,
+  node: Node,
+): string | false {
+  const home = findStackHome(view, slotOfService(service, slot));
+  if (home !== undefined && findNodeOf(view, home)?.id !== node.id)
+    return "does not have the stack's directory (see 'swarmctl stack deploy --home')";
+  const hasPaths = listWrittenVolumes(view, service, slot).some(isPath);
+  return hasPaths && !hasFeature(node, "host-paths") && "cannot restore bind mounts";
+}
+
 interface Survey {
   /** The nodes that have the slot's data. */
   readonly homeIds: readonly (string | undefined)[];
@@ -297,8 +338,10 @@ function survey(view: ReadView, service: Service, slot: number): Survey {
   const others = sharers
     .filter(({ id }) => id !== service.id)
     .flatMap((sharer) => locator.locateAll(slotOfService(sharer, 1)));
+  const hasPaths = names.some((name) => isPath({ name }));
+  const pathNodes = hasPaths ? [findDirectoryNode(view, slotOfService(service, slot))] : [];
   return {
-    homeIds: own.filter(isWritten).map(({ node }) => node?.id),
+    homeIds: [...own.filter(isWritten).map(({ node }) => node), ...pathNodes].map((it) => it?.id),
     sharers,
     tied: [...own, ...others].filter(
       (it) => !isWritten(it) && !isNodeLost(it.node) && !it.current.record.isPerNode,

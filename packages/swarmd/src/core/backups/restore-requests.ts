@@ -14,14 +14,16 @@ import {
   restoreCommandPolicy,
   restoreRecords,
 } from "@swarmkit/spec/backups";
+import { findHomeOf, toVolumeName } from "@swarmkit/spec/directories";
 import { serviceMarkers } from "@swarmkit/spec/labels";
-import { localVolumesOf } from "@swarmkit/spec/local-data";
+import { localVolumesOf, slotOfService } from "@swarmkit/spec/local-data";
 import { mapMembers } from "@swarmkit/spec/pods";
 import { containerPolicies, stickyVolumesPolicy } from "@swarmkit/spec/policies";
 import { stackLabel, stackOf } from "@swarmkit/spec/stack";
 import type { ControlContext } from "../control/context.ts";
 import { notFound } from "../control/refusals.ts";
 import { type Outcome, refuse, succeed } from "../lib/outcome.ts";
+import { findDirectory, findDirectoryNode } from "../local-data/directories.ts";
 import { listCopies } from "../local-data/volume-copies.ts";
 import { VolumeLocator } from "../local-data/volume-locator.ts";
 import { emptyMeta } from "../model/empty.ts";
@@ -29,9 +31,11 @@ import { listClaims, putClaim, removeClaims } from "../records/claims.ts";
 import { inForce } from "../records/in-force.ts";
 import { checkFirstUse } from "../records/manager-support.ts";
 import { changeRecord, findRecord, putRecord } from "../records/records.ts";
+import { constrain } from "../records/run-spec.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
 import { isPlainVolume, listWrittenVolumes, obstacle } from "./backup-plan.ts";
 import { findKit } from "./repository.ts";
+import { isPath, listSavedPaths } from "./saved-paths.ts";
 
 export function restoreBackup(
   { serviceId, backupId, nodeId, command, copyName, volumes, force }: RestoreBackupRequest,
@@ -48,7 +52,9 @@ export function restoreBackup(
   if (!parsed.ok)
     return refuse("invalid-argument", `invalid restore command: ${parsed.why}; ${parsed.remedy}`);
   if (stored.spec.replicated === undefined || listWrittenVolumes(tx, stored, 1).length === 0)
-    return obstacle("only a replicated service with a named local volume can be restored");
+    return obstacle(
+      "only a replicated service with a named local volume can be restored, or one with a bind mount and a backup method",
+    );
   const target =
     copyName === "" ? succeed(stored) : createCopy(tx, inForce(tx, stored), copyName, ids());
   if (!target.ok) return target;
@@ -121,12 +127,37 @@ export function withVolumes(spec: ServiceSpec, rename: (source: string) => strin
   // A container that reads what another one writes must follow it to the new volume.
   const written = localVolumesOf(spec.task);
   const isolate = (mount: Mount): Mount => {
+    if (mount.type === "BIND" && rename(mount.source) !== mount.source) {
+      const volumeOptions = { nocopy: true, labels: {}, subpath: "" };
+      return {
+        ...mount,
+        type: "VOLUME",
+        source: rename(mount.source),
+        bindOptions: undefined,
+        volumeOptions,
+      };
+    }
     if ((mount.readonly && !written.includes(mount.source)) || mount.source === "") return mount;
     const source = isPlainVolume(mount) ? rename(mount.source) : mount.source;
     return { ...mount, source, readonly: mount.readonly || source === mount.source };
   };
   const mounts = container?.mounts.map(isolate) ?? [];
   return { ...spec, task: { ...spec.task, container: container && { ...container, mounts } } };
+}
+
+/** A saved directory becomes a volume. The copy reads the stack's other files where they are. */
+function withOwnData(view: ReadView, original: Service, name: string): ServiceSpec {
+  const user = slotOfService(original, 1);
+  const saved = listSavedPaths(view, original, 1).filter(
+    (it) => !findDirectory(view, user, it)?.isFile,
+  );
+  const spec = withVolumes(original.spec, (source) =>
+    isPath({ name: source }) && !saved.includes(source)
+      ? source
+      : `${name}_${toVolumeName(source)}`,
+  );
+  const node = findHomeOf(view, spec) && findDirectoryNode(view, user);
+  return node === undefined ? spec : { ...spec, task: constrain(spec.task, `node.id==${node.id}`) };
 }
 
 /** The copy has no networks, ports, routes, schedules or stack label, so it neither receives requests nor acts for the original. */
@@ -136,7 +167,7 @@ function createCopy(
   name: string,
   id: string,
 ): Outcome<Service> {
-  const { annotations, task, replicated } = withVolumes(original.spec, (it) => `${name}_${it}`);
+  const { annotations, task, replicated } = withOwnData(tx, original, name);
   const kept = [...containerPolicies, stickyVolumesPolicy, restoreCommandPolicy];
   const labels = Object.entries(annotations.labels).filter(
     ([key]) => key === serviceMarkers.pod || kept.some(({ label }) => label === key),

@@ -13,6 +13,7 @@ import type { CopyRecord } from "@swarmkit/spec/records";
 import type { IdSource } from "../lib/ids.ts";
 import { type Outcome, succeed } from "../lib/outcome.ts";
 import type { Millis } from "../lib/time.ts";
+import { mountsPath, recordDirectories } from "../local-data/directories.ts";
 import { findCurrent, listCopies, putCopy } from "../local-data/volume-copies.ts";
 import { findMount, VolumeLocator } from "../local-data/volume-locator.ts";
 import { findVersionFor } from "../records/in-force.ts";
@@ -31,6 +32,7 @@ import {
   type SlotTarget,
 } from "./restore-plan.ts";
 import { withVolumes } from "./restore-requests.ts";
+import { isPath } from "./saved-paths.ts";
 
 /** Runs the service's own program on the staging volumes. `staged` has their names, by the volumes that they replace. */
 export function startLoader(
@@ -96,7 +98,9 @@ export function selectLoaded(
   const kept = located.filter(({ mount }) => !changed.some(({ name }) => name === mount.name));
   const request = { view, service, restore };
   const replacesData =
-    kept.length < located.length || checkStranded(request, target.slot, changed) !== undefined;
+    kept.length < located.length ||
+    (changed.some(isPath) && !restore.isRecovery) ||
+    checkStranded(request, target.slot, changed) !== undefined;
   if (chosen.length === 0 && changed.length > 1 && replacesData) {
     const what = `the load has changed the volumes ${changed.map(({ source }) => source).join(", ")}`;
     return obstacle(`${what}; add --volume for each one that the backup should replace`);
@@ -108,6 +112,7 @@ export function selectLoaded(
   }
   const volumes = target.volumes
     .filter(({ name }) => !kept.some(({ mount }) => mount.name === name))
+    .filter((volume) => !isPath(volume) || changed.includes(volume))
     .map((volume) => ({ ...volume, isUnfilled: !changed.includes(volume) }));
   const unfilled = volumes.filter(({ isUnfilled }) => isUnfilled);
   return checkStranded(request, target.slot, unfilled) ?? succeed({ ...target, volumes });
@@ -173,7 +178,9 @@ export function findVolumeUser(view: ReadView, plan: RestorePlan): Task | undefi
   return view
     .find("task", { by: "all" })
     .filter((task) => mayRun(view, task))
-    .find((task) => names.some((name) => findMount(task, name) !== undefined));
+    .find((task) =>
+      names.some((name) => findMount(task, name) !== undefined || mountsPath(task, name)),
+    );
 }
 
 export interface RestoredCopy extends CopyRecord {
@@ -231,13 +238,14 @@ export function recordRestored(
   { slot, nodeId, volumes }: SlotTarget,
   copies: readonly RestoredCopy[],
 ): void {
-  for (const { givenUpIds: replaces, ...copy } of copies) {
+  for (const { givenUpIds: replaces, ...copy } of copies.filter((it) => !isPath(it))) {
     if (replaces !== copy.replaces)
       putCopy(tx, { ...copy, replaces, generation: copy.generation + 1 });
     else if (!listCopies(tx, copy.name).some(({ dataId }) => dataId === copy.dataId))
       putCopy(tx, copy);
   }
   recordDataNode(tx, service, slot, nodeId);
+  if (volumes.some(isPath)) recordDirectories(tx, slotOfService(service, slot), nodeId);
   const key = service.spec.annotations.name;
   const loaded = new Set(findRecord(tx, restoreRecords, key)?.loadedVolumes ?? []);
   for (const { name, isUnfilled } of volumes) if (!isUnfilled) loaded.add(`${name}/${nodeId}`);

@@ -1,13 +1,13 @@
 // Lets the nodes of a recovered swarm take the places of the lost ones, so that placement constraints can be met.
 import type { Node, ServiceSpec, TaskSpec } from "@swarmkit/proto/types";
 import { compareText } from "@swarmkit/spec";
-import { type Labels, labelPrefix } from "@swarmkit/spec/labels";
 import {
   directoryRecords,
   type HostName,
   homeRecords,
   toHostName,
-} from "@swarmkit/spec/local-data";
+} from "@swarmkit/spec/directories";
+import { type Labels, labelPrefix } from "@swarmkit/spec/labels";
 import { parseJson, type RecordKind, selectLike, toStringMap } from "@swarmkit/spec/records";
 import { ownerIdOf } from "@swarmkit/spec/releases";
 import { isEqual } from "../lib/equal.ts";

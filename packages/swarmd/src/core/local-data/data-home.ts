@@ -1,10 +1,9 @@
 // Combines the locations of a task's volumes into the one node on which it belongs.
 import type { Service, Task } from "@swarmkit/proto/types";
 import { isGlobal, isTerminal } from "@swarmkit/spec";
+import { findMissingBind, hostPathOf } from "@swarmkit/spec/directories";
 import {
-  findMissingBind,
   formatDoubt,
-  hostPathOf,
   isSuperseded,
   isWritableBind,
   listVolumeMounts,

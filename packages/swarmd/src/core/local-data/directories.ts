@@ -8,10 +8,11 @@ import {
   type HostName,
   hostPathOf,
   isDataPath,
+  isWithin,
   type StackHome,
   toHostName,
-  type VolumeUser,
-} from "@swarmkit/spec/local-data";
+} from "@swarmkit/spec/directories";
+import type { VolumeUser } from "@swarmkit/spec/local-data";
 import { splitMark } from "@swarmkit/spec/pods";
 import { escapeKey } from "@swarmkit/spec/records";
 import { ownerIdOf } from "@swarmkit/spec/releases";
@@ -85,6 +86,15 @@ export function locateDirectories(view: ReadView, user: User): HostName | undefi
     )[0];
   const node = host && findNodeOf(view, host);
   return node === undefined ? host : toHostName(node);
+}
+
+export function findDirectoryNode(view: ReadView, user: User): Node | undefined {
+  return view.get("node", locateDirectories(view, user)?.nodeId ?? "");
+}
+
+/** Whether the task mounts the path, or something inside it. */
+export function mountsPath({ spec }: User, path: string): boolean {
+  return (spec.container?.mounts ?? []).some((mount) => isWithin(hostPathOf(mount), path));
 }
 
 export function recordDirectories(tx: WriteTransaction, user: User, nodeId: string): void {

@@ -10,6 +10,7 @@ import { listVolumeMounts, type VolumeUser } from "@swarmkit/spec/local-data";
 import { isEqual } from "../lib/equal.ts";
 import { findRecord, listRecords } from "../records/records.ts";
 import type { ReadView, StoreEvent } from "../store/types.ts";
+import { mountsPath } from "./directories.ts";
 
 export class RestoreHolds {
   /** The reason for each held volume. */
@@ -46,7 +47,11 @@ export class RestoreHolds {
   /** Returns why the task must not use its volumes. */
   explainVolumes(task: VolumeUser): string | undefined {
     if (!this.#hasVolumes) return undefined;
-    return listVolumeMounts(task).flatMap(({ name }) => this.#byVolume[`/${name}`] ?? [])[0];
+    const paths = Object.keys(this.#byVolume)
+      .map((key) => key.slice(1))
+      .filter((it) => mountsPath(task, it));
+    const names = [...listVolumeMounts(task).map(({ name }) => name), ...paths];
+    return names.flatMap((name) => this.#byVolume[`/${name}`] ?? [])[0];
   }
 }
 

@@ -1,13 +1,9 @@
 // Decides whether a service's tasks may be moved for balance, and starts its rebalance.
 import type { Service } from "@swarmkit/proto/types";
 import { isUpdatePaused, isUpdateUnderWay } from "@swarmkit/spec";
+import { findHomeOf } from "@swarmkit/spec/directories";
 import { serviceMarkers } from "@swarmkit/spec/labels";
-import {
-  findHomeOf,
-  hasStickyVolumes,
-  isLocalVolume,
-  isWritableBind,
-} from "@swarmkit/spec/local-data";
+import { hasStickyVolumes, isLocalVolume, isWritableBind } from "@swarmkit/spec/local-data";
 import { newRebalance, rebalanceRecords } from "@swarmkit/spec/placement";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
 import { findRecord, putRecord } from "./records.ts";

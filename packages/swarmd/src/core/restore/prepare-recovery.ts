@@ -16,7 +16,7 @@ import { nameSome } from "@swarmkit/spec/parse";
 import { isPolicySet } from "@swarmkit/spec/policies";
 import { ownerIdOf } from "@swarmkit/spec/releases";
 import { findCluster } from "@swarmkit/spec/swarm-state";
-import { listOtherMounts } from "../backups/backup-plan.ts";
+import { listUnsaved } from "../backups/backup-plan.ts";
 import { findStatus } from "../backups/backup-status.ts";
 import { putKit } from "../backups/repository.ts";
 import { listAllVolumes } from "../backups/restore-requests.ts";
@@ -108,8 +108,9 @@ function awaitData(tx: WriteTransaction, { ids }: RecoveryContext): readonly str
     const record = { ...newRestore, ...restore, isRecovery: true, isIncomplete: true };
     putRecord(tx, restoreRecords, service.spec.annotations.name, record);
   }
-  return services.flatMap(({ id, spec }) => {
-    const mounts = listOtherMounts({ id, spec });
+  return services.flatMap((service) => {
+    const { spec } = service;
+    const mounts = listUnsaved(tx, service);
     const isEmpty =
       spec.replicated === undefined && localVolumesOf(spec.task).some((it) => !held.has(it));
     return [

@@ -2,9 +2,8 @@
 // Reads tasks, services and nodes, and writes slot and directory records. During a move, the mover writes the record instead.
 import type { Service, ServiceSpec, Task } from "@swarmkit/proto/types";
 import { isGlobal, isTerminal, isWanted } from "@swarmkit/spec";
+import { directoryRecords, findMissingBind } from "@swarmkit/spec/directories";
 import {
-  directoryRecords,
-  findMissingBind,
   isStateful,
   localVolumesOf,
   moveMarkerOf,
@@ -116,10 +115,13 @@ function mayFreeRecords(event: StoreEvent): boolean {
 
 /** Removes the records of removed services whose nodes are gone too, and any beyond the limit. */
 function removeUnused(store: Batch): void {
-  const leftOver = [...listRecords(store, directoryRecords)].filter(([, it]) =>
-    isLeftOver(store, it),
+  const directories = [...listRecords(store, directoryRecords)];
+  const leftOver = directories.filter(([, it]) => isLeftOver(store, it));
+  // A global task has no successor on another node.
+  const ofGoneNodes = directories.filter(
+    ([key, { nodeId }]) => key.endsWith(`.${nodeId}`) && !store.get("node", nodeId),
   );
-  for (const [key] of leftOver.slice(unusedRecordsMax))
+  for (const [key] of [...leftOver.slice(unusedRecordsMax), ...ofGoneNodes])
     store.update((transaction) => removeRecord(transaction, directoryRecords, key));
   let count = 0;
   for (const [key, { nodeId, serviceId }] of listRecords(store, slotRecords)) {

@@ -1,6 +1,7 @@
 // Saves one backup, of a service or of the swarm, and then forgets the backups that have expired.
 import { mkdir } from "node:fs/promises";
 import { isRestoreActive, restoreRecords } from "@swarmkit/spec/backups";
+import { toRequestName } from "@swarmkit/spec/directories";
 import type { VolumeInspection } from "@swarmkit/spec/local-data";
 import type { SlotSource } from "../../../core/backups/backup-plan.ts";
 import type { BackupOutcome } from "../../../core/backups/backup-status.ts";
@@ -13,7 +14,9 @@ import {
 import { checkNested, checkSize } from "../../../core/backups/data-checks.ts";
 import { selectExpired } from "../../../core/backups/retention.ts";
 import type { SaveJob } from "../../../core/backups/save-job.ts";
+import { recordPathType } from "../../../core/backups/saved-paths.ts";
 import { listBlobs } from "../../../core/images/pushed-images.ts";
+import { succeed } from "../../../core/lib/outcome.ts";
 import { listRecords } from "../../../core/records/records.ts";
 import { messageOf } from "../../base/message-of.ts";
 import { imagesFile, type JobContext, removeStaged, stateFile, volumesOn } from "./job-context.ts";
@@ -94,16 +97,23 @@ export class BackupRun {
   async #saveSlot(slot: SlotSource): Promise<void> {
     const { callNode, signal, store } = this.#context;
     const { exec, files } = slot;
+    const node = volumesOn(this.#context, slot);
+    for (const path of slot.paths ?? []) {
+      const { pathType } = await node.ask<VolumeInspection>(
+        { volume: path, operation: "inspect" },
+        signal,
+      );
+      await store.write((tx) => succeed(recordPathType(tx, path, pathType === "file")));
+    }
     if (exec !== undefined) {
       const command = new TaskCommand({ ...exec, callNode, signal, view: () => store.view() });
       for (const file of files) await this.#saveFile(file, command.dump());
       return;
     }
-    const node = volumesOn(this.#context, slot);
     const [volume = "", ...others] = files.map((file) => file.volume);
     const isPaused = this.#job.head.method === "pause";
     const query = String(
-      new URLSearchParams(others.map((name): [string, string] => ["also", name])),
+      new URLSearchParams(others.map((name): [string, string] => ["also", toRequestName(name)])),
     );
     try {
       const { stagings } = isPaused
@@ -114,7 +124,7 @@ export class BackupRun {
         : { stagings: [volume, ...others] };
       for (const [index, file] of files.entries()) {
         const call = { volume: stagings[index] ?? "", operation: "inspect" } as const;
-        const inspect = { ...call, query: `outer=${file.volume}` };
+        const inspect = { ...call, query: `outer=${toRequestName(file.volume)}` };
         const inspection = await node.ask<VolumeInspection>(inspect, signal);
         const { hasFiles, idShift = "", nestedPaths = [] } = inspection;
         const problem = checkNested(store.view(), file.volume, nestedPaths);

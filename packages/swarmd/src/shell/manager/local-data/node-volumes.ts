@@ -1,6 +1,7 @@
 // The leader's client for the volume requests that a node serves.
 
 import type { Node } from "@swarmkit/proto/types";
+import { toRequestName } from "@swarmkit/spec/directories";
 import { type VolumeInspection, volumeRequestPrefix } from "@swarmkit/spec/local-data";
 import { hasFeature } from "@swarmkit/spec/policies";
 import type { CopyRecord } from "@swarmkit/spec/records";
@@ -18,6 +19,7 @@ export type CallNode = (
 ) => Promise<EngineReply>;
 
 export interface VolumeCall {
+  /** A volume's name, or a path of the host. */
   readonly volume: string;
   readonly operation: VolumeOperation;
   readonly query?: string;
@@ -43,7 +45,7 @@ export class NodeVolumes {
   /** Errors name the node, since either end of a transfer can fail. */
   async *stream(call: VolumeCall, signal: AbortSignal): AsyncGenerator<Uint8Array> {
     const { volume, operation, query, body } = call;
-    const path = `${volumeRequestPrefix}${volume}/${operation}${query ? `?${query}` : ""}`;
+    const path = `${volumeRequestPrefix}${toRequestName(volume)}/${operation}${query ? `?${query}` : ""}`;
     try {
       const request = { method: "POST", path, headers: {}, ...(body && { body }) };
       const reply = await this.#call(this.#end.nodeId, request, signal);

@@ -204,7 +204,9 @@ export class DockerExecutor implements Executor {
     };
     const plain = toDescription(info, plugins, overlays, configured);
     const markers = (await keepsMarkers(this.#engine)) ? (["volume-markers"] as const) : [];
-    const features = [...this.#allowed, ...markers];
+    const seesHost = markers.length > 0 && process.env["container"] !== "swarmkit";
+    const paths = seesHost ? (["host-paths"] as const) : [];
+    const features = [...this.#allowed, ...paths, ...markers];
     const description = withFeatures(plain, features, await this.#findCdiDevices(info));
     return this.networks?.preservesSourceIps ? withMeshCallers(description) : description;
   }

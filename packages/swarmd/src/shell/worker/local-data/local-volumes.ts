@@ -4,6 +4,7 @@ import { randomBytes } from "node:crypto";
 import { mkdir, rename, rm, stat } from "node:fs/promises";
 import { dirname, resolve } from "node:path";
 import type { Task } from "@swarmkit/proto/types";
+import { readRequestName, toRequestName, toVolumeName } from "@swarmkit/spec/directories";
 import { otherMarkers, readLabel } from "@swarmkit/spec/labels";
 import { isSuperseded, versionOf } from "@swarmkit/spec/local-data";
 import {
@@ -17,6 +18,7 @@ import { wireTexts } from "@swarmkit/spec/text";
 import { toImported } from "../../../core/local-data/markers.ts";
 import { syncDirectory } from "../../base/atomic-file.ts";
 import type { VolumeEngine } from "../executor/volume-engine.ts";
+import { copyData, type DataPlace, fillPath, inspectPath, locatePath } from "./host-paths.ts";
 import { hasFiles, markerPath, readMarker, writeMarker } from "./marker-file.ts";
 import { VolumeError } from "./volume-error.ts";
 import { VolumeMarkers } from "./volume-markers.ts";
@@ -86,6 +88,14 @@ export class LocalVolumes {
     // The host may have crashed between the two renames of `activate`.
     await mkdir(directory, { recursive: true });
     return directory;
+  }
+
+  /** Also accepts the name that stands for a path of the host. */
+  async locateData(name: string, signal: AbortSignal): Promise<DataPlace> {
+    const path = readRequestName(name);
+    return path === undefined
+      ? { directory: await this.locate(name, signal) }
+      : await locatePath(path);
   }
 
   /** Returns the directory of a staging volume. No other volume can be written to. */
@@ -261,7 +271,10 @@ export class LocalVolumes {
       // The list keeps a container's old state if the engine could not save the new one, as on a full disk.
       if (!(await this.#engine.findContainer(Id, signal))?.State.Running) continue;
       const container = Names[0]?.slice(1) ?? Id;
-      throw new VolumeError(409, wireTexts.volumeInUse.format(name, container));
+      throw new VolumeError(
+        409,
+        wireTexts.volumeInUse.format(readRequestName(name) ?? name, container),
+      );
     }
   }
 
@@ -275,6 +288,8 @@ export class LocalVolumes {
     signal: AbortSignal,
     incoming?: CopyMarker,
   ): Promise<string | undefined> {
+    const path = readRequestName(name);
+    if (path !== undefined) return await this.#activatePath(path, staging, signal);
     const staged = await this.locateStaging(staging, signal);
     const kept = await this.markers.exclusively(async () => {
       const running = this.#imports.get(staging);
@@ -308,6 +323,26 @@ export class LocalVolumes {
     // The engine keeps it until the stopped container that has loaded a backup into it is removed.
     this.sweepAfterMove(staging, true);
     return kept;
+  }
+
+  async #activatePath(
+    path: string,
+    staging: string,
+    signal: AbortSignal,
+  ): Promise<string | undefined> {
+    const staged = await this.locateStaging(staging, signal);
+    await this.checkUnused(toRequestName(path), "any", signal);
+    let keptAs: string | undefined;
+    if ((await inspectPath(path)).hasFiles) {
+      const old = await locatePath(path);
+      keptAs = `${toVolumeName(path)}.replaced-${staging.split("-").at(-1)}`;
+      await this.#engine.createVolume({ Name: keptAs }, signal);
+      await copyData(old, { ...old, directory: await this.locate(keptAs, signal) }, signal);
+    }
+    await fillPath(path, staged, signal);
+    this.reports.changed();
+    this.sweepAfterMove(staging, true);
+    return keptAs;
   }
 
   /** Moves the volume's files to a new volume. Returns false if it has none. */

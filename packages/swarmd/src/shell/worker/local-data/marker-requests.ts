@@ -1,9 +1,11 @@
 // The volume requests that concern a copy's marker.
 import { stat } from "node:fs/promises";
+import { readRequestName } from "@swarmkit/spec/directories";
 import type { VolumeInspection } from "@swarmkit/spec/local-data";
 import { toMarker } from "@swarmkit/spec/records";
 import { handOver } from "../../../core/local-data/markers.ts";
 import { runConfined } from "./confined.ts";
+import { inspectPath } from "./host-paths.ts";
 import { hasFiles, markerPath } from "./marker-file.ts";
 import { VolumeError } from "./volume-error.ts";
 import { jsonReply, type VolumeReply, type VolumeRequest } from "./volume-request.ts";
@@ -15,6 +17,9 @@ export async function inspect({
   query,
   signal,
 }: VolumeRequest): Promise<VolumeReply> {
+  const hostPath = readRequestName(name);
+  if (hostPath !== undefined)
+    return jsonReply({ ...(await inspectPath(hostPath)), idShift: await volumes.idShift() });
   await volumes.reports.report();
   let directory = "";
   const marker = await volumes.markers.change(name, signal, (old, path) => {

@@ -1,9 +1,13 @@
 // Exports and imports volumes as tar streams, with GNU tar. Node has no access to extended attributes or holes.
+
+import { chmod, chown, stat } from "node:fs/promises";
 import { text } from "node:stream/consumers";
 import { pipeline } from "node:stream/promises";
 import { countBulkData } from "@swarmkit/proto/bulk-data";
+import { readRequestName } from "@swarmkit/spec/directories";
 import { wireTexts } from "@swarmkit/spec/text";
 import { startConfined } from "./confined.ts";
+import { fileEntry } from "./host-paths.ts";
 import { VolumeError } from "./volume-error.ts";
 import { jsonReply, streamReply, type VolumeReply, type VolumeRequest } from "./volume-request.ts";
 
@@ -16,15 +20,16 @@ const endMarkerBlocks = 2;
 /** With `strict`, the volume must not change. A `trailer` follows the archive, as proof that nothing has cut it short. */
 export async function exportVolume(request: VolumeRequest): Promise<VolumeReply> {
   const { volumes, name, query, signal } = request;
-  const directory = await volumes.locate(name, signal);
+  const { directory, file = "" } = await volumes.locateData(name, signal);
   // Status 1 means that a file changed while it was read, which is expected while the volume is in use.
   const tolerance = query.has("strict") ? "" : "|| [ $? = 1 ]";
   // Access and change times differ in every copy, and would keep backups from sharing data.
   const format =
     "--format=posix --pax-option=exthdr.name=%d/PaxHeaders/%f,delete=atime,delete=ctime";
-  const create = `${tar} --sparse ${format} --sort=name --warning=no-file-ignored -cf - .`;
+  const entries = file === "" ? "." : `--transform 's,.*,./${fileEntry},' "./$2"`;
+  const create = `${tar} --sparse ${format} --sort=name --warning=no-file-ignored -cf - ${entries}`;
   const script = `${create} ${tolerance} && printf %s "$1"`;
-  const words = [query.get("trailer") ?? ""];
+  const words = [query.get("trailer") ?? "", file];
   return streamReply(startConfined({ directory, access: "ro", script, words, signal }));
 }
 
@@ -53,8 +58,18 @@ export async function restoreVolume(request: VolumeRequest): Promise<VolumeReply
   await volumes.hasData(name, signal);
   const staging = await volumes.stage(name, signal);
   volumes.sweepAfterMove(staging);
+  const path = readRequestName(name);
   if (query.has("archive")) await extract(await volumes.locateStaging(staging, signal), request);
+  else if (path !== undefined) await copyOwner(path, await volumes.locateStaging(staging, signal));
   return jsonReply({ staging });
+}
+
+/** The program that loads a dump needs the access that the user has given it to its directory. */
+async function copyOwner(path: string, staged: string): Promise<void> {
+  const info = await stat(path).catch(() => undefined);
+  if (info === undefined) return;
+  await chown(staged, info.uid, info.gid);
+  await chmod(staged, info.mode);
 }
 
 /**

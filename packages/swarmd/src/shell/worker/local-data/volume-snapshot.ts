@@ -7,6 +7,7 @@ import type { Millis } from "../../../core/lib/time.ts";
 import { isVolumeName } from "../../../core/local-data/volume-request.ts";
 import { messageOf } from "../../base/message-of.ts";
 import { runConfined, startConfined } from "./confined.ts";
+import { copyData, type DataPlace, fileEntry } from "./host-paths.ts";
 import { VolumeError } from "./volume-error.ts";
 import { jsonReply, type VolumeReply, type VolumeRequest } from "./volume-request.ts";
 
@@ -42,7 +43,7 @@ if [ "$2" = paused ]; then copy --hard-links; else copy || [ $? = 23 -o $? = 24 
 
 interface Copy {
   readonly staging: string;
-  readonly original: string;
+  readonly original: DataPlace;
   readonly directory: string;
   /** When the previous pass began, in Unix seconds, and the directories that it saw. */
   since: string;
@@ -78,7 +79,7 @@ async function copyVolumes(request: VolumeRequest): Promise<VolumeReply> {
   const copies: Copy[] = [];
   try {
     for (const volume of names) {
-      const original = await volumes.locate(volume, signal);
+      const original = await volumes.locateData(volume, signal);
       const staging = await volumes.stage(volume, signal);
       volumes.sweepAfterMove(staging);
       const directory = await volumes.locateStaging(staging, signal);
@@ -159,9 +160,13 @@ async function resume(
 
 async function runPass(copy: Copy, state: "live" | "paused", signal: AbortSignal): Promise<void> {
   const { directory, original } = copy;
+  if (original.file !== undefined) {
+    if (state === "paused") await copyData(original, { directory, file: fileEntry }, signal);
+    return;
+  }
   const since = String(Math.floor(Date.now() / 1000) - timeMarginSeconds);
   const words = [copy.since, state];
-  const options = { directory, original, script: passScript, words, signal };
+  const options = { directory, original: original.directory, script: passScript, words, signal };
   const { input, output, finished } = startConfined({ ...options, access: "rw" });
   input.end(copy.directories);
   [copy.directories] = await Promise.all([buffer(output), finished]);
@@ -170,8 +175,15 @@ async function runPass(copy: Copy, state: "live" | "paused", signal: AbortSignal
 
 async function checkSpace({ directory, original }: Copy, signal: AbortSignal): Promise<void> {
   // du fails for files that disappear while it runs.
-  const script = "du -s -B1 . 2> /dev/null; true";
-  const usage = await runConfined({ directory: original, access: "ro", script, signal });
+  const script = 'du -s -B1 "./$1" 2> /dev/null; true';
+  const words = [original.file ?? ""];
+  const usage = await runConfined({
+    directory: original.directory,
+    access: "ro",
+    script,
+    words,
+    signal,
+  });
   const neededBytes = Number.parseInt(usage, 10) + reservedBytes;
   const { bavail, bsize } = await statfs(directory);
   if (bavail * bsize >= neededBytes) return;
