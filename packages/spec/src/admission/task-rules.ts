@@ -29,9 +29,13 @@ export function findDroppedVolumes(
 ): Objections {
   const { after, before, name } = change;
   if (!before?.spec.task.container?.mounts.length || !replacesTasks(change)) return undefined;
-  const unmounted = localVolumesOf(before.spec.task).filter(
-    (volume) => !after.task.container?.mounts.some(({ source }) => source === volume),
-  );
+  const volumes = localVolumesOf(before.spec.task);
+  const unmounted = before.spec.task.container.mounts.flatMap(({ source, target }) => {
+    const kept = after.task.container?.mounts.filter((it) => it.source === source) ?? [];
+    if (!volumes.includes(source) || kept.some((it) => pathOf(it.target) === pathOf(target)))
+      return [];
+    return kept.length === 0 ? source : `${source} at ${pathOf(target)}`;
+  });
   return [
     ...listAnonymous(before.spec).map((path) => ({
       ...describeAnonymousLoss(`service ${name}`, path),
@@ -39,10 +43,14 @@ export function findDroppedVolumes(
       ...(!facts.tasks &&
         !isDeployment && { remedy: "mount a named volume at this path to keep future data" }),
     })),
-    ...unmounted.map((volume) => ({
+    ...[...new Set(unmounted)].map((volume) => ({
       reason: `service ${name} will no longer mount volume ${volume}, which keeps its data`,
     })),
   ];
+}
+
+function pathOf(target: string): string {
+  return splitMark(target)[1].replace(/\/+$/, "");
 }
 
 /** A volume that already has data has been filled on purpose. */
