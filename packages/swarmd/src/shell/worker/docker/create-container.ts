@@ -1,6 +1,7 @@
 // Creates a task's container from its spec: pulls the image, and adds the host access, hosts file and networks.
 
-import type { Task } from "@swarmkit/proto/types";
+import { mkdir } from "node:fs/promises";
+import type { Mount, Task } from "@swarmkit/proto/types";
 import { type Permission, pullPolicy, readTaskPolicy } from "@swarmkit/spec/policies";
 import type { ContainerCreateOptions } from "dockerode";
 import { orAborted } from "../../base/or-aborted.ts";
@@ -27,6 +28,8 @@ import { leaveMovedVolumesEmpty, nameVolumes } from "./task-volumes.ts";
 
 /** Engines with an older API accept only one network when creating a container. */
 const manyNetworksApi = "1.44";
+/** Engines with an older API ignore `CreateMountpoint`. */
+const mountpointApi = "1.42";
 
 export interface CreationOptions {
   readonly engine: Engine;
@@ -57,6 +60,7 @@ export async function createContainer(creation: Creation, signal: AbortSignal): 
     await orAborted(ensuring, signal),
     links.paths,
   );
+  await createMountpoints(engine, spec.mounts);
   const config = toContainerConfig(named, files, rules);
   const joined = await joinDebugTarget(task, engine, allowed, signal);
   const rotation = await orAborted(creation.logs.rotation(task, config), signal);
@@ -73,6 +77,15 @@ export async function createContainer(creation: Creation, signal: AbortSignal): 
   } catch (error) {
     throw hidesFiles(error) ? new ExecutorError("rejected", hiddenFiles) : error;
   }
+}
+
+/** If this fails, the engine reports the missing path. */
+async function createMountpoints(engine: Engine, mounts: readonly Mount[]): Promise<void> {
+  const wanted = mounts.filter(({ bindOptions }) => bindOptions?.createmountpoint);
+  if (wanted.length === 0 || (await engine.hasApi(mountpointApi))) return;
+  await Promise.allSettled(
+    wanted.map(({ source }) => mkdir(source, { recursive: true, mode: 0o755 })),
+  );
 }
 
 async function createWithHostsFile(
