@@ -2,6 +2,7 @@
 import { median, ratios } from "../../scripts/bench/statistics.ts";
 import { say } from "../../scripts/lib/base/run.ts";
 import { Notes } from "../lib/apps/notes.ts";
+import { UsedServers } from "../lib/hosts/used-servers.ts";
 
 const rounds = 5;
 const servers = await UsedServers.start();

@@ -3,6 +3,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { formatShellLine } from "../../../packages/spec/src/parse/index.ts";
 import { buildPostgresImage } from "../../../scripts/lib/images/postgres-image.ts";
 import { installLargeImage } from "../hosts/debian-engine-host.ts";
+import type { UsedServers } from "../hosts/used-servers.ts";
 
 // The test image has no psql, so this sends a startup message, one query and a termination.
 const program = String.raw`#!/bin/sh
