@@ -65,10 +65,10 @@ export const stackDeploy: AnyCommand = defineCommand<Flags>({
           formatPlan(plan) + formatLines(adoption ? describeAdoption(adoption, plan.stack) : []),
         );
       if (flags.detach === true) warnOfUnorderedUpdates(context, plan);
-      if (isPlan) return await showStackTasks(context, flags, prepared);
       const anonymous = await findAnonymousVolumes(context, plan);
       const losses = await findLosses(context, anonymous);
       printFindings(context, losses);
+      if (isPlan) return await showStackTasks(context, flags, prepared);
       if (flags.yes !== true) await askFirst(context, prepared, losses);
       const target = { stack: plan.stack, isBuild: true };
       for (const image of images) await pushImage(context, image, target, flags.quiet === true);

@@ -21,7 +21,7 @@ import { describeTask } from "../../operations/task/find-running.ts";
 import type { Adoption } from "../../stack/adopt/adoption.ts";
 import type { Prepared } from "../../stack/check/plan-and-check.ts";
 import { toPlannedSpec } from "../../stack/plan/service-plan.ts";
-import { loadPresent } from "../../stack/present.ts";
+import { loadPresent, ofStack } from "../../stack/present.ts";
 import { removeStack } from "./remove.ts";
 
 /** The application is down meanwhile, so a task that stays pending must not be awaited forever. */
@@ -122,9 +122,14 @@ export class Takeover {
   async #goBack(cause: unknown): Promise<unknown> {
     const { input, plan } = this.#prepared;
     const kind = cause instanceof CliError ? cause.kind : "failed";
-    // After an interrupted adoption, the stack may have been in use for long. A later deployment decides for itself.
-    if (kind === "conflict" || input.history?.some(({ outcome }) => outcome === "deployed"))
-      return cause;
+    const { history = [], present } = input;
+    // An existing stack is removed only if it has never come up, as after an interrupted adoption.
+    const mayHaveServed =
+      ofStack(present.services, plan.stack).length > 0 &&
+      (history.length === 0 ||
+        history.some(({ outcome }) => outcome === "deployed" || outcome === "held"));
+    // After a conflict, the stack belongs to another deployment.
+    if (kind === "conflict" || mayHaveServed) return cause;
     const why = cause instanceof CliError ? describeFailure(cause) : String(cause);
     const client = this.#context.connectAgain();
     const context = {

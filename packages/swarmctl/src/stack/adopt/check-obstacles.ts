@@ -109,11 +109,12 @@ function reportProject(
   stack: string,
   problems: Problems,
 ): boolean {
-  const names = containers.filter((container) => projectOf(container) === stack).map(containerName);
-  if (names.length === 0) return false;
-  problems.refuse(undefined, {
+  const own = containers.filter((container) => projectOf(container) === stack);
+  // A stopped container can start again with the engine, and has its anonymous volumes.
+  if (!own.some((it) => isActive(it) || listWrittenData(it).size > 0)) return false;
+  problems[own.some(isActive) ? "refuse" : "cannot"](undefined, {
     what: `Compose project ${stack} exists on ${nodeName(node)}`,
-    why: `its containers (${nameSome(names)}) have the volumes, networks and ports that the stack needs`,
+    why: `its containers (${nameSome(own.map(containerName))}) have the volumes, networks and ports that the stack needs`,
     remedy:
       "add --adopt to take it over with all its data, or first run 'docker compose down' there, without -v, which keeps named volumes and directories but abandons anonymous volumes",
   });
