@@ -55,7 +55,7 @@ describe.runIf(isPossible)(title, { timeout }, () => {
 
   test("up --local asks for the sudo password, and down --local undoes it", upAndDown);
   test("two commands adopt the project, and only that user gets access", upLocal);
-  test("a repeated up --local restarts swarmd only for a new release", upgrade);
+  test("a repeated up --local restarts swarmd only for an upgrade", upgrade);
   test("the swarm grows from the server, and is ready once overlay packets pass", grow);
   test("from a workstation, up reports managers that the user cannot use", checkAccess);
   test("a context fails over while the first server has no power", losePower);
@@ -104,7 +104,9 @@ async function upgrade(): Promise<void> {
   expect(await servers.mustRun(`sudo swarmctl up --local >&2; ${showProcess}`)).toBe(before);
   // apt restarts swarmd when it installs a package, but nothing does when an archive replaces the files.
   await servers.mustRun("sudo dpkg-deb --extract /tmp/swarmkit.deb /");
-  expect(await servers.mustRun("sudo swarmctl up --local 2>&1")).toContain("srv1: upgraded");
+  expect(await servers.mustRun("sudo swarmctl up --local --upgrade 2>&1")).toContain(
+    "srv1: upgraded",
+  );
   expect(await servers.mustRun(showProcess)).not.toBe(before);
 }
 

@@ -121,7 +121,7 @@ export const upCommand: AnyCommand = defineCommand<Flags>({
       wanted,
       managerCount,
       packages,
-      upgrades: flags.upgrade ?? (flags.local && wanted.length === 1 ? "if-newer" : false),
+      upgrades: flags.upgrade === true,
       ignoresContext: flags.newSwarm === true || kit !== undefined,
       kit,
     });

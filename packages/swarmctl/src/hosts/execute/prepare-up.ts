@@ -29,7 +29,6 @@ import { findSettingObstacles, findUnknownRemovals } from "../up/setting-obstacl
 import { readSettings } from "../up/settings-file.ts";
 import { isManagerNow } from "../up/survey.ts";
 import { isManager, isReachable } from "../up/swarm-node.ts";
-import { isDowngrade } from "../up/versions.ts";
 import { findSwarm } from "./find-swarm.ts";
 import { HostError } from "./host-error.ts";
 import type { HostRunner } from "./host-runner.ts";
@@ -46,7 +45,7 @@ export interface UpRequest {
   /** Paths of release packages. */
   readonly packages: readonly string[];
   /** Whether to bring every host to the same release. */
-  readonly upgrades: boolean | "if-newer";
+  readonly upgrades: boolean;
   /** Whether hosts outside any swarm initialize a new one even though a context is in use. */
   readonly ignoresContext: boolean;
   readonly kit: RecoveryKit | undefined;
@@ -77,12 +76,8 @@ export async function prepareUp(
   const listed = new Set(hosts.map(({ facts }) => facts.certificate?.nodeId));
   const others = nodes.filter((node) => isManager(node) && !listed.has(node.id));
   const managerCount = plan.hosts.filter(({ role }) => role === "manager").length + others.length;
-  const planWith = (upgrades: boolean) => planReleases(context, plan, { given, nodes, upgrades });
-  const upgrades =
-    request.upgrades === "if-newer"
-      ? [...(await planWith(true)).values()].some(isUpgrade)
-      : request.upgrades;
-  const releases = await planWith(upgrades);
+  const { upgrades } = request;
+  const releases = await planReleases(context, plan, { given, nodes, upgrades });
   const obstacles = [
     ...unreached,
     ...findObstacles(hosts, kit?.swarmId ?? plan.swarmId),
@@ -110,10 +105,6 @@ export async function prepareUp(
   const packages = await loadPackages(context, releases).finally(() => checkInterruption(context));
   announceAccess(context, plan);
   return { nodes, plan, releases, packages, swarm };
-}
-
-function isUpgrade({ action, after, before, offered }: ReleasePlan): boolean {
-  return action !== "keep" && offered !== undefined && !isDowngrade(before, after);
 }
 
 function announceAccess({ tell }: CommandContext, { hosts, swarmId }: UpPlan): void {
