@@ -1,13 +1,14 @@
 // A sudo user turns a server that runs Compose into a swarm, and grows it to three hosts. The tests build on each other.
+
+import { readFileSync } from "node:fs";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { Notes } from "../lib/apps/notes.ts";
 import {
   hasUsedServersFor,
   serverNames,
   sudoPassword,
   UsedServers,
 } from "../lib/hosts/used-servers.ts";
-import { readFileSync } from "node:fs";
-import { Notes } from "../lib/apps/notes.ts";
 
 const title = "from Compose on one server to three hosts";
 const isPossible = await hasUsedServersFor(title);
