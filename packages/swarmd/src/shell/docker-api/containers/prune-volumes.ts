@@ -4,6 +4,7 @@
 
 import { listResources } from "@swarmkit/proto/records";
 import type { Node } from "@swarmkit/proto/types";
+import { anonymousVolumeName } from "@swarmkit/spec/local-data";
 import { findBindWriters, holderKinds, listHolds } from "@swarmkit/spec/local-data-operations";
 import { toSwarmState } from "@swarmkit/spec/swarm-state";
 import { sum } from "@swarmkit/spec/text";
@@ -12,11 +13,7 @@ import { ApiProblem, take, toProblem } from "../http/api-problem.ts";
 import { readPruneRule } from "../swarm/prune-rule.ts";
 import type { Engines } from "./engines.ts";
 import type { PruneReport } from "./prune-report.ts";
-import {
-  anonymousVolumeName,
-  findServiceData,
-  withRemovalLease,
-} from "./standalone/volume-copies.ts";
+import { findServiceData, withRemovalLease } from "./standalone/volume-copies.ts";
 
 const namesStaySince = 42;
 

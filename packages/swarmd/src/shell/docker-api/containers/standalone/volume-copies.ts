@@ -10,6 +10,7 @@ import {
 } from "@swarmkit/proto/records";
 import type { Node, Resource } from "@swarmkit/proto/types";
 import {
+  anonymousVolumeName,
   listVolumeMounts,
   planCopyRecord,
   slotOfService,
@@ -43,9 +44,6 @@ interface ContainerMount {
   readonly Destination?: string;
   readonly RW?: boolean;
 }
-
-/** An anonymous volume exists on one node only, so it needs no record unless a service mounts it by name. */
-export const anonymousVolumeName: RegExp = /^[0-9a-f]{64}$/;
 
 /** Loads the records of one volume, or of all. Empty under an older leader, whose records would be outdated. */
 export async function loadIndex(engines: Engines, name?: string): Promise<VolumeIndex> {
@@ -91,6 +89,7 @@ export async function withRemovalLease<T>(
   node: Node | undefined,
   remove: (renew?: () => Promise<unknown>) => Promise<T>,
 ): Promise<T> {
+  // An anonymous volume exists on one node only, so it needs no record unless a service mounts it by name.
   if (anonymousVolumeName.test(name) && (await loadIndex(engines, name)).all.length === 0)
     return await remove();
   const { swarm } = engines;

@@ -12,6 +12,7 @@ import {
 } from "@swarmkit/proto/records";
 import type { Node } from "@swarmkit/proto/types";
 import {
+  anonymousVolumeName,
   type CurrentCopy,
   followData,
   type VolumeIndex,
@@ -30,7 +31,7 @@ import { ApiProblem } from "../../http/api-problem.ts";
 import type { SwarmClient } from "../../swarm/swarm-client.ts";
 import type { Engines } from "../engines.ts";
 import type { ContainerFacts } from "./container-records.ts";
-import { anonymousVolumeName, loadIndex } from "./volume-copies.ts";
+import { loadIndex } from "./volume-copies.ts";
 
 /** Omits volumes whose data is not on a node. A volume that does not exist yet has no nodes. */
 export async function locateVolumes(
