@@ -24,6 +24,9 @@ const enterVolume = `
 set -e
 [ -z "$4" ] || exec 5< "$4"
 cd "$1"
+check() { case $1 in */.) [ "$(readlink "$2")/." = "$1" ] || { echo "$1 has become a link" >&2; exit 1; } esac; }
+check "$1" /proc/self/cwd
+check "$4" /proc/self/fd/5
 mount -n -t tmpfs -o size=1m,mode=755 confined /tmp
 mkdir /tmp/volume /tmp/dev
 mount -n --no-canonicalize --bind . /tmp/volume
@@ -58,6 +61,11 @@ exec "$@" 4<&-
 `;
 
 let hasParentDeathSignal: boolean | undefined;
+
+/** Marks a resolved directory. The script fails if what it has opened is elsewhere, because a link has appeared since. */
+export function withoutLinks(directory: string): string {
+  return directory === "/" ? directory : `${directory}/.`;
+}
 
 export interface ConfinedOptions {
   /** The volume's directory on the host. It is the script's working directory, /volume. */

@@ -4,7 +4,12 @@ import { randomBytes } from "node:crypto";
 import { mkdir, rename, rm, stat } from "node:fs/promises";
 import { dirname, resolve } from "node:path";
 import type { Task } from "@swarmkit/proto/types";
-import { readRequestName, toRequestName, toVolumeName } from "@swarmkit/spec/directories";
+import {
+  hostPathOf,
+  readRequestName,
+  toRequestName,
+  toVolumeName,
+} from "@swarmkit/spec/directories";
 import { otherMarkers, readLabel } from "@swarmkit/spec/labels";
 import { isSuperseded, versionOf } from "@swarmkit/spec/local-data";
 import {
@@ -18,7 +23,14 @@ import { wireTexts } from "@swarmkit/spec/text";
 import { toImported } from "../../../core/local-data/markers.ts";
 import { syncDirectory } from "../../base/atomic-file.ts";
 import type { VolumeEngine } from "../executor/volume-engine.ts";
-import { copyData, type DataPlace, fillPath, inspectPath, locatePath } from "./host-paths.ts";
+import {
+  copyData,
+  type DataPlace,
+  fillPath,
+  inspectPath,
+  locatePath,
+  resolvePath,
+} from "./host-paths.ts";
 import { hasFiles, markerPath, readMarker, writeMarker } from "./marker-file.ts";
 import { VolumeError } from "./volume-error.ts";
 import { VolumeMarkers } from "./volume-markers.ts";
@@ -95,7 +107,17 @@ export class LocalVolumes {
     const path = readRequestName(name);
     return path === undefined
       ? { directory: await this.locate(name, signal) }
-      : await locatePath(path);
+      : await locatePath(await this.resolvePath(path, signal));
+  }
+
+  /** Stopped containers and tasks count too, because their links remain. */
+  async resolvePath(path: string, signal: AbortSignal): Promise<string> {
+    const listed = (await this.#engine.listContainers([], signal)).flatMap((it) => it.Mounts ?? []);
+    const declared = this.#tasks().flatMap(({ spec }) => spec.container?.mounts ?? []);
+    return await resolvePath(path, [
+      ...listed.filter((it) => it.RW).map((it) => it.Source ?? ""),
+      ...declared.filter((it) => !it.readonly).map(hostPathOf),
+    ]);
   }
 
   /** Returns the directory of a staging volume. No other volume can be written to. */
@@ -333,13 +355,14 @@ export class LocalVolumes {
     const staged = await this.locateStaging(staging, signal);
     await this.checkUnused(toRequestName(path), "any", signal);
     let keptAs: string | undefined;
-    if ((await inspectPath(path)).hasFiles) {
-      const old = await locatePath(path);
+    const real = await this.resolvePath(path, signal);
+    if ((await inspectPath(real)).hasFiles) {
+      const old = await locatePath(real);
       keptAs = `${toVolumeName(path)}.replaced-${staging.split("-").at(-1)}`;
       await this.#engine.createVolume({ Name: keptAs }, signal);
       await copyData(old, { ...old, directory: await this.locate(keptAs, signal) }, signal);
     }
-    await fillPath(path, staged, signal);
+    await fillPath(real, staged, signal);
     this.reports.changed();
     this.sweepAfterMove(staging, true);
     return keptAs;

@@ -56,9 +56,10 @@ export async function restoreVolume(request: VolumeRequest): Promise<VolumeReply
   }
   // Fails for a volume that cannot be replaced.
   await volumes.hasData(name, signal);
+  const source = readRequestName(name);
+  const path = source && (await volumes.resolvePath(source, signal));
   const staging = await volumes.stage(name, signal);
   volumes.sweepAfterMove(staging);
-  const path = readRequestName(name);
   if (query.has("archive")) await extract(await volumes.locateStaging(staging, signal), request);
   else if (path !== undefined) await copyOwner(path, await volumes.locateStaging(staging, signal));
   return jsonReply({ staging });
