@@ -78,23 +78,23 @@ beforeAll(async () => {
 });
 afterAll(() => lab?.destroy());
 
-describe.runIf(isPossible)("a project's directory", () => {
-  const pathOf = (name: string) => join(lab.directory, "my notes", name);
-  const deploy = (volumes: readonly string[]) => {
-    const web = { ...base, volumes, deploy: { update_config: { monitor: "1ms" } } };
-    writeFileSync(
-      pathOf("compose.json"),
-      JSON.stringify({ services: { web }, volumes: { data: {} } }),
-    );
-    return ctl("stack deploy notes --home left --no-resolve-image -c", pathOf("compose.json"));
-  };
-  const read = (path: string, service = "notes_web") => lab.hosts.exec(service, "cat", path);
-  const write = () => {
-    const value = randomUUID();
-    for (const name of ["data/value", "state.db"]) writeFileSync(pathOf(name), value);
-    return value;
-  };
+const pathOf = (name: string) => join(lab.directory, "my notes", name);
+const deploy = (volumes: readonly string[]) => {
+  const web = { ...base, volumes, deploy: { update_config: { monitor: "1ms" } } };
+  writeFileSync(
+    pathOf("compose.json"),
+    JSON.stringify({ services: { web }, volumes: { data: {} } }),
+  );
+  return ctl("stack deploy notes --home left --no-resolve-image -c", pathOf("compose.json"));
+};
+const read = (path: string, service = "notes_web") => lab.hosts.exec(service, "cat", path);
+const write = () => {
+  const value = randomUUID();
+  for (const name of ["data/value", "state.db"]) writeFileSync(pathOf(name), value);
+  return value;
+};
 
+describe.runIf(isPossible)("a project's directory", () => {
   beforeAll(async () => {
     mkdirSync(pathOf("data"), { recursive: true });
     write();
@@ -139,6 +139,27 @@ describe.runIf(isPossible)("a project's directory", () => {
     const later = write();
     await ctl("backup restore notes_web");
     expect([await read("/data/value"), await read("/state.db")]).toEqual([saved, later]);
+  });
+
+  test("does not move to an empty directory, nor silently to one with files", async () => {
+    await deploy(["./data:/data", "./state.db:/state.db"]);
+    await ctl("stack rm notes");
+    const diff = () =>
+      lab.hosts.local.ctl(
+        "stack",
+        "diff",
+        "notes",
+        "--no-resolve-image",
+        `--home=left:${pathOf("other")}`,
+        "-c",
+        pathOf("compose.json"),
+      );
+    mkdirSync(pathOf("other/data"), { recursive: true });
+    writeFileSync(pathOf("other/state.db"), "old");
+    const { stderr } = await diff();
+    expect(stderr).toMatch(/data cannot move to .*that path has no files/s);
+    expect(stderr).toContain("state.db will use the files that are already in");
+    await deploy(["./data:/data", "./state.db:/state.db"]);
   });
 
   test("becomes a volume that can move, by the manual's commands", async () => {

@@ -55,6 +55,8 @@ export interface Command {
   /** By default, the command uses the control socket. */
   readonly user?: UserPrincipal;
   readonly startsAfterMs?: number;
+  /** The response to confirmation prompts. */
+  readonly answer?: boolean;
   /** The credentials stored by `docker login`, by registry. */
   readonly logins?: Readonly<Record<string, string>>;
 }
@@ -242,6 +244,7 @@ export class DeployWorld {
     void runSwarmctl(command.line, {
       files: new Map(files.map(([name, text]) => [`${dir}/${name}`, Buffer.from(text)])),
       logins: command.logins ?? {},
+      ...(command.answer !== undefined && { answer: command.answer }),
       world: {
         ...(checkout && {
           dir,

@@ -1,9 +1,20 @@
 // Every task must see the directory that the first task saw. The hosts model only the engine's rule for bind sources.
 import { expect, test } from "vitest";
 import { homeRecords } from "../../../packages/spec/src/local-data/directories.ts";
+import { writesLocalData } from "../../../packages/spec/src/local-data/local-volumes.ts";
+import { backupMethodPolicy } from "../../../packages/spec/src/policies/backup-policies.ts";
+import { featureLabel } from "../../../packages/spec/src/policies/node-features.ts";
+import { detectUnprotectedData } from "../../../packages/spec/src/problems/detect-swarm.ts";
+import { listUnsaved } from "../../../packages/swarmd/src/core/backups/backup-plan.ts";
 import { succeed } from "../../../packages/swarmd/src/core/lib/outcome.ts";
 import { createPrng } from "../../../packages/swarmd/src/core/lib/prng.ts";
-import { removeRecord } from "../../../packages/swarmd/src/core/records/records.ts";
+import { mountsPath } from "../../../packages/swarmd/src/core/local-data/directories.ts";
+import { findHostData } from "../../../packages/swarmd/src/core/node-groups/protection.ts";
+import {
+  changeRecord,
+  findRecord,
+  removeRecord,
+} from "../../../packages/swarmd/src/core/records/records.ts";
 import { DeployWorld } from "./deploy-world.ts";
 
 const server = { dir: "/srv/shop", hostname: "node-2", addresses: ["10.9.0.2"] };
@@ -26,7 +37,10 @@ class Hosts extends DeployWorld {
     this.addNode({
       id,
       hostname,
-      engineLabels: { "swarmkit.ts.advertise-addr": `10.9.0.${number}` },
+      engineLabels: {
+        "swarmkit.ts.advertise-addr": `10.9.0.${number}`,
+        [featureLabel("host-paths")]: "true",
+      },
     });
     this.agent(id).enter = ({ spec }, state) => {
       for (const { bindOptions, source, volumeOptions } of spec.container?.mounts ?? []) {
@@ -173,7 +187,8 @@ test("the home moves only on request, and not under a running writer", async () 
   expect(await hosts.ctl(move, web("./data"), server, 1)).toContain("a task is writing to");
   expect(await hosts.ctl("node drain node-2")).toContain("needs directory /srv/shop on node-2");
   await hosts.ctl("stack rm shop");
-  await hosts.ctl(move, web("./data"));
+  expect(await hosts.ctl(move, web("./data"), server, 1)).toContain("that node does not say");
+  await hosts.ctl(`${move} --lenient`, web("./data"));
   await hosts.ctl("stack deploy", web("./data", "command: other"));
   expect([...hosts.seen]).toEqual(["node-2:/srv/shop/data", "node-1:/new/data"]);
 });
@@ -205,4 +220,105 @@ test.each([
   const hosts = new Hosts();
   await hosts.ctl("stack deploy", web("./data"));
   expect(await hosts.ctl("stack diff", web(source))).toContain(`/srv/shop/data${text}`);
+});
+
+test("a deployment that is not confirmed leaves the home alone", async () => {
+  const hosts = new Hosts();
+  const compose = (name: string) => `services: {${name}: {image: web, volumes: ['./a:/a:ro']}}`;
+  await hosts.ctl("stack deploy", compose("web"));
+  const line = "stack deploy --prune --home node-1";
+  const files = { "compose.yaml": compose("app") };
+  for (const answer of [false, true]) {
+    await hosts.run({ line, files, checkout: server, answer });
+    expect(findRecord(hosts.view, homeRecords, "shop")?.nodeId).toBe(answer ? "node-1" : "node-2");
+  }
+});
+
+test.each([false, true])(
+  "--home leaves a reader with its volume (removed: %s)",
+  async (isRemoved) => {
+    const hosts = new Hosts();
+    const compose = `services:
+  web: {image: web, volumes: ['./data:/data'], deploy: {replicas: 0}}
+  db: {image: db, volumes: ['./init.sql:/init.sql:ro', 'plain:/db']}
+volumes: {plain: {}}`;
+    await hosts.ctl("cluster update --sticky-volumes");
+    await hosts.ctl("stack deploy", compose);
+    if (isRemoved) await hosts.ctl("stack rm shop");
+    for (const flags of [" --home node-1 --lenient", ""]) {
+      await hosts.ctl(`stack deploy${flags}`, compose);
+      expect(findRecord(hosts.view, homeRecords, "shop")?.exempt).toEqual(["shop_db"]);
+      expect(hosts.runningOn).toEqual(["node-2"]);
+    }
+  },
+);
+
+test.each(["/tmp/a", "/var/tmp/a", "/var/log/a", "/var/cache/a", "/run/a", "/dev/dri"])(
+  "no task waits for %s",
+  async (path) => {
+    const hosts = new Hosts();
+    await hosts.ctl("stack deploy", web(path));
+    expect(hosts.tasks.map(({ spec }) => writesLocalData(spec))).toEqual([false]);
+    hosts.setPower(hosts.runningOn[0] ?? "", false);
+    expect(hosts.runningOn).toHaveLength(1);
+  },
+);
+
+test("a home below /tmp is data", async () => {
+  const hosts = new Hosts();
+  await hosts.ctl("stack deploy", web("./data"), { ...server, dir: "/tmp/shop" });
+  await hosts.ctl("stack rm shop");
+  hosts.existing.clear();
+  await hosts.ctl("stack deploy", web("./data"), server, 7);
+});
+
+test.each(["activate", "move"])(
+  "a drain warns of an absolute path, and the task waits: %s",
+  async (remedy) => {
+    const hosts = new Hosts();
+    await hosts.ctl("stack deploy", web("/mnt/a"));
+    const [first] = hosts.runningOn;
+    expect(await hosts.ctl(`node drain ${first}`)).toContain("shop_web.1 needs /mnt/a");
+    hosts.advance(300_000);
+    expect(hosts.view.find("task", { by: "all" })).toHaveLength(3);
+    expect(hosts.tasks[0]?.status.err).toContain("its data in /mnt/a: it is drained");
+    const next = remedy === "activate" ? first : first === "node-1" ? "node-2" : "node-1";
+    hosts.existing.add(`${next}:/mnt/a`);
+    await hosts.ctl(
+      remedy === "move" ? `service move shop_web.1 ${next} --no-copy` : `node activate ${first}`,
+    );
+    hosts.advance(60_000);
+    expect(hosts.runningOn).toEqual([next]);
+  },
+);
+
+test("a backup omits another service's directory and an adopted share", async () => {
+  const hosts = new Hosts();
+  const deploy = `deploy: {labels: {${backupMethodPolicy.label}: live}}`;
+  await hosts.ctl(
+    "stack deploy",
+    `services:
+  web: {image: web, volumes: ['.:/app', './uploads:/uploads', '/mnt/nas:/media'], ${deploy}}
+  db: {image: db, volumes: ['./pgdata:/data'], ${deploy}}
+  proxy: {image: proxy, volumes: ['.:/site:ro']}`,
+  );
+  const paths = [...(findRecord(hosts.view, homeRecords, "shop")?.paths ?? []), "/mnt/nas"];
+  hosts.swarm.write((tx) => succeed(changeRecord(tx, homeRecords, "shop", { paths })));
+  const omitted = hosts.view
+    .find("service", { by: "all" })
+    .flatMap((it) => listUnsaved(hosts.view, it));
+  expect(omitted.sort()).toEqual(["/mnt/nas", "/srv/shop"]);
+  const held = hosts.tasks.filter((it) => mountsPath(it, "/srv/shop/pgdata"));
+  expect(held.map((it) => it.serviceAnnotations.name).sort()).toEqual(["shop_db", "shop_web"]);
+});
+
+test("a home protects its volumes and its machine, and a removal names it", async () => {
+  const hosts = new Hosts();
+  await hosts.ctl("stack deploy", web("plain:/db', './data"));
+  const nodes = hosts.view.find("node", { by: "all" });
+  expect(detectUnprotectedData({ nodes, state: hosts.view } as never)).toEqual([]);
+  expect(nodes.filter(({ id }) => findHostData(hosts.view, id)).map(({ id }) => id)).toEqual([
+    "node-2",
+  ]);
+  expect(await hosts.ctl("node rm --force node-2")).toContain("(/srv/shop/data)");
 });

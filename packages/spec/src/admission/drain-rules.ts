@@ -4,10 +4,11 @@ import type { Node, Task } from "@swarmkit/proto/types";
 import { isEqual } from "../equal.ts";
 import { takesTasks } from "../fitness/judge-fitness.ts";
 import { isWanted } from "../liveness.ts";
-import { findHomeOf } from "../local-data/directories.ts";
+import { directoryRecords, findHomeOf, listWrittenPaths } from "../local-data/directories.ts";
 import { describeUncopied, listSharedSources, volumeNamesOf } from "../local-data/left-data.ts";
 import {
   hasStickyVolumes,
+  isScratchPath,
   isStateful,
   localVolumesOf,
   nameVolumes,
@@ -51,8 +52,22 @@ export function findLeftByDrain(
   ];
 }
 
-/** Includes the tasks that have died there, whose replacements may be waiting for the node. */
 export function findLeftByRemoval(node: Node, proposal: Proposal): Objections {
+  return [findLeftVolumes(node, proposal) ?? [], findLeftPaths(node, proposal) ?? []].flat();
+}
+
+function findLeftPaths(node: Node, { state }: Proposal): Objection | undefined {
+  const records = [...listRecords(state, directoryRecords).values()];
+  const paths = new Set(records.filter((it) => it.nodeId === node.id).map((it) => it.path));
+  if (paths.size === 0) return undefined;
+  return {
+    reason: `${nodeName(node)} still has directories that services have used (${nameSome([...paths])})`,
+    remedy: "to get them back, join that host again under the same hostname",
+  };
+}
+
+/** Includes the tasks that have died there, whose replacements may be waiting for the node. */
+function findLeftVolumes(node: Node, proposal: Proposal): Objection | undefined {
   const tasks = proposal.state.find("task", { by: "node", nodeId: node.id });
   const used = new Set(tasks.flatMap(listVolumeMounts).map(({ name }) => name));
   if (used.size === 0) return undefined;
@@ -74,7 +89,12 @@ function findSeparated(task: Task, node: Node, state: SwarmState): Objection | u
     return {
       reason: `${name} needs directory ${home.directory} on ${nodeName(node)}, so it stops until the node is active again`,
     };
-  if (spec === undefined || !isStateful(spec)) return undefined;
+  if (spec?.replicated === undefined) return undefined;
+  const paths = listWrittenPaths(task.spec).filter((it) => !isScratchPath(it));
+  const need =
+    paths.length > 0 &&
+    `${name} needs ${nameSome(paths)}, so it stops until ${nodeName(node)} is active again, unless its next node has that path too`;
+  if (!isStateful(spec)) return need ? { reason: need } : undefined;
   const remedy = "use --move-volumes to move the data with it";
   if (hasStickyVolumes(spec, findCluster(state)?.spec))
     return {
@@ -82,7 +102,7 @@ function findSeparated(task: Task, node: Node, state: SwarmState): Objection | u
       remedy,
     };
   return {
-    reason: `${name} will start on another node without the data in ${nameVolumes(spec)}, which stays on ${nodeName(node)}`,
+    reason: `${name} will start on another node without the data in ${nameVolumes(spec)}, which stays on ${nodeName(node)}${need ? `; ${need}` : ""}`,
     remedy: `${remedy}, or set --sticky-volumes on the service to make it wait for this node`,
   };
 }

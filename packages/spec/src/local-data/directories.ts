@@ -4,7 +4,7 @@ import { resourceKinds } from "../labels.ts";
 import { defineRecordKind, type FieldCodec, type RecordKind } from "../records/record-kind.ts";
 import { stackOf } from "../stack/labels.ts";
 import { findRecord, type SwarmState } from "../swarm-state.ts";
-import { isTemplated, isWritableBind } from "./local-volumes.ts";
+import { isSystemPath, isTemplated } from "./local-volumes.ts";
 
 /** Identifies a host even after it has rejoined under a new node ID. */
 export interface HostName {
@@ -18,8 +18,10 @@ export interface StackHome extends HostName {
   readonly directory: string;
   /** The meaning of `~`. */
   readonly userDirectory: string;
-  /** The resolved paths. Those of earlier deployments stay, for rollbacks. */
+  /** The paths that bind a service to the node. Those of earlier deployments stay, for rollbacks. */
   readonly paths: readonly string[];
+  /** The project's own among them. The others are the absolute paths of an adopted project. */
+  readonly relativePaths: readonly string[];
   /** The local volumes that are used together with the paths, and must therefore be on the same node. */
   readonly volumes: readonly string[];
   /** The services that mount one of these, but may run on other nodes. */
@@ -41,6 +43,7 @@ export const homeRecords: RecordKind<StackHome> = defineRecordKind<StackHome>(
     directory: "",
     userDirectory: "",
     paths: lines,
+    relativePaths: lines,
     volumes: lines,
     exempt: [],
   },
@@ -72,12 +75,8 @@ export const directoryRecords: RecordKind<DirectoryRecord> = defineRecordKind<Di
   },
 );
 
-/** The host's own files, and those that do not survive a reboot. */
-const systemPath =
-  /^\/(etc|tmp|usr|var|var\/log)?\/?$|^\/(dev|lib|proc|run|sys|var\/run|var\/lib\/docker)(\/|$)|^\/etc\/(localtime|timezone)$|\.sock$/;
-
 export function isDataPath(path: string): boolean {
-  return path.startsWith("/") && !systemPath.test(path) && !isTemplated(path);
+  return path.startsWith("/") && !isSystemPath(path) && !isTemplated(path);
 }
 
 /** Returns the source of a bind mount, or the device of a volume with `o: bind`. Empty for any other mount. */
@@ -89,13 +88,23 @@ export function hostPathOf({ source, type, volumeOptions }: Mount): string {
 
 export function listWrittenPaths({ container }: ServiceSpec["task"]): readonly string[] {
   return (container?.mounts ?? [])
-    .filter(isWritableBind)
+    .filter((it) => it.type === "BIND" && !it.readonly)
     .map(({ source }) => source)
     .filter(isDataPath);
 }
 
-export function isWithin(path: string, directory: string | undefined): boolean {
-  return directory !== undefined && `${path}/`.startsWith(directory.replace(/\/?$/, "/"));
+export function isWithin(path: string, directory: string): boolean {
+  return `${path}/`.startsWith(directory.replace(/\/?$/, "/"));
+}
+
+/** Whether a mount of `source` uses the path. Monitoring agents mount the system's directories, or only read a parent. */
+export function reachesPath(
+  source: string,
+  isWritable: boolean,
+  path: string | undefined,
+): boolean {
+  if (path === undefined) return false;
+  return isWithin(source, path) || (isWritable && isDataPath(source) && isWithin(path, source));
 }
 
 export function usesHome(

@@ -24,8 +24,24 @@ export function isOnDisk(driver: string, options: Readonly<Record<string, string
   return ["", "local"].includes(driver) && !notOnDisk.test(options["type"] ?? "");
 }
 
+const systemPaths: readonly RegExp[] = [
+  /^\/(etc|tmp|usr|var|var\/log)?\/?$|\.sock$/,
+  /^\/(dev|lib|proc|run(?!\/media\/)|sys|var\/run|var\/lib\/docker(?!\/volumes\/.))(\/|$)/,
+  /^\/etc\/(group|hostname|hosts|localtime|machine-id|passwd|resolv\.conf|ssl\/certs|timezone)\/?$/,
+];
+
+/** The host's own files are no service's data. */
+export function isSystemPath(path: string): boolean {
+  return systemPaths.some((it) => it.test(path));
+}
+
+/** Hosts clean these directories, so by default no task waits for what it has written there. */
+export function isScratchPath(path: string): boolean {
+  return /^\/(tmp|var\/(cache|log|tmp))(\/|$)/.test(path);
+}
+
 export function isWritableBind({ readonly: isReadOnly, source, type }: Mount): boolean {
-  return type === "BIND" && !isReadOnly && !source.endsWith(".sock");
+  return type === "BIND" && !isReadOnly && !isSystemPath(source);
 }
 
 /** Returns the names of the local volumes that a task writes to and that its replacement needs. */
@@ -50,7 +66,8 @@ export function isTemplated(name: string): boolean {
 }
 
 export function writesLocalData(task: Pick<TaskSpec, "container">): boolean {
-  return localVolumesOf(task).length > 0 || (task.container?.mounts ?? []).some(isWritableBind);
+  const binds = (task.container?.mounts ?? []).filter(isWritableBind);
+  return localVolumesOf(task).length > 0 || binds.some(({ source }) => !isScratchPath(source));
 }
 
 /** The service's own policy decides, then its backup schedule, and then the swarm's default. */

@@ -1,13 +1,12 @@
 // Answers who else writes to a volume: among services, among the tasks of a node, and among its other containers.
 import type { ServiceSpec } from "@swarmkit/proto/types";
 import { listWriters, type Writer } from "../pods/writers.ts";
-import { isWithin, readRequestName } from "./directories.ts";
-import { localVolumesOf } from "./local-volumes.ts";
+import { reachesPath, readRequestName } from "./directories.ts";
+import { isSystemPath, localVolumesOf } from "./local-volumes.ts";
 import { listVolumeMounts, toVolumeMount, type VolumeUser } from "./volume-mounts.ts";
 
-/** The host's own files, and names that expand differently for each service. */
-const notSharedData =
-  /^\/(dev|etc|lib|proc|run|sys|var\/run)(\/|$)|\{\{.*\.(Service|Task\.(ID|Name))/;
+/** Names that expand differently for each service. */
+const perServiceTemplate = /\{\{.*\.(Service|Task\.(ID|Name))/;
 
 /** Two containers of different services that write to one volume or host path. */
 export interface SharedWrite {
@@ -21,7 +20,9 @@ export function listSharedWrites(
   spec: ServiceSpec,
   otherSpec: ServiceSpec | undefined,
 ): readonly SharedWrite[] {
-  const others = listWriters(otherSpec).filter(({ mount }) => !notSharedData.test(mount.source));
+  const others = listWriters(otherSpec).filter(
+    ({ mount }) => !perServiceTemplate.test(mount.source),
+  );
   return listWriters(spec).flatMap((own) =>
     others
       .filter(({ mount }) => mount.source === own.mount.source)
@@ -93,9 +94,7 @@ export function listWrittenData({
     (Mounts ?? [])
       .filter(({ RW }) => RW)
       .map(({ Destination, Name, Source = "" }) => [Destination, Name || Source] as const)
-      .filter(
-        ([, source]) => source !== "" && !source.endsWith(".sock") && !notSharedData.test(source),
-      ),
+      .filter(([, source]) => source !== "" && !isSystemPath(source)),
   );
 }
 
@@ -110,7 +109,7 @@ export function findMountedVolume(
     mounts.some(
       (it) =>
         it.Name === volume ||
-        isWithin(it.Source ?? "", readRequestName(volume)) ||
+        reachesPath(it.Source ?? "", it.RW === true, readRequestName(volume)) ||
         listEnclosingVolumes(it).includes(volume),
     ),
   );

@@ -18,6 +18,7 @@ import {
 import { describeGap, featureTable } from "../features/index.ts";
 import { isWanted } from "../index.ts";
 import { readLabel } from "../labels.ts";
+import { findHomeOf } from "../local-data/directories.ts";
 import {
   backupKey,
   backupRecords,
@@ -116,7 +117,7 @@ export function detectUnprotectedData({ nodes, state }: SwarmFacts): Verdicts<"d
   if (cluster === undefined) return [];
   const names = state
     .find("service", { by: "all" })
-    .filter(({ spec }) => isUnprotected(spec, nodes, cluster.spec))
+    .filter(({ spec }) => isUnprotected(spec, nodes, cluster.spec) && !findHomeOf(state, spec))
     .map(({ spec }) => spec.annotations.name);
   if (names.length === 0) return [];
   const title = `Services are not bound to their local volumes: ${nameSome(names.sort())}`;

@@ -174,8 +174,7 @@ async function prepareStack(
   reportProblems(context, problems, { isLenient });
   if (flags.quiet !== true)
     context.tell(describePorts(prepared.plan) + describeRestarts(prepared.plan));
-  if (flags.dryRun !== true) await recordHome();
-  return { ...prepared, adoption };
+  return { ...prepared, adoption, recordHome };
 }
 
 interface LoadedStack

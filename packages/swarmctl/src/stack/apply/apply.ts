@@ -50,9 +50,10 @@ export async function applyPlan(
     specs,
     isDetached: options.isDetached,
   };
-  await withRevision(context, change, (lease, present) =>
-    new Deployment(context, prepared, options, lease).run(present),
-  );
+  await withRevision(context, change, async (lease, present) => {
+    await prepared.recordHome?.();
+    await new Deployment(context, prepared, options, lease).run(present);
+  });
 }
 
 /** Equal for deployments of identical files and images. Two builds of one file can differ. */

@@ -25,6 +25,7 @@ export interface Prepared {
   /** The findings that --lenient has overridden. */
   readonly acceptedCodes?: readonly string[];
   readonly adoption?: Adoption | undefined;
+  readonly recordHome?: () => Promise<void>;
 }
 
 /** Planning attempts while another client keeps changing the stack. The delay grows by one step per attempt. */

@@ -19,14 +19,17 @@ interface HomeChange {
   readonly stack: string;
   readonly before: StackHome;
   readonly home: StackHome;
+  /** Set by --home and --adopt. */
+  readonly isForced: boolean;
 }
 
 export async function checkHome(
   context: CommandContext,
-  { stack, home }: HomeChange,
+  change: HomeChange,
   facts: HomeFacts,
   problems: Problems,
 ): Promise<void> {
+  const { home, isForced, stack } = change;
   const { present, relative } = facts;
   const deployed = unfoldPresent(
     byName(ofStack(present.services, stack)),
@@ -41,6 +44,7 @@ export async function checkHome(
     const eligible = present.nodes.filter(
       (it) => it.spec.availability !== "DRAIN" && isEligible(owner, it),
     );
+    const isMoved = isForced && (await checkMove(context, change, mount, facts, problems));
     if (!path.startsWith("/")) {
       problems.refuse(place, {
         what: `${nameMount(mount)} cannot be mounted`,
@@ -63,7 +67,7 @@ export async function checkHome(
         why: `${eligible.length} nodes can run the service, and manager ${nameSome(unaware)} would not keep it on ${home.hostname}`,
         remedy: `upgrade the managers, or set deploy.placement.constraints: [node.hostname == ${home.hostname}]`,
       });
-    } else {
+    } else if (!isMoved) {
       const nodes = home.exempt.includes(owner.name)
         ? eligible
         : eligible.filter(({ id }) => id === home.nodeId);
@@ -113,48 +117,56 @@ async function checkFiles(
   });
 }
 
-/** Keeps owners and modes, and overwrites no file. */
+/** Keeps owners and modes, and refuses a target with files, which would mix with the copied ones. */
 function formatCopy(from: string, host: string, to: string): string {
   const isRenamed = posix.basename(from) !== posix.basename(to);
   const parent = formatShellLine([isRenamed ? to : posix.dirname(to)]);
   const source = isRenamed ? [from, "."] : [posix.dirname(from), posix.basename(from)];
-  const unpack = `sudo mkdir -p ${parent} && sudo tar --numeric-owner -xkf - -C ${parent}`;
+  const check = `if sudo ls -A ${formatShellLine([to])} 2>/dev/null | grep -q .; then echo the target has files, so move it away first; exit 1; fi`;
+  const unpack = `${check}; sudo mkdir -p ${parent} && sudo tar --numeric-owner -xkf - -C ${parent}`;
   return `sudo tar -cf - -C ${formatShellLine(source)} | ${formatShellLine(["ssh", host, unpack])}`;
 }
 
-/** The user copies the files to a new home, which is safe only if no task writes to them any more. */
-export async function checkMove(
+/** The user copies the files to a new home, once no task writes to them. Returns whether the mount's data moves. */
+async function checkMove(
   context: CommandContext,
   { stack, before, home }: HomeChange,
-  { present, relative, uses }: HomeFacts,
+  mount: RelativeMount,
+  { present, uses }: HomeFacts,
   problems: Problems,
-): Promise<void> {
-  const node = findHost(present.nodes, home);
-  for (const mount of relative.filter(
-    (it) => !it.isReadOnly && !home.exempt.includes(it.owner.name),
-  )) {
-    const from = resolveIn(before, mount);
-    const to = resolveIn(home, mount);
-    const isLeft = present.tasks
-      .filter((it) => isWanted(it) && it.status.state === "RUNNING")
-      .filter(({ nodeId }) => from !== to || nodeId !== home.nodeId)
-      .some(({ spec }) => spec.container?.mounts.some((it) => hostPathOf(it) === from));
-    const what = `${nameMount(mount)} cannot move to ${to} on ${home.hostname}`;
-    const copy = `copy the files from ${before.hostname}: ${formatCopy(from, home.hostname, to)}`;
-    const hadData = from !== to && uses.some(({ path }) => path === from);
-    if (isLeft)
-      problems.refuse(mount.place, {
-        what,
-        why: `a task is writing to ${from}`,
-        remedy: `run 'swarmctl stack rm ${stack}', which keeps the data, and then ${copy}`,
-      });
-    else if (hadData && node && (await inspectPath(context, node, to))?.pathType === "missing")
-      problems.refuse(mount.place, {
-        what,
-        why: "that path does not exist",
-        remedy: `create it to start empty, or ${copy}`,
-      });
+): Promise<boolean> {
+  if (mount.isReadOnly || home.exempt.includes(mount.owner.name)) return false;
+  const from = resolveIn(before, mount);
+  const to = resolveIn(home, mount);
+  const isLeft = (nodeId: string | undefined): boolean => from !== to || nodeId !== home.nodeId;
+  const isWritten = present.tasks
+    .filter((it) => isWanted(it) && it.status.state === "RUNNING" && isLeft(it.nodeId))
+    .some(({ spec }) => spec.container?.mounts.some((it) => hostPathOf(it) === from));
+  const what = `${nameMount(mount)} cannot move to ${to} on ${home.hostname}`;
+  const copy = `copy the files from ${before.hostname}: ${formatCopy(from, home.hostname, to)}`;
+  if (isWritten) {
+    const remedy = `run 'swarmctl stack rm ${stack}', which keeps the data, and then ${copy}`;
+    problems.refuse(mount.place, { what, why: `a task is writing to ${from}`, remedy });
+    return true;
   }
+  const source = findHost(present.nodes, before);
+  if (!isLeft(source?.id) || !uses.some(({ path }) => path === from)) return false;
+  const target = findHost(present.nodes, home);
+  const found = target && (await inspectPath(context, target, to));
+  const left = source && (await inspectPath(context, source, from));
+  if (found?.hasFiles)
+    problems.warn(mount.place, {
+      what: `${nameMount(mount)} will use the files that are already in ${to} on ${home.hostname}`,
+      why: `they have not been compared with the current ones in ${from} on ${before.hostname}`,
+      remedy: `unless you have just copied them, remove the stack, move them away, and ${copy}`,
+    });
+  else if (found?.pathType !== "directory" || left?.pathType !== "directory" || left.hasFiles)
+    problems.cannot(mount.place, {
+      what,
+      why: found ? "that path has no files" : "that node does not say whether it has the files",
+      remedy: `${copy}; --lenient deploys without this check`,
+    });
+  return true;
 }
 
 function nameMount({ part, written }: RelativeMount): string {

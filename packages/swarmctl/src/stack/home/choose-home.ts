@@ -1,6 +1,7 @@
 // Finds the node and the directory that a stack's relative paths refer to.
 import { posix } from "node:path";
 import { getCodec } from "@swarmkit/proto";
+import { listRecords } from "@swarmkit/proto/records";
 import type { Node } from "@swarmkit/proto/types";
 import { isWanted, meetsConstraints } from "@swarmkit/spec";
 import type { StackService } from "@swarmkit/spec/compose";
@@ -11,9 +12,10 @@ import {
   type StackHome,
 } from "@swarmkit/spec/directories";
 import { takesTasks } from "@swarmkit/spec/fitness";
-import { localVolumesOf } from "@swarmkit/spec/local-data";
+import { localVolumesOf, slotRecords } from "@swarmkit/spec/local-data";
 import { advertisedAddressOf, privateAddressOf } from "@swarmkit/spec/overlay";
 import { splitMark } from "@swarmkit/spec/pods";
+import { ignoring } from "../../client/rpc-error.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
 import { nameOf, ofStack, type Present } from "../present.ts";
 import { type RelativeMount, type Roots, resolveIn } from "./relative-mounts.ts";
@@ -57,6 +59,22 @@ export function listUses(
     ...current,
     ...past.map((it) => ({ ...it, nodeId: findHost(present.nodes, it)?.id ?? "" })),
   ];
+}
+
+/** The slots' records say where the volumes are even while no task runs, as after `stack rm`. */
+export async function loadVolumeUses(
+  { client }: CommandContext,
+  stack: string,
+  { nodes }: Present,
+): Promise<readonly Use[]> {
+  const slots = await listRecords(client, slotRecords, { keyPrefix: `${stack}_` }).catch(
+    ignoring("UNIMPLEMENTED"),
+  );
+  return (slots ?? []).flatMap(({ key, record: { nodeId, volumes } }) => {
+    if (!nodes.some(({ id }) => id === nodeId)) return [];
+    const service = key.replace(/\.\d+$/, "");
+    return volumes.map((path) => ({ nodeId, path, service, target: "", isWritable: true }));
+  });
 }
 
 /** A workstation can share a node's name, or its private address, but hardly both. */

@@ -13,12 +13,13 @@ import {
 } from "@swarmkit/spec/directories";
 import { isLocalVolume } from "@swarmkit/spec/local-data";
 import { nameSome } from "@swarmkit/spec/parse";
+import { CliError } from "../../base/errors.ts";
 import { ignoring } from "../../client/rpc-error.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
 import { findNode } from "../../operations/find-object.ts";
 import type { StackFiles } from "../load/load-files.ts";
 import { loadPresent } from "../present.ts";
-import { checkHome, checkMove } from "./check-home.ts";
+import { checkHome } from "./check-home.ts";
 import {
   chooseNode,
   findSelf,
@@ -27,6 +28,7 @@ import {
   isEligible,
   isSettled,
   listUses,
+  loadVolumeUses,
 } from "./choose-home.ts";
 import {
   findLocalRoots,
@@ -56,7 +58,7 @@ export interface PlacedStack {
   readonly stack: Stack;
   /** Says where the home is, unless it is known to be this checkout. */
   readonly note: string;
-  /** Must be called before any service is written. */
+  /** Must be called under the deployment lease, before any service is written. */
   recordHome(): Promise<void>;
 }
 
@@ -77,7 +79,10 @@ export async function placeStack(
   const records = await listRecords(client, directoryRecords, {
     fields: { stack: stack.name },
   }).catch(ignoring("UNIMPLEMENTED"));
-  const uses = listUses(stack.name, present, records?.map(({ record }) => record) ?? []);
+  const uses = [
+    ...listUses(stack.name, present, records?.map(({ record }) => record) ?? []),
+    ...(await loadVolumeUses(context, stack.name, present)),
+  ];
   const local = findLocalRoots(context, options.files);
   const facts = { present, relative, uses, local, self: await findSelf(context, present.nodes) };
   const old = stored && isSettled(stored.record, uses) ? stored.record : undefined;
@@ -91,9 +96,13 @@ export async function placeStack(
     paths: [...before.paths, ...(forced?.paths ?? [])],
   };
   const services = stack.services.map((service) => relocate(service, relative, place));
-  const home = bindServices(place, services, forced ? { ...facts, uses: [] } : facts);
-  if (forced) await checkMove(context, { stack: stack.name, before, home }, facts, problems);
-  await checkHome(context, { stack: stack.name, before, home }, facts, problems);
+  // --home overrules where data is, except for the volumes of a service that only reads the project's files.
+  const staying = uses
+    .filter(({ path }) => !options.adopted && !path.startsWith("/"))
+    .filter(({ service }) => relative.every((it) => it.isReadOnly || it.owner.name !== service));
+  const home = bindServices(place, services, forced ? { ...facts, uses: staying } : facts);
+  const change = { stack: stack.name, before, home, isForced: forced !== undefined };
+  await checkHome(context, change, facts, problems);
   const bound = services.filter(
     (it) => usesHome(home, mountsOf(it)) && !home.exempt.includes(it.name),
   );
@@ -105,10 +114,26 @@ export async function placeStack(
     stack: { ...stack, services },
     note: isNews ? `Relative bind mounts refer to ${where}${users}\n` : "",
     recordHome: async () => {
-      if (records !== undefined && !isDeepStrictEqual(home, stored?.record))
-        await putRecord(client, homeRecords, stack.name, home, stored?.resource);
+      if (records !== undefined) await replaceHome(context, stack.name, stored?.record, home);
     },
   };
+}
+
+async function replaceHome(
+  { client }: CommandContext,
+  stack: string,
+  expected: StackHome | undefined,
+  home: StackHome,
+): Promise<void> {
+  const stored = await findRecord(client, homeRecords, stack);
+  if (isDeepStrictEqual(stored?.record, home)) return;
+  if (!isDeepStrictEqual(stored?.record, expected))
+    throw new CliError("conflict", {
+      what: `stack ${stack} was not deployed`,
+      why: "another deployment has changed its home",
+      remedy: "deploy again",
+    });
+  await putRecord(client, homeRecords, stack, home, stored?.resource);
 }
 
 async function findRequested(
@@ -127,7 +152,7 @@ function proposeHome(facts: HomeFacts): StackHome {
   };
   const node = chooseNode(facts, roots);
   const host = node === undefined ? { nodeId: "", hostname: "" } : toHostName(node);
-  return { ...host, ...roots, paths: [], volumes: [], exempt: [] };
+  return { ...host, ...roots, paths: [], relativePaths: [], volumes: [], exempt: [] };
 }
 
 /** Decides which services the leader keeps on the home's node. */
@@ -151,8 +176,9 @@ function bindServices(
     for (const other of candidates)
       if (mountsOf(other).some(({ source }) => volumes.has(source))) bound.add(other);
   }
-  const paths = new Set([...home.paths, ...relative.map((mount) => resolveIn(home, mount))]);
-  const next = { ...home, paths: [...paths], volumes: [...volumes] };
+  const own = new Set([...home.relativePaths, ...relative.map((mount) => resolveIn(home, mount))]);
+  const paths = new Set([...home.paths, ...own]);
+  const next = { ...home, paths: [...paths], relativePaths: [...own], volumes: [...volumes] };
   const absent = home.exempt.filter((name) => !services.some((it) => it.name === name));
   const free = services.filter((it) => !bound.has(it) && usesHome(next, mountsOf(it)));
   return { ...next, exempt: [...absent, ...free.map(({ name }) => name)] };

@@ -59,7 +59,9 @@ export function planBackup(
   if (method === "none")
     return obstacle("the service has no backup method; set --backup-command or --backup-method");
   if (method !== "command" && listWrittenVolumes(view, service, 1).length === 0)
-    return obstacle("the service has no volume without driver options; use --backup-command");
+    return obstacle(
+      "the service has no volume without driver options, and no data directory without another service's inside it; use --backup-command",
+    );
   const locator = new VolumeLocator(view);
   const holds = new RestoreHolds();
   holds.refresh(view);

@@ -1,17 +1,25 @@
 // The bind mounts that backups save. Plans treat each as a volume whose name is its path.
-import type { Service } from "@swarmkit/proto/types";
+import type { Node, Service } from "@swarmkit/proto/types";
 import { backupCommandPolicy, backupMethodPolicy } from "@swarmkit/spec/backups";
 import {
   directoryRecords,
-  homeRecords,
+  hostPathOf,
+  isDataPath,
+  isWithin,
   listWrittenPaths,
   toRequestName,
 } from "@swarmkit/spec/directories";
 import { localVolumesOf, slotOfService } from "@swarmkit/spec/local-data";
 import { hasFeature, isPolicySet } from "@swarmkit/spec/policies";
-import { stackOf } from "@swarmkit/spec/stack";
-import { findDirectory, findDirectoryNode, toPathPrefix } from "../local-data/directories.ts";
-import { changeRecord, findRecord, listRecords } from "../records/records.ts";
+import { ownerIdOf } from "@swarmkit/spec/releases";
+import {
+  findDirectory,
+  findDirectoryNode,
+  isProjectPath,
+  listDirectoryMounts,
+  toPathPrefix,
+} from "../local-data/directories.ts";
+import { changeRecord, listRecords } from "../records/records.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
 
 /** With its suffix, the name of a staging volume must fit into a file name. */
@@ -33,13 +41,34 @@ export function listSavedPaths(view: ReadView, service: Service, slot: number): 
   if (isDump ? hasVolumes : !isPolicySet(backupMethodPolicy, spec)) return [];
   const node = findDirectoryNode(view, user);
   if (node !== undefined && !hasFeature(node, "host-paths")) return [];
-  const all = listWrittenPaths(spec.task);
-  const home = findRecord(view, homeRecords, stackOf(service) ?? "");
-  const own = all.filter((path) => home?.paths.includes(path));
+  const tracked = listDirectoryMounts(view, user).map(hostPathOf);
+  const all = listWrittenPaths(spec.task).filter((path) => tracked.includes(path));
+  const own = all.filter((path) => isProjectPath(view, user, path));
   // The lists in a restore's record are separated by commas.
   return [...new Set(hasVolumes || own.length > 0 ? own : all)]
     .filter((path) => !path.includes(",") && toRequestName(path).length <= nameCharactersMax)
-    .filter((path) => !(isDump && findDirectory(view, user, path)?.isFile));
+    .filter((path) => !(isDump && findDirectory(view, user, path)?.isFile))
+    .filter(
+      (path) =>
+        !listOthersPaths(view, service, node).some(
+          (it) => isWithin(it, path) && !isWithin(path, it) && !all.includes(it),
+        ),
+    );
+}
+
+/** Returns what other services may write to on the node. Restoring a parent directory would overwrite it. */
+function listOthersPaths(
+  view: ReadView,
+  { id }: Service,
+  node: Node | undefined,
+): readonly string[] {
+  return view
+    .find("service", { by: "all" })
+    .filter((it) => it.id !== id && ownerIdOf(it.spec) !== id)
+    .filter((it) => !node || (findDirectoryNode(view, slotOfService(it, 1)) ?? node).id === node.id)
+    .flatMap(({ spec }) => spec.task.container?.mounts ?? [])
+    .flatMap((mount) => (mount.readonly ? [] : hostPathOf(mount)))
+    .filter(isDataPath);
 }
 
 /** No volume can stand in for a file, so loaders and drills must know which paths are files. */

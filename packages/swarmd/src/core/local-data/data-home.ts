@@ -2,6 +2,7 @@
 import type { Service, Task } from "@swarmkit/proto/types";
 import { isGlobal, isTerminal } from "@swarmkit/spec";
 import { findMissingBind, hostPathOf } from "@swarmkit/spec/directories";
+import { takesTasks } from "@swarmkit/spec/fitness";
 import {
   formatDoubt,
   isSuperseded,
@@ -126,12 +127,11 @@ function findDirectoryHome(view: ReadView, user: VolumeUser): DataHome | undefin
   const host = locateDirectories(view, user);
   if (host === undefined) return undefined;
   const { hostname, nodeId } = host;
-  const isDown = view.get("node", nodeId)?.status.state === "DOWN";
-  const isRequired =
-    findStackHome(view, user) !== undefined || (isDown && hasMissedDirectory(view, user));
-  const [path = findStackHome(view, user)?.directory] = listDirectoryMounts(view, user).map(
-    hostPathOf,
-  );
+  const node = view.get("node", nodeId);
+  const home = findStackHome(view, user);
+  const isUnavailable = node !== undefined && !takesTasks(node);
+  const isRequired = home !== undefined || (isUnavailable && hasMissedDirectory(view, user));
+  const [path = home?.directory] = listDirectoryMounts(view, user).map(hostPathOf);
   return { nodeId, hostname, isRequired, path };
 }
 

@@ -6,13 +6,15 @@ import {
   findHomeOf,
   findHost,
   type HostName,
+  homeRecords,
   hostPathOf,
   isDataPath,
-  isWithin,
+  reachesPath,
   type StackHome,
   toHostName,
 } from "@swarmkit/spec/directories";
 import type { VolumeUser } from "@swarmkit/spec/local-data";
+import { isScratchPath } from "@swarmkit/spec/local-data-operations";
 import { splitMark } from "@swarmkit/spec/pods";
 import { escapeKey } from "@swarmkit/spec/records";
 import { ownerIdOf } from "@swarmkit/spec/releases";
@@ -40,9 +42,14 @@ export function findStackHome(view: ReadView, user: User): StackHome | undefined
 /** Returns the mounts of the host paths that hold data or the project's files. */
 export function listDirectoryMounts(view: ReadView, user: User): readonly Mount[] {
   const mounts = user.spec.container?.mounts.filter((it) => isDataPath(hostPathOf(it))) ?? [];
-  return mounts.filter(
-    (it) => !it.readonly || findStackHome(view, user)?.paths.includes(hostPathOf(it)),
-  );
+  return mounts
+    .filter((it) => !isScratchPath(hostPathOf(it)) || isProjectPath(view, user, hostPathOf(it)))
+    .filter((it) => !it.readonly || findStackHome(view, user)?.paths.includes(hostPathOf(it)));
+}
+
+export function isProjectPath(view: ReadView, user: User, path: string): boolean {
+  const home = findRecord(view, homeRecords, findOwner(view, user).stack);
+  return home?.relativePaths.includes(path) === true;
 }
 
 export function toPathPrefix(path: string): string {
@@ -92,9 +99,10 @@ export function findDirectoryNode(view: ReadView, user: User): Node | undefined 
   return view.get("node", locateDirectories(view, user)?.nodeId ?? "");
 }
 
-/** Whether the task mounts the path, or something inside it. */
 export function mountsPath({ spec }: User, path: string): boolean {
-  return (spec.container?.mounts ?? []).some((mount) => isWithin(hostPathOf(mount), path));
+  return (spec.container?.mounts ?? []).some((it) =>
+    reachesPath(hostPathOf(it), !it.readonly, path),
+  );
 }
 
 export function recordDirectories(tx: WriteTransaction, user: User, nodeId: string): void {

@@ -3,6 +3,7 @@
 
 import type { Node } from "@swarmkit/proto/types";
 import { isGlobal, isJob, isUpdatePaused, isUpdateUnderWay, replicasOf } from "@swarmkit/spec";
+import { directoryRecords, findHomeOf } from "@swarmkit/spec/directories";
 import { nodeMarkers, readLabel } from "@swarmkit/spec/labels";
 import {
   isMoveOver,
@@ -15,6 +16,7 @@ import { copyLeaseRecords } from "@swarmkit/spec/local-data-operations";
 import { containerRecords, copyRecords, escapeKey, locationRecords } from "@swarmkit/spec/records";
 import { swarmdVersionOf } from "@swarmkit/spec/swarmd-version";
 import { findStickyUser, hasAwaitedTask } from "../control/down-nodes.ts";
+import { findNodeOf } from "../local-data/directories.ts";
 import { listRecordsOn } from "../local-data/volume-copies.ts";
 import { hostOf } from "../model/engine-support.ts";
 import { budgetOf, startsFirst } from "../orchestrator/local-data/budget.ts";
@@ -117,8 +119,13 @@ function explainKeepLabel({ id, spec }: Node): string | undefined {
   return `is marked to be kept (${why}); once it has no containers or files that you need, run 'swarmctl node update --label-rm ${nodeMarkers.keep} ${id}'`;
 }
 
-/** Describes a host directory in which a service with sticky volumes keeps data on the node. */
+/** Describes a host directory in which a service with a home or with sticky volumes keeps data on the node. */
 export function findHostData(view: ReadView, nodeId: string): string | undefined {
+  for (const { path, service: name } of listRecordsOn(view, directoryRecords, nodeId)) {
+    const [service] = view.find("service", { by: "name", name });
+    const home = service && findHomeOf(view, service.spec);
+    if (home && findNodeOf(view, home)?.id === nodeId) return `${name} needs ${path}`;
+  }
   for (const { serviceId } of listRecordsOn(view, slotRecords, nodeId)) {
     const service = view.get("service", serviceId);
     const bind = service?.spec.task.container?.mounts.find(isWritableBind);

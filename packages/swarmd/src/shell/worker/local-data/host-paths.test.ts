@@ -1,0 +1,80 @@
+import { mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { isDataPath, toRequestName } from "@swarmkit/spec/directories";
+import { findMountedVolume, listWrittenData } from "@swarmkit/spec/local-data-operations";
+import { beforeEach, expect, test } from "vitest";
+import { copyData, locatePath, resolvePath } from "./host-paths.ts";
+
+let root = "";
+const at = (name: string) => `${root}/${name}`;
+
+beforeEach(() => {
+  root = realpathSync(mkdtempSync(`${tmpdir()}/host-paths-`));
+  for (const name of ["disk/inner", "private"]) mkdirSync(at(name), { recursive: true });
+  const links = {
+    data: "disk",
+    chain: "data/out",
+    "disk/in": "inner",
+    "disk/out": "../private",
+    "disk/dangling": "../nothing",
+    "disk/loop": "loop",
+  };
+  for (const [name, target] of Object.entries(links)) symlinkSync(target, at(name));
+  return () => rmSync(root, { recursive: true });
+});
+
+test.each([
+  ["data", "disk"],
+  ["data/", "disk"],
+  ["data/in", "disk/inner"],
+  ["data/new/file", "disk/new/file"],
+])("%s resolves to %s", async (path, real) => {
+  expect(await resolvePath(at(path), ["/", at("data"), at(path)])).toBe(at(real));
+});
+
+test.each([
+  ["data/out", "leads out of"],
+  ["data/out/new/file", "leads out of"],
+  ["chain", "leads out of"],
+  ["data/dangling", "does not exist"],
+  ["data/loop", "ELOOP"],
+])("%s is refused", async (path, why) => {
+  await expect(resolvePath(at(path), [at("data"), at(path)])).rejects.toThrow(why);
+});
+
+test.runIf(process.getuid?.() === 0)(
+  "a link that appears after the check is not followed",
+  async () => {
+    const { signal } = new AbortController();
+    const place = await locatePath(at("disk/inner"));
+    const other = await locatePath(at("private"));
+    await copyData(place, other, signal);
+    rmSync(at("disk/inner"), { recursive: true });
+    symlinkSync("../private", at("disk/inner"));
+    await expect(copyData(place, other, signal)).rejects.toThrow("has become a link");
+    await expect(copyData(other, place, signal)).rejects.toThrow("has become a link");
+  },
+);
+
+test.each([
+  ["/srv/data", true, true],
+  ["/srv/data", false, false],
+  ["/srv/data/db/wal", false, true],
+  ["/srv/dat", true, false],
+  ["/", true, false],
+])("a mount of %s (writable: %s) uses /srv/data/db: %s", (Source, RW, isUsed) => {
+  const found = findMountedVolume(
+    { Mounts: [{ Source, RW }] },
+    [toRequestName("/srv/data/db")],
+    "any",
+  );
+  expect(found !== undefined).toBe(isUsed);
+});
+
+test.each(["/etc/app", "/etc/hosts", "/dev/dri", "/", "/srv/a", "/srv/a.sock"])(
+  "backups and adoption agree on whether %s is data",
+  (Source) => {
+    const data = listWrittenData({ Mounts: [{ Source, Destination: "/a", RW: true }] });
+    expect(data.has("/a")).toBe(isDataPath(Source));
+  },
+);
