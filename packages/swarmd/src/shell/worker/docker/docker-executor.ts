@@ -40,6 +40,7 @@ import { ContainerUsage } from "./container-usage.ts";
 import { DockerController } from "./docker-controller.ts";
 import { Engine } from "./engine.ts";
 import {
+  composeEvents,
   configNetworksKey,
   containerNameEvents,
   EngineEvents,
@@ -59,6 +60,7 @@ import { LocalNetworks } from "./local-networks.ts";
 import { LogRetention } from "./log-retention.ts";
 import { reconnect } from "./lost-endpoints.ts";
 import { toDescription, withFeatures } from "./node-description.ts";
+import { stopComposeTwin } from "./rival-containers.ts";
 import { SharedEngine } from "./shared-engine.ts";
 import { SidecarFinder } from "./sidecar-finder.ts";
 import { SocketMounts } from "./socket-mounts.ts";
@@ -101,6 +103,7 @@ export class DockerExecutor implements Executor {
   readonly #events: EngineEvents;
   /** Connects to the engine only when the first container is watched. */
   readonly #standaloneEvents: EngineEvents;
+  readonly #composeEvents: EngineEvents;
   readonly #resourceEvents: EngineEvents;
   readonly #log: Logger;
   readonly #clock: Clock;
@@ -150,6 +153,7 @@ export class DockerExecutor implements Executor {
     };
     this.#standaloneEvents = new EngineEvents({ subject: containerNameEvents, engine, clock, log });
     this.#resourceEvents = new EngineEvents({ subject: resourceEvents, engine, clock, log });
+    this.#composeEvents = new EngineEvents({ subject: composeEvents, engine, clock, log });
     this.#log = log;
     this.#clock = clock;
     this.#usage = new ContainerUsage(socketPath, clock);
@@ -308,6 +312,12 @@ export class DockerExecutor implements Executor {
   }
 
   async openProjects(directory: string): Promise<ProjectHost> {
+    this.#composeEvents.watchAll((id) => {
+      if (id === undefined) return;
+      stopComposeTwin(this.#engine, id, this.#log, this.#closing.signal).catch((error: unknown) =>
+        this.#log.warn("cannot check a Compose container", { container: id, error: String(error) }),
+      );
+    });
     return await SuspendedProjects.open({
       directory,
       engine: this.#engine,
@@ -387,7 +397,12 @@ export class DockerExecutor implements Executor {
     await this.#startCheck.settled();
     this.#socketMounts.close();
     await this.networks?.close();
-    const streams = [this.#events, this.#standaloneEvents, this.#resourceEvents];
+    const streams = [
+      this.#events,
+      this.#standaloneEvents,
+      this.#resourceEvents,
+      this.#composeEvents,
+    ];
     await Promise.all(streams.map((stream) => stream.close()));
     this.#engine.close();
   }

@@ -4,6 +4,7 @@
 
 import { createInterface } from "node:readline";
 import { backOffDelayMs } from "@swarmkit/spec";
+import { composeLabels } from "@swarmkit/spec/local-data-operations";
 import type { CancelTimer, Clock } from "../../base/clock.ts";
 import type { Logger } from "../../base/log.ts";
 import { pause } from "../../base/pause.ts";
@@ -39,6 +40,16 @@ export const containerNameEvents: EventSubject = {
     event: ["start", "die", "rename", "destroy", "connect", "disconnect"],
   },
   keyOf: ({ Actor, Type }) => (Type === "network" ? Actor?.Attributes?.["container"] : Actor?.ID),
+};
+
+/** The containers that Compose creates or starts, by ID. */
+export const composeEvents: EventSubject = {
+  filters: {
+    type: ["container"],
+    event: ["create", "start"],
+    label: [`${composeLabels.oneOff}=False`],
+  },
+  keyOf: ({ Actor }) => Actor?.ID,
 };
 
 /** No volume has an empty name. */

@@ -1,11 +1,17 @@
 // The managers know only the swarm's own writers. A container of Compose or `docker run` can have the same data open.
 import {
+  composeLabels,
   containerName,
+  isActive,
   listWrittenData,
+  projectOf,
   taskIdOfContainer,
 } from "@swarmkit/spec/local-data-operations";
+import { stackLabel } from "@swarmkit/spec/stack";
 import type { ContainerInspectInfo } from "dockerode";
+import type { Logger } from "../../base/log.ts";
 import { ExecutorError } from "../executor/port.ts";
+import { taskLabels } from "./container-config.ts";
 import type { Engine } from "./engine.ts";
 
 /**
@@ -29,6 +35,45 @@ export async function checkNoRival(
       "unavailable",
       `waiting for container ${containerName(other)} to stop, because ${why}`,
     );
+  }
+}
+
+/**
+ * A habitual `docker compose up` would start a stack's database a second time. No API can veto that, but the engine
+ * announces a container well before its program runs. Only the stack's own project is affected.
+ */
+export async function stopComposeTwin(
+  engine: Engine,
+  id: string,
+  log: Logger,
+  signal: AbortSignal,
+): Promise<void> {
+  const twin = await engine.findContainer(id, signal);
+  const project = twin && projectOf(twin.Config);
+  if (twin === undefined || project === undefined) return;
+  const sources = [...listWrittenData(twin).values()];
+  if (sources.length === 0) return;
+  const service = `${project}_${twin.Config.Labels[composeLabels.service]}`;
+  for (const task of await engine.listContainers(
+    [taskLabels.mark, `${stackLabel}=${project}`],
+    signal,
+  )) {
+    const data = [...listWrittenData(task).values()].find((source) => sources.includes(source));
+    if (data === undefined || !isActive(task)) continue;
+    if (task.Labels[taskLabels.serviceName] !== service) {
+      const info = await engine.findContainer(task.Id, signal);
+      if (info === undefined || commandOf(info) !== commandOf(twin)) continue;
+    }
+    // A container that has run may have files of its own.
+    if (twin.State.Status === "created")
+      await engine.removeContainer(id, signal, { keepsVolumes: true });
+    else await engine.killContainer(id, signal);
+    log.warn("stopped a Compose container, because a task of its stack is using the same data", {
+      container: twin.Name.slice(1),
+      task: containerName(task),
+      data,
+    });
+    return;
   }
 }
 
