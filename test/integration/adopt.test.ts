@@ -86,11 +86,17 @@ describe.runIf(isPossible)(title, () => {
       (_, file) => Object.assign(file, { networks: { default: { name: "app_default" } } }),
       /network of Compose project app has that name/,
     ],
+    [
+      "--adopt app",
+      ({ web }) => Object.assign(web, { environment: ["A=1"], ports: [], command: "true" }),
+      /the command, variable A.* port 8080/,
+    ],
+    ["--adopt app", ({ web }) => Object.assign(web, { scale: 2 }), /set deploy.replicas: 1/],
     ["--adopt other", undefined, /only those of app/],
     ["--adopt app", (all) => delete all.web, /the stack has no service web/],
     ["--adopt app", ({ db }) => db.volumes.shift(), /it has ledger at \/w\/named/],
     [
-      "--adopt app",
+      "--adopt --lenient app",
       ({ web }) => Object.assign(web, { image: "127.0.0.1:1/none" }),
       /No such image/,
     ],
@@ -111,9 +117,13 @@ describe.runIf(isPossible)(title, () => {
     expect(await hosts.countContainers("rival")).toBe("0");
     await hosts.local.mustCtl("service", "rm", "rival");
   });
+});
 
+describe.runIf(isPossible)(`${title} under --adopt`, () => {
   test("runs again if the stack fails", async () => {
-    const words = toDeploy("--adopt app", ({ web }) => Object.assign(web, { command: "false" }));
+    const words = toDeploy("--adopt --lenient app", ({ web }) =>
+      Object.assign(web, { command: "false" }),
+    );
     const { status, stderr } = await hosts.local.ctl(...words);
     expect(stderr).toContain("is back as it was");
     expect(status).toBe(7);
@@ -137,7 +147,19 @@ describe.runIf(isPossible)(title, () => {
     await expectData();
     expect(await hosts.engine("two").docker("ps", "--quiet")).toBe("");
     expect(await shell.sh("compose ps --all --quiet")).toBe("");
-    expect((await shell.attempt("compose up -d")).stderr).toContain("not attachable");
+    // On the host's network, no name collision stops Compose.
+    const db = {
+      ...project.services.db,
+      network_mode: "host",
+      command: "sh -c 'sleep 1; rm /w/*/id'",
+    };
+    writeFileSync(
+      join(hosts.local.directory, "twin.json"),
+      JSON.stringify({ ...project, services: { db } }),
+    );
+    await shell.attempt("compose -f twin.json up --abort-on-container-exit");
+    await expectData();
+    expect((await shell.attempt("compose up -d")).status).toBe(1);
     expect(await hosts.local.mustCtl(...toDeploy("--adopt app"))).toContain("is up to date");
     await hosts.local.mustCtl("stack", "rm", "app");
     await hosts.local.mustCtl(...toDeploy("app"));

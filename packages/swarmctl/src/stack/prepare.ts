@@ -10,6 +10,7 @@ import type { FlagRecords, FlagValues } from "../operations/command/define-comma
 import type { LocalImage } from "../operations/images/push-image.ts";
 import { keepAdoptedVolumes } from "./adopt/adopted-volumes.ts";
 import { type Adoption, checkAdoption, findAdoption, listHostPaths } from "./adopt/adoption.ts";
+import { checkDrift } from "./adopt/check-drift.ts";
 import { checkObstacles } from "./adopt/check-obstacles.ts";
 import { describeRestarts } from "./check/check-meaning.ts";
 import { checkBeforeBuild, type Prepared, planAndCheck } from "./check/plan-and-check.ts";
@@ -170,6 +171,7 @@ async function prepareStack(
   );
   const problems = new compose.Problems();
   if (adoption !== undefined) checkAdoption(adoption, prepared.plan, problems);
+  if (adoption !== undefined) await checkDrift(context, adoption, stack, problems);
   await checkObstacles(context, prepared, adoption, problems);
   reportProblems(context, problems, { isLenient });
   if (flags.quiet !== true)

@@ -124,6 +124,7 @@ const backup = Buffer.from("the bytes of a backup");
 
 /** Returns the response of Docker Engine on manager-1. */
 function engineAnswers(path: string): FakeEngineReply {
+  if (path === "/networks" || path === "/containers/json?all=1") return { body: [] };
   if (path === "/version") return { body: { ApiVersion: "1.41" } };
   if (path.startsWith("/system/df")) return { body: diskUsage };
   if (/\/(archive\?|export$)/.test(path)) return { body: "the bytes of an archive\n" };

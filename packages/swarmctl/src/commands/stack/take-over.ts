@@ -68,6 +68,11 @@ export class Takeover {
     over.abort();
     if (!isQuiet) context.write(`Removing the containers of ${this.#title}\n`);
     await this.#request("remove");
+    const { stack } = this.#prepared.plan;
+    if (!isQuiet)
+      context.tell(
+        `Note: from now on, run 'swarmctl stack deploy ${stack}' instead of 'docker compose up', also in scripts, cron jobs and systemd units\n`,
+      );
   }
 
   /** Does everything that can be done while the project is still running. */

@@ -1,0 +1,147 @@
+// Compares the project's containers with the services that replace them. Compose may have been given other files,
+// variables or flags, and the containers are the only record of those.
+import { isDeepStrictEqual } from "node:util";
+import { getCodec } from "@swarmkit/proto";
+import type { ServiceSpec } from "@swarmkit/proto/types";
+import type { Problems, Stack, StackService } from "@swarmkit/spec/compose";
+import { containerName, isActive } from "@swarmkit/spec/local-data-operations";
+import { listParts } from "@swarmkit/spec/pods";
+import { nameSome } from "../../format/names.ts";
+import { askEngine } from "../../operations/ask-engine.ts";
+import type { CommandContext } from "../../operations/command/context.ts";
+import { type Adoption, serviceKeyOf } from "./adoption.ts";
+import type { ForeignContainer } from "./survey-nodes.ts";
+
+interface Config {
+  readonly Image: string;
+  readonly Env?: readonly string[] | null;
+  readonly Cmd?: readonly string[] | null;
+}
+
+interface Inspected {
+  readonly Image: string;
+  readonly Config: Config;
+  readonly HostConfig: {
+    readonly PortBindings: Readonly<
+      Record<string, readonly { readonly HostPort: string }[] | null>
+    > | null;
+  };
+  readonly State: { readonly ExitCode: number };
+}
+
+/** Compose adds these from the Docker client's configuration. */
+const proxyVariable = /^(https?|ftp|all|no)_proxy$/i;
+
+export async function checkDrift(
+  context: CommandContext,
+  { containers, node }: Adoption,
+  stack: Stack,
+  problems: Problems,
+): Promise<void> {
+  if (!containers.some(isActive)) return;
+  const inspect = async (path: string): Promise<Inspected> =>
+    (await askEngine(context, {
+      nodeId: node.id,
+      method: "GET",
+      path: `/${path}/json`,
+    })) as Inspected;
+  for (const owner of stack.services)
+    for (const { service } of listParts(owner)) {
+      const own = containers.filter((it) => serviceKeyOf(it) === service.key);
+      const sample = own.find(isActive) ?? own[0];
+      if (sample === undefined) continue;
+      const actual = await inspect(`containers/${sample.Id}`);
+      // With the containerd store, a rebuild can delete the image of a running container.
+      const image = await inspect(`images/${actual.Image}`).catch(() => actual);
+      const differences = listDifferences(service, actual, image.Config);
+      if (differences.length > 0)
+        problems.cannot(service.place, {
+          what: `services.${service.key} differs from container ${containerName(sample)}`,
+          why: `it would change ${nameSome(differences)}`,
+          remedy:
+            "deploy with the files and variables that Compose was given, or add --lenient if you want that change",
+        });
+      else if (service.key === owner.key) checkCount(owner, own, actual, problems);
+    }
+  checkNames(stack, containers, problems);
+}
+
+function toSpec({ spec }: StackService): ServiceSpec {
+  return getCodec("ServiceSpec").create(spec);
+}
+
+/** Returns only names, because the values may be passwords. */
+function listDifferences(
+  service: StackService,
+  { Config: actual, HostConfig }: Inspected,
+  image: Config,
+): readonly string[] {
+  const { endpoint, task } = toSpec(service);
+  const { args = [], command = [], env = [], image: wanted } = task.container ?? {};
+  const nameOf = (variable: string): string => variable.replace(/=.*/s, "");
+  // A template has another spelling in a service.
+  const changed = env
+    .filter((it) => it.includes("=") && !it.includes("{{") && !actual.Env?.includes(it))
+    .map(nameOf);
+  const dropped = (actual.Env ?? [])
+    .filter((it) => it.includes("=") && !image.Env?.includes(it))
+    .map(nameOf)
+    .filter((name) => !proxyVariable.test(name) && !env.map(nameOf).includes(name));
+  const ports = Object.values(HostConfig.PortBindings ?? {})
+    .flatMap((bindings) => bindings?.map(({ HostPort }) => Number(HostPort)) ?? [])
+    .filter(
+      (port) => port > 0 && !endpoint?.ports.some(({ publishedPort }) => publishedPort === port),
+    );
+  const hasCommand = args.length + command.length > 0;
+  return [
+    ...(service.build === undefined && wanted !== actual.Image ? ["the image"] : []),
+    ...(isDeepStrictEqual(hasCommand ? args : (image.Cmd ?? []), actual.Cmd ?? [])
+      ? []
+      : ["the command"]),
+    ...[...changed, ...dropped].map((name) => `variable ${name}`),
+    ...ports.map((port) => `port ${port}`),
+  ];
+}
+
+function checkCount(
+  service: StackService,
+  containers: readonly ForeignContainer[],
+  sample: Inspected,
+  problems: Problems,
+): void {
+  const { replicated, task } = toSpec(service);
+  const running = containers.filter(isActive).length;
+  const hasFinished = running === 0 && sample.State.ExitCode === 0;
+  const runsOnce = hasFinished && (task.restart?.condition ?? "ANY") !== "ANY";
+  if (replicated === undefined || replicated.replicas === running || runsOnce) return;
+  const scale = `set deploy.replicas: ${running}`;
+  problems.cannot(service.place, {
+    what: `services.${service.key} would ${running === 0 ? "start again and keep running" : `be scaled to ${replicated.replicas}`}`,
+    why: `Compose is running ${running === 0 ? "none" : running} of its containers`,
+    remedy: `${hasFinished ? `set restart: "no" if it should run once, or ` : ""}${scale}, or add --lenient if you want that change`,
+  });
+}
+
+/** A name such as shop-db-1 belongs to the container, so it stops resolving. */
+function checkNames(
+  { services }: Stack,
+  containers: readonly ForeignContainer[],
+  problems: Problems,
+): void {
+  const tasks = services.map((service) => toSpec(service).task);
+  const aliases = tasks.flatMap(({ networks }) => networks.flatMap((it) => it.aliases));
+  const words = tasks
+    .flatMap(({ container }) => [container?.env, container?.command, container?.args])
+    .join()
+    .split(/[^\w.-]/);
+  for (const container of containers) {
+    const name = containerName(container);
+    const key = serviceKeyOf(container);
+    if (words.includes(name) && !aliases.includes(name) && /[-_]\d+$/.test(name))
+      problems.cannot(undefined, {
+        what: `the name ${name} would no longer resolve`,
+        why: "the files refer to it, but Compose has generated it",
+        remedy: `set container_name: ${name} in services.${key}`,
+      });
+  }
+}
