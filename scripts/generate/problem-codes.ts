@@ -25,6 +25,7 @@ The [rules for changes](rules.md) have codes of their own.
 export function makeRuleReference(): string {
   const effects = {
     always: "Refused",
+    "unless-reviewed": "Refused",
     "unless-accepted": "Refused for `swarmctl`",
     never: "Warning",
   };

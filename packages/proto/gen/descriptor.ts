@@ -562,7 +562,8 @@ export const messages: Readonly<Record<string, string>> = {
 3 stack string
 4 is_rollback bool
 5 orphans string repeated
-6 is_atomic bool`,
+6 is_atomic bool
+7 home string map`,
   CheckChangesRequest: `swarmkit.extension.v1.CheckChangesRequest
 1 changes PlannedChange repeated`,
   CheckChangesResponse: `swarmkit.extension.v1.CheckChangesResponse

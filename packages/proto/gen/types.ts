@@ -898,6 +898,8 @@ export interface ChangeIntent extends Message {
   readonly orphans: readonly string[];
   /** For a dry run: the client will hand over ports and routes with ApplyChanges. */
   readonly isAtomic: boolean;
+  /** For a dry run: the labels of the home record that the client will write before it deploys the stack. */
+  readonly home: Readonly<Record<string, string>>;
 }
 
 /** The changes, in the order in which the client would make them. */

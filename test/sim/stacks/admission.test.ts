@@ -1,6 +1,5 @@
 // Each rule's case reaches the leader through every entry point that can express it, and all of them see the same finding.
 import { expect, onTestFinished, test } from "vitest";
-import { getCodec } from "../../../packages/proto/src/index.ts";
 import {
   admissionRules,
   readFindings,
@@ -8,14 +7,9 @@ import {
   withIntent,
 } from "../../../packages/spec/src/admission/index.ts";
 import { newBackupStatus, statusRecords } from "../../../packages/spec/src/backups/index.ts";
-import {
-  toDockerNetwork,
-  toDockerNode,
-  toDockerService,
-} from "../../../packages/spec/src/docker/index.ts";
 import { gatewayLabels, gatewayName } from "../../../packages/spec/src/gateway/index.ts";
 import { imageRecords } from "../../../packages/spec/src/images/index.ts";
-import { writeJson } from "../../../packages/spec/src/template/index.ts";
+import { homeRecords } from "../../../packages/spec/src/local-data/directories.ts";
 import { RpcError } from "../../../packages/swarmctl/src/client/rpc-error.ts";
 import { fakeCluster } from "../../../packages/swarmctl/src/testing/fake-cluster.ts";
 import { observeSession } from "../../../packages/swarmctl/src/testing/observed-session.ts";
@@ -25,10 +19,18 @@ import { admitted } from "../../../packages/swarmd/src/core/control/admission.ts
 import { deriveEvents } from "../../../packages/swarmd/src/core/events/derive-events.ts";
 import { succeed } from "../../../packages/swarmd/src/core/lib/outcome.ts";
 import { putRecord } from "../../../packages/swarmd/src/core/records/records.ts";
-import { warningRecords } from "../../../packages/swarmd/src/core/records/warnings.ts";
-import { DockerApiWorld } from "../../../packages/swarmd/src/shell/docker-api/testing/docker-api-world.ts";
 import { aNode, aService, aTask } from "../../../packages/swarmd/src/testing/builders.ts";
+import { sendToDockerApi } from "./docker-requests.ts";
 import { Swarm } from "./user-swarm.ts";
+
+const inShop = "--label com.docker.stack.namespace=shop";
+const putHome = (tx) =>
+  putRecord(tx, homeRecords, "shop", {
+    nodeId: "node-1",
+    paths: ["/shop/data"],
+    relativePaths: ["/shop/data"],
+    movedPaths: new Map([["/old/data", "/shop/data"]]),
+  });
 
 const judged =
   /^(?:(?:Create|Update|Restore)Service|PromoteUpdate|UpdateNode|CreateNetwork|CheckChanges|PlanChanges|AddUser)$/;
@@ -215,6 +217,21 @@ const cases = {
     steps: [create("--mount target=/data"), "service update -d db --image db:2"],
     ui: { kind: "image", image: "db:2" },
   },
+  "swapped-directory": {
+    steps: [
+      create(`--bind /old/data:/data ${inShop}`),
+      "service update -d db --mount-rm /data",
+      putHome,
+      "service rollback -d db",
+    ],
+  },
+  "shared-directory": {
+    steps: [
+      putHome,
+      create(`--bind /shop/data:/data ${inShop}`),
+      create("--bind /shop/data:/data", "pg"),
+    ],
+  },
   "dropped-directory": {
     steps: [create("--bind /srv/a:/data"), "service update -d db --mount-rm /data"],
   },
@@ -303,52 +320,6 @@ async function sendRaw(world, name, request) {
   return { events, findings };
 }
 
-function toDockerRequest(name, { nodeId, rollback, serviceId, spec }, view) {
-  const show = (type, convert) =>
-    JSON.parse(
-      writeJson(
-        convert(getCodec(type).create({ spec, ipam: spec.ipam, driverState: spec.driverConfig })),
-      ),
-    );
-  const version = (table, id) => view.get(table, id).meta.version.index;
-  if (name === "CreateNetwork")
-    return { path: "/networks/create", body: show("Network", toDockerNetwork) };
-  if (name === "UpdateNode")
-    return {
-      path: `/nodes/${nodeId}/update?version=${version("node", nodeId)}`,
-      body: show("Node", toDockerNode).Spec,
-    };
-  const body = show("Service", toDockerService).Spec;
-  if (name === "CreateService")
-    return {
-      path: "/services/create",
-      body,
-      headers: { "x-registry-auth": spec.task.container.pullOptions?.registryAuth ?? "" },
-    };
-  return {
-    path: `/services/${serviceId}/update?version=${version("service", serviceId)}&rollback=${rollback.toLowerCase()}`,
-    body,
-  };
-}
-
-/** Returns the response, or else the event for a route that has no field for warnings. */
-async function sendToDockerApi({ view }, name, request) {
-  const docker = new DockerApiWorld();
-  onTestFinished(() => docker.close());
-  docker.control.change((tx) => tx.remove("node", "node1"));
-  for (const table of ["extension", "resource", "node", "network", "secret", "service", "task"])
-    docker.control.add(table, ...view.find(table, { by: "all" }));
-  await docker.open();
-  const { store } = docker.control;
-  const { text } = await docker.ask({
-    method: "POST",
-    ...toDockerRequest(name, request, store.view()),
-  });
-  if (text !== "") return Object.values(JSON.parse(text)).join();
-  return warningRecords.read(store.view().get("resource", `${warningRecords.namePrefix}latest`))
-    .message;
-}
-
 async function sendToUi(world, action) {
   const observed = await observeSession(world.connect());
   onTestFinished(observed.close);
@@ -385,9 +356,10 @@ test.each(Object.keys(admissionRules))("%s is reported to every client", async (
       ]);
   }
   if (name === "CheckChanges" || name === "AddUser") return;
-  expect(finding.severity).toBe(refuses === "always" ? "error" : "warning");
+  const refusesAll = refuses === "always" || refuses === "unless-reviewed";
+  expect(finding.severity).toBe(refusesAll ? "error" : "warning");
   expect(events.some(({ kind, message }) => kind === "warning" && message.includes(reason))).toBe(
-    refuses !== "always",
+    !refusesAll,
   );
   if (/^(?:Create|Update)/.test(name))
     expect(await sendToDockerApi(await prepare(example), name, request)).toContain(reason);

@@ -16,6 +16,7 @@ import {
   removeRecord,
 } from "../../../packages/swarmd/src/core/records/records.ts";
 import { DeployWorld } from "./deploy-world.ts";
+import { callAs } from "./user-calls.ts";
 
 const server = { dir: "/srv/shop", hostname: "node-2", addresses: ["10.9.0.2"] };
 const colleague = { dir: "/opt/ci/shop", hostname: "node-3", addresses: ["10.9.0.3"] };
@@ -321,4 +322,118 @@ test("a home protects its volumes and its machine, and a removal names it", asyn
     "node-2",
   ]);
   expect(await hosts.ctl("node rm --force node-2")).toContain("(/srv/shop/data)");
+});
+
+test.each([true, false])("a deployer changes the other services (home: %s)", async (hasHome) => {
+  const hosts = new Hosts();
+  const user = {
+    kind: "user",
+    name: "ci",
+    role: "deployer",
+    stacks: ["shop"],
+    routes: [],
+    ports: [],
+    networks: [],
+  } as never;
+  const compose = (tag: number) =>
+    `services: {web: {image: web, volumes: ['./data:/data']}, api: {image: 'api:${tag}'}}`;
+  await hosts.ctl("stack deploy", compose(1));
+  await hosts.ctl("stack deploy other", web("./private"));
+  if (!hasHome) hosts.swarm.write((tx) => succeed(removeRecord(tx, homeRecords, "shop")));
+  const files = { "compose.yaml": compose(2) };
+  const result = await hosts.run({ line: "stack deploy", files, checkout: colleague, user });
+  expect(result.exitCode, result.stderr).toBe(0);
+  expect(result.stdout.match(/~ service \w+/g)).toEqual(["~ service shop_api"]);
+  const visible = JSON.stringify(await callAs(hosts.swarm, user, "ListResources", {}));
+  expect(visible).toContain("/srv/shop/data");
+  expect(visible).not.toContain("private");
+});
+
+test.each(spellings.slice(0, -1))(
+  "no client resolves %s in another checkout",
+  async (source, path) => {
+    const hosts = new Hosts();
+    await hosts.ctl("stack deploy", web(source));
+    const [service] = hosts.view.find("service", { by: "all" });
+    const other = path.replace("/srv", "/opt/ci").replace("shop", "copy").replace("node-2", "me");
+    const spec = structuredClone(service.spec);
+    spec.task.container.mounts[0].source = other;
+    const reason = `would mount ${other}, but its data is in ${path}`;
+    const client = hosts.connect();
+    const updateService = { serviceId: service.id, serviceVersion: service.meta.version, spec };
+    await expect(client.call("UpdateService", updateService)).rejects.toThrow(reason);
+    const { refusals } = await callAs(
+      hosts.swarm,
+      { kind: "user", role: "admin" },
+      "CheckChanges",
+      { changes: [{ updateService }] },
+    );
+    expect(refusals[0]?.message).toContain(reason);
+    await hosts.ctl("service rm shop_web");
+    await expect(client.call("CreateService", { spec })).rejects.toThrow(reason);
+    await client.call("CreateService", { spec: service.spec });
+    // An absolute path is deliberate, and the way back must not overwrite the data.
+    await hosts.ctl("stack deploy", web(other));
+    expect(await hosts.ctl("stack deploy", web(source))).toContain(`${path} already has data`);
+  },
+);
+
+test("a rollback follows every move of the home", async () => {
+  const hosts = new Hosts();
+  await hosts.ctl("stack deploy", web("./data"));
+  for (const home of ["node-1:/a", "node-3:/b", "node-2:/srv/shop"]) {
+    await hosts.ctl("service scale shop_web=0");
+    hosts.seen.clear();
+    await hosts.ctl(`stack deploy --lenient --home ${home}`, web("./data", "command: new"));
+    expect(await hosts.ctl("service rollback shop_web", "", server, 1)).toContain("home has moved");
+    await hosts.ctl("stack rollback shop --to 1");
+    expect(hosts.tasks.map(({ spec }) => spec.container?.args)).toEqual([[]]);
+    expect([...hosts.seen]).toEqual([`${home}/data`]);
+  }
+});
+
+test.each(["web", "app"])("a constraint that takes %s from the data is reported", async (name) => {
+  const hosts = new Hosts();
+  await hosts.ctl("stack deploy", web("./data"));
+  const compose = web("./data", "deploy: {placement: {constraints: [node.hostname==node-3]}}");
+  expect(await hosts.ctl("stack diff --prune", compose.replace("web", name))).toContain(
+    "the files are on node-2",
+  );
+});
+
+test("a second stack in the same directory of the same node is reported", async () => {
+  const hosts = new Hosts();
+  await hosts.ctl("stack deploy first", web("./data"));
+  expect(await hosts.ctl("stack diff", web("./data"))).toContain("both write to /srv/shop/data");
+  expect(await hosts.ctl("stack diff --home node-1", web("./data"))).not.toContain("Warning");
+});
+
+test.each([server, colleague])("a dry run on $hostname assumes the new home", async (checkout) => {
+  const hosts = new Hosts();
+  const output = await hosts.ctl("stack deploy --dry-run", web("plain:/db', './data"), checkout);
+  expect(output).toMatch(new RegExp(`start +shop_web.1 +${checkout.hostname}`));
+  expect(output).not.toContain("Warning");
+  expect(findRecord(hosts.view, homeRecords, "shop")).toBeUndefined();
+});
+
+test.each([
+  ["./data", "stops"],
+  ["/mnt/a", "stops"],
+  ["plain:/db', './data", "cannot be moved"],
+])("a drain with moves says that a task with %s %s", async (source, fate) => {
+  const hosts = new Hosts();
+  await hosts.ctl("stack deploy", web(source));
+  const output = await hosts.ctl(`node drain ${hosts.runningOn[0]} --move-volumes --dry-run`);
+  expect(output).toContain(`so it ${fate}`);
+  expect(output).not.toContain("without the data");
+});
+
+test("a moved Compose file needs only --home", async () => {
+  const hosts = new Hosts();
+  await hosts.ctl("stack deploy", web("./data"));
+  const checkout = { ...server, dir: "/srv/shop/deploy" };
+  expect(await hosts.ctl("stack diff shop", web("../data"), checkout)).toContain("with --home");
+  expect(
+    await hosts.ctl(`stack deploy shop --home node-2:${checkout.dir}`, web("../data"), checkout),
+  ).toContain("up to date");
 });

@@ -41,3 +41,16 @@ test("a drain warns about a task that is waiting for the node's data", async () 
   );
   expect(await world.do("task why db")).toContain(`swarmctl node activate ${name}`);
 });
+
+test.each(["scale db=0", "rm db"])(
+  "a node's removal names its volume after service %s",
+  async (line) => {
+    const world = new VolumeWorld(1);
+    await world.do(
+      "service create --name db --sticky-volumes --constraint node.hostname==h2 --mount type=volume,source=data,target=/data db:1",
+    );
+    await world.do(`service ${line}`);
+    const { stderr } = await world.run({ line: "node rm --force h2" });
+    expect(stderr).toContain("h2 still has local volumes (data)");
+  },
+);

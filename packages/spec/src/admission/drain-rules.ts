@@ -66,14 +66,8 @@ function findLeftPaths(node: Node, { state }: Proposal): Objection | undefined {
   };
 }
 
-/** Includes the tasks that have died there, whose replacements may be waiting for the node. */
-function findLeftVolumes(node: Node, proposal: Proposal): Objection | undefined {
-  const tasks = proposal.state.find("task", { by: "node", nodeId: node.id });
-  const used = new Set(tasks.flatMap(listVolumeMounts).map(({ name }) => name));
-  if (used.size === 0) return undefined;
-  const names = listData(node, proposal.state)
-    .map(({ name }) => name)
-    .filter((name) => used.has(name));
+function findLeftVolumes(node: Node, { state }: Proposal): Objection | undefined {
+  const names = listData(node, state).map(({ name }) => name);
   if (names.length === 0) return undefined;
   return {
     reason: `${nodeName(node)} still has local volumes (${nameSome(names)}); services start elsewhere without that data unless they have --sticky-volumes`,
@@ -131,13 +125,17 @@ function findUnmoved(node: Node, tasks: readonly Task[], proposal: Proposal): re
     },
   );
   return [
-    ...replicas.flatMap(
-      (task) =>
-        describeUncopied(task, [
-          ...moved,
-          ...listSharedSources(task, readVolumeIndex(state, ...volumeNamesOf(task))),
-        ]) ?? [],
-    ),
+    ...replicas.flatMap((task) => {
+      const spec = state.get("service", task.serviceId)?.spec;
+      const home = spec && findHomeOf(state, spec);
+      // Without a volume to move, a task is treated as in any other drain.
+      const stop = spec && !isStateful(spec) ? findSeparated(task, node, state) : undefined;
+      if (stop !== undefined) return stop.reason;
+      if (home !== undefined)
+        return `${placeName(task, false)} needs directory ${home.directory} on ${nodeName(node)}, so it cannot be moved`;
+      const shared = listSharedSources(task, readVolumeIndex(state, ...volumeNamesOf(task)));
+      return describeUncopied(task, [...moved, ...shared]) ?? [];
+    }),
     ...idle.map((key) => `${key} has been scaled down, so its volumes stay on ${nodeName(node)}`),
     ...findUnclaimed(node, tasks, proposal, idle),
   ];

@@ -15,6 +15,7 @@ export function toIntent(parts: Partial<ChangeIntent>): ChangeIntent {
     isRollback: false,
     orphans: [],
     isAtomic: false,
+    home: {},
     ...parts,
   };
 }

@@ -13,6 +13,7 @@ export {
   type AdmissionFacts,
   type AdmittedChange,
   type AdmittedRpc,
+  findProposedHome,
   toAdmittedChange,
 } from "./proposal.ts";
 export { explainLostImage, restoresPushedImage } from "./release-rules.ts";

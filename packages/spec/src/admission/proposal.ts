@@ -1,5 +1,6 @@
 // Turns requests into what the rules judge: each object as it is, and as the requests would leave it.
 
+import { getCodec } from "@swarmkit/proto";
 import type {
   AddLoginRuleRequest,
   AddUserRequest,
@@ -11,6 +12,7 @@ import type {
   PlannedChange,
   PlannedTask,
   PromoteUpdateRequest,
+  Resource,
   SecretSpec,
   Service,
   ServiceSpec,
@@ -20,10 +22,10 @@ import type {
 } from "@swarmkit/proto/types";
 import type { SpecRefusal } from "../checks/refusal.ts";
 import { nodeMatches, parseConstraints } from "../constraint.ts";
-import { findHomeOf } from "../local-data/directories.ts";
+import { findHomeOf, homeRecords } from "../local-data/directories.ts";
 import { isPending } from "../problems/membership.ts";
 import { stackOf } from "../stack/labels.ts";
-import type { SwarmState } from "../swarm-state.ts";
+import { type SwarmState, toSwarmState } from "../swarm-state.ts";
 
 /** One request, in the field that is named after its RPC. */
 export interface AdmittedChange extends Partial<PlannedChange> {
@@ -74,7 +76,7 @@ export interface ProposedNode {
 }
 
 export class Proposal {
-  /** The swarm before the first request. */
+  /** The swarm before the first request, with the home that a deployment records first. */
   readonly state: SwarmState;
   readonly facts: AdmissionFacts;
   /** By name. Several requests for one service count as one, at the position of the last. */
@@ -96,7 +98,10 @@ export class Proposal {
 
   /** Ignores requests for objects that do not exist, which their handlers refuse. */
   constructor(state: SwarmState, changes: readonly AdmittedChange[], facts: AdmissionFacts) {
-    this.state = facts.stacks === undefined ? state : confine(state, facts.stacks);
+    this.state =
+      facts.stacks === undefined
+        ? withResource(state, findProposedHome(facts))
+        : confine(state, facts.stacks);
     this.#wholeState = state;
     this.facts = facts;
     for (const change of changes) {
@@ -217,6 +222,27 @@ export class Proposal {
       change.addUser ?? change.updateUser ?? (change.addLoginRule ?? change.updateLoginRule)?.rule;
     if (holder?.grant) this.grants.set(holder.name, holder.grant);
   }
+}
+
+/** Only an administrator can record a home. */
+export function findProposedHome({ intent, stacks }: AdmissionFacts): Resource | undefined {
+  if (!intent?.stack || stacks !== undefined || Object.keys(intent.home).length === 0)
+    return undefined;
+  const annotations = { name: homeRecords.namePrefix + intent.stack, labels: intent.home };
+  return getCodec("Resource").create({ kind: homeRecords.kind, annotations });
+}
+
+/** Replaces the resource in lookups by name. */
+function withResource(state: SwarmState, resource: Resource | undefined): SwarmState {
+  if (resource === undefined) return state;
+  const own = toSwarmState({ resource: [resource] });
+  return {
+    get: (table, id) => state.get(table, id),
+    find: (table, query) => {
+      const found = query.by === "name" ? own.find(table, query) : [];
+      return found.length > 0 ? found : state.find(table, query);
+    },
+  };
 }
 
 function confine(state: SwarmState, stacks: readonly string[]): SwarmState {

@@ -49,8 +49,9 @@ export function* reviewInSteps(
       const objections = rule[kind]?.(input as never, proposal);
       if (objections === undefined) continue;
       const isRefused =
-        rule.refuses === "always" ||
-        (rule.refuses && intent?.acceptedCodes.includes(code) === false);
+        rule.refuses === "unless-accepted"
+          ? intent?.acceptedCodes.includes(code) === false
+          : rule.refuses;
       const severity = isRefused ? "error" : "warning";
       for (const { reason, remedy = "", status, subject = name } of [objections].flat()) {
         const finding: ReviewFinding = {

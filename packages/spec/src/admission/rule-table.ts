@@ -11,6 +11,7 @@ import { findExpiringCredentials, findLostCredentials } from "./credential-rules
 import { findLeftByDrain, findLeftByRemoval } from "./drain-rules.ts";
 import { findOutdatedByStack, findOutdatedFiles } from "./file-rules.ts";
 import { findFailedHandovers } from "./handovers.ts";
+import { findSharedDirectories, findSwappedDirectories } from "./home-rules.ts";
 import type { Objections, Proposal, ProposedNode, ProposedService } from "./proposal.ts";
 import {
   findEarlyRelease,
@@ -72,9 +73,10 @@ export interface AdmissionRule extends Checks {
   readonly summary: string;
   /**
    * `unless-accepted` refuses a client that states its intent without accepting the code. Any other client has no way to
-   * accept it, and gets a warning. Without this property, the rule only warns.
+   * accept it, and gets a warning. `unless-reviewed` refuses every client, but not the steps of what a dry run has judged.
+   * Without this property, the rule only warns.
    */
-  readonly refuses?: "always" | "unless-accepted";
+  readonly refuses?: "always" | "unless-reviewed" | "unless-accepted";
   /** `stack deploy --lenient` accepts the finding. */
   readonly isLenient?: true;
   /** The UIs ask for a stronger confirmation. */
@@ -96,6 +98,13 @@ export const admissionRules: Readonly<Record<string, AdmissionRule>> = {
     refuses: "always",
     service: findUnsupportedService,
     node: findUnsupportedNode,
+  },
+  "swapped-directory": {
+    summary:
+      "A service would write to another checkout, or to a former home, instead of its stack's home",
+    refuses: "unless-reviewed",
+    key: "volumes",
+    service: findSwappedDirectories,
   },
   "manual-scaling": {
     summary: "The replica count of an autoscaled service is set by hand",
@@ -155,6 +164,11 @@ export const admissionRules: Readonly<Record<string, AdmissionRule>> = {
     summary: "Two containers run the same program on one volume",
     key: "volumes",
     service: findSecondWriters,
+  },
+  "shared-directory": {
+    summary: "Two stacks write to one project's directory",
+    key: "volumes",
+    service: findSharedDirectories,
   },
   "split-volume": {
     summary: "Services that share a local volume may run on different nodes",

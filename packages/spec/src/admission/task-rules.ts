@@ -3,7 +3,7 @@
 
 import type { Finding, Node, PlannedTask, Service, ServiceSpec } from "@swarmkit/proto/types";
 import { isHeldBy } from "../local-data/current-copies.ts";
-import { hostPathOf, isDataPath } from "../local-data/directories.ts";
+import { directoryRecords, findHomeOf, hostPathOf, isDataPath } from "../local-data/directories.ts";
 import { describePath } from "../local-data/left-data.ts";
 import { isLocalVolume, isWritableBind, localVolumesOf } from "../local-data/local-volumes.ts";
 import { readVolumeIndex } from "../local-data/volume-index.ts";
@@ -13,8 +13,10 @@ import { nameSome } from "../parse/name-some.ts";
 import { splitMark } from "../pods/members.ts";
 import { moveVolumesPolicy } from "../policies/node-policies.ts";
 import { readPolicy } from "../policies/policy.ts";
+import { escapeKey } from "../records/record-kind.ts";
 import { isSameVersion } from "../releases/versions.ts";
 import { isJob } from "../service-mode.ts";
+import { findResources } from "../swarm-state.ts";
 import { serviceName } from "../text/names.ts";
 import type { Objections, Proposal, ProposedService } from "./proposal.ts";
 
@@ -66,11 +68,19 @@ export function findReplacedDirectories(
     const reason = `service ${name} will no longer see the files in ${path}`;
     const next = mounts.find(({ target }) => target === old.target);
     if (next === undefined) return { reason };
-    if (hostPathOf(next) !== "")
+    const to = hostPathOf(next);
+    const home = findHomeOf(state, after);
+    if (home?.movedPaths.get(path) === to) return [];
+    if (findResources(state, directoryRecords, `${escapeKey(to)}:`).length > 0)
       return {
         reason,
-        remedy: `to keep them, stop the service and copy them to ${hostPathOf(next)}`,
+        remedy: `${to} already has data, so compare the two before you copy anything`,
       };
+    const hint = home?.relativePaths.includes(to)
+      ? "; if only the Compose file has moved, name its directory with --home instead"
+      : "";
+    if (to !== "")
+      return { reason, remedy: `to keep them, stop the service and copy them to ${to}${hint}` };
     if (!isLocalVolume(next)) return { reason };
     if (readVolumeIndex(state, next.source).meantBy(next.source).length > 0) return [];
     const pack = formatShellLine(["sudo", "tar", "-cf", "-", "-C", path, "."]);

@@ -201,7 +201,7 @@ export function findUnprotectedVolumes(change: ProposedService, proposal: Propos
   });
 }
 
-function selectCaused(
+export function selectCaused(
   { after, before }: ProposedService,
   { isDeployment }: Proposal,
   find: (spec: ServiceSpec) => readonly Objection[],
@@ -232,7 +232,7 @@ function listSharedVolumes(spec: ServiceSpec, proposal: Proposal): readonly Shar
 }
 
 /** Whether both services can run, but never on the same node. */
-function areApart(spec: ServiceSpec, other: ServiceSpec, proposal: Proposal): boolean {
+export function areApart(spec: ServiceSpec, other: ServiceSpec, proposal: Proposal): boolean {
   const own = [...proposal.eligibleNodes(spec)];
   const others = proposal.eligibleNodes(other);
   return own.length > 0 && others.size > 0 && !own.some((node) => others.has(node));

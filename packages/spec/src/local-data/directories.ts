@@ -22,6 +22,8 @@ export interface StackHome extends HostName {
   readonly paths: readonly string[];
   /** The project's own among them. The others are the absolute paths of an adopted project. */
   readonly relativePaths: readonly string[];
+  /** The paths from before the home moved, each with its current one. */
+  readonly movedPaths: ReadonlyMap<string, string>;
   /** The local volumes that are used together with the paths, and must therefore be on the same node. */
   readonly volumes: readonly string[];
   /** The services that mount one of these, but may run on other nodes. */
@@ -34,6 +36,16 @@ const lines: FieldCodec<readonly string[]> = {
   format: (items) => items.join("\n"),
 };
 
+const pairs: FieldCodec<ReadonlyMap<string, string>> = {
+  parse: (text) =>
+    new Map(
+      lines
+        .parse(text)
+        .flatMap((it, at, all) => (at % 2 === 0 ? [[it, all[at + 1] ?? it] as const] : [])),
+    ),
+  format: (items) => lines.format([...items].flat()),
+};
+
 export const homeRecords: RecordKind<StackHome> = defineRecordKind<StackHome>(
   resourceKinds.stackHome,
   "The node and the directory of each stack's relative bind mounts",
@@ -44,6 +56,7 @@ export const homeRecords: RecordKind<StackHome> = defineRecordKind<StackHome>(
     userDirectory: "",
     paths: lines,
     relativePaths: lines,
+    movedPaths: pairs,
     volumes: lines,
     exempt: [],
   },

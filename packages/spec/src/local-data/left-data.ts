@@ -5,6 +5,7 @@ import { nameSome } from "../parse/name-some.ts";
 import { splitMark } from "../pods/members.ts";
 import type { SwarmState } from "../swarm-state.ts";
 import { isHeldBy } from "./current-copies.ts";
+import { findHomeOf } from "./directories.ts";
 import {
   isLocalVolume,
   isWritableBind,
@@ -44,8 +45,10 @@ function listNeighbors(state: SwarmState, { id, nodeId, spec }: Task): readonly 
 export function findLeftData(state: SwarmState, first: Task): readonly Finding[] {
   const reasons = listMovingTasks(state, first).flatMap((task) => {
     const shared = listSharedSources(task, readVolumeIndex(state, ...volumeNamesOf(task)));
+    // A task that has a home can move only to it.
+    const home = findHomeOf(state, { annotations: task.serviceAnnotations, task: task.spec });
     return [
-      describeUncopied(task, shared) ?? [],
+      describeUncopied(task, [...shared, ...(home?.paths ?? [])]) ?? [],
       describeReaders(task, listNeighbors(state, task)),
     ];
   });

@@ -117,11 +117,8 @@ async function prepareStack(
   name: string | undefined,
   built: BuiltImages,
 ): Promise<Prepared> {
-  const { adoption, compose, data, loaded, parts, profiles, recordHome, stack } = await loadStack(
-    context,
-    flags,
-    name,
-  );
+  const { adoption, compose, data, home, loaded, parts, profiles, recordHome, stack } =
+    await loadStack(context, flags, name);
   const isLenient = flags.lenient === true;
   const prunes = flags.prune === true;
   if (parts.services.some(({ build }) => build !== undefined)) {
@@ -152,6 +149,7 @@ async function prepareStack(
   const dataSteps = isViewer ? [] : planAllData({ data, present, comparisons: new Map() });
   const input: PlanInput = {
     stack,
+    home,
     dir: loaded.folder,
     history: await loadStackHistory(context.client, stack.name),
     present,
@@ -182,7 +180,7 @@ async function prepareStack(
 interface LoadedStack
   extends Pick<StackFiles, "compose" | "loaded">,
     Pick<PlanInput, "data" | "profiles" | "stack">,
-    Pick<PlacedStack, "recordHome"> {
+    Pick<PlacedStack, "home" | "recordHome"> {
   readonly adoption: Adoption | undefined;
   /** The stack with each container of a pod as a service. */
   readonly parts: PlanInput["stack"];
@@ -213,7 +211,7 @@ async function loadStack(
     paths: listHostPaths(adoption),
   };
   const options = { files, adopted, requested: flags.home };
-  const { note, recordHome, stack } = await placeStack(
+  const { home, note, recordHome, stack } = await placeStack(
     context,
     foldStack(parts, written),
     options,
@@ -223,7 +221,7 @@ async function loadStack(
   const profiles = await loadSeccompProfiles(context, parts.services, problems);
   reportProblems(context, problems, { isLenient });
   if (flags.quiet !== true) context.tell(note);
-  return { adoption, compose, data, loaded, parts, profiles, recordHome, stack };
+  return { adoption, compose, data, home, loaded, parts, profiles, recordHome, stack };
 }
 
 /** The stack name is the prefix of service names, so it follows their rules. */

@@ -25,6 +25,8 @@ export async function showStackTasks(
   try {
     const tasks = await loadCheckedPlan(context, withoutPlainData(requests), {
       others: keptIds,
+      stack: plan.stack,
+      home: input.home ?? {},
       isReviewed: true,
     });
     // A stack that is up to date may still have tasks that find no node.

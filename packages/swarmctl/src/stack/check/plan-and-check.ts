@@ -93,7 +93,7 @@ async function findProblems(
   checkReruns(plan, present, problems);
   checkAliases(stack, present, problems);
   if (problems.count("error") > 0) return [];
-  const codes = await validateChanges(context, { changes, plan, present, stack }, problems);
+  const codes = await validateChanges(context, { ...input, changes, plan }, problems);
   if (problems.count("error") === 0) checkPlacement(plan, present, problems);
   return codes;
 }

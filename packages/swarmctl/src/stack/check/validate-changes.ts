@@ -25,7 +25,7 @@ import type { CommandContext } from "../../operations/command/context.ts";
 import { toKey } from "../../operations/diff/find-changes.ts";
 import type { Comparisons, DataStep } from "../plan/data-plan.ts";
 import { type Changes, changeData, type ObjectChange, toRequests } from "../plan/list-changes.ts";
-import type { StackPlan } from "../plan/plan.ts";
+import type { PlanInput, StackPlan } from "../plan/plan.ts";
 import { nameOf, ofStack, type Present } from "../present.ts";
 
 /** The part of the files that a request comes from. */
@@ -35,7 +35,7 @@ interface Subject {
   readonly keyPlaces?: ReadonlyMap<string, Place>;
 }
 
-interface Planned {
+interface Planned extends Pick<PlanInput, "home"> {
   readonly changes: Changes;
   readonly plan: StackPlan;
   readonly present: Present;
@@ -76,7 +76,7 @@ export async function validateChanges(
   planned: Planned,
   problems: Problems,
 ): Promise<readonly string[]> {
-  const { plan, present, stack } = planned;
+  const { home = {}, plan, present, stack } = planned;
   const all = listRequests(planned);
   // The secrets and configs of an unchanged stack can still be outdated.
   if (all.length + stack.secrets.length + stack.configs.length === 0) return [];
@@ -93,6 +93,7 @@ export async function validateChanges(
     ? { findings: [] }
     : await checkChanges(client, withoutPlainData(changes), {
         stack: stack.name,
+        home,
         orphans,
         isAtomic: true,
       });

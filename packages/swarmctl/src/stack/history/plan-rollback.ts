@@ -1,8 +1,10 @@
 // Plans the return of a stack to a revision from its history, and has the manager validate every step.
 
+import { findRecord } from "@swarmkit/proto/records";
 import type { DeepPartial, PlannedChange, Service, ServiceSpec } from "@swarmkit/proto/types";
 import { isJob, modeOf } from "@swarmkit/spec";
 import { findHandovers } from "@swarmkit/spec/admission";
+import { homeRecords } from "@swarmkit/spec/directories";
 import { listCredentialSources, withCurrentCredentials } from "@swarmkit/spec/pods";
 import { dependenciesOf, placeholderId, restartsLabel } from "@swarmkit/spec/stack";
 import { CliError } from "../../base/errors.ts";
@@ -16,6 +18,7 @@ import type { Line } from "../plan/format-plan.ts";
 import { sortByDependencies } from "../plan/service-order.ts";
 import { byName, nameOf, ofStack, type Present } from "../present.ts";
 import { isSameRelease, specsOf } from "./judge-revisions.ts";
+import { followHome } from "./rebind-specs.ts";
 import type { StackRevision } from "./stack-history.ts";
 
 export type RollbackStep =
@@ -70,7 +73,7 @@ export async function planRollback(
   context: CommandContext,
   present: Present,
   stack: string,
-  { number, specs }: StackRevision,
+  { number, specs: recorded }: StackRevision,
   acceptedCodes: readonly string[],
 ): Promise<readonly RollbackStep[]> {
   const refuse = (reasons: readonly string[]): CliError =>
@@ -80,7 +83,9 @@ export async function planRollback(
       // After a manual change, a rollback without a revision would only undo that change.
       remedy: `choose another revision, or deploy the earlier files; after a fix, run 'swarmctl stack rollback ${stack} --to ${number}'`,
     });
-  if (specs === undefined) throw refuse(["that revision was too large to keep"]);
+  if (recorded === undefined) throw refuse(["that revision was too large to keep"]);
+  const home = await findRecord(context.client, homeRecords, stack);
+  const specs = recorded.map((spec) => followHome(spec, home?.record));
   const services = byName(ofStack(present.services, stack));
   const handovers = findHandovers([...services.values()], specs);
   const givers = [...new Set(handovers.map(({ from }) => from))];

@@ -2,7 +2,9 @@
 
 import type { ServiceSpec } from "@swarmkit/proto/types";
 import { replaceIds } from "@swarmkit/spec/deployments";
+import { hostPathOf, type StackHome } from "@swarmkit/spec/directories";
 import { placeholderId } from "@swarmkit/spec/stack";
+import { withHostPath } from "../home/relative-mounts.ts";
 import { byName, nameOf, type Present } from "../present.ts";
 
 /** A deployment is recorded before it creates its networks, secrets and configs, so its specs have placeholders. */
@@ -26,4 +28,15 @@ export function followNetworks(
   const current = byName(networks);
   const ids = Object.entries(names).map(([id, name]) => [id, current.get(name)?.id ?? id] as const);
   return replaceIds(specs, new Map(ids));
+}
+
+/** A rollback does not move the home back, because the current data is in the new one. */
+export function followHome(spec: ServiceSpec, home: StackHome | undefined): ServiceSpec {
+  const { container } = spec.task;
+  if (container === undefined || home === undefined) return spec;
+  const mounts = container.mounts.map((mount) => {
+    const path = home.movedPaths.get(hostPathOf(mount));
+    return path === undefined ? mount : withHostPath(mount, path);
+  });
+  return { ...spec, task: { ...spec.task, container: { ...container, mounts } } };
 }

@@ -86,13 +86,16 @@ interface Destination {
 async function checkFiles(
   context: CommandContext,
   { mount, nodes, path }: Destination,
-  { present, self, uses }: HomeFacts,
+  { present, relative, self, uses }: HomeFacts,
   problems: Problems,
 ): Promise<void> {
   const had = uses.filter((it) => it.path === path);
   const hasIt = (node: Node): boolean => had.some(({ nodeId }) => nodeId === node.id);
+  // A service that has left the files may have been renamed to this one.
+  const isOwn = (service: string): boolean =>
+    service === mount.owner.name || relative.every(({ owner }) => owner.name !== service);
   const holder = present.nodes.find(({ id }) =>
-    had.some((it) => it.nodeId === id && it.isWritable && it.service === mount.owner.name),
+    had.some((it) => it.nodeId === id && it.isWritable && isOwn(it.service)),
   );
   const leavesData = holder !== undefined && !nodes.some(hasIt);
   const isSource = (node: Node): boolean => !leavesData && node === self && path === mount.path;
@@ -109,11 +112,15 @@ async function checkFiles(
   const isCertain = answers.some((it) => it?.hasFiles === false);
   const origin = leavesData ? path : mount.path;
   const copy = formatCopy(origin, first, path);
+  const hint =
+    had.length === 0 && path !== mount.path
+      ? `if the Compose file has moved, name its directory with --home ${first}:DIRECTORY; otherwise `
+      : "";
   const isFatal = isCertain && lacking.length === nodes.length && isPlainlyRelative(mount);
   problems[isFatal ? "cannot" : "warn"](mount.place, {
     what: `${nameMount(mount)} ${isCertain ? "has no files" : "may be missing"} on ${nameSome(lacking.map(nodeName))}`,
     why: `the service mounts ${path} there, and the files are on ${leavesData ? nodeName(holder) : "this host"}`,
-    remedy: `${offerUpload(mount)}copy them while nothing writes to them: ${copy}${isFatal ? "; --lenient deploys without them" : ""}`,
+    remedy: `${hint}${offerUpload(mount)}copy them while nothing writes to them: ${copy}${isFatal ? "; --lenient deploys without them" : ""}`,
   });
 }
 

@@ -56,6 +56,8 @@ export interface HomeOptions {
 export interface PlacedStack {
   /** Has the paths of the home. */
   readonly stack: Stack;
+  /** The labels of the home's record, for dry runs. */
+  readonly home: Readonly<Record<string, string>>;
   /** Says where the home is, unless it is known to be this checkout. */
   readonly note: string;
   /** Must be called under the deployment lease, before any service is written. */
@@ -69,7 +71,7 @@ export async function placeStack(
   problems: Problems,
 ): Promise<PlacedStack> {
   const { client } = context;
-  const homeless = { stack, note: "", recordHome: () => Promise.resolve() };
+  const homeless = { stack, home: {}, note: "", recordHome: () => Promise.resolve() };
   if (stack.services.flatMap(mountsOf).every(({ source }) => source === "")) return homeless;
   const relative = listRelativeMounts(context, options.files, stack);
   const stored = await findRecord(client, homeRecords, stack.name).catch(ignoring("UNIMPLEMENTED"));
@@ -100,7 +102,12 @@ export async function placeStack(
   const staying = uses
     .filter(({ path }) => !options.adopted && !path.startsWith("/"))
     .filter(({ service }) => relative.every((it) => it.isReadOnly || it.owner.name !== service));
-  const home = bindServices(place, services, forced ? { ...facts, uses: staying } : facts);
+  const movedPaths = listMovedPaths(before, place, facts);
+  const home = bindServices(
+    { ...place, movedPaths },
+    services,
+    forced ? { ...facts, uses: staying } : facts,
+  );
   const change = { stack: stack.name, before, home, isForced: forced !== undefined };
   await checkHome(context, change, facts, problems);
   const bound = services.filter(
@@ -112,9 +119,13 @@ export async function placeStack(
   const isNews = relative.length > 0 && (!isHere || old === undefined || forced !== undefined);
   return {
     stack: { ...stack, services },
+    home: homeRecords.toLabels(home),
     note: isNews ? `Relative bind mounts refer to ${where}${users}\n` : "",
     recordHome: async () => {
-      if (records !== undefined) await replaceHome(context, stack.name, stored?.record, home);
+      if (records === undefined) return;
+      const written = replaceHome(context, stack.name, stored?.record, home);
+      // A deployer can change neither the home nor the services that mount it, but may deploy the others.
+      await (forced ? written : written.catch(ignoring("PERMISSION_DENIED")));
     },
   };
 }
@@ -152,7 +163,29 @@ function proposeHome(facts: HomeFacts): StackHome {
   };
   const node = chooseNode(facts, roots);
   const host = node === undefined ? { nodeId: "", hostname: "" } : toHostName(node);
-  return { ...host, ...roots, paths: [], relativePaths: [], volumes: [], exempt: [] };
+  return {
+    ...host,
+    ...roots,
+    paths: [],
+    relativePaths: [],
+    movedPaths: new Map(),
+    volumes: [],
+    exempt: [],
+  };
+}
+
+function listMovedPaths(
+  before: StackHome,
+  home: StackHome,
+  { relative, uses }: HomeFacts,
+): StackHome["movedPaths"] {
+  const moves = new Map(relative.map((it) => [resolveIn(before, it), resolveIn(home, it)]));
+  const current = [...moves.values()];
+  const earlier = [...before.movedPaths].map(([from, to]) => [from, moves.get(to) ?? to] as const);
+  const used = [...moves].filter(
+    ([from]) => before.paths.includes(from) || uses.some(({ path }) => path === from),
+  );
+  return new Map([...earlier, ...used].filter(([from]) => !current.includes(from)));
 }
 
 /** Decides which services the leader keeps on the home's node. */

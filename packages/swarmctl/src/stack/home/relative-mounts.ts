@@ -105,7 +105,7 @@ export function relocate(
   return joinParts(parts);
 }
 
-function withHostPath(mount: Mount, path: string): Mount {
+export function withHostPath(mount: Mount, path: string): Mount {
   const { volumeOptions } = mount;
   if (volumeOptions?.driverConfig === undefined) return { ...mount, source: path };
   const { name, options } = volumeOptions.driverConfig;

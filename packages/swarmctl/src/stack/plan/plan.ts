@@ -36,6 +36,8 @@ export interface StackPlan {
 export interface PlanInput
   extends RemovalInput,
     Pick<ServiceFacts, "retries" | "images" | "profiles"> {
+  /** The labels of the home's record, as the deployment will write it. */
+  readonly home?: Readonly<Record<string, string>>;
   /** The project directory. */
   readonly dir: string;
   readonly data: readonly WantedData[];

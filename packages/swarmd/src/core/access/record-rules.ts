@@ -1,6 +1,7 @@
 // The records that viewers and deployers may see and write. Kinds that extensions register are for administrators.
 import type { Any, Resource } from "@swarmkit/proto/types";
 import { maskAnnotations } from "@swarmkit/spec/access";
+import { directoryRecords } from "@swarmkit/spec/directories";
 import { resourceKinds } from "@swarmkit/spec/labels";
 import { claimRecords, copyRecords, deploymentRecords, isObjectKind } from "@swarmkit/spec/records";
 import {
@@ -104,8 +105,13 @@ const rules: { readonly [Kind in keyof typeof resourceKinds]: RecordRule } = {
   certificate: forViewers,
   container: forViewers,
   copyLease: forViewers,
-  directory: forViewers,
-  stackHome: forViewers,
+  directory: {
+    viewer: shown,
+    deployer: shownIf((scope, _, resource) =>
+      ownsStack(scope, directoryRecords.read(resource).stack),
+    ),
+  },
+  stackHome: { viewer: shown, deployer: byStack },
   drain: forViewers,
   recovery: forViewers,
   volumeLocation: forViewers,

@@ -2,10 +2,12 @@
 
 import type {
   ChangeIntent,
+  CheckChangesRequest,
   Finding,
   Message,
   Network,
   PlannedChange,
+  RefusedChange,
   Service,
 } from "@swarmkit/proto/types";
 import { checkServiceSpec } from "@swarmkit/spec";
@@ -81,6 +83,20 @@ const asStep: ChangeIntent = toIntent({ isReviewed: true });
 /** For one step of a dry run. The other rules judge all of its steps together. */
 export function checkValidity(view: ReadView, change: PlannedChange): Refusal | undefined {
   return checkSpec(change) ?? refuseFirstError(reviewChanges(view, [change], { intent: asStep }));
+}
+
+/** A client that does not read findings must still stop before its first step, which may remove a service. */
+export function toRefusals(
+  request: CheckChangesRequest,
+  findings: readonly Finding[],
+): readonly RefusedChange[] {
+  if (readIntent(request) !== undefined) return [];
+  return request.changes.flatMap(({ createService, restoreService, updateService }, index) => {
+    const name = (createService ?? updateService ?? restoreService)?.spec?.annotations.name;
+    return findings
+      .filter(({ severity, subject }) => severity === "error" && subject === name)
+      .map((it) => ({ index, field: "", message: formatFinding(it) }));
+  });
 }
 
 /** SwarmKit's own validation is not in the table, because every leader applies it, even to the unused spec of a rollback. */

@@ -1,9 +1,12 @@
 // Computes the plan for a request's changes.
 import type { PlanChangesResponse, PlannedChange } from "@swarmkit/proto/types";
-import { type AdmissionFacts, reviewInSteps } from "@swarmkit/spec/admission";
+import { type AdmissionFacts, findProposedHome, reviewInSteps } from "@swarmkit/spec/admission";
+import { homeRecords } from "@swarmkit/spec/directories";
+import { keyOf } from "@swarmkit/spec/swarm-state";
 import { applyChange } from "../control/check-change.ts";
 import type { ControlContext } from "../control/context.ts";
 import { type Outcome, type Refusal, succeed } from "../lib/outcome.ts";
+import { putRecord } from "../records/records.ts";
 import type { Planner } from "./planner.ts";
 
 export interface PlanStep {
@@ -19,7 +22,7 @@ export function* computePlan(
   facts: AdmissionFacts = {},
 ): Generator<void, Outcome<PlanChangesResponse>> {
   const before = planner.view;
-  const work = simulate(planner, steps);
+  const work = simulate(planner, steps, facts);
   let progress = work.next();
   for (; !progress.done && !isOverdue(); progress = work.next()) yield;
   if (progress.done && progress.value !== undefined) return progress.value;
@@ -33,8 +36,17 @@ export function* computePlan(
 function* simulate(
   planner: Planner,
   steps: readonly PlanStep[],
+  facts: AdmissionFacts,
 ): Generator<void, Refusal | undefined> {
   yield* planner.start();
+  const home = findProposedHome(facts);
+  if (home !== undefined) {
+    const stack = keyOf(homeRecords, home);
+    yield* planner.apply(
+      (tx) => succeed(putRecord(tx, homeRecords, stack, homeRecords.read(home))),
+      [],
+    );
+  }
   for (const { change, context: given } of steps) {
     const createdId = change.createdId || given.ids();
     const context = { ...given, now: planner.now, ids: () => createdId };

@@ -25,7 +25,7 @@ import {
   prepareChange,
 } from "../../../core/access/write-rules.ts";
 import type { Caller } from "../../../core/ca/authorize.ts";
-import { factsOf } from "../../../core/control/admission.ts";
+import { factsOf, toRefusals } from "../../../core/control/admission.ts";
 import { checkChange } from "../../../core/control/check-change.ts";
 import type {
   ControlContext,
@@ -140,7 +140,10 @@ export class ControlApi {
     );
     for (;;) {
       const step = review.next();
-      if (step.done) return succeed({ refusals, findings: step.value, isReviewed: true });
+      if (step.done) {
+        const all = refusals.length > 0 ? refusals : toRefusals(request, step.value);
+        return succeed({ refusals: all, findings: step.value, isReviewed: true });
+      }
       await setImmediate();
     }
   }

@@ -1,0 +1,87 @@
+// Rules about the directories in a stack's home.
+
+import type { ServiceSpec } from "@swarmkit/proto/types";
+import {
+  directoryRecords,
+  findHomeOf,
+  homeRecords,
+  hostPathOf,
+  type StackHome,
+} from "../local-data/directories.ts";
+import { splitMark } from "../pods/members.ts";
+import { ownerIdOf } from "../releases/runs.ts";
+import { stackOf } from "../stack/labels.ts";
+import { findRecord, listRecords } from "../swarm-state.ts";
+import type { Objections, Proposal, ProposedService } from "./proposal.ts";
+import { areApart, selectCaused } from "./volume-rules.ts";
+
+/** Clients that know nothing of homes resolve `./data` in their own checkout, and revisions keep their paths. */
+export function findSwappedDirectories(
+  { action, after, before, name }: ProposedService,
+  { facts: { intent }, state }: Proposal,
+): Objections {
+  const isReturn = action === "rollback" || action === "restore";
+  // These paths have been typed by the user, or resolved in the home.
+  if (!isReturn && intent && (intent.stack === "" || Object.keys(intent.home).length > 0))
+    return undefined;
+  const stack = stackOf({ spec: after });
+  const old = listWritten(before?.spec);
+  const added = listWritten(after).filter(({ path }) => !old.some((it) => it.path === path));
+  const home = stack && added.length > 0 && findRecord(state, homeRecords, stack);
+  if (!home) return undefined;
+  // The records stand in for a service that has been removed or renamed.
+  const had = before
+    ? old
+    : [...listRecords(state, directoryRecords).values()].filter((it) => it.stack === stack);
+  return added.flatMap(({ path, target }) => {
+    const isKnown = isReturn || home.paths.includes(path) || had.some((it) => it.path === path);
+    const twin = had.find((it) => it.target === target && isTwin(home, it.path, path));
+    const current = home.movedPaths.get(path) ?? (isKnown ? undefined : twin?.path);
+    if (current === undefined) return [];
+    return {
+      reason: `service ${name} would mount ${path}, but its data is in ${current}`,
+      remedy: isReturn
+        ? `the stack's home has moved, so use 'swarmctl stack rollback ${stack}', or deploy the earlier files`
+        : `deploy from ${home.directory}, or with a current swarmctl, which works from any checkout and can also change the path`,
+    };
+  });
+}
+
+/** Whether `other` could be the home's relative path `own`, resolved in another checkout. */
+function isTwin(home: StackHome, own: string, other: string): boolean {
+  if (!home.relativePaths.includes(own) || home.movedPaths.has(own)) return false;
+  const split = (path: string): readonly string[] => path.split("/").filter(Boolean);
+  return [home.directory, home.userDirectory].map(split).some((root) => {
+    const start = split(own).findIndex((it, at) => it !== root[at]);
+    return (
+      start < 0 || `/${split(other).join("/")}`.endsWith(`/${split(own).slice(start).join("/")}`)
+    );
+  });
+}
+
+/** Absolute paths are shared on purpose, but a project's directory belongs to one stack. */
+export function findSharedDirectories(change: ProposedService, proposal: Proposal): Objections {
+  return selectCaused(change, proposal, (spec) =>
+    listWritten(spec).flatMap(({ path }) => {
+      const rival = proposal.specs
+        .filter((other) => listWritten(other).some((it) => it.path === path))
+        .filter((other) => stackOf({ spec: other }) !== stackOf({ spec }) && !ownerIdOf(other))
+        .filter((other) =>
+          [spec, other].some((it) => findHomeOf(proposal.state, it)?.relativePaths.includes(path)),
+        )
+        .find((other) => !areApart(spec, other, proposal));
+      if (rival === undefined) return [];
+      return {
+        reason: `services ${change.name} and ${rival.annotations.name} are not in the same stack, but both write to ${path}, which can corrupt the data`,
+        remedy:
+          "if they are one project, deploy it under its existing name, and remove the other stack",
+      };
+    }),
+  );
+}
+
+function listWritten(spec: ServiceSpec | undefined): readonly { path: string; target: string }[] {
+  return (spec?.task.container?.mounts ?? [])
+    .filter((it) => !it.readonly && hostPathOf(it) !== "")
+    .map((it) => ({ path: hostPathOf(it), target: splitMark(it.target)[1] }));
+}
