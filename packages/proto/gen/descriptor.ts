@@ -2010,7 +2010,8 @@ export const messages: Readonly<Record<string, string>> = {
   ReportContainerNamesResponse: `swarmkit.extension.v1.ReportContainerNamesResponse`,
   ReportCopiesRequest: `swarmkit.extension.v1.ReportCopiesRequest
 1 hostname string
-2 copies VolumeCopy repeated`,
+2 copies VolumeCopy repeated
+3 directories string map`,
   ReportCopiesResponse: `swarmkit.extension.v1.ReportCopiesResponse
 1 changes MarkerChange repeated
 2 is_incomplete bool

@@ -4048,6 +4048,8 @@ export interface ReportCopiesRequest extends Message {
   /** The node may not have described itself yet. */
   readonly hostname: string;
   readonly copies: readonly VolumeCopy[];
+  /** By host path, the identity of the directory in which the node's tasks have last had files. */
+  readonly directories: Readonly<Record<string, string>>;
 }
 
 /** The node must report again if there are changes, or if the response is incomplete. */

@@ -82,6 +82,8 @@ export const taskMarkers = {
   awaitsVolumes: "swarmkit.ts.awaits-volumes",
   dataLeftOn: "swarmkit.ts.data-left-on",
   volumeClaims: "swarmkit.ts.volume-claims",
+  /** Only in assignments: by host path, the identity of the directory in which the slot has had files, as JSON. */
+  directoryClaims: "swarmkit.ts.directory-claims",
   /** The task was shut down while its node was down, so the node has not been told yet. */
   lost: "swarmkit.ts.lost",
   /** The ID of the node on which the slot's last running task ended without being told to. */

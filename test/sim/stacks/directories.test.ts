@@ -1,9 +1,8 @@
-// Every task must see the directory that the first task saw. The hosts model only the engine's rule for bind sources.
+// Every task must see the directory that the first task saw.
 import { expect, test } from "vitest";
 import { homeRecords } from "../../../packages/spec/src/local-data/directories.ts";
 import { writesLocalData } from "../../../packages/spec/src/local-data/local-volumes.ts";
 import { backupMethodPolicy } from "../../../packages/spec/src/policies/backup-policies.ts";
-import { featureLabel } from "../../../packages/spec/src/policies/node-features.ts";
 import { detectUnprotectedData } from "../../../packages/spec/src/problems/detect-swarm.ts";
 import { listUnsaved } from "../../../packages/swarmd/src/core/backups/backup-plan.ts";
 import { succeed } from "../../../packages/swarmd/src/core/lib/outcome.ts";
@@ -15,81 +14,8 @@ import {
   findRecord,
   removeRecord,
 } from "../../../packages/swarmd/src/core/records/records.ts";
-import { DeployWorld } from "./deploy-world.ts";
+import { colleague, Hosts, namesake, server, web } from "./directory-hosts.ts";
 import { callAs } from "./user-calls.ts";
-
-const server = { dir: "/srv/shop", hostname: "node-2", addresses: ["10.9.0.2"] };
-const colleague = { dir: "/opt/ci/shop", hostname: "node-3", addresses: ["10.9.0.3"] };
-const namesake = { dir: "/Users/me/shop", hostname: "node-3", addresses: ["192.168.1.5"] };
-
-class Hosts extends DeployWorld {
-  /** The directories that exist, and those on which tasks have started, as `HOST:PATH`. */
-  readonly existing = new Set<string>();
-  readonly seen = new Set<string>();
-
-  constructor(seed = 1) {
-    super(seed, []);
-    for (const number of [1, 2, 3]) this.join(`node-${number}`, number);
-    this.advance(10_000);
-  }
-
-  join(id: string, number: number): void {
-    const hostname = `node-${number}`;
-    this.addNode({
-      id,
-      hostname,
-      engineLabels: {
-        "swarmkit.ts.advertise-addr": `10.9.0.${number}`,
-        [featureLabel("host-paths")]: "true",
-      },
-    });
-    this.agent(id).enter = ({ spec }, state) => {
-      for (const { bindOptions, source, volumeOptions } of spec.container?.mounts ?? []) {
-        const path = volumeOptions?.driverConfig?.options["device"] ?? source;
-        const place = `${hostname}:${path}`;
-        if (!path.startsWith("/") || !["READY", "RUNNING"].includes(state)) continue;
-        if (bindOptions?.createmountpoint === false && !this.existing.has(place))
-          return `bind source path does not exist: ${path}`;
-        this.existing.add(place);
-        this.seen.add(place);
-      }
-      return undefined;
-    };
-  }
-
-  agent(id: string) {
-    const agent = this.swarm.agents.get(id);
-    if (agent === undefined) throw new Error(`${id} has no agent`);
-    return agent;
-  }
-
-  get tasks() {
-    return this.view.find("task", { by: "all" }).filter((it) => it.desiredState === "RUNNING");
-  }
-
-  get runningOn(): readonly string[] {
-    return this.tasks
-      .filter((it) => it.status.state === "RUNNING")
-      .map((it) => it.nodeId)
-      .sort();
-  }
-
-  setPower(id: string, isOn: boolean): void {
-    if (!isOn) this.agent(id).loseAll();
-    this.agent(id).isCutOff = !isOn;
-    this.advance(120_000);
-  }
-
-  async ctl(line: string, compose = "", checkout = server, exitCode = 0): Promise<string> {
-    const result = await this.run({ line, checkout, files: { "compose.yaml": compose } });
-    expect(result.exitCode, `${line}\n${result.stderr}`).toBe(exitCode);
-    return result.stdout + result.stderr;
-  }
-}
-
-function web(source: string, more = ""): string {
-  return `services: {web: {image: web, volumes: ['${source}:/data'], ${more}}}\nvolumes: {plain: {}}`;
-}
 
 const spellings = [
   ["./data", "/srv/shop/data"],

@@ -136,6 +136,8 @@ export class BackupWorld extends VolumeWorld implements RepositoryWorld {
     const { job, volume, operation, query, body } = request;
     const host = this.hostOf(request.nodeId) as VolumeHost;
     const [contents, key] = [host.volumes.get(volume), `${host.name}/${volume}`];
+    if (operation === "inspect" && this.#staged.has(volume))
+      return { hasFiles: this.#archives[Number(this.#staged.get(volume))]?.last !== undefined };
     if (operation === "inspect") return { hasFiles: (contents ?? []).length > 0 };
     if (operation === "export" && job.kind === "save") {
       if (contents === undefined) throw new Error(`volume ${volume} does not exist`);

@@ -100,3 +100,13 @@ test("a task whose volume has disappeared is offered its backup", async () => {
   expect(await run(world, "backup restore db", "wait 9")).not.toContain("stays on");
   expect(whereRuns(world)).not.toBe("");
 });
+
+test("the first backup after a restore refuses data that has become empty", async () => {
+  const world = toBackupSequence(1, []).createWorld(1);
+  await run(world, db(schedule), "wait 9", "backup run db", "service scale db=0");
+  const serve = world.serve.bind(world);
+  world.serve = (it) =>
+    it.job.kind === "save" && it.operation === "inspect" ? { hasFiles: false } : serve(it);
+  await run(world, "backup restore db", "service scale db=1");
+  expect((await world.run({ line: "backup run db" })).stderr).toContain("has become empty");
+});

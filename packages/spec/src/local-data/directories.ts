@@ -71,7 +71,14 @@ export interface DirectoryRecord extends HostName {
   readonly isWritable: boolean;
   /** Set once a backup has found that the path is a single file. */
   readonly isFile: boolean;
+  /** Tells the directory from another one at its path. Empty until the node has seen files in it. */
+  readonly identity: string;
+  /** The hosts on whose own disks the slot has left files. */
+  readonly formerHostnames: readonly string[];
 }
+
+/** Begins the identity of a directory on a host's own disk. */
+export const localIdentityPrefix = "local:";
 
 export const directoryRecords: RecordKind<DirectoryRecord> = defineRecordKind<DirectoryRecord>(
   resourceKinds.directory,
@@ -85,6 +92,8 @@ export const directoryRecords: RecordKind<DirectoryRecord> = defineRecordKind<Di
     stack: "",
     isWritable: false,
     isFile: false,
+    identity: "",
+    formerHostnames: [],
   },
 );
 
@@ -154,9 +163,9 @@ export function findHost(nodes: readonly Node[], { hostname, nodeId }: HostName)
   );
 }
 
-/** Returns the bind mount for whose missing source the engine has rejected the task. */
+/** Returns the bind mount for whose missing or empty source the node has rejected the task. */
 export function findMissingBind({ spec, status }: Task): Mount | undefined {
-  const [, path] = /bind source path does not exist: (.*)/.exec(status.err) ?? [];
+  const [, path] = /bind source path (?:does not exist|is empty)[^:]*: (.*)/.exec(status.err) ?? [];
   return spec.container?.mounts
     .filter(({ source, type }) => type === "BIND" && path?.startsWith(source.replace(/\/$/, "")))
     .sort((left, right) => right.source.length - left.source.length)[0];
@@ -188,3 +197,6 @@ export function readRequestName(name: string): string | undefined {
     .replace(/-(\w+)-/g, (_, code) => String.fromCharCode(Number.parseInt(code, 36)));
   return toRequestName(path) === name ? path : undefined;
 }
+
+/** The name of a single file in its archive and in its staging volume. */
+export const fileEntry = ".swarmkit-file";

@@ -149,15 +149,21 @@ export function explainEmptyStart(
 }
 
 export function explainBackup(
+  task: Task,
   { spec }: Service,
   { backupId, savedAt }: BackupStatus,
   nowMs: number,
 ): Reason {
   const { name } = spec.annotations;
   const scope = (spec.replicated?.replicas ?? 1) > 1 ? "the data of all replicas" : "its data";
+  // A restore puts a project's directory only into its home.
+  const rehome =
+    readAwaitedPath(task) === undefined
+      ? ""
+      : "run 'swarmctl stack deploy --home NODE --lenient --detach' if the Compose file has a relative path, and then ";
   return {
     why: `the latest backup of ${name} is ${backupId} ${describeBackupTime(savedAt, nowMs)}`,
-    remedy: `if the data is lost, run 'swarmctl backup restore ${name}' to replace ${scope} with that backup`,
+    remedy: `if the data is lost, ${rehome}run 'swarmctl backup restore ${name}' to replace ${scope} with that backup`,
   };
 }
 

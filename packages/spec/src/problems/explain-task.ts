@@ -209,7 +209,7 @@ function rankTrouble(task: Task, facts: TaskFacts): number {
 function offerBackup(task: Task, facts: TaskFacts): readonly Reason[] {
   const { backup, nodes, nowMs, service, siblings } = facts;
   if (!service || !backup?.savedAt || !isWanted(task) || readRestoreHold(task)) return [];
-  const offer = explainBackup(service, backup, nowMs);
+  const offer = explainBackup(task, service, backup, nowMs);
   if (hasLostData(task, nodes)) return [offer];
   // Data that was left on an available node is newer than its backup.
   const empty = dataLeftOn(task) ? [] : explainEmptyStart(task, siblings, backup);

@@ -111,7 +111,7 @@ export function detectLostData(
   const backup = findRecord(facts.state, statusRecords, name);
   const offer =
     backup?.savedAt && hasLostData(task, nodes)
-      ? [explainBackup(service, backup, facts.nowMs)]
+      ? [explainBackup(task, service, backup, facts.nowMs)]
       : [];
   return [
     {

@@ -209,3 +209,8 @@ test("a stack sets the policies with labels, and only its first deployment warns
     stderr: expect.not.stringContaining("backup"),
   });
 });
+
+test("why advises a new home before the restore of a lost directory", async () => {
+  const waiting = pending(formatAwaitedNode("lost", true, lostNodeObstacles.removed, "/srv/data"));
+  expect((await why(waiting)).reasons.at(-1).remedy).toMatch(/--home NODE.*then.*backup restore/);
+});

@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
 import { RpcError } from "../client/rpc-error.ts";
+import { aService, aTask } from "../testing/builders.ts";
 import type { Handlers } from "../testing/fake-client.ts";
 import { runSwarmctl, transcribe } from "../testing/run-swarmctl.ts";
 import { aRecovery, aRestore, aSkip, aStatus, smallBackups } from "../testing/small-backups.ts";
@@ -143,4 +144,21 @@ test("enable changes nothing if the kit cannot be written, and leaves no file if
   const handlers = { ...smallBackups(), EnableBackups: refuse };
   await runSwarmctl(`${enable} --force`, { ...options, handlers });
   expect([...files].map(([path, bytes]) => `${path}: ${bytes}`)).toEqual(["recovery-kit.txt: old"]);
+});
+
+test("recover names a missing directory while it waits, and in its report", async () => {
+  const service = aService("wiki");
+  const task = aTask("wiki", 1, {
+    spec: { container: { mounts: [{ type: "BIND", source: "/srv/conf" }] } },
+    status: { state: "REJECTED", err: "bind source path does not exist: /srv/conf" },
+  });
+  const handlers = {
+    ...smallBackups(),
+    ListServices: () => ({ services: [service] }),
+    ListServiceStatuses: () => ({ statuses: [{ serviceId: service.id, desiredTasks: 1 }] }),
+    ListTasks: () => ({ tasks: [task] }),
+  };
+  const { exitCode, stderr, stdout } = await runSwarmctl("backup recover", { handlers });
+  for (const text of [stderr, stdout]) expect(text).toContain("wiki lacks the files of /srv/conf");
+  expect(exitCode).toBe(1);
 });

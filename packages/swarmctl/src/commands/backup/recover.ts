@@ -9,6 +9,7 @@ import {
   recoveryRecords,
   restoreRecords,
 } from "@swarmkit/spec/backups";
+import { findMissingBind } from "@swarmkit/spec/directories";
 import { nameSome } from "@swarmkit/spec/parse";
 import { describeBackupTime } from "@swarmkit/spec/problems";
 import { cronRecords } from "@swarmkit/spec/releases";
@@ -56,6 +57,7 @@ export const backupRecover: AnyCommand = defineCommand<object>({
       "if this is a drill, run 'swarmctl backup disable' now",
     ];
     write(formatNotes("Note", notes.join("\n")));
+    const missing = stopped.length > 0 ? await describeMissingPaths(context) : undefined;
     const problems = [
       ...(swarm.imagesError === "" ? [] : [`pushed images: ${swarm.imagesError}`]),
       ...failed.map(
@@ -64,7 +66,11 @@ export const backupRecover: AnyCommand = defineCommand<object>({
       ),
       ...stopped
         .filter((name) => !failed.some(({ key }) => key === name))
-        .map((name) => `${name} is not running; run 'swarmctl service ps ${name}' for the cause`),
+        .map(
+          (name) =>
+            missing?.get(name) ??
+            `${name} is not running; run 'swarmctl service ps ${name}' for the cause`,
+        ),
     ];
     if (problems.length === 0) return;
     for (const problem of problems) write(`Not restored: ${toPrintable(problem)}\n`);
@@ -118,7 +124,8 @@ function awaitData(context: CommandContext): Promise<Recovery> {
 /** Returns the services that lack tasks. Some may depend on one whose restore has failed, so the wait is shorter then. */
 function awaitTasks(context: CommandContext, isHurried: boolean): Promise<readonly string[]> {
   const { client, now } = context;
-  let [mostRunning, changedAt] = [0, now()];
+  let mostRunning = 0;
+  let changedAt = now();
   return poll(context, options, async () => {
     const services = (await client.call("ListServices", {})).services.filter(
       ({ spec }) => !isJob(spec),
@@ -127,7 +134,8 @@ function awaitTasks(context: CommandContext, isHurried: boolean): Promise<readon
       services: services.map(({ id }) => id),
     });
     const running = statuses.reduce((sum, { runningTasks }) => sum + runningTasks, 0);
-    if (running > mostRunning) [mostRunning, changedAt] = [running, now()];
+    if (running > mostRunning) changedAt = now();
+    mostRunning = Math.max(mostRunning, running);
     const lacking = statuses
       .filter((it) => it.runningTasks < it.desiredTasks)
       .map((it) => it.serviceId);
@@ -135,8 +143,30 @@ function awaitTasks(context: CommandContext, isHurried: boolean): Promise<readon
       .filter(({ id }) => lacking.includes(id))
       .map(serviceName)
       .sort();
-    if (names.length === 0 || now() - changedAt > startMsMax / (isHurried ? 6 : 1))
-      return { result: names };
-    return { lines: [{ text: `waiting for ${nameSome(names)} to start` }] };
+    if (names.length === 0) return { result: names };
+    const missing = await describeMissingPaths(context);
+    const causes = names.flatMap((name) => missing.get(name) ?? []);
+    const isStuck = isHurried || causes.length === names.length;
+    if (now() - changedAt > startMsMax / (isStuck ? 6 : 1)) return { result: names };
+    const texts = [`waiting for ${nameSome(names)} to start`, ...causes];
+    return { lines: texts.map((text) => ({ text: toPrintable(text) })) };
   });
+}
+
+/** By service, the host path for which a task has last been rejected. */
+async function describeMissingPaths({
+  client,
+}: CommandContext): Promise<ReadonlyMap<string, string>> {
+  const { tasks } = await client.call("ListTasks", {});
+  const missing = new Map<string, string>();
+  for (const task of tasks.toSorted(
+    (left, right) => left.meta.version.index - right.meta.version.index,
+  )) {
+    const { name } = task.serviceAnnotations;
+    const path = findMissingBind(task)?.source;
+    const remedy = `copy them to its node, or see 'swarmctl task why ${name}'`;
+    if (path !== undefined) missing.set(name, `${name} lacks the files of ${path}; ${remedy}`);
+    else if (task.status.state === "FAILED") missing.delete(name);
+  }
+  return missing;
 }

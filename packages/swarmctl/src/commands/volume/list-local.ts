@@ -64,7 +64,11 @@ async function loadDirectories(
     filters: { desiredStates: ["READY", "RUNNING"] },
   });
   const only = wanted === undefined ? undefined : await findNode(context, wanted);
-  const unique = new Map(stored.map(({ record }) => [`${record.hostname}:${record.path}`, record]));
+  const records = stored.map(({ record }) => record);
+  const left = records.flatMap((it) =>
+    it.formerHostnames.map((hostname) => ({ ...it, hostname, nodeId: hostname })),
+  );
+  const unique = new Map([...left, ...records].map((it) => [`${it.hostname}:${it.path}`, it]));
   const rows = [...unique.values()].map(async (record): Promise<LocalVolume[]> => {
     const { hostname, path, service, stack } = record;
     const node = findHost(nodes, record);

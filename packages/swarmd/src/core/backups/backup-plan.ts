@@ -86,7 +86,7 @@ export function planBackup(
     const file = { slot, hostname: place.hostname, source: "", volume: "" };
     const files = listWrittenVolumes(view, service, slot).map(({ name, source }) => ({
       ...file,
-      path: `/${key}.${toRequestName(name)}.tar`,
+      path: toArchivePath(key, name),
       source,
       volume: name,
     }));
@@ -242,4 +242,8 @@ function findDataNode(
   const holder = findHolder(view, { operation: "backup", volumes, nodeIds });
   if (holder !== undefined) return obstacle(describeHolder(holder));
   return succeed(nodes.size === 1 ? [...nodes][0] : undefined);
+}
+
+export function toArchivePath(key: string, volume: string): string {
+  return `/${key}.${toRequestName(volume)}.tar`;
 }

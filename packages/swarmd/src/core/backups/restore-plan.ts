@@ -15,7 +15,12 @@ import { nameSome } from "@swarmkit/spec/parse";
 import { hasFeature, readPolicy } from "@swarmkit/spec/policies";
 import { copyRecords } from "@swarmkit/spec/records";
 import { type Outcome, type Refusal, succeed } from "../lib/outcome.ts";
-import { findDirectoryNode, findNodeOf, findStackHome } from "../local-data/directories.ts";
+import {
+  findDirectoryNode,
+  findNodeOf,
+  findStackHome,
+  mountsPath,
+} from "../local-data/directories.ts";
 import { findCurrent, listCopies, listRecordsOn } from "../local-data/volume-copies.ts";
 import { type Location, VolumeLocator } from "../local-data/volume-locator.ts";
 import { hostOf } from "../model/engine-support.ts";
@@ -168,7 +173,7 @@ function acceptsGaps({ isForced, isRecovery, volumePrefix }: RestoreRecord): boo
 }
 
 function describeUnmatched(
-  { view, service }: Request,
+  { view, service, restore }: Request,
   slot: number,
   archives: readonly BackupFile[],
   matched: readonly TargetVolume[],
@@ -176,7 +181,11 @@ function describeUnmatched(
   return [
     ...archives
       .filter((file) => !matched.some(({ archive }) => archive === file))
-      .map(({ source }) => `volume ${source} was skipped: the service does not write to it`),
+      .map(({ source }) =>
+        restore.volumePrefix !== "" && mountsPath(slotOfService(service, slot), source)
+          ? `${source} was skipped, so the copy reads the live one; a single file needs Docker Engine 26 on all nodes`
+          : `volume ${source} was skipped: the service does not write to it`,
+      ),
     ...listWrittenVolumes(view, service, slot)
       .filter(({ name }) => !matched.some((it) => it.name === name))
       .map(({ name }) => `volume ${name} is not in the backup`),

@@ -14,7 +14,7 @@ import {
   restoreCommandPolicy,
   restoreRecords,
 } from "@swarmkit/spec/backups";
-import { findHomeOf, toVolumeName } from "@swarmkit/spec/directories";
+import { fileEntry, findHomeOf, toVolumeName } from "@swarmkit/spec/directories";
 import { serviceMarkers } from "@swarmkit/spec/labels";
 import { localVolumesOf, slotOfService } from "@swarmkit/spec/local-data";
 import { mapMembers } from "@swarmkit/spec/pods";
@@ -121,14 +121,19 @@ export function listAllVolumes(view: ReadView, service: Service): readonly strin
   return [...new Set(mounts.map(({ name }) => name))];
 }
 
-/** Gives the service other volumes, and takes away its write access to any other data. */
-export function withVolumes(spec: ServiceSpec, rename: (source: string) => string): ServiceSpec {
+/** Gives the service other volumes, and takes away its write access to any other data. `files` are the paths of single files. */
+export function withVolumes(
+  spec: ServiceSpec,
+  rename: (source: string) => string,
+  files: readonly string[] = [],
+): ServiceSpec {
   const { container } = spec.task;
   // A container that reads what another one writes must follow it to the new volume.
   const written = localVolumesOf(spec.task);
   const isolate = (mount: Mount): Mount => {
     if (mount.type === "BIND" && rename(mount.source) !== mount.source) {
-      const volumeOptions = { nocopy: true, labels: {}, subpath: "" };
+      const subpath = files.includes(mount.source) ? fileEntry : "";
+      const volumeOptions = { nocopy: true, labels: {}, subpath };
       return {
         ...mount,
         type: "VOLUME",
@@ -145,17 +150,21 @@ export function withVolumes(spec: ServiceSpec, rename: (source: string) => strin
   return { ...spec, task: { ...spec.task, container: container && { ...container, mounts } } };
 }
 
-/** A saved directory becomes a volume. The copy reads the stack's other files where they are. */
+/** A saved path becomes a volume. The copy reads the stack's other files where they are. */
 function withOwnData(view: ReadView, original: Service, name: string): ServiceSpec {
   const user = slotOfService(original, 1);
-  const saved = listSavedPaths(view, original, 1).filter(
-    (it) => !findDirectory(view, user, it)?.isFile,
-  );
-  const spec = withVolumes(original.spec, (source) =>
-    isPath({ name: source }) && !saved.includes(source)
+  const saved = listSavedPaths(view, original, 1);
+  const files = saved.filter((it) => findDirectory(view, user, it)?.isFile);
+  // Only a subpath mounts one file of a volume, and the copy may run on any node.
+  const lacksSubpaths = view
+    .find("node", { by: "all" })
+    .some((it) => Number.parseInt(it.description?.engine?.engineVersion ?? "", 10) < 26);
+  const copied = saved.filter((it) => !(lacksSubpaths && files.includes(it)));
+  const rename = (source: string): string =>
+    isPath({ name: source }) && !copied.includes(source)
       ? source
-      : `${name}_${toVolumeName(source)}`,
-  );
+      : `${name}_${toVolumeName(source)}`;
+  const spec = withVolumes(original.spec, rename, files);
   const node = findHomeOf(view, spec) && findDirectoryNode(view, user);
   return node === undefined ? spec : { ...spec, task: constrain(spec.task, `node.id==${node.id}`) };
 }

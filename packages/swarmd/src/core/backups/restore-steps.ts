@@ -13,7 +13,7 @@ import type { CopyRecord } from "@swarmkit/spec/records";
 import type { IdSource } from "../lib/ids.ts";
 import { type Outcome, succeed } from "../lib/outcome.ts";
 import type { Millis } from "../lib/time.ts";
-import { mountsPath, recordDirectories } from "../local-data/directories.ts";
+import { changeDirectories, mountsPath, recordDirectories } from "../local-data/directories.ts";
 import { findCurrent, listCopies, putCopy } from "../local-data/volume-copies.ts";
 import { findMount, VolumeLocator } from "../local-data/volume-locator.ts";
 import { findVersionFor } from "../records/in-force.ts";
@@ -246,6 +246,8 @@ export function recordRestored(
   }
   recordDataNode(tx, service, slot, nodeId);
   if (volumes.some(isPath)) recordDirectories(tx, slotOfService(service, slot), nodeId);
+  // The backup may be that of an empty directory.
+  for (const { name } of volumes.filter(isPath)) changeDirectories(tx, name, { identity: "" });
   const key = service.spec.annotations.name;
   const loaded = new Set(findRecord(tx, restoreRecords, key)?.loadedVolumes ?? []);
   for (const { name, isUnfilled } of volumes) if (!isUnfilled) loaded.add(`${name}/${nodeId}`);

@@ -2,7 +2,6 @@
 import type { Node, Service } from "@swarmkit/proto/types";
 import { backupCommandPolicy, backupMethodPolicy } from "@swarmkit/spec/backups";
 import {
-  directoryRecords,
   hostPathOf,
   isDataPath,
   isWithin,
@@ -17,10 +16,8 @@ import {
   findDirectoryNode,
   isProjectPath,
   listDirectoryMounts,
-  toPathPrefix,
 } from "../local-data/directories.ts";
-import { changeRecord, listRecords } from "../records/records.ts";
-import type { ReadView, WriteTransaction } from "../store/types.ts";
+import type { ReadView } from "../store/types.ts";
 
 /** With its suffix, the name of a staging volume must fit into a file name. */
 const nameCharactersMax = 230;
@@ -69,10 +66,4 @@ function listOthersPaths(
     .flatMap(({ spec }) => spec.task.container?.mounts ?? [])
     .flatMap((mount) => (mount.readonly ? [] : hostPathOf(mount)))
     .filter(isDataPath);
-}
-
-/** No volume can stand in for a file, so loaders and drills must know which paths are files. */
-export function recordPathType(tx: WriteTransaction, path: string, isFile: boolean): void {
-  for (const key of listRecords(tx, directoryRecords, toPathPrefix(path)).keys())
-    changeRecord(tx, directoryRecords, key, { isFile });
 }

@@ -6,7 +6,7 @@ import type {
   Task,
 } from "@swarmkit/proto/types";
 import { isTerminal } from "@swarmkit/spec";
-import { forbidNewDirectories } from "../local-data/directories.ts";
+import { guardDirectories } from "../local-data/directories.ts";
 import { isUnsupportedPod } from "../model/unsupported-pod.ts";
 import type { ReadView } from "../store/types.ts";
 import { Dependencies, referencesOf, secretsOf } from "./dependencies.ts";
@@ -119,7 +119,7 @@ export class AssignmentSet {
       const sent = this.#sent.get(task.id);
       if (sent !== undefined && !isWorthSending(sent, task)) continue;
       this.#sent.set(task.id, task);
-      updated.push({ task: forbidNewDirectories(view, task) });
+      updated.push({ task: guardDirectories(view, task) });
       const isFirst = sent === undefined && !isTerminal(task.status.state);
       if (isFirst) needed.push(...this.#dependencies.take(task.id, referencesOf(task), view));
       this.drivers.forget(task.id);

@@ -19,6 +19,7 @@ import {
 import { isEqual } from "../lib/equal.ts";
 import { type Outcome, refuse, succeed } from "../lib/outcome.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
+import { recordIdentities } from "./directories.ts";
 import { listKeptVolumes } from "./kept-volumes.ts";
 import { canReplace, hasReached } from "./markers.ts";
 import { listCopies, listRecordsOn, putCopy, removeCopy } from "./volume-copies.ts";
@@ -31,7 +32,7 @@ const copyCharactersMax = 4096;
 const changedCopiesMax = 90;
 
 export function reportCopies(
-  { copies, hostname }: ReportCopiesRequest,
+  { copies, directories, hostname }: ReportCopiesRequest,
   transaction: WriteTransaction,
   nodeId: string,
 ): Outcome<ReportCopiesResponse> {
@@ -44,6 +45,10 @@ export function reportCopies(
   }));
   if (reported.length > reportedCopiesMax || !reported.every(isValid))
     return refuse("invalid-argument", "the report has too many volumes, or an invalid one");
+  if (Object.values(directories).some((it) => it.length > copyCharactersMax))
+    return refuse("invalid-argument", "the report has an invalid directory");
+  if (recordIdentities(transaction, nodeId, directories, changedCopiesMax))
+    return succeed({ changes: [], isIncomplete: true, kept: [], released: [] });
   const known = new Map(listRecordsOn(transaction, copyRecords, nodeId).map((it) => [it.name, it]));
   const actual = new Map<string, CopyRecord>(reported.map((copy) => [copy.name, copy]));
   const changes: MarkerChange[] = [];

@@ -22,7 +22,14 @@ import { findServiceOf } from "../records/in-force.ts";
 import { findDataNode, isSticky } from "../records/slot-data.ts";
 import { isNodeInvalid } from "../records/task-liveness.ts";
 import type { ReadView } from "../store/types.ts";
-import { findStackHome, listDirectoryMounts, locateDirectories } from "./directories.ts";
+import {
+  findDirectory,
+  findStackHome,
+  isOnOwnDisk,
+  isProjectPath,
+  listDirectoryMounts,
+  locateDirectories,
+} from "./directories.ts";
 import type { Location, VolumeLocator } from "./volume-locator.ts";
 
 export interface DataHome {
@@ -130,8 +137,14 @@ function findDirectoryHome(view: ReadView, user: VolumeUser): DataHome | undefin
   const node = view.get("node", nodeId);
   const home = findStackHome(view, user);
   const isUnavailable = node !== undefined && !takesTasks(node);
-  const isRequired = home !== undefined || (isUnavailable && hasMissedDirectory(view, user));
-  const [path = home?.directory] = listDirectoryMounts(view, user).map(hostPathOf);
+  const paths = listDirectoryMounts(view, user).map(hostPathOf);
+  // Another node's `./data` has the files of another replica.
+  const hasOwnCopy = paths.some(
+    (it) => isProjectPath(view, user, it) && isOnOwnDisk(findDirectory(view, user, it)),
+  );
+  const isRequired =
+    home !== undefined || (isUnavailable && (hasOwnCopy || hasMissedDirectory(view, user)));
+  const [path = home?.directory] = paths;
   return { nodeId, hostname, isRequired, path };
 }
 

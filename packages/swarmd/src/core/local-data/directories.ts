@@ -9,19 +9,20 @@ import {
   homeRecords,
   hostPathOf,
   isDataPath,
+  localIdentityPrefix,
   reachesPath,
   type StackHome,
   toHostName,
 } from "@swarmkit/spec/directories";
-import type { VolumeUser } from "@swarmkit/spec/local-data";
+import { taskMarkers } from "@swarmkit/spec/labels";
+import { isMoveOver, moveRecords, slotKey, type VolumeUser } from "@swarmkit/spec/local-data";
 import { isScratchPath } from "@swarmkit/spec/local-data-operations";
 import { splitMark } from "@swarmkit/spec/pods";
 import { escapeKey } from "@swarmkit/spec/records";
 import { ownerIdOf } from "@swarmkit/spec/releases";
 import { stackOf } from "@swarmkit/spec/stack";
-import { findRecord, listRecords, putRecord } from "../records/records.ts";
+import { changeRecord, findRecord, listRecords, putRecord } from "../records/records.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
-import { listRecordsOn } from "./volume-copies.ts";
 
 type User = VolumeUser & Partial<Pick<Task, "nodeId">>;
 
@@ -52,7 +53,7 @@ export function isProjectPath(view: ReadView, user: User, path: string): boolean
   return home?.relativePaths.includes(path) === true;
 }
 
-export function toPathPrefix(path: string): string {
+function toPathPrefix(path: string): string {
   return `${escapeKey(path)}:`;
 }
 
@@ -118,6 +119,7 @@ export function recordDirectories(tx: WriteTransaction, user: User, nodeId: stri
     putRecord(tx, directoryRecords, key, {
       isFile: false,
       ...old,
+      ...describeMove(old, toHostName(node)),
       ...toHostName(node),
       ...findOwner(tx, user),
       path,
@@ -127,25 +129,83 @@ export function recordDirectories(tx: WriteTransaction, user: User, nodeId: stri
   }
 }
 
-/**
- * Returns the task as its node must see it: the engine may not create a directory that the slot or the node has had.
- * Every agent obeys this, and the stored task still equals its service's spec.
- */
-export function forbidNewDirectories(view: ReadView, task: Task): Task {
-  const { container } = task.spec;
-  if (!container?.mounts.some((it) => it.bindOptions?.createmountpoint)) return task;
+export function isOnOwnDisk(record: DirectoryRecord | undefined): boolean {
+  return record?.identity.startsWith(localIdentityPrefix) === true;
+}
+
+/** A task that has started on another node has been admitted to that node's directory, whose identity is yet to be reported. */
+function describeMove(
+  old: DirectoryRecord | undefined,
+  { hostname }: HostName,
+): Pick<DirectoryRecord, "identity" | "formerHostnames"> {
+  if (old === undefined) return { identity: "", formerHostnames: [] };
+  if (old.hostname === hostname) return old;
+  const others = old.formerHostnames.filter((it) => it !== hostname);
+  return { identity: "", formerHostnames: isOnOwnDisk(old) ? [...others, old.hostname] : others };
+}
+
+/** Stores a node's report, up to `countMax` changes. Returns whether there were any. */
+export function recordIdentities(
+  tx: WriteTransaction,
+  nodeId: string,
+  identities: Readonly<Record<string, string>>,
+  countMax: number,
+): boolean {
+  const changes = Object.entries(identities).flatMap(([path, identity]) =>
+    [...listRecords(tx, directoryRecords, toPathPrefix(path))]
+      .filter(([, it]) => it.nodeId === nodeId && it.identity !== identity)
+      .map(([key]) => ({ key, identity })),
+  );
+  for (const { key, identity } of changes.slice(0, countMax))
+    changeRecord(tx, directoryRecords, key, { identity });
+  return changes.length > 0;
+}
+
+/** Changes the records of all slots that have had the path. */
+export function changeDirectories(
+  tx: WriteTransaction,
+  path: string,
+  changes: Partial<DirectoryRecord>,
+): void {
+  for (const key of listRecords(tx, directoryRecords, toPathPrefix(path)).keys())
+    changeRecord(tx, directoryRecords, key, changes);
+}
+
+/** A slot that is new to a path joins its stack's other users: those on its node, or else those of its home. */
+function findExpected(view: ReadView, task: Task, path: string): DirectoryRecord | undefined {
+  const own = findDirectory(view, task, path);
+  if (own !== undefined) return own;
   const { stack } = findOwner(view, task);
-  const known = listRecordsOn(view, directoryRecords, task.nodeId);
-  const isShared = findStackHome(view, task) !== undefined;
-  const hasExisted = (path: string): boolean =>
-    findDirectory(view, task, path) !== undefined ||
-    (isShared ? [...listRecords(view, directoryRecords, toPathPrefix(path)).values()] : known).some(
-      (it) => it.path === path && it.stack === stack,
-    );
+  const others = [...listRecords(view, directoryRecords, toPathPrefix(path)).values()].filter(
+    (it) => it.path === path && it.stack === stack,
+  );
+  return others.find((it) => it.nodeId === task.nodeId) ?? (findStackHome(view, task) && others[0]);
+}
+
+/**
+ * Returns the task as its node must see it; the stored task still equals its service's spec. The engine may not create a
+ * directory that the slot or the node has had, which every agent obeys. The claims let the node reject an empty stand-in.
+ */
+export function guardDirectories(view: ReadView, task: Task): Task {
+  const { container } = task.spec;
+  if (!container?.mounts.some(hostPathOf)) return task;
   const mounts = container.mounts.map((mount) =>
-    mount.bindOptions && hasExisted(mount.source)
+    mount.bindOptions?.createmountpoint && findExpected(view, task, mount.source)
       ? { ...mount, bindOptions: { ...mount.bindOptions, createmountpoint: false } }
       : mount,
   );
-  return { ...task, spec: { ...task.spec, container: { ...container, mounts } } };
+  const spec = { ...task.spec, container: { ...container, mounts } };
+  const claims = listDirectoryMounts(view, task)
+    .map(hostPathOf)
+    .map((path) => [path, findExpected(view, task, path)?.identity])
+    .filter(([, identity]) => identity);
+  if (claims.length === 0 || movesWithoutData(view, task)) return { ...task, spec };
+  const text = JSON.stringify(Object.fromEntries(claims));
+  const labels = { ...task.annotations.labels, [taskMarkers.directoryClaims]: text };
+  return { ...task, spec, annotations: { ...task.annotations, labels } };
+}
+
+function movesWithoutData(view: ReadView, { serviceAnnotations, slot }: Task): boolean {
+  const move = findRecord(view, moveRecords, slotKey(serviceAnnotations.name, slot));
+  return move !== undefined && !isMoveOver(move) && move.skipsCopy && !move.isDrain;
 }

@@ -1,5 +1,6 @@
 // Decides which volumes a node keeps from its own engine's prune: the sticky data that `volume rm` would refuse to remove.
 import type { ReportCopiesResponse } from "@swarmkit/proto/types";
+import { directoryRecords, toVolumeName } from "@swarmkit/spec/directories";
 import { readVolumeIndex } from "@swarmkit/spec/local-data";
 import { copyLeaseRecords, isSwarmData, replacedName } from "@swarmkit/spec/local-data-operations";
 import { defaultStickyVolumesPolicy, readPolicy } from "@swarmkit/spec/policies";
@@ -9,6 +10,7 @@ import { listRecords } from "../records/records.ts";
 import { isSticky } from "../records/slot-data.ts";
 import { isNodeLost } from "../records/task-liveness.ts";
 import type { ReadView } from "../store/types.ts";
+import { listRecordsOn } from "./volume-copies.ts";
 import { VolumeLocator } from "./volume-locator.ts";
 
 export function listKeptVolumes(
@@ -41,6 +43,9 @@ function judge(
   // An incoming copy becomes the current one without any event on its node.
   if (copy.state !== "incoming" && index.findLoss(copy, { isUp }) === undefined) return "released";
   const original = name.replace(replacedName, "");
+  // No prune could reach these files before a restore took them out of their directory.
+  const directories = original === name ? [] : listRecordsOn(view, directoryRecords, nodeId);
+  if (directories.some(({ path }) => toVolumeName(path) === original)) return "kept";
   const sharers = locator.sharersOf(original);
   const users = sharers.map(({ service }) => service);
   const writerId = index.find(original, nodeId)?.serviceId ?? "";

@@ -11,7 +11,8 @@ import {
   recoveryRecords,
   restoreRecords,
 } from "@swarmkit/spec/backups";
-import { localVolumesOf, nameVolumes } from "@swarmkit/spec/local-data";
+import { hostPathOf, isWithin } from "@swarmkit/spec/directories";
+import { localVolumesOf, nameVolumes, slotOfService } from "@swarmkit/spec/local-data";
 import { nameSome } from "@swarmkit/spec/parse";
 import { isPolicySet } from "@swarmkit/spec/policies";
 import { ownerIdOf } from "@swarmkit/spec/releases";
@@ -23,6 +24,7 @@ import { listAllVolumes } from "../backups/restore-requests.ts";
 import { describeNodes } from "../backups/successors.ts";
 import type { ControlContext } from "../control/context.ts";
 import { removeNode } from "../control/node-removal.ts";
+import { listDirectoryMounts } from "../local-data/directories.ts";
 import { newTask } from "../model/new-task.ts";
 import { findVersionFor, inForce } from "../records/in-force.ts";
 import { findRecord, putRecord } from "../records/records.ts";
@@ -110,7 +112,11 @@ function awaitData(tx: WriteTransaction, { ids }: RecoveryContext): readonly str
   }
   return services.flatMap((service) => {
     const { spec } = service;
-    const mounts = listUnsaved(tx, service);
+    const read = listDirectoryMounts(tx, slotOfService(service, 1))
+      .filter((it) => it.readonly)
+      .map(hostPathOf)
+      .filter((path) => ![...held].some((it) => isWithin(path, it)));
+    const mounts = [...new Set([...listUnsaved(tx, service), ...read])];
     const isEmpty =
       spec.replicated === undefined && localVolumesOf(spec.task).some((it) => !held.has(it));
     return [

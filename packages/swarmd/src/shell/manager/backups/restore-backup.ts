@@ -2,8 +2,15 @@
 // that point changes nothing. Then the volumes' users are stopped, and the staging volumes replace the real ones.
 import type { BackupEntry, Service, Task } from "@swarmkit/proto/types";
 import { isTerminal, taskName } from "@swarmkit/spec";
-import { isRestoreActive, type RestoreRecord, restoreRecords } from "@swarmkit/spec/backups";
+import {
+  isRestoreActive,
+  type RestoreRecord,
+  restoreRecords,
+  statusRecords,
+} from "@swarmkit/spec/backups";
+import { slotKey, type VolumeInspection } from "@swarmkit/spec/local-data";
 import { toMarker } from "@swarmkit/spec/records";
+import { toArchivePath } from "../../../core/backups/backup-plan.ts";
 import { describeMissing, omitSuperseded } from "../../../core/backups/recovered-volumes.ts";
 import type { RestoreJob } from "../../../core/backups/repository-planner.ts";
 import {
@@ -56,6 +63,8 @@ export class RestoreRun {
   readonly #abort: AbortController;
   /** The staging volumes of each slot, by the volumes that they will replace. */
   readonly #staged = new Map<number, Map<string, string>>();
+  /** By staging volume, the size of its archive, unless that has no files. */
+  readonly #sizes = new Map<string, number>();
   readonly #notes: string[] = [];
   #loadedBytes = 0;
 
@@ -141,6 +150,7 @@ export class RestoreRun {
     const staged = new Map<string, string>();
     this.#staged.set(target.slot, staged);
     for (const { name: volume, archive } of target.volumes) {
+      const bytesBefore = this.#loadedBytes;
       const source = archive && {
         query: `archive&${new URLSearchParams({ idShift: archive.idShift })}`,
         body: this.#count(restic.read(archive)),
@@ -150,6 +160,9 @@ export class RestoreRun {
         throw signal.aborted ? signal.reason : error;
       });
       staged.set(volume, staging);
+      const inspect = { volume: staging, operation: "inspect" } as const;
+      if (archive && (await node.ask<VolumeInspection>(inspect, signal)).hasFiles)
+        this.#sizes.set(staging, this.#loadedBytes - bytesBefore);
     }
   }
 
@@ -236,9 +249,12 @@ export class RestoreRun {
       return planMarkers(tx, service, plan, ids);
     });
     const notes = this.#notes;
+    // The next backup is compared with what has been restored.
+    const sizes: Record<string, number | undefined> = {};
     for (const [target, copies] of markers) {
       for (const copy of copies) {
         const staging = this.#staged.get(target.slot)?.get(copy.name) ?? "";
+        sizes[toArchivePath(slotKey(key, target.slot), copy.name)] = this.#sizes.get(staging);
         const query = String(
           new URLSearchParams({ staging, marker: JSON.stringify(toMarker(copy)) }),
         );
@@ -252,6 +268,7 @@ export class RestoreRun {
       }
       await this.#write((tx, service) => {
         recordRestored(tx, service, target, copies);
+        changeRecord(tx, statusRecords, key, { sizes: JSON.stringify(sizes) });
         changeRecord(tx, restoreRecords, key, { notes: notes.join("\n") });
       });
     }

@@ -14,9 +14,9 @@ import {
 import { checkNested, checkSize } from "../../../core/backups/data-checks.ts";
 import { selectExpired } from "../../../core/backups/retention.ts";
 import type { SaveJob } from "../../../core/backups/save-job.ts";
-import { recordPathType } from "../../../core/backups/saved-paths.ts";
 import { listBlobs } from "../../../core/images/pushed-images.ts";
 import { succeed } from "../../../core/lib/outcome.ts";
+import { changeDirectories } from "../../../core/local-data/directories.ts";
 import { listRecords } from "../../../core/records/records.ts";
 import { messageOf } from "../../base/message-of.ts";
 import { imagesFile, type JobContext, removeStaged, stateFile, volumesOn } from "./job-context.ts";
@@ -103,7 +103,9 @@ export class BackupRun {
         { volume: path, operation: "inspect" },
         signal,
       );
-      await store.write((tx) => succeed(recordPathType(tx, path, pathType === "file")));
+      await store.write((tx) =>
+        succeed(changeDirectories(tx, path, { isFile: pathType === "file" })),
+      );
     }
     if (exec !== undefined) {
       const command = new TaskCommand({ ...exec, callNode, signal, view: () => store.view() });

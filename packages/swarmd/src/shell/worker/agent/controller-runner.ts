@@ -26,7 +26,7 @@ import { type DescribeNode, expandTask, makeFiles, mountVolumes } from "./task-i
 /** Removes a task's secrets, environment values and driver options from a text. Never rejects. */
 type TaskMask = (text: string) => Promise<string>;
 
-/** Each method throws an `ExecutorError` if the task would not run on the right copies of its local volumes. */
+/** `prepare` and `start` throw an `ExecutorError` if the task would not run on the right copies of its local volumes. */
 export interface VolumeGuard {
   /** `remove` undoes `create`, and may be called once the task has been withdrawn. */
   prepare(
@@ -36,6 +36,8 @@ export interface VolumeGuard {
     remove: (signal: AbortSignal) => Promise<void>,
   ): Promise<void>;
   start(task: Task, signal: AbortSignal): Promise<void>;
+  /** Called for each running task, including one that an earlier process has started. */
+  watch(task: Task, exit: Promise<unknown>): void;
 }
 
 export interface ControllerRunnerOptions {
@@ -141,7 +143,11 @@ export class ControllerRunner {
       if (call === "update" || expanded !== task) await controller.update(expanded);
     }
     if (call === "update") return undefined;
-    if (call === "wait") return await controller.wait(signal);
+    if (call === "wait") {
+      const exit = controller.wait(signal);
+      volumes?.watch(task, exit);
+      return await exit;
+    }
     if (call === "awaitRecovery")
       return await (controller.awaitRecovery?.(signal) ?? controller.wait(signal));
     if (call === "start") {

@@ -25,7 +25,7 @@ import type {
   TaskReadings,
   TaskTrace,
 } from "../executor/port.ts";
-import { keepsMarkers, type VolumeEngine } from "../executor/volume-engine.ts";
+import { keepsMarkers, seesHostPaths, type VolumeEngine } from "../executor/volume-engine.ts";
 import type { NetworkedEngine } from "../network/networked-engine.ts";
 import type { OverlayNetworks } from "../network/overlay-networks.ts";
 import { AttachGate } from "./attach-gate.ts";
@@ -208,8 +208,7 @@ export class DockerExecutor implements Executor {
     };
     const plain = toDescription(info, plugins, overlays, configured);
     const markers = (await keepsMarkers(this.#engine)) ? (["volume-markers"] as const) : [];
-    const seesHost = markers.length > 0 && process.env["container"] !== "swarmkit";
-    const paths = seesHost ? (["host-paths"] as const) : [];
+    const paths = (await seesHostPaths(this.#engine)) ? (["host-paths"] as const) : [];
     const features = [...this.#allowed, ...paths, ...markers];
     const description = withFeatures(plain, features, await this.#findCdiDevices(info));
     return this.networks?.preservesSourceIps ? withMeshCallers(description) : description;

@@ -61,3 +61,8 @@ export async function keepsMarkers(engine: Pick<VolumeEngine, "setup">): Promise
     () => false,
   );
 }
+
+/** In its own image, swarmd sees only the engine's data directory. */
+export async function seesHostPaths(engine: VolumeEngine): Promise<boolean> {
+  return process.env["container"] !== "swarmkit" && (await keepsMarkers(engine));
+}

@@ -32,6 +32,8 @@ export interface CopyIndex {
 
 export interface CopyReporterOptions {
   readonly markers: Pick<VolumeMarkers, "list" | "apply">;
+  /** Those of the host directories, by path. */
+  readonly identities: Readonly<Record<string, string>>;
   readonly keeper?: Pick<VolumeKeeper, "update"> | undefined;
   readonly hostname: () => string;
   readonly clock: Clock;
@@ -113,23 +115,26 @@ export class CopyReporter {
   }
 
   async #report(): Promise<void> {
-    const { markers, hostname, signal } = this.#options;
+    const { markers, identities, hostname, signal } = this.#options;
     for (let round = 0; round < roundsMax; round += 1) {
       const index = this.#index;
       const all = await markers.list(signal);
-      if (all === undefined || (all.length === 0 && this.#reportedCount === 0)) return;
+      if (all === undefined) return;
+      const count = all.length + Object.keys(identities).length;
+      if (count === 0 && this.#reportedCount === 0) return;
       // Most nodes have no volumes, and must not slow down the registrations after a failover.
       if (all.length === 0 && this.#isRegistering) return this.changed(retryDelayMs);
       if (index === undefined) throw new Error("the node is not connected to a manager");
       const copies = all
         .toSorted((left, right) => (right.marker?.usedAt ?? 0) - (left.marker?.usedAt ?? 0))
         .slice(0, reportedCopiesMax);
-      const response = await index.reportCopies({ hostname: hostname(), copies }).catch(unlessOld);
+      const request = { hostname: hostname(), copies, directories: identities };
+      const response = await index.reportCopies(request).catch(unlessOld);
       if (response === undefined) return;
       for (const change of response.changes) await markers.apply(change, signal);
       if (response.changes.length > 0 || response.isIncomplete) continue;
       this.#reportedCount = copies.length;
-      if (copies.length > 0) this.#protect(response);
+      if (count > 0) this.#protect(response);
       return;
     }
     throw new Error("the managers keep asking for changes");

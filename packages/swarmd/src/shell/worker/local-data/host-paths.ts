@@ -2,14 +2,11 @@
 // often on another file system than the staging volumes, so it is copied and never renamed.
 import { mkdir, readdir, readlink, realpath, stat } from "node:fs/promises";
 import { basename, dirname, isAbsolute, join } from "node:path";
-import { isDataPath, isWithin } from "@swarmkit/spec/directories";
+import { fileEntry, isDataPath, isWithin } from "@swarmkit/spec/directories";
 import type { VolumeInspection } from "@swarmkit/spec/local-data";
 import { runConfined, withoutLinks } from "./confined.ts";
 import { hasFiles } from "./marker-file.ts";
 import { VolumeError } from "./volume-error.ts";
-
-/** The name of a single file in its archive and in its staging volume. */
-export const fileEntry = ".swarmkit-file";
 
 export interface DataPlace {
   readonly directory: string;

@@ -8,6 +8,7 @@ import type { VolumeGuard } from "../agent/controller-runner.ts";
 import type { ExchangeTarget } from "../agent/exchange-target.ts";
 import type { VolumeEngine, VolumeKeeper } from "../executor/volume-engine.ts";
 import { CopyReporter } from "./copy-reporter.ts";
+import { DirectoryGuard } from "./directory-guard.ts";
 import { LocalVolumes } from "./local-volumes.ts";
 import { sweepAfterMove, sweepAfterWithdrawal } from "./staging-sweeper.ts";
 import { volumeTarget } from "./volume-connection.ts";
@@ -52,7 +53,17 @@ export function createNodeVolumes(options: NodeVolumesOptions): NodeVolumes {
     tasks,
   );
   const { markers } = volumes;
-  const reporter = new CopyReporter({ markers, keeper, hostname, clock, log, signal });
+  const directories = new DirectoryGuard({ engine, clock, changed: () => reporter.changed() });
+  const { identities } = directories;
+  const reporter: CopyReporter = new CopyReporter({
+    markers,
+    identities,
+    keeper,
+    hostname,
+    clock,
+    log,
+    signal,
+  });
   /** The held tasks for which the engine has created volumes, until they start. */
   const unstarted = new Set<string>();
   return {
@@ -60,7 +71,8 @@ export function createNodeVolumes(options: NodeVolumesOptions): NodeVolumes {
     reporter,
     guard: {
       prepare: (task, callSignal, create, remove) =>
-        markers.prepare(task, callSignal, (missing) => {
+        markers.prepare(task, callSignal, async (missing) => {
+          await directories.admit(task);
           if (missing.length === 0 || !isHeld(task)) return create();
           unstarted.add(task.id);
           // A refused move cancels `create`, but the engine still finishes it.
@@ -78,10 +90,12 @@ export function createNodeVolumes(options: NodeVolumesOptions): NodeVolumes {
           return create();
         }),
       // The engine's mount event then triggers the report.
-      start: (task, callSignal) => {
+      start: async (task, callSignal) => {
+        await directories.admit(task);
         unstarted.delete(task.id);
         return markers.start(task, clock.now(), callSignal);
       },
+      watch: (task, exit) => void directories.watch(task, exit),
     },
     changed: (name) => {
       if (name === undefined || isTrackedVolume(name)) reporter.changed();

@@ -4,10 +4,9 @@ import { chmod, chown, stat } from "node:fs/promises";
 import { text } from "node:stream/consumers";
 import { pipeline } from "node:stream/promises";
 import { countBulkData } from "@swarmkit/proto/bulk-data";
-import { readRequestName } from "@swarmkit/spec/directories";
+import { fileEntry, readRequestName } from "@swarmkit/spec/directories";
 import { wireTexts } from "@swarmkit/spec/text";
 import { startConfined } from "./confined.ts";
-import { fileEntry } from "./host-paths.ts";
 import { VolumeError } from "./volume-error.ts";
 import { jsonReply, streamReply, type VolumeReply, type VolumeRequest } from "./volume-request.ts";
 

@@ -2,12 +2,13 @@
 import { statfs } from "node:fs/promises";
 import { buffer } from "node:stream/consumers";
 import { setTimeout as sleep } from "node:timers/promises";
+import { fileEntry } from "@swarmkit/spec/directories";
 import type { ListedContainer } from "@swarmkit/spec/local-data-operations";
 import type { Millis } from "../../../core/lib/time.ts";
 import { isVolumeName } from "../../../core/local-data/volume-request.ts";
 import { messageOf } from "../../base/message-of.ts";
 import { runConfined, startConfined } from "./confined.ts";
-import { copyData, type DataPlace, fileEntry } from "./host-paths.ts";
+import { copyData, type DataPlace } from "./host-paths.ts";
 import { VolumeError } from "./volume-error.ts";
 import { jsonReply, type VolumeReply, type VolumeRequest } from "./volume-request.ts";
 

@@ -1,0 +1,42 @@
+import { mkdirSync, mkdtempSync, readdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { taskMarkers } from "@swarmkit/spec/labels";
+import { expect, onTestFinished, test } from "vitest";
+import { aTask } from "../../../testing/builders.ts";
+import { DirectoryEngine } from "../../../testing/directory-engine.ts";
+import { ManualClock } from "../../../testing/manual-clock.ts";
+import { DirectoryGuard } from "./directory-guard.ts";
+
+const cases = [false, true].flatMap((isOther) => [false, true].map((it) => [isOther, it]));
+
+test.each(cases)(
+  "after a reboot, the directory is another: %s, and empty: %s",
+  async (isOther, isEmpty) => {
+    const engine = new DirectoryEngine();
+    onTestFinished(() => engine.root.remove());
+    // `/tmp` may be a tmpfs, whose directories have no lasting identity.
+    const disk = mkdtempSync("/var/tmp/swarmkit-");
+    onTestFinished(() => rmSync(disk, { recursive: true }));
+    const source = `${disk}/data`;
+    mkdirSync(source);
+    const spec = { container: { mounts: [{ type: "BIND", source, target: "/data" }] } };
+    const boot = () => new DirectoryGuard({ engine, clock: new ManualClock(), changed() {} });
+    const first = boot();
+    const exit = Promise.withResolvers();
+    const watched = first.watch(aTask({ spec }), exit.promise);
+    await first.watch(aTask({ spec }), Promise.resolve());
+    expect(first.identities).toEqual({});
+    writeFileSync(`${source}/file`, "");
+    exit.resolve();
+    await watched;
+    if (isOther) {
+      renameSync(source, `${source}.away`);
+      mkdirSync(source);
+      writeFileSync(`${source}/file`, "");
+    }
+    if (isEmpty) rmSync(`${source}/file`);
+    const labels = { [taskMarkers.directoryClaims]: JSON.stringify(first.identities) };
+    const admitted = boot().admit(aTask({ spec, annotations: { labels } }));
+    await (isOther && isEmpty ? expect(admitted).rejects.toThrow("path is empty") : admitted);
+    expect(readdirSync(source)).toEqual(isEmpty ? [] : ["file"]);
+  },
+);
