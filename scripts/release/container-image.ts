@@ -24,7 +24,7 @@ export async function makeContainerImage(image: ContainerImage): Promise<Uint8Ar
     architecture,
     os: "linux",
     created: new Date(timeSeconds * 1000).toISOString(),
-    config: { Env: [searchPath], ...readSettings(readFileSync("Dockerfile", "utf8")) },
+    config: readSettings(readFileSync("Dockerfile", "utf8")),
     rootfs: { type: "layers", diff_ids: [`sha256:${digest(layer)}`] },
   });
   const configurationPath = `${digest(Buffer.from(configuration))}.json`;
@@ -57,6 +57,7 @@ export function readSettings(dockerfile: string): Readonly<Record<string, unknow
     return found[1];
   };
   return {
+    Env: [searchPath, find("ENV")],
     Cmd: JSON.parse(find("CMD")),
     ExposedPorts: { [`${find("EXPOSE")}/tcp`]: {} },
     Volumes: { [find("VOLUME")]: {} },
