@@ -24,6 +24,7 @@ const serve = "httpd -f -h /w";
 const project = {
   services: {
     db: { ...common, command: serve, volumes: ["pg:/w/named", "/w/anonymous", "./data:/w/bind"] },
+    local: { ...common, command: "httpd -f", ports: ["127.0.0.1:8081:80"] },
     web: {
       ...common,
       command: "nc -ll -p 80 -e nc db 80",

@@ -87,7 +87,7 @@ function findSeparated(task: Task, node: Node, state: SwarmState): Objection | u
   const paths = listWrittenPaths(task.spec).filter((it) => !isScratchPath(it));
   const need =
     paths.length > 0 &&
-    `${name} needs ${nameSome(paths)}, so it stops until ${nodeName(node)} is active again, unless its next node has that path too`;
+    `${name} needs ${nameSome(paths)}, so it stops until ${nodeName(node)} is active again, unless its next node has those files too`;
   if (!isStateful(spec)) return need ? { reason: need } : undefined;
   const remedy = "use --move-volumes to move the data with it";
   if (hasStickyVolumes(spec, findCluster(state)?.spec))

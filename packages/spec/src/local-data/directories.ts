@@ -26,6 +26,8 @@ export interface StackHome extends HostName {
   readonly movedPaths: ReadonlyMap<string, string>;
   /** The local volumes that are used together with the paths, and must therefore be on the same node. */
   readonly volumes: readonly string[];
+  /** The adopted services that clients reach at this host's own ports. */
+  readonly services: readonly string[];
   /** The services that mount one of these, but may run on other nodes. */
   readonly exempt: readonly string[];
 }
@@ -58,6 +60,7 @@ export const homeRecords: RecordKind<StackHome> = defineRecordKind<StackHome>(
     relativePaths: lines,
     movedPaths: pairs,
     volumes: lines,
+    services: [],
     exempt: [],
   },
 );
@@ -145,10 +148,10 @@ export function findHomeOf(
 ): StackHome | undefined {
   const mounts = spec.task.container?.mounts ?? [];
   const stack = stackOf({ spec });
-  const home = stack && mounts.length > 0 ? findRecord(state, homeRecords, stack) : undefined;
-  return home && usesHome(home, mounts) && !home.exempt.includes(spec.annotations.name)
-    ? home
-    : undefined;
+  const home = stack ? findRecord(state, homeRecords, stack) : undefined;
+  const { name } = spec.annotations;
+  if (home === undefined || home.exempt.includes(name)) return undefined;
+  return home.services.includes(name) || usesHome(home, mounts) ? home : undefined;
 }
 
 export function toHostName({ description, id }: Node): HostName {

@@ -97,7 +97,7 @@ export async function findSelf(
 
 /** A home that no service uses and that has never had data, as after a failed first deployment, is chosen again. */
 export function isSettled(home: StackHome, uses: readonly Use[]): boolean {
-  return uses.some(({ path }) => home.paths.includes(path));
+  return home.services.length > 0 || uses.some(({ path }) => home.paths.includes(path));
 }
 
 /** Returns the directory against which another client has resolved the paths, or else the local one. */

@@ -13,12 +13,13 @@ import {
 } from "@swarmkit/spec/directories";
 import { isLocalVolume } from "@swarmkit/spec/local-data";
 import { nameSome } from "@swarmkit/spec/parse";
+import { stackOf } from "@swarmkit/spec/stack";
 import { CliError } from "../../base/errors.ts";
 import { ignoring } from "../../client/rpc-error.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
 import { findNode } from "../../operations/find-object.ts";
 import type { StackFiles } from "../load/load-files.ts";
-import { loadPresent } from "../present.ts";
+import { loadPresent, nameOf, ofStack } from "../present.ts";
 import { checkHome } from "./check-home.ts";
 import {
   chooseNode,
@@ -72,10 +73,9 @@ export async function placeStack(
 ): Promise<PlacedStack> {
   const { client } = context;
   const homeless = { stack, home: {}, note: "", recordHome: () => Promise.resolve() };
-  if (stack.services.flatMap(mountsOf).every(({ source }) => source === "")) return homeless;
   const relative = listRelativeMounts(context, options.files, stack);
   const stored = await findRecord(client, homeRecords, stack.name).catch(ignoring("UNIMPLEMENTED"));
-  if (relative.length === 0 && stored === undefined && !options.adopted?.paths?.length)
+  if (relative.length === 0 && stored === undefined && options.adopted === undefined)
     return homeless;
   const present = await loadPresent(context, stack.name);
   const records = await listRecords(client, directoryRecords, {
@@ -96,6 +96,7 @@ export async function placeStack(
     ...(node && toHostName(node)),
     directory: forced?.directory ?? before.directory,
     paths: [...before.paths, ...(forced?.paths ?? [])],
+    services: options.adopted ? stack.services.map(({ name }) => name) : before.services,
   };
   const services = stack.services.map((service) => relocate(service, relative, place));
   // --home overrules where data is, except for the volumes of a service that only reads the project's files.
@@ -109,18 +110,14 @@ export async function placeStack(
     forced ? { ...facts, uses: staying } : facts,
   );
   const change = { stack: stack.name, before, home, isForced: forced !== undefined };
+  await checkTwin(context, stack.name, home, facts, problems);
   await checkHome(context, change, facts, problems);
-  const bound = services.filter(
-    (it) => usesHome(home, mountsOf(it)) && !home.exempt.includes(it.name),
-  );
   const isHere = facts.self === node && home.directory === local.directory;
-  const where = `${home.directory} on ${home.hostname}${isHere ? "" : ", not to this checkout"}`;
-  const users = bound.length === 0 ? "" : `; that node runs ${nameSome(bound.map((it) => it.key))}`;
-  const isNews = relative.length > 0 && (!isHere || old === undefined || forced !== undefined);
+  const isNews = !isHere || old === undefined || forced !== undefined;
   return {
     stack: { ...stack, services },
     home: homeRecords.toLabels(home),
-    note: isNews ? `Relative bind mounts refer to ${where}${users}\n` : "",
+    note: isNews ? describeHome(home, services, relative.length > 0, isHere) : "",
     recordHome: async () => {
       if (records === undefined) return;
       const written = replaceHome(context, stack.name, stored?.record, home);
@@ -128,6 +125,53 @@ export async function placeStack(
       await (forced ? written : written.catch(ignoring("PERMISSION_DENIED")));
     },
   };
+}
+
+function describeHome(
+  home: StackHome,
+  services: readonly StackService[],
+  hasRelativePaths: boolean,
+  isHere: boolean,
+): string {
+  const bound = services
+    .filter(
+      (it) =>
+        home.services.includes(it.name) ||
+        (usesHome(home, mountsOf(it)) && !home.exempt.includes(it.name)),
+    )
+    .map(({ key }) => key);
+  if (!hasRelativePaths)
+    return bound.length === 0 ? "" : `Only ${home.hostname} runs ${nameSome(bound)}\n`;
+  const where = `${home.directory} on ${home.hostname}${isHere ? "" : ", not to this checkout"}`;
+  const users = bound.length === 0 ? "" : `; that node runs ${nameSome(bound)}`;
+  return `Relative bind mounts refer to ${where}${users}\n`;
+}
+
+/** The stack's name defaults to the directory's, so a forgotten name would start the whole project a second time. */
+async function checkTwin(
+  { client }: CommandContext,
+  stack: string,
+  home: StackHome,
+  { present, relative }: HomeFacts,
+  problems: Problems,
+): Promise<void> {
+  if (ofStack(present.services, stack).length > 0) return;
+  for (const mount of relative.filter(({ isReadOnly }) => !isReadOnly)) {
+    const path = resolveIn(home, mount);
+    const twin = present.services
+      .filter((it) => nameOf(it) === `${stackOf(it)}${mount.owner.name.slice(stack.length)}`)
+      .find((it) => mountsOf(it).some((other) => !other.readonly && hostPathOf(other) === path));
+    if (twin === undefined) continue;
+    const theirs = await findRecord(client, homeRecords, stackOf(twin) ?? "").catch(
+      ignoring("UNIMPLEMENTED"),
+    );
+    if (theirs?.record.nodeId === home.nodeId)
+      problems.cannot(mount.place, {
+        what: `this project already runs as stack ${stackOf(twin)}`,
+        why: `service ${nameOf(twin)} writes to ${path}`,
+        remedy: `run 'swarmctl stack deploy ${stackOf(twin)}', or add --lenient if both stacks may write there`,
+      });
+  }
 }
 
 async function replaceHome(
@@ -170,6 +214,7 @@ function proposeHome(facts: HomeFacts): StackHome {
     relativePaths: [],
     movedPaths: new Map(),
     volumes: [],
+    services: [],
     exempt: [],
   };
 }
@@ -196,9 +241,11 @@ function bindServices(
 ): StackHome {
   const { relative } = facts;
   const candidates = services.filter((service) => canBind(home, service, facts));
+  const pinned = candidates.filter((it) => home.services.includes(it.name) && usesHostPorts(it));
   const bound = new Set(
     candidates.filter(
       (service) =>
+        pinned.includes(service) ||
         relative.some((it) => it.owner.name === service.name) ||
         usesHome({ paths: home.paths, volumes: [] }, mountsOf(service)),
     ),
@@ -211,10 +258,21 @@ function bindServices(
   }
   const own = new Set([...home.relativePaths, ...relative.map((mount) => resolveIn(home, mount))]);
   const paths = new Set([...home.paths, ...own]);
-  const next = { ...home, paths: [...paths], relativePaths: [...own], volumes: [...volumes] };
+  const next = {
+    ...home,
+    paths: [...paths],
+    relativePaths: [...own],
+    volumes: [...volumes],
+    services: pinned.map(({ name }) => name),
+  };
   const absent = home.exempt.filter((name) => !services.some((it) => it.name === name));
   const free = services.filter((it) => !bound.has(it) && usesHome(next, mountsOf(it)));
   return { ...next, exempt: [...absent, ...free.map(({ name }) => name)] };
+}
+
+function usesHostPorts({ spec: { endpoint, task } }: StackService): boolean {
+  const isOnHost = task?.networks?.some(({ target }) => target === "host") === true;
+  return isOnHost || endpoint?.ports?.some(({ publishMode }) => publishMode === "HOST") === true;
 }
 
 /** False if the file asks for other nodes, or if the service already has its data on one. */
@@ -228,7 +286,7 @@ function canBind(home: StackHome, service: StackService, { present, uses }: Home
   const eligible = present.nodes.filter((it) => isEligible(service, it));
   if (node !== undefined && eligible.length > 0 && !eligible.includes(node)) return false;
   const own = uses.filter((it) => it.service === service.name);
-  if (isSettled(home, own) && !home.exempt.includes(service.name)) return true;
+  if (isSettled({ ...home, services: [] }, own) && !home.exempt.includes(service.name)) return true;
   const sources = mountsOf(service).map((mount) => hostPathOf(mount) || mount.source);
   return own.every(
     ({ nodeId, path }) => !sources.includes(path) || ["", home.nodeId].includes(nodeId),
