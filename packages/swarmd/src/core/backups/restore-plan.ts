@@ -225,8 +225,11 @@ function matchVolumes(
   for (const archive of files) {
     const sources = [restore.volumePrefix + toVolumeName(archive.source), archive.source];
     const named = mounts.find(({ source }) => sources.includes(source));
-    // A service that was renamed with its stack has renamed volumes too.
-    const mount = named ?? findRenamed(archive, files, mounts);
+    // A service that was renamed with its stack has renamed volumes too. A path that it still mounts has not been renamed.
+    const isMounted =
+      isPath({ name: archive.source }) &&
+      service.spec.task.container?.mounts.some(({ source }) => source === archive.source);
+    const mount = named ?? (isMounted ? undefined : findRenamed(archive, files, mounts));
     if (mount === undefined) skipped.push(archive.source);
     else volumes.push({ ...mount, archive });
   }
