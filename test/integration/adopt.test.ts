@@ -93,6 +93,11 @@ describe.runIf(isPossible)(title, () => {
       /the command, variable A.* port 8080/,
     ],
     ["--adopt app", ({ web }) => Object.assign(web, { scale: 2 }), /set deploy.replicas: 1/],
+    [
+      "--adopt app",
+      ({ local }) => Object.assign(local, { ports: ["8081:80"] }),
+      /port 127.0.0.1:8081/,
+    ],
     ["--adopt other", undefined, /only those of app/],
     ["--adopt app", (all) => delete all.web, /the stack has no service web/],
     ["--adopt app", ({ db }) => db.volumes.shift(), /it has ledger at \/w\/named/],

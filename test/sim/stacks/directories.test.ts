@@ -330,6 +330,7 @@ test.each(["web", "app"])("a constraint that takes %s from the data is reported"
 test("a second stack in the same directory of the same node is reported", async () => {
   const hosts = new Hosts();
   await hosts.ctl("stack deploy first", web("./data"));
+  expect(await hosts.ctl("stack diff", web("./data"), server, 1)).toContain("runs as stack first");
   expect(await hosts.ctl("stack diff --lenient", web("./data"))).toContain(
     "both write to /srv/shop/data",
   );

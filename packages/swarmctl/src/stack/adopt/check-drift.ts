@@ -6,6 +6,7 @@ import type { ServiceSpec } from "@swarmkit/proto/types";
 import type { Problems, Stack, StackService } from "@swarmkit/spec/compose";
 import { containerName, isActive } from "@swarmkit/spec/local-data-operations";
 import { listParts } from "@swarmkit/spec/pods";
+import { loopbackPortsPolicy, readPolicy } from "@swarmkit/spec/policies";
 import { nameSome } from "../../format/names.ts";
 import { askEngine } from "../../operations/ask-engine.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
@@ -23,7 +24,7 @@ interface Inspected {
   readonly Config: Config;
   readonly HostConfig: {
     readonly PortBindings: Readonly<
-      Record<string, readonly { readonly HostPort: string }[] | null>
+      Record<string, readonly { readonly HostIp: string; readonly HostPort: string }[] | null>
     > | null;
   };
   readonly State: { readonly ExitCode: number };
@@ -87,11 +88,17 @@ function listDifferences(
     .filter((it) => it.includes("=") && !image.Env?.includes(it))
     .map(nameOf)
     .filter((name) => !proxyVariable.test(name) && !env.map(nameOf).includes(name));
+  const loopback = readPolicy(loopbackPortsPolicy, toSpec(service));
   const ports = Object.values(HostConfig.PortBindings ?? {})
-    .flatMap((bindings) => bindings?.map(({ HostPort }) => Number(HostPort)) ?? [])
-    .filter(
-      (port) => port > 0 && !endpoint?.ports.some(({ publishedPort }) => publishedPort === port),
-    );
+    .flatMap((bindings) => bindings ?? [])
+    .filter(({ HostIp, HostPort }) => {
+      const kept = /^127\.|^::1$/.test(HostIp) ? loopback : (endpoint?.ports ?? []);
+      return (
+        Number(HostPort) > 0 &&
+        !kept.some(({ publishedPort }) => publishedPort === Number(HostPort))
+      );
+    })
+    .map(({ HostIp, HostPort }) => (HostIp ? `${HostIp}:${HostPort}` : HostPort));
   const hasCommand = args.length + command.length > 0;
   return [
     ...(service.build === undefined && wanted !== actual.Image ? ["the image"] : []),
