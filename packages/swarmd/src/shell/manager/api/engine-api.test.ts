@@ -187,7 +187,11 @@ describe.each([0, 1] as const)(
         response.writeHead(200, { "content-length": "10" });
         response.write("half", () => request.socket.destroy());
       });
-      const reply = await ask({});
+      // The node reads a list whole before it responds, and streams everything else.
+      await expect(ask({ path: "/containers/json" })).rejects.toMatchObject({
+        code: "unavailable",
+      });
+      const reply = await ask({ path: "/info" });
       await expect(read(reply.body)).rejects.toMatchObject({
         code: "unavailable",
         message: /^the node's Docker Engine is not responding/,
