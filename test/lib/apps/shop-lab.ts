@@ -190,11 +190,12 @@ export class ShopLab {
   /** The names of the containers that run and have passed their health check, if they have one. */
   async listContainers(): Promise<readonly string[]> {
     const lists = [...this.hosts.engines.values()].map((engine) =>
-      engine.listContainers({ health: ["healthy", "none"], label: ["com.docker.swarm.task.id"] }),
+      engine.listContainers({ health: ["healthy", "none"] }),
     );
     return (await Promise.all(lists))
       .flat()
       .map(({ name }) => name)
+      .filter((name) => !name.startsWith("swarmkit-volume-keeper-"))
       .sort();
   }
 
