@@ -15,7 +15,7 @@ import { hasFiles } from "./marker-file.ts";
 
 const pollMs: Millis = 2000;
 const answerMsMax: Millis = 5000;
-/** ext4, XFS, Btrfs, ZFS, F2FS and overlayfs. Others may be shared, or number their inodes anew with each mount. */
+/** ext4, XFS, Btrfs, ZFS, F2FS and overlayfs. Others may be shared, or renumber their inodes with each mount. */
 const localTypes = [0xef53, 0x58465342, 0x9123683e, 0x2fc12fc1, 0xf2f52010, 0x794c7630];
 
 interface DirectoryGuardOptions {
