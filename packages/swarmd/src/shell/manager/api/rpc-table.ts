@@ -3,10 +3,6 @@
 
 import type { RpcName, Services } from "@swarmkit/proto";
 import type { ServiceSpec } from "@swarmkit/proto/types";
-import { runBackup } from "../../../core/backups/backup-status.ts";
-import { resumeRecovery } from "../../../core/backups/recovery.ts";
-import { disableBackups, getRecoveryKit } from "../../../core/backups/repository.ts";
-import { cancelRestore, restoreBackup } from "../../../core/backups/restore-requests.ts";
 import { admitted } from "../../../core/control/admission.ts";
 import {
   attachContainer,
@@ -106,6 +102,7 @@ import {
   whoAmI,
 } from "../../../core/users/users.ts";
 import { unwrap } from "../../base/refusal-error.ts";
+import { backupRpcs } from "./backup-rpcs.ts";
 import { gzip } from "./gzip.ts";
 import { inTransaction, inView, onAnyManager, onLeader, type Row } from "./rpc.ts";
 
@@ -280,19 +277,7 @@ export const rpcTable: RpcTable = {
   RenewCopyLease: inTransaction("update", "volume", serveLocalData("RenewCopyLease")),
   ReleaseCopy: inTransaction("update", "volume", serveLocalData("ReleaseCopy")),
 
-  // Backups.
-  EnableBackups: onLeader("update", "backup", ({ repository }, request, { caller, signal }) =>
-    repository.enable(request, signal, authorOf(caller.principal)),
-  ),
-  DisableBackups: inTransaction("delete", "backup", disableBackups),
-  GetRecoveryKit: inView("reveal", "backup", getRecoveryKit),
-  ListBackups: onLeader("read", "backup", ({ repository }, request, { signal }) =>
-    repository.list(request, signal),
-  ),
-  RunBackup: inTransaction("create", "backup", runBackup),
-  RestoreBackup: inTransaction("update", "backup", restoreBackup),
-  CancelRestore: inTransaction("update", "backup", cancelRestore),
-  ResumeRecovery: inTransaction("update", "backup", resumeRecovery),
+  ...backupRpcs,
 
   // Node groups.
   CreateNodeGroup: onLeader("create", "node-group", ({ nodeGroups }, request, { caller, signal }) =>
