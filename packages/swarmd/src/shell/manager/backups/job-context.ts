@@ -4,10 +4,10 @@ import type { BlobFiles } from "../images/blob-files.ts";
 import type { BlobKeeper } from "../images/blob-keeper.ts";
 import { type CallNode, NodeVolumes } from "../local-data/node-volumes.ts";
 import type { StoreClient } from "../store/store-client.ts";
-import type { Restic } from "./restic.ts";
+import type { Restic, ResticOptions } from "./restic.ts";
 
 /** What the jobs of the backup repository need from their manager. */
-export interface RepositoryServices {
+export interface RepositoryServices extends Pick<ResticOptions, "runRestic"> {
   readonly store: Pick<StoreClient, "batch" | "readFresh" | "view" | "write">;
   readonly callNode: CallNode;
   /** Streams the swarm's state as a backup file that needs no unlock key. */
@@ -15,6 +15,7 @@ export interface RepositoryServices {
   readonly blobs: { readonly files: BlobFiles; readonly keeper: Pick<BlobKeeper, "copy"> };
   readonly paths: { readonly blobs: string; readonly restic: string };
   readonly clock: Clock;
+  readonly wallNow: () => number;
   readonly ids: IdSource;
 }
 

@@ -44,7 +44,7 @@ export class RepositoryApi {
     signal: AbortSignal,
     author: string,
   ): Promise<RecoveryKit> {
-    const { store } = this.#services;
+    const { store, wallNow } = this.#services;
     const checked = checkVariables(variables);
     if (!checked.ok)
       throw new RefusalError("invalid-argument", `${checked.why}; ${checked.remedy}`);
@@ -58,7 +58,7 @@ export class RepositoryApi {
       return checkFirstUse(tx, "backups") ?? checkNoRestore(tx) ?? succeed(kit);
     }, author);
     const { kit, id } = await this.#serve(unwrap(given), signal, (restic) => restic.prepare());
-    unwrap(await store.write((tx) => enableBackups(tx, kit, Date.now(), id), author));
+    unwrap(await store.write((tx) => enableBackups(tx, kit, wallNow(), id), author));
     return { variables: kit };
   }
 
@@ -107,7 +107,8 @@ export class RepositoryApi {
   }
 
   #open(kit: KitVariables, signal: AbortSignal): Restic {
-    return new Restic({ kit, signal, cacheDirectory: join(this.#services.paths.restic, "cache") });
+    const { paths, runRestic } = this.#services;
+    return new Restic({ kit, signal, runRestic, cacheDirectory: join(paths.restic, "cache") });
   }
 }
 

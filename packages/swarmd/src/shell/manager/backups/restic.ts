@@ -27,6 +27,8 @@ export interface ResticOptions {
   readonly kit: KitVariables;
   readonly cacheDirectory: string;
   readonly signal: AbortSignal;
+  /** By default, the installed program. */
+  readonly runRestic?: typeof runRestic | undefined;
 }
 
 export interface SnapshotHead {
@@ -145,7 +147,7 @@ export class Restic {
     const files = (key ?? authority) && (await mkdtemp(join(memoryDirectory, "swarmd-restic-")));
     try {
       const words = [...(files ? await this.#writeFiles(files) : []), ...call.words];
-      yield* runRestic({ ...call, words, signal }, environment);
+      yield* (this.#options.runRestic ?? runRestic)({ ...call, words, signal }, environment);
     } catch (error) {
       if (!(error instanceof ResticError)) throw error;
       const isUnmounted =

@@ -118,7 +118,10 @@ export class LeaderServices implements LeaderService {
     const copies = new CopyService({ store, clock, log, callNode: callOverExchange });
     this.backups = new SnapshotApi({ takeState: options.facts.takeState, wallNow: Date.now });
     const saveState = (): AsyncIterable<Uint8Array> => this.backups.saveUnlocked();
-    this.repository = new RepositoryApi({ ...options, callNode: callOverExchange, saveState }, log);
+    this.repository = new RepositoryApi(
+      { ...options, callNode: callOverExchange, saveState, wallNow: Date.now },
+      log,
+    );
     this.problems = new ProblemApi(options);
     this.notify = new NotifyApi({ store, ids, log });
     this.nodeGroups = new NodeGroupApi({ ...options, callNode: callOverExchange });
