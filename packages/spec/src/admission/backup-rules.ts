@@ -1,13 +1,15 @@
 // Rules about backups that will not work, or that end without the user asking for it.
 
 import type { Service, ServiceSpec } from "@swarmkit/proto/types";
+import { savesDump } from "../backups/dump-commands.ts";
+import { hiddenPasswordRemedy, hiddenPasswordVariables } from "../backups/preset-scripts.ts";
 import { lacksRestoreCommand } from "../backups/problems.ts";
 import { currentKey, repositoryRecords, statusRecords } from "../backups/records.ts";
 import { localVolumesOf } from "../local-data/local-volumes.ts";
 import { readVolumeIndex } from "../local-data/volume-index.ts";
 import { listVolumeMounts, slotOfService } from "../local-data/volume-mounts.ts";
 import { listMembers } from "../pods/members.ts";
-import { backupCommandPolicy, backupPolicy } from "../policies/backup-policies.ts";
+import { backupPolicy, findPreset } from "../policies/backup-policies.ts";
 import { isPolicySet, showPolicy } from "../policies/policy.ts";
 import { findRecord, findResource } from "../swarm-state.ts";
 import type { Objection, Objections, Proposal, ProposedService } from "./proposal.ts";
@@ -29,7 +31,20 @@ export function findUnusableBackups(
       reason: `${name} cannot be restored automatically: no command loads the output of --backup-command`,
       remedy: "set --restore-command",
     });
+  if (isNew((spec) => findHiddenPassword(spec) !== undefined))
+    found.push({
+      reason: `the backups of ${name} will fail: ${findHiddenPassword(after)} hides the root password`,
+      remedy: hiddenPasswordRemedy,
+    });
   return found;
+}
+
+function findHiddenPassword(spec: ServiceSpec): string | undefined {
+  const preset = findPreset(spec);
+  if (preset !== "mariadb" && preset !== "mysql") return undefined;
+  const [main] = listMembers(spec.task);
+  const names = main.spec.container?.env.map((entry) => /^(\w+?)(?:_FILE)?=./.exec(entry)?.[1]);
+  return hiddenPasswordVariables.find((name) => names?.includes(name));
 }
 
 export function findDroppedBackups(
@@ -58,7 +73,7 @@ export function findUnsavedVolumes({ spec }: Service, proposal: Proposal): Objec
       ? {
           subject,
           reason: `${what}: the backup command of ${subject} omits the volumes of sidecars`,
-          remedy: "use a backup method, or back it up through another service",
+          remedy: "use --backup-method pause, or back it up through another service",
         }
       : {
           subject,
@@ -99,5 +114,5 @@ function isScheduled(spec: ServiceSpec): boolean {
 function listSaved(spec: ServiceSpec): readonly string[] {
   if (!isScheduled(spec)) return [];
   const [main] = listMembers(spec.task);
-  return localVolumesOf(isPolicySet(backupCommandPolicy, spec) ? main.spec : spec.task);
+  return localVolumesOf(savesDump(spec) ? main.spec : spec.task);
 }

@@ -5,12 +5,20 @@ export {
   backupMethodPolicy,
   backupPolicy,
   backupRetentionPolicy,
+  findPreset,
   type Retention,
   type RetentionPeriod,
   restoreCommandPolicy,
 } from "../policies/backup-policies.ts";
 export { supportsBackups } from "../policies/mixed-managers.ts";
 export { describeRestoreChange, describeStatusChange } from "./changes.ts";
+export {
+  presetOfDump,
+  resolveDumpCommands,
+  savesDump,
+  splitCommand,
+  toDumpPath,
+} from "./dump-commands.ts";
 export { formatVolumeHold, readRestoreHold, recoveryHold } from "./holds.ts";
 export {
   type BackupProblem,

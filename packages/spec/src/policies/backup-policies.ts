@@ -1,7 +1,14 @@
 // The policies that say when and how a service's data is backed up, and how it is loaded again.
 import { accept, refuse } from "../parse/parsed.ts";
 import { expressionType, noSchedule } from "./cron-policies.ts";
-import { definePolicy, type Policy, type PolicyType } from "./policy.ts";
+import {
+  definePolicy,
+  isPolicySet,
+  type Labeled,
+  type Policy,
+  type PolicyType,
+  readPolicy,
+} from "./policy.ts";
 import { commandType } from "./release-policies.ts";
 import { booleanType, choiceType, parseCount } from "./types.ts";
 
@@ -47,20 +54,34 @@ export const backupPolicy: Policy<string> = definePolicy({
 export const backupCommandPolicy: Policy<string> = definePolicy({
   name: "backup-command",
   title: "Backup Command",
-  summary: "back up the output of this command, which runs in each task; best for databases",
+  summary: "back up the output of this command, which runs in each task",
   type: commandType,
   default: "",
   modes: ["replicated"],
 });
 
-export const backupMethodPolicy: Policy<"live" | "pause" | "none"> = definePolicy({
+export const backupPresets = ["postgres", "mariadb", "mysql"] as const;
+
+export type BackupPreset = (typeof backupPresets)[number];
+
+export const backupMethodPolicy: Policy<BackupPreset | "live" | "pause" | "none"> = definePolicy({
   name: "backup-method",
   title: "Backup Method",
-  summary: "back up the volumes while they change (live), or from a copy made with a short pause",
-  type: choiceType(["live", "pause", "none"] as const),
+  summary:
+    "postgres, mariadb or mysql to dump the whole server; live or pause to save the volumes; or none",
+  type: {
+    ...choiceType([...backupPresets, "live", "pause", "none"] as const),
+    placeholder: "method",
+  },
   default: "none",
   modes: ["replicated"],
 });
+
+/** A backup command takes precedence. Only a leader that does not know the preset accepts both. */
+export function findPreset(spec: Labeled): BackupPreset | undefined {
+  if (isPolicySet(backupCommandPolicy, spec)) return undefined;
+  return backupPresets.find((preset) => preset === readPolicy(backupMethodPolicy, spec));
+}
 
 export const backupRetentionPolicy: Policy<Retention> = definePolicy<Retention>({
   name: "backup-keep",

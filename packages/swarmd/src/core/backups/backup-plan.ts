@@ -1,7 +1,13 @@
 // Decides what one backup of a service reads, and on which nodes.
 import type { Mount, Node, Service, Task } from "@swarmkit/proto/types";
 import { isWanted } from "@swarmkit/spec";
-import { backupCommandPolicy, backupMethodPolicy, supportsBackups } from "@swarmkit/spec/backups";
+import {
+  backupMethodPolicy,
+  findPreset,
+  resolveDumpCommands,
+  supportsBackups,
+  toDumpPath,
+} from "@swarmkit/spec/backups";
 import { toRequestName } from "@swarmkit/spec/directories";
 import {
   isHeld,
@@ -14,7 +20,7 @@ import {
   type VolumeMount,
 } from "@swarmkit/spec/local-data";
 import { describeHolder, findHolder } from "@swarmkit/spec/local-data-operations";
-import { nameSome, parseShellWords } from "@swarmkit/spec/parse";
+import { nameSome } from "@swarmkit/spec/parse";
 import { listMembers } from "@swarmkit/spec/pods";
 import { readPolicy } from "@swarmkit/spec/policies";
 import { type Outcome, type Refusal, refuse, succeed } from "../lib/outcome.ts";
@@ -54,9 +60,9 @@ export function planBackup(
   service: Service,
   previousIds: DataIds = {},
 ): Outcome<BackupPlan> {
-  const words = splitCommand(readPolicy(backupCommandPolicy, service.spec));
+  const words = resolveDumpCommands(service.spec).dump;
   const method = words.length > 0 ? "command" : readPolicy(backupMethodPolicy, service.spec);
-  if (method === "none")
+  if (method !== "command" && method !== "live" && method !== "pause")
     return obstacle("the service has no backup method; set --backup-command or --backup-method");
   if (method !== "command" && listWrittenVolumes(view, service, 1).length === 0)
     return obstacle(
@@ -92,7 +98,11 @@ export function planBackup(
     }));
     slots.push(
       method === "command" && task !== undefined
-        ? { ...place, exec: { task, words }, files: [{ ...file, path: `/${key}.dump` }] }
+        ? {
+            ...place,
+            exec: { task, words },
+            files: [{ ...file, path: toDumpPath(key, findPreset(service.spec)) }],
+          }
         : { ...place, files },
     );
   }
@@ -204,11 +214,6 @@ export function checkNode(node: Node): Refusal | undefined {
     return obstacle(`node ${hostOf(node)} is ${node.status.state}`);
   if (supportsBackups(node)) return undefined;
   return obstacle(`node ${hostOf(node)} runs Docker's agent or an older swarmd; upgrade it`);
-}
-
-export function splitCommand(command: string): readonly string[] {
-  const words = parseShellWords(command, { hasComments: false });
-  return words.ok ? words.value : [];
 }
 
 export function obstacle(message: string): Refusal {

@@ -3,7 +3,6 @@
 import type { Node, Service } from "@swarmkit/proto/types";
 import {
   type BackupStatus,
-  backupCommandPolicy,
   backupPolicy,
   backupRecordKinds,
   currentKey,
@@ -14,11 +13,11 @@ import {
   recoveryRecords,
   repositoryRecords,
   restoreRecords,
+  savesDump,
   statusRecords,
   swarmKey,
 } from "@swarmkit/spec/backups";
 import { readLabel } from "@swarmkit/spec/labels";
-import { readPolicy } from "@swarmkit/spec/policies";
 import type { IdSource } from "../lib/ids.ts";
 import { earliest, type Millis } from "../lib/time.ts";
 import { isPendingNode } from "../model/pending-node.ts";
@@ -176,7 +175,7 @@ function findNextRestore(view: ReadView): readonly [string, RestoreRecord] | und
   const active = [...listRecords(view, restoreRecords)].filter(([, it]) => isRestoreActive(it));
   const isDump = ([, { serviceId }]: readonly [string, RestoreRecord]): boolean => {
     const spec = view.get("service", serviceId)?.spec;
-    return spec !== undefined && readPolicy(backupCommandPolicy, spec) !== "";
+    return spec !== undefined && savesDump(spec);
   };
   return active.find(isDump) ?? active[0];
 }

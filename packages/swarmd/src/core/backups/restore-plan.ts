@@ -1,7 +1,7 @@
 // Decides which file of a backup goes into which volume, and on which node.
 import type { BackupEntry, BackupFile, Node, Service } from "@swarmkit/proto/types";
 import { meetsConstraints } from "@swarmkit/spec";
-import { type RestoreRecord, restoreCommandPolicy } from "@swarmkit/spec/backups";
+import { type RestoreRecord, resolveDumpCommands, splitCommand } from "@swarmkit/spec/backups";
 import { toVolumeName } from "@swarmkit/spec/directories";
 import {
   type CurrentCopy,
@@ -12,7 +12,7 @@ import {
 } from "@swarmkit/spec/local-data";
 import { describeHolder, findHolder } from "@swarmkit/spec/local-data-operations";
 import { nameSome } from "@swarmkit/spec/parse";
-import { hasFeature, readPolicy } from "@swarmkit/spec/policies";
+import { hasFeature } from "@swarmkit/spec/policies";
 import { copyRecords } from "@swarmkit/spec/records";
 import { type Outcome, type Refusal, succeed } from "../lib/outcome.ts";
 import {
@@ -34,7 +34,6 @@ import {
   listSlots,
   listWrittenVolumes,
   obstacle,
-  splitCommand,
 } from "./backup-plan.ts";
 import { listAllVolumes } from "./restore-requests.ts";
 import { isPath } from "./saved-paths.ts";
@@ -77,7 +76,9 @@ interface Request {
 export function planRestore(request: Request, backup: BackupEntry): Outcome<RestorePlan> {
   const { view, service, restore } = request;
   const { name } = service.spec.annotations;
-  const words = splitCommand(restore.command || readPolicy(restoreCommandPolicy, service.spec));
+  const words = restore.command
+    ? splitCommand(restore.command)
+    : resolveDumpCommands(service.spec, backup.files[0]?.path).restore;
   if (backup.method === "command" && words.length === 0)
     return obstacle(
       `nothing says how to load the backup; run 'swarmctl backup restore ${name} --command COMMAND', or set --restore-command`,

@@ -1,6 +1,6 @@
 // The bind mounts that backups save. Plans treat each as a volume whose name is its path.
 import type { Node, Service } from "@swarmkit/proto/types";
-import { backupCommandPolicy, backupMethodPolicy } from "@swarmkit/spec/backups";
+import { backupMethodPolicy, savesDump } from "@swarmkit/spec/backups";
 import {
   hostPathOf,
   isDataPath,
@@ -34,7 +34,7 @@ export function listSavedPaths(view: ReadView, service: Service, slot: number): 
   const { spec } = service;
   const user = slotOfService(service, slot);
   const hasVolumes = localVolumesOf(spec.task).length > 0;
-  const isDump = isPolicySet(backupCommandPolicy, spec);
+  const isDump = savesDump(spec);
   if (isDump ? hasVolumes : !isPolicySet(backupMethodPolicy, spec)) return [];
   const node = findDirectoryNode(view, user);
   if (node !== undefined && !hasFeature(node, "host-paths")) return [];

@@ -1,0 +1,47 @@
+// Resolves the commands that dump a service's data and load it again: those of a preset, or the user's own.
+import { parseShellWords } from "../parse/shell-words.ts";
+import {
+  type BackupPreset,
+  backupCommandPolicy,
+  backupPresets,
+  findPreset,
+  restoreCommandPolicy,
+} from "../policies/backup-policies.ts";
+import { isPolicySet, type Labeled, readPolicy } from "../policies/policy.ts";
+import { presetScripts } from "./preset-scripts.ts";
+
+/** The words of each command. Empty if there is none. */
+export interface DumpCommands {
+  readonly dump: readonly string[];
+  readonly restore: readonly string[];
+}
+
+export function savesDump(spec: Labeled): boolean {
+  return isPolicySet(backupCommandPolicy, spec) || findPreset(spec) !== undefined;
+}
+
+/** With the path of a saved dump, returns the commands that fit it, because the service's method may have changed since. */
+export function resolveDumpCommands(spec: Labeled, savedPath?: string): DumpCommands {
+  const preset = savedPath === undefined ? findPreset(spec) : presetOfDump(savedPath);
+  if (preset === undefined)
+    return {
+      dump: splitCommand(readPolicy(backupCommandPolicy, spec)),
+      restore: splitCommand(readPolicy(restoreCommandPolicy, spec)),
+    };
+  const { dump, restore } = presetScripts[preset];
+  return { dump: ["sh", "-c", dump], restore: ["sh", "-c", restore] };
+}
+
+/** Only the path names the preset. The backup's method is `command`, so that no release mistakes the file for an archive. */
+export function toDumpPath(slotKey: string, preset?: BackupPreset): string {
+  return preset === undefined ? `/${slotKey}.dump` : `/${slotKey}.${preset}.sql`;
+}
+
+export function presetOfDump(path: string): BackupPreset | undefined {
+  return backupPresets.find((preset) => path.endsWith(`.${preset}.sql`));
+}
+
+export function splitCommand(command: string): readonly string[] {
+  const words = parseShellWords(command, { hasComments: false });
+  return words.ok ? words.value : [];
+}
