@@ -18,6 +18,7 @@ import { openObject } from "./find-object.ts";
 import { readSpec } from "./read-spec.ts";
 import { chooseServiceName } from "./service-name.ts";
 import { completeService } from "./service-references.ts";
+import { failWithRemovals, noteRemoval } from "./stack-commands.ts";
 import type { SwarmClient } from "./swarm-client.ts";
 
 /** From this API version on, the service list can include task counts. */
@@ -58,6 +59,7 @@ export function serviceRoutes(node: DockerApiNode): readonly Route[] {
       answer: async (call) => {
         const { found, swarm } = await openObject(node, call, "service");
         await swarm.call("RemoveService", { serviceId: found.id });
+        noteRemoval(call, found);
         return answerEmpty();
       },
     },
@@ -86,7 +88,9 @@ async function createService(node: DockerApiNode, call: ApiCall): Promise<Answer
     annotations: { ...read.annotations, name: read.annotations.name || chooseServiceName() },
   };
   const { spec, warnings } = await completeService(named, { call, swarm });
-  const response = await swarm.call("CreateService", { spec });
+  const response = await swarm
+    .call("CreateService", { spec })
+    .catch((error) => failWithRemovals(call, error));
   const all = warnings.concat(readFindings(response).map(formatFinding));
   const entries = { ID: response.service?.id ?? "", Warnings: all.length === 0 ? null : all };
   return answerJson({ entries }, 201);
@@ -106,12 +110,9 @@ async function updateService(node: DockerApiNode, call: ApiCall): Promise<Answer
   if (rollback === "NONE" && !isDockerCli(userAgent)) checkPodKept(read, found.spec);
   const kept = unwrap(keepOmittedPolicies(read, found.spec, userAgent));
   const { spec, warnings } = await completeService(kept.spec, { call, swarm, stored: found });
-  const response = await swarm.call("UpdateService", {
-    serviceId: found.id,
-    serviceVersion,
-    spec,
-    rollback,
-  });
+  const response = await swarm
+    .call("UpdateService", { serviceId: found.id, serviceVersion, spec, rollback })
+    .catch((error) => failWithRemovals(call, error));
   const all = warnings.concat(
     readFindings(response).map(formatFinding),
     rollback === "NONE" ? [...kept.warnings, ...(await warnOfHeldCount(swarm, found, spec))] : [],

@@ -2,11 +2,13 @@
 // has its own connection, and only those two list a stack's networks before they turn to its secrets and configs.
 import type { Socket } from "node:net";
 import { listRecords } from "@swarmkit/proto/records";
+import type { Service } from "@swarmkit/proto/types";
 import { withIntent } from "@swarmkit/spec/admission";
 import { claimRecords } from "@swarmkit/spec/records";
-import { stackLabel } from "@swarmkit/spec/stack";
+import { stackLabel, stackOf } from "@swarmkit/spec/stack";
 import { type Filters, readLabels } from "../../../core/docker-api/filters.ts";
 import { isDockerCli } from "../../../core/docker-api/omitted-policies.ts";
+import { ApiProblem, toProblem } from "../http/api-problem.ts";
 import type { ApiCall } from "../http/route.ts";
 import type { SwarmClient } from "./swarm-client.ts";
 
@@ -16,6 +18,8 @@ interface StackCommand {
 }
 
 const commands = new WeakMap<Socket, StackCommand>();
+/** `--prune` removes services before the command can be recognized, and before it sends any spec. */
+const removals = new WeakMap<Socket, readonly Service[]>();
 
 export function noteNetworkList({ request }: ApiCall, filters: Filters): void {
   if (isDockerCli(request.headers["user-agent"]) && readLabels(filters)[stackLabel])
@@ -46,4 +50,20 @@ export async function omitManual<T extends { readonly id: string }>(
   });
   const ids = new Set(manual.map(({ record }) => record.objectId));
   return objects.filter(({ id }) => !ids.has(id));
+}
+
+export function noteRemoval({ request: { headers, socket } }: ApiCall, service: Service): void {
+  if (isDockerCli(headers["user-agent"]))
+    removals.set(socket, [...(removals.get(socket) ?? []), service]);
+}
+
+/** The removals are not undone, because a successor that has already started would become a second writer. */
+export function failWithRemovals(call: ApiCall, error: unknown): never {
+  const removed = removals.get(call.request.socket) ?? [];
+  if (removed[0] === undefined || findStackCommand(call) === undefined) throw error;
+  const { message, status } = toProblem(error);
+  const names = removed.map(({ spec }) => spec.annotations.name).join(", ");
+  const state = `The stack is only partly deployed: --prune has already stopped and removed ${names}, whose data is kept`;
+  const remedy = `To complete it from this directory, run 'swarmctl stack deploy -c FILE ${stackOf(removed[0])}' with the same files`;
+  throw new ApiProblem(status, `${message}\n${state}. ${remedy}`, { cause: error });
 }
