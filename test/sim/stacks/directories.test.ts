@@ -57,6 +57,88 @@ volumes: {cache: {}, device: {driver_opts: {type: none, o: bind, device: ./disk}
   },
 );
 
+test.each([1, 2, 3, 4, 5, 6, 7, 8])(
+  "tasks get the copy that was last in use (seed %i)",
+  async (seed) => {
+    const hosts = new Hosts(seed);
+    const random = createPrng(seed);
+    const pick = <T>(items: readonly T[]): T => items[Math.floor(random() * items.length)] as T;
+    const path = "/srv/shop/data";
+    const nodes = ["node-1", "node-2", "node-3"];
+    let current = "node-2";
+    await hosts.ctl("stack deploy", web("./data"));
+    for (let step = 0; step < 10; step += 1) {
+      hosts.reportFiles(path);
+      const way = pick(["constraint", "constraint", "home", "stay", "stay", "stay"]);
+      const target = way === "stay" ? current : pick(nodes);
+      if (way === "home" || random() < 0.3) await hosts.ctl("stack rm shop");
+      const constraint = way === "constraint" ? `node.hostname==${target}` : "";
+      const deploy = `deploy: {replicas: ${pick([1, 2])}, placement: {constraints: [${constraint}]}}`;
+      const compose = web("./data", deploy).replace("web", pick(["web", "app", "site"]));
+      const line = `stack deploy --prune${way === "home" ? ` --home ${target}` : ""}`;
+      if (target !== current && hosts.existing.has(`${target}:${path}`))
+        expect(await hosts.ctl(line, compose, server, 1)).toContain(
+          `last used in ${path} on ${current};`,
+        );
+      hosts.existing.add(`${target}:${path}`);
+      hosts.seen.clear();
+      await hosts.ctl(
+        target === current ? line : `${line} --lenient`,
+        compose,
+        pick([server, colleague]),
+      );
+      current = target;
+      expect([...hosts.seen].filter((it) => it !== `${current}:${path}`)).toEqual([]);
+      expect([...new Set(hosts.runningOn)]).toEqual([current]);
+    }
+  },
+);
+
+test("neither a rollback nor a new service returns to the home's outdated copy", async () => {
+  const hosts = new Hosts();
+  await hosts.ctl("stack deploy", web("./data"));
+  hosts.reportFiles("/srv/shop/data");
+  hosts.existing.add("node-3:/srv/shop/data");
+  const moved = web("./data", "deploy: {placement: {constraints: [node.hostname==node-3]}}");
+  await hosts.ctl("stack deploy --prune", moved.replace("web", "app"));
+  await hosts.ctl("stack rollback shop --to 1");
+  expect([...new Set(hosts.runningOn)]).toEqual(["node-3"]);
+  const reader = moved.replace("{web", "{proxy: {image: proxy, volumes: ['./data:/a:ro']}, web");
+  expect(await hosts.ctl("stack deploy", reader, server, 1)).toContain("outdated copy on node-2");
+  await hosts.ctl("stack deploy --prune", moved);
+  hosts.reportFiles("/srv/shop/data");
+  await hosts.ctl("stack deploy --lenient", moved.replace("node-3", "node-2"));
+  for (const line of ["stack rollback shop", "service rollback shop_web"])
+    expect(await hosts.ctl(line, "", server, 1)).toContain("has moved to node-2");
+});
+
+test("replicas with separate copies are reported until they are protected, and survive a rename", async () => {
+  const hosts = new Hosts();
+  const compose = (source: string) => web(source, "deploy: {replicas: 3}");
+  const detect = () => detectUnprotectedData({ nodes: [], state: hosts.view } as never);
+  const places = () => hosts.tasks.map(({ nodeId, slot }) => `${slot} ${nodeId}`).sort();
+  await hosts.ctl("stack deploy", compose("/srv/shop/data"));
+  hosts.reportFiles("/srv/shop/data");
+  expect(detect()).toHaveLength(1);
+  const before = places();
+  await hosts.ctl("stack deploy --prune", compose("./data").replace("web", "app"));
+  expect(detect()).toEqual([]);
+  expect(places()).toEqual(before);
+});
+
+test("a pinned service without mounts does not wait for data", async () => {
+  const hosts = new Hosts();
+  await hosts.ctl("stack deploy", web("./data").replace("{web", "{edge: {image: edge}, web"));
+  hosts.swarm.write((tx) =>
+    succeed(changeRecord(tx, homeRecords, "shop", { services: ["shop_edge"] })),
+  );
+  await hosts.ctl("service update --force shop_edge");
+  hosts.setPower("node-2", false);
+  const output = await hosts.ctl("task why shop_edge");
+  expect(output).toContain("waits for node node-2");
+  expect(output).not.toContain("data");
+});
+
 test("a stack of an earlier release gets its home without a restart or a warning", async () => {
   const hosts = new Hosts();
   await hosts.ctl("stack deploy", web("/srv/shop/data"));

@@ -56,6 +56,7 @@ export class Hosts extends DeployWorld {
       const request = { hostname: id, copies: [], directories: { [path]: identity } };
       this.swarm.write((tx) => reportCopies(request, tx, id));
     }
+    this.swarm.settle();
   }
 
   agent(id: string) {

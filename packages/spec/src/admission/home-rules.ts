@@ -2,13 +2,16 @@
 
 import type { ServiceSpec } from "@swarmkit/proto/types";
 import {
+  type DirectoryRecord,
   directoryRecords,
   findHomeOf,
   homeRecords,
   hostPathOf,
   type StackHome,
+  toHostName,
 } from "../local-data/directories.ts";
 import { splitMark } from "../pods/members.ts";
+import { escapeKey } from "../records/record-kind.ts";
 import { ownerIdOf } from "../releases/runs.ts";
 import { stackOf } from "../stack/labels.ts";
 import { findRecord, listRecords } from "../swarm-state.ts";
@@ -16,14 +19,20 @@ import type { Objections, Proposal, ProposedService } from "./proposal.ts";
 import { areApart, selectCaused } from "./volume-rules.ts";
 
 /** Clients that know nothing of homes resolve `./data` in their own checkout, and revisions keep their paths. */
-export function findSwappedDirectories(
-  { action, after, before, name }: ProposedService,
-  { facts: { intent }, state }: Proposal,
-): Objections {
+export function findSwappedDirectories(change: ProposedService, proposal: Proposal): Objections {
+  const { action, after, before, name } = change;
+  const { state } = proposal;
+  const { intent } = proposal.facts;
   const isReturn = action === "rollback" || action === "restore";
   // These paths have been typed by the user, or resolved in the home.
   if (!isReturn && intent && (intent.stack === "" || Object.keys(intent.home).length > 0))
     return undefined;
+  const outdated = findOutdatedCopy(after, proposal);
+  if (outdated && !(before && findOutdatedCopy(before.spec, proposal)))
+    return {
+      reason: `service ${name} would mount an outdated copy of ${outdated.path}, whose data has moved to ${outdated.hostname}`,
+      remedy: `let it run on ${outdated.hostname}, or copy the files and use 'swarmctl stack deploy --lenient'`,
+    };
   const stack = stackOf({ spec: after });
   const old = listWritten(before?.spec);
   const added = listWritten(after).filter(({ path }) => !old.some((it) => it.path === path));
@@ -45,6 +54,20 @@ export function findSwappedDirectories(
         : `deploy from ${home.directory}, or with a current swarmctl, which works from any checkout and can also change the path`,
     };
   });
+}
+
+/** Returns a project's directory of which the service can reach a former copy, but no current one. */
+function findOutdatedCopy(spec: ServiceSpec, proposal: Proposal): DirectoryRecord | undefined {
+  const stack = stackOf({ spec }) ?? "";
+  for (const { path } of listWritten(spec)) {
+    if (!findRecord(proposal.state, homeRecords, stack)?.relativePaths.includes(path)) continue;
+    const hosts = [...proposal.eligibleNodes(spec)].map((it) => toHostName(it).hostname);
+    const all = listRecords(proposal.state, directoryRecords, `${escapeKey(path)}:`);
+    const records = [...all.values()].filter((it) => it.stack === stack && it.isWritable);
+    const moved = records.find((it) => it.formerHostnames.some((host) => hosts.includes(host)));
+    if (moved && !records.some(({ hostname }) => hosts.includes(hostname))) return moved;
+  }
+  return undefined;
 }
 
 /** Whether `other` could be the home's relative path `own`, resolved in another checkout. */

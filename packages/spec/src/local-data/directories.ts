@@ -1,10 +1,16 @@
 // Directories of a host that tasks mount. They belong to the user, so unlike volumes they carry no markers.
 import type { Mount, Node, ServiceSpec, Task } from "@swarmkit/proto/types";
-import { resourceKinds } from "../labels.ts";
-import { defineRecordKind, type FieldCodec, type RecordKind } from "../records/record-kind.ts";
+import { readLabel, resourceKinds } from "../labels.ts";
+import { stickyVolumesPolicy } from "../policies/service-policies.ts";
+import {
+  defineRecordKind,
+  escapeKey,
+  type FieldCodec,
+  type RecordKind,
+} from "../records/record-kind.ts";
 import { stackOf } from "../stack/labels.ts";
-import { findRecord, type SwarmState } from "../swarm-state.ts";
-import { isSystemPath, isTemplated } from "./local-volumes.ts";
+import { findRecord, listRecords, type SwarmState } from "../swarm-state.ts";
+import { hasStickyVolumes, isSystemPath, isTemplated } from "./local-volumes.ts";
 
 /** Identifies a host even after it has rejoined under a new node ID. */
 export interface HostName {
@@ -18,9 +24,9 @@ export interface StackHome extends HostName {
   readonly directory: string;
   /** The meaning of `~`. */
   readonly userDirectory: string;
-  /** The paths that bind a service to the node. Those of earlier deployments stay, for rollbacks. */
+  /** The paths that bind a service to the node. Those of earlier deployments stay, for rollbacks, unless their data has left it. */
   readonly paths: readonly string[];
-  /** The project's own among them. The others are the absolute paths of an adopted project. */
+  /** The project's own paths, as opposed to the absolute paths of an adopted project. */
   readonly relativePaths: readonly string[];
   /** The paths from before the home moved, each with its current one. */
   readonly movedPaths: ReadonlyMap<string, string>;
@@ -100,6 +106,10 @@ export const directoryRecords: RecordKind<DirectoryRecord> = defineRecordKind<Di
   },
 );
 
+export function isOnOwnDisk(record: DirectoryRecord | undefined): boolean {
+  return record?.identity.startsWith(localIdentityPrefix) === true;
+}
+
 export function isDataPath(path: string): boolean {
   return path.startsWith("/") && !isSystemPath(path) && !isTemplated(path);
 }
@@ -152,6 +162,19 @@ export function findHomeOf(
   const { name } = spec.annotations;
   if (home === undefined || home.exempt.includes(name)) return undefined;
   return home.services.includes(name) || usesHome(home, mounts) ? home : undefined;
+}
+
+/** Whether replicas have separate copies of a path, nothing keeps each with its own, and the user has not accepted that. */
+export function maySwitchCopies(state: SwarmState, spec: ServiceSpec): boolean {
+  const { labels, name } = spec.annotations;
+  if (!spec.replicated?.replicas || hasStickyVolumes(spec) || findHomeOf(state, spec)) return false;
+  if (readLabel(labels, stickyVolumesPolicy.label)) return false;
+  const home = findRecord(state, homeRecords, stackOf({ spec }) ?? "");
+  return listWrittenPaths(spec.task).some((path) => {
+    const records = listRecords(state, directoryRecords, `${escapeKey(path)}:${name}.`);
+    const hosts = [...records.values()].filter(isOnOwnDisk).map(({ nodeId }) => nodeId);
+    return new Set(hosts).size > 1 && !home?.relativePaths.includes(path);
+  });
 }
 
 export function toHostName({ description, id }: Node): HostName {

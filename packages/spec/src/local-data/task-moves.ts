@@ -46,6 +46,10 @@ export function formatAwaitedNode(
   return `${awaitedNodePrefix}${name}${data}: ${obstacle}`;
 }
 
+export function awaitsData({ status }: Task): boolean {
+  return status.err.includes(", which has its data");
+}
+
 export function readAwaitedPath({ status }: Task): string | undefined {
   return /, which has its data in (.*?): /.exec(status.err)?.[1];
 }

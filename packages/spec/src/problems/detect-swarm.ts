@@ -18,7 +18,7 @@ import {
 import { describeGap, featureTable } from "../features/index.ts";
 import { isWanted } from "../index.ts";
 import { readLabel } from "../labels.ts";
-import { findHomeOf } from "../local-data/directories.ts";
+import { findHomeOf, maySwitchCopies } from "../local-data/directories.ts";
 import {
   backupKey,
   backupRecords,
@@ -119,9 +119,20 @@ export function detectUnprotectedData({ nodes, state }: SwarmFacts): Verdicts<"d
     .find("service", { by: "all" })
     .filter(({ spec }) => isUnprotected(spec, nodes, cluster.spec) && !findHomeOf(state, spec))
     .map(({ spec }) => spec.annotations.name);
-  if (names.length === 0) return [];
+  const directories = state
+    .find("service", { by: "all" })
+    .filter(({ spec }) => maySwitchCopies(state, spec))
+    .map(({ spec: { annotations } }) => annotations.name)
+    .map((name) =>
+      warning("data-unprotected", "service", name, `Replicas of ${name} can switch directories`, {
+        why: "several nodes have their own files at its bind mount's path, and a replica that fails over gets another one's",
+        remedy: `run 'swarmctl service update --sticky-volumes ${name}', or accept the risk with --sticky-volumes=false; for a relative path, 'swarmctl stack deploy' is enough`,
+      }),
+    );
+  if (names.length === 0) return directories;
   const title = `Services are not bound to their local volumes: ${nameSome(names.sort())}`;
   return [
+    ...directories,
     warning("data-unprotected", "swarm", "sticky-volumes", title, {
       why: unprotectedRisk,
       remedy:

@@ -24,7 +24,7 @@ import {
   splitDataDoubt,
 } from "../local-data/index.ts";
 import { findRebootWaitMs } from "../local-data/reboots.ts";
-import { readAwaitedPath } from "../local-data/task-moves.ts";
+import { awaitsData, readAwaitedPath } from "../local-data/task-moves.ts";
 import { formatShellLine } from "../parse/index.ts";
 import { hasReason } from "../placement/reasons.ts";
 import { writerObstacles } from "../records/one-offs.ts";
@@ -53,6 +53,11 @@ export function explainAwaitedNode(task: Task, siblings: readonly Task[] = []): 
     const repair = `repair that node${err.endsWith(repairObstacle) ? activate : ""}`;
     return { why, remedy: `${repair}; ${adviseOnUnfit(task, siblings)}` };
   }
+  if (!awaitsData(task))
+    return {
+      why,
+      remedy: "make that node available again, or run 'swarmctl stack deploy --home NODE'",
+    };
   // Nothing identifies the volumes that are named after a node.
   const rejoin =
     listVolumeMounts(task).length > 0 || readAwaitedPath(task) !== undefined

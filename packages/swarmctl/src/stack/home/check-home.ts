@@ -3,7 +3,13 @@ import { posix } from "node:path";
 import type { Node } from "@swarmkit/proto/types";
 import { isWanted } from "@swarmkit/spec";
 import type { Problems } from "@swarmkit/spec/compose";
-import { findHost, hostPathOf, type StackHome } from "@swarmkit/spec/directories";
+import {
+  findHost,
+  hostPathOf,
+  isOnOwnDisk,
+  type StackHome,
+  toHostName,
+} from "@swarmkit/spec/directories";
 import { formatShellLine, nameSome } from "@swarmkit/spec/parse";
 import { directoriesFeature, findUnawareManagers } from "@swarmkit/spec/policies";
 import { nodeName } from "../../format/names.ts";
@@ -12,7 +18,7 @@ import { inspectPath } from "../../operations/local-data/volume-index.ts";
 import { wasUploaded } from "../load/upload-binds.ts";
 import { unfoldPresent } from "../plan/pod-parts.ts";
 import { byName, ofStack } from "../present.ts";
-import { type HomeFacts, isEligible } from "./choose-home.ts";
+import { type HomeFacts, isEligible, listLastWrites } from "./choose-home.ts";
 import { type RelativeMount, resolveIn } from "./relative-mounts.ts";
 
 interface HomeChange {
@@ -71,7 +77,9 @@ export async function checkHome(
       const nodes = home.exempt.includes(owner.name)
         ? eligible
         : eligible.filter(({ id }) => id === home.nodeId);
-      await checkFiles(context, { mount, path, nodes }, facts, problems);
+      const destination = { mount, path, nodes };
+      if (!checkCopy(destination, path, facts, problems))
+        await checkFiles(context, destination, facts, problems);
     }
   }
 }
@@ -83,21 +91,58 @@ interface Destination {
   readonly nodes: readonly Node[];
 }
 
+/** Returns whether the mount could get an earlier copy than the one that was last in use, at the path `from`. */
+function checkCopy(
+  { mount, nodes, path }: Destination,
+  from: string,
+  facts: HomeFacts,
+  problems: Problems,
+): boolean {
+  const { present, records, uses } = facts;
+  const own = listLastWrites(facts, mount.owner.name, from);
+  const last = own.length > 0 ? own : uses.filter((it) => it.path === from && it.isWritable);
+  const holders = present.nodes.filter(({ id }) => last.some((it) => it.nodeId === id));
+  const reached = holders.filter((it) => from === path && nodes.includes(it));
+  const copies = records.flatMap((it) =>
+    it.path === path && it.isWritable
+      ? [...it.formerHostnames, ...(isOnOwnDisk(it) ? [it.hostname] : [])]
+      : [],
+  );
+  const [target] = nodes.map((it) => toHostName(it).hostname).filter((it) => copies.includes(it));
+  const [holder] = holders.map((it) => toHostName(it).hostname);
+  if (target === undefined || holder === undefined) return false;
+  const isCommon = ({ id }: Node): boolean =>
+    own.every(({ service }) => own.some((it) => it.service === service && it.nodeId === id));
+  if (reached.length === 1 || reached.some(isCommon)) return false;
+  const isUnchanged = present.tasks
+    .filter((it) => isWanted(it) && it.serviceAnnotations.name === mount.owner.name)
+    .filter(({ nodeId }) => nodes.some(({ id }) => id === nodeId))
+    .some(({ spec }) => spec.container?.mounts.some((it) => hostPathOf(it) === path));
+  problems[isUnchanged ? "warn" : "cannot"](mount.place, {
+    what: `${nameMount(mount)} may get an outdated copy on ${target}`,
+    why: `the files were last used in ${from} on ${nameSome(holders.map(nodeName))}`,
+    remedy:
+      reached.length > 1
+        ? "choose a copy with deploy.placement.constraints: [node.hostname == NODE]"
+        : `keep the service there, with the constraint node.hostname == ${holder} and without --home, or copy them from ${holder} while nothing writes to them: ${formatCopy(from, target, path)}; --lenient then uses the files that are on ${target}`,
+  });
+  return true;
+}
+
 async function checkFiles(
   context: CommandContext,
   { mount, nodes, path }: Destination,
-  { present, relative, self, uses }: HomeFacts,
+  facts: HomeFacts,
   problems: Problems,
 ): Promise<void> {
+  const { records, self, uses } = facts;
   const had = uses.filter((it) => it.path === path);
   const hasIt = (node: Node): boolean => had.some(({ nodeId }) => nodeId === node.id);
-  // A service that has left the files may have been renamed to this one.
-  const isOwn = (service: string): boolean =>
-    service === mount.owner.name || relative.every(({ owner }) => owner.name !== service);
-  const holder = present.nodes.find(({ id }) =>
-    had.some((it) => it.nodeId === id && it.isWritable && isOwn(it.service)),
-  );
+  const holder = findHolder(facts, mount, path);
   const leavesData = holder !== undefined && !nodes.some(hasIt);
+  // Replicas follow data that has moved, and this host's files may be the outdated ones.
+  const hasMoved = records.some((it) => it.path === path && it.formerHostnames.length > 0);
+  if (hasMoved && holder && !leavesData && mount.owner.spec.replicated) return;
   const isSource = (node: Node): boolean => !leavesData && node === self && path === mount.path;
   const others = nodes.filter((node) => !hasIt(node) && !isSource(node));
   if (others.length === 0) return;
@@ -128,10 +173,14 @@ async function checkFiles(
 function formatCopy(from: string, host: string, to: string): string {
   const isRenamed = posix.basename(from) !== posix.basename(to);
   const parent = formatShellLine([isRenamed ? to : posix.dirname(to)]);
-  const source = isRenamed ? [from, "."] : [posix.dirname(from), posix.basename(from)];
+  const source = formatShellLine([posix.dirname(from), posix.basename(from)]);
+  // The path may be a symbolic link, which is followed. The links inside a directory are not.
+  const pack = isRenamed
+    ? `sudo tar -cf - -C ${formatShellLine([from])} .`
+    : `if sudo test -d ${formatShellLine([from])}; then sudo tar -cf - -C ${source}/.; else sudo tar -chf - -C ${source}; fi`;
   const check = `if sudo ls -A ${formatShellLine([to])} 2>/dev/null | grep -q .; then echo the target has files, so move it away first; exit 1; fi`;
-  const unpack = `${check}; sudo mkdir -p ${parent} && sudo tar --numeric-owner -xkf - -C ${parent}`;
-  return `sudo tar -cf - -C ${formatShellLine(source)} | ${formatShellLine(["ssh", host, unpack])}`;
+  const unpack = `${check}; sudo mkdir -p ${parent} && sudo tar --numeric-owner -xf - -C ${parent}`;
+  return `${pack} | ${formatShellLine(["ssh", host, unpack])}`;
 }
 
 /** The user copies the files to a new home, once no task writes to them. Returns whether the mount's data moves. */
@@ -139,9 +188,10 @@ async function checkMove(
   context: CommandContext,
   { stack, before, home }: HomeChange,
   mount: RelativeMount,
-  { present, uses }: HomeFacts,
+  facts: HomeFacts,
   problems: Problems,
 ): Promise<boolean> {
+  const { present, uses } = facts;
   if (mount.isReadOnly || home.exempt.includes(mount.owner.name)) return false;
   const from = resolveIn(before, mount);
   const to = resolveIn(home, mount);
@@ -150,21 +200,23 @@ async function checkMove(
     .filter((it) => isWanted(it) && it.status.state === "RUNNING" && isLeft(it.nodeId))
     .some(({ spec }) => spec.container?.mounts.some((it) => hostPathOf(it) === from));
   const what = `${nameMount(mount)} cannot move to ${to} on ${home.hostname}`;
-  const copy = `copy the files from ${before.hostname}: ${formatCopy(from, home.hostname, to)}`;
+  const source = findHolder(facts, mount, from) ?? findHost(present.nodes, before);
+  const origin = source ? nodeName(source) : before.hostname;
+  const copy = `copy the files from ${origin}: ${formatCopy(from, home.hostname, to)}`;
   if (isWritten) {
     const remedy = `run 'swarmctl stack rm ${stack}', which keeps the data, and then ${copy}`;
     problems.refuse(mount.place, { what, why: `a task is writing to ${from}`, remedy });
     return true;
   }
-  const source = findHost(present.nodes, before);
   if (!isLeft(source?.id) || !uses.some(({ path }) => path === from)) return false;
   const target = findHost(present.nodes, home);
+  if (target && checkCopy({ mount, path: to, nodes: [target] }, from, facts, problems)) return true;
   const found = target && (await inspectPath(context, target, to));
   const left = source && (await inspectPath(context, source, from));
   if (found?.hasFiles)
     problems.warn(mount.place, {
       what: `${nameMount(mount)} will use the files that are already in ${to} on ${home.hostname}`,
-      why: `they have not been compared with the current ones in ${from} on ${before.hostname}`,
+      why: `they have not been compared with the current ones in ${from} on ${origin}`,
       remedy: `unless you have just copied them, remove the stack, move them away, and ${copy}`,
     });
   else if (found?.pathType !== "directory" || left?.pathType !== "directory" || left.hasFiles)
@@ -174,6 +226,11 @@ async function checkMove(
       remedy: `${copy}; --lenient deploys without this check`,
     });
   return true;
+}
+
+function findHolder(facts: HomeFacts, { owner }: RelativeMount, path: string): Node | undefined {
+  const [last] = listLastWrites(facts, owner.name, path);
+  return facts.present.nodes.find(({ id }) => id === last?.nodeId);
 }
 
 function nameMount({ part, written }: RelativeMount): string {

@@ -27,6 +27,7 @@ export interface HomeFacts {
   readonly present: Present;
   readonly relative: readonly RelativeMount[];
   readonly uses: readonly Use[];
+  readonly records: readonly DirectoryRecord[];
   readonly local: Roots;
   /** The node on which swarmctl runs. */
   readonly self: Node | undefined;
@@ -59,6 +60,21 @@ export function listUses(
     ...current,
     ...past.map((it) => ({ ...it, nodeId: findHost(present.nodes, it)?.id ?? "" })),
   ];
+}
+
+/** Returns where the service has last written to the path, under its own name or one that the files no longer have. */
+export function listLastWrites(
+  { present, relative, uses }: HomeFacts,
+  name: string,
+  path: string,
+): readonly Use[] {
+  const isDeployed = ({ service }: Use): boolean =>
+    present.services.some((it) => nameOf(it) === service);
+  const writes = uses.filter((it) => it.path === path && it.isWritable && it.nodeId !== "");
+  const own = writes.filter(({ service }) => service === name);
+  if (own.some(isDeployed)) return own;
+  const departed = writes.filter((it) => relative.every(({ owner }) => owner.name !== it.service));
+  return own.length === 0 ? departed : [...own, ...departed.filter(isDeployed)];
 }
 
 /** The slots' records say where the volumes are even while no task runs, as after `stack rm`. */
@@ -97,7 +113,8 @@ export async function findSelf(
 
 /** A home that no service uses and that has never had data, as after a failed first deployment, is chosen again. */
 export function isSettled(home: StackHome, uses: readonly Use[]): boolean {
-  return home.services.length > 0 || uses.some(({ path }) => home.paths.includes(path));
+  const paths = [...home.paths, ...home.relativePaths];
+  return home.services.length > 0 || uses.some(({ path }) => paths.includes(path));
 }
 
 /** Returns the directory against which another client has resolved the paths, or else the local one. */

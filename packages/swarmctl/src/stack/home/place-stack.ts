@@ -28,6 +28,7 @@ import {
   inferRoot,
   isEligible,
   isSettled,
+  listLastWrites,
   listUses,
   loadVolumeUses,
 } from "./choose-home.ts";
@@ -78,15 +79,17 @@ export async function placeStack(
   if (relative.length === 0 && stored === undefined && options.adopted === undefined)
     return homeless;
   const present = await loadPresent(context, stack.name);
-  const records = await listRecords(client, directoryRecords, {
+  const listed = await listRecords(client, directoryRecords, {
     fields: { stack: stack.name },
   }).catch(ignoring("UNIMPLEMENTED"));
+  const records = listed?.map(({ record }) => record) ?? [];
   const uses = [
-    ...listUses(stack.name, present, records?.map(({ record }) => record) ?? []),
+    ...listUses(stack.name, present, records),
     ...(await loadVolumeUses(context, stack.name, present)),
   ];
   const local = findLocalRoots(context, options.files);
-  const facts = { present, relative, uses, local, self: await findSelf(context, present.nodes) };
+  const self = await findSelf(context, present.nodes);
+  const facts = { present, relative, uses, records, local, self };
   const old = stored && isSettled(stored.record, uses) ? stored.record : undefined;
   const forced = options.adopted ?? (await findRequested(context, options.requested));
   const before = old ?? proposeHome(facts);
@@ -119,7 +122,7 @@ export async function placeStack(
     home: homeRecords.toLabels(home),
     note: isNews ? describeHome(home, services, relative.length > 0, isHere) : "",
     recordHome: async () => {
-      if (records === undefined) return;
+      if (listed === undefined) return;
       const written = replaceHome(context, stack.name, stored?.record, home);
       // A deployer can change neither the home nor the services that mount it, but may deploy the others.
       await (forced ? written : written.catch(ignoring("PERMISSION_DENIED")));
@@ -256,18 +259,26 @@ function bindServices(
     for (const other of candidates)
       if (mountsOf(other).some(({ source }) => volumes.has(source))) bound.add(other);
   }
-  const own = new Set([...home.relativePaths, ...relative.map((mount) => resolveIn(home, mount))]);
-  const paths = new Set([...home.paths, ...own]);
+  const own = relative.map((mount) => resolveIn(home, mount));
   const next = {
     ...home,
-    paths: [...paths],
-    relativePaths: [...own],
+    paths: [...new Set([...home.paths, ...own])],
+    relativePaths: [...new Set([...home.relativePaths, ...own])],
     volumes: [...volumes],
     services: pinned.map(({ name }) => name),
   };
   const absent = home.exempt.filter((name) => !services.some((it) => it.name === name));
   const free = services.filter((it) => !bound.has(it) && usesHome(next, mountsOf(it)));
-  return { ...next, exempt: [...absent, ...free.map(({ name }) => name)] };
+  // A rollback or another client can rename an exempt service, which must not bring it back to the home's copy.
+  const written = free
+    .flatMap(mountsOf)
+    .filter((it) => !it.readonly)
+    .map(hostPathOf);
+  const kept = [...bound].flatMap(mountsOf).map(hostPathOf);
+  const paths = next.paths.filter(
+    (it) => kept.includes(it) || !own.includes(it) || !written.includes(it),
+  );
+  return { ...next, paths, exempt: [...absent, ...free.map(({ name }) => name)] };
 }
 
 function usesHostPorts({ spec: { endpoint, task } }: StackService): boolean {
@@ -276,7 +287,8 @@ function usesHostPorts({ spec: { endpoint, task } }: StackService): boolean {
 }
 
 /** False if the file asks for other nodes, or if the service already has its data on one. */
-function canBind(home: StackHome, service: StackService, { present, uses }: HomeFacts): boolean {
+function canBind(home: StackHome, service: StackService, facts: HomeFacts): boolean {
+  const { present, uses } = facts;
   const { endpoint, global, globalJob, replicated, task } = service.spec;
   const hasHostPort = endpoint?.ports?.some((it) => it.publishMode === "HOST" && it.publishedPort);
   const perNodeMax = hasHostPort ? 1 : task?.placement?.maxReplicas || Number.POSITIVE_INFINITY;
@@ -285,8 +297,12 @@ function canBind(home: StackHome, service: StackService, { present, uses }: Home
   // Constraints that no node meets yet say nothing against the home.
   const eligible = present.nodes.filter((it) => isEligible(service, it));
   if (node !== undefined && eligible.length > 0 && !eligible.includes(node)) return false;
-  const own = uses.filter((it) => it.service === service.name);
-  if (isSettled({ ...home, services: [] }, own) && !home.exempt.includes(service.name)) return true;
+  const inherited = mountsOf(service)
+    .filter((it) => !it.readonly)
+    .flatMap((it) => listLastWrites(facts, service.name, hostPathOf(it)));
+  const own = [...uses.filter((it) => it.service === service.name), ...inherited];
+  const wasExempt = own.some((it) => home.exempt.includes(it.service));
+  if (!wasExempt && own.some(({ path }) => home.paths.includes(path))) return true;
   const sources = mountsOf(service).map((mount) => hostPathOf(mount) || mount.source);
   return own.every(
     ({ nodeId, path }) => !sources.includes(path) || ["", home.nodeId].includes(nodeId),

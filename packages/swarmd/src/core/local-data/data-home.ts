@@ -1,7 +1,7 @@
 // Combines the locations of a task's volumes into the one node on which it belongs.
 import type { Service, Task } from "@swarmkit/proto/types";
 import { isGlobal, isTerminal } from "@swarmkit/spec";
-import { findMissingBind, hostPathOf } from "@swarmkit/spec/directories";
+import { findMissingBind, hostPathOf, isOnOwnDisk } from "@swarmkit/spec/directories";
 import { takesTasks } from "@swarmkit/spec/fitness";
 import {
   formatDoubt,
@@ -25,7 +25,6 @@ import type { ReadView } from "../store/types.ts";
 import {
   findDirectory,
   findStackHome,
-  isOnOwnDisk,
   isProjectPath,
   listDirectoryMounts,
   locateDirectories,
@@ -38,6 +37,8 @@ export interface DataHome {
   readonly hostname: string;
   /** If false, the task may start without the data while the node is unavailable. */
   readonly isRequired: boolean;
+  /** False if only the host's ports bind the task to the node. */
+  readonly hasData?: boolean;
   /** The host path that binds the task to the node, if one does. */
   readonly path?: string | undefined;
   /** Set if no node can run the task on its data, whatever the state of the nodes. */
@@ -145,7 +146,8 @@ function findDirectoryHome(view: ReadView, user: VolumeUser): DataHome | undefin
   const isRequired =
     home !== undefined || (isUnavailable && (hasOwnCopy || hasMissedDirectory(view, user)));
   const [path = home?.directory] = paths;
-  return { nodeId, hostname, isRequired, path };
+  const hasData = paths.length > 0 || listVolumeMounts(user).length > 0;
+  return { nodeId, hostname, isRequired, hasData, path };
 }
 
 /** Whether the slot's last attempt on a node has shown that its directory is not on shared storage. */

@@ -1,5 +1,6 @@
 // Keeps tasks with the host directories that they have had.
 import type { Annotations, Mount, Node, Task } from "@swarmkit/proto/types";
+import { isWanted } from "@swarmkit/spec";
 import {
   type DirectoryRecord,
   directoryRecords,
@@ -9,7 +10,7 @@ import {
   homeRecords,
   hostPathOf,
   isDataPath,
-  localIdentityPrefix,
+  isOnOwnDisk,
   reachesPath,
   type StackHome,
   toHostName,
@@ -63,7 +64,13 @@ function toKey(view: ReadView, user: User, path: string): string {
   return `${toPathPrefix(path)}${findOwner(view, user).service}.${isJob ? 1 : user.slot || user.nodeId}`;
 }
 
-/** A renamed service takes over from the removed one. */
+function listOfStack(view: ReadView, user: User, path: string): [string, DirectoryRecord][] {
+  const { stack } = findOwner(view, user);
+  const records = [...listRecords(view, directoryRecords, toPathPrefix(path))];
+  return records.filter(([, it]) => it.path === path && it.stack === stack);
+}
+
+/** A renamed service takes over from the removed one, and a new replica follows a project's directory that has moved. */
 export function findDirectory(
   view: ReadView,
   user: User,
@@ -71,10 +78,15 @@ export function findDirectory(
 ): DirectoryRecord | undefined {
   const own = findRecord(view, directoryRecords, toKey(view, user, path));
   const { stack } = findOwner(view, user);
-  if (own !== undefined || user.slot !== 1 || stack === "") return own;
-  return [...listRecords(view, directoryRecords, toPathPrefix(path)).values()].find(
-    (it) => it.stack === stack && isLeftOver(view, it),
-  );
+  if (own !== undefined || user.slot === 0 || stack === "") return own;
+  const all = listOfStack(view, user, path);
+  const written = all.filter(([, it]) => it.isWritable);
+  const left = (written.length > 0 ? written : all).filter(([, it]) => isLeftOver(view, it));
+  const found =
+    left.find(([key]) => key.endsWith(`.${user.slot}`)) ??
+    left.find(() => user.slot === 1) ??
+    written.find(([, it]) => it.formerHostnames.length > 0 && isProjectPath(view, user, path));
+  return found?.[1];
 }
 
 export function isLeftOver(view: ReadView, { service }: DirectoryRecord): boolean {
@@ -114,12 +126,15 @@ export function recordDirectories(tx: WriteTransaction, user: User, nodeId: stri
     const path = hostPathOf(mount);
     const key = toKey(tx, user, path);
     const old = findRecord(tx, directoryRecords, key);
+    const last = mount.readonly ? old : findDirectory(tx, user, path);
     // A hook does not decide where its owner's data is.
     if (isRun && old !== undefined) continue;
+    if (last !== undefined && last.nodeId !== nodeId && !mount.readonly)
+      moveIdleRecords(tx, user, last, toHostName(node));
     putRecord(tx, directoryRecords, key, {
       isFile: false,
       ...old,
-      ...describeMove(old, toHostName(node)),
+      ...describeMove(last, toHostName(node)),
       ...toHostName(node),
       ...findOwner(tx, user),
       path,
@@ -129,8 +144,22 @@ export function recordDirectories(tx: WriteTransaction, user: User, nodeId: stri
   }
 }
 
-export function isOnOwnDisk(record: DirectoryRecord | undefined): boolean {
-  return record?.identity.startsWith(localIdentityPrefix) === true;
+/** A former name or replica that returns must not lead back to the copy that the stack has left. */
+function moveIdleRecords(
+  tx: WriteTransaction,
+  user: User,
+  last: DirectoryRecord,
+  host: HostName,
+): void {
+  if (!isProjectPath(tx, user, last.path)) return;
+  const tasks = tx.find("task", { by: "service", serviceId: user.serviceId }).filter(isWanted);
+  const active = new Set(tasks.map((it) => toKey(tx, it, last.path)));
+  const { service } = findOwner(tx, user);
+  for (const [key, it] of listOfStack(tx, user, last.path)) {
+    const isIdle = it.service === service ? !active.has(key) : isLeftOver(tx, it);
+    if (isIdle && it.nodeId === last.nodeId)
+      changeRecord(tx, directoryRecords, key, { ...describeMove(it, host), ...host });
+  }
 }
 
 /** A task that has started on another node has been admitted to that node's directory, whose identity is yet to be reported. */
@@ -175,10 +204,7 @@ export function changeDirectories(
 function findExpected(view: ReadView, task: Task, path: string): DirectoryRecord | undefined {
   const own = findDirectory(view, task, path);
   if (own !== undefined) return own;
-  const { stack } = findOwner(view, task);
-  const others = [...listRecords(view, directoryRecords, toPathPrefix(path)).values()].filter(
-    (it) => it.path === path && it.stack === stack,
-  );
+  const others = listOfStack(view, task, path).map(([, it]) => it);
   return others.find((it) => it.nodeId === task.nodeId) ?? (findStackHome(view, task) && others[0]);
 }
 

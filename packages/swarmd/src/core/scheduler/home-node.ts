@@ -137,7 +137,7 @@ function findHome(task: Task, service: Service, locator: VolumeLocator): Home | 
   if (moveMarkerOf(task) === "planned")
     return at(readLabel(task.annotations.labels, taskMarkers.moveTarget), false, true);
   const home = findDataHome(locator, task);
-  if (home !== undefined) return { ...home, hasData: true };
+  if (home !== undefined) return { hasData: true, ...home };
   if (!isStateful(service.spec)) return at(findSharedNode(task, view), false, false);
   // A first task may have started and written data without having reported that yet.
   return at(findPredecessor(task, view)?.nodeId, true, isSticky(view, service));
