@@ -1,4 +1,4 @@
-// Compares the retention rules with those of the real `restic forget`.
+// Compares the periods of retention with those of the real `restic forget`.
 import { execFileSync } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import type { BackupEntry } from "../../packages/proto/gen/types.ts";
 import type { Retention } from "../../packages/spec/src/backups/index.ts";
-import { selectExpired } from "../../packages/swarmd/src/core/backups/retention.ts";
+import { selectNewest } from "../../packages/swarmd/src/core/backups/retention.ts";
 import { hasProgramsFor } from "../../scripts/lib/debian/test-programs.ts";
 
 interface Group {
@@ -32,17 +32,12 @@ const policies: readonly Required<Retention>[] = [
   { last: 7, hourly: 6, daily: 5, weekly: 3, monthly: 3, yearly: 2 },
 ];
 
-function toBackup(time: string, parts: Partial<BackupEntry> = {}): BackupEntry {
-  const head = { id: time, service: "db", method: "live", epoch: 0 };
-  return { ...head, timeMs: Date.parse(time), files: [], ...parts };
-}
-
 function listKept(retention: Retention): readonly string[] {
-  const complete = times.map((time) => toBackup(time));
-  const latest = complete.at(-1) as BackupEntry;
-  const request = { service: "db", retention, latest, neededIds: [] };
-  const expired = selectExpired({ complete, incomplete: [] }, request);
-  return times.filter((time) => !expired.some(({ id }) => id === time)).toReversed();
+  const backups = times.map((time) => ({ id: time, timeMs: Date.parse(time) }) as BackupEntry);
+  const kept = Object.entries(retention).flatMap(([period, count]) =>
+    selectNewest(backups, period).slice(0, count),
+  );
+  return times.filter((time) => kept.some(({ id }) => id === time)).toReversed();
 }
 
 test.runIf(hasProgramsFor("the comparison with restic forget", ["restic"]))(
@@ -71,26 +66,3 @@ test.runIf(hasProgramsFor("the comparison with restic forget", ["restic"]))(
     }
   },
 );
-
-test("expires only the service's past backups that no restore needs", () => {
-  const [old, needed, broken, latest, future] = times as [string, string, string, string, string];
-  const complete = [
-    toBackup(old),
-    toBackup(old, { id: "other", service: "web" }),
-    ...[needed, latest, future].map((time) => toBackup(time)),
-  ];
-  const incomplete = [toBackup(broken), toBackup(future, { id: "running" })];
-  const request = { service: "db", retention: { last: 1 }, latest: toBackup(latest) };
-  const expired = selectExpired({ complete, incomplete }, { ...request, neededIds: [needed] });
-  expect(expired.map(({ id }) => id)).toEqual([old, broken]);
-});
-
-test("keeps the last backup of a file that later backups lack", () => {
-  const paths = [["a", "b"], ["a", "b"], ["a"], ["a"], ["c"], ["c"], ["c"]];
-  const complete = times.map((time, at) =>
-    toBackup(time, { files: paths[at].map((path) => ({ path })) }),
-  );
-  const request = { service: "db", retention: { last: 1 }, latest: complete[6], neededIds: [] };
-  const expired = selectExpired({ complete, incomplete: [] }, request);
-  expect(expired.map(({ id }) => times.indexOf(id))).toEqual([5, 4, 2, 0]);
-});

@@ -53,8 +53,7 @@ export async function readRecords(view: ReadView): Promise<Record<string, readon
     acme: await read(gateway.acmeRecords),
     autoscale: await read(autoscaleRecords),
     backup: await read(stateful.backupRecords),
-    backupRepository: await read(backups.repositoryRecords),
-    backupStatus: await read(backups.statusRecords),
+    ...(await readBackupRecords(read)),
     certificate: await read(gateway.certificateRecords, (_record, _resource, key) => {
       const { chainPem = "", keyPem = "" } = readKeyPair(view, key) ?? {};
       return { chain: Buffer.from(chainPem), privateKey: Buffer.from(keyPem) };
@@ -90,8 +89,6 @@ export async function readRecords(view: ReadView): Promise<Record<string, readon
     })),
     receiver: await read(notify.receiverRecords),
     rebalance: await read(rebalanceRecords),
-    recovery: await read(backups.recoveryRecords),
-    restore: await read(backups.restoreRecords),
     retiredRoot: await read(access.retiredRootRecords),
     revision: await read(releases.revisionRecords, (record, resource, key) => {
       const service = view.get("service", key.split("/")[0] ?? "");
@@ -115,6 +112,19 @@ export async function readRecords(view: ReadView): Promise<Record<string, readon
   };
   const entries = Object.entries(resourceKinds) as [keyof typeof resourceKinds, string][];
   return Object.fromEntries(entries.map(([name, kind]) => [kind, records[name]]));
+}
+
+async function readBackupRecords(
+  read: <T extends object>(kind: stateful.RecordKind<T>) => Promise<object[]>,
+) {
+  return {
+    backupLineage: await read(backups.lineageRecords),
+    backupPin: await read(backups.pinRecords),
+    backupRepository: await read(backups.repositoryRecords),
+    backupStatus: await read(backups.statusRecords),
+    recovery: await read(backups.recoveryRecords),
+    restore: await read(backups.restoreRecords),
+  };
 }
 
 /** The samples have such fields as text, so these must survive decoding and encoding. */

@@ -459,7 +459,14 @@ export const messages: Readonly<Record<string, string>> = {
 3 time_ms uint64
 4 method string
 5 files BackupFile repeated
-6 epoch uint64`,
+6 epoch uint64
+7 lineage string
+8 generation uint64
+9 rule string
+10 is_unscheduled bool
+11 bytes uint64
+12 is_foreign bool
+13 is_pinned bool`,
   BackupFile: `swarmkit.extension.v1.BackupFile
 1 snapshot_id string
 2 path string
@@ -1285,7 +1292,8 @@ export const messages: Readonly<Record<string, string>> = {
 2 has_more bool
 3 sources AuditSource repeated`,
   ListBackupsRequest: `swarmkit.extension.v1.ListBackupsRequest
-1 service string`,
+1 service string
+2 all bool`,
   ListBackupsResponse: `swarmkit.extension.v1.ListBackupsResponse
 1 backups BackupEntry repeated`,
   ListClustersRequest: `docker.swarmkit.v1.ListClustersRequest
@@ -1706,6 +1714,10 @@ export const messages: Readonly<Record<string, string>> = {
   Peer: `docker.swarmkit.v1.Peer
 1 node_id string
 2 addr string`,
+  PinBackupRequest: `swarmkit.extension.v1.PinBackupRequest
+1 backup_id string
+2 unpin bool`,
+  PinBackupResponse: `swarmkit.extension.v1.PinBackupResponse`,
   Placement: `docker.swarmkit.v1.Placement
 1 constraints string repeated
 2 preferences PlacementPreference repeated
@@ -1939,6 +1951,9 @@ export const messages: Readonly<Record<string, string>> = {
 4 completed string`,
   ReleaseResponse: `swarmkit.extension.v1.ReleaseResponse
 1 service Service`,
+  RemoveBackupsRequest: `swarmkit.extension.v1.RemoveBackupsRequest
+1 backup_ids string repeated`,
+  RemoveBackupsResponse: `swarmkit.extension.v1.RemoveBackupsResponse`,
   RemoveCertificateRequest: `swarmkit.extension.v1.RemoveCertificateRequest
 1 name string`,
   RemoveCertificateResponse: `swarmkit.extension.v1.RemoveCertificateResponse`,
@@ -2322,6 +2337,9 @@ export const messages: Readonly<Record<string, string>> = {
 5 object_id string
 6 task_id string
 7 changed_at int64`,
+  TakeOverRepositoryRequest: `swarmkit.extension.v1.TakeOverRepositoryRequest`,
+  TakeOverRepositoryResponse: `swarmkit.extension.v1.TakeOverRepositoryResponse
+1 ticket uint64`,
   Task: `docker.swarmkit.v1.Task
 1 id string
 2 meta Meta non-nullable

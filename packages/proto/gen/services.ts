@@ -46,6 +46,12 @@ export interface Services {
     readonly GetRecoveryKit: Method<"GetRecoveryKitRequest", "RecoveryKit", false, false>;
     /** Reads this swarm's complete backups from the repository, oldest first. */
     readonly ListBackups: Method<"ListBackupsRequest", "ListBackupsResponse", false, false>;
+    /** Exempts a backup from retention, or ends that. */
+    readonly PinBackup: Method<"PinBackupRequest", "PinBackupResponse", false, false>;
+    /** Removes backups from the repository. Removes none if one is unknown, pinned or needed by a restore. */
+    readonly RemoveBackups: Method<"RemoveBackupsRequest", "RemoveBackupsResponse", false, false>;
+    /** Makes this swarm the repository's writer, and queues the backups that tell the other swarms so. */
+    readonly TakeOverRepository: Method<"TakeOverRepositoryRequest", "TakeOverRepositoryResponse", false, false>;
     /** Queues a backup. */
     readonly RunBackup: Method<"RunBackupRequest", "RunBackupResponse", false, false>;
     /** Queues a restore. A service has at most one at a time. */
@@ -666,6 +672,9 @@ export interface Rpcs {
   readonly DisableBackups: Services["BackupRepository"]["DisableBackups"];
   readonly GetRecoveryKit: Services["BackupRepository"]["GetRecoveryKit"];
   readonly ListBackups: Services["BackupRepository"]["ListBackups"];
+  readonly PinBackup: Services["BackupRepository"]["PinBackup"];
+  readonly RemoveBackups: Services["BackupRepository"]["RemoveBackups"];
+  readonly TakeOverRepository: Services["BackupRepository"]["TakeOverRepository"];
   readonly RunBackup: Services["BackupRepository"]["RunBackup"];
   readonly RestoreBackup: Services["BackupRepository"]["RestoreBackup"];
   readonly CancelRestore: Services["BackupRepository"]["CancelRestore"];
@@ -918,6 +927,42 @@ export const services: Services = {
       path: "/swarmkit.extension.v1.BackupRepository/ListBackups",
       request: "ListBackupsRequest",
       response: "ListBackupsResponse",
+      clientStreaming: false,
+      serverStreaming: false,
+      isDeprecated: false,
+      authorization: {
+        roles: ["swarm-manager"],
+        insecure: false,
+      },
+    },
+    PinBackup: {
+      path: "/swarmkit.extension.v1.BackupRepository/PinBackup",
+      request: "PinBackupRequest",
+      response: "PinBackupResponse",
+      clientStreaming: false,
+      serverStreaming: false,
+      isDeprecated: false,
+      authorization: {
+        roles: ["swarm-manager"],
+        insecure: false,
+      },
+    },
+    RemoveBackups: {
+      path: "/swarmkit.extension.v1.BackupRepository/RemoveBackups",
+      request: "RemoveBackupsRequest",
+      response: "RemoveBackupsResponse",
+      clientStreaming: false,
+      serverStreaming: false,
+      isDeprecated: false,
+      authorization: {
+        roles: ["swarm-manager"],
+        insecure: false,
+      },
+    },
+    TakeOverRepository: {
+      path: "/swarmkit.extension.v1.BackupRepository/TakeOverRepository",
+      request: "TakeOverRepositoryRequest",
+      response: "TakeOverRepositoryResponse",
       clientStreaming: false,
       serverStreaming: false,
       isDeprecated: false,

@@ -688,6 +688,18 @@ export interface BackupEntry extends Message {
   readonly files: readonly BackupFile[];
   /** When the swarm that wrote the backup began to use the repository, in Unix milliseconds. */
   readonly epoch: number;
+  /** Identifies the swarm that wrote the backup. Empty for one that no recovery has built. */
+  readonly lineage: string;
+  /** The lineage with the highest generation is the repository's writer. */
+  readonly generation: number;
+  /** The service's schedule and retention at the time, as `SCHEDULE|RETENTION`. Empty if they were not recorded. */
+  readonly rule: string;
+  readonly isUnscheduled: boolean;
+  /** 0 if the size was not recorded. */
+  readonly bytes: number;
+  /** Whether the backup is outside this swarm's history, such as one that a lost swarm saved after its recovery. */
+  readonly isForeign: boolean;
+  readonly isPinned: boolean;
 }
 
 /** One restic snapshot of a backup. */
@@ -2477,6 +2489,8 @@ export interface ListAuditResponse extends Message {
 export interface ListBackupsRequest extends Message {
   /** The name of a service, which may have been removed. Empty for all backups. */
   readonly service: string;
+  /** Includes foreign backups. */
+  readonly all: boolean;
 }
 
 /** The backups whose files are all in the repository. */
@@ -3361,6 +3375,15 @@ export interface Peer extends Message {
   readonly addr: string;
 }
 
+/** Names the backup. */
+export interface PinBackupRequest extends Message {
+  readonly backupId: string;
+  readonly unpin: boolean;
+}
+
+/** Empty. */
+export interface PinBackupResponse extends Message {}
+
 /** The placement constraints and preferences of a task. */
 export interface Placement extends Message {
   /** Constraint expressions, such as `node.role==worker`. A node must satisfy all of them. */
@@ -3865,6 +3888,14 @@ export interface ReleaseCopyRequest extends Message {
 export interface ReleaseResponse extends Message {
   readonly service?: Service | undefined;
 }
+
+/** Names the backups. */
+export interface RemoveBackupsRequest extends Message {
+  readonly backupIds: readonly string[];
+}
+
+/** Empty. */
+export interface RemoveBackupsResponse extends Message {}
 
 /** Identifies an uploaded certificate. */
 export interface RemoveCertificateRequest extends Message {
@@ -4722,6 +4753,14 @@ export interface SwarmProblem extends Message {
   readonly taskId: string;
   /** The last change of the task, update or node in Unix milliseconds, or 0. */
   readonly changedAt: number;
+}
+
+/** Empty. */
+export interface TakeOverRepositoryRequest extends Message {}
+
+/** Identifies the queued backup of the swarm. */
+export interface TakeOverRepositoryResponse extends Message {
+  readonly ticket: number;
 }
 
 /**
@@ -5665,6 +5704,8 @@ export interface MessageTypes {
   readonly OrchestrationConfig: OrchestrationConfig;
   readonly PauseUpdateRequest: PauseUpdateRequest;
   readonly Peer: Peer;
+  readonly PinBackupRequest: PinBackupRequest;
+  readonly PinBackupResponse: PinBackupResponse;
   readonly Placement: Placement;
   readonly PlacementPreference: PlacementPreference;
   readonly PlanChangesRequest: PlanChangesRequest;
@@ -5715,6 +5756,8 @@ export interface MessageTypes {
   readonly RefusedChange: RefusedChange;
   readonly ReleaseCopyRequest: ReleaseCopyRequest;
   readonly ReleaseResponse: ReleaseResponse;
+  readonly RemoveBackupsRequest: RemoveBackupsRequest;
+  readonly RemoveBackupsResponse: RemoveBackupsResponse;
   readonly RemoveCertificateRequest: RemoveCertificateRequest;
   readonly RemoveCertificateResponse: RemoveCertificateResponse;
   readonly RemoveConfigRequest: RemoveConfigRequest;
@@ -5823,6 +5866,8 @@ export interface MessageTypes {
   readonly SubscriptionMessage: SubscriptionMessage;
   readonly SwarmEvent: SwarmEvent;
   readonly SwarmProblem: SwarmProblem;
+  readonly TakeOverRepositoryRequest: TakeOverRepositoryRequest;
+  readonly TakeOverRepositoryResponse: TakeOverRepositoryResponse;
   readonly Task: Task;
   readonly TaskDefaults: TaskDefaults;
   readonly TaskPage: TaskPage;

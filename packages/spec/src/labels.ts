@@ -132,6 +132,8 @@ export const resourceKinds = {
   drain: "swarmkit.ts.drain",
   autoscale: "swarmkit.ts.autoscale",
   backup: "swarmkit.ts.backup",
+  backupLineage: "swarmkit.ts.backup-lineage",
+  backupPin: "swarmkit.ts.backup-pin",
   backupRepository: "swarmkit.ts.backup-repository",
   backupStatus: "swarmkit.ts.backup-status",
   restore: "swarmkit.ts.restore",

@@ -268,7 +268,7 @@ test.each(["", "--backup @daily"])(
     ]);
     const lists = log.split("has {{.Service}}").slice(1);
     const counts = (name: string) => lists.map((it) => it.split(`has ${name}`).length - 1).join();
-    expect(["db", "sharer", "app"].map(counts), log).toEqual(["1,2,1", "1,2,2", "1,1,1"]);
+    expect(["db", "sharer", "app"].map(counts), log).toEqual(["1,2,3", "1,2,2", "1,1,1"]);
   },
 );
 

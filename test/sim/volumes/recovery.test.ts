@@ -87,7 +87,11 @@ test.each([1, 2, 3, 4, 5, 6])(
     const isNew = ({ id }: Task): boolean => !oldIds.has(id);
     const count = serviceCount();
     swarm.agents.clear();
-    swarm.restore(prepareRecovery(swarm.save(), context));
+    const isDrill = seed % 3 === 0;
+    const kit = { ...context.kit, SWARM_DRILL: String(isDrill) };
+    swarm.restore(
+      prepareRecovery(swarm.save(), { ...context, kit, catalog: { complete: [] }, until: 1 }),
+    );
     const hostCount = 1 + (seed % 4);
     for (let index = 1; index <= hostCount; index += 1) world.addNode({ id: `new-${index}` });
     const enter = (phase: "images" | "data" | "done"): void => {
@@ -120,7 +124,7 @@ test.each([1, 2, 3, 4, 5, 6])(
     const started = listTasks(world, isNew);
     expect(started.filter((it) => /^once/.test(it))).toEqual([]);
     expect(started.filter((it) => /^agent/.test(it))).toHaveLength(hostCount);
-    expect(started.filter((it) => /^nightly/.test(it))).not.toEqual([]);
+    expect(started.some((it) => /^nightly/.test(it))).toBe(!isDrill);
   },
 );
 
@@ -135,7 +139,7 @@ test("every service that has backups is restored, even if another holds all of i
   world.advance(2000);
   const backup = { id: "b", service: "", method: "swarm", timeMs: 1, epoch: 0, files: [] };
   const context = { ...swarm.controlContext(), kit: {}, backup, index: 1 };
-  swarm.restore(prepareRecovery(swarm.save(), context));
+  swarm.restore(prepareRecovery(swarm.save(), { ...context, catalog: { complete: [] }, until: 1 }));
   expect([...listRecords(world.view, restoreRecords).keys()].sort()).toEqual([
     "db",
     "parts",

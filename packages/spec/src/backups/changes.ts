@@ -8,6 +8,7 @@ import {
 
 export function describeStatusChange(old: BackupStatus, status: BackupStatus): string | undefined {
   const { backupId, bytes, error, isOverdue, warning } = status;
+  if (status.removal !== "" && status.removal !== old.removal) return status.removal;
   if (backupId !== "" && backupId !== old.backupId)
     return `saved ${backupId} (${bytes} bytes)${warning && `: ${warning}`}`;
   const parts = [

@@ -1,5 +1,6 @@
 // Turns the records of backups into the problems that need an operator.
 import type { Resource, ServiceSpec } from "@swarmkit/proto/types";
+import { formatTime } from "../docker/time.ts";
 import { localVolumesOf } from "../local-data/local-volumes.ts";
 import { backupCommandPolicy, restoreCommandPolicy } from "../policies/backup-policies.ts";
 import { isPolicySet } from "../policies/policy.ts";
@@ -9,6 +10,7 @@ import {
   hasLostSchedule,
   overdueMs,
   type RecoveryRecord,
+  type RepositoryRecord,
   type RestoreRecord,
   recoveryRecords,
   repositoryRecords,
@@ -19,6 +21,7 @@ import {
 
 export interface BackupRecords {
   readonly isEnabled: boolean;
+  readonly repository?: RepositoryRecord | undefined;
   readonly statuses: ReadonlyMap<string, BackupStatus>;
   readonly restores: ReadonlyMap<string, RestoreRecord>;
   readonly recovery: RecoveryRecord | undefined;
@@ -30,6 +33,8 @@ export interface BackupProblem {
     | "backup-failed"
     | "backup-overdue"
     | "backup-unscheduled"
+    | "backup-superseded"
+    | "backup-expiry-failed"
     | "restore-failed"
     | "recovery-unfinished"
     | "recovery-lacks-images";
@@ -59,6 +64,7 @@ export function readBackupRecords(resources: readonly Resource[]): BackupRecords
     );
   return {
     isEnabled: read(repositoryRecords).size > 0,
+    repository: [...read(repositoryRecords).values()][0],
     statuses: read(statusRecords),
     restores: read(restoreRecords),
     recovery: [...read(recoveryRecords).values()][0],
@@ -66,12 +72,14 @@ export function readBackupRecords(resources: readonly Resource[]): BackupRecords
 }
 
 export function findBackupProblems(
-  { isEnabled, recovery, restores, statuses }: BackupRecords,
+  { isEnabled, recovery, repository, restores, statuses }: BackupRecords,
   nowMs: number,
 ): readonly BackupProblem[] {
-  // Backups wait for the recovery, so none can be made until then.
-  const expected = recovery === undefined || recovery.phase === "done" ? [...statuses] : [];
+  // Either cause stops all backups, and is reported once.
+  const canSave = (recovery?.phase ?? "done") === "done" && !repository?.supersededAt;
+  const expected = canSave ? [...statuses] : [];
   return [
+    ...(repository === undefined ? [] : checkUse(repository)),
     ...(recovery === undefined ? [] : checkRecovery(recovery)),
     ...[...restores].flatMap(([name, restore]) => checkRestore(name, restore)),
     ...expected.flatMap(([name, status]) => checkStatus(name, status, isEnabled, nowMs)),
@@ -86,6 +94,35 @@ export function lacksRestoreCommand(spec: ServiceSpec): boolean {
     !isPolicySet(restoreCommandPolicy, spec) &&
     localVolumesOf(spec.task).length > 0
   );
+}
+
+export function formatBackupTime(timeMs: number): string {
+  return formatTime({ seconds: Math.floor(timeMs / 1000), nanos: 0 }, "T", "Z");
+}
+
+export function describeTakeOver(savedAt: number): Pick<BackupProblem, "why" | "remedy"> {
+  return {
+    why: `another copy of this swarm has taken the repository over, and saved a backup at ${formatBackupTime(savedAt)}`,
+    remedy:
+      "if that copy has replaced this swarm, shut this one down, because its data is outdated; if it was only a drill, run 'swarmctl backup take-over' here",
+  };
+}
+
+function checkUse({
+  expiryError,
+  expiryFailures,
+  supersededAt,
+}: RepositoryRecord): readonly BackupProblem[] {
+  const swarm = { name: swarmKey, serviceId: "" };
+  if (supersededAt > 0) {
+    const what = "the swarm has stopped all backups";
+    return [{ ...swarm, code: "backup-superseded", what, ...describeTakeOver(supersededAt) }];
+  }
+  if (expiryFailures < 2) return [];
+  const what = "the repository keeps growing, because old backups cannot be removed";
+  const remedy =
+    "fix the cause; if the repository is meant to refuse deletions, repeat 'swarmctl backup enable' with --append-only --force";
+  return [{ ...swarm, code: "backup-expiry-failed", what, why: expiryError, remedy }];
 }
 
 function checkStatus(

@@ -15,17 +15,69 @@ export interface RepositoryRecord {
   readonly id: string;
   /** Without any password. */
   readonly location: string;
-  /** When this swarm began to use the repository. It tells a recovered swarm from its original, which has the same ID. */
+  /** When this swarm began to use the repository. Releases up to 0.4.0 tell a recovered swarm from its original by it. */
   readonly epoch: number;
   readonly prunedAt: number;
-  /** No scheduled backup is due before this time. */
+  /** No scheduled backup is due before this time. Only releases up to 0.4.0 set it. */
   readonly resumeAt: number;
+  /** The time of a backup by the swarm that has taken the repository over, or 0. */
+  readonly supersededAt: number;
+  /** The backups that retention has last chosen to remove, which can no longer be pinned. */
+  readonly expiredIds: readonly string[];
+  /** Why old backups could not be removed, and how often that has failed in a row. */
+  readonly expiryError: string;
+  readonly expiryFailures: number;
 }
+
+export const newRepository: RepositoryRecord = {
+  id: "",
+  location: "",
+  epoch: 0,
+  prunedAt: 0,
+  resumeAt: 0,
+  supersededAt: 0,
+  expiredIds: [],
+  expiryError: "",
+  expiryFailures: 0,
+};
 
 export const repositoryRecords: RecordKind<RepositoryRecord> = defineRecordKind<RepositoryRecord>(
   resourceKinds.backupRepository,
   "The backup repository",
-  { id: "", location: "", epoch: 0, prunedAt: 0, resumeAt: 0 },
+  newRepository,
+);
+
+/** Tells a recovered swarm from its original, which has the same ID. It outlasts the repository's settings. */
+export interface LineageRecord {
+  /** Empty unless a recovery has built this swarm. */
+  readonly id: string;
+  readonly generation: number;
+  /** `ID:TIME` for each lineage whose backups up to that time belong to this swarm's history. */
+  readonly ancestors: readonly string[];
+  readonly isDrill: boolean;
+  /** The time or the backup that the recovery was asked for. Empty for the latest. */
+  readonly recoveryPoint: string;
+}
+
+export const firstLineage: LineageRecord = {
+  id: "",
+  generation: 0,
+  ancestors: [],
+  isDrill: false,
+  recoveryPoint: "",
+};
+
+export const lineageRecords: RecordKind<LineageRecord> = defineRecordKind(
+  resourceKinds.backupLineage,
+  "The lineage of the swarm's backups",
+  firstLineage,
+);
+
+/** Keyed by the backup's ID. */
+export const pinRecords: RecordKind<{ readonly service: string }> = defineRecordKind(
+  resourceKinds.backupPin,
+  "Backups that never expire",
+  { service: "" },
 );
 
 /** Keyed by the service's name, and kept after its removal, so that a successor's empty volume is recognized. */
@@ -68,6 +120,10 @@ export interface BackupStatus {
   readonly failures: number;
   readonly retryAt: number;
   readonly isOverdue: boolean;
+  /** The first rule that the leader has seen. It stands for that of the backups that record none. */
+  readonly firstRule: string;
+  /** Which backups were last removed, and why. */
+  readonly removal: string;
 }
 
 export const newBackupStatus: BackupStatus = {
@@ -94,6 +150,8 @@ export const newBackupStatus: BackupStatus = {
   failures: 0,
   retryAt: 0,
   isOverdue: false,
+  firstRule: "",
+  removal: "",
 };
 
 export const statusRecords: RecordKind<BackupStatus> = defineRecordKind(

@@ -4,7 +4,10 @@ import { accept, type Parsed, refuse } from "../parse/parsed.ts";
 import { formatShellLine } from "../parse/shell-line.ts";
 import { parseShellWords } from "../parse/shell-words.ts";
 
-/** `SWARM_SSH_KEY`, `SWARM_SSH_KNOWN_HOSTS` and `SWARM_CA_CERT` hold files in base64. */
+/**
+ * `SWARM_SSH_KEY`, `SWARM_SSH_KNOWN_HOSTS` and `SWARM_CA_CERT` hold files in base64. `SWARM_APPEND_ONLY`, `SWARM_DRILL`
+ * and `SWARM_RESTORE_AT` are options, which a release that lacks them refuses instead of ignoring them.
+ */
 export type KitVariables = Readonly<Record<string, string>>;
 
 /** The variables that each of restic's backends reads. */
@@ -19,7 +22,8 @@ const credentials: Readonly<Record<string, RegExp>> = {
   swift: /^(OS|ST)_\w+$/,
   rclone: /^RCLONE_CONFIG\w*$/,
 };
-const commonName = /^(RESTIC_(REPOSITORY|PASSWORD)|SWARM_(ID|CA_CERT|SSH_KEY|SSH_KNOWN_HOSTS))$/;
+const commonName =
+  /^(RESTIC_(REPOSITORY|PASSWORD)|SWARM_(ID|CA_CERT|SSH_KEY|SSH_KNOWN_HOSTS|APPEND_ONLY|DRILL|RESTORE_AT))$/;
 const charactersMax = 256 * 1024;
 const copyAgain = "use the file that 'swarmctl backup enable' wrote";
 
@@ -48,6 +52,8 @@ export function checkVariables(variables: KitVariables): Parsed<KitVariables> {
   for (const [name, value] of Object.entries(variables)) {
     if (!commonName.test(name) && !backend.test(name))
       return refuse(`variable ${name} does not apply to this location`, "remove it");
+    if (/^SWARM_(APPEND_ONLY|DRILL)$/.test(name) && !/^(true|false)$/.test(value))
+      return refuse(`variable ${name} is invalid`, "set it to true or false");
     if (/\p{Cc}/u.test(value))
       return refuse(`variable ${name} has a line break or a control character`, "remove that");
   }
@@ -58,6 +64,10 @@ export function checkVariables(variables: KitVariables): Parsed<KitVariables> {
   if (location.startsWith("sftp:") && !("SWARM_SSH_KEY" in variables))
     return refuse("it has no credentials", "add --ssh-key with a key that has no passphrase");
   return accept(variables);
+}
+
+export function isAppendOnly(kit: KitVariables): boolean {
+  return kit["SWARM_APPEND_ONLY"] === "true";
 }
 
 export function redactLocation(location: string): string {
@@ -72,6 +82,7 @@ export function formatKit(variables: KitVariables): string {
 # Without it, nobody can. Keep it outside the swarm, for example in a password manager.
 #
 # Rebuild the swarm:        swarmctl up HOST... --restore recovery-kit.txt
+# Rehearse that:            swarmctl up HOST... --restore recovery-kit.txt --drill
 # Read backups with restic: . ./recovery-kit.txt && restic snapshots
 ${lines.join("")}`;
 }

@@ -106,6 +106,15 @@ export const featureTable: Readonly<Record<LeaderFeature, FeatureRow>> = {
     promotion: "consent",
     findUses: records(resourceKinds.backupRepository),
   },
+  "backup-history": {
+    title: "pinned backups, drills and take-overs",
+    since: "0.5.0",
+    consequence:
+      "pinned backups expire, and a recovered swarm takes the backups of its original for its own",
+    firstUse: "refuse",
+    promotion: "consent",
+    findUses: records(resourceKinds.backupLineage, resourceKinds.backupPin),
+  },
   users: {
     title: "users",
     since: "0.4.0",

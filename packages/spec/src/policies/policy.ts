@@ -25,6 +25,7 @@ export const leaderFeatures = [
   "node-groups",
   "network-plugins",
   "gateway-isolation",
+  "backup-history",
 ] as const;
 
 export type LeaderFeature = (typeof leaderFeatures)[number];

@@ -92,6 +92,8 @@ export const detectors: readonly (Row<"node"> | Row<"service"> | Row<"swarm">)[]
     "backup-failed": "A scheduled backup has failed.",
     "backup-overdue": "A scheduled backup is overdue.",
     "backup-unscheduled": "A change has removed a service's backup schedule.",
+    "backup-superseded": "Another copy of the swarm has taken the backup repository over.",
+    "backup-expiry-failed": "Old backups cannot be removed from the repository.",
     "restore-failed": "A service is stopped because its restore has failed.",
     "recovery-unfinished": "The recovery of the swarm is unfinished.",
     "recovery-lacks-images": "The recovery could not restore all pushed images.",

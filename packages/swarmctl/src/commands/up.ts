@@ -4,6 +4,7 @@ import { parseName, parseTexts } from "../base/parse/text.ts";
 import { refuseOnWindows } from "../base/windows.ts";
 import { choiceFlag } from "../cli/flags/choice-flag.ts";
 import { textFlag } from "../cli/flags/flag-records.ts";
+import { type RecoveryFlags, recoveryFlags, toRecoveryPoint } from "../cli/flags/recovery-flags.ts";
 import { checkOverlay } from "../hosts/execute/check-overlay.ts";
 import { checkResults } from "../hosts/execute/check-results.ts";
 import { chooseStickyVolumes } from "../hosts/execute/choose-sticky-volumes.ts";
@@ -28,7 +29,7 @@ import {
   type FlagValues,
 } from "../operations/command/define-command.ts";
 
-interface Flags extends InventoryFlag {
+interface Flags extends RecoveryFlags, InventoryFlag {
   readonly package: readonly string[];
   readonly managers: number;
   readonly role: Role;
@@ -89,6 +90,7 @@ export const upCommand: AnyCommand = defineCommand<Flags>({
       kind: "switch",
       summary: "create a separate swarm instead of using the current context's",
     },
+    ...recoveryFlags,
     restore: {
       kind: "value",
       placeholder: "file",
@@ -109,7 +111,10 @@ export const upCommand: AnyCommand = defineCommand<Flags>({
     refuseOnWindows("cannot set up hosts", "ssh");
     const { managers: managerCount, package: packages = [], role } = flags;
     const settings = readSettingFlags(listSettings(flags), flags.settingRm ?? []);
-    const kit = flags.restore === undefined ? undefined : await loadKit(context, flags.restore);
+    const kit = await loadKit(context, flags.restore, {
+      at: toRecoveryPoint(flags, context.nowMs),
+      isDrill: flags.drill === true,
+    });
     // The command line takes precedence over the inventory.
     const wanted = (await loadHosts(context, more, flags)).map((host) => ({
       ...host,

@@ -12,8 +12,10 @@ import { formatBytes } from "./quantity.ts";
 import type { Table } from "./table.ts";
 import { formatRelative } from "./time.ts";
 
-export interface ListedBackup extends Pick<BackupEntry, "files" | "id" | "method" | "service"> {
+export interface ListedBackup
+  extends Pick<BackupEntry, "bytes" | "files" | "id" | "lineage" | "method" | "service"> {
   readonly time: string;
+  readonly notes: readonly string[];
 }
 
 export interface ListedStatus extends Pick<BackupStatus, "backupId" | "bytes" | "schedule"> {
@@ -25,20 +27,39 @@ export interface ListedStatus extends Pick<BackupStatus, "backupId" | "bytes" | 
   readonly messages: readonly string[];
 }
 
-export function toListedBackup({ id, service, method, files, timeMs }: BackupEntry): ListedBackup {
-  return { id, service, time: formatTime(timeMs), method, files };
+export function toListedBackup(backup: BackupEntry): ListedBackup {
+  const { id, service, method, files, timeMs, bytes } = backup;
+  const marks = {
+    unscheduled: backup.isUnscheduled,
+    pinned: backup.isPinned,
+    foreign: backup.isForeign,
+  };
+  const notes = Object.entries(marks).flatMap(([note, applies]) => (applies ? note : []));
+  return {
+    id,
+    service,
+    time: formatTime(timeMs),
+    method,
+    files,
+    bytes,
+    lineage: backup.lineage || "original",
+    notes,
+  };
 }
 
 export function toBackupTable(backups: readonly ListedBackup[], nowMs: number): Table {
   return {
-    columns: ["ID", "Service", "Time", "Age", "Method", "Files"],
-    rows: backups.map(({ id, service, time, method, files }) => [
+    columns: ["ID", "Service", "Time", "Age", "Method", "Files", "Size", "Lineage", "Notes"],
+    rows: backups.map(({ id, service, time, method, files, bytes, lineage, notes }) => [
       id,
       service,
       time,
       formatAge(Date.parse(time), nowMs),
       method,
       files.map(({ path }) => path).join(", "),
+      bytes ? formatBytes(bytes) : "",
+      lineage,
+      notes.join(", "),
     ]),
   };
 }

@@ -18,11 +18,11 @@ function toResource<T>({ kind, write }: RecordKind<T>, key: string, record: T): 
 }
 
 export const aRepository: Resource = toResource(backups.repositoryRecords, backups.currentKey, {
+  ...newRepository,
   id: "",
   location,
   epoch: 1,
   prunedAt: 1,
-  resumeAt: 0,
 });
 
 export function aStatus(name: string, parts: Partial<backups.BackupStatus> = {}): Resource {

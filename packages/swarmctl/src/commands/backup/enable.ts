@@ -19,6 +19,7 @@ import { type KitFlags, kitFlags, saveKit } from "./kit.ts";
 interface Flags extends KitFlags {
   readonly sshKey: string;
   readonly caCert: string;
+  readonly appendOnly: boolean;
 }
 
 export const backupEnable: AnyCommand = defineCommand<Flags>({
@@ -26,6 +27,10 @@ export const backupEnable: AnyCommand = defineCommand<Flags>({
   argument: { name: "location" },
   flags: {
     ...kitFlags,
+    appendOnly: {
+      kind: "switch",
+      summary: "never remove backups, for a repository that refuses deletions",
+    },
     sshKey: textFlag("file", "private key for an sftp: location, without a passphrase"),
     caCert: textFlag("file", "CA certificate of a server that the managers do not trust"),
   },
@@ -33,6 +38,7 @@ export const backupEnable: AnyCommand = defineCommand<Flags>({
     const { client } = context;
     const variables = {
       ...selectCredentials(location, context.environment),
+      ...(flags.appendOnly !== undefined && { SWARM_APPEND_ONLY: String(flags.appendOnly) }),
       ...(flags.sshKey && { SWARM_SSH_KEY: await readFile(context, flags.sshKey) }),
       ...(flags.caCert && { SWARM_CA_CERT: await readFile(context, flags.caCert) }),
     };

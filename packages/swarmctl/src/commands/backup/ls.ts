@@ -4,14 +4,27 @@ import { type ListedBackup, toBackupTable, toListedBackup } from "../../format/b
 import { findDeployerStacks, outsideStacks } from "../../operations/caller-rights.ts";
 import { type AnyCommand, defineCommand } from "../../operations/command/define-command.ts";
 
-const keys: FilterKeys<ListedBackup> = { service: prefixKey(({ service }) => service) };
+const keys: FilterKeys<ListedBackup> = {
+  service: prefixKey(({ service }) => service),
+  lineage: prefixKey(({ lineage }) => lineage),
+};
 
-export const backupLs: AnyCommand = defineCommand<ListFlags>({
+export const backupLs: AnyCommand = defineCommand<ListFlags & { readonly all: boolean }>({
   summary: "List the backups in the repository, oldest first",
   moreArguments: [{ name: "service", completes: "service" }],
-  flags: listFlags(keys),
+  flags: {
+    ...listFlags(keys),
+    all: {
+      kind: "switch",
+      short: "a",
+      summary: "include the backups that are not part of this swarm's history",
+    },
+  },
   async run(context, { more: [service = ""], flags }) {
-    const { backups } = await context.client.call("ListBackups", { service });
+    const { backups } = await context.client.call("ListBackups", {
+      service,
+      all: flags.all === true,
+    });
     const granted =
       service && backups.length === 0 ? await findDeployerStacks(context.client) : undefined;
     if (granted?.every((stack) => !service.startsWith(`${stack}_`)))

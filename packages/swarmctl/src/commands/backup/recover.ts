@@ -2,23 +2,34 @@ import { findRecord, listRecords, type Stored } from "@swarmkit/proto/records";
 import { isJob } from "@swarmkit/spec";
 import {
   currentKey,
+  firstLineage,
   isRestoreActive,
+  type LineageRecord,
+  lineageRecords,
   newRecovery,
   type RecoveryRecord,
   type RestoreRecord,
   recoveryRecords,
   restoreRecords,
+  statusRecords,
+  swarmKey,
 } from "@swarmkit/spec/backups";
 import { findMissingBind } from "@swarmkit/spec/directories";
 import { nameSome } from "@swarmkit/spec/parse";
 import { describeBackupTime } from "@swarmkit/spec/problems";
 import { cronRecords } from "@swarmkit/spec/releases";
 import { CliError } from "../../base/errors.ts";
+import {
+  type RecoveryFlags,
+  recoveryFlags,
+  toRecoveryPoint,
+} from "../../cli/flags/recovery-flags.ts";
 import { ignoring } from "../../client/rpc-error.ts";
 import { describeRestore, formatNotes } from "../../format/backup-tables.ts";
 import { describeSkip } from "../../format/jobs.ts";
 import { serviceName } from "../../format/names.ts";
 import { toPrintable } from "../../format/printable.ts";
+import { awaitBackup } from "../../operations/backups/await-backup.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
 import { type AnyCommand, defineCommand } from "../../operations/command/define-command.ts";
 import { poll } from "../../operations/poll.ts";
@@ -32,11 +43,23 @@ interface Recovery {
   readonly restores: readonly Stored<RestoreRecord>[];
 }
 
-export const backupRecover: AnyCommand = defineCommand<object>({
+export const backupRecover: AnyCommand = defineCommand<RecoveryFlags>({
   summary: "Finish the recovery of a swarm from its kit, and report what could not be restored",
-  flags: {},
-  async run(context) {
+  flags: {
+    at: {
+      ...recoveryFlags.at,
+      summary: "fail unless the recovery was started for this time or backup",
+    },
+    drill: {
+      kind: "switch",
+      summary: "required if the recovery was started as a drill, and refused otherwise",
+    },
+  },
+  async run(context, { flags }) {
     const { client, write } = context;
+    const { record: lineage = firstLineage } =
+      (await findRecord(client, lineageRecords, currentKey)) ?? {};
+    checkIntent(lineage, toRecoveryPoint(flags, context.nowMs), flags.drill === true);
     await client.call("ResumeRecovery", {});
     const { swarm, restores } = await awaitData(context);
     const failed = restores.filter(({ record }) => record.phase === "failed");
@@ -54,7 +77,7 @@ export const backupRecover: AnyCommand = defineCommand<object>({
       swarm.notes,
       ...(await describeLockout(context)),
       ...(await describeSkips(context, swarm)),
-      "if this is a drill, run 'swarmctl backup disable' now",
+      await describeRole(context, lineage),
     ];
     write(formatNotes("Note", notes.join("\n")));
     const missing = stopped.length > 0 ? await describeMissingPaths(context) : undefined;
@@ -81,6 +104,34 @@ export const backupRecover: AnyCommand = defineCommand<object>({
     });
   },
 });
+
+/** The options take effect when the first manager starts, so a repeated command cannot change them. */
+function checkIntent(lineage: LineageRecord, at: string, isDrill: boolean): void {
+  if (isDrill === lineage.isDrill && (at === "" || at === lineage.recoveryPoint)) return;
+  throw new CliError("failed", {
+    what: "cannot change a recovery that has begun",
+    why: `it is ${lineage.isDrill ? "a drill" : "not a drill"}, and uses ${lineage.recoveryPoint || "the latest backups"}`,
+    remedy: `continue it ${lineage.isDrill ? "with --drill and without" : "without --drill and"} --at, or start again on hosts that are in no swarm`,
+  });
+}
+
+/** Waits for the backup that takes the repository over. The data is back even if that fails. */
+async function describeRole(
+  context: CommandContext,
+  { id, isDrill }: LineageRecord,
+): Promise<string> {
+  if (isDrill)
+    return "this is a drill, which saves no backups, starts no cron jobs and sends no notifications; its services really run";
+  if (id === "") return "if this is a drill, run 'swarmctl backup disable' now";
+  const status = await findRecord(context.client, statusRecords, swarmKey);
+  try {
+    await awaitBackup(context, swarmKey, status?.record.requested ?? 0);
+  } catch (error) {
+    if (!(error instanceof CliError)) throw error;
+    return `this swarm has not taken the repository over: ${error.message}`;
+  }
+  return "this swarm has taken the repository over, so the original saves no more backups; if this was a drill, run 'swarmctl backup take-over' in the original";
+}
 
 async function describeLockout({ client }: CommandContext): Promise<readonly string[]> {
   const responses = await Promise.all([

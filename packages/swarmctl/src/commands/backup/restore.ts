@@ -150,7 +150,7 @@ async function chooseBackup(
   const what = `cannot restore a backup${service && ` of ${service}`}`;
   if (at !== undefined && id !== undefined)
     throw usageError(what, "--at and --id exclude each other", "use one of them");
-  const { backups } = await client.call("ListBackups", { service });
+  const { backups } = await client.call("ListBackups", { service, all: id !== undefined });
   const untilMs = at === undefined ? Infinity : toMs(toTimestamp(at, nowMs));
   const eligible = backups.filter((it) => (id === undefined ? it.timeMs <= untilMs : it.id === id));
   // After a volume has left the other service, its later backups have unrelated data, which would pass for a renamed volume.

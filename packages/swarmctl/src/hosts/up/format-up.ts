@@ -17,7 +17,7 @@ export function formatPlan(
   const source = contextManager === undefined ? "" : ` of ${contextManager}`;
   const headline =
     swarmId === undefined
-      ? `${kit ? `Swarm ${toPrintable(kit.swarmId)} would be restored from its latest backup` : "A new swarm would be initialized"}.\n`
+      ? `${kit ? `Swarm ${toPrintable(kit.swarmId)} would be restored from its latest backup${kit.at && ` up to ${kit.at}`}${kit.isDrill ? ", as a drill" : ""}` : "A new swarm would be initialized"}.\n`
       : `Swarm ${swarmId}${source} already exists.${kit ? " Its recovery would be resumed." : ""}\n`;
   const rows = hosts.map((plan) => [
     plan.host.wanted.name,

@@ -9,6 +9,9 @@ export interface RecoveryKit {
   readonly swarmId: string;
   /** Contains secrets. */
   readonly text: string;
+  /** A time or the ID of a backup. Empty for the latest one. */
+  readonly at: string;
+  readonly isDrill: boolean;
 }
 
 const tooOld = "its release of swarmd is too old for recovery kits";
@@ -50,4 +53,7 @@ export const checkReleaseStep: Step = {
   script: `${beginScript}swarmd --help | ${kitSupportTest} || fail "${tooOld}; remove it with 'swarmctl down', and use a newer package"\n`,
 };
 
-export const recoverStep: Step = { script: `${beginScript}swarmctl backup recover\n` };
+export function recoverStep({ at, isDrill }: Partial<RecoveryKit> = {}): Step {
+  const flags = `${at ? ` --at ${at}` : ""}${isDrill ? " --drill" : ""}`;
+  return { script: `${beginScript}swarmctl backup recover${flags}\n` };
+}

@@ -48,7 +48,7 @@ export async function awaitBackupOfRestored(context: CommandContext, key: string
   });
   if (isOutdated)
     context.tell(
-      `Warning: the restored data has no backup yet, so a recovery would undo the restore; unless this swarm is a drill, run 'swarmctl backup run ${key}'\n`,
+      `Warning: the restored data has no backup yet, so a recovery would undo the restore; run 'swarmctl backup run ${key}'\n`,
     );
 }
 

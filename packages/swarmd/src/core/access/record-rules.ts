@@ -100,6 +100,8 @@ const rules: { readonly [Kind in keyof typeof resourceKinds]: RecordRule } = {
   imageTag: { viewer: showImageRecord, deployer: showImageRecord },
   // A deployer must learn whether the backups that its services ask for can run.
   backupRepository: { viewer: shown, deployer: shown },
+  backupLineage: { viewer: shown, deployer: shown },
+  backupPin: forViewers,
   acme: forViewers,
   backup: forViewers,
   certificate: forViewers,

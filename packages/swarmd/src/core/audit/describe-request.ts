@@ -15,6 +15,8 @@ import type { AuditedObject, AuditedRequest } from "./audit-entry.ts";
 
 /** The fields by which requests name their objects. No other field of a request is read. */
 export interface NamingFields extends Message, Partial<Readonly<Record<`${TableName}Id`, string>>> {
+  readonly backupId?: string;
+  readonly backupIds?: readonly string[];
   readonly serviceIds?: readonly string[];
   readonly spec?: { readonly annotations: Annotations };
   readonly annotations?: Annotations;
@@ -134,12 +136,17 @@ export function describeRequest(
     if (id) return describeStored(table, id, before, after);
   }
   const annotations = request.spec?.annotations ?? request.annotations;
+  const backups = request.backupId ?? request.backupIds?.join();
   const image = digest ? findRecord(before, imageRecords, digest) : undefined;
   const owners = image ? listOwners(image) : [];
   const stack =
     annotations?.labels[stackLabel] ??
     (request.stack || (owners.length === 1 ? owners[0] : undefined));
-  return { kind: action.resource, name: annotations?.name ?? (name || host || digest), stack };
+  return {
+    kind: action.resource,
+    name: annotations?.name ?? (name || host || backups || digest),
+    stack,
+  };
 }
 
 /** Returns the findings that the user has overridden, in this request or in its dry run. */

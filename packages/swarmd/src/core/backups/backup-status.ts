@@ -1,11 +1,12 @@
 // Keeps each service's backup status: when its next backup is due, and how the last one went.
-import type { RunBackupRequest, RunBackupResponse } from "@swarmkit/proto/types";
+import type { RunBackupRequest, RunBackupResponse, ServiceSpec } from "@swarmkit/proto/types";
 import { backOffDelayMs } from "@swarmkit/spec";
 import {
   type BackupStatus,
   backupCommandPolicy,
   backupMethodPolicy,
   backupPolicy,
+  backupRetentionPolicy,
   currentKey,
   type KitVariables,
   newBackupStatus,
@@ -22,11 +23,14 @@ import { notFound } from "../control/refusals.ts";
 import { type Outcome, succeed } from "../lib/outcome.ts";
 import type { Millis } from "../lib/time.ts";
 import { isRecovering } from "../local-data/restore-holds.ts";
+import { isDrill } from "../records/drill.ts";
 import { inForce } from "../records/in-force.ts";
 import { changeRecord, findRecord, listRecords, putRecord } from "../records/records.ts";
 import type { Batch, ReadView, WriteTransaction } from "../store/types.ts";
 import { listSlots, listWrittenVolumes, obstacle } from "./backup-plan.ts";
-import { findKit, putKit } from "./repository.ts";
+import { checkNoDrill } from "./lineage.ts";
+import { findKit, findRepository, putKit } from "./repository.ts";
+import { formatRule } from "./retention.ts";
 
 const swarmSchedule = "@hourly";
 /** A longer wait after a recovery comes from a clock that was wrong. */
@@ -54,16 +58,23 @@ export function syncStatuses(store: Batch, wallNow: Millis): void {
     wanted.set(name, {
       serviceId: service.id,
       schedule,
+      firstRule: ruleOf(schedule, spec),
       ...(isChosen && { lastSchedule: schedule }),
     });
   }
   const repository = findRecord(store, repositoryRecords, currentKey);
-  if (repository !== undefined) wanted.set(swarmKey, { serviceId: "", schedule: swarmSchedule });
+  if (repository !== undefined)
+    wanted.set(swarmKey, {
+      serviceId: "",
+      schedule: swarmSchedule,
+      firstRule: ruleOf(swarmSchedule),
+    });
   for (const key of new Set([...stored.keys(), ...wanted.keys()])) {
     let status = stored.get(key) ?? newBackupStatus;
     const {
       serviceId = "",
       schedule = "",
+      firstRule = "",
       lastSchedule = status.lastSchedule,
     } = wanted.get(key) ?? {};
     const { id: repositoryId = status.repositoryId, resumeAt = 0 } = repository ?? {};
@@ -76,18 +87,37 @@ export function syncStatuses(store: Batch, wallNow: Millis): void {
     }
     if (status.nextAt > 0 && resumeAt <= wallNow + resumeDelayMsMax)
       status = { ...status, nextAt: Math.max(status.nextAt, resumeAt) };
+    if (isDrill(store)) status = { ...status, nextAt: 0, retryAt: 0, isOutdated: false };
     const isOverdue = status.nextAt > 0 && status.nextAt + overdueMs <= wallNow;
-    const next = { ...status, serviceId, schedule, lastSchedule, isOverdue };
+    const next = {
+      ...status,
+      serviceId,
+      schedule,
+      lastSchedule,
+      isOverdue,
+      firstRule: status.firstRule || firstRule,
+    };
     store.update((tx) => putRecord(tx, statusRecords, key, next));
   }
 }
 
-/** New settings, which have a later `epoch`, end the back-off. An epoch in the future would end every one. */
-export function dueAtOf(status: BackupStatus, epoch: Millis, wallNow: Millis): Millis {
-  if (status.requested > status.served) return 0;
-  if (status.nextAt === 0) return Infinity;
-  const isRenewed = status.plannedAt < epoch && epoch <= wallNow;
-  return isRenewed ? status.nextAt : Math.max(status.nextAt, status.retryAt);
+export function dueAtOf({ nextAt, requested, retryAt, served }: BackupStatus): Millis {
+  if (requested > served) return 0;
+  return nextAt === 0 ? Infinity : Math.max(nextAt, retryAt);
+}
+
+/** Whether a time of the schedule has come. A new schedule and a restore make a backup due without one. */
+export function isOnSchedule({ nextAt, schedule }: BackupStatus, wallNow: Millis): boolean {
+  if (schedule === "" || nextAt === 0) return false;
+  return (findNextTime({ expression: schedule, zone: "UTC" }, nextAt - 1) ?? Infinity) <= wallNow;
+}
+
+/** The swarm's own backups have no spec. */
+export function ruleOf(schedule: string, spec?: ServiceSpec): string {
+  return formatRule(
+    schedule,
+    spec ? readPolicy(backupRetentionPolicy, spec) : backupRetentionPolicy.default,
+  );
 }
 
 export function enableBackups(
@@ -96,9 +126,18 @@ export function enableBackups(
   wallNow: Millis,
   repositoryId?: string,
 ): Outcome<void> {
-  putKit(tx, kit, wallNow, repositoryId);
-  requestBackup(tx, swarmKey);
+  const { epoch, id } = findRepository(tx);
+  // A drill under 0.4.0 stops writing only for a swarm with an earlier epoch.
+  putKit(tx, kit, id === repositoryId ? Math.min(epoch, wallNow) : wallNow, repositoryId);
+  resumeBackups(tx);
   return succeed(undefined);
+}
+
+/** Ends the back-off of failed backups, and returns the ticket of a backup of the swarm. */
+export function resumeBackups(tx: WriteTransaction): number {
+  for (const key of listRecords(tx, statusRecords).keys())
+    changeRecord(tx, statusRecords, key, { retryAt: 0 });
+  return requestBackup(tx, swarmKey);
 }
 
 export function runBackup(
@@ -109,7 +148,8 @@ export function runBackup(
   if (key === undefined) return notFound("service", serviceId);
   if (cancel) return cancelBackup(tx, key);
   const kit = findKit(tx);
-  if (!kit.ok) return kit;
+  const refusal = kit.ok ? checkNoDrill(tx) : kit;
+  if (refusal !== undefined) return refusal;
   if (isRecovering(tx))
     return obstacle("the swarm is being recovered; run 'swarmctl backup recover' first");
   return succeed({ ticket: requestBackup(tx, key, force) });
@@ -180,7 +220,7 @@ export function acceptData(
 
 /**
  * Makes the backups of the restored volumes due, or a recovery would bring the discarded data back. Unlike a requested
- * backup, a due one waits for its task to start, and for `resumeAt`, which protects the original from a drill.
+ * backup, a due one waits for its task to start.
  */
 export function backUpRestored(
   tx: WriteTransaction,

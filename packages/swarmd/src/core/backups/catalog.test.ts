@@ -23,7 +23,20 @@ test("a backup is read back with any names, and is complete only if it has all o
       { id: "foreign", timeMs: 0, tags: ["backup=nightly"] },
     ];
     for (let timeMs = 4000; timeMs > 0; timeMs -= 1000) {
-      const head = { id: `b${timeMs}`, service: text(), method: "live", timeMs, epoch: below(2) };
+      const head = {
+        id: `b${timeMs}`,
+        service: text(),
+        method: "live",
+        timeMs,
+        epoch: below(2),
+        lineage: text(),
+        generation: below(3),
+        rule: text(),
+        isUnscheduled: prng() < 0.5,
+        bytes: 0,
+        isForeign: false,
+        isPinned: false,
+      };
       const all = Array.from({ length: 1 + below(3) }, (_, slot) => ({
         snapshotId: `${timeMs}-${slot}`,
         path: `/${slot}${text()}`,

@@ -9,7 +9,10 @@ export interface ResticSnapshot {
   readonly tags?: readonly string[] | null;
 }
 
-export type BackupHead = Omit<BackupEntry, "files">;
+export type BackupHead = Omit<BackupEntry, "bytes" | "files" | "isForeign" | "isPinned"> & {
+  /** `ID:BYTES` of earlier backups. restic takes the tags before the data, so a backup cannot state its own size. */
+  readonly sizes?: readonly string[];
+};
 export type FileHead = Omit<BackupFile, "snapshotId" | "idShift"> & { readonly idShift?: string };
 
 export interface Catalog {
@@ -19,15 +22,22 @@ export interface Catalog {
 }
 
 export function toTags(backup: BackupHead, file: FileHead, fileCount: number): readonly string[] {
-  const { id, service, method, epoch } = backup;
+  const { id, service, method, epoch, lineage, generation, rule, isUnscheduled, sizes } = backup;
   const { path, slot, source, hostname, idShift: shift = "" } = file;
   const fields = { service, backup: id, method, epoch, files: fileCount };
   const origin = { slot, source, node: hostname, shift };
-  const entries = Object.entries({ ...fields, file: path.slice(1), ...origin });
+  const history = {
+    lineage,
+    generation,
+    rule,
+    unscheduled: isUnscheduled,
+    sizes: sizes?.join("+"),
+  };
+  const entries = Object.entries({ ...fields, file: path.slice(1), ...origin, ...history });
   // restic splits tags at commas and trims them.
   const encode = (text: string): string => text.replace(/[%, \t-\r]/g, encodeURIComponent);
   return entries
-    .filter(([, value]) => value !== "" && value !== 0)
+    .filter(([, value]) => value)
     .map(([key, value]) => `${key}=${encode(String(value))}`);
 }
 
@@ -35,7 +45,15 @@ export function toTags(backup: BackupHead, file: FileHead, fileCount: number): r
 export function readCatalog(snapshots: readonly ResticSnapshot[]): Catalog {
   const tagged = snapshots.map((snapshot) => ({ snapshot, tag: readTags(snapshot) }));
   const ours = tagged.filter(({ tag }) => tag("backup") !== "" && tag("files") !== "");
-  const [complete, incomplete]: [BackupEntry[], BackupEntry[]] = [[], []];
+  const sizes = Object.fromEntries(
+    ours.flatMap(({ tag }) =>
+      tag("sizes")
+        .split("+")
+        .map((it) => it.split(":")),
+    ),
+  );
+  const complete: BackupEntry[] = [];
+  const incomplete: BackupEntry[] = [];
   for (const [id, parts] of Map.groupBy(ours, ({ tag }) => tag("backup"))) {
     const files = parts.map(({ snapshot, tag }) => ({
       snapshotId: snapshot.id,
@@ -46,26 +64,24 @@ export function readCatalog(snapshots: readonly ResticSnapshot[]): Catalog {
       idShift: tag("shift"),
     }));
     const [{ snapshot, tag }] = parts as [(typeof parts)[number]];
-    const { timeMs } = snapshot;
-    const head = { id, service: tag("service"), method: tag("method"), timeMs };
     const isComplete = new Set(files.map(({ path }) => path)).size === Number(tag("files"));
-    (isComplete ? complete : incomplete).push({ ...head, epoch: Number(tag("epoch")), files });
+    (isComplete ? complete : incomplete).push({
+      id,
+      service: tag("service"),
+      method: tag("method"),
+      timeMs: snapshot.timeMs,
+      epoch: Number(tag("epoch")),
+      lineage: tag("lineage"),
+      generation: Number(tag("generation")),
+      rule: tag("rule"),
+      isUnscheduled: tag("unscheduled") !== "",
+      bytes: Number(sizes[id]) || 0,
+      isForeign: false,
+      isPinned: false,
+      files,
+    });
   }
   return { complete: complete.sort((left, right) => left.timeMs - right.timeMs), incomplete };
-}
-
-/**
- * A recovered swarm has the ID of its original. If the original is still alive, as after a drill, the copy's backups
- * would pass for the original's. A backup from the future only shows that a clock was wrong.
- */
-export function findLiveOriginal(
-  { complete }: Catalog,
-  epoch: Millis,
-  now: Millis = Infinity,
-): BackupEntry | undefined {
-  return complete.findLast(
-    (backup) => backup.epoch < epoch && backup.timeMs > epoch && backup.timeMs <= now,
-  );
 }
 
 function readTags({ tags }: ResticSnapshot): (key: string) => string {

@@ -23,6 +23,7 @@ import { changeRecord, listRecords, putRecord } from "../records/records.ts";
 import type { JobWorld } from "../store/job-planner.ts";
 import type { Batch } from "../store/types.ts";
 import { enableBackups, findStatus, runBackup } from "./backup-status.ts";
+import { forkLineage } from "./lineage.ts";
 import { resumeRecovery } from "./recovery.ts";
 import { disableBackups } from "./repository.ts";
 import { type RepositoryJob, RepositoryPlanner } from "./repository-planner.ts";
@@ -274,24 +275,28 @@ test.each([0, 9000 * hourMs])(
   },
 );
 
-test("no schedule starts a backup before ten past the hour after a recovery, not even a new one", () => {
-  const world = new PlannerWorld(1);
-  const { begun, harness } = world;
-  world.enable();
-  world.deploy("a", "* * * * *");
-  world.jobMsMax = 0;
-  pass(world, 5.5 * minuteMs);
-  harness.change((tx) =>
-    putRecord(tx, recoveryRecords, currentKey, { ...newRecovery, phase: "data" }),
-  );
-  begun.length = 0;
-  pass(world, minuteMs);
-  world.deploy("b", "@daily");
-  pass(world, hourMs - (world.wallNow % hourMs) + 9 * minuteMs);
-  expect(begun).toEqual([]);
-  pass(world, 2 * minuteMs);
-  expect(new Set(begun.map(({ key }) => key))).toEqual(new Set(["a", "b", swarmKey]));
-});
+test.each([false, true])(
+  "backups resume at once after a recovery, unless it is a drill: %s",
+  (isDrill) => {
+    const world = new PlannerWorld(1);
+    const { begun, harness } = world;
+    world.enable();
+    world.deploy("a", "* * * * *");
+    world.jobMsMax = 0;
+    pass(world, 5.5 * minuteMs);
+    harness.change((tx) =>
+      putRecord(tx, recoveryRecords, currentKey, { ...newRecovery, phase: "data" }),
+    );
+    harness.change((tx) => forkLineage(tx, { id: "new", isDrill }, world.wallNow));
+    begun.length = 0;
+    pass(world, minuteMs);
+    world.deploy("b", "@daily");
+    pass(world, isDrill ? 3 * hourMs : minuteMs);
+    expect(new Set(begun.map(({ key }) => key))).toEqual(
+      new Set(isDrill ? [] : ["a", "b", swarmKey]),
+    );
+  },
+);
 
 test("after the restore of a snapshot file, each backup waits until it has been forced once", () => {
   const world = new PlannerWorld(1);

@@ -11,7 +11,6 @@ import {
   type RecoveryRecord,
   type RestoreRecord,
   recoveryRecords,
-  repositoryRecords,
   restoreRecords,
   savesDump,
   statusRecords,
@@ -21,6 +20,7 @@ import { readLabel } from "@swarmkit/spec/labels";
 import type { IdSource } from "../lib/ids.ts";
 import { earliest, type Millis } from "../lib/time.ts";
 import { isPendingNode } from "../model/pending-node.ts";
+import { isDrill } from "../records/drill.ts";
 import { changeRecord, findRecord, listRecords, removeRecord } from "../records/records.ts";
 import type { JobPlanner, JobWorld } from "../store/job-planner.ts";
 import type { Batch, Commit, ReadView, StoreEvent } from "../store/types.ts";
@@ -29,9 +29,10 @@ import {
   backUpRestored,
   dueAtOf,
   planNext,
+  requestBackup,
   syncStatuses,
 } from "./backup-status.ts";
-import { findKit, findRepository, hasBackupRecords } from "./repository.ts";
+import { findKit, hasBackupRecords } from "./repository.ts";
 import { finishRestore, removeLoader } from "./restore-steps.ts";
 import { beginSave, finishSave, recheckMs, type SaveJob } from "./save-job.ts";
 import { succeedNodes } from "./successors.ts";
@@ -41,8 +42,6 @@ const gatherMs: Millis = 100;
 /** The time of day can jump while a timer waits. */
 const sleepMsMax: Millis = 60_000;
 const swarmDelayMsMax: Millis = 90 * 60_000;
-const hourMs: Millis = 3_600_000;
-const drillMarginMs: Millis = 10 * 60_000;
 
 export interface RestoreJob {
   readonly kind: "restore";
@@ -149,16 +148,15 @@ export class RepositoryPlanner implements JobPlanner<RepositoryJob, RepositoryRe
       return wallNow;
     }
     if (recovery !== undefined && recovery.phase !== "done") endRecovery(store, wallNow);
-    const { epoch } = findRepository(store);
     // One backup of the swarm follows those of all services that are due, unless they keep it waiting for too long.
     const order = ([name, status]: readonly [string, BackupStatus]): number =>
       name === swarmKey && Math.abs(wallNow - status.savedAt) < swarmDelayMsMax
         ? Number.MAX_VALUE
-        : dueAtOf(status, epoch, wallNow);
+        : dueAtOf(status);
     const statuses = [...listRecords(store, statusRecords)];
     let nextAt = Infinity;
     for (const [name, status] of statuses.sort((left, right) => order(left) - order(right) || 0)) {
-      const dueAt = dueAtOf(status, epoch, wallNow);
+      const dueAt = dueAtOf(status);
       const next =
         dueAt > wallNow
           ? dueAt
@@ -200,10 +198,9 @@ function place(store: Batch, recovery: RecoveryRecord, wallNow: Millis): Millis 
   return wallNow;
 }
 
-/** No backup is saved until the original, if it is alive, has had time to save its hourly one and so reveal a drill. */
+/** The first backup takes the repository over. */
 function endRecovery(store: Batch, wallNow: Millis): void {
-  const resumeAt = wallNow - (wallNow % hourMs) + hourMs + drillMarginMs;
-  store.update((tx) => changeRecord(tx, repositoryRecords, currentKey, { resumeAt }));
+  if (!isDrill(store)) store.update((tx) => requestBackup(tx, swarmKey));
   for (const [key, status] of listRecords(store, statusRecords))
     store.update((tx) => changeRecord(tx, statusRecords, key, planNext(status, wallNow)));
   syncStatuses(store, wallNow);

@@ -2,8 +2,10 @@
 import type { RecoveryKit } from "@swarmkit/proto/types";
 import {
   currentKey,
+  isAppendOnly,
   isRestoreActive,
   type KitVariables,
+  newRepository,
   type RepositoryRecord,
   redactLocation,
   repositoryRecords,
@@ -43,24 +45,23 @@ export function getRecoveryKit(_request: object, view: ReadView): Outcome<Recove
 }
 
 export function findRepository(view: ReadView): RepositoryRecord {
-  return (
-    findRecord(view, repositoryRecords, currentKey) ?? {
-      id: "",
-      location: "",
-      epoch: 0,
-      prunedAt: 0,
-      resumeAt: 0,
-    }
-  );
+  return findRecord(view, repositoryRecords, currentKey) ?? newRepository;
 }
 
-/** Returns the password for a repository for which the user has given none. */
-export function ensurePassword(tx: WriteTransaction, location: string, fresh: string): string {
+/** Returns the variables that apply unless the user gives them. */
+export function ensureDefaults(
+  tx: WriteTransaction,
+  location: string,
+  fresh: string,
+): KitVariables {
   const kit = findKit(tx);
   const current = kit.ok && kit.value["RESTIC_REPOSITORY"] === location ? kit.value : {};
   if (readInternalSecret(tx, passwordSecret) === undefined)
     putInternalSecret(tx, passwordSecret, fresh);
-  return current["RESTIC_PASSWORD"] ?? readInternalSecret(tx, passwordSecret) ?? fresh;
+  return {
+    RESTIC_PASSWORD: current["RESTIC_PASSWORD"] ?? readInternalSecret(tx, passwordSecret) ?? fresh,
+    ...(isAppendOnly(current) && { SWARM_APPEND_ONLY: "true" }),
+  };
 }
 
 export function putKit(
@@ -72,11 +73,11 @@ export function putKit(
   const location = redactLocation(kit["RESTIC_REPOSITORY"] ?? "");
   putInternalSecret(tx, kitSecret, JSON.stringify(kit));
   putRecord(tx, repositoryRecords, currentKey, {
+    ...newRepository,
     id,
     location,
     epoch,
     prunedAt: epoch,
-    resumeAt: 0,
   });
 }
 

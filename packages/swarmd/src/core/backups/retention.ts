@@ -1,12 +1,31 @@
-// Selects the backups to forget. `restic forget` has the same rules, but it would count the files of a backup separately.
+// Selects the backups to forget. The periods are those of `restic forget`, but the newest backup is not assumed to be the
+// best: most restores follow a mistake, and whoever made it can also start backups and change the rule.
 import type { BackupEntry } from "@swarmkit/proto/types";
-import { type Retention, type RetentionPeriod, swarmKey } from "@swarmkit/spec/backups";
-import { formatRunTime } from "@swarmkit/spec/releases";
+import {
+  backupPolicy,
+  backupRetentionPolicy,
+  type Retention,
+  type RetentionPeriod,
+  swarmKey,
+} from "@swarmkit/spec/backups";
+import { findNextTime, formatRunTime } from "@swarmkit/spec/releases";
 import type { Millis } from "../lib/time.ts";
 import type { Catalog } from "./catalog.ts";
 
 const hourMs: Millis = 3_600_000;
 const dayMs: Millis = 24 * hourMs;
+/** A backup displaces others only at this age: two days to notice a mistake, and time to react. */
+const settleMs: Millis = 50 * hourMs;
+const unscheduledLifeMs: Millis = 14 * dayMs;
+
+const longestMs: Readonly<Record<RetentionPeriod, Millis>> = {
+  last: 1,
+  hourly: hourMs,
+  daily: dayMs,
+  weekly: 7 * dayMs,
+  monthly: 31 * dayMs,
+  yearly: 366 * dayMs,
+};
 
 const bucketOf: Readonly<Record<RetentionPeriod, (backup: BackupEntry) => number | string>> = {
   last: ({ id }) => id,
@@ -19,31 +38,90 @@ const bucketOf: Readonly<Record<RetentionPeriod, (backup: BackupEntry) => number
 };
 
 export interface RetentionRequest {
-  readonly service: string;
-  readonly retention: Retention;
-  /** The backup that has just been saved. */
-  readonly latest: Pick<BackupEntry, "id" | "timeMs">;
-  /** The backups that restores are waiting to read. */
-  readonly neededIds: readonly string[];
+  readonly lineage: string;
+  readonly now: Millis;
+  readonly protectedIds: readonly string[];
 }
 
-/** Keeps the newest backup of each recent period that has one. Backups from the future are kept and do not count. */
+export function formatRule(schedule: string, retention: Retention): string {
+  return `${schedule}|${backupRetentionPolicy.type.format(retention)}`;
+}
+
+/** Backups of other lineages and from the future are kept, and do not count. No backup may be running. */
 export function selectExpired(catalog: Catalog, request: RetentionRequest): readonly BackupEntry[] {
-  const { service, retention, latest, neededIds } = request;
-  const isPast = (backup: BackupEntry): boolean =>
-    backup.service === service && backup.timeMs <= latest.timeMs;
-  const newestFirst = catalog.complete.filter(isPast).reverse();
-  const keptIds = new Set([latest.id, ...neededIds]);
-  for (const [period, count] of Object.entries(retention)) {
-    const buckets = [...Map.groupBy(newestFirst, bucketOf[period as RetentionPeriod]).values()];
-    for (const [newest] of buckets.slice(0, count)) keptIds.add(newest?.id ?? "");
+  const isOwn = ({ lineage, timeMs }: BackupEntry): boolean =>
+    lineage === request.lineage && timeMs <= request.now;
+  const own = catalog.complete.filter(isOwn);
+  const byService = Map.groupBy(own, ({ service }) => service);
+  const kept = new Set([
+    ...[...byService.values()].flatMap(selectKept),
+    ...own.filter(({ id }) => request.protectedIds.includes(id)),
+  ]);
+  // Data is of no use without its spec, secrets and images, which may have changed just before or after it was saved.
+  const states = byService.get(swarmKey) ?? [];
+  for (const { service, timeMs } of kept) {
+    if (service === swarmKey) continue;
+    const before = states.findLast((it) => it.timeMs <= timeMs);
+    const after = states.find((it) => it.timeMs > timeMs);
+    for (const state of [before, after]) if (state !== undefined) kept.add(state);
   }
-  // A volume or a replica that later backups lack would otherwise lose its last backup.
-  const files = newestFirst.flatMap(({ id, files }) => files.map(({ path }) => ({ id, path })));
-  if (service !== swarmKey)
-    for (const [newest] of Map.groupBy(files, ({ path }) => path).values())
-      keptIds.add(newest?.id ?? "");
-  return [...newestFirst, ...catalog.incomplete.filter(isPast)].filter(
-    ({ id }) => !keptIds.has(id),
+  const abandoned = catalog.incomplete.filter(
+    (it) =>
+      isOwn(it) && it.timeMs <= request.now - settleMs && !request.protectedIds.includes(it.id),
   );
+  return [...own.filter((it) => !kept.has(it)), ...abandoned];
+}
+
+/** Returns the newest backup of each period that has one, newest first. */
+export function selectNewest(
+  backups: readonly BackupEntry[],
+  period: RetentionPeriod,
+): readonly BackupEntry[] {
+  return [...new Map(backups.map((it) => [bucketOf[period](it), it])).values()].reverse();
+}
+
+/** Time passes only with the service's backups, so nothing expires while they fail, or after its removal. */
+function selectKept(backups: readonly BackupEntry[]): readonly BackupEntry[] {
+  const { service, timeMs: now = 0 } = backups.at(-1) ?? {};
+  const settledAt = now - settleMs;
+  const settled = backups.filter(({ timeMs }) => timeMs <= settledAt);
+  const lastOfEachRule = backups.filter(({ rule }, index) => rule !== backups[index + 1]?.rule);
+  const kept = [
+    ...backups.slice(Math.max(0, settled.length - 1)),
+    ...lastOfEachRule.flatMap((last) => applyRule(last, settled, settledAt)),
+  ];
+  if (service === swarmKey) return kept;
+  // A volume or a replica that later backups lack would otherwise lose its last backup.
+  const lastOfEachFile = new Map(settled.flatMap((it) => it.files.map(({ path }) => [path, it])));
+  const unscheduled = settled.filter(
+    (it) => it.isUnscheduled && it.timeMs > now - unscheduledLifeMs,
+  );
+  return [...kept, ...lastOfEachFile.values(), ...unscheduled];
+}
+
+/**
+ * Returns what the rule of `last` would keep if it had stayed in force. That includes `last` itself while there is any,
+ * because nothing else records the rule. An unknown rule keeps everything.
+ */
+function applyRule(
+  last: BackupEntry,
+  settled: readonly BackupEntry[],
+  settledAt: Millis,
+): readonly BackupEntry[] {
+  const [schedule, text = ""] = last.rule.split("|");
+  const expression = backupPolicy.type.parse(schedule || "@daily");
+  const retention = backupRetentionPolicy.type.parse(text);
+  const earlier = settled.filter(({ timeMs }) => timeMs <= last.timeMs);
+  if (!expression.ok || !retention.ok) return earlier;
+  const counted = earlier.filter(({ isUnscheduled }) => !schedule || !isUnscheduled);
+  const counts = Object.entries(retention.value) as readonly [RetentionPeriod, number][];
+  const kept = counts.flatMap(([period, count]) => {
+    const next = (time: Millis): Millis =>
+      findNextTime({ expression: expression.value, zone: "UTC" }, time + longestMs[period] - 1) ??
+      Infinity;
+    let left = count;
+    for (let time = next(last.timeMs); time <= settledAt && left > 0; time = next(time)) left -= 1;
+    return selectNewest(counted, period).slice(0, left);
+  });
+  return kept.length === 0 ? [] : [...kept, last];
 }

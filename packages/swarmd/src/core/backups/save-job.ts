@@ -2,10 +2,8 @@
 import {
   type BackupStatus,
   backupMayShrinkPolicy,
-  backupRetentionPolicy,
   currentKey,
   type KitVariables,
-  type Retention,
   repositoryRecords,
   statusRecords,
   swarmKey,
@@ -15,17 +13,19 @@ import type { IdSource } from "../lib/ids.ts";
 import { succeed } from "../lib/outcome.ts";
 import type { Millis } from "../lib/time.ts";
 import { inForce } from "../records/in-force.ts";
-import { changeRecord } from "../records/records.ts";
+import { changeRecord, listRecords } from "../records/records.ts";
 import type { Batch, WriteTransaction } from "../store/types.ts";
 import { type BackupPlan, obstacle, planBackup } from "./backup-plan.ts";
-import { type BackupOutcome, recordOutcome } from "./backup-status.ts";
+import { type BackupOutcome, isOnSchedule, recordOutcome, ruleOf } from "./backup-status.ts";
 import type { BackupHead } from "./catalog.ts";
+import { findLineage } from "./lineage.ts";
 import { findKit, findRepository } from "./repository.ts";
 
 export const recheckMs: Millis = 2000;
 /** A scheduled backup waits this long for a task that is starting or a volume that is moving, before it fails. */
 const graceMs: Millis = 2 * 60_000;
 const pruneIntervalMs: Millis = 24 * 3_600_000;
+const pruneRetryMs: Millis = 3_600_000;
 
 export interface SaveJob {
   readonly kind: "save";
@@ -38,7 +38,6 @@ export interface SaveJob {
   /** The sizes of the previous backup's files. Empty if the user has accepted any change. */
   readonly sizes: Readonly<Record<string, number>>;
   readonly repositoryId: string;
-  readonly retention: Retention;
   readonly prunes: boolean;
 }
 
@@ -68,26 +67,34 @@ export function beginSave(
     return canWait ? wallNow + recheckMs : fail(plan.message);
   }
   store.update((tx) => changeRecord(tx, statusRecords, key, { isRunning: true }));
-  const { epoch, id: repositoryId, prunedAt } = findRepository(store);
+  const { epoch, expiryFailures, id: repositoryId, prunedAt } = findRepository(store);
   // restic stores whole seconds, and they order the backups.
   const timeMs = wallNow - (wallNow % 1000);
   const method = plan.value?.method ?? "swarm";
   const mayShrink = service !== undefined && readPolicy(backupMayShrinkPolicy, service.spec);
-  const retention = service
-    ? readPolicy(backupRetentionPolicy, service.spec)
-    : backupRetentionPolicy.default;
+  const { id: lineage, generation } = findLineage(store);
+  const isUnscheduled = !isOnSchedule(status, wallNow);
+  const sizes = [...listRecords(store, statusRecords).values()]
+    .filter(({ savedAt }) => key === swarmKey && savedAt > 0 && savedAt >= status.savedAt)
+    .map(({ backupId, bytes }) => `${backupId}:${bytes}`);
+  const history = {
+    lineage,
+    generation,
+    rule: ruleOf(status.schedule, service?.spec),
+    isUnscheduled,
+    sizes,
+  };
+  const pruneAfterMs = expiryFailures > 0 ? pruneRetryMs : pruneIntervalMs;
   return {
     kind: "save",
     kit: kit.value,
     key,
     ticket,
-    head: { id: ids().slice(0, 12), service: key, timeMs, epoch, method },
+    head: { id: ids().slice(0, 12), service: key, timeMs, epoch, method, ...history },
     plan: plan.value,
     sizes: mayShrink ? {} : parseTable(previous.sizes),
     repositoryId,
-    // The user may have restored the wrong backup, and still need any of the others.
-    retention: status.isOutdated ? { last: Infinity } : retention,
-    prunes: key === swarmKey && Math.abs(wallNow - prunedAt) >= pruneIntervalMs,
+    prunes: key === swarmKey && Math.abs(wallNow - prunedAt) >= pruneAfterMs,
   };
 }
 
@@ -113,7 +120,7 @@ export function finishSave(
 
 export function describeSuspension(key: string): string {
   const why = "the swarm was restored from a snapshot file, so the repository may have newer data";
-  return `${why}; once all hosts have rejoined and you have checked the data, run 'swarmctl backup run --force ${key}'`;
+  return `${why}; once all hosts have rejoined and you have checked the data and the pins, run 'swarmctl backup run --force ${key}'`;
 }
 
 /** Any client can write a record. */

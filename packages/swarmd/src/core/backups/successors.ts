@@ -51,8 +51,18 @@ export function succeedNodes(store: Batch, formerNodes: string): readonly string
         ...node,
         spec: { ...node.spec, annotations: { ...annotations, labels } },
       });
-      if (hostOf(node) !== former.hostname)
-        notes.push(`${hostOf(node)} takes the place of ${former.hostname}, with its labels`);
+      const dropped = Object.entries(former.labels).filter(([key, value]) => labels[key] !== value);
+      const except = dropped.map(
+        ([key, value]) => `, but not ${key}=${value}, as it has ${key}=${labels[key]}`,
+      );
+      const remedy =
+        dropped.length > 0
+          ? "; add a host with what it lacks, or change the constraints that need it"
+          : "";
+      if (hostOf(node) !== former.hostname || dropped.length > 0)
+        notes.push(
+          `${hostOf(node)} takes the place of ${former.hostname}, with its labels${except.join("")}${remedy}`,
+        );
     });
   }
   for (const [former, node] of successors) {

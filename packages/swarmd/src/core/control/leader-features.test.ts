@@ -7,6 +7,7 @@ import { leaderFeatures } from "@swarmkit/spec/policies";
 import { expect, test } from "vitest";
 import { aCluster, aNode, aService } from "../../testing/builders.ts";
 import { ControlCaller } from "../../testing/control-caller.ts";
+import { pinBackup } from "../backups/pins.ts";
 import { recordImage } from "../images/pushed-images.ts";
 import { createNodeGroup } from "../node-groups/requests.ts";
 import { addReceiver } from "../notify/receivers.ts";
@@ -123,6 +124,10 @@ const uses = {
   "network-plugins": [
     network({ driverConfig: { name: "dhcp" }, network: "config" }),
     "network lan",
+  ],
+  "backup-history": [
+    (api) => api.write((tx) => pinBackup(tx, { id: "b", service: "db" })),
+    "the swarm",
   ],
   "gateway-isolation": [isolate, `service ${gatewayName}`],
 };

@@ -6,6 +6,7 @@ import type { IdSource } from "../lib/ids.ts";
 import { earliest, type Millis } from "../lib/time.ts";
 import type { ClusterMember } from "../model/cluster-member.ts";
 import { ProblemScan } from "../problems/problem-scan.ts";
+import { isDrill } from "../records/drill.ts";
 import { changedKey, listRecords, removeRecord } from "../records/records.ts";
 import type { JobPlanner, JobWorld } from "../store/job-planner.ts";
 import type { Commit, StoreEvent } from "../store/types.ts";
@@ -93,8 +94,9 @@ export class Notifier implements JobPlanner<Delivery, DeliveryResult> {
   }
 
   #loadReceivers({ committed, store }: JobWorld): void {
-    const receivers = listRecords(committed, receiverRecords);
-    const ids = new Set([...receivers.values()].map(({ id }) => id));
+    // A drill's messages and heartbeats would pass for those of production.
+    const receivers = isDrill(committed) ? [] : [...listRecords(committed, receiverRecords)];
+    const ids = new Set(receivers.map(([, { id }]) => id));
     for (const byId of [this.#couriers, this.#announcers])
       for (const id of byId.keys()) if (!ids.has(id)) byId.delete(id);
     this.#roundIntervalMs = roundIntervalMsMax;

@@ -1,6 +1,6 @@
 // Turns the backup of a lost swarm into the state of a new one, in which nothing runs until its data is back.
 
-import type { BackupEntry, ClusterSpec, Service, StoreSnapshot } from "@swarmkit/proto/types";
+import type { ClusterSpec, Service, StoreSnapshot } from "@swarmkit/proto/types";
 import { isJob, isTerminal, isWanted } from "@swarmkit/spec";
 import {
   backupPolicy,
@@ -19,7 +19,9 @@ import { ownerIdOf } from "@swarmkit/spec/releases";
 import { findCluster } from "@swarmkit/spec/swarm-state";
 import { listUnsaved } from "../backups/backup-plan.ts";
 import { findStatus } from "../backups/backup-status.ts";
-import { putKit } from "../backups/repository.ts";
+import { claimRepository, forkLineage } from "../backups/lineage.ts";
+import { describeUnused, type RecoveryPoint } from "../backups/recovery-point.ts";
+import { ensureDefaults, putKit } from "../backups/repository.ts";
 import { listAllVolumes } from "../backups/restore-requests.ts";
 import { describeNodes } from "../backups/successors.ts";
 import type { ControlContext } from "../control/context.ts";
@@ -34,15 +36,16 @@ import { describeRestoredAccess } from "../users/restore.ts";
 import { restoreRecordsAfter } from "./record-fates.ts";
 
 export interface RecoveryContext
-  extends Pick<ControlContext, "findCertificateExpiry" | "ids" | "now"> {
+  extends Pick<ControlContext, "findCertificateExpiry" | "ids" | "now">,
+    RecoveryPoint {
   readonly kit: KitVariables;
-  readonly backup: BackupEntry;
   /** The log index at which the new swarm starts. */
   readonly index: number;
 }
 
 export function prepareRecovery(snapshot: StoreSnapshot, context: RecoveryContext): StoreSnapshot {
-  const { backup, index, kit, now } = context;
+  const { backup, catalog, ids, index, now, until } = context;
+  const { SWARM_DRILL: drill, SWARM_RESTORE_AT: recoveryPoint = "", ...kit } = context.kit;
   return changeSnapshot(snapshot, { index, now }, (tx) => {
     const earlier = findRecord(tx, recoveryRecords, currentKey)?.formerNodes ?? "[]";
     const formerNodes = earlier === "[]" ? describeNodes(tx) : earlier;
@@ -53,11 +56,21 @@ export function prepareRecovery(snapshot: StoreSnapshot, context: RecoveryContex
     for (const volume of tx.find("volume", { by: "all" }))
       tx.update("volume", { ...volume, publishStatus: [] });
     restoreRecordsAfter("kit", tx, context);
-    putKit(tx, kit, Math.floor(now));
+    // The kit may be older than the decision to delete nothing.
+    const defaults = ensureDefaults(
+      tx,
+      kit["RESTIC_REPOSITORY"] ?? "",
+      kit["RESTIC_PASSWORD"] ?? "",
+    );
+    putKit(tx, { ...defaults, ...kit }, Math.floor(now));
+    const id = ids().slice(0, 12);
+    forkLineage(tx, { id, isDrill: drill === "true", recoveryPoint }, until);
+    claimRepository(tx, catalog, id);
     const notes = [
       ...disableAutolock(tx),
       ...describeRestoredAccess(tx, now),
       ...awaitData(tx, context),
+      ...describeUnused(tx, context),
     ].join("\n");
     const source = { backupId: backup.id, savedAt: backup.timeMs };
     putRecord(tx, recoveryRecords, currentKey, { ...newRecovery, ...source, formerNodes, notes });

@@ -61,6 +61,8 @@ const fates: Readonly<Record<keyof typeof resourceKinds, Fates>> = {
   drain: onLostHosts,
   autoscale: kept,
   backup: kept,
+  backupLineage: kept,
+  backupPin: kept,
   backupRepository: kept,
   restore: { snapshot: abandonRestores, kit: removeRestores, quorum: "keep" },
   backupStatus: { snapshot: suspendBackups, kit: resetBackups, quorum: "keep" },

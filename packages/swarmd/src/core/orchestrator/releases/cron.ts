@@ -17,6 +17,7 @@ import {
 import type { IdSource } from "../../lib/ids.ts";
 import { fromTimestamp, type Millis } from "../../lib/time.ts";
 import { isRecovering } from "../../local-data/restore-holds.ts";
+import { isDrill } from "../../records/drill.ts";
 import { findRecord, putRecord, removeRecord } from "../../records/records.ts";
 import { activeRunsMax, isRunActive, listRuns, startRun } from "../../records/runs.ts";
 import type { Batch, WriteTransaction } from "../../store/types.ts";
@@ -98,8 +99,11 @@ function fire(moment: CronMoment, service: Service, old: CronRecord): Millis | u
   const hasMissed = following !== 0 && following <= wallNow;
   const plannedAt = hasMissed ? findLatestTime(old, following, wallNow) : old.nextAt;
   const isLate = wallNow - plannedAt > readPolicy(cronWindowPolicy, service.spec);
-  if (!isLate && stopReplaced(moment, service)) return undefined;
-  const skipReason = isLate ? "it could not start within its window" : findOverlap(store, service);
+  const obstacle = isDrill(store)
+    ? "this swarm is a drill"
+    : isLate && "it could not start within its window";
+  if (!obstacle && stopReplaced(moment, service)) return undefined;
+  const skipReason = obstacle || findOverlap(store, service);
   const record = {
     ...old,
     lastAt: plannedAt,

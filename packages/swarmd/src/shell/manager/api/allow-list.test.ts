@@ -328,6 +328,8 @@ describe("records", () => {
     backupStatus: [ofName, "viewer deployer"],
     restore: [ofName, "viewer deployer"],
     volumeCopy: [ofName, "viewer deployer"],
+    backupLineage: [["current"], "viewer deployer"],
+    backupPin: [ofName, "viewer"],
     backupRepository: [["current"], "viewer deployer"],
     ...Object.fromEntries(
       words(

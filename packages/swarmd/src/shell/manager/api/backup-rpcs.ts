@@ -6,6 +6,7 @@ import { resumeRecovery } from "../../../core/backups/recovery.ts";
 import { disableBackups, getRecoveryKit } from "../../../core/backups/repository.ts";
 import { cancelRestore, restoreBackup } from "../../../core/backups/restore-requests.ts";
 import { authorOf } from "../../../core/model/author.ts";
+import { serveList, servePin, serveRemoval, serveTakeOver } from "../backups/catalog-requests.ts";
 import { inTransaction, inView, onLeader, type Row } from "./rpc.ts";
 
 export const backupRpcs: { readonly [Name in keyof Services["BackupRepository"]]: Row<Name> } = {
@@ -14,8 +15,17 @@ export const backupRpcs: { readonly [Name in keyof Services["BackupRepository"]]
   ),
   DisableBackups: inTransaction("delete", "backup", disableBackups),
   GetRecoveryKit: inView("reveal", "backup", getRecoveryKit),
-  ListBackups: onLeader("read", "backup", ({ repository }, request, { signal }) =>
-    repository.list(request, signal),
+  ListBackups: onLeader("read", "backup", ({ repository }, request, { caller, signal }) =>
+    repository.withCatalog(signal, authorOf(caller.principal), (it) => serveList(request, it)),
+  ),
+  PinBackup: onLeader("update", "backup", ({ repository }, request, { caller, signal }) =>
+    repository.withCatalog(signal, authorOf(caller.principal), (it) => servePin(request, it)),
+  ),
+  RemoveBackups: onLeader("delete", "backup", ({ repository }, request, { caller, signal }) =>
+    repository.withCatalog(signal, authorOf(caller.principal), (it) => serveRemoval(request, it)),
+  ),
+  TakeOverRepository: onLeader("update", "backup", ({ repository }, request, { caller, signal }) =>
+    repository.withCatalog(signal, authorOf(caller.principal), (it) => serveTakeOver(request, it)),
   ),
   RunBackup: inTransaction("create", "backup", runBackup),
   RestoreBackup: inTransaction("update", "backup", restoreBackup),

@@ -1,14 +1,16 @@
-// Fetches the latest backup of a swarm's state with nothing but its recovery kit.
+// Fetches a backup of a swarm's state with nothing but its recovery kit.
 import { createWriteStream } from "node:fs";
 import { mkdtemp, readFile, rm, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { pipeline } from "node:stream/promises";
 import { getCodec } from "@swarmkit/proto";
-import { type KitVariables, parseKit, swarmKey } from "@swarmkit/spec/backups";
+import { type KitVariables, parseKit } from "@swarmkit/spec/backups";
+import { chooseRecoveryPoint } from "../../../core/backups/recovery-point.ts";
 import type { IdSource } from "../../../core/lib/ids.ts";
 import { prepareRecovery } from "../../../core/restore/prepare-recovery.ts";
 import { SwarmdError } from "../../base/errors.ts";
 import { messageOf } from "../../base/message-of.ts";
+import { RefusalError, unwrap } from "../../base/refusal-error.ts";
 import { findCertificateExpiry } from "../../identity/node-identity.ts";
 import { backupMagic } from "../snapshots/backup-format.ts";
 import { type Backup, readBackup } from "../snapshots/backup-reader.ts";
@@ -40,21 +42,32 @@ export async function fetchSwarm(
   const restic = new Restic({ kit, cacheDirectory, signal: new AbortController().signal });
   // The file has the swarm's secrets in the clear.
   const directory = await mkdtemp(join(memoryDirectory, "swarmd-restore-"));
+  let remedy = "check the kit, and that this host can reach the repository";
   try {
     await restic.checkReadable();
-    const backup = (await restic.list()).complete.findLast(({ service }) => service === swarmKey);
-    const file = backup?.files.find(({ path }) => path === stateFile);
-    if (backup === undefined || file === undefined)
-      throw new Error(`the repository has no backup of swarm ${kit["SWARM_ID"]}`);
+    // Without a zone, the time would depend on the host.
+    const [time = ""] = /^\d{4}-.+T.+(Z|[+-]\d\d:\d\d)$/.exec(kit["SWARM_RESTORE_AT"] ?? "") ?? [];
+    const point = unwrap(chooseRecoveryPoint(await restic.list(), kit, Date.parse(time)));
+    const { files, timeMs } = point.backup;
+    remedy = `if the backup is damaged, recover with --at ${new Date(timeMs - 1000).toISOString()}`;
+    const file = files.find(({ path }) => path === stateFile);
+    if (file === undefined) throw new Error("the backup has no state");
     const path = join(directory, stateFile);
     await pipeline(restic.read(file), createWriteStream(path));
     const saved = await readBackup(path, undefined);
-    const context = { kit, backup, index: saved.header.index + 1, ids, now, findCertificateExpiry };
+    const context = {
+      ...point,
+      kit,
+      index: saved.header.index + 1,
+      ids,
+      now,
+      findCertificateExpiry,
+    };
     const store = prepareRecovery(saved.store, context);
     return { ...saved, store, storeBytes: getCodec("StoreSnapshot").encode(store) };
   } catch (error) {
     if (error instanceof SwarmdError) throw error;
-    const remedy = "check the kit, and that this host can reach the repository";
+    if (error instanceof RefusalError) remedy = "check the kit and the time";
     throw new SwarmdError(
       "restore-refused",
       `cannot recover the swarm: ${messageOf(error)}; ${remedy}`,

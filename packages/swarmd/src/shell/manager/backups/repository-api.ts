@@ -1,16 +1,12 @@
 // Serves the requests that need the backup repository itself, and performs the planner's jobs.
 import { randomBytes } from "node:crypto";
 import { join } from "node:path";
-import type {
-  EnableBackupsRequest,
-  ListBackupsRequest,
-  ListBackupsResponse,
-  RecoveryKit,
-} from "@swarmkit/proto/types";
+import type { EnableBackupsRequest, RecoveryKit } from "@swarmkit/proto/types";
 import { checkVariables, type KitVariables, swarmKey } from "@swarmkit/spec/backups";
 import { findCluster } from "@swarmkit/spec/swarm-state";
 import { enableBackups, findStatus } from "../../../core/backups/backup-status.ts";
-import { checkNoRestore, ensurePassword, findKit } from "../../../core/backups/repository.ts";
+import { checkNoDrill } from "../../../core/backups/lineage.ts";
+import { checkNoRestore, ensureDefaults, findKit } from "../../../core/backups/repository.ts";
 import type { RepositoryJob, RepositoryResult } from "../../../core/backups/repository-planner.ts";
 import { succeed } from "../../../core/lib/outcome.ts";
 import { checkFirstUse } from "../../../core/records/manager-support.ts";
@@ -18,6 +14,7 @@ import type { Logger } from "../../base/log.ts";
 import { messageOf } from "../../base/message-of.ts";
 import { pause } from "../../base/pause.ts";
 import { RefusalError, unwrap } from "../../base/refusal-error.ts";
+import type { CatalogContext } from "./catalog-requests.ts";
 import type { JobContext, RepositoryServices } from "./job-context.ts";
 import { Restic } from "./restic.ts";
 import { RestoreRun } from "./restore-backup.ts";
@@ -53,19 +50,24 @@ export class RepositoryApi {
       randomBytes(24).toString("hex"),
     ];
     const given = await store.write((tx) => {
-      const defaults = { RESTIC_PASSWORD: ensurePassword(tx, location, fresh) };
+      const defaults = ensureDefaults(tx, location, fresh);
       const kit = { ...defaults, ...variables, SWARM_ID: findCluster(tx)?.id ?? "" };
-      return checkFirstUse(tx, "backups") ?? checkNoRestore(tx) ?? succeed(kit);
+      return checkFirstUse(tx, "backups") ?? checkNoDrill(tx) ?? checkNoRestore(tx) ?? succeed(kit);
     }, author);
     const { kit, id } = await this.#serve(unwrap(given), signal, (restic) => restic.prepare());
     unwrap(await store.write((tx) => enableBackups(tx, kit, wallNow(), id), author));
     return { variables: kit };
   }
 
-  async list({ service }: ListBackupsRequest, signal: AbortSignal): Promise<ListBackupsResponse> {
+  async withCatalog<T>(
+    signal: AbortSignal,
+    author: string,
+    handle: (context: CatalogContext) => T | Promise<T>,
+  ): Promise<T> {
     const kit = unwrap(findKit(unwrap(await this.#services.store.readFresh())));
-    const { complete } = await this.#serve(kit, signal, (restic) => restic.list());
-    return { backups: complete.filter((backup) => service === "" || backup.service === service) };
+    return await this.#serve(kit, signal, async (restic) =>
+      handle({ ...this.#services, author, restic, signal, catalog: await restic.list() }),
+    );
   }
 
   async perform(job: RepositoryJob, term: AbortSignal): Promise<RepositoryResult> {
@@ -100,6 +102,7 @@ export class RepositoryApi {
     try {
       return await work(this.#open(kit, signal));
     } catch (error) {
+      if (error instanceof RefusalError) throw error;
       throw new RefusalError("failed-precondition", messageOf(error), { cause: error });
     } finally {
       this.#requestCount -= 1;

@@ -17,7 +17,7 @@ const listMs: Millis = 2 * 60_000;
 const streamIdleMs: Millis = 10 * 60_000;
 /** For the commands that print nothing while they work. */
 const silentMs: Millis = 12 * 3_600_000;
-const outputBytesMax = 64 * 1024 * 1024;
+const outputBytesMax = 256 * 1024 * 1024;
 const argumentsMax = 1000;
 /** ssh and restic read keys only from files, and these must not reach a disk. */
 export const memoryDirectory = "/dev/shm";
@@ -33,6 +33,7 @@ export interface ResticOptions {
 
 export interface SnapshotHead {
   readonly timeMs: Millis;
+  readonly lineage?: string;
   readonly tags: readonly string[];
 }
 
@@ -64,7 +65,7 @@ export class Restic {
   }
 
   async list(): Promise<Catalog> {
-    const words = ["snapshots", "--json", "--no-lock", ...this.#host];
+    const words = ["snapshots", "--json", "--no-lock", this.#toHost(false), this.#toHost(true)];
     const listed: readonly (ResticSnapshot & { readonly time: string })[] =
       JSON.parse(await this.#run({ words, idleMs: listMs })) ?? [];
     return readCatalog(listed.map((it) => ({ ...it, timeMs: Date.parse(it.time) })));
@@ -107,23 +108,32 @@ export class Restic {
 
   async forget(backups: readonly BackupEntry[]): Promise<void> {
     const ids = backups.flatMap(({ files }) => files.map(({ snapshotId }) => snapshotId));
-    if (ids.length === 0) return;
-    const words = ["forget", "--quiet", ...ids.slice(0, argumentsMax)];
-    await this.#run({ words, idleMs: streamIdleMs }, { unlocks: true });
+    while (ids.length > 0) {
+      const words = ["forget", "--quiet", ...ids.splice(0, argumentsMax)];
+      await this.#run({ words, idleMs: streamIdleMs }, { unlocks: true });
+    }
   }
 
   async prune(): Promise<void> {
     await this.#run({ words: ["prune", "--quiet"], idleMs: silentMs }, { unlocks: true });
   }
 
-  /** The swarm's ID stays the same whichever manager is the leader. */
-  get #host(): readonly string[] {
-    return ["--host", this.#kit["SWARM_ID"] ?? ""];
+  /** A lost swarm may return with a release that would expire every backup under the swarm's plain ID. */
+  #toHost(isRecovered: boolean): string {
+    return `--host=${this.#kit["SWARM_ID"] ?? ""}${isRecovered ? ".recovered" : ""}`;
   }
 
-  #toBackup({ timeMs, tags }: SnapshotHead): readonly string[] {
+  #toBackup({ lineage, timeMs, tags }: SnapshotHead): readonly string[] {
     const time = new Date(timeMs).toISOString().slice(0, 19).replace("T", " ");
-    return ["backup", "--quiet", ...this.#host, "--time", time, "--tag", tags.join()];
+    return [
+      "backup",
+      "--quiet",
+      this.#toHost(Boolean(lineage)),
+      "--time",
+      time,
+      "--tag",
+      tags.join(),
+    ];
   }
 
   /** A command without input is repeated if a dead process had left its lock. */

@@ -11,6 +11,7 @@ import {
 import { slotKey, type VolumeInspection } from "@swarmkit/spec/local-data";
 import { toMarker } from "@swarmkit/spec/records";
 import { toArchivePath } from "../../../core/backups/backup-plan.ts";
+import { listHistory } from "../../../core/backups/lineage.ts";
 import { describeMissing, omitSuperseded } from "../../../core/backups/recovered-volumes.ts";
 import type { RestoreJob } from "../../../core/backups/repository-planner.ts";
 import {
@@ -106,11 +107,11 @@ export class RestoreRun {
 
   async #findBackup(): Promise<BackupEntry> {
     const { key, restore } = this.#job;
-    const { complete } = await this.#context.restic.list();
+    const catalog = await this.#context.restic.list();
     const { backupId } = restore;
-    const backup = complete.findLast(({ id, service }) =>
-      backupId ? id === backupId : service === key,
-    );
+    const backup = backupId
+      ? catalog.complete.find(({ id }) => id === backupId)
+      : listHistory(this.#context.store.view(), catalog).findLast(({ service }) => service === key);
     if (backup !== undefined && backup.method !== "swarm") return backup;
     throw new Error(backupId ? `backup ${backupId} does not exist` : "the service has no backup");
   }

@@ -1,25 +1,18 @@
 // Saves one backup, of a service or of the swarm, and then forgets the backups that have expired.
 import { mkdir } from "node:fs/promises";
-import { isRestoreActive, restoreRecords } from "@swarmkit/spec/backups";
 import { toRequestName } from "@swarmkit/spec/directories";
 import type { VolumeInspection } from "@swarmkit/spec/local-data";
 import type { SlotSource } from "../../../core/backups/backup-plan.ts";
 import type { BackupOutcome } from "../../../core/backups/backup-status.ts";
-import {
-  type Catalog,
-  type FileHead,
-  findLiveOriginal,
-  toTags,
-} from "../../../core/backups/catalog.ts";
+import { type Catalog, type FileHead, toTags } from "../../../core/backups/catalog.ts";
 import { checkNested, checkSize } from "../../../core/backups/data-checks.ts";
-import { selectExpired } from "../../../core/backups/retention.ts";
+import { checkWriter, listHistory, recordWriter } from "../../../core/backups/lineage.ts";
 import type { SaveJob } from "../../../core/backups/save-job.ts";
 import { listBlobs } from "../../../core/images/pushed-images.ts";
 import { succeed } from "../../../core/lib/outcome.ts";
 import { changeDirectories } from "../../../core/local-data/directories.ts";
-import { listRecords } from "../../../core/records/records.ts";
-import { messageOf } from "../../base/message-of.ts";
 import { imagesFile, type JobContext, removeStaged, stateFile, volumesOn } from "./job-context.ts";
+import { expireBackups } from "./remove-backups.ts";
 import type { SnapshotHead } from "./restic.ts";
 import { restoreBlobs } from "./restore-images.ts";
 import { TaskCommand } from "./task-command.ts";
@@ -40,20 +33,15 @@ export class BackupRun {
     const { head, plan } = this.#job;
     // Listing first also fails early if the repository is unreachable, before any task is paused.
     const catalog = await this.#context.restic.list();
-    const rival = findLiveOriginal(catalog, head.epoch, head.timeMs);
-    if (rival !== undefined) {
-      const what = `the swarm from which this one was recovered has saved a backup at ${new Date(rival.timeMs).toISOString()}`;
-      const remedy =
-        "after a drill, run 'swarmctl backup disable' here; otherwise stop that swarm, and enable backups again";
-      throw new Error(`${what}; ${remedy}`);
-    }
+    const { store } = this.#context;
+    const refusal = checkWriter(store.view(), catalog);
+    if (refusal ?? checkWriter(store.view()))
+      await store.write((tx) => succeed(recordWriter(tx, catalog)));
+    if (refusal !== undefined) throw new Error(refusal.message);
     this.#fileCount = plan?.slots.flatMap(({ files }) => files).length ?? 0;
     const omitted = plan === undefined ? await this.#saveSwarm(catalog) : plan.warning;
     for (const slot of plan?.slots ?? []) await this.#saveSlot(slot);
-    const kept = await this.#expire(catalog).then(
-      () => "",
-      (error: unknown) => `old backups were not removed: ${messageOf(error)}`,
-    );
+    const kept = plan === undefined && (await expireBackups(this.#context, this.#job, catalog));
     return {
       backupId: head.id,
       savedAt: head.timeMs,
@@ -64,7 +52,7 @@ export class BackupRun {
   }
 
   /** The state comes first: an image that is pushed meanwhile is then merely not needed. Returns a warning. */
-  async #saveSwarm({ complete }: Catalog): Promise<string> {
+  async #saveSwarm(catalog: Catalog): Promise<string> {
     const { blobs, paths, restic, saveState, store } = this.#context;
     const file = { slot: 0, source: "", hostname: "" };
     const hasImages = listBlobs(store.view()).size > 0;
@@ -79,7 +67,7 @@ export class BackupRun {
     if (!hasImages && bytes > 0) throw new Error("the first image was pushed during the backup");
     if (!hasImages) return "";
     // A backup that lacks these blobs would displace the ones that have them.
-    const previous = complete.findLast(({ files }) =>
+    const previous = listHistory(store.view(), catalog).findLast(({ files }) =>
       files.some(({ path }) => path === imagesFile),
     );
     const missingCount = await restoreBlobs(this.#context, previous, lost);
@@ -161,21 +149,11 @@ export class BackupRun {
 
   #describe(file: FileHead): SnapshotHead {
     const { head } = this.#job;
-    return { timeMs: head.timeMs, tags: toTags(head, file, this.#fileCount) };
-  }
-
-  async #expire(before: Catalog): Promise<void> {
-    const { restic, store } = this.#context;
-    const { head: latest, key: service, plan, prunes, retention } = this.#job;
-    const neededIds = [...listRecords(store.view(), restoreRecords).values()]
-      .filter((restore) => isRestoreActive(restore) || restore.isIncomplete)
-      .map(({ backupId }) => backupId);
-    const files = (plan?.slots ?? []).flatMap((slot) =>
-      slot.files.map((file) => ({ ...file, snapshotId: "", idShift: "" })),
-    );
-    const catalog = { ...before, complete: [...before.complete, { ...latest, files }] };
-    await restic.forget(selectExpired(catalog, { service, retention, latest, neededIds }));
-    if (prunes) await restic.prune();
+    return {
+      timeMs: head.timeMs,
+      lineage: head.lineage,
+      tags: toTags(head, file, this.#fileCount),
+    };
   }
 }
 

@@ -1,0 +1,92 @@
+// Serves the requests that are decided on the repository's present list of backups.
+import type {
+  BackupEntry,
+  ListBackupsRequest,
+  ListBackupsResponse,
+  PinBackupRequest,
+  RemoveBackupsRequest,
+  TakeOverRepositoryResponse,
+} from "@swarmkit/proto/types";
+import { pinRecords } from "@swarmkit/spec/backups";
+import { resumeBackups } from "../../../core/backups/backup-status.ts";
+import type { Catalog } from "../../../core/backups/catalog.ts";
+import {
+  checkNoDrill,
+  checkWriter,
+  claimRepository,
+  listHistory,
+} from "../../../core/backups/lineage.ts";
+import { checkRemovable, isPinned, pinBackup } from "../../../core/backups/pins.ts";
+import { succeed } from "../../../core/lib/outcome.ts";
+import { checkFirstUse } from "../../../core/records/manager-support.ts";
+import { removeRecord } from "../../../core/records/records.ts";
+import { RefusalError, unwrap } from "../../base/refusal-error.ts";
+import type { JobContext } from "./job-context.ts";
+import { removeBackups } from "./remove-backups.ts";
+
+export interface CatalogContext extends JobContext {
+  readonly catalog: Catalog;
+  readonly author: string;
+}
+
+/** Foreign backups are listed only on request, because clients take the last one for the latest. */
+export function serveList(
+  { all, service }: ListBackupsRequest,
+  { catalog, store }: CatalogContext,
+): ListBackupsResponse {
+  const view = store.view();
+  const history = new Set(listHistory(view, catalog));
+  const backups = (all ? catalog.complete : [...history])
+    .filter((it) => service === "" || it.service === service)
+    .map((it) => ({ ...it, isForeign: !history.has(it), isPinned: isPinned(view, it.id) }));
+  return { backups };
+}
+
+export async function servePin(
+  { backupId, unpin }: PinBackupRequest,
+  { author, catalog, store }: CatalogContext,
+): Promise<object> {
+  const backup = findBackup(catalog, backupId);
+  const outcome = await store.write<unknown>((tx) => {
+    if (unpin) return succeed(removeRecord(tx, pinRecords, backupId));
+    return checkWriter(tx, catalog) ?? pinBackup(tx, backup);
+  }, author);
+  unwrap(outcome);
+  return {};
+}
+
+export async function serveRemoval(
+  { backupIds }: RemoveBackupsRequest,
+  context: CatalogContext,
+): Promise<object> {
+  const { author, catalog, store } = context;
+  const view = store.view();
+  const backups = [...new Set(backupIds)].map((id) => findBackup(catalog, id));
+  const refusal =
+    checkWriter(view, catalog) ?? backupIds.map((id) => checkRemovable(view, id)).find(Boolean);
+  await removeBackups(
+    context,
+    unwrap(refusal ?? succeed(backups)),
+    `by ${author || "an administrator"}`,
+  );
+  return {};
+}
+
+export async function serveTakeOver(
+  _request: object,
+  { author, catalog, ids, store }: CatalogContext,
+): Promise<TakeOverRepositoryResponse> {
+  const outcome = await store.write((tx) => {
+    const refusal = checkNoDrill(tx) ?? checkFirstUse(tx, "backup-history");
+    if (refusal !== undefined) return refusal;
+    claimRepository(tx, catalog, ids().slice(0, 12));
+    return succeed({ ticket: resumeBackups(tx) });
+  }, author);
+  return unwrap(outcome);
+}
+
+function findBackup({ complete }: Catalog, id: string): BackupEntry {
+  const backup = complete.find((it) => it.id === id);
+  if (backup !== undefined) return backup;
+  throw new RefusalError("not-found", `backup ${id} not found; run 'swarmctl backup ls --all'`);
+}
