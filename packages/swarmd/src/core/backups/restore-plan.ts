@@ -36,7 +36,7 @@ import {
   obstacle,
 } from "./backup-plan.ts";
 import { listAllVolumes } from "./restore-requests.ts";
-import { isPath } from "./saved-paths.ts";
+import { describeEnclosing, isPath } from "./saved-paths.ts";
 
 export interface TargetVolume {
   readonly name: string;
@@ -185,7 +185,8 @@ function describeUnmatched(
       .map(({ source }) =>
         restore.volumePrefix !== "" && mountsPath(slotOfService(service, slot), source)
           ? `${source} was skipped, so the copy reads the live one; a single file needs Docker Engine 26 on all nodes`
-          : `volume ${source} was skipped: the service does not write to it`,
+          : (describeEnclosing(view, service, (path) => path === source) ??
+            `volume ${source} was skipped: the service does not write to it`),
       ),
     ...listWrittenVolumes(view, service, slot)
       .filter(({ name }) => !matched.some((it) => it.name === name))
@@ -226,17 +227,20 @@ function matchVolumes(
   for (const archive of files) {
     const sources = [restore.volumePrefix + toVolumeName(archive.source), archive.source];
     const named = mounts.find(({ source }) => sources.includes(source));
-    // A service that was renamed with its stack has renamed volumes too. A path that it still mounts has not been renamed.
-    const isMounted =
-      isPath({ name: archive.source }) &&
-      service.spec.task.container?.mounts.some(({ source }) => source === archive.source);
+    // A service that was renamed with its stack has renamed volumes too. A source that it still mounts has not been renamed.
+    const isMounted = service.spec.task.container?.mounts.some(
+      ({ source }) => source === archive.source,
+    );
     const mount = named ?? (isMounted ? undefined : findRenamed(archive, files, mounts));
     if (mount === undefined) skipped.push(archive.source);
     else volumes.push({ ...mount, archive });
   }
   if (skipped.length === 0) return succeed(volumes);
+  const enclosing = describeEnclosing(view, service, (path) => skipped.includes(path));
   const what = `the backup has volume ${nameSome(skipped)}, which the service does not write to`;
-  if (volumes.length === 0) return obstacle(what);
+  if (volumes.length === 0) return obstacle(enclosing ?? what);
+  if (enclosing !== undefined && !acceptsGaps(restore))
+    return obstacle(`${enclosing}, or add --force to restore only the other data`);
   // The skipped volume may have been renamed, and its data would then not match the restored volumes.
   const lacking = mounts.find(({ name }) => !volumes.some((it) => it.name === name));
   if (lacking === undefined || acceptsGaps(restore)) return succeed(volumes);

@@ -35,7 +35,7 @@ import { constrain } from "../records/run-spec.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
 import { isPlainVolume, listWrittenVolumes, obstacle } from "./backup-plan.ts";
 import { findKit } from "./repository.ts";
-import { isPath, listSavedPaths } from "./saved-paths.ts";
+import { describeEnclosing, isPath, listSavedPaths } from "./saved-paths.ts";
 
 export function restoreBackup(
   { serviceId, backupId, nodeId, command, copyName, volumes, force }: RestoreBackupRequest,
@@ -53,7 +53,8 @@ export function restoreBackup(
     return refuse("invalid-argument", `invalid restore command: ${parsed.why}; ${parsed.remedy}`);
   if (stored.spec.replicated === undefined || listWrittenVolumes(tx, stored, 1).length === 0)
     return obstacle(
-      "only a replicated service with a named local volume can be restored, or one with a bind mount and a backup method",
+      describeEnclosing(tx, stored) ??
+        "only a replicated service with a named local volume can be restored, or one with a bind mount and a backup method",
     );
   const target =
     copyName === "" ? succeed(stored) : createCopy(tx, inForce(tx, stored), copyName, ids());

@@ -26,11 +26,29 @@ export function isPath({ name }: { readonly name: string }): boolean {
   return name.startsWith("/");
 }
 
+export function listSavedPaths(view: ReadView, service: Service, slot: number): readonly string[] {
+  return listDataPaths(view, service, slot).filter((it) => !findInner(view, service, slot, it));
+}
+
+/** Explains why one of the service's directories is left out of backups and restores, if another service is the cause. */
+export function describeEnclosing(
+  view: ReadView,
+  service: Service,
+  isWanted: (path: string) => boolean = () => true,
+): string | undefined {
+  for (const path of listDataPaths(view, service, 1).filter(isWanted)) {
+    const inner = findInner(view, service, 1, path);
+    if (inner !== undefined)
+      return `${path} cannot be saved or restored while another service writes to ${inner} inside it; move that directory elsewhere`;
+  }
+  return undefined;
+}
+
 /**
  * An absolute path counts only if the service has no other data. Otherwise it is often a media library or a network
  * share, which a restore must not replace. A dump is loaded into the volumes, if there are any.
  */
-export function listSavedPaths(view: ReadView, service: Service, slot: number): readonly string[] {
+function listDataPaths(view: ReadView, service: Service, slot: number): readonly string[] {
   const { spec } = service;
   const user = slotOfService(service, slot);
   const hasVolumes = localVolumesOf(spec.task).length > 0;
@@ -44,13 +62,19 @@ export function listSavedPaths(view: ReadView, service: Service, slot: number): 
   // The lists in a restore's record are separated by commas.
   return [...new Set(hasVolumes || own.length > 0 ? own : all)]
     .filter((path) => !path.includes(",") && toRequestName(path).length <= nameCharactersMax)
-    .filter((path) => !(isDump && findDirectory(view, user, path)?.isFile))
-    .filter(
-      (path) =>
-        !listOthersPaths(view, service, node).some(
-          (it) => isWithin(it, path) && !isWithin(path, it) && !all.includes(it),
-        ),
-    );
+    .filter((path) => !(isDump && findDirectory(view, user, path)?.isFile));
+}
+
+function findInner(
+  view: ReadView,
+  service: Service,
+  slot: number,
+  path: string,
+): string | undefined {
+  const own = listWrittenPaths(service.spec.task);
+  return listOthersPaths(view, service, findDirectoryNode(view, slotOfService(service, slot))).find(
+    (it) => isWithin(it, path) && !isWithin(path, it) && !own.includes(it),
+  );
 }
 
 /** Returns what other services may write to on the node. Restoring a parent directory would overwrite it. */
