@@ -5,6 +5,7 @@ export {
   backupMethodPolicy,
   backupPolicy,
   backupRetentionPolicy,
+  backupTimeoutPolicy,
   findPreset,
   type Retention,
   type RetentionPeriod,

@@ -10,7 +10,7 @@ import {
   readPolicy,
 } from "./policy.ts";
 import { commandType } from "./release-policies.ts";
-import { booleanType, choiceType, parseCount } from "./types.ts";
+import { booleanType, choiceType, durationOrNever, parseCount } from "./types.ts";
 
 const periods = ["last", "hourly", "daily", "weekly", "monthly", "yearly"] as const;
 const keptMax = 10_000;
@@ -110,6 +110,41 @@ export const restoreCommandPolicy: Policy<string> = definePolicy({
   modes: ["replicated"],
 });
 
+const limitType = durationOrNever(1000);
+
+/** 0 stands for `auto`. */
+export const backupTimeoutPolicy: Policy<number> = definePolicy({
+  name: "backup-timeout",
+  title: "Backup Timeout",
+  summary: "fail a backup after this long (default auto: 6h, plus 1h per GiB of the last one)",
+  type: {
+    placeholder: "duration|auto|never",
+    choices: ["auto", "never"],
+    parse: (text) => (text.toLowerCase() === "auto" ? accept(0) : limitType.parse(text)),
+    format: (spanMs) => (spanMs === 0 ? "auto" : limitType.format(spanMs)),
+  },
+  default: 0,
+  modes: ["replicated"],
+});
+
+export const backupVerifyPolicy: Policy<number> = definePolicy({
+  name: "backup-verify",
+  title: "Backup Verification",
+  summary: "how often to restore the latest backup into scratch volumes as a test (default 168h)",
+  type: durationOrNever(60_000),
+  default: 7 * 24 * 3_600_000,
+  modes: ["replicated"],
+});
+
+export const verifyCommandPolicy: Policy<string> = definePolicy({
+  name: "verify-command",
+  title: "Verify Command",
+  summary: "command that must succeed on the restored data for a backup to count as verified",
+  type: commandType,
+  default: "",
+  modes: ["replicated"],
+});
+
 export const backupPolicies: readonly Policy[] = [
   backupPolicy,
   backupCommandPolicy,
@@ -117,4 +152,7 @@ export const backupPolicies: readonly Policy[] = [
   backupRetentionPolicy,
   backupMayShrinkPolicy,
   restoreCommandPolicy,
+  backupTimeoutPolicy,
+  backupVerifyPolicy,
+  verifyCommandPolicy,
 ];

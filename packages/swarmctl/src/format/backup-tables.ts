@@ -12,6 +12,9 @@ import { formatBytes } from "./quantity.ts";
 import type { Table } from "./table.ts";
 import { formatRelative } from "./time.ts";
 
+/** A backup that has been due for longer is held up. This also allows for the error of the client's clock. */
+const startMsMax = 15_000;
+
 export interface ListedBackup
   extends Pick<BackupEntry, "bytes" | "files" | "id" | "lineage" | "method" | "service"> {
   readonly time: string;
@@ -66,12 +69,14 @@ export function toBackupTable(backups: readonly ListedBackup[], nowMs: number): 
 
 export function toListedStatus(
   name: string,
+  nowMs: number,
   status: BackupStatus = newBackupStatus,
   restore: RestoreRecord | undefined = undefined,
 ): ListedStatus {
   const { backupId, bytes, schedule, error, warning } = status;
   const hasFailedRestore = restore?.phase === "failed" && restore.isIncomplete;
   const states = {
+    "restore waiting": restore?.phase === "waiting",
     restoring: restore !== undefined && isRestoreActive(restore),
     "restore failed": hasFailedRestore,
     running: status.isRunning,
@@ -80,6 +85,7 @@ export function toListedStatus(
     "schedule removed": hasLostSchedule(status),
     "not scheduled": schedule === "",
     pending: backupId === "" || status.isOutdated,
+    waiting: status.nextAt > 0 && status.nextAt + startMsMax < nowMs,
   };
   const [state = "ok"] = Object.entries(states).find(([, applies]) => applies) ?? [];
   const restoreError =

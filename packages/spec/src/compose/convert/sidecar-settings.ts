@@ -10,7 +10,13 @@ import type { StackService } from "./types.ts";
 /** Docker Engine rejects these for a container that joins another's network. */
 const networkKeys = ["dns", "dns_opt", "dns_search", "extra_hosts", "hostname", "ports"] as const;
 /** These policies run a command in the main container, or run the main container as a job. */
-const commandPolicies = ["backup-command", "cron", "pre-deploy", "restore-command"];
+const commandPolicies = [
+  "backup-command",
+  "cron",
+  "pre-deploy",
+  "restore-command",
+  "verify-command",
+];
 
 export function mergeSidecar(main: StackService, sidecar: PodSource): StackService {
   for (const key of networkKeys) {

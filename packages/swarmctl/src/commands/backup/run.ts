@@ -22,7 +22,7 @@ export const backupRun: AnyCommand = defineCommand<Flags>({
     },
     cancel: {
       kind: "switch",
-      summary: "stop the running backup, so that restores and other backups can start",
+      summary: "stop the running backup, so that other backups can start",
     },
     detach: { kind: "switch", short: "d", summary: "exit without waiting for the result" },
   },

@@ -40,6 +40,7 @@ export const backupStatus: AnyCommand = defineCommand<FormatFlags>({
     const objects = [...(showsSwarm ? [swarmKey] : []), ...names.sort()].map((name) =>
       toListedStatus(
         name,
+        nowMs,
         statuses.find(({ key }) => key === name)?.record,
         restores.find(({ key }) => key === name)?.record,
       ),

@@ -37,7 +37,7 @@ const harmless: readonly string[] = [
     "cron-zone",
   ],
   ...["backup", "backup-command", "backup-keep", "backup-may-shrink", "backup-method"],
-  "restore-command",
+  ...["backup-timeout", "backup-verify", "restore-command", "verify-command"],
 ];
 
 function byValue<T>({ label, type }: Policy<T>, rule: FieldRule<T>): Entry {

@@ -23,6 +23,7 @@ import { changeRecord, listRecords, putRecord } from "../records/records.ts";
 import type { JobWorld } from "../store/job-planner.ts";
 import type { Batch } from "../store/types.ts";
 import { enableBackups, findStatus, runBackup } from "./backup-status.ts";
+import { findInterruption } from "./interruptions.ts";
 import { forkLineage } from "./lineage.ts";
 import { resumeRecovery } from "./recovery.ts";
 import { disableBackups } from "./repository.ts";
@@ -35,6 +36,7 @@ const schedules = ["", "*/5 * * * *", "*/20 * * * *", "@hourly", "@daily"];
 
 interface Run {
   readonly job: RepositoryJob;
+  readonly begunAt: Millis;
   readonly endAt: Millis;
 }
 
@@ -124,13 +126,25 @@ class PlannerWorld {
   #tick(world: JobWorld): void {
     this.tickCount += 1;
     if (this.#run !== undefined && this.#run.endAt <= world.now) this.#finish(this.#run, world);
+    if (this.#run !== undefined) this.#interrupt(this.#run, world);
     if ((this.planner.nextDeadline() ?? Infinity) > world.now) return;
     for (const job of this.planner.tick(world)) {
       expect(this.#run, "one job at a time").toBeUndefined();
       if (job.kind === "save") this.#checkSave(job.key, world);
-      this.#run = { job, endAt: world.now + 1000 + this.#prng() * this.jobMsMax };
+      this.#run = {
+        job,
+        begunAt: world.now,
+        endAt: world.now + 1000 + this.#prng() * this.jobMsMax,
+      };
       this.begun.push(job);
     }
+  }
+
+  #interrupt({ begunAt, job }: Run, world: JobWorld): void {
+    const interruption = findInterruption(world.store, job, world.now - begunAt);
+    if (interruption === undefined) return;
+    this.#run = undefined;
+    this.planner.finished(job, interruption, world);
   }
 
   #checkSave(key: string, { store }: JobWorld): void {
@@ -341,4 +355,40 @@ test("a recovery in a later release's phase is neither ended nor started again",
   pass(world, hourMs);
   expect([...listRecords(world.harness.view, recoveryRecords).values()]).toEqual([recovery]);
   expect(world.begun).toEqual([]);
+});
+
+/** Returns a world in which a backup of `a` has just begun, and never finishes. */
+function startEndlessBackup(policies = {}): PlannerWorld {
+  const world = new PlannerWorld(1);
+  world.enable();
+  pass(world, 5 * minuteMs);
+  world.jobMsMax = 1e6 * hourMs;
+  world.deploy("a", "@daily", true, policies);
+  pass(world, 1000);
+  world.jobMsMax = 0;
+  world.begun.length = 0;
+  return world;
+}
+
+test("a restore interrupts a backup, which is repeated and has not failed", () => {
+  const world = startEndlessBackup();
+  world.deploy("b", "");
+  world.restore("b");
+  pass(world, 1500);
+  expect(world.begun.map(({ key, kind }) => `${kind} ${key}`)).toEqual(["restore b", "save a"]);
+  expect(world.statuses.get("a")).toMatchObject({ error: "", failures: 0 });
+});
+
+test.each([
+  ["10m", 2 ** 40, 10 * minuteMs],
+  ["auto", 0, 48 * hourMs],
+  ["auto", 1000, 6 * hourMs],
+  ["auto", 10 * 2 ** 30, 16 * hourMs],
+])("with backup-timeout=%s and %i bytes, a backup fails after %i ms", (timeout, bytes, limitMs) => {
+  const world = startEndlessBackup({ "backup-timeout": timeout });
+  world.harness.change((tx) => changeRecord(tx, statusRecords, "a", { bytes }));
+  pass(world, limitMs - minuteMs);
+  expect(world.statuses.get("a")).toMatchObject({ error: "", isRunning: true });
+  pass(world, 1.5 * minuteMs);
+  expect(world.statuses.get("a")?.error).toContain("raise --backup-timeout");
 });

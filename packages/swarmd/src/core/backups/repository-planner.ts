@@ -32,9 +32,11 @@ import {
   requestBackup,
   syncStatuses,
 } from "./backup-status.ts";
+import type { Interruption } from "./interruptions.ts";
 import { findKit, hasBackupRecords } from "./repository.ts";
 import { finishRestore, removeLoader } from "./restore-steps.ts";
 import { beginSave, finishSave, recheckMs, type SaveJob } from "./save-job.ts";
+import { reportDropped } from "./save-obstacles.ts";
 import { succeedNodes } from "./successors.ts";
 
 /** Groups the commits of a deployment into one plan. */
@@ -58,7 +60,7 @@ export interface ImagesJob {
 
 export type RepositoryJob = SaveJob | RestoreJob | ImagesJob;
 /** The other jobs have only an error, which is empty after a success. */
-export type RepositoryResult = BackupOutcome;
+export type RepositoryResult = Interruption | BackupOutcome;
 
 export interface RepositoryPlannerOptions {
   readonly ids: IdSource;
@@ -101,6 +103,7 @@ export class RepositoryPlanner implements JobPlanner<RepositoryJob, RepositoryRe
     syncStatuses(store, wallNow);
     if (this.#running !== undefined) return [];
     cleanUp(store);
+    reportDropped(store);
     // A node that is about to reconnect may have the data.
     const next = store.find("node", { by: "all" }).some(isReconnecting)
       ? wallNow + recheckMs
@@ -115,6 +118,7 @@ export class RepositoryPlanner implements JobPlanner<RepositoryJob, RepositoryRe
     const error = "error" in result ? result.error : "";
     this.#running = undefined;
     this.#planAt = world.now;
+    if ("isPostponed" in result) return [];
     world.store.update((tx) => {
       if (job.kind === "images")
         return changeRecord(tx, recoveryRecords, currentKey, { phase: "data", imagesError: error });

@@ -20,6 +20,7 @@ import { type BackupOutcome, isOnSchedule, recordOutcome, ruleOf } from "./backu
 import type { BackupHead } from "./catalog.ts";
 import { findLineage } from "./lineage.ts";
 import { findKit, findRepository } from "./repository.ts";
+import { checkSavable } from "./save-obstacles.ts";
 
 export const recheckMs: Millis = 2000;
 /** A scheduled backup waits this long for a task that is starting or a volume that is moving, before it fails. */
@@ -61,7 +62,10 @@ export function beginSave(
   const previous = status.isForced ? { dataIds: "{}", sizes: "{}" } : status;
   const noService =
     key === swarmKey ? succeed(undefined) : obstacle("the service has been removed");
-  const plan = service ? planBackup(store, service, parseTable(previous.dataIds)) : noService;
+  const plan = service
+    ? (checkSavable(store, service, status) ??
+      planBackup(store, service, parseTable(previous.dataIds)))
+    : noService;
   if (!plan.ok) {
     const canWait = ticket === status.served && wallNow < status.nextAt + graceMs;
     return canWait ? wallNow + recheckMs : fail(plan.message);

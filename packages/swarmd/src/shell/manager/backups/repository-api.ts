@@ -4,7 +4,8 @@ import { join } from "node:path";
 import type { EnableBackupsRequest, RecoveryKit } from "@swarmkit/proto/types";
 import { checkVariables, type KitVariables, swarmKey } from "@swarmkit/spec/backups";
 import { findCluster } from "@swarmkit/spec/swarm-state";
-import { enableBackups, findStatus } from "../../../core/backups/backup-status.ts";
+import { enableBackups } from "../../../core/backups/backup-status.ts";
+import { findInterruption, type Interruption } from "../../../core/backups/interruptions.ts";
 import { checkNoDrill } from "../../../core/backups/lineage.ts";
 import { checkNoRestore, ensureDefaults, findKit } from "../../../core/backups/repository.ts";
 import type { RepositoryJob, RepositoryResult } from "../../../core/backups/repository-planner.ts";
@@ -23,7 +24,7 @@ import { BackupRun } from "./save-backup.ts";
 
 /** Each request runs a restic process, which takes up to 100 MiB. */
 const requestsMax = 4;
-const cancelCheckMs = 1000;
+const interruptionCheckMs = 1000;
 const errorCharactersMax = 1000;
 
 export class RepositoryApi {
@@ -74,21 +75,24 @@ export class RepositoryApi {
     const abort = new AbortController();
     const signal = AbortSignal.any([term, abort.signal]);
     const context = { ...this.#services, signal, restic: this.#open(job.kit, signal) };
-    const fields = { job: job.kind, service: job.kind === "images" ? swarmKey : job.key };
-    if (job.kind === "save") void abortWhenCanceled(context, job.key, abort);
-    try {
-      const saved = job.kind === "save" ? await new BackupRun(context, job).run() : undefined;
-      if (job.kind === "restore") await new RestoreRun(context, job, abort).run();
-      if (job.kind === "images") await restoreImages(context, job.backupId);
-      this.#log.info("a backup or restore has finished", fields);
-      return saved ?? { error: "" };
-    } catch (cause) {
-      const error = messageOf(cause).slice(0, errorCharactersMax).toWellFormed() || "unknown error";
-      this.#log.warn("a backup or restore has failed", { ...fields, error });
-      return { error };
-    } finally {
-      abort.abort();
-    }
+    const interrupted = interruptWhenDue(context, job, abort);
+    const outcome = await runJob(context, job, abort).catch((cause) => ({
+      error: messageOf(cause).slice(0, errorCharactersMax).toWellFormed() || "unknown error",
+    }));
+    abort.abort();
+    const interruption = await interrupted;
+    // A restic process that was killed has left its lock, which would fail the next job.
+    if (interruption !== undefined)
+      await this.#open(job.kit, term)
+        .unlock()
+        .catch(() => undefined);
+    const result = interruption ?? outcome;
+    const fields = { job: job.kind, service: "key" in job ? job.key : swarmKey };
+    if ("isPostponed" in result) this.#log.info("a job of the repository is postponed", fields);
+    else if ("error" in result && result.error !== "")
+      this.#log.warn("a backup or restore has failed", { ...fields, error: result.error });
+    else this.#log.info("a backup or restore has finished", fields);
+    return result;
   }
 
   async #serve<T>(
@@ -115,13 +119,30 @@ export class RepositoryApi {
   }
 }
 
-async function abortWhenCanceled(
-  { clock, signal, store }: JobContext,
-  key: string,
+async function runJob(
+  context: JobContext,
+  job: RepositoryJob,
   abort: AbortController,
-): Promise<void> {
-  while (!signal.aborted) {
-    await pause(clock, cancelCheckMs, signal);
-    if (findStatus(store.view(), key).isCanceled) abort.abort(new Error("the backup was canceled"));
+): Promise<RepositoryResult> {
+  if (job.kind === "save") return await new BackupRun(context, job).run();
+  if (job.kind === "restore") await new RestoreRun(context, job, abort).run();
+  if (job.kind === "images") await restoreImages(context, job.backupId);
+  return { error: "" };
+}
+
+/** Returns undefined if the job has stopped for another reason. */
+async function interruptWhenDue(
+  { clock, signal, store }: JobContext,
+  job: RepositoryJob,
+  abort: AbortController,
+): Promise<Interruption | undefined> {
+  const begunAt = clock.now();
+  for (;;) {
+    await pause(clock, interruptionCheckMs, signal);
+    if (signal.aborted) return undefined;
+    const interruption = findInterruption(store.view(), job, clock.now() - begunAt);
+    if (interruption === undefined) continue;
+    abort.abort(new Error(interruption.error));
+    return interruption;
   }
 }

@@ -1,0 +1,62 @@
+// Decides when a running job of the repository must stop.
+import {
+  backupTimeoutPolicy,
+  isRestoreActive,
+  restoreRecords,
+  swarmKey,
+} from "@swarmkit/spec/backups";
+import { readPolicy } from "@swarmkit/spec/policies";
+import type { Millis } from "../lib/time.ts";
+import { inForce } from "../records/in-force.ts";
+import { listRecords } from "../records/records.ts";
+import type { ReadView } from "../store/types.ts";
+import { findStatus } from "./backup-status.ts";
+import type { RepositoryJob } from "./repository-planner.ts";
+
+const hourMs: Millis = 3_600_000;
+const baseLimitMs: Millis = 6 * hourMs;
+/** Nothing tells how large the first backup is. */
+const firstLimitMs: Millis = 48 * hourMs;
+const bytesPerHourMin = 2 ** 30;
+
+export interface Interruption {
+  readonly error: string;
+  /** The planner records no result for such a job, which therefore stays due. */
+  readonly isPostponed?: true;
+}
+
+export function findInterruption(
+  view: ReadView,
+  job: RepositoryJob,
+  elapsedMs: Millis,
+): Interruption | undefined {
+  if (job.kind === "restore" || job.kind === "images") return undefined;
+  const error = job.kind === "save" ? checkSave(view, job.key, elapsedMs) : undefined;
+  if (error !== undefined) return { error };
+  return [...listRecords(view, restoreRecords).values()].some(isRestoreActive)
+    ? { error: "a restore goes first", isPostponed: true }
+    : undefined;
+}
+
+function checkSave(view: ReadView, key: string, elapsedMs: Millis): string | undefined {
+  if (findStatus(view, key).isCanceled) return "the backup was canceled";
+  const limitMs = findTimeout(view, key) || estimateLimit(view, key);
+  // The swarm's backup has no policy, and includes the prune. restic's own limits apply to it.
+  return key === swarmKey ? undefined : checkLimit("backup", elapsedMs, limitMs);
+}
+
+function checkLimit(what: string, elapsedMs: Millis, limitMs: Millis): string | undefined {
+  if (elapsedMs < limitMs) return undefined;
+  return `the ${what} did not finish within ${backupTimeoutPolicy.type.format(limitMs)}; if it needs longer, raise --backup-timeout`;
+}
+
+/** Returns 0 if the service sets none. */
+function findTimeout(view: ReadView, key: string): Millis {
+  const service = view.get("service", findStatus(view, key).serviceId);
+  return service === undefined ? 0 : readPolicy(backupTimeoutPolicy, inForce(view, service).spec);
+}
+
+function estimateLimit(view: ReadView, key: string): Millis {
+  const { bytes } = findStatus(view, key);
+  return bytes === 0 ? firstLimitMs : baseLimitMs + Math.floor(bytes / bytesPerHourMin) * hourMs;
+}
