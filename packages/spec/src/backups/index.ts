@@ -60,5 +60,6 @@ export {
   type KitVariables,
   parseKit,
   redactLocation,
+  resticDownloadAdvice,
   selectCredentials,
 } from "./recovery-kit.ts";

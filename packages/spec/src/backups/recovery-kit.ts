@@ -27,6 +27,9 @@ const commonName =
 const charactersMax = 256 * 1024;
 const copyAgain = "use the file that 'swarmctl backup enable' wrote";
 
+export const resticDownloadAdvice =
+  "install the latest release from https://github.com/restic/restic/releases as /usr/local/bin/restic";
+
 /** Picks the repository's password and its backend's variables from an environment. */
 export function selectCredentials(
   location: string,

@@ -88,6 +88,13 @@ test("doctor reports a schedule without a repository, and a missing restore comm
   ]);
 });
 
+test("doctor fails with a restic that cannot open the repository", async () => {
+  expect(await doctor([aRepository], { restic: "old" })).toEqual({
+    exitCode: 1,
+    findings: [expect.stringMatching(/^restic is older than 0.14.*releases/)],
+  });
+});
+
 test("doctor fails without restic only if backups are enabled", async () => {
   expect(await doctor([], { restic: "no" })).toEqual({ exitCode: 0, findings: [] });
   expect(await doctor([aRepository], { restic: "no" })).toEqual({

@@ -2,6 +2,7 @@
 // pure.
 
 import type { Node } from "@swarmkit/proto/types";
+import { resticDownloadAdvice } from "@swarmkit/spec/backups";
 import { defaultPort, portOf } from "../../base/parse/node-address.ts";
 import type { NodeStatus } from "../../client/node-status.ts";
 import { explainPublicPaths } from "../../format/explain-public-paths.ts";
@@ -9,6 +10,7 @@ import { nameSome, nodeName } from "../../format/names.ts";
 import { findNetworkHealth } from "../../format/network-health.ts";
 import type { ManagerProbe } from "../../operations/command/world.ts";
 import type { HostFacts } from "../facts/host-facts.ts";
+import { epelNote } from "../facts/installation-script.ts";
 import { findHostPublicPath } from "../facts/public-path.ts";
 import { checkSwarm, type SwarmReport } from "./check-swarm.ts";
 import type { Finding } from "./finding.ts";
@@ -25,7 +27,7 @@ export type SwarmSnapshot =
 export interface NodeSnapshot {
   readonly facts: HostFacts;
   readonly status: NodeStatus;
-  readonly hasRestic: boolean;
+  readonly restic: "yes" | "no" | "old";
   /** The probe results of other managers, by address. */
   readonly managers: ReadonlyMap<string, ManagerProbe>;
   readonly swarm: SwarmSnapshot;
@@ -199,9 +201,12 @@ function checkAvailability(node: Node): readonly Finding[] {
   ];
 }
 
-function checkRestic({ facts, hasRestic }: NodeSnapshot, swarm: SwarmReport): readonly Finding[] {
-  if (hasRestic || !swarm.hasRepository) return [];
+function checkRestic({ facts, restic }: NodeSnapshot, swarm: SwarmReport): readonly Finding[] {
+  if (restic === "yes" || !swarm.hasRepository) return [];
   const why = "every backup and restore fails while this manager is the leader";
-  const remedy = installPackages(facts, ["restic"]);
-  return [{ subject: "backups", weight: "blocks", what: "restic is not installed", why, remedy }];
+  const note = ["dnf", "yum"].includes(facts.installer ?? "") ? ` # ${epelNote}` : "";
+  const what = restic === "old" ? "restic is older than 0.14" : "restic is not installed";
+  const remedy =
+    restic === "old" ? resticDownloadAdvice : installPackages(facts, ["restic"]) + note;
+  return [{ subject: "backups", weight: "blocks", what, why, remedy }];
 }

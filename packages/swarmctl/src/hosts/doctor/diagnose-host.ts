@@ -12,9 +12,10 @@ import type { ManagerProbe } from "../../operations/command/world.ts";
 import { listProblems } from "../../operations/list-problems.ts";
 import { factMark, ownFactsScript } from "../facts/facts-script.ts";
 import { type HostFacts, readHostFacts } from "../facts/host-facts.ts";
+import { oldResticTest } from "../facts/installation-script.ts";
 import { addressOf, checkFirewall } from "./check-firewall.ts";
 import { checkHost } from "./check-host.ts";
-import { checkNode, type SwarmSnapshot } from "./check-node.ts";
+import { checkNode, type NodeSnapshot, type SwarmSnapshot } from "./check-node.ts";
 import { hasJustFailed } from "./check-swarmd.ts";
 import { sortFindings } from "./finding.ts";
 import type { HostReport } from "./format-report.ts";
@@ -34,14 +35,17 @@ type DiagnosisContext = Pick<CommandContext, "client" | "findHost" | "now" | "pa
 export async function diagnoseHost(context: DiagnosisContext): Promise<Diagnosis> {
   const host = await context.findHost();
   const [output, status] = await Promise.all([
-    host.runScript(`${ownFactsScript}has restic || report restic no\n`),
+    host.runScript(
+      `${ownFactsScript}${oldResticTest} && report restic old\nhas restic || report restic no\n`,
+    ),
     context.client.findStatus(),
   ]);
   const facts = correctState(readHostFacts(output), status);
-  const hasRestic = !output.includes(`${factMark}restic no`);
+  const restic =
+    (["no", "old"] as const).find((it) => output.includes(`${factMark}restic ${it}`)) ?? "yes";
   const ofHost = checkHost(facts).filter(({ subject }) => subject !== "installation");
   const [ofNode, isSwarmHidden, peers] =
-    status === undefined ? [[], false] : await diagnoseNode(context, { facts, status }, hasRestic);
+    status === undefined ? [[], false] : await diagnoseNode(context, { facts, status }, restic);
   const unseen = [
     ...findSkippedChecks(facts),
     ...(isSwarmHidden ? ["the node's status in the swarm"] : []),
@@ -77,7 +81,7 @@ function correctState(facts: HostFacts, status: NodeStatus | undefined): HostFac
 async function diagnoseNode(
   context: DiagnosisContext,
   { facts, status }: { readonly facts: HostFacts; readonly status: NodeStatus },
-  hasRestic: boolean,
+  restic: NodeSnapshot["restic"],
 ): Promise<readonly [ReturnType<typeof checkNode>, boolean, readonly string[] | undefined]> {
   const host = await context.findHost();
   const isReady = status.state === "manager" && status.nodeId !== undefined;
@@ -89,7 +93,7 @@ async function diagnoseNode(
       .map(async (address) => [address, await host.probeManager(address)] as const),
   ]);
   const managers: ReadonlyMap<string, ManagerProbe> = new Map(probes);
-  const findings = checkNode({ facts, status, hasRestic, managers, swarm, nowMs: context.now() });
+  const findings = checkNode({ facts, status, restic, managers, swarm, nowMs: context.now() });
   const others =
     swarm.kind === "seen" ? swarm.nodes.filter(({ id }) => id !== status.nodeId) : undefined;
   return [findings, isReady && swarm.kind === "unseen", others?.map(addressOf)];

@@ -1,6 +1,7 @@
 // Executes an `up` plan in phases and stops at the first failure. Existing members are changed before new hosts join.
 
 import type { Node } from "@swarmkit/proto/types";
+import { resticDownloadAdvice } from "@swarmkit/spec/backups";
 import { inTurns } from "../../base/in-turns.ts";
 import type { Release } from "../../operations/command/host-access.ts";
 import { readFactLines } from "../facts/fact-lines.ts";
@@ -128,7 +129,7 @@ export class UpRun {
       this.#runner.progress.say(wanted.name, "installed restic");
     } catch (error) {
       if (!(error instanceof HostError)) throw error;
-      const remedy = "install restic 0.14 or later on that host";
+      const remedy = `install restic 0.14 or later on that host; if it has no such package, ${resticDownloadAdvice}`;
       if (isRequired) throw new HostError({ ...error.details, remedy });
       const warning = `warning: restic was not installed: ${error.details.why}; to use backups, ${remedy}`;
       this.#runner.progress.say(wanted.name, warning);

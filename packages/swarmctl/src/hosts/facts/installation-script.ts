@@ -56,3 +56,8 @@ report_installation() {
     report package-modified yes
 }
 `;
+
+/** Succeeds if restic is older than 0.14, as in Ubuntu 22.04. Such a version cannot open the repository. */
+export const oldResticTest =
+  "restic version 2>/dev/null | grep -Eq '^restic 0[.]([0-9]|1[0-3])[.]'";
+export const epelNote = "RHEL and its derivatives have restic only in the EPEL repository";

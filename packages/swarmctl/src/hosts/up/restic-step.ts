@@ -1,4 +1,6 @@
 // Installs restic, which a manager needs for backups, with the host's package manager.
+
+import { epelNote, oldResticTest } from "../facts/installation-script.ts";
 import { takeLockScript } from "./host-files.ts";
 import { beginScript, type Step } from "./steps.ts";
 
@@ -14,7 +16,11 @@ else fail "the host has no known package manager"
 fi
 export LC_ALL=C DEBIAN_FRONTEND=noninteractive NEEDRESTART_SUSPEND=1
 timeout $seconds $refresh >/dev/null 2>&1 9>&- || [ $? -ne 124 ] || fail "the package sources did not respond within $seconds s"
-answer=$($install restic 2>&1 9>&-) || fail "$answer"
+answer=$($install restic 2>&1 9>&-) || case $install in
+  dnf* | yum*) fail "$answer (${epelNote})" ;;
+  *) fail "$answer" ;;
+esac
+if ${oldResticTest}; then fail "$(command -v restic) is older than 0.14"; fi
 `;
 
 /** Unless restic is required, the step gives up early on a host whose package sources do not respond. */

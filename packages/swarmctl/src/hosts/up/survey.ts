@@ -4,6 +4,7 @@ import { decodeText } from "../../base/parse/decode-text.ts";
 import type { ReleaseFiles } from "../../operations/command/host-access.ts";
 import { type FindLines, readFactLines } from "../facts/fact-lines.ts";
 import { type HostFacts, hostFactsScript, readHostFacts } from "../facts/host-facts.ts";
+import { oldResticTest } from "../facts/installation-script.ts";
 import { chooseAddress } from "./choose-address.ts";
 import type { DesiredHost } from "./desired-host.ts";
 import {
@@ -52,7 +53,7 @@ echo "$help" | ${kitSupportTest} && report up-supports-kits yes
 directory=$(find_setting state-dir)
 report_file up-executor "\${directory:-/var/lib/swarmd}/worker/executor"
 grep -F '"${kitFile}"' "\${directory:-/var/lib/swarmd}/restore.json" | report_lines up-restore
-has restic || report up-lacks-restic yes
+has restic && ! ${oldResticTest} || report up-lacks-restic yes
 grep -q ENCRYPTED "\${directory:-/var/lib/swarmd}/certificates/swarm-node.key" &&
   case $unit$(cat $(echo "$unit" | sed -n 's/^ *EnvironmentFile *= *-*//p')) in *SWARMD_UNLOCK_KEY* | *--unlock-key*) ;; *) report up-locked yes ;; esac
 if [ "$(systemctl show -p NRestarts --value swarmd.service)" -ge 2 ]; then

@@ -53,6 +53,27 @@ test("reports restic's error if it exits while there is more input", async () =>
   await expect(failing).rejects.toThrow(/^wrong password$/);
 });
 
+const retry = (name: string): string =>
+  `echo 'Save(<data/${name}>) returned error, retrying after 1s: 503' >&2;`;
+
+test("times the retries of each request separately", async () => {
+  const passing = [..."abcabc"].map(retry).join("");
+  expect(await run(`${passing} echo saved`, { retryMs: 0 })).toBe("saved\n");
+  const failing = run(`${passing}${retry("b")} sleep 600`, { retryMs: 0 });
+  await expect(failing).rejects.toThrow("Save(<data/b>) returned error: 503");
+});
+
+test("reports the error that precedes a stack trace", async () => {
+  const trace = [
+    "blob not removed, server response: 403 Forbidden (403)",
+    "github.com/restic/restic/internal/backend/rest.(*Backend).Remove",
+    "\tgithub.com/restic/restic/internal/backend/rest/rest.go:387",
+    "runtime.goexit",
+    "\truntime/asm_amd64.s:1594",
+  ];
+  await expect(run(`echo '${trace.join("\n")}' >&2; exit 1`)).rejects.toThrow(/^blob .*403\)$/);
+});
+
 test("ends a command that makes no progress", async () => {
   await expect(run("sleep 600", { idleMs: 100 })).rejects.toThrow("no progress");
 });

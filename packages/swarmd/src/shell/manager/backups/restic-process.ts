@@ -1,6 +1,7 @@
 // Runs one restic command so that it can neither outlive swarmd nor mistake a broken input for a complete one.
 import { spawn } from "node:child_process";
 import { once } from "node:events";
+import { createInterface } from "node:readline";
 import type { Readable, Writable } from "node:stream";
 import type { Millis } from "../../../core/lib/time.ts";
 import { startAsUsual } from "../../base/priority.ts";
@@ -8,6 +9,13 @@ import { signalGroup } from "../../base/signal-group.ts";
 
 /** restic retries a failed request for a quarter of an hour, and all other backups would wait. */
 const retryMsMax: Millis = 45_000;
+/** Fewer failures may be those of separate requests with the same name. */
+const failuresMin = 3;
+const hopeless = /no space left|storage backend has reached|quota exceeded/i;
+/** restic 0.14 keeps asking for a file that does not exist. */
+const absent = /^Load\(<data.*(does not exist|no such file)/;
+/** The first line of a frame in Go's stack traces, which restic prints after some errors. */
+const stackFrame = /^(main|runtime|[\w.-]+\/[\w./-]+)\.[\w.()*]+$/;
 const errorCharactersMax = 4000;
 
 /**
@@ -25,6 +33,9 @@ export interface ResticCall {
   readonly directory?: string;
   /** How long the command may go without any input or output. */
   readonly idleMs: Millis;
+  /** How long one request may keep failing. */
+  readonly retryMs?: Millis;
+  readonly onErrorLine?: (line: string) => void;
   readonly signal: AbortSignal;
 }
 
@@ -38,7 +49,7 @@ export async function* runRestic(
   call: ResticCall,
   environment: Readonly<Record<string, string>>,
 ): AsyncGenerator<Uint8Array, void, undefined> {
-  const { words, input, directory = "/", idleMs } = call;
+  const { words, input, directory = "/" } = call;
   const failure = new AbortController();
   const signal = AbortSignal.any([call.signal, failure.signal]);
   signal.throwIfAborted();
@@ -64,7 +75,7 @@ export async function* runRestic(
   const kill = (): void => signalGroup(child.pid, "SIGKILL");
   signal.addEventListener("abort", kill, { once: true });
   if (signal.aborted) kill();
-  const watch = new ErrorWatch(stderr, idleMs, (error) => failure.abort(error));
+  const watch = new ErrorWatch(stderr, call, (error) => failure.abort(error));
   try {
     if (input === undefined) stdin.end();
     else feed(input, { stdin, lifeline, watch, signal }).catch((error) => failure.abort(error));
@@ -111,26 +122,38 @@ async function feed(
 class ErrorWatch {
   readonly #idleTimer: NodeJS.Timeout;
   #text = "";
-  #retries: { readonly firstAt: Millis; lastAt: Millis } | undefined;
+  #isInTrace = false;
+  /** When each request has failed, by restic's name for it. */
+  readonly #failures = new Map<string, readonly Millis[]>();
 
-  constructor(stderr: Readable, idleMs: Millis, fail: (error: Error) => void) {
+  constructor(stderr: Readable, call: ResticCall, fail: (error: Error) => void) {
+    const { idleMs, onErrorLine, retryMs = retryMsMax } = call;
     const stalled = `no progress for ${Math.round(idleMs / 1000)} s`;
     this.#idleTimer = setTimeout(() => fail(this.explain(stalled)), idleMs);
-    stderr.setEncoding("utf8").on("data", (text: string) => {
-      this.#text = (this.#text + text).slice(-errorCharactersMax);
-      if (!text.includes("retrying after")) return;
-      const now = performance.now();
-      if (this.#retries === undefined || now - this.#retries.lastAt > 2 * retryMsMax)
-        this.#retries = { firstAt: now, lastAt: now };
-      this.#retries.lastAt = now;
-      const isHopeless = /no space left|storage backend has reached|quota exceeded/i.test(text);
-      if (isHopeless || now - this.#retries.firstAt > retryMsMax) fail(this.explain(stalled));
+    createInterface(stderr).on("line", (line) => {
+      this.#isInTrace ||= stackFrame.test(line);
+      if (this.#isInTrace) return;
+      this.#text = `${this.#text}${line}\n`.slice(-errorCharactersMax);
+      onErrorLine?.(line);
+      if (this.#keepsFailing(line, retryMs)) fail(this.explain(stalled));
     });
+  }
+
+  #keepsFailing(line: string, retryMs: Millis): boolean {
+    const [, request] = /^(.*) returned error, retrying after/.exec(line) ?? [];
+    if (request === undefined) return false;
+    const now = performance.now();
+    for (const [name, times] of this.#failures)
+      if (now - Math.max(...times) > 2 * retryMsMax) this.#failures.delete(name);
+    const times = [...(this.#failures.get(request) ?? []), now];
+    this.#failures.set(request, times);
+    if (hopeless.test(line) || absent.test(line)) return true;
+    return times.length >= failuresMin && now - Math.min(...times) > retryMs;
   }
 
   progressed(): void {
     this.#idleTimer.refresh();
-    this.#retries = undefined;
+    this.#failures.clear();
   }
 
   stop(): void {

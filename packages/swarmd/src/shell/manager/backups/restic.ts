@@ -4,7 +4,7 @@ import { hostname } from "node:os";
 import { join } from "node:path";
 import { countBulkData } from "@swarmkit/proto/bulk-data";
 import type { BackupEntry, BackupFile } from "@swarmkit/proto/types";
-import { type KitVariables, redactLocation } from "@swarmkit/spec/backups";
+import { type KitVariables, redactLocation, resticDownloadAdvice } from "@swarmkit/spec/backups";
 import { type Catalog, type ResticSnapshot, readCatalog } from "../../../core/backups/catalog.ts";
 import type { Millis } from "../../../core/lib/time.ts";
 import { readBody } from "../../base/read-body.ts";
@@ -12,6 +12,8 @@ import { type ResticCall, ResticError, runRestic } from "./restic-process.ts";
 
 /** Two of these fit into a client's default timeout. */
 const checkMs: Millis = 25_000;
+/** A restore may be waiting. */
+const releaseMs: Millis = 10_000;
 const listMs: Millis = 2 * 60_000;
 /** A database can take minutes before it writes the first byte of a dump. */
 const streamIdleMs: Millis = 10 * 60_000;
@@ -40,6 +42,7 @@ export interface SnapshotHead {
 export class Restic {
   readonly #options: ResticOptions;
   #kit: KitVariables;
+  #hasUnlocked = false;
 
   constructor(options: ResticOptions) {
     this.#options = options;
@@ -48,6 +51,8 @@ export class Restic {
 
   /** Creates the repository if there is none, and checks the access to it. The returned kit has an SFTP server's host key. */
   async prepare(): Promise<{ readonly kit: KitVariables; readonly id: string }> {
+    if (await this.isOlderThan(14))
+      throw new Error(`restic on ${hostname()} is older than 0.14; ${resticDownloadAdvice}`);
     await this.#run({ words: ["init"], idleMs: checkMs }).catch((error: unknown) => {
       if (!/already (exists|initialized)/.test(String(error))) throw error;
     });
@@ -57,6 +62,12 @@ export class Restic {
       { unlocks: true },
     );
     return { kit: this.#kit, id: /"id": *"(\w+)"/.exec(config)?.[1] ?? "" };
+  }
+
+  /** Compares the installed version with 0.`minor`. */
+  async isOlderThan(minor: number): Promise<boolean> {
+    const version = await this.#run({ words: ["version"], idleMs: checkMs });
+    return Number(/^restic 0\.(\d+)/.exec(version)?.[1]) < minor;
   }
 
   /** Fails sooner than `list` if the server does not respond. */
@@ -74,12 +85,15 @@ export class Restic {
   /** Removes the locks of processes that have died. Those from other hosts expire after 30 minutes. */
   async unlock(): Promise<void> {
     await this.#run({ words: ["unlock"], idleMs: listMs });
+    this.#hasUnlocked = true;
   }
 
   /** Saves no snapshot unless the input ends without an error. */
   async save(head: SnapshotHead, path: string, input: AsyncIterable<Uint8Array>): Promise<void> {
     const words = [...this.#toBackup(head), "--stdin", "--stdin-filename", path.slice(1)];
-    await this.#run({ words, input, idleMs: streamIdleMs }, { unlocks: true });
+    // The input can be read only once, so a lock must not fail the first attempt.
+    if (!this.#hasUnlocked) await this.unlock();
+    await this.#run({ words, input, idleMs: streamIdleMs });
   }
 
   async saveDirectory(head: SnapshotHead, directory: string, exclude: string): Promise<void> {
@@ -136,23 +150,33 @@ export class Restic {
     ];
   }
 
-  /** A command without input is repeated if a dead process had left its lock. */
+  /** With `unlocks`, the command is repeated if a dead process had left its lock. */
   async #run(call: Omit<ResticCall, "signal">, { unlocks = false } = {}): Promise<string> {
     try {
       return String(await readBody(this.#stream(call), outputBytesMax));
     } catch (error) {
+      if (unlocks && this.#options.signal.aborted) await this.#releaseLock();
       if (!unlocks || !/already locked/.test(String(error))) throw error;
       await this.unlock();
-      if (call.input !== undefined) throw error;
       return await this.#run(call);
     }
+  }
+
+  /** Only this host can tell that a killed command's lock is stale, and the next leader may be another one. */
+  async #releaseLock(): Promise<void> {
+    const signal = AbortSignal.timeout(releaseMs);
+    await new Restic({ ...this.#options, signal }).unlock().catch(() => undefined);
   }
 
   async *#stream(call: Omit<ResticCall, "signal">): AsyncGenerator<Uint8Array, void, undefined> {
     const { cacheDirectory, signal } = this.#options;
     const { SWARM_SSH_KEY: key, SWARM_CA_CERT: authority, ...variables } = this.#kit;
     const inherited = Object.entries(process.env).filter(([name]) => inheritedNames.test(name));
-    const own = { TZ: "UTC", RESTIC_CACHE_DIR: cacheDirectory };
+    const own = {
+      TZ: "UTC",
+      RESTIC_CACHE_DIR: cacheDirectory,
+      RESTIC_REPOSITORY: this.#locationWithLogin,
+    };
     const environment = { ...Object.fromEntries(inherited), ...variables, ...own };
     const files = (key ?? authority) && (await mkdtemp(join(memoryDirectory, "swarmd-restic-")));
     try {
@@ -201,6 +225,14 @@ export class Restic {
 
   get #location(): string {
     return this.#kit["RESTIC_REPOSITORY"] ?? "";
+  }
+
+  /** Before 0.16.1, restic reads the credentials for a REST server only from its URL. */
+  get #locationWithLogin(): string {
+    const { RESTIC_REST_USERNAME: user = "", RESTIC_REST_PASSWORD: password = "" } = this.#kit;
+    if (user === "" && password === "") return this.#location;
+    const login = [user, password].map(encodeURIComponent).join(":");
+    return this.#location.replace(/^rest:https?:\/\/(?![^/]*@)/, `$&${login}@`);
   }
 
   #mask(text: string): string {
