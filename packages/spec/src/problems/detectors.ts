@@ -80,7 +80,7 @@ export const detectors: readonly (Row<"node"> | Row<"service"> | Row<"swarm">)[]
   row("service", detectLostData, { "data-missing": "A task is running without its local data." }),
   row("swarm", detectUnprotectedData, {
     "data-unprotected":
-      "A task could start without its local data, and nobody has chosen for or against sticky volumes.",
+      "A task could start without its local data, and sticky volumes have not been explicitly enabled or disabled.",
   }),
   row("swarm", detectDivergedVolumes, {
     "volume-diverged": "Copies of a local volume have different writes.",

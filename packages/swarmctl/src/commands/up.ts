@@ -45,7 +45,7 @@ interface Flags extends RecoveryFlags, InventoryFlag {
 }
 
 export const upCommand: AnyCommand = defineCommand<Flags>({
-  summary: "Create a swarm here or over SSH, add hosts, or change their settings",
+  summary: "Create a swarm locally or over SSH, add hosts, or change their settings",
   moreArguments: [{ name: "host", isVariadic: true }],
   flags: {
     ...inventoryFlag,
