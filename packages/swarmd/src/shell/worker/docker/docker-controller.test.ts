@@ -7,6 +7,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { taskName } from "@swarmkit/spec";
 import { serviceMarkers } from "@swarmkit/spec/labels";
+import { joinMembers, mainRole } from "@swarmkit/spec/pods";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { aTask } from "../../../testing/builders.ts";
 import { type Clock, systemClock } from "../../base/clock.ts";
@@ -124,6 +125,27 @@ test.each([
   };
   const { isHostFailure, isInterrupted } = given;
   expect(await controller.wait(signal)).toEqual({ exitCode, isHostFailure, isInterrupted });
+});
+
+test.each([
+  { code: 255, engineStart: "2020-01-03", isHostFailure: true },
+  { code: 255, engineStart: "2020-01-01" },
+  { code: 1, engineStart: "2020-01-03" },
+])("whether a pod was lost with its host: %j", async ({ code, engineStart, isHostFailure }) => {
+  state = "exited";
+  exitCode = code;
+  behaviour = {
+    bridge: (response) => response.end(JSON.stringify({ Created: engineStart })),
+    look: (response) => {
+      const Name = `/${response.req.url?.split("/").at(-2)}`;
+      response.end(JSON.stringify({ ...container(), Name }));
+    },
+  };
+  const main = { ...mainRole, name: "web", spec: task.spec };
+  const spec = joinMembers([main, { ...main, kind: "SIDECAR", name: "side" }]);
+  const waiting = executor.controller({ ...task, spec }).wait(signal);
+  if (isHostFailure) expect(await waiting).toEqual({ exitCode, isHostFailure });
+  else await expect(waiting).rejects.toThrow(/^task: non-zero exit/);
 });
 
 test("an exit is not reported while the engine shuts down", async () => {

@@ -25,7 +25,7 @@ import { toMemberState } from "./container-state.ts";
 import type { Engine } from "./engine.ts";
 import { StuckError } from "./engine-error.ts";
 import type { EngineEvents } from "./engine-events.ts";
-import { wasStoppedByShutdown } from "./engine-shutdown.ts";
+import { wasLostWithHost, wasStoppedByShutdown } from "./engine-shutdown.ts";
 import { runHook } from "./lifecycle-hook.ts";
 import { readProgress, writeProgress } from "./pod-progress.ts";
 import { restartedByHand, type TaskContainer } from "./task-container.ts";
@@ -154,10 +154,15 @@ export class Pod {
     return isInterrupted ? aboutMember(member, "stopped by the Docker Engine") : undefined;
   }
 
-  /** Stops the rest of a pod whose main container has completed or was interrupted. Throws any other result. */
+  /** Stops the rest of a pod that has completed, or has stopped with its engine or host. Throws any other result. */
   async #finish(states: readonly MemberState[], signal: AbortSignal): Promise<TaskExit> {
     const final = findFinalExit(states);
     if (final === undefined) throw new ExecutorError("failed", findHealthFailure(states) ?? "");
+    const info = await this.#containerOf(final.member.name).inspector.inspect(signal);
+    if (await wasLostWithHost(this.#options.engine.socketPath, info, signal)) {
+      await this.stop(signal);
+      return { exitCode: final.exit.exitCode, isHostFailure: true };
+    }
     const isInterrupted = await this.#wasInterrupted(final.member, signal);
     if (!isInterrupted && !isSuccess(final))
       throw new ExecutorError("failed", await this.#describe(final, signal));
