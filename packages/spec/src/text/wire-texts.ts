@@ -14,6 +14,7 @@ export const wireTexts = {
   constraintsBroken: define("assigned node no longer meets constraints") as WireText,
   nonZeroExit: define("^task: non-zero exit ({})") as WireText,
   startFailed: define("^starting container failed") as WireText,
+  imageMissing: define("No such image: {}") as WireText,
   addressHeld: define("^address {} is held for {}: {}") as WireText,
   volumeNotEmpty: define("volume {} is not empty") as WireText,
   volumeInUse: define("volume {} is in use by container {}") as WireText,

@@ -1,5 +1,6 @@
 // Assigns as many of a group's tasks as fit. Nodes are compared in this order: suitable for the other users of its
-// volumes, fit, without pressure, with room that a hook need not borrow, not faulty, soft affinities as listed, zones, strategy.
+// volumes, fit, without pressure, with room that a hook need not borrow, not faulty, soft affinities as listed,
+// not known to lack the image, zones, strategy.
 // There are no scores, so a lesser criterion never outvotes a greater one.
 import type { Task } from "@swarmkit/proto/types";
 import type { Millis } from "../lib/time.ts";
@@ -10,6 +11,7 @@ import { fitFilter, pressureFilter, resourceFilter } from "./filters.ts";
 import type { NodeInfo } from "./node-info.ts";
 import { PlacementTree } from "./placement-tree.ts";
 import { findStrategy, seedOf } from "./strategy.ts";
+import { imageKey } from "./task-failures.ts";
 import { failureKey, type Rejection, type TaskGroup } from "./task-group.ts";
 
 export interface GroupPlacement {
@@ -52,7 +54,22 @@ function listPreferences(group: TaskGroup, placement: GroupPlacement): readonly 
     ...(roomFilter === undefined ? [] : [roomFilter]),
     ...(avoidsFaulty ? [soundFilter] : []),
     ...soft,
+    ...preferNodesWithImage(group, placement, soundFilter),
   ];
+}
+
+/** Applies only to a service's sole task. Replicas must spread again as soon as the other nodes can get the image. */
+function preferNodesWithImage(
+  { sample, tasks }: TaskGroup,
+  { nodes, now, replaced }: GroupPlacement,
+  soundFilter: Filter,
+): readonly Filter[] {
+  const key = imageKey(sample);
+  const lacksImage = (node: NodeInfo): boolean => node.isFaulty(key, now);
+  const hasReplica = (node: NodeInfo): boolean =>
+    node.activeCountOf(sample.serviceId) > (replaced.get(node.id) ?? 0);
+  if (tasks.size > 1 || !nodes.some(lacksImage) || nodes.some(hasReplica)) return [];
+  return [{ ...soundFilter, passes: (node) => soundFilter.passes(node) && !lacksImage(node) }];
 }
 
 /** Returns the preferred that some suitable node fulfills together, preferring the earlier ones. */

@@ -5,6 +5,7 @@ import {
   toEngineImage,
 } from "@swarmkit/spec/images";
 import type { PullPolicy } from "@swarmkit/spec/policies";
+import { wireTexts } from "@swarmkit/spec/text";
 import type { ImageInfo } from "dockerode";
 import type { ImageNames, ImageUse } from "../../../core/model/pulled-images.ts";
 import { ExecutorError, type FetchBlob } from "../executor/port.ts";
@@ -63,7 +64,7 @@ export class ImagePuller {
     // The policy is about registries. A pushed image is as local as an image can be in a swarm.
     if (there === undefined && policy === "never" && !isPushedImage(reference)) {
       const why = "it is not on this node, and the service's pull policy is never";
-      throw new ExecutorError("rejected", `No such image: ${reference} (${why})`);
+      throw new ExecutorError("rejected", wireTexts.imageMissing.format(`${reference} (${why})`));
     }
     // Without the listing, the image counts as the user's.
     const before =
@@ -86,7 +87,9 @@ export class ImagePuller {
     const need = isRefreshed ? "the service's pull policy is always" : "it is not on this node";
     throw new ExecutorError(
       "rejected",
-      `No such image: ${reference} (${need}, and pulling it failed: ${reason}${adviceFor(reason)})`,
+      wireTexts.imageMissing.format(
+        `${reference} (${need}, and pulling it failed: ${reason}${adviceFor(reason)})`,
+      ),
     );
   }
 }
