@@ -1,5 +1,6 @@
 // A file that works under Compose keeps its meaning, or the output names an edit. Each test makes that edit.
 import { describe, expect, test } from "vitest";
+import { expandContainer } from "../../../packages/swarmd/src/core/container/expand-container.ts";
 import { DeployWorld } from "./deploy-world.ts";
 
 function deploy(world: DeployWorld, services: string, rest = "", flags = "shop") {
@@ -148,6 +149,19 @@ test.each(["80:80", "127.0.0.1:80:80"])("port %s on the bridge network", async (
   await deployCleanly(world, on(`"${port}"`), "", "--detach blog");
   for (const name of ["shop_a", "blog_a"])
     expect(portsOf(name)).toMatchObject([{ publishMode: "HOST" }]);
+});
+
+test.each(["{{x}}", "{{", "{{ .a }}-{{b}}"])("a variable can have the value %s", async (value) => {
+  const world = new DeployWorld();
+  const service = (text: string) => `a: {${box}, environment: ["T=${text}"]}`;
+  const { stderr } = await deploy(world, service(value));
+  const literal = /for a literal \{\{, write ([^;\s]+)/.exec(stderr)?.[1] ?? "";
+  await deployCleanly(world, service(value.replaceAll("{{", literal)));
+  const [task] = listTasks(world);
+  const node = world.view.get("node", task.nodeId).description;
+  expect(expandContainer(task, task.spec.container, node)).toMatchObject({
+    value: { env: [`T=${value}`] },
+  });
 });
 
 const sidecar = "}, b: {image: box, network_mode: 'service:a',";

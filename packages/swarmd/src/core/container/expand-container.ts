@@ -10,6 +10,9 @@ import {
 } from "@swarmkit/spec/template";
 import { type TemplateNode, taskScope } from "../model/task-scope.ts";
 
+/** Backticks, unlike double quotes, need no escaping in a quoted YAML string. */
+const literalAdvice = "for a literal {{, write {{`{{`}}";
+
 /** Whether the container spec contains any templates. */
 export function hasTemplates({ hostname, env, mounts }: ContainerSpec): boolean {
   return (
@@ -54,7 +57,7 @@ function expandVariable(variable: string, scope: TemplateScope): Parsed<string> 
   const name = variable.slice(0, separator);
   const where = `environment variable ${name}`;
   const value = expandAt(where, variable.slice(separator + 1), scope);
-  return value.ok ? parsed(`${name}=${value.value}`) : value;
+  return value.ok ? parsed(`${name}=${value.value}`) : failed(`${value.message}; ${literalAdvice}`);
 }
 
 function expandMount(mount: Mount, scope: TemplateScope): Parsed<Mount> {

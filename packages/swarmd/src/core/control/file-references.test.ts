@@ -61,7 +61,7 @@ test.each<[string, DeepPartial<ContainerSpec>]>([
   ],
   [
     "ContainerSpec: template in environment variable A: " +
-      "line 1: can't evaluate field Nmae: the available fields are ID, Name, Labels",
+      "line 1: can't evaluate field Nmae: the available fields are ID, Name, Labels; for a literal {{, write {{`{{`}}",
     { env: ["A={{.Service.Nmae}}"] },
   ],
 ])("%s", (message, container) => {
