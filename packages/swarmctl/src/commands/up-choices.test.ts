@@ -1,5 +1,6 @@
 // Tests what `up` decides and announces about sticky volumes, access and firewalls, on in-memory hosts.
 import { expect, test } from "vitest";
+import { aNode } from "../testing/builders.ts";
 import { FakeSwarmHosts } from "../testing/fake-swarm-hosts.ts";
 import { runSwarmctl } from "../testing/run-swarmctl.ts";
 
@@ -131,3 +132,16 @@ test.each([
     );
   },
 );
+
+test("the firewall advice covers the nodes that only the context knows", async () => {
+  const managerStatus = { addr: "10.0.0.1:4242", leader: true, reachability: "REACHABLE" } as const;
+  const nodes = [aNode("m1", { role: "MANAGER", spec: { desiredRole: "MANAGER" }, managerStatus })];
+  const { stderr } = await runSwarmctl("--host ssh://m1 up w1 w2 --dry-run", {
+    hosts: someHosts(new FakeSwarmHosts(1, 2), 1, ufw).access,
+    handlers: {
+      ListNodes: () => ({ nodes }),
+      ListClusters: () => ({ clusters: [{ id: "swarm" }] }),
+    },
+  });
+  expect(stderr).toMatch(/run this on \S*m1:\n +for ip in 10.0.0.2 10.0.0.3; do .* 4242 .* 4789 /);
+});

@@ -86,10 +86,18 @@ export async function checkOverlay(
         ? `${port}, and 789/udp on the interface sk-wg,`
         : port;
       const command = host.facts.firewall && openPorts(host.facts, [port], silent.map(addressOf));
+      // A listed node reports its own side of the path.
+      const unlisted = silent.filter(({ id }) => !results.some((it) => it.node?.id === id));
+      const sides = [
+        ...(unlisted.length > 0
+          ? [`on ${nameSome(unlisted.map(nodeName))} from ${addressOf(own.node)}`]
+          : []),
+        ...(command ? [`on this host with: ${command}`] : []),
+      ];
       throw new HostError({
         what: `cannot exchange overlay packets with ${nameSome(silent.map(nodeName))}`,
         why: `no answer within ${probeSecondsMax} s`,
-        remedy: `allow ${ports} in both directions${command ? `, on this host with: ${command}` : ""}`,
+        remedy: `allow ${ports} in both directions${sides.length > 0 ? ", " : ""}${sides.join(", and ")}`,
       });
     });
   });

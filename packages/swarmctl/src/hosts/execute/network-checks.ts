@@ -13,14 +13,16 @@ import {
   subnetSizePolicy,
 } from "@swarmkit/spec/overlay";
 import { explainPublicPaths, type NamedPath } from "../../format/explain-public-paths.ts";
+import { nameSome, nodeName } from "../../format/names.ts";
 import { toPrintable } from "../../format/printable.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
-import { addressOf, checkFirewall } from "../doctor/check-firewall.ts";
+import { addressOf, checkFirewall, openPorts } from "../doctor/check-firewall.ts";
 import { findHostPublicPath } from "../facts/public-path.ts";
 import type { Settings } from "../up/desired-host.ts";
 import type { HostPlan, UpPlan } from "../up/plan.ts";
 import type { Obstacle } from "../up/preflight.ts";
 import { readSettings } from "../up/settings-file.ts";
+import { isManager } from "../up/swarm-node.ts";
 import { orWarn } from "./release-checks.ts";
 import type { SwarmAccess } from "./swarm-access.ts";
 
@@ -97,6 +99,25 @@ export function warnOfFirewalls(
     for (const { what, why, remedy } of findings)
       tell(`Warning: ${name}: ${what}, so ${why}. Run this on ${name}:\n  ${remedy}\n`);
   }
+  tell(describeUnlistedFirewalls({ nodes, plan }));
+}
+
+/** The nodes that are not among the hosts cannot be inspected, but probably have the same firewall as the new ones. */
+function describeUnlistedFirewalls({ nodes, plan }: Omit<NetworkPlan, "swarm">): string {
+  const joining = plan.hosts.filter(({ membership }) => membership === "join");
+  const facts = joining.find(({ host }) => host.facts.firewall)?.host.facts;
+  if (facts?.firewall === undefined) return "";
+  const { program } = facts.firewall;
+  const sources = joining.map(({ host }) => host.address);
+  const listed = new Set(plan.hosts.map(({ host }) => host.facts.certificate?.nodeId));
+  const unlisted = nodes.filter(({ id }) => !listed.has(id));
+  return [...Map.groupBy(unlisted, isManager)]
+    .map(([areManagers, alike]) => {
+      const names = toPrintable(nameSome(alike.map(nodeName)));
+      const ports = areManagers ? ["4242/tcp", "4789/udp"] : ["4789/udp"];
+      return `Note: cannot check the firewall of ${names}. If ${program} is active there, run this on ${names}:\n  ${openPorts(facts, ports, sources)}\n`;
+    })
+    .join("");
 }
 
 function findPublicPaths({ host, settings }: HostPlan): readonly NamedPath[] {
