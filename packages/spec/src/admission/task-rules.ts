@@ -25,10 +25,7 @@ export interface PlannedService {
   readonly steps: readonly PlannedTask[];
 }
 
-export function findDroppedVolumes(
-  change: ProposedService,
-  { facts, isDeployment }: Proposal,
-): Objections {
+export function findDroppedVolumes(change: ProposedService, { facts }: Proposal): Objections {
   const { after, before, name } = change;
   if (!before?.spec.task.container?.mounts.length || !replacesTasks(change)) return undefined;
   const volumes = localVolumesOf(before.spec.task);
@@ -42,8 +39,7 @@ export function findDroppedVolumes(
     ...listAnonymous(before.spec).map((path) => ({
       ...describeAnonymousLoss(`service ${name}`, path),
       // Only after a dry run is there still time to save the data.
-      ...(!facts.tasks &&
-        !isDeployment && { remedy: "mount a named volume at this path to keep future data" }),
+      ...(!facts.tasks && { remedy: "mount a named volume at this path to keep future data" }),
     })),
     ...[...new Set(unmounted)].map((volume) => ({
       reason: `service ${name} will no longer mount volume ${volume}, which keeps its data`,

@@ -20,7 +20,12 @@ import { specsOf } from "../../stack/history/judge-revisions.ts";
 import { formatLines, formatPlan } from "../../stack/plan/format-plan.ts";
 import type { StackPlan } from "../../stack/plan/plan.ts";
 import { type PlanFlags, planFlags, withPreparedStack } from "../../stack/prepare.ts";
-import { describeNewVolumes, findAnonymousVolumes, findLosses } from "./anonymous-volumes.ts";
+import {
+  describeDeclaredVolumes,
+  findAnonymousVolumes,
+  findLosses,
+  findNewImageVolumes,
+} from "./anonymous-volumes.ts";
 import { showStackTasks } from "./show-tasks.ts";
 import { Takeover } from "./take-over.ts";
 
@@ -66,8 +71,9 @@ export const stackDeploy: AnyCommand = defineCommand<Flags>({
         );
       if (flags.detach === true) warnOfUnorderedUpdates(context, plan);
       const anonymous = await findAnonymousVolumes(context, plan);
-      const losses = await findLosses(context, anonymous);
-      printFindings(context, losses);
+      const canCancel = isPlan || (flags.yes !== true && context.confirm !== undefined);
+      const losses = await findLosses(context, anonymous, { canCancel });
+      printFindings(context, [...losses, ...describeDeclaredVolumes(plan)]);
       if (isPlan) return await showStackTasks(context, flags, prepared);
       if (flags.yes !== true) await askFirst(context, prepared, losses);
       const target = { stack: plan.stack, isBuild: true };
@@ -77,15 +83,16 @@ export const stackDeploy: AnyCommand = defineCommand<Flags>({
       const specs = listPlannedSpecs(prepared);
       const apply = (own: CommandContext, takeOver?: () => Promise<void>): Promise<void> =>
         applyPlan(own, prepared, { ...options, takeOver }, { message, specs });
-      await (adoption
-        ? new Takeover(context, prepared, adoption).run(apply, options.isQuiet)
-        : apply(context));
-      if (options.isDetached) return;
-      printFindings(context, await findNestedVolumes(context, specs));
-      printFindings(
-        context,
-        describeNewVolumes(anonymous, await findAnonymousVolumes(context, plan)),
-      );
+      try {
+        await (adoption
+          ? new Takeover(context, prepared, adoption).run(apply, options.isQuiet)
+          : apply(context));
+      } finally {
+        // A failed deployment leaves services running, and their volumes are not new to the next one.
+        if (!options.isDetached && !context.signal.aborted)
+          printFindings(context, await findNewImageVolumes(context, plan, anonymous));
+      }
+      if (!options.isDetached) printFindings(context, await findNestedVolumes(context, specs));
     });
   },
 });
