@@ -67,7 +67,7 @@ export const stackDeploy: AnyCommand = defineCommand<Flags>({
       const { adoption, plan } = prepared;
       if (flags.quiet !== true || isPlan)
         context.write(
-          formatPlan(plan) + formatLines(adoption ? describeAdoption(adoption, plan.stack) : []),
+          formatPlan(plan) + formatLines(adoption ? describeAdoption(adoption, plan) : []),
         );
       if (flags.detach === true) warnOfUnorderedUpdates(context, plan);
       const anonymous = await findAnonymousVolumes(context, plan);

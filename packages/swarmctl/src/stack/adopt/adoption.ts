@@ -133,12 +133,27 @@ function writesTo(spec: ServiceSpec, path: string, source: string): boolean {
   );
 }
 
-export function describeAdoption({ containers, node }: Adoption, stack: string): readonly Line[] {
+export function describeAdoption({ containers, node }: Adoption, plan: StackPlan): readonly Line[] {
   const data = containers.flatMap((container) =>
     [...listWrittenData(container)].map(
       ([path, source]): Line => ["=", "data", `${serviceKeyOf(container)}:${path}`, source],
     ),
   );
+  const reruns = plan.services
+    .filter((step) => step.kind === "create" && step.spec.replicated?.replicas !== 0)
+    .flatMap(({ wanted }) => listParts(wanted))
+    .filter(({ service }) => {
+      const own = containers.filter((it) => serviceKeyOf(it) === service.key);
+      return own.length > 0 && own.every(({ State }) => State === "exited");
+    })
+    .map(
+      ({ service }): Line => [
+        "+",
+        "run",
+        service.key,
+        "has exited under Compose, and will run again",
+      ],
+    );
   const remark = `on ${nodeName(node)}; stops ${nameSome(containers.map(containerName))}, and removes them once the stack runs`;
-  return [...data, ["-", "project", stack, remark]];
+  return [...data, ...reruns, ["-", "project", plan.stack, remark]];
 }

@@ -1,8 +1,9 @@
 // Compares the project's containers with the services that replace them. Compose may have been given other files,
 // variables or flags, and the containers are the only record of those.
+import { posix } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { getCodec } from "@swarmkit/proto";
-import type { ServiceSpec } from "@swarmkit/proto/types";
+import type { ContainerSpec, ServiceSpec } from "@swarmkit/proto/types";
 import type { Problems, Stack, StackService } from "@swarmkit/spec/compose";
 import { containerName, isActive } from "@swarmkit/spec/local-data-operations";
 import { listParts } from "@swarmkit/spec/pods";
@@ -17,12 +18,16 @@ interface Config {
   readonly Image: string;
   readonly Env?: readonly string[] | null;
   readonly Cmd?: readonly string[] | null;
+  readonly Entrypoint?: readonly string[] | null;
+  readonly User?: string;
+  readonly WorkingDir?: string;
 }
 
 interface Inspected {
   readonly Image: string;
   readonly Config: Config;
   readonly HostConfig: {
+    readonly ReadonlyRootfs: boolean;
     readonly PortBindings: Readonly<
       Record<string, readonly { readonly HostIp: string; readonly HostPort: string }[] | null>
     > | null;
@@ -78,7 +83,8 @@ function listDifferences(
   image: Config,
 ): readonly string[] {
   const { endpoint, task } = toSpec(service);
-  const { args = [], command = [], env = [], image: wanted } = task.container ?? {};
+  const container = getCodec("ContainerSpec").create(task.container ?? {});
+  const { env, image: wanted, readOnly } = container;
   const nameOf = (variable: string): string => variable.replace(/=.*/s, "");
   // A template has another spelling in a service.
   const changed = env
@@ -99,15 +105,33 @@ function listDifferences(
       );
     })
     .map(({ HostIp, HostPort }) => (HostIp ? `${HostIp}:${HostPort}` : HostPort));
-  const hasCommand = args.length + command.length > 0;
   return [
     ...(service.build === undefined && wanted !== actual.Image ? ["the image"] : []),
-    ...(isDeepStrictEqual(hasCommand ? args : (image.Cmd ?? []), actual.Cmd ?? [])
-      ? []
-      : ["the command"]),
+    ...listProcessDifferences(container, actual, image),
+    ...(readOnly === HostConfig.ReadonlyRootfs ? [] : ["read_only"]),
     ...[...changed, ...dropped].map((name) => `variable ${name}`),
     ...ports.map((port) => `port ${port}`),
   ];
+}
+
+/** A container's configuration includes the image's defaults, so they apply to the service too. */
+function listProcessDifferences(
+  { args, command, dir, user }: ContainerSpec,
+  actual: Config,
+  image: Config,
+): readonly string[] {
+  // Both [] and [""] clear the entrypoint.
+  const join = (words: Config["Entrypoint"]): string => (words ?? []).join("\0");
+  const normalize = (path = ""): string => posix.resolve("/", path);
+  const hasCommand = args.length + command.length > 0;
+  const matches = {
+    "the entrypoint":
+      join(command.length > 0 ? command : image.Entrypoint) === join(actual.Entrypoint),
+    "the command": isDeepStrictEqual(hasCommand ? args : (image.Cmd ?? []), actual.Cmd ?? []),
+    "the user": (user || image.User || "") === (actual.User ?? ""),
+    "the working directory": normalize(dir || image.WorkingDir) === normalize(actual.WorkingDir),
+  };
+  return Object.entries(matches).flatMap(([name, isSame]) => (isSame ? [] : name));
 }
 
 function checkCount(
