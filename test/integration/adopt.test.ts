@@ -24,7 +24,12 @@ const serve = "httpd -f -h /w";
 const project = {
   services: {
     db: { ...common, command: serve, volumes: ["pg:/w/named", "/w/anonymous", "./data:/w/bind"] },
-    local: { ...common, command: "httpd -f", ports: ["127.0.0.1:8081:80"] },
+    local: {
+      ...common,
+      container_name: "custom",
+      command: "httpd -f",
+      ports: ["127.0.0.1:8081:80"],
+    },
     web: {
       ...common,
       command: "nc -ll -p 80 -e nc db 80",
@@ -64,6 +69,26 @@ async function expectProject() {
   await expectData();
   expect(await describeProject()).toBe(original);
   expect(await hosts.local.list("service", "ls")).toEqual([]);
+}
+
+const listReserved = () =>
+  shell.sh("docker ps -f label=swarmkit.ts.reserved-by=app --format '{{.Names}}' | sort | xargs");
+const untilReserved = () =>
+  hosts.until("the reservations", listReserved, /^app-db-1 app-local-1 app-web-1 custom$/);
+
+/** On the host's network, no collision of networks stops Compose. */
+async function expectBlocked(attempts) {
+  const twin = { ...project.services.db, network_mode: "host", command: "sh -c 'rm /w/*/id'" };
+  const services = { db: twin, local: { ...twin, container_name: "custom" } };
+  writeFileSync(join(hosts.local.directory, "twin.json"), JSON.stringify({ ...project, services }));
+  const variants = ["db", "local", "--force-recreate --remove-orphans"];
+  for (let attempt = 0; attempt < attempts; attempt += 1) {
+    const { status, stderr } = await shell.attempt(
+      `compose -f twin.json up -d ${variants[attempt % variants.length]}`,
+    );
+    expect(stderr).toContain("is already in use");
+    expect(status).toBe(1);
+  }
 }
 
 beforeAll(async () => {
@@ -153,22 +178,45 @@ describe.runIf(isPossible)(`${title} under --adopt`, () => {
     await expectData();
     expect(await hosts.engine("two").docker("ps", "--quiet")).toBe("");
     expect(await shell.sh("compose ps --all --quiet")).toBe("");
-    // On the host's network, no name collision stops Compose.
-    const db = {
-      ...project.services.db,
-      network_mode: "host",
-      command: "sh -c 'sleep 1; rm /w/*/id'",
-    };
-    writeFileSync(
-      join(hosts.local.directory, "twin.json"),
-      JSON.stringify({ ...project, services: { db } }),
-    );
-    await shell.attempt("compose -f twin.json up --abort-on-container-exit");
-    await expectData();
+    await expectBlocked(30);
     expect((await shell.attempt("compose up -d")).status).toBe(1);
     expect(await hosts.local.mustCtl(...toDeploy("--adopt app"))).toContain("is up to date");
     await hosts.local.mustCtl("stack", "rm", "app");
+    expect(await listReserved()).toBe("");
     await hosts.local.mustCtl(...toDeploy("app"));
     await expectData();
+    await untilReserved();
+  });
+});
+
+describe.runIf(isPossible)("an adopted Compose project", () => {
+  test("stays blocked without tasks, through a restart, a removal and a prune", async () => {
+    await hosts.local.mustCtl("service", "scale", "app_db=0", "app_local=0", "app_web=0");
+    await hosts.restart("one");
+    await shell.sh("docker rm -f app-db-1");
+    await untilReserved();
+    await shell.sh("compose -f twin.json down --remove-orphans; docker container prune -f");
+    await expectBlocked(1);
+    await hosts.local.mustCtl(...toDeploy("app", ({ db }) => Object.assign(db, { scale: 1 })));
+  });
+
+  test("is released when any client removes the services", async () => {
+    await hosts.local.mustCtl("service", "rm", "app_db", "app_local", "app_web");
+    await hosts.until("the names to be free", listReserved, /^$/);
+    await hosts.local.mustCtl("stack", "rm", "app");
+  });
+
+  test("is blocked if the client is killed while the stack starts", async () => {
+    await shell.sh("compose up -d");
+    const line = toDeploy("--adopt app", (all) => {
+      for (const it of Object.values(all))
+        it.deploy = { ...deploy, placement: { constraints: ["node.role==manager"] } };
+    });
+    const { words, environment } = toNodeCommand(hosts.local.manager, line);
+    const child = spawn(process.execPath, words, { env: environment, stdio: "ignore" });
+    await hosts.until("a task", () => shell.sh("docker ps -qf name=app_db"), /\w/);
+    child.kill("SIGKILL");
+    await hosts.until("the node to finish", () => shell.sh("compose ps --all --quiet"), /^$/);
+    await expectBlocked(1);
   });
 });

@@ -2026,12 +2026,14 @@ export const messages: Readonly<Record<string, string>> = {
   ReportCopiesRequest: `swarmkit.extension.v1.ReportCopiesRequest
 1 hostname string
 2 copies VolumeCopy repeated
-3 directories string map`,
+3 directories string map
+4 stacks string repeated`,
   ReportCopiesResponse: `swarmkit.extension.v1.ReportCopiesResponse
 1 changes MarkerChange repeated
 2 is_incomplete bool
 3 kept string repeated
-4 released string repeated`,
+4 released string repeated
+5 stacks bool map`,
   ReportDrainedRequest: `swarmkit.extension.v1.ReportDrainedRequest
 1 task_ids string repeated`,
   ReportDrainedResponse: `swarmkit.extension.v1.ReportDrainedResponse`,

@@ -4081,6 +4081,8 @@ export interface ReportCopiesRequest extends Message {
   readonly copies: readonly VolumeCopy[];
   /** By host path, the identity of the directory in which the node's tasks have last had files. */
   readonly directories: Readonly<Record<string, string>>;
+  /** The stacks that have replaced a Compose project on this node. */
+  readonly stacks: readonly string[];
 }
 
 /** The node must report again if there are changes, or if the response is incomplete. */
@@ -4094,6 +4096,8 @@ export interface ReportCopiesResponse extends Message {
    */
   readonly kept: readonly string[];
   readonly released: readonly string[];
+  /** Whether each of the request's stacks has a service. Older managers leave this empty. */
+  readonly stacks: Readonly<Record<string, boolean>>;
 }
 
 /** Identifies draining tasks. */

@@ -107,11 +107,13 @@ export const otherMarkers = {
   mainMember: "swarmkit.ts.main-member",
   missingOutput: "swarmkit.ts.missing-output",
   networkId: "swarmkit.ts.network-id",
+  /** On a container that holds a name of a Compose project. The value is the stack. */
+  reservedBy: "swarmkit.ts.reserved-by",
   series: "swarmkit.ts.series",
   seriesNumber: "swarmkit.ts.series-number",
   signatures: "swarmkit.ts.signatures",
   stagingFor: "swarmkit.ts.staging-for",
-  /** On the container that keeps volumes from the engine's prune, and on its image. */
+  /** On the sleeping containers that keep volumes from the engine's prune or reserve names, and on their images. */
   volumeKeeper: "swarmkit.ts.volume-keeper",
 } as const;
 

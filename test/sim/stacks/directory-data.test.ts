@@ -62,7 +62,9 @@ test("the files that a restore has replaced are kept from a prune", async () => 
     marker: { ...blankMarker, dataId: name, state: "current" },
   }));
   const request = { hostname: "node-2", copies, directories: {} };
-  const response = hosts.swarm.write((tx) => reportCopies(request, tx, "node-2"));
+  const response = hosts.swarm.write((tx) =>
+    reportCopies({ ...request, stacks: [] }, tx, "node-2"),
+  );
   expect(response).toMatchObject({ value: { kept: [names[0]] } });
 });
 

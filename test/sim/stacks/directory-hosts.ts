@@ -54,7 +54,7 @@ export class Hosts extends DeployWorld {
   reportFiles(path: string, identity = "local:1"): void {
     for (const id of this.runningOn) {
       const request = { hostname: id, copies: [], directories: { [path]: identity } };
-      this.swarm.write((tx) => reportCopies(request, tx, id));
+      this.swarm.write((tx) => reportCopies({ ...request, stacks: [] }, tx, id));
     }
     this.swarm.settle();
   }

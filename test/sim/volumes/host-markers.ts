@@ -58,7 +58,9 @@ export class HostMarkers {
     this.isChanged = false;
     const copies = [...this.#volumes.keys()].map((name) => ({ name, marker: this.#read(name) }));
     const request = { hostname: this.#hostname, copies };
-    const response = swarm.write((tx) => reportCopies({ ...request, directories: {} }, tx, nodeId));
+    const response = swarm.write((tx) =>
+      reportCopies({ ...request, directories: {}, stacks: [] }, tx, nodeId),
+    );
     if (!response.ok) return;
     if (response.value.changes.length === 0) {
       for (const name of response.value.kept) this.kept.add(name);

@@ -15,7 +15,14 @@ export const composeLabels = {
 
 /** The project's name and an operation follow. */
 export const projectRequestPrefix = "/swarmd/projects/";
-export const projectOperations = ["pull", "suspend", "renew", "resume", "remove"] as const;
+export const projectOperations = [
+  "pull",
+  "suspend",
+  "renew",
+  "resume",
+  "remove",
+  "release",
+] as const;
 export type ProjectOperation = (typeof projectOperations)[number];
 
 /** If no task has taken its place, a suspended project runs again this long after its client's last request. */

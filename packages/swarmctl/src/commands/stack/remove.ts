@@ -6,11 +6,12 @@ import {
   defineCommand,
   type FlagRecords,
 } from "../../operations/command/define-command.ts";
+import { releaseNames } from "../../stack/adopt/release-names.ts";
 import { DeploymentLease } from "../../stack/apply/deployment-lease.ts";
 import { removeParts } from "../../stack/apply/remove-parts.ts";
 import { removeStackHistory } from "../../stack/history/stack-history.ts";
 import type { Removal, RemovedKind } from "../../stack/plan/find-removals.ts";
-import { type Described, loadPresent, nameOf, ofStack } from "../../stack/present.ts";
+import { type Described, loadPresent, nameOf, ofStack, type Present } from "../../stack/present.ts";
 
 interface Flags extends YesFlag {
   readonly detach: boolean;
@@ -26,11 +27,14 @@ export const stackRemove: AnyCommand = defineCommand<Flags>({
   argument: { name: "stack", isVariadic: true },
   flags: flagRecords,
   async run(context, { names, flags }) {
-    const parts = await findParts(context, [...new Set(names)]);
+    const present = await loadPresent(context);
+    const parts = await findParts(context, [...new Set(names)], present);
     const removals = [...parts.values()].flat();
     await checkRights(context, removals);
     if (removals.length > 0 && flags.yes !== true) await confirmRemoval(context, names);
     await removeStacks(context, parts, flags.detach !== true);
+    if (flags.detach !== true)
+      for (const stack of parts.keys()) await releaseNames(context, stack, present);
   },
 });
 
@@ -89,8 +93,9 @@ type Found = Described & { readonly id: string };
 async function findParts(
   context: CommandContext,
   stacks: readonly string[],
+  loaded?: Present,
 ): Promise<ReadonlyMap<string, readonly Removal[]>> {
-  const present = await loadPresent(context);
+  const present = loaded ?? (await loadPresent(context));
   const unseen = stacks.filter((stack) => ofStack(present.services, stack).length === 0);
   for (const stack of unseen) await checkStackVisible(context.client, stack, "remove");
   return new Map(

@@ -71,7 +71,7 @@ export class Takeover {
     const { stack } = this.#prepared.plan;
     if (!isQuiet)
       context.tell(
-        `Note: from now on, run 'swarmctl stack deploy ${stack}' instead of 'docker compose up', also in scripts, cron jobs and systemd units\n`,
+        `Note: from now on, run 'swarmctl stack deploy ${stack}' instead of 'docker compose up', also in scripts, cron jobs and systemd units. If Compose reports a name conflict, do not remove that container: it protects your data\n`,
       );
   }
 

@@ -149,7 +149,8 @@ export function readEngineRequest(method: string, pathAndQuery: string): Outcome
       path,
       name,
       target: project,
-      isChange: operation !== "renew",
+      // A release only anticipates what follows from the removal of the stack.
+      isChange: operation !== "renew" && operation !== "release",
       projectOperation,
     });
   }

@@ -16,6 +16,7 @@ import {
   copyStates,
   toMarker,
 } from "@swarmkit/spec/records";
+import { stackLabel } from "@swarmkit/spec/stack";
 import { isEqual } from "../lib/equal.ts";
 import { type Outcome, refuse, succeed } from "../lib/outcome.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
@@ -32,7 +33,7 @@ const copyCharactersMax = 4096;
 const changedCopiesMax = 90;
 
 export function reportCopies(
-  { copies, directories, hostname }: ReportCopiesRequest,
+  { copies, directories, hostname, stacks }: ReportCopiesRequest,
   transaction: WriteTransaction,
   nodeId: string,
 ): Outcome<ReportCopiesResponse> {
@@ -48,7 +49,7 @@ export function reportCopies(
   if (Object.values(directories).some((it) => it.length > copyCharactersMax))
     return refuse("invalid-argument", "the report has an invalid directory");
   if (recordIdentities(transaction, nodeId, directories, changedCopiesMax))
-    return succeed({ changes: [], isIncomplete: true, kept: [], released: [] });
+    return succeed({ changes: [], isIncomplete: true, kept: [], released: [], stacks: {} });
   const known = new Map(listRecordsOn(transaction, copyRecords, nodeId).map((it) => [it.name, it]));
   const actual = new Map<string, CopyRecord>(reported.map((copy) => [copy.name, copy]));
   const changes: MarkerChange[] = [];
@@ -59,7 +60,7 @@ export function reportCopies(
     if (!isEqual(next, old)) {
       changedCount += 1;
       if (changedCount > changedCopiesMax)
-        return succeed({ changes, isIncomplete: true, kept: [], released: [] });
+        return succeed({ changes, isIncomplete: true, kept: [], released: [], stacks: {} });
       if (next !== undefined) putCopy(transaction, { ...old, ...next });
       else if (old !== undefined) removeCopy(transaction, old);
       if (old === undefined && next !== undefined) recognizeHost(transaction, next);
@@ -67,7 +68,20 @@ export function reportCopies(
     const marker = copy && next && findWantedMarker(transaction, next);
     if (copy && marker) changes.push({ name, marker, basedOn: versionOf(copy) });
   }
-  return succeed({ changes, isIncomplete: false, ...listKeptVolumes(transaction, reported) });
+  return succeed({
+    changes,
+    isIncomplete: false,
+    ...listKeptVolumes(transaction, reported),
+    stacks: findStacks(transaction, stacks),
+  });
+}
+
+function findStacks(view: ReadView, stacks: readonly string[]): Record<string, boolean> {
+  if (stacks.length === 0) return {};
+  const existing = new Set(
+    view.find("service", { by: "all" }).map(({ spec }) => spec.annotations.labels[stackLabel]),
+  );
+  return Object.fromEntries(stacks.map((stack) => [stack, existing.has(stack)]));
 }
 
 /** The description that the node sends when it registers again replaces this one. */

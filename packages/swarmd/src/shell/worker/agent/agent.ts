@@ -174,6 +174,7 @@ export class Agent {
     for (const { taskId } of await executor.list()) await executor.removeOrphan(taskId);
     await this.stop();
     await executor.volumeKeeper?.remove();
+    await executor.nameKeeper?.remove();
   }
 
   #createVolumes(): NodeVolumes | undefined {
@@ -182,6 +183,7 @@ export class Agent {
     return createNodeVolumes({
       engine: executor.volumeEngine,
       keeper: executor.volumeKeeper,
+      names: executor.nameKeeper,
       tasks: () => this.tasks(),
       hostname: () => this.#hostname,
       clock,

@@ -1,6 +1,12 @@
 // Stops a Compose project and starts it again, without Compose or its files. Its containers are kept, because only they
 // say which anonymous volume belongs where.
-import { composeLabels, isActive, projectOf } from "@swarmkit/spec/local-data-operations";
+import {
+  composeLabels,
+  containerName,
+  isActive,
+  listWrittenData,
+  projectOf,
+} from "@swarmkit/spec/local-data-operations";
 import type {
   ContainerInfo,
   EndpointSettings,
@@ -27,9 +33,28 @@ interface ContainerState {
 const noRestart: HostRestartPolicy = { Name: "no" };
 const defaultGraceSeconds = 10;
 
+export async function listProject(engine: Engine, name: string): Promise<readonly ContainerInfo[]> {
+  const labeled = await engine.listContainers([`${composeLabels.project}=${name}`]);
+  return labeled.filter((it) => projectOf(it) === name);
+}
+
+/** Returns the names under which Compose would create the containers again, or none if the project has no data. */
+export function listNamesToReserve(
+  project: string,
+  containers: readonly ContainerInfo[],
+): readonly string[] {
+  if (containers.every((it) => listWrittenData(it).size === 0)) return [];
+  return containers.flatMap((it) => {
+    // An interrupted replacement leaves this prefix.
+    const name = containerName(it).replace(/^([0-9a-f]{12}_)+/, "");
+    // The container may have been renamed, or named by Compose 1.
+    return [name, `${project}-${it.Labels[composeLabels.service]}-1`];
+  });
+}
+
 export async function readProject(engine: Engine, name: string): Promise<ProjectState> {
   const label = `${composeLabels.project}=${name}`;
-  const containers = (await engine.listContainers([label])).filter((it) => projectOf(it) === name);
+  const containers = await listProject(engine, name);
   const read = async (listed: ContainerInfo): Promise<ContainerState> => {
     const info = await engine.findContainer(listed.Id);
     return {

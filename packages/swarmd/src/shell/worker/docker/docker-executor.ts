@@ -1,4 +1,5 @@
 import { hostname, totalmem } from "node:os";
+import { join } from "node:path";
 import type { GenericResource, Node, Task } from "@swarmkit/proto/types";
 import { withMeshCallers } from "@swarmkit/spec";
 import { isContainerAttachment } from "@swarmkit/spec/container-attachment";
@@ -46,6 +47,7 @@ import {
   EngineEvents,
   type EngineEventsOptions,
   resourceEvents,
+  stackEvents,
 } from "./engine-events.ts";
 import type { DockerInfo } from "./engine-info.ts";
 import { EngineMonitor } from "./engine-monitor.ts";
@@ -60,6 +62,7 @@ import { LocalNetworks } from "./local-networks.ts";
 import { LogRetention } from "./log-retention.ts";
 import { reconnect } from "./lost-endpoints.ts";
 import { toDescription, withFeatures } from "./node-description.ts";
+import { ReservedNames } from "./reserved-names.ts";
 import { stopComposeTwin } from "./rival-containers.ts";
 import { SharedEngine } from "./shared-engine.ts";
 import { SidecarFinder } from "./sidecar-finder.ts";
@@ -97,6 +100,7 @@ export class DockerExecutor implements Executor {
   readonly networks?: OverlayNetworks;
   readonly volumeEngine: VolumeEngine;
   readonly volumeKeeper: KeeperContainer;
+  readonly nameKeeper: ReservedNames;
   readonly connectToTask: TaskPorts;
   dataDirectories: readonly string[] = [];
   readonly #engine: Engine;
@@ -104,6 +108,7 @@ export class DockerExecutor implements Executor {
   /** Connects to the engine only when the first container is watched. */
   readonly #standaloneEvents: EngineEvents;
   readonly #composeEvents: EngineEvents;
+  readonly #stackEvents: EngineEvents;
   readonly #resourceEvents: EngineEvents;
   readonly #log: Logger;
   readonly #clock: Clock;
@@ -142,6 +147,7 @@ export class DockerExecutor implements Executor {
     this.connectToTask = createTaskPorts(this.#engine);
     const { signal } = this.#closing;
     this.volumeKeeper = new KeeperContainer({ engine: this.#engine, clock, log, signal });
+    this.nameKeeper = new ReservedNames({ engine: this.#engine, clock, log, signal });
     this.#monitor = new EngineMonitor(this.#engine, clock, signal);
     this.#startCheck = new StartCheck({ socketPath, nodeId: () => this.#nodeId, clock, signal });
     const suspect = this.#monitor.suspect.bind(this.#monitor);
@@ -154,6 +160,7 @@ export class DockerExecutor implements Executor {
     this.#standaloneEvents = new EngineEvents({ subject: containerNameEvents, engine, clock, log });
     this.#resourceEvents = new EngineEvents({ subject: resourceEvents, engine, clock, log });
     this.#composeEvents = new EngineEvents({ subject: composeEvents, engine, clock, log });
+    this.#stackEvents = new EngineEvents({ subject: stackEvents, engine, clock, log });
     this.#log = log;
     this.#clock = clock;
     this.#usage = new ContainerUsage(socketPath, clock);
@@ -246,6 +253,7 @@ export class DockerExecutor implements Executor {
   async configure(node: Node): Promise<void> {
     this.#nodeId = node.id;
     this.volumeKeeper.configure(node.id);
+    this.nameKeeper.configure(node.id);
     this.networks?.configure(node);
   }
 
@@ -317,7 +325,10 @@ export class DockerExecutor implements Executor {
         this.#log.warn("cannot check a Compose container", { container: id, error: String(error) }),
       );
     });
+    await this.nameKeeper.open(join(directory, "reserved-names"));
+    this.#stackEvents.watchAll(() => void this.nameKeeper.changed());
     return await SuspendedProjects.open({
+      names: this.nameKeeper,
       directory,
       engine: this.#engine,
       images: this.#images,
@@ -401,6 +412,7 @@ export class DockerExecutor implements Executor {
       this.#standaloneEvents,
       this.#resourceEvents,
       this.#composeEvents,
+      this.#stackEvents,
     ];
     await Promise.all(streams.map((stream) => stream.close()));
     this.#engine.close();

@@ -4,7 +4,9 @@
 
 import { createInterface } from "node:readline";
 import { backOffDelayMs } from "@swarmkit/spec";
+import { otherMarkers } from "@swarmkit/spec/labels";
 import { composeLabels } from "@swarmkit/spec/local-data-operations";
+import { stackLabel } from "@swarmkit/spec/stack";
 import type { CancelTimer, Clock } from "../../base/clock.ts";
 import type { Logger } from "../../base/log.ts";
 import { pause } from "../../base/pause.ts";
@@ -50,6 +52,17 @@ export const composeEvents: EventSubject = {
     label: [`${composeLabels.oneOff}=False`],
   },
   keyOf: ({ Actor }) => Actor?.ID,
+};
+
+/** The starts and exits of stacks' tasks and of the containers that reserve names, by stack. */
+export const stackEvents: EventSubject = {
+  filters: {
+    type: ["container"],
+    event: ["start", "die", "destroy", "rename"],
+    label: [taskLabels.mark],
+  },
+  keyOf: ({ Actor }) =>
+    Actor?.Attributes?.[stackLabel] ?? Actor?.Attributes?.[otherMarkers.reservedBy],
 };
 
 /** No volume has an empty name. */

@@ -175,6 +175,11 @@ export class Engine {
     );
   }
 
+  /** Does nothing if the container is missing. */
+  async renameContainer(reference: string, name: string): Promise<void> {
+    await this.#api.find({}, () => this.#api.short.getContainer(reference).rename({ name }));
+  }
+
   /** Lists the running containers that have a mount at one of the paths. */
   async listMounting(
     paths: readonly string[],

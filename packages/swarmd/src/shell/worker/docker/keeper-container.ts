@@ -22,7 +22,7 @@ const imageBytesMax = 64 * 1024 * 1024;
 const retryDelayMs: Millis = 10_000;
 const run = promisify(execFile);
 
-interface KeeperOptions {
+export interface KeeperOptions {
   readonly engine: Engine;
   readonly clock: Clock;
   readonly log: Logger;
@@ -105,7 +105,8 @@ export class KeeperContainer implements VolumeKeeper {
     // Nodes that share an engine arrive at the same name.
     const hash = createHash("sha256").update(volumes.join()).digest("hex");
     const name = `${keeperName}-${hash.slice(0, 12)}`;
-    const all = await engine.listContainers([otherMarkers.volumeKeeper], signal);
+    const sleepers = await engine.listContainers([otherMarkers.volumeKeeper], signal);
+    const all = sleepers.filter(({ Labels }) => !(otherMarkers.reservedBy in Labels));
     const own = all.find(({ Names }) => Names.includes(`/${name}`));
     const isCovered =
       volumes.length === 0 || own?.State === "running" || (await this.#start(name, volumes));
@@ -122,7 +123,7 @@ export class KeeperContainer implements VolumeKeeper {
     this.#hasDeferred = this.#nodeId === undefined;
     if (this.#nodeId === undefined || clock.now() < this.#retryAt) return false;
     try {
-      if ((await engine.findImage(keeperName)) === undefined) await buildImage(engine, signal);
+      await ensureImage(engine, keeperName, signal);
       if ((await engine.findContainer(name, signal)) === undefined)
         await engine.createContainer(toKeeperConfig(name, volumes, this.#nodeId));
       await engine.startContainer(name, signal);
@@ -153,19 +154,24 @@ export class KeeperContainer implements VolumeKeeper {
 }
 
 /** Packs the host's `sleep` and its libraries, which needs no registry and suits every architecture. */
-async function buildImage(engine: Engine, signal: AbortSignal): Promise<void> {
+export async function ensureImage(
+  engine: Engine,
+  name: string,
+  signal: AbortSignal,
+): Promise<void> {
+  if ((await engine.findImage(name)) !== undefined) return;
   // ldd fails for a static program.
   const script = 'command -v sleep && { ldd "$(command -v sleep)" || true; }';
   const files = (await run("sh", ["-c", script], { signal })).stdout.match(/\/\S+/g) ?? [];
   const options = { encoding: "buffer", maxBuffer: imageBytesMax, signal } as const;
   const { stdout: archive } = await run("tar", ["-chf", "-", ...new Set(files)], options);
-  await engine.importImage(keeperName, archive, [
+  await engine.importImage(name, archive, [
     `LABEL ${otherMarkers.volumeKeeper}=true`,
     `CMD ${JSON.stringify([files[0], String(2 ** 31 - 1)])}`,
   ]);
 }
 
-function toKeeperConfig(
+export function toKeeperConfig(
   name: string,
   volumes: readonly string[],
   nodeId: string,

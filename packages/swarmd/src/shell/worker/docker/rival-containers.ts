@@ -39,8 +39,8 @@ export async function checkNoRival(
 }
 
 /**
- * A habitual `docker compose up` would start a stack's database a second time. No API can veto that, so this only
- * limits the damage: the program may run briefly. Only the stack's own project is affected.
+ * Covers the containers whose names are not reserved (reserved-names.ts), as during an adoption. This only limits the
+ * damage: the program may run briefly. Only the stack's own project is affected.
  */
 export async function stopComposeTwin(
   engine: Engine,

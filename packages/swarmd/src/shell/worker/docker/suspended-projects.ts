@@ -2,7 +2,12 @@
 // client nor a reboot can leave both the project and its stack down.
 import { mkdir, readdir, rm } from "node:fs/promises";
 import { basename, join } from "node:path";
-import { isActive, suspensionLeaseMs } from "@swarmkit/spec/local-data-operations";
+import {
+  containerName,
+  isActive,
+  listWrittenData,
+  suspensionLeaseMs,
+} from "@swarmkit/spec/local-data-operations";
 import { stackLabel } from "@swarmkit/spec/stack";
 import type { ContainerInfo } from "dockerode";
 import { atomicWrite, readFileIfAny } from "../../base/atomic-file.ts";
@@ -11,10 +16,18 @@ import type { Logger } from "../../base/log.ts";
 import { messageOf } from "../../base/message-of.ts";
 import { Semaphore } from "../../base/semaphore.ts";
 import type { ProjectHost } from "../executor/port.ts";
-import { type ProjectState, readProject, startProject, stopProject } from "./compose-project.ts";
+import {
+  listNamesToReserve,
+  listProject,
+  type ProjectState,
+  readProject,
+  startProject,
+  stopProject,
+} from "./compose-project.ts";
 import { taskLabels } from "./container-config.ts";
 import type { Engine } from "./engine.ts";
 import type { ImagePuller } from "./image-puller.ts";
+import type { ReservedNames } from "./reserved-names.ts";
 
 /** The client may have died while it was removing a failed stack, whose tasks take a while to stop. */
 const watchedPeriods = 8;
@@ -29,6 +42,7 @@ interface Options {
   readonly directory: string;
   readonly engine: Engine;
   readonly images: ImagePuller;
+  readonly names: ReservedNames;
   readonly clock: Clock;
   readonly log: Logger;
   readonly signal: AbortSignal;
@@ -59,13 +73,14 @@ export class SuspendedProjects implements ProjectHost {
   }
 
   async suspend(name: string): Promise<void> {
-    const { engine } = this.#options;
+    const { engine, names } = this.#options;
     await this.#lock.run(async () => {
       const current = await readProject(engine, name);
       const saved = await this.#load(name);
       // A repeated request finds the project stopped, and must not record that as the state to return to.
       const state = saved && listIds(saved) === listIds(current) ? saved : current;
       await this.#save(name, { ...state, version: 1, isReplaced: false });
+      await names.add(name, listNamesToReserve(name, await listProject(engine, name)));
       await stopProject(engine, current).finally(() => void this.renew(name));
     });
   }
@@ -79,7 +94,7 @@ export class SuspendedProjects implements ProjectHost {
       this.#lock
         .run(() => this.#expire(name, periodsLeft))
         .catch((error: unknown) => {
-          log.warn("cannot start a suspended Compose project; retrying", {
+          log.warn("cannot start or remove a suspended Compose project; retrying", {
             project: name,
             reason: messageOf(error),
           });
@@ -93,29 +108,56 @@ export class SuspendedProjects implements ProjectHost {
     await this.#lock.run(async () => {
       if ((await this.#listTasks(name)).some(isActive))
         throw new Error(`tasks of stack ${name} are still running`);
+      if ((await listProject(this.#options.engine, name)).length === 0)
+        throw new Error("its containers have been removed");
       await this.#start(name, await this.#load(name));
     });
   }
 
   async remove(name: string): Promise<void> {
-    const { engine, signal } = this.#options;
-    await this.#lock.run(async () => {
-      await rm(this.#pathOf(name), { force: true });
-      const state = await readProject(engine, name);
-      await stopProject(engine, state);
-      for (const { id } of state.stages.flat())
-        await engine.removeContainer(id, signal, { keepsVolumes: true });
-    });
+    await this.#lock.run(() => this.#remove(name));
+  }
+
+  async release(name: string): Promise<void> {
+    const { names } = this.#options;
+    if (names.stacks.includes(name)) await names.update({ [name]: false });
+  }
+
+  async #remove(name: string): Promise<void> {
+    const { engine, names, signal } = this.#options;
+    const state = await readProject(engine, name);
+    await this.#save(name, { ...state, version: 1, isReplaced: true });
+    await stopProject(engine, state);
+    const containers = await listProject(engine, name);
+    await names.add(name, listNamesToReserve(name, containers));
+    // Compose finds a renamed container by its labels and creates no other, so it cannot take the name in between.
+    for (const it of containers)
+      await engine.renameContainer(it.Id, `${it.Id.slice(0, 12)}_${containerName(it)}`);
+    await names.update({ [name]: true });
+    for (const { Id } of containers)
+      await engine.removeContainer(Id, signal, { keepsVolumes: true });
+    await rm(this.#pathOf(name), { force: true });
   }
 
   async #expire(name: string, periodsLeft: number): Promise<void> {
+    const { engine, log, names } = this.#options;
     const saved = await this.#load(name);
-    if (saved === undefined || saved.isReplaced || this.#leases.has(name)) return;
-    if ((await this.#listTasks(name)).length > 0)
-      return await (periodsLeft > 0
-        ? this.renew(name, periodsLeft - 1)
-        : this.#save(name, { ...saved, isReplaced: true }));
-    this.#options.log.warn("starting a Compose project whose adoption was interrupted", {
+    if (saved === undefined || this.#leases.has(name)) return;
+    const tasks = await this.#listTasks(name);
+    // The user may have returned to Compose since.
+    const isStopped = !(await listProject(engine, name)).some(isActive);
+    if (isStopped && names.exists(name) !== false && hasTakenOver(tasks, saved)) {
+      log.warn("removing the containers of a Compose project whose adoption was interrupted", {
+        project: name,
+      });
+      return await this.#remove(name);
+    }
+    if (tasks.length > 0) {
+      if (periodsLeft === 0) await this.#save(name, { ...saved, isReplaced: true });
+      return await this.renew(name, periodsLeft - 1);
+    }
+    if (saved.isReplaced) return;
+    log.warn("starting a Compose project whose adoption was interrupted", {
       project: name,
     });
     await this.#start(name, saved);
@@ -143,6 +185,16 @@ export class SuspendedProjects implements ProjectHost {
   #pathOf(name: string): string {
     return join(this.#options.directory, `${name}.json`);
   }
+}
+
+/** The stopped containers are the way back from a stack that fails, but Compose can start them beside its tasks. */
+function hasTakenOver(
+  tasks: readonly ContainerInfo[],
+  { isReplaced, stages }: Suspension,
+): boolean {
+  const healthy = tasks.filter((it) => isActive(it) && !/starting|unhealthy/.test(it.Status));
+  const isComplete = healthy.length >= stages.flat().filter((it) => it.isRunning).length;
+  return (isComplete || isReplaced) && healthy.some((it) => listWrittenData(it).size > 0);
 }
 
 function listIds({ stages }: ProjectState): string {

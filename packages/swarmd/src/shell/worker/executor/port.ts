@@ -34,7 +34,7 @@ import type { UsageCounters } from "../../../core/usage/usage.ts";
 import type { NetworkFacts } from "../../base/metrics/metrics.ts";
 import type { ExecutorKind } from "../../base/swarmd-flags.ts";
 import type { LogEntry, LogRecords } from "../../log-search/records.ts";
-import type { VolumeEngine, VolumeKeeper } from "./volume-engine.ts";
+import type { NameKeeper, VolumeEngine, VolumeKeeper } from "./volume-engine.ts";
 
 export type { TaskFile };
 
@@ -182,8 +182,10 @@ export interface ProjectHost {
   suspend(project: string): Promise<void>;
   renew(project: string): Promise<void>;
   resume(project: string): Promise<void>;
-  /** Removes the project's containers, and keeps their volumes. */
+  /** Removes the project's containers, keeps their volumes, and reserves their names. */
   remove(project: string): Promise<void>;
+  /** Frees the names of a removed stack now, instead of after the node's next report. */
+  release(project: string): Promise<void>;
 }
 
 /** Runs tasks on this host. */
@@ -206,6 +208,7 @@ export interface Executor {
   /** Undefined if tasks have no local volumes. */
   readonly volumeEngine?: VolumeEngine;
   readonly volumeKeeper?: VolumeKeeper;
+  readonly nameKeeper?: NameKeeper;
   /** The directories that hold the images and volumes. Empty until the host has been described. */
   readonly dataDirectories?: readonly string[];
   /** Undefined if the executor shares nothing with other nodes. */

@@ -38,6 +38,17 @@ export interface VolumeKeeper {
   remove(): Promise<void>;
 }
 
+/** Keeps Compose from starting the projects that stacks have replaced. Its failures are only logged. */
+export interface NameKeeper {
+  readonly stacks: readonly string[];
+  /** Called when one of the stacks may have been deployed or removed. */
+  onChange: (() => void) | undefined;
+  /** Takes note of which stacks exist. The others stay as they are. */
+  update(exists: Readonly<Record<string, boolean>>): Promise<void>;
+  /** Releases all names when the node leaves the swarm. */
+  remove(): Promise<void>;
+}
+
 /** Whether an entry of the engine's lists is the keeper's container or image, which no user of a volume needs to see. */
 export function isKeeper({ Labels }: { readonly Labels?: object | null }): boolean {
   const labels = Labels ?? {};

@@ -10,7 +10,7 @@ import type { CancelTimer, Clock } from "../../base/clock.ts";
 import type { Logger } from "../../base/log.ts";
 import { messageOf } from "../../base/message-of.ts";
 import { waitAtMost } from "../../base/pause.ts";
-import type { VolumeKeeper } from "../executor/volume-engine.ts";
+import type { NameKeeper, VolumeKeeper } from "../executor/volume-engine.ts";
 import type { VolumeMarkers } from "./volume-markers.ts";
 
 /** Starting a task changes its volumes several times, and one report covers them all. */
@@ -35,6 +35,7 @@ export interface CopyReporterOptions {
   /** Those of the host directories, by path. */
   readonly identities: Readonly<Record<string, string>>;
   readonly keeper?: Pick<VolumeKeeper, "update"> | undefined;
+  readonly names?: NameKeeper | undefined;
   readonly hostname: () => string;
   readonly clock: Clock;
   readonly log: Logger;
@@ -56,6 +57,7 @@ export class CopyReporter {
 
   constructor(options: CopyReporterOptions) {
     this.#options = options;
+    if (options.names) options.names.onChange = () => this.changed();
   }
 
   /** Resolves when the node may register, so that the scheduler knows its data when it becomes ready. */
@@ -115,12 +117,13 @@ export class CopyReporter {
   }
 
   async #report(): Promise<void> {
-    const { markers, identities, hostname, signal } = this.#options;
+    const { markers, identities, hostname, names, signal } = this.#options;
     for (let round = 0; round < roundsMax; round += 1) {
       const index = this.#index;
       const all = await markers.list(signal);
       if (all === undefined) return;
-      const count = all.length + Object.keys(identities).length;
+      const stacks = names?.stacks ?? [];
+      const count = all.length + stacks.length + Object.keys(identities).length;
       if (count === 0 && this.#reportedCount === 0) return;
       // Most nodes have no volumes, and must not slow down the registrations after a failover.
       if (all.length === 0 && this.#isRegistering) return this.changed(retryDelayMs);
@@ -128,12 +131,13 @@ export class CopyReporter {
       const copies = all
         .toSorted((left, right) => (right.marker?.usedAt ?? 0) - (left.marker?.usedAt ?? 0))
         .slice(0, reportedCopiesMax);
-      const request = { hostname: hostname(), copies, directories: identities };
+      const request = { hostname: hostname(), copies, directories: identities, stacks };
       const response = await index.reportCopies(request).catch(unlessOld);
       if (response === undefined) return;
       for (const change of response.changes) await markers.apply(change, signal);
       if (response.changes.length > 0 || response.isIncomplete) continue;
       this.#reportedCount = copies.length;
+      if (stacks.length > 0) void names?.update(response.stacks);
       if (count > 0) this.#protect(response);
       return;
     }

@@ -6,7 +6,7 @@ import type { Clock } from "../../base/clock.ts";
 import type { Logger } from "../../base/log.ts";
 import type { VolumeGuard } from "../agent/controller-runner.ts";
 import type { ExchangeTarget } from "../agent/exchange-target.ts";
-import type { VolumeEngine, VolumeKeeper } from "../executor/volume-engine.ts";
+import type { NameKeeper, VolumeEngine, VolumeKeeper } from "../executor/volume-engine.ts";
 import { CopyReporter } from "./copy-reporter.ts";
 import { DirectoryGuard } from "./directory-guard.ts";
 import { LocalVolumes } from "./local-volumes.ts";
@@ -20,6 +20,7 @@ const tasklessMoveMsMax: Millis = 24 * 3_600_000;
 export interface NodeVolumesOptions {
   readonly engine: VolumeEngine;
   readonly keeper?: VolumeKeeper | undefined;
+  readonly names?: NameKeeper | undefined;
   readonly tasks: () => readonly Task[];
   readonly hostname: () => string;
   readonly clock: Clock;
@@ -36,7 +37,7 @@ export interface NodeVolumes {
 }
 
 export function createNodeVolumes(options: NodeVolumesOptions): NodeVolumes {
-  const { engine, keeper, tasks, hostname, clock, log, signal } = options;
+  const { engine, keeper, names, tasks, hostname, clock, log, signal } = options;
   const sweep = (staging: string, isSpent = false): void => {
     const keptUntil = isSpent || tasks().some(isHeld) ? 0 : clock.now() + tasklessMoveMsMax;
     const hasHeldTask = (): boolean => clock.now() < keptUntil || tasks().some(isHeld);
@@ -59,6 +60,7 @@ export function createNodeVolumes(options: NodeVolumesOptions): NodeVolumes {
     markers,
     identities,
     keeper,
+    names,
     hostname,
     clock,
     log,

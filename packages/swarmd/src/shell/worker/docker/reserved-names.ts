@@ -1,0 +1,178 @@
+// A habitual `docker compose up` would start a stack's database a second time. No API can veto that, but Compose starts
+// nothing if it cannot create a container. Sleeping containers therefore hold its names while the stack exists.
+import { mkdir } from "node:fs/promises";
+import { dirname } from "node:path";
+import { backOffDelayMs } from "@swarmkit/spec";
+import { otherMarkers } from "@swarmkit/spec/labels";
+import {
+  composeLabels,
+  containerName,
+  isActive,
+  listWrittenData,
+} from "@swarmkit/spec/local-data-operations";
+import { stackLabel } from "@swarmkit/spec/stack";
+import type { ContainerInfo } from "dockerode";
+import { atomicWrite, readFileIfAny } from "../../base/atomic-file.ts";
+import { messageOf } from "../../base/message-of.ts";
+import { pause } from "../../base/pause.ts";
+import { Semaphore } from "../../base/semaphore.ts";
+import type { NameKeeper } from "../executor/volume-engine.ts";
+import { taskLabels } from "./container-config.ts";
+import { statusCodeOf } from "./engine-error.ts";
+import { ensureImage, type KeeperOptions, toKeeperConfig } from "./keeper-container.ts";
+
+/** `docker ps` shows this beside the name. */
+const image = "swarmkit-name-reserved-by-stack";
+/** One pass covers a burst of events. A failed start causes events too, so failures delay the next pass. */
+const passDelays = { firstMs: 250, maxMs: 30_000 };
+
+export class ReservedNames implements NameKeeper {
+  onChange: (() => void) | undefined;
+  /** Nothing is reserved until the node has registered, or after it has left. */
+  #nodeId: string | undefined;
+  readonly #options: KeeperOptions;
+  readonly #lock = new Semaphore(1);
+  /** The stack of each name. Outlives the stack, which can be deployed again on the same data. */
+  #names = new Map<string, string>();
+  #exists = new Map<string, boolean>();
+  #examinedIds = new Set<string>();
+  #path: string | undefined;
+  #isScheduled = false;
+  #failures = 0;
+
+  constructor(options: KeeperOptions) {
+    this.#options = options;
+  }
+
+  async open(path: string): Promise<void> {
+    const bytes = await readFileIfAny(path);
+    if (bytes) this.#names = new Map(JSON.parse(Buffer.from(bytes).toString()).names);
+    this.#path = path;
+  }
+
+  configure(nodeId: string): void {
+    if (this.#nodeId === undefined) void this.changed();
+    this.#nodeId = nodeId;
+  }
+
+  get stacks(): readonly string[] {
+    return [...new Set(this.#names.values())];
+  }
+
+  update(exists: Readonly<Record<string, boolean>>): Promise<void> {
+    this.#exists = new Map([...this.#exists, ...Object.entries(exists)]);
+    return this.#exclusively(() => this.#reconcile());
+  }
+
+  /** Undefined until a manager has answered. */
+  exists(stack: string): boolean | undefined {
+    return this.#exists.get(stack);
+  }
+
+  add(stack: string, names: readonly string[]): Promise<void> {
+    return this.#exclusively(() => this.#record(stack, names));
+  }
+
+  /** Called when a task or a reservation may have started or stopped. */
+  async changed(): Promise<void> {
+    if (this.#isScheduled || this.#path === undefined) return;
+    this.#isScheduled = true;
+    await pause(
+      this.#options.clock,
+      backOffDelayMs(passDelays, this.#failures),
+      this.#options.signal,
+    );
+    await this.#exclusively(() => {
+      this.#isScheduled = false;
+      return this.#reconcile();
+    });
+    if (this.#names.size > 0) this.onChange?.();
+  }
+
+  remove(): Promise<void> {
+    this.#nodeId = undefined;
+    return this.#exclusively(async () => this.#release(await this.#listHolders()));
+  }
+
+  async #exclusively(work: () => Promise<void>): Promise<void> {
+    const { log, signal } = this.#options;
+    await this.#lock.run(work).catch((error: unknown) => {
+      this.#failures += 1;
+      if (!signal.aborted && this.#names.size > 0)
+        log.warn("cannot update the names that block 'docker compose up'", {
+          error: messageOf(error),
+        });
+    });
+  }
+
+  async #reconcile(): Promise<void> {
+    const { engine, signal } = this.#options;
+    const nodeId = this.#nodeId;
+    if (nodeId === undefined || this.#path === undefined) return;
+    const tasks = await engine.listContainers([taskLabels.mark, stackLabel], signal);
+    for (const task of tasks) if (!this.#examinedIds.has(task.Id)) await this.#examine(task);
+    this.#examinedIds = new Set(tasks.map(({ Id }) => Id));
+    // The tasks of a removed stack write until they have stopped.
+    const active = new Set(tasks.filter(isActive).map(({ Labels }) => Labels[stackLabel]));
+    const holders = await this.#listHolders();
+    // The state directory may be newer than the containers.
+    for (const it of holders)
+      await this.#record(it.Labels[otherMarkers.reservedBy] ?? "", [containerName(it)]);
+    for (const [name, stack] of this.#names) {
+      const holder = holders.find((it) => containerName(it) === name);
+      const isNeeded = active.has(stack) || this.#exists.get(stack);
+      if (holder && isNeeded === false) await this.#release([holder]);
+      if (!isNeeded || (holder && isActive(holder))) continue;
+      const id = holder?.Id ?? (await this.#create(name, stack, nodeId));
+      if (id !== undefined) await engine.startContainer(id, signal);
+    }
+    this.#failures = 0;
+  }
+
+  /** After `docker compose down`, only the labels of its volumes show that a stack continues a project. */
+  async #examine(task: ContainerInfo): Promise<void> {
+    const { engine, signal } = this.#options;
+    const { [stackLabel]: stack = "", [taskLabels.serviceName]: service = "" } = task.Labels;
+    for (const source of listWrittenData(task).values()) {
+      const volume = source.startsWith("/") ? undefined : await engine.findVolume(source, signal);
+      if (volume?.Labels?.[composeLabels.project] === stack)
+        await this.#record(stack, [`${stack}-${service.slice(stack.length + 1)}-1`]);
+    }
+  }
+
+  async #record(stack: string, names: readonly string[]): Promise<void> {
+    if (this.#path === undefined || names.every((it) => this.#names.get(it) === stack)) return;
+    for (const name of names) this.#names.set(name, stack);
+    await mkdir(dirname(this.#path), { recursive: true, mode: 0o700 });
+    await atomicWrite(this.#path, JSON.stringify({ version: 1, names: [...this.#names] }), 0o600);
+  }
+
+  /** Returns undefined if another container has the name. */
+  async #create(name: string, stack: string, nodeId: string): Promise<string | undefined> {
+    const { engine, signal } = this.#options;
+    await ensureImage(engine, image, signal);
+    const config = toKeeperConfig(name, [], nodeId);
+    const Labels = {
+      ...config.Labels,
+      [otherMarkers.reservedBy]: stack,
+      "org.opencontainers.image.description": `Keeps 'docker compose up' from corrupting the data of stack ${stack}. Use 'swarmctl stack deploy', or first run 'swarmctl stack rm ${stack}'.`,
+    };
+    return await engine
+      .createContainer({ ...config, Image: image, Labels })
+      .catch((error: unknown) => {
+        if (statusCodeOf(error) !== 409) throw error;
+        return undefined;
+      });
+  }
+
+  async #release(holders: readonly ContainerInfo[]): Promise<void> {
+    const { engine, signal } = this.#options;
+    for (const { Id } of holders) await engine.removeContainer(Id, signal);
+    await engine.removeImage(image);
+  }
+
+  #listHolders(): Promise<readonly ContainerInfo[]> {
+    const { engine, signal } = this.#options;
+    return engine.listContainers([otherMarkers.volumeKeeper, otherMarkers.reservedBy], signal);
+  }
+}
