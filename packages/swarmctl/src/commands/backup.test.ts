@@ -3,7 +3,14 @@ import { RpcError } from "../client/rpc-error.ts";
 import { aService, aTask } from "../testing/builders.ts";
 import type { Handlers } from "../testing/fake-client.ts";
 import { runSwarmctl, transcribe } from "../testing/run-swarmctl.ts";
-import { aRecovery, aRestore, aSkip, aStatus, smallBackups } from "../testing/small-backups.ts";
+import {
+  aLineage,
+  aRecovery,
+  aRestore,
+  aSkip,
+  aStatus,
+  smallBackups,
+} from "../testing/small-backups.ts";
 import { smallSwarm } from "../testing/small-swarm.ts";
 
 const keys = { AWS_ACCESS_KEY_ID: "id", AWS_SECRET_ACCESS_KEY: "key" };
@@ -104,6 +111,19 @@ const cases: Readonly<Record<string, readonly [Handlers, ...string[]]>> = {
       ListManagers: () => ({ managers: [{}, { usersAddress: "10.0.0.1:4243" }] }),
     },
     "backup recover",
+  ],
+  "The recovery takes the repository over": [
+    smallBackups(aLineage({})),
+    "backup recover",
+    "backup recover --drill",
+    "backup recover --at 2h",
+    "backup take-over",
+    "backup rm h6t2r8v4y0sc",
+  ],
+  "The recovery is a drill": [
+    smallBackups(aLineage({ isDrill: true })),
+    "backup recover",
+    "backup recover --drill",
   ],
   "The recovery is incomplete": [
     smallBackups(

@@ -18,7 +18,7 @@ function toResource<T>({ kind, write }: RecordKind<T>, key: string, record: T): 
 }
 
 export const aRepository: Resource = toResource(backups.repositoryRecords, backups.currentKey, {
-  ...newRepository,
+  ...backups.newRepository,
   id: "",
   location,
   epoch: 1,
@@ -43,6 +43,14 @@ export function aStatus(name: string, parts: Partial<backups.BackupStatus> = {})
 export function aRestore(name: string, parts: Partial<backups.RestoreRecord> = {}): Resource {
   const record = { ...backups.newRestore, id: "restore1", serviceId, savedAt };
   return toResource(backups.restoreRecords, name, { ...record, phase: "done", ...parts });
+}
+
+export function aLineage(parts: Partial<backups.LineageRecord>): Resource {
+  return toResource(backups.lineageRecords, backups.currentKey, {
+    ...backups.firstLineage,
+    id: "second",
+    ...parts,
+  });
 }
 
 export function aRecovery(parts: Partial<backups.RecoveryRecord> = {}): Resource {
@@ -95,6 +103,9 @@ export function smallBackups(...changed: readonly Resource[]): Handlers {
     RunBackup: () => ({ ticket: 1 }),
     RestoreBackup: () => ({ restoreId: "restore1" }),
     CancelRestore: () => ({}),
+    PinBackup: () => ({}),
+    RemoveBackups: () => ({}),
+    TakeOverRepository: () => ({ ticket: 1 }),
     ResumeRecovery: () => ({}),
     ListManagers: () => ({ managers: [{ hostname: "manager-1" }] }),
     ListUsers: () => ({}),

@@ -2,6 +2,7 @@
 // records. It has no deadline until the swarm has an ACME account or a route.
 import { certificateKey, certificateRecords } from "@swarmkit/spec/gateway";
 import { earliest, type Millis } from "../lib/time.ts";
+import { isDrill } from "../records/drill.ts";
 import { readInternalSecret } from "../records/internal-secrets.ts";
 import { findResource } from "../records/records.ts";
 import type { JobPlanner, JobWorld } from "../store/job-planner.ts";
@@ -95,7 +96,8 @@ export class CertificateOrders implements JobPlanner<CertificateJob, Certificate
       this.#checks = { revision, schedule: new RenewalSchedule() };
     this.#checks.schedule.watch(renewable);
     for (const key of obsoleteKeys) store.update((tx) => deleteCertificate(tx, key));
-    const waiting = dueHosts.filter((host) => !this.#hosts.has(host));
+    // A drill cannot pass a challenge, and its failures would count against production's rate limits.
+    const waiting = isDrill(store) ? [] : dueHosts.filter((host) => !this.#hosts.has(host));
     for (const host of waiting.slice(0, ordersMax - this.#hosts.size)) {
       if (this.#hosts.size === 0 || this.#account?.acme.revision !== revision)
         this.#account = { acme, keyPem: readInternalSecret(store, accountKeySecret) ?? "" };
