@@ -1,5 +1,6 @@
 import { getCodec } from "@swarmkit/proto";
 import type { DeepPartial, TaskStatus } from "@swarmkit/proto/types";
+import { currentKey, firstLineage, lineageRecords } from "@swarmkit/spec/backups";
 import { noDeployment } from "@swarmkit/spec/deployments";
 import { reportedLabels } from "@swarmkit/spec/labels";
 import { deploymentRecords } from "@swarmkit/spec/records";
@@ -459,3 +460,14 @@ test.each(["recovered", "superseded", "removed"])(
     expect(world.messages()[1]?.notices).toMatchObject([{ resolution }]);
   },
 );
+
+test("a drill sends neither messages nor heartbeats", () => {
+  const world = new World(2, "json", "heartbeat");
+  world.harness.change((tx) =>
+    putRecord(tx, lineageRecords, currentKey, { ...firstLineage, isDrill: true }),
+  );
+  world.changeLeader(0);
+  world.setNode(0, "DOWN");
+  world.run(30 * minuteMs);
+  expect(world.received).toEqual([]);
+});
