@@ -1,7 +1,8 @@
 // Recognizes data that must not be saved, because it would become the latest backup and push a good one out. Each check
 // returns the error.
 
-import { backupMayShrinkPolicy } from "@swarmkit/spec/backups";
+import { backupMayShrinkPolicy, presetOfDump } from "@swarmkit/spec/backups";
+import { nameSome } from "@swarmkit/spec/parse";
 import { splitMark } from "@swarmkit/spec/pods";
 import { VolumeLocator } from "../local-data/volume-locator.ts";
 import type { ReadView } from "../store/types.ts";
@@ -12,16 +13,27 @@ export type DataIds = Readonly<Record<string, string>>;
 /** A file that has shrunk by more than this factor has probably lost its data. */
 const shrinkFactorMax = 10;
 
+/** `sizes` are those of the previous backup. `errorOutput` is undefined unless the file is a dump. */
 export function checkSize(
   service: string,
-  path: string,
-  bytes: number,
-  previous = 0,
+  { path, bytes }: { readonly path: string; readonly bytes: number },
+  sizes: Readonly<Record<string, number>>,
+  errorOutput?: string,
 ): string | undefined {
+  const quoted = errorOutput ? ` (error output: ${errorOutput})` : "";
+  if (bytes === 0 && errorOutput !== undefined)
+    return `the backup command has written no output${quoted}`;
+  // A change between a preset and a command renames the dump, and is when a command is most likely wrong.
+  const stemOf = (name: string): string => name.replace(/\.(dump|\w+\.sql)$/, "");
+  const [, previous = 0] = Object.entries(sizes).find(([it]) => stemOf(it) === stemOf(path)) ?? [];
   if (bytes * shrinkFactorMax >= previous) return undefined;
   const what = bytes === 0 ? "has become empty" : `has shrunk from ${previous} to ${bytes} bytes`;
   const optOut = `if it shrinks routinely, as a queue does, run 'swarmctl service update ${service} --backup-may-shrink', or in a stack add ${backupMayShrinkPolicy.label}: "true" to deploy.labels`;
-  return `${path.slice(1)} ${what}, so it was not saved; ${adviseOnLoss(service)}; ${optOut}`;
+  const advice =
+    errorOutput === undefined || presetOfDump(path) !== undefined
+      ? adviseOnLoss(service)
+      : `the backup command may have failed, which a pipe can hide, so check and correct it first; only if its output is complete: ${adviseOnLoss(service)}`;
+  return `${path.slice(1)} ${what}, so it was not saved${quoted}; ${advice}; ${optOut}`;
 }
 
 /** Scaling down is no loss, as long as some of the data remains. */
@@ -81,6 +93,19 @@ export function checkNested(
   if (path === undefined) return undefined;
   const what = `the data in ${path} is not in volume ${volume}, but in an anonymous volume that the image declares, which is lost with the task`;
   return `${what}; first save it with 'swarmctl task cp' and 'swarmctl volume import', then mount that volume at exactly this path`;
+}
+
+/** Returns a warning, because a first or forced dump has no size check, and a pipe can hide a late failure. */
+export function describeErrorOutput(path: string, errorOutput: string): string {
+  if (errorOutput === "" || presetOfDump(path) !== undefined) return "";
+  return `the backup command exited with status 0, but wrote error output: ${errorOutput}`;
+}
+
+/** Returns a warning. `report` comes from the node, and has one path in each line. */
+export function describeMoved(volume: string, report: string): string {
+  const paths = [...new Set(report.split("\n").filter(Boolean))];
+  if (paths.length === 0) return "";
+  return `files in ${volume} were renamed or removed during the backup, which may lack ${nameSome(paths)}; back up again, or use --backup-method pause`;
 }
 
 function adviseOnLoss(service: string): string {

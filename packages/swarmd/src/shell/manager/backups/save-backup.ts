@@ -5,7 +5,12 @@ import type { VolumeInspection } from "@swarmkit/spec/local-data";
 import type { SlotSource } from "../../../core/backups/backup-plan.ts";
 import type { BackupOutcome } from "../../../core/backups/backup-status.ts";
 import { type Catalog, type FileHead, toTags } from "../../../core/backups/catalog.ts";
-import { checkNested, checkSize } from "../../../core/backups/data-checks.ts";
+import {
+  checkNested,
+  checkSize,
+  describeErrorOutput,
+  describeMoved,
+} from "../../../core/backups/data-checks.ts";
 import { checkWriter, listHistory, recordWriter } from "../../../core/backups/lineage.ts";
 import type { SaveJob } from "../../../core/backups/save-job.ts";
 import { listBlobs } from "../../../core/images/pushed-images.ts";
@@ -22,6 +27,7 @@ export class BackupRun {
   readonly #context: JobContext;
   readonly #job: SaveJob;
   readonly #sizes: Record<string, number> = {};
+  readonly #warnings = new Set<string>();
   #fileCount = 0;
 
   constructor(context: JobContext, job: SaveJob) {
@@ -47,7 +53,7 @@ export class BackupRun {
       savedAt: head.timeMs,
       bytes: Object.values(this.#sizes).reduce((sum, bytes) => sum + bytes, 0),
       sizes: JSON.stringify(plan === undefined ? {} : this.#sizes),
-      warning: [omitted, kept].filter(Boolean).join("; "),
+      warning: [omitted, ...this.#warnings, kept].filter(Boolean).join("; "),
     };
   }
 
@@ -97,7 +103,10 @@ export class BackupRun {
     }
     if (exec !== undefined) {
       const command = new TaskCommand({ ...exec, callNode, signal, view: () => store.view() });
-      for (const file of files) await this.#saveFile(file, command.dump());
+      for (const file of files) {
+        await this.#saveFile(file, command.dump(), { command });
+        this.#warnings.add(describeErrorOutput(file.path, command.errorOutput));
+      }
       return;
     }
     const [volume = "", ...others] = files.map((file) => file.volume);
@@ -120,9 +129,10 @@ export class BackupRun {
         const problem = checkNested(store.view(), file.volume, nestedPaths);
         if (problem !== undefined) throw new Error(problem);
         const trailer = new Trailer();
-        const options = `trailer=${trailer.success}${isPaused ? "&strict" : ""}`;
+        const options = `trailer=${trailer.success}${isPaused ? "&strict" : "&report"}`;
         const archive = node.stream({ ...call, operation: "export", query: options }, signal);
-        await this.#saveFile({ ...file, idShift }, confirm(trailer, archive, slot), hasFiles);
+        await this.#saveFile({ ...file, idShift }, confirm(trailer, archive, slot), { hasFiles });
+        this.#warnings.add(describeMoved(file.volume, String(trailer.report)));
       }
     } finally {
       if (isPaused) await removeStaged(node, [volume, ...others]);
@@ -130,18 +140,22 @@ export class BackupRun {
   }
 
   /** The size is checked before restic's input is closed, so a rejected file leaves no snapshot. */
-  async #saveFile(file: FileHead, data: AsyncIterable<Uint8Array>, hasFiles = true): Promise<void> {
-    const { key: service } = this.#job;
-    const [sizes, previous] = [this.#sizes, this.#job.sizes[file.path]];
+  async #saveFile(
+    file: FileHead,
+    data: AsyncIterable<Uint8Array>,
+    { hasFiles = true, command }: { hasFiles?: boolean; command?: TaskCommand } = {},
+  ): Promise<void> {
+    const { key: service, sizes: previous } = this.#job;
+    const sizes = this.#sizes;
     async function* check(): AsyncGenerator<Uint8Array> {
       let bytes = 0;
       for await (const chunk of data) {
         bytes += chunk.length;
         yield chunk;
       }
-      if (bytes === 0) throw new Error("the backup command has written no output");
-      sizes[file.path] = hasFiles ? bytes : 0;
-      const problem = checkSize(service, file.path, hasFiles ? bytes : 0, previous);
+      const saved = { path: file.path, bytes: hasFiles ? bytes : 0 };
+      sizes[file.path] = saved.bytes;
+      const problem = checkSize(service, saved, previous, command?.errorOutput);
       if (problem !== undefined) throw new Error(problem);
     }
     await this.#context.restic.save(this.#describe(file), file.path, check());

@@ -127,12 +127,16 @@ export class TaskCommand {
     throw new Error(JSON.parse(String(await readBody(reply.body, responseBytesMax))).message);
   }
 
-  /** The error output is omitted if the task's secrets are not known, because it could contain them. */
-  #fail(kind: "backup" | "restore", what: string): Error {
+  /** The end of the error output. It is omitted if the task's secrets are not known, because it could contain them. */
+  get errorOutput(): string {
     const { task, view } = this.#options;
     const masked = maskOutput({ taskId: task.id, text: this.#errors }, view());
     const lines = (masked.ok ? masked.value.text : "").split("\n").map((line) => line.trim());
-    const text = lines.filter(Boolean).slice(-3).join(" ").slice(0, shownCharactersMax);
+    return lines.filter(Boolean).slice(-3).join(" ").slice(0, shownCharactersMax);
+  }
+
+  #fail(kind: "backup" | "restore", what: string): Error {
+    const text = this.errorOutput;
     return new Error(`the ${kind} command ${what}${text && `: ${text}`}`);
   }
 }

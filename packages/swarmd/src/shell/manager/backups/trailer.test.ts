@@ -26,6 +26,7 @@ test("yields exactly the data and the status, however the stream is split", asyn
       ]);
       const received = Buffer.concat(await Array.fromAsync(trailer.strip(split(all, lengths))));
       expect([received, trailer.status]).toEqual([Buffer.from(data), status]);
+      expect(String(trailer.report)).toBe(late);
     },
   );
   await fc.assert(property, { seed: 63 });

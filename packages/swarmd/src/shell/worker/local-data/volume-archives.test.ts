@@ -1,5 +1,9 @@
-import { expect, test } from "vitest";
-import { restoreVolume } from "./volume-archives.ts";
+import { execSync, spawnSync } from "node:child_process";
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { expect, onTestFinished, test } from "vitest";
+import { exportVolume, restoreVolume } from "./volume-archives.ts";
 
 function restore(query: string) {
   const staged: string[] = [];
@@ -29,3 +33,28 @@ test.each(["idShift=200000.200000", "idShift=", ""])(
     expect(staged).toEqual(["data"]);
   },
 );
+
+const canConfine = spawnSync("unshare", ["--mount", "--pid", "--fork", "true"]).status === 0;
+
+test.runIf(canConfine).each([
+  ["mv z y", "./z"],
+  ["mv z y; touch y/new", "./z"],
+  ["mv z/inner a/", "./a/inner"],
+  ["mv z/inner/file a/", "./a/file"],
+  ["echo more >> z/inner/file; touch a/new", undefined],
+])("after '%s' during an export, the report names %s", async (change, path) => {
+  const directory = mkdtempSync(join(tmpdir(), "export-"));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  const run = (script: string) => execSync(script, { cwd: directory });
+  run("mkdir -p a z/inner; touch z/inner/file; head -c 8000000 /dev/urandom > m");
+  const reply = await exportVolume({
+    volumes: { locateData: async () => ({ directory }) },
+    query: new URLSearchParams("trailer=the-trailer&report"),
+    signal: new AbortController().signal,
+  });
+  const chunks: Uint8Array[] = [];
+  // Backpressure holds tar in the large file.
+  for await (const chunk of reply) if (chunks.push(chunk) === 10) run(change);
+  const [, report] = Buffer.concat(chunks).toString("latin1").split("the-trailer");
+  expect(report).toEqual(path ? expect.stringContaining(`${path}\n`) : "");
+});

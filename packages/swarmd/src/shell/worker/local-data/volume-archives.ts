@@ -6,7 +6,7 @@ import { pipeline } from "node:stream/promises";
 import { countBulkData } from "@swarmkit/proto/bulk-data";
 import { fileEntry, readRequestName } from "@swarmkit/spec/directories";
 import { wireTexts } from "@swarmkit/spec/text";
-import { startConfined } from "./confined.ts";
+import { type Confined, startConfined } from "./confined.ts";
 import { VolumeError } from "./volume-error.ts";
 import { jsonReply, streamReply, type VolumeReply, type VolumeRequest } from "./volume-request.ts";
 
@@ -16,7 +16,14 @@ const blockBytes = 512;
 /** This many blocks of zeros end an archive. */
 const endMarkerBlocks = 2;
 
-/** With `strict`, the volume must not change. A `trailer` follows the archive, as proof that nothing has cut it short. */
+const reportedPathsMax = 10;
+/** tar does not notice a move from a directory that it has yet to read. A move sets only the change time. */
+const listMoved = `find . -mindepth 1 -cnewer /started ! -newer /started -prune -print 2> /dev/null | head -n ${reportedPathsMax}`;
+
+/**
+ * With `strict`, the volume must not change. A `trailer` follows the archive, as proof that nothing has cut it short.
+ * With `report`, the paths that the archive may lack follow the trailer, one in each line.
+ */
 export async function exportVolume(request: VolumeRequest): Promise<VolumeReply> {
   const { volumes, name, query, signal } = request;
   const { directory, file = "" } = await volumes.locateData(name, signal);
@@ -26,10 +33,20 @@ export async function exportVolume(request: VolumeRequest): Promise<VolumeReply>
   const format =
     "--format=posix --pax-option=exthdr.name=%d/PaxHeaders/%f,delete=atime,delete=ctime";
   const entries = file === "" ? "." : `--transform 's,.*,./${fileEntry},' "./$2"`;
-  const create = `${tar} --sparse ${format} --sort=name --warning=no-file-ignored -cf - ${entries}`;
-  const script = `${create} ${tolerance} && printf %s "$1"`;
+  const reports = query.has("report") && file === "";
+  const quiet = `--warning=no-file-ignored ${reports ? "--warning=no-file-changed" : ""}`;
+  const create = `${tar} --sparse ${format} --sort=name ${quiet} -cf - ${entries}`;
+  const send = `${create} ${tolerance} && printf %s "$1"`;
+  const script = reports ? `: > /started; ${send} && ${listMoved}` : send;
   const words = [query.get("trailer") ?? "", file];
-  return streamReply(startConfined({ directory, access: "ro", script, words, signal }));
+  const program = startConfined({ directory, access: "ro", script, words, signal });
+  return reports ? appendVanished(program) : streamReply(program);
+}
+
+async function* appendVanished(program: Confined): AsyncGenerator<Uint8Array> {
+  yield* streamReply(program);
+  for (const [, path] of program.errors().matchAll(/^tar: (.+): File removed before we read it$/gm))
+    yield Buffer.from(`${path}\n`);
 }
 
 export async function importVolume(request: VolumeRequest): Promise<VolumeReply> {
