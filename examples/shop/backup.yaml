@@ -4,8 +4,7 @@ services:
     deploy:
       labels:
         swarmkit.ts.backup: "@hourly"
-        swarmkit.ts.backup-command: pg_dump --username shop --clean --if-exists shop
-        swarmkit.ts.restore-command: psql --username shop -v ON_ERROR_STOP=1 --single-transaction shop
+        swarmkit.ts.backup-method: postgres
 
   # A recovery holds every volume until it is restored, so the dumps need a backup too. It fails until the job has run once.
   dump:

@@ -21,7 +21,10 @@ const daily = (labels) => ({ deploy: { labels: { "swarmkit.ts.backup": "@daily",
 const live = daily({ "swarmkit.ts.backup-method": "live" });
 const dumped = daily({ "swarmkit.ts.backup-command": "dump" });
 const sidecar = { network_mode: "service:a" };
-const dump = { method: "command", files: [{ slot: 1, hostname: "h1", source: "" }] };
+const dump = {
+  method: "command",
+  files: [{ slot: 1, path: "/app_a.1.dump", hostname: "h1", source: "" }],
+};
 
 function toSpecs(first: object, second: object) {
   const services = {
@@ -63,7 +66,9 @@ test.each(["power-off h1", "leave h1"])(
     for (const service of [plain, pod]) {
       expect(() => load(service, {})).toThrow(/lacks volume app_b on h1.*--force/);
       for (const consent of [{ isForced: true }, { isRecovery: true }])
-        expect(load(service, consent)).toMatch(/app_b starts empty.*export app_b --node h1/);
+        expect(load(service, consent)).toMatch(
+          /whatever it lacks.* is removed.*\n(.*\n)*.*app_b starts empty.*export app_b --node h1/,
+        );
     }
     // A sidecar's volume is known before anything is loaded.
     expect(() => load(pod, {}, [])).toThrow("lacks volume app_b");
@@ -96,4 +101,20 @@ test.each([
     ({ code }) => code === "dropped-backup",
   );
   expect(dropped.map(({ reason }) => reason.split(" ")[1])).toEqual(volumes);
+});
+
+test.each([
+  ["mariadb", "MARIADB_RANDOM_ROOT_PASSWORD=1", true],
+  ["mysql", "MYSQL_RANDOM_ROOT_PASSWORD=yes", true],
+  ["mariadb", "MARIADB_ROOT_PASSWORD_HASH_FILE=/hash", true],
+  ["mariadb", "MARIADB_RANDOM_ROOT_PASSWORD=", false],
+  ["pause", "MARIADB_RANDOM_ROOT_PASSWORD=1", false],
+])("the method %s with %s warns of a hidden password: %s", (method, variable, warns) => {
+  const [spec] = toSpecs(
+    { ...daily({ "swarmkit.ts.backup-method": method }), environment: [variable] },
+    {},
+  );
+  const change = getCodec("PlannedChange").create({ createService: { spec } });
+  const findings = reviewChanges(toSwarmState({}), [change], {});
+  expect(findings.some(({ reason }) => reason.includes("hides the root password"))).toBe(warns);
 });

@@ -41,6 +41,12 @@ export function presetOfDump(path: string): BackupPreset | undefined {
   return backupPresets.find((preset) => path.endsWith(`.${preset}.sql`));
 }
 
+export function describeDumpRestore(path: string): string {
+  return presetOfDump(path) === undefined
+    ? "the dump replaces the whole volume: whatever it lacks, such as other databases and roles, is removed from the service"
+    : "the dump replaces the whole server: accounts get the passwords that they had then, and configuration files in the data directory are reset";
+}
+
 export function splitCommand(command: string): readonly string[] {
   const words = parseShellWords(command, { hasComments: false });
   return words.ok ? words.value : [];

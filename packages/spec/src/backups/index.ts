@@ -14,6 +14,7 @@ export {
 export { supportsBackups } from "../policies/mixed-managers.ts";
 export { describeRestoreChange, describeStatusChange } from "./changes.ts";
 export {
+  describeDumpRestore,
   presetOfDump,
   resolveDumpCommands,
   savesDump,

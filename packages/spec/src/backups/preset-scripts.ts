@@ -114,6 +114,7 @@ databases="FROM information_schema.schemata WHERE schema_name NOT LIKE '#mysql50
 const mysqlDump = `${mysql}
 root="User = 'root' AND Host = 'localhost'"
 case $version in
+  10.[0-3].*MariaDB*) fail "this method needs MariaDB 10.4 or later; use --backup-method pause" ;;
   *MariaDB*)
     options=--loose-dump-history
     remember="CREATE TEMPORARY TABLE kept AS SELECT * FROM global_priv

@@ -8,6 +8,7 @@ import { resourceKinds } from "../labels.ts";
 import { isMoveOver, moveRecords } from "../local-data/records.ts";
 import { usesNetworkPlugin } from "../networks.ts";
 import { isPod } from "../pods/members.ts";
+import { findPreset } from "../policies/backup-policies.ts";
 import { findNewPolicies, policyTables } from "../policies/check-policies.ts";
 import { signatureKeysPolicy } from "../policies/cluster-policies.ts";
 import { isPolicySet, type Labeled, type LeaderFeature, type Policy } from "../policies/policy.ts";
@@ -195,6 +196,14 @@ export const featureTable: Readonly<Record<LeaderFeature, FeatureRow>> = {
     promotion: "warn",
     findUses: services(isIsolated),
     beforeDowngrade: "to do without isolation, run 'swarmctl gateway enable --isolate=false' first",
+  },
+  "backup-presets": {
+    title: "database backup presets",
+    since: "0.5.0",
+    consequence: "the backups of these databases fail",
+    firstUse: "consent",
+    promotion: "consent",
+    findUses: services((spec) => findPreset(spec) !== undefined),
   },
 };
 

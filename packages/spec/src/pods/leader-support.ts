@@ -1,12 +1,14 @@
 // A leader that does not know pods would check only the main container's signature, and remove the others' pushed images.
 import type { ServiceSpec } from "@swarmkit/proto/types";
 import { serviceMarkers } from "../labels.ts";
+import { backupMethodPolicy, findPreset } from "../policies/backup-policies.ts";
 import { findNewPolicies } from "../policies/check-policies.ts";
 import type { LeaderNeed } from "../policies/mixed-managers.ts";
 import { servicePolicies } from "../policies/service-policies.ts";
 import { isPod } from "./members.ts";
 
 export const podsNeed: LeaderNeed = { label: serviceMarkers.pod, leaderFeature: "pods" };
+const presetNeed: LeaderNeed = { label: backupMethodPolicy.label, leaderFeature: "backup-presets" };
 
 /** Returns the settings that a request introduces. `before` is undefined for a new service. */
 export function findLeaderNeeds(
@@ -14,5 +16,10 @@ export function findLeaderNeeds(
   before: ServiceSpec | undefined,
 ): readonly LeaderNeed[] {
   const isNewPod = isPod(spec.task) && !(before && isPod(before.task));
-  return [...(isNewPod ? [podsNeed] : []), ...findNewPolicies(servicePolicies, spec, before)];
+  const isNewPreset = findPreset(spec) && !(before && findPreset(before));
+  return [
+    ...(isNewPod ? [podsNeed] : []),
+    ...(isNewPreset ? [presetNeed] : []),
+    ...findNewPolicies(servicePolicies, spec, before),
+  ];
 }

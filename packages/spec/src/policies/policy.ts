@@ -26,6 +26,7 @@ export const leaderFeatures = [
   "network-plugins",
   "gateway-isolation",
   "backup-history",
+  "backup-presets",
 ] as const;
 
 export type LeaderFeature = (typeof leaderFeatures)[number];

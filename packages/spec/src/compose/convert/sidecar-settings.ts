@@ -3,6 +3,7 @@
 import { isEqual } from "../../equal.ts";
 import { type Labels, labelPrefix } from "../../labels.ts";
 import { memberLabels } from "../../pods/service-parts.ts";
+import { backupMethodPolicy, backupPresets } from "../../policies/backup-policies.ts";
 import { modeOf } from "../../service-mode.ts";
 import type { PodSource } from "./steps.ts";
 import type { StackService } from "./types.ts";
@@ -67,8 +68,10 @@ function checkScheduling(main: StackService, { converted, report, written }: Pod
 
 function mergeLabels(main: StackService, { converted, report, written }: PodSource): Labels {
   const labels = { ...main.spec.annotations?.labels } as Record<string, string>;
-  for (const name of commandPolicies) {
-    if (converted.spec.annotations?.labels?.[labelPrefix + name] === undefined) continue;
+  const own = converted.spec.annotations?.labels ?? {};
+  const hasPreset = backupPresets.some((preset) => preset === own[backupMethodPolicy.label]);
+  for (const name of hasPreset ? [...commandPolicies, backupMethodPolicy.name] : commandPolicies) {
+    if (own[labelPrefix + name] === undefined) continue;
     const key = name === "pre-deploy" && written["x-pre_deploy"] ? "x-pre_deploy" : "deploy.labels";
     report.refuse(key, [`${name} applies only to a main container`, adviseSwap(main, converted)]);
   }

@@ -1,6 +1,11 @@
 // The store's part in each step of a restore. The shell moves the data in between.
 import type { Service, Task } from "@swarmkit/proto/types";
-import { newRestore, type RestoreRecord, restoreRecords } from "@swarmkit/spec/backups";
+import {
+  describeDumpRestore,
+  newRestore,
+  type RestoreRecord,
+  restoreRecords,
+} from "@swarmkit/spec/backups";
 import {
   chooseCopy,
   isHeldBy,
@@ -142,7 +147,8 @@ export function describeReplacement(
           : []),
       ]),
   );
-  return [...new Set(notes)];
+  const dumps = plan.slots.flatMap(({ load }) => (load ? describeDumpRestore(load.dump.path) : []));
+  return [...new Set([...dumps, ...notes])];
 }
 
 /** Returns the current copies on other nodes, which the restore gives up without replacing their files. */

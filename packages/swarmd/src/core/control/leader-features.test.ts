@@ -129,6 +129,7 @@ const uses = {
     (api) => api.write((tx) => pinBackup(tx, { id: "b", service: "db" })),
     "the swarm",
   ],
+  "backup-presets": [service(label("backup-method", "postgres")), "service db"],
   "gateway-isolation": [isolate, `service ${gatewayName}`],
 };
 

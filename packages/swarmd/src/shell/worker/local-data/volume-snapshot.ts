@@ -119,7 +119,10 @@ async function whilePaused(
   } catch (error) {
     if (!timeout.aborted) throw error;
     const why = `the last changes could not be copied in a pause of ${pauseMsMax / 1000} s`;
-    throw new VolumeError(500, `${why}; use --backup-command`);
+    throw new VolumeError(
+      500,
+      `${why}; use --backup-command, or --backup-method postgres, mariadb or mysql`,
+    );
   } finally {
     await resume(volumes, names, running);
   }
