@@ -1940,6 +1940,23 @@ export const messages: Readonly<Record<string, string>> = {
 12 swarm_name string`,
   RecoveryKit: `swarmkit.extension.v1.RecoveryKit
 1 variables string map`,
+  RecreateServicesRequest: `swarmkit.extension.v1.RecreateServicesRequest
+1 name string
+2 is_stack bool
+3 until_ms uint64
+4 backup_id string
+5 keeps_data bool
+6 force bool
+7 copy_name string
+8 node_id string
+9 command string
+10 volumes string repeated`,
+  RecreateServicesResponse: `swarmkit.extension.v1.RecreateServicesResponse
+1 service_ids string repeated
+2 created string repeated
+3 restoring string repeated
+4 notes string repeated
+5 warnings string repeated`,
   RefusedChange: `swarmkit.extension.v1.RefusedChange
 1 index uint32
 2 message string

@@ -56,6 +56,13 @@ export interface Services {
     readonly RunBackup: Method<"RunBackupRequest", "RunBackupResponse", false, false>;
     /** Queues a restore. A service has at most one at a time. */
     readonly RestoreBackup: Method<"RestoreBackupRequest", "RestoreBackupResponse", false, false>;
+    /**
+     * Creates what is missing of a service or a stack from the swarm's backups, and queues the restores of its data.
+     * Repeating the request is harmless.
+     */
+    readonly RecreateServices: Method<"RecreateServicesRequest", "RecreateServicesResponse", false, false>;
+    /** Returns what RecreateServices would, without changing anything. */
+    readonly PlanRecreation: Method<"RecreateServicesRequest", "RecreateServicesResponse", false, false>;
     /** Gives up a restore that has failed or has not replaced anything yet, and lets the service start. */
     readonly CancelRestore: Method<"CancelRestoreRequest", "CancelRestoreResponse", false, false>;
     /** Continues a disaster recovery once all hosts have joined, and repeats whatever has failed. */
@@ -677,6 +684,8 @@ export interface Rpcs {
   readonly TakeOverRepository: Services["BackupRepository"]["TakeOverRepository"];
   readonly RunBackup: Services["BackupRepository"]["RunBackup"];
   readonly RestoreBackup: Services["BackupRepository"]["RestoreBackup"];
+  readonly RecreateServices: Services["BackupRepository"]["RecreateServices"];
+  readonly PlanRecreation: Services["BackupRepository"]["PlanRecreation"];
   readonly CancelRestore: Services["BackupRepository"]["CancelRestore"];
   readonly ResumeRecovery: Services["BackupRepository"]["ResumeRecovery"];
   readonly FindBlobs: Services["Blobs"]["FindBlobs"];
@@ -987,6 +996,30 @@ export const services: Services = {
       path: "/swarmkit.extension.v1.BackupRepository/RestoreBackup",
       request: "RestoreBackupRequest",
       response: "RestoreBackupResponse",
+      clientStreaming: false,
+      serverStreaming: false,
+      isDeprecated: false,
+      authorization: {
+        roles: ["swarm-manager"],
+        insecure: false,
+      },
+    },
+    RecreateServices: {
+      path: "/swarmkit.extension.v1.BackupRepository/RecreateServices",
+      request: "RecreateServicesRequest",
+      response: "RecreateServicesResponse",
+      clientStreaming: false,
+      serverStreaming: false,
+      isDeprecated: false,
+      authorization: {
+        roles: ["swarm-manager"],
+        insecure: false,
+      },
+    },
+    PlanRecreation: {
+      path: "/swarmkit.extension.v1.BackupRepository/PlanRecreation",
+      request: "RecreateServicesRequest",
+      response: "RecreateServicesResponse",
       clientStreaming: false,
       serverStreaming: false,
       isDeprecated: false,

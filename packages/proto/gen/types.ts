@@ -3865,6 +3865,39 @@ export interface RecoveryKit extends Message {
   readonly variables: Readonly<Record<string, string>>;
 }
 
+/** Says what to bring back, and from when. */
+export interface RecreateServicesRequest extends Message {
+  /** A service or a stack. */
+  readonly name: string;
+  /** Ignores a service of that name. */
+  readonly isStack: boolean;
+  /** In Unix milliseconds, or 0 for the latest backups. */
+  readonly untilMs: number;
+  /** Instead of a time: a backup of one of the services, or of the swarm. */
+  readonly backupId: string;
+  /** Restores no data. */
+  readonly keepsData: boolean;
+  /** Accepts lost volumes and images, changed secrets, and other services that write to the data. */
+  readonly force: boolean;
+  /** These four are as in RestoreBackupRequest. */
+  readonly copyName: string;
+  readonly nodeId: string;
+  readonly command: string;
+  readonly volumes: readonly string[];
+}
+
+/** Never has a spec or a secret. */
+export interface RecreateServicesResponse extends Message {
+  /** The saved services that exist now. */
+  readonly serviceIds: readonly string[];
+  /** The names of those that the request has created. */
+  readonly created: readonly string[];
+  /** The keys of the restore records to wait for. */
+  readonly restoring: readonly string[];
+  readonly notes: readonly string[];
+  readonly warnings: readonly string[];
+}
+
 /** Why a change would be rejected. */
 export interface RefusedChange extends Message {
   /** The zero-based position of the change in the request. */
@@ -5757,6 +5790,8 @@ export interface MessageTypes {
   readonly RebalanceResponse: RebalanceResponse;
   readonly ReceiverStatus: ReceiverStatus;
   readonly RecoveryKit: RecoveryKit;
+  readonly RecreateServicesRequest: RecreateServicesRequest;
+  readonly RecreateServicesResponse: RecreateServicesResponse;
   readonly RefusedChange: RefusedChange;
   readonly ReleaseCopyRequest: ReleaseCopyRequest;
   readonly ReleaseResponse: ReleaseResponse;

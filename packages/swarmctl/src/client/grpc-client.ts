@@ -18,6 +18,8 @@ const defaultReplyBytesMax = 256 * 1024 * 1024;
 
 /** Largest streamed message. Managers use the same limit between each other. */
 const streamedBytesMax = 4 * 1024 * 1024;
+/** For a request during which the leader reads pushed images from the backup repository. */
+const imagesTimeoutMs = 3_600_000;
 const keepaliveIntervalMs = 5000;
 const silentIntervalsMax = 3;
 
@@ -40,7 +42,7 @@ export function createGrpcClient(options: ClientOptions): ControlClient {
       path: method.path,
       message,
       userAgent: `swarmctl/${version}`,
-      timeoutMs,
+      timeoutMs: name === "RecreateServices" ? Math.max(timeoutMs, imagesTimeoutMs) : timeoutMs,
       replyBytesMax,
       signal,
       socketPath,

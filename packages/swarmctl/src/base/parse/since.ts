@@ -3,7 +3,12 @@ import { accept, type Parsed, parseDurationWithDays, refuse } from "@swarmkit/sp
 
 /** An absolute time, or a duration before now. */
 export type Since =
-  | { readonly kind: "at"; readonly timestamp: Timestamp }
+  | {
+      readonly kind: "at";
+      readonly timestamp: Timestamp;
+      /** Set for a local time that differs from UTC: how far it is ahead. */
+      readonly offsetMs?: number;
+    }
   | { readonly kind: "ago"; readonly duration: Duration };
 
 const remedy = "use a duration such as 10m or 7d, or a time such as 2026-01-02T15:04:05Z";
@@ -25,7 +30,8 @@ export function parseSince(text: string): Parsed<Since> {
   // Date.parse turns February 30 into a day in March.
   if (Number.isNaN(moment) || new Date(`${day}T00:00Z`).toJSON().slice(0, 10) !== day)
     return refuse("it is not a valid time", remedy);
-  return accept(at(moment, fraction));
+  const offsetMs = Date.parse(`${day}T${time}${zone || "Z"}`) - moment * 1000;
+  return accept({ ...at(moment, fraction), ...(offsetMs !== 0 && { offsetMs }) });
 }
 
 /** Resolves the value to an absolute time. */

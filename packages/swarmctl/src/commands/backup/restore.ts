@@ -1,6 +1,12 @@
-import { findRecord } from "@swarmkit/proto/records";
-import type { BackupEntry } from "@swarmkit/proto/types";
-import { isRestoreActive, type RestoreRecord, restoreRecords } from "@swarmkit/spec/backups";
+import { findRecord, listRecords } from "@swarmkit/proto/records";
+import type { BackupEntry, Service } from "@swarmkit/proto/types";
+import {
+  currentKey,
+  isRestoreActive,
+  type RestoreRecord,
+  repositoryRecords,
+  restoreRecords,
+} from "@swarmkit/spec/backups";
 import { listWrittenPaths } from "@swarmkit/spec/directories";
 import { localVolumesOf } from "@swarmkit/spec/local-data";
 import { describeBackupTime } from "@swarmkit/spec/problems";
@@ -9,8 +15,10 @@ import { noComma } from "../../base/parse/commas.ts";
 import { parseSince, type Since, toTimestamp } from "../../base/parse/since.ts";
 import { parseNames } from "../../base/parse/text.ts";
 import { textFlag, value } from "../../cli/flags/flag-records.ts";
+import { hasStatus, isUnknownCall } from "../../client/rpc-error.ts";
 import { describeRestore, formatNotes } from "../../format/backup-tables.ts";
 import { serviceName } from "../../format/names.ts";
+import { toPrintable } from "../../format/printable.ts";
 import { toMs } from "../../format/time.ts";
 import {
   awaitBackupOfRestored,
@@ -24,7 +32,7 @@ import {
 } from "../../operations/command/define-command.ts";
 import { findNode, findService } from "../../operations/find-object.ts";
 import { poll } from "../../operations/poll.ts";
-import { awaitService } from "../../operations/service/await-service.ts";
+import { awaitServices } from "../../operations/service/await-service.ts";
 
 interface Flags {
   readonly at: Since;
@@ -34,18 +42,20 @@ interface Flags {
   readonly as: string;
   readonly command: string;
   readonly volume: readonly string[];
+  readonly stack: boolean;
+  readonly keepData: boolean;
   readonly force: boolean;
   readonly cancel: boolean;
   readonly detach: boolean;
 }
 
 export const backupRestore: AnyCommand = defineCommand<Flags>({
-  summary: "Replace a service's data with a backup, and keep the data that it had",
+  summary: "Replace a service's data with a backup, or bring back a removed service or stack",
   argument: { name: "service", completes: "service" },
   flags: {
     at: value(
       "time",
-      "use the last backup up to a time (2026-01-02T15:04) or a duration ago (8h, 7d)",
+      "use the last backup up to a time (2026-01-02T15:04Z; local without the Z) or a duration ago (8h, 7d)",
       parseSince,
     ),
     id: textFlag("backup", "use this backup from 'backup ls' (default: the latest)"),
@@ -66,55 +76,221 @@ export const backupRestore: AnyCommand = defineCommand<Flags>({
       commas: noComma,
       parse: parseNames,
     },
+    stack: { kind: "switch", summary: "restore the stack, if a service has the same name" },
+    keepData: { kind: "switch", summary: "recreate removed services with the volumes as they are" },
     force: {
       kind: "switch",
-      summary: "accept a backup that lacks volumes; those on a lost node may start empty",
+      summary:
+        "accept changed secrets, shared data, and volumes that the backup lacks, which may start empty",
     },
     cancel: { kind: "switch", summary: "give up an unfinished restore, and let the service start" },
     detach: { kind: "switch", short: "d", summary: "exit without waiting for the result" },
   },
   async run(context, { names: [wanted], flags }) {
-    const { client, tell } = context;
-    const service = await findService(context, wanted);
-    const serviceId = service.id;
     if (flags.cancel === true) {
-      await client.call("CancelRestore", { serviceId });
-      return tell(
+      const service = await findService(context, wanted);
+      await context.client.call("CancelRestore", { serviceId: service.id });
+      return context.tell(
         `${serviceName(service)} continues with the data that its volumes have, if any\n`,
       );
     }
-    const failed = await findRepeated(context, serviceName(service), flags);
-    const backup = await (failed?.backupId
-      ? chooseBackup(context, "", { id: failed.backupId })
-      : chooseBackup(context, flags.from ?? serviceName(service), flags, [
-          ...localVolumesOf(service.spec.task),
-          ...listWrittenPaths(service.spec.task),
-        ]));
-    const nodeId = flags.node === undefined ? "" : (await findNode(context, flags.node)).id;
-    const { as: copyName = "", command = failed?.command ?? "" } = flags;
-    const { volume: volumes = [], force = false } = flags;
-    if (volumes.length > 0 && backup.method !== "command")
+    if (flags.at !== undefined && flags.id !== undefined)
       throw usageError(
-        "cannot use --volume",
-        "this backup's volumes can only be restored together",
-        adviseOnVolumes(serviceName(service), backup, volumes),
+        `cannot restore a backup of ${wanted}`,
+        "--at and --id exclude each other",
+        "use one of them",
       );
-    const request = { serviceId, backupId: backup.id, nodeId, command, copyName, volumes, force };
-    const { restoreId } = await client.call("RestoreBackup", request);
-    const name = copyName || serviceName(service);
-    tell(
-      `${name}: restoring backup ${backup.id} ${describeBackupTime(backup.timeMs, context.nowMs)}\n`,
-    );
-    if (flags.detach === true) return;
-    const restore = await awaitRestore(context, name, restoreId);
-    tell(formatNotes(name, restore.notes));
-    if (restore.phase !== "done") throw toFailure(name, restore);
-    const restored = await findService(context, restore.serviceId);
-    await awaitService(context, { service: restored, isScaling: true });
-    await awaitBackupOfRestored(context, name);
-    context.write(`${name}\n`);
+    const onlyRecreates = flags.stack === true || flags.keepData === true;
+    if (onlyRecreates && flags.from !== undefined)
+      throw usageError(
+        "cannot use --from",
+        "it excludes --stack and --keep-data",
+        "use one of them",
+      );
+    await explainLocalTime(context, wanted, flags);
+    // The name of a stack or a removed service takes precedence over the prefix of another service's ID.
+    const service = onlyRecreates
+      ? undefined
+      : await findService(context, wanted).catch((error: unknown) => {
+          if (!(error instanceof CliError) || flags.from !== undefined) throw error;
+        });
+    const isExact = service && (flags.from || [service.id, serviceName(service)].includes(wanted));
+    if (!isExact && (await recreate(context, wanted, flags, service !== undefined))) return;
+    await restoreData(context, service ?? (await findService(context, wanted)), flags);
   },
 });
+
+async function restoreData(
+  context: CommandContext,
+  service: Service,
+  flags: FlagValues<Flags>,
+): Promise<void> {
+  const { client, tell } = context;
+  const serviceId = service.id;
+  const { record } = (await findRecord(client, restoreRecords, serviceName(service))) ?? {};
+  const failed = findRepeated(record, flags);
+  const backup = await (failed?.backupId
+    ? chooseBackup(context, "", { id: failed.backupId })
+    : chooseBackup(context, flags.from ?? serviceName(service), flags, [
+        ...localVolumesOf(service.spec.task),
+        ...listWrittenPaths(service.spec.task),
+      ]));
+  const nodeId = flags.node === undefined ? "" : (await findNode(context, flags.node)).id;
+  const { as: copyName = "", command = failed?.command ?? "" } = flags;
+  const { volume: volumes = [], force = false } = flags;
+  if (volumes.length > 0 && backup.method !== "command")
+    throw usageError(
+      "cannot use --volume",
+      "this backup's volumes can only be restored together",
+      adviseOnVolumes(serviceName(service), backup, volumes),
+    );
+  const request = { serviceId, backupId: backup.id, nodeId, command, copyName, volumes, force };
+  if (backup.service === serviceName(service)) await warnOfMismatch(context, backup);
+  // The command that has recreated the service may have been interrupted.
+  const isUnderWay =
+    record?.isIncomplete &&
+    isRestoreActive(record) &&
+    record.serviceId === serviceId &&
+    record.backupId === backup.id &&
+    copyName === "" &&
+    [record.nodeId, ""].includes(nodeId) &&
+    [record.command, ""].includes(command);
+  const restoreId = isUnderWay
+    ? record.id
+    : (await client.call("RestoreBackup", request)).restoreId;
+  const name = copyName || serviceName(service);
+  tell(
+    `${name}: restoring backup ${backup.id} ${describeBackupTime(backup.timeMs, context.nowMs)}\n`,
+  );
+  if (flags.detach !== true) await awaitRestored(context, new Map([[name, restoreId]]), []);
+}
+
+/** Returns false if the name must be looked up among the existing services instead. */
+async function recreate(
+  context: CommandContext,
+  name: string,
+  flags: FlagValues<Flags>,
+  isIdPrefix: boolean,
+): Promise<boolean> {
+  const { client, confirm, nowMs } = context;
+  const onlyRecreates = flags.stack === true || flags.keepData === true;
+  if (!onlyRecreates && !(await findRecord(client, repositoryRecords, currentKey))) return false;
+  const request = {
+    name,
+    isStack: flags.stack === true,
+    untilMs: flags.at ? Math.max(1, Math.floor(toMs(toTimestamp(flags.at, nowMs)))) : 0,
+    backupId: flags.id ?? "",
+    keepsData: flags.keepData === true,
+    force: flags.force === true,
+    copyName: flags.as ?? "",
+    nodeId: flags.node === undefined ? "" : (await findNode(context, flags.node)).id,
+    command: flags.command ?? "",
+    volumes: flags.volume ?? [],
+  };
+  const plan = await client
+    .call(confirm ? "PlanRecreation" : "RecreateServices", request)
+    .catch((error: unknown) => {
+      if (onlyRecreates || !hasStatus(error, "NOT_FOUND", "UNIMPLEMENTED")) throw error;
+      const why = isUnknownCall(error)
+        ? "the leader's release cannot recreate a removed service"
+        : (error as Error).message;
+      if (!isIdPrefix)
+        tellAll(context, "Note: ", [
+          `${why}; if 'swarmctl backup ls' lists its data, create the service again, and then restore it`,
+        ]);
+    });
+  if (plan === undefined) return false;
+  tellAll(context, "", plan.notes);
+  tellAll(context, "Warning: ", plan.warnings);
+  if (plan.created.length + plan.restoring.length === 0)
+    throw new CliError("failed", {
+      what: "nothing was restored",
+      why: `${name} has no service to recreate`,
+      remedy:
+        "to replace the data of existing services, choose a backup from 'swarmctl backup ls' with --at or --id",
+    });
+  if (plan.warnings.length > 0) await confirmRestore(context);
+  const { restoring, serviceIds } = confirm ? await client.call("RecreateServices", request) : plan;
+  if (flags.detach === true) return true;
+  const records = await listRecords(client, restoreRecords);
+  const idOf = (key: string): string => records.find((it) => it.key === key)?.record.id ?? "";
+  await awaitRestored(context, new Map(restoring.map((key) => [key, idOf(key)])), serviceIds);
+  return true;
+}
+
+/** `restores` has the IDs by service name. One failure does not hide the results of the others. */
+async function awaitRestored(
+  context: CommandContext,
+  restores: ReadonlyMap<string, string>,
+  otherIds: readonly string[],
+): Promise<void> {
+  const ids = new Set(otherIds);
+  const errors: CliError[] = [];
+  for (const [name, id] of restores) {
+    const restore = await awaitRestore(context, name, id);
+    context.tell(formatNotes(name, restore.notes));
+    if (restore.phase !== "done") errors.push(toFailure(name, restore));
+    ids.add(restore.serviceId);
+  }
+  if (errors.length > 0) throw errors.length > 1 ? new AggregateError(errors) : errors[0];
+  const services = await Promise.all([...ids].map((id) => findService(context, id)));
+  await awaitServices(context, services, { isScaling: true });
+  for (const name of restores.keys()) await awaitBackupOfRestored(context, name);
+  for (const name of new Set([
+    ...restores.keys(),
+    ...services.filter(({ id }) => otherIds.includes(id)).map(serviceName),
+  ]))
+    context.write(`${name}\n`);
+}
+
+/** `backup ls` prints UTC, so a time that was copied from there without its Z means another moment. */
+async function explainLocalTime(
+  context: CommandContext,
+  name: string,
+  { at, from = name }: FlagValues<Flags>,
+): Promise<void> {
+  if (at?.kind !== "at" || at.offsetMs === undefined) return;
+  const localMs = toMs(at.timestamp);
+  const utcMs = localMs + at.offsetMs;
+  const format = (ms: number): string => new Date(ms).toISOString().replace(".000", "");
+  context.tell(
+    `Warning: --at has no time zone, so it is your local time, which is ${format(localMs)} in 'backup ls'; for UTC, use --at ${format(utcMs)}\n`,
+  );
+  const { backups } = await context.client.call("ListBackups", {});
+  const between = backups.filter(({ timeMs }) => timeMs <= localMs !== timeMs <= utcMs);
+  if (between.some(({ service }) => service.startsWith(from))) await confirmRestore(context);
+}
+
+async function confirmRestore({ confirm }: CommandContext): Promise<void> {
+  if (confirm === undefined || (await confirm("Continue with the restore?"))) return;
+  const remedy = "follow the warning's advice, or answer y";
+  throw new CliError("failed", {
+    what: "nothing was restored",
+    why: "you did not confirm",
+    remedy,
+  });
+}
+
+/** Only the leader can compare secrets. A damaged backup of the swarm must not prevent the restore of data. */
+async function warnOfMismatch(
+  context: CommandContext,
+  { id: backupId, service: name }: BackupEntry,
+): Promise<void> {
+  try {
+    const plan = await context.client.call("PlanRecreation", { name, backupId, force: true });
+    tellAll(context, "Warning: ", plan.warnings);
+  } catch (error) {
+    if (
+      !hasStatus(error, "UNIMPLEMENTED", "NOT_FOUND", "PERMISSION_DENIED") &&
+      !context.signal.aborted
+    )
+      context.tell(`Warning: cannot check whether the secrets of ${name} match the backup\n`);
+  }
+}
+
+function tellAll({ tell }: CommandContext, prefix: string, lines: readonly string[]): void {
+  for (const line of lines) tell(`${prefix}${toPrintable(line)}\n`);
+}
 
 function adviseOnVolumes(name: string, backup: BackupEntry, volumes: readonly string[]): string {
   const copy = `copy-${backup.id}`;
@@ -131,13 +307,11 @@ function adviseOnVolumes(name: string, backup: BackupEntry, volumes: readonly st
 }
 
 /** Without a choice of backup, the command repeats a restore that has failed and keeps the service stopped. */
-async function findRepeated(
-  { client }: CommandContext,
-  name: string,
+function findRepeated(
+  record: RestoreRecord | undefined,
   { as, at, from, id }: FlagValues<Flags>,
-): Promise<RestoreRecord | undefined> {
+): RestoreRecord | undefined {
   if ((as ?? at ?? from ?? id) !== undefined) return undefined;
-  const { record } = (await findRecord(client, restoreRecords, name)) ?? {};
   return record?.phase === "failed" && record.isIncomplete ? record : undefined;
 }
 
@@ -148,8 +322,6 @@ async function chooseBackup(
   volumes: readonly string[] = [],
 ): Promise<BackupEntry> {
   const what = `cannot restore a backup${service && ` of ${service}`}`;
-  if (at !== undefined && id !== undefined)
-    throw usageError(what, "--at and --id exclude each other", "use one of them");
   const { backups } = await client.call("ListBackups", { service, all: id !== undefined });
   const untilMs = at === undefined ? Infinity : toMs(toTimestamp(at, nowMs));
   const eligible = backups.filter((it) => (id === undefined ? it.timeMs <= untilMs : it.id === id));

@@ -49,6 +49,15 @@ export const backupStatus: AnyCommand = defineCommand<FormatFlags>({
     if (!showsTable(flags)) return;
     for (const { name, messages } of objects)
       for (const message of messages) tell(`${name}: ${toPrintable(message)}\n`);
+    for (const { key, record } of statuses)
+      if (
+        key !== swarmKey &&
+        record.savedAt > 0 &&
+        !services.some(({ spec }) => spec.annotations.name === key)
+      )
+        tell(
+          `${toPrintable(`${key}: removed, but has backups; run 'swarmctl backup restore ${key}' to get it back`)}\n`,
+        );
     tell(
       repository
         ? `Repository: ${toPrintable(repository.record.location)}\n`

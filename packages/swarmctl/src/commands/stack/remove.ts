@@ -1,4 +1,5 @@
 import { confirmRemoval, type YesFlag, yesFlag } from "../../cli/flags/yes-flag.ts";
+import { adviseRestore } from "../../operations/backups/advise-restore.ts";
 import { checkStackVisible } from "../../operations/caller-rights.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
 import {
@@ -35,6 +36,10 @@ export const stackRemove: AnyCommand = defineCommand<Flags>({
     await removeStacks(context, parts, flags.detach !== true);
     if (flags.detach !== true)
       for (const stack of parts.keys()) await releaseNames(context, stack, present);
+    for (const [stack, removed] of parts) {
+      const services = removed.filter(({ kind }) => kind === "service").map(({ name }) => name);
+      await adviseRestore(context, stack, services);
+    }
   },
 });
 

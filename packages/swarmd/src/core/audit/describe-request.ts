@@ -50,6 +50,7 @@ const typesByRpc: ReadonlyMap<string, AuditType> = new Map([
   ["ApplyChanges", undefined],
   ["CheckChanges", undefined],
   ["PlanChanges", undefined],
+  ["PlanRecreation", undefined],
   ["MaskOutput", undefined],
   ["ResolveImage", undefined],
   // CommitImage stands for the upload.

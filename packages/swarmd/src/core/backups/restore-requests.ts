@@ -38,12 +38,22 @@ import { findKit } from "./repository.ts";
 import { describeEnclosing, isPath, listSavedPaths } from "./saved-paths.ts";
 
 export function restoreBackup(
-  { serviceId, backupId, nodeId, command, copyName, volumes, force }: RestoreBackupRequest,
+  request: RestoreBackupRequest,
+  tx: WriteTransaction,
+  context: Pick<ControlContext, "ids">,
+): Outcome<RestoreBackupResponse> {
+  const stored = tx.get("service", request.serviceId);
+  if (stored === undefined) return notFound("service", request.serviceId);
+  return queueRestore(stored, request, tx, context);
+}
+
+/** The original of a copy may have been removed. */
+export function queueRestore(
+  stored: Service,
+  { backupId, nodeId, command, copyName, volumes, force }: Omit<RestoreBackupRequest, "serviceId">,
   tx: WriteTransaction,
   { ids }: Pick<ControlContext, "ids">,
 ): Outcome<RestoreBackupResponse> {
-  const stored = tx.get("service", serviceId);
-  if (stored === undefined) return notFound("service", serviceId);
   if (nodeId !== "" && tx.get("node", nodeId) === undefined) return notFound("node", nodeId);
   const kit = findKit(tx);
   const refusal = kit.ok ? checkFirstUse(tx, "backups") : kit;

@@ -1,4 +1,6 @@
 // Which tasks must not run because their data is being restored.
+
+import type { Service } from "@swarmkit/proto/types";
 import {
   currentKey,
   formatVolumeHold,
@@ -7,6 +9,7 @@ import {
   restoreRecords,
 } from "@swarmkit/spec/backups";
 import { listVolumeMounts, type VolumeUser } from "@swarmkit/spec/local-data";
+import { stackOf } from "@swarmkit/spec/stack";
 import { isEqual } from "../lib/equal.ts";
 import { findRecord, listRecords } from "../records/records.ts";
 import type { ReadView, StoreEvent } from "../store/types.ts";
@@ -58,4 +61,14 @@ export class RestoreHolds {
 /** Cron jobs and backups wait while this is true. */
 export function isRecovering(view: ReadView): boolean {
   return (findRecord(view, recoveryRecords, currentKey)?.phase ?? "done") !== "done";
+}
+
+/** A cron job reaches its stack's data over the network too, so holding the volumes is not enough. */
+export function lacksStackData(view: ReadView, job: Service): boolean {
+  const stack = stackOf(job);
+  return [...listRecords(view, restoreRecords).values()]
+    .flatMap(
+      (it) => (it.isIncomplete && it.backupId !== "" && view.get("service", it.serviceId)) || [],
+    )
+    .some((service) => stack !== undefined && stackOf(service) === stack);
 }

@@ -16,7 +16,7 @@ import {
 } from "@swarmkit/spec/releases";
 import type { IdSource } from "../../lib/ids.ts";
 import { fromTimestamp, type Millis } from "../../lib/time.ts";
-import { isRecovering } from "../../local-data/restore-holds.ts";
+import { isRecovering, lacksStackData } from "../../local-data/restore-holds.ts";
 import { isDrill } from "../../records/drill.ts";
 import { findRecord, putRecord, removeRecord } from "../../records/records.ts";
 import { activeRunsMax, isRunActive, listRuns, startRun } from "../../records/runs.ts";
@@ -50,6 +50,7 @@ export function tendCron(moment: CronMoment, service: Service): Millis | undefin
     store.update((transaction) => putRecord(transaction, cronRecords, service.id, record));
   if (record.nextAt === 0) return undefined;
   if (record.nextAt > wallNow) return record.nextAt;
+  if (lacksStackData(store, service)) return wallNow + recoveryCheckMs;
   return isRecovering(store) ? wallNow + recoveryCheckMs : fire(moment, service, record);
 }
 

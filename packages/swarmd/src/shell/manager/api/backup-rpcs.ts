@@ -7,6 +7,7 @@ import { disableBackups, getRecoveryKit } from "../../../core/backups/repository
 import { cancelRestore, restoreBackup } from "../../../core/backups/restore-requests.ts";
 import { authorOf } from "../../../core/model/author.ts";
 import { serveList, servePin, serveRemoval, serveTakeOver } from "../backups/catalog-requests.ts";
+import { recreateSaved } from "../backups/recreate-saved.ts";
 import { inTransaction, inView, onLeader, type Row } from "./rpc.ts";
 
 export const backupRpcs: { readonly [Name in keyof Services["BackupRepository"]]: Row<Name> } = {
@@ -29,6 +30,19 @@ export const backupRpcs: { readonly [Name in keyof Services["BackupRepository"]]
   ),
   RunBackup: inTransaction("create", "backup", runBackup),
   RestoreBackup: inTransaction("update", "backup", restoreBackup),
+  RecreateServices: onLeader(
+    "update",
+    "backup",
+    ({ control, repository }, request, { caller, signal }) =>
+      repository.withCatalog(signal, authorOf(caller.principal), (it) =>
+        recreateSaved(request, { ...it, control }),
+      ),
+  ),
+  PlanRecreation: onLeader("update", "backup", ({ control, repository }, request, { signal }) =>
+    repository.withCatalog(signal, "", (it) =>
+      recreateSaved(request, { ...it, control, isDryRun: true }),
+    ),
+  ),
   CancelRestore: inTransaction("update", "backup", cancelRestore),
   ResumeRecovery: inTransaction("update", "backup", resumeRecovery),
 };

@@ -80,6 +80,7 @@ test("every RPC that changes or reveals something is recorded, unless it is list
     ApplyChanges: "its changes are listed",
     CheckChanges: "a dry run",
     PlanChanges: "a dry run",
+    PlanRecreation: "a dry run",
     MaskOutput: "routine",
     ResolveImage: "routine",
     RenewOneOff: "routine",

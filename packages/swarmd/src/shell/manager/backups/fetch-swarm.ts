@@ -4,6 +4,7 @@ import { mkdtemp, readFile, rm, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { pipeline } from "node:stream/promises";
 import { getCodec } from "@swarmkit/proto";
+import type { BackupEntry } from "@swarmkit/proto/types";
 import { type KitVariables, parseKit } from "@swarmkit/spec/backups";
 import { chooseRecoveryPoint } from "../../../core/backups/recovery-point.ts";
 import type { IdSource } from "../../../core/lib/ids.ts";
@@ -40,21 +41,15 @@ export async function fetchSwarm(
 ): Promise<Backup> {
   const { cacheDirectory, ids, nowMs: now } = options;
   const restic = new Restic({ kit, cacheDirectory, signal: new AbortController().signal });
-  // The file has the swarm's secrets in the clear.
-  const directory = await mkdtemp(join(memoryDirectory, "swarmd-restore-"));
   let remedy = "check the kit, and that this host can reach the repository";
   try {
     await restic.checkReadable();
     // Without a zone, the time would depend on the host.
     const [time = ""] = /^\d{4}-.+T.+(Z|[+-]\d\d:\d\d)$/.exec(kit["SWARM_RESTORE_AT"] ?? "") ?? [];
     const point = unwrap(chooseRecoveryPoint(await restic.list(), kit, Date.parse(time)));
-    const { files, timeMs } = point.backup;
+    const { timeMs } = point.backup;
     remedy = `if the backup is damaged, recover with --at ${new Date(timeMs - 1000).toISOString()}`;
-    const file = files.find(({ path }) => path === stateFile);
-    if (file === undefined) throw new Error("the backup has no state");
-    const path = join(directory, stateFile);
-    await pipeline(restic.read(file), createWriteStream(path));
-    const saved = await readBackup(path, undefined);
+    const saved = await readState(restic, point.backup);
     const context = {
       ...point,
       kit,
@@ -72,6 +67,19 @@ export async function fetchSwarm(
       "restore-refused",
       `cannot recover the swarm: ${messageOf(error)}; ${remedy}`,
     );
+  }
+}
+
+/** Reads the state in a backup of the swarm. */
+export async function readState(restic: Restic, backup: BackupEntry): Promise<Backup> {
+  const file = backup.files.find(({ path }) => path === stateFile);
+  if (file === undefined) throw new Error(`backup ${backup.id} lacks the swarm's state`);
+  // The file has the swarm's secrets in the clear.
+  const directory = await mkdtemp(join(memoryDirectory, "swarmd-restore-"));
+  try {
+    const path = join(directory, stateFile);
+    await pipeline(restic.read(file), createWriteStream(path));
+    return await readBackup(path, undefined);
   } finally {
     await rm(directory, { recursive: true, force: true });
   }

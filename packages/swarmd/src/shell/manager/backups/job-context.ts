@@ -8,11 +8,14 @@ import type { Restic, ResticOptions } from "./restic.ts";
 
 /** What the jobs of the backup repository need from their manager. */
 export interface RepositoryServices extends Pick<ResticOptions, "runRestic"> {
-  readonly store: Pick<StoreClient, "batch" | "readFresh" | "view" | "write">;
+  readonly store: Pick<StoreClient, "batch" | "readFresh" | "scratch" | "view" | "write">;
   readonly callNode: CallNode;
   /** Streams the swarm's state as a backup file that needs no unlock key. */
   readonly saveState: () => AsyncIterable<Uint8Array>;
-  readonly blobs: { readonly files: BlobFiles; readonly keeper: Pick<BlobKeeper, "copy"> };
+  readonly blobs: {
+    readonly files: BlobFiles;
+    readonly keeper: Pick<BlobKeeper, "copy" | "lease">;
+  };
   readonly paths: { readonly blobs: string; readonly restic: string };
   readonly clock: Clock;
   readonly wallNow: () => number;

@@ -22,10 +22,11 @@ export async function restoreBlobs(
   { blobs, paths, restic }: JobContext,
   backup: BackupEntry | undefined,
   sizes: ReadonlyMap<string, number>,
+  directoryName = "images",
 ): Promise<number> {
   if (sizes.size === 0) return 0;
   const file = backup?.files.find(({ path }) => path === imagesFile);
-  const directory = join(paths.restic, "images");
+  const directory = join(paths.restic, directoryName);
   const nameOf = (digest: string): string => digest.slice("sha256:".length);
   let missingCount = 0;
   try {
