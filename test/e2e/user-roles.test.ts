@@ -32,7 +32,7 @@ const forDeployers = [
     CheckChanges CommitImage CreateConfig CreateExtension CreateNetwork CreateResource CreateSecret CreateService
     FindBlobs MaskOutput PauseUpdate PlanChanges PromoteUpdate PushBlob Rebalance RemoveConfig RemoveImage RemoveNetwork
     RemoveResource RemoveSecret RemoveService RemoveTask ResolveImage RestoreService ResumeUpdate RunBackup RunJob
-    ApplyChanges DebugTask EndOneOff RenewOneOff RunOneOff
+    ApplyChanges DebugTask EndOneOff RenewOneOff RunOneOff VerifyBackup
     StageService UpdateConfig UpdateResource UpdateSecret UpdateService`),
 ];
 const forAdmins = [

@@ -39,7 +39,15 @@ beforeAll(async () => {
   await lab.useRestic("conda-forge");
   await ctl(
     "service create --name db --volume data:/data --sticky-volumes --constraint node.hostname==node",
-    ...["--backup-method", "live", "--backup-keep", "100", "--stop-grace-period", "1s"],
+    ...[
+      "--backup-method",
+      "live",
+      "--backup-keep",
+      "100",
+      "--backup-verify=never",
+      "--stop-grace-period",
+      "1s",
+    ],
     ...["--update-monitor", "1ms", "swarmkit-test:latest"],
   );
   writePayload();

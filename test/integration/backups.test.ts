@@ -42,7 +42,7 @@ const podServices = {
     volumes: ["main:/main"],
     pre_start: [{ command: ["touch", "/main/prepared"] }],
     deploy: {
-      labels: { "swarmkit.ts.sticky-volumes": "true" },
+      labels: { "swarmkit.ts.sticky-volumes": "true", "swarmkit.ts.backup-verify": "never" },
       update_config: { monitor: "1ms" },
       placement: { constraints: ["node.hostname!=leader"] },
     },
@@ -94,13 +94,34 @@ const write = () => {
   return value;
 };
 
+async function createProject() {
+  mkdirSync(pathOf("data"), { recursive: true });
+  write();
+  await deploy(["./data:/data", "./state.db:/state.db"]);
+  return async () => void (await ctl("stack rm notes"));
+}
+
+async function verifyDump(): Promise<void> {
+  const saved = write();
+  const id = await ctl("backup run notes_web");
+  const later = write();
+  const verify = async (value: string) => {
+    const script = `grep -q ${value} /data/value && rm /data/value && ! grep eth0 /proc/net/dev`;
+    await ctl(
+      "service update notes_web --backup-verify never",
+      `--verify-command=sh -c '${script}'`,
+    );
+    return await lab.hosts.local.ctl("backup", "verify", "notes_web");
+  };
+  expect((await verify(later)).stderr).toContain("the verify command exited with status 1");
+  expect((await verify(saved)).stdout).toBe(id);
+  expect(await read("/data/value")).toBe(later);
+  const list = () => lab.hosts.engine("left").docker("volume", "ls");
+  await lab.hosts.until("the scratch volumes to be removed", list, /^(?!.*swarmkit-verify)/s);
+}
+
 describe.runIf(isPossible)("a project's directory", () => {
-  beforeAll(async () => {
-    mkdirSync(pathOf("data"), { recursive: true });
-    write();
-    await deploy(["./data:/data", "./state.db:/state.db"]);
-    return async () => void (await ctl("stack rm notes"));
-  });
+  beforeAll(createProject);
 
   test("is listed, but not among the names of volumes", async () => {
     expect(await ctl("volume ls --local")).toMatch(/notes\/data +left +notes_web.1 +bind/);
@@ -140,6 +161,8 @@ describe.runIf(isPossible)("a project's directory", () => {
     await ctl("backup restore notes_web");
     expect([await read("/data/value"), await read("/state.db")]).toEqual([saved, later]);
   });
+
+  test("is left alone by a verification, which has no network", verifyDump);
 
   test("does not move to an empty directory, nor silently to one with files", async () => {
     await deploy(["./data:/data", "./state.db:/state.db"]);
@@ -245,7 +268,7 @@ async function createDatabase(): Promise<void> {
     ...["--constraint", "node.hostname!=leader", "--env", "POSTGRES_USER=bench"],
     ...["--env", "POSTGRES_PASSWORD_FILE=/proc/sys/kernel/ostype", "--health-interval", "3s"],
     ...["--health-cmd", "pg_isready -h 127.0.0.1", "--health-start-period", "120s"],
-    ...["--update-monitor", "1ms"],
+    ...["--update-monitor", "1ms", "--backup-verify", "never"],
     ...["--restore-command", "psql -U bench -v ON_ERROR_STOP=1 --single-transaction", image.name],
   );
   await ctl("node activate right");

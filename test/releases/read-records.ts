@@ -119,6 +119,7 @@ async function readBackupRecords(
 ) {
   return {
     backupLineage: await read(backups.lineageRecords),
+    backupVerification: await read(backups.verificationRecords),
     backupPin: await read(backups.pinRecords),
     backupRepository: await read(backups.repositoryRecords),
     backupStatus: await read(backups.statusRecords),

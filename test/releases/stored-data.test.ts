@@ -37,6 +37,7 @@ const unreleasedKinds: readonly string[] = [
   "swarmkit.ts.backup-pin",
   "swarmkit.ts.ownership",
   "swarmkit.ts.warning",
+  "swarmkit.ts.backup-verification",
 ];
 
 /** A restore revokes, suspends or closes these records, because they may have changed since the backup. */

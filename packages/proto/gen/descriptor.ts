@@ -2538,6 +2538,12 @@ export const messages: Readonly<Record<string, string>> = {
 6 created_by string oneof=_created_by`,
   UserResponse: `swarmkit.extension.v1.UserResponse
 1 user User`,
+  VerifyBackupRequest: `swarmkit.extension.v1.VerifyBackupRequest
+1 service_id string
+2 backup_id string
+3 cancel bool`,
+  VerifyBackupResponse: `swarmkit.extension.v1.VerifyBackupResponse
+1 ticket uint64`,
   Version: `docker.swarmkit.v1.Version
 1 index uint64`,
   Volume: `docker.swarmkit.v1.Volume

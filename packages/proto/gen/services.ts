@@ -54,6 +54,8 @@ export interface Services {
     readonly TakeOverRepository: Method<"TakeOverRepositoryRequest", "TakeOverRepositoryResponse", false, false>;
     /** Queues a backup. */
     readonly RunBackup: Method<"RunBackupRequest", "RunBackupResponse", false, false>;
+    /** Queues a test restore into scratch volumes. A service has at most one request at a time. */
+    readonly VerifyBackup: Method<"VerifyBackupRequest", "VerifyBackupResponse", false, false>;
     /** Queues a restore. A service has at most one at a time. */
     readonly RestoreBackup: Method<"RestoreBackupRequest", "RestoreBackupResponse", false, false>;
     /**
@@ -683,6 +685,7 @@ export interface Rpcs {
   readonly RemoveBackups: Services["BackupRepository"]["RemoveBackups"];
   readonly TakeOverRepository: Services["BackupRepository"]["TakeOverRepository"];
   readonly RunBackup: Services["BackupRepository"]["RunBackup"];
+  readonly VerifyBackup: Services["BackupRepository"]["VerifyBackup"];
   readonly RestoreBackup: Services["BackupRepository"]["RestoreBackup"];
   readonly RecreateServices: Services["BackupRepository"]["RecreateServices"];
   readonly PlanRecreation: Services["BackupRepository"]["PlanRecreation"];
@@ -984,6 +987,18 @@ export const services: Services = {
       path: "/swarmkit.extension.v1.BackupRepository/RunBackup",
       request: "RunBackupRequest",
       response: "RunBackupResponse",
+      clientStreaming: false,
+      serverStreaming: false,
+      isDeprecated: false,
+      authorization: {
+        roles: ["swarm-manager"],
+        insecure: false,
+      },
+    },
+    VerifyBackup: {
+      path: "/swarmkit.extension.v1.BackupRepository/VerifyBackup",
+      request: "VerifyBackupRequest",
+      response: "VerifyBackupResponse",
       clientStreaming: false,
       serverStreaming: false,
       isDeprecated: false,

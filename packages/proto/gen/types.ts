@@ -5185,6 +5185,22 @@ export interface UserResponse extends Message {
   readonly user?: User | undefined;
 }
 
+/** Says which backup to verify. */
+export interface VerifyBackupRequest extends Message {
+  /** Empty for the swarm's state and images. */
+  readonly serviceId: string;
+  /** One of that service's backups. Empty for the latest. */
+  readonly backupId: string;
+  /** Stops the verification that is running or requested. */
+  readonly cancel: boolean;
+}
+
+/** Identifies the queued verification. */
+export interface VerifyBackupResponse extends Message {
+  /** The `ticket` field of the service's verification record. */
+  readonly ticket: number;
+}
+
 /** The version of an object. An update must specify the version that it modifies. */
 export interface Version extends Message {
   /**
@@ -5950,6 +5966,8 @@ export interface MessageTypes {
   readonly UserGrant: UserGrant;
   readonly UserKey: UserKey;
   readonly UserResponse: UserResponse;
+  readonly VerifyBackupRequest: VerifyBackupRequest;
+  readonly VerifyBackupResponse: VerifyBackupResponse;
   readonly Version: Version;
   readonly Volume: Volume;
   readonly VolumeAccessMode: VolumeAccessMode;

@@ -138,6 +138,7 @@ export const resourceKinds = {
   backupPin: "swarmkit.ts.backup-pin",
   backupRepository: "swarmkit.ts.backup-repository",
   backupStatus: "swarmkit.ts.backup-status",
+  backupVerification: "swarmkit.ts.backup-verification",
   restore: "swarmkit.ts.restore",
   recovery: "swarmkit.ts.recovery",
   image: "swarmkit.ts.image",

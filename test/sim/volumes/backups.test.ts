@@ -253,12 +253,17 @@ test.each(["service move db.1 h1", "volume choose data --node h1"])(
   },
 );
 
-test.each(["", "--backup @daily"])(
+test.each([
+  ["none", "1,2,3"],
+  ["@daily", "2,3,4"],
+])(
   "a restore, but no drill, is followed by backups of its volumes that displace none: %j",
-  async (schedule) => {
+  async (schedule, expected) => {
     const list = ["wait 20", "backup ls --format 'has {{.Service}}'"];
     const log = await run([
-      ...saved("db", `--volume data:/a --backup-keep 1 ${schedule}`),
+      ...saved("db", "--volume data:/a --backup-keep 1"),
+      // The first scheduled backup could otherwise coincide with the requested one.
+      `service update db --detach --backup ${schedule}`,
       ...saved("sharer", "--volume data:/a"),
       ...app,
       ...["restore db --as drill", "restore db", "run db"].flatMap((it) => [
@@ -268,7 +273,7 @@ test.each(["", "--backup @daily"])(
     ]);
     const lists = log.split("has {{.Service}}").slice(1);
     const counts = (name: string) => lists.map((it) => it.split(`has ${name}`).length - 1).join();
-    expect(["db", "sharer", "app"].map(counts), log).toEqual(["1,2,3", "1,2,2", "1,1,1"]);
+    expect(["db", "sharer", "app"].map(counts), log).toEqual([expected, "1,2,2", "1,1,1"]);
   },
 );
 

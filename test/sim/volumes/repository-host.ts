@@ -19,6 +19,7 @@ import type { JobContext } from "../../../packages/swarmd/src/shell/manager/back
 import type { SnapshotHead } from "../../../packages/swarmd/src/shell/manager/backups/restic.ts";
 import { RestoreRun } from "../../../packages/swarmd/src/shell/manager/backups/restore-backup.ts";
 import { BackupRun } from "../../../packages/swarmd/src/shell/manager/backups/save-backup.ts";
+import { VerifyRun } from "../../../packages/swarmd/src/shell/manager/backups/verify-backup.ts";
 import type { SwarmWorld } from "../../../packages/swarmd/src/testing/swarm-world.ts";
 import type { Random } from "../engine/random.ts";
 
@@ -89,7 +90,7 @@ export class RepositoryHost {
     }
     if ((this.#jobs.nextDeadline() ?? Infinity) > swarm.now) return;
     for (const job of this.#jobs.tick(swarm.now)) {
-      this.#world.begun(job);
+      if (job.kind !== "verify") this.#world.begun(job);
       void this.#perform(job).then((result) =>
         this.#world.guard(() => {
           this.#jobs.finished(job, result, swarm.now);
@@ -104,6 +105,7 @@ export class RepositoryHost {
     const context = this.#createContext(job, AbortSignal.any([this.#term.signal, abort.signal]));
     try {
       if (job.kind === "save") return await new BackupRun(context, job).run();
+      if (job.kind === "verify") return await new VerifyRun(context, job, abort).run();
       if (job.kind === "restore") await new RestoreRun(context, job, abort).run();
       return { error: "" };
     } catch (error) {

@@ -6,10 +6,12 @@ export {
   backupPolicy,
   backupRetentionPolicy,
   backupTimeoutPolicy,
+  backupVerifyPolicy,
   findPreset,
   type Retention,
   type RetentionPeriod,
   restoreCommandPolicy,
+  verifyCommandPolicy,
 } from "../policies/backup-policies.ts";
 export { supportsBackups } from "../policies/mixed-managers.ts";
 export { describeRestoreChange, describeStatusChange } from "./changes.ts";
@@ -64,3 +66,10 @@ export {
   resticDownloadAdvice,
   selectCredentials,
 } from "./recovery-kit.ts";
+export {
+  describeVerificationChange,
+  digestRecipe,
+  newVerification,
+  type Verification,
+  verificationRecords,
+} from "./verification.ts";

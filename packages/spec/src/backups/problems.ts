@@ -18,11 +18,13 @@ import {
   statusRecords,
   swarmKey,
 } from "./records.ts";
+import { type Verification, verificationRecords } from "./verification.ts";
 
 export interface BackupRecords {
   readonly isEnabled: boolean;
   readonly repository?: RepositoryRecord | undefined;
   readonly statuses: ReadonlyMap<string, BackupStatus>;
+  readonly verifications?: ReadonlyMap<string, Verification>;
   readonly restores: ReadonlyMap<string, RestoreRecord>;
   readonly recovery: RecoveryRecord | undefined;
 }
@@ -36,6 +38,7 @@ export interface BackupProblem {
     | "backup-superseded"
     | "backup-expiry-failed"
     | "restore-failed"
+    | "verification-failed"
     | "recovery-unfinished"
     | "recovery-lacks-images";
   /** The service's name, or `swarmKey`. */
@@ -52,6 +55,7 @@ export const backupRecordKinds: readonly Pick<RecordKind<unknown>, "kind" | "nam
   repositoryRecords,
   restoreRecords,
   statusRecords,
+  verificationRecords,
 ];
 
 /** Ignores resources of other kinds. */
@@ -66,13 +70,14 @@ export function readBackupRecords(resources: readonly Resource[]): BackupRecords
     isEnabled: read(repositoryRecords).size > 0,
     repository: [...read(repositoryRecords).values()][0],
     statuses: read(statusRecords),
+    verifications: read(verificationRecords),
     restores: read(restoreRecords),
     recovery: [...read(recoveryRecords).values()][0],
   };
 }
 
 export function findBackupProblems(
-  { isEnabled, recovery, repository, restores, statuses }: BackupRecords,
+  { isEnabled, recovery, repository, restores, statuses, verifications }: BackupRecords,
   nowMs: number,
 ): readonly BackupProblem[] {
   // Either cause stops all backups, and is reported once.
@@ -83,6 +88,7 @@ export function findBackupProblems(
     ...(recovery === undefined ? [] : checkRecovery(recovery)),
     ...[...restores].flatMap(([name, restore]) => checkRestore(name, restore)),
     ...expected.flatMap(([name, status]) => checkStatus(name, status, isEnabled, nowMs)),
+    ...expected.flatMap(([name]) => checkVerification(name, verifications?.get(name))),
     ...(isEnabled ? expected.flatMap(([name, status]) => checkSchedule(name, status)) : []),
   ];
 }
@@ -159,6 +165,17 @@ function checkSchedule(name: string, status: BackupStatus): readonly BackupProbl
   const why = `a deployment, an update or a rollback has removed its schedule ${lastSchedule}`;
   const remedy = `set its backup options again, in the Compose file if it has one, or confirm with 'swarmctl service update ${name} --backup none'`;
   return [{ code: "backup-unscheduled", name, serviceId, what, why, remedy }];
+}
+
+function checkVerification(
+  name: string,
+  record: Verification | undefined,
+): readonly BackupProblem[] {
+  if (!record?.error) return [];
+  const { error: why, serviceId } = record;
+  const what = `the backup of ${name === swarmKey ? "the swarm" : name} could not be verified`;
+  const remedy = `fix the cause, then run 'swarmctl backup run ${name}' and 'swarmctl backup verify ${name}'`;
+  return [{ code: "verification-failed", name, serviceId, what, why, remedy }];
 }
 
 function checkRestore(name: string, restore: RestoreRecord): readonly BackupProblem[] {

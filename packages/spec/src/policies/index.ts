@@ -38,6 +38,7 @@ export {
   directoriesFeature,
   findUnawareManagers,
   indexesVolumes,
+  listFeatures,
   pullsFirst,
   storesImages,
   supportsRouteOptions,

@@ -95,6 +95,7 @@ export const detectors: readonly (Row<"node"> | Row<"service"> | Row<"swarm">)[]
     "backup-superseded": "Another copy of the swarm has taken the backup repository over.",
     "backup-expiry-failed": "Old backups cannot be removed from the repository.",
     "restore-failed": "A service is stopped because its restore has failed.",
+    "verification-failed": "The test restore of a backup has failed, or could not run.",
     "recovery-unfinished": "The recovery of the swarm is unfinished.",
     "recovery-lacks-images": "The recovery could not restore all pushed images.",
   }),

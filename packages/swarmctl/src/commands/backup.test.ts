@@ -9,6 +9,7 @@ import {
   aRestore,
   aSkip,
   aStatus,
+  aVerification,
   smallBackups,
 } from "../testing/small-backups.ts";
 import { smallSwarm } from "../testing/small-swarm.ts";
@@ -53,6 +54,13 @@ const cases: Readonly<Record<string, readonly [Handlers, ...string[]]>> = {
     "backup ls",
     "backup run web",
   ],
+  "A verification fails": [
+    smallBackups(aVerification({ error: "no such role", requestError: "no such role" })),
+    "backup verify web",
+    "backup status",
+  ],
+  "A backup is held up": [smallBackups(aStatus("web", { nextAt: 1 })), "backup status"],
+  "A restore waits": [smallBackups(aRestore("web", { phase: "waiting" })), "backup status"],
   "The manager is of an earlier release": [smallSwarm, enable, "backup status", "backup ls"],
   "The service's backup fails": [
     smallBackups(aStatus("web", { error })),

@@ -34,6 +34,7 @@ export const nouns: readonly Noun[] = [
       verb("status", async () => (await import("./backup/status.ts")).backupStatus),
       verb("take-over", async () => (await import("./backup/take-over.ts")).backupTakeOver),
       verb("unpin", async () => (await import("./backup/pin.ts")).backupUnpin),
+      verb("verify", async () => (await import("./backup/verify.ts")).backupVerify),
     ],
   },
   {

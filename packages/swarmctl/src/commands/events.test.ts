@@ -6,7 +6,7 @@ import type {
   WatchRequest,
 } from "@swarmkit/proto/types";
 import { autoscaleRecords } from "@swarmkit/spec/autoscale";
-import { restoreRecords, statusRecords } from "@swarmkit/spec/backups";
+import { restoreRecords, statusRecords, verificationRecords } from "@swarmkit/spec/backups";
 import { certificateRecords, noCertificate } from "@swarmkit/spec/gateway";
 import { serviceMarkers } from "@swarmkit/spec/labels";
 import { expect, test } from "vitest";
@@ -86,6 +86,7 @@ test("the flags are passed to the manager in the request", async () => {
         },
         { kind: statusRecords.kind },
         { kind: restoreRecords.kind },
+        { kind: verificationRecords.kind },
       ],
     },
     { entries: [{ kind: "task", action: 7, filters: [{ nodeId: "nodeaid" }] }] },
@@ -335,7 +336,7 @@ test("the new events of a cron job include its runs, and no other service", asyn
     { task: aTask("web", 1) },
   ];
   async function* watch({ entries }: WatchRequest) {
-    expect(entries.map(({ filters }) => filters.length)).toEqual([0, 0, 1, 0, 0]);
+    expect(entries.map(({ filters }) => filters.length)).toEqual([0, 0, 1, 0, 0, 0]);
     yield { events: objects.map((object) => ({ action: "WATCH_ACTION_CREATE" as const, object })) };
   }
   const handlers = { ...fakeCluster({ services: [job] }), watch };

@@ -6,7 +6,7 @@ import type {
   WatchRequest,
 } from "@swarmkit/proto/types";
 import { autoscaleRecords } from "@swarmkit/spec/autoscale";
-import { restoreRecords, statusRecords } from "@swarmkit/spec/backups";
+import { restoreRecords, statusRecords, verificationRecords } from "@swarmkit/spec/backups";
 import { describeObject, type EventKind, type eventActions } from "@swarmkit/spec/events";
 import { certificateRecords } from "@swarmkit/spec/gateway";
 import { hasPreDeployHook } from "@swarmkit/spec/pods";
@@ -52,6 +52,7 @@ const derivedKinds: ReadonlyMap<string, EventKind> = new Map([
   [autoscaleRecords.kind, "autoscale"],
   [restoreRecords.kind, "backup"],
   [statusRecords.kind, "backup"],
+  [verificationRecords.kind, "backup"],
 ]);
 
 export async function printHistory(
@@ -169,7 +170,7 @@ async function toWatch(
   const toEntry = (kind: EventKind) => ({ kind: resourceKinds[kind] ?? kind, action });
   const kinds = selected.filter((kind) => kind !== "backup");
   const backups = selected.includes("backup")
-    ? [statusRecords, restoreRecords].map(({ kind }) => ({ kind, action }))
+    ? [statusRecords, restoreRecords, verificationRecords].map(({ kind }) => ({ kind, action }))
     : [];
   if (owner === undefined)
     return { entries: [...kinds.map(toEntry), ...backups], isSelected: () => true };

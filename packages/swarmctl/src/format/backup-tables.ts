@@ -5,7 +5,9 @@ import {
   hasLostSchedule,
   isRestoreActive,
   newBackupStatus,
+  newVerification,
   type RestoreRecord,
+  type Verification,
 } from "@swarmkit/spec/backups";
 import { toPrintable } from "./printable.ts";
 import { formatBytes } from "./quantity.ts";
@@ -27,6 +29,8 @@ export interface ListedStatus extends Pick<BackupStatus, "backupId" | "bytes" | 
   /** Empty if there is none. */
   readonly savedAt: string;
   readonly nextAt: string;
+  readonly verifiedAt: string;
+  readonly verifiedId: string;
   readonly messages: readonly string[];
 }
 
@@ -72,6 +76,7 @@ export function toListedStatus(
   nowMs: number,
   status: BackupStatus = newBackupStatus,
   restore: RestoreRecord | undefined = undefined,
+  verification: Verification = newVerification,
 ): ListedStatus {
   const { backupId, bytes, schedule, error, warning } = status;
   const hasFailedRestore = restore?.phase === "failed" && restore.isIncomplete;
@@ -83,6 +88,7 @@ export function toListedStatus(
     failed: error !== "",
     overdue: status.isOverdue,
     "schedule removed": hasLostSchedule(status),
+    "verify failed": verification.error !== "",
     "not scheduled": schedule === "",
     pending: backupId === "" || status.isOutdated,
     waiting: status.nextAt > 0 && status.nextAt + startMsMax < nowMs,
@@ -90,24 +96,44 @@ export function toListedStatus(
   const [state = "ok"] = Object.entries(states).find(([, applies]) => applies) ?? [];
   const restoreError =
     restore?.phase === "failed" ? `the last restore failed: ${restore.error}` : "";
-  const messages = [error, warning, restoreError].filter(Boolean);
+  const verifyError = verification.error && `the last verification failed: ${verification.error}`;
+  const messages = [error, warning, restoreError, verifyError].filter(Boolean);
   const times = {
     savedAt: formatTime(status.savedAt),
     nextAt: formatTime(Math.max(status.nextAt, status.retryAt)),
+    verifiedAt: formatTime(verification.verifiedAt),
   };
-  return { name, state, schedule, backupId, bytes, ...times, messages };
+  return {
+    name,
+    state,
+    schedule,
+    backupId,
+    bytes,
+    ...times,
+    verifiedId: verification.backupId,
+    messages,
+  };
 }
 
 export function toStatusTable(statuses: readonly ListedStatus[], nowMs: number): Table {
   return {
-    columns: ["Service", "Schedule", "State", "Last Backup", "Size", "Next Backup"],
-    rows: statuses.map(({ name, schedule, state, savedAt, bytes, nextAt }) => [
+    columns: [
+      "Service",
+      "Schedule",
+      "State",
+      "Last Backup",
+      "Size",
+      "Next Backup",
+      "Last Verified",
+    ],
+    rows: statuses.map(({ name, schedule, state, savedAt, bytes, nextAt, verifiedAt }) => [
       name,
       schedule,
       state,
       savedAt === "" ? "never" : formatAge(Date.parse(savedAt), nowMs),
       savedAt === "" ? "" : formatBytes(bytes),
       schedule && nextAt && formatRelative(Math.max(Date.parse(nextAt), nowMs), nowMs),
+      verifiedAt === "" ? "never" : formatAge(Date.parse(verifiedAt), nowMs),
     ]),
   };
 }

@@ -3,6 +3,7 @@ export const commandArguments: Readonly<Record<string, string>> = {
   "backup enable": "/mnt/backups",
   "backup restore": "web",
   "backup run": "web",
+  "backup verify": "web",
   "certificate add": "own --cert /shop/own.pem",
   "certificate remove": "own",
   "certificate renew": "shop.example.com",

@@ -45,6 +45,12 @@ export function aRestore(name: string, parts: Partial<backups.RestoreRecord> = {
   return toResource(backups.restoreRecords, name, { ...record, phase: "done", ...parts });
 }
 
+export function aVerification(parts: Partial<backups.Verification> = {}): Resource {
+  const passed = { backupId: "backup1", requestedId: "backup1", verifiedAt: savedAt, ticket: 1 };
+  const record = { ...backups.newVerification, serviceId, ...passed, ...parts };
+  return toResource(backups.verificationRecords, "web", record);
+}
+
 export function aLineage(parts: Partial<backups.LineageRecord>): Resource {
   return toResource(backups.lineageRecords, backups.currentKey, {
     ...backups.firstLineage,
@@ -92,7 +98,14 @@ const entries = [
 
 /** `changed` replaces the records with the same names. */
 export function smallBackups(...changed: readonly Resource[]): Handlers {
-  const usual = [aRepository, aStatus("@swarm"), aStatus("web"), aRestore("web"), aRecovery()];
+  const usual = [
+    aVerification(),
+    aRepository,
+    aStatus("@swarm"),
+    aStatus("web"),
+    aRestore("web"),
+    aRecovery(),
+  ];
   return {
     ...smallSwarm,
     ...listing([...new Map([...usual, ...changed].map((it) => [it.id, it])).values()]),
@@ -101,6 +114,7 @@ export function smallBackups(...changed: readonly Resource[]): Handlers {
     GetRecoveryKit: () => ({ variables }),
     ListBackups: ({ service }) => ({ backups: ["", "web"].includes(service) ? entries : [] }),
     RunBackup: () => ({ ticket: 1 }),
+    VerifyBackup: () => ({ ticket: 1 }),
     RestoreBackup: () => ({ restoreId: "restore1" }),
     CancelRestore: () => ({}),
     PinBackup: () => ({}),

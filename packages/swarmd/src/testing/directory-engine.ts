@@ -59,6 +59,7 @@ export class DirectoryEngine implements VolumeEngine {
 
   async removeVolume(name: string): Promise<void> {
     this.#admit();
+    if (this.mounted.has(name)) return;
     this.#labels.delete(name);
     rmSync(join(this.root.path, "volumes", name), { recursive: true });
   }

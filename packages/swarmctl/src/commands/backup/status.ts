@@ -5,6 +5,7 @@ import {
   restoreRecords,
   statusRecords,
   swarmKey,
+  verificationRecords,
 } from "@swarmkit/spec/backups";
 import { localVolumesOf } from "@swarmkit/spec/local-data";
 import { ownerIdOf } from "@swarmkit/spec/releases";
@@ -24,10 +25,11 @@ export const backupStatus: AnyCommand = defineCommand<FormatFlags>({
   flags: formatFlags,
   async run(context, { flags }) {
     const { client, nowMs, tell } = context;
-    const [repository, statuses, restores, { services }] = await Promise.all([
+    const [repository, statuses, restores, verifications, { services }] = await Promise.all([
       findRecord(client, repositoryRecords, currentKey),
       listRecords(client, statusRecords),
       listRecords(client, restoreRecords),
+      listRecords(client, verificationRecords),
       client.call("ListServices", {}),
     ]);
     const names = services
@@ -43,12 +45,15 @@ export const backupStatus: AnyCommand = defineCommand<FormatFlags>({
         nowMs,
         statuses.find(({ key }) => key === name)?.record,
         restores.find(({ key }) => key === name)?.record,
+        verifications.find(({ key }) => key === name)?.record,
       ),
     );
     await writeList(context, flags, { objects, makeTable: () => toStatusTable(objects, nowMs) });
     if (!showsTable(flags)) return;
     for (const { name, messages } of objects)
       for (const message of messages) tell(`${name}: ${toPrintable(message)}\n`);
+    for (const { key, record } of verifications)
+      if (record.isRunning) tell(`${key}: a verification is running\n`);
     for (const { key, record } of statuses)
       if (
         key !== swarmKey &&

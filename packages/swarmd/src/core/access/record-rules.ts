@@ -89,6 +89,7 @@ const rules: { readonly [Kind in keyof typeof resourceKinds]: RecordRule } = {
   slot: { viewer: shown, deployer: bySlot },
   move: { viewer: shown, deployer: bySlot },
   backupStatus: { viewer: shown, deployer: byServiceName },
+  backupVerification: { viewer: withoutDigests, deployer: byServiceName },
   restore: { viewer: withoutCommand, deployer: byServiceName },
   volumeCopy: {
     viewer: shown,

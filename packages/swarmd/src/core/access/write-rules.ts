@@ -184,6 +184,14 @@ export const writeRules: RpcRules = {
           : checkServices([serviceId], scope),
     },
   },
+  VerifyBackup: {
+    deployer: {
+      check: ({ serviceId }, scope) =>
+        serviceId === ""
+          ? ["verifying a backup of the swarm needs the admin role"]
+          : checkServices([serviceId], scope),
+    },
+  },
   RemoveSecret: {
     deployer: {
       check: (request, scope) => checkFileRemoval("secret", request.secretId, request, scope),

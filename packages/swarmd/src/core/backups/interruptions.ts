@@ -4,6 +4,7 @@ import {
   isRestoreActive,
   restoreRecords,
   swarmKey,
+  verificationRecords,
 } from "@swarmkit/spec/backups";
 import { readPolicy } from "@swarmkit/spec/policies";
 import type { Millis } from "../lib/time.ts";
@@ -12,6 +13,7 @@ import { listRecords } from "../records/records.ts";
 import type { ReadView } from "../store/types.ts";
 import { findStatus } from "./backup-status.ts";
 import type { RepositoryJob } from "./repository-planner.ts";
+import { findInterval, findVerification, type VerifyJob } from "./verification.ts";
 
 const hourMs: Millis = 3_600_000;
 const baseLimitMs: Millis = 6 * hourMs;
@@ -25,6 +27,8 @@ export interface Interruption {
   readonly isPostponed?: true;
 }
 
+const postponed: Interruption = { error: "the job was postponed", isPostponed: true };
+
 export function findInterruption(
   view: ReadView,
   job: RepositoryJob,
@@ -33,9 +37,31 @@ export function findInterruption(
   if (job.kind === "restore" || job.kind === "images") return undefined;
   const error = job.kind === "save" ? checkSave(view, job.key, elapsedMs) : undefined;
   if (error !== undefined) return { error };
-  return [...listRecords(view, restoreRecords).values()].some(isRestoreActive)
-    ? { error: "a restore goes first", isPostponed: true }
-    : undefined;
+  if (isRestoring(view)) return postponed;
+  return job.kind === "verify" ? checkVerification(view, job, elapsedMs) : undefined;
+}
+
+export function isRestoring(view: ReadView): boolean {
+  return [...listRecords(view, restoreRecords).values()].some(isRestoreActive);
+}
+
+/** An automatic verification gives way to a requested one, and to a change of its commands. */
+function checkVerification(
+  view: ReadView,
+  { before, key }: VerifyJob,
+  elapsedMs: Millis,
+): Interruption | undefined {
+  const { digest, isCanceled, serviceId } = findVerification(view, key);
+  const givesWay =
+    digest !== before.digest ||
+    findInterval(view, key) === Infinity ||
+    [...listRecords(view, verificationRecords).values()].some((it) => it.isRequested);
+  if (isCanceled || serviceId !== before.serviceId || (givesWay && !before.isRequested))
+    return postponed;
+  // Loading a dump takes much longer than saving it.
+  const limitMs = Math.max(findTimeout(view, key), estimateLimit(view, key));
+  const error = checkLimit("verification", elapsedMs, limitMs);
+  return error === undefined ? undefined : { error };
 }
 
 function checkSave(view: ReadView, key: string, elapsedMs: Millis): string | undefined {

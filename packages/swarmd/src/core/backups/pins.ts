@@ -1,6 +1,11 @@
 // The backups that retention must not remove.
 import type { BackupEntry } from "@swarmkit/proto/types";
-import { isRestoreActive, pinRecords, restoreRecords } from "@swarmkit/spec/backups";
+import {
+  isRestoreActive,
+  pinRecords,
+  restoreRecords,
+  verificationRecords,
+} from "@swarmkit/spec/backups";
 import { type Outcome, type Refusal, refuse, succeed } from "../lib/outcome.ts";
 import { checkFirstUse } from "../records/manager-support.ts";
 import { findRecord, listRecords, putRecord } from "../records/records.ts";
@@ -9,7 +14,8 @@ import { obstacle } from "./backup-plan.ts";
 import { findRepository } from "./repository.ts";
 
 export function listProtectedIds(view: ReadView): readonly string[] {
-  return [...listRecords(view, pinRecords).keys(), ...listRestoringIds(view)];
+  const verified = [...listRecords(view, verificationRecords).values()].map((it) => it.backupId);
+  return [...listRecords(view, pinRecords).keys(), ...verified, ...listRestoringIds(view)];
 }
 
 export function isPinned(view: ReadView, id: string): boolean {

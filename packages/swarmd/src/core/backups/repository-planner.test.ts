@@ -1,6 +1,5 @@
 // Random policies, requests, results, clock jumps and leader changes, checked against the planner's rules.
 import {
-  type BackupStatus,
   currentKey,
   isRestoreActive,
   newRecovery,
@@ -9,166 +8,24 @@ import {
   restoreRecords,
   statusRecords,
   swarmKey,
+  verificationRecords,
 } from "@swarmkit/spec/backups";
-import { leaderFeatures } from "@swarmkit/spec/policies";
 import { expect, test } from "vitest";
-import { aNode, aService, aTask } from "../../testing/builders.ts";
-import { ComponentHarness, type Participant } from "../../testing/component-harness.ts";
-import { countingIds } from "../../testing/orchestration-world.ts";
-import { toPolicyLabels } from "../../testing/stateful-world.ts";
-import { createPrng, type Prng } from "../lib/prng.ts";
-import { earliest, type Millis } from "../lib/time.ts";
+import { PlannerWorld } from "../../testing/planner-world.ts";
+import type { Millis } from "../lib/time.ts";
 import { isRecovering } from "../local-data/restore-holds.ts";
-import { changeRecord, listRecords, putRecord } from "../records/records.ts";
-import type { JobWorld } from "../store/job-planner.ts";
-import type { Batch } from "../store/types.ts";
-import { enableBackups, findStatus, runBackup } from "./backup-status.ts";
-import { findInterruption } from "./interruptions.ts";
+import { changeRecord, listRecords, putRecord, removeRecord } from "../records/records.ts";
+import { findStatus, runBackup } from "./backup-status.ts";
 import { forkLineage } from "./lineage.ts";
+import { listProtectedIds } from "./pins.ts";
 import { resumeRecovery } from "./recovery.ts";
 import { disableBackups } from "./repository.ts";
-import { type RepositoryJob, RepositoryPlanner } from "./repository-planner.ts";
-import { cancelRestore, restoreBackup } from "./restore-requests.ts";
+import { cancelRestore } from "./restore-requests.ts";
+import { findVerification } from "./verification.ts";
 
 const [minuteMs, hourMs] = [60_000, 3_600_000];
 const names = ["a", "b", "c"];
 const schedules = ["", "*/5 * * * *", "*/20 * * * *", "@hourly", "@daily"];
-
-interface Run {
-  readonly job: RepositoryJob;
-  readonly begunAt: Millis;
-  readonly endAt: Millis;
-}
-
-class PlannerWorld {
-  readonly harness = new ComponentHarness([]);
-  readonly begun: RepositoryJob[] = [];
-  /** How far the time of day is ahead of the timers. */
-  offsetMs = 0;
-  failureShare = 0;
-  jobMsMax = 3 * minuteMs;
-  tickCount = 0;
-  planner!: RepositoryPlanner;
-  /** Until when each key must back off, unless the user or the clock intervenes. */
-  readonly backOffs = new Map<string, Millis>();
-  /** Whether a service has been saved since the last attempt to save the swarm began. */
-  owesSwarm = false;
-  readonly #prng: Prng;
-  readonly #ids = countingIds("id-");
-  #run: Run | undefined;
-
-  constructor(seed: number) {
-    this.#prng = createPrng(seed);
-    const labels = { "swarmkit.ts.features": leaderFeatures.join() };
-    this.harness.create("node", aNode({ id: "node", description: { engine: { labels } } }));
-    this.harness.start();
-    this.changeLeader();
-  }
-
-  get wallNow(): Millis {
-    return this.harness.now + this.offsetMs;
-  }
-
-  get statuses(): ReadonlyMap<string, BackupStatus> {
-    return listRecords(this.harness.view, statusRecords);
-  }
-
-  pick<T>(items: readonly T[]): T {
-    return items[Math.floor(this.#prng() * items.length)] as T;
-  }
-
-  enable(): void {
-    this.backOffs.clear();
-    this.harness.change((tx) => enableBackups(tx, { RESTIC_REPOSITORY: "/r" }, this.wallNow));
-  }
-
-  /** Replaces the service, which has no task unless it `runs`. Without a schedule, only removes it. */
-  deploy(id: string, backup: string | undefined, runs = true, policies = {}): void {
-    const labels = toPolicyLabels({
-      "backup-command": "dump",
-      ...(backup && { backup }),
-      ...policies,
-    });
-    const mounts = [{ type: "VOLUME", source: `${id}-data`, target: "/a" } as const];
-    const spec = { annotations: { name: id, labels }, task: { container: { mounts } } };
-    const place = { id, serviceId: id, slot: 1, nodeId: "node", desiredState: "RUNNING" } as const;
-    this.backOffs.delete(id);
-    this.harness.change((tx) => {
-      for (const table of ["task", "service"] as const) if (tx.get(table, id)) tx.remove(table, id);
-      if (backup === undefined) return;
-      tx.create("service", aService({ id, spec }));
-      if (runs) tx.create("task", aTask({ ...place, status: { state: "RUNNING" } }));
-    });
-  }
-
-  restore(serviceId: string): void {
-    const request = { serviceId, backupId: "", nodeId: "", command: "", copyName: "", volumes: [] };
-    this.harness.change((tx) => restoreBackup(request, tx, { ids: this.#ids }));
-  }
-
-  changeLeader(): void {
-    const planner = new RepositoryPlanner({ ids: this.#ids, wallNow: () => this.wallNow });
-    const at = (store: Batch, now: Millis): JobWorld => ({ store, now, committed: store });
-    const participant: Participant = {
-      start: (store, now) => void planner.start(at(store, now)),
-      handle: (commit, store, now) => {
-        if (commit.events.some((event) => planner.concerns(event)))
-          planner.handle(commit, at(store, now));
-      },
-      tick: (store, now) => this.#tick(at(store, now)),
-      nextDeadline: () => earliest([planner.nextDeadline(), this.#run?.endAt]),
-    };
-    this.planner = planner;
-    this.#run = undefined;
-    this.harness.changeLeader([participant], 0);
-  }
-
-  #tick(world: JobWorld): void {
-    this.tickCount += 1;
-    if (this.#run !== undefined && this.#run.endAt <= world.now) this.#finish(this.#run, world);
-    if (this.#run !== undefined) this.#interrupt(this.#run, world);
-    if ((this.planner.nextDeadline() ?? Infinity) > world.now) return;
-    for (const job of this.planner.tick(world)) {
-      expect(this.#run, "one job at a time").toBeUndefined();
-      if (job.kind === "save") this.#checkSave(job.key, world);
-      this.#run = {
-        job,
-        begunAt: world.now,
-        endAt: world.now + 1000 + this.#prng() * this.jobMsMax,
-      };
-      this.begun.push(job);
-    }
-  }
-
-  #interrupt({ begunAt, job }: Run, world: JobWorld): void {
-    const interruption = findInterruption(world.store, job, world.now - begunAt);
-    if (interruption === undefined) return;
-    this.#run = undefined;
-    this.planner.finished(job, interruption, world);
-  }
-
-  #checkSave(key: string, { store }: JobWorld): void {
-    const { requested, served } = findStatus(store, key);
-    expect(isRecovering(store), "no backup during a recovery").toBe(false);
-    expect([...listRecords(store, restoreRecords).values()].filter(isRestoreActive)).toEqual([]);
-    if (requested === served)
-      expect(this.wallNow, `${key} backs off`).toBeGreaterThanOrEqual(this.backOffs.get(key) ?? 0);
-    if (key === swarmKey) this.owesSwarm = false;
-  }
-
-  #finish({ job }: Run, world: JobWorld): void {
-    const hasFailed = this.#prng() < this.failureShare;
-    let result: Parameters<RepositoryPlanner["finished"]>[1] = { error: hasFailed ? "no" : "" };
-    if (job.kind === "save") {
-      const { id: backupId, timeMs: savedAt } = job.head;
-      if (!hasFailed) result = { backupId, savedAt, bytes: 1, sizes: "{}", warning: "" };
-      this.backOffs.set(job.key, hasFailed ? Math.floor(this.wallNow) + minuteMs : 0);
-      this.owesSwarm ||= !hasFailed && job.key !== swarmKey;
-    }
-    this.#run = undefined;
-    this.planner.finished(job, result, world);
-  }
-}
 
 function listActions(world: PlannerWorld): readonly (() => void)[] {
   const { harness } = world;
@@ -180,6 +37,7 @@ function listActions(world: PlannerWorld): readonly (() => void)[] {
     () => world.restore(name()),
     () => harness.change((tx) => cancelRestore({ serviceId: name() }, tx)),
     () => world.changeLeader(),
+    () => world.verify(name(), world.pick(["", "old"]), world.pick([false, false, true])),
     () => world.enable(),
     () => harness.change((tx) => world.pick([true, false]) && disableBackups({}, tx)),
     () => {
@@ -231,6 +89,7 @@ test.each(Array.from({ length: 10 }, (_, index) => index + 1))(
     );
     for (const [key, status] of world.statuses) {
       expect(status.served, key).toBeGreaterThanOrEqual(requests.get(key) ?? 0);
+      expect(findVerification(harness.view, key).isRequested, key).toBe(false);
       expect(status.isOverdue, key).toBe(false);
       if (status.schedule === "" || status.schedule === "@daily") continue;
       expect(status.error, key).toBe("");
@@ -391,4 +250,80 @@ test.each([
   expect(world.statuses.get("a")).toMatchObject({ error: "", isRunning: true });
   pass(world, 1.5 * minuteMs);
   expect(world.statuses.get("a")?.error).toContain("raise --backup-timeout");
+});
+
+const loads = { "restore-command": "load" };
+
+function startVerifying(schedule: string, policies: object = loads, settings = {}) {
+  const world = Object.assign(new PlannerWorld(1), { jobMsMax: 0 });
+  world.enable();
+  pass(world, minuteMs);
+  Object.assign(world, settings);
+  world.deploy("a", schedule, true, policies);
+  /** Returns how many verifications of `a` begin in this time. */
+  const count = (spanMs: Millis): number => {
+    pass(world, spanMs);
+    return world.verifications.splice(0).filter(({ job }) => job.key === "a").length;
+  };
+  return { world, count, read: () => findVerification(world.harness.view, "a") };
+}
+
+test("a verification follows the first backup, the interval, a change, and the backup after the change", () => {
+  const policies = { ...loads, "backup-verify": "5h" };
+  const { world, count } = startVerifying("@hourly", policies);
+  expect([count(minuteMs), count(4.9 * hourMs), count(0.2 * hourMs)]).toEqual([1, 0, 1]);
+  world.deploy("a", "@hourly", true, { ...policies, "backup-command": "other" });
+  expect([count(minuteMs), count(hourMs), count(2 * hourMs)]).toEqual([1, 1, 0]);
+});
+
+test.each([{}, { ...loads, "backup-verify": "never" }])(
+  "nothing is verified with %j",
+  (policies) => {
+    const { count, read } = startVerifying("@hourly", policies);
+    expect([count(2 * hourMs), read().verifiedAt]).toEqual([0, 0]);
+  },
+);
+
+test("a failed verification backs off, keeps the last verified backup, and outlasts an older one's success", () => {
+  const { world, count, read } = startVerifying("@hourly");
+  count(minuteMs);
+  const { backupId } = findStatus(world.harness.view, "a");
+  world.verifyError = "no";
+  world.verify("a", "old");
+  expect([count(hourMs), read().error, read().requestError]).toEqual([1, "", "no"]);
+  world.verify("a");
+  // After 0, 5, 15, 35 and 75 minutes.
+  expect(count(2 * hourMs)).toBe(5);
+  world.verifyError = "";
+  world.verify("a", "old");
+  expect([count(minuteMs), read().error, read().requestError]).toEqual([1, "no", ""]);
+  expect(listProtectedIds(world.harness.view)).toContain(backupId);
+  expect([count(hourMs), read().error]).toEqual([1, ""]);
+  expect(listProtectedIds(world.harness.view)).not.toContain(backupId);
+});
+
+test("an endless verification delays no backup, and is repeated unless it was canceled", () => {
+  const { world, count, read } = startVerifying("* * * * *", loads, { verifyMs: 1e12 });
+  expect(count(10 * minuteMs)).toBe(1);
+  expect(world.wallNow - findStatus(world.harness.view, "a").savedAt).toBeLessThan(62_000);
+  world.restore("a");
+  expect(count(minuteMs)).toBe(1);
+  world.changeLeader();
+  expect(count(minuteMs)).toBe(1);
+  world.verify("a", "", true);
+  expect(count(10 * minuteMs)).toBe(0);
+  expect(read()).toMatchObject({ error: "", isRunning: false, verifiedAt: 0 });
+});
+
+test("after an upgrade, the verifications begin an hour later, and are spread", () => {
+  const { world, count } = startVerifying("@daily");
+  for (const name of ["b", "c"]) world.deploy(name, "@daily", true, loads);
+  count(5 * minuteMs);
+  world.harness.change((tx) => {
+    for (const key of world.statuses.keys()) removeRecord(tx, verificationRecords, key);
+  });
+  const { now } = world.harness;
+  pass(world, 3 * hourMs);
+  const quarters = world.verifications.map(({ begunAt }) => (begunAt - now) / (15 * minuteMs));
+  expect(quarters.map(Math.floor)).toEqual([4, 5, 6, 7]);
 });

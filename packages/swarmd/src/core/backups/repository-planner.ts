@@ -1,5 +1,6 @@
 // Decides what the leader does with the backup repository, one job at a time: restores first, then the backup that has
 // waited longest. A new leader repeats the job that its predecessor had begun. It has no deadline until backups are used.
+// One verification runs beside that job, so that it cannot delay a backup.
 import type { Node, Service } from "@swarmkit/proto/types";
 import {
   type BackupStatus,
@@ -19,6 +20,7 @@ import {
 import { readLabel } from "@swarmkit/spec/labels";
 import type { IdSource } from "../lib/ids.ts";
 import { earliest, type Millis } from "../lib/time.ts";
+import { isRecovering } from "../local-data/restore-holds.ts";
 import { isPendingNode } from "../model/pending-node.ts";
 import { isDrill } from "../records/drill.ts";
 import { changeRecord, findRecord, listRecords, removeRecord } from "../records/records.ts";
@@ -32,12 +34,20 @@ import {
   requestBackup,
   syncStatuses,
 } from "./backup-status.ts";
-import type { Interruption } from "./interruptions.ts";
+import { type Interruption, isRestoring } from "./interruptions.ts";
 import { findKit, hasBackupRecords } from "./repository.ts";
 import { finishRestore, removeLoader } from "./restore-steps.ts";
 import { beginSave, finishSave, recheckMs, type SaveJob } from "./save-job.ts";
 import { reportDropped } from "./save-obstacles.ts";
 import { succeedNodes } from "./successors.ts";
+import {
+  beginVerification,
+  finishVerification,
+  resetVerifications,
+  syncVerifications,
+  type VerifyJob,
+} from "./verification.ts";
+import { removeVerifiers } from "./verify-loader.ts";
 
 /** Groups the commits of a deployment into one plan. */
 const gatherMs: Millis = 100;
@@ -58,7 +68,7 @@ export interface ImagesJob {
   readonly backupId: string;
 }
 
-export type RepositoryJob = SaveJob | RestoreJob | ImagesJob;
+export type RepositoryJob = SaveJob | VerifyJob | RestoreJob | ImagesJob;
 /** The other jobs have only an error, which is empty after a success. */
 export type RepositoryResult = Interruption | BackupOutcome;
 
@@ -70,6 +80,8 @@ export interface RepositoryPlannerOptions {
 export class RepositoryPlanner implements JobPlanner<RepositoryJob, RepositoryResult> {
   readonly #options: RepositoryPlannerOptions;
   #running: RepositoryJob | undefined;
+  /** `isDisturbed` is set if another job may have removed packs that the verification was about to read. */
+  #verifying: { isDisturbed: boolean } | undefined;
   #planAt: Millis | undefined;
   #isUsed = false;
 
@@ -101,6 +113,26 @@ export class RepositoryPlanner implements JobPlanner<RepositoryJob, RepositoryRe
     const wallNow = Math.floor(this.#options.wallNow());
     this.#planAt = now + sleepMsMax;
     syncStatuses(store, wallNow);
+    syncVerifications(store, wallNow);
+    return [...this.#planJob(store, now, wallNow), ...this.#planVerification(store, wallNow)];
+  }
+
+  #planVerification(store: Batch, wallNow: Millis): readonly VerifyJob[] {
+    const isRewriting = this.#running !== undefined && rewritesPacks(this.#running);
+    if (this.#verifying !== undefined) {
+      this.#verifying.isDisturbed ||= isRewriting;
+      return [];
+    }
+    store.update(removeVerifiers);
+    resetVerifications(store, wallNow);
+    if (isRewriting || isRestoring(store) || isRecovering(store)) return [];
+    if (store.find("node", { by: "all" }).some(isReconnecting)) return [];
+    const job = beginVerification(store, wallNow);
+    this.#verifying = job && { isDisturbed: false };
+    return job === undefined ? [] : [job];
+  }
+
+  #planJob(store: Batch, now: Millis, wallNow: Millis): readonly RepositoryJob[] {
     if (this.#running !== undefined) return [];
     cleanUp(store);
     reportDropped(store);
@@ -116,12 +148,15 @@ export class RepositoryPlanner implements JobPlanner<RepositoryJob, RepositoryRe
   finished(job: RepositoryJob, result: RepositoryResult, world: JobWorld): readonly never[] {
     const wallNow = Math.floor(this.#options.wallNow());
     const error = "error" in result ? result.error : "";
-    this.#running = undefined;
+    const isVoid = job.kind === "verify" && error !== "" && this.#verifying?.isDisturbed;
+    if (job.kind === "verify") this.#verifying = undefined;
+    else this.#running = undefined;
     this.#planAt = world.now;
-    if ("isPostponed" in result) return [];
+    if (isVoid || "isPostponed" in result) return [];
     world.store.update((tx) => {
       if (job.kind === "images")
         return changeRecord(tx, recoveryRecords, currentKey, { phase: "data", imagesError: error });
+      if (job.kind === "verify") return finishVerification(tx, job, result, wallNow);
       if (job.kind === "save") return finishSave(tx, job, result, wallNow);
       const restore = findRecord(tx, restoreRecords, job.key);
       if (restore?.id !== job.restore.id || !isRestoreActive(restore)) return;
@@ -153,10 +188,13 @@ export class RepositoryPlanner implements JobPlanner<RepositoryJob, RepositoryRe
     }
     if (recovery !== undefined && recovery.phase !== "done") endRecovery(store, wallNow);
     // One backup of the swarm follows those of all services that are due, unless they keep it waiting for too long.
-    const order = ([name, status]: readonly [string, BackupStatus]): number =>
-      name === swarmKey && Math.abs(wallNow - status.savedAt) < swarmDelayMsMax
+    const order = ([name, status]: readonly [string, BackupStatus]): number => {
+      // `backup restore` waits for this one, which must not queue behind the backup that the restore has interrupted.
+      if (status.isOutdated && status.failures === 0) return -1;
+      return name === swarmKey && Math.abs(wallNow - status.savedAt) < swarmDelayMsMax
         ? Number.MAX_VALUE
         : dueAtOf(status);
+    };
     const statuses = [...listRecords(store, statusRecords)];
     let nextAt = Infinity;
     for (const [name, status] of statuses.sort((left, right) => order(left) - order(right) || 0)) {
@@ -209,6 +247,10 @@ function endRecovery(store: Batch, wallNow: Millis): void {
     store.update((tx) => changeRecord(tx, statusRecords, key, planNext(status, wallNow)));
   syncStatuses(store, wallNow);
   store.update((tx) => changeRecord(tx, recoveryRecords, currentKey, { phase: "done" }));
+}
+
+function rewritesPacks(job: RepositoryJob): boolean {
+  return job.kind === "save" && job.prunes;
 }
 
 function isScheduled({ spec }: Service): boolean {

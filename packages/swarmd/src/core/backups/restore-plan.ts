@@ -71,9 +71,8 @@ interface Request {
  * - Each saved replica goes to at most one slot, its own if that exists. The notes name whatever has no counterpart.
  * - No copy of a volume is filled twice. Slots with the same volume name get different nodes, unless they shared the copy.
  * - A slot that is still on the node where it was saved chooses its node before any slot that has moved.
- * - No other operation holds any of the volumes.
  */
-export function planRestore(request: Request, backup: BackupEntry): Outcome<RestorePlan> {
+export function planLoad(request: Request, backup: BackupEntry): Outcome<RestorePlan> {
   const { view, service, restore } = request;
   const { name } = service.spec.annotations;
   const words = restore.command
@@ -134,9 +133,15 @@ export function planRestore(request: Request, backup: BackupEntry): Outcome<Rest
   }
   slots.sort((left, right) => left.slot - right.slot);
   for (const slot of spare) notes.push(`${slotKey(name, slot)} is not in the backup`);
-  const plan = { slots, notes: [...new Set(notes)] };
-  const holder = findHolder(view, { operation: "restore", volumes: listTargetNames(plan) });
-  return holder === undefined ? succeed(plan) : obstacle(describeHolder(holder));
+  return succeed({ slots, notes: [...new Set(notes)] });
+}
+
+/** Also ensures that no other operation holds any of the volumes. */
+export function planRestore(request: Request, backup: BackupEntry): Outcome<RestorePlan> {
+  const plan = planLoad(request, backup);
+  const volumes = plan.ok ? listTargetNames(plan.value) : [];
+  const holder = findHolder(request.view, { operation: "restore", volumes });
+  return holder === undefined ? plan : obstacle(describeHolder(holder));
 }
 
 /** No new lease is granted during a restore, so it can wait for those that exist. */

@@ -39,18 +39,20 @@ import {
 import { withVolumes } from "./restore-requests.ts";
 import { isPath } from "./saved-paths.ts";
 
-/** Runs the service's own program on the staging volumes. `staged` has their names, by the volumes that they replace. */
+export interface Loader {
+  readonly id: string;
+  /** The names of the staging volumes, by the volumes that they stand for. */
+  readonly staged: ReadonlyMap<string, string>;
+  readonly now: Millis;
+}
+
+/** Runs the service's own program on the staging volumes. */
 export function startLoader(
   tx: WriteTransaction,
   service: Service,
   target: SlotTarget,
-  loader: {
-    readonly id: string;
-    readonly staged: ReadonlyMap<string, string>;
-    readonly now: Millis;
-  },
+  { id, staged, now }: Loader,
 ): void {
-  const { id, staged, now } = loader;
   const version = findVersionFor(tx, service, { slot: target.slot, nodeId: "" });
   const loaded = target.volumes.filter(({ source }) => isWrittenByMain(version, source));
   const rename = (source: string): string =>

@@ -128,7 +128,7 @@ export function describeSuspension(key: string): string {
 }
 
 /** Any client can write a record. */
-function parseTable<T>(text: string): Readonly<Record<string, T>> {
+export function parseTable<T>(text: string): Readonly<Record<string, T>> {
   try {
     return { ...JSON.parse(text) };
   } catch {

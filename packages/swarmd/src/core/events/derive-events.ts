@@ -5,9 +5,11 @@ import { autoscaleRecords, describeAutoscaleChange } from "@swarmkit/spec/autosc
 import {
   describeRestoreChange,
   describeStatusChange,
+  describeVerificationChange,
   newBackupStatus,
   restoreRecords,
   statusRecords,
+  verificationRecords,
 } from "@swarmkit/spec/backups";
 import {
   describeObject,
@@ -86,6 +88,7 @@ function describeChange(change: StoreEvent, names: EventNames): ObjectDescriptio
     describeObject(object, names) ??
     describeAutoscaling(change) ??
     describeBackup(change) ??
+    describeVerification(change) ??
     describeWarning(change);
   if (description === undefined) return undefined;
   const fields = changedFieldsOf(change);
@@ -181,6 +184,18 @@ function describeBackup(change: StoreEvent): ObjectDescription | undefined {
   if (state === undefined) return undefined;
   const { serviceId } = (isStatus ? statusRecords : restoreRecords).read(object);
   return { kind: "backup", name, state, serviceId, serviceName: serviceId && name };
+}
+
+function describeVerification(change: StoreEvent): ObjectDescription | undefined {
+  const name = changedKey(change, verificationRecords);
+  if (name === undefined || change.table !== "resource" || change.kind !== "update")
+    return undefined;
+  const record = verificationRecords.read(change.object);
+  const state = describeVerificationChange(verificationRecords.read(change.old), record);
+  const { serviceId } = record;
+  return state === undefined
+    ? undefined
+    : { kind: "backup", name, state, serviceId, serviceName: serviceId && name };
 }
 
 function describeWarning(change: StoreEvent): ObjectDescription | undefined {

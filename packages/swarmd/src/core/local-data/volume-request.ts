@@ -27,6 +27,8 @@ const audited = {
   restore: true,
   unused: false,
   track: false,
+  scratch: false,
+  inert: false,
 } as const;
 
 export type VolumeOperation = keyof typeof audited;
@@ -55,6 +57,9 @@ export interface StagedVolume {
 
 /** Part of the error of a `send` or `receive` that failed for a reason that another pass can resolve. */
 export const partialTransfer = "some files were not copied";
+
+/** Begins the names of a verification's volumes. A node keeps them only while the leader repeats its `scratch` request. */
+export const scratchPrefix = "swarmkit-verify.";
 
 export interface VolumeCheckpoint {
   /** Unix time by the node's own clock. */

@@ -1,7 +1,7 @@
 // Tells a recovery from the other ways in which a problem can disappear.
 
 import { keyRecords } from "@swarmkit/spec/access";
-import { statusRecords } from "@swarmkit/spec/backups";
+import { statusRecords, verificationRecords } from "@swarmkit/spec/backups";
 import { listStackRevisions } from "@swarmkit/spec/deployments";
 import { backupKey, backupRecords } from "@swarmkit/spec/local-data";
 import { isCronJob } from "@swarmkit/spec/releases";
@@ -40,6 +40,10 @@ export function findResolution(
       return findRecord(view, statusRecords, id)?.schedule ? "recovered" : "stopped";
     case "restore-failed":
       return view.find("service", { by: "name", name: id }).length > 0 ? "settled" : "removed";
+    case "verification-failed":
+      return (findRecord(view, verificationRecords, id)?.verifiedAt ?? 0) >= openedAt
+        ? "recovered"
+        : "stopped";
     case "key-expiring": {
       const keys = [...listRecords(view, keyRecords).values()].filter(({ user }) => user === id);
       return keys.some((key) => (key.expiresAt || Infinity) > wallNow) ? "recovered" : "removed";

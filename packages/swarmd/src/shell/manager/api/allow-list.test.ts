@@ -326,6 +326,7 @@ describe("records", () => {
     slot: [ofSlot, "viewer deployer"],
     move: [ofSlot, "viewer deployer"],
     backupStatus: [ofName, "viewer deployer"],
+    backupVerification: [ofName, "viewer deployer"],
     restore: [ofName, "viewer deployer"],
     volumeCopy: [ofName, "viewer deployer"],
     backupLineage: [["current"], "viewer deployer"],

@@ -5,6 +5,7 @@ import { runBackup } from "../../../core/backups/backup-status.ts";
 import { resumeRecovery } from "../../../core/backups/recovery.ts";
 import { disableBackups, getRecoveryKit } from "../../../core/backups/repository.ts";
 import { cancelRestore, restoreBackup } from "../../../core/backups/restore-requests.ts";
+import { verifyBackup } from "../../../core/backups/verification.ts";
 import { authorOf } from "../../../core/model/author.ts";
 import { serveList, servePin, serveRemoval, serveTakeOver } from "../backups/catalog-requests.ts";
 import { recreateSaved } from "../backups/recreate-saved.ts";
@@ -29,6 +30,7 @@ export const backupRpcs: { readonly [Name in keyof Services["BackupRepository"]]
     repository.withCatalog(signal, authorOf(caller.principal), (it) => serveTakeOver(request, it)),
   ),
   RunBackup: inTransaction("create", "backup", runBackup),
+  VerifyBackup: inTransaction("create", "backup", verifyBackup),
   RestoreBackup: inTransaction("update", "backup", restoreBackup),
   RecreateServices: onLeader(
     "update",

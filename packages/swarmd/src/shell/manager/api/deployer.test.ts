@@ -54,6 +54,7 @@ describe("a service that needs the admin role", () => {
       "PromoteUpdate",
       "ResumeUpdate",
       "RunBackup",
+      "VerifyBackup",
     ])
       await expect(world.as(ci, rpc, clean)).rejects.toThrow(
         "the current version of service shop_web: task.container.mounts[0].type",

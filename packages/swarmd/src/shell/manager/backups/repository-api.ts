@@ -21,6 +21,7 @@ import { Restic } from "./restic.ts";
 import { RestoreRun } from "./restore-backup.ts";
 import { restoreImages } from "./restore-images.ts";
 import { BackupRun } from "./save-backup.ts";
+import { VerifyRun } from "./verify-backup.ts";
 
 /** Each request runs a restic process, which takes up to 100 MiB. */
 const requestsMax = 4;
@@ -82,7 +83,7 @@ export class RepositoryApi {
     abort.abort();
     const interruption = await interrupted;
     // A restic process that was killed has left its lock, which would fail the next job.
-    if (interruption !== undefined)
+    if (interruption !== undefined && job.kind !== "verify")
       await this.#open(job.kit, term)
         .unlock()
         .catch(() => undefined);
@@ -125,6 +126,7 @@ async function runJob(
   abort: AbortController,
 ): Promise<RepositoryResult> {
   if (job.kind === "save") return await new BackupRun(context, job).run();
+  if (job.kind === "verify") return await new VerifyRun(context, job, abort).run();
   if (job.kind === "restore") await new RestoreRun(context, job, abort).run();
   if (job.kind === "images") await restoreImages(context, job.backupId);
   return { error: "" };

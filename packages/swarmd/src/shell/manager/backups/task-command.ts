@@ -57,7 +57,10 @@ export class TaskCommand {
   }
 
   /** Succeeds only if the command has received all of the input and exited with status 0. */
-  async load(input: AsyncIterable<Uint8Array>): Promise<void> {
+  async load(
+    input: AsyncIterable<Uint8Array> | readonly Uint8Array[],
+    kind: "restore" | "verify" = "restore",
+  ): Promise<void> {
     let isSent = false;
     const over = this.#over;
     async function* send(): AsyncGenerator<Uint8Array> {
@@ -73,9 +76,9 @@ export class TaskCommand {
       for await (const _ of this.#start(id, send()));
       const { ExitCode: status } = await this.#ask<{ ExitCode: number | null }>(`/exec/${id}/json`);
       if (status === 126 || status === 127)
-        throw this.#fail("restore", "was not found or cannot be run");
-      if (status !== 0) throw this.#fail("restore", `exited with status ${status ?? "unknown"}`);
-      if (!isSent) throw this.#fail("restore", "exited before it had read the whole backup");
+        throw this.#fail(kind, "was not found or cannot be run");
+      if (status !== 0) throw this.#fail(kind, `exited with status ${status ?? "unknown"}`);
+      if (!isSent) throw this.#fail(kind, "exited before it had read the whole backup");
     } catch (error) {
       throw over.signal.aborted ? over.signal.reason : error;
     } finally {
@@ -135,7 +138,7 @@ export class TaskCommand {
     return lines.filter(Boolean).slice(-3).join(" ").slice(0, shownCharactersMax);
   }
 
-  #fail(kind: "backup" | "restore", what: string): Error {
+  #fail(kind: "backup" | "restore" | "verify", what: string): Error {
     const text = this.errorOutput;
     return new Error(`the ${kind} command ${what}${text && `: ${text}`}`);
   }

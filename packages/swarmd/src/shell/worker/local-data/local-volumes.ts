@@ -69,6 +69,8 @@ export class LocalVolumes {
 
   readonly markers: VolumeMarkers;
   readonly reports: VolumeReports;
+  /** Each renewal replaces the object. */
+  scratchLease: { readonly name: string } | undefined;
 
   constructor(
     engine: VolumeEngine,
@@ -100,6 +102,11 @@ export class LocalVolumes {
     // The host may have crashed between the two renames of `activate`.
     await mkdir(directory, { recursive: true });
     return directory;
+  }
+
+  /** Returns the directory in which the engine creates volumes. */
+  async locateRoot(): Promise<string> {
+    return `${(await this.#engine.setup()).DockerRootDir}/volumes`;
   }
 
   /** Also accepts the name that stands for a path of the host. */
@@ -189,7 +196,10 @@ export class LocalVolumes {
       const volume = await this.#engine.findVolume(staging, signal);
       const stagedFor = readLabel(volume?.Labels ?? undefined, otherMarkers.stagingFor);
       if (stagedFor === undefined || stagedFor !== (name ?? stagedFor)) continue;
-      if (!this.#imports.has(staging)) await this.#engine.removeVolume(staging, signal);
+      if (this.#imports.has(staging)) continue;
+      await this.#engine.removeVolume(staging, signal);
+      // The engine keeps it while the container that has loaded a backup exists, which can outlast swarmd.
+      if (await this.#engine.findVolume(staging, signal)) this.sweepAfterMove(staging, true);
     }
   }
 

@@ -213,3 +213,33 @@ test.each(["prepared", "canceled"])(
     await expect.poll(() => engine.contents()).toEqual({ existing: [], written: ["file"] });
   },
 );
+
+test("a scratch volume needs room, and lasts only while its lease is renewed", async () => {
+  const ask = async (rest) => {
+    const path = `${volumeRequestPrefix}swarmkit-verify.run${rest}`;
+    return (await node.target.connect({ method: "POST", path }, signal).response).status;
+  };
+  const sweep = () => {
+    clock.advance(sweepIntervalMs);
+    return new Promise(setImmediate);
+  };
+  expect(await ask(`/scratch?bytes=${2 ** 52}`)).toBe(507);
+  await ask(".0/restore");
+  for (let round = 0; round < 10; round += 1) await ask("/scratch?bytes=0").then(sweep);
+  expect(Object.keys(engine.contents())).toHaveLength(1);
+  for (let round = 0; round < 5; round += 1) await sweep();
+  expect(engine.contents()).toEqual({});
+});
+
+test("a staging volume that is in use when swarmd starts is removed once it is free", async () => {
+  const Labels = { "swarmkit.ts.staging-for": "data" };
+  await engine.createVolume({ Name: "data.incoming-0123abcd", Labels });
+  engine.mounted.set("data.incoming-0123abcd", true);
+  await node.target.prepare();
+  for (const count of [1, 0]) {
+    clock.advance(sweepIntervalMs);
+    await new Promise(setImmediate);
+    expect(Object.keys(engine.contents())).toHaveLength(count);
+    engine.mounted.clear();
+  }
+});

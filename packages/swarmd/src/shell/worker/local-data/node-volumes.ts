@@ -2,6 +2,7 @@
 import type { Task } from "@swarmkit/proto/types";
 import { isHeld } from "@swarmkit/spec/local-data";
 import type { Millis } from "../../../core/lib/time.ts";
+import { scratchPrefix } from "../../../core/local-data/volume-request.ts";
 import type { Clock } from "../../base/clock.ts";
 import type { Logger } from "../../base/log.ts";
 import type { VolumeGuard } from "../agent/controller-runner.ts";
@@ -16,6 +17,8 @@ import { isTrackedVolume } from "./volume-markers.ts";
 
 /** A job's volumes move without a held task, so nothing tells this node that such a move has failed. */
 const tasklessMoveMsMax: Millis = 24 * 3_600_000;
+/** Longer than the leader waits for a renewal. */
+const scratchLeaseMs: Millis = 40_000;
 
 export interface NodeVolumesOptions {
   readonly engine: VolumeEngine;
@@ -38,14 +41,9 @@ export interface NodeVolumes {
 
 export function createNodeVolumes(options: NodeVolumesOptions): NodeVolumes {
   const { engine, keeper, names, tasks, hostname, clock, log, signal } = options;
-  const sweep = (staging: string, isSpent = false): void => {
-    const keptUntil = isSpent || tasks().some(isHeld) ? 0 : clock.now() + tasklessMoveMsMax;
-    const hasHeldTask = (): boolean => clock.now() < keptUntil || tasks().some(isHeld);
-    void sweepAfterMove(staging, { engine, hasHeldTask, clock, log, signal });
-  };
   const volumes: LocalVolumes = new LocalVolumes(
     engine,
-    sweep,
+    (staging, isSpent) => sweep(options, volumes, staging, isSpent),
     {
       report: () => reporter.report(),
       changed: () => reporter.changed(),
@@ -102,5 +100,31 @@ export function createNodeVolumes(options: NodeVolumesOptions): NodeVolumes {
     changed: (name) => {
       if (name === undefined || isTrackedVolume(name)) reporter.changed();
     },
+  };
+}
+
+function sweep(
+  options: NodeVolumesOptions,
+  volumes: LocalVolumes,
+  staging: string,
+  isSpent = false,
+): void {
+  const { engine, tasks, clock, log, signal } = options;
+  const keptUntil = isSpent || tasks().some(isHeld) ? 0 : clock.now() + tasklessMoveMsMax;
+  const isLeased = watchLease(volumes, clock, staging);
+  const hasHeldTask = (): boolean =>
+    staging.startsWith(scratchPrefix)
+      ? !isSpent && isLeased()
+      : clock.now() < keptUntil || tasks().some(isHeld);
+  void sweepAfterMove(staging, { engine, hasHeldTask, clock, log, signal });
+}
+
+/** Returns a function that tells whether the leader still renews the lease of a scratch volume. */
+function watchLease(volumes: LocalVolumes, clock: Clock, staging: string): () => boolean {
+  let seen = { lease: volumes.scratchLease, at: clock.now() };
+  return () => {
+    const lease = volumes.scratchLease;
+    if (lease !== seen.lease) seen = { lease, at: clock.now() };
+    return staging.startsWith(`${lease?.name}.`) && clock.now() < seen.at + scratchLeaseMs;
   };
 }

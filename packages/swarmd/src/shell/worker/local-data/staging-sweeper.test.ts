@@ -13,7 +13,7 @@ test("a copy is kept while its task is held, and then removed as soon as the eng
     volumes.delete(name);
   };
   const swept = sweepAfterMove("data.incoming-1", {
-    engine: { removeVolume },
+    engine: { removeVolume, findVolume: async (name) => (volumes.has(name) ? {} : undefined) },
     hasHeldTask: () => state.isHeld,
     clock,
     log: silentLogger,

@@ -11,7 +11,7 @@ import type { VolumeEngine } from "../executor/volume-engine.ts";
 export const sweepIntervalMs: Millis = 10_000;
 
 export interface StagingSweeperOptions {
-  readonly engine: Pick<VolumeEngine, "removeVolume">;
+  readonly engine: Pick<VolumeEngine, "findVolume" | "removeVolume">;
   /** Whether a task on this node is held for a move. */
   readonly hasHeldTask: () => boolean;
   readonly clock: Clock;
@@ -30,7 +30,9 @@ export async function sweepAfterMove(
     if (signal.aborted) return;
     if (hasHeldTask()) continue;
     try {
-      return await engine.removeVolume(staging, signal);
+      await engine.removeVolume(staging, signal);
+      // A volume that a container still uses is left without an error.
+      if ((await engine.findVolume(staging, signal)) === undefined) return;
     } catch (error) {
       log.warn("cannot remove the partial copy of a move; retrying", {
         volume: staging,

@@ -72,7 +72,7 @@ export async function restoreVolume(request: VolumeRequest): Promise<VolumeReply
   }
   // Fails for a volume that cannot be replaced.
   await volumes.hasData(name, signal);
-  const source = readRequestName(name);
+  const source = readRequestName(name) ?? query.get("like") ?? undefined;
   const path = source && (await volumes.resolvePath(source, signal));
   const staging = await volumes.stage(name, signal);
   volumes.sweepAfterMove(staging);

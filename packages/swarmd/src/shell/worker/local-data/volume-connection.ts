@@ -7,6 +7,7 @@ import { drained } from "../../grpc/drained.ts";
 import type { ExchangeTarget, TargetConnection } from "../agent/exchange-target.ts";
 import type { LocalVolumes } from "./local-volumes.ts";
 import { freeze, handover, inspect, track } from "./marker-requests.ts";
+import { checkInert, renewScratch } from "./scratch-requests.ts";
 import { exportVolume, importVolume, restoreVolume } from "./volume-archives.ts";
 import * as checks from "./volume-checks.ts";
 import { VolumeError } from "./volume-error.ts";
@@ -40,6 +41,8 @@ const handlers: Readonly<
   handover,
   snapshot,
   restore: restoreVolume,
+  scratch: renewScratch,
+  inert: checkInert,
   unused: ({ volumes, name, signal }) =>
     volumes.checkUnused(name, "any", signal).then(() => jsonReply({})),
 };

@@ -1,0 +1,52 @@
+import { findRecord } from "@swarmkit/proto/records";
+import { newVerification, swarmKey, verificationRecords } from "@swarmkit/spec/backups";
+import { CliError } from "../../base/errors.ts";
+import { textFlag } from "../../cli/flags/flag-records.ts";
+import { serviceName } from "../../format/names.ts";
+import { type AnyCommand, defineCommand } from "../../operations/command/define-command.ts";
+import { findService } from "../../operations/find-object.ts";
+import { poll } from "../../operations/poll.ts";
+
+interface Flags {
+  readonly id: string;
+  readonly cancel: boolean;
+  readonly detach: boolean;
+}
+
+export const backupVerify: AnyCommand = defineCommand<Flags>({
+  summary: "Restore a backup into scratch volumes as a test, and discard the result",
+  argument: { name: "service", completes: "service" },
+  flags: {
+    id: textFlag("backup", "use this backup from 'backup ls' (default: the latest)"),
+    cancel: { kind: "switch", summary: "stop the service's verification" },
+    detach: { kind: "switch", short: "d", summary: "exit without waiting for the result" },
+  },
+  async run(context, { names: [wanted], flags }) {
+    const { client, tell } = context;
+    const service = wanted === swarmKey ? undefined : await findService(context, wanted);
+    const key = service === undefined ? swarmKey : serviceName(service);
+    const { cancel = false, id: backupId = "" } = flags;
+    const request = { serviceId: service?.id ?? "", backupId, cancel };
+    const { ticket } = await client.call("VerifyBackup", request);
+    if (cancel) return tell("Stopping the verification\n");
+    if (flags.detach === true) return;
+    const options = {
+      operation: "the verification",
+      isQuiet: false,
+      statusCommand: "backup status",
+    };
+    const result = await poll(context, options, async () => {
+      const { record = newVerification } =
+        (await findRecord(client, verificationRecords, key)) ?? {};
+      if (record.ticket !== ticket || !record.isRequested) return { result: record };
+      const activity = record.isRunning ? "verifying the backup" : "waiting for its turn";
+      return { lines: [{ text: `${key}: ${activity}` }] };
+    });
+    const why = result.ticket === ticket ? result.requestError : "another verification has begun";
+    const remedy = "the live data is unchanged; fix the cause, then run the command again";
+    if (why !== "")
+      throw new CliError("failed", { what: `cannot verify the backup of ${key}`, why, remedy });
+    tell(`Verified backup ${result.requestedId} of ${key}\n`);
+    context.write(`${result.requestedId}\n`);
+  },
+});

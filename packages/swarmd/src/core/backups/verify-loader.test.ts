@@ -1,0 +1,59 @@
+import { joinMembers, listMembers, mainRole } from "@swarmkit/spec/pods";
+import { expect, test } from "vitest";
+import { aService } from "../../testing/builders.ts";
+import { ComponentHarness } from "../../testing/component-harness.ts";
+import { toPolicyLabels } from "../../testing/stateful-world.ts";
+import { createJob } from "../records/runs.ts";
+import { removeVerifiers, toVerifierSpec } from "./verify-loader.ts";
+
+const staging = "swarmkit-verify.1.0.incoming-0123abcd";
+const access = toPolicyLabels({
+  privileged: "true",
+  devices: "/dev/sda",
+  pid: "host",
+  ipc: "host",
+});
+const nfs = { driverConfig: { name: "local", options: { type: "nfs" } } };
+const mounts = [
+  { type: "VOLUME", source: "data", target: "/data" },
+  { type: "BIND", source: "/srv/conf", target: "/conf" },
+  { type: "BIND", source: "/var/run/docker.sock", target: "/a", readonly: true },
+  { type: "BIND", source: "/srv/sockets", target: "/b", readonly: true },
+  { type: "VOLUME", source: "other", target: "/c", readonly: true },
+  { type: "VOLUME", source: "", target: "/d", volumeOptions: nfs },
+  { type: "CLUSTER", source: "shared", target: "/e" },
+];
+
+test.each([
+  ["a dump", { words: ["load"] }, 2],
+  ["an archive", undefined, 1],
+])("no container that verifies %s can reach the host or live data", (_, load, memberCount) => {
+  const capabilityAdd = ["CAP_CHOWN", "CAP_SYS_ADMIN", "ALL"];
+  const container = { mounts, capabilityAdd, labels: { ...access, "traefik.enable": "true" } };
+  const annotations = { name: "db", labels: access };
+  const plain = aService({
+    id: "db",
+    spec: { annotations, task: { container, networks: [{ target: "host" }] } },
+  });
+  const main = { ...mainRole, name: "db", spec: plain.spec.task };
+  const task = joinMembers([main, { ...main, name: "init", kind: "PRE_START", parent: "db" }]);
+  const service = { ...plain, spec: { ...plain.spec, task } };
+  const harness = new ComponentHarness([]);
+  harness.create("service", service);
+  const target = { slot: 1, nodeId: "node", volumes: [{ name: "scratch", source: "data" }], load };
+  const loader = { id: "job", staged: new Map([["scratch", staging]]), inertPaths: ["/srv/conf"] };
+  const job = toVerifierSpec(harness.view, service, target, loader);
+  expect(listMembers(job.task)).toHaveLength(memberCount);
+  for (const { spec } of listMembers(job.task)) {
+    expect(spec.networks).toEqual([]);
+    expect(spec.container.labels).toEqual(toPolicyLabels({ "network-mode": "none" }));
+    expect(spec.container.capabilityAdd).toEqual(["CAP_CHOWN"]);
+    expect(spec.container.mounts).toMatchObject([
+      { source: staging, readonly: false },
+      { source: "/srv/conf", readonly: true, bindOptions: { nonrecursive: true } },
+    ]);
+  }
+  harness.change((tx) => createJob(tx, "job", job, 0));
+  harness.change(removeVerifiers);
+  expect(harness.view.find("service", { by: "all" }).map(({ id }) => id)).toEqual(["db"]);
+});

@@ -1,0 +1,127 @@
+// The job that runs on a verification's scratch volumes. Nobody watches it start, so it must not be able to reach production.
+
+import type { BackupEntry, Mount, Service, ServiceSpec, TaskSpec } from "@swarmkit/proto/types";
+import { newRestore, resolveDumpCommands } from "@swarmkit/spec/backups";
+import { isDataPath } from "@swarmkit/spec/directories";
+import { otherMarkers, serviceMarkers } from "@swarmkit/spec/labels";
+import { slotOfService } from "@swarmkit/spec/local-data";
+import { listMembers, mapMembers } from "@swarmkit/spec/pods";
+import { listFeatures, networkModePolicy, pullPolicy, usernsPolicy } from "@swarmkit/spec/policies";
+import { ownerIdOf } from "@swarmkit/spec/releases";
+import { type Outcome, succeed } from "../lib/outcome.ts";
+import { findDirectory } from "../local-data/directories.ts";
+import { findVersionFor } from "../records/in-force.ts";
+import { toLoaderSpec } from "../records/run-spec.ts";
+import { withNameSuffix } from "../records/runs.ts";
+import type { ReadView, WriteTransaction } from "../store/types.ts";
+import { listWrittenVolumes, obstacle } from "./backup-plan.ts";
+import { planLoad, type SlotTarget } from "./restore-plan.ts";
+import { withVolumes } from "./restore-requests.ts";
+import type { Loader } from "./restore-steps.ts";
+import { describeEnclosing } from "./saved-paths.ts";
+
+/** The other policies give access to the host, and a user's labels can attract a proxy's traffic. */
+const keptLabels = [otherMarkers.signatures, pullPolicy.label, usernsPolicy.label];
+const confinedCapability =
+  /^(CAP_)?(CHOWN|DAC_OVERRIDE|FOWNER|FSETID|IPC_LOCK|KILL|NET_BIND_SERVICE|SET[GU]ID|SETPCAP)$/i;
+/** The node has not searched the file systems that are mounted inside a path, and older engines leave them writable. */
+const bindOptions = {
+  propagation: "RPRIVATE",
+  nonrecursive: true,
+  createmountpoint: false,
+  readonlynonrecursive: false,
+  readonlyforcerecursive: false,
+} as const;
+const idle = {
+  command: ["sleep", "2147483647"],
+  args: [],
+  healthcheck: { test: ["NONE"], retries: 0 },
+};
+
+/** Returns what a restore would load now. */
+export function planVerification(
+  view: ReadView,
+  service: Service,
+  backup: BackupEntry,
+): Outcome<readonly SlotTarget[]> {
+  if (listWrittenVolumes(view, service, 1).length === 0)
+    return obstacle(
+      describeEnclosing(view, service) ?? "the service has no volume to restore into",
+    );
+  const { restore } = resolveDumpCommands(service.spec, backup.files[0]?.path);
+  if (backup.method === "command" && restore.length === 0)
+    return obstacle("nothing says how to load the dump; set --restore-command");
+  const plan = planLoad({ view, service, restore: newRestore }, backup);
+  if (!plan.ok) return obstacle(`a restore would be refused (${plan.message})`);
+  const { slots } = plan.value;
+  const old = slots.find(
+    ({ nodeId }) => !listFeatures(view.get("node", nodeId) ?? {}).includes("backup-history"),
+  );
+  return old ? obstacle(`node ${old.hostname} runs an older swarmd; upgrade it`) : succeed(slots);
+}
+
+/** Returns the bind mounts that the job may need. A check of files must not find live data that the backup lacks. */
+export function listWantedPaths({ spec }: Service, target: SlotTarget): readonly string[] {
+  return (spec.task.container?.mounts ?? [])
+    .filter((it) => it.type === "BIND" && (it.readonly || target.load !== undefined))
+    .map(({ source }) => source)
+    .filter((path) => isDataPath(path) && !target.volumes.some(({ source }) => source === path));
+}
+
+/** `inertPaths` have no socket, pipe or device, which a read-only mount would not protect. */
+export function toVerifierSpec(
+  view: ReadView,
+  service: Service,
+  target: SlotTarget,
+  { id, staged, inertPaths }: Loader & { readonly inertPaths: readonly string[] },
+): ServiceSpec {
+  const version = findVersionFor(view, service, { slot: target.slot, nodeId: "" });
+  const rename = (source: string): string =>
+    staged.get(target.volumes.find((it) => it.source === source)?.name ?? "") ?? source;
+  const files = target.volumes
+    .map(({ source }) => source)
+    .filter((path) => findDirectory(view, slotOfService(version, target.slot), path)?.isFile);
+  const owner = { ...version, spec: withVolumes(version.spec, rename, files) };
+  const job = toLoaderSpec(owner, withNameSuffix(service, toSuffix(id)), target);
+  const labels = { [serviceMarkers.runOf]: service.id, [networkModePolicy.label]: "none" };
+  const spec = { ...job, annotations: { ...job.annotations, labels } };
+  const isSafe = ({ source, type, volumeOptions }: Mount): boolean =>
+    type === "BIND"
+      ? inertPaths.includes(source) || /^\/etc\/(group|localtime|passwd)$/.test(source)
+      : [...staged.values()].includes(source) ||
+        (source === "" && volumeOptions?.driverConfig === undefined);
+  const task = mapMembers(spec.task, (member) => isolate(member.spec, isSafe));
+  if (target.load !== undefined) return { ...spec, task };
+  // The service's program could create what the archive lacks, and often needs a network to start.
+  const [{ spec: main }] = listMembers(task);
+  return {
+    ...spec,
+    task: { ...main, container: main.container && { ...main.container, ...idle } },
+  };
+}
+
+function isolate(spec: TaskSpec, isSafe: (mount: Mount) => boolean): TaskSpec {
+  if (spec.container === undefined) return spec;
+  const { capabilityAdd, labels, mounts } = spec.container;
+  const kept = Object.entries(labels).filter(([name]) => keptLabels.includes(name));
+  const container = {
+    ...spec.container,
+    labels: { ...Object.fromEntries(kept), [networkModePolicy.label]: "none" },
+    mounts: mounts.filter(isSafe).map((it) => (it.type === "BIND" ? { ...it, bindOptions } : it)),
+    capabilityAdd: capabilityAdd.filter((name) => confinedCapability.test(name)),
+    // If the node runs out of memory, the kernel kills this container first.
+    oomScoreAdj: 1000,
+  };
+  return { ...spec, container };
+}
+
+/** Finds the jobs by their names, so that none is missed after a leader change or a recovery. */
+export function removeVerifiers(tx: WriteTransaction): void {
+  for (const { id, spec } of tx.find("service", { by: "all" }))
+    if (ownerIdOf(spec) !== undefined && spec.annotations.name.endsWith(toSuffix(id)))
+      tx.remove("service", id);
+}
+
+function toSuffix(id: string): string {
+  return `-verify-${id.slice(-12)}`;
+}

@@ -1,0 +1,194 @@
+// Loads a backup into staging volumes, for a restore or a verification. The service keeps running.
+import type { Task } from "@swarmkit/proto/types";
+import { isTerminal } from "@swarmkit/spec";
+import type { VolumeInspection } from "@swarmkit/spec/local-data";
+import type { SlotTarget } from "../../../core/backups/restore-plan.ts";
+import {
+  adviseOnLoader,
+  findLoaderTask,
+  type Loader,
+} from "../../../core/backups/restore-steps.ts";
+import type { Millis } from "../../../core/lib/time.ts";
+import type { VolumeCheckpoint } from "../../../core/local-data/volume-request.ts";
+import { isNodeLost, mayRun } from "../../../core/records/task-liveness.ts";
+import type { ReadView } from "../../../core/store/types.ts";
+import { messageOf } from "../../base/message-of.ts";
+import { pause } from "../../base/pause.ts";
+import { type JobContext, volumesOn } from "./job-context.ts";
+import { TaskCommand } from "./task-command.ts";
+
+const pollMs: Millis = 200;
+/** For a task to start, which includes pulling its image, or to stop. */
+const taskMsMax: Millis = 10 * 60_000;
+/**
+ * The wait before each attempt to load a dump. A database initializes an empty volume first, and may pass its health check
+ * while it does. A failed attempt may have loaded a part, so the next one starts from new volumes.
+ */
+const loadDelaysMs: readonly Millis[] = [10_000, 30_000, 90_000];
+
+/** Creates and removes the job that runs on the staging volumes. */
+interface LoaderOwner {
+  start(target: SlotTarget, loader: Loader): Promise<void>;
+  stop(): Promise<void>;
+  /** Runs while the task has the loaded dump. */
+  check?(task: Task): Promise<void>;
+  attemptFailed?(error: string): Promise<void>;
+}
+
+export class BackupLoader {
+  /** The staging volumes of each slot, by the volumes that they will replace. */
+  readonly staged: Map<number, Map<string, string>> = new Map();
+  /** By staging volume, the size of its archive, unless that has no files. */
+  readonly sizes: Map<string, number> = new Map();
+  loadedBytes = 0;
+  readonly #context: JobContext;
+  readonly #abort: AbortController;
+  readonly #owner: LoaderOwner;
+
+  constructor(context: JobContext, abort: AbortController, owner: LoaderOwner) {
+    this.#context = context;
+    this.#abort = abort;
+    this.#owner = owner;
+  }
+
+  /** Returns the names of the volumes that have received data. */
+  async load(target: SlotTarget): Promise<readonly string[]> {
+    if (target.load === undefined)
+      return await this.#stage(target).then(() => target.volumes.map(({ name }) => name));
+    let lastError = "";
+    for (const delayMs of loadDelaysMs) {
+      await this.#stage(target);
+      const { error, since } = await this.#runLoader(target, target.load, delayMs);
+      if (error === undefined) return await this.#listChanged(target, since);
+      await this.#owner.attemptFailed?.(error);
+      lastError = error;
+    }
+    throw new Error(lastError);
+  }
+
+  /** Resolves when a task is running on the slot's staging volumes. */
+  async startTask(target: SlotTarget): Promise<Task> {
+    const { clock, ids, store } = this.#context;
+    const id = ids();
+    const staged = this.staged.get(target.slot) ?? new Map();
+    await this.#owner.start(target, { id, staged, now: clock.now() });
+    const findTask = (): Task | undefined => findLoaderTask(store.view(), id);
+    await waitWhile(
+      this.#context,
+      (view) => describeStart(view, target, id),
+      () => adviseOnLoader(findTask()),
+    );
+    return findTask() as Task;
+  }
+
+  async #listChanged(target: SlotTarget, since: number): Promise<readonly string[]> {
+    const { signal } = this.#context;
+    const staged = this.staged.get(target.slot) ?? new Map<string, string>();
+    const changed: string[] = [];
+    for (const [name, volume] of staged) {
+      const call = { volume, operation: "changes", query: `since=${since}` } as const;
+      let bytes = 0;
+      for await (const paths of volumesOn(this.#context, target).stream(call, signal))
+        bytes += paths.length;
+      if (bytes > 0) changed.push(name);
+    }
+    return changed;
+  }
+
+  async #stage(target: SlotTarget): Promise<void> {
+    const { restic, signal } = this.#context;
+    const node = volumesOn(this.#context, target);
+    const staged = new Map<string, string>();
+    this.staged.set(target.slot, staged);
+    for (const { name: volume, source: like, archive } of target.volumes) {
+      const bytesBefore = this.loadedBytes;
+      const source = archive && {
+        query: `archive&${new URLSearchParams({ idShift: archive.idShift })}`,
+        body: this.#count(restic.read(archive)),
+      };
+      const query = like.startsWith("/") ? String(new URLSearchParams({ like })) : "";
+      const call = { volume, operation: "restore", query, ...source } as const;
+      const { staging } = await node.ask<{ staging: string }>(call, signal).catch((error) => {
+        throw signal.aborted ? signal.reason : error;
+      });
+      staged.set(volume, staging);
+      const inspect = { volume: staging, operation: "inspect" } as const;
+      if (archive && (await node.ask<VolumeInspection>(inspect, signal)).hasFiles)
+        this.sizes.set(staging, this.loadedBytes - bytesBefore);
+    }
+  }
+
+  /** Returns the command's error, and when it began by the node's clock. Other failures are thrown, because another attempt would not help. */
+  async #runLoader(
+    target: SlotTarget,
+    { dump, words }: NonNullable<SlotTarget["load"]>,
+    delayMs: Millis,
+  ): Promise<{ readonly error: string | undefined; readonly since: number }> {
+    const { callNode, clock, restic, signal, store } = this.#context;
+    const task = await this.startTask(target);
+    await pause(clock, delayMs, signal);
+    await waitWhile(this.#context, (view) => describeStart(view, target, task.serviceId));
+    const [volume = ""] = this.staged.get(target.slot)?.values() ?? [];
+    const node = volumesOn(this.#context, target);
+    const { seconds: since } = await node.ask<VolumeCheckpoint>(
+      { volume, operation: "checkpoint" },
+      signal,
+    );
+    const command = new TaskCommand({ callNode, task, words, signal, view: () => store.view() });
+    const error = await command
+      .load(this.#count(restic.read(dump)))
+      .then(() => undefined, messageOf);
+    // A program that keeps its data in memory saves it when it stops, so it must not have crashed.
+    describeStart(store.view(), target, task.serviceId);
+    if (error === undefined) await this.#owner.check?.(task);
+    await this.#owner.stop();
+    await waitWhile(this.#context, (view) => {
+      const stopping = view.get("task", task.id);
+      return stopping && mayRun(view, stopping)
+        ? "the task that has loaded the data is still running"
+        : undefined;
+    });
+    return { error, since };
+  }
+
+  /** A failure of restic aborts the restore, so that the node's complaint about its input does not hide the cause. */
+  async *#count(data: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
+    try {
+      for await (const chunk of data) {
+        this.loadedBytes += chunk.length;
+        yield chunk;
+      }
+    } catch (error) {
+      this.#abort.abort(error);
+      throw error;
+    }
+  }
+}
+
+/** `describe` returns what is still missing. */
+export async function waitWhile(
+  { clock, signal, store }: JobContext,
+  describe: (view: ReadView) => string | undefined,
+  advise = (): string => "",
+): Promise<void> {
+  const endAt = clock.now() + taskMsMax;
+  for (let missing = describe(store.view()); missing; missing = describe(store.view())) {
+    if (clock.now() > endAt)
+      throw new Error(`${missing} after ${taskMsMax / 60_000} minutes${advise()}`);
+    await pause(clock, pollMs, signal);
+    signal.throwIfAborted();
+  }
+}
+
+/** Returns undefined if the loader is running, and throws if it never will. */
+function describeStart(view: ReadView, target: SlotTarget, loaderId: string): string | undefined {
+  const task = findLoaderTask(view, loaderId);
+  const { state = "NEW", err = "" } = task?.status ?? {};
+  const volumes = target.load === undefined ? "the restored volumes" : "empty volumes";
+  if (isTerminal(state))
+    throw new Error(
+      `the service does not start on ${volumes}: ${err || state}${adviseOnLoader(task)}`,
+    );
+  if (isNodeLost(view.get("node", target.nodeId))) throw new Error(`${target.hostname} is down`);
+  return state === "RUNNING" ? undefined : `the task that loads the data is ${state} ${err}`.trim();
+}

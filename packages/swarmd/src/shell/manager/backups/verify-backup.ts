@@ -1,0 +1,163 @@
+// Proves that a backup can be restored: loads it into scratch volumes, runs the verify command, and discards the result.
+import type { BackupEntry, Service, Task } from "@swarmkit/proto/types";
+import { splitCommand, swarmKey, verifyCommandPolicy } from "@swarmkit/spec/backups";
+import { readPolicy } from "@swarmkit/spec/policies";
+import { type BackupOutcome, findStatus } from "../../../core/backups/backup-status.ts";
+import { listHistory } from "../../../core/backups/lineage.ts";
+import type { SlotTarget } from "../../../core/backups/restore-plan.ts";
+import { findLoaderTask, type Loader } from "../../../core/backups/restore-steps.ts";
+import { parseTable } from "../../../core/backups/save-job.ts";
+import type { VerifyJob } from "../../../core/backups/verification.ts";
+import {
+  listWantedPaths,
+  planVerification,
+  removeVerifiers,
+  toVerifierSpec,
+} from "../../../core/backups/verify-loader.ts";
+import { succeed } from "../../../core/lib/outcome.ts";
+import type { Millis } from "../../../core/lib/time.ts";
+import { scratchPrefix } from "../../../core/local-data/volume-request.ts";
+import { inForce } from "../../../core/records/in-force.ts";
+import { createJob } from "../../../core/records/runs.ts";
+import { pause } from "../../base/pause.ts";
+import { unwrap } from "../../base/refusal-error.ts";
+import { BackupLoader } from "./backup-loader.ts";
+import { imagesFile, type JobContext, removeStaged, volumesOn } from "./job-context.ts";
+import { TaskCommand } from "./task-command.ts";
+
+const renewalIntervalMs: Millis = 250;
+const answerMsMax: Millis = 30_000;
+
+export class VerifyRun {
+  readonly #context: JobContext;
+  readonly #job: VerifyJob;
+  readonly #abort: AbortController;
+  readonly #loader: BackupLoader;
+  #loaderId = "";
+
+  constructor(context: JobContext, job: VerifyJob, abort: AbortController) {
+    this.#context = context;
+    this.#job = job;
+    this.#abort = abort;
+    this.#loader = new BackupLoader(context, abort, {
+      start: (target, loader) => this.#start(target, loader),
+      stop: () => this.#stop(),
+      check: (task) => this.#check(task),
+    });
+  }
+
+  async run(): Promise<BackupOutcome> {
+    const { restic, store } = this.#context;
+    const backup = await this.#findBackup();
+    const isSwarm = this.#job.key === swarmKey;
+    const slots = isSwarm ? [] : unwrap(planVerification(store.view(), this.#service, backup));
+    for (const target of slots) await this.#verifySlot(target);
+    // restic authenticates what it reads, which is all that can be proven of the files that go into no volume.
+    const loaded = slots.flatMap(listFiles);
+    for (const file of backup.files.filter(({ path }) => !loaded.includes(path)))
+      for await (const _ of restic.read(file.path === imagesFile ? { ...file, path: "/" } : file));
+    return { backupId: backup.id, savedAt: backup.timeMs, bytes: 0, sizes: "{}", warning: "" };
+  }
+
+  get #service(): Service {
+    const view = this.#context.store.view();
+    const service = view.get("service", this.#job.before.serviceId);
+    if (service === undefined) throw new Error("the service has been removed");
+    return inForce(view, service);
+  }
+
+  get #words(): readonly string[] {
+    return splitCommand(readPolicy(verifyCommandPolicy, this.#service.spec));
+  }
+
+  /** A deployer's command must not get to see another service's data. */
+  async #findBackup(): Promise<BackupEntry> {
+    const { restic, store } = this.#context;
+    const { before, key } = this.#job;
+    const wanted = before.isRequested ? before.requestedId : "";
+    const backup = listHistory(store.view(), await restic.list()).findLast(
+      ({ id, service }) => service === key && ["", id].includes(wanted),
+    );
+    if (backup === undefined) throw new Error(`${key} has no backup ${wanted}`.trim());
+    return backup;
+  }
+
+  async #verifySlot(planned: SlotTarget): Promise<void> {
+    const { clock, ids, signal, store } = this.#context;
+    // Staging under a volume's own name would remove the staging volumes of its move or backup.
+    const lease = scratchPrefix + ids();
+    const volumes = planned.volumes.map((it, index) => ({ ...it, name: `${lease}.${index}` }));
+    const target = { ...planned, volumes };
+    const node = volumesOn(this.#context, target);
+    const reserve = (bytes: number): Promise<unknown> =>
+      node.ask({ volume: lease, operation: "scratch", query: `bytes=${bytes}` }, limit(signal));
+    const sizes = parseTable<number>(findStatus(store.view(), this.#job.key).sizes);
+    await reserve(listFiles(target).reduce((sum, path) => sum + (sizes[path] ?? 0), 0));
+    let isOver = false;
+    const renew = async (): Promise<void> => {
+      while (!isOver && !signal.aborted)
+        await Promise.all([reserve(0), pause(clock, renewalIntervalMs, signal)]);
+    };
+    renew().catch((error) => isOver || this.#abort.abort(error));
+    try {
+      const filled = await this.#loader.load(target);
+      if (filled.length === 0) throw new Error("the restore command has not changed any volume");
+      if (target.load === undefined && this.#words.length > 0)
+        await this.#check(await this.#loader.startTask(target));
+    } catch (error) {
+      throw signal.aborted ? signal.reason : error;
+    } finally {
+      isOver = true;
+      // The planner and the node remove whatever this leaves.
+      await Promise.allSettled([this.#kill(), this.#stop()]);
+      await removeStaged(
+        node,
+        volumes.map(({ name }) => name),
+      );
+    }
+  }
+
+  async #start(target: SlotTarget, loader: Loader): Promise<void> {
+    const { signal, store } = this.#context;
+    const inertPaths: string[] = [];
+    for (const volume of listWantedPaths(this.#service, target))
+      await volumesOn(this.#context, target)
+        .ask({ volume, operation: "inert" }, limit(signal))
+        .then(
+          () => inertPaths.push(volume),
+          () => undefined,
+        );
+    signal.throwIfAborted();
+    const spec = toVerifierSpec(store.view(), this.#service, target, { ...loader, inertPaths });
+    this.#loaderId = loader.id;
+    unwrap(await store.write((tx) => succeed(createJob(tx, loader.id, spec, loader.now))));
+  }
+
+  async #check(task: Task): Promise<void> {
+    const { callNode, signal, store } = this.#context;
+    const options = { callNode, task, words: this.#words, signal, view: () => store.view() };
+    if (options.words.length > 0) await new TaskCommand(options).load([], "verify");
+  }
+
+  async #stop(): Promise<void> {
+    unwrap(await this.#context.store.write((tx) => succeed(removeVerifiers(tx))));
+  }
+
+  /** A container could fill the disk during its stop grace period. */
+  async #kill(): Promise<void> {
+    const { callNode, store } = this.#context;
+    const task = this.#loaderId === "" ? undefined : findLoaderTask(store.view(), this.#loaderId);
+    if (!task?.status.container?.containerId) return;
+    const path = `/containers/${task.status.container.containerId}/kill`;
+    const { body } = await callNode(task.nodeId, { method: "POST", path, headers: {} }, limit());
+    for await (const _ of body);
+  }
+}
+
+function listFiles({ load, volumes }: SlotTarget): readonly string[] {
+  return load ? [load.dump.path] : volumes.flatMap(({ archive }) => archive?.path ?? []);
+}
+
+function limit(...signals: readonly AbortSignal[]): AbortSignal {
+  return AbortSignal.any([...signals, AbortSignal.timeout(answerMsMax)]);
+}
