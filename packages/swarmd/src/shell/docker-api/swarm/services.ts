@@ -41,7 +41,11 @@ export function serviceRoutes(node: DockerApiNode): readonly Route[] {
         );
       },
     },
-    { method: "POST", path: "/services/create", answer: (call) => createService(node, call) },
+    {
+      method: "POST",
+      path: "/services/create",
+      answer: (call) => createService(node, call).catch((error) => failWithRemovals(call, error)),
+    },
     {
       method: "GET",
       path: "/services/{id}",
@@ -52,7 +56,11 @@ export function serviceRoutes(node: DockerApiNode): readonly Route[] {
         return answerJson(toDockerService(shown, undefined, call.version));
       },
     },
-    { method: "POST", path: "/services/{id}/update", answer: (call) => updateService(node, call) },
+    {
+      method: "POST",
+      path: "/services/{id}/update",
+      answer: (call) => updateService(node, call).catch((error) => failWithRemovals(call, error)),
+    },
     {
       method: "DELETE",
       path: "/services/{id}",
@@ -88,9 +96,7 @@ async function createService(node: DockerApiNode, call: ApiCall): Promise<Answer
     annotations: { ...read.annotations, name: read.annotations.name || chooseServiceName() },
   };
   const { spec, warnings } = await completeService(named, { call, swarm });
-  const response = await swarm
-    .call("CreateService", { spec })
-    .catch((error) => failWithRemovals(call, error));
+  const response = await swarm.call("CreateService", { spec });
   const all = warnings.concat(readFindings(response).map(formatFinding));
   const entries = { ID: response.service?.id ?? "", Warnings: all.length === 0 ? null : all };
   return answerJson({ entries }, 201);
@@ -110,9 +116,12 @@ async function updateService(node: DockerApiNode, call: ApiCall): Promise<Answer
   if (rollback === "NONE" && !isDockerCli(userAgent)) checkPodKept(read, found.spec);
   const kept = unwrap(keepOmittedPolicies(read, found.spec, userAgent));
   const { spec, warnings } = await completeService(kept.spec, { call, swarm, stored: found });
-  const response = await swarm
-    .call("UpdateService", { serviceId: found.id, serviceVersion, spec, rollback })
-    .catch((error) => failWithRemovals(call, error));
+  const response = await swarm.call("UpdateService", {
+    serviceId: found.id,
+    serviceVersion,
+    spec,
+    rollback,
+  });
   const all = warnings.concat(
     readFindings(response).map(formatFinding),
     rollback === "NONE" ? [...kept.warnings, ...(await warnOfHeldCount(swarm, found, spec))] : [],

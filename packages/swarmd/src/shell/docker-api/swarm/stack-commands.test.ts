@@ -31,8 +31,14 @@ test.each([true, false])(
       "GET",
       `/networks?filters=${encodeURIComponent(`{"label":["${stackLabel}=shop"]}`)}`,
     );
-    const spec = { Name: "not valid", TaskTemplate: { ContainerSpec: { Image: "web" } } };
-    const message = await send("POST", "/services/create", spec);
-    expect(/removed shop_web,.*stack deploy -c FILE shop/.test(message), message).toBe(keepAlive);
+    const TaskTemplate = { ContainerSpec: { Image: "web" } };
+    for (const spec of [
+      { Name: "not valid", TaskTemplate },
+      { Name: "app", TaskTemplate: { ...TaskTemplate, Networks: [{ Target: "missing" }] } },
+    ]) {
+      const message = await send("POST", "/services/create", spec);
+      const notice = /removed shop_web,.*anonymous.*stack deploy -c FILE shop/;
+      expect(notice.test(message), message).toBe(keepAlive);
+    }
   },
 );

@@ -63,7 +63,7 @@ export function failWithRemovals(call: ApiCall, error: unknown): never {
   if (removed[0] === undefined || findStackCommand(call) === undefined) throw error;
   const { message, status } = toProblem(error);
   const names = removed.map(({ spec }) => spec.annotations.name).join(", ");
-  const state = `The stack is only partly deployed: --prune has already stopped and removed ${names}, whose data is kept`;
+  const state = `The stack is only partly deployed: --prune has already stopped and removed ${names}, whose named volumes and bind mounts are kept, unlike any anonymous volumes`;
   const remedy = `To complete it from this directory, run 'swarmctl stack deploy -c FILE ${stackOf(removed[0])}' with the same files`;
   throw new ApiProblem(status, `${message}\n${state}. ${remedy}`, { cause: error });
 }
