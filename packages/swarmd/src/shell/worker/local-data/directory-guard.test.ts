@@ -40,3 +40,29 @@ test.each(cases)(
     expect(readdirSync(source)).toEqual(isEmpty ? [] : ["file"]);
   },
 );
+
+test.each([1, 5])("%i hung shares admit no task, and leave local paths checked", async (count) => {
+  const engine = new DirectoryEngine();
+  onTestFinished(() => engine.root.remove());
+  const disk = mkdtempSync("/var/tmp/swarmkit-");
+  onTestFinished(() => rmSync(disk, { recursive: true }));
+  let isHung = true;
+  let hungCount = 0;
+  // Each probe begins with this call.
+  const setup = () => (isHung ? new Promise(() => (hungCount += 1)) : engine.setup());
+  const clock = new ManualClock();
+  const guard = new DirectoryGuard({ engine: { setup }, clock, changed() {} });
+  const admit = (source, claim) => {
+    const labels = { [taskMarkers.directoryClaims]: JSON.stringify({ [source]: claim }) };
+    const spec = { container: { mounts: [{ type: "BIND", source, target: "/data" }] } };
+    return guard.admit(aTask({ spec, annotations: { labels } })).catch(({ code }) => code);
+  };
+  for (let attempt = 0; attempt < 10; attempt += 1) {
+    const answer = admit(`${disk}/${attempt % count}`, "type:1");
+    await clock.advance(5000);
+    expect(await answer).toBe("unavailable");
+  }
+  expect(hungCount).toBe(Math.min(count, 2));
+  isHung = false;
+  expect(await admit(disk, "local:other")).toBe("rejected");
+});

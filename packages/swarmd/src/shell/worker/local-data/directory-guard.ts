@@ -28,8 +28,11 @@ export class DirectoryGuard {
   /** By path, the identity of the directory that has last had files. */
   readonly identities: Record<string, string> = {};
   readonly #options: DirectoryGuardOptions;
-  /** A share that hangs must not take all of the process's I/O threads. */
-  readonly #lock = new Semaphore(1);
+  /** A probe that hangs keeps one of libuv's four threads, so each path has at most one. */
+  readonly #probes = new Map<string, Promise<string | undefined>>();
+  readonly #threads = new Semaphore(3);
+  /** Shares that hang leave one of those threads to the directories that are known to be local. */
+  readonly #shareThreads = new Semaphore(2);
 
   constructor(options: DirectoryGuardOptions) {
     this.#options = options;
@@ -37,13 +40,15 @@ export class DirectoryGuard {
 
   /** Throws an `ExecutorError` if the task must not start. */
   async admit(task: Task): Promise<void> {
-    const text = readLabel(task.annotations.labels, taskMarkers.directoryClaims);
-    if (text === undefined) return;
-    const claims = toStringMap(parseJson(text));
-    const empty = new Map<string, string>();
-    await waitAtMost(this.#options.clock, answerMsMax, this.#survey(task, empty));
-    for (const [path, identity] of empty) {
-      if ((claims[path] ?? identity) === identity) continue;
+    for (const [path, claim] of Object.entries(readClaims(task))) {
+      const probe = this.#probe(path, claim);
+      await waitAtMost(this.#options.clock, answerMsMax, probe);
+      if (this.#probes.get(path) === probe)
+        throw new ExecutorError(
+          "unavailable",
+          `cannot check ${path}: a file system is not responding`,
+        );
+      if (((await probe) ?? claim) === claim) continue;
       const what = "bind source path is empty, and is not the directory that has had the files";
       throw new ExecutorError("rejected", `${what}: ${path}`);
     }
@@ -55,30 +60,40 @@ export class DirectoryGuard {
     void Promise.allSettled([exit]).then(() => exited.abort());
     for (;;) {
       const isLast = exited.signal.aborted;
-      const empty = new Map<string, string>();
-      await this.#survey(task, empty);
-      if (isLast || empty.size === 0) break;
+      const probes = listPaths(task).map((path) => this.#probe(path, readClaims(task)[path]));
+      if (!(await Promise.all(probes)).some(Boolean) || isLast) break;
       await pause(this.#options.clock, pollMs, exited.signal);
     }
     // The slot's record may be newer than the last report.
     if (listPaths(task).some((path) => path in this.identities)) this.#options.changed();
   }
 
-  /** Adds the identities of the empty directories to `empty`. A path that cannot be read is left to the engine. */
-  async #survey(task: Task, empty: Map<string, string>): Promise<void> {
-    const { changed, engine } = this.#options;
-    const look = async (path: string): Promise<void> => {
-      if (!(await seesHostPaths(engine))) return;
-      const identity = await identify(path);
-      if (!(await hasFiles(path))) empty.set(path, identity);
-      else if (this.identities[path] !== identity) {
-        this.identities[path] = identity;
-        changed();
-      }
-    };
-    for (const path of listPaths(task))
-      await this.#lock.run(() => look(path)).catch(() => undefined);
+  /** Returns the directory's identity if it is empty. A path that cannot be read is left to the engine. */
+  #probe(path: string, claim = ""): Promise<string | undefined> {
+    const look = (): Promise<string | undefined> => this.#threads.run(() => this.#look(path));
+    const probe =
+      this.#probes.get(path) ??
+      (claim.startsWith(localIdentityPrefix) ? look() : this.#shareThreads.run(look))
+        .catch(() => undefined)
+        .finally(() => this.#probes.delete(path));
+    this.#probes.set(path, probe);
+    return probe;
   }
+
+  async #look(path: string): Promise<string | undefined> {
+    if (!(await seesHostPaths(this.#options.engine))) return undefined;
+    const identity = await identify(path);
+    if (!(await hasFiles(path))) return identity;
+    if (this.identities[path] !== identity) {
+      this.identities[path] = identity;
+      this.#options.changed();
+    }
+    return undefined;
+  }
+}
+
+function readClaims({ annotations }: Task): Readonly<Record<string, string>> {
+  return toStringMap(parseJson(readLabel(annotations.labels, taskMarkers.directoryClaims) ?? "{}"));
 }
 
 function listPaths({ spec }: Task): readonly string[] {
