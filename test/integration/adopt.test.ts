@@ -29,6 +29,7 @@ const project = {
       container_name: "custom",
       command: "httpd -f",
       ports: ["127.0.0.1:8081:80"],
+      volumes: ["./local:/local"],
     },
     web: {
       ...common,
@@ -74,7 +75,7 @@ async function expectProject() {
 const listReserved = () =>
   shell.sh("docker ps -f label=swarmkit.ts.reserved-by=app --format '{{.Names}}' | sort | xargs");
 const untilReserved = () =>
-  hosts.until("the reservations", listReserved, /^app-db-1 app-local-1 app-web-1 custom$/);
+  hosts.until("the reservations", listReserved, /^app-db-1 app-local-1 custom$/);
 
 /** On the host's network, no collision of networks stops Compose. */
 async function expectBlocked(attempts) {
@@ -174,7 +175,11 @@ describe.runIf(isPossible)(`${title} under --adopt`, () => {
 
   test("is adopted with all its data, which the stack keeps", async () => {
     await hosts.local.startWorker("two");
-    await hosts.local.mustCtl(...toDeploy("--adopt app"));
+    await shell.sh(`docker create --name app-local-1 ${image} true`);
+    const { status, stderr } = await hosts.local.ctl(...toDeploy("--adopt app"));
+    expect(stderr).toContain("Warning: cannot reserve app-local-1, so");
+    expect(status).toBe(0);
+    await shell.sh("docker rm app-local-1");
     await expectData();
     expect(await hosts.engine("two").docker("ps", "--quiet")).toBe("");
     expect(await shell.sh("compose ps --all --quiet")).toBe("");
@@ -198,6 +203,11 @@ describe.runIf(isPossible)("an adopted Compose project", () => {
     await shell.sh("compose -f twin.json down --remove-orphans; docker container prune -f");
     await expectBlocked(1);
     await hosts.local.mustCtl(...toDeploy("app", ({ db }) => Object.assign(db, { scale: 1 })));
+  });
+
+  test("gives up a name on request", async () => {
+    await shell.sh("docker rename custom custom.released; docker rm -f app-db-1");
+    await hosts.until("the name to be forgotten", listReserved, /^app-db-1 app-local-1$/);
   });
 
   test("is released when any client removes the services", async () => {

@@ -3,8 +3,10 @@
 import { isWanted, meetsConstraints } from "@swarmkit/spec";
 import { isHeldBy, readVolumeIndex, volumeRequestPrefix } from "@swarmkit/spec/local-data";
 import {
+  type ListedContainer,
   listWrittenData,
   type ProjectOperation,
+  projectOf,
   projectRequestPrefix,
   suspensionLeaseMs,
 } from "@swarmkit/spec/local-data-operations";
@@ -57,17 +59,18 @@ export class Takeover {
       if (!isQuiet) context.write(`Stopping ${this.#title}\n`);
       await this.#request("suspend");
       isStopped = true;
-      void this.#keepSuspended(over.signal);
+      void this.#keepSuspended(context, over.signal);
     };
     try {
       await apply({ ...context, timeoutMs: context.timeoutMs ?? startMsDefault }, stopProject);
     } catch (error) {
+      throw await this.#goBack(error, over.signal);
+    } finally {
       over.abort();
-      throw await this.#goBack(error);
     }
-    over.abort();
     if (!isQuiet) context.write(`Removing the containers of ${this.#title}\n`);
-    await this.#request("remove");
+    const { warning } = (await this.#request("remove")) as { readonly warning?: string };
+    if (warning) context.tell(`Warning: ${toPrintable(warning)}\n`);
     const { stack } = this.#prepared.plan;
     if (!isQuiet)
       context.tell(
@@ -114,17 +117,16 @@ export class Takeover {
       });
   }
 
-  async #keepSuspended(signal: AbortSignal): Promise<void> {
-    for (;;) {
-      await this.#context.pause(suspensionLeaseMs / 4, signal);
-      if (signal.aborted) return;
+  async #keepSuspended(context: CommandContext, signal: AbortSignal): Promise<void> {
+    while (!signal.aborted && !context.signal.aborted) {
       // The deployment itself reports a node or a manager that stays unreachable.
-      await this.#request("renew").catch(() => undefined);
+      await this.#request("renew", context).catch(() => undefined);
+      await context.pause(suspensionLeaseMs / 4, signal);
     }
   }
 
   /** Returns the error to report. */
-  async #goBack(cause: unknown): Promise<unknown> {
+  async #goBack(cause: unknown, over: AbortSignal): Promise<unknown> {
     const { input, plan } = this.#prepared;
     const kind = cause instanceof CliError ? cause.kind : "failed";
     const { history = [], present } = input;
@@ -143,11 +145,17 @@ export class Takeover {
       signal: new AbortController().signal,
       timeoutMs: startMsDefault,
     };
+    // An interruption has closed the first client.
+    void this.#keepSuspended(context, over);
     try {
+      if (!(await retry(context, () => this.#hasContainers(context)))) {
+        context.tell(`Keeping the stack: the containers of ${this.#title} have been removed\n`);
+        return cause;
+      }
       context.tell(`The stack did not come up; returning to ${this.#title}\n`);
       const remedy = await advise(context, plan.stack, kind).catch(() => "adopt again");
       await removeStack(context, plan.stack);
-      await this.#resume(context);
+      await retry(context, () => this.#request("resume", context));
       return new CliError(
         kind,
         { what: `${this.#title} was not adopted, and is back as it was`, why, remedy },
@@ -164,33 +172,37 @@ export class Takeover {
     }
   }
 
-  async #resume(context: CommandContext): Promise<void> {
-    for (
-      const endMs = context.now() + resumeMsMax;
-      ;
-      await context.pause(resumePauseMs, context.signal)
-    ) {
-      try {
-        return await this.#request("resume", context);
-      } catch (error) {
-        if (context.now() > endMs) throw error;
-      }
-    }
+  /** A node that has missed the renewals may have finished the adoption by itself. */
+  async #hasContainers(context: CommandContext): Promise<boolean> {
+    const path = "/containers/json?all=1";
+    const all = await askEngine(context, { nodeId: this.#adoption.node.id, method: "GET", path });
+    return (all as ListedContainer[]).some((it) => projectOf(it) === this.#prepared.plan.stack);
   }
 
   async #request(
     operation: ProjectOperation,
     context = this.#context,
     content: object = {},
-  ): Promise<void> {
+  ): Promise<unknown> {
     const path = `${projectRequestPrefix}${this.#prepared.plan.stack}/${operation}`;
-    await askEngine(context, {
+    return await askEngine(context, {
       nodeId: this.#adoption.node.id,
       method: "POST",
       path,
       content,
       isTransfer: true,
     });
+  }
+}
+
+async function retry<T>(context: CommandContext, request: () => Promise<T>): Promise<T> {
+  const endMs = context.now() + resumeMsMax;
+  for (; ; await context.pause(resumePauseMs, context.signal)) {
+    try {
+      return await request();
+    } catch (error) {
+      if (context.now() > endMs) throw error;
+    }
   }
 }
 

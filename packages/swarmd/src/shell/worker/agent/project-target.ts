@@ -22,8 +22,8 @@ export function projectTarget(projects: ProjectHost): ExchangeTarget {
   };
 }
 
-/** `run` continues if the client disconnects, so that no project stays half stopped. */
-function serve(signal: AbortSignal, run: (body: string) => Promise<void>): TargetConnection {
+/** `run` continues if the client disconnects, so that no project stays half stopped. It may return a warning. */
+function serve(signal: AbortSignal, run: (body: string) => Promise<unknown>): TargetConnection {
   const received = Promise.withResolvers<string>();
   let body = Buffer.alloc(0);
   const reply = (status: number, value: object): Awaited<TargetConnection["response"]> => ({
@@ -34,7 +34,7 @@ function serve(signal: AbortSignal, run: (body: string) => Promise<void>): Targe
   signal.addEventListener("abort", () => received.reject(signal.reason), { once: true });
   return {
     response: received.promise.then(run).then(
-      () => reply(200, {}),
+      (warning) => reply(200, { warning }),
       (error: unknown) => reply(500, { message: messageOf(error) }),
     ),
     async write(data) {

@@ -38,13 +38,13 @@ export async function listProject(engine: Engine, name: string): Promise<readonl
   return labeled.filter((it) => projectOf(it) === name);
 }
 
-/** Returns the names under which Compose would create the containers again, or none if the project has no data. */
+/** Returns the names under which Compose would create the containers that write data. */
 export function listNamesToReserve(
   project: string,
   containers: readonly ContainerInfo[],
 ): readonly string[] {
-  if (containers.every((it) => listWrittenData(it).size === 0)) return [];
   return containers.flatMap((it) => {
+    if (listWrittenData(it).size === 0) return [];
     // An interrupted replacement leaves this prefix.
     const name = containerName(it).replace(/^([0-9a-f]{12}_)+/, "");
     // The container may have been renamed, or named by Compose 1.

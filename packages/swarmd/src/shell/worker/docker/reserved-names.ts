@@ -23,6 +23,8 @@ import { ensureImage, type KeeperOptions, toKeeperConfig } from "./keeper-contai
 
 /** `docker ps` shows this beside the name. */
 const image = "swarmkit-name-reserved-by-stack";
+/** A user frees a name by adding this to it. Docker's own advice, to remove or rename the container, must not suffice. */
+const releasedSuffix = ".released";
 /** One pass covers a burst of events. A failed start causes events too, so failures delay the next pass. */
 const passDelays = { firstMs: 250, maxMs: 30_000 };
 
@@ -73,6 +75,12 @@ export class ReservedNames implements NameKeeper {
     return this.#exclusively(() => this.#record(stack, names));
   }
 
+  async listUnreserved(stack: string): Promise<readonly string[]> {
+    const held = (await this.#listHolders()).filter(isActive).map(containerName);
+    const names = [...this.#names.keys()];
+    return names.filter((it) => this.#names.get(it) === stack && !held.includes(it));
+  }
+
   /** Called when a task or a reservation may have started or stopped. */
   async changed(): Promise<void> {
     if (this.#isScheduled || this.#path === undefined) return;
@@ -115,9 +123,17 @@ export class ReservedNames implements NameKeeper {
     // The tasks of a removed stack write until they have stopped.
     const active = new Set(tasks.filter(isActive).map(({ Labels }) => Labels[stackLabel]));
     const holders = await this.#listHolders();
-    // The state directory may be newer than the containers.
-    for (const it of holders)
-      await this.#record(it.Labels[otherMarkers.reservedBy] ?? "", [containerName(it)]);
+    for (const holder of holders) {
+      const name = containerName(holder);
+      if (name.endsWith(releasedSuffix)) {
+        this.#names.delete(name.slice(0, -releasedSuffix.length));
+        await this.#save();
+        await this.#release([holder]);
+      } else {
+        // The state directory may be newer than the containers.
+        await this.#record(holder.Labels[otherMarkers.reservedBy] ?? "", [name]);
+      }
+    }
     for (const [name, stack] of this.#names) {
       const holder = holders.find((it) => containerName(it) === name);
       const isNeeded = active.has(stack) || this.#exists.get(stack);
@@ -141,8 +157,13 @@ export class ReservedNames implements NameKeeper {
   }
 
   async #record(stack: string, names: readonly string[]): Promise<void> {
-    if (this.#path === undefined || names.every((it) => this.#names.get(it) === stack)) return;
+    if (names.every((it) => this.#names.get(it) === stack)) return;
     for (const name of names) this.#names.set(name, stack);
+    await this.#save();
+  }
+
+  async #save(): Promise<void> {
+    if (this.#path === undefined) return;
     await mkdir(dirname(this.#path), { recursive: true, mode: 0o700 });
     await atomicWrite(this.#path, JSON.stringify({ version: 1, names: [...this.#names] }), 0o600);
   }

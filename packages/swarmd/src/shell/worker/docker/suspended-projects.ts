@@ -32,7 +32,7 @@ import type { ReservedNames } from "./reserved-names.ts";
 /** The client may have died while it was removing a failed stack, whose tasks take a while to stop. */
 const watchedPeriods = 8;
 
-interface Suspension extends ProjectState {
+export interface Suspension extends ProjectState {
   readonly version: 1;
   /** The stack has run without a client. It may have moved its data since, so only a request resumes the project. */
   readonly isReplaced: boolean;
@@ -114,8 +114,11 @@ export class SuspendedProjects implements ProjectHost {
     });
   }
 
-  async remove(name: string): Promise<void> {
+  async remove(name: string): Promise<string | undefined> {
     await this.#lock.run(() => this.#remove(name));
+    const open = await this.#options.names.listUnreserved(name);
+    if (open.length === 0) return undefined;
+    return `cannot reserve ${open.join(", ")}, so 'docker compose up' could corrupt the stack's data; look for containers with those names, and see swarmd's log`;
   }
 
   async release(name: string): Promise<void> {
@@ -188,12 +191,15 @@ export class SuspendedProjects implements ProjectHost {
 }
 
 /** The stopped containers are the way back from a stack that fails, but Compose can start them beside its tasks. */
-function hasTakenOver(
+export function hasTakenOver(
   tasks: readonly ContainerInfo[],
   { isReplaced, stages }: Suspension,
 ): boolean {
   const healthy = tasks.filter((it) => isActive(it) && !/starting|unhealthy/.test(it.Status));
-  const isComplete = healthy.length >= stages.flat().filter((it) => it.isRunning).length;
+  // Extra replicas do not stand in for another service, and a crash loop leaves stopped containers.
+  const services = Map.groupBy(tasks, ({ Labels }) => Labels[taskLabels.serviceName]);
+  const stable = [...services.values()].filter((all) => all.every((it) => healthy.includes(it)));
+  const isComplete = stable.length >= stages.flat().filter((it) => it.isRunning).length;
   return (isComplete || isReplaced) && healthy.some((it) => listWrittenData(it).size > 0);
 }
 

@@ -182,8 +182,8 @@ export interface ProjectHost {
   suspend(project: string): Promise<void>;
   renew(project: string): Promise<void>;
   resume(project: string): Promise<void>;
-  /** Removes the project's containers, keeps their volumes, and reserves their names. */
-  remove(project: string): Promise<void>;
+  /** Removes the project's containers, keeps their volumes, and reserves their names. Returns a warning if it cannot reserve one. */
+  remove(project: string): Promise<string | undefined>;
   /** Frees the names of a removed stack now, instead of after the node's next report. */
   release(project: string): Promise<void>;
 }
