@@ -9,7 +9,11 @@ import {
 import { newBackupStatus, statusRecords } from "../../../packages/spec/src/backups/index.ts";
 import { gatewayLabels, gatewayName } from "../../../packages/spec/src/gateway/index.ts";
 import { imageRecords } from "../../../packages/spec/src/images/index.ts";
-import { homeRecords } from "../../../packages/spec/src/local-data/directories.ts";
+import {
+  directoryRecords,
+  homeRecords,
+} from "../../../packages/spec/src/local-data/directories.ts";
+import { escapeKey } from "../../../packages/spec/src/records/record-kind.ts";
 import { RpcError } from "../../../packages/swarmctl/src/client/rpc-error.ts";
 import { fakeCluster } from "../../../packages/swarmctl/src/testing/fake-cluster.ts";
 import { observeSession } from "../../../packages/swarmctl/src/testing/observed-session.ts";
@@ -223,6 +227,25 @@ const cases = {
       "service update -d db --mount-rm /data",
       putHome,
       "service rollback -d db",
+    ],
+  },
+  "outdated-directory": {
+    steps: [
+      putHome,
+      (tx) =>
+        putRecord(tx, directoryRecords, `${escapeKey("/shop/data")}:db.1`, {
+          nodeId: "other",
+          hostname: "other",
+          path: "/shop/data",
+          target: "/data",
+          service: "db",
+          stack: "shop",
+          isWritable: true,
+          isFile: false,
+          identity: "",
+          formerHostnames: tx.find("node", { by: "all" }).map((it) => it.description.hostname),
+        }),
+      create(`--bind /shop/data:/data ${inShop}`),
     ],
   },
   "shared-directory": {

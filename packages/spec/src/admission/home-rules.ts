@@ -27,12 +27,6 @@ export function findSwappedDirectories(change: ProposedService, proposal: Propos
   // These paths have been typed by the user, or resolved in the home.
   if (!isReturn && intent && (intent.stack === "" || Object.keys(intent.home).length > 0))
     return undefined;
-  const outdated = findOutdatedCopy(after, proposal);
-  if (outdated && !(before && findOutdatedCopy(before.spec, proposal)))
-    return {
-      reason: `service ${name} would mount an outdated copy of ${outdated.path}, whose data has moved to ${outdated.hostname}`,
-      remedy: `let it run on ${outdated.hostname}, or copy the files and use 'swarmctl stack deploy --lenient'`,
-    };
   const stack = stackOf({ spec: after });
   const old = listWritten(before?.spec);
   const added = listWritten(after).filter(({ path }) => !old.some((it) => it.path === path));
@@ -54,6 +48,17 @@ export function findSwappedDirectories(change: ProposedService, proposal: Propos
         : `deploy from ${home.directory}, or with a current swarmctl, which works from any checkout and can also change the path`,
     };
   });
+}
+
+export function findOutdatedDirectory(change: ProposedService, proposal: Proposal): Objections {
+  const { after, before, name } = change;
+  // A hook or a one-off task follows its owner.
+  const outdated = !ownerIdOf(after) && findOutdatedCopy(after, proposal);
+  if (!outdated || (before && findOutdatedCopy(before.spec, proposal))) return undefined;
+  return {
+    reason: `service ${name} would mount an outdated copy of ${outdated.path}, whose data has moved to ${outdated.hostname}`,
+    remedy: `let it run on ${outdated.hostname}, or copy the files and run 'swarmctl stack deploy --lenient' with a current swarmctl`,
+  };
 }
 
 /** Returns a project's directory of which the service can reach a former copy, but no current one. */

@@ -11,7 +11,11 @@ import { findExpiringCredentials, findLostCredentials } from "./credential-rules
 import { findLeftByDrain, findLeftByRemoval } from "./drain-rules.ts";
 import { findOutdatedByStack, findOutdatedFiles } from "./file-rules.ts";
 import { findFailedHandovers } from "./handovers.ts";
-import { findSharedDirectories, findSwappedDirectories } from "./home-rules.ts";
+import {
+  findOutdatedDirectory,
+  findSharedDirectories,
+  findSwappedDirectories,
+} from "./home-rules.ts";
 import type { Objections, Proposal, ProposedNode, ProposedService } from "./proposal.ts";
 import {
   findEarlyRelease,
@@ -105,6 +109,13 @@ export const admissionRules: Readonly<Record<string, AdmissionRule>> = {
     refuses: "unless-reviewed",
     key: "volumes",
     service: findSwappedDirectories,
+  },
+  "outdated-directory": {
+    summary: "A service would return to a copy of a project's directory that its data has left",
+    refuses: "unless-reviewed",
+    isLenient: true,
+    key: "volumes",
+    service: findOutdatedDirectory,
   },
   "manual-scaling": {
     summary: "The replica count of an autoscaled service is set by hand",

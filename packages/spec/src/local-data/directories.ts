@@ -1,5 +1,5 @@
 // Directories of a host that tasks mount. They belong to the user, so unlike volumes they carry no markers.
-import type { Mount, Node, ServiceSpec, Task } from "@swarmkit/proto/types";
+import type { DeepPartial, Mount, Node, ServiceSpec, Task } from "@swarmkit/proto/types";
 import { readLabel, resourceKinds } from "../labels.ts";
 import { stickyVolumesPolicy } from "../policies/service-policies.ts";
 import {
@@ -162,6 +162,16 @@ export function findHomeOf(
   const { name } = spec.annotations;
   if (home === undefined || home.exempt.includes(name)) return undefined;
   return home.services.includes(name) || usesHome(home, mounts) ? home : undefined;
+}
+
+export function replicasPerNodeMax({ endpoint, task }: DeepPartial<ServiceSpec>): number {
+  const hasHostPort = endpoint?.ports?.some((it) => it.publishMode === "HOST" && it.publishedPort);
+  return hasHostPort ? 1 : task?.placement?.maxReplicas || Number.POSITIVE_INFINITY;
+}
+
+export function fitsOnOneNode(spec: DeepPartial<ServiceSpec>): boolean {
+  if (spec.global || spec.globalJob) return false;
+  return (spec.replicated?.replicas ?? 1) <= replicasPerNodeMax(spec);
 }
 
 /** Whether replicas have separate copies of a path, nothing keeps each with its own, and the user has not accepted that. */

@@ -5,6 +5,7 @@ import { isWanted } from "@swarmkit/spec";
 import type { Problems } from "@swarmkit/spec/compose";
 import {
   findHost,
+  fitsOnOneNode,
   hostPathOf,
   isOnOwnDisk,
   type StackHome,
@@ -142,7 +143,7 @@ async function checkFiles(
   const leavesData = holder !== undefined && !nodes.some(hasIt);
   // Replicas follow data that has moved, and this host's files may be the outdated ones.
   const hasMoved = records.some((it) => it.path === path && it.formerHostnames.length > 0);
-  if (hasMoved && holder && !leavesData && mount.owner.spec.replicated) return;
+  if (hasMoved && holder && !leavesData && fitsOnOneNode(mount.owner.spec)) return;
   const isSource = (node: Node): boolean => !leavesData && node === self && path === mount.path;
   const others = nodes.filter((node) => !hasIt(node) && !isSource(node));
   if (others.length === 0) return;

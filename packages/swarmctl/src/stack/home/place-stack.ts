@@ -5,6 +5,7 @@ import type { Problems, Stack, StackService } from "@swarmkit/spec/compose";
 import {
   directoryRecords,
   findHost,
+  fitsOnOneNode,
   homeRecords,
   hostPathOf,
   type StackHome,
@@ -289,10 +290,7 @@ function usesHostPorts({ spec: { endpoint, task } }: StackService): boolean {
 /** False if the file asks for other nodes, or if the service already has its data on one. */
 function canBind(home: StackHome, service: StackService, facts: HomeFacts): boolean {
   const { present, uses } = facts;
-  const { endpoint, global, globalJob, replicated, task } = service.spec;
-  const hasHostPort = endpoint?.ports?.some((it) => it.publishMode === "HOST" && it.publishedPort);
-  const perNodeMax = hasHostPort ? 1 : task?.placement?.maxReplicas || Number.POSITIVE_INFINITY;
-  if (global || globalJob || (replicated?.replicas ?? 1) > perNodeMax) return false;
+  if (!fitsOnOneNode(service.spec)) return false;
   const node = findHost(present.nodes, home);
   // Constraints that no node meets yet say nothing against the home.
   const eligible = present.nodes.filter((it) => isEligible(service, it));

@@ -1,7 +1,12 @@
 // Combines the locations of a task's volumes into the one node on which it belongs.
-import type { Service, Task } from "@swarmkit/proto/types";
-import { isGlobal, isTerminal } from "@swarmkit/spec";
-import { findMissingBind, hostPathOf, isOnOwnDisk } from "@swarmkit/spec/directories";
+import type { Node, Service, Task } from "@swarmkit/proto/types";
+import { isGlobal, isTerminal, isWanted, meetsConstraints } from "@swarmkit/spec";
+import {
+  findMissingBind,
+  hostPathOf,
+  isOnOwnDisk,
+  replicasPerNodeMax,
+} from "@swarmkit/spec/directories";
 import { takesTasks } from "@swarmkit/spec/fitness";
 import {
   formatDoubt,
@@ -139,15 +144,26 @@ function findDirectoryHome(view: ReadView, user: VolumeUser): DataHome | undefin
   const home = findStackHome(view, user);
   const isUnavailable = node !== undefined && !takesTasks(node);
   const paths = listDirectoryMounts(view, user).map(hostPathOf);
-  // Another node's `./data` has the files of another replica.
+  // Another node's `./data` is outdated, or has the files of another replica.
   const hasOwnCopy = paths.some(
     (it) => isProjectPath(view, user, it) && isOnOwnDisk(findDirectory(view, user, it)),
   );
   const isRequired =
-    home !== undefined || (isUnavailable && (hasOwnCopy || hasMissedDirectory(view, user)));
+    home !== undefined ||
+    (hasOwnCopy && !(node && isSentAway(view, user, node))) ||
+    (isUnavailable && hasMissedDirectory(view, user));
   const [path = home?.directory] = paths;
   const hasData = paths.length > 0 || listVolumeMounts(user).length > 0;
   return { nodeId, hostname, isRequired, hasData, path };
+}
+
+/** Whether the service's own placement asks for another node, so that waiting would never end. */
+function isSentAway(view: ReadView, { serviceId, slot, spec }: VolumeUser, node: Node): boolean {
+  const others = view
+    .find("task", { by: "node", nodeId: node.id })
+    .filter((it) => it.serviceId === serviceId && it.slot !== slot && isWanted(it));
+  const max = replicasPerNodeMax(view.get("service", serviceId)?.spec ?? {});
+  return others.length >= max || !meetsConstraints(spec, node);
 }
 
 /** Whether the slot's last attempt on a node has shown that its directory is not on shared storage. */

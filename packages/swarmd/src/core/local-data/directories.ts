@@ -6,6 +6,7 @@ import {
   directoryRecords,
   findHomeOf,
   findHost,
+  fitsOnOneNode,
   type HostName,
   homeRecords,
   hostPathOf,
@@ -82,10 +83,12 @@ export function findDirectory(
   const all = listOfStack(view, user, path);
   const written = all.filter(([, it]) => it.isWritable);
   const left = (written.length > 0 ? written : all).filter(([, it]) => isLeftOver(view, it));
+  const canFollow = fitsOnOneNode(view.get("service", user.serviceId)?.spec ?? {});
+  const moved = written.find(([, it]) => it.formerHostnames.length > 0);
   const found =
     left.find(([key]) => key.endsWith(`.${user.slot}`)) ??
     left.find(() => user.slot === 1) ??
-    written.find(([, it]) => it.formerHostnames.length > 0 && isProjectPath(view, user, path));
+    (canFollow && isProjectPath(view, user, path) ? moved : undefined);
   return found?.[1];
 }
 

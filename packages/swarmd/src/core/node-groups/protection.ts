@@ -3,7 +3,7 @@
 
 import type { Node } from "@swarmkit/proto/types";
 import { isGlobal, isJob, isUpdatePaused, isUpdateUnderWay, replicasOf } from "@swarmkit/spec";
-import { directoryRecords, findHomeOf } from "@swarmkit/spec/directories";
+import { directoryRecords, findHomeOf, homeRecords, isOnOwnDisk } from "@swarmkit/spec/directories";
 import { nodeMarkers, readLabel } from "@swarmkit/spec/labels";
 import {
   isMoveOver,
@@ -21,7 +21,7 @@ import { listRecordsOn } from "../local-data/volume-copies.ts";
 import { hostOf } from "../model/engine-support.ts";
 import { budgetOf, startsFirst } from "../orchestrator/local-data/budget.ts";
 import { machineRecords } from "../records/node-groups.ts";
-import { listRecords } from "../records/records.ts";
+import { findRecord, listRecords } from "../records/records.ts";
 import { isSticky } from "../records/slot-data.ts";
 import { isNodeLost } from "../records/task-liveness.ts";
 import type { ReadView } from "../store/types.ts";
@@ -119,12 +119,19 @@ function explainKeepLabel({ id, spec }: Node): string | undefined {
   return `is marked to be kept (${why}); once it has no containers or files that you need, run 'swarmctl node update --label-rm ${nodeMarkers.keep} ${id}'`;
 }
 
-/** Describes a host directory in which a service with a home or with sticky volumes keeps data on the node. */
+/** Describes a host directory in which a project or a service with sticky volumes keeps data on the node. */
 export function findHostData(view: ReadView, nodeId: string): string | undefined {
-  for (const { path, service: name } of listRecordsOn(view, directoryRecords, nodeId)) {
+  for (const record of listRecordsOn(view, directoryRecords, nodeId)) {
+    const { isWritable, path, service: name, stack } = record;
     const [service] = view.find("service", { by: "name", name });
     const home = service && findHomeOf(view, service.spec);
     if (home && findNodeOf(view, home)?.id === nodeId) return `${name} needs ${path}`;
+    // Records outlive their services, so without this exception the label could never be removed.
+    if (!service?.spec.replicated && view.get("node", nodeId)?.spec.availability === "DRAIN")
+      continue;
+    const isRelative = findRecord(view, homeRecords, stack)?.relativePaths.includes(path);
+    if (isRelative && isWritable && isOnOwnDisk(record))
+      return `${name} has files in ${path}, so first move or remove that service and drain the node`;
   }
   for (const { serviceId } of listRecordsOn(view, slotRecords, nodeId)) {
     const service = view.get("service", serviceId);
