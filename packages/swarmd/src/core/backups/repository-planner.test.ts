@@ -221,8 +221,11 @@ function startEndlessBackup(policies = {}): PlannerWorld {
   const world = new PlannerWorld(1);
   world.enable();
   pass(world, 5 * minuteMs);
-  world.jobMsMax = 1e6 * hourMs;
+  world.jobMsMax = 0;
   world.deploy("a", "@daily", true, policies);
+  pass(world, 5000);
+  world.jobMsMax = 1e6 * hourMs;
+  world.harness.change((tx) => runBackup({ serviceId: "a", force: false, cancel: false }, tx));
   pass(world, 1000);
   world.jobMsMax = 0;
   world.begun.length = 0;

@@ -11,12 +11,18 @@ import {
 import { readPolicy } from "@swarmkit/spec/policies";
 import type { IdSource } from "../lib/ids.ts";
 import { succeed } from "../lib/outcome.ts";
-import type { Millis } from "../lib/time.ts";
+import { fromTimestamp, type Millis } from "../lib/time.ts";
 import { inForce } from "../records/in-force.ts";
 import { changeRecord, listRecords } from "../records/records.ts";
 import type { Batch, WriteTransaction } from "../store/types.ts";
 import { type BackupPlan, obstacle, planBackup } from "./backup-plan.ts";
-import { type BackupOutcome, isOnSchedule, recordOutcome, ruleOf } from "./backup-status.ts";
+import {
+  type BackupOutcome,
+  findStatus,
+  isOnSchedule,
+  recordOutcome,
+  ruleOf,
+} from "./backup-status.ts";
 import type { BackupHead } from "./catalog.ts";
 import { findLineage } from "./lineage.ts";
 import { findKit, findRepository } from "./repository.ts";
@@ -70,6 +76,11 @@ export function beginSave(
     const canWait = ticket === status.served && wallNow < status.nextAt + graceMs;
     return canWait ? wallNow + recheckMs : fail(plan.message);
   }
+  // A new service may be removed before the backup of the swarm that follows its own, and no other has its secrets.
+  const swarm = findStatus(store, swarmKey);
+  const createdAt = stored?.meta.createdAt ? fromTimestamp(stored.meta.createdAt) : 0;
+  if (swarm.plannedAt < createdAt && createdAt <= wallNow && swarm.error === "")
+    return beginSave(store, swarmKey, swarm, { ids, wallNow });
   store.update((tx) => changeRecord(tx, statusRecords, key, { isRunning: true }));
   const { epoch, expiryFailures, id: repositoryId, prunedAt } = findRepository(store);
   // restic stores whole seconds, and they order the backups.
