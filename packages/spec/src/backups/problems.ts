@@ -181,7 +181,7 @@ function checkVerification(
 function checkRestore(name: string, restore: RestoreRecord): readonly BackupProblem[] {
   const { error, isIncomplete, isRecovery, phase, serviceId } = restore;
   if (phase !== "failed" || !isIncomplete) return [];
-  const again = isRecovery ? "recover" : `restore ${name}`;
+  const again = isRecovery && restore.backupId === "" ? "recover" : `restore ${name}`;
   const remedy = `fix the cause, then run 'swarmctl backup ${again}'; to start it without the missing data, run 'swarmctl backup restore ${name} --cancel'`;
   const what = `${name} is stopped because its restore has failed`;
   return [{ code: "restore-failed", name, serviceId, what, why: error, remedy }];

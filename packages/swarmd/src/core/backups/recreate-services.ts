@@ -99,12 +99,15 @@ export class Recreation {
     this.#warnings.push(...findings.map(formatFinding));
     if (data === undefined || members.some((other) => supersedes(other, member))) return undefined;
     const heldVolumes = listAllVolumes(tx, service);
-    for (const volume of heldVolumes.filter((it) => mayExist(tx, it)))
+    const present = heldVolumes.filter((it) => mayExist(tx, it));
+    for (const volume of present)
       this.#warnings.push(
         `${volume} may have newer data than the backup, which replaces it and keeps it as a copy; --keep-data recreates ${name} with its present data instead`,
       );
     const refusal = this.#restore(member, service);
-    changeRecord(tx, restoreRecords, name, { heldVolumes, isIncomplete: true });
+    // With all data lost, a volume that the backup lacks keeps the service stopped, as in a recovery.
+    const isRecovery = present.length === 0 && !this.#request.force;
+    changeRecord(tx, restoreRecords, name, { heldVolumes, isIncomplete: true, isRecovery });
     return refusal;
   }
 

@@ -106,7 +106,7 @@ export function* findSavedServices(
     if (data !== undefined)
       warnings.push(
         ...describeFit(data, fitting, last),
-        ...describePredecessor(view, member.service, data, history),
+        ...describePredecessor(member, data, history),
       );
   }
   return succeed({ members, warnings });
@@ -199,13 +199,12 @@ function describeFit(
 }
 
 function describePredecessor(
-  view: ReadView,
-  service: Service,
+  { service, state }: SavedService,
   data: BackupEntry,
   history: readonly BackupEntry[],
 ): readonly string[] {
   const since = toMs(service.meta.createdAt) - resolutionMs;
-  const restore = findRecord(view, restoreRecords, data.service);
+  const restore = findRecord(state, restoreRecords, data.service);
   const isRestored = restore?.serviceId === service.id && restore.phase === "done";
   if (isRestored || data.timeMs <= since || data.timeMs > since + successionMs) return [];
   const earlier = history.findLast((it) => it.service === data.service && it.timeMs <= since);
