@@ -106,7 +106,7 @@ async function verifyDump(): Promise<void> {
   const id = await ctl("backup run notes_web");
   const later = write();
   const verify = async (value: string) => {
-    const script = `grep -q ${value} /data/value && rm /data/value && ! grep eth0 /proc/net/dev`;
+    const script = `grep -q ${value} /data/value && echo > /data/value && ! grep eth0 /proc/net/dev`;
     await ctl(
       "service update notes_web --backup-verify never",
       `--verify-command=sh -c '${script}'`,
@@ -114,7 +114,8 @@ async function verifyDump(): Promise<void> {
     return await lab.hosts.local.ctl("backup", "verify", "notes_web");
   };
   expect((await verify(later)).stderr).toContain("the verify command exited with status 1");
-  expect((await verify(saved)).stdout).toBe(id);
+  const { stderr, stdout } = await verify(saved);
+  expect(stdout, stderr).toBe(id);
   expect(await read("/data/value")).toBe(later);
   const list = () => lab.hosts.engine("left").docker("volume", "ls");
   await lab.hosts.until("the scratch volumes to be removed", list, /^(?!.*swarmkit-verify)/s);

@@ -6,6 +6,7 @@ import {
   statusRecords,
   swarmKey,
 } from "@swarmkit/spec/backups";
+import { reportedLabels } from "@swarmkit/spec/labels";
 import { leaderFeatures } from "@swarmkit/spec/policies";
 import { enableBackups, findStatus } from "../core/backups/backup-status.ts";
 import { findInterruption } from "../core/backups/interruptions.ts";
@@ -55,7 +56,7 @@ export class PlannerWorld {
 
   constructor(seed: number) {
     this.#prng = createPrng(seed);
-    const labels = { "swarmkit.ts.features": leaderFeatures.join() };
+    const labels = { [reportedLabels.features]: leaderFeatures.join() };
     this.harness.create("node", aNode({ id: "node", description: { engine: { labels } } }));
     this.harness.start();
     this.changeLeader();

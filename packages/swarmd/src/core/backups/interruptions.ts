@@ -1,18 +1,13 @@
 // Decides when a running job of the repository must stop.
-import {
-  backupTimeoutPolicy,
-  isRestoreActive,
-  restoreRecords,
-  swarmKey,
-  verificationRecords,
-} from "@swarmkit/spec/backups";
+import { backupTimeoutPolicy, swarmKey, verificationRecords } from "@swarmkit/spec/backups";
 import { readPolicy } from "@swarmkit/spec/policies";
 import type { Millis } from "../lib/time.ts";
 import { inForce } from "../records/in-force.ts";
 import { listRecords } from "../records/records.ts";
 import type { ReadView } from "../store/types.ts";
 import { findStatus } from "./backup-status.ts";
-import type { RepositoryJob } from "./repository-planner.ts";
+import { checkNoRestore } from "./repository.ts";
+import type { Interruption, RepositoryJob } from "./repository-planner.ts";
 import { findInterval, findVerification, type VerifyJob } from "./verification.ts";
 
 const hourMs: Millis = 3_600_000;
@@ -20,12 +15,6 @@ const baseLimitMs: Millis = 6 * hourMs;
 /** Nothing tells how large the first backup is. */
 const firstLimitMs: Millis = 48 * hourMs;
 const bytesPerHourMin = 2 ** 30;
-
-export interface Interruption {
-  readonly error: string;
-  /** The planner records no result for such a job, which therefore stays due. */
-  readonly isPostponed?: true;
-}
 
 const postponed: Interruption = { error: "the job was postponed", isPostponed: true };
 
@@ -37,12 +26,8 @@ export function findInterruption(
   if (job.kind === "restore" || job.kind === "images") return undefined;
   const error = job.kind === "save" ? checkSave(view, job.key, elapsedMs) : undefined;
   if (error !== undefined) return { error };
-  if (isRestoring(view)) return postponed;
+  if (checkNoRestore(view) !== undefined) return postponed;
   return job.kind === "verify" ? checkVerification(view, job, elapsedMs) : undefined;
-}
-
-export function isRestoring(view: ReadView): boolean {
-  return [...listRecords(view, restoreRecords).values()].some(isRestoreActive);
 }
 
 /** An automatic verification gives way to a requested one, and to a change of its commands. */

@@ -34,7 +34,6 @@ import {
   requestBackup,
   syncStatuses,
 } from "./backup-status.ts";
-import { type Interruption, isRestoring } from "./interruptions.ts";
 import { findKit, hasBackupRecords } from "./repository.ts";
 import { finishRestore, removeLoader } from "./restore-steps.ts";
 import { beginSave, finishSave, recheckMs, type SaveJob } from "./save-job.ts";
@@ -60,6 +59,12 @@ export interface RestoreJob {
   readonly kit: KitVariables;
   readonly key: string;
   readonly restore: RestoreRecord;
+}
+
+export interface Interruption {
+  readonly error: string;
+  /** The planner records no result for such a job, which therefore stays due. */
+  readonly isPostponed?: true;
 }
 
 export interface ImagesJob {
@@ -125,7 +130,7 @@ export class RepositoryPlanner implements JobPlanner<RepositoryJob, RepositoryRe
     }
     store.update(removeVerifiers);
     resetVerifications(store, wallNow);
-    if (isRewriting || isRestoring(store) || isRecovering(store)) return [];
+    if (isRewriting || findNextRestore(store) !== undefined || isRecovering(store)) return [];
     if (store.find("node", { by: "all" }).some(isReconnecting)) return [];
     const job = beginVerification(store, wallNow);
     this.#verifying = job && { isDisturbed: false };

@@ -5,10 +5,14 @@ import type { EnableBackupsRequest, RecoveryKit } from "@swarmkit/proto/types";
 import { checkVariables, type KitVariables, swarmKey } from "@swarmkit/spec/backups";
 import { findCluster } from "@swarmkit/spec/swarm-state";
 import { enableBackups } from "../../../core/backups/backup-status.ts";
-import { findInterruption, type Interruption } from "../../../core/backups/interruptions.ts";
+import { findInterruption } from "../../../core/backups/interruptions.ts";
 import { checkNoDrill } from "../../../core/backups/lineage.ts";
 import { checkNoRestore, ensureDefaults, findKit } from "../../../core/backups/repository.ts";
-import type { RepositoryJob, RepositoryResult } from "../../../core/backups/repository-planner.ts";
+import type {
+  Interruption,
+  RepositoryJob,
+  RepositoryResult,
+} from "../../../core/backups/repository-planner.ts";
 import { succeed } from "../../../core/lib/outcome.ts";
 import { checkFirstUse } from "../../../core/records/manager-support.ts";
 import type { Logger } from "../../base/log.ts";
