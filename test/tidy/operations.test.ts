@@ -21,7 +21,6 @@ const exemptSections = [
   "Enable backups",
   "Back up a service",
   "When a backup fails",
-  "Restore a service",
   "Recover from the loss of all hosts",
   "Read backups without a swarm",
   "Limits of the repository",
