@@ -46,7 +46,7 @@ const forAdmins = [
     AddCertificate AddLoginRule AddUser AddUserKey AttachContainer CancelRestore ConfigureAcme CreateVolume
     DisableBackups EnableBackups GetExtension GetRecoveryKit GetUnlockKey ListAudit ListLoginRules ListUsers
     RemoveCertificate RemoveExtension RemoveLoginRule RemoveNode RemoveVolume RenewCertificate RestoreBackup
-    PinBackup RemoveBackups TakeOverRepository
+    CheckBackups PinBackup RemoveBackups TakeOverRepository
     ResumeRecovery RevokeUser SaveSnapshot UpdateCluster UpdateLoginRule UpdateNode UpdateUser UpdateVolume`),
 ];
 const forNodes = words(`

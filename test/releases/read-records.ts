@@ -120,6 +120,7 @@ async function readBackupRecords(
   return {
     backupLineage: await read(backups.lineageRecords),
     backupVerification: await read(backups.verificationRecords),
+    backupCheck: await read(backups.checkRecords),
     backupPin: await read(backups.pinRecords),
     backupRepository: await read(backups.repositoryRecords),
     backupStatus: await read(backups.statusRecords),

@@ -33,6 +33,7 @@ const unreleasedKinds: readonly string[] = [
   "swarmkit.ts.copy-lease",
   "swarmkit.ts.directory",
   "swarmkit.ts.stack-home",
+  "swarmkit.ts.backup-check",
   "swarmkit.ts.backup-lineage",
   "swarmkit.ts.backup-pin",
   "swarmkit.ts.ownership",

@@ -263,6 +263,10 @@ async function writeBackupRecords({ control }: RunningRelease): Promise<void> {
     resumeAt: 0,
   };
   await createRecord(client, backups.repositoryRecords, backups.currentKey, repository);
+  await createRecord(client, backups.checkRecords, "test", {
+    ...backups.newCheck,
+    checkedAt: savedAt,
+  });
   const status = { ...backups.newBackupStatus, ...saved, bytes: 5_000_000_000 };
   await createRecord(client, backups.statusRecords, "db", status);
   const restore = { ...backups.newRestore, ...saved, id: "test-restore", phase: "done" } as const;

@@ -466,7 +466,8 @@ export const messages: Readonly<Record<string, string>> = {
 10 is_unscheduled bool
 11 bytes uint64
 12 is_foreign bool
-13 is_pinned bool`,
+13 is_pinned bool
+14 is_lost bool`,
   BackupFile: `swarmkit.extension.v1.BackupFile
 1 snapshot_id string
 2 path string
@@ -571,6 +572,12 @@ export const messages: Readonly<Record<string, string>> = {
 5 orphans string repeated
 6 is_atomic bool
 7 home string map`,
+  CheckBackupsRequest: `swarmkit.extension.v1.CheckBackupsRequest
+1 read_data bool
+2 repair bool
+3 force bool
+4 cancel bool`,
+  CheckBackupsResponse: `swarmkit.extension.v1.CheckBackupsResponse`,
   CheckChangesRequest: `swarmkit.extension.v1.CheckChangesRequest
 1 changes PlannedChange repeated`,
   CheckChangesResponse: `swarmkit.extension.v1.CheckChangesResponse

@@ -52,6 +52,8 @@ export interface Services {
     readonly RemoveBackups: Method<"RemoveBackupsRequest", "RemoveBackupsResponse", false, false>;
     /** Makes this swarm the repository's writer, and queues the backups that tell the other swarms so. */
     readonly TakeOverRepository: Method<"TakeOverRepositoryRequest", "TakeOverRepositoryResponse", false, false>;
+    /** Queues a check or a repair of the repository. It has finished when the `phase` of its record is `idle`. */
+    readonly CheckBackups: Method<"CheckBackupsRequest", "CheckBackupsResponse", false, false>;
     /** Queues a backup. */
     readonly RunBackup: Method<"RunBackupRequest", "RunBackupResponse", false, false>;
     /** Queues a test restore into scratch volumes. A service has at most one request at a time. */
@@ -684,6 +686,7 @@ export interface Rpcs {
   readonly PinBackup: Services["BackupRepository"]["PinBackup"];
   readonly RemoveBackups: Services["BackupRepository"]["RemoveBackups"];
   readonly TakeOverRepository: Services["BackupRepository"]["TakeOverRepository"];
+  readonly CheckBackups: Services["BackupRepository"]["CheckBackups"];
   readonly RunBackup: Services["BackupRepository"]["RunBackup"];
   readonly VerifyBackup: Services["BackupRepository"]["VerifyBackup"];
   readonly RestoreBackup: Services["BackupRepository"]["RestoreBackup"];
@@ -975,6 +978,18 @@ export const services: Services = {
       path: "/swarmkit.extension.v1.BackupRepository/TakeOverRepository",
       request: "TakeOverRepositoryRequest",
       response: "TakeOverRepositoryResponse",
+      clientStreaming: false,
+      serverStreaming: false,
+      isDeprecated: false,
+      authorization: {
+        roles: ["swarm-manager"],
+        insecure: false,
+      },
+    },
+    CheckBackups: {
+      path: "/swarmkit.extension.v1.BackupRepository/CheckBackups",
+      request: "CheckBackupsRequest",
+      response: "CheckBackupsResponse",
       clientStreaming: false,
       serverStreaming: false,
       isDeprecated: false,

@@ -700,6 +700,8 @@ export interface BackupEntry extends Message {
   /** Whether the backup is outside this swarm's history, such as one that a lost swarm saved after its recovery. */
   readonly isForeign: boolean;
   readonly isPinned: boolean;
+  /** Whether a check has found that the backup lacks data. */
+  readonly isLost: boolean;
 }
 
 /** One restic snapshot of a backup. */
@@ -913,6 +915,21 @@ export interface ChangeIntent extends Message {
   /** For a dry run: the labels of the home record that the client will write before it deploys the stack. */
   readonly home: Readonly<Record<string, string>>;
 }
+
+/** Says how thorough the check is. */
+export interface CheckBackupsRequest extends Message {
+  /** Reads all data, instead of the next part. */
+  readonly readData: boolean;
+  /** Also removes the damage, and saves the live data again. */
+  readonly repair: boolean;
+  /** Lets a repair discard data that is still readable. */
+  readonly force: boolean;
+  /** Stops the check or repair that is running, instead of requesting one. */
+  readonly cancel: boolean;
+}
+
+/** Empty. */
+export interface CheckBackupsResponse extends Message {}
 
 /** The changes, in the order in which the client would make them. */
 export interface CheckChangesRequest extends Message {
@@ -5440,6 +5457,8 @@ export interface MessageTypes {
   readonly Certificate: Certificate;
   readonly CertificateStatus: CertificateStatus;
   readonly ChangeIntent: ChangeIntent;
+  readonly CheckBackupsRequest: CheckBackupsRequest;
+  readonly CheckBackupsResponse: CheckBackupsResponse;
   readonly CheckChangesRequest: CheckChangesRequest;
   readonly CheckChangesResponse: CheckChangesResponse;
   readonly ChooseCopyRequest: ChooseCopyRequest;

@@ -134,6 +134,7 @@ export const resourceKinds = {
   drain: "swarmkit.ts.drain",
   autoscale: "swarmkit.ts.autoscale",
   backup: "swarmkit.ts.backup",
+  backupCheck: "swarmkit.ts.backup-check",
   backupLineage: "swarmkit.ts.backup-lineage",
   backupPin: "swarmkit.ts.backup-pin",
   backupRepository: "swarmkit.ts.backup-repository",

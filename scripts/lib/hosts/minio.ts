@@ -1,16 +1,18 @@
 // An S3 server for backups: MinIO from conda-forge, with its update check turned off.
-import { type ChildProcess, spawn } from "node:child_process";
+import { type ChildProcess, execFile, spawn } from "node:child_process";
 import { hash } from "node:crypto";
 import { once } from "node:events";
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
-import { run, runOrThrow, waitUntil } from "../base/run.ts";
+import { promisify } from "node:util";
+import { run, waitUntil } from "../base/run.ts";
 import { ensureCondaProgram } from "../debian/conda-programs.ts";
 
 export interface MinioOptions {
   /** The command prefix that runs a program on the server's machine. */
   readonly launcher: readonly string[];
   readonly address: string;
+  readonly port?: number;
   readonly directory: string;
 }
 
@@ -33,22 +35,32 @@ export class Minio {
   }
 
   /** Stores an object. `path` starts with the bucket. */
-  async put(path: string, content: string): Promise<void> {
+  async put(path: string, content: string | Uint8Array): Promise<void> {
+    await this.request("PUT", path, content);
+  }
+
+  /** Returns the response's body. */
+  async request(method: string, path: string, content: string | Uint8Array = ""): Promise<Buffer> {
     const { AWS_ACCESS_KEY_ID: user, AWS_SECRET_ACCESS_KEY: password } = minioCredentials;
     const [program = "", ...words] = [
-      ...[...this.#options.launcher, "curl", "-fsS", "--noproxy", "*", "-X", "PUT"],
+      ...[...this.#options.launcher, "curl", "-fsS", "--noproxy", "*", "-X", method],
       ...["--aws-sigv4", "aws:amz:us-east-1:s3", "--user", `${user}:${password}`],
       ...["--header", `x-amz-content-sha256: ${hash("sha256", content)}`],
-      ...["--header", "content-type: application/octet-stream", "--data-binary", content],
+      ...["--header", "content-type: application/octet-stream", "--data-binary", "@-"],
     ];
-    await runOrThrow(program, [...words, `${this.#url}/${path}`]);
+    const running = promisify(execFile)(program, [...words, `${this.#url}/${path}`], {
+      encoding: "buffer",
+      maxBuffer: Infinity,
+    });
+    running.child.stdin?.end(content);
+    return (await running).stdout;
   }
 
   async start(): Promise<void> {
-    const { launcher, address, directory } = this.#options;
+    const { launcher, directory } = this.#options;
     mkdirSync(directory, { recursive: true });
     const server = [await ensureCondaProgram("minio"), "server", "--quiet"];
-    const flags = ["--address", `${address}:9000`, "--certs-dir", join(directory, ".certs")];
+    const flags = ["--address", new URL(this.#url).host, "--certs-dir", join(directory, ".certs")];
     const tied = ["setpriv", "--pdeathsig", "KILL"];
     const [program = "", ...words] = [...launcher, ...tied, ...server, ...flags, directory];
     const env = {
@@ -80,6 +92,6 @@ export class Minio {
   }
 
   get #url(): string {
-    return `http://${this.#options.address}:9000`;
+    return `http://${this.#options.address}:${this.#options.port ?? 9000}`;
   }
 }

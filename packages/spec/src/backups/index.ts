@@ -16,6 +16,14 @@ export {
 export { supportsBackups } from "../policies/mixed-managers.ts";
 export { describeRestoreChange, describeStatusChange } from "./changes.ts";
 export {
+  type CheckRecord,
+  checkPhases,
+  checkRecords,
+  dataPartCount,
+  describeCheckChange,
+  newCheck,
+} from "./checks.ts";
+export {
   describeDumpRestore,
   presetOfDump,
   resolveDumpCommands,

@@ -5,6 +5,7 @@ import { localVolumesOf } from "../local-data/local-volumes.ts";
 import { backupCommandPolicy, restoreCommandPolicy } from "../policies/backup-policies.ts";
 import { isPolicySet } from "../policies/policy.ts";
 import type { RecordKind } from "../records/record-kind.ts";
+import { type CheckRecord, checkRecords } from "./checks.ts";
 import {
   type BackupStatus,
   hasLostSchedule,
@@ -20,9 +21,12 @@ import {
 } from "./records.ts";
 import { type Verification, verificationRecords } from "./verification.ts";
 
+const toleratedCheckFailures = 2;
+
 export interface BackupRecords {
   readonly isEnabled: boolean;
   readonly repository?: RepositoryRecord | undefined;
+  readonly checks?: ReadonlyMap<string, CheckRecord>;
   readonly statuses: ReadonlyMap<string, BackupStatus>;
   readonly verifications?: ReadonlyMap<string, Verification>;
   readonly restores: ReadonlyMap<string, RestoreRecord>;
@@ -35,6 +39,8 @@ export interface BackupProblem {
     | "backup-failed"
     | "backup-overdue"
     | "backup-unscheduled"
+    | "backup-damaged"
+    | "backup-check-failed"
     | "backup-superseded"
     | "backup-expiry-failed"
     | "restore-failed"
@@ -51,6 +57,7 @@ export interface BackupProblem {
 }
 
 export const backupRecordKinds: readonly Pick<RecordKind<unknown>, "kind" | "namePrefix">[] = [
+  checkRecords,
   recoveryRecords,
   repositoryRecords,
   restoreRecords,
@@ -69,6 +76,7 @@ export function readBackupRecords(resources: readonly Resource[]): BackupRecords
   return {
     isEnabled: read(repositoryRecords).size > 0,
     repository: [...read(repositoryRecords).values()][0],
+    checks: read(checkRecords),
     statuses: read(statusRecords),
     verifications: read(verificationRecords),
     restores: read(restoreRecords),
@@ -77,13 +85,15 @@ export function readBackupRecords(resources: readonly Resource[]): BackupRecords
 }
 
 export function findBackupProblems(
-  { isEnabled, recovery, repository, restores, statuses, verifications }: BackupRecords,
+  { checks, isEnabled, recovery, repository, restores, statuses, verifications }: BackupRecords,
   nowMs: number,
 ): readonly BackupProblem[] {
   // Either cause stops all backups, and is reported once.
   const canSave = (recovery?.phase ?? "done") === "done" && !repository?.supersededAt;
   const expected = canSave ? [...statuses] : [];
+  const check = repository && checks?.get(repository.id);
   return [
+    ...(check === undefined ? [] : checkIntegrity(check)),
     ...(repository === undefined ? [] : checkUse(repository)),
     ...(recovery === undefined ? [] : checkRecovery(recovery)),
     ...[...restores].flatMap(([name, restore]) => checkRestore(name, restore)),
@@ -156,6 +166,19 @@ function checkStatus(
     "the leader has not started it",
     "run 'swarmctl backup status' to see whether another backup or restore is running; if none is, check that the leader runs a current swarmd",
   );
+}
+
+function checkIntegrity({ damage, error, failures }: CheckRecord): readonly BackupProblem[] {
+  const swarm = { name: swarmKey, serviceId: "" };
+  if (damage !== "") {
+    const what = "the backup repository is damaged";
+    const remedy = "run 'swarmctl backup repair'";
+    return [{ ...swarm, code: "backup-damaged", what, why: damage, remedy }];
+  }
+  if (failures <= toleratedCheckFailures) return [];
+  const what = "the backup repository cannot be checked";
+  const remedy = "fix the cause, then run 'swarmctl backup check'";
+  return [{ ...swarm, code: "backup-check-failed", what, why: error, remedy }];
 }
 
 function checkSchedule(name: string, status: BackupStatus): readonly BackupProblem[] {

@@ -53,7 +53,10 @@ export function detectBackups({ nowMs, state }: SwarmFacts): Verdicts<BackupProb
     ...warning(code, "backup", name, what.replace(/^the /, "The "), { why, remedy }),
     // A failed backup becomes overdue, which is still the same problem.
     id: `${code === "backup-overdue" ? "backup-failed" : code}/${name}`,
-    severity: code === "restore-failed" || code === "backup-superseded" ? "error" : "warning",
+    severity:
+      code === "backup-damaged" || code === "restore-failed" || code === "backup-superseded"
+        ? "error"
+        : "warning",
     objectId: serviceId,
   }));
 }

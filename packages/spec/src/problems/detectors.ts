@@ -90,6 +90,8 @@ export const detectors: readonly (Row<"node"> | Row<"service"> | Row<"swarm">)[]
   }),
   row("swarm", detectBackups, {
     "backup-failed": "A scheduled backup has failed.",
+    "backup-damaged": "The backup repository is damaged.",
+    "backup-check-failed": "Three checks of the backup repository in a row have failed.",
     "backup-overdue": "A scheduled backup is overdue.",
     "backup-unscheduled": "A change has removed a service's backup schedule.",
     "backup-superseded": "Another copy of the swarm has taken the backup repository over.",

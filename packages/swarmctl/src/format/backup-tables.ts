@@ -2,6 +2,7 @@
 import type { BackupEntry } from "@swarmkit/proto/types";
 import {
   type BackupStatus,
+  type CheckRecord,
   hasLostSchedule,
   isRestoreActive,
   newBackupStatus,
@@ -39,6 +40,7 @@ export function toListedBackup(backup: BackupEntry): ListedBackup {
   const marks = {
     unscheduled: backup.isUnscheduled,
     pinned: backup.isPinned,
+    lost: backup.isLost,
     foreign: backup.isForeign,
   };
   const notes = Object.entries(marks).flatMap(([note, applies]) => (applies ? note : []));
@@ -136,6 +138,30 @@ export function toStatusTable(statuses: readonly ListedStatus[], nowMs: number):
       verifiedAt === "" ? "never" : formatAge(Date.parse(verifiedAt), nowMs),
     ]),
   };
+}
+
+export const checkActivities = {
+  check: "Checking the repository",
+  read: "Reading all data in the repository",
+  repair: "Repairing the repository",
+  confirm: "Saving the live data, and checking the repository again",
+} as const;
+
+export function markDamaged(status: ListedStatus): ListedStatus {
+  return status.state === "ok" ? { ...status, state: "repository damaged" } : status;
+}
+
+export function formatCheck(
+  { checkedAt, damage, error, phase }: CheckRecord,
+  nowMs: number,
+): string {
+  const lines = [
+    damage && `The repository is damaged: ${damage}; run 'swarmctl backup repair'`,
+    error && `The last check or repair failed: ${error}`,
+    phase === "idle" ? "" : checkActivities[phase],
+    checkedAt === 0 ? "" : `Last checked: ${formatAge(checkedAt, nowMs)}`,
+  ];
+  return lines.map((line) => line && `${toPrintable(line)}\n`).join("");
 }
 
 export function describeRestore(

@@ -98,9 +98,11 @@ const entries = [
 
 /** `changed` replaces the records with the same names. */
 export function smallBackups(...changed: readonly Resource[]): Handlers {
+  const check = toResource(backups.checkRecords, "", { ...backups.newCheck, checkedAt: savedAt });
   const usual = [
-    aVerification(),
     aRepository,
+    check,
+    aVerification(),
     aStatus("@swarm"),
     aStatus("web"),
     aRestore("web"),
@@ -120,6 +122,7 @@ export function smallBackups(...changed: readonly Resource[]): Handlers {
     PinBackup: () => ({}),
     RemoveBackups: () => ({}),
     TakeOverRepository: () => ({ ticket: 1 }),
+    CheckBackups: () => ({}),
     ResumeRecovery: () => ({}),
     ListManagers: () => ({ managers: [{ hostname: "manager-1" }] }),
     ListUsers: () => ({}),

@@ -2,6 +2,7 @@ import { findRecord } from "@swarmkit/proto/records";
 import { statusRecords, swarmKey } from "@swarmkit/spec/backups";
 import { serviceName } from "../../format/names.ts";
 import { awaitBackup } from "../../operations/backups/await-backup.ts";
+import { failIfDamaged, readCheck } from "../../operations/backups/await-check.ts";
 import { type AnyCommand, defineCommand } from "../../operations/command/define-command.ts";
 import { findService } from "../../operations/find-object.ts";
 
@@ -38,9 +39,9 @@ export const backupRun: AnyCommand = defineCommand<Flags>({
     if (flags.detach === true) return;
     const key = service === undefined ? swarmKey : serviceName(service);
     context.write(`${(await awaitBackup(context, key, ticket)).backupId}\n`);
-    if (service === undefined) return;
-    const swarm = await findRecord(client, statusRecords, swarmKey);
+    const swarm = service && (await findRecord(client, statusRecords, swarmKey));
     // A deployer cannot see the swarm's backups.
     if (swarm !== undefined) await awaitBackup(context, swarmKey, swarm.record.requested);
+    failIfDamaged(await readCheck(context));
   },
 });

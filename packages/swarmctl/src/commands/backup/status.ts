@@ -15,8 +15,14 @@ import {
   showsTable,
   writeList,
 } from "../../cli/print/output-flags.ts";
-import { toListedStatus, toStatusTable } from "../../format/backup-tables.ts";
+import {
+  formatCheck,
+  markDamaged,
+  toListedStatus,
+  toStatusTable,
+} from "../../format/backup-tables.ts";
 import { toPrintable } from "../../format/printable.ts";
+import { readCheck } from "../../operations/backups/await-check.ts";
 import { hasUserRole } from "../../operations/caller-rights.ts";
 import { type AnyCommand, defineCommand } from "../../operations/command/define-command.ts";
 
@@ -39,7 +45,8 @@ export const backupStatus: AnyCommand = defineCommand<FormatFlags>({
       })
       .map(({ spec }) => spec.annotations.name);
     const showsSwarm = repository && !(await hasUserRole(context, "deployer"));
-    const objects = [...(showsSwarm ? [swarmKey] : []), ...names.sort()].map((name) =>
+    const check = await readCheck(context);
+    const listed = [...(showsSwarm ? [swarmKey] : []), ...names.sort()].map((name) =>
       toListedStatus(
         name,
         nowMs,
@@ -48,6 +55,7 @@ export const backupStatus: AnyCommand = defineCommand<FormatFlags>({
         verifications.find(({ key }) => key === name)?.record,
       ),
     );
+    const objects = check?.damage ? listed.map(markDamaged) : listed;
     await writeList(context, flags, { objects, makeTable: () => toStatusTable(objects, nowMs) });
     if (!showsTable(flags)) return;
     for (const { name, messages } of objects)
@@ -63,6 +71,7 @@ export const backupStatus: AnyCommand = defineCommand<FormatFlags>({
         tell(
           `${toPrintable(`${key}: removed, but has backups; run 'swarmctl backup restore ${key}' to get it back`)}\n`,
         );
+    if (check !== undefined) tell(formatCheck(check, nowMs));
     tell(
       repository
         ? `Repository: ${toPrintable(repository.record.location)}\n`

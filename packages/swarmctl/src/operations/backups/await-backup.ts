@@ -12,6 +12,7 @@ import { formatBytes } from "../../format/quantity.ts";
 import type { CommandContext } from "../command/context.ts";
 import { poll } from "../poll.ts";
 import type { ProgressLine } from "../progress-output.ts";
+import { readCheck } from "./await-check.ts";
 
 /** Resolves when the requested backup has succeeded. Throws CliError otherwise. */
 export async function awaitBackup(
@@ -57,11 +58,13 @@ export async function describeRunningJob(
   { client }: CommandContext,
   own: string,
 ): Promise<readonly ProgressLine[]> {
-  const [backups, restores] = await Promise.all([
+  const [check, backups, restores] = await Promise.all([
+    readCheck({ client }),
     listRecords(client, statusRecords, { fields: { isRunning: true } }),
     listRecords(client, restoreRecords, { fields: { phase: "loading" } }),
   ]);
   return [
+    ...(check && check.phase !== "idle" ? ["check of the repository"] : []),
     ...backups.map(({ key }) => `backup of ${key}`),
     ...restores.map(({ key }) => `restore of ${key}`),
   ]

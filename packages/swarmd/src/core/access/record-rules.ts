@@ -100,6 +100,7 @@ const rules: { readonly [Kind in keyof typeof resourceKinds]: RecordRule } = {
   image: { viewer: showImageRecord, deployer: showImageRecord },
   imageTag: { viewer: showImageRecord, deployer: showImageRecord },
   // A deployer must learn whether the backups that its services ask for can run.
+  backupCheck: { viewer: shown, deployer: shown },
   backupRepository: { viewer: shown, deployer: shown },
   backupLineage: { viewer: shown, deployer: shown },
   backupPin: forViewers,

@@ -35,6 +35,7 @@ test("a backup is read back with any names, and is complete only if it has all o
         isUnscheduled: prng() < 0.5,
         bytes: 0,
         isForeign: false,
+        isLost: false,
         isPinned: false,
       };
       const all = Array.from({ length: 1 + below(3) }, (_, slot) => ({

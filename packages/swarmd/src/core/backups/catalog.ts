@@ -9,7 +9,10 @@ export interface ResticSnapshot {
   readonly tags?: readonly string[] | null;
 }
 
-export type BackupHead = Omit<BackupEntry, "bytes" | "files" | "isForeign" | "isPinned"> & {
+export type BackupHead = Omit<
+  BackupEntry,
+  "bytes" | "files" | "isForeign" | "isLost" | "isPinned"
+> & {
   /** `ID:BYTES` of earlier backups. restic takes the tags before the data, so a backup cannot state its own size. */
   readonly sizes?: readonly string[];
 };
@@ -77,6 +80,7 @@ export function readCatalog(snapshots: readonly ResticSnapshot[]): Catalog {
       isUnscheduled: tag("unscheduled") !== "",
       bytes: Number(sizes[id]) || 0,
       isForeign: false,
+      isLost: false,
       isPinned: false,
       files,
     });

@@ -6,6 +6,7 @@ import { inForce } from "../records/in-force.ts";
 import { listRecords } from "../records/records.ts";
 import type { ReadView } from "../store/types.ts";
 import { findStatus } from "./backup-status.ts";
+import { isReplaced } from "./check-job.ts";
 import { checkNoRestore } from "./repository.ts";
 import type { Interruption, RepositoryJob } from "./repository-planner.ts";
 import { findInterval, findVerification, type VerifyJob } from "./verification.ts";
@@ -24,6 +25,8 @@ export function findInterruption(
   elapsedMs: Millis,
 ): Interruption | undefined {
   if (job.kind === "restore" || job.kind === "images") return undefined;
+  if (job.kind === "check" && isReplaced(view, job))
+    return { error: "the check was canceled", isPostponed: true };
   const error = job.kind === "save" ? checkSave(view, job.key, elapsedMs) : undefined;
   if (error !== undefined) return { error };
   if (checkNoRestore(view) !== undefined) return postponed;

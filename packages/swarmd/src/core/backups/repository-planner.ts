@@ -34,6 +34,7 @@ import {
   requestBackup,
   syncStatuses,
 } from "./backup-status.ts";
+import { beginCheck, type CheckJob, finishCheck } from "./check-job.ts";
 import { findKit, hasBackupRecords } from "./repository.ts";
 import { finishRestore, removeLoader } from "./restore-steps.ts";
 import { beginSave, finishSave, recheckMs, type SaveJob } from "./save-job.ts";
@@ -73,7 +74,7 @@ export interface ImagesJob {
   readonly backupId: string;
 }
 
-export type RepositoryJob = SaveJob | VerifyJob | RestoreJob | ImagesJob;
+export type RepositoryJob = CheckJob | SaveJob | VerifyJob | RestoreJob | ImagesJob;
 /** The other jobs have only an error, which is empty after a success. */
 export type RepositoryResult = Interruption | BackupOutcome;
 
@@ -162,6 +163,7 @@ export class RepositoryPlanner implements JobPlanner<RepositoryJob, RepositoryRe
       if (job.kind === "images")
         return changeRecord(tx, recoveryRecords, currentKey, { phase: "data", imagesError: error });
       if (job.kind === "verify") return finishVerification(tx, job, result, wallNow);
+      if (job.kind === "check") return finishCheck(tx, job, error, wallNow);
       if (job.kind === "save") return finishSave(tx, job, result, wallNow);
       const restore = findRecord(tx, restoreRecords, job.key);
       if (restore?.id !== job.restore.id || !isRestoreActive(restore)) return;
@@ -192,6 +194,9 @@ export class RepositoryPlanner implements JobPlanner<RepositoryJob, RepositoryRe
       return wallNow;
     }
     if (recovery !== undefined && recovery.phase !== "done") endRecovery(store, wallNow);
+    // Backups that are always due must not keep damage from being found.
+    const check = beginCheck(store, wallNow);
+    if (check !== undefined) return check;
     // One backup of the swarm follows those of all services that are due, unless they keep it waiting for too long.
     const order = ([name, status]: readonly [string, BackupStatus]): number => {
       // `backup restore` waits for this one, which must not queue behind the backup that the restore has interrupted.
@@ -255,6 +260,7 @@ function endRecovery(store: Batch, wallNow: Millis): void {
 }
 
 function rewritesPacks(job: RepositoryJob): boolean {
+  if (job.kind === "check") return job.check.phase === "repair";
   return job.kind === "save" && job.prunes;
 }
 

@@ -3,12 +3,15 @@
 import type { SwarmEvent, Task } from "@swarmkit/proto/types";
 import { autoscaleRecords, describeAutoscaleChange } from "@swarmkit/spec/autoscale";
 import {
+  checkRecords,
+  describeCheckChange,
   describeRestoreChange,
   describeStatusChange,
   describeVerificationChange,
   newBackupStatus,
   restoreRecords,
   statusRecords,
+  swarmKey,
   verificationRecords,
 } from "@swarmkit/spec/backups";
 import {
@@ -171,6 +174,12 @@ function describeAutoscaling(change: StoreEvent): ObjectDescription | undefined 
 function describeBackup(change: StoreEvent): ObjectDescription | undefined {
   if (change.table !== "resource" || change.kind === "remove") return undefined;
   const { object } = change;
+  if (object.kind === checkRecords.kind && change.kind === "update") {
+    const state = describeCheckChange(checkRecords.read(change.old), checkRecords.read(object));
+    return state
+      ? { kind: "backup", name: swarmKey, state, serviceId: "", serviceName: "" }
+      : undefined;
+  }
   const name = changedKey(change, statusRecords) ?? changedKey(change, restoreRecords);
   if (name === undefined) return undefined;
   const old = change.kind === "update" ? change.old : undefined;

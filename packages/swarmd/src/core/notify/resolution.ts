@@ -1,7 +1,12 @@
 // Tells a recovery from the other ways in which a problem can disappear.
 
 import { keyRecords } from "@swarmkit/spec/access";
-import { statusRecords, verificationRecords } from "@swarmkit/spec/backups";
+import {
+  currentKey,
+  repositoryRecords,
+  statusRecords,
+  verificationRecords,
+} from "@swarmkit/spec/backups";
 import { listStackRevisions } from "@swarmkit/spec/deployments";
 import { backupKey, backupRecords } from "@swarmkit/spec/local-data";
 import { isCronJob } from "@swarmkit/spec/releases";
@@ -38,6 +43,9 @@ export function findResolution(
     case "backup-failed":
     case "backup-unscheduled":
       return findRecord(view, statusRecords, id)?.schedule ? "recovered" : "stopped";
+    case "backup-damaged":
+    case "backup-check-failed":
+      return findRecord(view, repositoryRecords, currentKey) ? "recovered" : "stopped";
     case "restore-failed":
       return view.find("service", { by: "name", name: id }).length > 0 ? "settled" : "removed";
     case "verification-failed":

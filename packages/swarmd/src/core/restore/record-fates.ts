@@ -1,6 +1,7 @@
 // What happens to each kind of record when the store goes back in time. A kind without a row does not compile.
 import type { StoreSnapshot } from "@swarmkit/proto/types";
 import { resourceKinds } from "@swarmkit/spec/labels";
+import { recheckDamage } from "../backups/check-job.ts";
 import {
   abandonRestores,
   removeRestores,
@@ -62,6 +63,7 @@ const fates: Readonly<Record<keyof typeof resourceKinds, Fates>> = {
   autoscale: kept,
   backup: kept,
   backupLineage: kept,
+  backupCheck: afterBackup(recheckDamage),
   backupPin: kept,
   backupRepository: kept,
   restore: { snapshot: abandonRestores, kit: removeRestores, quorum: "keep" },

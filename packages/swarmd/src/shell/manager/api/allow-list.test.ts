@@ -308,43 +308,44 @@ const adminKinds = words(
   "joinToken loginRule machine nodeGroup notification openProblem receiver retiredRoot user userKey",
 );
 
-describe("records", () => {
-  // By kind: the key of a record of the deployer's stack and of another, then who may read and write the first.
-  const ofId = ["own", foreign];
-  const numbered = ["own/1", `${foreign}/1`];
-  const ofName = ["shop_db", "blog_db"];
-  const ofSlot = ["shop_db.1", "blog_db.1"];
-  const kinds = {
-    deployment: [["shop", "blog"], "viewer deployer writes"],
-    stackRevision: [["shop/1", "blog/1"], "viewer deployer writes"],
-    revisionMessage: [numbered, "viewer deployer writes"],
-    revision: [numbered, "viewer deployer"],
-    run: [numbered, "viewer deployer"],
-    ...Object.fromEntries(
-      words("autoscale cron hold lease rebalance").map((kind) => [kind, [ofId, "viewer deployer"]]),
-    ),
-    slot: [ofSlot, "viewer deployer"],
-    move: [ofSlot, "viewer deployer"],
-    backupStatus: [ofName, "viewer deployer"],
-    backupVerification: [ofName, "viewer deployer"],
-    restore: [ofName, "viewer deployer"],
-    volumeCopy: [ofName, "viewer deployer"],
-    backupLineage: [["current"], "viewer deployer"],
-    backupPin: [ofName, "viewer"],
-    backupRepository: [["current"], "viewer deployer"],
-    ...Object.fromEntries(
-      words(
-        "acme backup certificate container copyLease directory drain recovery stackHome volumeLocation warning",
-      ).map((kind) => [kind, [ofName, "viewer"]]),
-    ),
-    // test/sim/stacks/ownership.test.ts covers a stack's own records.
-    ownership: [["port/80/blog"], "viewer"],
-    // image-rules.test.ts covers the owners of images.
-    image: [["blog"], "viewer"],
-    imageTag: [["blog"], "viewer"],
-    ...Object.fromEntries(adminKinds.map((kind) => [kind, [["ci"], ""]])),
-  };
+// By kind: the key of a record of the deployer's stack and of another, then who may read and write the first.
+const ofId = ["own", foreign];
+const numbered = ["own/1", `${foreign}/1`];
+const ofName = ["shop_db", "blog_db"];
+const ofSlot = ["shop_db.1", "blog_db.1"];
+const kinds = {
+  deployment: [["shop", "blog"], "viewer deployer writes"],
+  stackRevision: [["shop/1", "blog/1"], "viewer deployer writes"],
+  revisionMessage: [numbered, "viewer deployer writes"],
+  revision: [numbered, "viewer deployer"],
+  run: [numbered, "viewer deployer"],
+  ...Object.fromEntries(
+    words("autoscale cron hold lease rebalance").map((kind) => [kind, [ofId, "viewer deployer"]]),
+  ),
+  slot: [ofSlot, "viewer deployer"],
+  move: [ofSlot, "viewer deployer"],
+  backupStatus: [ofName, "viewer deployer"],
+  backupVerification: [ofName, "viewer deployer"],
+  restore: [ofName, "viewer deployer"],
+  volumeCopy: [ofName, "viewer deployer"],
+  backupLineage: [["current"], "viewer deployer"],
+  backupCheck: [["current"], "viewer deployer"],
+  backupPin: [ofName, "viewer"],
+  backupRepository: [["current"], "viewer deployer"],
+  ...Object.fromEntries(
+    words(
+      "acme backup certificate container copyLease directory drain recovery stackHome volumeLocation warning",
+    ).map((kind) => [kind, [ofName, "viewer"]]),
+  ),
+  // test/sim/stacks/ownership.test.ts covers a stack's own records.
+  ownership: [["port/80/blog"], "viewer"],
+  // image-rules.test.ts covers the owners of images.
+  image: [["blog"], "viewer"],
+  imageTag: [["blog"], "viewer"],
+  ...Object.fromEntries(adminKinds.map((kind) => [kind, [["ci"], ""]])),
+};
 
+describe("records", () => {
   test("every kind is listed", () => {
     expect(Object.keys(kinds).sort()).toEqual(Object.keys(resourceKinds).sort());
   });

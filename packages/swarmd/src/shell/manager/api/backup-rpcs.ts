@@ -2,6 +2,7 @@
 
 import type { Services } from "@swarmkit/proto";
 import { runBackup } from "../../../core/backups/backup-status.ts";
+import { checkBackups } from "../../../core/backups/check-job.ts";
 import { resumeRecovery } from "../../../core/backups/recovery.ts";
 import { disableBackups, getRecoveryKit } from "../../../core/backups/repository.ts";
 import { cancelRestore, restoreBackup } from "../../../core/backups/restore-requests.ts";
@@ -29,6 +30,7 @@ export const backupRpcs: { readonly [Name in keyof Services["BackupRepository"]]
   TakeOverRepository: onLeader("update", "backup", ({ repository }, request, { caller, signal }) =>
     repository.withCatalog(signal, authorOf(caller.principal), (it) => serveTakeOver(request, it)),
   ),
+  CheckBackups: inTransaction("update", "backup", checkBackups),
   RunBackup: inTransaction("create", "backup", runBackup),
   VerifyBackup: inTransaction("create", "backup", verifyBackup),
   RestoreBackup: inTransaction("update", "backup", restoreBackup),

@@ -10,6 +10,7 @@ import type {
 import { pinRecords } from "@swarmkit/spec/backups";
 import { resumeBackups } from "../../../core/backups/backup-status.ts";
 import type { Catalog } from "../../../core/backups/catalog.ts";
+import { findCheck } from "../../../core/backups/check-job.ts";
 import {
   checkNoDrill,
   checkWriter,
@@ -35,10 +36,16 @@ export function serveList(
   { catalog, store }: CatalogContext,
 ): ListBackupsResponse {
   const view = store.view();
+  const { lostIds } = findCheck(view);
   const history = new Set(listHistory(view, catalog));
   const backups = (all ? catalog.complete : [...history])
     .filter((it) => service === "" || it.service === service)
-    .map((it) => ({ ...it, isForeign: !history.has(it), isPinned: isPinned(view, it.id) }));
+    .map((it) => ({
+      ...it,
+      isForeign: !history.has(it),
+      isLost: lostIds.includes(it.id),
+      isPinned: isPinned(view, it.id),
+    }));
   return { backups };
 }
 

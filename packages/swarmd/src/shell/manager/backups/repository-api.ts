@@ -5,9 +5,15 @@ import type { EnableBackupsRequest, RecoveryKit } from "@swarmkit/proto/types";
 import { checkVariables, type KitVariables, swarmKey } from "@swarmkit/spec/backups";
 import { findCluster } from "@swarmkit/spec/swarm-state";
 import { enableBackups } from "../../../core/backups/backup-status.ts";
+import { recordReadFailure } from "../../../core/backups/check-job.ts";
 import { findInterruption } from "../../../core/backups/interruptions.ts";
 import { checkNoDrill } from "../../../core/backups/lineage.ts";
-import { checkNoRestore, ensureDefaults, findKit } from "../../../core/backups/repository.ts";
+import {
+  checkNoRestore,
+  ensureDefaults,
+  findKit,
+  findRepository,
+} from "../../../core/backups/repository.ts";
 import type {
   Interruption,
   RepositoryJob,
@@ -20,6 +26,7 @@ import { messageOf } from "../../base/message-of.ts";
 import { pause } from "../../base/pause.ts";
 import { RefusalError, unwrap } from "../../base/refusal-error.ts";
 import type { CatalogContext } from "./catalog-requests.ts";
+import { CheckRun } from "./check-repository.ts";
 import type { JobContext, RepositoryServices } from "./job-context.ts";
 import { Restic } from "./restic.ts";
 import { RestoreRun } from "./restore-backup.ts";
@@ -86,11 +93,6 @@ export class RepositoryApi {
     }));
     abort.abort();
     const interruption = await interrupted;
-    // A restic process that was killed has left its lock, which would fail the next job.
-    if (interruption !== undefined && job.kind !== "verify")
-      await this.#open(job.kit, term)
-        .unlock()
-        .catch(() => undefined);
     const result = interruption ?? outcome;
     const fields = { job: job.kind, service: "key" in job ? job.key : swarmKey };
     if ("isPostponed" in result) this.#log.info("a job of the repository is postponed", fields);
@@ -119,8 +121,17 @@ export class RepositoryApi {
   }
 
   #open(kit: KitVariables, signal: AbortSignal): Restic {
-    const { paths, runRestic } = this.#services;
-    return new Restic({ kit, signal, runRestic, cacheDirectory: join(paths.restic, "cache") });
+    const { paths, runRestic, store } = this.#services;
+    const { id } = findRepository(store.view());
+    const onReadFailure = (damage: string) =>
+      store.write((tx) => recordReadFailure(tx, id, damage));
+    return new Restic({
+      kit,
+      signal,
+      onReadFailure,
+      runRestic,
+      cacheDirectory: join(paths.restic, "cache"),
+    });
   }
 }
 
@@ -132,6 +143,7 @@ async function runJob(
   if (job.kind === "save") return await new BackupRun(context, job).run();
   if (job.kind === "verify") return await new VerifyRun(context, job, abort).run();
   if (job.kind === "restore") await new RestoreRun(context, job, abort).run();
+  if (job.kind === "check") await new CheckRun(context, job).run();
   if (job.kind === "images") await restoreImages(context, job.backupId);
   return { error: "" };
 }

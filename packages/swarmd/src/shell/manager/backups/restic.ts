@@ -8,6 +8,7 @@ import { type KitVariables, redactLocation, resticDownloadAdvice } from "@swarmk
 import { type Catalog, type ResticSnapshot, readCatalog } from "../../../core/backups/catalog.ts";
 import type { Millis } from "../../../core/lib/time.ts";
 import { readBody } from "../../base/read-body.ts";
+import { Damage } from "./restic-damage.ts";
 import { type ResticCall, ResticError, runRestic } from "./restic-process.ts";
 
 /** Two of these fit into a client's default timeout. */
@@ -18,9 +19,9 @@ const listMs: Millis = 2 * 60_000;
 /** A database can take minutes before it writes the first byte of a dump. */
 const streamIdleMs: Millis = 10 * 60_000;
 /** For the commands that print nothing while they work. */
-const silentMs: Millis = 12 * 3_600_000;
+export const silentMs: Millis = 12 * 3_600_000;
 const outputBytesMax = 256 * 1024 * 1024;
-const argumentsMax = 1000;
+export const argumentsMax = 1000;
 /** ssh and restic read keys only from files, and these must not reach a disk. */
 export const memoryDirectory = "/dev/shm";
 const inheritedNames = /^(PATH|HOME|TMPDIR|SSL_CERT_(FILE|DIR)|(HTTPS?|NO)_PROXY)$/i;
@@ -29,6 +30,8 @@ export interface ResticOptions {
   readonly kit: KitVariables;
   readonly cacheDirectory: string;
   readonly signal: AbortSignal;
+  /** `damage` is empty unless the error proves that the repository is damaged. */
+  readonly onReadFailure?: (damage: string) => Promise<unknown>;
   /** By default, the installed program. */
   readonly runRestic?: typeof runRestic | undefined;
 }
@@ -53,38 +56,35 @@ export class Restic {
   async prepare(): Promise<{ readonly kit: KitVariables; readonly id: string }> {
     if (await this.isOlderThan(14))
       throw new Error(`restic on ${hostname()} is older than 0.14; ${resticDownloadAdvice}`);
-    await this.#run({ words: ["init"], idleMs: checkMs }).catch((error: unknown) => {
+    await this.run({ words: ["init"], idleMs: checkMs }).catch((error: unknown) => {
       if (!/already (exists|initialized)/.test(String(error))) throw error;
     });
     // Locking writes a file and deletes it again.
-    const config = await this.#run(
-      { words: ["cat", "config"], idleMs: checkMs },
-      { unlocks: true },
-    );
+    const config = await this.run({ words: ["cat", "config"], idleMs: checkMs }, { unlocks: true });
     return { kit: this.#kit, id: /"id": *"(\w+)"/.exec(config)?.[1] ?? "" };
   }
 
   /** Compares the installed version with 0.`minor`. */
   async isOlderThan(minor: number): Promise<boolean> {
-    const version = await this.#run({ words: ["version"], idleMs: checkMs });
+    const version = await this.run({ words: ["version"], idleMs: checkMs });
     return Number(/^restic 0\.(\d+)/.exec(version)?.[1]) < minor;
   }
 
   /** Fails sooner than `list` if the server does not respond. */
   async checkReadable(): Promise<void> {
-    await this.#run({ words: ["cat", "config", "--no-lock"], idleMs: checkMs });
+    await this.run({ words: ["cat", "config", "--no-lock"], idleMs: checkMs });
   }
 
   async list(): Promise<Catalog> {
     const words = ["snapshots", "--json", "--no-lock", this.#toHost(false), this.#toHost(true)];
     const listed: readonly (ResticSnapshot & { readonly time: string })[] =
-      JSON.parse(await this.#run({ words, idleMs: listMs })) ?? [];
+      JSON.parse(await this.run({ words, idleMs: listMs })) ?? [];
     return readCatalog(listed.map((it) => ({ ...it, timeMs: Date.parse(it.time) })));
   }
 
   /** Removes the locks of processes that have died. Those from other hosts expire after 30 minutes. */
   async unlock(): Promise<void> {
-    await this.#run({ words: ["unlock"], idleMs: listMs });
+    await this.run({ words: ["unlock"], idleMs: listMs });
     this.#hasUnlocked = true;
   }
 
@@ -93,17 +93,29 @@ export class Restic {
     const words = [...this.#toBackup(head), "--stdin", "--stdin-filename", path.slice(1)];
     // The input can be read only once, so a lock must not fail the first attempt.
     if (!this.#hasUnlocked) await this.unlock();
-    await this.#run({ words, input, idleMs: streamIdleMs });
+    await this.run({ words, input, idleMs: streamIdleMs });
   }
 
-  async saveDirectory(head: SnapshotHead, directory: string, exclude: string): Promise<void> {
-    const words = [...this.#toBackup(head), "--exclude", exclude, "."];
-    await this.#run({ words, directory, idleMs: silentMs }, { unlocks: true });
+  /** `rereads` ignores the previous snapshot, since restic fails if that one lacks data. */
+  async saveDirectory(
+    head: SnapshotHead,
+    directory: string,
+    exclude: string,
+    { rereads }: { readonly rereads?: boolean } = {},
+  ): Promise<void> {
+    const words = [
+      ...this.#toBackup(head),
+      ...(rereads ? ["--force"] : []),
+      "--exclude",
+      exclude,
+      ".",
+    ];
+    await this.run({ words, directory, idleMs: silentMs }, { unlocks: true });
   }
 
   async *read({ snapshotId, path }: BackupFile): AsyncGenerator<Uint8Array, void, undefined> {
     const words = ["dump", "--no-lock", snapshotId, path];
-    for await (const chunk of this.#stream({ words, idleMs: streamIdleMs })) {
+    for await (const chunk of this.#readData(words, streamIdleMs)) {
       countBulkData(chunk);
       yield chunk;
     }
@@ -117,19 +129,19 @@ export class Restic {
   ): Promise<void> {
     const only = names.length > argumentsMax ? [] : names.map((name) => `--include=${name}`);
     const words = ["restore", "--no-lock", "--quiet", "--target", target, ...only, snapshotId];
-    await this.#run({ words, idleMs: silentMs });
+    await readBody(this.#readData(words, silentMs), outputBytesMax);
   }
 
   async forget(backups: readonly BackupEntry[]): Promise<void> {
     const ids = backups.flatMap(({ files }) => files.map(({ snapshotId }) => snapshotId));
     while (ids.length > 0) {
       const words = ["forget", "--quiet", ...ids.splice(0, argumentsMax)];
-      await this.#run({ words, idleMs: streamIdleMs }, { unlocks: true });
+      await this.run({ words, idleMs: streamIdleMs }, { unlocks: true });
     }
   }
 
   async prune(): Promise<void> {
-    await this.#run({ words: ["prune", "--quiet"], idleMs: silentMs }, { unlocks: true });
+    await this.run({ words: ["prune", "--quiet"], idleMs: silentMs }, { unlocks: true });
   }
 
   /** A lost swarm may return with a release that would expire every backup under the swarm's plain ID. */
@@ -150,15 +162,36 @@ export class Restic {
     ];
   }
 
-  /** With `unlocks`, the command is repeated if a dead process had left its lock. */
-  async #run(call: Omit<ResticCall, "signal">, { unlocks = false } = {}): Promise<string> {
+  /** The cache would hide damage that a recovery on a new host runs into. */
+  async *#readData(words: readonly string[], idleMs: Millis): AsyncGenerator<Uint8Array> {
+    const { onReadFailure, signal } = this.#options;
+    const damage = new Damage();
     try {
-      return String(await readBody(this.#stream(call), outputBytesMax));
+      yield* this.stream({
+        words: [...words, "--no-cache"],
+        idleMs,
+        onErrorLine: (line) => damage.read(line),
+      });
     } catch (error) {
-      if (unlocks && this.#options.signal.aborted) await this.#releaseLock();
+      // Missing data proves nothing, because a prune may have moved it meanwhile.
+      const isProven = damage.evidence.includes("verification failed");
+      if (!signal.aborted) await onReadFailure?.(isProven ? this.mask(damage.evidence) : "");
+      throw error;
+    }
+  }
+
+  /** With `unlocks`, the command is repeated if a dead process had left its lock. */
+  async run(
+    call: Omit<ResticCall, "signal">,
+    { unlocks }: { readonly unlocks?: boolean } = {},
+  ): Promise<string> {
+    try {
+      return String(await readBody(this.stream(call), outputBytesMax));
+    } catch (error) {
+      if ((unlocks || call.input) && this.#options.signal.aborted) await this.#releaseLock();
       if (!unlocks || !/already locked/.test(String(error))) throw error;
       await this.unlock();
-      return await this.#run(call);
+      return await this.run(call);
     }
   }
 
@@ -168,7 +201,7 @@ export class Restic {
     await new Restic({ ...this.#options, signal }).unlock().catch(() => undefined);
   }
 
-  async *#stream(call: Omit<ResticCall, "signal">): AsyncGenerator<Uint8Array, void, undefined> {
+  async *stream(call: Omit<ResticCall, "signal">): AsyncGenerator<Uint8Array, void, undefined> {
     const { cacheDirectory, signal } = this.#options;
     const { SWARM_SSH_KEY: key, SWARM_CA_CERT: authority, ...variables } = this.#kit;
     const inherited = Object.entries(process.env).filter(([name]) => inheritedNames.test(name));
@@ -189,7 +222,7 @@ export class Restic {
       const hint = isUnmounted
         ? `; mount that directory on ${hostname()} and all other managers`
         : "";
-      throw new Error(`restic: ${this.#mask(error.message)}${hint}`);
+      throw new Error(`restic: ${this.mask(error.message)}${hint}`);
     } finally {
       if (files && key) await this.#keepHostKey(files);
       if (files) await rm(files, { recursive: true, force: true });
@@ -235,7 +268,7 @@ export class Restic {
     return this.#location.replace(/^rest:https?:\/\/(?![^/]*@)/, `$&${login}@`);
   }
 
-  #mask(text: string): string {
+  mask(text: string): string {
     const secrets = Object.entries(this.#kit).filter(([name]) =>
       /PASS|SECRET|KEY$|TOKEN|SAS/.test(name),
     );

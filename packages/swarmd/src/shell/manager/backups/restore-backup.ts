@@ -11,6 +11,7 @@ import {
 import { slotKey } from "@swarmkit/spec/local-data";
 import { toMarker } from "@swarmkit/spec/records";
 import { toArchivePath } from "../../../core/backups/backup-plan.ts";
+import { findCheck } from "../../../core/backups/check-job.ts";
 import { listHistory } from "../../../core/backups/lineage.ts";
 import { describeMissing, omitSuperseded } from "../../../core/backups/recovered-volumes.ts";
 import type { RestoreJob } from "../../../core/backups/repository-planner.ts";
@@ -102,6 +103,10 @@ export class RestoreRun {
     const backup = backupId
       ? catalog.complete.find(({ id }) => id === backupId)
       : listHistory(this.#context.store.view(), catalog).findLast(({ service }) => service === key);
+    if (backup !== undefined && findCheck(this.#context.store.view()).lostIds.includes(backup.id))
+      throw new Error(
+        `backup ${backup.id} is lost, because the repository is damaged; choose another one from 'swarmctl backup ls ${backup.service}' with --id`,
+      );
     if (backup !== undefined && backup.method !== "swarm") return backup;
     throw new Error(backupId ? `backup ${backupId} does not exist` : "the service has no backup");
   }

@@ -5,6 +5,7 @@ import type { VolumeInspection } from "@swarmkit/spec/local-data";
 import type { SlotSource } from "../../../core/backups/backup-plan.ts";
 import type { BackupOutcome } from "../../../core/backups/backup-status.ts";
 import { type Catalog, type FileHead, toTags } from "../../../core/backups/catalog.ts";
+import { damageWarning, findCheck } from "../../../core/backups/check-job.ts";
 import {
   checkNested,
   checkSize,
@@ -47,7 +48,9 @@ export class BackupRun {
     this.#fileCount = plan?.slots.flatMap(({ files }) => files).length ?? 0;
     const omitted = plan === undefined ? await this.#saveSwarm(catalog) : plan.warning;
     for (const slot of plan?.slots ?? []) await this.#saveSlot(slot);
-    const kept = plan === undefined && (await expireBackups(this.#context, this.#job, catalog));
+    const kept = this.#isDamaged
+      ? damageWarning
+      : plan === undefined && (await expireBackups(this.#context, this.#job, catalog));
     return {
       backupId: head.id,
       savedAt: head.timeMs,
@@ -55,6 +58,10 @@ export class BackupRun {
       sizes: JSON.stringify(plan === undefined ? {} : this.#sizes),
       warning: [omitted, ...this.#warnings, kept].filter(Boolean).join("; "),
     };
+  }
+
+  get #isDamaged(): boolean {
+    return findCheck(this.#context.store.view(), this.#job.repositoryId).damage !== "";
   }
 
   /** The state comes first: an image that is pushed meanwhile is then merely not needed. Returns a warning. */
@@ -83,6 +90,7 @@ export class BackupRun {
       this.#describe({ ...file, path: imagesFile }),
       paths.blobs,
       "*.partial",
+      { rereads: this.#isDamaged },
     );
     this.#sizes[imagesFile] = bytes;
     return missingCount === 0 ? "" : "some pushed images are incomplete; see 'swarmctl image ls'";

@@ -1,0 +1,37 @@
+import { dataPartCount } from "@swarmkit/spec/backups";
+import { CliError } from "../../base/errors.ts";
+import { awaitCheck, failIfDamaged } from "../../operations/backups/await-check.ts";
+import { type AnyCommand, defineCommand } from "../../operations/command/define-command.ts";
+
+interface Flags {
+  readonly "read-data": boolean;
+  readonly cancel: boolean;
+  readonly detach: boolean;
+}
+
+export const backupCheck: AnyCommand = defineCommand<Flags>({
+  summary: "Check the backup repository for damage",
+  flags: {
+    "read-data": { kind: "switch", summary: "read all data, instead of the next part of it" },
+    cancel: { kind: "switch", summary: "stop the running check or repair" },
+    detach: { kind: "switch", short: "d", summary: "exit without waiting for the result" },
+  },
+  async run(context, { flags }) {
+    const { cancel = false, "read-data": readData = false } = flags;
+    await context.client.call("CheckBackups", { cancel, readData });
+    if (cancel || flags.detach === true) return;
+    const check = await awaitCheck(context, "the check");
+    const remedy = "fix the cause, then run the command again";
+    if (check.error !== "")
+      throw new CliError("failed", {
+        what: "cannot check the repository",
+        why: check.error,
+        remedy,
+      });
+    failIfDamaged(check);
+    const data = readData
+      ? "the data"
+      : `1/${dataPartCount} of the data; --read-data reads all of it`;
+    context.tell(`No damage found in the structure or in ${data}\n`);
+  },
+});

@@ -1,0 +1,71 @@
+import { listRecords } from "@swarmkit/proto/records";
+import { type CheckRecord, statusRecords, swarmKey } from "@swarmkit/spec/backups";
+import { CliError } from "../../base/errors.ts";
+import { toListedBackup } from "../../format/backup-tables.ts";
+import { toPrintable } from "../../format/printable.ts";
+import { awaitCheck, failIfDamaged } from "../../operations/backups/await-check.ts";
+import type { CommandContext } from "../../operations/command/context.ts";
+import { type AnyCommand, defineCommand } from "../../operations/command/define-command.ts";
+
+interface Flags {
+  readonly force: boolean;
+  readonly detach: boolean;
+}
+
+export const backupRepair: AnyCommand = defineCommand<Flags>({
+  summary: "Repair the backup repository, and save the live data again",
+  flags: {
+    force: {
+      kind: "switch",
+      short: "f",
+      summary: "give up the backups that an earlier repair has reported as lost or at risk",
+    },
+    detach: { kind: "switch", short: "d", summary: "exit without waiting for the result" },
+  },
+  async run(context, { flags }) {
+    const { client, tell } = context;
+    await client.call("CheckBackups", { repair: true, force: flags.force ?? false });
+    if (flags.detach === true) return;
+    const check = await awaitCheck(context, "the repair");
+    const fail = (why: string, remedy: string) =>
+      new CliError("failed", { what: "the repair is incomplete", why, remedy });
+    if (check.error !== "") throw fail(check.error, "fix the cause, then run the command again");
+    await writeFates(context, check);
+    const unsaved = (await listRecords(client, statusRecords)).filter(
+      ({ key, record }) =>
+        record.error !== "" &&
+        (key === swarmKey || (record.serviceId && (record.schedule || record.backupId))),
+    );
+    for (const { key, record } of unsaved)
+      tell(`Not saved: ${key}: ${toPrintable(record.error)}\n`);
+    if (check.lostIds.length > 0)
+      throw fail(
+        "the lost backups lack data, and no old backup expires while they exist",
+        "to remove them, including whatever is still readable in them, run 'swarmctl backup repair --force'",
+      );
+    failIfDamaged(check);
+    tell("The repository is intact\n");
+    if (unsaved.length > 0)
+      throw fail(
+        "some live data was not saved",
+        "fix the cause, then run 'swarmctl backup run SERVICE'",
+      );
+  },
+});
+
+async function writeFates(
+  context: CommandContext,
+  { abandonedIds, healedIds, lostIds }: CheckRecord,
+): Promise<void> {
+  const { backups } = await context.client.call("ListBackups", {});
+  const names = new Map(
+    backups.map((it) => [it.id, `${it.id} of ${it.service} (${toListedBackup(it).time})`]),
+  );
+  const removedIds = abandonedIds.filter((id) => !names.has(id));
+  for (const [fate, ids] of Object.entries({
+    Healed: healedIds,
+    Removed: removedIds,
+    Lost: lostIds,
+  }))
+    for (const id of ids) context.write(`${fate}: backup ${toPrintable(names.get(id) ?? id)}\n`);
+}
