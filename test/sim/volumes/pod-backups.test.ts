@@ -13,6 +13,7 @@ import {
 } from "../../../packages/swarmd/src/core/backups/restore-steps.ts";
 import { succeed } from "../../../packages/swarmd/src/core/lib/outcome.ts";
 import { putRecord } from "../../../packages/swarmd/src/core/records/records.ts";
+import { toLoaderSpec } from "../../../packages/swarmd/src/core/records/run-spec.ts";
 import { unwrap } from "../../../packages/swarmd/src/shell/base/refusal-error.ts";
 import { toBackupSequence } from "./backup-sequences.ts";
 import { create, runSequence } from "./sequences.ts";
@@ -117,4 +118,15 @@ test.each([
   const change = getCodec("PlannedChange").create({ createService: { spec } });
   const findings = reviewChanges(toSwarmState({}), [change], {});
   expect(findings.some(({ reason }) => reason.includes("hides the root password"))).toBe(warns);
+});
+
+test("only a preset loads its dump without a health check", async () => {
+  const { world, pod } = await start();
+  const backup = { ...dump, files: [{ ...dump.files[0], path: "/app_a.1.postgres.sql" }] };
+  const checks = ["", "load"].map((command) => {
+    const request = { view: world.view, service: pod, restore: { ...newRestore, command } };
+    const [target] = unwrap(planRestore(request, backup)).slots;
+    return toLoaderSpec(pod, "loader", target).task.container.healthcheck?.test;
+  });
+  expect(checks).toEqual([["NONE"], undefined]);
 });

@@ -32,6 +32,10 @@ export function resolveDumpCommands(spec: Labeled, savedPath?: string): DumpComm
   return { dump: ["sh", "-c", dump], restore: ["sh", "-c", restore] };
 }
 
+export function isPresetRestore(words: readonly string[]): boolean {
+  return backupPresets.some((preset) => words.includes(presetScripts[preset].restore));
+}
+
 /** Only the path names the preset. The backup's method is `command`, so that no release mistakes the file for an archive. */
 export function toDumpPath(slotKey: string, preset?: BackupPreset): string {
   return preset === undefined ? `/${slotKey}.dump` : `/${slotKey}.${preset}.sql`;

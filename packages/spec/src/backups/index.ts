@@ -25,6 +25,7 @@ export {
 } from "./checks.ts";
 export {
   describeDumpRestore,
+  isPresetRestore,
   presetOfDump,
   resolveDumpCommands,
   savesDump,

@@ -8,6 +8,7 @@ import type {
   TaskSpec,
 } from "@swarmkit/proto/types";
 import { defaultPlacement, defaultRestartPolicy, wantedNetworks } from "@swarmkit/spec";
+import { isPresetRestore } from "@swarmkit/spec/backups";
 import { type Labels, readLabel, serviceMarkers } from "@swarmkit/spec/labels";
 import { parseShellWords } from "@swarmkit/spec/parse";
 import { affinityPolicy, strategyPolicy, zoneMaxPolicy } from "@swarmkit/spec/placement";
@@ -92,12 +93,24 @@ export function toHookSpec(
 export function toLoaderSpec(
   owner: Service,
   name: string,
-  { slot, nodeId }: { readonly slot: number; readonly nodeId: string },
+  {
+    slot,
+    nodeId,
+    load,
+  }: {
+    readonly slot: number;
+    readonly nodeId: string;
+    readonly load?: { readonly words: readonly string[] } | undefined;
+  },
 ): ServiceSpec {
   const members = listMembers(owner.spec.task);
   // The program may not start on a new volume that its init containers have not prepared.
   const task = joinMembers([members[0], ...listSteps(members, members[0].name, "PRE_START")]);
-  const container = task.container && expandInMounts(task.container, "Task.Slot", String(slot));
+  const container = task.container && {
+    ...expandInMounts(task.container, "Task.Slot", String(slot)),
+    // A preset waits for the server itself, and a health check may need the data that it has yet to load.
+    ...(load && isPresetRestore(load.words) && { healthcheck: noHealthCheck }),
+  };
   // The slot's task may still hold the reservations.
   const resources = task.resources && { ...task.resources, reservations: undefined };
   const loader = { ...task, container, resources, restart: noRestart };
