@@ -1,0 +1,102 @@
+// Removes a stack with PostgreSQL and MariaDB, deletes its volumes, and restores it from the presets' dumps.
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, onTestFinished, test } from "vitest";
+import { hasProgramsFor } from "../../scripts/lib/debian/test-programs.ts";
+import { ContainerHosts } from "../../scripts/lib/hosts/container-hosts.ts";
+import { hasGoEngine } from "../../scripts/lib/hosts/go-engine.ts";
+import { hasNetworkLabFor } from "../../scripts/lib/hosts/network-lab.ts";
+import { buildMariadbImage } from "../../scripts/lib/images/mariadb-image.ts";
+import { buildPostgresImage } from "../../scripts/lib/images/postgres-image.ts";
+import { importImage } from "../../scripts/lib/images/test-image.ts";
+import { makeTestDir } from "../../scripts/lib/swarm/swarmd-run.ts";
+
+const what = "database presets";
+const isPossible = hasGoEngine(what) && hasNetworkLabFor(what) && hasProgramsFor(what, ["restic"]);
+
+/** The table's row is a statement that the restore omits. The reader logs in with a password, and has access only through a role. */
+const servers = {
+  postgres: {
+    build: buildPostgresImage,
+    path: "/var/lib/postgresql/data",
+    environment: { POSTGRES_USER: "shop", POSTGRES_PASSWORD_FILE: "/run/secrets/password" },
+    health: "pg_isready -h 127.0.0.1",
+    admin: 'psql -U shop -c "$1" "$0"',
+    reader: 'PGPASSWORD=own psql -h 127.0.0.1 -U reader -At -c "$1" "$0"',
+    account: "CREATE USER reader PASSWORD 'own' IN ROLE readers",
+  },
+  mariadb: {
+    build: buildMariadbImage,
+    path: "/var/lib/mysql",
+    environment: { MARIADB_DATABASE: "shop", MARIADB_ROOT_PASSWORD_FILE: "/run/secrets/password" },
+    health: "mariadb --defaults-file=/var/lib/mysql/.my-healthcheck.cnf -h 127.0.0.1 -e 'DO 0'",
+    admin: 'MYSQL_PWD=$(cat /run/secrets/password) mariadb -e "$1" "$0"',
+    reader: 'mariadb -u reader -pown -N -e "$1" "$0"',
+    account:
+      "CREATE USER reader IDENTIFIED BY 'own'; GRANT readers TO reader; SET DEFAULT ROLE readers FOR reader",
+  },
+};
+const content = (database: string) => `
+  CREATE TABLE notes AS SELECT 'CREATE ROLE shop;' AS note;
+  CREATE FUNCTION place() RETURNS text RETURN '${database}';
+  GRANT SELECT ON notes TO readers; GRANT EXECUTE ON FUNCTION place TO readers`;
+
+test.runIf(isPossible)(
+  "whole servers come back with one command",
+  { timeout: 600_000 },
+  async () => {
+    const dir = makeTestDir();
+    onTestFinished(() => dir.remove());
+    const hosts = await ContainerHosts.start("dbp", ["host"], { managers: 1 });
+    onTestFinished(() => hosts.destroy());
+    const ctl = (line: string, ...more: string[]) =>
+      hosts.local.mustCtl(...line.split(" "), ...more);
+    const services = {};
+    for (const [name, { build, path, environment, health }] of Object.entries(servers)) {
+      const image = await build();
+      await importImage(hosts.engine("host").socketPath, image);
+      services[name] = {
+        image: image.name,
+        environment,
+        secrets: ["password"],
+        volumes: [`${name}:${path}`],
+        healthcheck: { test: health, interval: "2s", start_period: "2m" },
+        deploy: {
+          labels: { "swarmkit.ts.backup-method": name },
+          update_config: { monitor: "1ms" },
+        },
+      };
+    }
+    const secrets = { password: { file: "password" } };
+    const file = join(dir.path, "compose.json");
+    writeFileSync(join(dir.path, "password"), 'a $b "c" *\n');
+    writeFileSync(
+      file,
+      JSON.stringify({ services, secrets, volumes: { postgres: {}, mariadb: {} } }),
+    );
+    await ctl("backup enable", join(dir.path, "repository"), "--output", join(dir.path, "kit"));
+    await ctl("stack deploy app --no-resolve-image -c", file);
+    for (const [name, { admin, account }] of Object.entries(servers)) {
+      const run = (database, sql) => hosts.exec(`app_${name}`, "sh", "-c", admin, database, sql);
+      for (const sql of ["CREATE DATABASE wiki", "CREATE ROLE readers", account])
+        await run("shop", sql);
+      for (const database of ["shop", "wiki"]) await run(database, content(database));
+      await ctl(`backup run app_${name}`);
+    }
+
+    await ctl("stack rm app");
+    await ctl("volume rm --force --node host app_postgres app_mariadb");
+    expect(await hosts.engine("host").docker("volume", "ls", "-q")).not.toMatch(/^app_\w+$/m);
+    await ctl("backup restore app");
+
+    for (const [name, { reader }] of Object.entries(servers)) {
+      for (const database of ["shop", "wiki"]) {
+        const run = (sql) => hosts.exec(`app_${name}`, "sh", "-c", reader, database, sql);
+        expect(await run("SELECT concat(note, place()) FROM notes")).toContain(
+          `CREATE ROLE shop;${database}`,
+        );
+        await expect(run("DELETE FROM notes")).rejects.toThrow("denied");
+      }
+    }
+  },
+);
