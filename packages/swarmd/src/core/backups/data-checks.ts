@@ -32,7 +32,7 @@ export function checkSize(
   const advice =
     errorOutput === undefined || presetOfDump(path) !== undefined
       ? adviseOnLoss(service)
-      : `the backup command may have failed, which a pipe can hide, so check and correct it first; only if its output is complete: ${adviseOnLoss(service)}`;
+      : `the backup command may have failed, which a pipe can hide, so check and correct it first; only if its output is complete, run 'swarmctl backup run --force ${service}', and if data is lost, 'swarmctl backup restore ${service}'`;
   return `${path.slice(1)} ${what}, so it was not saved${quoted}; ${advice}; ${optOut}`;
 }
 

@@ -38,7 +38,7 @@ interface LoaderOwner {
 export class BackupLoader {
   /** The staging volumes of each slot, by the volumes that they will replace. */
   readonly staged: Map<number, Map<string, string>> = new Map();
-  /** By staging volume, the size of its archive, unless that has no files. */
+  /** By staging volume, the size of its archive, unless that has no files. By path, the size of a dump. */
   readonly sizes: Map<string, number> = new Map();
   loadedBytes = 0;
   readonly #context: JobContext;
@@ -135,9 +135,11 @@ export class BackupLoader {
       signal,
     );
     const command = new TaskCommand({ callNode, task, words, signal, view: () => store.view() });
+    const bytesBefore = this.loadedBytes;
     const error = await command
       .load(this.#count(restic.read(dump)))
       .then(() => undefined, messageOf);
+    this.sizes.set(dump.path, this.loadedBytes - bytesBefore);
     // A program that keeps its data in memory saves it when it stops, so it must not have crashed.
     describeStart(store.view(), target, task.serviceId);
     if (error === undefined) await this.#owner.check?.(task);

@@ -7,6 +7,7 @@ import {
   type RestoreRecord,
   restoreRecords,
   statusRecords,
+  toDumpPath,
 } from "@swarmkit/spec/backups";
 import { slotKey } from "@swarmkit/spec/local-data";
 import { toMarker } from "@swarmkit/spec/records";
@@ -154,6 +155,8 @@ export class RestoreRun {
     // The next backup is compared with what has been restored.
     const sizes: Record<string, number | undefined> = {};
     for (const [target, copies] of markers) {
+      sizes[toDumpPath(slotKey(key, target.slot))] =
+        target.load && this.#loader.sizes.get(target.load.dump.path);
       for (const copy of copies) {
         const staging = this.#loader.staged.get(target.slot)?.get(copy.name) ?? "";
         sizes[toArchivePath(slotKey(key, target.slot), copy.name)] =
