@@ -1,0 +1,61 @@
+// Runs Debian's restic, the oldest that is supported.
+import { execFileSync } from "node:child_process";
+import { once } from "node:events";
+import { readdirSync, watch } from "node:fs";
+import { createServer } from "node:http";
+import { join } from "node:path";
+import { describe, expect, onTestFinished, test } from "vitest";
+import { Restic } from "../../packages/swarmd/src/shell/manager/backups/restic.ts";
+import { makeTempDir } from "../../packages/swarmd/src/shell/manager/raft/testing/temp-dir.ts";
+import { hasProgramsFor } from "../../scripts/lib/debian/test-programs.ts";
+
+function open(variables: Record<string, string> = {}) {
+  const dir = makeTempDir();
+  onTestFinished(() => dir.remove());
+  const abort = new AbortController();
+  const kit = { RESTIC_REPOSITORY: dir.path, RESTIC_PASSWORD: "password", ...variables };
+  const restic = new Restic({ kit, signal: abort.signal, cacheDirectory: join(dir.path, "cache") });
+  return { abort, restic, locks: join(dir.path, "locks") };
+}
+
+describe.runIf(hasProgramsFor("restic's logins and locks", ["restic"]))(
+  "restic",
+  { timeout: 120_000 },
+  () => {
+    test("logs in to a REST server with the kit's variables", async () => {
+      const password = "p@ss:/ $&'%";
+      const server = createServer((_, response) => response.writeHead(404).end());
+      onTestFinished(() => void server.close());
+      await once(server.listen(0, "127.0.0.1"), "listening");
+      const { restic } = open({
+        RESTIC_REPOSITORY: `rest:http://127.0.0.1:${server.address().port}/`,
+        RESTIC_REST_USERNAME: "me",
+        RESTIC_REST_PASSWORD: password,
+      });
+      const [[request], error] = await Promise.all([
+        once(server, "request"),
+        restic.checkReadable().catch(String),
+      ]);
+      expect(request.headers.authorization).toBe(`Basic ${btoa(`me:${password}`)}`);
+      expect(error).not.toMatch(/p(@|%40)ss/);
+    });
+
+    test("leaves no lock if it is interrupted", async () => {
+      const { abort, locks, restic } = open();
+      await restic.run({ words: ["init"], idleMs: 60_000 });
+      const watcher = watch(
+        locks,
+        (_, name) => name?.length === 64 && abort.abort(new Error("interrupted")),
+      );
+      onTestFinished(() => watcher.close());
+      // This command locks the repository, and then waits for a new password that never arrives.
+      const fifo = join(locks, "../fifo");
+      execFileSync("mkfifo", [fifo]);
+      const words = ["key", "passwd", "--new-password-file", fifo];
+      await expect(restic.run({ words, idleMs: 60_000 }, { unlocks: true })).rejects.toThrow(
+        "interrupted",
+      );
+      expect(readdirSync(locks)).toEqual([]);
+    });
+  },
+);
