@@ -1,4 +1,6 @@
 // The text of `backup` events. Progress and repeated failures are not events.
+
+import type { CheckRecord } from "./checks.ts";
 import {
   type BackupStatus,
   hasLostSchedule,
@@ -29,4 +31,12 @@ export function describeRestoreChange(
     return old?.id === id && isRestoreActive(old) ? undefined : `${subject} started`;
   if (old?.id === id && old.phase === phase) return undefined;
   return `${subject} ${phase}${phase === "failed" ? `: ${error}` : ""}`;
+}
+
+export function describeCheckChange(old: CheckRecord, check: CheckRecord): string | undefined {
+  const { checkedAt, damage, error } = check;
+  if (damage !== old.damage)
+    return damage === "" ? "repository repaired" : `repository damaged: ${damage}`;
+  if (error !== "" && old.error === "") return `check failed: ${error}`;
+  return checkedAt !== old.checkedAt && damage === "" ? "repository checked" : undefined;
 }

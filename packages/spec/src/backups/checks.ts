@@ -51,11 +51,3 @@ export const checkRecords: RecordKind<CheckRecord> = defineRecordKind<CheckRecor
   "Checks and repairs of the backup repository",
   { ...newCheck, phase: oneOf(checkPhases, { unknown: "idle" }) },
 );
-
-export function describeCheckChange(old: CheckRecord, check: CheckRecord): string | undefined {
-  const { checkedAt, damage, error } = check;
-  if (damage !== old.damage)
-    return damage === "" ? "repository repaired" : `repository damaged: ${damage}`;
-  if (error !== "" && old.error === "") return `check failed: ${error}`;
-  return checkedAt !== old.checkedAt && damage === "" ? "repository checked" : undefined;
-}

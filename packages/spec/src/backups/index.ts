@@ -14,13 +14,12 @@ export {
   verifyCommandPolicy,
 } from "../policies/backup-policies.ts";
 export { supportsBackups } from "../policies/mixed-managers.ts";
-export { describeRestoreChange, describeStatusChange } from "./changes.ts";
+export { describeCheckChange, describeRestoreChange, describeStatusChange } from "./changes.ts";
 export {
   type CheckRecord,
   checkPhases,
   checkRecords,
   dataPartCount,
-  describeCheckChange,
   newCheck,
 } from "./checks.ts";
 export {
