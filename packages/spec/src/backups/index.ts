@@ -15,13 +15,7 @@ export {
 } from "../policies/backup-policies.ts";
 export { supportsBackups } from "../policies/mixed-managers.ts";
 export { describeCheckChange, describeRestoreChange, describeStatusChange } from "./changes.ts";
-export {
-  type CheckRecord,
-  checkPhases,
-  checkRecords,
-  dataPartCount,
-  newCheck,
-} from "./checks.ts";
+export { type CheckRecord, checkPhases, checkRecords, dataPartCount, newCheck } from "./checks.ts";
 export {
   describeDumpRestore,
   isPresetRestore,
