@@ -99,6 +99,8 @@ export class DeployWorld {
   /** Called each time the clock advances. */
   onStep: () => void = () => undefined;
   onCommit: (commit: Commit) => void = () => undefined;
+  /** Further parts of the manager, for the requests of users. */
+  protected apis: object = {};
   readonly #prng: Prng;
   readonly #watchers = new Set<(commit: Commit) => void>();
   #runCount = 0;
@@ -229,9 +231,9 @@ export class DeployWorld {
       try {
         await command.meanwhile?.(count);
         command.observe?.(name);
-        if (command.user === undefined || !isServedForUsers(name))
+        if (command.user === undefined || !isServedForUsers(name, this.apis))
           return await direct.call(name, request);
-        const response = await callAs(this.swarm, command.user, name, request);
+        const response = await callAs(this.swarm, command.user, name, request, this.apis);
         writes.push(...listWrites(name, request));
         return response;
       } finally {

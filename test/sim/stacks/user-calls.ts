@@ -7,11 +7,13 @@ import { ControlApi } from "../../../packages/swarmd/src/shell/manager/api/contr
 import { rpcTable } from "../../../packages/swarmd/src/shell/manager/api/rpc-table.ts";
 import { bindRpc } from "../../../packages/swarmd/src/shell/manager/api/serve-rpc.ts";
 
-export function isServedForUsers(name) {
-  return rpcTable[name].kind !== "shell" || name === "CheckChanges";
+export function isServedForUsers(name, { repository }) {
+  const { kind, resource } = rpcTable[name];
+  if (resource === "backup" && repository !== undefined) return true;
+  return kind !== "shell" || name === "CheckChanges";
 }
 
-export async function callAs(swarm, principal, name, request) {
+export async function callAs(swarm, principal, name, request, moreApis = {}) {
   const view = () => swarm.view;
   const control = new ControlApi({
     store: {
@@ -25,9 +27,10 @@ export async function callAs(swarm, principal, name, request) {
   });
   const codec = getCodec(rpcs[name].request);
   const input = codec.decode(codec.encode(codec.create(request)));
-  const apis = { control, view, audit: { isEnabled: false } };
+  const apis = { control, view, audit: { isEnabled: false }, ...moreApis };
+  const { signal } = new AbortController();
   try {
-    return await bindRpc(name)(apis, input, { caller: { principal, nodeId: "" } });
+    return await bindRpc(name)(apis, input, { caller: { principal, nodeId: "" }, signal });
   } catch (error) {
     if (!(error instanceof RefusalError)) throw error;
     const status = error.code.toUpperCase().replaceAll("-", "_");

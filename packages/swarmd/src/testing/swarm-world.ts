@@ -254,6 +254,14 @@ export class SwarmWorld {
     this.settle();
   }
 
+  /** Advances the clock in one step, which costs the same for any span. No agent misses a heartbeat, but other work is late. */
+  skip(spanMs: Millis): void {
+    this.now += spanMs;
+    for (const agent of this.agents.values()) this.#act(agent);
+    this.tick();
+    this.settle();
+  }
+
   /** Commits proposals and runs the agents until they are idle, without advancing the clock. */
   settle(): void {
     for (let round = 0; ; round += 1) {

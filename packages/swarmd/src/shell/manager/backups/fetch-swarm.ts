@@ -16,7 +16,7 @@ import { findCertificateExpiry } from "../../identity/node-identity.ts";
 import { backupMagic } from "../snapshots/backup-format.ts";
 import { type Backup, readBackup } from "../snapshots/backup-reader.ts";
 import { stateFile } from "./job-context.ts";
-import { memoryDirectory, Restic } from "./restic.ts";
+import { memoryDirectory, Restic, type ResticOptions } from "./restic.ts";
 
 const kitBytesMax = 1024 * 1024;
 
@@ -34,13 +34,15 @@ export async function readKit(path: string): Promise<KitVariables | undefined> {
   );
 }
 
+interface FetchOptions extends Pick<ResticOptions, "cacheDirectory" | "runRestic"> {
+  readonly ids: IdSource;
+  readonly nowMs: number;
+}
+
 /** Returns the state with which the recovered swarm starts. */
-export async function fetchSwarm(
-  kit: KitVariables,
-  options: { readonly cacheDirectory: string; readonly ids: IdSource; readonly nowMs: number },
-): Promise<Backup> {
-  const { cacheDirectory, ids, nowMs: now } = options;
-  const restic = new Restic({ kit, cacheDirectory, signal: new AbortController().signal });
+export async function fetchSwarm(kit: KitVariables, options: FetchOptions): Promise<Backup> {
+  const { ids, nowMs: now } = options;
+  const restic = new Restic({ ...options, kit, signal: new AbortController().signal });
   let remedy = "check the kit, and that this host can reach the repository";
   try {
     await restic.checkReadable();
