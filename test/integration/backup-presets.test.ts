@@ -62,7 +62,7 @@ test.runIf(isPossible)(
         volumes: [`${name}:${path}`],
         healthcheck: { test: health, interval: "2s", start_period: "2m" },
         deploy: {
-          labels: { "swarmkit.ts.backup-method": name },
+          labels: { "swarmkit.ts.backup-method": name, "swarmkit.ts.backup-verify": "never" },
           update_config: { monitor: "1ms" },
         },
       };
