@@ -1,0 +1,262 @@
+// Brings back removed services with the real command, leader and jobs, on a repository in memory.
+import { expect, onTestFinished, test, vi } from "vitest";
+import { makeTempDir } from "../../../packages/swarmd/src/shell/manager/raft/testing/temp-dir.ts";
+import { aUser } from "../../../packages/swarmd/src/testing/access-world.ts";
+import { Random } from "../engine/random.ts";
+import { MemoryRestic } from "../volumes/accidents/memory-restic.ts";
+import { Site } from "../volumes/accidents/site.ts";
+
+const hourMs = 3_600_000;
+const labels = {
+  "swarmkit.ts.backup": "@yearly",
+  "swarmkit.ts.backup-method": "live",
+  "swarmkit.ts.backup-verify": "never",
+  "swarmkit.ts.sticky-volumes": "true",
+};
+const db = { image: "box", volumes: ["data:/data"], secrets: ["key"], deploy: { labels } };
+const web = { image: "box", ports: ["8080:80"], secrets: ["key"] };
+
+class Shop {
+  readonly site: Site;
+  onRestic = (_words: readonly string[]): unknown => undefined;
+
+  constructor(seed = 1) {
+    const restic = new MemoryRestic();
+    const ignore = () => undefined;
+    const observer = { wrote: ignore, saved: ignore, forgot: ignore };
+    const runRestic = async (_site, call) => {
+      await this.onRestic(call.words);
+      return await restic.run(call, observer);
+    };
+    const { path: directory, remove } = makeTempDir();
+    onTestFinished(remove);
+    const around = { directory, states: new Map(), runRestic, finished: ignore };
+    this.site = new Site("host", seed, around);
+    this.site.start();
+  }
+
+  /** Returns a swarm whose stack has the key `one` and a backup of the data `rows`. */
+  static async start(more = {}, seed = 1): Promise<Shop> {
+    const shop = new Shop(seed);
+    await shop.ctl("backup enable /backups");
+    await shop.deploy("one", more);
+    await shop.save("rows");
+    return shop;
+  }
+
+  async ctl(line: string, exitCode: number | "any" = 0, options = {}): Promise<string> {
+    await this.pass(10_000);
+    const user = aUser({ role: "admin", stacks: [] });
+    const result = await this.site.run({ line: `--timeout 10m ${line}`, user, ...options });
+    const output = result.stdout + result.stderr;
+    if (exitCode !== "any") expect(result.exitCode, `${line}\n${output}`).toBe(exitCode);
+    return output;
+  }
+
+  deploy(key: string, more = {}): Promise<string> {
+    const file = {
+      services: { db, web, ...more },
+      volumes: { data: {}, cache: {} },
+      secrets: { key: { file: "key" } },
+    };
+    const files = { "compose.yaml": JSON.stringify(file), key };
+    return this.ctl("stack deploy --prune --resolve-image never shop", 0, { files });
+  }
+
+  async save(data: string): Promise<void> {
+    this.site.host.write("shop_data", data);
+    await this.ctl("backup run --force shop_db");
+  }
+
+  async destroy(): Promise<void> {
+    await this.ctl("stack rm shop");
+    for (const volume of ["shop_data", "shop_cache"]) this.site.host.remove(volume);
+  }
+
+  async pass(spanMs: number): Promise<void> {
+    this.site.swarm.skip(spanMs);
+    await this.site.work();
+  }
+
+  list(table = "service"): readonly string[] {
+    return this.site.view
+      .find(table, { by: "all" })
+      .map(({ spec }) => spec.annotations.name)
+      .filter((it) => it.startsWith("shop"))
+      .sort();
+  }
+
+  /** The data in use, and the keys of the two services. */
+  get state(): string {
+    const { host, view } = this.site;
+    const keys = ["shop_db", "shop_web"]
+      .flatMap((name) => view.find("service", { by: "name", name }))
+      .map(({ spec }) => view.get("secret", spec.task.container.secrets[0].secretId))
+      .map(({ spec }) => Buffer.from(spec.data));
+    return [
+      host.listUsed().includes("shop_data") ? host.read("shop_data") : "stopped",
+      ...keys,
+    ].join(" ");
+  }
+}
+
+test.each([1, 2, 3, 4, 5, 6])(
+  "data comes back with the key that wrote it (seed %i)",
+  async (seed) => {
+    const random = new Random(seed, "history");
+    const shop = await Shop.start({}, seed);
+    const moments = [];
+    let key = "one";
+    let saved = "rows one one";
+    for (let step = 0; step < 6; step += 1) {
+      if (random.chance(0.25)) await shop.destroy();
+      if (random.chance(0.6)) key = `key${step}`;
+      await shop.deploy(key);
+      if (random.chance(0.5)) {
+        await shop.save(`rows${step}`);
+        saved = shop.state;
+      }
+      if (random.chance(0.5)) await shop.pass(hourMs);
+      moments.push({ saved, flag: ` --at ${new Date(shop.site.swarm.now).toISOString()}` });
+    }
+    for (const moment of [{ saved, flag: "" }, random.pick(moments)]) {
+      await shop.destroy();
+      await shop.pass(hourMs);
+      const line = `backup restore shop${moment.flag}`;
+      await shop.ctl(line, "any", { isKilled: () => random.chance(0.2) });
+      await shop.ctl(line);
+      expect(shop.state).toBe(moment.saved);
+      shop.site.host.write("shop_data", "newer");
+      await shop.ctl(line);
+      expect(shop.state).toMatch(/^newer/);
+    }
+  },
+);
+
+test("a removal long ago takes few reads, and the stack can be deployed and removed again", async () => {
+  const shop = await Shop.start();
+  await shop.destroy();
+  for (let hour = 0; hour < 45; hour += 1) await shop.pass(hourMs);
+  expect(await shop.ctl("backup status")).toContain("shop_db: removed, but has backups");
+  await shop.ctl("backup restore shop", "any", { user: aUser({ stacks: ["shop"] }) });
+  await shop.ctl("backup restore shpo", 3);
+  expect(shop.list()).toEqual([]);
+  let readCount = 0;
+  shop.onRestic = ([command]) => (readCount += Number(command === "dump"));
+  expect(await shop.ctl("backup restore shop")).not.toContain("Warning");
+  expect(readCount).toBeLessThan(15);
+  expect(await shop.deploy("one")).not.toMatch(/Updating|Creating/);
+  await shop.ctl("stack rm shop", 0, { user: aUser({ stacks: ["shop"] }) });
+  expect([...shop.list("secret"), ...shop.list("network")]).toEqual([]);
+});
+
+test("newer data is replaced only after a warning, and the advice of 'stack rm' keeps it", async () => {
+  const shop = await Shop.start();
+  shop.site.host.write("shop_data", "newer");
+  const [, advice] = /'swarmctl (.*)'/.exec(await shop.ctl("stack rm shop"));
+  expect(await shop.ctl("backup restore shop", 1, { answer: false })).toContain(
+    "may have newer data",
+  );
+  await shop.ctl("backup restore shop_db --as copy");
+  expect(shop.site.host.read("copy_shop_data")).toBe("rows");
+  expect(shop.list()).toEqual([]);
+  await shop.ctl(advice);
+  expect(shop.state).toBe("newer one one");
+});
+
+test("a stack that was deployed again never gets mismatched data silently", async () => {
+  const shop = await Shop.start();
+  await shop.destroy();
+  await shop.deploy("two");
+  await shop.save("empty");
+  const [id] = /--id \w+/.exec(await shop.ctl("backup restore shop", 1));
+  expect(await shop.ctl(`backup restore shop ${id}`, 1)).toContain("has changed");
+  expect(await shop.ctl(`backup restore shop_db ${id}`)).toContain("has changed");
+  await shop.ctl("service rm shop_db");
+  expect(await shop.ctl(`backup restore shop_db ${id}`)).toContain("has other data now");
+  expect(shop.state).toBe("rows one two");
+  await shop.ctl("stack rm shop");
+  await shop.ctl(`backup restore shop ${id}`);
+  expect(shop.state).toBe("rows one one");
+});
+
+test.each([
+  ["service create -d --name other --publish 8080:80 box", "already in use"],
+  ["service create -d --name shop_web box", "not part of the stack"],
+  ["service create -d --name other --volume shop_data:/data box", "writes to the data"],
+  ["network create --driver overlay shop_default", "another owner"],
+])("after '%s', nothing is created", async (line, reason) => {
+  const shop = await Shop.start();
+  await shop.destroy();
+  await shop.ctl(line);
+  expect(await shop.ctl("backup restore shop", 1)).toContain(reason);
+  expect(shop.list("secret")).toEqual([]);
+});
+
+test("nothing runs again, or without its data", async () => {
+  const more = {
+    web: { ...web, deploy: { labels: { "swarmkit.ts.pre-deploy": "migrate" } } },
+    seed: { image: "box", deploy: { mode: "replicated-job" } },
+    mail: { image: "box", deploy: { labels: { "swarmkit.ts.cron": "* * * * *" } } },
+    cache: { image: "box", volumes: ["cache:/cache"] },
+  };
+  const shop = await Shop.start({ ...more, old: { image: "box" } });
+  await shop.deploy("one", more);
+  await shop.destroy();
+  shop.onRestic = (words) =>
+    words.join().includes(".tar") && Promise.reject(new Error("no connection"));
+  expect(await shop.ctl("backup restore shop", 1)).toMatch(
+    /shop_seed: not recreated.*shop_old was removed/s,
+  );
+  shop.site.advance(70_000);
+  expect(shop.list()).toEqual(["shop_cache", "shop_db", "shop_mail", "shop_web"]);
+  expect(shop.site.host.listUsed()).toEqual([]);
+  shop.onRestic = () => undefined;
+  expect(await shop.ctl("backup restore shop", 1)).toContain("shop_cache no longer exists");
+  expect(shop.site.host.listUsed()).toEqual(["shop_data"]);
+  await shop.ctl("backup restore shop_cache --cancel");
+  await shop.ctl("backup restore shop");
+  expect(shop.list().join()).toMatch(/shop_mail[^,]/);
+});
+
+test("a name of both a stack and a service needs a choice", async () => {
+  const shop = await Shop.start();
+  await shop.ctl(
+    "service create --name shop --volume own:/data --backup @yearly --backup-method live box",
+  );
+  await shop.ctl("service rm shop");
+  await shop.destroy();
+  const [id] = /--id \w+/.exec(await shop.ctl("backup restore shop", 1));
+  await shop.ctl(`backup restore shop ${id}`);
+  expect(shop.list()).toEqual(["shop"]);
+  await shop.ctl("backup restore shop --stack");
+  expect(shop.state).toBe("rows one one");
+});
+
+test("a local time that selects another backup than UTC would must be confirmed", async () => {
+  vi.stubEnv("TZ", "America/New_York");
+  onTestFinished(() => vi.unstubAllEnvs());
+  const shop = await Shop.start();
+  const time = new Date(shop.site.swarm.now).toISOString().slice(0, 19);
+  await shop.save("junk");
+  const line = `backup restore shop_db --at ${time}`;
+  expect(await shop.ctl(line, 1, { answer: false })).toContain(`for UTC, use --at ${time}Z`);
+  await shop.ctl(`${line}Z`, 0, { answer: false });
+  expect(shop.state).toBe("rows one one");
+});
+
+test("a service that is removed during its first backup comes back", async () => {
+  const shop = new Shop();
+  await shop.ctl("backup enable /backups");
+  const { swarm } = shop.site;
+  shop.onRestic = (words) => {
+    const [service] = swarm.view.find("service", { by: "name", name: "db" });
+    if (words.join().includes(".tar")) swarm.write((tx) => tx.remove("service", service.id));
+  };
+  await shop.ctl(
+    "service create -d --name db --volume own:/data --backup @yearly --backup-method live box",
+  );
+  await shop.pass(10_000);
+  shop.onRestic = () => undefined;
+  expect(await shop.ctl("backup restore db")).toContain("db: using its spec");
+});
