@@ -43,6 +43,7 @@ withRestic(
     const world = new DeployWorld();
     const { swarm } = world;
     swarm.write((tx) => enableBackups(tx, kit, swarm.now));
+    swarm.settle();
     const restic = new Restic({ kit, cacheDirectory, signal: new AbortController().signal });
     const catalog = await restic.list();
     const digests: string[] = [];
@@ -68,6 +69,7 @@ withRestic(
         },
       },
     );
+    swarm.settle();
     expect(warnings).toEqual([]);
     expectStack(swarm.view);
     expect(digests).toEqual([...listBlobs(swarm.view).keys()]);
