@@ -71,7 +71,13 @@ function createSteps(random: Random, used: readonly string[]) {
     () => [`deployer: deploy ${stack()} hourly 1`, ...mix(), "wait 72"],
     () => [`admin: pin ${backup()}`, ...mix()],
     () => [damage(), ...mix(), wait(), ...(random.chance(0.5) ? [`repair ${stack()}`] : [])],
-    () => [damage(), "wait 168", `repair ${stack()}`],
+    // Only the rotation finds this damage, unless a verification happens to read the backup.
+    (old = backup()) => [
+      `admin: pin ${old}`,
+      `damage changed ${old} own`,
+      "wait 168",
+      `repair ${stack()}`,
+    ],
     () => [recover("loss"), ...mix(), "return", ...onBoth()],
     () => [recover("drill"), ...onBoth()],
     // The procedure of 0.4.0, whose second step is easy to forget.
