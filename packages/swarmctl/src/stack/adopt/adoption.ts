@@ -66,7 +66,7 @@ export async function findAdoption(
   );
   throw fail(
     `no available node has its containers${others.size > 0 ? `, only those of ${nameSome([...others])}` : ""}`,
-    "pass the project's name as the stack's, or omit --adopt if you have run 'docker compose down'",
+    "check with 'swarmctl node ls' that its node and engine are ready, pass the project's name as the stack's, or omit --adopt if you have run 'docker compose down'",
   );
 }
 

@@ -81,29 +81,46 @@ function toStages(containers: readonly ContainerInfo[]): readonly (readonly Cont
   return [containers.filter((it) => !later.includes(it)), ...toStages(later)];
 }
 
+/** `stopping` has the containers whose stop has failed. The signal still takes effect, for example when a hung disk recovers. */
 export async function stopProject(
   engine: Engine,
   { networks, stages }: ProjectState,
+  stopping: Set<string>,
 ): Promise<void> {
   // After a reboot, the engine starts even a stopped container whose policy is `always`.
   await forAll(stages.flat(), ({ id }) => engine.setRestartPolicy(id, noRestart));
   for (const stage of stages.toReversed())
-    await forAll(stage, ({ graceSeconds, id }) => engine.stopContainer(id, graceSeconds * 1000));
+    await forAll(stage, (it) => stopContainer(engine, it, stopping));
   // The stack's networks may need their names and subnets. The engine keeps one that another container uses.
   await forAll(networks, ({ Id }) => engine.removeNetwork(Id));
+}
+
+async function stopContainer(
+  engine: Engine,
+  { graceSeconds, id }: ContainerState,
+  stopping: Set<string>,
+): Promise<void> {
+  stopping.add(id);
+  await engine.stopContainer(id, graceSeconds * 1000);
+  stopping.delete(id);
 }
 
 export async function startProject(
   engine: Engine,
   { networks, stages }: ProjectState,
+  stopping: Set<string>,
   signal: AbortSignal,
 ): Promise<void> {
   const networkIds = new Map<string, string>();
   for (const network of networks)
     networkIds.set(network.Name, await restoreNetwork(engine, network));
-  for (const { endpoints, id, isRunning, restartPolicy } of stages.flat()) {
+  // A container that is stuck must not keep the others down.
+  const isStuck = ({ id }: ContainerState): number => Number(stopping.has(id));
+  for (const container of stages.flat().sort((left, right) => isStuck(left) - isStuck(right))) {
+    const { endpoints, id, isRunning, restartPolicy } = container;
     const current = (await engine.findContainer(id))?.NetworkSettings.Networks;
     if (current === undefined) continue;
+    if (stopping.has(id)) await stopContainer(engine, container, stopping);
     for (const [name, { Aliases, DriverOpts, IPAMConfig, Links }] of Object.entries(endpoints)) {
       const NetworkID = networkIds.get(name);
       if (NetworkID === undefined || current[name]?.NetworkID === NetworkID) continue;

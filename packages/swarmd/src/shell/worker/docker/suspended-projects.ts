@@ -51,6 +51,7 @@ interface Options {
 export class SuspendedProjects implements ProjectHost {
   readonly #options: Options;
   readonly #lock = new Semaphore(1);
+  readonly #stopping = new Set<string>();
   readonly #leases = new Map<string, CancelTimer>();
 
   private constructor(options: Options) {
@@ -81,7 +82,7 @@ export class SuspendedProjects implements ProjectHost {
       const state = saved && listIds(saved) === listIds(current) ? saved : current;
       await this.#save(name, { ...state, version: 1, isReplaced: false });
       await names.add(name, listNamesToReserve(name, await listProject(engine, name)));
-      await stopProject(engine, current).finally(() => void this.renew(name));
+      await stopProject(engine, current, this.#stopping).finally(() => void this.renew(name));
     });
   }
 
@@ -130,7 +131,7 @@ export class SuspendedProjects implements ProjectHost {
     const { engine, names, signal } = this.#options;
     const state = await readProject(engine, name);
     await this.#save(name, { ...state, version: 1, isReplaced: true });
-    await stopProject(engine, state);
+    await stopProject(engine, state, this.#stopping);
     const containers = await listProject(engine, name);
     await names.add(name, listNamesToReserve(name, containers));
     // Compose finds a renamed container by its labels and creates no other, so it cannot take the name in between.
@@ -167,7 +168,8 @@ export class SuspendedProjects implements ProjectHost {
   }
 
   async #start(name: string, saved: Suspension | undefined): Promise<void> {
-    if (saved !== undefined) await startProject(this.#options.engine, saved, this.#options.signal);
+    if (saved !== undefined)
+      await startProject(this.#options.engine, saved, this.#stopping, this.#options.signal);
     await rm(this.#pathOf(name), { force: true });
   }
 
