@@ -193,6 +193,15 @@ function describeUnmatched(
           : (describeEnclosing(view, service, (path) => path === source) ??
             `volume ${source} was skipped: the service does not write to it`),
       ),
+    ...matched
+      .filter(
+        ({ archive, source }) =>
+          archive && archive.source !== source && restore.volumePrefix === "",
+      )
+      .map(
+        ({ archive, name }) =>
+          `volume ${name} has the backup of ${archive?.source}, which the service no longer mounts`,
+      ),
     ...listWrittenVolumes(view, service, slot)
       .filter(({ name }) => !matched.some((it) => it.name === name))
       .map(({ name }) => `volume ${name} is not in the backup`),
