@@ -4,7 +4,7 @@ import { once } from "node:events";
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
-import { afterEach, beforeEach, expect, test } from "vitest";
+import { afterEach, beforeEach, expect, onTestFinished, test, vi } from "vitest";
 import { makeTempDir } from "../raft/testing/temp-dir.ts";
 import { type ResticCall, runRestic } from "./restic-process.ts";
 
@@ -51,6 +51,19 @@ test("saves nothing if the producer fails, and reports the producer's error", as
 test("reports restic's error if it exits while there is more input", async () => {
   const failing = run("echo 'Fatal: wrong password' >&2; exit 1", { input: endless() });
   await expect(failing).rejects.toThrow(/^wrong password$/);
+});
+
+test("does not take a slow consumer for a stall", async () => {
+  install("echo data");
+  vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] });
+  onTestFinished(() => vi.useRealTimers());
+  const output = runRestic(
+    { words: [], idleMs: 1000, signal: new AbortController().signal },
+    environment(),
+  );
+  await output.next();
+  vi.advanceTimersByTime(5000);
+  expect(await output.next()).toMatchObject({ done: true });
 });
 
 const retry = (name: string): string =>

@@ -80,8 +80,11 @@ export async function* runRestic(
     if (input === undefined) stdin.end();
     else feed(input, { stdin, lifeline, watch, signal }).catch((error) => failure.abort(error));
     for await (const chunk of stdout) {
-      watch.progressed();
+      // A database stops reading a dump while it builds an index.
+      watch.isHeldUp = true;
       yield chunk;
+      watch.isHeldUp = false;
+      watch.progressed();
     }
     const [[status]] = await exited;
     signal.throwIfAborted();
@@ -120,6 +123,7 @@ async function feed(
 
 /** Collects the error output, and reports a command that has stalled or keeps retrying. */
 class ErrorWatch {
+  isHeldUp = false;
   readonly #idleTimer: NodeJS.Timeout;
   #text = "";
   #isInTrace = false;
@@ -129,7 +133,7 @@ class ErrorWatch {
   constructor(stderr: Readable, call: ResticCall, fail: (error: Error) => void) {
     const { idleMs, onErrorLine, retryMs = retryMsMax } = call;
     const stalled = `no progress for ${Math.round(idleMs / 1000)} s`;
-    this.#idleTimer = setTimeout(() => fail(this.explain(stalled)), idleMs);
+    this.#idleTimer = setTimeout(() => this.isHeldUp || fail(this.explain(stalled)), idleMs);
     createInterface(stderr).on("line", (line) => {
       this.#isInTrace ||= stackFrame.test(line);
       if (this.#isInTrace) return;
