@@ -136,6 +136,13 @@ describe.runIf(isPossible).concurrent.each(["Debian", "conda-forge"])(
       await expectRun(lab, "repair", 0, "intact");
     });
 
+    test("a deleted snapshot file is reported", async () => {
+      const { lab, id } = await setUp("missing", "snapshots");
+      await expectRun(lab, "check", 1, `${id} of @swarm is missing`);
+      await expectRun(lab, "repair", 0, "intact");
+      await expectRun(lab, "check", 0, "");
+    });
+
     test("a repository that cannot be opened is a problem, but no damage", async () => {
       const { lab } = await setUp("missing", "keys");
       for (const problems of [[], [], ["backup-check-failed"]]) {

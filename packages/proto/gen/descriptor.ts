@@ -467,7 +467,8 @@ export const messages: Readonly<Record<string, string>> = {
 11 bytes uint64
 12 is_foreign bool
 13 is_pinned bool
-14 is_lost bool`,
+14 is_lost bool
+15 stack string`,
   BackupFile: `swarmkit.extension.v1.BackupFile
 1 snapshot_id string
 2 path string

@@ -702,6 +702,8 @@ export interface BackupEntry extends Message {
   readonly isPinned: boolean;
   /** Whether a check has found that the backup lacks data. */
   readonly isLost: boolean;
+  /** The service's stack at the time. Empty if it had none, or if it was not recorded. */
+  readonly stack: string;
 }
 
 /** One restic snapshot of a backup. */

@@ -74,11 +74,11 @@ export const lineageRecords: RecordKind<LineageRecord> = defineRecordKind(
 );
 
 /** Keyed by the backup's ID. */
-export const pinRecords: RecordKind<{ readonly service: string }> = defineRecordKind(
-  resourceKinds.backupPin,
-  "Backups that never expire",
-  { service: "" },
-);
+export const pinRecords: RecordKind<{ readonly service: string; readonly repositoryId: string }> =
+  defineRecordKind(resourceKinds.backupPin, "Backups that never expire", {
+    service: "",
+    repositoryId: "",
+  });
 
 /** Keyed by the service's name, and kept after its removal, so that a successor's empty volume is recognized. */
 export interface BackupStatus {
@@ -95,6 +95,8 @@ export interface BackupStatus {
   /** The number of backups that were requested outside the schedule, and how many of them have finished. */
   readonly requested: number;
   readonly served: number;
+  /** The last of those requests that came from a deployer. */
+  readonly deployersTicket: number;
   readonly isForced: boolean;
   /** Set by the restore of a snapshot file, after which the repository may have newer data than the swarm. */
   readonly needsForce: boolean;
@@ -134,6 +136,7 @@ export const newBackupStatus: BackupStatus = {
   plannedAt: 0,
   requested: 0,
   served: 0,
+  deployersTicket: 0,
   isForced: false,
   needsForce: false,
   isOutdated: false,

@@ -85,6 +85,16 @@ export function findFixedFields(expression: string): Readonly<Record<"hour" | "m
   };
 }
 
+/** An upper bound for the hours between two times of a schedule in UTC, other than one for leap days. */
+export function estimateGapHours(expression: string): number {
+  const [, , hour = "*", day = "*", month = "*", weekday = "*"] = toFields(expression);
+  const isRare = /29|3[01]/.test(day) || /[#l]/i.test(weekday) || (day !== "*" && weekday !== "*");
+  if (month !== "*" || isRare || /@(yearly|annually)/i.test(expression)) return 366 * 24;
+  if (day !== "*" || /@monthly/i.test(expression)) return 31 * 24;
+  if (weekday !== "*" || /@weekly/i.test(expression)) return 7 * 24;
+  return hour !== "*" || /@(daily|midnight)/i.test(expression) ? 24 : 1;
+}
+
 /** cron looks only at the first character to tell whether a day field is restricted. */
 function needsBothDays(expression: string): boolean {
   const [, , , day = "", , weekday = ""] = toFields(expression);

@@ -1,4 +1,6 @@
 // Held updates, cron jobs, service history and restart back-off: their policies, and the state that the leader keeps.
+
+export { estimateGapHours } from "../cron/expression.ts";
 export { findLatestTime, findNextTime } from "../cron/schedule.ts";
 export {
   cronHistoryPolicy,

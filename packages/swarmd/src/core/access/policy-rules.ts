@@ -1,4 +1,6 @@
 // The labels in the project's namespace that a deployer may set on a service. Any other needs the admin role.
+
+import { backupTimeoutPolicy } from "@swarmkit/spec/backups";
 import { labelPrefix, otherMarkers, serviceMarkers } from "@swarmkit/spec/labels";
 import { type AffinityRule, affinityPolicy } from "@swarmkit/spec/placement";
 import {
@@ -37,7 +39,7 @@ const harmless: readonly string[] = [
     "cron-zone",
   ],
   ...["backup", "backup-command", "backup-keep", "backup-may-shrink", "backup-method"],
-  ...["backup-timeout", "backup-verify", "restore-command", "verify-command"],
+  ...["backup-verify", "restore-command", "verify-command"],
 ];
 
 function byValue<T>({ label, type }: Policy<T>, rule: FieldRule<T>): Entry {
@@ -126,6 +128,8 @@ export const serviceLabelRules: ReadonlyMap<string, FieldRule<string>> = new Map
   ...containerEntries,
   ...harmless.map((name): Entry => [labelPrefix + name, allowed]),
   affinity,
+  // All services share one queue of backups.
+  unless(backupTimeoutPolicy, (spanMs) => spanMs > 48 * 3_600_000, "a time limit above 48h"),
   [serviceMarkers.restartDependents, allowed],
   [serviceMarkers.pod, allowed],
 ]);

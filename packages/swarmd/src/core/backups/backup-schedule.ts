@@ -14,6 +14,7 @@ import { isRecovering } from "../local-data/restore-holds.ts";
 import { findRecord, putRecord } from "../records/records.ts";
 import type { JobPlanner, JobWorld } from "../store/job-planner.ts";
 import type { Commit, ReadView, StoreEvent } from "../store/types.ts";
+import { checkWriter } from "./lineage.ts";
 
 /** The minimum time between attempts, which is also the shortest interval that can be configured. */
 const retryDelayMs: Millis = 60_000;
@@ -54,7 +55,9 @@ export class BackupSchedule implements JobPlanner<BackupJob, BackupResult> {
     const { id: clusterId, spec } = cluster;
     const intervalMs = readPolicy(backupIntervalPolicy, spec);
     if (!Number.isFinite(intervalMs)) return [];
-    if (isRecovering(store)) this.#notBefore = now + retryDelayMs;
+    // Another copy of the swarm may use the same directory, and its files have the same names.
+    if (isRecovering(store) || checkWriter(store) !== undefined)
+      this.#notBefore = now + retryDelayMs;
     const { savedAt } = findLatest(store);
     // A time in the future comes from a clock that was wrong.
     const dueAt = Math.max(savedAt > now ? 0 : savedAt + intervalMs, this.#notBefore);

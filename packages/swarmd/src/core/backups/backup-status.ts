@@ -19,6 +19,7 @@ import {
 import { readLabel } from "@swarmkit/spec/labels";
 import { isPolicySet, readPolicy } from "@swarmkit/spec/policies";
 import { findNextTime } from "@swarmkit/spec/releases";
+import { type ControlContext, isByDeployer } from "../control/context.ts";
 import { notFound } from "../control/refusals.ts";
 import { type Outcome, succeed } from "../lib/outcome.ts";
 import type { Millis } from "../lib/time.ts";
@@ -32,6 +33,8 @@ import { checkNoDrill } from "./lineage.ts";
 import { findKit, findRepository, putKit } from "./repository.ts";
 import { formatRule } from "./retention.ts";
 
+/** Keeps all backups that an earlier service of the same name has left. */
+const unknownRule = "unknown";
 const swarmSchedule = "@hourly";
 /** A longer wait after a recovery comes from a clock that was wrong. */
 const resumeDelayMsMax: Millis = 90 * 60_000;
@@ -74,7 +77,7 @@ export function syncStatuses(store: Batch, wallNow: Millis): void {
     const {
       serviceId = "",
       schedule = "",
-      firstRule = "",
+      firstRule = unknownRule,
       lastSchedule = status.lastSchedule,
     } = wanted.get(key) ?? {};
     const { id: repositoryId = status.repositoryId, resumeAt = 0 } = repository ?? {};
@@ -95,7 +98,7 @@ export function syncStatuses(store: Batch, wallNow: Millis): void {
       schedule,
       lastSchedule,
       isOverdue,
-      firstRule: status.firstRule || firstRule,
+      firstRule: status.firstRule || (stored.has(key) ? firstRule : unknownRule),
     };
     store.update((tx) => putRecord(tx, statusRecords, key, next));
   }
@@ -143,6 +146,7 @@ export function resumeBackups(tx: WriteTransaction): number {
 export function runBackup(
   { serviceId, force, cancel }: RunBackupRequest,
   tx: WriteTransaction,
+  context: Pick<ControlContext, "principal"> = {},
 ): Outcome<RunBackupResponse> {
   const key = serviceId === "" ? swarmKey : tx.get("service", serviceId)?.spec.annotations.name;
   if (key === undefined) return notFound("service", serviceId);
@@ -152,7 +156,9 @@ export function runBackup(
   if (refusal !== undefined) return refusal;
   if (isRecovering(tx))
     return obstacle("the swarm is being recovered; run 'swarmctl backup recover' first");
-  return succeed({ ticket: requestBackup(tx, key, force) });
+  const ticket = requestBackup(tx, key, force);
+  if (isByDeployer(context)) changeRecord(tx, statusRecords, key, { deployersTicket: ticket });
+  return succeed({ ticket });
 }
 
 function cancelBackup(tx: WriteTransaction, key: string): Outcome<RunBackupResponse> {

@@ -32,6 +32,7 @@ test("a backup is read back with any names, and is complete only if it has all o
         lineage: text(),
         generation: below(3),
         rule: text(),
+        stack: text(),
         isUnscheduled: prng() < 0.5,
         bytes: 0,
         isForeign: false,

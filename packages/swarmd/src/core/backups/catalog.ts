@@ -27,7 +27,7 @@ export interface Catalog {
 export function toTags(backup: BackupHead, file: FileHead, fileCount: number): readonly string[] {
   const { id, service, method, epoch, lineage, generation, rule, isUnscheduled, sizes } = backup;
   const { path, slot, source, hostname, idShift: shift = "" } = file;
-  const fields = { service, backup: id, method, epoch, files: fileCount };
+  const fields = { service, stack: backup.stack, backup: id, method, epoch, files: fileCount };
   const origin = { slot, source, node: hostname, shift };
   const history = {
     lineage,
@@ -71,6 +71,7 @@ export function readCatalog(snapshots: readonly ResticSnapshot[]): Catalog {
     (isComplete ? complete : incomplete).push({
       id,
       service: tag("service"),
+      stack: tag("stack"),
       method: tag("method"),
       timeMs: snapshot.timeMs,
       epoch: Number(tag("epoch")),

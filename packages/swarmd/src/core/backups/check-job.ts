@@ -68,7 +68,13 @@ export function checkBackups(
       : succeed({});
   if (!repair) return changeCheck(tx, { phase: check });
   const abandonedIds = force ? lostIds : [];
-  return changeCheck(tx, { phase: "repair", isForced: force, abandonedIds, healedIds: [] });
+  return changeCheck(tx, {
+    phase: "repair",
+    isForced: force,
+    abandonedIds,
+    healedIds: [],
+    droppedPacks: [],
+  });
 }
 
 /** `damage` is empty if the error does not prove any. A truncated pack fails like a lost connection, so a check decides. */

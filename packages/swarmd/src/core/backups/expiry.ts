@@ -6,16 +6,18 @@ import {
   repositoryRecords,
   statusRecords,
   swarmKey,
+  verificationRecords,
 } from "@swarmkit/spec/backups";
 import type { Millis } from "../lib/time.ts";
 import { changeRecord, listRecords, removeRecord } from "../records/records.ts";
-import type { WriteTransaction } from "../store/types.ts";
+import type { ReadView, WriteTransaction } from "../store/types.ts";
 import { findStatus, requestBackup } from "./backup-status.ts";
 import type { Catalog } from "./catalog.ts";
 import { findLineage, listHistory } from "./lineage.ts";
 import { listProtectedIds } from "./pins.ts";
 import { findRepository } from "./repository.ts";
 import { selectExpired } from "./retention.ts";
+import { findVerification } from "./verification.ts";
 
 /** Bounds the repository's record. The others expire after the next backup. */
 const expiredMax = 500;
@@ -51,7 +53,7 @@ export function recordExpiry(tx: WriteTransaction, expiryError: string): void {
 /** Causes an event for each service, and replaces a latest backup that is gone. */
 export function recordRemoval(
   tx: WriteTransaction,
-  removed: readonly BackupEntry[],
+  removed: readonly Pick<BackupEntry, "id" | "service">[],
   remaining: Catalog,
   reason: string,
 ): void {
@@ -63,6 +65,8 @@ export function recordRemoval(
     const more = ids.length > idsPerEventMax ? ` and ${ids.length - idsPerEventMax} more` : "";
     const removal = `removed ${ids.slice(0, idsPerEventMax).join(", ")}${more} (${reason})`;
     changeRecord(tx, statusRecords, key, { removal });
+    if (ids.includes(findVerification(tx, key).backupId))
+      changeRecord(tx, verificationRecords, key, { backupId: "", savedAt: 0, verifiedAt: 0 });
     const { backupId, schedule } = findStatus(tx, key);
     if (!ids.includes(backupId)) continue;
     const {
@@ -73,4 +77,27 @@ export function recordRemoval(
     changeRecord(tx, statusRecords, key, { backupId: id, bytes, savedAt: timeMs });
     if (schedule !== "" && id === "") requestBackup(tx, key);
   }
+}
+
+/** restic cannot tell that a snapshot file was deleted. These are the backups that the swarm has promised to have. */
+export function listVanished(
+  view: ReadView,
+  { complete }: Catalog,
+): readonly Pick<BackupEntry, "id" | "service">[] {
+  const { id: current } = findRepository(view);
+  const promised = new Map<string, string>();
+  for (const [id, { repositoryId, service }] of listRecords(view, pinRecords))
+    if (repositoryId === current) promised.set(id, service);
+  for (const [key, it] of [
+    ...listRecords(view, statusRecords),
+    ...listRecords(view, verificationRecords),
+  ])
+    if (
+      it.repositoryId === current &&
+      it.backupId !== "" &&
+      (it.serviceId !== "" || key === swarmKey)
+    )
+      promised.set(it.backupId, key);
+  for (const { id } of complete) promised.delete(id);
+  return [...promised].map(([id, service]) => ({ id, service }));
 }

@@ -27,7 +27,7 @@ export function pinBackup(tx: WriteTransaction, { id, service }: BackupEntry): O
   if (refusal !== undefined) return refusal;
   if (findRepository(tx).expiredIds.includes(id))
     return refuse("not-found", `backup ${id} has just expired`);
-  putRecord(tx, pinRecords, id, { service });
+  putRecord(tx, pinRecords, id, { service, repositoryId: findRepository(tx).id });
   return succeed({});
 }
 

@@ -1,3 +1,4 @@
+import { estimateGapHours, findNextTime } from "@swarmkit/spec/releases";
 import { expect, test } from "vitest";
 import { createPrng } from "../lib/prng.ts";
 import { selectExpired } from "./retention.ts";
@@ -90,4 +91,32 @@ test("keeps the last backup of a file that later backups lack", () => {
 test("keeps the swarm's backups around a removed service's", () => {
   const states = [0, 1, 3, 4, 5, 100].map((hours) => aBackup(hours, { service: "@swarm" }));
   expect(expire(states.toSpliced(2, 0, aBackup(2)))).toEqual(["@swarm0", "@swarm4"]);
+});
+
+test("without a schedule, a deployer's backups displace only each other", () => {
+  const manual = (hours, rule) => aBackup(hours, { rule, isUnscheduled: true });
+  const complete = [
+    ...[0, 700].map((it) => manual(it, "|last=2")),
+    ...[701, 702, 703, 1100].map((it) => manual(it, "|last=2|deployer")),
+  ];
+  expect(expire(complete)).toEqual(["db701"]);
+});
+
+test.each([
+  "* * * * *",
+  "@hourly",
+  "@daily",
+  "@weekly",
+  "@monthly",
+  "@yearly",
+  "0 9-17 * * 1-5",
+  "0 0 31 * *",
+  "0 0 */9 * *",
+  "0 0 1 3,4 *",
+])("no gap of %s exceeds its estimate", (expression) => {
+  for (let count = 0, time = start; count < 60; count += 1) {
+    const next = findNextTime({ expression, zone: "UTC" }, time);
+    expect(next - time).toBeLessThanOrEqual(estimateGapHours(expression) * hour);
+    time = next;
+  }
 });

@@ -2,13 +2,12 @@
 // best: most restores follow a mistake, and whoever made it can also start backups and change the rule.
 import type { BackupEntry } from "@swarmkit/proto/types";
 import {
-  backupPolicy,
   backupRetentionPolicy,
   type Retention,
   type RetentionPeriod,
   swarmKey,
 } from "@swarmkit/spec/backups";
-import { findNextTime, formatRunTime } from "@swarmkit/spec/releases";
+import { estimateGapHours, formatRunTime } from "@swarmkit/spec/releases";
 import type { Millis } from "../lib/time.ts";
 import type { Catalog } from "./catalog.ts";
 
@@ -17,9 +16,11 @@ const dayMs: Millis = 24 * hourMs;
 /** A backup displaces others only at this age: two days to notice a mistake, and time to react. */
 const settleMs: Millis = 50 * hourMs;
 const unscheduledLifeMs: Millis = 14 * dayMs;
+/** Bounds the work. Nothing expires while the backups of a service have more changes of the rule. */
+const rulesMax = 32;
 
 const longestMs: Readonly<Record<RetentionPeriod, Millis>> = {
-  last: 1,
+  last: 0,
   hourly: hourMs,
   daily: dayMs,
   weekly: 7 * dayMs,
@@ -86,6 +87,7 @@ function selectKept(backups: readonly BackupEntry[]): readonly BackupEntry[] {
   const settledAt = now - settleMs;
   const settled = backups.filter(({ timeMs }) => timeMs <= settledAt);
   const lastOfEachRule = backups.filter(({ rule }, index) => rule !== backups[index + 1]?.rule);
+  if (lastOfEachRule.length > rulesMax) return backups;
   const kept = [
     ...backups.slice(Math.max(0, settled.length - 1)),
     ...lastOfEachRule.flatMap((last) => applyRule(last, settled, settledAt)),
@@ -100,7 +102,7 @@ function selectKept(backups: readonly BackupEntry[]): readonly BackupEntry[] {
 }
 
 /**
- * Returns what the rule of `last` would keep if it had stayed in force. That includes `last` itself while there is any,
+ * Returns at least what the rule of `last` would keep if it had stayed in force. That includes `last` itself while there is any,
  * because nothing else records the rule. An unknown rule keeps everything.
  */
 function applyRule(
@@ -109,19 +111,17 @@ function applyRule(
   settledAt: Millis,
 ): readonly BackupEntry[] {
   const [schedule, text = ""] = last.rule.split("|");
-  const expression = backupPolicy.type.parse(schedule || "@daily");
+  const gapMs = estimateGapHours(schedule || "@monthly") * hourMs;
   const retention = backupRetentionPolicy.type.parse(text);
   const earlier = settled.filter(({ timeMs }) => timeMs <= last.timeMs);
-  if (!expression.ok || !retention.ok) return earlier;
+  if (!retention.ok) return earlier;
   const counted = earlier.filter(({ isUnscheduled }) => !schedule || !isUnscheduled);
   const counts = Object.entries(retention.value) as readonly [RetentionPeriod, number][];
   const kept = counts.flatMap(([period, count]) => {
-    const next = (time: Millis): Millis =>
-      findNextTime({ expression: expression.value, zone: "UTC" }, time + longestMs[period] - 1) ??
-      Infinity;
-    let left = count;
-    for (let time = next(last.timeMs); time <= settledAt && left > 0; time = next(time)) left -= 1;
-    return selectNewest(counted, period).slice(0, left);
+    const missed = Math.floor(
+      Math.max(0, settledAt - last.timeMs) / Math.max(gapMs, longestMs[period]),
+    );
+    return missed < count ? selectNewest(counted, period).slice(0, count - missed) : [];
   });
   return kept.length === 0 ? [] : [...kept, last];
 }

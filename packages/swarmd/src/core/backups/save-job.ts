@@ -1,4 +1,6 @@
 // Begins and finishes the job that saves one backup.
+
+import type { Service } from "@swarmkit/proto/types";
 import {
   type BackupStatus,
   backupMayShrinkPolicy,
@@ -9,12 +11,13 @@ import {
   swarmKey,
 } from "@swarmkit/spec/backups";
 import { readPolicy } from "@swarmkit/spec/policies";
+import { stackOf } from "@swarmkit/spec/stack";
 import type { IdSource } from "../lib/ids.ts";
 import { succeed } from "../lib/outcome.ts";
 import { fromTimestamp, type Millis } from "../lib/time.ts";
 import { inForce } from "../records/in-force.ts";
 import { changeRecord, listRecords } from "../records/records.ts";
-import type { Batch, WriteTransaction } from "../store/types.ts";
+import type { Batch, ReadView, WriteTransaction } from "../store/types.ts";
 import { type BackupPlan, obstacle, planBackup } from "./backup-plan.ts";
 import {
   type BackupOutcome,
@@ -87,18 +90,7 @@ export function beginSave(
   const timeMs = wallNow - (wallNow % 1000);
   const method = plan.value?.method ?? "swarm";
   const mayShrink = service !== undefined && readPolicy(backupMayShrinkPolicy, service.spec);
-  const { id: lineage, generation } = findLineage(store);
-  const isUnscheduled = !isOnSchedule(status, wallNow);
-  const sizes = [...listRecords(store, statusRecords).values()]
-    .filter(({ savedAt }) => key === swarmKey && savedAt > 0 && savedAt >= status.savedAt)
-    .map(({ backupId, bytes }) => `${backupId}:${bytes}`);
-  const history = {
-    lineage,
-    generation,
-    rule: ruleOf(status.schedule, service?.spec),
-    isUnscheduled,
-    sizes,
-  };
+  const history = describeHistory(store, status, service, wallNow);
   const pruneAfterMs = expiryFailures > 0 ? pruneRetryMs : pruneIntervalMs;
   return {
     kind: "save",
@@ -110,6 +102,29 @@ export function beginSave(
     sizes: mayShrink ? {} : parseTable(previous.sizes),
     repositoryId,
     prunes: key === swarmKey && Math.abs(wallNow - prunedAt) >= pruneAfterMs,
+  };
+}
+
+/** What later decisions need to know about a backup. The swarm's own has no service. */
+function describeHistory(
+  view: ReadView,
+  status: BackupStatus,
+  service: Service | undefined,
+  wallNow: Millis,
+): Omit<BackupHead, "epoch" | "id" | "method" | "service" | "timeMs"> {
+  const { id: lineage, generation } = findLineage(view);
+  // Without a schedule, requested backups count. Under a rule of their own, a deployer's cannot displace the others.
+  const isApart = status.schedule === "" && status.deployersTicket > status.served;
+  const sizes = [...listRecords(view, statusRecords).values()]
+    .filter(({ savedAt }) => service === undefined && savedAt > 0 && savedAt >= status.savedAt)
+    .map(({ backupId, bytes }) => `${backupId}:${bytes}`);
+  return {
+    lineage,
+    generation,
+    stack: (service && stackOf(service)) ?? "",
+    rule: ruleOf(status.schedule, service?.spec) + (isApart ? "|deployer" : ""),
+    isUnscheduled: !isOnSchedule(status, wallNow),
+    sizes,
   };
 }
 

@@ -19,6 +19,7 @@ import { findRecord, findResource } from "../records/records.ts";
 import type { ReadView } from "../store/types.ts";
 import { obstacle } from "./backup-plan.ts";
 import type { Catalog } from "./catalog.ts";
+import { findCheck } from "./check-job.ts";
 import { listHistory } from "./lineage.ts";
 
 export interface SavedService {
@@ -51,7 +52,8 @@ export function* findSavedServices(
 ): Search<Outcome<SavedServices>> {
   const { backupId, keepsData, name } = request;
   const history = listHistoryOf(view, catalog, backupId);
-  const states = history.filter(({ service }) => service === swarmKey);
+  const { lostIds } = findCheck(view);
+  const states = history.filter(({ id, service }) => service === swarmKey && !lostIds.includes(id));
   const related = history.filter(({ service }) => `${service}_`.startsWith(`${name}_`));
   const chosen = [...related, ...states].find(({ id }) => id === backupId);
   if (backupId !== "" && chosen === undefined)

@@ -1,5 +1,10 @@
 // Keeps each service's verification record: when a test restore is due, and how the last one went.
-import type { VerifyBackupRequest, VerifyBackupResponse } from "@swarmkit/proto/types";
+import type {
+  BackupEntry,
+  Service,
+  VerifyBackupRequest,
+  VerifyBackupResponse,
+} from "@swarmkit/proto/types";
 import { backOffDelayMs } from "@swarmkit/spec";
 import {
   backupMethodPolicy,
@@ -14,6 +19,7 @@ import {
   verificationRecords,
 } from "@swarmkit/spec/backups";
 import { isPolicySet, readPolicy } from "@swarmkit/spec/policies";
+import { stackOf } from "@swarmkit/spec/stack";
 import { notFound } from "../control/refusals.ts";
 import { type Outcome, refuse, succeed } from "../lib/outcome.ts";
 import type { Millis } from "../lib/time.ts";
@@ -29,6 +35,7 @@ import { listSavedPaths } from "./saved-paths.ts";
 const hourMs: Millis = 3_600_000;
 const dayMs: Millis = 24 * hourMs;
 const retryDelays = { firstMs: 5 * 60_000, maxMs: dayMs };
+const lateMs: Millis = 3 * dayMs;
 const staggerMs: Millis = 15 * 60_000;
 
 export interface VerifyJob {
@@ -80,6 +87,7 @@ export function findInterval(view: ReadView, key: string): Millis {
 
 /** Brings the records in line with the services and their backups. */
 export function syncVerifications(store: Batch, wallNow: Millis): void {
+  const isBusy = [...listRecords(store, verificationRecords).values()].some((it) => it.isRunning);
   let delayMs = 0;
   for (const [key, { repositoryId, savedAt, serviceId }] of listRecords(store, statusRecords)) {
     const stored = store.get("service", serviceId);
@@ -99,6 +107,12 @@ export function syncVerifications(store: Batch, wallNow: Millis): void {
     // Only a new backup shows what a new backup command does. Backups have whole seconds.
     else if (record.changedAt > 0 && savedAt + 1000 > record.changedAt)
       record = { ...record, changedAt: 0, nextAt: wallNow };
+    const dueAt = findDueAt(store, key, wallNow) || savedAt;
+    if (record.error === "" && !record.isRunning && isBusy && dueAt > 0 && dueAt < wallNow - lateMs)
+      record = {
+        ...record,
+        error: "it is overdue, because other verifications are taking too long",
+      };
     if (record.error !== "" && findInterval(store, key) === Infinity)
       record = { ...record, error: "" };
     const next = { ...record, digest, repositoryId, serviceId };
@@ -171,4 +185,11 @@ export function finishVerification(
     record = { ...record, error, nextAt, failures: error === "" ? 0 : record.failures + 1 };
   }
   putRecord(tx, verificationRecords, key, { ...record, isRunning: false });
+}
+
+/** A deployer can give a service the name of a removed one of another owner, and its commands see the data. */
+export function isOwnBackup(service: Service, { stack, timeMs }: BackupEntry): boolean {
+  const { createdAt } = service.meta;
+  const isYounger = createdAt !== undefined && timeMs >= createdAt.seconds * 1000;
+  return isYounger || stack === (stackOf(service) ?? "");
 }

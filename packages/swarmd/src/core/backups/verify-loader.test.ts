@@ -1,9 +1,11 @@
 import { joinMembers, listMembers, mainRole } from "@swarmkit/spec/pods";
+import { stackLabel } from "@swarmkit/spec/stack";
 import { expect, test } from "vitest";
 import { aService } from "../../testing/builders.ts";
 import { ComponentHarness } from "../../testing/component-harness.ts";
 import { toPolicyLabels } from "../../testing/stateful-world.ts";
 import { createJob } from "../records/runs.ts";
+import { isOwnBackup } from "./verification.ts";
 import { removeVerifiers, toVerifierSpec } from "./verify-loader.ts";
 
 const staging = "swarmkit-verify.1.0.incoming-0123abcd";
@@ -57,3 +59,17 @@ test.each([
   harness.change(removeVerifiers);
   expect(harness.view.find("service", { by: "all" }).map(({ id }) => id)).toEqual(["db"]);
 });
+
+test.each([
+  ["shop", 0, true],
+  ["shop_eu", 0, false],
+  ["", 0, false],
+  ["", 5000, true],
+])(
+  "a backup of stack %j at %i ms belongs to a later service of shop: %s",
+  (stack, timeMs, isOwn) => {
+    const spec = { annotations: { labels: { [stackLabel]: "shop" } } };
+    const service = aService({ spec, meta: { createdAt: { seconds: 5 } } });
+    expect(isOwnBackup(service, { stack, timeMs })).toBe(isOwn);
+  },
+);

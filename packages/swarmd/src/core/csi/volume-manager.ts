@@ -11,6 +11,7 @@ import { isEqual } from "../lib/equal.ts";
 import { earliest, type Millis } from "../lib/time.ts";
 import { isPluginNamed } from "../model/plugin-name.ts";
 import { volumeRetryDelayMs } from "../model/volume-retry.ts";
+import { isDrill } from "../records/drill.ts";
 import type { JobPlanner, JobWorld } from "../store/job-planner.ts";
 import type { Commit, ReadView, StoreEvent } from "../store/types.ts";
 import { jobKey, jobsOf, type VolumeJob } from "./volume-jobs.ts";
@@ -134,6 +135,8 @@ export class VolumeManager implements JobPlanner<VolumeCall, JobResult> {
 
   #advance(world: JobWorld): readonly VolumeCall[] {
     if (world.now >= (this.#lockedUntil ?? 0)) this.#lockedUntil = undefined;
+    // A drill's volumes are those of production.
+    if (isDrill(world.store)) this.#open.clear();
     const calls: VolumeCall[] = [];
     for (const id of this.#open) {
       if (this.#running.size >= volumeCallsMax) break;

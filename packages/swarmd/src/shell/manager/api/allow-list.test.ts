@@ -189,13 +189,14 @@ describe("labels", () => {
     auto-rebalance autoscale backup backup-command backup-keep backup-may-shrink backup-method cron cron-history cron-overlap cron-tasks
     cron-timeout cron-window cron-zone depends-on loopback-ports max-unavailable network-mode pin pre-deploy
     pre-deploy-timeout pull replace-after restart-max-delay restore-command sticky sticky-volumes strategy update-canary
-    update-canary-weight update-promote-after zone-max health-action health-restart-after backup-timeout backup-verify verify-command`);
+    update-canary-weight update-promote-after zone-max health-action health-restart-after backup-verify verify-command`);
   const namespace = { allowed: ["default"], refused: ["host", "HOST"] };
   const byValue = {
     affinity: {
       allowed: ["service!=shop_*", "service!=db", "service==blog_db", "node.hostname!=one"],
       refused: ["service!=*", "service!=~blog_db", "service!=/./", "image!=nginx"],
     },
+    "backup-timeout": { allowed: ["auto", "48h"], refused: ["49h", "never"] },
     devices: { allowed: [""], refused: ["/dev/sda", "nvidia.com/gpu=all"] },
     privileged: { allowed: ["false"], refused: ["true", "TRUE"] },
     routes: { allowed: [""], refused: ["example.com:80", "example.com redirect=example.org"] },

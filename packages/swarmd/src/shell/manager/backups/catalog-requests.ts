@@ -7,7 +7,7 @@ import type {
   RemoveBackupsRequest,
   TakeOverRepositoryResponse,
 } from "@swarmkit/proto/types";
-import { pinRecords } from "@swarmkit/spec/backups";
+import { isAppendOnly, pinRecords } from "@swarmkit/spec/backups";
 import { resumeBackups } from "../../../core/backups/backup-status.ts";
 import type { Catalog } from "../../../core/backups/catalog.ts";
 import { findCheck } from "../../../core/backups/check-job.ts";
@@ -18,6 +18,7 @@ import {
   listHistory,
 } from "../../../core/backups/lineage.ts";
 import { checkRemovable, isPinned, pinBackup } from "../../../core/backups/pins.ts";
+import { findKit } from "../../../core/backups/repository.ts";
 import { succeed } from "../../../core/lib/outcome.ts";
 import { checkFirstUse } from "../../../core/records/manager-support.ts";
 import { removeRecord } from "../../../core/records/records.ts";
@@ -68,6 +69,11 @@ export async function serveRemoval(
 ): Promise<object> {
   const { author, catalog, store } = context;
   const view = store.view();
+  if (isAppendOnly(unwrap(findKit(view))))
+    throw new RefusalError(
+      "failed-precondition",
+      "the repository is append-only; use restic with credentials that may delete",
+    );
   const backups = [...new Set(backupIds)].map((id) => findBackup(catalog, id));
   const refusal =
     checkWriter(view, catalog) ?? backupIds.map((id) => checkRemovable(view, id)).find(Boolean);

@@ -7,9 +7,12 @@ import {
   isAppendOnly,
   resticDownloadAdvice,
 } from "@swarmkit/spec/backups";
+import { nameSome } from "@swarmkit/spec/parse";
 import { type CheckJob, changeCheck, findCheck } from "../../../core/backups/check-job.ts";
+import { listVanished, recordRemoval } from "../../../core/backups/expiry.ts";
 import { checkWriter } from "../../../core/backups/lineage.ts";
 import { checkRemovable } from "../../../core/backups/pins.ts";
+import { succeed } from "../../../core/lib/outcome.ts";
 import { unwrap } from "../../base/refusal-error.ts";
 import type { JobContext } from "./job-context.ts";
 import { removeBackups } from "./remove-backups.ts";
@@ -36,8 +39,23 @@ export class CheckRun {
     const refusal = checkWriter(this.#context.store.view(), catalog);
     if (refusal !== undefined) throw new Error(refusal.message);
     this.#backups = [...catalog.complete, ...catalog.incomplete];
-    if (phase === "repair") return await this.#repair();
+    const vanished = listVanished(this.#context.store.view(), catalog);
+    if (phase === "repair") {
+      await this.#repair();
+      unwrap(
+        await this.#context.store.write((tx) =>
+          succeed(recordRemoval(tx, vanished, catalog, "missing")),
+        ),
+      );
+      return;
+    }
     if (phase === "confirm") return await this.#confirm();
+    if (vanished.length > 0) {
+      const names = vanished.map(({ id, service }) => `${id} of ${service}`);
+      return await this.#record({
+        damage: `a snapshot file of backup ${nameSome(names)} is missing or unreadable`,
+      });
+    }
     // Reading a missing or truncated pack would only time out.
     if ((await this.#check()).isIndexWrong) return;
     await this.#check(phase === "read" ? allData : `${part}/${dataPartCount}`);

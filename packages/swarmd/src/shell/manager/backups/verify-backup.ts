@@ -7,7 +7,7 @@ import { listHistory } from "../../../core/backups/lineage.ts";
 import type { SlotTarget } from "../../../core/backups/restore-plan.ts";
 import { findLoaderTask, type Loader } from "../../../core/backups/restore-steps.ts";
 import { parseTable } from "../../../core/backups/save-job.ts";
-import type { VerifyJob } from "../../../core/backups/verification.ts";
+import { isOwnBackup, type VerifyJob } from "../../../core/backups/verification.ts";
 import {
   listWantedPaths,
   planVerification,
@@ -79,7 +79,11 @@ export class VerifyRun {
       ({ id, service }) => service === key && ["", id].includes(wanted),
     );
     if (backup === undefined) throw new Error(`${key} has no backup ${wanted}`.trim());
-    return backup;
+    if (key === swarmKey || isOwnBackup(this.#service, backup)) return backup;
+    const remedy = `save a new one, or test it with 'swarmctl backup restore ${key} --as COPY'`;
+    throw new Error(
+      `backup ${backup.id} is of an earlier service, which may have had another owner; ${remedy}`,
+    );
   }
 
   async #verifySlot(planned: SlotTarget): Promise<void> {
