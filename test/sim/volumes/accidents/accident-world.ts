@@ -292,7 +292,7 @@ export class AccidentWorld implements Surroundings {
     await this.#endDrill();
     const { oracle } = this;
     const site = this.#production;
-    await this.#run(this.#admin, "backup repair");
+    const { exitCode } = await this.#run(this.#admin, "backup repair");
     if (site.host.listUsed().includes(`${stack}_data`)) {
       await this.#run(this.#admin, `backup run --force ${stack}_db`);
       const latest = this.#pick(site, stack, "0");
@@ -305,7 +305,7 @@ export class AccidentWorld implements Surroundings {
       (it) => this.#restic.has(it.snapshotId) && !this.#restic.isReadable(it.data),
     );
     for (const backup of lost) await this.#changeBackup(this.#admin, "unpin", backup);
-    if (lost.length > 0) await this.#run(this.#admin, "backup repair --force");
+    if (exitCode !== 0) await this.#run(this.#admin, "backup repair --force");
     oracle.check(!site.listProblems().includes("backup-damaged"), "repair", "the problem remains");
   }
 
