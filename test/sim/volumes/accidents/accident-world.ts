@@ -22,8 +22,8 @@ export const stacks = ["shop", "blog"];
 const users = { admin: aUser({ role: "admin", stacks: [] }), deployer: aUser({ stacks }) };
 /** The times that the manual states. */
 const reportDays: Record<Damage, number> = { missing: 1, truncated: 1, changed: 7 };
-/** Longer than any rule of the sequences keeps a backup. */
-const lifeMsMax = 21 * dayMs;
+/** Longer than any rule of the sequences keeps a backup. A rule without a schedule counts as monthly. */
+const lifeMsMax = 42 * dayMs;
 
 interface Actor {
   readonly site: Site;
@@ -369,7 +369,7 @@ export class AccidentWorld implements Surroundings {
     await this.#run(this.#admin, "backup run --force shop_db");
     if (this.#damages.size > 0) await this.#repair("shop");
     const old = this.oracle.listRemaining(name, "shop_db").filter(({ site }) => site === name);
-    await this.#wait(lifeMsMax, 3 * dayMs);
+    await this.#wait(lifeMsMax, 6 * dayMs);
     this.counts.expired += old.length;
     for (const backup of old.filter(({ isPinned }) => !isPinned))
       this.oracle.check(
