@@ -1,8 +1,10 @@
 // Damages repositories in MinIO, and repairs them with the oldest and the newest restic.
 import { randomBytes } from "node:crypto";
-import { symlinkSync } from "node:fs";
+import { mkdirSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { toTags } from "../../packages/swarmd/src/core/backups/catalog.ts";
+import { saveImages } from "../../packages/swarmd/src/shell/manager/backups/save-backup.ts";
 import { makeTempDir } from "../../packages/swarmd/src/shell/manager/raft/testing/temp-dir.ts";
 import {
   ensureCondaProgram,
@@ -134,6 +136,22 @@ describe.runIf(isPossible).concurrent.each(["Debian", "conda-forge"])(
       await expectRun(lab, "repair", 1, `delete ${/snapshots.{9}/.exec(path)}`);
       await minio.request("DELETE", path);
       await expectRun(lab, "repair", 0, "intact");
+    });
+
+    test("a backup of the swarm that has lost its images keeps its state", async () => {
+      const { lab } = await setUp("none", "data");
+      const [first] = (await lab.restic.list()).complete;
+      const head = { ...first, id: "with-images" };
+      const [file] = first.files;
+      await lab.restic.save({ ...head, tags: toTags(head, file, 2) }, file.path, [data]);
+      mkdirSync(lab.blobs);
+      writeFileSync(join(lab.blobs, "layer"), randomBytes(300_000));
+      await saveImages({ paths: lab, restic: lab.restic }, head, { rereads: false });
+      rmSync(lab.blobs, { recursive: true });
+      await damage(lab, "missing", "data");
+      await expectRun(lab, "repair", 1, "Lacks images: backup with-images");
+      await expectRun(lab, "repair --force", 0, "Lacks images: backup with-images");
+      expect(await lab.restores(data, head.id)).toBe(true);
     });
 
     test("a deleted snapshot file is reported", async () => {

@@ -29,6 +29,7 @@ import { toQuickKey } from "../../../scripts/lib/hosts/restic-key.ts";
 export class RepositoryLab {
   readonly bucket: string = randomUUID();
   readonly restic: Restic;
+  readonly blobs: string;
   readonly readFailures: string[] = [];
   live: Buffer = Buffer.from("state");
   readonly #harness = new ComponentHarness([]);
@@ -48,6 +49,7 @@ export class RepositoryLab {
     const run: typeof runRestic = (call, variables) =>
       runRestic(call, { ...variables, PATH: path });
     const own = join(directory, this.bucket);
+    this.blobs = join(own, "blobs");
     this.#minio = minio;
     this.#storage = join(directory, "minio", this.bucket);
     this.#kit = {
@@ -68,7 +70,7 @@ export class RepositoryLab {
       {
         store,
         clock: systemClock,
-        paths: { restic: own },
+        paths: { restic: own, blobs: this.blobs },
         runRestic: run,
         saveState: () => [this.live],
       },
@@ -111,7 +113,9 @@ export class RepositoryLab {
   /** Without an ID, reads the latest backup. */
   async restores(data: Buffer, id?: string): Promise<boolean> {
     const backup = (await this.restic.list()).complete.findLast((it) => it.id === (id ?? it.id));
-    return data.equals(await buffer(this.restic.read(backup.files[0])));
+    return data.equals(
+      await buffer(this.restic.read(backup.files.find(({ path }) => path !== "/images"))),
+    );
   }
 
   ctl(line: string): Promise<Run> {

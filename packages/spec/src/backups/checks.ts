@@ -22,6 +22,8 @@ export interface CheckRecord {
   readonly damage: string;
   /** The backups that are known to lack data. */
   readonly lostIds: readonly string[];
+  /** The backups of the swarm that have lost only pushed images, including those that the latest repair has kept. */
+  readonly imagelessIds: readonly string[];
   /** The backups that the latest repair has made whole. */
   readonly healedIds: readonly string[];
   readonly isForced: boolean;
@@ -40,6 +42,7 @@ export const newCheck: CheckRecord = {
   failures: 0,
   damage: "",
   lostIds: [],
+  imagelessIds: [],
   healedIds: [],
   isForced: false,
   abandonedIds: [],

@@ -41,7 +41,7 @@ export const backupRepair: AnyCommand = defineCommand<Flags>({
     if (check.lostIds.length > 0)
       throw fail(
         "the lost backups lack data, and no old backup expires while they exist",
-        "to remove them, including whatever is still readable in them, run 'swarmctl backup repair --force'",
+        "to remove them, including whatever is still readable in them, run 'swarmctl backup repair --force'; those that only lack images keep their specs and secrets",
       );
     failIfDamaged(check);
     tell("The repository is intact\n");
@@ -55,9 +55,9 @@ export const backupRepair: AnyCommand = defineCommand<Flags>({
 
 async function writeFates(
   context: CommandContext,
-  { abandonedIds, healedIds, lostIds }: CheckRecord,
+  { abandonedIds, healedIds, imagelessIds, lostIds }: CheckRecord,
 ): Promise<void> {
-  const { backups } = await context.client.call("ListBackups", {});
+  const { backups } = await context.client.call("ListBackups", { all: true });
   const names = new Map(
     backups.map((it) => [it.id, `${it.id} of ${it.service} (${toListedBackup(it).time})`]),
   );
@@ -65,7 +65,8 @@ async function writeFates(
   for (const [fate, ids] of Object.entries({
     Healed: healedIds,
     Removed: removedIds,
-    Lost: lostIds,
+    Lost: lostIds.filter((id) => !imagelessIds.includes(id)),
+    "Lacks images": imagelessIds.filter((id) => !healedIds.includes(id)),
   }))
     for (const id of ids) context.write(`${fate}: backup ${toPrintable(names.get(id) ?? id)}\n`);
 }

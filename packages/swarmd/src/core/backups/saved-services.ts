@@ -52,7 +52,8 @@ export function* findSavedServices(
 ): Search<Outcome<SavedServices>> {
   const { backupId, keepsData, name } = request;
   const history = listHistoryOf(view, catalog, backupId);
-  const { lostIds } = findCheck(view);
+  const check = findCheck(view);
+  const lostIds = check.lostIds.filter((id) => !check.imagelessIds.includes(id));
   const states = history.filter(({ id, service }) => service === swarmKey && !lostIds.includes(id));
   const related = history.filter(({ service }) => `${service}_`.startsWith(`${name}_`));
   const chosen = [...related, ...states].find(({ id }) => id === backupId);

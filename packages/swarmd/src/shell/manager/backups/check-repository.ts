@@ -14,10 +14,11 @@ import { checkWriter } from "../../../core/backups/lineage.ts";
 import { checkRemovable } from "../../../core/backups/pins.ts";
 import { succeed } from "../../../core/lib/outcome.ts";
 import { unwrap } from "../../base/refusal-error.ts";
-import type { JobContext } from "./job-context.ts";
+import { imagesFile, type JobContext } from "./job-context.ts";
 import { removeBackups } from "./remove-backups.ts";
 import type { Damage } from "./restic-damage.ts";
 import { ResticRepair } from "./restic-repair.ts";
+import { saveImages } from "./save-backup.ts";
 
 const allData = "1/1";
 
@@ -25,6 +26,7 @@ export class CheckRun {
   readonly #context: JobContext;
   readonly #job: CheckJob;
   readonly #restic: ResticRepair;
+  #complete: readonly BackupEntry[] = [];
   #backups: readonly BackupEntry[] = [];
 
   constructor(context: JobContext, job: CheckJob) {
@@ -38,6 +40,7 @@ export class CheckRun {
     const catalog = await this.#context.restic.list();
     const refusal = checkWriter(this.#context.store.view(), catalog);
     if (refusal !== undefined) throw new Error(refusal.message);
+    this.#complete = catalog.complete;
     this.#backups = [...catalog.complete, ...catalog.incomplete];
     const vanished = listVanished(this.#context.store.view(), catalog);
     if (phase === "repair") {
@@ -123,7 +126,12 @@ export class CheckRun {
 
   async #remove(backups: readonly BackupEntry[]): Promise<void> {
     const ids = backups.map(({ id }) => id);
-    const refusal = ids.map((id) => checkRemovable(this.#context.store.view(), id)).find(Boolean);
+    const { kept = [], removed = [] } = Object.groupBy(backups, ({ id }) =>
+      this.#stored.imagelessIds.includes(id) ? "kept" : "removed",
+    );
+    const refusal = removed
+      .map(({ id }) => checkRemovable(this.#context.store.view(), id))
+      .find(Boolean);
     if (refusal !== undefined) throw new Error(refusal.message);
     if (isAppendOnly(this.#job.kit))
       throw new Error(
@@ -131,7 +139,14 @@ export class CheckRun {
           "'restic repair index', and 'restic forget --unsafe-allow-remove-all --tag backup=ID' for each backup that is still lost after another repair",
         ),
       );
-    await removeBackups(this.#context, backups, "lost");
+    // Their specs and secrets may be the only ones, so the present images take the place of the lost ones.
+    for (const backup of kept) {
+      await saveImages(this.#context, backup, { rereads: backup === kept[0] });
+      await this.#context.restic.forget([
+        { ...backup, files: backup.files.filter(({ path }) => path === imagesFile) },
+      ]);
+    }
+    await removeBackups(this.#context, removed, "lost");
     await this.#record({ lostIds: this.#stored.lostIds.filter((id) => !ids.includes(id)) });
   }
 
@@ -146,11 +161,20 @@ export class CheckRun {
     if (damage.isIndexWrong) return damage;
     const snapshotIds = await this.#restic.findSnapshots([...damage.trees, ...damage.snapshots]);
     const lostIds = this.#findBackups(snapshotIds).map(({ id }) => id);
+    const imagelessIds = this.#complete
+      .filter(
+        ({ id }) =>
+          lostIds.includes(id) || (old.imagelessIds.includes(id) && old.abandonedIds.includes(id)),
+      )
+      .filter(({ files }) =>
+        files.every((it) => it.path === imagesFile || !snapshotIds.includes(it.snapshotId)),
+      )
+      .map(({ id }) => id);
     const known = new Set([...old.healedIds, ...old.lostIds]);
-    const healedIds = this.#backups
+    const healedIds = this.#complete
       .map(({ id }) => id)
       .filter((id) => known.has(id) && !lostIds.includes(id));
-    await this.#record({ healedIds, lostIds });
+    await this.#record({ healedIds, imagelessIds, lostIds });
     return damage;
   }
 

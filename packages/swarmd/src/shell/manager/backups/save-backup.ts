@@ -4,7 +4,12 @@ import { toRequestName } from "@swarmkit/spec/directories";
 import type { VolumeInspection } from "@swarmkit/spec/local-data";
 import type { SlotSource } from "../../../core/backups/backup-plan.ts";
 import type { BackupOutcome } from "../../../core/backups/backup-status.ts";
-import { type Catalog, type FileHead, toTags } from "../../../core/backups/catalog.ts";
+import {
+  type BackupHead,
+  type Catalog,
+  type FileHead,
+  toTags,
+} from "../../../core/backups/catalog.ts";
 import { damageWarning, findCheck } from "../../../core/backups/check-job.ts";
 import {
   checkNested,
@@ -66,7 +71,7 @@ export class BackupRun {
 
   /** The state comes first: an image that is pushed meanwhile is then merely not needed. Returns a warning. */
   async #saveSwarm(catalog: Catalog): Promise<string> {
-    const { blobs, paths, restic, saveState, store } = this.#context;
+    const { blobs, saveState, store } = this.#context;
     const file = { slot: 0, source: "", hostname: "" };
     const hasImages = listBlobs(store.view()).size > 0;
     this.#fileCount = hasImages ? 2 : 1;
@@ -83,15 +88,13 @@ export class BackupRun {
     const previous = listHistory(store.view(), catalog).findLast(({ files }) =>
       files.some(({ path }) => path === imagesFile),
     );
-    const missingCount = await restoreBlobs(this.#context, previous, lost);
-    // restic refuses to save nothing, which is all there is if every blob has been lost.
-    await mkdir(`${paths.blobs}/.keep`, { recursive: true, mode: 0o700 });
-    await restic.saveDirectory(
-      this.#describe({ ...file, path: imagesFile }),
-      paths.blobs,
-      "*.partial",
-      { rereads: this.#isDamaged },
+    const missingCount = await restoreBlobs(this.#context, previous, lost).catch(
+      (error: unknown) => {
+        if (!this.#isDamaged) throw error;
+        return lost.size;
+      },
     );
+    await saveImages(this.#context, this.#job.head, { rereads: this.#isDamaged });
     this.#sizes[imagesFile] = bytes;
     return missingCount === 0 ? "" : "some pushed images are incomplete; see 'swarmctl image ls'";
   }
@@ -177,6 +180,18 @@ export class BackupRun {
       tags: toTags(head, file, this.#fileCount),
     };
   }
+}
+
+/** Saves this manager's blobs as the second file of a backup of the swarm. */
+export async function saveImages(
+  { paths, restic }: JobContext,
+  head: BackupHead,
+  options: { readonly rereads: boolean },
+): Promise<void> {
+  const tags = toTags(head, { slot: 0, source: "", hostname: "", path: imagesFile }, 2);
+  // restic refuses to save nothing, which is all there is if every blob has been lost.
+  await mkdir(`${paths.blobs}/.keep`, { recursive: true, mode: 0o700 });
+  await restic.saveDirectory({ ...head, tags }, paths.blobs, "*.partial", options);
 }
 
 async function* confirm(

@@ -23,6 +23,7 @@ import { pause } from "../../base/pause.ts";
 import { unwrap } from "../../base/refusal-error.ts";
 import { BackupLoader } from "./backup-loader.ts";
 import { imagesFile, type JobContext, removeStaged, volumesOn } from "./job-context.ts";
+import { verifyImages } from "./restore-images.ts";
 import { TaskCommand } from "./task-command.ts";
 
 const renewalIntervalMs: Millis = 250;
@@ -53,9 +54,10 @@ export class VerifyRun {
     const slots = isSwarm ? [] : unwrap(planVerification(store.view(), this.#service, backup));
     for (const target of slots) await this.#verifySlot(target);
     // restic authenticates what it reads, which is all that can be proven of the files that go into no volume.
-    const loaded = slots.flatMap(listFiles);
+    const loaded = [imagesFile, ...slots.flatMap(listFiles)];
     for (const file of backup.files.filter(({ path }) => !loaded.includes(path)))
-      for await (const _ of restic.read(file.path === imagesFile ? { ...file, path: "/" } : file));
+      for await (const _ of restic.read(file));
+    await verifyImages(this.#context, backup);
     return { backupId: backup.id, savedAt: backup.timeMs, bytes: 0, sizes: "{}", warning: "" };
   }
 
