@@ -125,10 +125,11 @@ async function describeRole(
   if (id === "") return "if this is a drill, run 'swarmctl backup disable' now";
   const status = await findRecord(context.client, statusRecords, swarmKey);
   try {
-    await awaitBackup(context, swarmKey, status?.record.requested ?? 0);
+    if (status?.record.isOutdated || status?.record.error)
+      await awaitBackup(context, swarmKey, status.record.requested);
   } catch (error) {
     if (!(error instanceof CliError)) throw error;
-    return `this swarm has not taken the repository over: ${error.message}`;
+    return `this swarm has not taken the repository over, and saves no backups: ${error.message}; if the repository is damaged, run 'swarmctl backup repair'`;
   }
   return "this swarm has taken the repository over, so the original saves no more backups; if this was a drill, run 'swarmctl backup take-over' in the original";
 }

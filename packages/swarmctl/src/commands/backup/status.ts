@@ -1,6 +1,7 @@
 import { findRecord, listRecords } from "@swarmkit/proto/records";
 import {
   currentKey,
+  lineageRecords,
   repositoryRecords,
   restoreRecords,
   statusRecords,
@@ -55,7 +56,11 @@ export const backupStatus: AnyCommand = defineCommand<FormatFlags>({
         verifications.find(({ key }) => key === name)?.record,
       ),
     );
-    const objects = check?.damage ? listed.map(markDamaged) : listed;
+    const objects = listed
+      .map((it) =>
+        it.state === "ok" && repository?.record.supersededAt ? { ...it, state: "superseded" } : it,
+      )
+      .map((it) => (check?.damage ? markDamaged(it) : it));
     await writeList(context, flags, { objects, makeTable: () => toStatusTable(objects, nowMs) });
     if (!showsTable(flags)) return;
     for (const { name, messages } of objects)
@@ -71,6 +76,8 @@ export const backupStatus: AnyCommand = defineCommand<FormatFlags>({
         tell(
           `${toPrintable(`${key}: removed, but has backups; run 'swarmctl backup restore ${key}' to get it back`)}\n`,
         );
+    if ((await findRecord(client, lineageRecords, currentKey))?.record.isDrill)
+      tell("This swarm is a drill, and saves no backups\n");
     if (check !== undefined) tell(formatCheck(check, nowMs));
     tell(
       repository

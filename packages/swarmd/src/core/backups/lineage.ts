@@ -29,7 +29,7 @@ export function findLineage(view: ReadView): LineageRecord {
 /** Returns this swarm's backups, after those that its ancestors had saved when it was recovered from them. */
 export function listHistory(view: ReadView, catalog: Catalog): readonly BackupEntry[] {
   const { ancestors, id } = findLineage(view);
-  const rivals = new Set(listUnmarkedRivals(view, catalog));
+  const rivals = new Set([...listUnmarkedRivals(view, catalog), ...listUnmarkedDrills(catalog)]);
   return [...ancestors, id].flatMap((line) => {
     const [lineage, until = Infinity] = line.split(":");
     return catalog.complete.filter(
@@ -82,7 +82,9 @@ export function forkLineage(
 }
 
 /** Returns the last backup of the swarm up to a time, by the most recent writer that has one. */
-export function findWritersState({ complete }: Catalog, until: Millis): BackupEntry | undefined {
+export function findWritersState(catalog: Catalog, until: Millis): BackupEntry | undefined {
+  const drills = new Set(listUnmarkedDrills(catalog));
+  const complete = catalog.complete.filter((it) => !drills.has(it));
   const usable = complete.filter(({ service, timeMs }) => service === swarmKey && timeMs <= until);
   const lineages = new Set(usable.map(({ lineage }) => lineage));
   const [writer] = complete.filter(({ lineage }) => lineages.has(lineage)).sort(byPrecedence);
@@ -107,4 +109,12 @@ function listUnmarkedRivals(view: ReadView, { complete }: Catalog): readonly Bac
     return [];
   const { epoch } = findRepository(view);
   return complete.filter((it) => it.lineage === "" && it.epoch < epoch && it.timeMs > epoch);
+}
+
+/** The backups of a swarm that 0.4.0 has recovered from an upgraded one, which has kept writing. */
+export function listUnmarkedDrills({ complete }: Catalog): readonly BackupEntry[] {
+  const last = complete.findLast(({ lineage, rule }) => lineage === "" && rule !== "");
+  return complete.filter(
+    ({ epoch, rule }) => last && rule === "" && last.epoch < epoch && epoch < last.timeMs,
+  );
 }

@@ -250,11 +250,16 @@ function place(store: Batch, recovery: RecoveryRecord, wallNow: Millis): Millis 
   return wallNow;
 }
 
-/** The first backup takes the repository over. */
+/** The swarm's backup takes the repository over. The data follows, because the earlier swarm can expire its own backups. */
 function endRecovery(store: Batch, wallNow: Millis): void {
   if (!isDrill(store)) store.update((tx) => requestBackup(tx, swarmKey));
-  for (const [key, status] of listRecords(store, statusRecords))
-    store.update((tx) => changeRecord(tx, statusRecords, key, planNext(status, wallNow)));
+  for (const [key, status] of listRecords(store, statusRecords)) {
+    const isRestored = findRecord(store, restoreRecords, key)?.phase === "done";
+    const due = key === swarmKey ? { isOutdated: true } : isRestored && { nextAt: wallNow };
+    store.update((tx) =>
+      changeRecord(tx, statusRecords, key, { ...planNext(status, wallNow), ...due }),
+    );
+  }
   syncStatuses(store, wallNow);
   store.update((tx) => changeRecord(tx, recoveryRecords, currentKey, { phase: "done" }));
 }

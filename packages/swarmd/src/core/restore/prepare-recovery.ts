@@ -19,6 +19,7 @@ import { ownerIdOf } from "@swarmkit/spec/releases";
 import { findCluster } from "@swarmkit/spec/swarm-state";
 import { listUnsaved } from "../backups/backup-plan.ts";
 import { findStatus } from "../backups/backup-status.ts";
+import { listVanished, recordRemoval } from "../backups/expiry.ts";
 import { claimRepository, forkLineage } from "../backups/lineage.ts";
 import { describeUnused, type RecoveryPoint } from "../backups/recovery-point.ts";
 import { ensureDefaults, putKit } from "../backups/repository.ts";
@@ -66,12 +67,18 @@ export function prepareRecovery(snapshot: StoreSnapshot, context: RecoveryContex
     const id = ids().slice(0, 12);
     forkLineage(tx, { id, isDrill: drill === "true", recoveryPoint }, until);
     claimRepository(tx, catalog, id);
+    const vanished = listVanished(tx, catalog);
     const notes = [
       ...disableAutolock(tx),
       ...describeRestoredAccess(tx, now),
       ...awaitData(tx, context),
       ...describeUnused(tx, context),
+      ...vanished.map(
+        ({ id, service }) =>
+          `backup ${id} of ${service} has expired or is unreadable, so it was not used`,
+      ),
     ].join("\n");
+    recordRemoval(tx, vanished, catalog, "missing");
     const source = { backupId: backup.id, savedAt: backup.timeMs };
     putRecord(tx, recoveryRecords, currentKey, { ...newRecovery, ...source, formerNodes, notes });
   });
