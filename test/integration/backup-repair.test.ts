@@ -66,26 +66,26 @@ async function expectRun(
   expect(run.exitCode, run.stderr).toBe(exitCode);
 }
 
+async function setUp(build: string, how: string, kind: string) {
+  const path = [...(build === "Debian" ? [] : [dir.path]), process.env["PATH"]].join(":");
+  const lab = new RepositoryLab(minio, dir.path, path);
+  await lab.enable();
+  const id = await lab.save(data);
+  await damage(lab, how, kind);
+  return { lab, id };
+}
+
 describe.runIf(isPossible).concurrent.each(["Debian", "conda-forge"])(
   "restic from %s",
   { timeout: 600_000 },
   (build) => {
-    async function setUp(how: string, kind: string) {
-      const path = [...(build === "Debian" ? [] : [dir.path]), process.env["PATH"]].join(":");
-      const lab = new RepositoryLab(minio, dir.path, path);
-      await lab.enable();
-      const id = await lab.save(data);
-      await damage(lab, how, kind);
-      return { lab, id };
-    }
-
     test.each([
       ["changed", "data"],
       ["truncated", "data"],
       ["missing", "data"],
       ["changed", "index"],
     ])("a %s %s file is reported, and its backup heals", async (how, kind) => {
-      const { lab, id } = await setUp(how, kind);
+      const { lab, id } = await setUp(build, how, kind);
       await expectRun(lab, how === "changed" ? "check --read-data" : "check", 1, "is damaged");
       expect(lab.problems).toEqual(["backup-damaged"]);
       await expectRun(lab, "status", 0, "repository damaged");
@@ -102,7 +102,7 @@ describe.runIf(isPossible).concurrent.each(["Debian", "conda-forge"])(
       ["changed", "data"],
       ["missing", "tree"],
     ])("the backup that a %s %s pack has cost is named before it is removed", async (how, kind) => {
-      const { lab, id } = await setUp(how, kind);
+      const { lab, id } = await setUp(build, how, kind);
       await expect(lab.restores(data)).rejects.toThrow();
       expect(lab.readFailures).toEqual([
         how === "missing" ? "" : expect.stringMatching(/verification failed/),
@@ -116,22 +116,28 @@ describe.runIf(isPossible).concurrent.each(["Debian", "conda-forge"])(
     });
 
     test("a backup that needs only the intact part of a pack stays readable", async () => {
-      const { lab, id } = await setUp("headless", "data");
+      const { lab, id } = await setUp(build, "headless", "data");
       lab.live = randomBytes(1000);
       if (await lab.restic.isOlderThan(17))
         await expectRun(lab, "repair", 1, `${id} of @swarm is still readable`);
       else await expectRun(lab, "repair", 0, "intact");
       expect(await lab.restores(data, id)).toBe(true);
     });
+  },
+);
 
+describe.runIf(isPossible).concurrent.each(["Debian", "conda-forge"])(
+  "other damage, with restic from %s",
+  { timeout: 600_000 },
+  (build) => {
     test("seven checks read all data", async () => {
-      const { lab } = await setUp("changed", "data");
+      const { lab } = await setUp(build, "changed", "data");
       for (let count = 0; count < 7 && lab.problems.length === 0; count++) await lab.ctl("check");
       expect(lab.problems).toEqual(["backup-damaged"]);
     });
 
     test("a damaged snapshot file is named, although the cache has it", async () => {
-      const { lab } = await setUp("changed", "snapshots");
+      const { lab } = await setUp(build, "changed", "snapshots");
       const [path] = lab.list("snapshots");
       await expectRun(lab, "repair", 1, `delete ${/snapshots.{9}/.exec(path)}`);
       await minio.request("DELETE", path);
@@ -139,7 +145,7 @@ describe.runIf(isPossible).concurrent.each(["Debian", "conda-forge"])(
     });
 
     test("a backup of the swarm that has lost its images keeps its state", async () => {
-      const { lab } = await setUp("none", "data");
+      const { lab } = await setUp(build, "none", "data");
       const [first] = (await lab.restic.list()).complete;
       const head = { ...first, id: "with-images" };
       const [file] = first.files;
@@ -155,14 +161,14 @@ describe.runIf(isPossible).concurrent.each(["Debian", "conda-forge"])(
     });
 
     test("a deleted snapshot file is reported", async () => {
-      const { lab, id } = await setUp("missing", "snapshots");
+      const { lab, id } = await setUp(build, "missing", "snapshots");
       await expectRun(lab, "check", 1, `${id} of @swarm is missing`);
       await expectRun(lab, "repair", 0, "intact");
       await expectRun(lab, "check", 0, "");
     });
 
     test("a repository that cannot be opened is a problem, but no damage", async () => {
-      const { lab } = await setUp("missing", "keys");
+      const { lab } = await setUp(build, "missing", "keys");
       for (const problems of [[], [], ["backup-check-failed"]]) {
         await expectRun(lab, "check", 1, "cannot check");
         expect(lab.problems).toEqual(problems);
