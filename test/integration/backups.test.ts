@@ -330,8 +330,10 @@ describe.runIf(isPossible)("the database", () => {
   test("is restored to a point in time under another name, without touching the original", async () => {
     await mark("production");
     const task = await findTask();
-    const times = (await ctl("backup ls db --format {{.Time}}")).trim().split("\n");
-    await ctl("backup restore db --as drill --at", times[1] ?? "");
+    const times = (await ctl("backup ls db --format {{.Time}}/{{.Method}}")).match(
+      /.*Z(?=\/command)/g,
+    );
+    await ctl("backup restore db --as drill --at", times.at(-1));
     expect([await readMark("drill"), await readMark()]).toEqual([
       "conda-forge command",
       "production",

@@ -42,6 +42,17 @@ async function up(facts: readonly Facts[], options: Options = {}) {
   return { ...result, swarm, hostsThatRan };
 }
 
+test("up passes a drill and its time to the first manager, and needs a kit for them", async () => {
+  const time = "2026-01-02T14:04:00.000Z";
+  const { hostsThatRan, swarm } = await up([fresh], {
+    flags: "--restore kit --drill --at 2026-01-02T15:04+01:00",
+  });
+  const sent = formatKit({ ...variables, SWARM_DRILL: "true", SWARM_RESTORE_AT: time });
+  expect(swarm.members[0].settings).toContain(Buffer.from(sent).toString("base64"));
+  expect(hostsThatRan(`backup recover --at ${time} --drill`)).toEqual(["m1"]);
+  expect((await up([fresh], { flags: "--drill" })).stderr).toContain("add --restore");
+});
+
 describe("up --restore", () => {
   test.each([
     [Buffer.from(kit.replace(/^export SWARM_ID.*/m, "")), "it has no SWARM_ID"],
