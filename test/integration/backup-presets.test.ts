@@ -24,6 +24,14 @@ const servers = {
     admin: 'psql -U shop -c "$1" "$0"',
     reader: 'PGPASSWORD=own psql -h 127.0.0.1 -U reader -At -c "$1" "$0"',
     account: "CREATE USER reader PASSWORD 'own' IN ROLE readers",
+    special: [
+      "COPY (SELECT WHERE false) TO PROGRAM 'mkdir /tmp/space'",
+      "CREATE TABLESPACE space LOCATION '/tmp/space'",
+      "ALTER TABLE notes SET TABLESPACE space",
+      "ALTER DATABASE wiki SET TABLESPACE space",
+      "CREATE DATABASE archive ALLOW_CONNECTIONS false",
+    ],
+    warning: "a restore removes them: archive; allow connections",
   },
   mariadb: {
     build: buildMariadbImage,
@@ -34,6 +42,11 @@ const servers = {
     reader: 'mariadb -u reader -pown -N -e "$1" "$0"',
     account:
       "CREATE USER reader IDENTIFIED BY 'own'; GRANT readers TO reader; SET DEFAULT ROLE readers FOR reader",
+    special: [
+      "CREATE TABLE sizes (rounded FLOAT, scaled FLOAT(12, 2), exact DOUBLE)",
+      "CREATE VIEW shown AS SELECT * FROM sizes",
+    ],
+    warning: "six significant digits: shop.sizes.rounded; change them to DOUBLE",
   },
 };
 const content = (database: string) => `
@@ -76,18 +89,25 @@ test.runIf(isPossible)(
     );
     await ctl("backup enable", join(dir.path, "repository"), "--output", join(dir.path, "kit"));
     await ctl("stack deploy app --no-resolve-image -c", file);
-    for (const [name, { admin, account }] of Object.entries(servers)) {
+    for (const [name, { admin, account, special, warning }] of Object.entries(servers)) {
       const run = (database, sql) => hosts.exec(`app_${name}`, "sh", "-c", admin, database, sql);
       for (const sql of ["CREATE DATABASE wiki", "CREATE ROLE readers", account])
         await run("shop", sql);
       for (const database of ["shop", "wiki"]) await run(database, content(database));
-      await ctl(`backup run app_${name}`);
+      for (const sql of special) await run("shop", sql);
+      expect(await hosts.local.ctl("backup", "run", `app_${name}`)).toMatchObject({
+        status: 0,
+        stderr: expect.stringContaining(warning),
+      });
     }
 
     await ctl("stack rm app");
     await ctl("volume rm --force --node host app_postgres app_mariadb");
     expect(await hosts.engine("host").docker("volume", "ls", "-q")).not.toMatch(/^app_\w+$/m);
-    await ctl("backup restore app");
+    expect(await hosts.local.ctl("backup", "restore", "app")).toMatchObject({
+      status: 0,
+      stderr: expect.stringContaining("not in the backup: archive;"),
+    });
 
     for (const [name, { reader }] of Object.entries(servers)) {
       for (const database of ["shop", "wiki"]) {

@@ -5,10 +5,23 @@ import type { BackupPreset } from "../policies/backup-policies.ts";
 
 const startSecondsMax = 300;
 
+/** Starts a script's warning, which has three lines: the manager keeps that many, so the tools' own notices drop out. */
+const warningMark = "[preset] ";
+
+export function findPresetWarning(errorOutput: string): string {
+  return errorOutput.split(warningMark)[1] ?? "";
+}
+
 /** An entrypoint initializes the data with a temporary server, which is not process 1 and does not listen on TCP. */
 const common = String.raw`
 set -ef
 fail() { echo "$*" >&2; exit 1; }
+warn() {
+  [ -n "$2" ] || return 0
+  list=$(printf %.250s "$2")
+  [ "$list" = "$2" ] || list="$list..."
+  printf '%s\n' "${warningMark}$1:" "$list;" "$3" >&2
+}
 setting() {
   for name; do
     eval "value=\$$name file=\$$name""_FILE"
@@ -43,8 +56,14 @@ is_ready() {
 }
 await_server`;
 
-const postgresDump = `${postgres}
-exec pg_dumpall --no-password --clean --if-exists`;
+const postgresDump = String.raw`${postgres}
+query="SELECT string_agg(regexp_replace(datname, '[[:cntrl:]]', '?', 'g'), ', ' ORDER BY datname)
+  FROM pg_database WHERE NOT datallowconn AND datname <> 'template0'"
+omitted=$(sql -d postgres -c "$query" 2> /dev/null || sql -d template1 -c "$query")
+[ -z "$omitted" ] || printf '%s\n' "-- Omitted: $omitted"
+pg_dumpall --no-password --clean --if-exists --no-tablespaces
+warn "databases that do not allow connections are not in the backup, and a restore removes them" "$omitted" \
+  "allow connections, or use --backup-method pause"`;
 
 const postgresRestore = String.raw`${postgres}
 sql -d template1 -c 'CREATE DATABASE swarmkit_restore TEMPLATE template0'
@@ -55,6 +74,7 @@ SELECT format('ALTER DATABASE %I IS_TEMPLATE false ALLOW_CONNECTIONS false', dat
   format('SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE datid = %s', oid),
   format('DROP DATABASE %I', datname)
   FROM pg_database WHERE datname NOT IN ('template0', current_database()) \gexec
+SELECT format('DROP TABLESPACE %I', spcname) FROM pg_tablespace WHERE spcname !~ '^pg_' \gexec
 SELECT format(step, rolname)
   FROM unnest(ARRAY['REASSIGN OWNED BY %I TO CURRENT_USER', 'DROP OWNED BY %I', 'DROP ROLE %I'])
   WITH ORDINALITY AS steps (step, place), pg_roles
@@ -66,6 +86,7 @@ self=$(sql -c 'SELECT quote_ident(current_user)')
 {
   while IFS= read -r line; do
     case $line in
+      '-- Omitted: '*) warn "databases that are not in the backup" "${"$"}{line#*: }" "they did not allow connections" ;;
       "DROP ROLE IF EXISTS $self;" | "CREATE ROLE $self;") ;;
       "ALTER ROLE $self WITH "*) $needs_password || printf '%s\n' "$line"; break ;;
       '\connect '*) printf '%s\n' "$line"; break ;;
@@ -130,12 +151,17 @@ omitted='proc|event|(general|slow)_log|transaction_registry|.*_stats|(help|gtid|
 tables=$(sql -e "SELECT table_name FROM information_schema.tables
   WHERE table_schema = 'mysql' AND table_type = 'BASE TABLE' AND table_name NOT RLIKE '^($omitted)$'")
 names=$(sql -e "SELECT schema_name $databases ORDER BY 1")
+floats=$(sql -e "SELECT GROUP_CONCAT(REPLACE(CONCAT_WS('.', table_schema, table_name, column_name), CHAR(10 USING utf8mb4), '?') SEPARATOR ', ')
+  FROM information_schema.columns WHERE data_type = 'float' AND numeric_scale IS NULL
+  AND table_schema NOT IN ('mysql', 'sys', 'information_schema', 'performance_schema')
+  AND (table_schema, table_name) NOT IN (SELECT table_schema, table_name FROM information_schema.views) HAVING COUNT(*) > 0")
 set -- "$dumper" $login $options --single-transaction --routines --events --triggers --hex-blob
 IFS='\n'
 echo "USE mysql; $remember;"
 "$@" mysql $tables
 echo "$reinstate; COMMIT; FLUSH PRIVILEGES;"
-[ -z "$names" ] || exec "$@" --databases -- $names`;
+[ -z "$names" ] || "$@" --databases -- $names
+warn "the backup rounds FLOAT columns to six significant digits" "$floats" "change them to DOUBLE, or use --backup-method pause"`;
 
 const mysqlRestore = String.raw`${mysql}
 sql -e 'SET GLOBAL event_scheduler = OFF' 2> /dev/null || true

@@ -1,7 +1,7 @@
 // Recognizes data that must not be saved, because it would become the latest backup and push a good one out. Each check
 // returns the error.
 
-import { backupMayShrinkPolicy, presetOfDump } from "@swarmkit/spec/backups";
+import { backupMayShrinkPolicy, findPresetWarning, presetOfDump } from "@swarmkit/spec/backups";
 import { nameSome } from "@swarmkit/spec/parse";
 import { splitMark } from "@swarmkit/spec/pods";
 import { VolumeLocator } from "../local-data/volume-locator.ts";
@@ -97,7 +97,8 @@ export function checkNested(
 
 /** Returns a warning, because a first or forced dump has no size check, and a pipe can hide a late failure. */
 export function describeErrorOutput(path: string, errorOutput: string): string {
-  if (errorOutput === "" || presetOfDump(path) !== undefined) return "";
+  if (errorOutput === "") return "";
+  if (presetOfDump(path) !== undefined) return findPresetWarning(errorOutput);
   return `the backup command exited with status 0, but wrote error output: ${errorOutput}`;
 }
 

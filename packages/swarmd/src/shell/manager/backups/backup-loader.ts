@@ -1,6 +1,7 @@
 // Loads a backup into staging volumes, for a restore or a verification. The service keeps running.
 import type { Task } from "@swarmkit/proto/types";
 import { isTerminal } from "@swarmkit/spec";
+import { findPresetWarning } from "@swarmkit/spec/backups";
 import type { VolumeInspection } from "@swarmkit/spec/local-data";
 import type { SlotTarget } from "../../../core/backups/restore-plan.ts";
 import {
@@ -32,6 +33,7 @@ interface LoaderOwner {
   stop(): Promise<void>;
   /** Runs while the task has the loaded dump. */
   check?(task: Task): Promise<void>;
+  warn?(warning: string): void;
   attemptFailed?(error: string): Promise<void>;
 }
 
@@ -140,6 +142,8 @@ export class BackupLoader {
       .load(this.#count(restic.read(dump)))
       .then(() => undefined, messageOf);
     this.sizes.set(dump.path, this.loadedBytes - bytesBefore);
+    const warning = findPresetWarning(command.errorOutput);
+    if (error === undefined && warning !== "") this.#owner.warn?.(warning);
     // A program that keeps its data in memory saves it when it stops, so it must not have crashed.
     describeStart(store.view(), target, task.serviceId);
     if (error === undefined) await this.#owner.check?.(task);

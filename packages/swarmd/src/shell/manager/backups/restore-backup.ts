@@ -64,6 +64,7 @@ export class RestoreRun {
       start: (target, loader) =>
         this.#write((tx, service) => startLoader(tx, service, target, loader)),
       stop: () => this.#write((tx) => removeLoader(tx, job.key)),
+      warn: (warning) => this.#notes.push(warning),
       attemptFailed: (error) => this.#change({ error }),
     });
   }
