@@ -1,5 +1,6 @@
 // Brings back removed services with the real command, leader and jobs, on a repository in memory.
 import { expect, onTestFinished, test, vi } from "vitest";
+import { requestBackup } from "../../../packages/swarmd/src/core/backups/backup-status.ts";
 import { makeTempDir } from "../../../packages/swarmd/src/shell/manager/raft/testing/temp-dir.ts";
 import { aUser } from "../../../packages/swarmd/src/testing/access-world.ts";
 import { Random } from "../engine/random.ts";
@@ -124,11 +125,12 @@ test.each([1, 2, 3, 4, 5, 6])(
       await shop.pass(hourMs);
       const line = `backup restore shop${moment.flag}`;
       await shop.ctl(line, "any", { isKilled: () => random.chance(0.2) });
-      await shop.ctl(line);
+      const [error] = /Error.*/.exec(await shop.ctl(line, "any")) ?? [];
+      if (error !== undefined) expect(error).toContain("has no service to recreate");
       expect(shop.state).toBe(moment.saved);
       shop.site.host.write("shop_data", "newer");
-      await shop.ctl(line);
-      expect(shop.state).toMatch(/^newer/);
+      await shop.ctl(line, moment.flag ? 0 : 1);
+      expect(shop.state).toBe(moment.flag ? moment.saved : moment.saved.replace(/\w+/, "newer"));
     }
   },
 );
@@ -214,8 +216,8 @@ test("nothing runs again, or without its data", async () => {
   shop.onRestic = () => undefined;
   expect(await shop.ctl("backup restore shop", 1)).toContain("shop_cache no longer exists");
   expect(shop.site.host.listUsed()).toEqual(["shop_data"]);
-  await shop.ctl("backup restore shop_cache --cancel");
-  await shop.ctl("backup restore shop");
+  await shop.ctl("backup restore shop --cancel");
+  expect(await shop.ctl("backup restore shop --cancel", 1)).toContain("no unfinished restore");
   expect(shop.list().join()).toMatch(/shop_mail[^,]/);
 });
 
@@ -259,4 +261,115 @@ test("a service that is removed during its first backup comes back", async () =>
   await shop.pass(10_000);
   shop.onRestic = () => undefined;
   expect(await shop.ctl("backup restore db")).toContain("db: using its spec");
+});
+
+const hookedWeb = { ...web, deploy: { labels: { "swarmkit.ts.pre-deploy": "migrate" } } };
+
+test.each([web, hookedWeb])("a deployment is saved soon, and scaling is not (%#)", async (web) => {
+  const shop = await Shop.start({ web });
+  await shop.deploy("two", { web });
+  await shop.pass(15_000);
+  let saveCount = 0;
+  shop.onRestic = ([command]) => (saveCount += Number(command === "backup"));
+  await shop.ctl("service scale shop_web=2");
+  await shop.ctl("service create --name other box");
+  await shop.pass(60_000);
+  expect(saveCount).toBe(0);
+  await shop.ctl("stack rm shop");
+  expect(await shop.ctl("backup restore shop --stack --keep-data")).not.toContain("Warning");
+  expect(shop.state).toBe("rows two two");
+});
+
+test("the present data gets an outdated key only with --force", async () => {
+  const shop = await Shop.start();
+  shop.onRestic = () => Promise.reject(new Error("no connection"));
+  await shop.deploy("two", { added: { image: "box" } });
+  await shop.ctl("stack rm shop");
+  shop.onRestic = () => undefined;
+  expect(await shop.ctl("backup restore shop --keep-data", 1)).toContain("was not saved");
+  expect(await shop.ctl("backup restore shop --keep-data --force")).toMatch(
+    /shop_added.*stays removed.*was not saved/s,
+  );
+  expect(shop.state).toBe("rows one one");
+});
+
+test.each(["shop_db", "shop_web"])("the rest of a stack comes back after %s", async (first) => {
+  const shop = await Shop.start({ old: { image: "box" } });
+  await shop.deploy("one");
+  await shop.destroy();
+  expect(await shop.ctl("backup status")).toContain("backup restore shop --stack");
+  await shop.ctl(`backup restore ${first}`);
+  await shop.pass(hourMs);
+  for (const exitCode of [0, 1]) {
+    expect(await shop.ctl("backup restore shop", exitCode)).toMatch(/shop_old.*stays removed/);
+    expect(shop.list()).toEqual(["shop_db", "shop_web"]);
+    expect(shop.state).toBe("rows one one");
+  }
+});
+
+test("--keep-data does not join a running restore, and its advice keeps the data", async () => {
+  const shop = await Shop.start();
+  shop.site.host.write("shop_data", "newer");
+  await shop.ctl("stack rm shop");
+  const { work } = shop.site;
+  shop.site.work = async () => undefined;
+  await shop.ctl("backup restore shop -d");
+  const [, advice] = /'swarmctl (.*?)'/.exec(await shop.ctl("backup restore shop --keep-data", 1));
+  await shop.ctl(advice);
+  shop.site.work = work;
+  await shop.pass(10_000);
+  shop.site.advance(10_000);
+  expect(shop.state).toBe("newer one one");
+});
+
+test("an older backup is advised only if the data was not continuous, and only one", async () => {
+  const more = { cache: { ...db, volumes: ["cache:/cache"] } };
+  const shop = await Shop.start(more);
+  await shop.ctl("stack rm shop");
+  await shop.ctl("backup restore shop --keep-data");
+  await shop.save("more");
+  expect(await shop.ctl("backup restore shop_db")).not.toContain("--id");
+  await shop.destroy();
+  await shop.deploy("two", more);
+  await shop.save("empty");
+  await shop.ctl("backup run --force shop_cache");
+  await shop.deploy("three", more);
+  const ids = (await shop.ctl("backup restore shop", 1)).match(/--id \w+/g);
+  expect(ids).toHaveLength(1);
+  await shop.destroy();
+  await shop.ctl(`backup restore shop ${ids[0]}`);
+  expect(shop.state).toBe("more one one");
+});
+
+test.each([
+  ["shop_cache", "stopped"],
+  ["shop_data", "rows"],
+])("with only %s lost, and a backup that lacks shop_cache: %s", async (lost, state) => {
+  const shop = await Shop.start();
+  // The spec that is paired with the data is the first one that is saved after it.
+  shop.onRestic = (words) =>
+    words.join().includes("swarm.backup") && Promise.reject(new Error("no connection"));
+  await shop.ctl("backup run shop_db", 1);
+  await shop.deploy("one", { db: { ...db, volumes: ["data:/data", "cache:/cache"] } });
+  shop.onRestic = () => undefined;
+  await shop.ctl("backup run");
+  await shop.ctl("stack rm shop");
+  shop.site.host.remove(lost);
+  for (const name of ["shop", "shop_db"]) {
+    await shop.ctl(`backup restore ${name}`, Number(state === "stopped"));
+    expect(shop.state).toBe(`${state} one one`);
+  }
+  await shop.ctl("backup restore shop_db --force");
+  expect(shop.state).toBe("rows one one");
+});
+
+test("a service without a backup method has no lasting failure", async () => {
+  const shop = await Shop.start();
+  expect(await shop.ctl("backup run shop_web", 1)).toContain("no backup method");
+  expect(await shop.ctl("backup status")).not.toContain("shop_web");
+  // Earlier leaders accept the request.
+  shop.site.swarm.write((tx) => ({ ok: true, value: requestBackup(tx, "shop_web") }));
+  expect(await shop.ctl("backup status")).toContain("failed");
+  await shop.pass(120_000);
+  expect(await shop.ctl("backup status")).not.toContain("failed");
 });

@@ -126,6 +126,8 @@ export interface BackupStatus {
   readonly firstRule: string;
   /** Which backups were last removed, and why. */
   readonly removal: string;
+  /** When the removed service got its last spec, or 0. A service of a stack has this time in its claim. */
+  readonly revisedAt: number;
 }
 
 export const newBackupStatus: BackupStatus = {
@@ -155,6 +157,7 @@ export const newBackupStatus: BackupStatus = {
   isOverdue: false,
   firstRule: "",
   removal: "",
+  revisedAt: 0,
 };
 
 export const statusRecords: RecordKind<BackupStatus> = defineRecordKind(
@@ -189,6 +192,8 @@ export interface RestoreRecord {
   readonly heldVolumes: readonly string[];
   /** Whether those volumes lack their data, so that they stay held after a failure. */
   readonly isIncomplete: boolean;
+  /** The volumes that were gone when the service was recreated. The restore fails if it leaves one without data. */
+  readonly lostVolumes: readonly string[];
   /** The job that is running the restore command. */
   readonly loaderId: string;
   readonly loadedBytes: number;
@@ -215,6 +220,7 @@ export const newRestore: RestoreRecord = {
   phase: "waiting",
   heldVolumes: [],
   isIncomplete: false,
+  lostVolumes: [],
   loaderId: "",
   loadedBytes: 0,
   loadedVolumes: [],

@@ -22,6 +22,10 @@ export interface Claim {
   readonly isPinned: boolean;
   /** The removed service had registry credentials, which no history keeps. */
   readonly hadCredentials: boolean;
+  /** When the removed service got its last spec, in Unix milliseconds, or 0. */
+  readonly revisedAt: number;
+  /** When a service that exists again was last removed, or 0. */
+  readonly removedAt: number;
   /** The stack may use the object although it lacks the stack's label. */
   readonly isShared: boolean;
   /** The client did not say whether it was deploying. */
@@ -44,6 +48,8 @@ export const newClaim: Claim = {
   isLent: false,
   isPinned: false,
   hadCredentials: false,
+  revisedAt: 0,
+  removedAt: 0,
   isShared: false,
   isPresumed: false,
   service: "",

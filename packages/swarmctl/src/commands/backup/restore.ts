@@ -10,6 +10,7 @@ import {
 import { listWrittenPaths } from "@swarmkit/spec/directories";
 import { localVolumesOf } from "@swarmkit/spec/local-data";
 import { describeBackupTime } from "@swarmkit/spec/problems";
+import { stackOf } from "@swarmkit/spec/stack";
 import { CliError, usageError } from "../../base/errors.ts";
 import { noComma } from "../../base/parse/commas.ts";
 import { parseSince, type Since, toTimestamp } from "../../base/parse/since.ts";
@@ -87,13 +88,7 @@ export const backupRestore: AnyCommand = defineCommand<Flags>({
     detach: { kind: "switch", short: "d", summary: "exit without waiting for the result" },
   },
   async run(context, { names: [wanted], flags }) {
-    if (flags.cancel === true) {
-      const service = await findService(context, wanted);
-      await context.client.call("CancelRestore", { serviceId: service.id });
-      return context.tell(
-        `${serviceName(service)} continues with the data that its volumes have, if any\n`,
-      );
-    }
+    if (flags.cancel === true) return await cancel(context, wanted, flags);
     if (flags.at !== undefined && flags.id !== undefined)
       throw usageError(
         `cannot restore a backup of ${wanted}`,
@@ -119,6 +114,38 @@ export const backupRestore: AnyCommand = defineCommand<Flags>({
     await restoreData(context, service ?? (await findService(context, wanted)), flags);
   },
 });
+
+async function cancel(
+  context: CommandContext,
+  name: string,
+  flags: FlagValues<Flags>,
+): Promise<void> {
+  const { client, tell } = context;
+  const { services } = await client.call("ListServices", {});
+  const members = services.filter((it) => stackOf(it) === name);
+  const isStack =
+    flags.stack === true || (members.length > 0 && !services.map(serviceName).includes(name));
+  const unfinishedIds = (isStack ? await listRecords(client, restoreRecords) : [])
+    .filter(({ record }) => isRestoreActive(record) || record.isIncomplete)
+    .map(({ record }) => record.serviceId);
+  const targets = isStack
+    ? members.filter(({ id }) => unfinishedIds.includes(id))
+    : [await findService(context, name)];
+  if (targets.length === 0)
+    throw new CliError("failed", {
+      what: "nothing was canceled",
+      why: `stack ${name} has no unfinished restore`,
+      remedy: "run 'swarmctl backup status'",
+    });
+  // A restore that is too far along must not keep the others running.
+  const results = await Promise.allSettled(
+    targets.map(async (service) => {
+      await client.call("CancelRestore", { serviceId: service.id });
+      tell(`${serviceName(service)} continues with the data that its volumes have, if any\n`);
+    }),
+  );
+  for (const result of results) if (result.status === "rejected") throw result.reason;
+}
 
 async function restoreData(
   context: CommandContext,

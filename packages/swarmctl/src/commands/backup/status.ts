@@ -1,4 +1,5 @@
 import { findRecord, listRecords } from "@swarmkit/proto/records";
+import type { Service } from "@swarmkit/proto/types";
 import {
   currentKey,
   lineageRecords,
@@ -9,7 +10,9 @@ import {
   verificationRecords,
 } from "@swarmkit/spec/backups";
 import { localVolumesOf } from "@swarmkit/spec/local-data";
+import { claimRecords } from "@swarmkit/spec/records";
 import { ownerIdOf } from "@swarmkit/spec/releases";
+import { stackOf } from "@swarmkit/spec/stack";
 import {
   type FormatFlags,
   formatFlags,
@@ -25,6 +28,7 @@ import {
 import { toPrintable } from "../../format/printable.ts";
 import { readCheck } from "../../operations/backups/await-check.ts";
 import { hasUserRole } from "../../operations/caller-rights.ts";
+import type { CommandContext } from "../../operations/command/context.ts";
 import { type AnyCommand, defineCommand } from "../../operations/command/define-command.ts";
 
 export const backupStatus: AnyCommand = defineCommand<FormatFlags>({
@@ -67,15 +71,12 @@ export const backupStatus: AnyCommand = defineCommand<FormatFlags>({
       for (const message of messages) tell(`${name}: ${toPrintable(message)}\n`);
     for (const { key, record } of verifications)
       if (record.isRunning) tell(`${key}: a verification is running\n`);
-    for (const { key, record } of statuses)
-      if (
-        key !== swarmKey &&
-        record.savedAt > 0 &&
-        !services.some(({ spec }) => spec.annotations.name === key)
-      )
-        tell(
-          `${toPrintable(`${key}: removed, but has backups; run 'swarmctl backup restore ${key}' to get it back`)}\n`,
-        );
+    const saved = statuses.filter(({ key, record }) => key !== swarmKey && record.savedAt > 0);
+    await tellRemoved(
+      context,
+      saved.map(({ key }) => key),
+      services,
+    );
     if ((await findRecord(client, lineageRecords, currentKey))?.record.isDrill)
       tell("This swarm is a drill, and saves no backups\n");
     if (check !== undefined) tell(formatCheck(check, nowMs));
@@ -86,3 +87,23 @@ export const backupStatus: AnyCommand = defineCommand<FormatFlags>({
     );
   },
 });
+
+async function tellRemoved(
+  { client, tell }: CommandContext,
+  saved: readonly string[],
+  services: readonly Service[],
+): Promise<void> {
+  const removed = saved.filter(
+    (name) => !services.some(({ spec }) => spec.annotations.name === name),
+  );
+  if (removed.length === 0) return;
+  const claims = await listRecords(client, claimRecords, { fields: { kind: "service" } });
+  for (const name of removed) {
+    const stack = claims.find(({ record }) => record.name === name)?.record.stack;
+    const advice =
+      stack && !services.some((it) => stackOf(it) === stack)
+        ? `'swarmctl backup restore ${stack} --stack' to get its stack back`
+        : `'swarmctl backup restore ${name}' to get it back`;
+    tell(`${toPrintable(`${name}: removed, but has backups; run ${advice}`)}\n`);
+  }
+}

@@ -54,6 +54,8 @@ export interface BackupPlan {
   readonly warning: string;
 }
 
+export const noMethod = "the service has no backup method; set --backup-command or --backup-method";
+
 /** `previousIds` are the `dataIds` of the previous backup. */
 export function planBackup(
   view: ReadView,
@@ -62,8 +64,7 @@ export function planBackup(
 ): Outcome<BackupPlan> {
   const words = resolveDumpCommands(service.spec).dump;
   const method = words.length > 0 ? "command" : readPolicy(backupMethodPolicy, service.spec);
-  if (method !== "command" && method !== "live" && method !== "pause")
-    return obstacle("the service has no backup method; set --backup-command or --backup-method");
+  if (method !== "command" && method !== "live" && method !== "pause") return obstacle(noMethod);
   if (method !== "command" && listWrittenVolumes(view, service, 1).length === 0)
     return obstacle(
       "the service has no volume without driver options, and no data directory without another service's inside it; use --backup-command",

@@ -18,17 +18,19 @@ import {
 } from "@swarmkit/spec/backups";
 import { readLabel } from "@swarmkit/spec/labels";
 import { isPolicySet, readPolicy } from "@swarmkit/spec/policies";
-import { findNextTime } from "@swarmkit/spec/releases";
+import { findNextTime, ownerIdOf } from "@swarmkit/spec/releases";
+import { stackOf } from "@swarmkit/spec/stack";
 import { type ControlContext, isByDeployer } from "../control/context.ts";
 import { notFound } from "../control/refusals.ts";
 import { type Outcome, succeed } from "../lib/outcome.ts";
-import type { Millis } from "../lib/time.ts";
+import { fromTimestamp, type Millis } from "../lib/time.ts";
 import { isRecovering } from "../local-data/restore-holds.ts";
 import { isDrill } from "../records/drill.ts";
 import { inForce } from "../records/in-force.ts";
 import { changeRecord, findRecord, listRecords, putRecord } from "../records/records.ts";
+import { findRevisedAt } from "../records/revisions.ts";
 import type { Batch, ReadView, WriteTransaction } from "../store/types.ts";
-import { listSlots, listWrittenVolumes, obstacle } from "./backup-plan.ts";
+import { listSlots, listWrittenVolumes, noMethod, obstacle } from "./backup-plan.ts";
 import { checkNoDrill } from "./lineage.ts";
 import { findKit, findRepository, putKit } from "./repository.ts";
 import { formatRule } from "./retention.ts";
@@ -38,6 +40,10 @@ const unknownRule = "unknown";
 const swarmSchedule = "@hourly";
 /** A longer wait after a recovery comes from a clock that was wrong. */
 const resumeDelayMsMax: Millis = 90 * 60_000;
+/** One backup of the swarm covers the services that a deployment changes together. */
+const changeDelayMs: Millis = 3000;
+/** Bounds the rate of the backups that such changes cause. */
+const changeGapMsMin: Millis = 15_000;
 const retryDelays = { firstMs: 60_000, maxMs: 15 * 60_000 };
 /** For the backup that follows a restore, if the service has no schedule. */
 const unscheduledRetriesMax = 3;
@@ -49,12 +55,14 @@ export type BackupOutcome =
 /** Brings the records in line with the services' policies and the time. */
 export function syncStatuses(store: Batch, wallNow: Millis): void {
   const wanted = new Map<string, Partial<BackupStatus>>();
+  const withoutMethod = new Set<string>();
   const stored = listRecords(store, statusRecords);
   for (const service of store.find("service", { by: "all" })) {
     const { spec } = inForce(store, service);
     const { labels, name } = spec.annotations;
     const hasLabel = readLabel(labels, backupPolicy.label) !== undefined;
     if (!hasLabel && !stored.has(name)) continue;
+    if (!hasBackupMethod(spec)) withoutMethod.add(name);
     const schedule = isPolicySet(backupPolicy, spec) ? readPolicy(backupPolicy, spec) : "";
     // Only a replicated service can have the label.
     const isChosen = hasLabel || spec.replicated === undefined;
@@ -88,6 +96,11 @@ export function syncStatuses(store: Batch, wallNow: Millis): void {
       const nextAt = schedule === "" ? 0 : wallNow;
       status = { ...status, nextAt, plannedAt: wallNow, error: "", failures: 0, retryAt: 0 };
     }
+    if (key === swarmKey && status.nextAt > wallNow)
+      status = { ...status, nextAt: planAfterChanges(store, status, wallNow) };
+    // No later backup would end this failure. The delay lets a waiting client read it.
+    if (withoutMethod.has(key) && schedule === "" && status.retryAt <= wallNow)
+      status = { ...status, nextAt: 0, error: "", failures: 0, retryAt: 0 };
     if (status.nextAt > 0 && resumeAt <= wallNow + resumeDelayMsMax)
       status = { ...status, nextAt: Math.max(status.nextAt, resumeAt) };
     if (isDrill(store)) status = { ...status, nextAt: 0, retryAt: 0, isOutdated: false };
@@ -102,6 +115,31 @@ export function syncStatuses(store: Batch, wallNow: Millis): void {
     };
     store.update((tx) => putRecord(tx, statusRecords, key, next));
   }
+}
+
+/** Brings the swarm's backup forward if it lacks a spec from a stack that has backups, because a removal also deletes the secrets. */
+function planAfterChanges(
+  view: ReadView,
+  { nextAt, savedAt }: BackupStatus,
+  wallNow: Millis,
+): Millis {
+  const services = view.find("service", { by: "all" }).filter(({ spec }) => !ownerIdOf(spec));
+  const groups = [...Map.groupBy(services, (it) => stackOf(it) || it.id).values()];
+  const changes = groups
+    .filter((group) => group.some((it) => findStatus(view, it.spec.annotations.name).savedAt > 0))
+    .flat()
+    .flatMap((service) => {
+      // A restore ignores a spec that was saved while a hook or a canary held it.
+      const completedAt = service.updateStatus?.completedAt;
+      return [findRevisedAt(view, service), completedAt ? fromTimestamp(completedAt) : 0];
+    })
+    .filter((time) => time > savedAt && time <= wallNow);
+  const dueAt = Math.max(Math.min(...changes) + changeDelayMs, savedAt + changeGapMsMin);
+  return Math.min(nextAt, Math.floor(dueAt));
+}
+
+function hasBackupMethod(spec: ServiceSpec): boolean {
+  return isPolicySet(backupCommandPolicy, spec) || isPolicySet(backupMethodPolicy, spec);
 }
 
 export function dueAtOf({ nextAt, requested, retryAt, served }: BackupStatus): Millis {
@@ -148,7 +186,8 @@ export function runBackup(
   tx: WriteTransaction,
   context: Pick<ControlContext, "principal"> = {},
 ): Outcome<RunBackupResponse> {
-  const key = serviceId === "" ? swarmKey : tx.get("service", serviceId)?.spec.annotations.name;
+  const service = tx.get("service", serviceId);
+  const key = serviceId === "" ? swarmKey : service?.spec.annotations.name;
   if (key === undefined) return notFound("service", serviceId);
   if (cancel) return cancelBackup(tx, key);
   const kit = findKit(tx);
@@ -156,6 +195,7 @@ export function runBackup(
   if (refusal !== undefined) return refusal;
   if (isRecovering(tx))
     return obstacle("the swarm is being recovered; run 'swarmctl backup recover' first");
+  if (service && !hasBackupMethod(inForce(tx, service).spec)) return obstacle(noMethod);
   const ticket = requestBackup(tx, key, force);
   if (isByDeployer(context)) changeRecord(tx, statusRecords, key, { deployersTicket: ticket });
   return succeed({ ticket });
@@ -238,9 +278,7 @@ export function backUpRestored(
   const due = { isOutdated: true, nextAt: wallNow, plannedAt: wallNow, retryAt: 0, failures: 0 };
   for (const [key, { serviceId }] of listRecords(tx, statusRecords)) {
     const stored = tx.get("service", serviceId);
-    if (stored === undefined) continue;
-    const { spec } = inForce(tx, stored);
-    if (!isPolicySet(backupCommandPolicy, spec) && !isPolicySet(backupMethodPolicy, spec)) continue;
+    if (stored === undefined || !hasBackupMethod(inForce(tx, stored).spec)) continue;
     const volumes = listSlots(tx, stored).flatMap((slot) => listWrittenVolumes(tx, stored, slot));
     if (volumes.some(({ name }) => restored.includes(name)))
       changeRecord(tx, statusRecords, key, due);

@@ -37,13 +37,15 @@ export function describeMissing(view: ReadView, service: Service): string | unde
   ];
   const missing = listSlots(view, service)
     .flatMap((slot) => listWrittenVolumes(view, service, slot).map(({ name }) => name))
-    .filter((name) => !covered.includes(name));
+    .filter(
+      (name) => !covered.includes(name) && (own.isRecovery || own.lostVolumes.includes(name)),
+    );
   if (missing.length === 0) return undefined;
   const what = `its backup was restored, but lacks volume ${nameSome([...new Set(missing)])}`;
   return `${what}; 'swarmctl backup ls' shows whether an older backup has it`;
 }
 
-/** Includes the restores with which the user repeats a failed one. */
+/** Includes the restores with which the user repeats a failed one, and those of recreated services. */
 function listRestores(
   view: ReadView,
   { id }: Service,
@@ -51,7 +53,9 @@ function listRestores(
   readonly own: RestoreRecord | undefined;
   readonly others: readonly (readonly [string, RestoreRecord])[];
 } {
-  const all = [...listRecords(view, restoreRecords)].filter(([, it]) => it.isRecovery);
+  const all = [...listRecords(view, restoreRecords)].filter(
+    ([, it]) => it.isRecovery || it.lostVolumes.length > 0,
+  );
   const [, own] = all.find(([, it]) => it.serviceId === id) ?? [];
   return { own, others: all.filter(([, it]) => it.serviceId !== id) };
 }

@@ -17,9 +17,8 @@ import type { ControlContext } from "../control/context.ts";
 import { restoreService } from "../control/releases.ts";
 import { isEqual } from "../lib/equal.ts";
 import { type Outcome, type Refusal, succeed } from "../lib/outcome.ts";
-import { fromTimestamp } from "../lib/time.ts";
 import { findCurrent, listCopies } from "../local-data/volume-copies.ts";
-import { changeRecord, findResource, listRecords, putRecord } from "../records/records.ts";
+import { changeRecord, findRecord, listRecords, putRecord } from "../records/records.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
 import { listUnsaved, obstacle } from "./backup-plan.ts";
 import { listAllVolumes, queueRestore } from "./restore-requests.ts";
@@ -31,9 +30,6 @@ export interface Member extends SavedService {
   /** Has the signatures of the service's images. */
   readonly context: ControlContext;
 }
-
-/** Within this time after a restore, the same request is taken for the repetition of an interrupted command. */
-const repetitionMs = 3_600_000;
 
 export function findLive(view: ReadView, { service }: SavedService): Service | undefined {
   return view.find("service", { by: "name", name: serviceName(service) })[0];
@@ -105,31 +101,41 @@ export class Recreation {
         `${volume} may have newer data than the backup, which replaces it and keeps it as a copy; --keep-data recreates ${name} with its present data instead`,
       );
     const refusal = this.#restore(member, service);
-    // With all data lost, a volume that the backup lacks keeps the service stopped, as in a recovery.
-    const isRecovery = present.length === 0 && !this.#request.force;
-    changeRecord(tx, restoreRecords, name, { heldVolumes, isIncomplete: true, isRecovery });
+    const lostVolumes = this.#request.force
+      ? []
+      : heldVolumes.filter((it) => !present.includes(it));
+    const isRecovery = lostVolumes.length === heldVolumes.length;
+    changeRecord(tx, restoreRecords, name, {
+      heldVolumes,
+      lostVolumes,
+      isIncomplete: true,
+      isRecovery,
+    });
     return refusal;
   }
 
   /** A service that exists keeps its spec, and also its data unless the user has chosen a time. */
   #continue(member: Member, live: Service): Refusal | undefined {
-    const { backupId, force, untilMs } = this.#request;
-    const { context, data, service } = member;
+    const { backupId, force, keepsData, untilMs } = this.#request;
+    const { data, service } = member;
     const name = serviceName(live);
     const isAlone = name === this.#request.name;
     if (!isAlone && stackOf(live) !== stackOf(service))
       return obstacle(`service ${name} is not part of the stack now; remove that service first`);
+    const old = findRecord(this.#tx, restoreRecords, name) ?? newRestore;
+    if (keepsData && old.serviceId === live.id && isRestoreActive(old))
+      return obstacle(
+        old.phase === "replacing"
+          ? `a restore is already replacing the data of ${name}, and keeps it as a copy; find that with 'swarmctl volume ls --local'`
+          : `a running restore will replace the data of ${name}; to keep the present data, run 'swarmctl backup restore ${this.#request.name}${isAlone ? "" : " --stack"} --cancel'`,
+      );
     const isChosen = backupId !== "" || untilMs !== 0;
-    const mismatch = describeMismatch(this.#tx, member, live);
+    const mismatch = describeMismatch(this.#tx, member, live, backupId);
     if (mismatch && isChosen && !force) return obstacle(`${mismatch}, or add --force`);
     if (mismatch) this.#warnings.push(mismatch);
     // RestoreBackup restores a single service that exists.
     if (isAlone) return undefined;
-    const resource = findResource(this.#tx, restoreRecords, name);
-    const old = resource ? restoreRecords.read(resource) : newRestore;
     const isSame = old.serviceId === live.id && (!isChosen || old.backupId === (data?.id ?? ""));
-    const writtenAt = resource?.meta.updatedAt;
-    const isRecent = writtenAt && context.now - fromTimestamp(writtenAt) < repetitionMs;
     if (isSame && old.phase === "failed" && old.isIncomplete && data !== undefined)
       return this.#restore(
         {
@@ -138,10 +144,7 @@ export class Recreation {
         },
         live,
       );
-    if (
-      isSame &&
-      (isRestoreActive(old) || old.isIncomplete || (old.phase === "done" && isRecent))
-    ) {
+    if (isSame && (isRestoreActive(old) || old.isIncomplete)) {
       this.#restoring.add(name);
       this.#notes.push(`${name}: an earlier restore is ${old.phase}, and is not repeated`);
     } else if (isChosen && data !== undefined) return this.#restore(member, live);
@@ -232,7 +235,12 @@ function supersedes({ data: other }: Member, { data }: Member): boolean {
   );
 }
 
-function describeMismatch(view: ReadView, saved: Member, live: Service): string | undefined {
+function describeMismatch(
+  view: ReadView,
+  saved: Member,
+  live: Service,
+  backupId: string,
+): string | undefined {
   const read = (state: ReadView, { spec }: Service) =>
     (spec.task.container?.secrets ?? []).flatMap(
       (it) => state.get("secret", it.secretId)?.spec ?? [],
@@ -241,5 +249,6 @@ function describeMismatch(view: ReadView, saved: Member, live: Service): string 
     .filter(({ data }) => !read(view, live).some((it) => isEqual(it.data, data)))
     .map(({ annotations }) => annotations.name);
   if (lacking.length === 0) return undefined;
-  return `secret ${nameSome(lacking)} of ${serviceName(live)} has changed since the backup, whose data may need the earlier value; to get that back too, remove the service or its stack and restore with --id ${(saved.data ?? saved.source).id}`;
+  const again = backupId === "" ? "repeat this command" : `restore with --id ${backupId}`;
+  return `secret ${nameSome(lacking)} of ${serviceName(live)} has changed since the backup, whose data may need the earlier value; to get that back too, remove the service or its stack and ${again}`;
 }

@@ -86,7 +86,7 @@ export function queueRestore(
     chosenVolumes: volumes,
     isForced: force,
   };
-  const { heldVolumes, isIncomplete, isRecovery, volumePrefix } = old ?? newRestore;
+  const { heldVolumes, isIncomplete, isRecovery, lostVolumes, volumePrefix } = old ?? newRestore;
   const copy = copyName !== "" && {
     volumePrefix: `${copyName}_`,
     heldVolumes: listAllVolumes(tx, target.value),
@@ -99,6 +99,7 @@ export function queueRestore(
     isIncomplete,
     volumePrefix,
     isRecovery: isRecovery && isIncomplete,
+    lostVolumes: isIncomplete && !force ? lostVolumes : [],
   };
   putRecord(tx, restoreRecords, name, { ...newRestore, ...request, ...inherited, ...copy });
   return succeed({ restoreId: request.id });

@@ -6,21 +6,26 @@ import type {
   Timestamp,
 } from "@swarmkit/proto/types";
 import { restoreRecords, swarmKey } from "@swarmkit/spec/backups";
-import { type Claim, claimKey, claimRecords } from "@swarmkit/spec/records";
+import { directoryRecords } from "@swarmkit/spec/directories";
+import { nameSome } from "@swarmkit/spec/parse";
+import type { Claim } from "@swarmkit/spec/records";
 import { ownerIdOf } from "@swarmkit/spec/releases";
 import { stackOf } from "@swarmkit/spec/stack";
 import { serviceName } from "@swarmkit/spec/text";
 import { isEqual } from "../lib/equal.ts";
 import { type Outcome, refuse, succeed } from "../lib/outcome.ts";
 import { fromTimestamp } from "../lib/time.ts";
-import { listClaims } from "../records/claims.ts";
+import { findClaim, findRemovedAt, listClaims } from "../records/claims.ts";
 import { findInForce } from "../records/in-force.ts";
-import { findRecord, findResource } from "../records/records.ts";
+import { findRecord, listRecords } from "../records/records.ts";
+import { findRevisedAt } from "../records/revisions.ts";
 import type { ReadView } from "../store/types.ts";
 import { obstacle } from "./backup-plan.ts";
+import { findStatus } from "./backup-status.ts";
 import type { Catalog } from "./catalog.ts";
 import { findCheck } from "./check-job.ts";
 import { listHistory } from "./lineage.ts";
+import { parseTable } from "./save-job.ts";
 
 export interface SavedService {
   readonly service: Service;
@@ -86,32 +91,38 @@ export function* findSavedServices(
     return refuse("not-found", `no backup of the swarm has a service or stack named ${name}`);
 
   const state = yield source;
-  const pruned = own || untilMs < Infinity ? [] : listRemovedEarlier(view, claims);
-  const services = select(state).filter((it) => !pruned.includes(serviceName(it)));
-  const names = services.map(serviceName);
+  const found = select(state).map((it) => toSaved(it, source, state));
+  const isLatest = untilMs === Infinity;
+  const lasts = own || !isLatest ? found : yield* matchLastRemoval(found, claims, states, view);
+  const names = lasts.map(({ service }) => serviceName(service));
+  // Only the claim of a copy has an object ID.
   const warnings = (own ? [] : claims)
-    .filter((it) => it.isIdle && !names.includes(it.name))
-    .filter((it) => latest.has(it.name) || select(state).map(serviceName).includes(it.name))
+    .filter((it) => it.isIdle && it.objectId === "" && !names.includes(it.name))
     .map(
       (it) =>
-        `${it.name} was removed from the stack earlier; to get it back too, run 'swarmctl backup restore ${it.name}'`,
+        `${it.name} was removed from the stack and stays removed; to get it back too, deploy it or try 'swarmctl backup restore ${it.name}'`,
     );
+  const unsaved = isLatest ? describeUnsaved(view, lasts) : undefined;
+  if (unsaved && keepsData && !request.force)
+    return obstacle(
+      `${unsaved}; deploy again from your files, which keeps the data, or add --force to use the earlier spec and secrets`,
+    );
+  if (unsaved) warnings.push(unsaved);
   const backups = keepsData ? [] : names.flatMap((it) => latest.get(it) ?? []);
-  const newest = history.findLast((it) => backups.includes(it));
   const members: SavedService[] = [];
-  for (const last of services.map((it) => toSaved(it, source, state))) {
+  for (const last of lasts) {
     const data = backups.find((it) => it.service === serviceName(last.service));
     // A service without data of its own needs the keys and passwords for the data of the others.
-    const moment = data ?? newest;
+    const others =
+      keepsData || last.source === source
+        ? backups
+        : related.filter((it) => names.includes(it.service) && it.timeMs <= last.source.timeMs);
+    const moment = data ?? history.findLast((it) => others.includes(it));
     const fitting = moment && (yield* findFitting(states, serviceName(last.service), moment));
-    const member = { ...(fitting ?? last), data };
-    members.push(member);
-    if (data !== undefined)
-      warnings.push(
-        ...describeFit(data, fitting, last),
-        ...describePredecessor(member, data, history),
-      );
+    members.push({ ...(fitting ?? last), data });
+    if (data !== undefined) warnings.push(...describeFit(data, fitting, last));
   }
+  warnings.push(...(yield* describePredecessors(members, history, states)));
   return succeed({ members, warnings });
 }
 
@@ -123,13 +134,44 @@ function listHistoryOf(view: ReadView, catalog: Catalog, backupId: string): read
   return catalog.complete.filter(({ lineage }) => lineage === chosen.lineage);
 }
 
-/** The last backup of a removed stack may still have such services. A claim is last written when its service is removed. */
-function listRemovedEarlier(view: ReadView, claims: readonly Claim[]): readonly string[] {
-  if (!claims.every(({ isIdle }) => isIdle)) return [];
-  const removedAt = (claim: Claim): number =>
-    toMs(findResource(view, claimRecords, claimKey(claim))?.meta.updatedAt);
-  const lastAt = Math.max(...claims.map(removedAt));
-  return claims.filter((it) => removedAt(it) < lastAt - removalMsMax).map(({ name }) => name);
+/** The last backup that has any of a stack may have services that left earlier, and lack some that were removed with the others. */
+function* matchLastRemoval(
+  found: readonly SavedService[],
+  claims: readonly Claim[],
+  states: readonly BackupEntry[],
+  view: ReadView,
+): Search<readonly SavedService[]> {
+  const saved = new Map(found.map((it) => [serviceName(it.service), it]));
+  const times = claims.filter((it) => saved.has(it.name)).map((it) => findRemovedAt(view, it));
+  const lastAt = Math.max(...times);
+  for (const claim of claims.filter(({ isIdle }) => isIdle)) {
+    const { name, stack } = claim;
+    const removedAt = findRemovedAt(view, claim);
+    const isTogether = Math.abs(removedAt - lastAt) <= removalMsMax;
+    if (!isTogether && !times.includes(0)) saved.delete(name);
+    if (!isTogether || saved.has(name)) continue;
+    const find = (state: ReadView): Service | undefined =>
+      state.find("service", { by: "name", name }).find((it) => stackOf(it) === stack);
+    const before = states.filter((it) => it.timeMs <= removedAt);
+    const source = yield* findLast(before, [], (state) => find(state) !== undefined);
+    if (source === undefined) continue;
+    const state = yield source;
+    saved.set(name, toSaved(find(state) as Service, source, state));
+  }
+  return [...saved.values()];
+}
+
+function describeUnsaved(view: ReadView, lasts: readonly SavedService[]): string | undefined {
+  const names = lasts.flatMap(({ service, state }) => {
+    const name = serviceName(service);
+    if (view.find("service", { by: "name", name }).length > 0) return [];
+    const claim = findClaim(view, { kind: "service", name, stack: stackOf(service) ?? "" });
+    const { revisedAt } = claim ?? findStatus(view, name);
+    const wasHeld = state.get("service", service.id) !== service;
+    return wasHeld || revisedAt > findRevisedAt(state, service) ? name : [];
+  });
+  if (names.length === 0) return undefined;
+  return `the last deployment of ${nameSome(names)} was not saved before the removal, so its changes to specs and secrets cannot be restored`;
 }
 
 /** Includes the backups of the same second, whose order is unknown. The more likely ones come first. */
@@ -201,20 +243,46 @@ function describeFit(
   ];
 }
 
-function describePredecessor(
-  { service, state }: SavedService,
-  data: BackupEntry,
+/** Advises one ID for the whole stack: the newest, which also selects the earlier backups of the other services. */
+function* describePredecessors(
+  members: readonly SavedService[],
   history: readonly BackupEntry[],
-): readonly string[] {
-  const since = toMs(service.meta.createdAt) - resolutionMs;
-  const restore = findRecord(state, restoreRecords, data.service);
-  const isRestored = restore?.serviceId === service.id && restore.phase === "done";
-  if (isRestored || data.timeMs <= since || data.timeMs > since + successionMs) return [];
-  const earlier = history.findLast((it) => it.service === data.service && it.timeMs <= since);
-  if (earlier === undefined) return [];
+  states: readonly BackupEntry[],
+): Search<readonly string[]> {
+  const found: BackupEntry[] = [];
+  for (const { data, service, state } of members) {
+    const since = toMs(service.meta.createdAt) - resolutionMs;
+    if (data === undefined || data.timeMs <= since || data.timeMs > since + successionMs) continue;
+    const restore = findRecord(state, restoreRecords, data.service);
+    const isRestored = restore?.serviceId === service.id && restore.phase === "done";
+    const earlier = history.findLast((it) => it.service === data.service && it.timeMs <= since);
+    if (isRestored || earlier === undefined) continue;
+    const before = yield* findDataIds(states, earlier);
+    const after = yield* findDataIds(states, data);
+    if (before.length === 0 || before.some((id) => !after.includes(id))) found.push(earlier);
+  }
+  const newest = history.findLast((it) => found.includes(it));
+  if (newest === undefined) return [];
   return [
-    `backup ${data.id} was saved after ${data.service} had been removed and created again; for the data from before that, use --id ${earlier.id}`,
+    `the backup was saved after ${nameSome(found.map((it) => it.service))} had been removed and created again; for the data from before that, use --id ${newest.id}`,
   ];
+}
+
+/** Returns the identities of the volumes and directories that a backup was made of, or none if they are unknown. */
+function* findDataIds(
+  states: readonly BackupEntry[],
+  data: BackupEntry,
+): Search<readonly string[]> {
+  for (const source of listAround(states, data)) {
+    const state = yield source;
+    const { backupId, dataIds } = findStatus(state, data.service);
+    if (backupId !== data.id) continue;
+    const directories = [...listRecords(state, directoryRecords).values()]
+      .filter((it) => it.service === data.service && !it.isFile && it.identity !== "")
+      .map((it) => it.identity);
+    return [...Object.values(parseTable<string>(dataIds)), ...directories];
+  }
+  return [];
 }
 
 function toMs(time: Timestamp | undefined): number {

@@ -28,7 +28,12 @@ import { emptyMeta } from "../model/empty.ts";
 import { confirmDeployed, recordService } from "../records/claims.ts";
 import { keepGatewaySettings } from "../records/gateway.ts";
 import { listOneOffIds, removeOneOff } from "../records/leases.ts";
-import { recordCreator, recordRevision, removeRevisions } from "../records/revisions.ts";
+import {
+  keepRevisedAt,
+  recordCreator,
+  recordRevision,
+  removeRevisions,
+} from "../records/revisions.ts";
 import { listRuns } from "../records/runs.ts";
 import { findPortConflict } from "../store/find-port-conflict.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
@@ -195,6 +200,7 @@ export function removeService(
   const service = tx.get("service", serviceId);
   if (service === undefined) return notFound("service", serviceId);
   keepGatewaySettings(tx, service);
+  keepRevisedAt(tx, service);
   removeRevisions(tx, serviceId);
   for (const run of listRuns(tx, serviceId)) tx.remove("service", run.serviceId);
   const removed = tx.remove("service", serviceId);

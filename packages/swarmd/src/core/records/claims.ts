@@ -16,7 +16,14 @@ import { ownerIdOf } from "@swarmkit/spec/releases";
 import { seriesOf, stackOf, versionPrefixLengthMax, withoutDigest } from "@swarmkit/spec/stack";
 import { fromTimestamp, type Millis } from "../lib/time.ts";
 import type { ReadView, Tables, WriteTransaction } from "../store/types.ts";
-import { changeRecord, findRecord, findResources, putRecord, removeRecord } from "./records.ts";
+import {
+  changeRecord,
+  findRecord,
+  findResource,
+  findResources,
+  putRecord,
+  removeRecord,
+} from "./records.ts";
 
 export type ObjectKind = "config" | "network" | "secret";
 
@@ -100,9 +107,17 @@ export function claimUses(tx: WriteTransaction, uses: readonly ClaimKey[]): void
         tx,
         claims.filter(({ isIdle, stack }) => isIdle && stack !== use.stack),
       );
+    const removedAt = own?.kind === "service" ? findRemovedAt(tx, own) : 0;
     if (use.stack !== "" && own?.isIdle !== false)
-      putClaim(tx, { creator: tx.author, ...own, ...use, isIdle: false });
+      putClaim(tx, { creator: tx.author, ...own, ...use, isIdle: false, removedAt });
   }
+}
+
+/** Returns 0 if the service has never been removed. An idle claim was last written by the removal. */
+export function findRemovedAt(view: ReadView, claim: Claim): Millis {
+  const writtenAt =
+    claim.isIdle && findResource(view, claimRecords, claimKey(claim))?.meta.updatedAt;
+  return writtenAt ? Math.floor(fromTimestamp(writtenAt)) : claim.removedAt;
 }
 
 /**

@@ -1,6 +1,8 @@
 // Writes a service's history, in the transaction that replaces its spec.
 import type { Service, ServiceSpec } from "@swarmkit/proto/types";
 import { rootAuthor } from "@swarmkit/spec/access";
+import { statusRecords } from "@swarmkit/spec/backups";
+import { claimKey, claimRecords } from "@swarmkit/spec/records";
 import {
   describeCurrent,
   digestRevision,
@@ -12,10 +14,11 @@ import {
   revisionsMax,
   toRevisionPayload,
 } from "@swarmkit/spec/releases";
-import type { Millis } from "../lib/time.ts";
-import type { WriteTransaction } from "../store/types.ts";
+import { stackOf } from "@swarmkit/spec/stack";
+import { fromTimestamp, type Millis } from "../lib/time.ts";
+import type { ReadView, WriteTransaction } from "../store/types.ts";
 import { findHold } from "./holds.ts";
-import { findRecord, listRecords, putRecord, removeRecord } from "./records.ts";
+import { changeRecord, findRecord, listRecords, putRecord, removeRecord } from "./records.ts";
 
 export interface Successor {
   readonly spec: ServiceSpec;
@@ -62,6 +65,21 @@ export function recordRevision(tx: WriteTransaction, service: Service, next: Suc
     removeRecord(tx, revisionRecords, oldKey);
     removeRecord(tx, messageRecords, oldKey);
   }
+}
+
+/** Returns when the service was created or got its present revision. Scaling makes no revision. */
+export function findRevisedAt(view: ReadView, { id, meta }: Service): Millis {
+  const times = [...listRecords(view, revisionRecords, `${id}/`).values()].map((it) => it.nextAt);
+  return Math.floor(Math.max(meta.createdAt ? fromTimestamp(meta.createdAt) : 0, ...times));
+}
+
+/** Call this before a removal, so that a restore can tell whether a backup has the service's last spec. */
+export function keepRevisedAt(tx: WriteTransaction, service: Service): void {
+  const { name } = service.spec.annotations;
+  const stack = stackOf(service);
+  const change = { revisedAt: findRevisedAt(tx, service) };
+  if (stack) changeRecord(tx, claimRecords, claimKey({ kind: "service", name, stack }), change);
+  else changeRecord(tx, statusRecords, name, change);
 }
 
 export function removeRevisions(tx: WriteTransaction, serviceId: string): void {
