@@ -75,7 +75,11 @@ test("a recovery names the project's read-only files that no backup has", async 
   const backup = { id: "b", service: "", method: "swarm", timeMs: 1, epoch: 0, files: [] };
   const context = { ...hosts.swarm.controlContext(), kit: {}, backup, index: 1 };
   hosts.swarm.restore(
-    prepareRecovery(hosts.swarm.save(), { ...context, catalog: { complete: [] }, until: 1 }),
+    prepareRecovery(hosts.swarm.save(), {
+      ...context,
+      catalog: { complete: [], incomplete: [] },
+      until: 1,
+    }),
   );
   expect(findRecord(hosts.view, recoveryRecords, currentKey)?.notes).toMatch(
     /files of .srv.shop.conf$/m,

@@ -373,3 +373,18 @@ test("a service without a backup method has no lasting failure", async () => {
   await shop.pass(120_000);
   expect(await shop.ctl("backup status")).not.toContain("failed");
 });
+
+test("repeating a restore that has partly failed leaves the restored services alone", async () => {
+  const shop = await Shop.start({ cache: { ...db, volumes: ["cache:/data"] } });
+  const { host } = shop.site;
+  host.write("shop_cache", "saved");
+  await shop.ctl("backup run --force shop_cache");
+  const line = `backup restore shop --at ${new Date(shop.site.swarm.now + 1000).toISOString()}`;
+  shop.onRestic = (words) =>
+    words.join().includes("cache.tar") && Promise.reject(new Error("no connection"));
+  await shop.ctl(line, 1);
+  shop.onRestic = () => undefined;
+  for (const volume of ["shop_data", "shop_cache"]) host.write(volume, "later");
+  await shop.ctl(line);
+  expect([host.read("shop_data"), host.read("shop_cache")]).toEqual(["later", "saved"]);
+});

@@ -90,7 +90,12 @@ test.each([1, 2, 3, 4, 5, 6])(
     const isDrill = seed % 3 === 0;
     const kit = { ...context.kit, SWARM_DRILL: String(isDrill) };
     swarm.restore(
-      prepareRecovery(swarm.save(), { ...context, kit, catalog: { complete: [] }, until: 1 }),
+      prepareRecovery(swarm.save(), {
+        ...context,
+        kit,
+        catalog: { complete: [], incomplete: [] },
+        until: 1,
+      }),
     );
     const hostCount = 1 + (seed % 4);
     for (let index = 1; index <= hostCount; index += 1) world.addNode({ id: `new-${index}` });
@@ -139,7 +144,13 @@ test("every service that has backups is restored, even if another holds all of i
   world.advance(2000);
   const backup = { id: "b", service: "", method: "swarm", timeMs: 1, epoch: 0, files: [] };
   const context = { ...swarm.controlContext(), kit: {}, backup, index: 1 };
-  swarm.restore(prepareRecovery(swarm.save(), { ...context, catalog: { complete: [] }, until: 1 }));
+  swarm.restore(
+    prepareRecovery(swarm.save(), {
+      ...context,
+      catalog: { complete: [], incomplete: [] },
+      until: 1,
+    }),
+  );
   expect([...listRecords(world.view, restoreRecords).keys()].sort()).toEqual([
     "db",
     "parts",

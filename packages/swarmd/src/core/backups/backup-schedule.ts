@@ -55,8 +55,9 @@ export class BackupSchedule implements JobPlanner<BackupJob, BackupResult> {
     const { id: clusterId, spec } = cluster;
     const intervalMs = readPolicy(backupIntervalPolicy, spec);
     if (!Number.isFinite(intervalMs)) return [];
+    const directory = readPolicy(backupDirectoryPolicy, spec);
     // Another copy of the swarm may use the same directory, and its files have the same names.
-    if (isRecovering(store) || checkWriter(store) !== undefined)
+    if (isRecovering(store) || (directory !== "" && checkWriter(store) !== undefined))
       this.#notBefore = now + retryDelayMs;
     const { savedAt } = findLatest(store);
     // A time in the future comes from a clock that was wrong.
@@ -67,7 +68,6 @@ export class BackupSchedule implements JobPlanner<BackupJob, BackupResult> {
     }
     this.#isSaving = true;
     this.#notBefore = now + retryDelayMs;
-    const directory = readPolicy(backupDirectoryPolicy, spec);
     return [{ clusterId, directory, keptCount: readPolicy(backupKeepPolicy, spec), savedAt: now }];
   }
 

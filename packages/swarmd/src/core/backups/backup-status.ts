@@ -98,7 +98,7 @@ export function syncStatuses(store: Batch, wallNow: Millis): void {
     }
     if (key === swarmKey && status.nextAt > wallNow)
       status = { ...status, nextAt: planAfterChanges(store, status, wallNow) };
-    // No later backup would end this failure. The delay lets a waiting client read it.
+    // No later backup would clear this failure. The delay lets a waiting client read it.
     if (withoutMethod.has(key) && schedule === "" && status.retryAt <= wallNow)
       status = { ...status, nextAt: 0, error: "", failures: 0, retryAt: 0 };
     if (status.nextAt > 0 && resumeAt <= wallNow + resumeDelayMsMax)

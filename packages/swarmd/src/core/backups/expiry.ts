@@ -18,6 +18,7 @@ import { listProtectedIds } from "./pins.ts";
 import { findRepository } from "./repository.ts";
 import { selectExpired } from "./retention.ts";
 import { findVerification } from "./verification.ts";
+import { isDrill } from "../records/drill.ts";
 
 /** Bounds the repository's record. The others expire after the next backup. */
 const expiredMax = 500;
@@ -64,7 +65,12 @@ export function recordRemoval(
   const byKey = Map.groupBy(removed, ({ service }) => (statuses.has(service) ? service : swarmKey));
   for (const [key, backups] of byKey) {
     const ids = backups.map(({ id }) => id);
-    for (const id of ids) removeRecord(tx, pinRecords, id);
+    for (const id of ids) {
+      // The pin still protects the other files of a backup that has lost one.
+      if (remaining.incomplete.some((it) => it.id === id))
+        changeRecord(tx, pinRecords, id, { repositoryId: "" });
+      else removeRecord(tx, pinRecords, id);
+    }
     const more = ids.length > idsPerEventMax ? ` and ${ids.length - idsPerEventMax} more` : "";
     const removal = `removed ${ids.slice(0, idsPerEventMax).join(", ")}${more} (${reason})`;
     changeRecord(tx, statusRecords, key, { removal });
@@ -78,7 +84,7 @@ export function recordRemoval(
       timeMs = 0,
     } = listHistory(tx, remaining).findLast(({ service }) => service === key) ?? {};
     changeRecord(tx, statusRecords, key, { backupId: id, bytes, savedAt: timeMs });
-    if (schedule !== "" && id === "") requestBackup(tx, key);
+    if (schedule !== "" && id === "" && !isDrill(tx)) requestBackup(tx, key);
   }
 }
 

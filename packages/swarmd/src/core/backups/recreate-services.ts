@@ -54,9 +54,20 @@ export class Recreation {
       return obstacle(
         "--as needs one service that has a backup; run 'swarmctl backup ls' to choose one",
       );
+    // Finishing an interrupted or failed request must not revert the services that it has already restored.
+    const isResumed = members.some(({ data, service }) => {
+      const old = findRecord(this.#tx, restoreRecords, serviceName(service));
+      return (
+        old !== undefined &&
+        old.backupId === data?.id &&
+        (isRestoreActive(old) || old.phase === "failed")
+      );
+    });
     for (const member of members) {
       const live = findLive(this.#tx, member);
-      const refusal = live ? this.#continue(member, live) : this.#create(member, members);
+      const refusal = live
+        ? this.#continue(member, live, isResumed)
+        : this.#create(member, members);
       if (refusal !== undefined) return refusal;
     }
     for (const [member, service] of this.#created) {
@@ -115,7 +126,7 @@ export class Recreation {
   }
 
   /** A service that exists keeps its spec, and also its data unless the user has chosen a time. */
-  #continue(member: Member, live: Service): Refusal | undefined {
+  #continue(member: Member, live: Service, isResumed: boolean): Refusal | undefined {
     const { backupId, force, keepsData, untilMs } = this.#request;
     const { data, service } = member;
     const name = serviceName(live);
@@ -144,7 +155,10 @@ export class Recreation {
         },
         live,
       );
-    if (isSame && (isRestoreActive(old) || old.isIncomplete)) {
+    if (
+      isSame &&
+      (isRestoreActive(old) || old.isIncomplete || (isResumed && old.phase === "done"))
+    ) {
       this.#restoring.add(name);
       this.#notes.push(`${name}: an earlier restore is ${old.phase}, and is not repeated`);
     } else if (isChosen && data !== undefined) return this.#restore(member, live);

@@ -200,7 +200,7 @@ function describeUnmatched(
       )
       .map(
         ({ archive, name }) =>
-          `volume ${name} has the backup of ${archive?.source}, which the service no longer mounts`,
+          `volume ${name} was restored from the backup of ${archive?.source}, which the service no longer mounts`,
       ),
     ...listWrittenVolumes(view, service, slot)
       .filter(({ name }) => !matched.some((it) => it.name === name))

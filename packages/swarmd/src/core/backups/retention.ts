@@ -44,6 +44,13 @@ export interface RetentionRequest {
   readonly protectedIds: readonly string[];
 }
 
+/** Ends the rule of a deployer's backup of a service without a schedule. Such backups displace only each other. */
+export const deployerMark = "|deployer";
+
+function isApart({ rule }: BackupEntry): boolean {
+  return rule.endsWith(deployerMark);
+}
+
 export function formatRule(schedule: string, retention: Retention): string {
   return `${schedule}|${backupRetentionPolicy.type.format(retention)}`;
 }
@@ -86,7 +93,9 @@ function selectKept(backups: readonly BackupEntry[]): readonly BackupEntry[] {
   const { service, timeMs: now = 0 } = backups.at(-1) ?? {};
   const settledAt = now - settleMs;
   const settled = backups.filter(({ timeMs }) => timeMs <= settledAt);
-  const lastOfEachRule = backups.filter(({ rule }, index) => rule !== backups[index + 1]?.rule);
+  const lastOfEachRule = [...Map.groupBy(backups, isApart).values()].flatMap((group) =>
+    group.filter(({ rule }, index) => rule !== group[index + 1]?.rule),
+  );
   if (lastOfEachRule.length > rulesMax) return backups;
   const kept = [
     ...backups.slice(Math.max(0, settled.length - 1)),
@@ -115,7 +124,9 @@ function applyRule(
   const retention = backupRetentionPolicy.type.parse(text);
   const earlier = settled.filter(({ timeMs }) => timeMs <= last.timeMs);
   if (!retention.ok) return earlier;
-  const counted = earlier.filter(({ isUnscheduled }) => !schedule || !isUnscheduled);
+  const counted = earlier.filter((it) =>
+    schedule ? !it.isUnscheduled : isApart(it) === isApart(last),
+  );
   const counts = Object.entries(retention.value) as readonly [RetentionPeriod, number][];
   const kept = counts.flatMap(([period, count]) => {
     const missed = Math.floor(

@@ -30,6 +30,7 @@ import type { BackupHead } from "./catalog.ts";
 import { findLineage } from "./lineage.ts";
 import { findKit, findRepository } from "./repository.ts";
 import { checkSavable } from "./save-obstacles.ts";
+import { deployerMark } from "./retention.ts";
 
 export const recheckMs: Millis = 2000;
 /** A scheduled backup waits this long for a task that is starting or a volume that is moving, before it fails. */
@@ -113,7 +114,6 @@ function describeHistory(
   wallNow: Millis,
 ): Omit<BackupHead, "epoch" | "id" | "method" | "service" | "timeMs"> {
   const { id: lineage, generation } = findLineage(view);
-  // Without a schedule, requested backups count. Under a rule of their own, a deployer's cannot displace the others.
   const isApart = status.schedule === "" && status.deployersTicket > status.served;
   const sizes = [...listRecords(view, statusRecords).values()]
     .filter(({ savedAt }) => service === undefined && savedAt > 0 && savedAt >= status.savedAt)
@@ -122,7 +122,7 @@ function describeHistory(
     lineage,
     generation,
     stack: (service && stackOf(service)) ?? "",
-    rule: ruleOf(status.schedule, service?.spec) + (isApart ? "|deployer" : ""),
+    rule: ruleOf(status.schedule, service?.spec) + (isApart ? deployerMark : ""),
     isUnscheduled: !isOnSchedule(status, wallNow),
     sizes,
   };

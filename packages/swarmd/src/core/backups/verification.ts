@@ -111,7 +111,8 @@ export function syncVerifications(store: Batch, wallNow: Millis): void {
     if (record.error === "" && !record.isRunning && isBusy && dueAt > 0 && dueAt < wallNow - lateMs)
       record = {
         ...record,
-        error: "it is overdue, because other verifications are taking too long",
+        error:
+          "the verification is overdue, because others take too long; 'swarmctl backup status' names the running one",
       };
     if (record.error !== "" && findInterval(store, key) === Infinity)
       record = { ...record, error: "" };

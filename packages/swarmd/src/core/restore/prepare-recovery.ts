@@ -10,6 +10,7 @@ import {
   newRestore,
   recoveryRecords,
   restoreRecords,
+  swarmKey,
 } from "@swarmkit/spec/backups";
 import { hostPathOf, isWithin } from "@swarmkit/spec/directories";
 import { localVolumesOf, nameVolumes, slotOfService } from "@swarmkit/spec/local-data";
@@ -73,10 +74,12 @@ export function prepareRecovery(snapshot: StoreSnapshot, context: RecoveryContex
       ...describeRestoredAccess(tx, now),
       ...awaitData(tx, context),
       ...describeUnused(tx, context),
-      ...vanished.map(
-        ({ id, service }) =>
-          `backup ${id} of ${service} has expired or is unreadable, so it was not used`,
-      ),
+      ...vanished
+        .filter(({ service }) => service !== swarmKey)
+        .map(
+          ({ id, service }) =>
+            `backup ${id} of ${service} has expired or is unreadable, so it was not used`,
+        ),
     ].join("\n");
     recordRemoval(tx, vanished, catalog, "missing");
     const source = { backupId: backup.id, savedAt: backup.timeMs };

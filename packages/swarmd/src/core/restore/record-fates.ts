@@ -68,7 +68,7 @@ const fates: Readonly<Record<keyof typeof resourceKinds, Fates>> = {
   backupRepository: kept,
   restore: { snapshot: abandonRestores, kit: removeRestores, quorum: "keep" },
   backupStatus: { snapshot: suspendBackups, kit: resetBackups, quorum: "keep" },
-  backupVerification: onLostHosts,
+  backupVerification: { snapshot: "drop", kit: "drop", quorum: "keep" },
   recovery: kept,
   image: kept,
   imageTag: kept,

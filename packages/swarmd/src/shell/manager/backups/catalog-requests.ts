@@ -54,7 +54,10 @@ export async function servePin(
   { backupId, unpin }: PinBackupRequest,
   { author, catalog, store }: CatalogContext,
 ): Promise<object> {
-  const backup = findBackup(catalog, backupId);
+  const backup = findBackup(
+    { ...catalog, complete: [...catalog.complete, ...(unpin ? catalog.incomplete : [])] },
+    backupId,
+  );
   const outcome = await store.write<unknown>((tx) => {
     if (unpin) return succeed(removeRecord(tx, pinRecords, backupId));
     return checkWriter(tx, catalog) ?? pinBackup(tx, backup);

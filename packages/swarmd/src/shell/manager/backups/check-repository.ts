@@ -129,7 +129,7 @@ export class CheckRun {
     const { kept = [], removed = [] } = Object.groupBy(backups, ({ id }) =>
       this.#stored.imagelessIds.includes(id) ? "kept" : "removed",
     );
-    const refusal = removed
+    const refusal = backups
       .map(({ id }) => checkRemovable(this.#context.store.view(), id))
       .find(Boolean);
     if (refusal !== undefined) throw new Error(refusal.message);
