@@ -29,15 +29,13 @@ function plan(keys: object, recorded: object, seed: object = {}) {
       return {
         ...handlers,
         ListNodes: (request) => ({
-          nodes: handlers
-            .ListNodes(request)
-            .nodes.map((node) => ({
-              ...node,
-              description: {
-                ...node.description,
-                engine: { ...node.description.engine, engineVersion: "28.5.0" },
-              },
-            })),
+          nodes: handlers.ListNodes(request).nodes.map((node) => ({
+            ...node,
+            description: {
+              ...node.description,
+              engine: { ...node.description.engine, engineVersion: "28.5.0" },
+            },
+          })),
         }),
         callEngine: ({ path }) => ({ body: answer(path) }),
       };

@@ -72,7 +72,8 @@ export const planFlags: FlagRecords<PlanFlags> = {
   home: {
     kind: "value",
     placeholder: "node[:directory]",
-    summary: "set or change the node and directory that relative bind mounts such as ./data refer to",
+    summary:
+      "set or change the node and directory that relative bind mounts such as ./data refer to",
     parse: (text) =>
       /^[^:]+(:\/.*)?$/.test(text)
         ? accept(text)

@@ -9,6 +9,7 @@ import {
   verificationRecords,
 } from "@swarmkit/spec/backups";
 import type { Millis } from "../lib/time.ts";
+import { isDrill } from "../records/drill.ts";
 import { changeRecord, listRecords, removeRecord } from "../records/records.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
 import { findStatus, requestBackup } from "./backup-status.ts";
@@ -18,7 +19,6 @@ import { listProtectedIds } from "./pins.ts";
 import { findRepository } from "./repository.ts";
 import { selectExpired } from "./retention.ts";
 import { findVerification } from "./verification.ts";
-import { isDrill } from "../records/drill.ts";
 
 /** Bounds the repository's record. The others expire after the next backup. */
 const expiredMax = 500;

@@ -29,8 +29,8 @@ import {
 import type { BackupHead } from "./catalog.ts";
 import { findLineage } from "./lineage.ts";
 import { findKit, findRepository } from "./repository.ts";
-import { checkSavable } from "./save-obstacles.ts";
 import { deployerMark } from "./retention.ts";
+import { checkSavable } from "./save-obstacles.ts";
 
 export const recheckMs: Millis = 2000;
 /** A scheduled backup waits this long for a task that is starting or a volume that is moving, before it fails. */
