@@ -1,14 +1,14 @@
 import { getCodec } from "@swarmkit/proto";
 import { expect, test } from "vitest";
 import { ControlCaller } from "../../testing/control-caller.ts";
-import { ensurePassword, putKit } from "../backups/repository.ts";
+import { ensureDefaults, putKit } from "../backups/repository.ts";
 import { toWatchMessage } from "../watch/watch-message.ts";
 
 const location = "rest:https://anna:hunter2@example.test/";
 const api = new ControlCaller();
 api.change((tx) => {
-  const password = ensurePassword(tx, location, "hunter2");
-  putKit(tx, { RESTIC_REPOSITORY: location, RESTIC_PASSWORD: password }, 1);
+  const defaults = ensureDefaults(tx, location, "hunter2");
+  putKit(tx, { RESTIC_REPOSITORY: location, ...defaults }, 1);
 });
 const secrets = api.store.view().find("secret", { by: "all" });
 
