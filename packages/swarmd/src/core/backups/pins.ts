@@ -35,7 +35,9 @@ export function checkRemovable(view: ReadView, id: string): Refusal | undefined 
   if (isPinned(view, id))
     return obstacle(`backup ${id} is pinned; run 'swarmctl backup unpin ${id}' first`);
   if (listRestoringIds(view).includes(id))
-    return obstacle(`a restore needs backup ${id}; see 'swarmctl backup status'`);
+    return obstacle(
+      `a restore needs backup ${id}; wait for it, or if it has failed, end it with 'swarmctl backup restore SERVICE --cancel'`,
+    );
   return undefined;
 }
 
