@@ -1,7 +1,7 @@
 import { estimateGapHours, findNextTime } from "@swarmkit/spec/releases";
 import { expect, test } from "vitest";
 import { createPrng } from "../lib/prng.ts";
-import { selectExpired } from "./retention.ts";
+import { isRepetition, selectExpired } from "./retention.ts";
 
 const hour = 3_600_000;
 const start = Date.parse("2027-01-04T00:00Z");
@@ -119,4 +119,14 @@ test.each([
     expect(next - time).toBeLessThanOrEqual(estimateGapHours(expression) * hour);
     time = next;
   }
+});
+
+test("each time of a schedule has one scheduled backup", () => {
+  const catalog = { complete: [aBackup(24)] };
+  expect([0, 24, 47, 48].map((it) => isRepetition(catalog, aBackup(it)))).toEqual([
+    false,
+    true,
+    true,
+    false,
+  ]);
 });

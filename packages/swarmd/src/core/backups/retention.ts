@@ -7,9 +7,9 @@ import {
   type RetentionPeriod,
   swarmKey,
 } from "@swarmkit/spec/backups";
-import { estimateGapHours, formatRunTime } from "@swarmkit/spec/releases";
+import { estimateGapHours, findNextTime, formatRunTime } from "@swarmkit/spec/releases";
 import type { Millis } from "../lib/time.ts";
-import type { Catalog } from "./catalog.ts";
+import type { BackupHead, Catalog } from "./catalog.ts";
 
 const hourMs: Millis = 3_600_000;
 const dayMs: Millis = 24 * hourMs;
@@ -49,6 +49,20 @@ export const deployerMark = "|deployer";
 
 function isApart({ rule }: BackupEntry): boolean {
   return rule.endsWith(deployerMark);
+}
+
+/** A new leader repeats a backup that its predecessor had saved but not recorded. Only one may count as scheduled. */
+export function isRepetition({ complete }: Catalog, head: BackupHead): boolean {
+  const [expression] = head.rule.split("|");
+  const previous = complete.findLast(
+    (it) =>
+      it.service === head.service &&
+      it.lineage === head.lineage &&
+      !it.isUnscheduled &&
+      it.timeMs <= head.timeMs,
+  );
+  if (!expression || previous === undefined) return false;
+  return (findNextTime({ expression, zone: "UTC" }, previous.timeMs) ?? 0) > head.timeMs;
 }
 
 export function formatRule(schedule: string, retention: Retention): string {

@@ -18,6 +18,7 @@ import {
   describeMoved,
 } from "../../../core/backups/data-checks.ts";
 import { checkWriter, listHistory, recordWriter } from "../../../core/backups/lineage.ts";
+import { isRepetition } from "../../../core/backups/retention.ts";
 import type { SaveJob } from "../../../core/backups/save-job.ts";
 import { listBlobs } from "../../../core/images/pushed-images.ts";
 import { succeed } from "../../../core/lib/outcome.ts";
@@ -31,7 +32,7 @@ import { Trailer } from "./trailer.ts";
 
 export class BackupRun {
   readonly #context: JobContext;
-  readonly #job: SaveJob;
+  #job: SaveJob;
   readonly #sizes: Record<string, number> = {};
   readonly #warnings = new Set<string>();
   #fileCount = 0;
@@ -50,6 +51,8 @@ export class BackupRun {
     if (refusal ?? checkWriter(store.view()))
       await store.write((tx) => succeed(recordWriter(tx, catalog)));
     if (refusal !== undefined) throw new Error(refusal.message);
+    if (isRepetition(catalog, head))
+      this.#job = { ...this.#job, head: { ...head, isUnscheduled: true } };
     this.#fileCount = plan?.slots.flatMap(({ files }) => files).length ?? 0;
     const omitted = plan === undefined ? await this.#saveSwarm(catalog) : plan.warning;
     for (const slot of plan?.slots ?? []) await this.#saveSlot(slot);
