@@ -236,7 +236,9 @@ async function collectLines(script: string): Promise<readonly string[]> {
 /** The host, name and start time of every running container, except the cron job's. */
 function listContainers(): Promise<readonly string[]> {
   const inspect = "docker inspect -f '{{.Name}} {{.State.StartedAt}}'";
-  return collectLines(`docker ps --format '{{.Names}}' | grep -v ^tick- | xargs -r ${inspect}`);
+  return collectLines(
+    `docker ps --format '{{.Names}}' | grep -v -e ^tick- -e ^swarmkit-volume-keeper- | xargs -r ${inspect}`,
+  );
 }
 
 /** What the cron job's containers have recorded on the hosts, in Unix time. */
