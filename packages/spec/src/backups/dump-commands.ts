@@ -10,7 +10,7 @@ import {
 import { isPolicySet, type Labeled, readPolicy } from "../policies/policy.ts";
 import { presetScripts } from "./preset-scripts.ts";
 
-/** The words of each command. Empty if there is none. */
+/** The arguments of each command. Empty if the command is not set. */
 export interface DumpCommands {
   readonly dump: readonly string[];
   readonly restore: readonly string[];
