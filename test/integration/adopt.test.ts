@@ -23,7 +23,12 @@ const common = { image, restart: "always", stop_grace_period: "1s", deploy };
 const serve = "httpd -f -h /w";
 const project = {
   services: {
-    db: { ...common, command: serve, volumes: ["pg:/w/named", "/w/anonymous", "./data:/w/bind"] },
+    db: {
+      ...common,
+      pids_limit: 99,
+      command: serve,
+      volumes: ["pg:/w/named", "/w/anonymous", "./data:/w/bind"],
+    },
     local: {
       ...common,
       container_name: "custom",
@@ -69,6 +74,7 @@ async function expectData() {
 async function expectProject() {
   await expectData();
   expect(await describeProject()).toBe(original);
+  expect(await shell.sh("docker inspect -f '{{.HostConfig.PidsLimit}}' app-db-1")).toBe("99");
   expect(await hosts.local.list("service", "ls")).toEqual([]);
 }
 
@@ -228,5 +234,67 @@ describe.runIf(isPossible)("an adopted Compose project", () => {
     child.kill("SIGKILL");
     await hosts.until("the node to finish", () => shell.sh("compose ps --all --quiet"), /^$/);
     await expectBlocked(1);
+  });
+});
+
+describe.runIf(isPossible)("a Compose project on the host's network", () => {
+  const db = {
+    ...common,
+    network_mode: "host",
+    command: "sh -c 'echo $$STARTER >>/w/starts; exec sleep 999'",
+    environment: { STARTER: "compose" },
+    volumes: ["./solo:/w"],
+  };
+  const compose = "compose -p solo -f solo.json";
+  const write = (services) =>
+    writeFileSync(join(hosts.local.directory, "solo.json"), JSON.stringify({ services }));
+  const toSolo = (line, key, extra = {}) =>
+    toDeploy(line, (_, file) => {
+      const placed = { ...deploy, placement: { constraints: ["node.role==manager"] } };
+      file.services = { [key]: { ...db, deploy: placed, environment: {}, ...extra } };
+    });
+  const untilHeld = (name) =>
+    hosts.until(name, () => shell.sh("docker ps -f label=swarmkit.ts.reserved-by"), RegExp(name));
+  const countStarts = () => shell.sh("grep -c compose solo/starts");
+
+  async function expectRefused(line, reason) {
+    const before = await countStarts();
+    expect((await shell.attempt(`${compose} ${line}`)).stderr).toMatch(reason);
+    expect(await countStarts()).toBe(before);
+  }
+
+  async function abandonAdoption() {
+    const healthcheck = { test: "false", start_period: "1h" };
+    const line = toSolo("--adopt --lenient solo", "db", { healthcheck });
+    const { words, environment } = toNodeCommand(hosts.local.manager, line);
+    const child = spawn(process.execPath, words, { env: environment, stdio: "ignore" });
+    await hosts.until("a task", () => shell.sh("docker ps -qf name=solo_db"), /\w/);
+    child.kill("SIGKILL");
+    await untilHeld("solo-db-1");
+  }
+
+  test("is blocked after a deployment without --adopt, and after a rename", async () => {
+    write({ first: db });
+    await shell.sh(`${compose} up -d; ${compose} down`);
+    for (const key of ["first", "second"]) {
+      write({ [key]: db });
+      await hosts.local.mustCtl(...toSolo("--prune solo", key));
+      await untilHeld(`solo-${key}-1`);
+      await expectRefused("up -d", /already in use/);
+    }
+    await hosts.local.mustCtl("stack", "rm", "solo");
+  });
+
+  test("cannot start during an unfinished adoption, until the stack is removed", async () => {
+    write({ db: { ...db, volumes: [...db.volumes, "/anonymous"] } });
+    await shell.sh(`${compose} up -d`);
+    await abandonAdoption();
+    for (const line of ["start", "restart", "up -d"]) await expectRefused(line, /pids\.max/);
+    await expectRefused("up -d --force-recreate", /already in use/);
+    await hosts.local.mustCtl("stack", "rm", "solo");
+    await shell.sh(`${compose} start; docker exec solo-db-1 test -f /w/starts`);
+    await abandonAdoption();
+    await shell.sh(`${compose} down`);
+    await expectRefused("up -d", /already in use/);
   });
 });

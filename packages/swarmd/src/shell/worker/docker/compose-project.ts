@@ -32,6 +32,8 @@ interface ContainerState {
 
 const noRestart: HostRestartPolicy = { Name: "no" };
 const defaultGraceSeconds = 10;
+/** The engine accepts any process limit for a stopped container, but at its start the kernel rejects one above 2^22. */
+const blockingPids = 1_000_000_000;
 
 export async function listProject(engine: Engine, name: string): Promise<readonly ContainerInfo[]> {
   const labeled = await engine.listContainers([`${composeLabels.project}=${name}`]);
@@ -88,7 +90,7 @@ export async function stopProject(
   stopping: Set<string>,
 ): Promise<void> {
   // After a reboot, the engine starts even a stopped container whose policy is `always`.
-  await forAll(stages.flat(), ({ id }) => engine.setRestartPolicy(id, noRestart));
+  await forAll(stages.flat(), ({ id }) => engine.updateContainer(id, { RestartPolicy: noRestart }));
   for (const stage of stages.toReversed())
     await forAll(stage, (it) => stopContainer(engine, it, stopping));
   // The stack's networks may need their names and subnets. The engine keeps one that another container uses.
@@ -103,6 +105,29 @@ async function stopContainer(
   stopping.add(id);
   await engine.stopContainer(id, graceSeconds * 1000);
   stopping.delete(id);
+}
+
+/**
+ * Keeps a stopped project from starting, and vacates its names. Compose cannot recreate a container either, because it
+ * needs the same temporary name. Both changes contain the original value, so undoing them needs no record.
+ */
+export async function setBlocked(
+  engine: Engine,
+  project: string,
+  isBlocked: boolean,
+): Promise<void> {
+  await forAll(await listProject(engine, project), async (it) => {
+    const limit = Math.max((await engine.findContainer(it.Id))?.HostConfig.PidsLimit ?? 0, 0);
+    const PidsLimit = (limit % blockingPids) + (isBlocked ? blockingPids : 0);
+    if (PidsLimit !== limit) await engine.updateContainer(it.Id, { PidsLimit });
+    const prefix = `${it.Id.slice(0, 12)}_`;
+    const name = (isBlocked ? prefix : "") + containerName(it).replaceAll(prefix, "");
+    if (name === containerName(it)) return;
+    await engine.renameContainer(it.Id, name).catch(async (error: unknown) => {
+      // A name that is taken must not keep the project down. Compose finds its containers by their labels.
+      if ((await engine.findContainer(name)) === undefined) throw error;
+    });
+  });
 }
 
 export async function startProject(
@@ -128,7 +153,7 @@ export async function startProject(
       const EndpointConfig = { Aliases, DriverOpts, IPAMConfig, Links, NetworkID };
       await engine.connectNetwork(name, { Container: id, EndpointConfig });
     }
-    await engine.setRestartPolicy(id, restartPolicy);
+    await engine.updateContainer(id, { RestartPolicy: restartPolicy });
     if (isRunning) await engine.startContainer(id, signal);
   }
 }

@@ -272,6 +272,7 @@ export class DockerExecutor implements Executor {
       return new AttachmentController(task, { containers, networks: this.#localNetworks });
     }
     this.networks?.meet(task);
+    this.nameKeeper.meet(task);
     return new DockerController(task, {
       engine: this.#engine,
       events: this.#events,

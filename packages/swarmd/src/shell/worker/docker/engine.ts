@@ -169,10 +169,8 @@ export class Engine {
   }
 
   /** Does nothing if the container is missing. */
-  async setRestartPolicy(reference: string, policy: Docker.HostRestartPolicy): Promise<void> {
-    await this.#api.find({}, () =>
-      this.#api.short.getContainer(reference).update({ RestartPolicy: policy }),
-    );
+  async updateContainer(reference: string, changes: Docker.HostConfig): Promise<void> {
+    await this.#api.find({}, () => this.#api.short.getContainer(reference).update(changes));
   }
 
   /** Does nothing if the container is missing. */

@@ -2,6 +2,7 @@
 // nothing if it cannot create a container. Sleeping containers therefore hold its names while the stack exists.
 import { mkdir } from "node:fs/promises";
 import { dirname } from "node:path";
+import type { Task } from "@swarmkit/proto/types";
 import { backOffDelayMs } from "@swarmkit/spec";
 import { otherMarkers } from "@swarmkit/spec/labels";
 import {
@@ -17,6 +18,7 @@ import { messageOf } from "../../base/message-of.ts";
 import { pause } from "../../base/pause.ts";
 import { Semaphore } from "../../base/semaphore.ts";
 import type { NameKeeper } from "../executor/volume-engine.ts";
+import { setBlocked } from "./compose-project.ts";
 import { taskLabels } from "./container-config.ts";
 import { statusCodeOf } from "./engine-error.ts";
 import { ensureImage, type KeeperOptions, toKeeperConfig } from "./keeper-container.ts";
@@ -37,6 +39,8 @@ export class ReservedNames implements NameKeeper {
   /** The stack of each name. Outlives the stack, which can be deployed again on the same data. */
   #names = new Map<string, string>();
   #exists = new Map<string, boolean>();
+  readonly #pinned = new Set<string>();
+  readonly #dottedKeys = new Map<string, string>();
   #examinedIds = new Set<string>();
   #path: string | undefined;
   #isScheduled = false;
@@ -71,8 +75,31 @@ export class ReservedNames implements NameKeeper {
     return this.#exists.get(stack);
   }
 
-  add(stack: string, names: readonly string[]): Promise<void> {
-    return this.#exclusively(() => this.#record(stack, names));
+  /** Reserves the names even if the stack does not exist, as at the start of an adoption. */
+  async pin(stack: string, names: readonly string[]): Promise<void> {
+    this.#pinned.add(stack);
+    await this.#exclusively(() => this.#record(stack, names));
+    await this.update({});
+  }
+
+  unpin(stack: string): void {
+    this.#pinned.delete(stack);
+  }
+
+  /** Lets the project start again. Needs no manager, and throws if it fails. */
+  giveBack(stack: string): Promise<void> {
+    return this.#lock.run(() => {
+      this.unpin(stack);
+      this.#exists.delete(stack);
+      return this.#unblock(stack);
+    });
+  }
+
+  /** A service's name has hyphens for the dots in its key. Only its aliases have the original. */
+  meet({ serviceAnnotations: { labels, name }, spec }: Task): void {
+    for (const alias of spec.networks.flatMap(({ aliases }) => aliases))
+      if (alias.includes(".") && name === `${labels[stackLabel]}_${alias.replaceAll(".", "-")}`)
+        this.#dottedKeys.set(name, alias);
   }
 
   async listUnreserved(stack: string): Promise<readonly string[]> {
@@ -99,7 +126,10 @@ export class ReservedNames implements NameKeeper {
 
   remove(): Promise<void> {
     this.#nodeId = undefined;
-    return this.#exclusively(async () => this.#release(await this.#listHolders()));
+    return this.#exclusively(async () => {
+      await this.#release(await this.#listHolders());
+      for (const stack of this.stacks) await this.#unblock(stack);
+    });
   }
 
   async #exclusively(work: () => Promise<void>): Promise<void> {
@@ -134,25 +164,36 @@ export class ReservedNames implements NameKeeper {
         await this.#record(holder.Labels[otherMarkers.reservedBy] ?? "", [name]);
       }
     }
+    const isNeeded = (stack: string): boolean | undefined =>
+      active.has(stack) || this.#pinned.has(stack) || this.#exists.get(stack);
     for (const [name, stack] of this.#names) {
       const holder = holders.find((it) => containerName(it) === name);
-      const isNeeded = active.has(stack) || this.#exists.get(stack);
-      if (holder && isNeeded === false) await this.#release([holder]);
-      if (!isNeeded || (holder && isActive(holder))) continue;
+      if (!isNeeded(stack) || (holder && isActive(holder))) continue;
       const id = holder?.Id ?? (await this.#create(name, stack, nodeId));
       if (id !== undefined) await engine.startContainer(id, signal);
     }
+    for (const stack of this.#exists.keys())
+      if (isNeeded(stack) === false) await this.#unblock(stack);
     this.#failures = 0;
   }
 
-  /** After `docker compose down`, only the labels of its volumes show that a stack continues a project. */
+  /** After `docker compose down`, the labels of a volume show that a stack continues a project. Any directory may do so. */
   async #examine(task: ContainerInfo): Promise<void> {
     const { engine, signal } = this.#options;
     const { [stackLabel]: stack = "", [taskLabels.serviceName]: service = "" } = task.Labels;
+    const key =
+      task.Labels[otherMarkers.member] ??
+      this.#dottedKeys.get(service) ??
+      service.slice(stack.length + 1);
+    // Compose fails if the stack has its network. A hyphen may stand for a dot, and then the names differ.
+    const hasNetwork = Object.keys(task.NetworkSettings.Networks).some(
+      (it) => it.startsWith(`${stack}_`) && !it.includes("-", stack.length),
+    );
     for (const source of listWrittenData(task).values()) {
-      const volume = source.startsWith("/") ? undefined : await engine.findVolume(source, signal);
-      if (volume?.Labels?.[composeLabels.project] === stack)
-        await this.#record(stack, [`${stack}-${service.slice(stack.length + 1)}-1`]);
+      const isAtRisk = source.startsWith("/")
+        ? !hasNetwork
+        : (await engine.findVolume(source, signal))?.Labels?.[composeLabels.project] === stack;
+      if (isAtRisk || this.stacks.includes(stack)) await this.#record(stack, [`${stack}-${key}-1`]);
     }
   }
 
@@ -184,6 +225,13 @@ export class ReservedNames implements NameKeeper {
         if (statusCodeOf(error) !== 409) throw error;
         return undefined;
       });
+  }
+
+  async #unblock(stack: string): Promise<void> {
+    const holders = await this.#listHolders();
+    const own = holders.filter(({ Labels }) => Labels[otherMarkers.reservedBy] === stack);
+    if (own.length > 0) await this.#release(own);
+    await setBlocked(this.#options.engine, stack, false);
   }
 
   async #release(holders: readonly ContainerInfo[]): Promise<void> {

@@ -2,12 +2,7 @@
 // client nor a reboot can leave both the project and its stack down.
 import { mkdir, readdir, rm } from "node:fs/promises";
 import { basename, join } from "node:path";
-import {
-  containerName,
-  isActive,
-  listWrittenData,
-  suspensionLeaseMs,
-} from "@swarmkit/spec/local-data-operations";
+import { isActive, listWrittenData, suspensionLeaseMs } from "@swarmkit/spec/local-data-operations";
 import { stackLabel } from "@swarmkit/spec/stack";
 import type { ContainerInfo } from "dockerode";
 import { atomicWrite, readFileIfAny } from "../../base/atomic-file.ts";
@@ -21,6 +16,7 @@ import {
   listProject,
   type ProjectState,
   readProject,
+  setBlocked,
   startProject,
   stopProject,
 } from "./compose-project.ts";
@@ -81,8 +77,9 @@ export class SuspendedProjects implements ProjectHost {
       // A repeated request finds the project stopped, and must not record that as the state to return to.
       const state = saved && listIds(saved) === listIds(current) ? saved : current;
       await this.#save(name, { ...state, version: 1, isReplaced: false });
-      await names.add(name, listNamesToReserve(name, await listProject(engine, name)));
-      await stopProject(engine, current, this.#stopping).finally(() => void this.renew(name));
+      await this.#stop(name, current).finally(() => void this.renew(name));
+      // The application is down, so the stack does not wait for the reservations.
+      void names.update({});
     });
   }
 
@@ -124,21 +121,26 @@ export class SuspendedProjects implements ProjectHost {
 
   async release(name: string): Promise<void> {
     const { names } = this.#options;
-    if (names.stacks.includes(name)) await names.update({ [name]: false });
+    names.unpin(name);
+    if (names.stacks.includes(name) || names.exists(name)) await names.update({ [name]: false });
+  }
+
+  async #stop(name: string, state: ProjectState): Promise<void> {
+    const { engine, names } = this.#options;
+    const reserved = listNamesToReserve(name, await listProject(engine, name));
+    await names.pin(name, reserved);
+    await stopProject(engine, state, this.#stopping);
+    if (reserved.length > 0) await setBlocked(engine, name, true);
   }
 
   async #remove(name: string): Promise<void> {
     const { engine, names, signal } = this.#options;
     const state = await readProject(engine, name);
     await this.#save(name, { ...state, version: 1, isReplaced: true });
-    await stopProject(engine, state, this.#stopping);
-    const containers = await listProject(engine, name);
-    await names.add(name, listNamesToReserve(name, containers));
-    // Compose finds a renamed container by its labels and creates no other, so it cannot take the name in between.
-    for (const it of containers)
-      await engine.renameContainer(it.Id, `${it.Id.slice(0, 12)}_${containerName(it)}`);
+    await this.#stop(name, state);
     await names.update({ [name]: true });
-    for (const { Id } of containers)
+    names.unpin(name);
+    for (const { Id } of await listProject(engine, name))
       await engine.removeContainer(Id, signal, { keepsVolumes: true });
     await rm(this.#pathOf(name), { force: true });
   }
@@ -160,7 +162,7 @@ export class SuspendedProjects implements ProjectHost {
       if (periodsLeft === 0) await this.#save(name, { ...saved, isReplaced: true });
       return await this.renew(name, periodsLeft - 1);
     }
-    if (saved.isReplaced) return;
+    if (saved.isReplaced) return names.unpin(name);
     log.warn("starting a Compose project whose adoption was interrupted", {
       project: name,
     });
@@ -168,6 +170,7 @@ export class SuspendedProjects implements ProjectHost {
   }
 
   async #start(name: string, saved: Suspension | undefined): Promise<void> {
+    await this.#options.names.giveBack(name);
     if (saved !== undefined)
       await startProject(this.#options.engine, saved, this.#stopping, this.#options.signal);
     await rm(this.#pathOf(name), { force: true });
@@ -192,7 +195,7 @@ export class SuspendedProjects implements ProjectHost {
   }
 }
 
-/** The stopped containers are the way back from a stack that fails, but Compose can start them beside its tasks. */
+/** The stopped containers are the way back from a stack that fails, so they stay until it has replaced them. */
 export function hasTakenOver(
   tasks: readonly ContainerInfo[],
   { isReplaced, stages }: Suspension,
