@@ -20,6 +20,7 @@ interface Version {
   /** Excludes the tasks that a faulty host failed before their container had started. */
   readonly hookTaskIds: Set<string>;
   readonly startedHookTaskIds: Set<string>;
+  readonly isRollback: boolean;
   hasPassedHook: boolean;
   /** Whether it may go to any instance. */
   isReleased: boolean;
@@ -69,6 +70,7 @@ export class ReleaseCheck {
         instances: new Set(),
         hookTaskIds: new Set(),
         startedHookTaskIds: new Set(),
+        isRollback,
         hasPassedHook,
         isReleased,
       });
@@ -108,11 +110,14 @@ export class ReleaseCheck {
 
   #expectAllowed(
     { id, nodeId, slot }: Task,
-    { hasPassedHook, instances, isReleased, service }: Version,
+    { hasPassedHook, instances, isReleased, isRollback, service }: Version,
   ): void {
     const what = `task ${id} has ${keyOf(service)}`;
+    // Scaling turns a rollback into an update to the stable version, which is also what a pause gives new instances.
+    const isStable = isRollback && imageOf(service.previousSpec) === imageOf(service.spec);
     if (
       findHoldReason(service) === "paused" &&
+      !isStable &&
       !instances.has(`${slot || nodeId}`) &&
       instances.size >= limitOf(service)
     ) {
