@@ -10,6 +10,8 @@ export interface VolumeRequest {
   readonly query: URLSearchParams;
   readonly body: AsyncIterable<Uint8Array>;
   readonly signal: AbortSignal;
+  /** Replaces the delays between the attempts of a snapshot. */
+  readonly retryDelaysMs?: readonly number[];
 }
 
 /** The response body. It can still fail after it has begun. */

@@ -1,11 +1,9 @@
 import { execFileSync, spawnSync } from "node:child_process";
 import { text } from "node:stream/consumers";
-import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
+import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { DirectoryEngine } from "../../../testing/directory-engine.ts";
 import { LocalVolumes } from "./local-volumes.ts";
 import { VolumeConnection } from "./volume-connection.ts";
-
-vi.mock("node:timers/promises", () => ({ setTimeout: async () => undefined }));
 
 const canCopy =
   spawnSync("unshare", ["--mount", "--pid", "--fork", "rsync", "--version"]).status === 0;
@@ -54,6 +52,7 @@ async function snapshot(abort = new AbortController()) {
     name: "data",
     query: new URLSearchParams("also=logs"),
     signal: abort.signal,
+    retryDelaysMs: [0, 0, 0, 0],
   };
   const { output } = await new VolumeConnection("snapshot", request).response;
   return JSON.parse(await text(output));

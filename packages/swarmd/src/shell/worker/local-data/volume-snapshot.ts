@@ -14,7 +14,7 @@ import { jsonReply, type VolumeReply, type VolumeRequest } from "./volume-reques
 
 const pauseMsMax: Millis = 30_000;
 /** For a copy that a container has disturbed, and for a container that does not resume. */
-const retryDelaysMs: readonly Millis[] = [100, 1000, 3000, 10_000];
+const defaultDelaysMs: readonly Millis[] = [100, 1000, 3000, 10_000];
 /** The first pass copies everything, and the second what has changed meanwhile. */
 const livePasses = 2;
 /** File times come from a coarse clock, and some file systems store whole seconds. */
@@ -62,7 +62,7 @@ class DisturbedError extends VolumeError {
 /** Copies the volume and those in `also` at one moment. Returns the staging volumes, which the leader must remove. */
 export async function snapshot(request: VolumeRequest): Promise<VolumeReply> {
   // Each attempt has new copies: after a disturbed pass, ctimes no longer show what the old ones lack.
-  for (const delayMs of retryDelaysMs) {
+  for (const delayMs of request.retryDelaysMs ?? defaultDelaysMs) {
     try {
       return await copyVolumes(request);
     } catch (error) {
@@ -100,10 +100,11 @@ async function copyVolumes(request: VolumeRequest): Promise<VolumeReply> {
 }
 
 async function whilePaused(
-  { volumes, signal }: VolumeRequest,
+  request: VolumeRequest,
   names: readonly string[],
   work: (signal: AbortSignal) => Promise<void>,
 ): Promise<void> {
+  const { volumes, signal } = request;
   const writers = await volumes.listWriters(names, signal);
   const running = writers.filter(({ State }) => State === "running");
   const timeout = AbortSignal.timeout(pauseMsMax);
@@ -124,7 +125,7 @@ async function whilePaused(
       `${why}; use --backup-command, or --backup-method postgres, mariadb or mysql`,
     );
   } finally {
-    await resume(volumes, names, running);
+    await resume(request, names, running);
   }
 }
 
@@ -143,7 +144,7 @@ function mayHaveRun(
 
 /** Engines refuse to resume a container that has stopped, each in its own words, so its state decides. Cannot be canceled. */
 async function resume(
-  volumes: VolumeRequest["volumes"],
+  { volumes, retryDelaysMs = defaultDelaysMs }: VolumeRequest,
   names: readonly string[],
   containers: readonly ListedContainer[],
 ): Promise<void> {
