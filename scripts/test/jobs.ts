@@ -4,6 +4,7 @@ import { staticChecks } from "./static-checks.ts";
 import {
   backupSequencesTest,
   exclusiveTests,
+  fullSeedRanges,
   gateTests,
   listSwarmTests,
   seedsTest,
@@ -65,6 +66,8 @@ export function listFullJobs(codeHash: string): readonly Job[] {
     toSeedsJob("volume sequences", volumeSequencesTest, `${firstSeed}+${volumeSequenceCount}`),
     toSeedsJob("backup sequences", backupSequencesTest, `${firstSeed}+${backupSequenceCount}`),
   );
+  for (const [file, range] of Object.entries(fullSeedRanges))
+    seeds.push({ ...toSeedsJob(file, file, range), isExtraSample: true });
   const swarms = listSwarmTests().map(toSwarmJob);
   return [...listQuickJobs(), ...seeds, ...slowSimTests.map(toFileJob), ...swarms];
 }

@@ -17,9 +17,25 @@ export const seedsTest = "test/sim/seeds.test.ts";
 export const volumeSequencesTest = "test/sim/volumes/sequences.test.ts";
 export const backupSequencesTest = "test/sim/volumes/backups.test.ts";
 
+/** The gate runs the first few seeds of these tests, and the full suite these ranges, as `FIRST+COUNT`. */
+export const fullSeedRanges: Readonly<Record<string, string>> = {
+  "packages/swarmd/src/core/backups/repository-planner.test.ts": "1+10",
+  "packages/swarmd/src/core/endpoints/endpoints.property.test.ts": "0+40",
+  "packages/swarmd/src/core/gossip/gossip.property.test.ts": "1+6",
+  "packages/swarmd/src/core/images/image-owners.test.ts": "1+25",
+  "packages/swarmd/src/core/network/endpoint-map.property.test.ts": "0+40",
+  "packages/swarmd/src/core/notify/notifier.test.ts": "0+25",
+  "test/releases/damaged-records.test.ts": "1+200",
+  "test/sim/autoscale.test.ts": "1+6",
+  "test/sim/stacks/directories.test.ts": "1+8",
+  "test/sim/stacks/ownership.test.ts": "0+30",
+  "test/sim/stacks/removed-services.test.ts": "1+6",
+};
+
 /** The simulator tests that are too slow for the gate. */
 export const slowSimTests: readonly string[] = [
   "test/sim/busy-manager.test.ts",
+  "test/sim/demotion.test.ts",
   "test/sim/growth.test.ts",
   "test/sim/parallel-seeds.test.ts",
   "test/sim/planted-bugs.test.ts",

@@ -14,6 +14,7 @@ import { tableNames } from "../../packages/swarmd/src/core/store/schema.ts";
 import { makeTempDir } from "../../packages/swarmd/src/shell/manager/raft/testing/temp-dir.ts";
 import { ComponentHarness } from "../../packages/swarmd/src/testing/component-harness.ts";
 import { countingIds } from "../../packages/swarmd/src/testing/orchestration-world.ts";
+import { listSeeds } from "../../packages/swarmd/src/testing/seeds.ts";
 import { runOrThrow } from "../../scripts/lib/base/run.ts";
 import { openStore } from "../lib/swarm/stored-store.ts";
 import { Random } from "../sim/engine/random.ts";
@@ -52,7 +53,7 @@ test("no label of a record makes the leader throw or spin", async () => {
   await runOrThrow("tar", ["-xzf", join(samplesDirectory, "c1344784.tar.gz"), "-C", directory]);
   const view = await openStore({ stateDirectory: join(directory, sampleFiles.state) });
   const failures = new Map();
-  for (let seed = 1; seed <= 200; seed += 1) {
+  for (const seed of listSeeds("1+40")) {
     try {
       lead(view, new Random(seed, "damage"));
     } catch (error) {

@@ -2,6 +2,7 @@ import { expect, test } from "vitest";
 import { replicasOf } from "../../packages/spec/src/index.ts";
 import type { ManagerCore } from "../../packages/swarmd/src/core/manager/manager-core.ts";
 import type { ClusterInit } from "../../packages/swarmd/src/core/model/new-cluster.ts";
+import { listSeeds } from "../../packages/swarmd/src/testing/seeds.ts";
 import { autoscaling } from "./autoscale-bugs.ts";
 import { SimManager } from "./machine/manager.ts";
 import type { RunConfig } from "./run-config.ts";
@@ -34,7 +35,7 @@ test("replicas follow a load that rises and falls, through dips, an update and a
   expect(followReplicas(1, autoscaling).join(" ")).toMatch(/^2 4 .*\b(9|10) .*5 2$/);
 });
 
-test.each([1, 2, 3, 4, 5, 6])(
+test.each(listSeeds("1+1"))(
   "replicas rise once and fall once despite faults, with seed %i",
   (seed) => {
     const faults = {

@@ -3,7 +3,7 @@ import { runSeeds } from "./run-seeds.ts";
 import type { RunResult } from "./simulation.ts";
 
 /** As `FIRST+COUNT`. The gate's seeds are fixed, so that an old bug cannot fail an unrelated change by chance. */
-const { SWARMKIT_TEST_SEEDS: range = "1+50" } = process.env;
+const { SWARMKIT_TEST_SEEDS: range = "1+12" } = process.env;
 const [from = 0, seedsCount = 0] = range.split("+").map(Number);
 
 test(`${seedsCount} swarms from seed ${from} violate no invariant, and recover after the faults`, () => {

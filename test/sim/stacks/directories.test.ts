@@ -14,6 +14,7 @@ import {
   findRecord,
   removeRecord,
 } from "../../../packages/swarmd/src/core/records/records.ts";
+import { listSeeds } from "../../../packages/swarmd/src/testing/seeds.ts";
 import { colleague, Hosts, namesake, server, web } from "./directory-hosts.ts";
 import { callAs } from "./user-calls.ts";
 
@@ -57,42 +58,39 @@ volumes: {cache: {}, device: {driver_opts: {type: none, o: bind, device: ./disk}
   },
 );
 
-test.each([1, 2, 3, 4, 5, 6, 7, 8])(
-  "tasks get the copy that was last in use (seed %i)",
-  async (seed) => {
-    const hosts = new Hosts(seed);
-    const random = createPrng(seed);
-    const pick = <T>(items: readonly T[]): T => items[Math.floor(random() * items.length)] as T;
-    const path = "/srv/shop/data";
-    const nodes = ["node-1", "node-2", "node-3"];
-    let current = "node-2";
-    await hosts.ctl("stack deploy", web("./data"));
-    for (let step = 0; step < 10; step += 1) {
-      hosts.reportFiles(path);
-      const way = pick(["constraint", "constraint", "home", "stay", "stay", "stay"]);
-      const target = way === "stay" ? current : pick(nodes);
-      if (way === "home" || random() < 0.3) await hosts.ctl("stack rm shop");
-      const constraint = way === "constraint" ? `node.hostname==${target}` : "";
-      const deploy = `deploy: {replicas: ${pick([1, 2])}, placement: {constraints: [${constraint}]}}`;
-      const compose = web("./data", deploy).replace("web", pick(["web", "app", "site"]));
-      const line = `stack deploy --prune${way === "home" ? ` --home ${target}` : ""}`;
-      if (target !== current && hosts.existing.has(`${target}:${path}`))
-        expect(await hosts.ctl(line, compose, server, 1)).toContain(
-          `last used in ${path} on ${current};`,
-        );
-      hosts.existing.add(`${target}:${path}`);
-      hosts.seen.clear();
-      await hosts.ctl(
-        target === current ? line : `${line} --lenient`,
-        compose,
-        pick([server, colleague]),
+test.each(listSeeds("1+2"))("tasks get the copy that was last in use (seed %i)", async (seed) => {
+  const hosts = new Hosts(seed);
+  const random = createPrng(seed);
+  const pick = <T>(items: readonly T[]): T => items[Math.floor(random() * items.length)] as T;
+  const path = "/srv/shop/data";
+  const nodes = ["node-1", "node-2", "node-3"];
+  let current = "node-2";
+  await hosts.ctl("stack deploy", web("./data"));
+  for (let step = 0; step < 10; step += 1) {
+    hosts.reportFiles(path);
+    const way = pick(["constraint", "constraint", "home", "stay", "stay", "stay"]);
+    const target = way === "stay" ? current : pick(nodes);
+    if (way === "home" || random() < 0.3) await hosts.ctl("stack rm shop");
+    const constraint = way === "constraint" ? `node.hostname==${target}` : "";
+    const deploy = `deploy: {replicas: ${pick([1, 2])}, placement: {constraints: [${constraint}]}}`;
+    const compose = web("./data", deploy).replace("web", pick(["web", "app", "site"]));
+    const line = `stack deploy --prune${way === "home" ? ` --home ${target}` : ""}`;
+    if (target !== current && hosts.existing.has(`${target}:${path}`))
+      expect(await hosts.ctl(line, compose, server, 1)).toContain(
+        `last used in ${path} on ${current};`,
       );
-      current = target;
-      expect([...hosts.seen].filter((it) => it !== `${current}:${path}`)).toEqual([]);
-      expect([...new Set(hosts.runningOn)]).toEqual([current]);
-    }
-  },
-);
+    hosts.existing.add(`${target}:${path}`);
+    hosts.seen.clear();
+    await hosts.ctl(
+      target === current ? line : `${line} --lenient`,
+      compose,
+      pick([server, colleague]),
+    );
+    current = target;
+    expect([...hosts.seen].filter((it) => it !== `${current}:${path}`)).toEqual([]);
+    expect([...new Set(hosts.runningOn)]).toEqual([current]);
+  }
+});
 
 test("neither a rollback nor a new service returns to the home's outdated copy", async () => {
   const hosts = new Hosts();

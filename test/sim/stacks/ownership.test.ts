@@ -24,6 +24,7 @@ import {
   inStack,
 } from "../../../packages/swarmd/src/testing/access-world.ts";
 import { aService } from "../../../packages/swarmd/src/testing/builders.ts";
+import { listSeeds } from "../../../packages/swarmd/src/testing/seeds.ts";
 import { bank, label, shop, World } from "./ownership-world.ts";
 import { callAs } from "./user-calls.ts";
 
@@ -445,53 +446,49 @@ function elect(world) {
 }
 
 // The oracle is the rule of 0.4.0: a stack has what its services have, and the data that they have written.
-test.each(Array.from({ length: 30 }, (_, seed) => seed))(
-  "adoption changes no right (seed %i)",
-  async (seed) => {
-    const prng = createPrng(seed);
-    const pick = (values) => values[Math.floor(prng() * values.length)];
-    const stacks = ["shop", "shop_eu", "bank"];
-    const ports = [80, 81, 82, 83];
-    const routes = ["a.test", "a.test/api", "b.test"];
-    const world = new AccessWorld();
-    const live = new Map();
-    const written = new Map();
-    const expectOldRights = () => {
-      for (const stack of stacks) {
-        const own = [...live.values()].filter((it) => it.stack === stack);
-        const may = (wanted) => mayUse(world.store.view(), stack, wanted);
-        for (const port of ports) expect(may({ port })).toBe(own.some((it) => it.port === port));
-        for (const route of routes)
-          expect(may({ route })).toBe(own.some((it) => it.route === route));
-        for (const [volume, writer] of written)
-          expect(may({ volume }), volume).toBe(writer === stack);
-      }
-    };
-    for (let term = 0; term < 4; term += 1) {
-      // An older leader writes no claims.
-      for (let step = 0; step < 5; step += 1) {
-        const stack = pick(stacks);
-        const name = pick(["web", "db"]);
-        const id = `${stack}_${name}`;
-        if (live.delete(id)) world.change((tx) => tx.remove("service", id));
-        if (prng() < 0.3) continue;
-        const uses = {
-          stack,
-          port: pick(ports),
-          route: pick(routes),
-          volume: `${stack}_${pick(["data", "logs"])}`,
-        };
-        live.set(id, uses);
-        written.set(uses.volume, stack);
-        world.add("service", aService({ id, spec: aSpec(stack, name, uses) }));
-        const copy = { ...blankMarker, name: uses.volume, writer: `${id}.1`, serviceId: id };
-        world.change((tx) => putRecord(tx, copyRecords, `${uses.volume}/node`, copy));
-      }
-      elect(world);
-      expectOldRights();
+test.each(listSeeds("0+6"))("adoption changes no right (seed %i)", async (seed) => {
+  const prng = createPrng(seed);
+  const pick = (values) => values[Math.floor(prng() * values.length)];
+  const stacks = ["shop", "shop_eu", "bank"];
+  const ports = [80, 81, 82, 83];
+  const routes = ["a.test", "a.test/api", "b.test"];
+  const world = new AccessWorld();
+  const live = new Map();
+  const written = new Map();
+  const expectOldRights = () => {
+    for (const stack of stacks) {
+      const own = [...live.values()].filter((it) => it.stack === stack);
+      const may = (wanted) => mayUse(world.store.view(), stack, wanted);
+      for (const port of ports) expect(may({ port })).toBe(own.some((it) => it.port === port));
+      for (const route of routes) expect(may({ route })).toBe(own.some((it) => it.route === route));
+      for (const [volume, writer] of written)
+        expect(may({ volume }), volume).toBe(writer === stack);
     }
-    for (const serviceId of live.keys()) await world.asRoot("RemoveService", { serviceId });
+  };
+  for (let term = 0; term < 4; term += 1) {
+    // An older leader writes no claims.
+    for (let step = 0; step < 5; step += 1) {
+      const stack = pick(stacks);
+      const name = pick(["web", "db"]);
+      const id = `${stack}_${name}`;
+      if (live.delete(id)) world.change((tx) => tx.remove("service", id));
+      if (prng() < 0.3) continue;
+      const uses = {
+        stack,
+        port: pick(ports),
+        route: pick(routes),
+        volume: `${stack}_${pick(["data", "logs"])}`,
+      };
+      live.set(id, uses);
+      written.set(uses.volume, stack);
+      world.add("service", aService({ id, spec: aSpec(stack, name, uses) }));
+      const copy = { ...blankMarker, name: uses.volume, writer: `${id}.1`, serviceId: id };
+      world.change((tx) => putRecord(tx, copyRecords, `${uses.volume}/node`, copy));
+    }
     elect(world);
     expectOldRights();
-  },
-);
+  }
+  for (const serviceId of live.keys()) await world.asRoot("RemoveService", { serviceId });
+  elect(world);
+  expectOldRights();
+});

@@ -3,6 +3,7 @@ import { expect, onTestFinished, test, vi } from "vitest";
 import { requestBackup } from "../../../packages/swarmd/src/core/backups/backup-status.ts";
 import { makeTempDir } from "../../../packages/swarmd/src/shell/manager/raft/testing/temp-dir.ts";
 import { aUser } from "../../../packages/swarmd/src/testing/access-world.ts";
+import { listSeeds } from "../../../packages/swarmd/src/testing/seeds.ts";
 import { Random } from "../engine/random.ts";
 import { MemoryRestic } from "../volumes/accidents/memory-restic.ts";
 import { Site } from "../volumes/accidents/site.ts";
@@ -101,7 +102,7 @@ class Shop {
   }
 }
 
-test.each([1, 2, 3, 4, 5, 6])(
+test.each(listSeeds("1+2"))(
   "data comes back with the key that wrote it (seed %i)",
   async (seed) => {
     const random = new Random(seed, "history");

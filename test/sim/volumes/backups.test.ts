@@ -4,7 +4,7 @@ import type { BackupWorld } from "./backup-world.ts";
 import { create, runOrShrink, runSequence } from "./sequences.ts";
 
 /** As `FIRST+COUNT`. */
-const { SWARMKIT_TEST_SEEDS: range = "1+12" } = process.env;
+const { SWARMKIT_TEST_SEEDS: range = "1+4" } = process.env;
 const [from = 0, count = 0] = range.split("+").map(Number);
 
 test(`${count} random sequences from seed ${from} save and restore the right data`, async () => {

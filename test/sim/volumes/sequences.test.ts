@@ -3,7 +3,7 @@ import { generateSequence, runOrShrink, runSequence } from "./sequences.ts";
 import { hostNames } from "./volume-world.ts";
 
 /** As `FIRST+COUNT`. */
-const { SWARMKIT_TEST_SEEDS: range = "1+40" } = process.env;
+const { SWARMKIT_TEST_SEEDS: range = "1+12" } = process.env;
 const [from = 0, count = 0] = range.split("+").map(Number);
 
 test(`${count} random sequences from seed ${from} see the last write and keep the only copy`, async () => {

@@ -12,6 +12,7 @@ import {
 } from "@swarmkit/spec/backups";
 import { expect, test } from "vitest";
 import { PlannerWorld } from "../../testing/planner-world.ts";
+import { listSeeds } from "../../testing/seeds.ts";
 import type { Millis } from "../lib/time.ts";
 import { isRecovering } from "../local-data/restore-holds.ts";
 import { changeRecord, listRecords, putRecord, removeRecord } from "../records/records.ts";
@@ -67,7 +68,7 @@ function pass(world: PlannerWorld, spanMs: Millis): void {
   expect(harness.commits.length - commits).toBeLessThan(20 + minutes + 3 * jobCount);
 }
 
-test.each(Array.from({ length: 10 }, (_, index) => index + 1))(
+test.each(listSeeds("1+2"))(
   "seed %i: every backup and request is served once the faults end",
   (seed) => {
     const world = new PlannerWorld(seed);

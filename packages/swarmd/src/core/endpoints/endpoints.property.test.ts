@@ -5,13 +5,14 @@ import type { EndpointsMessage, Network } from "@swarmkit/proto/types";
 import { expect, test } from "vitest";
 import { aCluster, aNode, aService, aTask } from "../../testing/builders.ts";
 import { ComponentHarness } from "../../testing/component-harness.ts";
+import { listSeeds } from "../../testing/seeds.ts";
 import { createPrng, type Prng } from "../lib/prng.ts";
 import { EndpointMap } from "../network/endpoint-map.ts";
 import { EndpointFollower } from "./endpoint-follower.ts";
 import { EndpointFollowers } from "./endpoint-followers.ts";
 import { EndpointIndex } from "./endpoint-index.ts";
 
-const seeds = [...Array(40).keys()];
+const seeds = listSeeds("0+8");
 const nodeIds = ["n0", "n1", "n2"];
 const networkIds = ["x0", "x1", "x2", "x3"];
 

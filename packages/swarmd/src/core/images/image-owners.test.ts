@@ -4,6 +4,7 @@ import { stackLabel } from "@swarmkit/spec/stack";
 import { expect, test } from "vitest";
 import { aService, testEpoch } from "../../testing/builders.ts";
 import { createLedStore } from "../../testing/led-store.ts";
+import { listSeeds } from "../../testing/seeds.ts";
 import { type Outcome, succeed } from "../lib/outcome.ts";
 import { createPrng } from "../lib/prng.ts";
 import { localPrincipal, type Principal } from "../model/principal.ts";
@@ -103,7 +104,7 @@ function createPicker(seed: number) {
   return <T>(items: readonly T[]): T => items[Math.floor(prng() * items.length)] as T;
 }
 
-const seeds = Array.from({ length: 25 }, (_, index) => index + 1);
+const seeds = listSeeds("1+5");
 
 test.each(seeds)("a name stands for the latest push that the stack may see (seed %i)", (seed) => {
   const [swarm, pick] = [new Swarm(), createPicker(seed)];

@@ -3,6 +3,7 @@ import { getCodec } from "@swarmkit/proto";
 import type { CarriedEndpoint, CarriedService, EndpointsMessage } from "@swarmkit/proto/types";
 import { expect, test } from "vitest";
 import { planNetworks } from "../../testing/endpoint-world.ts";
+import { listSeeds } from "../../testing/seeds.ts";
 import { createPrng, type Prng } from "../lib/prng.ts";
 import { bare } from "./addresses.ts";
 import { EndpointMap } from "./endpoint-map.ts";
@@ -10,7 +11,7 @@ import { listKnownNames } from "./known-names.ts";
 import { Names } from "./names.ts";
 import { NetworkPlanner } from "./network-planner.ts";
 
-const seeds = [...Array(40).keys()];
+const seeds = listSeeds("0+8");
 const [networkCount, taskCount, serviceCount, nodeCount] = [3, 8, 3, 3];
 
 const upTo = (prng: Prng, max: number): number => Math.floor(prng() * (max + 1));

@@ -10,6 +10,7 @@ import { describe, expect, test } from "vitest";
 import { aNode, aService, aTask } from "../../testing/builders.ts";
 import { ComponentHarness, type Participant } from "../../testing/component-harness.ts";
 import { countingIds } from "../../testing/orchestration-world.ts";
+import { listSeeds } from "../../testing/seeds.ts";
 import { createPrng } from "../lib/prng.ts";
 import { toTimestamp } from "../lib/time.ts";
 import { ProblemScan } from "../problems/problem-scan.ts";
@@ -128,60 +129,55 @@ class World {
 }
 
 describe("with random faults and leader changes", () => {
-  test.each(Array.from({ length: 25 }, (_, seed) => seed))(
-    "seed %i: every problem opens once and closes once",
-    (seed) => {
-      const random = createPrng(seed);
-      const below = (count: number): number => Math.floor(random() * count);
-      const world = new World(4, "json", "alertmanager");
-      const { harness } = world;
-      let changeCount = 0;
-      for (let step = 0; step < 1500; step += 1) {
-        const [dice, job] = [random(), world.running[below(2)]];
-        if (dice < 0.03)
-          world.setNode(below(4), (["READY", "DOWN", "UNKNOWN"] as const)[below(3)] ?? "READY");
-        else if (dice < (harness.inFlightCount > 0 ? 0.2 : 0.035)) {
-          // A request may arrive although its leader never learns the result.
-          world.received.push(...world.running.filter(() => random() < 0.5));
-          world.changeLeader(below(harness.inFlightCount + 1));
-          changeCount += 1;
-        } else if (dice < 0.45) harness.commitNext();
-        else if (dice < 0.6 && job) world.finish(job, random() < 0.4 ? "down" : "");
-        else world.tick(below(8000));
+  test.each(listSeeds("0+5"))("seed %i: every problem opens once and closes once", (seed) => {
+    const random = createPrng(seed);
+    const below = (count: number): number => Math.floor(random() * count);
+    const world = new World(4, "json", "alertmanager");
+    const { harness } = world;
+    let changeCount = 0;
+    for (let step = 0; step < 1500; step += 1) {
+      const [dice, job] = [random(), world.running[below(2)]];
+      if (dice < 0.03)
+        world.setNode(below(4), (["READY", "DOWN", "UNKNOWN"] as const)[below(3)] ?? "READY");
+      else if (dice < (harness.inFlightCount > 0 ? 0.2 : 0.035)) {
+        // A request may arrive although its leader never learns the result.
+        world.received.push(...world.running.filter(() => random() < 0.5));
+        world.changeLeader(below(harness.inFlightCount + 1));
+        changeCount += 1;
+      } else if (dice < 0.45) harness.commitNext();
+      else if (dice < 0.6 && job) world.finish(job, random() < 0.4 ? "down" : "");
+      else world.tick(below(8000));
+    }
+    world.setNode(0, "DOWN");
+    world.run(15 * minuteMs);
+    expect(
+      world
+        .summary()
+        .join(" ")
+        .match(/[+-]n0/g)
+        ?.at(-1),
+    ).toBe("+n0");
+    for (let index = 0; index < 4; index += 1) world.setNode(index, "READY");
+    world.run(90 * minuteMs, undefined, 30_000);
+    for (const format of ["json", "alertmanager"]) {
+      const all = world.messages(format);
+      const unique = all.filter(({ messageId }, index) => messageId !== all[index - 1]?.messageId);
+      expect(all.length - unique.length).toBeLessThanOrEqual(changeCount);
+      const open = new Map<string, string>();
+      for (const { closedAt, id, name } of unique.flatMap(({ notices }) => notices)) {
+        expect(open.get(name)).toBe(closedAt === 0 ? undefined : id);
+        if (closedAt === 0) open.set(name, id);
+        else open.delete(name);
       }
-      world.setNode(0, "DOWN");
-      world.run(15 * minuteMs);
-      expect(
-        world
-          .summary()
-          .join(" ")
-          .match(/[+-]n0/g)
-          ?.at(-1),
-      ).toBe("+n0");
-      for (let index = 0; index < 4; index += 1) world.setNode(index, "READY");
-      world.run(90 * minuteMs, undefined, 30_000);
-      for (const format of ["json", "alertmanager"]) {
-        const all = world.messages(format);
-        const unique = all.filter(
-          ({ messageId }, index) => messageId !== all[index - 1]?.messageId,
-        );
-        expect(all.length - unique.length).toBeLessThanOrEqual(changeCount);
-        const open = new Map<string, string>();
-        for (const { closedAt, id, name } of unique.flatMap(({ notices }) => notices)) {
-          expect(open.get(name)).toBe(closedAt === 0 ? undefined : id);
-          if (closedAt === 0) open.set(name, id);
-          else open.delete(name);
-        }
-        expect(new Set(unique.map(({ messageId }) => messageId)).size).toBe(unique.length);
-        expect(open.size).toBe(0);
-        expect(world.status(format)).toMatchObject({
-          state: "ok",
-          openProblems: 0,
-          queuedMessages: 0,
-        });
-      }
-    },
-  );
+      expect(new Set(unique.map(({ messageId }) => messageId)).size).toBe(unique.length);
+      expect(open.size).toBe(0);
+      expect(world.status(format)).toMatchObject({
+        state: "ok",
+        openProblems: 0,
+        queuedMessages: 0,
+      });
+    }
+  });
 });
 
 test("a short problem is not reported, and problems that begin together share a message", () => {
