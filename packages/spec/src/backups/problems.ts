@@ -143,16 +143,20 @@ function checkUse({
 
 function checkStatus(
   name: string,
-  { error, isOverdue, isRunning, nextAt, schedule, serviceId }: BackupStatus,
+  { error, isOutdated, isOverdue, isRunning, nextAt, schedule, serviceId }: BackupStatus,
   isEnabled: boolean,
   nowMs: number,
 ): readonly BackupProblem[] {
   // A leader that does not support backups never sets `isOverdue`.
   const isLate = isOverdue || (nextAt > 0 && nextAt + overdueMs <= nowMs);
   if (schedule === "" || (error === "" && !isLate)) return [];
-  const [subject, argument] = name === swarmKey ? ["the swarm", ""] : [name, ` ${name}`];
+  const subject = name === swarmKey ? "the swarm" : name;
+  const argument = name === swarmKey ? "" : ` ${name}`;
   const code = isLate ? "backup-overdue" : "backup-failed";
-  const what = `the backup of ${subject} ${isLate ? "is overdue" : "has failed"}`;
+  const what =
+    name === swarmKey && isOutdated
+      ? "the recovered swarm has not taken the repository over, and saves no backups"
+      : `the backup of ${subject} ${isLate ? "is overdue" : "has failed"}`;
   const explain = (why: string, remedy: string): readonly BackupProblem[] => [
     { code, name, serviceId, what, why, remedy },
   ];

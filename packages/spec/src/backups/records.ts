@@ -252,6 +252,8 @@ export interface RecoveryRecord {
   readonly notes: string;
   /** Why pushed images are missing. */
   readonly imagesError: string;
+  /** Why a recovery of the latest backups has, or may have, older data. */
+  readonly fallback: string;
 }
 
 export const newRecovery: RecoveryRecord = {
@@ -261,6 +263,7 @@ export const newRecovery: RecoveryRecord = {
   formerNodes: "[]",
   notes: "",
   imagesError: "",
+  fallback: "",
 };
 
 export const recoveryRecords: RecordKind<RecoveryRecord> = defineRecordKind(

@@ -10,6 +10,7 @@ import {
   type RecoveryRecord,
   type RestoreRecord,
   recoveryRecords,
+  repositoryRecords,
   restoreRecords,
   statusRecords,
   swarmKey,
@@ -36,6 +37,9 @@ import { poll } from "../../operations/poll.ts";
 
 /** The wait for the services ends when no further task has started for this long. */
 const startMsMax = 2 * 60_000;
+/** restic has no exit status for storage that denies writes, and each backend has its own words. */
+const deniedWrite =
+  /^restic: .*((access|permission) ?denied|read-only file system|forbidden|(un|not )authorized| 401:)/i;
 const options = { operation: "the recovery", isQuiet: false, statusCommand: "backup recover" };
 
 interface Recovery {
@@ -48,7 +52,8 @@ export const backupRecover: AnyCommand = defineCommand<RecoveryFlags>({
   flags: {
     at: {
       ...recoveryFlags.at,
-      summary: "fail unless the recovery was started for this time or backup",
+      summary:
+        "fail unless the recovery uses this time or backup, and accept the loss of newer ones",
     },
     drill: {
       kind: "switch",
@@ -59,7 +64,9 @@ export const backupRecover: AnyCommand = defineCommand<RecoveryFlags>({
     const { client, write } = context;
     const { record: lineage = firstLineage } =
       (await findRecord(client, lineageRecords, currentKey)) ?? {};
-    checkIntent(lineage, toRecoveryPoint(flags, context.nowMs), flags.drill === true);
+    const at = toRecoveryPoint(flags, context.nowMs);
+    const begun = await findRecord(client, recoveryRecords, currentKey);
+    checkIntent(lineage, at === begun?.record.backupId ? "" : at, flags.drill === true);
     await client.call("ResumeRecovery", {});
     const { swarm, restores } = await awaitData(context);
     const failed = restores.filter(({ record }) => record.phase === "failed");
@@ -77,11 +84,17 @@ export const backupRecover: AnyCommand = defineCommand<RecoveryFlags>({
       swarm.notes,
       ...(await describeLockout(context)),
       ...(await describeSkips(context, swarm)),
-      await describeRole(context, lineage),
     ];
     write(formatNotes("Note", notes.join("\n")));
+    const roleProblems = await reportRole(context, lineage);
     const missing = stopped.length > 0 ? await describeMissingPaths(context) : undefined;
     const problems = [
+      ...roleProblems,
+      ...(swarm.fallback === "" || at !== ""
+        ? []
+        : [
+            `${swarm.fallback}. Check the data; to accept it, run the command again with --at ${swarm.backupId}`,
+          ]),
       ...(swarm.imagesError === "" ? [] : [`pushed images: ${swarm.imagesError}`]),
       ...failed.map(
         ({ key, record }) =>
@@ -115,23 +128,44 @@ function checkIntent(lineage: LineageRecord, at: string, isDrill: boolean): void
   });
 }
 
-/** Waits for the backup that takes the repository over. The data is back even if that fails. */
-async function describeRole(
+/** Waits for the backup that takes the repository over, and returns its failure. The data is back either way. */
+async function reportRole(
   context: CommandContext,
   { id, isDrill }: LineageRecord,
-): Promise<string> {
+): Promise<readonly string[]> {
+  const { client, write } = context;
+  const report = (text: string, prefix = "Note"): readonly string[] => {
+    write(formatNotes(prefix, text));
+    return [];
+  };
   if (isDrill)
-    return "this is a drill, which saves no backups, starts no cron jobs and sends no notifications; its services really run";
-  if (id === "") return "if this is a drill, run 'swarmctl backup disable' now";
-  const status = await findRecord(context.client, statusRecords, swarmKey);
+    return report(
+      "this is a drill, which saves no backups, starts no cron jobs and sends no notifications; its services really run",
+    );
+  if (id === "") return report("if this is a drill, run 'swarmctl backup disable' now");
+  if (!(await findRecord(client, repositoryRecords, currentKey)))
+    return report("this swarm saves no backups, because they are disabled", "Warning");
+  const { record } = (await findRecord(client, statusRecords, swarmKey)) ?? {};
   try {
-    if (status?.record.isOutdated || status?.record.error)
-      await awaitBackup(context, swarmKey, status.record.requested);
+    // The user may have fixed the cause since the last attempt.
+    const retry = record?.error ? await client.call("RunBackup", {}) : undefined;
+    if (record?.isOutdated || record?.error)
+      await awaitBackup(context, swarmKey, retry?.ticket ?? record.requested);
   } catch (error) {
-    if (!(error instanceof CliError)) throw error;
-    return `this swarm has not taken the repository over, and saves no backups: ${error.message}; if the repository is damaged, run 'swarmctl backup repair'`;
+    const why = (await findRecord(client, statusRecords, swarmKey))?.record.error;
+    if (!(error instanceof CliError) || !why || !error.message.includes(why)) throw error;
+    const what = `this swarm has not taken the repository over, and saves no backups: ${why}`;
+    if (!deniedWrite.test(why))
+      return [`${what}; if the repository is damaged, run 'swarmctl backup repair'`];
+    // Up to 0.4.0, a drill was not declared and needed no write access.
+    return report(
+      `${what}; if this is a drill, run 'swarmctl backup disable' now; otherwise grant write access, and run 'swarmctl backup run'`,
+      "Warning",
+    );
   }
-  return "this swarm has taken the repository over, so the original saves no more backups; if this was a drill, run 'swarmctl backup take-over' in the original";
+  return report(
+    "this swarm has taken the repository over, so the original saves no more backups; if this was a drill, run 'swarmctl backup take-over' in the original",
+  );
 }
 
 async function describeLockout({ client }: CommandContext): Promise<readonly string[]> {

@@ -22,6 +22,8 @@ export interface Catalog {
   /** Oldest first. */
   readonly complete: readonly BackupEntry[];
   readonly incomplete: readonly BackupEntry[];
+  /** The snapshots that restic has skipped. Their services and times are unknown. */
+  readonly unreadableIds?: readonly string[];
 }
 
 export function toTags(backup: BackupHead, file: FileHead, fileCount: number): readonly string[] {

@@ -1,9 +1,15 @@
 // Chooses the point in the repository's history to which a recovery returns.
 import type { BackupEntry } from "@swarmkit/proto/types";
-import { formatBackupTime, type KitVariables, swarmKey } from "@swarmkit/spec/backups";
+import {
+  formatBackupTime,
+  type KitVariables,
+  statusRecords,
+  swarmKey,
+} from "@swarmkit/spec/backups";
 import { nameSome } from "@swarmkit/spec/parse";
 import { type Outcome, refuse, succeed } from "../lib/outcome.ts";
 import type { Millis } from "../lib/time.ts";
+import { listRecords } from "../records/records.ts";
 import type { ReadView } from "../store/types.ts";
 import type { Catalog } from "./catalog.ts";
 import { findWritersState, listHistory } from "./lineage.ts";
@@ -69,6 +75,20 @@ export function describeUnused(
       `this state is from the copy of the swarm that last took the repository over; if that was a drill, start again with --at and another copy's backup, such as ${describe(other)}`,
     );
   return notes;
+}
+
+/** Says why the recovery may lack the latest data. Empty if nothing suggests that. */
+export function describeFallback(view: ReadView, catalog: Catalog): string {
+  const history = listHistory(view, catalog);
+  const causes = [...listRecords(view, statusRecords)].flatMap(([name, status]) => {
+    const used = history.findLast(({ service }) => service === name);
+    if (status.serviceId === "" || used === undefined || used.timeMs >= status.savedAt) return [];
+    return `backup ${status.backupId} of ${name} is missing or unreadable, so the older ${describe(used)} was used`;
+  });
+  const { unreadableIds = [] } = catalog;
+  if (unreadableIds.length > 0)
+    causes.push(`restic cannot read snapshot ${nameSome(unreadableIds)}, which may be newer`);
+  return causes.join("; ");
 }
 
 function describe({ id, timeMs }: BackupEntry): string {

@@ -199,8 +199,8 @@ export class RepositoryPlanner implements JobPlanner<RepositoryJob, RepositoryRe
     if (check !== undefined) return check;
     // One backup of the swarm follows those of all services that are due, unless they keep it waiting for too long.
     const order = ([name, status]: readonly [string, BackupStatus]): number => {
-      // `backup restore` waits for this one, which must not queue behind the backup that the restore has interrupted.
-      if (status.isOutdated && status.failures === 0) return -1;
+      // A restore or a recovery waits for this one, which must not queue behind interrupted or failing backups.
+      if (status.isOutdated && (status.failures === 0 || dueAtOf(status) === 0)) return -1;
       return name === swarmKey && Math.abs(wallNow - status.savedAt) < swarmDelayMsMax
         ? Number.MAX_VALUE
         : dueAtOf(status);

@@ -22,7 +22,7 @@ import { listUnsaved } from "../backups/backup-plan.ts";
 import { findStatus } from "../backups/backup-status.ts";
 import { listVanished, recordRemoval } from "../backups/expiry.ts";
 import { claimRepository, forkLineage } from "../backups/lineage.ts";
-import { describeUnused, type RecoveryPoint } from "../backups/recovery-point.ts";
+import { describeFallback, describeUnused, type RecoveryPoint } from "../backups/recovery-point.ts";
 import { ensureDefaults, putKit } from "../backups/repository.ts";
 import { listAllVolumes } from "../backups/restore-requests.ts";
 import { describeNodes } from "../backups/successors.ts";
@@ -81,8 +81,10 @@ export function prepareRecovery(snapshot: StoreSnapshot, context: RecoveryContex
             `backup ${id} of ${service} has expired or is unreadable, so it was not used`,
         ),
     ].join("\n");
+    // The backups that an earlier state names may simply have expired.
+    const fallback = recoveryPoint === "" ? describeFallback(tx, catalog) : "";
     recordRemoval(tx, vanished, catalog, "missing");
-    const source = { backupId: backup.id, savedAt: backup.timeMs };
+    const source = { backupId: backup.id, savedAt: backup.timeMs, fallback };
     putRecord(tx, recoveryRecords, currentKey, { ...newRecovery, ...source, formerNodes, notes });
   });
 }

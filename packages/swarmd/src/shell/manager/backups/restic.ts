@@ -77,9 +77,13 @@ export class Restic {
 
   async list(): Promise<Catalog> {
     const words = ["snapshots", "--json", "--no-lock", this.#toHost(false), this.#toHost(true)];
+    const unreadableIds: string[] = [];
+    const onErrorLine = (line: string): unknown =>
+      unreadableIds.push(...(/(?<=(?:could not|failed to) load snapshot )\w+/.exec(line) ?? []));
     const listed: readonly (ResticSnapshot & { readonly time: string })[] =
-      JSON.parse(await this.run({ words, idleMs: listMs })) ?? [];
-    return readCatalog(listed.map((it) => ({ ...it, timeMs: Date.parse(it.time) })));
+      JSON.parse(await this.run({ words, idleMs: listMs, onErrorLine })) ?? [];
+    const catalog = readCatalog(listed.map((it) => ({ ...it, timeMs: Date.parse(it.time) })));
+    return { ...catalog, unreadableIds };
   }
 
   /** Removes the locks of processes that have died. Those from other hosts expire after 30 minutes. */
