@@ -41,6 +41,7 @@ export {
   currentKey,
   firstLineage,
   hasLostSchedule,
+  isInherited,
   isRestoreActive,
   type LineageRecord,
   lineageRecords,

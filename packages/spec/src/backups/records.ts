@@ -1,4 +1,5 @@
 // The records of backups and restores. The repository has the backups themselves. Times are Unix milliseconds.
+import type { Service } from "@swarmkit/proto/types";
 import { resourceKinds } from "../labels.ts";
 import { defineRecordKind, type RecordKind } from "../records/record-kind.ts";
 
@@ -165,6 +166,12 @@ export const statusRecords: RecordKind<BackupStatus> = defineRecordKind(
   "The backups of each service",
   newBackupStatus,
 );
+
+/** Whether a backup is of a removed service of the same name. A creation time in the future comes from a wrong clock. */
+export function isInherited(savedAt: number, service: Service | undefined, nowMs: number): boolean {
+  const createdAt = (service?.meta.createdAt?.seconds ?? 0) * 1000;
+  return savedAt > 0 && savedAt < createdAt && createdAt < nowMs + overdueMs;
+}
 
 export function hasLostSchedule({ lastSchedule, schedule, serviceId }: BackupStatus): boolean {
   return serviceId !== "" && schedule === "" && lastSchedule !== "";

@@ -2,6 +2,7 @@ import { findRecord, listRecords } from "@swarmkit/proto/records";
 import type { Service } from "@swarmkit/proto/types";
 import {
   currentKey,
+  isInherited,
   lineageRecords,
   repositoryRecords,
   restoreRecords,
@@ -51,15 +52,19 @@ export const backupStatus: AnyCommand = defineCommand<FormatFlags>({
       .map(({ spec }) => spec.annotations.name);
     const showsSwarm = repository && !(await hasUserRole(context, "deployer"));
     const check = await readCheck(context);
-    const listed = [...(showsSwarm ? [swarmKey] : []), ...names.sort()].map((name) =>
-      toListedStatus(
-        name,
-        nowMs,
-        statuses.find(({ key }) => key === name)?.record,
-        restores.find(({ key }) => key === name)?.record,
-        verifications.find(({ key }) => key === name)?.record,
-      ),
-    );
+    const listed = [...(showsSwarm ? [swarmKey] : []), ...names.sort()].map((name) => {
+      const service = services.find(({ spec }) => spec.annotations.name === name);
+      let status = statuses.find(({ key }) => key === name)?.record;
+      let verification = verifications.find(({ key }) => key === name)?.record;
+      if (status && isInherited(status.savedAt, service, nowMs)) {
+        const warning = `only a removed service of this name has backups; see 'swarmctl backup ls ${name}'`;
+        status = { ...status, backupId: "", savedAt: 0, bytes: 0, warning };
+      }
+      if (verification && isInherited(verification.savedAt, service, nowMs))
+        verification = { ...verification, backupId: "", verifiedAt: 0 };
+      const restore = restores.find(({ key }) => key === name)?.record;
+      return toListedStatus(name, nowMs, status, restore, verification);
+    });
     const objects = listed
       .map((it) =>
         it.state === "ok" && repository?.record.supersededAt ? { ...it, state: "superseded" } : it,

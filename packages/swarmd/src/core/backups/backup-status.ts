@@ -91,8 +91,9 @@ export function syncStatuses(store: Batch, wallNow: Millis): void {
     const { id: repositoryId = status.repositoryId, resumeAt = 0 } = repository ?? {};
     const isElsewhere = status.repositoryId !== repositoryId;
     if (isElsewhere) status = { ...status, repositoryId, backupId: "", savedAt: 0, warning: "" };
+    const isNew = isElsewhere || (serviceId !== "" && serviceId !== status.serviceId);
     // A time in the future comes from a clock that was wrong.
-    if (isElsewhere || status.schedule !== schedule || status.plannedAt > wallNow + overdueMs) {
+    if (isNew || status.schedule !== schedule || status.plannedAt > wallNow + overdueMs) {
       const nextAt = schedule === "" ? 0 : wallNow;
       status = { ...status, nextAt, plannedAt: wallNow, error: "", failures: 0, retryAt: 0 };
     }

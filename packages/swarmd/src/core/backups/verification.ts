@@ -10,6 +10,7 @@ import {
   backupMethodPolicy,
   backupVerifyPolicy,
   digestRecipe,
+  isInherited,
   type KitVariables,
   newVerification,
   restoreCommandPolicy,
@@ -136,14 +137,16 @@ export function beginVerification(store: Batch, wallNow: Millis): VerifyJob | un
 }
 
 function findDueAt(view: ReadView, key: string, wallNow: Millis): Millis {
-  const { backupId, isRequested, nextAt, verifiedAt } = findVerification(view, key);
+  const { backupId, isRequested, nextAt, savedAt, verifiedAt } = findVerification(view, key);
   if (isRequested) return -1;
   const status = findStatus(view, key);
   const intervalMs = findInterval(view, key);
   if (intervalMs === Infinity || status.backupId === "") return Infinity;
+  const service = view.get("service", status.serviceId);
+  if (isInherited(status.savedAt, service, wallNow)) return Infinity;
   // A time far in the future comes from a clock that was wrong.
   if (Math.max(nextAt, verifiedAt) > wallNow + 2 * dayMs) return 0;
-  if (nextAt > 0 || verifiedAt === 0) return nextAt;
+  if (nextAt > 0 || verifiedAt === 0 || isInherited(savedAt, service, wallNow)) return nextAt;
   return status.schedule === "" && status.backupId === backupId
     ? Infinity
     : verifiedAt + intervalMs;
