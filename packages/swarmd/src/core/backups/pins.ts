@@ -36,7 +36,7 @@ export function checkRemovable(view: ReadView, id: string): Refusal | undefined 
     return obstacle(`backup ${id} is pinned; run 'swarmctl backup unpin ${id}' first`);
   if (listRestoringIds(view).includes(id))
     return obstacle(
-      `a restore needs backup ${id}; wait for it, or if it has failed, end it with 'swarmctl backup restore SERVICE --cancel'`,
+      `a restore needs backup ${id}; wait for it, or if it has failed, choose another backup with 'swarmctl backup restore SERVICE --id ID', or use --cancel to start the service without its data`,
     );
   return undefined;
 }

@@ -21,6 +21,7 @@ import { findCurrent, listCopies } from "../local-data/volume-copies.ts";
 import { changeRecord, findRecord, listRecords, putRecord } from "../records/records.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
 import { listUnsaved, obstacle } from "./backup-plan.ts";
+import { findCheck } from "./check-job.ts";
 import { listAllVolumes, queueRestore } from "./restore-requests.ts";
 import { rebindSpec, recreateRecords } from "./saved-objects.ts";
 import { isPath } from "./saved-paths.ts";
@@ -264,5 +265,8 @@ function describeMismatch(
     .map(({ annotations }) => annotations.name);
   if (lacking.length === 0) return undefined;
   const again = backupId === "" ? "repeat this command" : `restore with --id ${backupId}`;
-  return `secret ${nameSome(lacking)} of ${serviceName(live)} has changed since the backup, whose data may need the earlier value; to get that back too, remove the service or its stack and ${again}`;
+  const advice = findCheck(view).damage
+    ? "the backup may be lost, so run 'swarmctl backup repair' before you remove anything"
+    : `to get that back too, remove the service or its stack and ${again}`;
+  return `secret ${nameSome(lacking)} of ${serviceName(live)} has changed since the backup, whose data may need the earlier value; ${advice}`;
 }

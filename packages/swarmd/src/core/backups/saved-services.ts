@@ -59,7 +59,8 @@ export function* findSavedServices(
   const history = listHistoryOf(view, catalog, backupId);
   const check = findCheck(view);
   const lostIds = check.lostIds.filter((id) => !check.imagelessIds.includes(id));
-  const states = history.filter(({ id, service }) => service === swarmKey && !lostIds.includes(id));
+  const intact = history.filter(({ id }) => !lostIds.includes(id));
+  const states = intact.filter(({ service }) => service === swarmKey);
   const related = history.filter(({ service }) => `${service}_`.startsWith(`${name}_`));
   const chosen = [...related, ...states].find(({ id }) => id === backupId);
   if (backupId !== "" && chosen === undefined)
@@ -122,7 +123,7 @@ export function* findSavedServices(
     members.push({ ...(fitting ?? last), data });
     if (data !== undefined) warnings.push(...describeFit(data, fitting, last));
   }
-  warnings.push(...(yield* describePredecessors(members, history, states)));
+  warnings.push(...(yield* describePredecessors(members, intact, states)));
   return succeed({ members, warnings });
 }
 
