@@ -47,7 +47,7 @@ export interface RetentionRequest {
 /** Ends the rule of a deployer's backup of a service without a schedule. Such backups displace only each other. */
 export const deployerMark = "|deployer";
 
-function isApart({ rule }: BackupEntry): boolean {
+function isApart({ rule }: BackupHead): boolean {
   return rule.endsWith(deployerMark);
 }
 
@@ -102,14 +102,25 @@ export function selectNewest(
   return [...new Map(backups.map((it) => [bucketOf[period](it), it])).values()].reverse();
 }
 
+function listLastOfEachRule<T extends BackupHead>(backups: readonly T[]): readonly T[] {
+  return [...Map.groupBy(backups, isApart).values()].flatMap((group) =>
+    group.filter(({ rule }, index) => rule !== group[index + 1]?.rule),
+  );
+}
+
+/** Returns a warning for a new backup, or an empty string. */
+export function describeRuleLimit({ complete }: Catalog, head: BackupHead): string {
+  const own = complete.filter((it) => it.service === head.service && it.lineage === head.lineage);
+  if (listLastOfEachRule([...own, head]).length <= rulesMax) return "";
+  return `old backups no longer expire, because they span ${rulesMax} or more changes of the schedule or retention; find those that you do not need with 'swarmctl backup ls ${head.service}', and remove them with 'swarmctl backup rm'`;
+}
+
 /** Time passes only with the service's backups, so nothing expires while they fail, or after its removal. */
 function selectKept(backups: readonly BackupEntry[]): readonly BackupEntry[] {
   const { service, timeMs: now = 0 } = backups.at(-1) ?? {};
   const settledAt = now - settleMs;
   const settled = backups.filter(({ timeMs }) => timeMs <= settledAt);
-  const lastOfEachRule = [...Map.groupBy(backups, isApart).values()].flatMap((group) =>
-    group.filter(({ rule }, index) => rule !== group[index + 1]?.rule),
-  );
+  const lastOfEachRule = listLastOfEachRule(backups);
   if (lastOfEachRule.length > rulesMax) return backups;
   const kept = [
     ...backups.slice(Math.max(0, settled.length - 1)),

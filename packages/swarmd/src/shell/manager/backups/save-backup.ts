@@ -18,7 +18,7 @@ import {
   describeMoved,
 } from "../../../core/backups/data-checks.ts";
 import { checkWriter, listHistory, recordWriter } from "../../../core/backups/lineage.ts";
-import { isRepetition } from "../../../core/backups/retention.ts";
+import { describeRuleLimit, isRepetition } from "../../../core/backups/retention.ts";
 import type { SaveJob } from "../../../core/backups/save-job.ts";
 import { listBlobs } from "../../../core/images/pushed-images.ts";
 import { succeed } from "../../../core/lib/outcome.ts";
@@ -56,6 +56,7 @@ export class BackupRun {
     this.#fileCount = plan?.slots.flatMap(({ files }) => files).length ?? 0;
     const omitted = plan === undefined ? await this.#saveSwarm(catalog) : plan.warning;
     for (const slot of plan?.slots ?? []) await this.#saveSlot(slot);
+    this.#warnings.add(describeRuleLimit(catalog, head));
     const kept = this.#isDamaged
       ? damageWarning
       : plan === undefined && (await expireBackups(this.#context, this.#job, catalog));
