@@ -194,6 +194,8 @@ export interface RestoreRecord {
   /** Precedes the names that the volumes have in the backup. */
   readonly volumePrefix: string;
   readonly isRecovery: boolean;
+  /** Shared by the restores of services that were recreated together. */
+  readonly batchId: string;
   readonly phase: "waiting" | "loading" | "replacing" | "done" | "failed" | "canceled";
   /** The volumes that no task may use. */
   readonly heldVolumes: readonly string[];
@@ -224,6 +226,7 @@ export const newRestore: RestoreRecord = {
   isForced: false,
   volumePrefix: "",
   isRecovery: false,
+  batchId: "",
   phase: "waiting",
   heldVolumes: [],
   isIncomplete: false,

@@ -11,8 +11,8 @@ import type { RestorePlan } from "./restore-plan.ts";
 export function omitSuperseded(view: ReadView, service: Service, plan: RestorePlan): RestorePlan {
   const { own, others } = listRestores(view, service);
   // A backup that the user has chosen wins.
-  if (own === undefined || own.backupId !== "") return plan;
-  const newer = others.filter(([, { savedAt }]) => savedAt > own.savedAt);
+  if (own === undefined || (own.backupId !== "" && own.batchId === "")) return plan;
+  const newer = others.filter(([, it]) => it.batchId === own.batchId && it.savedAt > own.savedAt);
   const notes = [...plan.notes];
   const slots = plan.slots.map((target) => ({
     ...target,
@@ -54,7 +54,7 @@ function listRestores(
   readonly others: readonly (readonly [string, RestoreRecord])[];
 } {
   const all = [...listRecords(view, restoreRecords)].filter(
-    ([, it]) => it.isRecovery || it.lostVolumes.length > 0,
+    ([, it]) => it.isRecovery || it.batchId !== "" || it.lostVolumes.length > 0,
   );
   const [, own] = all.find(([, it]) => it.serviceId === id) ?? [];
   return { own, others: all.filter(([, it]) => it.serviceId !== id) };

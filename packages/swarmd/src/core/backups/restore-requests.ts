@@ -98,6 +98,7 @@ export function queueRestore(
     heldVolumes,
     isIncomplete,
     volumePrefix,
+    batchId: isIncomplete && old?.backupId === backupId ? old.batchId : "",
     isRecovery: isRecovery && isIncomplete,
     lostVolumes: isIncomplete && !force ? lostVolumes : [],
   };
