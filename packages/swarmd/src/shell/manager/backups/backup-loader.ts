@@ -18,6 +18,8 @@ import { pause } from "../../base/pause.ts";
 import { type JobContext, volumesOn } from "./job-context.ts";
 import { TaskCommand } from "./task-command.ts";
 
+/** A database stops reading a dump while it builds an index. */
+const unreadHoursMax = 12;
 const pollMs: Millis = 200;
 /** For a task to start, which includes pulling its image, or to stop. */
 const taskMsMax: Millis = 10 * 60_000;
@@ -141,6 +143,7 @@ export class BackupLoader {
     const error = await command
       .load(this.#count(restic.read(dump)))
       .then(() => undefined, messageOf);
+    signal.throwIfAborted();
     this.sizes.set(dump.path, this.loadedBytes - bytesBefore);
     const warning = findPresetWarning(command.errorOutput);
     if (error === undefined && warning !== "") this.#owner.warn?.(warning);
@@ -159,6 +162,8 @@ export class BackupLoader {
 
   /** A failure of restic aborts the restore, so that the node's complaint about its input does not hide the cause. */
   async *#count(data: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
+    const over = new AbortController();
+    void this.#abortIfUnread(AbortSignal.any([this.#context.signal, over.signal]));
     try {
       for await (const chunk of data) {
         this.loadedBytes += chunk.length;
@@ -167,7 +172,19 @@ export class BackupLoader {
     } catch (error) {
       this.#abort.abort(error);
       throw error;
+    } finally {
+      over.abort();
     }
+  }
+
+  /** A reader that hangs would never see an error in its input. */
+  async #abortIfUnread(signal: AbortSignal): Promise<void> {
+    for (let seen = -1; seen < this.loadedBytes; ) {
+      seen = this.loadedBytes;
+      await pause(this.#context.clock, unreadHoursMax * 3_600_000, signal);
+      if (signal.aborted) return;
+    }
+    this.#abort.abort(new Error(`the backup's data was not read for ${unreadHoursMax} hours`));
   }
 }
 

@@ -16,7 +16,6 @@ const hopeless = /no space left|storage backend has reached|quota exceeded/i;
 const absent = /^Load\(<data.*(does not exist|no such file)/;
 /** The first line of a frame in Go's stack traces, which restic prints after some errors. */
 const stackFrame = /^(main|runtime|[\w.-]+\/[\w./-]+)\.[\w.()*]+$/;
-const heldUpHoursMax = 12;
 const errorCharactersMax = 4000;
 
 /**
@@ -82,9 +81,9 @@ export async function* runRestic(
     else feed(input, { stdin, lifeline, watch, signal }).catch((error) => failure.abort(error));
     for await (const chunk of stdout) {
       // A database stops reading a dump while it builds an index.
-      watch.heldUpAt = performance.now();
+      watch.isHeldUp = true;
       yield chunk;
-      watch.heldUpAt = undefined;
+      watch.isHeldUp = false;
       watch.progressed();
     }
     const [[status]] = await exited;
@@ -124,7 +123,7 @@ async function feed(
 
 /** Collects the error output, and reports a command that has stalled or keeps retrying. */
 class ErrorWatch {
-  heldUpAt: Millis | undefined;
+  isHeldUp = false;
   readonly #idleTimer: NodeJS.Timeout;
   #text = "";
   #isInTrace = false;
@@ -134,12 +133,7 @@ class ErrorWatch {
   constructor(stderr: Readable, call: ResticCall, fail: (error: Error) => void) {
     const { idleMs, onErrorLine, retryMs = retryMsMax } = call;
     const stalled = `no progress for ${Math.round(idleMs / 1000)} s`;
-    this.#idleTimer = setTimeout(() => {
-      if (this.heldUpAt === undefined) fail(this.explain(stalled));
-      else if (performance.now() - this.heldUpAt < heldUpHoursMax * 3_600_000)
-        this.#idleTimer.refresh();
-      else fail(new Error(`the backup's data was not read for ${heldUpHoursMax} hours`));
-    }, idleMs);
+    this.#idleTimer = setTimeout(() => this.isHeldUp || fail(this.explain(stalled)), idleMs);
     createInterface(stderr).on("line", (line) => {
       this.#isInTrace ||= stackFrame.test(line);
       if (this.#isInTrace) return;
