@@ -7,6 +7,7 @@ import { autoscaleRecords, isAutoscaleProblem } from "@swarmkit/spec/autoscale";
 import {
   backupRecordKinds,
   findBackupProblems,
+  isInherited,
   readBackupRecords,
   swarmKey,
 } from "@swarmkit/spec/backups";
@@ -117,7 +118,8 @@ export class ServiceMetrics {
     for (const [service, { savedAt, serviceId }] of records.statuses) {
       // The exit counters have exactly the services that are within the limit.
       if (service === swarmKey ? !records.isEnabled : !this.#exitCounts.has(serviceId)) continue;
-      this.#gauges.backupTime.set({ service }, savedAt / 1000);
+      const isOwn = !isInherited(savedAt, view.get("service", serviceId), Date.now());
+      this.#gauges.backupTime.set({ service }, isOwn ? savedAt / 1000 : 0);
       this.#gauges.backupFailing.set({ service }, Number(failing.has(service)));
     }
   }
