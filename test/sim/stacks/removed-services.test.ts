@@ -1,12 +1,16 @@
 // Brings back removed services with the real command, leader and jobs, on a repository in memory.
 import { expect, onTestFinished, test, vi } from "vitest";
-import { requestBackup } from "../../../packages/swarmd/src/core/backups/backup-status.ts";
+import { findBackupProblems, readBackupRecords } from "../../../packages/spec/src/backups/index.ts";
+import {
+  findStatus,
+  requestBackup,
+} from "../../../packages/swarmd/src/core/backups/backup-status.ts";
 import { makeTempDir } from "../../../packages/swarmd/src/shell/manager/raft/testing/temp-dir.ts";
 import { aUser } from "../../../packages/swarmd/src/testing/access-world.ts";
 import { listSeeds } from "../../../packages/swarmd/src/testing/seeds.ts";
 import { Random } from "../engine/random.ts";
 import { MemoryRestic } from "../volumes/accidents/memory-restic.ts";
-import { Site } from "../volumes/accidents/site.ts";
+import { Site, type Surroundings } from "../volumes/accidents/site.ts";
 
 const hourMs = 3_600_000;
 const labels = {
@@ -19,21 +23,30 @@ const db = { image: "box", volumes: ["data:/data"], secrets: ["key"], deploy: { 
 const web = { image: "box", ports: ["8080:80"], secrets: ["key"] };
 
 class Shop {
-  readonly site: Site;
+  site: Site;
+  readonly restic = new MemoryRestic();
+  /** Snapshots with one of these tags cannot be read. */
+  readonly unreadableTags: string[] = [];
+  readonly #around: Surroundings;
   onRestic = (_words: readonly string[]): unknown => undefined;
 
   constructor(seed = 1) {
-    const restic = new MemoryRestic();
     const ignore = () => undefined;
     const observer = { wrote: ignore, saved: ignore, forgot: ignore };
     const runRestic = async (_site, call) => {
       await this.onRestic(call.words);
-      return await restic.run(call, observer);
+      const output = await this.restic.run(call, observer);
+      if (call.words[0] !== "snapshots") return output;
+      const { good = [], bad = [] } = Object.groupBy(JSON.parse(output), ({ tags }) =>
+        tags.some((it) => this.unreadableTags.includes(it)) ? "bad" : "good",
+      );
+      for (const { id } of bad) call.onErrorLine?.(`could not load snapshot ${id}: invalid data`);
+      return JSON.stringify(good);
     };
     const { path: directory, remove } = makeTempDir();
     onTestFinished(remove);
-    const around = { directory, states: new Map(), runRestic, finished: ignore };
-    this.site = new Site("host", seed, around);
+    this.#around = { directory, states: new Map(), runRestic, finished: ignore };
+    this.site = new Site("host", seed, this.#around);
     this.site.start();
   }
 
@@ -68,6 +81,20 @@ class Shop {
   async save(data: string): Promise<void> {
     this.site.host.write("shop_data", data);
     await this.ctl("backup run --force shop_db");
+  }
+
+  /** Continues on a new host, which waits for `backup recover`. */
+  async loseHost(): Promise<void> {
+    const { variables } = await this.site.connect().call("GetRecoveryKit", {});
+    const site = new Site("new", 99, this.#around);
+    site.swarm.skip(this.site.swarm.now + 1000 - site.swarm.now);
+    await site.fetch(variables);
+    site.start();
+    this.site = site;
+  }
+
+  latestId(name = "shop_db"): string {
+    return findStatus(this.site.view, name).backupId;
   }
 
   async destroy(): Promise<void> {
@@ -389,3 +416,86 @@ test("repeating a restore that has partly failed leaves the restored services al
   await shop.ctl(line);
   expect([host.read("shop_data"), host.read("shop_cache")]).toEqual(["later", "saved"]);
 });
+
+test.each([
+  ["shop_db", "rows", "so the older"],
+  ["@swarm", "newer", "cannot read snapshot"],
+])(
+  "a recovery without the latest backup of %s fails until that is accepted",
+  async (name, data, cause) => {
+    const shop = await Shop.start();
+    await shop.save("newer");
+    shop.unreadableTags.push(`backup=${shop.latestId(name)}`);
+    await shop.loseHost();
+    expect(await shop.ctl("backup recover", 1)).toContain(cause);
+    expect(shop.state).toBe(`${data} one one`);
+    const [, flag] = /command again with (--at \w+)/.exec(await shop.ctl("backup recover", 1));
+    await shop.ctl(`backup recover ${flag}`);
+  },
+);
+
+test.each([
+  ["no space left on device", 1],
+  ["client.PutObject: Access Denied.", 0],
+])("a recovery whose take-over fails with '%s' exits with %i", async (error, exitCode) => {
+  const shop = await Shop.start();
+  await shop.loseHost();
+  shop.onRestic = ([command]) =>
+    command === "backup" && Promise.reject(new Error(`restic: ${error}`));
+  expect(await shop.ctl("backup recover", exitCode)).toContain(`no backups: restic: ${error}`);
+  expect(shop.state).toBe("rows one one");
+  const records = readBackupRecords(shop.site.view.find("resource", { by: "all" }));
+  expect(JSON.stringify(findBackupProblems(records, 0))).toContain("saves no backups");
+  shop.onRestic = () => undefined;
+  expect(await shop.ctl("backup recover")).toContain("has taken the repository over");
+});
+
+test("a new service is neither backed up nor verified by its predecessor's backups", async () => {
+  const more = {
+    db: { ...db, deploy: { labels: { ...labels, "swarmkit.ts.backup-verify": "100h" } } },
+  };
+  const shop = await Shop.start(more);
+  const readRow = async () => /^shop_db .*/m.exec(await shop.ctl("backup status"))[0];
+  expect(await readRow()).not.toContain("never");
+  await shop.destroy();
+  await shop.deploy("one", more);
+  expect(await readRow()).toMatch(/(pending|failed) +never .* never/);
+  await shop.save("other");
+  expect(await readRow()).toMatch(/ ok (?!.*never)/);
+});
+
+test("a lost backup is never advised, and a repair removes it only without its pin", async () => {
+  const shop = await Shop.start();
+  const intact = shop.latestId();
+  await shop.save("doomed");
+  const lost = shop.latestId();
+  await shop.ctl(`backup pin ${lost}`);
+  await shop.destroy();
+  await shop.deploy("two");
+  await shop.save("empty");
+  expect(shop.restic.damage("doomed", "missing")).toBe(true);
+  await shop.ctl("backup repair", 1);
+  expect(await shop.ctl("backup restore shop", 1)).toContain(`--id ${intact}`);
+  expect(await shop.ctl(`backup restore shop_db --id ${lost}`, 1)).not.toContain("remove the");
+  expect(await shop.ctl("backup repair --force", 1)).toContain("is pinned");
+  await shop.ctl(`backup unpin ${lost}`);
+  await shop.ctl("backup repair --force");
+});
+
+test.each([
+  ["shop_db", true],
+  ["shop_db", false],
+  ["shop_cache", true],
+  ["shop_cache", false],
+])(
+  "a shared volume gets the newest backup, that of %s (volumes lost: %s)",
+  async (name, isLost) => {
+    const shop = await Shop.start({ cache: { ...db, volumes: ["data:/data", "cache:/cache"] } });
+    shop.site.host.write("shop_data", "newest");
+    await shop.ctl(`backup run --force ${name}`);
+    shop.site.host.write("shop_data", "unsaved");
+    await (isLost ? shop.destroy() : shop.ctl("stack rm shop"));
+    await shop.ctl("backup restore shop");
+    expect(shop.state).toBe("newest one one");
+  },
+);

@@ -331,3 +331,17 @@ test("after an upgrade, the verifications begin an hour later, and are spread", 
   const quarters = world.verifications.map(({ begunAt }) => (begunAt - now) / (15 * minuteMs));
   expect(quarters.map(Math.floor)).toEqual([4, 5, 6, 7]);
 });
+
+test("a verification that has waited for others for three days is an error until it runs", () => {
+  const { world, count, read } = startVerifying("@daily", { ...loads, "backup-verify": "5h" });
+  count(minuteMs);
+  world.verifyMs = hourMs;
+  world.verify("");
+  count(minuteMs);
+  world.verifyMs = 1000;
+  world.offsetMs = 76 * hourMs;
+  expect([count(2 * minuteMs), read().error]).toEqual([0, ""]);
+  world.offsetMs = 78 * hourMs;
+  expect([count(2 * minuteMs), read().error]).toEqual([0, expect.stringContaining("overdue")]);
+  expect([count(hourMs), read().error]).toEqual([1, ""]);
+});

@@ -1,7 +1,7 @@
 import { estimateGapHours, findNextTime } from "@swarmkit/spec/releases";
 import { expect, test } from "vitest";
 import { createPrng } from "../lib/prng.ts";
-import { isRepetition, selectExpired } from "./retention.ts";
+import { describeRuleLimit, isRepetition, selectExpired } from "./retention.ts";
 
 const hour = 3_600_000;
 const start = Date.parse("2027-01-04T00:00Z");
@@ -129,4 +129,12 @@ test("each time of a schedule has one scheduled backup", () => {
     true,
     false,
   ]);
+});
+
+test.each([31, 32, 33, 34])("with %i rules, backups either expire or cause a warning", (count) => {
+  const backups = Array.from({ length: count }, (_, day) =>
+    aBackup(24 * day, { rule: `0 0 * * *|last=${1 + (day % 2)}` }),
+  );
+  const warning = describeRuleLimit({ complete: backups.slice(0, -1) }, backups.at(-1));
+  expect(warning === "").toBe(expire(backups).length > 0);
 });

@@ -1,9 +1,11 @@
 import { getCodec } from "@swarmkit/proto";
 import type { Volume, VolumePublishStatus } from "@swarmkit/proto/types";
+import { currentKey, firstLineage, lineageRecords } from "@swarmkit/spec/backups";
 import { describe, expect, test } from "vitest";
 import { aNode, aVolume, testEpoch } from "../../testing/builders.ts";
 import { ComponentHarness } from "../../testing/component-harness.ts";
 import { volumeRetryDelayMsMax } from "../model/volume-retry.ts";
+import { putRecord } from "../records/records.ts";
 import type { JobWorld } from "../store/job-planner.ts";
 import type { Batch } from "../store/types.ts";
 import { type VolumeCall, VolumeManager, volumeCallsMax } from "./volume-manager.ts";
@@ -223,4 +225,13 @@ test("no plugin is called before the change is committed", () => {
   });
   harness.settle();
   expect(world.take()).toEqual(["publish volume-1 node-1"]);
+});
+
+test("a drill never calls the plugin", () => {
+  const world = new World(aVolume());
+  world.harness.change((tx) =>
+    putRecord(tx, lineageRecords, currentKey, { ...firstLineage, isDrill: true }),
+  );
+  world.setStatus(on("node-1", "PENDING_PUBLISH"));
+  expect(world.take()).toEqual([]);
 });

@@ -2,6 +2,7 @@ import { X509Certificate } from "node:crypto";
 import { setImmediate } from "node:timers/promises";
 import { gatewayLabels, gatewayName } from "@swarmkit/spec/gateway";
 import { expect, onTestFinished, test } from "vitest";
+import { forkLineage } from "../../../core/backups/lineage.ts";
 import { CertificateOrders } from "../../../core/gateway/certificate-orders.ts";
 import { findOrder } from "../../../core/gateway/order-steps.ts";
 import { renewCertificate } from "../../../core/gateway/requests.ts";
@@ -303,4 +304,14 @@ test.each([
   );
   await leader.change((tx) => renewCertificate(tx, host, wallNow()));
   expect([(await attempt()).problem.slice(0, 19), ca.count("/new-order")]).toEqual([reason, 2]);
+});
+
+test.each([false, true])("an order begins unless the swarm is a drill: %s", async (isDrill) => {
+  const { clock, leader, order, orders } = await prepare(() => undefined);
+  orders.stop();
+  await leader.change((tx) => forkLineage(tx, { isDrill }, 0));
+  orders.start();
+  clock.advance(await clock.untilTimer());
+  await leader.change((tx) => tx.create("task", aTask({ id: "committed-after-the-plan" })));
+  expect(order().isOrdering).toBe(!isDrill);
 });

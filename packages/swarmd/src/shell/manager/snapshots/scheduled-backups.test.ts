@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { backupKey, backupRecords } from "@swarmkit/spec/local-data";
 import { beforeEach, expect, test } from "vitest";
 import { BackupSchedule } from "../../../core/backups/backup-schedule.ts";
+import { forkLineage } from "../../../core/backups/lineage.ts";
 import { findRecord } from "../../../core/records/records.ts";
 import type { Batch } from "../../../core/store/types.ts";
 import { aCluster } from "../../../testing/builders.ts";
@@ -96,4 +97,16 @@ test("a slow backup is not repeated while its record is being committed", async 
   startLeader("m1");
   await awaitAttempt();
   expect(await awaitAttempt()).toMatchObject({ waitMs: hour - savingMs });
+});
+
+test.each([
+  [{}, 1],
+  [{ "backup-dir": "/shared" }, 0],
+])("with %j, a drill saves %i snapshots", (policies, count) => {
+  const labels = toPolicyLabels({ "backup-interval": "1h", ...policies });
+  const { id, spec } = aCluster({ spec: { annotations: { name: "default", labels } } });
+  harness.patch("cluster", id, { spec });
+  harness.change((tx) => forkLineage(tx, { isDrill: true }, 0));
+  const world = { committed: harness.view, store: harness.view, now: clock.now() };
+  expect(new BackupSchedule().start(world)).toHaveLength(count);
 });
