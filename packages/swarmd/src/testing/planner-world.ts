@@ -79,7 +79,7 @@ export class PlannerWorld {
     this.harness.change((tx) => enableBackups(tx, { RESTIC_REPOSITORY: "/r" }, this.wallNow));
   }
 
-  /** Replaces the service, which has no task unless it `runs`. Without a schedule, only removes it. */
+  /** Creates or updates the service, which has no task unless it `runs`. Without a schedule, only removes it. */
   deploy(id: string, backup: string | undefined, runs = true, policies: object = {}): void {
     const labels = toPolicyLabels({
       "backup-command": "dump",
@@ -91,9 +91,12 @@ export class PlannerWorld {
     const place = { id, serviceId: id, slot: 1, nodeId: "node", desiredState: "RUNNING" } as const;
     this.backOffs.delete(id);
     this.harness.change((tx) => {
-      for (const table of ["task", "service"] as const) if (tx.get(table, id)) tx.remove(table, id);
+      const old = tx.get("service", id);
+      if (tx.get("task", id)) tx.remove("task", id);
+      if (old && backup === undefined) tx.remove("service", id);
       if (backup === undefined) return;
-      tx.create("service", aService({ id, spec }));
+      if (old) tx.update("service", { ...aService({ id, spec }), meta: old.meta });
+      else tx.create("service", aService({ id, spec }));
       if (runs) tx.create("task", aTask({ ...place, status: { state: "RUNNING" } }));
     });
   }
