@@ -127,12 +127,13 @@ test("the leader exports its members, and a series for each existing service exc
 
 test("backups have series only for services that exist", async () => {
   const api = new ControlCaller();
-  for (const name of ["good", "bad", "unused"])
+  for (const name of ["good", "bad", "new", "unused"])
     api.add("service", aService({ id: name, spec: { annotations: { name } } }));
-  const status = { ...newBackupStatus, schedule: "@hourly", savedAt: 5000 };
+  const status = { ...newBackupStatus, schedule: "@hourly", savedAt: 4e12 };
   api.change((tx) => {
     putRecord(tx, statusRecords, "good", { ...status, serviceId: "good" });
     putRecord(tx, statusRecords, "bad", { ...status, serviceId: "bad", savedAt: 0, error: "x" });
+    putRecord(tx, statusRecords, "new", { ...status, serviceId: "new", savedAt: 5000 });
     putRecord(tx, statusRecords, "removed", status);
   });
   const registry = new Registry();
@@ -140,8 +141,10 @@ test("backups have series only for services that exist", async () => {
   expect((await registry.metrics()).match(/^swarm_service_backup.*/gm)?.sort()).toEqual([
     'swarm_service_backup_failing{service="bad"} 1',
     'swarm_service_backup_failing{service="good"} 0',
+    'swarm_service_backup_failing{service="new"} 0',
     'swarm_service_backup_timestamp_seconds{service="bad"} 0',
-    'swarm_service_backup_timestamp_seconds{service="good"} 5',
+    'swarm_service_backup_timestamp_seconds{service="good"} 4000000000',
+    'swarm_service_backup_timestamp_seconds{service="new"} 0',
   ]);
 });
 
