@@ -153,7 +153,7 @@ async function reportRole(
       await awaitBackup(context, swarmKey, retry?.ticket ?? record.requested);
   } catch (error) {
     const why = (await findRecord(client, statusRecords, swarmKey))?.record.error;
-    if (!(error instanceof CliError) || !why || !error.message.includes(why)) throw error;
+    if (!(error instanceof CliError) || !why || error.parts.why !== why) throw error;
     const what = `this swarm has not taken the repository over, and saves no backups: ${why}`;
     if (!deniedWrite.test(why))
       return [`${what}; if the repository is damaged, run 'swarmctl backup repair'`];
