@@ -33,6 +33,7 @@ const owners = [
 /** These read the messages of Docker Engine, the operating system, restic, rsync, OpenSSL or gRPC. */
 const foreign = [
   "ask-engine.ts",
+  "backup/recover.ts",
   "backups/restic-repair.ts",
   "backups/restic.ts",
   "base/http-request.ts",
