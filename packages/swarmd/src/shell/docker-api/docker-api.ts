@@ -20,6 +20,7 @@ import { logRoutes } from "./swarm/logs.ts";
 import { nodeRoutes } from "./swarm/nodes.ts";
 import { configRoutes, secretRoutes } from "./swarm/secrets-and-configs.ts";
 import { serviceRoutes } from "./swarm/services.ts";
+import { withPruneRecovery } from "./swarm/stack-commands.ts";
 import { swarmRoutes } from "./swarm/swarm.ts";
 import { taskRoutes } from "./swarm/tasks.ts";
 
@@ -118,7 +119,7 @@ export function listRoutes(node: DockerApiNode, feed: EventFeed): readonly Route
     ...configRoutes(node),
     ...distributionRoutes(node),
     ...containerRoutes(node, feed),
-  ];
+  ].map((route) => withPruneRecovery(node, route));
 }
 
 async function listen(server: Server, address: DockerApiAddress): Promise<void> {

@@ -18,7 +18,7 @@ import { openObject } from "./find-object.ts";
 import { readSpec } from "./read-spec.ts";
 import { chooseServiceName } from "./service-name.ts";
 import { completeService } from "./service-references.ts";
-import { failWithRemovals, noteRemoval } from "./stack-commands.ts";
+import { findStackCommand, noteRemoval } from "./stack-commands.ts";
 import type { SwarmClient } from "./swarm-client.ts";
 
 /** From this API version on, the service list can include task counts. */
@@ -44,7 +44,7 @@ export function serviceRoutes(node: DockerApiNode): readonly Route[] {
     {
       method: "POST",
       path: "/services/create",
-      answer: (call) => createService(node, call).catch((error) => failWithRemovals(call, error)),
+      answer: (call) => createService(node, call),
     },
     {
       method: "GET",
@@ -59,15 +59,16 @@ export function serviceRoutes(node: DockerApiNode): readonly Route[] {
     {
       method: "POST",
       path: "/services/{id}/update",
-      answer: (call) => updateService(node, call).catch((error) => failWithRemovals(call, error)),
+      answer: (call) => updateService(node, call),
     },
     {
       method: "DELETE",
       path: "/services/{id}",
       answer: async (call) => {
         const { found, swarm } = await openObject(node, call, "service");
+        const restorable = swarm.toRestorable(found);
         await swarm.call("RemoveService", { serviceId: found.id });
-        noteRemoval(call, found);
+        noteRemoval(call, restorable);
         return answerEmpty();
       },
     },
@@ -97,6 +98,7 @@ async function createService(node: DockerApiNode, call: ApiCall): Promise<Answer
   };
   const { spec, warnings } = await completeService(named, { call, swarm });
   const response = await swarm.call("CreateService", { spec });
+  findStackCommand(call)?.writes.push({ after: spec });
   const all = warnings.concat(readFindings(response).map(formatFinding));
   const entries = { ID: response.service?.id ?? "", Warnings: all.length === 0 ? null : all };
   return answerJson({ entries }, 201);
@@ -122,6 +124,7 @@ async function updateService(node: DockerApiNode, call: ApiCall): Promise<Answer
     spec,
     rollback,
   });
+  findStackCommand(call)?.writes.push({ before: found.spec, after: spec });
   const all = warnings.concat(
     readFindings(response).map(formatFinding),
     rollback === "NONE" ? [...kept.warnings, ...(await warnOfHeldCount(swarm, found, spec))] : [],

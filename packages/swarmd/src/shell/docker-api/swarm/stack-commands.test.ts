@@ -4,41 +4,82 @@ import { text } from "node:stream/consumers";
 import { stackLabel } from "@swarmkit/spec/stack";
 import { expect, onTestFinished, test } from "vitest";
 import { aService } from "../../../testing/builders.ts";
-import { DockerApiWorld } from "../testing/docker-api-world.ts";
+import { TwoStacks } from "../testing/two-stacks.ts";
+
+const labels = { [stackLabel]: "shop" };
+const TaskTemplate = { ContainerSpec: { Image: "web" } };
+const invalid = { Name: "not valid", TaskTemplate };
+
+/** Prunes shop_web, which shares a volume with shop_worker, and the job shop_seed. */
+async function prune(user: string, keepAlive = true) {
+  const world = new TwoStacks();
+  onTestFinished(() => world.close());
+  const mounts = [{ type: "VOLUME", source: "shop_data", target: "/data" }] as const;
+  for (const image of ["web", "worker", "seed"]) {
+    const annotations = { name: `shop_${image}`, labels };
+    const task = { container: { image, mounts, pullOptions: { registryAuth: "token" } } };
+    const service = aService({ id: image, spec: { annotations, task } });
+    const replicatedJob = { maxConcurrent: 1, totalCompletions: 1 };
+    const job = { ...service.spec, replicated: undefined, replicatedJob };
+    world.control.add("service", image === "seed" ? { ...service, spec: job } : service);
+  }
+  const socketPath = await world.listenAs(user);
+  const agent = new Agent({ keepAlive, maxSockets: 1 });
+  onTestFinished(() => agent.destroy());
+  const headers = {
+    "user-agent": "Docker-Client/29.0.0",
+    "content-type": "application/json",
+    connection: keepAlive ? "keep-alive" : "close",
+  };
+  const send = async (method: string, path: string, body?: object) => {
+    const outgoing = request({ socketPath, agent, headers, method, path });
+    const [response] = await once(outgoing.end(JSON.stringify(body)), "response");
+    return await text(response);
+  };
+  await send("DELETE", "/services/shop_web");
+  await send("DELETE", "/services/shop_seed");
+  await send("GET", `/networks?filters=${encodeURIComponent(`{"label":["${stackLabel}=shop"]}`)}`);
+  const find = (name: string) =>
+    world.control.store.view().find("service", { by: "name", name })[0];
+  return { find, send };
+}
+
+test.each([
+  ["services", invalid],
+  [
+    "services",
+    { Name: "app", TaskTemplate: { ...TaskTemplate, Networks: [{ Target: "missing" }] } },
+  ],
+  ["configs", { Name: "not valid" }],
+])("a refusal of %s recreates the pruned services, except jobs", async (kind, spec) => {
+  for (const user of ["admin", "deployer"]) {
+    const { find, send } = await prune(user);
+    const message = await send("POST", `/${kind}/create`, spec);
+    expect(message).toMatch(/removed shop_web,.*anonymous.*stack deploy -c FILE shop/);
+    expect(message).toMatch(/shop_web has been recreated.*shop_seed was not recreated/);
+    expect(find("shop_web")?.spec.task.container?.pullOptions?.registryAuth).toBe("token");
+    expect(find("shop_seed")).toBeUndefined();
+  }
+});
 
 test.each([true, false])(
-  "a refusal names what its own connection has pruned: %s",
-  async (keepAlive) => {
-    const world = new DockerApiWorld();
-    const annotations = { name: "shop_web", labels: { [stackLabel]: "shop" } };
-    world.control.add("service", aService({ spec: { annotations } }));
-    await world.open();
-    onTestFinished(() => world.close());
-    const agent = new Agent({ keepAlive, maxSockets: 1 });
-    onTestFinished(() => agent.destroy());
-    const headers = {
-      "user-agent": "Docker-Client/29.0.0",
-      "content-type": "application/json",
-      connection: keepAlive ? "keep-alive" : "close",
-    };
-    const send = async (method: string, path: string, body?: object) => {
-      const outgoing = request({ socketPath: world.socketPath, agent, headers, method, path });
-      const [response] = await once(outgoing.end(JSON.stringify(body)), "response");
-      return await text(response);
-    };
-    await send("DELETE", "/services/shop_web");
-    await send(
-      "GET",
-      `/networks?filters=${encodeURIComponent(`{"label":["${stackLabel}=shop"]}`)}`,
-    );
-    const TaskTemplate = { ContainerSpec: { Image: "web" } };
-    for (const spec of [
-      { Name: "not valid", TaskTemplate },
-      { Name: "app", TaskTemplate: { ...TaskTemplate, Networks: [{ Target: "missing" }] } },
-    ]) {
-      const message = await send("POST", "/services/create", spec);
-      const notice = /removed shop_web,.*anonymous.*stack deploy -c FILE shop/;
-      expect(notice.test(message), message).toBe(keepAlive);
-    }
+  "another command's removal stays (same connection: %s)",
+  async (isSame) => {
+    const { find, send } = await prune("admin", isSame);
+    if (isSame) await send("GET", "/_ping");
+    expect(await send("POST", "/services/create", invalid)).not.toContain("shop_web");
+    expect(find("shop_web")).toBeUndefined();
   },
 );
+
+test.each([true, false])("only a new writer keeps a service away (new: %s)", async (isNew) => {
+  const { find, send } = await prune("admin");
+  const { Spec, Version } = JSON.parse(await send("GET", "/services/worker"));
+  const written = isNew
+    ? await send("POST", "/services/create", { ...Spec, Name: "shop_app" })
+    : await send("POST", `/services/worker/update?version=${Version.Index}`, Spec);
+  expect(written).toContain("Warnings");
+  const message = await send("POST", "/services/create", invalid);
+  expect(message.includes("shop_app now writes to shop_data")).toBe(isNew);
+  expect(find("shop_web") === undefined).toBe(isNew);
+});

@@ -2,19 +2,31 @@
 // has its own connection, and only those two list a stack's networks before they turn to its secrets and configs.
 import type { Socket } from "node:net";
 import { listRecords } from "@swarmkit/proto/records";
-import type { Service } from "@swarmkit/proto/types";
+import type { Service, ServiceSpec } from "@swarmkit/proto/types";
+import { isJob } from "@swarmkit/spec";
 import { withIntent } from "@swarmkit/spec/admission";
+import { listSharedWrites } from "@swarmkit/spec/local-data-operations";
 import { claimRecords } from "@swarmkit/spec/records";
+import { isCronJob, isUpdateHeld } from "@swarmkit/spec/releases";
 import { stackLabel, stackOf } from "@swarmkit/spec/stack";
+import { wireTexts } from "@swarmkit/spec/text";
 import { type Filters, readLabels } from "../../../core/docker-api/filters.ts";
 import { isDockerCli } from "../../../core/docker-api/omitted-policies.ts";
+import { messageOf } from "../../base/message-of.ts";
 import { ApiProblem, toProblem } from "../http/api-problem.ts";
-import type { ApiCall } from "../http/route.ts";
+import type { ApiCall, Route } from "../http/route.ts";
+import { type DockerApiNode, openSwarm } from "./context.ts";
 import type { SwarmClient } from "./swarm-client.ts";
+
+interface ServiceWrite {
+  readonly before?: ServiceSpec;
+  readonly after: ServiceSpec;
+}
 
 interface StackCommand {
   /** The existing secrets and configs that the stack's files define, as opposed to external ones. */
   readonly definedIds: Set<string>;
+  readonly writes: ServiceWrite[];
 }
 
 const commands = new WeakMap<Socket, StackCommand>();
@@ -23,7 +35,7 @@ const removals = new WeakMap<Socket, readonly Service[]>();
 
 export function noteNetworkList({ request }: ApiCall, filters: Filters): void {
   if (isDockerCli(request.headers["user-agent"]) && readLabels(filters)[stackLabel])
-    commands.set(request.socket, { definedIds: new Set() });
+    commands.set(request.socket, { definedIds: new Set(), writes: [] });
 }
 
 export function findStackCommand({ request }: ApiCall): StackCommand | undefined {
@@ -57,13 +69,74 @@ export function noteRemoval({ request: { headers, socket } }: ApiCall, service: 
     removals.set(socket, [...(removals.get(socket) ?? []), service]);
 }
 
-/** The removals are not undone, because a successor that has already started would become a second writer. */
-export function failWithRemovals(call: ApiCall, error: unknown): never {
+/** A deployment stops at its first failed write, whatever the kind of object. */
+export function withPruneRecovery(node: DockerApiNode, route: Route): Route {
+  const answer: Route["answer"] = async (call) => {
+    // Each command begins with a ping, and a proxy may reuse the connection of an earlier one.
+    if (route.path === "/_ping") removals.delete(call.request.socket);
+    try {
+      return await route.answer(call);
+    } catch (error) {
+      if (route.method !== "POST") throw error;
+      return await failWithRemovals(node, call, error);
+    }
+  };
+  return { ...route, answer };
+}
+
+async function failWithRemovals(
+  node: DockerApiNode,
+  call: ApiCall,
+  error: unknown,
+): Promise<never> {
   const removed = removals.get(call.request.socket) ?? [];
-  if (removed[0] === undefined || findStackCommand(call) === undefined) throw error;
+  const command = findStackCommand(call);
+  if (removed[0] === undefined || command === undefined) throw error;
+  removals.delete(call.request.socket);
   const { message, status } = toProblem(error);
+  // A route's own checks fail before it sends anything.
+  const isUnsent = error instanceof ApiProblem && status === 500;
+  const isRefused =
+    isUnsent || status < 500 || status === 501 || wireTexts.outOfSequence.parse(message);
   const names = removed.map(({ spec }) => spec.annotations.name).join(", ");
   const state = `The stack is only partly deployed: --prune has already stopped and removed ${names}, whose named volumes and bind mounts are kept, unlike any anonymous volumes`;
-  const remedy = `To complete it from this directory, run 'swarmctl stack deploy -c FILE ${stackOf(removed[0])}' with the same files`;
-  throw new ApiProblem(status, `${message}\n${state}. ${remedy}`, { cause: error });
+  const lines = [message, state];
+  for (const service of removed) {
+    const obstacle = isRefused
+      ? (findObstacle(service, command) ?? (await recreate(openSwarm(node, call), service)))
+      : "the failed request may still take effect";
+    const result = obstacle ? `was not recreated: ${obstacle}` : "has been recreated";
+    lines.push(`Service ${service.spec.annotations.name} ${result}`);
+  }
+  const remedy = `To complete the deployment from this directory, run 'swarmctl stack deploy -c FILE ${stackOf(removed[0])} --prune' with the same files`;
+  throw new ApiProblem(status, [...lines, remedy].join("\n"), { cause: error });
+}
+
+function findObstacle(service: Service, { writes }: StackCommand): string | undefined {
+  const { previousSpec, spec } = service;
+  if (isJob(spec) && !isCronJob(spec)) return "it is a job, and would run again";
+  if (isUpdateHeld(service) && !previousSpec) return "its first version had not been released";
+  for (const { after, before } of writes) {
+    // The CLI also updates the services that have always shared the data.
+    const known = listSharedWrites(spec, before);
+    for (const { areRivals, own } of listSharedWrites(spec, after))
+      if (
+        !known.some(
+          (it) => it.own.mount.source === own.mount.source && (it.areRivals || !areRivals),
+        )
+      )
+        return `service ${after.annotations.name} now writes to ${own.mount.source}`;
+  }
+  return undefined;
+}
+
+/** Returns the error, if any. Unlike a creation, a restoration does not run the pre-deploy hook again. */
+async function recreate(swarm: SwarmClient, { spec }: Service): Promise<string | undefined> {
+  return await swarm
+    .call("RestoreService", { spec, cause: "refused deployment" })
+    .catch((error: unknown) => {
+      if (toProblem(error).status !== 501) throw error;
+      return swarm.call("CreateService", { spec });
+    })
+    .then(() => undefined, messageOf);
 }

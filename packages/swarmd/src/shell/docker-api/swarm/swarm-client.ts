@@ -9,7 +9,7 @@ import {
   type ServerStreamingRpc,
   type UnaryRpc,
 } from "@swarmkit/proto";
-import type { DeepPartial, ResolveImageRequest } from "@swarmkit/proto/types";
+import type { DeepPartial, ResolveImageRequest, Service } from "@swarmkit/proto/types";
 import type { Millis } from "../../../core/lib/time.ts";
 import type { ReadView } from "../../../core/store/types.ts";
 import type { Origin } from "../../grpc/forward/leader-client.ts";
@@ -60,6 +60,11 @@ export class SwarmClient {
   /** `compute` sees the store without redaction, so it must return only statistics. */
   measure<T>(compute: (view: ReadView) => T): T {
     return this.#api.measure(compute, this.#briefly());
+  }
+
+  /** The result is not redacted, so it must never reach the client. */
+  toRestorable(service: Service): Service {
+    return this.#api.toRestorable(service);
   }
 
   /** Proxies a request to a node's engine. */

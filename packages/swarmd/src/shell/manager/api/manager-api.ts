@@ -7,11 +7,12 @@ import {
   type ServerStreamingRpc,
   type UnaryRpc,
 } from "@swarmkit/proto";
-import type { ResolveImageRequest } from "@swarmkit/proto/types";
+import type { ResolveImageRequest, Service } from "@swarmkit/proto/types";
 import { decide } from "../../../core/access/decide.ts";
 import { unredacted } from "../../../core/access/redaction.ts";
 import type { AuthorizationContext } from "../../../core/ca/authorize.ts";
 import type { Principal } from "../../../core/model/principal.ts";
+import { findInForce } from "../../../core/records/in-force.ts";
 import type { ReadView } from "../../../core/store/types.ts";
 import { unwrap } from "../../base/refusal-error.ts";
 import { identify, LeaderClient, type Origin } from "../../grpc/forward/leader-client.ts";
@@ -95,6 +96,15 @@ export class ManagerApi {
       decide(principal, { verb: "read", resource: "cluster", name: "statistics of the swarm" }),
     );
     return compute(this.#parts.view());
+  }
+
+  /** Returns the released version of a service, with the registry credentials that are hidden from a deployer. */
+  toRestorable(seen: Service): Service {
+    const view = this.#parts.view();
+    const stored = view.get("service", seen.id);
+    // This manager's copy may lag behind.
+    const service = stored && stored.specVersion?.index === seen.specVersion?.index ? stored : seen;
+    return findInForce(view, service).pinned ?? service;
   }
 
   /** Prepares both to forward a call and to serve it here. */
