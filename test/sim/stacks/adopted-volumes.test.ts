@@ -7,6 +7,10 @@ test("an adopted anonymous volume stays with its service, and only its stack may
   const world = new World();
   const mount = `type=volume,source=${name},target=/state,volume-label=com.docker.stack.namespace=shop`;
   await world.ctl(`service create --name shop_web ${label} --mount ${mount} nginx`);
+  for (const count of [2, 1]) {
+    const { stderr } = await world.run({ line: `service scale -d shop_web=${count}` });
+    expect(stderr.includes("start with an empty one"), stderr).toBe(count > 1);
+  }
   const sources = () =>
     world.view
       .find("service", { by: "all" })

@@ -3,6 +3,7 @@
 
 import type { ClusterSpec, Finding, Node, ServiceSpec } from "@swarmkit/proto/types";
 import { meetsConstraints } from "../constraint.ts";
+import { listAdoptedVolumes } from "../local-data/compose-projects.ts";
 import {
   hasStickyVolumes,
   isLocalVolume,
@@ -108,13 +109,22 @@ function findDoubledSidecars(spec: ServiceSpec, state: SwarmState): readonly Obj
 }
 
 export function findSplitVolumes(change: ProposedService, proposal: Proposal): Objections {
-  return selectCaused(change, proposal, (spec) =>
-    listSharedVolumes(spec, proposal)
+  return selectCaused(change, proposal, (spec) => [
+    ...listSharedVolumes(spec, proposal)
       .slice(0, comparedServicesMax)
       .flatMap(
         (shared) => findSplit(spec, shared, proposal) ?? findStray(change, shared, proposal) ?? [],
       ),
-  );
+    ...findSplitAdopted(spec),
+  ]);
+}
+
+function findSplitAdopted(spec: ServiceSpec): readonly Objection[] {
+  if ((spec.replicated?.replicas ?? 0) <= 1) return [];
+  return listAdoptedVolumes(spec).map(({ path, service }) => ({
+    reason: `service ${service} has one anonymous volume from Compose at ${path}: replicas on its node all write to it, and those on other nodes start with an empty one`,
+    remedy: `run 'swarmctl service scale ${spec.annotations.name}=1', or mount a tmpfs there if you do not need the data`,
+  }));
 }
 
 /** Returns undefined if the two services will see the same files, or are both meant to see those of their node. */

@@ -46,7 +46,7 @@ describe("an external object", () => {
   test("must exist", () => {
     expect(check(aPresent())).toEqual([
       "error in line 7: networks.front cannot be used: network front does not exist in the swarm; " +
-        "create it: swarmctl network create front",
+        "create it: swarmctl network create front; if a host has a bridge network of that name, use another name, or, to reach the containers on it, add --driver bridge and constrain the services to that host",
       "error in line 7: secrets.key cannot be used: secret old-key does not exist in the swarm; " +
         "create it: swarmctl secret create old-key FILE",
     ]);

@@ -39,7 +39,11 @@ export function checkPlan(
     if (step.kind === "conflict") refuseNetwork(step, stack, problems);
     if (step.kind !== "missing") continue;
     const { key, name, place } = step.wanted;
-    problems.refuse(place, missing(`networks.${key}`, "network", name));
+    const problem = missing(`networks.${key}`, "network", name);
+    // An overlay network cannot take the name of a host's own network.
+    const bridge =
+      "; if a host has a bridge network of that name, use another name, or, to reach the containers on it, add --driver bridge and constrain the services to that host";
+    problems.refuse(place, isDeployer ? problem : { ...problem, remedy: problem.remedy + bridge });
   }
   for (const [kind, all, objects] of [
     ["secret", secrets, present.secrets],
