@@ -46,7 +46,8 @@ test.each([
 ])("new replicas that cannot share the moved copy get their own (%#)", async (compose) => {
   const hosts = await afterMove();
   await hosts.ctl("stack deploy", compose.replace("replicas: 3", "replicas: 1"));
-  await hosts.ctl("stack deploy", compose);
+  expect(await hosts.ctl("stack deploy", compose, server, 1)).toContain("outdated copy on node-2");
+  await hosts.ctl("stack deploy --lenient", compose);
   expect(hosts.runningOn).toEqual(["node-1", "node-2", "node-3"]);
 });
 

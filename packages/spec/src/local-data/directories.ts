@@ -110,6 +110,15 @@ export function isOnOwnDisk(record: DirectoryRecord | undefined): boolean {
   return record?.identity.startsWith(localIdentityPrefix) === true;
 }
 
+/** Returns the record once the user has confirmed that the nodes' copies are not outdated. */
+export function withConfirmedCopies(
+  record: DirectoryRecord,
+  nodes: readonly Node[],
+): DirectoryRecord {
+  const hosts = nodes.map((it) => toHostName(it).hostname);
+  return { ...record, formerHostnames: record.formerHostnames.filter((it) => !hosts.includes(it)) };
+}
+
 export function isDataPath(path: string): boolean {
   return path.startsWith("/") && !isSystemPath(path) && !isTemplated(path);
 }

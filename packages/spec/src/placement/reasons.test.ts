@@ -22,6 +22,7 @@ const texts: Record<ReasonCode, string> = {
   copy: "volumes cannot be copied on 2 nodes",
   pressure: "low disk space, inodes or memory on 2 nodes",
   affinity: "affinity rules not satisfied on 2 nodes",
+  "outdated-directory": "outdated copy of a directory on 2 nodes",
   "zone-max": "zone limit reached on 2 nodes",
 };
 const codes = Object.keys(texts) as ReasonCode[];

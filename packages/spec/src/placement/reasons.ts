@@ -24,6 +24,7 @@ export type ReasonCode =
   | "volume"
   | "address"
   | "copy"
+  | "outdated-directory"
   | "pressure"
   | "affinity"
   | "zone-max";
@@ -80,6 +81,11 @@ const reasons: Readonly<Record<ReasonCode, ReasonRecord>> = {
   copy: {
     words: "volumes cannot be copied",
     remedy: () => "upgrade swarmd on a node that should run the task",
+  },
+  "outdated-directory": {
+    words: "outdated copy of a directory",
+    remedy: () =>
+      "let the task run where the data was last used, or replace the outdated files with the current ones and confirm that with 'swarmctl service move SERVICE.SLOT NODE --no-copy' or, for a job or a global service, 'swarmctl stack deploy --lenient'",
   },
   pressure: {
     words: "low disk space, inodes or memory",

@@ -211,7 +211,7 @@ async function loadStack(
     directory: adoption.directory,
     paths: listHostPaths(adoption),
   };
-  const options = { files, adopted, requested: flags.home };
+  const options = { files, adopted, isLenient, requested: flags.home };
   const { home, note, recordHome, stack } = await placeStack(
     context,
     foldStack(parts, written),

@@ -8,6 +8,7 @@ import {
   fitsOnOneNode,
   hostPathOf,
   isOnOwnDisk,
+  replicasPerNodeMax,
   type StackHome,
   toHostName,
 } from "@swarmkit/spec/directories";
@@ -30,12 +31,14 @@ interface HomeChange {
   readonly isForced: boolean;
 }
 
+/** Returns the copies that --lenient confirms. */
 export async function checkHome(
   context: CommandContext,
   change: HomeChange,
   facts: HomeFacts,
   problems: Problems,
-): Promise<void> {
+): Promise<readonly Destination[]> {
+  const doubtful: Destination[] = [];
   const { home, isForced, stack } = change;
   const { present, relative } = facts;
   const deployed = unfoldPresent(
@@ -79,13 +82,16 @@ export async function checkHome(
         ? eligible
         : eligible.filter(({ id }) => id === home.nodeId);
       const destination = { mount, path, nodes };
-      if (!checkCopy(destination, path, facts, problems))
-        await checkFiles(context, destination, facts, problems);
+      const isOutdated =
+        checkCopy(destination, path, facts, problems) || checkSpread(destination, facts, problems);
+      if (isOutdated) doubtful.push(destination);
+      else await checkFiles(context, destination, facts, problems);
     }
   }
+  return doubtful;
 }
 
-interface Destination {
+export interface Destination {
   readonly mount: RelativeMount;
   readonly path: string;
   /** The nodes that can get a task. */
@@ -126,6 +132,30 @@ function checkCopy(
       reached.length > 1
         ? "choose a copy with deploy.placement.constraints: [node.hostname == NODE]"
         : `keep the service there, with the constraint node.hostname == ${holder} and without --home, or copy them from ${holder} while nothing writes to them: ${formatCopy(from, target, path)}; --lenient then uses the files that are on ${target}`,
+  });
+  return true;
+}
+
+/** Returns whether the service needs so many nodes that a task would wait for one with an outdated copy. */
+function checkSpread(
+  { mount, nodes, path }: Destination,
+  { records, uses }: HomeFacts,
+  problems: Problems,
+): boolean {
+  const { name, spec } = mount.owner;
+  const written = records.filter((it) => it.path === path && it.isWritable);
+  const used = uses.filter((it) => it.path === path && (it.isWritable || it.service === name));
+  const outdated = nodes
+    .filter(({ id }) => used.every(({ nodeId }) => nodeId !== id))
+    .map((it) => toHostName(it).hostname)
+    .filter((host) => written.some((it) => it.formerHostnames.includes(host)));
+  if (outdated.length === 0 || fitsOnOneNode(spec)) return false;
+  const room = (nodes.length - outdated.length) * replicasPerNodeMax(spec);
+  if (spec.replicated && (spec.replicated.replicas ?? 1) <= room) return false;
+  problems.cannot(mount.place, {
+    what: `${nameMount(mount)} may get an outdated copy on ${nameSome(outdated)}`,
+    why: `the files were last used in ${path} on ${nameSome([...new Set(written.map((it) => it.hostname))])}`,
+    remedy: "run the service on other nodes, or replace the outdated files and add --lenient",
   });
   return true;
 }

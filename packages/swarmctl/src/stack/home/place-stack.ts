@@ -11,6 +11,7 @@ import {
   type StackHome,
   toHostName,
   usesHome,
+  withConfirmedCopies,
 } from "@swarmkit/spec/directories";
 import { isLocalVolume } from "@swarmkit/spec/local-data";
 import { nameSome } from "@swarmkit/spec/parse";
@@ -21,7 +22,7 @@ import type { CommandContext } from "../../operations/command/context.ts";
 import { findNode } from "../../operations/find-object.ts";
 import type { StackFiles } from "../load/load-files.ts";
 import { loadPresent, nameOf, ofStack } from "../present.ts";
-import { checkHome } from "./check-home.ts";
+import { checkHome, type Destination } from "./check-home.ts";
 import {
   chooseNode,
   findSelf,
@@ -50,6 +51,7 @@ interface Place {
 
 export interface HomeOptions {
   readonly files: StackFiles;
+  readonly isLenient: boolean;
   /** The value of --home. */
   readonly requested?: string | undefined;
   /** Where the Compose project runs that the stack takes over. */
@@ -115,7 +117,7 @@ export async function placeStack(
   );
   const change = { stack: stack.name, before, home, isForced: forced !== undefined };
   await checkTwin(context, stack.name, home, facts, problems);
-  await checkHome(context, change, facts, problems);
+  const doubtful = await checkHome(context, change, facts, problems);
   const isHere = facts.self === node && home.directory === local.directory;
   const isNews = !isHere || old === undefined || forced !== undefined;
   return {
@@ -127,6 +129,8 @@ export async function placeStack(
       const written = replaceHome(context, stack.name, stored?.record, home);
       // A deployer can change neither the home nor the services that mount it, but may deploy the others.
       await (forced ? written : written.catch(ignoring("PERMISSION_DENIED")));
+      if (options.isLenient)
+        await confirmCopies(context, stack.name, doubtful).catch(ignoring("PERMISSION_DENIED"));
     },
   };
 }
@@ -193,6 +197,19 @@ async function replaceHome(
       remedy: "deploy again",
     });
   await putRecord(client, homeRecords, stack, home, stored?.resource);
+}
+
+/** An unchanged service is not sent to the leader, which would otherwise record this. */
+async function confirmCopies(
+  { client }: CommandContext,
+  stack: string,
+  copies: readonly Destination[],
+): Promise<void> {
+  for (const { nodes, path } of copies) {
+    const listed = await listRecords(client, directoryRecords, { fields: { path, stack } });
+    for (const { key, record, resource } of listed)
+      await putRecord(client, directoryRecords, key, withConfirmedCopies(record, nodes), resource);
+  }
 }
 
 async function findRequested(

@@ -25,6 +25,7 @@ import {
   withFindings,
 } from "@swarmkit/spec/admission";
 import { type Outcome, type Refusal, refuseWith, succeed } from "../lib/outcome.ts";
+import { confirmCopies } from "../local-data/directories.ts";
 import type { Principal } from "../model/principal.ts";
 import { recordWarning } from "../records/warnings.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
@@ -68,6 +69,7 @@ export function admit<Response extends Message>(
   const judged = reviewChanges(tx, [change], facts);
   const findings = [...judged, ...relayed];
   const outcome = refuseFirstError(judged) ?? handle();
+  if (outcome.ok) confirmCopies(tx, change, request);
   if (!outcome.ok || findings.length === 0) return outcome;
   if (facts.intent === undefined) announce(tx, findings, { ...request, ...outcome.value });
   return succeed(withFindings(outcome.value, findings));

@@ -1,6 +1,7 @@
 // Keeps tasks with the host directories that they have had.
-import type { Annotations, Mount, Node, Task } from "@swarmkit/proto/types";
-import { isWanted } from "@swarmkit/spec";
+import type { Annotations, Message, Mount, Node, Task } from "@swarmkit/proto/types";
+import { isWanted, meetsConstraints } from "@swarmkit/spec";
+import { type AdmittedChange, readIntent } from "@swarmkit/spec/admission";
 import {
   type DirectoryRecord,
   directoryRecords,
@@ -15,9 +16,16 @@ import {
   reachesPath,
   type StackHome,
   toHostName,
+  withConfirmedCopies,
 } from "@swarmkit/spec/directories";
 import { taskMarkers } from "@swarmkit/spec/labels";
-import { isMoveOver, moveRecords, slotKey, type VolumeUser } from "@swarmkit/spec/local-data";
+import {
+  isMoveOver,
+  moveRecords,
+  slotKey,
+  slotOfService,
+  type VolumeUser,
+} from "@swarmkit/spec/local-data";
 import { isScratchPath } from "@swarmkit/spec/local-data-operations";
 import { splitMark } from "@swarmkit/spec/pods";
 import { escapeKey } from "@swarmkit/spec/records";
@@ -90,6 +98,47 @@ export function findDirectory(
     left.find(() => user.slot === 1) ??
     (canFollow && isProjectPath(view, user, path) ? moved : undefined);
   return found?.[1];
+}
+
+/** Maps each host whose copy of a project's directory is outdated for the task to the record that says so. */
+export function findOutdatedCopies(
+  view: ReadView,
+  task: Task,
+): ReadonlyMap<string, DirectoryRecord> {
+  const outdated = new Map<string, DirectoryRecord>();
+  const paths = listProjectPaths(view, task);
+  // Only a deployment chooses the home, and it has checked that copy.
+  if (paths.length === 0 || findStackHome(view, task) || movesWithoutData(view, task))
+    return outdated;
+  for (const path of paths) {
+    const own = findDirectory(view, task, path);
+    const written = listOfStack(view, task, path).flatMap(([, it]) => (it.isWritable ? it : []));
+    // A copy that another slot still has is outdated only for the slots that have left it.
+    for (const record of written)
+      for (const host of record.formerHostnames)
+        if (own?.formerHostnames.includes(host) || written.every((it) => it.hostname !== host))
+          outdated.set(host, record);
+  }
+  return outdated;
+}
+
+/** A client that accepts the finding has confirmed the copies that the service can reach. */
+export function confirmCopies(
+  tx: WriteTransaction,
+  change: AdmittedChange,
+  request: Message,
+): void {
+  const spec = (change.createService ?? change.updateService ?? change.stageService)?.spec;
+  if (!spec || !readIntent(request)?.acceptedCodes.includes("outdated-directory")) return;
+  const user = slotOfService({ id: "", spec }, 1);
+  const nodes = tx.find("node", { by: "all" }).filter((it) => meetsConstraints(spec.task, it));
+  for (const [key, it] of listProjectPaths(tx, user).flatMap((path) => listOfStack(tx, user, path)))
+    if (!findHost(nodes, it)) putRecord(tx, directoryRecords, key, withConfirmedCopies(it, nodes));
+}
+
+function listProjectPaths(view: ReadView, user: User): readonly string[] {
+  const paths = user.spec.container?.mounts.map(hostPathOf) ?? [];
+  return paths.filter((path) => path !== "" && isProjectPath(view, user, path));
 }
 
 export function isLeftOver(view: ReadView, { service }: DirectoryRecord): boolean {

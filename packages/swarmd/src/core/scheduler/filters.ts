@@ -3,6 +3,7 @@
 import type { Task } from "@swarmkit/proto/types";
 import { nodeMatches, parseConstraints } from "@swarmkit/spec";
 import { isLanNetwork, supportsLanNetworks } from "@swarmkit/spec/addresses";
+import { toHostName } from "@swarmkit/spec/directories";
 import { judgeFitness, takesTasks } from "@swarmkit/spec/fitness";
 import { isGatewayTask } from "@swarmkit/spec/gateway";
 import { isPlatform } from "@swarmkit/spec/images";
@@ -10,9 +11,11 @@ import { readLabel, taskMarkers } from "@swarmkit/spec/labels";
 import { pressuresOf } from "@swarmkit/spec/local-data";
 import { diagnoses } from "@swarmkit/spec/placement";
 import { supportsStateful } from "@swarmkit/spec/policies";
+import { findOutdatedCopies } from "../local-data/directories.ts";
 import { hostPorts } from "../model/host-ports.ts";
 import { clusterMounts } from "../model/volume-sources.ts";
 import type { NodeAddresses } from "../store/node-addresses.ts";
+import type { ReadView } from "../store/types.ts";
 import { addressFilter } from "./address-filter.ts";
 import { borrowReservations, lenderIdOf } from "./borrow-reservations.ts";
 import type { Filter } from "./filter.ts";
@@ -78,6 +81,16 @@ export const pressureFilter: Filter = {
   passes: ({ node }) => pressuresOf(node).length === 0,
   reason: "pressure",
 };
+
+/** These depend on records, so they are rebuilt for each attempt. */
+export function directoryFilters(task: Task, view: ReadView): readonly Filter[] {
+  return [...findOutdatedCopies(view, task)].map(([host, { hostname, path }]) => ({
+    isStatic: true,
+    passes: ({ node }) => toHostName(node).hostname !== host,
+    reason: "outdated-directory",
+    diagnose: () => `at ${host}:${path}, whose data was last used on ${hostname}`,
+  }));
+}
 
 function copyFilter({ annotations }: Task): Filter | undefined {
   if (readLabel(annotations.labels, taskMarkers.awaitsVolumes) === undefined) return undefined;

@@ -8,6 +8,7 @@
 
 import type { Task } from "@swarmkit/proto/types";
 import { compareTaskStates, isTerminal, isWanted } from "@swarmkit/spec";
+import { resourceKinds } from "@swarmkit/spec/labels";
 import { isStateful, moveMarkerOf } from "@swarmkit/spec/local-data";
 import { earliest, type Millis } from "../lib/time.ts";
 import { claimVolumes } from "../local-data/claim-volumes.ts";
@@ -23,7 +24,7 @@ import { CanaryRooms, type Turn } from "./canary-rooms.ts";
 import { assignTask, describeFailure, shutDownTask } from "./decisions.ts";
 import { DependencyGate } from "./dependency-gate.ts";
 import { explainFailures, type Filter, judge } from "./filter.ts";
-import { filtersFor } from "./filters.ts";
+import { directoryFilters, filtersFor } from "./filters.ts";
 import { chooseFollowedNode, type FollowedNode, findFollowedNode } from "./followed-node.ts";
 import { chooseHome, type HomeDecision, mayHaveHome } from "./home-node.ts";
 import { LeavingTasks } from "./leaving-tasks.ts";
@@ -73,7 +74,7 @@ export class Scheduler implements Component {
   readonly #rules = new PlacementRules();
   /** The services whose tasks have been placed or stopped since the last pass. Empty in a swarm without rules. */
   readonly #shiftedIds = new Set<string>();
-  /** Set when a service or node has changed in a swarm with rules, which can change the result of any rule. */
+  /** Set when a directory's record has changed, or a service or node in a swarm with rules. Any verdict may then differ. */
   #areRulesStale = false;
   readonly #rebalancer: Rebalancer;
   /** The entries of `#groups` and `#preassigned` that have not been tried since they were added. */
@@ -122,7 +123,8 @@ export class Scheduler implements Component {
     this.#rebalancer.tick(store, now, {
       nodes: this.#nodes,
       rules: this.#rules,
-      filtersFor: (task) => filtersFor(task, this.#volumes, this.#addresses),
+      filtersFor: (task) =>
+        filtersFor(task, this.#volumes, this.#addresses).concat(directoryFilters(task, store)),
     });
   }
 
@@ -173,6 +175,8 @@ export class Scheduler implements Component {
 
   #learnRules(event: StoreEvent, store: Batch): void {
     const { id } = event.object;
+    if (event.table === "resource" && event.object.kind === resourceKinds.directory)
+      this.#areRulesStale = true;
     const wasEmpty = this.#rules.isEmpty;
     if (event.table === "service") this.#rules.put(id, store);
     if (wasEmpty && this.#rules.isEmpty) return;
@@ -189,15 +193,16 @@ export class Scheduler implements Component {
     }
   }
 
-  /** A planned move has a filter of its own, and rules do not count the tasks that a replacement replaces. */
+  /** A planned move and a moved directory have their own filters, and rules do not count the tasks that a replacement replaces. */
   #isUnique(task: Task, store: Batch): boolean {
-    if (moveMarkerOf(task) === "planned") return true;
+    if (moveMarkerOf(task) === "planned" || directoryFilters(task, store).length > 0) return true;
     return this.#rules.has(task.serviceId) && findLeavingNodes(task, store).length > 0;
   }
 
   /** Returns the filters for a task that can go to only one node. */
   #filtersForOne(task: Task, store: Batch): readonly Filter[] {
-    const own = filtersFor(task, this.#volumes, this.#addresses, findSharedNode(task, store));
+    const fixed = filtersFor(task, this.#volumes, this.#addresses, findSharedNode(task, store));
+    const own = [...fixed, ...directoryFilters(task, store)];
     if (this.#rules.isEmpty) return own;
     const rules = this.#rules.build(task, { view: store, nodes: this.#nodes });
     return [...own, ...selectFilters(rules, false, findLeavingNodes(task, store))];
