@@ -4,7 +4,8 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { aTask, testEpoch } from "../../testing/builders.ts";
 import type { CallOutcome, ControllerCall } from "./call.ts";
-import { type TaskEffect, type TaskInput, TaskMachine } from "./task-machine.ts";
+import type { TaskEffect, TaskInput } from "./task-events.ts";
+import { TaskMachine } from "./task-machine.ts";
 
 type Move =
   | { readonly type: "finish"; readonly outcome: "done" | "refused" | "away" }

@@ -5,12 +5,12 @@ import { aTask, testEpoch } from "../../testing/builders.ts";
 import { wasRefusedByHost } from "../model/start-failure.ts";
 import type { CallOutcome, ControllerCall } from "./call.ts";
 import type { DependencyState } from "./dependencies.ts";
+import type { TaskInput } from "./task-events.ts";
 import {
   callRetryDelayMs,
   drainMsMax,
   lingerMs,
   recoveryMsMin,
-  type TaskInput,
   TaskMachine,
 } from "./task-machine.ts";
 

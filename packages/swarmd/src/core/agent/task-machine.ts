@@ -20,8 +20,8 @@ import { fromTimestamp, type Millis, toTimestamp } from "../lib/time.ts";
 import { overlayNetworkIds } from "../model/overlay-networks.ts";
 import { startingMessage } from "../model/start-failure.ts";
 import type { CallOutcome, ControllerCall, Observation } from "./call.ts";
-import type { DependencyState } from "./dependencies.ts";
 import { withoutCredentials } from "./registry-credentials.ts";
+import type { CheckDependencies, TaskEffect, TaskInput } from "./task-events.ts";
 
 /** Delay before retrying a call that failed with a transient error (SwarmKit: 1 s). */
 export const callRetryDelayMs = 1000;
@@ -34,41 +34,6 @@ export const drainMsMax = 10_000;
 export const lingerMs = 1500;
 /** Minimum wait for a recovery, so that a task that recovered while swarmd was down is not restarted. */
 export const recoveryMsMin = 1000;
-
-export type TaskInput =
-  /** Starts the machine. Also sent when the task's dependencies may have arrived. */
-  | { readonly type: "resume" }
-  | { readonly type: "update"; readonly task: Task }
-  /** The task is no longer assigned to this node: stop it and remove its resources. */
-  | { readonly type: "remove" }
-  | {
-      readonly type: "call-finished";
-      readonly call: ControllerCall;
-      readonly outcome: CallOutcome;
-    }
-  /** The response to `drain`. */
-  | { readonly type: "drained" }
-  /** The task's container was observed running, regardless of what started it. */
-  | { readonly type: "seen-running" }
-  | { readonly type: "tick" };
-
-export type TaskEffect =
-  | { readonly type: "call"; readonly call: ControllerCall; readonly task: Task }
-  /** Aborts the call that is in flight. */
-  | { readonly type: "cancel" }
-  /** The task is about to stop: report when no node routes new connections to it. A response is not guaranteed. */
-  | { readonly type: "drain" }
-  /** The task or its status changed and must be persisted. */
-  | { readonly type: "store"; readonly task: Task }
-  | { readonly type: "report"; readonly status: TaskStatus }
-  /** The task has been fully removed from the host, and the machine is finished. */
-  | { readonly type: "removed" };
-
-/**
- * Checks whether the dependencies that a call needs are available. After a host reboot, a prepared task still has its
- * container, but its volumes are not mounted yet.
- */
-export type CheckDependencies = (task: Task, call: "prepare" | "start") => DependencyState;
 
 /** The machine's current goal. */
 type Aim =

@@ -13,7 +13,8 @@ import { hasStoppingPredecessor } from "../local-data/predecessors.ts";
 import type { CallOutcome, ControllerCall } from "./call.ts";
 import { Dependencies, type DependencyState, type TaskDependencies } from "./dependencies.ts";
 import type { IsAnyTask, ResourceCall, ResourceKind, ResourceOutcome } from "./node-resource.ts";
-import { type TaskEffect, type TaskInput, TaskMachine } from "./task-machine.ts";
+import type { TaskEffect, TaskInput } from "./task-events.ts";
+import { TaskMachine } from "./task-machine.ts";
 import { Volumes } from "./volumes.ts";
 
 /** Delay before retrying a failed scan for orphaned containers. */
