@@ -52,7 +52,7 @@ const forAdmins = [
 const forNodes = words(`
   AnswerExchange Apply Assignments AttachNetwork AwaitDrained Check DetachNetwork FetchBlob FollowEndpoints FollowGateway
   GetRootCACertificate Heartbeat IssueNodeCertificate Join JudgeImages JudgeLeftovers Leave LeaveSwarm Link ListenExchanges
-  ListenSubscriptions NodeCertificateStatus ProcessRaftMessage PublishLogs RenewExpired ReplicateBlobs
+  ListenSubscriptions NodeCertificateStatus ProcessRaftMessage PublishLogs RenewExpired RenewLeases ReplicateBlobs
   AnnounceShutdown ReportContainerNames ReportCopies ReportDrained RequestExchange ResolveAddress Session StreamRaftMessage Tasks
   UpdateTaskStatus UpdateVolumeStatus`);
 const [permissionDenied, unimplemented] = ["7", "12"];

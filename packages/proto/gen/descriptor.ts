@@ -1181,6 +1181,9 @@ export const messages: Readonly<Record<string, string>> = {
 6 key string
 7 value bytes
 8 seconds_left int32`,
+  GrantedLease: `swarmkit.extension.v1.GrantedLease
+1 task_id string
+2 duration_ms uint32`,
   HealthCheckRequest: `docker.swarmkit.v1.HealthCheckRequest
 1 service string`,
   HealthCheckResponse: `docker.swarmkit.v1.HealthCheckResponse
@@ -2036,6 +2039,11 @@ export const messages: Readonly<Record<string, string>> = {
 1 certificate bytes
 2 csr bytes`,
   RenewExpiredResponse: `swarmkit.extension.v1.RenewExpiredResponse`,
+  RenewLeasesRequest: `swarmkit.extension.v1.RenewLeasesRequest
+1 task_ids string repeated
+2 released_task_ids string repeated`,
+  RenewLeasesResponse: `swarmkit.extension.v1.RenewLeasesResponse
+1 granted GrantedLease repeated`,
   ReplicateBlobsRequest: `swarmkit.extension.v1.ReplicateBlobsRequest
 1 blobs BlobReference repeated`,
   ReplicateBlobsResponse: `swarmkit.extension.v1.ReplicateBlobsResponse`,

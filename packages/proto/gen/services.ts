@@ -345,6 +345,14 @@ export interface Services {
     /** Revokes a token. Idempotent, and does not affect nodes that have joined. */
     readonly RevokeJoinToken: Method<"RevokeJoinTokenRequest", "RevokeJoinTokenResponse", false, false>;
   };
+  /** Independent of sessions, so that neither a long heartbeat period nor a reconnection backoff stops a task. */
+  readonly Fencing: {
+    /**
+     * Releases, acquires and renews leases for the calling node's tasks. Forwarded to the leader, which responds once a
+     * quorum has confirmed its leadership. Idempotent. Returns INVALID_ARGUMENT for more than 1,000 tasks in a list.
+     */
+    readonly RenewLeases: Method<"RenewLeasesRequest", "RenewLeasesResponse", false, false>;
+  };
   /** Served by the leader. No response contains a private key. */
   readonly Gateway: {
     /** Returns the ACME settings, the routes and the certificates. */
@@ -767,6 +775,7 @@ export interface Rpcs {
   readonly CreateJoinToken: Services["ExpiringTokens"]["CreateJoinToken"];
   readonly ListJoinTokens: Services["ExpiringTokens"]["ListJoinTokens"];
   readonly RevokeJoinToken: Services["ExpiringTokens"]["RevokeJoinToken"];
+  readonly RenewLeases: Services["Fencing"]["RenewLeases"];
   readonly GetGateway: Services["Gateway"]["GetGateway"];
   readonly ConfigureAcme: Services["Gateway"]["ConfigureAcme"];
   readonly AddCertificate: Services["Gateway"]["AddCertificate"];
@@ -1987,6 +1996,20 @@ export const services: Services = {
       isDeprecated: false,
       authorization: {
         roles: ["swarm-manager"],
+        insecure: false,
+      },
+    },
+  },
+  Fencing: {
+    RenewLeases: {
+      path: "/swarmkit.extension.v1.Fencing/RenewLeases",
+      request: "RenewLeasesRequest",
+      response: "RenewLeasesResponse",
+      clientStreaming: false,
+      serverStreaming: false,
+      isDeprecated: false,
+      authorization: {
+        roles: ["swarm-worker","swarm-manager"],
         insecure: false,
       },
     },

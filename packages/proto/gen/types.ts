@@ -2226,6 +2226,13 @@ export interface GossipTableEvent extends Message {
   readonly secondsLeft: number;
 }
 
+/** The permission for a task to run. */
+export interface GrantedLease extends Message {
+  readonly taskId: string;
+  /** Counts from the sending of the request. The task must then stop, and be killed after its stop grace period. */
+  readonly durationMs: number;
+}
+
 /** Identifies the service to check. */
 export interface HealthCheckRequest extends Message {
   /** `Raft` or `ControlAPI`. An empty name checks the server as a whole. */
@@ -4095,6 +4102,22 @@ export interface RenewExpiredRequest extends Message {
 /** Empty, because the node already knows its ID. */
 export interface RenewExpiredResponse extends Message {}
 
+/** The calling node's fenced tasks. */
+export interface RenewLeasesRequest extends Message {
+  /** Tasks that are about to start, running or stopping. Only a task whose desired state is RUNNING can acquire a lease. */
+  readonly taskIds: readonly string[];
+  /**
+   * Tasks that have no processes and will never start any, including those whose request got no response. A task's
+   * status releases nothing: without this, its successor waits until the lease expires.
+   */
+  readonly releasedTaskIds: readonly string[];
+}
+
+/** A task that is not listed keeps the deadline that it had. If it has not started, its node asks again. */
+export interface RenewLeasesResponse extends Message {
+  readonly granted: readonly GrantedLease[];
+}
+
 /** At most 256 blobs. */
 export interface ReplicateBlobsRequest extends Message {
   readonly blobs: readonly BlobReference[];
@@ -5636,6 +5659,7 @@ export interface MessageTypes {
   readonly GossipPeerRecord: GossipPeerRecord;
   readonly GossipPort: GossipPort;
   readonly GossipTableEvent: GossipTableEvent;
+  readonly GrantedLease: GrantedLease;
   readonly HealthCheckRequest: HealthCheckRequest;
   readonly HealthCheckResponse: HealthCheckResponse;
   readonly HealthConfig: HealthConfig;
@@ -5867,6 +5891,8 @@ export interface MessageTypes {
   readonly RenewCopyLeaseRequest: RenewCopyLeaseRequest;
   readonly RenewExpiredRequest: RenewExpiredRequest;
   readonly RenewExpiredResponse: RenewExpiredResponse;
+  readonly RenewLeasesRequest: RenewLeasesRequest;
+  readonly RenewLeasesResponse: RenewLeasesResponse;
   readonly ReplicateBlobsRequest: ReplicateBlobsRequest;
   readonly ReplicateBlobsResponse: ReplicateBlobsResponse;
   readonly ReplicatedJob: ReplicatedJob;

@@ -77,7 +77,7 @@ test("an extension service has the package prefix, and is manager-only unless no
     for (const { authorization, path } of Object.values(methods)) {
       const isDoor = name === "Admission";
       const nodes =
-        /\.(ContainerNames|Drains|Endpoints|EngineExchanges|GatewayNodes|Leftovers|VolumeCopies)\/|FetchBlob/.test(
+        /\.(ContainerNames|Drains|Endpoints|EngineExchanges|Fencing|GatewayNodes|Leftovers|VolumeCopies)\/|FetchBlob/.test(
           path,
         )
           ? ["swarm-worker"]

@@ -114,6 +114,7 @@ export const policyChanges: Record<string, Change> = {
   cgroupns: "host",
   devices: "/dev/null",
   "health-action": "unroute",
+  "stop-after": "20s",
   "health-restart-after": { rejected: "1m" },
   ipc: "host",
   "loopback-ports": { rejected: "80" },

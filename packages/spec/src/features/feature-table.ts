@@ -155,6 +155,14 @@ export const featureTable: Readonly<Record<LeaderFeature, FeatureRow>> = {
     firstUse: "consent",
     promotion: "consent",
   },
+  fencing: {
+    title: "--stop-after",
+    since: "0.5.0",
+    consequence: "no leases are granted, so these tasks stop and do not start again",
+    firstUse: "refuse",
+    promotion: "consent",
+    beforeDowngrade: "to do without fencing, update these services with --stop-after never first",
+  },
   "lan-networks": {
     title: "LAN networks",
     since: "0.4.0",

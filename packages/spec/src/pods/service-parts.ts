@@ -6,6 +6,7 @@ import {
   containerPolicies,
   healthActionPolicy,
   healthRestartAfterPolicy,
+  stopAfterPolicy,
 } from "../policies/container-policies.ts";
 import { featureConstraint } from "../policies/node-features.ts";
 import {
@@ -24,12 +25,13 @@ import {
   mainRole,
 } from "./members.ts";
 
-/** The service labels that each member has for itself. The health policies apply to the whole task. */
+/** The service labels that each member has for itself. The health policies and the lease apply to the whole task. */
 export const memberLabels: readonly string[] = [
   imageLabel,
   stackLabel,
   ...containerPolicies
     .filter((policy) => policy !== healthActionPolicy && policy !== healthRestartAfterPolicy)
+    .filter((policy) => policy !== stopAfterPolicy)
     .map(({ label }) => label),
 ];
 

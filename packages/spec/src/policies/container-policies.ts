@@ -103,6 +103,18 @@ export const healthRestartAfterPolicy: Policy<number> = definePolicy({
   requires: () => "readiness",
 });
 
+export const stopAfterPolicy: Policy<number> = definePolicy({
+  name: "stop-after",
+  title: "Stop After",
+  summary:
+    "stop a task whose node has reached no leader for this long, and only then start its replacement (default never)",
+  type: durationOrNever(5000, 24 * 3_600_000),
+  default: Number.POSITIVE_INFINITY,
+  modes: ["replicated"],
+  leaderFeature: "fencing",
+  requires: () => "fencing",
+});
+
 export const containerPolicies: readonly Policy[] = [
   cgroupnsPolicy,
   devicesPolicy,
@@ -114,6 +126,7 @@ export const containerPolicies: readonly Policy[] = [
   pidPolicy,
   privilegedPolicy,
   pullPolicy,
+  stopAfterPolicy,
   usernsPolicy,
   utsPolicy,
 ];

@@ -29,6 +29,7 @@ export {
   pidPolicy,
   privilegedPolicy,
   pullPolicy,
+  stopAfterPolicy,
   usernsPolicy,
   utsPolicy,
 } from "./container-policies.ts";

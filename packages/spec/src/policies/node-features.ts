@@ -28,10 +28,14 @@ export const builtInFeatures = [
   "readiness",
 ] as const;
 
-/** A node has `volume-markers` if it can write to its engine's data directory, and `host-paths` if it sees all of its host's files. */
+/**
+ * A node has `volume-markers` if it can write to its engine's data directory, `host-paths` if it sees all of its host's
+ * files, and `fencing` if it can kill a task without its engine.
+ */
 export type NodeFeature =
   | Permission
   | (typeof builtInFeatures)[number]
+  | "fencing"
   | "volume-markers"
   | "host-paths";
 

@@ -20,6 +20,7 @@ export const leaderFeatures = [
   "join-tokens",
   "notifications",
   "readiness",
+  "fencing",
   "lan-networks",
   "encrypt-networks",
   "node-groups",

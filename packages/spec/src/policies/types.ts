@@ -26,7 +26,10 @@ export const durationType: PolicyType<number> = {
 };
 
 /** Milliseconds, or Infinity for `never`. */
-export function durationOrNever(spanMsMin = 0): PolicyType<number> {
+export function durationOrNever(
+  spanMsMin = 0,
+  spanMsMax = Number.POSITIVE_INFINITY,
+): PolicyType<number> {
   return {
     placeholder: "duration|never",
     choices: ["never"],
@@ -34,6 +37,8 @@ export function durationOrNever(spanMsMin = 0): PolicyType<number> {
       if (text.toLowerCase() === "never") return accept(Number.POSITIVE_INFINITY);
       const parsed = durationType.parse(text);
       if (!parsed.ok) return refuse(parsed.why, `${parsed.remedy}, or never`);
+      if (parsed.value > spanMsMax)
+        return refuse("it is too long", `use at most ${durationType.format(spanMsMax)}, or never`);
       if (parsed.value >= spanMsMin) return parsed;
       return refuse("it is too short", `use at least ${durationType.format(spanMsMin)}, or never`);
     },

@@ -121,6 +121,7 @@ const samples: Readonly<Record<string, string>> = {
   loopbackPorts: "9090:90",
   healthAction: "unroute",
   healthRestartAfter: "5m",
+  stopAfter: "20s",
   networkMode: "none",
   pid: "host",
   pull: "always",

@@ -73,7 +73,9 @@ const containerEntries: readonly Entry[] = [
   ...[loopbackPortsPolicy, networkModePolicy, pullPolicy].map(
     ({ label }): Entry => [label, allowed],
   ),
-  ...["health-action", "health-restart-after"].map((name): Entry => [labelPrefix + name, allowed]),
+  ...["health-action", "health-restart-after", "stop-after"].map(
+    (name): Entry => [labelPrefix + name, allowed],
+  ),
 ];
 
 /** Anti-affinity works both ways, so a rule about other services would keep them off the nodes. */

@@ -108,6 +108,7 @@ const uses = {
     handler(addReceiver, "AddReceiver", { name: "ops", format: "json", url: "https://a.test/" }),
     "the swarm",
   ],
+  fencing: [service(label("stop-after", "20s")), "service db"],
   readiness: [service(label("health-action", "unroute")), "service db"],
   "lan-networks": [
     network({

@@ -411,6 +411,7 @@ export const rpcTable: RpcTable = {
   AnnounceShutdown: inTransaction("participate", "node", (_, tx, { nodeId }) =>
     announceShutdown(tx, nodeId),
   ),
+  RenewLeases: onLeader("participate", "task", () => ({ granted: [] })),
   JudgeLeftovers: inView("participate", "task", judgeLeftovers),
 
   // Nodes: networks.

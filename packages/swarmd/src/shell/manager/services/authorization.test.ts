@@ -35,7 +35,7 @@ const ownRules = Object.values(services)
   .map(({ path }): Rule => {
     const insecure = path.includes(".Admission/");
     const nodes =
-      /\.(ContainerNames|Drains|Endpoints|EngineExchanges|GatewayNodes|Leftovers|VolumeCopies)\/|FetchBlob/.test(
+      /\.(ContainerNames|Drains|Endpoints|EngineExchanges|Fencing|GatewayNodes|Leftovers|VolumeCopies)\/|FetchBlob/.test(
         path,
       )
         ? ["swarm-worker"]
