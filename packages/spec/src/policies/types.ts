@@ -28,7 +28,7 @@ export const durationType: PolicyType<number> = {
 /** Milliseconds, or Infinity for `never`. */
 export function durationOrNever(
   spanMsMin = 0,
-  spanMsMax = Number.POSITIVE_INFINITY,
+  spanMsMax: number = Number.POSITIVE_INFINITY,
 ): PolicyType<number> {
   return {
     placeholder: "duration|never",
