@@ -24,6 +24,7 @@ import {
   groupRecords,
   machineRecords,
 } from "../../packages/swarmd/src/core/records/node-groups.ts";
+import { slotLeases } from "../../packages/swarmd/src/core/records/slot-leases.ts";
 import { warningRecords } from "../../packages/swarmd/src/core/records/warnings.ts";
 import type { ReadView } from "../../packages/swarmd/src/core/store/types.ts";
 import { unwrap } from "../../packages/swarmd/src/shell/base/refusal-error.ts";
@@ -64,6 +65,7 @@ export async function readRecords(view: ReadView): Promise<Record<string, readon
     directory: await read(directoryRecords),
     stackHome: await read(homeRecords),
     copyLease: await read(copyLeaseRecords),
+    slotLease: await read(slotLeases),
     cron: await read(releases.cronRecords),
     deployment: await leaseOf(client, "claimed", "intent")
       .check()

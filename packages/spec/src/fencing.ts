@@ -16,3 +16,11 @@ export function leaseDurationMs({ jobIteration, spec }: Task): number | undefine
 
 /** The error of a FAILED task that was fenced. It counts against neither the restart policy nor an update. */
 export const leaseExpiredError: string = `${hostFailurePrefix}the task's lease expired (--stop-after)`;
+
+export function isFenced(task: Task): boolean {
+  return leaseDurationMs(task) !== undefined;
+}
+
+export function hasLeaseExpired({ status }: Task): boolean {
+  return status.err.startsWith(leaseExpiredError);
+}

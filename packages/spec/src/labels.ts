@@ -126,6 +126,7 @@ export const resourceKinds = {
   copyLease: "swarmkit.ts.copy-lease",
   volumeCopy: "swarmkit.ts.volume-copy",
   slot: "swarmkit.ts.slot",
+  slotLease: "swarmkit.ts.slot-lease",
   directory: "swarmkit.ts.directory",
   stackHome: "swarmkit.ts.stack-home",
   nodeGroup: "swarmkit.ts.node-group",

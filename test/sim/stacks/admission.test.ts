@@ -283,6 +283,7 @@ const cases = {
     steps: [create("--route a.test:80"), loseProxy, "service scale -d db=2"],
     ui: { kind: "scale", replicas: 2 },
   },
+  "limited-fencing": { steps: [create("--stop-after 20s --replace-after never")] },
   "limited-manager": {
     steps: [(tx) => putRecord(tx, imageRecords, digest, {}), "node promote node-2"],
   },

@@ -36,6 +36,7 @@ import {
   findIgnoredCount,
   findInvalidNode,
   findInvalidService,
+  findLimitedFencing,
   findLimitedManager,
   findRiskyNetwork,
   findUnsupportedNode,
@@ -247,6 +248,10 @@ export const admissionRules: Readonly<Record<string, AdmissionRule>> = {
     summary: "A proxy on a node that is down may still serve the earlier routes",
     service: findStaleProxies,
     removedService: findProxiesLeft,
+  },
+  "limited-fencing": {
+    summary: "A service with --stop-after cannot fail over, or has an unfenced task on a lost node",
+    service: findLimitedFencing,
   },
   "limited-manager": {
     summary: "A promoted node lacks a feature that is in use",

@@ -6,6 +6,7 @@ import { checkContainerChange } from "../checks/container-change.ts";
 import type { SpecRefusal } from "../checks/refusal.ts";
 import { checkManagersSupport, judgePromotion } from "../features/judge-features.ts";
 import { isIpv6 } from "../ipv6.ts";
+import { replaceAfterMs } from "../local-data/local-volumes.ts";
 import { driverOf, overlayDriver } from "../networks.ts";
 import { findLeaderNeeds } from "../pods/leader-support.ts";
 import { findManualScaling } from "../policies/autoscale-policy.ts";
@@ -14,8 +15,10 @@ import {
   checkServicePolicies,
   findNewPolicies,
 } from "../policies/check-policies.ts";
+import { stopAfterPolicy } from "../policies/container-policies.ts";
 import type { LeaderNeed } from "../policies/mixed-managers.ts";
 import { nodePolicies } from "../policies/node-policies.ts";
+import { explainLostUnfenced } from "../problems/explain-fencing.ts";
 import { readRevisionSpec, revisionRecords } from "../releases/revisions.ts";
 import { isSameVersion } from "../releases/versions.ts";
 import { stackOf } from "../stack/labels.ts";
@@ -75,6 +78,20 @@ export function findIgnoredCount(
   const reason =
     action === "write" && !proposal.isDeployment && findManualScaling(after, before?.spec);
   return reason ? { reason, status: "invalid-argument" } : undefined;
+}
+
+export function findLimitedFencing(
+  { after, before, name }: ProposedService,
+  { state }: Proposal,
+): Objections {
+  if (findNewPolicies([stopAfterPolicy], after, before?.spec).length === 0) return undefined;
+  const lost = before && explainLostUnfenced(state, before);
+  if (lost !== undefined) return { reason: lost.why, remedy: lost.remedy };
+  if (Number.isFinite(replaceAfterMs(after, findCluster(state)?.spec))) return undefined;
+  return {
+    reason: `--stop-after will stop the tasks of service ${name} on a lost node, but sticky volumes or --replace-after never keep them from failing over`,
+    remedy: "to fail over, keep the data on storage that the nodes share",
+  };
 }
 
 export function findRiskyNetwork(spec: NetworkSpec): Objections {

@@ -31,6 +31,7 @@ import {
   healthRestartAfterPolicy,
   loopbackPortsPolicy,
   networkModePolicy,
+  stopAfterPolicy,
 } from "./container-policies.ts";
 import {
   cronPolicies,
@@ -155,6 +156,7 @@ function checkCombination(
     findBackupProblem(spec, before) ??
     findAutoscaleProblem(spec, before) ??
     findHealthProblem(spec, before) ??
+    findFencingProblem(spec) ??
     findZoneProblem(spec, before);
   return problem === undefined ? undefined : refuse(problem);
 }
@@ -169,6 +171,12 @@ function findHealthProblem(spec: ServiceSpec, before: ServiceSpec | undefined): 
     isPolicySet(healthRestartAfterPolicy, one) && !isPolicySet(healthActionPolicy, one);
   if (!hasUnusedLimit(spec) || (before !== undefined && hasUnusedLimit(before))) return undefined;
   return `${namePolicy(healthRestartAfterPolicy)} requires --health-action unroute: set that too, or set the limit to never`;
+}
+
+function findFencingProblem(spec: ServiceSpec): string | undefined {
+  const phase = (["update", "rollback"] as const).find((it) => spec[it]?.order === "START_FIRST");
+  if (phase === undefined || !isPolicySet(stopAfterPolicy, spec)) return undefined;
+  return `${namePolicy(stopAfterPolicy)} never runs two tasks of a replica at once, which start-first requires: use --${phase}-order stop-first`;
 }
 
 function findModeProblem(spec: ServiceSpec, added: readonly Policy[]): string | undefined {
@@ -282,7 +290,7 @@ function findCronProblem(
   if (ports > (isNew ? 0 : (before?.endpoint?.ports.length ?? 0))) {
     return "a cron job cannot publish ports";
   }
-  const misplaced = [canaryPolicy, preDeployPolicy, routesPolicy].find((policy) =>
+  const misplaced = [canaryPolicy, preDeployPolicy, routesPolicy, stopAfterPolicy].find((policy) =>
     isNew ? isPolicySet(policy, spec) : added.includes(policy),
   );
   return misplaced && `${namePolicy(misplaced)} does not apply to a cron job: remove it`;

@@ -17,6 +17,7 @@ import {
   detectUnprotectedData,
   detectUnrestorable,
 } from "./detect-swarm.ts";
+import { detectUnfenced } from "./explain-fencing.ts";
 import { detectLostManager, detectNode, detectOutage } from "./node-problem.ts";
 import { type Problem, toProblem, type Undecided, type Verdicts } from "./problem.ts";
 import { detectLostData, detectTasks, readSlots } from "./service-problem.ts";
@@ -87,6 +88,10 @@ export const detectors: readonly (Row<"node"> | Row<"service"> | Row<"swarm">)[]
   }),
   row("swarm", detectSecondWriters, {
     "second-writer": "Two services run the same program on one sticky volume.",
+  }),
+  row("service", detectUnfenced, {
+    "task-unfenced":
+      "A service has --stop-after, but a task that started without it may still be running.",
   }),
   row("swarm", detectBackups, {
     "backup-failed": "A scheduled backup has failed.",

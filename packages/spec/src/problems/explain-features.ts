@@ -19,6 +19,8 @@ export function adviseOnFeatures(spec: TaskSpec, candidates: readonly Node[]): s
     .flatMap((constraint) => featureOfConstraint(constraint) ?? []);
   const permissions = missing.filter(isPermission).join(",");
   const where = `on a node that should run the task (${nameSome(lacking.map(nodeName))})`;
+  if (missing.includes("fencing"))
+    return `--stop-after needs a current swarmd that runs as root on its Docker Engine's host: set that up ${where}`;
   return permissions === ""
     ? `run a current swarmd with the docker executor ${where}`
     : `add '--allow ${permissions}' to the flags of swarmd ${where}`;

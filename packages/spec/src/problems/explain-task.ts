@@ -2,6 +2,7 @@
 
 import type { Node, Service, Task } from "@swarmkit/proto/types";
 import { type BackupStatus, readRestoreHold } from "../backups/index.ts";
+import { hasLeaseExpired } from "../fencing.ts";
 import { isHostFailure, judgeFitness } from "../fitness/index.ts";
 import { isAvailable, isUnrouted, unhealthyMsMax } from "../health.ts";
 import { engineShutdownMessage, isTerminal, isWanted, restartCondition } from "../index.ts";
@@ -40,6 +41,7 @@ import {
   explainStopFailure,
   hasExitedEarly,
 } from "./explain-failure.ts";
+import { expiredLeaseReason, explainLeaseWait } from "./explain-fencing.ts";
 import { listFaults } from "./explain-fitness.ts";
 import { explainPlacement } from "./explain-placement.ts";
 import { explainUnattached } from "./explain-subnets.ts";
@@ -165,7 +167,8 @@ function explainAssigned(
   const unattached = explainUnattached(task, node, facts.nowMs);
   if (unattached.length > 0) return [`is ${status.state} ${place}`, [...known, ...unattached]];
   // Do not suggest waiting for a start if earlier attempts have failed.
-  const start = (past.length > 0 || isDisabled) && status.err === "" ? [] : [explainStart(task)];
+  const start =
+    (past.length > 0 || isDisabled) && status.err === "" ? [] : [explainStart(task, facts)];
   return [`is ${status.state} ${place}`, [...known, ...start]];
 }
 
@@ -218,6 +221,7 @@ function offerBackup(task: Task, facts: TaskFacts): readonly Reason[] {
 
 /** An evicted task is rescheduled automatically, so warn if its data stays behind. */
 function explainEnd(task: Task, { nodes }: TaskFacts): Reason {
+  if (hasLeaseExpired(task)) return expiredLeaseReason;
   const reason = explainFailure(task);
   const node = nodes.find(({ id }) => id === task.nodeId);
   if (node !== undefined && isHostFailure(task.status)) {
@@ -317,11 +321,13 @@ export function explainNode(node: Node): readonly Reason[] {
   return [{ why, remedy: `check that ${agent} is running on it and can reach a manager` }];
 }
 
-function explainStart(task: Task): Reason {
+function explainStart(task: Task, { siblings }: TaskFacts): Reason {
   const { id, desiredState, status } = task;
   if (isHeld(task)) {
     return { why: "it starts when its move has finished", remedy: "wait for the move" };
   }
+  const lease = explainLeaseWait(task, siblings);
+  if (lease !== undefined) return lease;
   if (status.state === "READY" && desiredState === "READY") {
     const why = "it is waiting for the restart delay, or for the previous task to stop";
     return { why, remedy: "wait, or shorten --restart-delay" };

@@ -1,6 +1,7 @@
 // What happens to each kind of record when the store goes back in time. A kind without a row does not compile.
 import type { StoreSnapshot } from "@swarmkit/proto/types";
 import { resourceKinds } from "@swarmkit/spec/labels";
+import { isPolicySet, stopAfterPolicy } from "@swarmkit/spec/policies";
 import { recheckDamage } from "../backups/check-job.ts";
 import {
   abandonRestores,
@@ -14,6 +15,7 @@ import { distrustMachines, pauseGroups } from "../node-groups/transitions.ts";
 import { announceRestore } from "../notify/restore.ts";
 import { skipRunsBeforeRestore } from "../orchestrator/releases/cron.ts";
 import { revokeJoinTokens } from "../records/join-tokens.ts";
+import { distrustLeases } from "../records/slot-leases.ts";
 import { changeSnapshot } from "../store/change-snapshot.ts";
 import type { Stamp } from "../store/draft.ts";
 import type { WriteTransaction } from "../store/types.ts";
@@ -53,6 +55,7 @@ const fates: Readonly<Record<keyof typeof resourceKinds, Fates>> = {
   volumeCopy: onLostHosts,
   copyLease: onLostHosts,
   slot: onLostHosts,
+  slotLease: always(distrustLeases),
   // New hosts must not create these directories empty. `succeedNodes` passes both kinds on.
   directory: kept,
   stackHome: kept,
@@ -108,12 +111,15 @@ export function restoreRecordsAfter(
     if (typeof fate === "function") fate(tx, context);
 }
 
-/** Returns undefined, without loading the snapshot, if all of its records are kept. */
+/** Returns undefined, without loading the snapshot, if all of its records are kept and it needs no new ones. */
 export function prepareSnapshot(
   snapshot: StoreSnapshot,
   context: RestoreContext & Stamp,
 ): StoreSnapshot | undefined {
-  if (snapshot.resources.every(({ kind }) => (fatesByKind.get(kind) ?? kept).snapshot === "keep"))
+  const isKept = snapshot.resources.every(
+    ({ kind }) => (fatesByKind.get(kind) ?? kept).snapshot === "keep",
+  );
+  if (isKept && !snapshot.services.some(({ spec }) => isPolicySet(stopAfterPolicy, spec)))
     return undefined;
   return changeSnapshot(snapshot, context, (tx) => restoreRecordsAfter("snapshot", tx, context));
 }

@@ -1,7 +1,10 @@
+import { isWanted } from "@swarmkit/spec";
+import { isFenced } from "@swarmkit/spec/fencing";
 import { DeadlineQueue } from "../../lib/deadline-queue.ts";
 import { addTo, removeFrom } from "../../lib/keyed.ts";
 import type { Millis } from "../../lib/time.ts";
 import { stopMsMax } from "../../model/stop-grace.ts";
+import { holdsLease } from "../../records/slot-leases.ts";
 import type { ReadView } from "../../store/types.ts";
 import { findInstanceTasks, type Instance, instanceKey } from "../instance.ts";
 import { isStopping, mustConfirmStop } from "../task-health.ts";
@@ -107,7 +110,11 @@ function findGiveUpTime(pending: PendingStart, view: ReadView): Millis {
     return isPulling(view, task, spared) ? Number.POSITIVE_INFINITY : pending.addedAt;
   }
   if (!pending.waitsForStop) return pending.addedAt;
-  const waits = findInstanceTasks(view, pending.instance)
+  const siblings = findInstanceTasks(view, pending.instance);
+  // This also holds back a successor that needs no lease, because the policy has been removed.
+  if (siblings.some((other) => !isWanted(other) && isFenced(other) && holdsLease(view, other.id)))
+    return Number.POSITIVE_INFINITY;
+  const waits = siblings
     .filter((other) => other.id !== pending.taskId && isStopping(view, other))
     .map((other) =>
       mustConfirmStop(view, other)

@@ -12,6 +12,7 @@ import {
   restartCondition,
   restartDelay,
 } from "@swarmkit/spec";
+import { hasLeaseExpired, isFenced } from "@swarmkit/spec/fencing";
 import { isHostFailure, judgeFitness } from "@swarmkit/spec/fitness";
 import { isHeld, isIncoming, type MoveMarker, moveMarkerOf } from "@swarmkit/spec/local-data";
 import { backOffOf, withBackOff } from "@swarmkit/spec/releases";
@@ -26,6 +27,7 @@ import { withFailureOf, withMoveMarker } from "../../model/task-markers.ts";
 import { compareByCreation, creationTime } from "../../model/task-time.ts";
 import { findVersionFor } from "../../records/in-force.ts";
 import { changesReplaceAfter } from "../../records/slot-data.ts";
+import { slotLeases } from "../../records/slot-leases.ts";
 import { isNodeInvalid } from "../../records/task-liveness.ts";
 import type { Batch, ReadView, StoreEvent, WriteTransaction } from "../../store/types.ts";
 import { availabilityFor } from "../availability.ts";
@@ -79,7 +81,7 @@ export class RestartSupervisor {
     const backOff = planBackOff(transaction, version, { task, successor: moved, isCrash, now });
     const successor = backOff === undefined ? moved : withBackOff(moved, backOff);
     createTask(transaction, successor);
-    if (!wasRefusedByHost(task.status)) this.#history.record(instance, successor);
+    if (!usesNoAttempt(task)) this.#history.record(instance, successor);
     const delayMs =
       backOff?.delayMs ?? (isCrash && !isDelayOver(task, now) ? restartDelay(task) : 0);
     if (backOff !== undefined) this.#dependents.add(successor.id, service);
@@ -117,9 +119,9 @@ export class RestartSupervisor {
     return { ...task, desiredState: "READY" };
   }
 
-  /** Whether the task's restart policy allows another restart. A task that its host refused has had no attempt. */
+  /** Whether the task's restart policy allows another restart. */
   shouldRestart(task: Task, service: Service): boolean {
-    if (wasRefusedByHost(task.status)) return true;
+    if (usesNoAttempt(task)) return true;
     const condition = restartCondition(task);
     if (condition === "NONE") return false;
     // For a job, completion is success.
@@ -192,6 +194,9 @@ export class RestartSupervisor {
       if (event.kind !== "remove") return;
       this.#starts.cancel(event.object.id);
       this.#dependents.delete(event.object.id);
+    } else if (event.table === "resource" && event.object.kind === slotLeases.kind) {
+      const { serviceId, slot } = slotLeases.read(event.object);
+      this.#starts.wake({ serviceId, slot, nodeId: "" }, now);
     } else if (changesReplaceAfter(event)) {
       // The service may no longer require its tasks to confirm that they have stopped.
       const own = { by: "service", serviceId: event.object.id } as const;
@@ -232,7 +237,7 @@ export class RestartSupervisor {
       return;
     }
     const service = !isWanted(event.old) && view.get("service", task.serviceId);
-    if (service) this.#history.revoke(instanceOf(task, service), task);
+    if (service && !usesNoAttempt(task)) this.#history.revoke(instanceOf(task, service), task);
   }
 
   #noteReturn(nodeId: string, view: ReadView, now: Millis): void {
@@ -279,6 +284,12 @@ export class RestartSupervisor {
       mustWrite(transaction.update("task", { ...task, desiredState }));
     }
   }
+}
+
+/** A task that its host refused has had no attempt. A fenced task fails over, unless it has ended by itself. */
+function usesNoAttempt(task: Task): boolean {
+  if (wasRefusedByHost(task.status) || hasLeaseExpired(task)) return true;
+  return !isTerminal(task.status.state) && isFenced(task);
 }
 
 /** Docker's agent reports a container that exited cleanly at its host's shutdown as complete. */
@@ -351,6 +362,7 @@ function isDoneByOther(view: ReadView, task: Task, service: Service): boolean {
  */
 function isNodesFault(view: ReadView, task: Task): boolean {
   if (task.nodeId === "") return false;
+  if (hasLeaseExpired(task)) return true;
   // A host that has rebooted is fit again by the time it reports the tasks that died with it.
   if (isHostFailure(task.status) && task.status.container?.exitCode === missedExitCode) return true;
   const node = view.get("node", task.nodeId);

@@ -1,5 +1,6 @@
 import type { Task } from "@swarmkit/proto/types";
 import { isGlobal } from "@swarmkit/spec";
+import { hasLeaseExpired } from "@swarmkit/spec/fencing";
 import type { Millis } from "../../lib/time.ts";
 import { compareByCreation } from "../../model/task-time.ts";
 import type { Batch } from "../../store/types.ts";
@@ -47,7 +48,10 @@ export function takeOverTasks(options: TaskInitOptions): readonly string[] {
   return toRestart;
 }
 
-/** Among the tasks with the newest task's spec version and job run, each one after the first counts as a restart. */
+/**
+ * Among the tasks with the newest task's spec version and job run, each one after the first counts as a restart, unless
+ * it follows an expired lease.
+ */
 function countRestarts(
   restarts: RestartSupervisor,
   instance: Instance,
@@ -56,7 +60,8 @@ function countRestarts(
   const inOrder = tasks.toSorted(compareByCreation);
   const newest = inOrder.at(-1);
   const current = inOrder.filter((task) => newest !== undefined && isOfSameRun(task, newest));
-  for (const replacement of current.slice(1)) {
-    restarts.recordRestart(instance, replacement);
+  for (const [index, task] of current.entries()) {
+    const replacement = current[index + 1];
+    if (replacement && !hasLeaseExpired(task)) restarts.recordRestart(instance, replacement);
   }
 }

@@ -4,9 +4,11 @@ import type {
   UpdateConfigUpdateOrder,
 } from "@swarmkit/proto/types";
 import { defaultUpdateConfig, fromDuration } from "@swarmkit/spec";
+import { isPolicySet, stopAfterPolicy } from "@swarmkit/spec/policies";
 import type { Millis } from "../../lib/time.ts";
 import { fixedAttachmentsOf } from "../../model/fixed-addresses.ts";
 import { isSticky } from "../../records/slot-data.ts";
+import { hasLeases } from "../../records/slot-leases.ts";
 import type { ReadView } from "../../store/types.ts";
 
 /** If the delay is at least the monitor period, monitoring lasts for the delay plus this margin, as in SwarmKit. */
@@ -49,9 +51,10 @@ export function planUpdate(service: Service): UpdatePlan {
   };
 }
 
-/** The old and the new task must not use the same sticky volumes or fixed address at once. */
+/** The old and the new task must not use the same sticky volumes, fixed address or lease at once. */
 export function stopsFirst(view: ReadView, service: Service, { order }: UpdatePlan): boolean {
-  return order === "STOP_FIRST" || isSticky(view, service) || hasFixedAddress(service);
+  if (order === "STOP_FIRST" || isSticky(view, service) || hasFixedAddress(service)) return true;
+  return isPolicySet(stopAfterPolicy, service.spec) || hasLeases(view, service.id);
 }
 
 function hasFixedAddress({ spec }: Service): boolean {

@@ -24,6 +24,7 @@ import type { EventApi } from "./event-api.ts";
 import type { ExchangeApi } from "./exchange-api.ts";
 import type { ImageApi } from "./image-api.ts";
 import type { JoinApi } from "./join-api.ts";
+import type { LeaseApi } from "./lease-api.ts";
 import type { ListApi } from "./list-api.ts";
 import type { LogApi } from "./log-api.ts";
 import type { LogSearchApi } from "./log-search-api.ts";
@@ -54,6 +55,7 @@ export interface Apis {
   readonly gateway: GatewayApi;
   readonly gatewayStreams: GatewayStreams;
   readonly images: ImageApi;
+  readonly leases: LeaseApi;
   readonly listAudit: (request: ListAuditRequest) => Promise<ListAuditResponse>;
   readonly lists: ListApi;
   readonly logs: LogApi;

@@ -411,7 +411,9 @@ export const rpcTable: RpcTable = {
   AnnounceShutdown: inTransaction("participate", "node", (_, tx, { nodeId }) =>
     announceShutdown(tx, nodeId),
   ),
-  RenewLeases: onLeader("participate", "task", () => ({ granted: [] })),
+  RenewLeases: onLeader("participate", "task", ({ leases }, request, { caller }) =>
+    leases.renew(request, caller.nodeId).then(unwrap),
+  ),
   JudgeLeftovers: inView("participate", "task", judgeLeftovers),
 
   // Nodes: networks.

@@ -31,6 +31,7 @@ import { ConnectionDrainApi } from "../api/connection-drain-api.ts";
 import { DispatcherApi, type DispatcherApiOptions } from "../api/dispatcher-api.ts";
 import { callNode } from "../api/engine-api.ts";
 import { ExchangeApi } from "../api/exchange-api.ts";
+import { LeaseApi } from "../api/lease-api.ts";
 import { LogApi } from "../api/log-api.ts";
 import { LogSearchApi } from "../api/log-search-api.ts";
 import { ProblemApi } from "../api/problem-api.ts";
@@ -76,6 +77,7 @@ export interface LeaderServicesOptions extends Pick<RepositoryServices, "blobs" 
 
 export class LeaderServices implements LeaderService {
   readonly dispatcher: DispatcherApi;
+  readonly leases: LeaseApi;
   readonly logs: LogApi;
   readonly logSearch: LogSearchApi;
   readonly ca: CaApi;
@@ -99,6 +101,7 @@ export class LeaderServices implements LeaderService {
     this.#ids = ids;
     this.#isRecovered = options.isRecovered;
     this.dispatcher = new DispatcherApi({ ...options, nodeId });
+    this.leases = new LeaseApi(store, clock);
     this.logs = new LogApi({ store, clock, ids });
     this.ca = new CaApi({ store, ids });
     this.drains = new ConnectionDrainApi(store);
@@ -126,7 +129,7 @@ export class LeaderServices implements LeaderService {
     this.notify = new NotifyApi({ store, ids, log });
     this.nodeGroups = new NodeGroupApi({ ...options, callNode: callOverExchange });
     const services = [dispatcher, logs, copies, this.usage, exchanges, signer, ca, drains];
-    this.#all = [this.problems, ...services, ...this.#createRunners(options)];
+    this.#all = [this.problems, this.leases, ...services, ...this.#createRunners(options)];
   }
 
   #createRunners(options: LeaderServicesOptions): readonly LeaderService[] {

@@ -51,13 +51,14 @@ export class StoreClient {
     );
   }
 
-  /** Runs the leader's internal updates. Returns false if this manager is not the leader. */
-  batch(run: (batch: Batch) => void): boolean {
+  /** Runs the leader's internal updates, and calls `done` when they are settled. Returns false if this manager is not the leader. */
+  batch(run: (batch: Batch) => void, done?: () => void): boolean {
     const now = this.#clock.now();
     let isRunning = true;
     const isLeading = this.#store.batch(now, run, () => {
       // A synchronous callback means that there was nothing to write.
       if (!isRunning) this.#observe(["store_batch_latency", "raft_transaction_latency"], now);
+      done?.();
     });
     isRunning = false;
     return isLeading;
