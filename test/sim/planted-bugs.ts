@@ -24,6 +24,7 @@ import { VolumeSet } from "../../packages/swarmd/src/core/scheduler/volume-set.t
 import { agentBugs } from "./agent-bugs.ts";
 import { autoscaleBugs } from "./autoscale-bugs.ts";
 import type { Random } from "./engine/random.ts";
+import { fencingBugs } from "./fencing-bugs.ts";
 import { groupBugs } from "./group-bugs.ts";
 import type { MakeManager } from "./machine/cluster.ts";
 import { type Recovered, SimDisk } from "./machine/disk.ts";
@@ -200,6 +201,7 @@ const bugs: readonly PlantedBug[] = [
   ...maintenanceBugs,
   ...agentBugs,
   ...sickHostBugs,
+  ...fencingBugs,
   ...statefulBugs,
   ...releaseBugs,
   ...placementBugs,
@@ -451,5 +453,5 @@ const bugs: readonly PlantedBug[] = [
 /** The long phases would only slow down the search for a bug that does not ask for them. */
 export const plantedBugs: readonly PlantedBug[] = bugs.map((bug) => ({
   ...bug,
-  config: { hasMaintenance: false, sickHosts: [], ...bug.config },
+  config: { hasMaintenance: false, sickHosts: [], fencing: [], ...bug.config },
 }));

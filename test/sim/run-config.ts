@@ -78,6 +78,8 @@ export interface RunConfig {
   readonly hasNodeGroups: boolean;
   /** The faults of the phase in sick-hosts.ts, which ends a run that has neither of the other two phases. */
   readonly sickHosts: readonly HostFaultName[];
+  /** The faults of the phase in fencing.ts, which ends a run that has none of the other phases. */
+  readonly fencing: readonly FencingFault[];
   /** The number of root CA rotations during the fault phase. */
   readonly rotationsCount: number;
   readonly snapshotIntervalEntries: number;
@@ -137,6 +139,7 @@ export function drawConfig(seed: number, forced: Partial<RunConfig> = {}): RunCo
     hasMaintenance: new Random(seed, "has maintenance").chance(0.25),
     hasNodeGroups: new Random(seed, "has node groups").chance(0.08),
     sickHosts: drawSickHosts(seed),
+    fencing: drawFencing(seed),
     rotationsCount: new Random(seed, "rotations").pick([0, 0, 1, 2]),
     snapshotIntervalEntries: random.pick([10, 20, 50, 200]),
     keptEntries: random.pick([0, 0, 5, 20, 100]),
@@ -184,4 +187,24 @@ function drawFaults(
 function drawSickHosts(seed: number): readonly HostFaultName[] {
   const random = new Random(seed, "has sick hosts");
   return random.chance(0.2) ? [random.pick(hostFaultNames), random.pick(hostFaultNames)] : [];
+}
+
+const fencingFaults = [
+  "cut",
+  "pause",
+  "kill",
+  "power failure",
+  "hung engine",
+  "new leader",
+  "deposed leader",
+  "late response",
+  "lost quorum",
+  "brief faults",
+] as const;
+
+export type FencingFault = (typeof fencingFaults)[number];
+
+function drawFencing(seed: number): readonly FencingFault[] {
+  const random = new Random(seed, "has fencing");
+  return random.chance(0.15) ? [random.pick(fencingFaults), random.pick(fencingFaults)] : [];
 }

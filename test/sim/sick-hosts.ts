@@ -3,6 +3,7 @@
 import { HealingCheck } from "./check/healing-check.ts";
 import { Random } from "./engine/random.ts";
 import { Violation } from "./engine/world.ts";
+import type { Cluster } from "./machine/cluster.ts";
 import { Witnesses } from "./machine/witnesses.ts";
 import type { MaintenanceOptions } from "./maintenance.ts";
 import { type HostFaultName, healingMsMax } from "./run-config.ts";
@@ -33,20 +34,11 @@ export class SickHosts {
     for (let number = cluster.agents.length + 1; number <= agentsMin; number += 1)
       cluster.operator.joinAgent(`agent-${number}`);
     this.#watch(2000);
-    this.#drainFormerManagers();
+    drainFormerManagers(cluster);
     this.#witnesses.addEachKind();
     this.#converge();
     for (const { executor } of cluster.agents) executor.observers.push(this.#check);
     for (const [index, name] of names.entries()) this.#suffer(name, index);
-  }
-
-  /** Simulated managers have no agents. Unless the demoted ones are drained, one more silent worker makes an outage. */
-  #drainFormerManagers(): void {
-    const { cluster } = this.#options;
-    const workers = cluster.leader()?.view().find("node", { by: "role", role: "WORKER" }) ?? [];
-    for (const { id } of workers)
-      if (!cluster.agents.some(({ name }) => name === id))
-        cluster.operator.setAvailability(id, "DRAIN");
   }
 
   #suffer(name: HostFaultName, index: number): void {
@@ -91,4 +83,12 @@ export class SickHosts {
       this.#watch(lookMs);
     }
   }
+}
+
+/** Simulated managers have no agents. Unless the demoted ones are drained, one more silent worker makes an outage. */
+export function drainFormerManagers(cluster: Cluster): void {
+  const workers = cluster.leader()?.view().find("node", { by: "role", role: "WORKER" }) ?? [];
+  for (const { id } of workers)
+    if (!cluster.agents.some(({ name }) => name === id))
+      cluster.operator.setAvailability(id, "DRAIN");
 }

@@ -9,6 +9,7 @@ import { History } from "./check/history.ts";
 import { RestCheck } from "./check/rest-check.ts";
 import { findStopped } from "./check/steady-check.ts";
 import { Violation, World } from "./engine/world.ts";
+import { Fencing } from "./fencing.ts";
 import { Cluster, type MakeManager } from "./machine/cluster.ts";
 import { Faults } from "./machine/faults.ts";
 import { findLeftover } from "./machine/leftovers.ts";
@@ -213,7 +214,7 @@ class Simulation {
   }
 
   #runLastPhase(): void {
-    const { hasMaintenance, hasNodeGroups, sickHosts } = this.#config;
+    const { fencing, hasMaintenance, hasNodeGroups, sickHosts } = this.#config;
     const options: MaintenanceOptions = {
       world: this.#world,
       cluster: this.#cluster,
@@ -225,6 +226,7 @@ class Simulation {
     if (hasMaintenance) new Maintenance(options).run();
     else if (hasNodeGroups) new NodeGroups(options).run();
     else if (sickHosts.length > 0) new SickHosts(options).run(sickHosts);
+    else if (fencing.length > 0) new Fencing(options).run(fencing);
   }
 
   #rebalanceTwice(placements: Placements): void {

@@ -24,6 +24,7 @@ import { SimHostMonitor } from "./host-monitor.ts";
 import type { LocalDisks } from "./local-disks.ts";
 import type { SimManager } from "./manager.ts";
 import { NodeEndpoints } from "./node-endpoints.ts";
+import { NodeLeases } from "./node-leases.ts";
 import { features, type Room, resourcesOf, zoneOf } from "./node-resources.ts";
 import { NodeVolumes } from "./node-volumes.ts";
 import { describeIssuer, firstRoot, renewCertificate } from "./roots.ts";
@@ -53,6 +54,7 @@ export class SimAgent implements Endpoint {
   readonly clock: LocalClock;
   readonly executor: SimExecutor;
   readonly endpoints: NodeEndpoints;
+  readonly leases: NodeLeases;
   readonly timers: Timers;
   epoch = 0;
   pausedUntilMs = 0;
@@ -85,11 +87,14 @@ export class SimAgent implements Endpoint {
     this.#host = new SimHostMonitor(this.executor, this.timers, () =>
       this.#step({ type: "outdated" }),
     );
+    this.#caller = new Caller(options.world, options.network, this);
+    this.leases = new NodeLeases(this, this.#caller, options);
     this.#calls = new TaskCalls({
       world: options.world,
       agent: this,
       executor: this.executor,
       host: this.#host,
+      leases: this.leases,
       random: this.#random,
       findTask: (taskId) => this.#journal.get(taskId)?.task,
       started: (task) => {
@@ -97,7 +102,6 @@ export class SimAgent implements Endpoint {
         options.disks.sawStart(task, () => this.executor.isRunning(task.id));
       },
     });
-    this.#caller = new Caller(options.world, options.network, this);
     this.#volumes = new NodeVolumes(options.storage, this.name);
     this.#link = new AgentLink({
       world: options.world,
@@ -150,6 +154,7 @@ export class SimAgent implements Endpoint {
     this.#host.clear();
     this.#link.close();
     this.endpoints.stop();
+    this.leases.crash(kind);
     if (kind !== "power") return;
     this.executor.endAll();
     this.#options.storage.loseMounts(this.name);
@@ -189,6 +194,7 @@ export class SimAgent implements Endpoint {
       case "timer":
         if (!this.timers.take(first, second)) return false;
         if (first === "probe") this.#host.probe();
+        else if (first === "leases") this.leases.step({ type: "tick" });
         else this.#step({ type: "tick" });
         return true;
       case "stream":
@@ -210,6 +216,7 @@ export class SimAgent implements Endpoint {
         return true;
       case "call-finished": {
         const { taskId, call } = this.#calls.take(first as RunningCall);
+        this.leases.callFinished(taskId, call, second as CallOutcome);
         this.#step({ type: "call-finished", taskId, call, outcome: second as CallOutcome });
         return true;
       }

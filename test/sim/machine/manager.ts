@@ -8,6 +8,10 @@ import {
   type Message,
 } from "../../../packages/raft/src/index.ts";
 import { Allocator } from "../../../packages/swarmd/src/core/allocator/allocator.ts";
+import {
+  LeaseKeeper,
+  type LeaseStore,
+} from "../../../packages/swarmd/src/core/dispatcher/lease-keeper.ts";
 import type { EndpointFollower } from "../../../packages/swarmd/src/core/endpoints/endpoint-follower.ts";
 import type { IdSource } from "../../../packages/swarmd/src/core/lib/ids.ts";
 import { ManagerCore } from "../../../packages/swarmd/src/core/manager/manager-core.ts";
@@ -75,6 +79,7 @@ export class SimManager implements Endpoint {
   readonly disk: SimDisk;
   readonly timers: Timers;
   dispatcher: DispatcherHost;
+  readonly leases: LeaseKeeper;
   readonly blobs: BlobHost;
   #jobs: readonly AnyJobHost[] = [];
   readonly #copies: CopyHost;
@@ -104,6 +109,11 @@ export class SimManager implements Endpoint {
     this.timers = new Timers(options.world, this, this.clock);
     this.disk = this.createDisk(new Random(options.seed, `${this.name} disk`));
     this.dispatcher = new DispatcherHost(this);
+    this.leases = this.createLeases({
+      view: () => this.view(),
+      batch: (run, done) => this.core.store.batch(this.now(), run, done),
+      readFresh: (done) => this.core.store.readFresh(done),
+    });
     this.blobs = new BlobHost(this);
     this.#endpoints = new EndpointHost(this);
     this.#copies = new CopyHost(this, new Random(options.seed, `${this.name} copies`));
@@ -249,6 +259,10 @@ export class SimManager implements Endpoint {
     return new SimDisk(random);
   }
 
+  protected createLeases(store: LeaseStore): LeaseKeeper {
+    return new LeaseKeeper(store, () => this.now());
+  }
+
   protected createReplica(options: ReplicaOptions): Replica {
     return new WatchedReplica(this, options);
   }
@@ -273,6 +287,7 @@ export class SimManager implements Endpoint {
           this.allocator = undefined;
           this.options.world.note(this.name, "leads", this.replica.lastIndex());
           this.dispatcher.start();
+          this.leases.start();
           for (const host of this.#jobs) host.start();
         },
         componentsStarted: (components) => {
@@ -281,6 +296,7 @@ export class SimManager implements Endpoint {
         leadLost: () => {
           this.options.world.note(this.name, "leads no more");
           this.dispatcher.stop();
+          this.leases.stop();
           for (const host of this.#jobs) host.stop();
           this.#copies.stop();
         },
@@ -290,6 +306,7 @@ export class SimManager implements Endpoint {
         committed: (commit) => {
           this.options.checks.sawCommit(this, commit);
           this.dispatcher.handle(commit);
+          this.leases.handle(commit);
           for (const host of this.#jobs) host.handle(commit);
           this.blobs.handle(commit);
           this.#copies.handle(commit);
@@ -429,6 +446,7 @@ export class SimManager implements Endpoint {
       this.#log?.tick();
     } else if (name === "core") this.core.tick();
     else if (name === "dispatcher") this.dispatcher.tick();
+    else if (name === "leases") this.leases.tick();
     else if (name === "blobs") this.blobs.tick();
     else this.#jobs.find((host) => host.name === name)?.tick();
     return true;
@@ -449,6 +467,7 @@ export class SimManager implements Endpoint {
     this.timers.arm("core", this.core.nextDeadline());
     this.timers.arm("dispatcher", this.dispatcher.nextDeadline());
     for (const host of this.#jobs) this.timers.arm(host.name, host.nextDeadline());
+    this.timers.arm("leases", this.leases.nextDeadline());
     this.timers.arm("blobs", this.blobs.nextDeadline());
   }
 
@@ -466,6 +485,7 @@ export class SimManager implements Endpoint {
     this.epoch += 1;
     this.timers.clear();
     this.links.clear();
+    this.leases.stop();
     this.#log = undefined;
   }
 }

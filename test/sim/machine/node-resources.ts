@@ -22,6 +22,7 @@ export function resourcesOf(agentName: string, room: Room): DeepPartial<Resource
 /** The engine labels of a current swarmd. */
 export const features: Readonly<Record<string, string>> = {
   [reportedLabels.features]: leaderFeatures.join(","),
+  [featureLabel("fencing")]: "true",
   [featureLabel("readiness")]: "true",
 };
 

@@ -9,6 +9,7 @@ import type { World } from "../engine/world.ts";
 import { type EngineCall, performWithoutEngine } from "./engine-fallback.ts";
 import type { SimExecutor } from "./executor.ts";
 import { engineTickMs, type SimHostMonitor } from "./host-monitor.ts";
+import type { NodeLeases } from "./node-leases.ts";
 
 /** The mean run time of a job task. */
 const workMs = 300;
@@ -16,6 +17,7 @@ const workMs = 300;
 const healthyMs = 1000;
 /** Lets the node describe a fault before it reports a task that the fault has failed. */
 const blameMs = 5;
+const leasePollMs = 100;
 
 export interface RunningCall extends EngineCall {
   readonly taskId: string;
@@ -28,6 +30,7 @@ export interface TaskCallsOptions {
   readonly agent: EventTarget;
   readonly executor: SimExecutor;
   readonly host: SimHostMonitor;
+  readonly leases: NodeLeases;
   readonly random: Random;
   readonly findTask: (taskId: string) => Task | undefined;
   /** Called when a task starts running. */
@@ -48,6 +51,7 @@ export class TaskCalls {
     const { world, agent, executor, random } = this.#options;
     const running = { taskId, task, call, isOver: false };
     this.#running.set(taskId, running);
+    this.#options.leases.callBegan(task, call);
     const durationMs = executor.durationMs(taskId, call);
     if (durationMs !== undefined) world.post(durationMs, agent, "call-done", running);
     // A job task runs to completion, even if its agent restarts in the meantime.
@@ -106,6 +110,7 @@ export class TaskCalls {
     if (running.isOver || this.#running.get(running.taskId) !== running) return false;
     const { taskId, call } = running;
     const { world, agent, executor, findTask, host, started } = this.#options;
+    if (this.#isFencedOff(running)) return true;
     const outcome = executor.isAnswering
       ? executor.perform(running.task, call)
       : performWithoutEngine(running, executor, host.engine, world.nowMs);
@@ -126,6 +131,14 @@ export class TaskCalls {
     }
     this.#finish(running, outcome);
     return true;
+  }
+
+  #isFencedOff(running: RunningCall): boolean {
+    const { agent, leases, world } = this.#options;
+    const outcome = leases.intercept(running.task, running.call);
+    if (outcome === "wait") world.post(leasePollMs, agent, "call-done", running);
+    else if (outcome !== undefined) this.#finish(running, outcome);
+    return outcome !== undefined;
   }
 
   #mayUnroute(taskId: string): boolean {
