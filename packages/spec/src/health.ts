@@ -2,10 +2,18 @@
 import type { Task, TaskStatus } from "@swarmkit/proto/types";
 import { healthActionPolicy, healthRestartAfterPolicy } from "./policies/container-policies.ts";
 import { readTaskPolicy } from "./policies/task-policies.ts";
+import { wireTexts } from "./text/wire-texts.ts";
 
 export const unhealthyMessage = "unhealthy";
 /** With this message, the status timestamp is the time of the recovery, not of the start. */
 export const recoveredMessage = "healthy again";
+/** The error of an unhealthy task that its node is starting again. */
+export const restartingError = "restarting without a manager";
+
+/** Whether the status is that of a restart, finished or not, by a node that could not reach a manager. */
+export function wasRestartedByNode({ err, message }: TaskStatus): boolean {
+  return err === restartingError || wireTexts.restartedByNode.parse(message) !== undefined;
+}
 
 /** An unhealthy task receives no new connections. It is being stopped, unless it `isUnrouted`. */
 export function isUnhealthy({ message, state }: TaskStatus): boolean {

@@ -6,7 +6,7 @@ import {
   type EngineCondition,
   judgeUnreportedExit,
 } from "../../../packages/swarmd/src/core/agent/unreported-exit.ts";
-import type { SimExecutor } from "./executor.ts";
+import { isStartCall, type SimExecutor } from "./executor.ts";
 
 const unreachable: CallOutcome = {
   type: "failed",
@@ -44,7 +44,7 @@ export function performWithoutEngine(
   }
   if (call === "update") return { type: "done" };
   if (engine !== "faulty") return undefined;
-  if (call === "prepare" || call === "start") return unreachable;
+  if (isStartCall(call)) return unreachable;
   // The agent signals the process itself, but only the engine can remove the container.
   executor.stop(task.id);
   return call === "remove" ? unreachable : { type: "done" };

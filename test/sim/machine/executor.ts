@@ -34,6 +34,10 @@ const brokenRuntime: CallOutcome = {
   isRetryable: false,
 };
 
+export function isStartCall(call: ControllerCall): boolean {
+  return call === "prepare" || call === "start" || call === "restart";
+}
+
 export class SimExecutor {
   readonly conduct: ExecutorConduct = { failureShare: 0, lifetimeMs: Infinity };
   readonly observers: ContainerObserver[] = [];
@@ -70,7 +74,7 @@ export class SimExecutor {
   durationMs(taskId: string, call: ControllerCall): number | undefined {
     if (call === "wait") return this.isRunning(taskId) ? undefined : 1;
     if (call === "awaitRecovery") return this.#random.between(5, 6000);
-    return call === "prepare" || call === "start" ? this.#random.between(5, 400) : 5;
+    return isStartCall(call) ? this.#random.between(5, 400) : 5;
   }
 
   /** Returns how long a started task runs before it exits on its own, or undefined if it never does. */
@@ -83,7 +87,7 @@ export class SimExecutor {
   perform(task: Task, call: ControllerCall): CallOutcome {
     const { id: taskId } = task;
     const container = this.#containers.get(taskId);
-    const mayFail = call === "prepare" || call === "start";
+    const mayFail = isStartCall(call);
     if (mayFail && this.#random.chance(this.conduct.failureShare)) {
       const isRetryable = this.#random.chance(0.3);
       return { type: "failed", message: `${call} failed`, isRetryable };
@@ -94,8 +98,9 @@ export class SimExecutor {
           this.#containers.set(taskId, { task, state: "created", exitCode: 0 });
         break;
       case "start":
+      case "restart":
         if (container === undefined) return { type: "failed", message: "gone", isRetryable: false };
-        if (container.state !== "created") break;
+        if (container.state !== (call === "start" ? "created" : "ended")) break;
         if (this.engine === "cannot start") return brokenRuntime;
         container.state = "running";
         for (const observer of this.observers) observer.sawStart?.(task);

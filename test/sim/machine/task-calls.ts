@@ -123,7 +123,7 @@ export class TaskCalls {
       this.#finish(running, { ...outcome, message: hostFailurePrefix + outcome.message }, blameMs);
       return true;
     }
-    if (call === "start" && outcome.type === "done") {
+    if ((call === "start" || call === "restart") && outcome.type === "done") {
       const task = findTask(taskId);
       if (task !== undefined) started(task);
       const lifetimeMs = executor.lifetimeMs();

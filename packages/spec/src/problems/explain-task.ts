@@ -158,6 +158,7 @@ function explainAssigned(
     ...explainNode(node),
     ...explainKeptTask(task, facts.service, node),
     ...explainLeftData(task, facts.nodes),
+    ...explainLocalRestart(task),
     ...(brokenRule === undefined ? [] : [brokenRule]),
     ...past,
   ];
@@ -175,6 +176,12 @@ function explainAssigned(
 function explainUnfitHome(task: Task, { nodes }: TaskFacts): readonly Reason[] {
   const wait = readUnfitWait(task);
   return listFaults(wait && nodes.find(({ description }) => description?.hostname === wait.name));
+}
+
+function explainLocalRestart({ id, status }: Task): readonly Reason[] {
+  if (wireTexts.restartedByNode.parse(status.message) === undefined) return [];
+  const remedy = `run 'swarmctl task logs ${id}' to see why it exited`;
+  return [{ why: `its container was ${status.message}`, remedy }];
 }
 
 function explainUnrouted(task: Task): Reason {

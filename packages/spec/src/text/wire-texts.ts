@@ -13,6 +13,9 @@ export const wireTexts = {
   engineSilent: define("^{}'s Docker Engine is not responding: {}") as WireText,
   constraintsBroken: define("assigned node no longer meets constraints") as WireText,
   nonZeroExit: define("^task: non-zero exit ({})") as WireText,
+  restartedByNode: define(
+    "^restarted without a manager (attempt {}, last exit code {})",
+  ) as WireText,
   startFailed: define("^starting container failed") as WireText,
   imageMissing: define("No such image: {}") as WireText,
   addressHeld: define("^address {} is held for {}: {}") as WireText,

@@ -84,6 +84,21 @@ export const executorContract: readonly ContractCase[] = [
       }),
   },
   {
+    name: "restart runs a task that has exited again, with the files that it is given",
+    run: (fixture) =>
+      withExecutor(fixture, async (executor) => {
+        const task = theTask(withKey(fixture.reading));
+        const first = executor.controller(task);
+        await first.prepare(unaborted, [{ ...keyFile, data: Buffer.from("wrong") }]);
+        await first.start(unaborted);
+        ok((await first.wait(unaborted)).exitCode !== 0);
+        const second = executor.controller(task);
+        await second.restart?.(unaborted, [keyFile]);
+        equal((await second.wait(unaborted)).exitCode, 0);
+        deepEqual(listTasksWithFiles(contractNodeId), []);
+      }),
+  },
+  {
     name: "a task that cannot be prepared is rejected with the reason",
     run: (fixture) =>
       withExecutor(fixture, async (executor) => {

@@ -21,7 +21,7 @@ export type AgentInput =
   /** The response to `send-statuses`. */
   | Extract<ReporterInput, { readonly type: "statuses-answered" }>
   | Exclude<SessionInput, { readonly type: "start" | "stop" | "tick" }>
-  | Exclude<WorkerInput, { readonly type: "restore" | "assignments" | "tick" }>;
+  | Exclude<WorkerInput, { readonly type: "restore" | "assignments" | "contact" | "tick" }>;
 
 /**
  * Effects that use the connection to the manager. The host reports an error as a `failed` input with the same epoch,
@@ -137,7 +137,12 @@ export class AgentCore {
 
   #routeSession(effect: SessionEffect, now: Millis): void {
     switch (effect.type) {
+      case "connect":
+        this.#stepWorker({ type: "contact", hasContact: false }, now);
+        this.#effects.push(effect);
+        return;
       case "registered":
+        this.#stepWorker({ type: "contact", hasContact: true }, now);
         this.#stepReporter(effect, now);
         this.#effects.push(effect);
         return;
@@ -160,6 +165,7 @@ export class AgentCore {
       case "session-lost": {
         const { code, message, retryAt } = effect;
         this.#stepReporter({ type: "session-lost" }, now);
+        if (code === "node-removed") this.#stepWorker({ type: "contact", hasContact: true }, now);
         if (code !== undefined) this.#effects.push({ type: "session-failed", code, message });
         else if (retryAt !== undefined) this.#effects.push({ type: "session-replaced", message });
         return;
@@ -174,6 +180,12 @@ export class AgentCore {
       case "report":
         this.#stepReporter({ type: "status", task: effect.task }, now);
         this.#effects.push({ type: "task-changed", task: effect.task });
+        return;
+      case "call":
+        // An exit that has not been sent would keep the new status from being reported.
+        if (effect.call === "restart")
+          this.#stepReporter({ type: "forget", taskId: effect.taskId }, now);
+        this.#effects.push(effect);
         return;
       case "forget":
         this.#stepReporter(effect, now);

@@ -6,6 +6,7 @@ export type ControllerCall =
   | "update"
   | "prepare"
   | "start"
+  | "restart"
   | "wait"
   | "awaitRecovery"
   | "shutdown"

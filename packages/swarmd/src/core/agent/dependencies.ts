@@ -57,6 +57,10 @@ export class Dependencies {
     };
   }
 
+  hasFilesOf(task: Task): boolean {
+    return this.#findMissing(task) === undefined;
+  }
+
   /** Returns the data of a volume's secrets, keyed by the names that the plugin expects. */
   secretsOf({ secrets }: VolumeAssignment): ReadonlyMap<string, Uint8Array> {
     const found = new Map<string, Uint8Array>();

@@ -34,7 +34,7 @@ export type ReporterInput =
   | { readonly type: "session-lost" }
   /** The time returned by nextDeadline() has been reached. */
   | { readonly type: "tick" }
-  /** The task was removed, so its pending status is dropped. */
+  /** The task was removed or restarted, so its pending status is dropped. */
   | { readonly type: "forget"; readonly taskId: string }
   /** The response to `send-statuses`. If `failure` is undefined, the manager accepted the batch. */
   | {

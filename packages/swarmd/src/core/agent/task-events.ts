@@ -18,6 +18,10 @@ export type TaskInput =
   | { readonly type: "drained" }
   /** The task's container was observed running, regardless of what started it. */
   | { readonly type: "seen-running" }
+  /** Runs a task that `isAtRest` again. Attempts are numbered from 1. */
+  | { readonly type: "restart"; readonly attempt: number }
+  /** Stops a restart that has not finished, so that the managers can replace the task. */
+  | { readonly type: "abandon-restart" }
   | { readonly type: "tick" };
 
 export type TaskEffect =

@@ -1,7 +1,7 @@
 // The state machine that takes one task from ACCEPTED to a terminal state on the agent.
 //
-// Contract: at most one controller call is in flight; the task state never moves backward; and the shell responds to
-// every `call` effect with exactly one `call-finished` input, even if the call was canceled.
+// Contract: at most one controller call is in flight; the task state never moves backward, except on `restart`; and the
+// shell responds to every `call` effect with exactly one `call-finished` input, even if the call was canceled.
 
 import type { Task, TaskState, TaskStatus } from "@swarmkit/proto/types";
 import { compareTaskStates, engineShutdownMessage, isTerminal } from "@swarmkit/spec";
@@ -10,6 +10,7 @@ import {
   isUnhealthy,
   isUnrouted,
   recoveredMessage,
+  restartingError,
   unhealthyMessage,
   unhealthyMsMax,
 } from "@swarmkit/spec/health";
@@ -68,6 +69,8 @@ export class TaskMachine {
   #isOverdue = false;
   /** The call that stops the container. Switches to `terminate` once a graceful shutdown has failed permanently. */
   #stopCall: "shutdown" | "terminate" = "shutdown";
+  /** Set until a restart has succeeded or has been undone. In the latter case, the task returns to the status `exit`. */
+  #restart: { readonly attempt: number; readonly exit: TaskStatus } | undefined;
   #effects: TaskEffect[] = [];
   readonly #checkDependencies: CheckDependencies;
 
@@ -86,6 +89,11 @@ export class TaskMachine {
     return this.#aim === "removal";
   }
 
+  /** True if the task has exited, and nothing is left to stop. */
+  get isAtRest(): boolean {
+    return this.#hasEnded && this.#activity.name === "idle";
+  }
+
   step(input: TaskInput, now: Millis): readonly TaskEffect[] {
     this.#effects = [];
     if (input.type === "update") this.#onUpdate(input.task);
@@ -93,6 +101,8 @@ export class TaskMachine {
     if (input.type === "call-finished") this.#onCallFinished(input.call, input.outcome, now);
     if (input.type === "seen-running") this.#onSeenRunning();
     if (input.type === "drained") this.#onDrained(now);
+    if (input.type === "restart") this.#onRestart(input.attempt, now);
+    if (input.type === "abandon-restart" && this.#restart !== undefined) this.#interrupt();
     const endsAt = this.nextDeadline();
     if (endsAt !== undefined && endsAt <= now) this.#onDeadline();
     this.#advance(now);
@@ -164,6 +174,32 @@ export class TaskMachine {
     this.#activity = { name: "draining", until: Math.min(this.#activity.until, now + lingerMs) };
   }
 
+  /** As an unhealthy task, it gets no traffic, and a swarmd that resumes it from the journal stops or watches it. */
+  #onRestart(attempt: number, now: Millis): void {
+    const exit = this.#task.status;
+    this.#restart = { attempt, exit };
+    this.#restartAt = undefined;
+    this.#isOverdue = false;
+    this.#stopCall = "shutdown";
+    const err = restartingError;
+    this.#setStatus({ ...exit, state: "RUNNING", message: unhealthyMessage, err }, now);
+    this.#ask("restart");
+  }
+
+  /** Only a successful `restart` call keeps the task running. Otherwise, it has been stopped again. */
+  #endRestart(call: ControllerCall, observed: Observation | undefined, now: Millis): void {
+    assert(this.#restart !== undefined, "no restart is in progress");
+    const { attempt, exit } = this.#restart;
+    this.#restart = undefined;
+    const message = wireTexts.restartedByNode.format(
+      attempt,
+      exit.container?.exitCode ?? "unknown",
+    );
+    const { container, ports: portStatus } = observed ?? {};
+    const running = { ...this.#task.status, message, err: "", container, portStatus };
+    this.#setStatus(call === "restart" ? running : exit, now);
+  }
+
   #onSeenRunning(): void {
     if (!this.isRemoving && this.#hasEnded) this.#aim = "end-stray";
   }
@@ -185,7 +221,7 @@ export class TaskMachine {
     if (this.#activity.name !== "calling" || this.#activity.isCancelled) return;
     const { call } = this.#activity;
     if (call === "shutdown" || call === "terminate" || call === "remove") return;
-    if (call !== "wait" && call !== "awaitRecovery" && !this.#mustEnd()) return;
+    if (["prepare", "start", "update"].includes(call) && !this.#mustEnd()) return;
     this.#activity = { name: "calling", call, isCancelled: true };
     this.#effects.push({ type: "cancel" });
   }
@@ -210,8 +246,8 @@ export class TaskMachine {
     this.#activity = idle;
     if (outcome.type === "done") {
       this.#onDone(call, outcome, now);
-    } else if (out.isCancelled) {
-      // Ignore errors from a canceled call. The next call is chosen from the current goal.
+    } else if (out.isCancelled || call === "restart") {
+      // Ignore errors from a canceled call or a restart. The next call is chosen from the current goal.
       if (call === "update") this.#hasUpdate = true;
     } else if (outcome.type === "cancelled") {
       this.#pause(now);
@@ -229,9 +265,11 @@ export class TaskMachine {
       case "start":
         this.#moveTo("RUNNING", { message: "started", observed }, now);
         return;
+      case "restart":
       case "shutdown":
       case "terminate":
-        if (this.#hasEnded) this.#strayEnded();
+        if (this.#restart !== undefined) this.#endRestart(call, observed, now);
+        else if (this.#hasEnded) this.#strayEnded();
         else if (this.#failsHealthCheck) this.#fail(this.#task.status.err, observed, now);
         else this.#moveTo("SHUTDOWN", { message: "shutdown", observed }, now);
         return;
@@ -286,6 +324,8 @@ export class TaskMachine {
       this.#setStatus({ ...status, err: failure.message }, now);
     } else if (call === "shutdown") {
       this.#stopCall = "terminate";
+    } else if (this.#restart !== undefined) {
+      this.#endRestart(call, undefined, now);
     } else if (this.#hasEnded) {
       this.#strayEnded();
     } else if (failure.isUnhealthy) {
@@ -325,7 +365,7 @@ export class TaskMachine {
         this.#effects.push({ type: "drain" });
         return;
       }
-      if (isStray || this.#mustEnd() || this.#failsHealthCheck) {
+      if (isStray || this.#mustEnd() || this.#failsHealthCheck || this.#restart !== undefined) {
         this.#ask(this.#stopCall);
         return;
       }

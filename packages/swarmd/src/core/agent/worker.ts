@@ -6,12 +6,16 @@ import type {
   AssignmentsMessageType,
   Task,
 } from "@swarmkit/proto/types";
-import { isTerminal } from "@swarmkit/spec";
+import { isTerminal, isWanted } from "@swarmkit/spec";
+import { wasRestartedByNode } from "@swarmkit/spec/health";
+import { isSameSlot } from "@swarmkit/spec/local-data-operations";
 import { DeadlineQueue } from "../lib/deadline-queue.ts";
 import { earliest, type Millis } from "../lib/time.ts";
 import { hasStoppingPredecessor } from "../local-data/predecessors.ts";
+import { overlayNetworkIds } from "../model/overlay-networks.ts";
 import type { CallOutcome, ControllerCall } from "./call.ts";
 import { Dependencies, type DependencyState, type TaskDependencies } from "./dependencies.ts";
+import { LocalRestarts } from "./local-restarts.ts";
 import type { IsAnyTask, ResourceCall, ResourceKind, ResourceOutcome } from "./node-resource.ts";
 import type { TaskEffect, TaskInput } from "./task-events.ts";
 import { TaskMachine } from "./task-machine.ts";
@@ -71,6 +75,8 @@ export type WorkerInput =
   | { readonly type: "orphan-remains" }
   /** An untracked container may be running on the host. */
   | { readonly type: "strays-possible" }
+  /** The node is looking for a manager, or has reached one. */
+  | { readonly type: "contact"; readonly hasContact: boolean }
   /** Removes every task. Later assignments are ignored. */
   | { readonly type: "leave" }
   | { readonly type: "tick" };
@@ -81,7 +87,7 @@ export type WorkerEffect =
       readonly taskId: string;
       readonly call: ControllerCall;
       readonly task: Task;
-      /** Set for `prepare`: the secrets, configs and volumes that the task needs. */
+      /** Set for `prepare` and `restart`: the secrets, configs and volumes that the task needs. */
       readonly dependencies?: TaskDependencies;
     }
   | { readonly type: "cancel"; readonly taskId: string }
@@ -114,6 +120,9 @@ export class Worker {
   readonly #reassigned: Map<string, Task> = new Map();
   /** Tasks that wait for a predecessor to stop before they start. */
   readonly #successors: Set<string> = new Set();
+  readonly #restarts: LocalRestarts = new LocalRestarts();
+  readonly #restarted: Set<TaskMachine> = new Set();
+  #restartAt: Millis | undefined;
   /** Orphans cannot be identified before the first complete set, because a task may be newer than the journal. */
   #hasCompleteSet = false;
   #isLeaving = false;
@@ -153,6 +162,10 @@ export class Worker {
       case "strays-possible":
         this.#listAt ??= now + strayLookDelayMs;
         break;
+      case "contact":
+        this.#restarts.setContact(input.hasContact, now);
+        if (input.hasContact) this.#runAll({ type: "abandon-restart" }, now);
+        break;
       case "leave":
         this.#isLeaving = true;
         this.#reassigned.clear();
@@ -163,6 +176,7 @@ export class Worker {
         this.#tick(now);
         break;
     }
+    this.#restartTasks(now);
     this.#resumeSuccessors(now);
     this.#callForResources(now);
     const isEmpty = this.#machines.size === 0 && this.#volumes.isEmpty;
@@ -174,7 +188,12 @@ export class Worker {
   }
 
   nextDeadline(): Millis | undefined {
-    return earliest([this.#listAt, this.#volumes.nextDeadline(), this.#deadlines.next()]);
+    return earliest([
+      this.#listAt,
+      this.#restartAt,
+      this.#volumes.nextDeadline(),
+      this.#deadlines.next(),
+    ]);
   }
 
   /** Returns every assigned task with its current status. */
@@ -289,12 +308,35 @@ export class Worker {
    * Secrets and configs are checked only for `prepare`. A prepared container either has them already or fails to start.
    */
   #checkNeeds(task: Task, call: "prepare" | "start"): DependencyState {
-    if (call === "start" && hasStoppingPredecessor(task, this.#machines.values())) {
+    if (call === "start" && this.#awaitsPredecessor(task)) {
       this.#successors.add(task.id);
       return { type: "awaited" };
     }
     const state = call === "prepare" ? this.#dependencies.check(task) : undefined;
     return state === undefined || state.type === "present" ? this.#volumes.check(task) : state;
+  }
+
+  #awaitsPredecessor(task: Task): boolean {
+    // The managers do not wait for a restarted task if they have seen its exit.
+    for (const { isRemoving, task: other } of this.#restarted) {
+      const isStopping = other.status.state === "RUNNING" && (isRemoving || !isWanted(other));
+      if (isStopping && isSameSlot(task, other)) return true;
+    }
+    return hasStoppingPredecessor(task, this.#machines.values());
+  }
+
+  #restartTasks(now: Millis): void {
+    this.#restartAt = undefined;
+    if (this.#restarts.hasContact) return;
+    for (const { isAtRest, task } of this.#machines.values()) {
+      const at = isAtRest ? this.#restarts.dueAt(task) : undefined;
+      if (at === undefined || !this.#dependencies.hasFilesOf(task)) continue;
+      // Like secrets, the state of overlay networks comes from the managers and is kept only in memory.
+      if (!this.#hasCompleteSet && overlayNetworkIds(task.networks).length > 0) continue;
+      const attempt = this.#restarts.attemptsOf(task.id).count + 1;
+      if (at <= now) this.#run(task.id, { type: "restart", attempt }, now);
+      else this.#restartAt = earliest([this.#restartAt, at]);
+    }
   }
 
   #resumeSuccessors(now: Millis): void {
@@ -314,9 +356,9 @@ export class Worker {
   }
 
   #callForResources(now: Millis): void {
-    const isAnyTask: IsAnyTask = (isWanted) =>
+    const isAnyTask: IsAnyTask = (matches) =>
       [...this.#machines.values()].some(
-        ({ task }) => !isTerminal(task.status.state) && isWanted(task),
+        ({ task }) => !isTerminal(task.status.state) && matches(task),
       );
     for (const call of this.#volumes.advance(isAnyTask, now)) {
       this.#effects.push({ type: "resource-call", ...call });
@@ -340,8 +382,11 @@ export class Worker {
   #run(taskId: string, input: TaskInput, now: Millis): void {
     const machine = this.#machines.get(taskId);
     if (machine === undefined) return;
+    if (input.type === "call-finished" && input.call === "restart")
+      this.#restarts.record(machine.task, input.outcome, now);
     const wasRemoving = machine.isRemoving;
     const effects = machine.step(input, now);
+    if (wasRestartedByNode(machine.task.status)) this.#restarted.add(machine);
     this.#arm(taskId, machine.nextDeadline());
     const hasBegunRemoval = machine.isRemoving && !wasRemoving;
     // Persist before the first call, so that a crash in between does not bring the task back.
@@ -365,13 +410,15 @@ export class Worker {
     const taskId = machine.task.id;
     if (effect.type === "call") {
       const { call, task } = effect;
-      const isPreparing = call === "prepare";
+      const isPreparing = call === "prepare" || call === "restart";
       const needs = isPreparing ? { dependencies: this.#dependenciesOf(task) } : {};
       this.#effects.push({ type: "call", taskId, call, task, ...needs });
     } else if (effect.type === "cancel" || effect.type === "drain") {
       this.#effects.push({ type: effect.type, taskId });
     } else if (effect.type === "removed") {
       this.#machines.delete(taskId);
+      this.#restarts.forget(taskId);
+      this.#restarted.delete(machine);
       this.#effects.push({ type: "forget", taskId });
       const reassigned = this.#reassigned.get(taskId);
       this.#reassigned.delete(taskId);

@@ -54,7 +54,7 @@ export interface ControllerRunnerOptions {
   readonly finished: (taskId: string, call: ControllerCall, outcome: CallOutcome) => void;
 }
 
-/** A controller call and its arguments. `dependencies` is set for `prepare`. */
+/** A controller call and its arguments. `dependencies` is set for `prepare` and `restart`. */
 export interface TaskCall {
   readonly task: Task;
   readonly call: ControllerCall;
@@ -62,7 +62,7 @@ export interface TaskCall {
 }
 
 /** Calls that need the container spec. */
-const specCalls: ReadonlySet<ControllerCall> = new Set(["update", "prepare", "start"]);
+const specCalls: ReadonlySet<ControllerCall> = new Set(["update", "prepare", "start", "restart"]);
 
 /** Calls after which there is no container to inspect. */
 const unobservedCalls: ReadonlySet<ControllerCall> = new Set(["update", "prepare", "remove"]);
@@ -115,7 +115,7 @@ export class ControllerRunner {
     const mask = createTaskMask(task, dependencies, this.#options.describe);
     let controller: Controller | undefined;
     try {
-      controller = this.#controller(task);
+      controller = call === "restart" ? this.#replaceController(task) : this.#controller(task);
       const exit = await this.#perform(controller, taskCall, signal);
       const observed = await this.#observe(controller, call, exit, mask);
       if (exit?.isHostFailure || exit?.isInterrupted) await this.#options.reportFaults?.();
@@ -150,12 +150,15 @@ export class ControllerRunner {
     }
     if (call === "awaitRecovery")
       return await (controller.awaitRecovery?.(signal) ?? controller.wait(signal));
-    if (call === "start") {
+    if (call === "start" || call === "restart") {
       await this.#options.beforeStart?.();
       await volumes?.start(parsed, signal);
       signal.throwIfAborted();
     }
-    if (call === "prepare" && dependencies !== undefined) {
+    if (call === "restart") {
+      if (!controller.restart || !dependencies) throw new Error("the task cannot be restarted");
+      await controller.restart(signal, await makeFiles(task, dependencies, describe));
+    } else if (call === "prepare" && dependencies !== undefined) {
       const files = await makeFiles(task, dependencies, describe);
       const create = (): Promise<void> => controller.prepare(signal, files);
       const remove = (later: AbortSignal): Promise<void> => controller.remove(later);
@@ -164,6 +167,12 @@ export class ControllerRunner {
       await controller[call](signal);
     }
     return undefined;
+  }
+
+  /** What the old controller knows of the task's processes is about their last run. */
+  #replaceController(task: Task): Controller {
+    this.forget(task.id);
+    return this.#controller({ ...task, status: { ...task.status, state: "STARTING" } });
   }
 
   #controller(task: Task): Controller {

@@ -21,6 +21,8 @@ export interface ContainerInspectorOptions {
 }
 
 export class ContainerInspector {
+  /** The start time of a run to disregard. Until the container starts again, it appears never to have run. */
+  disregardedRun: string | undefined;
   readonly #options: ContainerInspectorOptions;
   /** The cached inspection result. */
   #info: ContainerInspectInfo | undefined;
@@ -34,7 +36,12 @@ export class ContainerInspector {
   /** Finds the container, even if it was renamed. Ignores an unrelated container with the same name. */
   async find(signal?: AbortSignal): Promise<ContainerInspectInfo | undefined> {
     const info = await this.#lookUp(signal);
-    if (info !== undefined) this.#options.process.observe(info);
+    if (info === undefined) return undefined;
+    if (info.State.StartedAt === this.disregardedRun) {
+      info.State.Status = "created";
+      delete info.State.Health;
+    }
+    this.#options.process.observe(info);
     return info;
   }
 

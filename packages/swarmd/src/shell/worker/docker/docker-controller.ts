@@ -3,6 +3,7 @@
 
 import type { ContainerStatus, PortStatus, Task } from "@swarmkit/proto/types";
 import { taskName } from "@swarmkit/spec";
+import { isOnDisk } from "@swarmkit/spec/local-data";
 import {
   findPodProblem,
   isPod,
@@ -12,6 +13,8 @@ import {
   toContainerName,
 } from "@swarmkit/spec/pods";
 import { isOneOff } from "@swarmkit/spec/records";
+import type { ContainerInspectInfo } from "dockerode";
+import { isBoundToNode } from "../../../core/agent/local-restarts.ts";
 import { toMemberTask } from "../../../core/container/member-task.ts";
 import { aboutMember } from "../../../core/container/pod-lifecycle.ts";
 import { selectFiles } from "../../../core/container/task-files.ts";
@@ -40,6 +43,7 @@ import {
 import { driverVolumes } from "./mounts.ts";
 import { Pod } from "./pod.ts";
 import { findLinks } from "./pod-links.ts";
+import { clearProgress } from "./pod-progress.ts";
 import { toPortStatus } from "./ports.ts";
 import { checkNoRival } from "./rival-containers.ts";
 import type { StartCheck } from "./start-check.ts";
@@ -111,10 +115,7 @@ export class DockerController implements Controller {
         throw new ExecutorError("rejected", conflict);
       }
     }
-    const { proxy } = this.#options;
-    const rules = files.length > 0 || proxy ? readFileRules(await engine.setup()) : undefined;
-    if (rules !== undefined) writeFiles(this.#task, withOwners(files, rules), { owners: true });
-    const mounted = proxy && rules ? [...files, prepareProxy(proxy, this.#task, rules)] : files;
+    const { mounted, rules } = await this.#writeFiles(files);
     await endingFiles(this.#task, signal, this.#create(mounted, rules, signal));
   }
 
@@ -126,6 +127,24 @@ export class DockerController implements Controller {
       if (error instanceof StuckError)
         await Promise.allSettled([this.#fallback.stopProcesses(true, signal)]);
       throw error;
+    }
+  }
+
+  async restart(signal: AbortSignal, files: readonly TaskFile[]): Promise<void> {
+    const inspectors = [...this.#containers.values()].map(({ inspector }) => inspector);
+    try {
+      for (const inspector of inspectors) {
+        const info = await inspector.inspect(signal);
+        if (info.State.Running)
+          throw new ExecutorError("unavailable", "the container is still running");
+        if (!isBoundToNode(this.#task)) await this.#checkUnshared(info, signal);
+        inspector.disregardedRun = info.State.StartedAt;
+      }
+      clearProgress(this.#task);
+      await this.#writeFiles(files);
+      await this.start(signal);
+    } finally {
+      for (const inspector of inspectors) inspector.disregardedRun = undefined;
     }
   }
 
@@ -187,6 +206,25 @@ export class DockerController implements Controller {
 
   close(): void {
     this.#main.inspector.closeWatch();
+  }
+
+  async #writeFiles(
+    files: readonly TaskFile[],
+  ): Promise<{ mounted: readonly TaskFile[]; rules: FileRules | undefined }> {
+    const { engine, proxy } = this.#options;
+    const rules = files.length > 0 || proxy ? readFileRules(await engine.setup()) : undefined;
+    if (rules !== undefined) writeFiles(this.#task, withOwners(files, rules), { owners: true });
+    const mounted = proxy && rules ? [...files, prepareProxy(proxy, this.#task, rules)] : files;
+    return { mounted, rules };
+  }
+
+  /** The spec does not show the driver of a volume that was created on the host. */
+  async #checkUnshared({ Mounts }: ContainerInspectInfo, signal: AbortSignal): Promise<void> {
+    for (const { Name, RW } of Mounts) {
+      const volume = RW && Name && (await this.#options.engine.findVolume(Name, signal));
+      if (volume && !isOnDisk(volume.Driver, volume.Options ?? {}))
+        throw new ExecutorError("rejected", `another node may be writing to volume ${Name}`);
+    }
   }
 
   #whileRunning<T>(work: Promise<T>, signal: AbortSignal): Promise<T> {

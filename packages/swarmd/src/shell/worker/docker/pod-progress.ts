@@ -1,5 +1,12 @@
 // What a pod has done that the engine does not record. Like the containers, it survives a restart of swarmd.
-import { type FilesOwner, readFiles, writeFiles } from "../executor/memory-files.ts";
+import { rmSync } from "node:fs";
+import { join } from "node:path";
+import {
+  type FilesOwner,
+  filesDirectory,
+  readFiles,
+  writeFiles,
+} from "../executor/memory-files.ts";
 import { lastingOwnerOf } from "./hosts-file.ts";
 
 /** Returns undefined if nothing was recorded. */
@@ -12,4 +19,8 @@ export function readProgress(task: FilesOwner, key: string): string | undefined 
 export function writeProgress(task: FilesOwner, key: string, text: string): void {
   const file = { path: `progress/${key}`, data: Buffer.from(text), mode: 0o600, uid: 0, gid: 0 };
   writeFiles(lastingOwnerOf(task), [file], { owners: false });
+}
+
+export function clearProgress(task: FilesOwner): void {
+  rmSync(join(filesDirectory(lastingOwnerOf(task)), "progress"), { recursive: true, force: true });
 }

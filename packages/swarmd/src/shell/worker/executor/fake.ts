@@ -241,6 +241,12 @@ class FakeController implements Controller {
     this.#clock.setTimer(this.#clock.now() + durationMs, () => this.#host.end(id, exitCode));
   }
 
+  async restart(_signal: AbortSignal, files: readonly TaskFile[]): Promise<void> {
+    if (this.#process === undefined) throw this.#gone();
+    this.#host.set(this.#task.id, { state: "created", files });
+    await this.start();
+  }
+
   async wait(signal: AbortSignal): Promise<TaskExit> {
     for (;;) {
       signal.throwIfAborted();

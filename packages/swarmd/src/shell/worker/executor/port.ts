@@ -284,6 +284,11 @@ export interface Controller {
   prepare(signal: AbortSignal, files?: readonly TaskFile[]): Promise<void>;
   /** Starts the task and waits for its health check, if any. Succeeds if the task is already running or has exited. */
   start(signal: AbortSignal): Promise<void>;
+  /**
+   * Like `start`, but runs a task that has exited again, and keeps its log. Called on a new controller, and followed by
+   * `shutdown` if it fails. Controllers that never run the task of a service omit this method.
+   */
+  restart?(signal: AbortSignal, files: readonly TaskFile[]): Promise<void>;
   /** Resolves when the task has exited, even if that happened while swarmd was down. */
   wait(signal: AbortSignal): Promise<TaskExit>;
   /**

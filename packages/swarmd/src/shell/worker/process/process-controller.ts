@@ -97,6 +97,13 @@ export class ProcessController implements Controller {
     }
   }
 
+  async restart(signal: AbortSignal, files: readonly TaskFile[]): Promise<void> {
+    await this.terminate(signal);
+    this.#directory.forgetRun();
+    await this.prepare(signal, files);
+    await this.start(signal);
+  }
+
   async wait(signal: AbortSignal): Promise<TaskExit> {
     const exit = await this.#untilExit(signal);
     const isOutOfMemory = exit.exitCode !== 0 && this.#processes.hasRunOutOfMemory;

@@ -68,6 +68,12 @@ export class TaskDirectory {
     rmSync(this.path, { recursive: true, force: true });
   }
 
+  /** Lets a task that has exited start again. Its logs and working directory remain. */
+  forgetRun(): void {
+    for (const name of ["stdout", "stderr", "group", "exit", "process"])
+      rmSync(join(this.path, name), { force: true });
+  }
+
   /** The task's supervisor, if the task was ever started. */
   findSupervisor(): HostProcess | undefined {
     const line = this.#readLine("process");
