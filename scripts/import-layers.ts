@@ -124,10 +124,11 @@ export const layers: readonly Layer[] = [
   component("docker-api"),
   component("scheduler"),
   // Checks the placement rules of the tasks that a returning node keeps.
-  component("dispatcher", `${core}/log-search`, `${core}/scheduler`),
+  component("dispatcher", `${core}/floating-ip`, `${core}/log-search`, `${core}/scheduler`),
   component("endpoints"),
   component("engine-exchange"),
   component("events"),
+  component("floating-ip", "@swarmkit/proto"),
   component("gateway"),
   component("gossip", "@swarmkit/proto"),
   component("log-broker"),

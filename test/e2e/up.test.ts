@@ -312,7 +312,7 @@ async function resumeCreation(): Promise<void> {
   expect(await sh("host-1", "swarmctl network inspect ingress")).toMatch(/\b172\.20\.\d+\.0\/24/);
   expect(await sh("host-1", "swarmctl cluster inspect default")).toContain("172.20.0.0/16, in /24");
   const plan = await operator.run([...words, "--dry-run"], inventory);
-  // Only restic is left, because these hosts have no package source.
+  // Only packages are left, because these hosts have no package source.
   expect(stderr.match(/warning: restic was not installed/g)).toHaveLength(3);
-  expect(plan.stdout.match(/ {2}install restic {2}/g)).toHaveLength(3);
+  expect(plan.stdout.match(/ {2}install restic and keepalived {2}/g)).toHaveLength(3);
 }

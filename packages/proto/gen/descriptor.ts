@@ -1015,6 +1015,11 @@ export const messages: Readonly<Record<string, string>> = {
 3 subject string
 4 reason string
 5 remedy string`,
+  FloatingIpPlan: `swarmkit.extension.v1.FloatingIpPlan
+1 address string
+2 peers string repeated
+3 holder_peers string repeated
+4 has_gateway bool`,
   FollowEndpointsRequest: `swarmkit.extension.v1.FollowEndpointsRequest
 1 index uint64`,
   FollowGatewayRequest: `swarmkit.extension.v1.FollowGatewayRequest
@@ -2269,6 +2274,8 @@ export const messages: Readonly<Record<string, string>> = {
 2 latest UsageSample non-nullable
 3 history UsageSample repeated
 4 task_count uint32`,
+  SessionFloatingIp: `swarmkit.extension.v1.SessionFloatingIp
+1001 plan FloatingIpPlan`,
   SessionLogLimits: `swarmkit.extension.v1.SessionLogLimits
 1000 limits LogLimits`,
   SessionMessage: `docker.swarmkit.v1.SessionMessage

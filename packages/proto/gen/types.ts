@@ -1878,6 +1878,18 @@ export interface Finding extends Message {
   readonly remedy: string;
 }
 
+/** The same for all nodes. */
+export interface FloatingIpPlan extends Message {
+  /** Empty if the swarm has no floating IP. */
+  readonly address: string;
+  /** The addresses of the nodes that run VRRP. */
+  readonly peers: readonly string[];
+  /** The peers that the holder is configured with, including itself. Empty without a holder. */
+  readonly holderPeers: readonly string[];
+  /** Whether a node needs a running proxy to serve clients. */
+  readonly hasGateway: boolean;
+}
+
 /** Subscribes to updates for the calling node's networks. */
 export interface FollowEndpointsRequest extends Message {
   /** The index of the latest message received from any manager, or 0 if there was none. */
@@ -4622,6 +4634,11 @@ export interface ServiceUsage extends Message {
 }
 
 /** Extends docker.swarmkit.v1.SessionMessage. Other implementations ignore the field. */
+export interface SessionFloatingIp extends Message {
+  readonly plan?: FloatingIpPlan | undefined;
+}
+
+/** Extends docker.swarmkit.v1.SessionMessage. Other implementations ignore the field. */
 export interface SessionLogLimits extends Message {
   readonly limits?: LogLimits | undefined;
 }
@@ -5608,6 +5625,7 @@ export interface MessageTypes {
   readonly FindMissingImagesRequest: FindMissingImagesRequest;
   readonly FindMissingImagesResponse: FindMissingImagesResponse;
   readonly Finding: Finding;
+  readonly FloatingIpPlan: FloatingIpPlan;
   readonly FollowEndpointsRequest: FollowEndpointsRequest;
   readonly FollowGatewayRequest: FollowGatewayRequest;
   readonly GatewayCanary: GatewayCanary;
@@ -5947,6 +5965,7 @@ export interface MessageTypes {
   readonly ServiceSpec: ServiceSpec;
   readonly ServiceTaskCounts: ServiceTaskCounts;
   readonly ServiceUsage: ServiceUsage;
+  readonly SessionFloatingIp: SessionFloatingIp;
   readonly SessionLogLimits: SessionLogLimits;
   readonly SessionMessage: SessionMessage;
   readonly SessionRequest: SessionRequest;

@@ -45,6 +45,7 @@ export const reportedLabels = {
   pathNetwork: "swarmkit.ts.path-network.",
   takenPort: "swarmkit.ts.taken-port.",
   listenUsers: "swarmkit.ts.listen-users",
+  floatingIp: "swarmkit.ts.floating-ip-report",
 } as const;
 
 /** Service labels that swarmctl, the Docker API and the leader write for their own use. */

@@ -34,6 +34,7 @@ const packageOfProgram = {
   fish: "fish",
   haproxy: "haproxy",
   iperf3: "iperf3",
+  keepalived: "keepalived",
   mariadbd: "mariadb-server-core",
   // The DNS clients are linked statically, against both musl and glibc.
   "musl-gcc": "musl-tools gcc libc6-dev",

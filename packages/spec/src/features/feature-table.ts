@@ -205,6 +205,14 @@ export const featureTable: Readonly<Record<LeaderFeature, FeatureRow>> = {
     findUses: services(isIsolated),
     beforeDowngrade: "to do without isolation, run 'swarmctl gateway enable --isolate=false' first",
   },
+  "floating-ip": {
+    title: "--floating-ip",
+    since: "0.5.0",
+    consequence: "nodes do not learn of changes to the address or to its candidates",
+    firstUse: "consent",
+    promotion: "warn",
+    beforeDowngrade: "to do without it, run 'swarmctl cluster update --floating-ip none' first",
+  },
   "backup-presets": {
     title: "database backup presets",
     since: "0.5.0",

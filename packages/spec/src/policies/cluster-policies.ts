@@ -1,6 +1,7 @@
 // The policies of the swarm as a whole.
 
 import { accept, refuse } from "../parse/parsed.ts";
+import { formatIpv4, parseIpv4 } from "../subnet.ts";
 import { addressPoolPolicy, subnetSizePolicy } from "./address-pool-policies.ts";
 import { logPolicies } from "./log-policies.ts";
 import { defaultStrategyPolicy } from "./placement-policies.ts";
@@ -130,6 +131,31 @@ export const keepImagesPolicy: Policy<boolean> = definePolicy({
   default: false,
 });
 
+/** Whether the text is a unicast IPv4 address in canonical form, which is safe in a configuration file. */
+export function isHostAddress(text: string): boolean {
+  const isReserved = /^(0|127|169\.254|22[4-9]|2[3-5]\d)\./.test(text);
+  return !isReserved && formatIpv4(parseIpv4(text) ?? 0) === text;
+}
+
+export const floatingIpPolicy: Policy<string> = definePolicy({
+  name: "floating-ip",
+  title: "Floating IP",
+  summary: "keep this IPv4 address on one healthy node; 'none' releases it",
+  type: {
+    placeholder: "address",
+    parse: (text) => {
+      if (text === "" || text === "none") return accept("");
+      const remedy = "use an unused address of the nodes' subnet, without a prefix length";
+      return isHostAddress(text)
+        ? accept(text)
+        : refuse("it is not a unicast IPv4 address", remedy);
+    },
+    format: String,
+  },
+  default: "",
+  leaderFeature: "floating-ip",
+});
+
 export const clusterPolicies: readonly Policy[] = [
   addressPoolPolicy,
   subnetSizePolicy,
@@ -140,6 +166,7 @@ export const clusterPolicies: readonly Policy[] = [
   defaultStrategyPolicy,
   encryptNetworksPolicy,
   expiryGracePolicy,
+  floatingIpPolicy,
   keepImagesPolicy,
   ...logPolicies,
   mixedManagersPolicy,

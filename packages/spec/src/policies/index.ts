@@ -14,6 +14,8 @@ export {
   clusterPolicies,
   defaultStickyVolumesPolicy,
   expiryGracePolicy,
+  floatingIpPolicy,
+  isHostAddress,
   removeDownNodesPolicy,
   signatureKeysPolicy,
   unsignedPushesPolicy,

@@ -27,6 +27,7 @@ export const leaderFeatures = [
   "network-plugins",
   "gateway-isolation",
   "backup-history",
+  "floating-ip",
   "backup-presets",
 ] as const;
 

@@ -3,6 +3,7 @@
 import type { Node, Service } from "@swarmkit/proto/types";
 import { ownerIdOf } from "../releases/index.ts";
 import { detectInterruptions } from "./detect-deployments.ts";
+import { detectFloatingIp } from "./detect-floating-ip.ts";
 import { detectExpiringKeys } from "./detect-keys.ts";
 import { detectRelease, detectRuns } from "./detect-releases.ts";
 import {
@@ -55,6 +56,12 @@ export const detectors: readonly (Row<"node"> | Row<"service"> | Row<"swarm">)[]
   }),
   row("swarm", detectUnawareManagers, {
     "manager-lacks-feature": "A manager would ignore a feature in use if it became the leader.",
+  }),
+  row("swarm", detectFloatingIp, {
+    "floating-ip-unheld": "No node holds the floating IP.",
+    "floating-ip-conflict": "Several nodes hold the floating IP.",
+    "floating-ip-degraded":
+      "The floating IP has no standby, its holder cannot serve, or keepalived or the takeover executable has failed.",
   }),
   row("swarm", detectNodeGroups, {
     "node-group-error": "A node group cannot reach its size.",

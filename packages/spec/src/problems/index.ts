@@ -1,6 +1,7 @@
 // Explains what is wrong with tasks, services, nodes and certificates, and what to do. The CLI, the UIs and
 // notifications share these words.
 
+export { judgeFloatingIp } from "./detect-floating-ip.ts";
 export { detectors, type Examined, examine, findProblems, listSubjects } from "./detectors.ts";
 export { describeProblems, formatMoment } from "./explain-certificates.ts";
 export { describeBackupTime, hasLostData, listCreatedVolumes } from "./explain-data.ts";

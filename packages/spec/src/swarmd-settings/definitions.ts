@@ -154,6 +154,8 @@ const definitions: readonly Definition[] = [
   { name: "listen-dns", kind: "value", rule: listenAddress },
   { name: "dns-zone", kind: "value", rule: dnsZone },
   { name: "listen-metrics", kind: "value", rule: listenAddress },
+  { name: "listen-health", kind: "value", rule: listenAddress },
+  { name: "floating-ip-takeover", kind: "value" },
   { name: "listen-debug", kind: "value", rule: listenAddress },
   { name: "force-new-cluster", kind: "switch" },
   { name: "restore", kind: "value" },

@@ -1,3 +1,4 @@
+import { listReports } from "@swarmkit/spec/floating-ip";
 import { isPending, type Problem } from "@swarmkit/spec/problems";
 import { CliError, CommandExit, exitCodes } from "../base/errors.ts";
 import { type ReportFlags, reportFlags, writeReport } from "../cli/print/inspect-output.ts";
@@ -27,11 +28,17 @@ export const statusCommand: AnyCommand = defineCommand<ReportFlags>({
       });
     const managers = nodes.flatMap(({ managerStatus }) => managerStatus ?? []);
     const reachable = managers.filter(({ reachability }) => reachability === "REACHABLE").length;
+    const held = listReports(nodes).filter(({ role }) => role === "holder");
+    const floatingIp = held[0] && {
+      address: held[0].address,
+      holders: held.map(({ node }) => nodeName(node)),
+    };
     const report = {
       leader: nodes.filter(({ managerStatus }) => managerStatus?.leader).map(nodeName)[0] ?? "",
       managers: { reachable, total: managers.length },
       nodes: { ready: nodes.length - silent.length, total: nodes.length },
       services: { total: services.length },
+      ...(floatingIp && { floatingIp }),
       problems,
     };
     const summary = formatDetails([
@@ -39,6 +46,11 @@ export const statusCommand: AnyCommand = defineCommand<ReportFlags>({
       ...detail(0, "Managers", `${reachable}/${managers.length} reachable`),
       ...detail(0, "Nodes", `${report.nodes.ready}/${nodes.length} ready`),
       ...detail(0, "Services", String(services.length)),
+      ...detail(
+        0,
+        "Floating IP",
+        floatingIp ? `${floatingIp.address} on ${nameSome(floatingIp.holders)}` : "",
+      ),
       ...detail(0, "Problems", String(problems.length || "none")),
     ]);
     await writeReport(context, flags, report, () =>

@@ -24,6 +24,7 @@ import {
 } from "../../operations/command/define-command.ts";
 import { findCluster } from "../../operations/find-object.ts";
 import { type AuthorityFlags, authorityFlags, readAuthorityFlags } from "./authority-flags.ts";
+import { awaitFloatingIp } from "./await-floating-ip.ts";
 import { writeJoinToken } from "./join-token.ts";
 
 interface SpecFlags {
@@ -115,9 +116,11 @@ export const clusterUpdate: AnyCommand = defineCommand<Flags>({
     const { rotateJoinToken: role } = flags;
     if (role !== undefined) await writeJoinToken(context, updated, role);
     const isLocking = autoLockManagers && !cluster.spec.encryptionConfig.autoLockManagers;
-    if (!isLocking && !rotation.managerUnlockKey) return;
-    const { unlockKey } = await context.client.call("GetUnlockKey", {});
-    context.write(formatManagerLock(unlockKey));
+    if (isLocking || rotation.managerUnlockKey) {
+      const { unlockKey } = await context.client.call("GetUnlockKey", {});
+      context.write(formatManagerLock(unlockKey));
+    }
+    await awaitFloatingIp(context, cluster, updated);
   },
 });
 

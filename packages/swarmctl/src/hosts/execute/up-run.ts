@@ -10,7 +10,7 @@ import type { Role } from "../up/desired-host.ts";
 import type { HostPlan, UpPlan } from "../up/plan.ts";
 import type { ReleasePlan } from "../up/plan-release.ts";
 import { orderRestarts } from "../up/restart-order.ts";
-import { resticStep } from "../up/restic-step.ts";
+import { packageStep } from "../up/restic-step.ts";
 import { checkReleaseStep } from "../up/restore.ts";
 import {
   formatJoinSettings,
@@ -116,6 +116,7 @@ export class UpRun {
         await this.#runner.run(host.wanted, "use the kit", checkReleaseStep);
     }
     if (plan.installsRestic) await this.#installRestic(plan);
+    if (plan.installsKeepalived) await this.#installKeepalived(plan);
     if (starts) return;
     if (host.hasJoinSettings) await this.#runner.run(host.wanted, "finish", removeJoinSettingsStep);
     progress.finish(host.wanted.name);
@@ -125,13 +126,25 @@ export class UpRun {
   async #installRestic({ host: { wanted } }: HostPlan): Promise<void> {
     const isRequired = this.#options.plan.kit !== undefined;
     try {
-      await this.#runner.run(wanted, "install restic", resticStep({ isRequired }));
+      await this.#runner.run(wanted, "install restic", packageStep("restic", { isRequired }));
       this.#runner.progress.say(wanted.name, "installed restic");
     } catch (error) {
       if (!(error instanceof HostError)) throw error;
       const remedy = `install restic 0.14 or later on that host; if it has no such package, ${resticDownloadAdvice}`;
       if (isRequired) throw new HostError({ ...error.details, remedy });
       const warning = `warning: restic was not installed: ${error.details.why}; to use backups, ${remedy}`;
+      this.#runner.progress.say(wanted.name, warning);
+    }
+  }
+
+  async #installKeepalived({ host: { wanted } }: HostPlan): Promise<void> {
+    const step = packageStep("keepalived", { isRequired: false });
+    try {
+      await this.#runner.run(wanted, "install keepalived", step);
+      this.#runner.progress.say(wanted.name, "installed keepalived");
+    } catch (error) {
+      if (!(error instanceof HostError)) throw error;
+      const warning = `warning: keepalived was not installed: ${error.details.why}; only --floating-ip needs it`;
       this.#runner.progress.say(wanted.name, warning);
     }
   }

@@ -1,5 +1,7 @@
 // A script that collects facts using only programs that any host has. It prints raw lines, which `host-facts.ts`
 // parses.
+
+import { floatingIpLabel } from "@swarmkit/spec/floating-ip";
 import { neededPrograms } from "@swarmkit/spec/overlay";
 import { reportInstallationFunction } from "./installation-script.ts";
 
@@ -137,7 +139,7 @@ report_networks() {
   done
   [ -z "$blocked" ] || report blocked-modules "$blocked"
   if [ -z "$missing" ] || [ -r "$modules/modules.dep" ]; then report missing-modules "$missing"; fi
-  if has ip; then ip -o addr show scope global 2>/dev/null | report_lines address
+  if has ip; then ip -o addr show scope global 2>/dev/null | grep -v ${floatingIpLabel} | report_lines address
   elif has hostname; then report addresses "$(hostname -I 2>/dev/null)"
   fi
 }

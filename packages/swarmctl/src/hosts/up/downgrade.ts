@@ -7,8 +7,10 @@ import type { Obstacle } from "./preflight.ts";
 import { readSettings } from "./settings-file.ts";
 import { isDowngrade } from "./versions.ts";
 
-const hostSettings = ["listen-users", "listen-dns", "dns-zone", "provider-dir"];
-const hostSettingsSince = "0.4.0";
+const hostSettingsSince = {
+  "0.4.0": ["listen-users", "listen-dns", "dns-zone", "provider-dir"],
+  "0.5.0": ["listen-health", "floating-ip-takeover"],
+};
 
 export function findDowngradeObstacles(
   { host: { settings, wanted }, role }: HostPlan,
@@ -25,8 +27,10 @@ export function findDowngradeObstacles(
     return gap ? { why: `that release ${gap}`, remedy } : [];
   });
   // The release starts with the current settings, because `up` changes them in a later step.
-  const unknown = hostSettings.filter((name) => readSettings(settings).has(name));
-  if (unknown.length > 0 && isDowngrade(hostSettingsSince, version)) {
+  const unknown = Object.entries(hostSettingsSince)
+    .flatMap(([since, names]) => (isDowngrade(since, version) ? names : []))
+    .filter((name) => readSettings(settings).has(name));
+  if (unknown.length > 0) {
     reasons.push({
       why: `that release does not start with ${unknown.join(", ")}`,
       remedy: `first run 'swarmctl up' with ${unknown.map((name) => `--setting-rm ${name}`).join(" ")}, and without --upgrade`,

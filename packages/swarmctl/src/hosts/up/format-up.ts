@@ -70,12 +70,16 @@ function describeSteps(
   restores: boolean,
 ): readonly string[] {
   const upgrade = describeUpgrade(release);
-  const restic = plan.installsRestic ? ["install restic"] : [];
-  if (isDone(plan)) return upgrade ? [...restic, upgrade] : [restic[0] ?? "nothing"];
+  const names = [
+    plan.installsRestic ? "restic" : [],
+    plan.installsKeepalived ? "keepalived" : [],
+  ].flat();
+  const packages = names.length > 0 ? [`install ${names.join(" and ")}`] : [];
+  if (isDone(plan)) return upgrade ? [...packages, upgrade] : [packages[0] ?? "nothing"];
   const { changesRole, host, installs, labels, membership, role, starts } = plan;
   const steps: string[] = [];
   if (installs) steps.push("install");
-  steps.push(...restic);
+  steps.push(...packages);
   if (membership === "init") steps.push(restores ? "restore the swarm" : "initialize the swarm");
   else if (membership === "join") steps.push("join");
   else if (starts) steps.push(plan.changesSettings ? "change settings" : "start");

@@ -15,6 +15,7 @@ export interface HostPlan {
   readonly role: Role;
   readonly installs: boolean;
   readonly installsRestic: boolean;
+  readonly installsKeepalived: boolean;
   /** `init` initializes a new swarm. `stay` means that the host is already a member. */
   readonly membership: "init" | "join" | "stay";
   /** Whether the host is a member with a running swarmd, so that a restart affects the swarm. */
@@ -121,6 +122,7 @@ function planHost(
     role,
     installs: facts.swarmdVersion === undefined || host.isUnfinished || lacksUnit,
     installsRestic: role === "manager" && host.lacksRestic,
+    installsKeepalived: role === "manager" && host.lacksKeepalived,
     membership: isMember ? "stay" : initializes ? "init" : "join",
     isRunning,
     settings,

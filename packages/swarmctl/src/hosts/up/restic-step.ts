@@ -1,4 +1,4 @@
-// Installs restic, which a manager needs for backups, with the host's package manager.
+// Installs the programs that a manager needs for backups and for the floating IP, with the host's package manager.
 
 import { epelNote, oldResticTest } from "../facts/installation-script.ts";
 import { takeLockScript } from "./host-files.ts";
@@ -11,22 +11,25 @@ const script = `if command -v apt-get >/dev/null; then
 elif command -v dnf >/dev/null; then refresh="dnf makecache" install="dnf install --assumeyes"
 elif command -v yum >/dev/null; then refresh="yum makecache" install="yum install --assumeyes"
 elif command -v zypper >/dev/null; then refresh="zypper --non-interactive refresh" install="zypper --non-interactive install"
-elif command -v pacman >/dev/null; then refresh="pacman -Sw --noconfirm restic" install="pacman -S --noconfirm"
+elif command -v pacman >/dev/null; then refresh="pacman -Sw --noconfirm $package" install="pacman -S --noconfirm"
 else fail "the host has no known package manager"
 fi
 export LC_ALL=C DEBIAN_FRONTEND=noninteractive NEEDRESTART_SUSPEND=1
 timeout $seconds $refresh >/dev/null 2>&1 9>&- || [ $? -ne 124 ] || fail "the package sources did not respond within $seconds s"
-answer=$($install restic 2>&1 9>&-) || case $install in
-  dnf* | yum*) fail "$answer (${epelNote})" ;;
+answer=$($install $package 2>&1 9>&-) || case $package:$install in
+  restic:dnf* | restic:yum*) fail "$answer (${epelNote})" ;;
   *) fail "$answer" ;;
 esac
-if ${oldResticTest}; then fail "$(command -v restic) is older than 0.14"; fi
+if [ $package = restic ] && ${oldResticTest}; then fail "$(command -v restic) is older than 0.14"; fi
 `;
 
-/** Unless restic is required, the step gives up early on a host whose package sources do not respond. */
-export function resticStep({ isRequired }: { readonly isRequired: boolean }): Step {
+/** Unless the package is required, the step gives up early on a host whose package sources do not respond. */
+export function packageStep(
+  name: "keepalived" | "restic",
+  { isRequired }: { readonly isRequired: boolean },
+): Step {
   const seconds = isRequired ? 600 : 15;
   return {
-    script: `${beginScript}${takeLockScript}exec </dev/null\nseconds=${seconds}\n${script}`,
+    script: `${beginScript}${takeLockScript}exec </dev/null\npackage=${name}\nseconds=${seconds}\n${script}`,
   };
 }

@@ -54,6 +54,7 @@ directory=$(find_setting state-dir)
 report_file up-executor "\${directory:-/var/lib/swarmd}/worker/executor"
 grep -F '"${kitFile}"' "\${directory:-/var/lib/swarmd}/restore.json" | report_lines up-restore
 has restic && ! ${oldResticTest} || report up-lacks-restic yes
+has keepalived || report up-lacks-keepalived yes
 grep -q ENCRYPTED "\${directory:-/var/lib/swarmd}/certificates/swarm-node.key" &&
   case $unit$(cat $(echo "$unit" | sed -n 's/^ *EnvironmentFile *= *-*//p')) in *SWARMD_UNLOCK_KEY* | *--unlock-key*) ;; *) report up-locked yes ;; esac
 if [ "$(systemctl show -p NRestarts --value swarmd.service)" -ge 2 ]; then
@@ -112,6 +113,7 @@ export interface SurveyedHost {
   readonly libc: string;
   readonly isDpkgLocked: boolean;
   readonly lacksRestic: boolean;
+  readonly lacksKeepalived: boolean;
   readonly supportsKits: boolean;
   /** Whether `up --restore` has created the host's state. */
   readonly isFromKit: boolean;
@@ -157,6 +159,7 @@ export function readSurvey(wanted: DesiredHost, output: string, nowMs: number): 
     libc: all("up-libc")[0] ?? "",
     isDpkgLocked: has("up-dpkg-locked"),
     lacksRestic: has("up-lacks-restic"),
+    lacksKeepalived: has("up-lacks-keepalived"),
     supportsKits: has("up-supports-kits"),
     isFromKit: restore.includes('"done"'),
     clockAheadMs: facts.clockMs === undefined ? undefined : facts.clockMs - nowMs,

@@ -2,13 +2,15 @@
 
 import type { ClusterSpec, NodeSpec } from "@swarmkit/proto/types";
 import { checkLeaderNeeds } from "@swarmkit/spec/admission";
-import { encryptsNetworks, findEncryptionNeed } from "@swarmkit/spec/overlay";
+import { encryptsNetworks, findEncryptionNeed, knownAddressesOf } from "@swarmkit/spec/overlay";
 import {
   checkClusterPolicies,
   checkNodePolicies,
   clusterPolicies,
   findNewPolicies,
+  floatingIpPolicy,
   nodePolicies,
+  readPolicy,
 } from "@swarmkit/spec/policies";
 import { type Refusal, refuse } from "../lib/outcome.ts";
 import { hasOverlays, hostOf } from "../model/engine-support.ts";
@@ -35,6 +37,7 @@ export function checkClusterLabels(
   return (
     checkClusterPolicies(spec, before) ??
     checkEncryption(spec, before, view) ??
+    checkFloatingIp(spec, before, view) ??
     checkLeaderNeeds(view, findNewPolicies(clusterPolicies, spec, before))
   );
 }
@@ -58,4 +61,19 @@ function checkEncryption(
     "failed-precondition",
     `cannot encrypt every network: ${needs.sort().slice(0, namedNodesMax).join("; ")}. Install what is missing and restart swarmd there`,
   );
+}
+
+function checkFloatingIp(
+  spec: ClusterSpec,
+  before: ClusterSpec,
+  view: ReadView,
+): Refusal | undefined {
+  const address = readPolicy(floatingIpPolicy, spec);
+  if (address === "" || address === readPolicy(floatingIpPolicy, before)) return undefined;
+  const owner = view
+    .find("node", { by: "all" })
+    .find((node) => knownAddressesOf(node).includes(address));
+  if (owner === undefined) return undefined;
+  const why = `it is the address of node ${owner.description?.hostname ?? owner.id}; choose an unused address`;
+  return refuse("invalid-argument", `${address} cannot be the floating IP: ${why}`);
 }

@@ -1,15 +1,17 @@
 import type { Cluster, EncryptionKey, Node, Peer, SessionMessage } from "@swarmkit/proto/types";
 import { fromDuration } from "@swarmkit/spec";
 import { readLogLimits } from "@swarmkit/spec/log-limits";
+import { encodePlan } from "../floating-ip/plan.ts";
 import { DeadlineQueue } from "../lib/deadline-queue.ts";
 import { isEqual } from "../lib/equal.ts";
 import type { Millis } from "../lib/time.ts";
 import { encodeLogLimits } from "../log-search/session-limits.ts";
+import type { ReadView } from "../store/types.ts";
 import { heartbeatPeriodMsDefault, managerGoneMs } from "./limits.ts";
 import { ManagerShares } from "./manager-shares.ts";
 
 /**
- * The swarm-wide part of every session message: the managers, the network keys, the trust root and the log limits.
+ * The swarm-wide part of every session message: the managers, the network keys, the trust root and the extensions.
  * Every message carries all of them, because agents treat an omitted section as empty.
  */
 export class ClusterInfo {
@@ -20,6 +22,7 @@ export class ClusterInfo {
   #networkKeys: readonly EncryptionKey[] = [];
   #rootCaPem: Uint8Array = new Uint8Array();
   #extensions: readonly Uint8Array[] = [];
+  #floatingIp: Uint8Array = new Uint8Array();
   #heartbeatPeriodMs: Millis = heartbeatPeriodMsDefault;
 
   get heartbeatPeriodMs(): Millis {
@@ -48,6 +51,13 @@ export class ClusterInfo {
     return !isSame;
   }
 
+  /** Returns true if agents must be notified. */
+  setFloatingIp(view: ReadView): boolean {
+    const before = this.#floatingIp;
+    this.#floatingIp = encodePlan(view);
+    return !isEqual(before, this.#floatingIp);
+  }
+
   toMessage(sessionId: string, node: Node): SessionMessage {
     return {
       sessionId,
@@ -55,7 +65,7 @@ export class ClusterInfo {
       managers: this.shares.weigh(this.#managers, this.absences.gone),
       networkBootstrapKeys: this.#networkKeys,
       RootCA: this.#rootCaPem,
-      $unknown: this.#extensions,
+      $unknown: [...this.#extensions, this.#floatingIp],
     };
   }
 }

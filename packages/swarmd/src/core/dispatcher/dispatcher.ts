@@ -8,6 +8,7 @@ import type { Cluster, Node, Peer } from "@swarmkit/proto/types";
 import { judgeFitness, outageMessages } from "@swarmkit/spec/fitness";
 import { encryptsNetworks } from "@swarmkit/spec/overlay";
 import { findCluster } from "@swarmkit/spec/swarm-state";
+import { affectsPlan } from "../floating-ip/plan.ts";
 import { DeadlineQueue } from "../lib/deadline-queue.ts";
 import type { IdSource } from "../lib/ids.ts";
 import type { Load } from "../lib/load.ts";
@@ -101,6 +102,7 @@ export class Dispatcher {
   start(store: Batch, now: Millis): void {
     const cluster = findCluster(store);
     if (cluster !== undefined) this.#clusterInfo.setCluster(cluster);
+    this.#clusterInfo.setFloatingIp(store);
     const awaited: string[] = [];
     for (const node of store.find("node", { by: "all" })) {
       if (isPendingNode(node)) continue;
@@ -264,6 +266,8 @@ export class Dispatcher {
   handle(commit: Commit, committed: ReadView, now: Millis): DispatcherEffects {
     this.#assignments.observe(commit, committed, now);
     const effects = commit.events.flatMap((event) => this.#handleEvent(event, committed));
+    if (commit.events.some(affectsPlan) && this.#clusterInfo.setFloatingIp(committed))
+      effects.push(...this.#broadcast());
     return [...effects, ...this.#assignments.flush(committed, now)];
   }
 

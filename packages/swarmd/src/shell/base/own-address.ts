@@ -25,12 +25,20 @@ export function chooseOwnAddress(
 /** Returns the IPv4 addresses, starting with those of the default route's interface. */
 export function listOwnAddresses(): readonly string[] {
   const preferred = defaultInterface();
+  return listOwnLinks()
+    .toSorted(
+      (left, right) => Number(right.device === preferred) - Number(left.device === preferred),
+    )
+    .map(({ source }) => source);
+}
+
+/** Returns the IPv4 addresses with their interfaces. An alias such as `eth0:1` counts as its interface. */
+export function listOwnLinks(): readonly Record<"cidr" | "device" | "source", string>[] {
   return Object.entries(networkInterfaces())
     .filter(([name]) => !containerDevice.test(name))
-    .sort(([left], [right]) => Number(right === preferred) - Number(left === preferred))
-    .flatMap(([, addresses = []]) => addresses)
+    .flatMap(([name, all = []]) => all.map((it) => ({ ...it, device: name.replace(/:.*/, "") })))
     .filter(({ address, family }) => family === "IPv4" && !address.startsWith("127."))
-    .map(({ address }) => address);
+    .map(({ address, cidr, device }) => ({ cidr: cidr ?? "", device, source: address }));
 }
 
 function findHost(): string {
@@ -38,7 +46,9 @@ function findHost(): string {
     (addresses ?? []).filter(({ internal }) => !internal).map((address) => ({ name, ...address })),
   );
   const preferred = defaultInterface();
-  const usable = candidates.filter(({ address }) => !address.startsWith("fe80:"));
+  const usable = candidates.filter(
+    ({ address, name }) => !address.startsWith("fe80:") && !name.startsWith("sk-"),
+  );
   const ranked = [...usable].sort(
     (left, right) =>
       Number(right.name === preferred) - Number(left.name === preferred) ||

@@ -60,6 +60,10 @@ export interface SwarmdFlags {
   readonly listenDns?: { readonly address: HostPort; readonly origin: string } | undefined;
   /** HTTP address for metrics; undefined if disabled. */
   readonly listenMetrics: HostPort | undefined;
+  /** HTTP address for the health checks of load balancers; undefined if disabled. */
+  readonly listenHealth?: HostPort | undefined;
+  /** The executable to run when this node takes the floating IP. */
+  readonly floatingIpTakeover?: string | undefined;
   /** HTTP address for profiles; undefined if disabled. */
   readonly listenDebug: HostPort | undefined;
   readonly heartbeatTicks: number;

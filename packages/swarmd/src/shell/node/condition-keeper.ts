@@ -29,6 +29,10 @@ export class ConditionKeeper {
     this.#isStarted = true;
   }
 
+  get faults(): readonly HostFault[] {
+    return this.#faults();
+  }
+
   follow(faults: () => readonly HostFault[]): void {
     this.#faults = faults;
   }

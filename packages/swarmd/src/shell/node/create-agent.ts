@@ -23,6 +23,7 @@ import type { UsageSampler } from "../worker/usage/usage-sampler.ts";
 import { journalPath, type NodeParts } from "./assemble-node.ts";
 import type { ConditionKeeper } from "./condition-keeper.ts";
 import { describeNode } from "./describe-node.ts";
+import type { ClientEntry } from "./floating-ip/client-entry.ts";
 import { askInTurn, connectDispatcher, listBlobHolders, toDialTarget } from "./manager-calls.ts";
 import { recoverRoot } from "./root-recovery.ts";
 
@@ -33,6 +34,7 @@ export interface NodeAgentOptions {
   readonly log: Logger;
   readonly condition: ConditionKeeper;
   readonly gossip: SwarmGossip;
+  readonly entry: ClientEntry;
   readonly usage: UsageSampler;
   /** Called on an unrecoverable error. The process must exit. */
   readonly fatal: (error: Error) => void;
@@ -41,7 +43,7 @@ export interface NodeAgentOptions {
 /** Opens the task journal and creates the agent without starting it. */
 export async function createAgent(parts: NodeParts, options: NodeAgentOptions): Promise<Agent> {
   const { executor, updates, paths, renewer, route, security, supervisor } = parts;
-  const { fatal, flags, gossip, log } = options;
+  const { entry, fatal, flags, gossip, log } = options;
   // With --join-addr there are no other managers to try, so the node exits if all of these belong to another swarm. A
   // manager can continue from its own log.
   let hasOtherWays = flags.join === undefined || security.identity.role === "swarm-manager";
@@ -79,13 +81,22 @@ export async function createAgent(parts: NodeParts, options: NodeAgentOptions): 
     clock: systemClock,
     prng: Math.random,
     host,
-    describe: () => describeNode(executor, { identity: security.identity, flags, storage, host }),
+    describe: () =>
+      describeNode(executor, {
+        identity: security.identity,
+        flags,
+        storage,
+        host,
+        floatingIp: entry.report,
+      }),
+    handOver: () => entry.handOver(),
     exchangeTargets: await listTargets(parts, options),
     callForVolume: (request) => storage.perform(request),
     log,
     observer: {
       sessionMessage: (message) => {
         gossip.hear(message);
+        entry.observe(message);
         updates.observe(message);
       },
       registered: () => {

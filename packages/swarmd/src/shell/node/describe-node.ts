@@ -35,6 +35,7 @@ export async function describeNode(
     readonly storage?: NodePlugins;
     /** If absent, the node reports no pressure and no faults. */
     readonly host?: HostMonitor;
+    readonly floatingIp?: string | undefined;
   },
 ): Promise<NodeDescription> {
   const { flags, host = executor, identity, storage } = options;
@@ -61,6 +62,7 @@ export async function describeNode(
       deploymentsFeature,
       directoriesFeature,
     ].join(","),
+    ...(options.floatingIp && { [reportedLabels.floatingIp]: options.floatingIp }),
     ...(flags.listenUsers && { [reportedLabels.listenUsers]: formatHostPort(flags.listenUsers) }),
   };
   const { genericResources: given } = flags;

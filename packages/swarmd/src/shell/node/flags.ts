@@ -64,6 +64,8 @@ interface RawFlags extends RawAddressPoolFlags, RawDockerApiFlags, RawTaskPolicy
   readonly listenDns: string;
   readonly dnsZone: string;
   readonly listenMetrics: string;
+  readonly listenHealth: string;
+  readonly floatingIpTakeover: string;
   readonly listenDebug: string;
   readonly heartbeatTick: string;
   readonly electionTick: string;
@@ -227,6 +229,8 @@ function defineListenFlags(command: Command): void {
       "host:port on which to serve Prometheus metrics at /metrics",
       "",
     )
+    .option("--listen-health <address>", "host:port on which to serve /ready to load balancers", "")
+    .option("--floating-ip-takeover <path>", "executable that routes the floating IP here", "")
     .option(
       "--listen-debug <address>",
       "host:port on which to serve profiles; the host defaults to 127.0.0.1",
@@ -324,6 +328,8 @@ function check(command: Command, environment: Environment): SwarmdFlags {
     listenUsers: checkListen("--listen-users", raw.listenUsers, ""),
     listenDns: checkDns(raw),
     listenMetrics: checkListen("--listen-metrics", raw.listenMetrics, ""),
+    listenHealth: checkListen("--listen-health", raw.listenHealth, ""),
+    floatingIpTakeover: raw.floatingIpTakeover ? resolve(raw.floatingIpTakeover) : undefined,
     listenDebug: checkListen("--listen-debug", raw.listenDebug, "127.0.0.1"),
     heartbeatTicks,
     electionTicks,

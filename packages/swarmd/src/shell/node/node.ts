@@ -38,6 +38,7 @@ import { assembleNode, journalPath, type NodeParts } from "./assemble-node.ts";
 import { ConditionKeeper } from "./condition-keeper.ts";
 import { createAgent } from "./create-agent.ts";
 import { createDockerApi } from "./create-docker-api.ts";
+import { ClientEntry } from "./floating-ip/client-entry.ts";
 import { leaveSwarm } from "./leave-swarm.ts";
 import type { ManagerRoute } from "./manager-route.ts";
 import { findMembership, type NodeMembership } from "./membership.ts";
@@ -72,6 +73,8 @@ export class SwarmNode {
   #executor: Executor | undefined;
   #parts: NodeParts | undefined;
   #agent: Agent | undefined;
+  #entry: ClientEntry | undefined;
+  #hasTasks = false;
   #usage: UsageSampler | undefined;
 
   constructor(options: SwarmNodeOptions) {
@@ -123,6 +126,7 @@ export class SwarmNode {
   async stop(): Promise<void> {
     this.#parts?.renewer.stop();
     this.#usage?.stop();
+    await this.#entry?.stop({ releases: false });
     await this.#agent?.stop();
     await this.#manager?.drain();
     await this.#parts?.supervisor.stop();
@@ -335,6 +339,7 @@ export class SwarmNode {
     if (parts === undefined) return;
     parts.renewer.stop();
     await this.#startAgent(parts);
+    await this.#entry?.stop({ releases: true });
     // The executor needs the node ID to find this node's containers. It normally comes from a session, but there may
     // not have been one.
     const { nodeId: id } = parts.security.identity;
@@ -356,18 +361,38 @@ export class SwarmNode {
       log,
     });
     this.#usage = usage;
+    this.#entry = this.#createEntry(parts);
+    await this.#entry.open();
     this.#agent = await createAgent(parts, {
       flags,
       log,
       fatal,
       condition,
       usage,
+      entry: this.#entry,
       gossip: this.#gossip,
     });
     // The description includes the certificate issuer and the CA certificate, and CA rotation waits for both.
     security.onChange(() => this.#agent?.describeAgain());
     await this.#agent.start();
+    this.#hasTasks = true;
     usage.start();
+  }
+
+  #createEntry({ executor, paths, security }: NodeParts): ClientEntry {
+    return new ClientEntry({
+      flags: this.#options.flags,
+      log: this.#options.log,
+      swarmId: security.identity.organization,
+      file: `${paths.worker}/floating-ip.json`,
+      changed: () => this.#agent?.describeAgain(),
+      facts: () => {
+        const { faults } = this.#condition;
+        const isRouting = executor.networks === undefined || executor.networks.isRouting;
+        if (!this.#hasTasks || (isRouting === undefined && faults.length === 0)) return undefined;
+        return { faults, isRouting: isRouting === true, tasks: [...(this.#agent?.tasks() ?? [])] };
+      },
+    });
   }
 }
 

@@ -6,7 +6,7 @@ import { toDiskError } from "../../base/disk-error.ts";
 import type { StatePaths } from "./state-paths.ts";
 
 /**
- * Removes the node's identity and all swarm data. Below `worker/`, only the journal and the logs are removed, because a volume that
+ * Removes the node's identity and all swarm data. Below `worker/`, only known files are removed, because a volume that
  * is still mounted there must not be emptied. Rejects with `disk-failed` or a similar error.
  */
 export async function clearStateDir(paths: StatePaths): Promise<void> {
@@ -16,6 +16,7 @@ export async function clearStateDir(paths: StatePaths): Promise<void> {
     paths.raft,
     paths.blobs,
     join(paths.root, "restore.json"),
+    join(paths.worker, "floating-ip.json"),
     join(paths.worker, "logs"),
     join(paths.worker, "tasks"),
     paths.stateFile,

@@ -52,6 +52,8 @@ export interface AgentOptions {
    * Mounts or unmounts a cluster volume through a storage plugin. Never rejects. If omitted, no volumes are mounted.
    */
   readonly callForVolume?: (request: NodeVolumeRequest) => Promise<ResourceOutcome>;
+  /** Resolves when outside clients have moved to another node, if this one is about to stop serving them. */
+  readonly handOver?: () => Promise<void>;
   readonly exchangeTargets?: readonly ExchangeTarget[];
   readonly log: Logger;
   readonly observer?: AgentObserver;
@@ -319,6 +321,7 @@ export class Agent {
     const { executor, log } = this.#options;
     try {
       await executor.networks?.drained(taskId);
+      await this.#options.handOver?.();
       this.#step({ type: "drained", taskId });
     } catch (error) {
       log.debug("cannot confirm with a manager that the task has drained", {

@@ -129,6 +129,8 @@ export interface EndpointSource {
 export interface HostNetworks {
   /** Counters for monitoring. */
   readonly facts: NetworkFacts;
+  /** Whether the kernel has the routing mesh, possibly from an earlier swarmd. Undefined until that is known. */
+  readonly isRouting?: boolean | undefined;
   /** The data path address, if this node shares an unencrypted network with another. */
   readonly plaintextAddress?: string | undefined;
   /** Called when a task is added to this node or its status changes. */

@@ -71,6 +71,7 @@ export class OverlayNetworks implements HostNetworks {
   /** Standalone containers on this node's networks. */
   readonly attached: AttachedContainers;
   readonly gateway: NodeGateway;
+  isRouting: boolean | undefined;
   readonly problems: ProblemReports = new ProblemReports(() => this.#describe());
   readonly #closing = new AbortController();
   readonly #encryption: HostEncryption;
@@ -384,7 +385,10 @@ export class OverlayNetworks implements HostNetworks {
         mesh: this.#planMesh(),
         drainingTaskIds: map.drainingTaskIds(),
       }),
-      done: ({ drainingTaskIds }) => this.gateway.kernelUpdated(drainingTaskIds),
+      done: ({ drainingTaskIds }) => {
+        this.isRouting = true;
+        this.gateway.kernelUpdated(drainingTaskIds);
+      },
       meshDone: ({ sourceIp }) => this.#set({ preservesSourceIps: sourceIp !== undefined }),
       checked: (absentAddresses, isUnchanged) => {
         const isLost = (address: string): Promise<boolean> => this.#kernel.isAbsent(address);
@@ -412,6 +416,8 @@ export class OverlayNetworks implements HostNetworks {
       },
     });
     const previous = await this.#host.open(this.#containerPorts);
+    // Unused networks are removed when swarmd stops, so their absence says nothing yet.
+    this.isRouting = previous === undefined ? false : previous.hadNetworks || undefined;
     if (previous === undefined || this.#closing.signal.aborted) return;
     this.#preservesSourceIps = previous.preservesSourceIps;
     if (this.#host.canPreserveSourceIps) await this.#meshTasks.readHost().catch(() => undefined);

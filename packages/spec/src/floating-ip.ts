@@ -1,0 +1,61 @@
+// What nodes report about the floating IP. SwarmKit has no field for it, so the report is an engine label.
+import type { Node } from "@swarmkit/proto/types";
+import { currentKey, lineageRecords } from "./backups/records.ts";
+import { readLabel, reportedLabels } from "./labels.ts";
+import { floatingIpPolicy, isHostAddress } from "./policies/cluster-policies.ts";
+import { readPolicy } from "./policies/policy.ts";
+import { parseStringMap } from "./records/json-fields.ts";
+import { findCluster, findRecord, type SwarmState } from "./swarm-state.ts";
+
+/** Node.js lists an address under its label, and swarmd takes no `sk-` interface for one of the host's own. */
+export const floatingIpLabel = "sk-float";
+
+export interface FloatingIpReport {
+  readonly address: string;
+  /** The address from which the node can run VRRP, if any. */
+  readonly source: string;
+  /** The comma-separated peers of its running keepalived. */
+  readonly peers: string;
+  readonly role: "holder" | "standby" | "none";
+  /** Why the node cannot hold the address, or cannot serve it. */
+  readonly problem: string;
+}
+
+export type NodeReport = FloatingIpReport & { readonly node: Node };
+
+/** Empty in a drill, because the address belongs to the swarm in production. */
+export function findFloatingIp(state: SwarmState): string {
+  const cluster = findCluster(state);
+  const address = cluster === undefined ? "" : readPolicy(floatingIpPolicy, cluster.spec);
+  return address === "" || findRecord(state, lineageRecords, currentKey)?.isDrill ? "" : address;
+}
+
+export function reportTextOf({ description }: Node): string | undefined {
+  return readLabel(description?.engine?.labels, reportedLabels.floatingIp);
+}
+
+/** Node objects are immutable, and the leader reads all reports whenever one changes. */
+const parsed = new WeakMap<Node, NodeReport>();
+
+export function listReports(nodes: readonly Node[]): readonly NodeReport[] {
+  return nodes.flatMap((node) => {
+    const text = reportTextOf(node);
+    if (text === undefined) return [];
+    const report = parsed.get(node) ?? parseReport(node, text);
+    parsed.set(node, report);
+    return report;
+  });
+}
+
+function parseReport(node: Node, text: string): NodeReport {
+  const { address = "", peers = "", problem = "", role, source = "" } = parseStringMap(text);
+  const isCurrent = node.status.state !== "DOWN" && (role === "holder" || role === "standby");
+  return {
+    node,
+    address,
+    peers,
+    problem,
+    role: isCurrent ? role : "none",
+    source: isHostAddress(source) ? source : "",
+  };
+}

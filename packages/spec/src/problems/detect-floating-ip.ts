@@ -1,0 +1,61 @@
+import type { Node } from "@swarmkit/proto/types";
+import { findFloatingIp, listReports, type NodeReport } from "../floating-ip.ts";
+import { nameSome } from "../parse/name-some.ts";
+import { nodeName } from "../text/names.ts";
+import { toMs } from "../text/time.ts";
+import { type Detection, type Verdicts, warning } from "./problem.ts";
+import type { SwarmFacts } from "./swarm-facts.ts";
+
+type Code = "floating-ip-unheld" | "floating-ip-conflict" | "floating-ip-degraded";
+
+/** A holder that has lost power keeps its report until the leader finds it down. */
+const takeoverMs = 30_000;
+const candidateRemedy =
+  "use an unused address of the nodes' subnet, and install keepalived on at least two of them ('swarmctl up' does on managers)";
+
+export function detectFloatingIp({ isPartial, nodes, nowMs, state }: SwarmFacts): Verdicts<Code> {
+  const address = isPartial ? "" : findFloatingIp(state);
+  const found = address === "" ? undefined : judgeFloatingIp(address, nodes);
+  if (found?.code !== "floating-ip-conflict") return found ? [found] : [];
+  const isRecent = listReports(nodes).some(
+    ({ node: { meta }, role }) => role === "holder" && nowMs - toMs(meta.updatedAt) < takeoverMs,
+  );
+  return [isRecent ? { undecided: `${found.code}/${address}` } : found];
+}
+
+/** Returns the most serious problem. */
+export function judgeFloatingIp(
+  address: string,
+  nodes: readonly Node[],
+): Detection<Code> | undefined {
+  const live = nodes.filter(({ status }) => status.state !== "DOWN");
+  const reports = listReports(live).filter((report) => report.address === address);
+  const holders = reports.filter(({ role }) => role === "holder");
+  const found = (code: Code, text: string, why: string, remedy: string): Detection<Code> => ({
+    ...warning(code, "swarm", address, `The floating IP ${address} ${text}`, { why, remedy }),
+    severity: code === "floating-ip-degraded" ? "warning" : "error",
+  });
+  const obstacles = describeProblems(reports) || "no candidate is ready";
+  if (holders.length === 0)
+    return found("floating-ip-unheld", "is on no node", obstacles, candidateRemedy);
+  if (holders.length > 1) {
+    const why = `${nameNodes(holders)} do not receive each other's VRRP packets`;
+    const remedy = "allow IP protocol 112 between the nodes, in every firewall and security group";
+    return found("floating-ip-conflict", "is on several nodes", why, remedy);
+  }
+  const failures = describeProblems(reports.filter(({ source }) => source !== ""));
+  if (failures !== "")
+    return found("floating-ip-degraded", "is at risk", failures, "fix the cause on those hosts");
+  if (live.length === 1 || reports.some(({ role }) => role === "standby")) return undefined;
+  return found("floating-ip-degraded", "cannot fail over", obstacles, candidateRemedy);
+}
+
+function describeProblems(reports: readonly NodeReport[]): string {
+  return [...Map.groupBy(reports, ({ problem }) => problem)]
+    .flatMap(([problem, alike]) => (problem === "" ? [] : `${nameNodes(alike)}: ${problem}`))
+    .join("; ");
+}
+
+function nameNodes(reports: readonly NodeReport[]): string {
+  return nameSome(reports.map(({ node }) => nodeName(node)));
+}

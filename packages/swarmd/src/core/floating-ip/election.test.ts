@@ -1,0 +1,137 @@
+import { getCodec } from "@swarmkit/proto";
+import type { Node, Resource } from "@swarmkit/proto/types";
+import { currentKey, lineageRecords } from "@swarmkit/spec/backups";
+import { hostFaultKinds } from "@swarmkit/spec/fitness";
+import { gatewayLabels, gatewayName } from "@swarmkit/spec/gateway";
+import { reportedLabels } from "@swarmkit/spec/labels";
+import { floatingIpPolicy, withPolicy } from "@swarmkit/spec/policies";
+import { judgeFloatingIp } from "@swarmkit/spec/problems";
+import { toSwarmState } from "@swarmkit/spec/swarm-state";
+import { expect, test } from "vitest";
+import { aCluster, aNode, aTask } from "../../testing/builders.ts";
+import { listSeeds } from "../../testing/seeds.ts";
+import { createPrng } from "../lib/prng.ts";
+import type { ReadView } from "../store/types.ts";
+import {
+  chooseLink,
+  chooseStep,
+  departureMs,
+  judgeServing,
+  PeerList,
+  peersMax,
+  silencePenalty,
+  toPriority,
+} from "./election.ts";
+import { planFloatingIp } from "./plan.ts";
+
+const address = "192.0.2.100";
+
+function reporting(number: number, report: object, role: Node["role"] = "WORKER"): Node {
+  const text = JSON.stringify({ address, source: `192.0.2.${number}`, ...report });
+  return aNode({
+    id: `n${number}`,
+    role,
+    description: { engine: { labels: { [reportedLabels.floatingIp]: text } } },
+  });
+}
+
+function plan(node: readonly Node[], resource: readonly Resource[] = []) {
+  const cluster = [{ ...aCluster(), spec: withPolicy(aCluster().spec, floatingIpPolicy, address) }];
+  return planFloatingIp(toSwarmState({ cluster, node, resource }) as ReadView);
+}
+
+test("a standby preempts exactly the holders of a worse grade, and silent ones of its own", () => {
+  const grades = ["unable", "impaired", "fit"] as const;
+  for (const [held, holderGrade] of grades.entries()) {
+    for (const [own, grade] of grades.entries()) {
+      for (let rank = 0; rank < peersMax; rank++) {
+        const holder = toPriority(holderGrade, "holder");
+        expect(toPriority(grade, rank) > holder).toBe(own > held);
+        expect(toPriority(grade, rank) > holder - silencePenalty).toBe(own >= held);
+      }
+    }
+  }
+});
+
+test.each(listSeeds("1+30"))(
+  "no node runs before the holder advertises to it (seed %i)",
+  (seed) => {
+    const prng = createPrng(seed);
+    const numbers = Array.from({ length: 2 + Math.floor(prng() * 20) }, (_, index) => index + 1);
+    const holder = numbers.length;
+    const known = numbers
+      .filter((it) => it === holder || prng() < 0.4)
+      .map((it) => `192.0.2.${it}`);
+    const held = { role: "holder", peers: known.join() };
+    const planned = plan(
+      numbers.map((it) =>
+        reporting(it, it === holder ? held : {}, prng() < 0.3 ? "MANAGER" : "WORKER"),
+      ),
+    );
+    expect(planned.peers).toHaveLength(Math.min(peersMax, numbers.length));
+    expect(chooseStep(planned, `192.0.2.${holder}`, address)).toBe("run");
+    for (const source of numbers.map((it) => `192.0.2.${it}`)) {
+      const mayRun = known.includes(source) && planned.peers.includes(source);
+      expect(chooseStep(planned, source, undefined)).toBe(mayRun ? "run" : "stop");
+    }
+  },
+);
+
+test("a drill claims no address", () => {
+  const annotations = { name: lineageRecords.namePrefix + currentKey, labels: { isDrill: "true" } };
+  const drill = getCodec("Resource").create({ kind: lineageRecords.kind, annotations });
+  expect(plan([reporting(1, {})], [drill])).toMatchObject({ address: "", peers: [] });
+});
+
+test.each([
+  "192.0.2.1\n}",
+  "192.0.2.1/24",
+  "192.0.02.1",
+  "0.0.0.0",
+  "127.0.0.1",
+  "224.0.0.18",
+  "2001:db8::1",
+])("%j is neither a floating IP nor a peer", (source) => {
+  expect(floatingIpPolicy.type.parse(source).ok).toBe(false);
+  expect(plan([reporting(1, { source })]).peers).toEqual([]);
+});
+
+test("only another host address of a subnet has a link, unless a cloud routes it", () => {
+  const link = { device: "eth0", source: "192.0.2.9" };
+  const links = [{ ...link, cidr: "192.0.2.9/29" }];
+  const usable = [...Array(256).keys()].filter(
+    (it) => typeof chooseLink(`192.0.2.${it}`, links, undefined) !== "string",
+  );
+  expect(usable).toEqual([10, 11, 12, 13, 14]);
+  expect(chooseLink(address, links, link.source)).toEqual(link);
+});
+
+test("a node serves unless its proxy is stopping or a fault affects its traffic", () => {
+  const serviceAnnotations = { name: gatewayName, labels: gatewayLabels };
+  const proxy = aTask({ serviceAnnotations, status: { state: "RUNNING" } });
+  const facts = { faults: [], hasGateway: true, isDrained: false, isRouting: true, tasks: [proxy] };
+  const harmless = hostFaultKinds.filter(
+    (kind) => judgeServing({ ...facts, faults: [{ kind, detail: "" }] }).grade === "fit",
+  );
+  expect(harmless).toEqual(["disk-hung", "disk-unwritable", "starts-failing", "unstable"]);
+  expect(judgeServing({ ...facts, tasks: [{ ...proxy, desiredState: "SHUTDOWN" }] }).grade).toBe(
+    "unable",
+  );
+});
+
+test.each([
+  ["holder", { role: "standby" }, undefined],
+  ["holder", { role: "holder" }, "floating-ip-conflict"],
+  ["holder", { role: "none" }, "floating-ip-degraded"],
+  ["holder", { role: "standby", problem: "failed" }, "floating-ip-degraded"],
+  ["none", { role: "holder", address: "192.0.2.99" }, "floating-ip-unheld"],
+])("the role %s beside %j is the problem %s", (role, other, code) => {
+  expect(judgeFloatingIp(address, [reporting(1, { role }), reporting(2, other)])?.code).toBe(code);
+});
+
+test("a removed peer stays listed until it has had the time to stop", () => {
+  const peers = new PeerList();
+  peers.update(["a", "b"], 0);
+  expect(peers.update(["b"], departureMs - 1)).toEqual(["a", "b"]);
+  expect(peers.update(["b"], departureMs)).toEqual(["b"]);
+});

@@ -1,0 +1,110 @@
+// A node's part in the election of the floating IP's holder.
+import type { FloatingIpPlan, Task } from "@swarmkit/proto/types";
+import { parseIpv4, parseSubnet } from "@swarmkit/spec";
+import { type HostFault, isEngineFault } from "@swarmkit/spec/fitness";
+import { isGatewayTask } from "@swarmkit/spec/gateway";
+import type { Millis } from "../lib/time.ts";
+
+export const peersMax = 8;
+
+/** An `impaired` node may still answer clients, so it is a better holder than an `unable` one. */
+const gradePriorities = { fit: 200, impaired: 140, unable: 80 } as const;
+/** Standbys of equal priority would all take over in the same millisecond. */
+const rankStep = 5;
+const holderBonus = peersMax * rankStep;
+/** Puts a holder whose swarmd is silent below the standbys of its grade. */
+export const silencePenalty: number = holderBonus + rankStep;
+
+export interface ServingFacts {
+  readonly faults: readonly HostFault[];
+  readonly isRouting: boolean;
+  readonly isDrained: boolean;
+  readonly hasGateway: boolean;
+  readonly tasks: readonly Task[];
+}
+
+export interface Serving {
+  readonly grade: keyof typeof gradePriorities;
+  /** Empty if the node is fit. */
+  readonly reason: string;
+}
+
+/** Whether clients should enter the swarm through this node. */
+export function judgeServing({
+  faults,
+  hasGateway,
+  isDrained,
+  isRouting,
+  tasks,
+}: ServingFacts): Serving {
+  const isProxy = (task: Task): boolean =>
+    isGatewayTask(task) && task.status.state === "RUNNING" && task.desiredState === "RUNNING";
+  if (!isRouting) return { grade: "unable", reason: "the routing mesh is not ready" };
+  if (hasGateway && !tasks.some(isProxy))
+    return { grade: "unable", reason: "the gateway's proxy is not running" };
+  const fault = faults.find(
+    (it) => isEngineFault(it) || it.kind === "data-path" || it.kind === "firewall-rules",
+  );
+  if (fault) return { grade: "impaired", reason: `host fault: ${fault.kind}` };
+  if (isDrained) return { grade: "impaired", reason: "the node is drained" };
+  return { grade: "fit", reason: "" };
+}
+
+/** Only a node of a better grade preempts the holder. `rank` is the node's position among the peers. */
+export function toPriority(grade: Serving["grade"], rank: number | "holder"): number {
+  return gradePriorities[grade] + (rank === "holder" ? holderBonus : (rank % peersMax) * rankStep);
+}
+
+export interface Link {
+  readonly device: string;
+  /** The host's own address on the device. */
+  readonly source: string;
+}
+
+/** Returns the link for VRRP, or why there is none. A cloud can route an address of any subnet to `routedTo`. */
+export function chooseLink(
+  address: string,
+  links: readonly (Link & { readonly cidr: string })[],
+  routedTo: string | undefined,
+): Link | string {
+  if (links.some(({ source }) => source === address)) return "the address is this host's own";
+  const number = parseIpv4(address) ?? 0;
+  const local = links.find(({ cidr }) => {
+    const subnet = parseSubnet(cidr);
+    return subnet !== undefined && subnet.first < number && number < subnet.last;
+  });
+  const link = local ?? links.find(({ source }) => source === routedTo);
+  if (link === undefined) return "the address is not a host address of any interface's subnet";
+  return { device: link.device, source: link.source };
+}
+
+/**
+ * `running` is the address that keepalived is configured with. A node that starts before the holder advertises to it
+ * would become a second holder. A previous address stays until the new one has proved usable.
+ */
+export function chooseStep(
+  { address, holderPeers, peers }: FloatingIpPlan,
+  source: string,
+  running: string | undefined,
+): "run" | "probe" | "wait" | "stop" {
+  if (address === "") return "stop";
+  if (running === address) return source === "" ? "wait" : peers.includes(source) ? "run" : "stop";
+  if (holderPeers.length > 0) return holderPeers.includes(source) ? "run" : "stop";
+  return peers.includes(source) ? "probe" : "wait";
+}
+
+/** Longer than a standby runs without its swarmd. */
+export const departureMs: Millis = 60_000;
+
+/** A removed peer would elect itself if advertisements stopped before its keepalived does, so it stays listed a while. */
+export class PeerList {
+  readonly #listedAt = new Map<string, Millis>();
+
+  update(planned: readonly string[], now: Millis): readonly string[] {
+    for (const peer of planned) this.#listedAt.set(peer, now);
+    for (const [peer, at] of this.#listedAt) {
+      if (now - at >= departureMs) this.#listedAt.delete(peer);
+    }
+    return [...this.#listedAt.keys()].sort();
+  }
+}

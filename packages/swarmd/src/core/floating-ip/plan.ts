@@ -1,0 +1,41 @@
+// The leader chooses the candidates for the floating IP. They elect the holder among themselves.
+
+import { getCodec } from "@swarmkit/proto";
+import type { FloatingIpPlan, Node } from "@swarmkit/proto/types";
+import { findFloatingIp, listReports, reportTextOf } from "@swarmkit/spec/floating-ip";
+import { isGateway } from "@swarmkit/spec/gateway";
+import { findGateway } from "../records/gateway.ts";
+import type { ReadView, StoreEvent } from "../store/types.ts";
+import { peersMax } from "./election.ts";
+
+/** A candidate that is down keeps its place: its keepalived may be running, and would take silence for a lost holder. */
+export function planFloatingIp(view: ReadView): FloatingIpPlan {
+  const address = findFloatingIp(view);
+  const reports = address === "" ? [] : listReports(view.find("node", { by: "all" }));
+  const candidates = reports.filter(({ source }) => source !== "");
+  const holders = candidates.filter((it) => it.role === "holder" && it.address === address);
+  const ranked = [
+    ...holders,
+    ...candidates.filter(({ node }) => node.role === "MANAGER"),
+    ...candidates.filter(({ peers }) => peers !== ""),
+    ...candidates,
+  ];
+  const peers = [...new Set(ranked.map(({ source }) => source))].slice(0, peersMax).sort();
+  const holderPeers = peers.filter((peer) =>
+    holders.some((it) => it.peers.split(",").includes(peer)),
+  );
+  return { address, peers, holderPeers, hasGateway: findGateway(view) !== undefined };
+}
+
+/** Returns a field for a session message. */
+export function encodePlan(view: ReadView): Uint8Array {
+  return getCodec("SessionFloatingIp").encode({ plan: planFloatingIp(view) });
+}
+
+export function affectsPlan(event: StoreEvent): boolean {
+  if (event.table === "service") return isGateway(event.object.spec.annotations);
+  if (event.table !== "node") return event.table === "cluster";
+  const toKey = (node: Node): string =>
+    [reportTextOf(node), node.role, node.status.state === "DOWN"].join();
+  return event.kind !== "update" || toKey(event.object) !== toKey(event.old);
+}

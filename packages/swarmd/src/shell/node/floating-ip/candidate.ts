@@ -1,0 +1,206 @@
+// Keeps keepalived in step with the leader's plan and with this node's health.
+
+import { spawnSync } from "node:child_process";
+import { createHash } from "node:crypto";
+import { createSocket } from "node:dgram";
+import { readFile } from "node:fs/promises";
+import { networkInterfaces } from "node:os";
+import type { FloatingIpPlan } from "@swarmkit/proto/types";
+import { type FloatingIpReport, floatingIpLabel } from "@swarmkit/spec/floating-ip";
+import type { Serving } from "../../../core/floating-ip/election.ts";
+import {
+  chooseLink,
+  chooseStep,
+  type Link,
+  PeerList,
+  toPriority,
+} from "../../../core/floating-ip/election.ts";
+import { systemClock } from "../../base/clock.ts";
+import type { Logger } from "../../base/log.ts";
+import { messageOf } from "../../base/message-of.ts";
+import { listOwnLinks } from "../../base/own-address.ts";
+import { pause } from "../../base/pause.ts";
+import { sendDatagram } from "../../base/send-datagram.ts";
+import type { SwarmdFlags } from "../../base/swarmd-flags.ts";
+import { changeLinks, readKernel } from "../../worker/network/kernel-tools.ts";
+import { isKeepalivedInstalled, Keepalived } from "./keepalived.ts";
+import { Takeover } from "./takeover.ts";
+
+const roundMs = 400;
+const retryMs = 3000;
+/** Long enough for the kernel's second ARP request. */
+const probeMs = 1200;
+const handoverMsMax = 4000;
+const discardPort = 9;
+
+export interface CandidateOptions {
+  readonly flags: SwarmdFlags;
+  readonly log: Logger;
+  readonly swarmId: string;
+  readonly orders: () => { readonly plan: FloatingIpPlan; readonly ownAddress: string };
+  /** Undefined while swarmd is starting. */
+  readonly judge: () => Serving | undefined;
+  readonly changed: () => void;
+}
+
+export class Candidate {
+  /** The value of the engine label; empty without a floating IP. */
+  report = "";
+  readonly #options: CandidateOptions;
+  readonly #keepalived: Keepalived;
+  readonly #takeover: Takeover | undefined;
+  readonly #stopping = new AbortController();
+  readonly #peers = new PeerList();
+  #loop: Promise<void> | undefined;
+
+  constructor(options: CandidateOptions) {
+    this.#options = options;
+    const { floatingIpTakeover, stateDir } = options.flags;
+    this.#keepalived = new Keepalived(
+      `/run/swarmkit-vrrp-${digest(stateDir).toString("hex", 0, 4)}`,
+    );
+    this.#takeover = floatingIpTakeover ? new Takeover(floatingIpTakeover) : undefined;
+    this.#peers.update(this.#keepalived.instance?.peers ?? [], systemClock.now());
+    // A first description without the report would remove this node from its peers' lists.
+    this.#publish(options.orders().plan.address, "");
+  }
+
+  /** Runs until the swarm has no floating IP. */
+  wake(): void {
+    this.#loop ??= this.#run().finally(() => {
+      this.#loop = undefined;
+    });
+  }
+
+  /** Gives a better node the time to take the address. */
+  async handOver(): Promise<void> {
+    const timeout = AbortSignal.timeout(handoverMsMax);
+    if (this.#keepalived.instance?.peers.length === 1) return;
+    while (this.#options.judge()?.reason && this.#isHolder() && !timeout.aborted)
+      await pause(systemClock, roundMs, timeout);
+  }
+
+  async stop({ releases }: { readonly releases: boolean }): Promise<void> {
+    this.#stopping.abort();
+    await this.#loop;
+    this.#takeover?.cancel();
+    if (releases || (this.#keepalived.instance && (await isLastStop())))
+      await this.#keepalived.stop();
+  }
+
+  async #run(): Promise<void> {
+    const { orders } = this.#options;
+    const { signal } = this.#stopping;
+    while (!signal.aborted && (orders().plan.address || this.report || this.#keepalived.instance)) {
+      const { plan } = orders();
+      const results = [
+        await this.#follow(plan).catch(messageOf),
+        await this.#compete().catch(messageOf),
+      ];
+      const problem = results.find(Boolean) ?? "";
+      try {
+        this.#publish(plan.address, problem);
+      } catch {
+        // Listing the interfaces needs a free file descriptor. The next round tries again.
+      }
+      await pause(systemClock, problem && !this.#keepalived.instance ? retryMs : roundMs, signal);
+    }
+  }
+
+  /** Returns the obstacle, if there is one. */
+  async #follow(plan: FloatingIpPlan): Promise<string | undefined> {
+    const { address } = plan;
+    const peers = this.#peers.update(plan.peers, systemClock.now());
+    const keepalived = this.#keepalived;
+    if (keepalived.hasExited) {
+      await keepalived.stop();
+      return "keepalived has exited; the host's system log has its messages";
+    }
+    const link = this.#findLink(address);
+    const source = typeof link === "string" ? "" : link.source;
+    const step = chooseStep(plan, source, keepalived.instance?.address);
+    if (step === "stop") await keepalived.stop();
+    if (typeof link === "string") return link;
+    // A cloud's network answers ARP requests itself.
+    if (step === "probe" && !this.#takeover) {
+      const mac = await findOwner(address, link, this.#stopping.signal);
+      if (plan !== this.#options.orders().plan || this.#stopping.signal.aborted) return undefined;
+      if (mac !== undefined) return `the address is in use by ${mac}`;
+    }
+    const routerId = 1 + (digest(this.#options.swarmId).readUInt16BE() % 255);
+    if (step === "run" || step === "probe")
+      await keepalived.run({ ...link, address, peers, routerId });
+    return undefined;
+  }
+
+  /** Returns why the address is, or would be, served badly here. */
+  async #compete(): Promise<string | undefined> {
+    const { instance } = this.#keepalived;
+    const isHolder = this.#isHolder();
+    if (!isHolder) this.#takeover?.cancel();
+    if (instance === undefined) return undefined;
+    if (isHolder) this.#takeover?.hold(instance, this.#keepalived.takeElection());
+    const serving = this.#options.judge();
+    const grade = this.#takeover?.failure ? "unable" : serving?.grade;
+    const rank = isHolder ? "holder" : instance.peers.indexOf(instance.source);
+    this.#keepalived.beat(grade && toPriority(grade, rank));
+    return this.#takeover?.failure || (isHolder ? serving?.reason : undefined);
+  }
+
+  #publish(address: string, problem: string): void {
+    const { instance } = this.#keepalived;
+    const link = this.#findLink(address);
+    const source = typeof link === "string" ? (instance?.source ?? "") : link.source;
+    const role = instance?.address !== address ? "none" : this.#isHolder() ? "holder" : "standby";
+    const report: FloatingIpReport = {
+      address,
+      source,
+      peers: instance?.peers.join() ?? "",
+      role,
+      problem,
+    };
+    const text = address && JSON.stringify(report);
+    if (text === this.report) return;
+    this.report = text;
+    this.#options.log.info("the state of the floating IP has changed", { address, role, problem });
+    this.#options.changed();
+  }
+
+  #isHolder(): boolean {
+    return this.#keepalived.instance !== undefined && floatingIpLabel in networkInterfaces();
+  }
+
+  #findLink(address: string): Link | string {
+    if (process.getuid?.() !== 0) return "swarmd does not run as root";
+    if (!isKeepalivedInstalled()) return "keepalived is not installed";
+    return chooseLink(address, listOwnLinks(), this.#takeover && this.#options.orders().ownAddress);
+  }
+}
+
+function digest(text: string): Buffer {
+  return createHash("sha256").update(text).digest();
+}
+
+/** Returns the MAC address that answers for an address. Node.js has no raw sockets, so a datagram makes the kernel ask. */
+async function findOwner(
+  address: string,
+  { device }: Link,
+  signal: AbortSignal,
+): Promise<string | undefined> {
+  await changeLinks([`neighbor flush to ${address} dev ${device}`]);
+  const socket = createSocket("udp4").on("error", () => undefined);
+  sendDatagram(socket, new Uint8Array(1), discardPort, address);
+  await pause(systemClock, probeMs, signal);
+  socket.close();
+  const words = ["neighbor", "show", "to", address, "dev", device];
+  return (await readKernel<{ readonly lladdr?: string }>("ip", words))[0]?.lladdr;
+}
+
+/** Whether the host is shutting down, or swarmd has been removed or replaced by a release that ignores keepalived. */
+async function isLastStop(): Promise<boolean> {
+  const system = spawnSync("systemctl", ["is-system-running"], { timeout: retryMs });
+  if (String(system.stdout).trim() === "stopping") return true;
+  const [, program = ""] = process.argv;
+  const installed = await readFile(program).catch(() => undefined);
+  return !program.endsWith(".ts") && !installed?.includes(floatingIpLabel);
+}

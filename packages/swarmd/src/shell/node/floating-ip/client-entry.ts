@@ -1,0 +1,124 @@
+// Attracts clients to this node while it can serve them: with the floating IP, and with an endpoint for load balancers.
+import { readFile } from "node:fs/promises";
+import { getCodec } from "@swarmkit/proto";
+import type { FloatingIpPlan, SessionMessage } from "@swarmkit/proto/types";
+import { dataPathAddressOf } from "@swarmkit/spec/overlay";
+import { isHostAddress } from "@swarmkit/spec/policies";
+import {
+  judgeServing,
+  type Serving,
+  type ServingFacts,
+} from "../../../core/floating-ip/election.ts";
+import { isEqual } from "../../../core/lib/equal.ts";
+import { atomicWrite } from "../../base/atomic-file.ts";
+import type { HttpListener, Page } from "../../base/http-listener.ts";
+import { messageOf } from "../../base/message-of.ts";
+import type { Candidate, CandidateOptions } from "./candidate.ts";
+
+export interface ClientEntryOptions extends Omit<CandidateOptions, "judge" | "orders"> {
+  /** Keeps the orders for a start without a quorum. */
+  readonly file: string;
+  /** Undefined while swarmd is starting. */
+  readonly facts: () => Omit<ServingFacts, "hasGateway" | "isDrained"> | undefined;
+}
+
+const noPlan: FloatingIpPlan = { address: "", peers: [], holderPeers: [], hasGateway: false };
+
+export class ClientEntry {
+  readonly #options: ClientEntryOptions;
+  #orders = { plan: noPlan, isDrained: false, ownAddress: "" };
+  #candidate: Candidate | undefined;
+  #listener: HttpListener | undefined;
+  #saving = Promise.resolve();
+  #isStopped = false;
+
+  constructor(options: ClientEntryOptions) {
+    this.#options = options;
+  }
+
+  get report(): string | undefined {
+    return this.#candidate?.report;
+  }
+
+  async open(): Promise<void> {
+    const { file, flags, swarmId } = this.#options;
+    const saved = await readFile(file, "utf8")
+      .then(JSON.parse)
+      .catch(() => undefined);
+    if (saved?.swarmId === swarmId) this.#orders = saved.orders;
+    if (saved !== undefined) await this.#wake();
+    if (flags.listenHealth === undefined) return;
+    const { HttpListener, HttpRefusal } = await import("../../base/http-listener.ts");
+    const ready = (): Page => {
+      const reason = this.#judge()?.reason ?? "swarmd is starting";
+      if (reason !== "") throw new HttpRefusal(503, reason);
+      return { contentType: "text/plain", text: "ready\n" };
+    };
+    const pages = { "/ready": ready };
+    this.#listener = await HttpListener.open({
+      flag: "--listen-health",
+      address: flags.listenHealth,
+      pages,
+    });
+  }
+
+  /** The last plan stays in effect under a leader that sends none. */
+  observe({ $unknown = [], node }: SessionMessage): void {
+    if (node === undefined || this.#isStopped) return;
+    const before = this.#orders;
+    const [plan = before.plan] = $unknown.flatMap(
+      (field) => getCodec("SessionFloatingIp").decode(field).plan ?? [],
+    );
+    if (plan.address !== "" && ![plan.address, ...plan.peers].every(isHostAddress)) return;
+    const isDrained = node.spec.availability === "DRAIN";
+    const orders = { plan, isDrained, ownAddress: dataPathAddressOf(node) };
+    if (isEqual(orders, before)) return;
+    this.#orders = orders;
+    if (plan.address || before.plan.address || this.#listener) this.#save();
+    if (plan.address) void this.#wake();
+  }
+
+  async handOver(): Promise<void> {
+    await this.#candidate?.handOver();
+  }
+
+  /** Unless it is released, the address stays for the next swarmd. */
+  async stop(options: { readonly releases: boolean }): Promise<void> {
+    this.#isStopped = true;
+    this.#listener?.close();
+    await this.#candidate?.stop(options).catch((error) => this.#warn("release", error));
+    await this.#saving;
+  }
+
+  async #wake(): Promise<void> {
+    const { Candidate } = await import("./candidate.ts");
+    if (this.#isStopped) return;
+    const isFirst = this.#candidate === undefined;
+    this.#candidate ??= new Candidate({
+      ...this.#options,
+      orders: () => this.#orders,
+      judge: () => this.#judge(),
+    });
+    this.#candidate.wake();
+    if (isFirst) this.#options.changed();
+  }
+
+  #judge(): Serving | undefined {
+    const facts = this.#options.facts();
+    const { isDrained, plan } = this.#orders;
+    return facts && judgeServing({ ...facts, isDrained, hasGateway: plan.hasGateway });
+  }
+
+  /** Omits the holder's peers, which may have changed by the next start. */
+  #save(): void {
+    const { file, swarmId } = this.#options;
+    const orders = { ...this.#orders, plan: { ...this.#orders.plan, holderPeers: [] } };
+    this.#saving = this.#saving
+      .then(() => atomicWrite(file, JSON.stringify({ swarmId, orders }), 0o600))
+      .catch((error) => this.#warn("save", error));
+  }
+
+  #warn(action: string, error: unknown): void {
+    this.#options.log.warn(`cannot ${action} the floating IP`, { reason: messageOf(error) });
+  }
+}

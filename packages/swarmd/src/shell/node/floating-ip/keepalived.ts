@@ -1,0 +1,137 @@
+// swarmd's own keepalived process. It outlives swarmd, and shares no file with another keepalived on the host.
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { floatingIpLabel } from "@swarmkit/spec/floating-ip";
+import {
+  allowPeers,
+  toKeepalivedConfig,
+  type VrrpInstance,
+} from "../../../core/floating-ip/keepalived-config.ts";
+import { systemClock } from "../../base/clock.ts";
+import { pause } from "../../base/pause.ts";
+import { signalGroup } from "../../base/signal-group.ts";
+import {
+  findProcess,
+  type HostProcess,
+  isAlive,
+  signalIfThere,
+} from "../../worker/executor/host-process.ts";
+import {
+  changeFirewall,
+  changeLinks,
+  readFirewallChain,
+} from "../../worker/network/kernel-tools.ts";
+import { findExecutable } from "../../worker/process/find-executable.ts";
+
+const stopMsMax = 3000;
+const pollMs = 50;
+const firewallCheckMs = 5000;
+const searchPath = `${process.env["PATH"]}:/usr/sbin`;
+
+export function isKeepalivedInstalled(): boolean {
+  return findExecutable("keepalived", { searchPath, directory: "/" }) !== undefined;
+}
+
+export class Keepalived {
+  readonly #directory: string;
+  #started: { readonly instance: VrrpInstance; readonly daemon: HostProcess } | undefined;
+  #firewallDueAt = 0;
+
+  /** Adopts the process of an earlier swarmd. The directory is in memory, so a hung disk cannot block its use. */
+  constructor(directory: string) {
+    this.#directory = directory;
+    const text = this.#read("started.json");
+    this.#started = text === undefined ? undefined : JSON.parse(text);
+  }
+
+  get instance(): VrrpInstance | undefined {
+    return this.#started?.instance;
+  }
+
+  get hasExited(): boolean {
+    return this.#started !== undefined && !isAlive(this.#started.daemon);
+  }
+
+  /** Starts keepalived, or reloads it if its configuration has changed. A reload keeps the address. */
+  async run(instance: VrrpInstance): Promise<void> {
+    if (instance.address !== this.instance?.address) await this.stop();
+    mkdirSync(this.#directory, { recursive: true, mode: 0o700 });
+    const config = toKeepalivedConfig(instance, this.#directory);
+    const isChanged = config !== this.#read("keepalived.conf");
+    if (isChanged || systemClock.now() >= this.#firewallDueAt) await this.#allow(instance.peers);
+    this.#write("keepalived.conf", config);
+    if (isChanged && this.#started) signalIfThere(this.#started.daemon.pid, "SIGHUP");
+    this.#started = { instance, daemon: this.#started?.daemon ?? (await this.#spawn()) };
+    this.#write("started.json", JSON.stringify(this.#started));
+  }
+
+  /** Tells keepalived that swarmd is alive. Without a priority, the previous one stays. */
+  beat(priority: number | undefined): void {
+    if (priority !== undefined) this.#write("priority", `${priority}\n`);
+    for (const name of ["alive", "informed"]) writeFileSync(this.#path(name), "");
+  }
+
+  /** Whether this node has won an election since the last call, possibly against a second holder. */
+  takeElection(): boolean {
+    const isElected = existsSync(this.#path("elected"));
+    if (isElected) rmSync(this.#path("elected"));
+    return isElected;
+  }
+
+  /** On SIGTERM, a holder tells its peers to take over at once. */
+  async stop(): Promise<void> {
+    if (!existsSync(this.#directory)) return;
+    const daemon = this.#started?.daemon;
+    if (daemon && isAlive(daemon)) {
+      signalIfThere(daemon.pid, "SIGTERM");
+      const timeout = AbortSignal.timeout(stopMsMax);
+      while (isAlive(daemon) && !timeout.aborted) await pause(systemClock, pollMs, timeout);
+      signalGroup(daemon.pid, "SIGKILL");
+    }
+    // A keepalived that was killed leaves the address behind.
+    await changeLinks([`address flush label ${floatingIpLabel}`], { isForced: true });
+    await this.#allow([]);
+    rmSync(this.#directory, { recursive: true, force: true });
+    this.#started = undefined;
+  }
+
+  async #spawn(): Promise<HostProcess> {
+    this.beat(0);
+    const words = [
+      "--dont-fork",
+      "--vrrp",
+      `--use-file=${this.#path("keepalived.conf")}`,
+      `--pid=${this.#path("keepalived.pid")}`,
+      `--vrrp_pid=${this.#path("vrrp.pid")}`,
+    ];
+    const env = { PATH: searchPath };
+    const child = spawn("keepalived", words, { cwd: "/", detached: true, env, stdio: "ignore" });
+    child.unref();
+    await once(child, "spawn");
+    const daemon = findProcess(child.pid ?? 0);
+    if (daemon === undefined) throw new Error("keepalived exited at once");
+    return daemon;
+  }
+
+  /** Behind a firewall such as ufw, every candidate would hold the address. */
+  async #allow(peers: readonly string[]): Promise<void> {
+    this.#firewallDueAt = systemClock.now() + firewallCheckMs;
+    await changeFirewall(allowPeers(await readFirewallChain("INPUT"), peers));
+  }
+
+  #path(name: string): string {
+    return join(this.#directory, name);
+  }
+
+  #read(name: string): string | undefined {
+    return existsSync(this.#path(name)) ? readFileSync(this.#path(name), "utf8") : undefined;
+  }
+
+  #write(name: string, text: string): void {
+    if (this.#read(name) === text) return;
+    writeFileSync(this.#path("new"), text);
+    renameSync(this.#path("new"), this.#path(name));
+  }
+}
