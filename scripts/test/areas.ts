@@ -50,7 +50,7 @@ export const areas: Readonly<Record<string, Area>> = {
   ),
   executors: area(
     `container-* docker-executor docker-meddling docker-networks host-access host-chaos leftovers-docker process-*
-     masked-values node-faults one-off-tasks pod* port-forward restart* service-* task-exec`,
+     masked-values node-faults one-off-tasks pod* port-forward restart* service-* task-exec watchdog`,
     core("agent container engine-exchange log-search"),
     shell("log-search worker/agent worker/docker worker/executor worker/logs worker/process"),
     spec("cdi pods"),
@@ -70,6 +70,7 @@ export const areas: Readonly<Record<string, Area>> = {
     core("zone"),
     shell("dns worker/network/dns"),
   ),
+  fencing: area("fencing watchdog", ["packages/spec/src/fencing.ts"]),
   gossip: area("dockerd-networks engine-*", core("gossip"), shell("gossip")),
   gateway: area(
     "acme-client gateway* shop",

@@ -1,12 +1,14 @@
 // What an agent reports about its host and its tasks while a real engine, its runtime or a disk fails.
 import { execFileSync } from "node:child_process";
 import { subscribe, unsubscribe } from "node:diagnostics_channel";
-import { closeSync, mkdirSync, openSync, readdirSync, rmSync } from "node:fs";
+import { closeSync, existsSync, mkdirSync, openSync, readdirSync, rmSync } from "node:fs";
 import { basename, join } from "node:path";
 import { beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import type { DeepPartial, Task, TaskSpec } from "../../packages/proto/gen/types.ts";
+import { leaseExpiredError } from "../../packages/spec/src/fencing.ts";
 import { hostFaultsOf, isHostFailure } from "../../packages/spec/src/fitness/index.ts";
 import { joinMembers, listMembers } from "../../packages/spec/src/pods/index.ts";
+import { stopAfterPolicy } from "../../packages/spec/src/policies/index.ts";
 import { systemClock as clock } from "../../packages/swarmd/src/shell/base/clock.ts";
 import { silentLogger as log } from "../../packages/swarmd/src/shell/base/log.ts";
 import { withinLimit } from "../../packages/swarmd/src/shell/base/within-limit.ts";
@@ -14,10 +16,15 @@ import { makeTempDir } from "../../packages/swarmd/src/shell/manager/raft/testin
 import { Agent } from "../../packages/swarmd/src/shell/worker/agent/agent.ts";
 import { HostMonitor } from "../../packages/swarmd/src/shell/worker/agent/host-monitor.ts";
 import { Journal } from "../../packages/swarmd/src/shell/worker/agent/journal.ts";
+import {
+  LeaseRunner,
+  type LeaseSource,
+} from "../../packages/swarmd/src/shell/worker/agent/lease-runner.ts";
 import { DockerExecutor } from "../../packages/swarmd/src/shell/worker/docker/docker-executor.ts";
 import { aNode } from "../../packages/swarmd/src/testing/builders.ts";
 import { FakeDispatcher } from "../../packages/swarmd/src/testing/fake-dispatcher.ts";
 import { readIfThere } from "../../scripts/lib/base/read-if-there.ts";
+import { waitUntil } from "../../scripts/lib/base/run.ts";
 import { GoEngine, hasGoEngine } from "../../scripts/lib/hosts/go-engine.ts";
 import { ensureTestImage } from "../../scripts/lib/images/test-image.ts";
 import { anEngineTask } from "../lib/specs/engine-task.ts";
@@ -30,6 +37,14 @@ let manager: FakeDispatcher;
 let stopAgent: () => Promise<void>;
 /** The manager of the node with the hung mount. The tests before the one that reads it fill the two minutes of its timeout. */
 let hungManager: FakeDispatcher;
+const released = new Set<string>();
+const source: LeaseSource = {
+  async renew({ taskIds, releasedTaskIds }) {
+    for (const id of releasedTaskIds) released.add(id);
+    return taskIds.map((taskId) => ({ taskId, durationMs: 5000 }));
+  },
+  disconnect() {},
+};
 
 describe.runIf(hasGoEngine("node faults"))("a node", () => {
   beforeAll(startOnHungMount);
@@ -38,6 +53,7 @@ describe.runIf(hasGoEngine("node faults"))("a node", () => {
   test("stops a container whose start was the last response of its engine", testUninspected);
   test("keeps its tasks when an engine with live-restore crashes", testLiveRestore);
   test("is unfit if its runtime is broken, but not if a service is", testRuntime);
+  test("fences its tasks without swarmd and the engine", testFencing);
   test("fails the tasks on a hung mount, and runs the others", testHungMount);
   test("runs tasks while its state directory hangs or is read-only", testDisk);
   test("follows its tasks while the engine's disk hangs", testEngineDisk);
@@ -101,6 +117,58 @@ async function testHung(program: string): Promise<void> {
   await run("next");
   expect(readIfThere(at("late"))).toBe("");
   expect(manager.statuses.get("kept")).toMatchObject({ state: "RUNNING", message: "started" });
+}
+
+async function testFencing(): Promise<void> {
+  await open();
+  const until = (what: string, check: () => boolean) =>
+    waitUntil(() => check() || undefined, { what, timeoutMs: 60_000 });
+  const labels = { [stopAfterPolicy.label]: "5s" };
+  const fenced = { container: { labels, readOnly: true, stopGracePeriod: { seconds: 2 } } };
+  const [main] = listMembers(build("pod", fenced).spec);
+  const [side] = listMembers(build("side", {}).spec);
+  const pod = joinMembers([
+    { ...main, name: "app" },
+    { ...side, name: "side", kind: "SIDECAR", volumesFrom: ["app"] },
+  ]);
+  const late = assign("late", fenced, "READY");
+  const [drained] = await Promise.all([
+    run("drained", fenced),
+    run("paused", fenced),
+    run("done", fenced),
+    run("pod", pod),
+    manager.reported("late", "READY"),
+  ]);
+  const containerOf = (id: string) => manager.statuses.get(id)?.container?.containerId ?? "";
+  await engine.docker("pause", containerOf("paused"));
+  await stopAgent();
+  await startAgent();
+  manager.assign({ ...drained, desiredState: "SHUTDOWN" });
+  await until("a release", () => released.size > 0);
+  expect([...released]).toEqual(["drained"]);
+  await expect(engine.docker("start", containerOf("drained"))).rejects.toThrow("permit");
+
+  const containerd = Number(sh(`pgrep -xP ${engine.pid} containerd`));
+  process.kill(containerd, "SIGSTOP");
+  manager.assign({ ...late, desiredState: "RUNNING" });
+  const hasPermit = () => existsSync(`/dev/shm/swarmkit-${nodeId}/late.hosts/permit`);
+  await until("a grant", hasPermit);
+  await stopAgent();
+  process.kill(Math.min(...findPids("done")), "SIGUSR1");
+  await until("the watchdogs", () => ["pod", "side", "paused"].flatMap(findPids).length === 0);
+  expect(readIfThere(at("side"))).toBe("started\nstopped\n");
+  await until("the last lease to expire", () => !hasPermit());
+
+  process.kill(containerd, "SIGCONT");
+  await startAgent();
+  for (const id of ["pod", "paused", "late"])
+    expect(await manager.reported(id, "COMPLETE")).toMatchObject({
+      state: "FAILED",
+      err: leaseExpiredError,
+    });
+  expect((await manager.reported("done", "COMPLETE")).state).toBe("COMPLETE");
+  expect(readIfThere(at("late"))).toBe("");
+  await until("all releases", () => released.size === 5);
 }
 
 async function testUninspected(): Promise<void> {
@@ -272,6 +340,7 @@ async function startAgent(): Promise<void> {
     journal: await Journal.open(at("state/tasks"), log),
     connect: manager.connect,
     describe: async () => ({ ...(await host.describe()), fips: false, csiInfo: [] }),
+    openLeases: async () => new LeaseRunner({ source, clock, log }),
     prng: Math.random,
     clock,
     log,

@@ -17,6 +17,7 @@ import { type ExchangeTarget, readOnlyTarget } from "../worker/agent/exchange-ta
 import { forwardTarget } from "../worker/agent/forward-target.ts";
 import { HostMonitor } from "../worker/agent/host-monitor.ts";
 import { Journal } from "../worker/agent/journal.ts";
+import type { LeaseRunner } from "../worker/agent/lease-runner.ts";
 import { projectTarget } from "../worker/agent/project-target.ts";
 import { LogArchive } from "../worker/logs/log-archive.ts";
 import type { UsageSampler } from "../worker/usage/usage-sampler.ts";
@@ -91,6 +92,7 @@ export async function createAgent(parts: NodeParts, options: NodeAgentOptions): 
       }),
     handOver: () => entry.handOver(),
     exchangeTargets: await listTargets(parts, options),
+    openLeases: () => openLeases(parts, log),
     callForVolume: (request) => storage.perform(request),
     log,
     observer: {
@@ -116,6 +118,12 @@ export async function createAgent(parts: NodeParts, options: NodeAgentOptions): 
       },
     },
   });
+}
+
+async function openLeases(parts: NodeParts, log: Logger): Promise<LeaseRunner> {
+  const { LeaseClient } = await import("./lease-client.ts");
+  const { LeaseRunner } = await import("../worker/agent/lease-runner.ts");
+  return new LeaseRunner({ source: new LeaseClient(parts), clock: systemClock, log });
 }
 
 async function listTargets(

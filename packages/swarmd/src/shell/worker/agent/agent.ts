@@ -24,6 +24,7 @@ import { EngineExchanges } from "./engine-exchanges.ts";
 import type { ExchangeTarget } from "./exchange-target.ts";
 import type { HostMonitor } from "./host-monitor.ts";
 import type { AgentJournal } from "./journal.ts";
+import type { LeaseRunner } from "./lease-runner.ts";
 import { LeftoverSweeper } from "./leftover-sweeper.ts";
 import { LogSender } from "./log-sender.ts";
 import { SessionRunner } from "./session-runner.ts";
@@ -54,6 +55,7 @@ export interface AgentOptions {
   readonly callForVolume?: (request: NodeVolumeRequest) => Promise<ResourceOutcome>;
   /** Resolves when outside clients have moved to another node, if this one is about to stop serving them. */
   readonly handOver?: () => Promise<void>;
+  readonly openLeases?: () => Promise<LeaseRunner>;
   readonly exchangeTargets?: readonly ExchangeTarget[];
   readonly log: Logger;
   readonly observer?: AgentObserver;
@@ -103,6 +105,7 @@ export class Agent {
       executor,
       describe,
       log,
+      openLeases: options.openLeases,
       beforeStart: () => this.#sweeper.settled(),
       reportFaults: () => this.#reportFaults(),
       finished: (taskId, call, outcome) =>

@@ -3,6 +3,7 @@
 
 import { inspect } from "node:util";
 import type { Task } from "@swarmkit/proto/types";
+import { leaseDurationMs } from "@swarmkit/spec/fencing";
 import { hostFailurePrefix } from "@swarmkit/spec/fitness";
 import { isPod } from "@swarmkit/spec/pods";
 import type { CallOutcome, ControllerCall, Observation } from "../../../core/agent/call.ts";
@@ -16,11 +17,13 @@ import { messageOf } from "../../base/message-of.ts";
 import { readFiles } from "../executor/memory-files.ts";
 import {
   type Controller,
+  cannotFence,
   type Executor,
   ExecutorError,
   type TaskExit,
   UnhealthyError,
 } from "../executor/port.ts";
+import type { LeaseRunner } from "./lease-runner.ts";
 import { type DescribeNode, expandTask, makeFiles, mountVolumes } from "./task-inputs.ts";
 
 /** Removes a task's secrets, environment values and driver options from a text. Never rejects. */
@@ -50,6 +53,8 @@ export interface ControllerRunnerOptions {
   readonly volumes?: VolumeGuard | undefined;
   /** Checks the host. A fault that it finds reaches the managers before any later status. Never rejects. */
   readonly reportFaults?: () => Promise<boolean>;
+  /** Called for the first fenced task. If omitted, such tasks are rejected. */
+  readonly openLeases?: (() => Promise<LeaseRunner>) | undefined;
   /** Called once for each `run`, always asynchronously. */
   readonly finished: (taskId: string, call: ControllerCall, outcome: CallOutcome) => void;
 }
@@ -76,6 +81,7 @@ export class ControllerRunner {
   > = new Map();
   /** Each task's last retryable error. It can repeat every second, and masking scans all of the task's secrets. */
   readonly #retried: Map<string, { readonly text: string; readonly message: string }> = new Map();
+  #leases: Promise<LeaseRunner> | undefined;
   #isClosed = false;
 
   constructor(options: ControllerRunnerOptions) {
@@ -107,6 +113,7 @@ export class ControllerRunner {
     this.#isClosed = true;
     for (const { abort } of this.#running.values()) abort.abort();
     await Promise.all([...this.#running.values()].map(({ ended }) => ended));
+    (await this.#leases)?.close();
     for (const taskId of [...this.#controllers.keys()]) this.forget(taskId);
   }
 
@@ -116,7 +123,9 @@ export class ControllerRunner {
     let controller: Controller | undefined;
     try {
       controller = call === "restart" ? this.#replaceController(task) : this.#controller(task);
-      const exit = await this.#perform(controller, taskCall, signal);
+      const exit = await (leaseDurationMs(task) === undefined
+        ? this.#perform(controller, taskCall, signal)
+        : this.#performFenced(controller, taskCall, signal));
       const observed = await this.#observe(controller, call, exit, mask);
       if (exit?.isHostFailure || exit?.isInterrupted) await this.#options.reportFaults?.();
       return { type: "done", ...(exit && { exit: await maskExit(exit, mask) }), observed };
@@ -126,6 +135,21 @@ export class ControllerRunner {
       if (controller === undefined && call === "remove") return { type: "done" };
       return this.#toFailure(error, { task, call, controller, mask });
     }
+  }
+
+  async #performFenced(
+    controller: Controller,
+    taskCall: TaskCall,
+    signal: AbortSignal,
+  ): Promise<TaskExit | undefined> {
+    const perform = (own: AbortSignal): Promise<TaskExit | undefined> =>
+      this.#perform(controller, taskCall, own);
+    this.#leases ??= this.#options.openLeases?.();
+    const [leases, fence] = await Promise.all([this.#leases, controller.openFence?.()]);
+    if (leases && fence)
+      return await leases.run({ ...taskCall, controller, perform }, fence, signal);
+    if (specCalls.has(taskCall.call)) throw new ExecutorError("rejected", cannotFence);
+    return await perform(signal);
   }
 
   async #perform(

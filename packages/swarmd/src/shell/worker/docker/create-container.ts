@@ -3,7 +3,7 @@
 import { mkdir } from "node:fs/promises";
 import type { Mount, Task } from "@swarmkit/proto/types";
 import { type Permission, pullPolicy, readTaskPolicy } from "@swarmkit/spec/policies";
-import type { ContainerCreateOptions } from "dockerode";
+import type { ContainerCreateOptions, MountSettings } from "dockerode";
 import { orAborted } from "../../base/or-aborted.ts";
 import { memoryDirectory } from "../executor/memory-files.ts";
 import { ExecutorError, type TaskFile } from "../executor/port.ts";
@@ -47,6 +47,8 @@ interface Creation extends CreationOptions {
   readonly rules: FileRules | undefined;
   readonly links: PodLinks;
   readonly isInPod: boolean;
+  /** Set for a fenced task. */
+  readonly permit: MountSettings | undefined;
 }
 
 export async function createContainer(creation: Creation, signal: AbortSignal): Promise<void> {
@@ -72,6 +74,7 @@ export async function createContainer(creation: Creation, signal: AbortSignal): 
     ...joined,
     ...links.config,
   };
+  if (creation.permit) HostConfig.Mounts = [...(HostConfig.Mounts ?? []), creation.permit];
   try {
     await createWithHostsFile(creation, { ...config, HostConfig }, signal);
   } catch (error) {

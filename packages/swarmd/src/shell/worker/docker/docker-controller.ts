@@ -13,7 +13,7 @@ import {
   toContainerName,
 } from "@swarmkit/spec/pods";
 import { isOneOff } from "@swarmkit/spec/records";
-import type { ContainerInspectInfo } from "dockerode";
+import type { ContainerInspectInfo, MountSettings } from "dockerode";
 import { isBoundToNode } from "../../../core/agent/local-restarts.ts";
 import { toMemberTask } from "../../../core/container/member-task.ts";
 import { aboutMember } from "../../../core/container/pod-lifecycle.ts";
@@ -21,7 +21,13 @@ import { selectFiles } from "../../../core/container/task-files.ts";
 import { stopGraceMs } from "../../../core/model/stop-grace.ts";
 import type { Logger } from "../../base/log.ts";
 import { endingFiles, removeFiles, writeFiles } from "../executor/memory-files.ts";
-import { type Controller, ExecutorError, type TaskExit, type TaskFile } from "../executor/port.ts";
+import {
+  type Controller,
+  cannotFence,
+  ExecutorError,
+  type TaskExit,
+  type TaskFile,
+} from "../executor/port.ts";
 import { announcing } from "./announce-addresses.ts";
 import type { AttachGate } from "./attach-gate.ts";
 import { findUnsigned } from "./check-signature.ts";
@@ -30,6 +36,7 @@ import { type CreationOptions, createContainer } from "./create-container.ts";
 import { StuckError } from "./engine-error.ts";
 import type { EngineEvents } from "./engine-events.ts";
 import { EngineFallback, type EngineFallbackOptions } from "./engine-fallback.ts";
+import { canFence, findCgroupRoot } from "./fencing-cgroups.ts";
 import { type FileRules, readFileRules } from "./file-rules.ts";
 import { findForeignVolume } from "./foreign-volumes.ts";
 import { type GatewayProxy, prepareProxy } from "./gateway-proxy.ts";
@@ -51,6 +58,7 @@ import { TaskContainer } from "./task-container.ts";
 import { removeVolumes } from "./task-volumes.ts";
 import { findUnsupported, usesSubpath } from "./unsupported.ts";
 import { ensureVolume } from "./volume-conflict.ts";
+import type { Watchdog } from "./watchdog.ts";
 
 /** The first API version that can mount a subdirectory of a volume. */
 const subpathApi = "1.45";
@@ -73,6 +81,7 @@ export class DockerController implements Controller {
   readonly #lifecycle: TaskContainer | Pod;
   readonly #fallback: EngineFallback;
   #task: Task;
+  #watchdog: Watchdog | undefined;
   #hasUsedClient = false;
 
   constructor(task: Task, options: DockerControllerOptions) {
@@ -116,7 +125,23 @@ export class DockerController implements Controller {
       }
     }
     const { mounted, rules } = await this.#writeFiles(files);
-    await endingFiles(this.#task, signal, this.#create(mounted, rules, signal));
+    const create = (permit?: MountSettings): Promise<void> =>
+      this.#create(mounted, rules, permit, signal);
+    await endingFiles(this.#task, signal, this.#watchdog?.withPermit(create) ?? create());
+  }
+
+  async openFence(): Promise<Watchdog> {
+    this.#watchdog ??= new (await import("./watchdog.ts")).Watchdog(this.#task, {
+      cgroupRoot: findCgroupRoot(),
+      inspect: async (signal) => {
+        if (!(await canFence(this.#options.engine)))
+          throw new ExecutorError("rejected", cannotFence);
+        return await Promise.all(
+          [...this.#containers.values()].map((it) => it.inspector.inspect(signal)),
+        );
+      },
+    });
+    return this.#watchdog;
   }
 
   async start(signal: AbortSignal): Promise<void> {
@@ -256,6 +281,7 @@ export class DockerController implements Controller {
   async #create(
     allFiles: readonly TaskFile[],
     rules: FileRules | undefined,
+    permit: MountSettings | undefined,
     signal: AbortSignal,
   ): Promise<void> {
     const members = listContainers(this.#task.spec);
@@ -267,6 +293,7 @@ export class DockerController implements Controller {
         container: find(member.name),
         files: selectFiles(allFiles, member),
         rules,
+        permit,
         isInPod: members.length > 1,
         links: await findLinks(member, members[0].name, (name) =>
           find(name).inspector.inspect(signal),

@@ -51,6 +51,7 @@ import {
 } from "./engine-events.ts";
 import type { DockerInfo } from "./engine-info.ts";
 import { EngineMonitor } from "./engine-monitor.ts";
+import { canFence } from "./fencing-cgroups.ts";
 import { readHostAddresses } from "./host-addresses.ts";
 import { removeHostsFile, taskIdOfDirectory } from "./hosts-file.ts";
 import { ImageCollector } from "./image-collector.ts";
@@ -127,6 +128,7 @@ export class DockerExecutor implements Executor {
   readonly #monitor: EngineMonitor;
   readonly #startCheck: StartCheck;
   #strayListener: (() => void) | undefined;
+  #canFence = false;
   #cdi: CdiDevices | undefined;
   #layerDirectory: string | undefined;
   #nodeId: string | undefined;
@@ -216,7 +218,9 @@ export class DockerExecutor implements Executor {
     const plain = toDescription(info, plugins, overlays, configured);
     const markers = (await keepsMarkers(this.#engine)) ? (["volume-markers"] as const) : [];
     const paths = (await seesHostPaths(this.#engine)) ? (["host-paths"] as const) : [];
-    const features = [...this.#allowed, ...paths, ...markers];
+    this.#canFence ||= await canFence(this.#engine);
+    const fencing = this.#canFence ? (["fencing"] as const) : [];
+    const features = [...this.#allowed, ...paths, ...markers, ...fencing];
     const description = withFeatures(plain, features, await this.#findCdiDevices(info));
     return this.networks?.preservesSourceIps ? withMeshCallers(description) : description;
   }

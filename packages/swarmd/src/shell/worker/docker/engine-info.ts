@@ -13,6 +13,7 @@ export interface DockerInfo {
   readonly Driver?: string;
   /** Pairs of a name and a value. */
   readonly DriverStatus?: readonly (readonly string[])[] | null;
+  readonly CgroupDriver?: string;
   readonly LiveRestoreEnabled?: boolean;
   /** Since API 1.46. */
   readonly Containerd?: { readonly Address?: string };
@@ -29,7 +30,10 @@ export interface DockerInfo {
 }
 
 /** Settings that do not change while the engine is running. */
-export type EngineSetup = Pick<DockerInfo, "DockerRootDir" | "LoggingDriver" | "SecurityOptions">;
+export type EngineSetup = Pick<
+  DockerInfo,
+  "CgroupDriver" | "DockerRootDir" | "LoggingDriver" | "SecurityOptions"
+>;
 
 /** Exactly one of the fields is set. */
 export interface DockerGenericResource {

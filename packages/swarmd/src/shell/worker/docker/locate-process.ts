@@ -30,13 +30,15 @@ export function locateOldest(containerId: string): HostProcess | "none" | undefi
       .flatMap((pid) => findProcess(pid) ?? [])
       .filter(isAlive)
       .sort((a, b) => Number(a.startTicks) - Number(b.startTicks) || a.pid - b.pid);
-    // Containers are visible from wherever the kernel's threads or the engine are.
-    const isWitness = (pid: number): boolean =>
-      /^(kthreadd|dockerd|containerd)/.test(readProcessFile(pid, "comm"));
-    return oldest ?? (pids.some(isWitness) ? "none" : undefined);
+    return oldest ?? (seesContainers(pids) ? "none" : undefined);
   } catch {
     return undefined;
   }
+}
+
+/** Containers are visible from wherever the kernel's threads or the engine are. */
+export function seesContainers(pids: readonly number[] = listPids()): boolean {
+  return pids.some((pid) => /^(kthreadd|dockerd|containerd)/.test(readProcessFile(pid, "comm")));
 }
 
 function isInside(pid: number, containerId: string): boolean {

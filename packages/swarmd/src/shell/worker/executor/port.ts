@@ -272,11 +272,30 @@ export interface TaskExit {
   readonly isHostFailure?: boolean;
 }
 
+/** Stops a task at a deadline without swarmd or the engine. Times are milliseconds since the host booted. */
+export interface TaskFence {
+  /** The last deadline, which survives a restart of swarmd but not a reboot. */
+  readonly until: number | undefined;
+  /** Whether the task still had processes when its lease ended. */
+  readonly hasFenced: boolean;
+  /** Called between the task's preparation and the first `extend`. */
+  prepare(signal: AbortSignal): Promise<void>;
+  /** Lets the task run until then. Throws if the lease was revoked or cannot be enforced. */
+  extend(until: number): void;
+  /** Resolves when the task has no processes and cannot start any. */
+  revoke(graceMs: number): Promise<void>;
+}
+
+export const cannotFence =
+  "this node cannot enforce --stop-after: run swarmd as root, directly on its Docker Engine's host";
+
 /**
  * Controls one task. At most one call runs at a time. When its signal aborts, a call rejects promptly and leaves a
  * state in which any call is valid. Failures are `ExecutorError`s.
  */
 export interface Controller {
+  /** Precedes every other call for a task that has `--stop-after`. Always returns the same fence. */
+  openFence?(): Promise<TaskFence>;
   /** Applies a new version of the same task. */
   update(task: Task): Promise<void>;
   /**
