@@ -190,6 +190,19 @@ test.each<[string, DeepPartial<ServiceSpec["task"]>]>([
   expect(listStarted(world)).toEqual(["node-2"]);
 });
 
+test.each([[[]], [[{ type: "BIND", source: "/mnt/nas", target: "/d" } as const]]])(
+  "a task with the mounts %j leaves a silent node that is still READY",
+  (mounts) => {
+    const { world, leader } = deploy(toSpec(fenced, { task: { container: { mounts } } }));
+    for (let count = 0; count < 5; count += 1) {
+      const before = listStarted(world);
+      leader.advance(waitMs);
+      expect(listStarted(world)).not.toEqual(before);
+      expect(leader.grants(world.wanted()[0]?.id ?? "")).toBe(true);
+    }
+  },
+);
+
 test("expired leases use neither restart attempts nor the delay, under any leader", () => {
   const restart = { condition: "ANY", maxAttempts: 1, delay: { seconds: 600 } } as const;
   const { world, leader } = deploy(toSpec(fenced, { task: { restart } }));

@@ -33,11 +33,13 @@ import { hostOf } from "../model/engine-support.ts";
 import { findServiceOf } from "../records/in-force.ts";
 import { listRecords } from "../records/records.ts";
 import { findDataNode, findReplaceAfterMs, isSticky } from "../records/slot-data.ts";
+import { replaceAfterMsOf } from "../records/task-liveness.ts";
 import type { ReadView } from "../store/types.ts";
 import { explainFailures, type Filter, judge } from "./filter.ts";
 import type { NodeInfo } from "./node-info.ts";
 import type { NodeSet } from "./node-set.ts";
 import { findSharedNode } from "./shared-place.ts";
+import { findExpiredNodeId } from "./slot-history.ts";
 import { awaitsRepair, findUnfitWait, type WaitContext } from "./unfit-wait.ts";
 
 export type HomeDecision =
@@ -101,6 +103,7 @@ export function chooseHome(
     return { kind: "wait", reason: formatAwaitedNode(name, home.hasData, obstacle, home.path) };
   };
   if (node === undefined) return home.isRequired ? wait(lostNodeObstacles.removed) : anywhere;
+  if (failsOver(task, home, view)) return anywhere;
   const user = home.hasData ? describeOtherUser(task, node.id, view) : undefined;
   const verdict = judge(filters, node);
   if (verdict === undefined) return user === undefined ? { kind: "assign", node } : wait(user);
@@ -117,6 +120,12 @@ export function chooseHome(
     mayReturn(node.node) || (user !== undefined && node.node.status.state !== "DOWN");
   if (home.isRequired || isTransient) return wait(obstacle);
   return findUnfitWait(view, task, home.hasData ? node.node : undefined, context) ?? anywhere;
+}
+
+/** An expired lease overrides the preference for the node of a bind mount, which may be on shared storage. */
+function failsOver(task: Task, home: Home, view: ReadView): boolean {
+  if (home.isRequired || findExpiredNodeId(task, view) !== home.nodeId) return false;
+  return listVolumeMounts(task).length === 0 && replaceAfterMsOf(view, task) === 0;
 }
 
 /** Returns the node that is importing a volume that the task would otherwise find empty. */

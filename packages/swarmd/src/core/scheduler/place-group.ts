@@ -1,8 +1,9 @@
 // Assigns as many of a group's tasks as fit. Nodes are compared in this order: suitable for the other users of its
-// volumes, fit, without pressure, with room that a hook need not borrow, not faulty, soft affinities as listed,
-// not known to lack the image, zones, strategy.
+// volumes, without an expired lease, fit, without pressure, with room that a hook need not borrow, not faulty,
+// soft affinities as listed, not known to lack the image, zones, strategy.
 // There are no scores, so a lesser criterion never outvotes a greater one.
 import type { Task } from "@swarmkit/proto/types";
+import { isFenced } from "@swarmkit/spec/fencing";
 import type { Millis } from "../lib/time.ts";
 import type { ReadView } from "../store/types.ts";
 import { lenderIdOf } from "./borrow-reservations.ts";
@@ -10,6 +11,7 @@ import type { Filter } from "./filter.ts";
 import { fitFilter, pressureFilter, resourceFilter } from "./filters.ts";
 import type { NodeInfo } from "./node-info.ts";
 import { PlacementTree } from "./placement-tree.ts";
+import { findExpiredNodeId } from "./slot-history.ts";
 import { findStrategy, seedOf } from "./strategy.ts";
 import { imageKey } from "./task-failures.ts";
 import { failureKey, type Rejection, type TaskGroup } from "./task-group.ts";
@@ -50,12 +52,20 @@ function listPreferences(group: TaskGroup, placement: GroupPlacement): readonly 
   const roomFilter = lenderIdOf(sample) === undefined ? undefined : resourceFilter(sample.spec);
   return [
     ...preferred,
+    ...avoidExpiredNodes(group, view),
     ...[fitFilter, pressureFilter].filter((filter) => !nodes.every((node) => filter.passes(node))),
     ...(roomFilter === undefined ? [] : [roomFilter]),
     ...(avoidsFaulty ? [soundFilter] : []),
     ...soft,
     ...preferNodesWithImage(group, placement, soundFilter),
   ];
+}
+
+function avoidExpiredNodes({ sample, tasks }: TaskGroup, view: ReadView): readonly Filter[] {
+  if (!isFenced(sample)) return [];
+  const waiting = [...tasks.ids()].flatMap((id) => view.get("task", id) ?? []);
+  const nodeIds = new Set(waiting.map((task) => findExpiredNodeId(task, view)));
+  return [{ reason: "unavailable", isStatic: true, passes: ({ id }) => !nodeIds.has(id) }];
 }
 
 /** Applies only to a service's sole task. Replicas must spread again as soon as the other nodes can get the image. */

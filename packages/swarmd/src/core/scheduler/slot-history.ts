@@ -1,6 +1,7 @@
 // Finds where the slot of a waiting task was last placed. A global service's slot is its node.
 import type { Task } from "@swarmkit/proto/types";
 import { compareTaskStates, isTerminal } from "@swarmkit/spec";
+import { hasLeaseExpired, isFenced } from "@swarmkit/spec/fencing";
 import { creationTime } from "../model/task-time.ts";
 import type { ReadView } from "../store/types.ts";
 
@@ -25,4 +26,10 @@ export function findLastPlaced(slot: SlotOf, view: ReadView): Task | undefined {
     .filter(({ nodeId, status }) => nodeId !== "" && compareTaskStates(status.state, "PENDING") > 0)
     .sort((left, right) => creationTime(left) - creationTime(right) || isLive(left) - isLive(right))
     .at(-1);
+}
+
+/** Returns the node on which the slot's lease has just expired. That node is probably lost, but may still be READY. */
+export function findExpiredNodeId(task: Task, view: ReadView): string | undefined {
+  const last = isFenced(task) ? findLastPlaced(task, view) : undefined;
+  return last !== undefined && hasLeaseExpired(last) ? last.nodeId : undefined;
 }
