@@ -6,7 +6,7 @@ import type {
   CarriedService,
   EndpointsMessage,
 } from "@swarmkit/proto/types";
-import { defaultPort } from "@swarmkit/spec/overlay";
+import { defaultPort, overlayPort } from "@swarmkit/spec/overlay";
 import { bare } from "./addresses.ts";
 import { EndpointSources } from "./endpoint-sources.ts";
 import type { EngineRecords } from "./engine-endpoints.ts";
@@ -22,8 +22,16 @@ export function mayServe(endpoint: CarriedEndpoint): boolean {
 }
 
 /** Chooses among the tasks of a service that this node can reach. Those on unfit nodes serve only if no others do. */
-export function chooseBackends(tasks: readonly CarriedEndpoint[]): readonly CarriedEndpoint[] {
+function chooseBackends(tasks: readonly CarriedEndpoint[]): readonly CarriedEndpoint[] {
   return tasks.filter(tasks.some(isActive) ? isActive : mayServe);
+}
+
+/** A `recovering` path answers again, but has not yet proved stable. */
+export type Avoidance = "dead" | "recovering";
+
+/** A firewall can block one network's UDP port and leave the others open. */
+export function pathIdOf(nodeId: string, port: number): string {
+  return `${nodeId}:${port}`;
 }
 
 export class EndpointMap {
@@ -59,8 +67,8 @@ export class EndpointMap {
   /** For each network, the value of the change counter at its latest change. */
   readonly #revisions = new Map<string, number>();
   #changeCount = 0;
-  /** The IDs of the nodes that this node cannot reach, and of the local tasks that are dead. */
-  readonly #avoided = new Set<string>();
+  /** By the ID of a path or a local task. */
+  readonly #avoided = new Map<string, Avoidance>();
   /** The VXLAN UDP port for networks that do not set their own. */
   dataPathPort: number = defaultPort;
   /** This node's `--data-path-addr`. */
@@ -120,19 +128,38 @@ export class EndpointMap {
   backendsOf(networkId: string, serviceId: string): readonly CarriedEndpoint[] {
     const tasks = this.tasksOfService(networkId, serviceId);
     if (this.#avoided.size === 0) return tasks.filter(isActive);
-    const usable = chooseBackends(
-      tasks.filter(
-        ({ nodeId, taskId }) => !this.#avoided.has(nodeId) && !this.#avoided.has(taskId),
-      ),
+    const port = this.portOf(networkId);
+    const groups = Map.groupBy(
+      tasks.filter(mayServe),
+      ({ nodeId, taskId }) =>
+        this.#avoided.get(taskId) ?? this.#avoided.get(pathIdOf(nodeId, port)),
     );
-    return usable.length > 0 ? usable : tasks.filter(isActive);
+    const usable = groups.get(undefined) ?? groups.get("recovering");
+    return usable ? chooseBackends(usable) : tasks.filter(isActive);
   }
 
-  /** Records what this node has seen of a node or a task. Returns true if that is a change. */
-  avoid(id: string, isAvoided: boolean): boolean {
-    if (this.#avoided.has(id) === isAvoided) return false;
-    if (isAvoided) this.#avoided.add(id);
-    else this.#avoided.delete(id);
+  /** Returns the endpoints whose open connections are reset: those behind a dead path, except a service's last backends. */
+  lostEndpointsOf(networkId: string): readonly CarriedEndpoint[] {
+    if (this.#avoided.size === 0) return [];
+    const port = this.portOf(networkId);
+    const lost = this.endpointsOf(networkId).filter(
+      ({ nodeId }) => this.#avoided.get(pathIdOf(nodeId, port)) === "dead",
+    );
+    const serviceIds = new Set(lost.map(({ serviceId }) => serviceId));
+    const kept = new Set([...serviceIds].flatMap((id) => this.backendsOf(networkId, id)));
+    return lost.filter((endpoint) => !kept.has(endpoint));
+  }
+
+  /** The UDP port that carries a network. */
+  portOf(networkId: string): number {
+    return overlayPort(this.#networks.get(networkId)?.options ?? {}, this.dataPathPort);
+  }
+
+  /** Records what this node has seen of a path or a local task. Returns true if that is a change. */
+  avoid(id: string, avoidance: Avoidance | undefined): boolean {
+    if (this.#avoided.get(id) === avoidance) return false;
+    if (avoidance === undefined) this.#avoided.delete(id);
+    else this.#avoided.set(id, avoidance);
     for (const networkId of this.#networks.keys()) this.#noteChange(networkId);
     return true;
   }

@@ -83,7 +83,7 @@ export interface NetworkPlan {
   readonly localAddresses: readonly string[];
   /** On an isolated network, the addresses of the only local tasks that may open connections. Otherwise undefined. */
   readonly proxyAddresses: readonly string[] | undefined;
-  /** The addresses of unhealthy tasks that keep running, on any node. */
+  /** The addresses of unhealthy tasks that keep running, on any node, and of tasks that this node has lost. */
   readonly unroutedAddresses: readonly string[];
 }
 
@@ -118,6 +118,7 @@ export function planNetwork(
   const local = ownTasks.map(toAddresses);
   const isProxy = ({ serviceId }: CarriedEndpoint): boolean =>
     map.services.get(serviceId)?.name === gatewayName;
+  const lost = new Set(map.lostEndpointsOf(id));
   const host = own.nodeAddress;
   const underlay = { isVersion6: isIpv6(host) };
   // Older managers ignore `--data-path-addr` and advertise a different address to the other nodes.
@@ -153,7 +154,7 @@ export function planNetwork(
       ? ownTasks.filter(isProxy).map(({ address }) => bare(address))
       : undefined,
     unroutedAddresses: tasks
-      .filter(({ unrouted }) => unrouted)
+      .filter((task) => task.unrouted || lost.has(task))
       .map(toAddresses)
       .flatMap(({ address, version6Address }) =>
         hasIpv6 ? [address, version6Address] : [address],

@@ -23,7 +23,7 @@ test("each peer is probed once, on the ingress network if both nodes are on it",
       aTaskPlace({ taskId: "t1", nodeId: "n1", networkId: "a", address: "10.0.1.9/24" }),
     ],
   });
-  expect(choosePaths(map, "n2")).toEqual([
+  expect(choosePaths(map, "n2")).toMatchObject([
     { nodeId: "n3", networkId: "a", address: "10.0.1.3" },
     { nodeId: "n1", networkId: "mesh", address: "10.0.0.1" },
   ]);
@@ -63,4 +63,17 @@ test("encrypted networks and those with a custom port are probed too, one per po
   ]);
   const paths = choosePaths(aMapOf({ networks, endpoints }), "n1");
   expect(paths.map(({ networkId }) => networkId)).toEqual(["mesh", "a", "b"]);
+});
+
+test("a dead path affects only the networks that use its port", () => {
+  const networks = [aCarriedNetwork({ id: "a" }), aCarriedNetwork({ id: "b", options: { encrypted: "" } })];
+  const endpoints = networks.flatMap(({ id }) =>
+    ["n1", "n2"].flatMap((nodeId) => [
+      place(nodeId, id, "10.0.1.1/24"),
+      aTaskPlace({ taskId: nodeId + id, nodeId, networkId: id }),
+    ]),
+  );
+  const map = aMapOf({ networks, endpoints });
+  map.avoid(choosePaths(map, "n1")[1].id, "dead");
+  expect(networks.map(({ id }) => map.backendsOf(id, "s1").length)).toEqual([2, 1]);
 });

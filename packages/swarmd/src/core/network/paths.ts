@@ -1,91 +1,99 @@
 // Overlay connectivity checks: chooses the nodes to probe and evaluates the results.
-import { hasVersion4, overlayPort, type PathFault } from "@swarmkit/spec/overlay";
+
+import type { CarriedEndpoint } from "@swarmkit/proto/types";
+import { compareText } from "@swarmkit/spec";
+import { hasVersion4, type PathFault } from "@swarmkit/spec/overlay";
 import { bare } from "./addresses.ts";
-import type { EndpointMap } from "./endpoint-map.ts";
+import { type EndpointMap, pathIdOf } from "./endpoint-map.ts";
 
 /**
- * The number of nodes that each node probes. A sample is enough, because a blocked host usually cannot reach most of
+ * The number of nodes whose paths each node reports on. A sample is enough, because a blocked host usually cannot reach most of
  * its peers.
  */
-const pathsMax = 20;
-/** The number of UDP ports probed per node. Encrypted networks use a separate port, and other networks can. */
+const sampledNodesMax = 20;
+/** The number of UDP ports sampled per node. Encrypted networks use a separate port, and other networks can. */
 const portsMax = 4;
 /** Consecutive failed rounds before a fault is reported. A single failure may be packet loss or a restart. */
 const failedRoundsMin = 2;
 
+/** The route to another node through one UDP port. */
 export interface Path {
+  readonly id: string;
   readonly nodeId: string;
   /** A network that both nodes have joined. */
   readonly networkId: string;
   /** The other node's address in that network. */
   readonly address: string;
+  readonly hostAddress: string;
+  /** Whether the other node has tasks in a shared network that uses this port. */
+  readonly hasTasks: boolean;
+  /** Whether this node reports the path's faults. */
+  readonly isSampled: boolean;
+  /** Whether the other node is a Docker Engine node. */
+  readonly isForeign: boolean;
 }
 
 /**
- * Picks the next nodes in ID order, wrapping around so that every node is probed. Uses one network per UDP port,
- * preferring ingress.
+ * Returns the paths to tasks, and those to a sample of nodes: the next ones in ID order, wrapping around so that every
+ * node is in some samples. Uses one network per UDP port, preferring ingress.
  */
 export function choosePaths(map: EndpointMap, ownId: string): readonly Path[] {
-  // Docker Engine nodes do not answer probes.
-  const endpoints = [...map.endpoints.values()].filter(
-    ({ byGossip, taskId }) => taskId === "" && !byGossip,
+  const byNode = new Map<string, Map<string, CarriedEndpoint>>();
+  const routed = new Set<string>();
+  const networks = [...map.networks.values()].sort(
+    (left, right) => Number(right.ingress) - Number(left.ingress) || compareText(left.id, right.id),
   );
-  const own = new Set(
-    endpoints.filter(({ nodeId }) => nodeId === ownId).map(({ networkId }) => networkId),
-  );
-  const rank = (networkId: string): string =>
-    `${map.networks.get(networkId)?.ingress === true ? 0 : 1}${networkId}`;
-  // Skip nodes that are already known to be down.
-  const others = endpoints
-    .filter(
-      ({ networkId, nodeId, state }) =>
-        nodeId !== ownId && state !== "DRAINING" && own.has(networkId),
-    )
-    .sort((left, right) => (rank(left.networkId) < rank(right.networkId) ? -1 : 1));
-  const byNode = new Map<string, Map<number, Path>>();
-  for (const { address, networkId, nodeId } of others) {
-    const { options = {} } = map.networks.get(networkId) ?? {};
-    const port = overlayPort(options, map.dataPathPort);
-    const byPort = byNode.get(nodeId) ?? new Map<number, Path>();
-    if (!hasVersion4(options) || byPort.has(port) || byPort.size >= portsMax) continue;
-    byNode.set(nodeId, byPort.set(port, { nodeId, networkId, address: bare(address) }));
+  for (const { id: networkId, options } of networks) {
+    const endpoints = map.endpointsOf(networkId);
+    if (!endpoints.some(({ nodeId, taskId }) => nodeId === ownId && taskId === "")) continue;
+    const port = map.portOf(networkId);
+    for (const endpoint of endpoints) {
+      const id = pathIdOf(endpoint.nodeId, port);
+      if (endpoint.taskId !== "") routed.add(id);
+      else if (endpoint.nodeId !== ownId && hasVersion4(options)) {
+        const byId = byNode.get(endpoint.nodeId) ?? new Map<string, CarriedEndpoint>();
+        if (!byId.has(id)) byNode.set(endpoint.nodeId, byId.set(id, endpoint));
+      }
+    }
   }
   const sorted = [...byNode.keys()].sort();
-  const start = Math.max(
-    0,
-    sorted.findIndex((nodeId) => nodeId > ownId),
+  const sample = new Set<string>();
+  return [...sorted.filter((id) => id > ownId), ...sorted.filter((id) => id < ownId)].flatMap(
+    (nodeId) =>
+      [...(byNode.get(nodeId) ?? [])].flatMap(([id, endpoint], position) => {
+        const { byGossip: isForeign, networkId, nodeAddress: hostAddress, state } = endpoint;
+        // A node that is known to be down needs no report.
+        if (!isForeign && state !== "DRAINING" && sample.size < sampledNodesMax) sample.add(nodeId);
+        const isSampled = sample.has(nodeId) && position < portsMax;
+        const hasTasks = routed.has(id);
+        if (!hasTasks && !isSampled) return [];
+        const address = bare(endpoint.address);
+        return { id, nodeId, networkId, address, hostAddress, hasTasks, isSampled, isForeign };
+      }),
   );
-  const chosen = [...sorted.slice(start), ...sorted.slice(0, start)].slice(0, pathsMax);
-  return chosen.flatMap((nodeId) => [...(byNode.get(nodeId)?.values() ?? [])]);
 }
 
-/** The peers in the network that stands for a node's data path as a whole. */
+/** The sampled paths in the network that stands for a node's data path as a whole. */
 export interface DataPath {
-  readonly networkId: string;
   readonly port: number;
-  /** Node IDs by address. */
-  readonly peers: ReadonlyMap<string, string>;
+  readonly paths: readonly Path[];
   /** The host addresses of the peers that keep the network while their swarmd is stopped. An idle node removes it. */
   readonly witnesses: readonly string[];
 }
 
 /** Uses only the preferred network, so that the blocked port of one service's network makes no node unfit. */
-export function chooseDataPath(map: EndpointMap, ownId: string): DataPath | undefined {
-  const paths = choosePaths(map, ownId);
+export function chooseDataPath(map: EndpointMap, sample: readonly Path[]): DataPath {
   const { networkId = "" } =
-    paths.find((path) => map.networks.get(path.networkId)?.ingress) ?? paths[0] ?? {};
-  const probed = new Set(paths.map(({ address }) => address));
-  const peers = map.endpointsOf(networkId).filter(({ address }) => probed.has(bare(address)));
-  if (peers.length === 0) return undefined;
+    sample.find((path) => map.networks.get(path.networkId)?.ingress) ?? sample[0] ?? {};
+  const paths = sample.filter((path) => path.networkId === networkId);
   const hasPorts = [...map.services.values()].some(({ ports }) => ports.length > 0);
-  const busy = new Set([...map.endpoints.values()].map(({ nodeId, taskId }) => taskId && nodeId));
+  const busy = new Set(sample.filter(({ hasTasks }) => hasTasks).map(({ nodeId }) => nodeId));
   return {
-    networkId,
-    port: overlayPort(map.networks.get(networkId)?.options ?? {}, map.dataPathPort),
-    peers: new Map(peers.map(({ address, nodeId }) => [bare(address), nodeId])),
-    witnesses: peers
+    port: map.portOf(networkId),
+    paths,
+    witnesses: paths
       .filter(({ nodeId }) => hasPorts || busy.has(nodeId))
-      .map((it) => it.nodeAddress),
+      .map((it) => it.hostAddress),
   };
 }
 

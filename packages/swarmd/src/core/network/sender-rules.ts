@@ -39,6 +39,8 @@ const [ttlOffset, protocolOffset, ipChecksumOffset, icmpChecksumOffset] = [8, 9,
 const udpHeaderBytes = 8;
 const packetBytes = at.secret + secretBytes;
 const [echoReply, echoRequest] = [0, 8];
+const protocols = { icmp: 1, udp: 17 };
+const echoPorts = { from: 7, to: 53 };
 
 export type PlaintextNetwork = Pick<
   NetworkPlan,
@@ -170,22 +172,43 @@ export function listChallenges(
 }
 
 /** Returns the UDP payload of a challenge. */
-export function encodeChallenge({ network, peer, tunnel }: Challenge, secret: string): Uint8Array {
-  const packet = new Uint8Array(packetBytes);
+export function encodeChallenge(challenge: Challenge, secret: string): Uint8Array {
+  const icmp = Uint8Array.of(echoRequest, 0, 0, 0, 0, 0, 0, 0, ...hexBytes(secret));
+  const view = new DataView(icmp.buffer);
+  view.setUint16(icmpChecksumOffset, checksum(view, 0, icmp.length));
+  return encapsulate(challenge, challenge.peer.address, protocols.icmp, icmp);
+}
+
+/**
+ * Returns the UDP payload of a reachability probe: a datagram from this node to its own DNS socket, sent to the peer's
+ * MAC. The peer's kernel routes it back, as with a BFD echo, so the answer needs no process or rule and has no rate limit.
+ */
+export function encodeEcho(route: Challenge, pathId: string): Uint8Array {
+  const text = [...pathId].map((letter) => letter.charCodeAt(0));
+  const header = [0, echoPorts.from, 0, echoPorts.to, 0, udpHeaderBytes + text.length, 0, 0];
+  const udp = Uint8Array.of(...header, ...text);
+  return encapsulate(route, route.network.address, protocols.udp, udp);
+}
+
+function encapsulate(
+  { network, peer, tunnel }: Challenge,
+  destination: string,
+  protocol: number,
+  payload: Uint8Array,
+): Uint8Array {
+  const packet = new Uint8Array(at.icmp + payload.length);
   const view = new DataView(packet.buffer);
   const hasVxlanId = 0x08;
   packet[0] = hasVxlanId;
   view.setUint32(at.vxlanId, tunnel.vxlanId * 256);
   packet.set(hexBytes(peer.mac), at.toMac);
   packet.set(hexBytes(network.mac), at.fromMac);
-  packet.set([0x08, 0x00, 0x45, 0, 0, packetBytes - at.ip], at.type);
-  packet.set([64, 1], at.ip + ttlOffset);
+  packet.set([0x08, 0x00, 0x45, 0, 0, packet.length - at.ip], at.type);
+  packet.set([64, protocol], at.ip + ttlOffset);
   packet.set(addressBytes(network.address), at.from);
-  packet.set(addressBytes(peer.address), at.to);
-  packet[at.icmp] = echoRequest;
-  packet.set(hexBytes(secret), at.secret);
+  packet.set(addressBytes(destination), at.to);
+  packet.set(payload, at.icmp);
   view.setUint16(at.ip + ipChecksumOffset, checksum(view, at.ip, at.icmp));
-  view.setUint16(at.icmp + icmpChecksumOffset, checksum(view, at.icmp, packetBytes));
   return packet;
 }
 

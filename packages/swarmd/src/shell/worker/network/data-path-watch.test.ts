@@ -1,10 +1,11 @@
 import { expect, test } from "vitest";
-import { chooseDataPath } from "../../../core/network/paths.ts";
+import { silentLogger } from "../../base/log.ts";
 import {
   aCarriedNetwork,
   aMapOf,
   aNodePlace,
   aTaskPlace,
+  planNetworks,
 } from "../../../testing/endpoint-world.ts";
 import { ManualClock } from "../../../testing/manual-clock.ts";
 import { pause } from "../../base/pause.ts";
@@ -23,33 +24,34 @@ function start(peers: PeerState[], { hasRemoteManager = false, isIdle = false, o
     endpoints.push(aTaskPlace({ taskId: `t${n}`, nodeId: `n${n}`, address: `10.0.1.2${n}/24` }));
   if (own)
     endpoints.push(aTaskPlace({ ...own, taskId: "t9", nodeId: "n9", address: "10.0.1.29/24" }));
-  const counts = { probes: 0, changes: 0, processes: 0 };
+  const counts = { probes: 0, changes: 0 };
   const map = aMapOf({ networks: [aCarriedNetwork()], endpoints });
   const { networkId, serviceId } = aTaskPlace({});
   const backends = () => map.backendsOf(networkId, serviceId).map(({ nodeId }) => nodeId);
-  const ask = async (addresses: readonly string[], answering: number, timeoutMs: number) => {
-    counts.probes += addresses.length;
-    const isAnswered = addresses.some(
-      (it) => states.indexOf(peers[Number(it.at(-1))] ?? "dead") <= answering,
-    );
-    if (!isAnswered) await pause(clock, timeoutMs, signal);
-    return isAnswered;
-  };
+  const stateAt = (address: string) => peers[Number(address.at(-1))];
+  let reported = 0;
   const watch = new DataPathWatch({
     clock,
+    log: silentLogger,
     probes: {
-      askSwarmd: (_, address) => ask([address], 0, 1000),
-      askKernels: async (_, addresses) => {
-        counts.processes += 1;
-        const answers = await Promise.all(addresses.map((it) => ask([it], 1, 1000)));
-        return addresses.filter((_, index) => !answers[index]);
+      canProbe: () => true,
+      sendEcho: ({ address, id }) => {
+        counts.probes += 1;
+        if (states.indexOf(stateAt(address)) <= 1) queueMicrotask(() => watch.hear(id));
       },
-      askHosts: (addresses) => ask(addresses, 2, 2000),
+      dropsLargePackets: async () => false,
+      askHosts: async (addresses) => {
+        const isAnswered = addresses.some((it) => stateAt(it) !== "dead");
+        if (!isAnswered) await pause(clock, 2000, signal);
+        return isAnswered;
+      },
     },
-    choose: () => chooseDataPath(map, "n9"),
-    avoid: (id, isAvoided) => map.avoid(id, isAvoided),
+    endpoints: { map, nodeId: "n9" },
+    rerouted: () => undefined,
     hasRemoteManager: () => hasRemoteManager,
-    changed: () => counts.changes++,
+    changed: () => {
+ if (watch.faults.length !== reported) counts.changes++;
+ reported = watch.faults.length; },
   });
   void watch.run(signal);
   const after = async (seconds: number) => {
@@ -59,7 +61,7 @@ function start(peers: PeerState[], { hasRemoteManager = false, isIdle = false, o
     }
     return watch.faults;
   };
-  return { after, backends, counts };
+  return { after, backends, counts, map, watch };
 }
 
 const fault = [{ kind: "data-path", detail: "4789/udp" }];
@@ -95,8 +97,7 @@ test("a lasting session shows that a peer is alive, if no host answers", async (
 test.each(["dead", "stopped swarmd"])("a peer adds little to the idle cost: %s", async (state) => {
   const { after, counts } = start([state, "healthy", "healthy"]);
   await after(60);
-  expect(counts.probes).toBeLessThanOrEqual(120);
-  expect(counts.processes).toBeLessThanOrEqual(4);
+  expect(counts.probes).toBeLessThanOrEqual(3 * 125);
 });
 
 test("a peer is used again once its kernel answers, even if its swarmd does not", async () => {
@@ -160,3 +161,34 @@ test.each([
     expect(await after(35)).toEqual([]);
   },
 );
+
+test("a peer that has just returned is preferred to a dead one", async () => {
+  const peers: PeerState[] = ["healthy", "healthy"];
+  const { after, backends } = start(peers);
+  await after(1);
+  peers[0] = "dead";
+  await after(2.5);
+  expect(backends()).toEqual(["n1"]);
+  peers.reverse();
+  await after(2.5);
+  expect(backends()).toEqual(["n0"]);
+});
+
+test("connections are reset only while a path is dead, and never those to the last backends", async () => {
+  const peers: PeerState[] = ["healthy", "healthy"];
+  const { after, map } = start(peers);
+  const resetWith = async (...next: PeerState[]) => {
+    peers.splice(0, 2, ...next);
+    await after(3);
+    return planNetworks(map, "n9")[0].unroutedAddresses;
+  };
+  expect(await resetWith("dead", "healthy")).toEqual(["10.0.1.20"]);
+  expect(await resetWith("dead", "dead")).toEqual([]);
+  expect(await resetWith("healthy", "healthy")).toEqual([]);
+});
+
+test("a blocked path is reported, and a stopped swarmd is not", async () => {
+  const { after, watch } = start(["blocked", "stopped swarmd"], { isIdle: true });
+  await after(45);
+  expect([...watch.pathFaults]).toEqual([["n0", { kind: "silent", networkId: "x1" }]]);
+});

@@ -1,47 +1,61 @@
-// Finds out within seconds which peers this node cannot reach over the overlay networks, and whether it is cut off from
-// all of them.
+// Probes the paths to other nodes. The results decide which tasks this node routes to, which paths it reports as broken,
+// and whether it reports itself as cut off.
 import type { HostFault } from "@swarmkit/spec/fitness";
+import type { PathFault } from "@swarmkit/spec/overlay";
 import { isEqual } from "../../../core/lib/equal.ts";
 import type { Millis } from "../../../core/lib/time.ts";
-import { AvoidedPeers } from "../../../core/network/avoided-peers.ts";
-import type { DataPath } from "../../../core/network/paths.ts";
+import type { EndpointMap } from "../../../core/network/endpoint-map.ts";
+import {
+  chooseDataPath,
+  choosePaths,
+  type DataPath,
+  type Path,
+  PathTracker,
+} from "../../../core/network/paths.ts";
+import { Reachability, roundMs } from "../../../core/network/reachability.ts";
 import type { Clock } from "../../base/clock.ts";
+import type { Logger } from "../../base/log.ts";
 import { pause } from "../../base/pause.ts";
 import type { PeerProbes } from "./peer-probes.ts";
 
-const intervalMsMin: Millis = 1500;
-/** Bounds the idle cost, whatever the number of peers. */
-const msPerProbe: Millis = 500;
+const idleRoundMs: Millis = 1500;
+const reportIntervalMs: Millis = 20_000;
 /** A node that has lost all connectivity loses its session in fewer rounds. */
-const unwitnessedRoundsMin = 5;
+const unwitnessedRoundsMin = 40;
+/** A host may have answered only because the link has just come back, so the paths must stay silent afterward. */
+const witnessedRoundsMin = 3;
 /** A link flaps if all peers have twice been silent for this many rounds, and then answered, within the span. */
-const dropout = { roundsMin: 2, spanMs: 60_000 } as const;
-/** Asking the kernels starts a process. */
-const kernelVerdictMs: Millis = 15_000;
+const dropout = { roundsMin: 4, spanMs: 60_000 } as const;
 
 export interface DataPathWatchOptions {
   readonly clock: Clock;
+  readonly log: Logger;
   readonly probes: PeerProbes;
-  readonly choose: () => DataPath | undefined;
-  /** Called when a peer's tasks must leave this node's balancers, or may return. */
-  readonly avoid: (nodeId: string, isAvoided: boolean) => void;
+  readonly endpoints: { readonly map: EndpointMap; readonly nodeId: string };
+  /** Called when the paths that the map avoids have changed. */
+  readonly rerouted: () => void;
   /** Whether this node has a session with a manager on another host. */
   readonly hasRemoteManager: () => boolean;
-  /** Called when `faults` changes. */
+  /** Called when `faults` or `pathFaults` changes. */
   readonly changed: () => void;
+}
+
+/** A period in which no peer answers. */
+interface Isolation {
+  rounds: number;
+  isAsking: boolean;
+  /** The round in which a peer was found alive outside the overlay network. */
+  witnessedIn: number;
 }
 
 export class DataPathWatch {
   readonly #options: DataPathWatchOptions;
-  #chosen: { readonly path: DataPath | undefined } | undefined;
-  readonly #peers = new AvoidedPeers();
-  /** The addresses that did not answer in the last round. */
-  #silent: readonly string[] = [];
-  /** The addresses whose swarmd did not answer in the last round, and until when their kernels' verdict holds. */
-  #missing: readonly string[] = [];
-  #verdictUntil: Millis = 0;
-  #avoided: readonly string[] = [];
-  #silentRounds = 0;
+  readonly #reachability = new Reachability();
+  readonly #tracker = new PathTracker();
+  #dataPath: DataPath | undefined;
+  #sample: readonly Path[] = [];
+  #avoidedIds: readonly string[] = [];
+  #isolation: Isolation | undefined;
   #cutPort: number | undefined;
   #dropoutAt: Millis = -Infinity;
   #flapsUntil: Millis = -Infinity;
@@ -51,32 +65,74 @@ export class DataPathWatch {
     this.#options = options;
   }
 
+  /** The lasting faults, by ID of the other node. */
+  get pathFaults(): ReadonlyMap<string, PathFault> {
+    return this.#tracker.faults;
+  }
+
   /** Call it when the endpoint map changes. */
   invalidate(): void {
-    this.#chosen = undefined;
+    this.#dataPath = undefined;
+  }
+
+  /** Takes a returned probe. Returns false if the path is unknown. */
+  hear(pathId: string): boolean {
+    return this.#reachability.hear(pathId, this.#options.clock.now());
   }
 
   async run(signal: AbortSignal): Promise<void> {
-    const { changed, choose, clock } = this.#options;
-    for (;;) {
-      const intervalMs = Math.max(
-        intervalMsMin,
-        (this.#chosen?.path?.peers.size ?? 0) * msPerProbe,
-      );
-      await pause(clock, this.#cutPort === undefined ? intervalMs : msPerProbe, signal);
-      if (signal.aborted) return;
-      this.#chosen ??= { path: choose() };
-      const { path } = this.#chosen;
-      // A probe that cannot be sent says nothing about the path.
-      const silent = path && (await this.#findSilent(path).catch(() => undefined));
-      if (signal.aborted) return;
-      this.#silent = silent ?? [];
-      this.#avoidSilent(silent && path);
-      this.#cutPort = (await this.#isCut(path).catch(() => false)) ? path?.port : undefined;
-      const faults = this.#findFaults();
-      if (isEqual(faults, this.faults) || signal.aborted) continue;
-      this.faults = faults;
-      changed();
+    const { changed, clock, probes } = this.#options;
+    void this.#reportPaths(signal);
+    while (!signal.aborted) {
+      this.#dataPath ??= this.#choosePaths();
+      for (const path of this.#reachability.nextRound(clock.now(), probes.canProbe))
+        probes.sendEcho(path);
+      this.#cutPort = this.#isCut(this.#dataPath) ? this.#dataPath.port : undefined;
+      this.#reroute();
+      const before = this.faults;
+      this.faults = this.#findFaults();
+      if (!isEqual(before, this.faults)) changed();
+      await pause(clock, this.#reachability.isIdle ? idleRoundMs : roundMs, signal);
+    }
+  }
+
+  #choosePaths(): DataPath {
+    const { map, nodeId } = this.#options.endpoints;
+    const paths = choosePaths(map, nodeId);
+    this.#reachability.setPaths(paths);
+    this.#sample = paths.filter(({ isSampled }) => isSampled);
+    return chooseDataPath(map, this.#sample);
+  }
+
+  #reroute(): void {
+    const { endpoints, log, rerouted } = this.#options;
+    const { avoided } = this.#reachability;
+    const before = this.#avoidedIds;
+    this.#avoidedIds = [...avoided.keys()];
+    const changedIds = [...before, ...this.#avoidedIds].filter((id) =>
+      endpoints.map.avoid(id, avoided.get(id)),
+    );
+    for (const id of changedIds.filter((it) => avoided.get(it) === "dead")) {
+      const [node, port] = id.split(":");
+      log.warn("a node does not answer, so connections avoid its tasks", { node, port });
+    }
+    if (changedIds.length > 0) rerouted();
+  }
+
+  async #reportPaths(signal: AbortSignal): Promise<void> {
+    const { changed, clock, probes } = this.#options;
+    while (!signal.aborted) {
+      const checks = this.#sample.map(async (path): Promise<[string, PathFault][]> => {
+        const { networkId, nodeId } = path;
+        if (this.#reachability.isSilent(path)) return [[nodeId, { kind: "silent", networkId }]];
+        return (await probes.dropsLargePackets(path))
+          ? [[nodeId, { kind: "large", networkId }]]
+          : [];
+      });
+      // If a node has several faults, the first is reported.
+      const found = new Map((await Promise.all(checks)).flat().reverse());
+      if (!signal.aborted && this.#tracker.note(found)) changed();
+      await pause(clock, reportIntervalMs, signal);
     }
   }
 
@@ -92,43 +148,29 @@ export class DataPathWatch {
     this.#dropoutAt = now;
   }
 
-  /** A peer whose swarmd is stopped or starved still forwards traffic, so its kernel has the last word. */
-  async #findSilent({ networkId, peers }: DataPath): Promise<readonly string[]> {
-    const { clock, probes } = this.#options;
-    const addresses = [...peers.keys()];
-    const answers = await Promise.all(addresses.map((it) => probes.askSwarmd(networkId, it)));
-    const missing = addresses.filter((_, index) => !answers[index]);
-    const known = clock.now() < this.#verdictUntil ? this.#missing : [];
-    this.#missing = missing;
-    if (missing.every((address) => known.includes(address)))
-      return missing.filter((address) => this.#silent.includes(address));
-    this.#verdictUntil = clock.now() + kernelVerdictMs;
-    return await probes.askKernels(networkId, missing);
-  }
-
-  #avoidSilent(path: DataPath | undefined): void {
-    const { avoid, clock } = this.#options;
-    const answers = [...(path?.peers ?? [])].map(
-      ([address, id]) => [id, !this.#silent.includes(address)] as const,
-    );
-    const before = this.#avoided;
-    this.#avoided = this.#peers.note(new Map(answers), clock.now());
-    for (const id of before) if (!this.#avoided.includes(id)) avoid(id, false);
-    for (const id of this.#avoided) if (!before.includes(id)) avoid(id, true);
-  }
-
-  async #isCut(path: DataPath | undefined): Promise<boolean> {
+  #isCut({ paths, port, witnesses }: DataPath): boolean {
     const { hasRemoteManager, probes } = this.#options;
-    const { length } = this.#silent;
     // Either end of a single path can be at fault.
-    const isAlone = length > 1 && length === path?.peers.size;
-    if (!isAlone && this.#silentRounds >= dropout.roundsMin) this.#noteDropout();
-    this.#silentRounds = isAlone ? this.#silentRounds + 1 : 0;
-    if (!isAlone || this.#cutPort === path.port) return isAlone;
-    const hasLivePeer =
-      (this.#silentRounds >= unwitnessedRoundsMin && hasRemoteManager()) ||
-      (await probes.askHosts(path.witnesses));
-    // The host may have answered only because the link has just come back.
-    return hasLivePeer && (await probes.askKernels(path.networkId, this.#silent)).length === length;
+    if (paths.length < 2 || !paths.every((path) => this.#reachability.isSilent(path))) {
+      if ((this.#isolation?.rounds ?? 0) >= dropout.roundsMin) this.#noteDropout();
+      this.#isolation = undefined;
+      return false;
+    }
+    this.#isolation ??= { rounds: 0, isAsking: false, witnessedIn: Infinity };
+    const isolation = this.#isolation;
+    isolation.rounds += 1;
+    if (this.#cutPort === port) return true;
+    if (isolation.witnessedIn < Infinity)
+      return isolation.rounds >= isolation.witnessedIn + witnessedRoundsMin;
+    if (isolation.rounds >= unwitnessedRoundsMin && hasRemoteManager())
+      isolation.witnessedIn = isolation.rounds;
+    else if (!isolation.isAsking) {
+      isolation.isAsking = true;
+      void probes.askHosts(witnesses).then((isAlive) => {
+        isolation.isAsking = false;
+        if (isAlive) isolation.witnessedIn = isolation.rounds;
+      });
+    }
+    return false;
   }
 }

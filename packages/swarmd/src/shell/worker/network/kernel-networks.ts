@@ -6,7 +6,8 @@ import type { Millis } from "../../../core/lib/time.ts";
 import type { MeshPlan } from "../../../core/network/mesh.ts";
 import { findSmallerMtu, type PathLimits } from "../../../core/network/mtu-rules.ts";
 import type { NetworkPlan } from "../../../core/network/network-plan.ts";
-import { removeSendersScript } from "../../../core/network/sender-rules.ts";
+import type { Path } from "../../../core/network/paths.ts";
+import { encodeEcho, removeSendersScript } from "../../../core/network/sender-rules.ts";
 import { messageOf } from "../../base/message-of.ts";
 import { pause } from "../../base/pause.ts";
 import type { SwarmDns } from "./dns/swarm-dns.ts";
@@ -127,6 +128,12 @@ export class KernelNetworks {
   find(networkId: string): NetworkNamespace | undefined {
     const namespace = this.#namespaces.get(networkId);
     return namespace?.plan === undefined ? undefined : namespace;
+  }
+
+  /** The probe is lost if the kernel has no route to the peer, as the traffic of tasks would be. */
+  sendEcho({ address, id, networkId }: Path): void {
+    const route = this.find(networkId)?.routeTo(address);
+    if (route) this.#senders.send(route, encodeEcho(route, id));
   }
 
   /** Checks whether a local task currently has no interface in its network. */

@@ -38,6 +38,8 @@ export class NameServers {
   readonly #options: NameServersOptions;
   readonly #servers = new Map<string, NameServer>();
   readonly paths: PathQueries;
+  /** Receives the reachability probes that peers have returned. Returns false for any other message. */
+  onEcho: (pathId: string) => boolean = () => false;
 
   constructor(options: NameServersOptions) {
     this.#options = options;
@@ -82,8 +84,11 @@ export class NameServers {
     this.#servers.delete(networkId);
   }
 
-  #listen({ tcp, udp: socket }: InsideSockets, { id, namespace }: ServedNetwork): Listener {
+  #listen({ tcp, udp: socket }: InsideSockets, network: ServedNetwork): Listener {
+    const { id, namespace } = network;
+    const own = bare(network.address);
     socket.on("message", (message, from) => {
+      if (from.address === own && this.onEcho(message.toString("latin1"))) return;
       if (isResponse(message)) {
         this.paths.hear(message, from);
         this.#options.heard(message, from);

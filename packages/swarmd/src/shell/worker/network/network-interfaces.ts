@@ -81,8 +81,7 @@ async function setUpTunnels(
   present: readonly ShownLink[],
 ): Promise<void> {
   for (const { iface, port, source: wanted, vxlanId } of tunnels) {
-    // Behind NAT, the address that other nodes send to is not on this host.
-    const source = isOnHost(wanted) ? wanted : anySource(wanted);
+    const source = usableSource(wanted);
     const known = present.find(({ ifname }) => ifname === iface);
     // The kernel does not show the IP version of an interface without a source address, so the alias records it.
     if (known && portOf(known) === port && (known.ifalias ?? "0.0.0.0") === source) continue;
@@ -129,10 +128,12 @@ function portOf({ linkinfo }: ShownLink): number | undefined {
   return linkinfo?.info_data?.port;
 }
 
-function isOnHost(address: string): boolean {
-  return Object.values(networkInterfaces()).some((all) =>
+/** Behind NAT, the address that other nodes send to is not on this host. */
+export function usableSource(address: string): string {
+  const isOnHost = Object.values(networkInterfaces()).some((all) =>
     all?.some((own) => own.address === address),
   );
+  return isOnHost ? address : anySource(address);
 }
 
 /** Attaches the veth peers of tasks to the bridge. */
@@ -156,6 +157,8 @@ export async function attachPorts(
 
 const settings: readonly string[] = [
   "net.ipv4.ip_forward=1",
+  // A reachability probe returns with this node's own source address.
+  `net.ipv4.conf.${bridgeInterface}.accept_local=1`,
   // Keep the virtual IPs when the node's own address changes.
   "net.ipv4.conf.all.promote_secondaries=1",
   ...["all", "default", bridgeInterface].flatMap((iface) => [

@@ -18,6 +18,7 @@ import {
 import type { MeshPlan } from "../../../core/network/mesh.ts";
 import { clampScript } from "../../../core/network/mtu-rules.ts";
 import type { NetworkPlan } from "../../../core/network/network-plan.ts";
+import type { Challenge } from "../../../core/network/sender-rules.ts";
 import { networkTranslations } from "../../../core/network/stale-flows.ts";
 import { unroutedScript } from "../../../core/network/unrouted-rules.ts";
 import { HeldNamespace } from "./held-namespace.ts";
@@ -72,6 +73,14 @@ export class NetworkNamespace {
   /** Aborted when the node leaves the network. Sockets and processes in the namespace must end then. */
   get closed(): AbortSignal {
     return this.#closing.signal;
+  }
+
+  /** Returns the kernel's route to an address on another node. */
+  routeTo(address: string): Challenge | undefined {
+    const network = this.#plan;
+    const peer = this.#last.neighbors.get(address);
+    const tunnel = network?.tunnels.find(({ iface }) => iface === peer?.iface);
+    return network && peer && tunnel && { network, peer, tunnel };
   }
 
   /** Makes the next `apply` read the kernel's actual state. */

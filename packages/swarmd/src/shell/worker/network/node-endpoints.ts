@@ -102,17 +102,17 @@ export class NodeEndpoints {
     // Without a leader, nothing else takes a dead task out of this node's balancers.
     const isDead = isTerminal(task.status.state) || isUnhealthy(task.status);
     const isRouted = this.map.endpointsOfTask(task.id).some(mayServe);
-    this.avoid(task.id, isDead && isRouted);
+    this.#avoid(task.id, isDead && isRouted);
   }
 
   taskGone(taskId: string): void {
     this.#own.taskGone(taskId);
-    this.avoid(taskId, false);
+    this.#avoid(taskId, false);
   }
 
-  /** Takes a node's tasks, or one task, out of this node's balancers and DNS answers, or puts them back. */
-  avoid(id: string, isAvoided: boolean): void {
-    if (this.map.avoid(id, isAvoided)) this.refresh();
+  /** Takes a local task out of this node's balancers and DNS answers, or puts it back. */
+  #avoid(taskId: string, isAvoided: boolean): void {
+    if (this.map.avoid(taskId, isAvoided ? "dead" : undefined)) this.refresh();
   }
 
   follow(source: EndpointSource): void {

@@ -11,7 +11,6 @@ import { planIpsec } from "../../../core/network/ipsec.ts";
 import { type MeshPlan, planMesh } from "../../../core/network/mesh.ts";
 import { meshBackendIds } from "../../../core/network/mesh-source-ip.ts";
 import { chooseEngineRange, withoutForeign } from "../../../core/network/network-plan.ts";
-import { chooseDataPath, choosePaths } from "../../../core/network/paths.ts";
 import type { Clock } from "../../base/clock.ts";
 import { descriptorsMax } from "../../base/descriptors.ts";
 import type { Logger } from "../../base/log.ts";
@@ -33,7 +32,6 @@ import { MeshTasks } from "./mesh-tasks.ts";
 import { findMissingPrograms } from "./needed-programs.ts";
 import { type NetworkedEngine, repairEngine } from "./networked-engine.ts";
 import { NodeEndpoints } from "./node-endpoints.ts";
-import { PathProbes } from "./path-probes.ts";
 import { createPeerProbes } from "./peer-probes.ts";
 import { ProblemReports } from "./problem-reports.ts";
 import { PublishedPorts } from "./published-ports.ts";
@@ -61,7 +59,6 @@ export class OverlayNetworks implements HostNetworks {
   readonly #endpoints: NodeEndpoints;
   readonly #host: HostSetup;
   readonly #dns: SwarmDns;
-  readonly #paths: PathProbes;
   readonly #dataPath: DataPathWatch;
   readonly #firewall: EngineFirewall;
   readonly #ports: PublishedPorts;
@@ -101,24 +98,6 @@ export class OverlayNetworks implements HostNetworks {
     const { map } = this.#endpoints;
     this.attached = new AttachedContainers({ clock, engine, signal });
     this.#dns = new SwarmDns({ clock, log, engine, map, problems: this.problems });
-    this.#paths = new PathProbes({
-      clock,
-      names: this.#dns.servers,
-      paths: () => choosePaths(map, this.#endpoints.nodeId),
-      mtuOf: (networkId) => this.#kernel.find(networkId)?.plan?.mtu,
-      changed: () => this.#describe(),
-    });
-    this.#dataPath = new DataPathWatch({
-      clock,
-      probes: createPeerProbes(this.#dns.servers, clock, signal),
-      choose: () => chooseDataPath(map, this.#endpoints.nodeId),
-      avoid: (node, isAvoided) => {
-        if (isAvoided) log.warn("a node does not answer, so connections avoid its tasks", { node });
-        this.#endpoints.avoid(node, isAvoided);
-      },
-      hasRemoteManager: () => this.#isWorker && this.#hasSession,
-      changed: () => this.#describe(),
-    });
     this.#firewall = new EngineFirewall({ clock, log, signal, engine, problems: this.problems });
     this.#ports = new PublishedPorts({
       clock,
@@ -130,6 +109,19 @@ export class OverlayNetworks implements HostNetworks {
     this.#encryption = new HostEncryption({ clock, log, changed: () => this.#kernel.changed() });
     this.#kernel = this.#createKernel();
     this.gateway = this.#createGateway();
+    this.#dataPath = new DataPathWatch({
+      clock,
+      log,
+      probes: createPeerProbes(this.#dns.servers, this.#kernel, clock, signal),
+      endpoints: this.#endpoints,
+      rerouted: () => {
+        this.#endpoints.refresh();
+        this.gateway.refresh();
+      },
+      hasRemoteManager: () => this.#isWorker && this.#hasSession,
+      changed: () => this.#describe(),
+    });
+    this.#dns.servers.onEcho = (pathId) => this.#dataPath.hear(pathId);
     this.#meshTasks = new MeshTasks({
       log,
       problems: this.problems,
@@ -194,7 +186,7 @@ export class OverlayNetworks implements HostNetworks {
 
   /** The nodes that this node cannot reach. */
   get pathFaults(): ReadonlyMap<string, PathFault> {
-    return this.#paths.faults;
+    return this.#dataPath.pathFaults;
   }
 
   get hostFaults(): readonly HostFault[] {
@@ -213,7 +205,7 @@ export class OverlayNetworks implements HostNetworks {
       endpoints: this.#endpoints.map.endpoints.size,
       failures: this.#kernel.failureCount,
       questions: this.#dns.questions,
-      unreachedNodes: this.#paths.faults.size,
+      unreachedNodes: this.#dataPath.pathFaults.size,
       takenPorts: this.#ports.taken.size,
     };
   }
@@ -338,7 +330,6 @@ export class OverlayNetworks implements HostNetworks {
     this.#closing.abort();
     this.#endpoints.stop();
     this.#kernel.stop();
-    this.#paths.stop();
     this.#encryption.stop();
     this.gateway.close();
     this.#ports.close();
@@ -423,7 +414,6 @@ export class OverlayNetworks implements HostNetworks {
     if (this.#host.canPreserveSourceIps) await this.#meshTasks.readHost().catch(() => undefined);
     this.#set({ isAble: true, isWanted: this.#isWanted ?? previous.hadNetworks });
     this.#endpoints.refresh();
-    void this.#paths.start();
     void this.#dataPath.run(this.#closing.signal);
     const reason = await findMissingPrograms(["conntrack"]);
     if (reason !== undefined) {

@@ -1,4 +1,4 @@
-// Tests connectivity to another node over an overlay network by sending it a DNS query. Both nodes already have a DNS
+// Tests which packet sizes reach another node, by sending it a padded DNS query. Both nodes already have a DNS
 // server in the network, and its packets take the same path as task traffic.
 import type { RemoteInfo, Socket } from "node:dgram";
 import { encode } from "dns-packet";
@@ -35,12 +35,12 @@ export class PathQueries {
   /** Whether the node at this address answers a probe of `packetBytes` bytes (by default, the smallest possible). */
   async ask(socket: Socket, address: string, packetBytes = 0): Promise<boolean> {
     for (let count = 0; count < triesMax; count += 1) {
-      if (await this.askOnce(socket, address, packetBytes)) return true;
+      if (await this.#askOnce(socket, address, packetBytes)) return true;
     }
     return false;
   }
 
-  askOnce(socket: Socket, address: string, packetBytes = 0): Promise<boolean> {
+  #askOnce(socket: Socket, address: string, packetBytes: number): Promise<boolean> {
     this.#lastId = (this.#lastId + 1) % 2 ** 16;
     const id = this.#lastId;
     const key = `${address} ${id}`;

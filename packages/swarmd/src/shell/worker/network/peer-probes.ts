@@ -1,51 +1,40 @@
-// Three ways to ask whether other nodes are there, each of which needs less of the peer than the one before.
+// The packets with which a node tests its paths to other nodes.
 import { connect } from "node:net";
 import type { Millis } from "../../../core/lib/time.ts";
-import { namespaceOf } from "../../../core/network/network-plan.ts";
-import { probeIntervalMs } from "../../../core/network/silent-nodes.ts";
+import type { Path } from "../../../core/network/paths.ts";
 import type { Clock } from "../../base/clock.ts";
-import { pause, waitAtMost } from "../../base/pause.ts";
-import { ProbeProcess } from "./gateway/probe-process.ts";
+import { waitAtMost } from "../../base/pause.ts";
+import type { KernelNetworks } from "./kernel-networks.ts";
 import type { NameServers } from "./name-servers.ts";
 
 /** The managers' default port, which a firewall between nodes is the least likely to drop. A refusal is an answer too. */
 const hostPort = 4242;
 const hostTimeoutMs: Millis = 2000;
-const kernelRounds = 3;
 
-/** Each rejects if the probe cannot be sent. */
 export interface PeerProbes {
-  askSwarmd(networkId: string, address: string): Promise<boolean>;
-  /** Uses the overlay network. Starts a process, and returns the addresses that do not answer. */
-  askKernels(networkId: string, addresses: readonly string[]): Promise<readonly string[]>;
+  /** False until this node has set up the path's network. */
+  canProbe(path: Path): boolean;
+  /** Sends a probe that the peer's kernel returns. */
+  sendEcho(path: Path): void;
+  /** Whether small packets reach the peer, but those of the network's MTU do not. */
+  dropsLargePackets(path: Path): Promise<boolean>;
   /** Bypasses the overlay network, and tells whether any host answers. */
   askHosts(hostAddresses: readonly string[]): Promise<boolean>;
 }
 
 export function createPeerProbes(
   names: Pick<NameServers, "paths" | "socketOf">,
+  kernel: Pick<KernelNetworks, "find" | "sendEcho">,
   clock: Clock,
   signal: AbortSignal,
 ): PeerProbes {
   return {
-    async askSwarmd(networkId, address) {
+    canProbe: ({ networkId }) => Boolean(kernel.find(networkId) && names.socketOf(networkId)),
+    sendEcho: (path) => kernel.sendEcho(path),
+    async dropsLargePackets({ address, networkId }) {
       const socket = names.socketOf(networkId);
-      if (socket === undefined) throw new Error("the network is not set up yet");
-      return await names.paths.askOnce(socket, address);
-    },
-    async askKernels(networkId, addresses) {
-      const child = new ProbeProcess(namespaceOf(networkId), signal);
-      try {
-        let silent = addresses;
-        for (let round = 0; round < kernelRounds && silent.length > 0; round += 1) {
-          if (round > 0) await pause(clock, probeIntervalMs, signal);
-          const answered = await child.probe(silent);
-          silent = silent.filter((address) => !answered.has(address));
-        }
-        return silent;
-      } finally {
-        child.close();
-      }
+      if (socket === undefined || !(await names.paths.ask(socket, address))) return false;
+      return !(await names.paths.ask(socket, address, kernel.find(networkId)?.plan?.mtu));
     },
     async askHosts(hostAddresses) {
       const { promise, resolve } = Promise.withResolvers<boolean>();

@@ -21,6 +21,7 @@ import { messageOf } from "../../base/message-of.ts";
 import { sendDatagram } from "../../base/send-datagram.ts";
 import { changeRules, hasTable } from "./kernel-tools.ts";
 import { hasNetworks } from "./namespaces.ts";
+import { usableSource } from "./network-interfaces.ts";
 import type { ProblemReports } from "./problem-reports.ts";
 
 /** When the rules are added to networks that already carry traffic, the peers get this long to answer first. */
@@ -84,6 +85,13 @@ export class SenderFilter {
       });
       return this.#rules === undefined;
     }
+  }
+
+  /** Sends a VXLAN packet to a peer as the tunnel would. */
+  send({ peer, tunnel }: Challenge, packet: Uint8Array): void {
+    if (this.#isStopped) return;
+    const socket = this.#sockets.get(tunnel.source) ?? this.#socketFor(usableSource(tunnel.source));
+    sendDatagram(socket, packet, tunnel.port, peer.host);
   }
 
   stop(): void {
@@ -155,10 +163,7 @@ export class SenderFilter {
     const now = clock.now();
     for (const key of this.#schedule.takeDue(now)) {
       const challenge = this.#challenges?.get(key);
-      if (challenge === undefined) continue;
-      const { peer, tunnel } = challenge;
-      const packet = encodeChallenge(challenge, this.#secret);
-      sendDatagram(this.#socketFor(tunnel.source), packet, tunnel.port, peer.host);
+      if (challenge) this.send(challenge, encodeChallenge(challenge, this.#secret));
     }
     const at = this.#schedule.nextDeadline(now);
     if (at !== undefined) this.#cancelChallenges = clock.setTimer(at, () => this.#challenge());
@@ -170,7 +175,7 @@ export class SenderFilter {
     if (known !== undefined) return known;
     const socket = createSocket(isIpv6(address) ? "udp6" : "udp4");
     this.#sockets.set(address, socket);
-    // The host may not have the address yet. The next challenge tries again.
+    // The host may just have lost the address. The next challenge tries again.
     socket.on("error", () => this.#sockets.delete(address) && socket.close());
     return socket.bind({ address });
   }

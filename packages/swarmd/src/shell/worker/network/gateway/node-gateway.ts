@@ -15,16 +15,18 @@ import {
 import { type Backend, weighBackends } from "../../../../core/gateway/backends.ts";
 import type { KeyPair } from "../../../../core/gateway/certificate-store.ts";
 import { toClientScript } from "../../../../core/gateway/client-rules.ts";
+import { disconnectScript } from "../../../../core/gateway/disconnect-rules.ts";
 import {
   revisionHeader,
   revisionHost,
   toProxyConfig,
 } from "../../../../core/gateway/proxy-config.ts";
 import { withFailover } from "../../../../core/gateway/proxy-failover.ts";
+import { isEqual } from "../../../../core/lib/equal.ts";
 import type { Millis } from "../../../../core/lib/time.ts";
 import { bare } from "../../../../core/network/addresses.ts";
 import { chooseResponders } from "../../../../core/network/challenge-responders.ts";
-import { chooseBackends, type EndpointMap } from "../../../../core/network/endpoint-map.ts";
+import type { EndpointMap } from "../../../../core/network/endpoint-map.ts";
 import type { NetworkPlan } from "../../../../core/network/network-plan.ts";
 import { findTargets } from "../../../../core/network/task-targets.ts";
 import type { CancelTimer, Clock } from "../../../base/clock.ts";
@@ -33,11 +35,11 @@ import { pause } from "../../../base/pause.ts";
 import { exportKey } from "../../../tls/export-key.ts";
 import { createPrivateKey, createSelfSigned } from "../../../tls/x509.ts";
 import { type EndpointSource, ExecutorError } from "../../executor/port.ts";
+import { inspectSandbox } from "../dns/sandbox.ts";
 import { runInside } from "../kernel-tools.ts";
 import type { NetworkNamespace } from "../network-namespace.ts";
 import { startResponder } from "./challenge-responder.ts";
 import { GatewaySubscription } from "./gateway-subscription.ts";
-import { LostNodes, type LostNodesOptions } from "./lost-nodes.ts";
 import { replaceConfigFile } from "./proxy-files.ts";
 
 const timeoutMs = 1000;
@@ -64,6 +66,8 @@ interface LocalProxy {
   /** The revision in the task's file. */
   revision?: string | undefined;
   hasRules?: boolean;
+  /** The last script that disconnected lost tasks, and the namespace in which it ran. */
+  disconnected?: { readonly sandbox: string; readonly script: string };
 }
 
 export interface NodeGatewayOptions {
@@ -72,14 +76,14 @@ export interface NodeGatewayOptions {
   readonly map: EndpointMap;
   /** Returns a network once the kernel has it. */
   readonly findNetwork: (networkId: string) => GatewayNetwork | undefined;
-  readonly sandboxOf: LostNodesOptions["sandboxOf"];
+  /** Returns the path of the network namespace of the local container with this address. */
+  readonly sandboxOf: (address: string) => string | undefined;
   readonly reportDrained: (taskIds: readonly string[]) => void;
 }
 
 export class NodeGateway {
   readonly #options: NodeGatewayOptions;
   readonly #subscription: GatewaySubscription;
-  readonly #lostNodes: LostNodes;
   /** The local gateway tasks that have not stopped. */
   readonly #tasks = new Map<string, LocalProxy>();
   #source: EndpointSource | undefined;
@@ -95,11 +99,6 @@ export class NodeGateway {
   constructor(options: NodeGatewayOptions) {
     this.#options = options;
     this.#subscription = new GatewaySubscription({ ...options, changed: () => this.refresh() });
-    this.#lostNodes = new LostNodes({
-      ...options,
-      proxies: () => [...this.#tasks.values()].map(({ task }) => task),
-      changed: () => this.refresh(),
-    });
   }
 
   taskChanged(task: Task): void {
@@ -169,7 +168,6 @@ export class NodeGateway {
   }
 
   async #syncAll(): Promise<void> {
-    const { clock, log } = this.#options;
     this.#isSyncing = true;
     try {
       while (this.#isStale && !this.#closing.signal.aborted) {
@@ -177,12 +175,17 @@ export class NodeGateway {
         await this.#sync();
       }
     } catch (error) {
-      log.warn("cannot configure the gateway's proxy", { reason: String(error) });
-      this.#cancelRetry?.();
-      this.#cancelRetry = clock.setTimer(clock.now() + retryMs, () => this.refresh());
+      this.#retry(error);
     } finally {
       this.#isSyncing = false;
     }
+  }
+
+  #retry(error: unknown): void {
+    const { clock, log } = this.#options;
+    log.warn("cannot configure the gateway's proxy", { reason: String(error) });
+    this.#cancelRetry?.();
+    this.#cancelRetry = clock.setTimer(clock.now() + retryMs, () => this.refresh());
   }
 
   async #sync(): Promise<void> {
@@ -195,6 +198,9 @@ export class NodeGateway {
     const draining = this.#draining ?? [];
     for (const entry of this.#tasks.values()) {
       if (entry.task.status.state === "RUNNING") await this.#applyClientRules(entry.task);
+      await this.#disconnect(entry, message.networkId).catch((error: unknown) =>
+        this.#retry(error),
+      );
       const { revision, text } = this.#render(message, entry.task);
       if (revision === entry.revision || !replaceConfigFile(entry.task, text)) continue;
       entry.revision = revision;
@@ -203,7 +209,7 @@ export class NodeGateway {
     this.#options.reportDrained(draining);
   }
 
-  async #enter({ address, id, namespace }: NetworkPlan, closed: AbortSignal): Promise<void> {
+  async #enter({ address, namespace }: NetworkPlan, closed: AbortSignal): Promise<void> {
     if (this.#presence?.address === address && !this.#presence.signal.aborted) return;
     this.#presence?.leave();
     const leaving = new AbortController();
@@ -218,18 +224,32 @@ export class NodeGateway {
       leave();
       throw error;
     }
-    void this.#lostNodes.watch({ id, namespace }, signal);
+  }
+
+  /** A new configuration affects only new requests. The others would wait for TCP's timeouts, which take minutes. */
+  async #disconnect(entry: LocalProxy, networkId: string): Promise<void> {
+    const lost = this.#options.map.lostEndpointsOf(networkId);
+    const script = disconnectScript(lost.map(({ address }) => bare(address)).sort());
+    const sandbox = this.#sandboxOf(entry.task);
+    if (sandbox === undefined || isEqual(entry.disconnected, { sandbox, script })) return;
+    if (inspectSandbox(sandbox) !== "visible") return;
+    await runInside(sandbox, script, "");
+    entry.disconnected = { sandbox, script };
+  }
+
+  #sandboxOf({ networks }: Task): string | undefined {
+    const addresses = networks.flatMap((attachment) => attachment.addresses);
+    return addresses.flatMap((address) => this.#options.sandboxOf(bare(address)) ?? [])[0];
   }
 
   /** Runs once for each proxy and process, so that a proxy that an earlier release has started gets the rules too. */
-  async #applyClientRules({ id, networks, spec }: Task): Promise<void> {
-    const { log, sandboxOf } = this.#options;
-    const addresses = networks.flatMap((attachment) => attachment.addresses);
-    const [sandbox] = addresses.flatMap((address) => sandboxOf(bare(address)) ?? []);
-    const entry = this.#tasks.get(id);
+  async #applyClientRules(task: Task): Promise<void> {
+    const { log } = this.#options;
+    const sandbox = this.#sandboxOf(task);
+    const entry = this.#tasks.get(task.id);
     if (entry === undefined || entry.hasRules || sandbox === undefined) return;
     entry.hasRules = true;
-    await runInside(sandbox, toClientScript(spec.container), "").catch((error: unknown) =>
+    await runInside(sandbox, toClientScript(task.spec.container), "").catch((error: unknown) =>
       log.warn("cannot limit the gateway's clients", { reason: String(error) }),
     );
   }
@@ -240,8 +260,7 @@ export class NodeGateway {
   ): { readonly revision: string; readonly text: string } {
     this.#fallback ??= createFallback();
     const backendsOf = ({ serviceId, ...route }: GatewayRoute): readonly Backend[] => {
-      const tasks = this.#options.map.tasksOfService(networkId, serviceId);
-      const active = chooseBackends(tasks.filter(({ nodeId }) => !this.#lostNodes.has(nodeId)));
+      const active = this.#options.map.backendsOf(networkId, serviceId);
       return weighBackends(
         findTargets(active, routeKey(route), route.port).map(({ endpoint, port }) => ({
           address: bare(endpoint.address),
