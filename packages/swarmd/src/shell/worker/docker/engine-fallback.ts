@@ -111,6 +111,7 @@ export class EngineFallback {
       this.#deadSince = undefined;
       return undefined;
     }
+    if (this.#deadSince === undefined) monitor.suspect("container-died");
     this.#deadSince ??= clock.now();
     const verdict = judgeUnreportedExit(this.#task, condition, clock.now() - this.#deadSince);
     if (verdict === "fail") return verdict;

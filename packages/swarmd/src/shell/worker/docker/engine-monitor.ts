@@ -9,6 +9,8 @@ import type { DockerInfo } from "./engine-info.ts";
 import { probeEngine } from "./engine-probe.ts";
 
 const probeIntervalMs: Millis = 5000;
+/** An engine that has just hung reports no exit, so tasks also check their processes between probes. */
+const processCheckMs: Millis = 1500;
 export const engineTickMs: Millis = 500;
 /** With socket activation, a stopped engine's socket still accepts connections. */
 const stoppedMs: Millis = 1500;
@@ -63,7 +65,10 @@ export class EngineMonitor {
       await pause(this.#clock, engineTickMs, this.#signal);
       if (this.fault !== undefined) continue;
       const doubt = Promise.allSettled([orAborted(this.#doubt.promise, this.#signal)]);
-      await waitAtMost(this.#clock, probeIntervalMs - engineTickMs, doubt);
+      for (let ms = engineTickMs; ms < probeIntervalMs; ms += processCheckMs) {
+        if (ms > engineTickMs) this.#wakeTasks();
+        await waitAtMost(this.#clock, processCheckMs, doubt);
+      }
       this.#doubt.resolve();
     }
   }
@@ -93,7 +98,7 @@ export class EngineMonitor {
     if (isUp === false && !timeout.aborted) this.#set("engine-stopped");
   }
 
-  /** Resolves after the next probe, or within `engineTickMs` unless the engine is responding. All tasks share this timer. */
+  /** Resolves at the next process check, or within `engineTickMs` unless the engine is responding. All tasks share this timer. */
   nextTick(signal: AbortSignal): Promise<void> {
     return orAborted(this.#tick.promise, signal);
   }
