@@ -184,7 +184,7 @@ async function cutLink(): Promise<void> {
     const figures = { count, failed: failures.length, longestMs, cleanAfterMs, downAfterMs };
     process.stdout.write(`${name}: ${JSON.stringify(figures)}\n`);
     expect.soft(count).toBeGreaterThan(100);
-    expect.soft(cleanAfterMs).toBeLessThan(downAfterMs + 7000);
+    expect.soft(cleanAfterMs).toBeLessThan(5000);
     if (name === "gateway") expect(failures).toEqual([]);
   }
   await curl(addressOf(first), "/finish");

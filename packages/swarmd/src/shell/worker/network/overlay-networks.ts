@@ -114,10 +114,7 @@ export class OverlayNetworks implements HostNetworks {
       log,
       probes: createPeerProbes(this.#dns.servers, this.#kernel, clock, signal),
       endpoints: this.#endpoints,
-      rerouted: () => {
-        this.#endpoints.refresh();
-        this.gateway.refresh();
-      },
+      rerouted: () => this.#endpoints.refresh(),
       hasRemoteManager: () => this.#isWorker && this.#hasSession,
       changed: () => this.#describe(),
     });
@@ -434,6 +431,7 @@ export class OverlayNetworks implements HostNetworks {
     if (!this.#isAble) return;
     this.#dataPath.invalidate();
     this.#kernel.changed();
+    this.gateway.refresh();
     if (this.#host.canPreserveSourceIps) this.#meshTasks.note(meshBackendIds(map, nodeId));
   }
 
