@@ -184,7 +184,8 @@ async function cutLink(): Promise<void> {
     const figures = { count, failed: failures.length, longestMs, cleanAfterMs, downAfterMs };
     process.stdout.write(`${name}: ${JSON.stringify(figures)}\n`);
     expect.soft(count).toBeGreaterThan(100);
-    expect.soft(cleanAfterMs).toBeLessThan(5000);
+    // A pooled connection to the lost task fails whenever it is next used.
+    expect.soft(cleanAfterMs).toBeLessThan(name.endsWith("keep-alive") ? downAfterMs + 7000 : 5000);
     if (name === "gateway") expect(failures).toEqual([]);
   }
   await curl(addressOf(first), "/finish");

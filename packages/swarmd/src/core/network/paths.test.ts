@@ -66,7 +66,10 @@ test("encrypted networks and those with a custom port are probed too, one per po
 });
 
 test("a dead path affects only the networks that use its port", () => {
-  const networks = [aCarriedNetwork({ id: "a" }), aCarriedNetwork({ id: "b", options: { encrypted: "" } })];
+  const networks = [
+    aCarriedNetwork({ id: "a" }),
+    aCarriedNetwork({ id: "b", options: { encrypted: "" } }),
+  ];
   const endpoints = networks.flatMap(({ id }) =>
     ["n1", "n2"].flatMap((nodeId) => [
       place(nodeId, id, "10.0.1.1/24"),

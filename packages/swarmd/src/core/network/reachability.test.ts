@@ -24,36 +24,45 @@ function start(nodes: number, hasTask: (index: number) => boolean, byGossip = fa
     }
     return probesMax;
   };
-  const dead = () => paths.filter(({ id }) => reachability.avoided.get(id) === "dead").map((it) => it.nodeId);
+  const dead = () =>
+    paths.filter(({ id }) => reachability.avoided.get(id) === "dead").map((it) => it.nodeId);
   return { dead, paths, reachability, run };
 }
 
 test("the verdict depends on the latest rounds, however long they take", () => {
   // An answer, a missed round, or a round in which no probe can be sent.
   const history = fc.string({ unit: fc.constantFrom(..."a......x"), maxLength: 30, size: "max" });
-  const property = fc.property(history, fc.boolean(), fc.nat(60_000), (rounds, isForeign, stepMs) => {
-    const { dead, reachability, run } = start(2, () => true, isForeign);
-    for (const round of `${rounds}x`) {
-      if (round === "x") reachability.nextRound(0, () => false);
-      else run(1, () => round === "a", stepMs);
-    }
-    const pattern = isForeign ? /a\.{4,}$/ : /a\.{4,}$|^\.{10,}$/;
-    expect(dead()).toEqual(pattern.test(rounds.replaceAll("x", "")) ? ["n1"] : []);
-  });
+  const property = fc.property(
+    history,
+    fc.boolean(),
+    fc.nat(60_000),
+    (rounds, isForeign, stepMs) => {
+      const { dead, reachability, run } = start(2, () => true, isForeign);
+      for (const round of `${rounds}x`) {
+        if (round === "x") reachability.nextRound(0, () => false);
+        else run(1, () => round === "a", stepMs);
+      }
+      const pattern = isForeign ? /a\.{4,}$/ : /a\.{4,}$|^\.{10,}$/;
+      expect(dead()).toEqual(pattern.test(rounds.replaceAll("x", "")) ? ["n1"] : []);
+    },
+  );
   fc.assert(property, { seed: 1, numRuns: 500 });
 });
 
-test.each([4699, 100, 2, 1])("at 4,700 nodes, the cost is bounded while one in %i fails and returns", (share) => {
-  const { dead, paths, reachability, run } = start(4700, () => true);
-  const isUp = ({ nodeId }: Path) => Number(nodeId.slice(1)) % share !== 0;
-  const lost = paths.filter((path) => !isUp(path)).map(({ nodeId }) => nodeId);
-  const sweep = Math.ceil(4700 / 18);
-  expect(run(sweep, () => true)).toBe(20);
-  expect(run(sweep + Math.ceil((3 * lost.length) / 18) + 5, isUp)).toBeLessThanOrEqual(40);
-  expect(dead()).toEqual(lost);
-  run(2 * sweep, () => true);
-  expect(reachability.avoided.size).toBe(0);
-});
+test.each([4699, 100, 2, 1])(
+  "at 4,700 nodes, the cost is bounded while one in %i fails and returns",
+  (share) => {
+    const { dead, paths, reachability, run } = start(4700, () => true);
+    const isUp = ({ nodeId }: Path) => Number(nodeId.slice(1)) % share !== 0;
+    const lost = paths.filter((path) => !isUp(path)).map(({ nodeId }) => nodeId);
+    const sweep = Math.ceil(4700 / 18);
+    expect(run(sweep, () => true)).toBe(20);
+    expect(run(sweep + Math.ceil((3 * lost.length) / 18) + 5, isUp)).toBeLessThanOrEqual(40);
+    expect(dead()).toEqual(lost);
+    run(2 * sweep, () => true);
+    expect(reachability.avoided.size).toBe(0);
+  },
+);
 
 test("at 4,700 nodes, the loss of one of 18 with tasks is found as fast as in a small swarm", () => {
   const { dead, run } = start(4700, (n) => n >= 4682);

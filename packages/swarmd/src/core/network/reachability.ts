@@ -7,7 +7,7 @@ import type { Path } from "./paths.ts";
 
 export const roundMs: Millis = 500;
 /** Bounds the cost, whatever the size of the swarm. */
-export const pathsPerRoundMax = 20;
+const pathsPerRoundMax = 20;
 const sampledPerRoundMax = 2;
 /**
  * Rounds are counted instead of time, so that a stall of this node is not mistaken for the silence of others. A new peer

@@ -1,5 +1,4 @@
 import { expect, test } from "vitest";
-import { silentLogger } from "../../base/log.ts";
 import {
   aCarriedNetwork,
   aMapOf,
@@ -8,6 +7,7 @@ import {
   planNetworks,
 } from "../../../testing/endpoint-world.ts";
 import { ManualClock } from "../../../testing/manual-clock.ts";
+import { silentLogger } from "../../base/log.ts";
 import { pause } from "../../base/pause.ts";
 import { DataPathWatch } from "./data-path-watch.ts";
 
@@ -50,8 +50,9 @@ function start(peers: PeerState[], { hasRemoteManager = false, isIdle = false, o
     rerouted: () => undefined,
     hasRemoteManager: () => hasRemoteManager,
     changed: () => {
- if (watch.faults.length !== reported) counts.changes++;
- reported = watch.faults.length; },
+      if (watch.faults.length !== reported) counts.changes++;
+      reported = watch.faults.length;
+    },
   });
   void watch.run(signal);
   const after = async (seconds: number) => {

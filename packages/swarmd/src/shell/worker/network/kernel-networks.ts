@@ -74,6 +74,10 @@ export class KernelNetworks {
   #isStarted = false;
   #isStale = false;
   #isAtWork = false;
+  #isRepairing = false;
+  #isWithdrawing = false;
+  /** The latest desired state that was read outside a round, until a round that knows it is done. */
+  #newer: WantedNetworks | undefined;
   /** The number of requested changes, and how many of them have been attempted. */
   #asked = 0;
   #tried = 0;
@@ -83,7 +87,7 @@ export class KernelNetworks {
 
   constructor(options: KernelNetworksOptions) {
     this.#options = options;
-    this.#mesh = new MeshKernel(options.ports);
+    this.#mesh = new MeshKernel(options.ports, () => this.#newer?.mesh);
     this.#hostRules = new HostRules(options);
     this.#senders = new SenderFilter({ ...options, changed: () => this.changed() });
   }
@@ -110,7 +114,22 @@ export class KernelNetworks {
     this.#change.resolve();
     this.#change = Promise.withResolvers();
     this.#drift.invalidate();
+    const mustWait = this.#isAtWork && this.#isRepairing;
     this.#schedule();
+    if (mustWait && !this.#isWithdrawing) void this.#withdrawBackends();
+  }
+
+  /** A repair takes seconds on a busy host, which is too long to keep sending connections to a lost task. */
+  async #withdrawBackends(): Promise<void> {
+    this.#isWithdrawing = true;
+    let asked = 0;
+    while (asked < this.#asked && this.#isRepairing && !this.#closing.signal.aborted) {
+      asked = this.#asked;
+      this.#newer = this.#options.wanted();
+      const owners = [this.#mesh, ...this.#namespaces.values()];
+      await Promise.all(owners.map(({ backends }) => backends.refresh()));
+    }
+    this.#isWithdrawing = false;
   }
 
   #schedule(): void {
@@ -183,7 +202,9 @@ export class KernelNetworks {
       this.#isStale = false;
       const asked = this.#asked;
       const wanted = this.#options.wanted();
+      this.#newer &&= wanted;
       const isDone = await this.#bringAbout(wanted);
+      if (this.#newer === wanted) this.#newer = undefined;
       if (isDone) this.#options.done(wanted);
       this.#tried = asked;
       this.#round.resolve();
@@ -257,7 +278,10 @@ export class KernelNetworks {
   }
 
   async #apply(plan: NetworkPlan): Promise<void> {
-    const namespace = this.#namespaces.get(plan.id) ?? new NetworkNamespace(plan.namespace);
+    const networkId = plan.id;
+    const newer = (): NetworkPlan | undefined =>
+      this.#newer?.plans.find(({ id }) => id === networkId);
+    const namespace = this.#namespaces.get(plan.id) ?? new NetworkNamespace(plan.namespace, newer);
     this.#namespaces.set(plan.id, namespace);
     await namespace.apply(plan, findSmallerMtu(plan, await this.#readLimits(plan)));
     await this.#options.names.serve(plan);
@@ -347,6 +371,7 @@ export class KernelNetworks {
 
   async #repair(): Promise<boolean> {
     const failureCount = this.#failureCount;
+    this.#isRepairing = true;
     for (const namespace of this.#namespaces.values()) namespace.invalidate();
     this.#mesh.invalidate();
     this.#hostRules.invalidate();
@@ -355,6 +380,7 @@ export class KernelNetworks {
     this.#link = undefined;
     await this.#try("unused interfaces", () => this.#removeLeakedInterfaces());
     await this.#runRound();
+    this.#isRepairing = false;
     await this.#options.names.check();
     return this.#failureCount === failureCount && this.#seenDetached.size === 0;
   }

@@ -15,6 +15,8 @@ import type { SourceIpPlan } from "../../../core/network/mesh-source-ip.ts";
 import type { NetworkPlan } from "../../../core/network/network-plan.ts";
 import { routeTables } from "../../../core/network/routing-rules.ts";
 import { hostTranslations } from "../../../core/network/stale-flows.ts";
+import { withdrawFromMesh } from "../../../core/network/withdraw-backends.ts";
+import { BackendRules } from "./backend-rules.ts";
 import { changeBridge, changeLinks, changeRules, changeSettings } from "./kernel-tools.ts";
 import { listInterfaces } from "./namespaces.ts";
 import type { PublishedPorts } from "./published-ports.ts";
@@ -29,6 +31,8 @@ const insideRules = [
 ];
 
 export class MeshKernel {
+  readonly backends: BackendRules<string> = new BackendRules<string>(changeChains);
+  readonly #newer: () => MeshPlan | undefined;
   readonly #ports: PublishedPorts;
   readonly #flows = new FlowCleaner("udp", {});
   /** The namespace and its VXLAN interfaces, whose forwarding entries are lost when they are replaced. */
@@ -36,12 +40,14 @@ export class MeshKernel {
   #isLinked = false;
   /** Whether the routes for marked packets are installed. */
   #hasRoutes = false;
-  /** The last applied scripts for the namespace and for the host. */
-  #last: readonly string[] = [];
+  /** The last applied script for the host. */
+  #last: string | undefined;
   /** True once the routing mesh has been removed from this host. */
   #isRemoved = false;
 
-  constructor(ports: PublishedPorts) {
+  /** `newer` returns a plan that awaits its round. */
+  constructor(ports: PublishedPorts, newer: () => MeshPlan | undefined) {
+    this.#newer = newer;
     this.#ports = ports;
   }
 
@@ -57,13 +63,14 @@ export class MeshKernel {
       this.#hasRoutes = true;
     }
     const ports = await this.#ports.claim(plan.ports);
-    const [inside, host] = [insideMeshScript(plan), hostMeshScript({ ...plan, ports })];
+    const host = hostMeshScript({ ...plan, ports });
     const last = this.#last;
-    this.#last = [];
+    this.#last = undefined;
     // Update the namespace before the host rules that send traffic into it.
-    await changeRules(changeChains(last[0], inside), { namespace });
-    await changeRules(changeChains(last[1], host));
-    this.#last = [inside, host];
+    const read = (): string => insideMeshScript(withdrawFromMesh(plan, this.#newer()));
+    await this.backends.apply({ namespace, read }, last ? "update" : "recreate");
+    await changeRules(changeChains(last, host));
+    this.#last = host;
     this.#ports.keepOnly(plan.ports);
     await this.#flows.follow(hostTranslations(ports));
   }
@@ -83,7 +90,7 @@ export class MeshKernel {
   invalidate(): void {
     this.#isLinked = false;
     this.#hasRoutes = false;
-    this.#last = [];
+    this.#last = undefined;
     this.recheckPorts();
   }
 

@@ -4,7 +4,7 @@
 import { isIpv6 } from "@swarmkit/spec/addresses";
 import { isEqual } from "../../../core/lib/equal.ts";
 import { macOf } from "../../../core/network/addresses.ts";
-import { balancerScript } from "../../../core/network/balancer-rules.ts";
+import { type BalancedNetwork, balancerScript } from "../../../core/network/balancer-rules.ts";
 import { isolationScript } from "../../../core/network/isolation-rules.ts";
 import {
   bridgeInterface,
@@ -21,14 +21,10 @@ import type { NetworkPlan } from "../../../core/network/network-plan.ts";
 import type { Challenge } from "../../../core/network/sender-rules.ts";
 import { networkTranslations } from "../../../core/network/stale-flows.ts";
 import { unroutedScript } from "../../../core/network/unrouted-rules.ts";
+import { withdrawFromBalancers } from "../../../core/network/withdraw-backends.ts";
+import { BackendRules } from "./backend-rules.ts";
 import { HeldNamespace } from "./held-namespace.ts";
-import {
-  changeBridge,
-  changeLinks,
-  changeRules,
-  forgetConnections,
-  readKernel,
-} from "./kernel-tools.ts";
+import { changeBridge, changeLinks, forgetConnections, readKernel } from "./kernel-tools.ts";
 import { isPort, listLinks, type ShownAddresses, type ShownLink } from "./namespaces.ts";
 import { attachPorts, setUpInterfaces } from "./network-interfaces.ts";
 import { FlowCleaner } from "./stale-flows.ts";
@@ -45,6 +41,8 @@ export interface Port {
 const emptyNetwork: KernelNetwork = { neighbors: new Map(), serviceAddresses: new Set() };
 
 export class NetworkNamespace {
+  readonly backends: BackendRules<BalancedNetwork> = new BackendRules(balancerScript);
+  readonly #newer: () => NetworkPlan | undefined;
   readonly #held: HeldNamespace;
   readonly #udp: FlowCleaner;
   readonly #tcp: FlowCleaner;
@@ -58,8 +56,9 @@ export class NetworkNamespace {
   #isInvalidated = true;
   #absentAddresses: readonly string[] = [];
 
-  /** `name` is the namespace name from the plan. */
-  constructor(name: string) {
+  /** `name` is the namespace name from the plan. `newer` returns a plan that awaits its round. */
+  constructor(name: string, newer: () => NetworkPlan | undefined) {
+    this.#newer = newer;
     this.#held = new HeldNamespace(name);
     this.#udp = new FlowCleaner("udp", { namespace: name });
     this.#tcp = new FlowCleaner("tcp", { namespace: name });
@@ -169,10 +168,11 @@ export class NetworkNamespace {
     // Add the forwarding entries before the rules that send traffic to them.
     await changeLinks(ip, { namespace, isForced: true });
     await changeBridge(bridge, { namespace, isForced: true });
-    const scripts = [balancerScript, isolationScript, unroutedScript];
+    const scripts = [isolationScript, unroutedScript];
     const rules = scripts.map((toScript) => toScript(known, plan));
     if (known === undefined || pathMtu !== this.#pathMtu) rules.push(clampScript(pathMtu));
-    await changeRules(rules.join(""), { namespace });
+    const read = (): BalancedNetwork => withdrawFromBalancers(plan, this.#newer());
+    await this.backends.apply({ namespace, read }, known ? "update" : "recreate", rules.join(""));
     for (const address of goneAddresses) await forgetConnections(address, { namespace });
     this.#last = after;
   }
