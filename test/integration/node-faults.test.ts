@@ -176,7 +176,7 @@ async function testUninspected(): Promise<void> {
   const channel = "http.client.response.finish";
   const hang = (message: unknown): void => {
     const { path, socketPath } = (message as { request: Record<string, string> }).request;
-    if (socketPath !== engine.socketPath || !path.includes("/start")) return;
+    if (socketPath !== engine.socketPath || !path?.includes("/start")) return;
     process.kill(engine.pid, "SIGSTOP");
     // On a busy machine, the engine could answer another request before the signal takes effect.
     while (/^State:\t[RSD]/m.test(readIfThere(`/proc/${engine.pid}/status`)));
