@@ -1,5 +1,7 @@
 // The simulator checks leases under faults. These tests cover the exact times, and the changes that it does not make.
 import type { DeepPartial, ServiceSpec } from "@swarmkit/proto/types";
+import { localIdentityPrefix } from "@swarmkit/spec/directories";
+import { reportedLabels } from "@swarmkit/spec/labels";
 import { checkServicePolicies, featureLabel, withTaskPolicies } from "@swarmkit/spec/policies";
 import { explainTask, findProblems, toSwarmFacts } from "@swarmkit/spec/problems";
 import { stackLabel } from "@swarmkit/spec/stack";
@@ -8,6 +10,7 @@ import { aService, aTask } from "../../testing/builders.ts";
 import { ComponentHarness } from "../../testing/component-harness.ts";
 import { StatefulWorld, toPolicyLabels } from "../../testing/stateful-world.ts";
 import { succeed } from "../lib/outcome.ts";
+import { changeDirectories } from "../local-data/directories.ts";
 import { distrustLeases } from "../records/slot-leases.ts";
 import { LeaseKeeper } from "./lease-keeper.ts";
 
@@ -202,6 +205,25 @@ test.each([[[]], [[{ type: "BIND", source: "/mnt/nas", target: "/d" } as const]]
     }
   },
 );
+
+test.each([
+  ["shared", ["node-2"]],
+  [`${localIdentityPrefix}1`, []],
+  ["", []],
+])("after a clean shutdown, a task in the directory '%s' runs on %j", (identity, nodeIds) => {
+  const mounts = [{ type: "BIND", source: "/mnt/nas", target: "/d" } as const];
+  const { world, leader, id } = deploy(toSpec(fenced, { task: { container: { mounts } } }));
+  world.harness.change((tx) => changeDirectories(tx, "/mnt/nas", { identity }));
+  world.describe("node-1", {
+    [featureLabel("fencing")]: "true",
+    [reportedLabels.shutDown]: "true",
+  });
+  world.setNode("node-1", { state: "DOWN" });
+  world.report(id, "FAILED");
+  leader.release(id, "node-1");
+  leader.advance(10_000);
+  expect(listStarted(world)).toEqual(nodeIds);
+});
 
 test("expired leases use neither restart attempts nor the delay, under any leader", () => {
   const restart = { condition: "ANY", maxAttempts: 1, delay: { seconds: 600 } } as const;

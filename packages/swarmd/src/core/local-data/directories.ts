@@ -160,6 +160,13 @@ export function locateDirectories(view: ReadView, user: User): HostName | undefi
   return node === undefined ? host : toHostName(node);
 }
 
+/** Whether nodes have reported all of the task's directories, and none of them on their own disks. */
+export function isOnSharedStorage(view: ReadView, user: User): boolean {
+  return listDirectoryMounts(view, user)
+    .map((it) => findDirectory(view, user, hostPathOf(it)))
+    .every((it) => it !== undefined && it.identity !== "" && !isOnOwnDisk(it));
+}
+
 export function findDirectoryNode(view: ReadView, user: User): Node | undefined {
   return view.get("node", locateDirectories(view, user)?.nodeId ?? "");
 }

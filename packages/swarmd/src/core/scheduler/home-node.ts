@@ -3,6 +3,7 @@
 
 import type { Node, Service, Task } from "@swarmkit/proto/types";
 import { compareTaskStates, isTerminal, isWanted } from "@swarmkit/spec";
+import { isFenced } from "@swarmkit/spec/fencing";
 import { judgeFitness, takesTasks } from "@swarmkit/spec/fitness";
 import { readLabel, serviceMarkers, taskMarkers } from "@swarmkit/spec/labels";
 import {
@@ -27,13 +28,12 @@ import { exclusiveOneOff, writerObstacles } from "@swarmkit/spec/records";
 import { ownerIdOf } from "@swarmkit/spec/releases";
 import type { Millis } from "../lib/time.ts";
 import { type DataHome, findDataHome, listEarlierWriters } from "../local-data/data-home.ts";
-import { locateDirectories } from "../local-data/directories.ts";
+import { isOnSharedStorage, locateDirectories } from "../local-data/directories.ts";
 import type { VolumeLocator } from "../local-data/volume-locator.ts";
 import { hostOf } from "../model/engine-support.ts";
 import { findServiceOf } from "../records/in-force.ts";
 import { listRecords } from "../records/records.ts";
 import { findDataNode, findReplaceAfterMs, isSticky } from "../records/slot-data.ts";
-import { replaceAfterMsOf } from "../records/task-liveness.ts";
 import type { ReadView } from "../store/types.ts";
 import { explainFailures, type Filter, judge } from "./filter.ts";
 import type { NodeInfo } from "./node-info.ts";
@@ -103,7 +103,7 @@ export function chooseHome(
     return { kind: "wait", reason: formatAwaitedNode(name, home.hasData, obstacle, home.path) };
   };
   if (node === undefined) return home.isRequired ? wait(lostNodeObstacles.removed) : anywhere;
-  if (failsOver(task, home, view)) return anywhere;
+  if (!home.isRequired && failsOver(task, service, node.node, view)) return anywhere;
   const user = home.hasData ? describeOtherUser(task, node.id, view) : undefined;
   const verdict = judge(filters, node);
   if (verdict === undefined) return user === undefined ? { kind: "assign", node } : wait(user);
@@ -122,10 +122,13 @@ export function chooseHome(
   return findUnfitWait(view, task, home.hasData ? node.node : undefined, context) ?? anywhere;
 }
 
-/** An expired lease overrides the preference for the node of a bind mount, which may be on shared storage. */
-function failsOver(task: Task, home: Home, view: ReadView): boolean {
-  if (home.isRequired || findExpiredNodeId(task, view) !== home.nodeId) return false;
-  return listVolumeMounts(task).length === 0 && replaceAfterMsOf(view, task) === 0;
+/** A fenced task does not wait for the node of a bind mount if its lease has expired there, or the path is shared. */
+function failsOver(task: Task, service: Service, node: Node, view: ReadView): boolean {
+  if (!isFenced(task) || isStateful(service.spec) || listVolumeMounts(task).length > 0)
+    return false;
+  if (findReplaceAfterMs(view, service) > 0) return false;
+  if (findExpiredNodeId(task, view) === node.id) return true;
+  return !takesTasks(node) && isOnSharedStorage(view, task);
 }
 
 /** Returns the node that is importing a volume that the task would otherwise find empty. */
