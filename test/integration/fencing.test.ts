@@ -30,11 +30,7 @@ const ctl = (line: string, ...more: string[]) => hosts.local.mustCtl(...line.spl
 
 describe.runIf(hasGoEngine("fencing.test.ts") && hasNetworkLabFor("fencing"))("one writer", () => {
   beforeAll(async () => {
-    // Until the failed node is DOWN, the scheduler can choose it for the replacement.
-    hosts = await ContainerHosts.start("fen", ["a", "b", "c"], {
-      managers: 3,
-      heartbeatSeconds: 2,
-    });
+    hosts = await ContainerHosts.start("fen", ["a", "b", "c"], { managers: 3 });
     return () => hosts.destroy();
   });
 
