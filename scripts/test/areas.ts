@@ -71,6 +71,7 @@ export const areas: Readonly<Record<string, Area>> = {
     shell("dns worker/network/dns"),
   ),
   fencing: area("fencing watchdog", ["packages/spec/src/fencing.ts"]),
+  "floating IP": area("floating-ip", core("floating-ip"), shell("node/floating-ip")),
   gossip: area("dockerd-networks engine-*", core("gossip"), shell("gossip")),
   gateway: area(
     "acme-client gateway* shop",

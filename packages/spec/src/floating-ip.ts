@@ -7,6 +7,8 @@ import { readPolicy } from "./policies/policy.ts";
 import { parseStringMap } from "./records/json-fields.ts";
 import { findCluster, findRecord, type SwarmState } from "./swarm-state.ts";
 
+export { floatingIpPolicy, isHostAddress };
+
 /** Node.js lists an address under its label, and swarmd takes no `sk-` interface for one of the host's own. */
 export const floatingIpLabel = "sk-float";
 

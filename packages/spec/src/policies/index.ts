@@ -14,8 +14,6 @@ export {
   clusterPolicies,
   defaultStickyVolumesPolicy,
   expiryGracePolicy,
-  floatingIpPolicy,
-  isHostAddress,
   removeDownNodesPolicy,
   signatureKeysPolicy,
   unsignedPushesPolicy,

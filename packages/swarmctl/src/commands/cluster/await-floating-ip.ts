@@ -1,7 +1,7 @@
 // Only the nodes can tell whether a floating IP works on their network, so a change is tried, and undone if it fails.
 import type { Cluster, Node } from "@swarmkit/proto/types";
-import { listReports } from "@swarmkit/spec/floating-ip";
-import { floatingIpPolicy, readPolicy, withPolicy } from "@swarmkit/spec/policies";
+import { floatingIpPolicy, listReports } from "@swarmkit/spec/floating-ip";
+import { readPolicy, withPolicy } from "@swarmkit/spec/policies";
 import { judgeFloatingIp } from "@swarmkit/spec/problems";
 import { CliError } from "../../base/errors.ts";
 import { ObjectTable } from "../../base/object-table.ts";

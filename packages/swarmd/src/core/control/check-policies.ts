@@ -2,13 +2,13 @@
 
 import type { ClusterSpec, NodeSpec } from "@swarmkit/proto/types";
 import { checkLeaderNeeds } from "@swarmkit/spec/admission";
+import { floatingIpPolicy } from "@swarmkit/spec/floating-ip";
 import { encryptsNetworks, findEncryptionNeed, knownAddressesOf } from "@swarmkit/spec/overlay";
 import {
   checkClusterPolicies,
   checkNodePolicies,
   clusterPolicies,
   findNewPolicies,
-  floatingIpPolicy,
   nodePolicies,
   readPolicy,
 } from "@swarmkit/spec/policies";

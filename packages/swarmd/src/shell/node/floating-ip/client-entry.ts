@@ -2,8 +2,8 @@
 import { readFile } from "node:fs/promises";
 import { getCodec } from "@swarmkit/proto";
 import type { FloatingIpPlan, SessionMessage } from "@swarmkit/proto/types";
+import { isHostAddress } from "@swarmkit/spec/floating-ip";
 import { dataPathAddressOf } from "@swarmkit/spec/overlay";
-import { isHostAddress } from "@swarmkit/spec/policies";
 import {
   judgeServing,
   type Serving,
