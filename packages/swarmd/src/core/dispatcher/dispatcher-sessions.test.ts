@@ -1,3 +1,4 @@
+import { getCodec } from "@swarmkit/proto";
 import { readLogLimits } from "@swarmkit/spec/log-limits";
 import { describe, expect, it } from "vitest";
 import { aCluster, aNode, aTask } from "../../testing/builders.ts";
@@ -6,6 +7,8 @@ import { encodeLogLimits } from "../log-search/session-limits.ts";
 import { orphanAfterMs, unknownNodesMs } from "./limits.ts";
 
 const hourMs = 60 * 60 * 1000;
+const planCodec = getCodec("SessionFloatingIp");
+const noFloatingIp = planCodec.encode(planCodec.create({ plan: {} }));
 
 function started(...nodeIds: readonly string[]): DispatcherWorld {
   const world = new DispatcherWorld();
@@ -51,7 +54,7 @@ describe("registration", () => {
           node,
           managers: [{ peer: { nodeId: "leader-1", addr: "10.0.0.9:4242" }, weight: 10 }],
           networkBootstrapKeys: world.harness.get("cluster", "cluster-1").networkBootstrapKeys,
-          $unknown: [encodeLogLimits(readLogLimits())],
+          $unknown: [encodeLogLimits(readLogLimits()), noFloatingIp],
           RootCA: Uint8Array.of(7, 7),
         },
       },
