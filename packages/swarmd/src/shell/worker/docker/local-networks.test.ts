@@ -2,6 +2,7 @@ import { expect, test } from "vitest";
 import { aTask } from "../../../testing/builders.ts";
 import { ExecutorError } from "../executor/port.ts";
 import { LocalNetworks } from "./local-networks.ts";
+import { networkIdLabel } from "./networks.ts";
 
 test("an engine that is too old for an IPv6-only network rejects its task", async () => {
   const engine = {
@@ -32,4 +33,22 @@ test("a network that overlaps one of the engine's own names it", async () => {
   await expect(
     new LocalNetworks(engine).endpoints(task, new AbortController().signal),
   ).rejects.toThrow("overlaps a Docker network on this node (shop_default)");
+});
+
+test.each([
+  [{}, []],
+  [{ [networkIdLabel]: "n1" }, ["e1"]],
+])("removes a bridge network only if the swarm has created it: %o", async (Labels, expected) => {
+  const removed: string[] = [];
+  const engine = {
+    socketPath: "",
+    listContainers: async () => [],
+    listNetworks: async () => [{ Id: "e1", Name: "proxy", Driver: "bridge", Labels }],
+    removeNetwork: async (id) => removed.push(id),
+  };
+  const driverState = { name: "bridge" };
+  const network = { id: "n1", spec: { annotations: { name: "proxy" } }, driverState };
+  const task = aTask({ networks: [{ network }] });
+  await new LocalNetworks(engine).release(task, new AbortController().signal);
+  expect(removed).toEqual(expected);
 });

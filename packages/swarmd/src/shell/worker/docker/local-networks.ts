@@ -304,6 +304,8 @@ export class LocalNetworks {
     await this.#inTurn(name, signal, async () => {
       if (await this.#isNeeded(name, signal)) return;
       for (const network of await this.#engine.listNetworks(name, signal)) {
+        // The host had this network before the swarm used it, and its stopped containers need it.
+        if (network.Driver === "bridge" && network.Labels?.[networkIdLabel] === undefined) continue;
         if (!isIt(network) || (await this.#hasStandalone(network, signal))) continue;
         await this.#engine.removeNetwork(network.Id, signal);
       }
