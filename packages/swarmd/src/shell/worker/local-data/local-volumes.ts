@@ -3,6 +3,7 @@
 import { randomBytes } from "node:crypto";
 import { mkdir, rename, rm, stat } from "node:fs/promises";
 import { dirname, resolve } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
 import type { Task } from "@swarmkit/proto/types";
 import {
   hostPathOf,
@@ -22,6 +23,7 @@ import type { CopyMarker } from "@swarmkit/spec/records";
 import { wireTexts } from "@swarmkit/spec/text";
 import { toImported } from "../../../core/local-data/markers.ts";
 import { syncDirectory } from "../../base/atomic-file.ts";
+import { orAborted } from "../../base/or-aborted.ts";
 import type { VolumeEngine } from "../executor/volume-engine.ts";
 import {
   copyData,
@@ -45,6 +47,9 @@ export interface VolumeReports {
 
 /** swarmd names a task's anonymous volumes after its node and the task. */
 const anonymousName = /^swarmkit\.\w{25}\.\w{25}\./;
+
+/** A pause counts as undone after this many successful passes in a row. */
+const resuming = { passes: 5, delayMs: 1000, timeoutMs: 30_000 } as const;
 
 const noReports: VolumeReports = { report: () => Promise.resolve(), changed: () => undefined };
 
@@ -71,6 +76,8 @@ export class LocalVolumes {
   readonly reports: VolumeReports;
   /** Each renewal replaces the object. */
   scratchLease: { readonly name: string } | undefined;
+  /** Set while a container may be left paused. Staging volumes stay until then, as the evidence. */
+  #resumption: Promise<void> | undefined;
 
   constructor(
     engine: VolumeEngine,
@@ -191,7 +198,10 @@ export class LocalVolumes {
 
   /** Removes the staging volumes of one volume, or of all, except those of running imports. */
   async unstage(name: string | undefined, signal?: AbortSignal): Promise<void> {
+    // Listing first fails the request if the engine still hangs.
     const names = await this.#engine.listVolumes(name ?? "", signal);
+    if (this.#resumption !== undefined)
+      await orAborted(this.#resumption, signal ?? AbortSignal.timeout(resuming.timeoutMs));
     for (const staging of names.filter((other) => other.includes(".incoming-"))) {
       const volume = await this.#engine.findVolume(staging, signal);
       const stagedFor = readLabel(volume?.Labels ?? undefined, otherMarkers.stagingFor);
@@ -234,17 +244,33 @@ export class LocalVolumes {
     await Promise.all(calls);
   }
 
-  /** Resumes the containers that a backup had paused when swarmd exited. The backup's staging volume is the evidence. */
-  async resumeInterrupted(signal: AbortSignal): Promise<void> {
+  /** Resumes the containers that a backup has left paused. Its staging volume is the evidence; returns false without one. */
+  async resumeInterrupted(signal: AbortSignal): Promise<boolean> {
     const staged = (await this.#engine.listVolumes("", signal)).flatMap(
       (name) => /^(.*)\.incoming-[0-9a-f]{8}$/.exec(name)?.[1] ?? [],
     );
-    if (staged.length === 0) return;
+    if (staged.length === 0) return false;
     const writers = await this.listWriters(staged, signal);
     await this.setPaused(
       writers.filter(({ State }) => State === "paused"),
       false,
     );
+    return true;
+  }
+
+  /** Outlasts an engine that hangs, and that may still carry out a pause when it continues. */
+  keepResuming(stopping?: AbortSignal, delayMs: number = resuming.delayMs): void {
+    const run = async (): Promise<void> => {
+      for (let passes = 0; passes < resuming.passes && !stopping?.aborted; ) {
+        await sleep(delayMs, undefined, { ref: false });
+        passes = await this.resumeInterrupted(AbortSignal.timeout(resuming.timeoutMs)).then(
+          (hasStaging) => (hasStaging ? passes + 1 : resuming.passes),
+          () => 0,
+        );
+      }
+      this.#resumption = undefined;
+    };
+    this.#resumption ??= run();
   }
 
   /** Throws if a running container has the volume mounted. For a move's source, an import is a writer too. */

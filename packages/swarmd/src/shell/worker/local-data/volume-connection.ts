@@ -54,13 +54,12 @@ export function volumeTarget(
   log: Logger,
   stopping: AbortSignal,
 ): ExchangeTarget {
-  // A paused container must not wait for a manager. If the engine is not up yet, `prepare` tries again.
-  const resumed = volumes.resumeInterrupted(stopping).catch(() => undefined);
+  // A paused container must not wait for a manager.
+  const resumed = volumes.resumeInterrupted(stopping).catch(() => volumes.keepResuming(stopping));
   return {
     // No transfer outlives swarmd, so the partial copies from before its start are useless.
     prepare: () =>
       resumed
-        .then(() => volumes.resumeInterrupted(stopping))
         .then(() => volumes.unstage(undefined))
         .catch((error: unknown) => {
           log.warn("cannot remove the partial copies of interrupted transfers", {

@@ -32,11 +32,13 @@ class WritingEngine extends DirectoryEngine {
 }
 
 let engine: WritingEngine;
+let volumes: LocalVolumes;
 const runIn = (volume: string, script: string) =>
   execFileSync("sh", ["-ec", script], { cwd: engine.pathOf(volume), encoding: "utf8" });
 
 beforeEach(async () => {
   engine = new WritingEngine();
+  volumes = new LocalVolumes(engine, () => undefined);
   for (const Name of ["data", "logs"]) {
     await engine.createVolume({ Name });
     runIn(Name, files);
@@ -46,7 +48,6 @@ beforeEach(async () => {
 afterEach(() => engine.root.remove());
 
 async function snapshot(abort = new AbortController()) {
-  const volumes = new LocalVolumes(engine, () => undefined);
   const request = {
     volumes,
     name: "data",
@@ -88,9 +89,10 @@ describe.runIf(canCopy)("a snapshot", () => {
     expect(await snapshot()).toHaveProperty("stagings");
   });
 
-  test("resumes the container although the engine refuses at first", async () => {
-    engine.resumeFailures = 2;
+  test("resumes the container before its copies go, however long the engine refuses", async () => {
+    engine.resumeFailures = 50;
     expect(await snapshot()).toHaveProperty("stagings");
+    await volumes.unstage(undefined);
     expect(engine.isPaused).toBe(false);
   });
 

@@ -13,7 +13,7 @@ import { VolumeError } from "./volume-error.ts";
 import { jsonReply, type VolumeReply, type VolumeRequest } from "./volume-request.ts";
 
 const pauseMsMax: Millis = 30_000;
-/** For a copy that a container has disturbed, and for a container that does not resume. */
+/** For a copy that a container has disturbed. */
 const defaultDelaysMs: readonly Millis[] = [100, 1000, 3000, 10_000];
 /** The first pass copies everything, and the second what has changed meanwhile. */
 const livePasses = 2;
@@ -125,7 +125,9 @@ async function whilePaused(
       `${why}; use --backup-command, or --backup-method postgres, mariadb or mysql`,
     );
   } finally {
-    await resume(request, names, running);
+    await volumes
+      .setPaused(running, false)
+      .catch(() => volumes.keepResuming(undefined, request.retryDelaysMs?.[0]));
   }
 }
 
@@ -140,27 +142,6 @@ function mayHaveRun(
     before.some((it) => it.State === "paused" && !isIn(after, it)) ||
     after.some((it) => it.State !== "created" && !isIn(before, it))
   );
-}
-
-/** Engines refuse to resume a container that has stopped, each in its own words, so its state decides. Cannot be canceled. */
-async function resume(
-  { volumes, retryDelaysMs = defaultDelaysMs }: VolumeRequest,
-  names: readonly string[],
-  containers: readonly ListedContainer[],
-): Promise<void> {
-  let left = containers;
-  for (const delayMs of retryDelaysMs) {
-    try {
-      return await volumes.setPaused(left, false);
-    } catch {
-      await sleep(delayMs);
-      left = await volumes.listWriters(names, AbortSignal.timeout(pauseMsMax)).then(
-        (all) => left.filter(({ Id }) => all.some((it) => it.Id === Id && it.State === "paused")),
-        () => left,
-      );
-    }
-  }
-  await volumes.setPaused(left, false);
 }
 
 async function runPass(copy: Copy, state: "live" | "paused", signal: AbortSignal): Promise<void> {
