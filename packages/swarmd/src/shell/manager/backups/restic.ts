@@ -221,16 +221,20 @@ export class Restic {
       yield* (this.#options.runRestic ?? runRestic)({ ...call, words, signal }, environment);
     } catch (error) {
       if (!(error instanceof ResticError)) throw error;
-      const isUnmounted =
-        /^(local:)?\//.test(this.#location) && error.message.includes("unable to open config file");
-      const hint = isUnmounted
-        ? `; mount that directory on ${hostname()} and all other managers`
-        : "";
-      throw new Error(`restic: ${this.mask(error.message)}${hint}`);
+      throw new Error(`restic: ${this.mask(error.message)}${this.#hintFor(error.message)}`);
     } finally {
       if (files && key) await this.#keepHostKey(files);
       if (files) await rm(files, { recursive: true, force: true });
     }
+  }
+
+  #hintFor(message: string): string {
+    // Only the lock's own host can tell whether its process is alive, and a prune beside a live one destroys data.
+    if (message.includes("already locked"))
+      return "; the lock of a process that has died, such as a former leader's, expires within 30 minutes; to continue sooner, make sure that no restic uses the repository, and run 'restic unlock --remove-all'";
+    const isUnmounted =
+      /^(local:)?\//.test(this.#location) && message.includes("unable to open config file");
+    return isUnmounted ? `; mount that directory on ${hostname()} and all other managers` : "";
   }
 
   /** Returns the flags that name the files. The server's key is trusted on first use. */
