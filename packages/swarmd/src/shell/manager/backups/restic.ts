@@ -231,7 +231,7 @@ export class Restic {
   #hintFor(message: string): string {
     // Only the lock's own host can tell whether its process is alive, and a prune beside a live one destroys data.
     if (message.includes("already locked"))
-      return "; the lock of a process that has died, such as a former leader's, expires within 30 minutes; to continue sooner, make sure that no restic uses the repository, and run 'restic unlock --remove-all'";
+      return "; the lock of a process that has died, such as a former leader's, expires within 30 minutes; to continue sooner, make sure that no restic uses the repository, and run '. ./recovery-kit.txt && restic unlock --remove-all'";
     const isUnmounted =
       /^(local:)?\//.test(this.#location) && message.includes("unable to open config file");
     return isUnmounted ? `; mount that directory on ${hostname()} and all other managers` : "";
