@@ -482,12 +482,7 @@ test("a lost backup is never advised, and a repair removes it only without its p
   await shop.ctl("backup repair --force");
 });
 
-test.each([
-  ["shop_db", true],
-  ["shop_db", false],
-  ["shop_cache", true],
-  ["shop_cache", false],
-])(
+test.each(["shop_db", "shop_cache"].flatMap((name) => [true, false].map((it) => [name, it])))(
   "a shared volume gets the newest backup, that of %s (volumes lost: %s)",
   async (name, isLost) => {
     const shop = await Shop.start({ cache: { ...db, volumes: ["data:/data", "cache:/cache"] } });
@@ -495,6 +490,8 @@ test.each([
     await shop.ctl(`backup run --force ${name}`);
     shop.site.host.write("shop_data", "unsaved");
     await (isLost ? shop.destroy() : shop.ctl("stack rm shop"));
+    // A wholly superseded backup is not read, so its loss does no harm.
+    if (name === "shop_cache") expect(shop.restic.damage("rows", "missing")).toBe(true);
     await shop.ctl("backup restore shop");
     expect(shop.state).toBe("newest one one");
   },

@@ -106,7 +106,7 @@ export class Recreation {
     this.#notes.push(`${name}: using its spec ${describeBackupTime(source.timeMs, context.now)}`);
     const findings = readFindings(created.value).filter(({ code }) => code !== "empty-start");
     this.#warnings.push(...findings.map(formatFinding));
-    if (data === undefined) return undefined;
+    if (data === undefined || members.some((other) => supersedes(other, member))) return undefined;
     const heldVolumes = listAllVolumes(tx, service);
     const present = heldVolumes.filter((it) => mayExist(tx, it));
     for (const volume of present)
@@ -239,6 +239,17 @@ function runsOnce({ data, service, state }: Member, members: readonly Member[]):
     isJob(service.spec) ||
     (!tasks.some(isWanted) && tasks.some(({ status }) => status.state === "COMPLETE")) ||
     members.some((it) => dependenciesOf(it.service.spec).get(serviceName(service)) === "completed")
+  );
+}
+
+/** Whether another service has a newer backup of all the same volumes. */
+function supersedes({ data: other }: Member, { data }: Member): boolean {
+  if (other === undefined || data === undefined || other.timeMs <= data.timeMs) return false;
+  return data.files.every(({ hostname, source }) =>
+    other.files.some(
+      (it) =>
+        source !== "" && !source.includes("{{") && it.source === source && it.hostname === hostname,
+    ),
   );
 }
 
