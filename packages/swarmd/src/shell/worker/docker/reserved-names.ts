@@ -40,6 +40,7 @@ export class ReservedNames implements NameKeeper {
   #names = new Map<string, string>();
   #exists = new Map<string, boolean>();
   readonly #pinned = new Set<string>();
+  readonly #unblocked = new Set<string>();
   readonly #dottedKeys = new Map<string, string>();
   #examinedIds = new Set<string>();
   #path: string | undefined;
@@ -166,14 +167,17 @@ export class ReservedNames implements NameKeeper {
     }
     const isNeeded = (stack: string): boolean | undefined =>
       active.has(stack) || this.#pinned.has(stack) || this.#exists.get(stack);
+    const errors: unknown[] = [];
+    for (const stack of this.#exists.keys())
+      if (isNeeded(stack) === false && !this.#unblocked.has(stack))
+        await this.#unblock(stack).catch((error: unknown) => errors.push(error));
     for (const [name, stack] of this.#names) {
       const holder = holders.find((it) => containerName(it) === name);
       if (!isNeeded(stack) || (holder && isActive(holder))) continue;
       const id = holder?.Id ?? (await this.#create(name, stack, nodeId));
       if (id !== undefined) await engine.startContainer(id, signal);
     }
-    for (const stack of this.#exists.keys())
-      if (isNeeded(stack) === false) await this.#unblock(stack);
+    if (errors.length > 0) throw errors[0];
     this.#failures = 0;
   }
 
@@ -198,6 +202,7 @@ export class ReservedNames implements NameKeeper {
   }
 
   async #record(stack: string, names: readonly string[]): Promise<void> {
+    this.#unblocked.delete(stack);
     if (names.every((it) => this.#names.get(it) === stack)) return;
     for (const name of names) this.#names.set(name, stack);
     await this.#save();
@@ -232,6 +237,7 @@ export class ReservedNames implements NameKeeper {
     const own = holders.filter(({ Labels }) => Labels[otherMarkers.reservedBy] === stack);
     if (own.length > 0) await this.#release(own);
     await setBlocked(this.#options.engine, stack, false);
+    this.#unblocked.add(stack);
   }
 
   async #release(holders: readonly ContainerInfo[]): Promise<void> {
