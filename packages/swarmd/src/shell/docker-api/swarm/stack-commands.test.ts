@@ -1,8 +1,11 @@
 import { once } from "node:events";
 import { Agent, request } from "node:http";
 import { text } from "node:stream/consumers";
+import { newBackupStatus, newRestore, restoreRecords, statusRecords } from "@swarmkit/spec/backups";
 import { stackLabel } from "@swarmkit/spec/stack";
 import { expect, onTestFinished, test } from "vitest";
+import { putRecord } from "../../../core/records/records.ts";
+import type { WriteTransaction } from "../../../core/store/types.ts";
 import { aService } from "../../../testing/builders.ts";
 import { TwoStacks } from "../testing/two-stacks.ts";
 
@@ -11,7 +14,7 @@ const TaskTemplate = { ContainerSpec: { Image: "web" } };
 const invalid = { Name: "not valid", TaskTemplate };
 
 /** Prunes shop_web, which shares a volume with shop_worker, and the job shop_seed. */
-async function prune(user: string, keepAlive = true) {
+async function prune(user: string, keepAlive = true, prepare = (_tx: WriteTransaction) => {}) {
   const world = new TwoStacks();
   onTestFinished(() => world.close());
   const mounts = [{ type: "VOLUME", source: "shop_data", target: "/data" }] as const;
@@ -23,6 +26,7 @@ async function prune(user: string, keepAlive = true) {
     const job = { ...service.spec, replicated: undefined, replicatedJob };
     world.control.add("service", image === "seed" ? { ...service, spec: job } : service);
   }
+  world.control.change(prepare);
   const socketPath = await world.listenAs(user);
   const agent = new Agent({ keepAlive, maxSockets: 1 });
   onTestFinished(() => agent.destroy());
@@ -82,4 +86,20 @@ test.each([true, false])("only a new writer keeps a service away (new: %s)", asy
   const message = await send("POST", "/services/create", invalid);
   expect(message.includes("shop_app now writes to shop_data")).toBe(isNew);
   expect(find("shop_web") === undefined).toBe(isNew);
+});
+
+test.each([
+  [{ phase: "loading" }, "{}", "its restore had not finished"],
+  [{ phase: "failed", isIncomplete: true }, "{}", "its restore had not finished"],
+  [{ phase: "failed" }, "{}", undefined],
+  [{ phase: "done" }, '{"shop_data/1":"lost"}', "empty volume shop_data"],
+] as const)("no service returns without its data (%j, %s)", async (restore, dataIds, reason) => {
+  for (const user of ["admin", "deployer"]) {
+    const { find, send } = await prune(user, true, (tx) => {
+      putRecord(tx, restoreRecords, "shop_web", { ...newRestore, ...restore, serviceId: "web" });
+      putRecord(tx, statusRecords, "shop_web", { ...newBackupStatus, savedAt: 1, dataIds });
+    });
+    expect(await send("POST", "/services/create", invalid)).toContain(reason ?? "been recreated");
+    expect(find("shop_web") === undefined).toBe(reason !== undefined);
+  }
 });

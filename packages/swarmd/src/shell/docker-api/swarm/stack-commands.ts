@@ -4,7 +4,7 @@ import type { Socket } from "node:net";
 import { listRecords } from "@swarmkit/proto/records";
 import type { Service, ServiceSpec } from "@swarmkit/proto/types";
 import { isJob } from "@swarmkit/spec";
-import { withIntent } from "@swarmkit/spec/admission";
+import { formatFinding, withIntent } from "@swarmkit/spec/admission";
 import { listSharedWrites } from "@swarmkit/spec/local-data-operations";
 import { claimRecords } from "@swarmkit/spec/records";
 import { isCronJob, isUpdateHeld } from "@swarmkit/spec/releases";
@@ -13,6 +13,7 @@ import { wireTexts } from "@swarmkit/spec/text";
 import { type Filters, readLabels } from "../../../core/docker-api/filters.ts";
 import { isDockerCli } from "../../../core/docker-api/omitted-policies.ts";
 import { messageOf } from "../../base/message-of.ts";
+import type { Restorable } from "../../manager/api/manager-api.ts";
 import { ApiProblem, toProblem } from "../http/api-problem.ts";
 import type { ApiCall, Route } from "../http/route.ts";
 import { type DockerApiNode, openSwarm } from "./context.ts";
@@ -31,7 +32,7 @@ interface StackCommand {
 
 const commands = new WeakMap<Socket, StackCommand>();
 /** `--prune` removes services before the command can be recognized, and before it sends any spec. */
-const removals = new WeakMap<Socket, readonly Service[]>();
+const removals = new WeakMap<Socket, readonly Restorable[]>();
 
 export function noteNetworkList({ request }: ApiCall, filters: Filters): void {
   if (isDockerCli(request.headers["user-agent"]) && readLabels(filters)[stackLabel])
@@ -64,7 +65,7 @@ export async function omitManual<T extends { readonly id: string }>(
   return objects.filter(({ id }) => !ids.has(id));
 }
 
-export function noteRemoval({ request: { headers, socket } }: ApiCall, service: Service): void {
+export function noteRemoval({ request: { headers, socket } }: ApiCall, service: Restorable): void {
   if (isDockerCli(headers["user-agent"]))
     removals.set(socket, [...(removals.get(socket) ?? []), service]);
 }
@@ -103,7 +104,8 @@ async function failWithRemovals(
   const lines = [message, state];
   for (const service of removed) {
     const obstacle = isRefused
-      ? (findObstacle(service, command) ?? (await recreate(openSwarm(node, call), service)))
+      ? (findObstacle(service, command) ??
+        (await recreate(openSwarm(node, call), service).catch(messageOf)))
       : "the failed request may still take effect";
     const result = obstacle ? `was not recreated: ${obstacle}` : "has been recreated";
     lines.push(`Service ${service.spec.annotations.name} ${result}`);
@@ -112,8 +114,11 @@ async function failWithRemovals(
   throw new ApiProblem(status, [...lines, remedy].join("\n"), { cause: error });
 }
 
-function findObstacle(service: Service, { writes }: StackCommand): string | undefined {
+function findObstacle(service: Restorable, { writes }: StackCommand): string | undefined {
   const { previousSpec, spec } = service;
+  // The hold on its volumes belongs to its former ID.
+  if (service.awaitsData)
+    return `its restore had not finished; run 'swarmctl backup restore ${spec.annotations.name}'`;
   if (isJob(spec) && !isCronJob(spec)) return "it is a job, and would run again";
   if (isUpdateHeld(service) && !previousSpec) return "its first version had not been released";
   for (const { after, before } of writes) {
@@ -130,13 +135,18 @@ function findObstacle(service: Service, { writes }: StackCommand): string | unde
   return undefined;
 }
 
-/** Returns the error, if any. Unlike a creation, a restoration does not run the pre-deploy hook again. */
+/** Returns the obstacle, if any. Unlike a creation, a restoration does not run the pre-deploy hook again. */
 async function recreate(swarm: SwarmClient, { spec }: Service): Promise<string | undefined> {
-  return await swarm
-    .call("RestoreService", { spec, cause: "refused deployment" })
-    .catch((error: unknown) => {
-      if (toProblem(error).status !== 501) throw error;
-      return swarm.call("CreateService", { spec });
-    })
-    .then(() => undefined, messageOf);
+  const restoreService = { spec, cause: "refused deployment" };
+  try {
+    const check = withIntent({ changes: [{ restoreService }] }, {});
+    const { findings } = await swarm.call("CheckChanges", check);
+    const empty = findings.find(({ code }) => code === "empty-start");
+    if (empty) return formatFinding(empty);
+    await swarm.call("RestoreService", restoreService);
+  } catch (error) {
+    if (toProblem(error).status !== 501) throw error;
+    await swarm.call("CreateService", { spec });
+  }
+  return undefined;
 }

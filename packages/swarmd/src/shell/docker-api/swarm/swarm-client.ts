@@ -14,7 +14,7 @@ import type { Millis } from "../../../core/lib/time.ts";
 import type { ReadView } from "../../../core/store/types.ts";
 import type { Origin } from "../../grpc/forward/leader-client.ts";
 import type { EngineCall, EngineReply } from "../../manager/api/engine-api.ts";
-import type { ManagerApi } from "../../manager/api/manager-api.ts";
+import type { ManagerApi, Restorable } from "../../manager/api/manager-api.ts";
 import type { TableRpc } from "../../manager/api/rpc-table.ts";
 import type { ImageDescription } from "../../manager/registry/registry-client.ts";
 import type { ApiCall } from "../http/route.ts";
@@ -63,7 +63,7 @@ export class SwarmClient {
   }
 
   /** The result is not redacted, so it must never reach the client. */
-  toRestorable(service: Service): Service {
+  toRestorable(service: Service): Restorable {
     return this.#api.toRestorable(service);
   }
 

@@ -5,8 +5,10 @@ import { createServer, type Server } from "node:net";
 import { join } from "node:path";
 import { getCodec } from "@swarmkit/proto";
 import type { AuditEntry, SubscribeLogsMessage, WatchMessage } from "@swarmkit/proto/types";
+import { reviewChanges } from "@swarmkit/spec/admission";
 import { toAuditEntry } from "../../../core/audit/audit-entry.ts";
 import type { AuthorizationContext } from "../../../core/ca/authorize.ts";
+import { factsOf } from "../../../core/control/admission.ts";
 import { succeed } from "../../../core/lib/outcome.ts";
 import { aCluster, aNode } from "../../../testing/builders.ts";
 import { ControlCaller } from "../../../testing/control-caller.ts";
@@ -181,6 +183,11 @@ export class DockerApiWorld {
   readonly #manager = managerWith(
     {
       control: {
+        checkChanges: async (request, principal) => {
+          const facts = factsOf(request, principal);
+          const findings = reviewChanges(this.control.store.view(), request.changes, facts);
+          return succeed({ refusals: [], findings, isReviewed: true });
+        },
         read: async (run, request, { principal }) =>
           run(request, this.control.store.view(), { ...this.control.context, principal }),
         write: async (run, request, { principal }) =>

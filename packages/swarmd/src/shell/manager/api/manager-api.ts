@@ -8,11 +8,13 @@ import {
   type UnaryRpc,
 } from "@swarmkit/proto";
 import type { ResolveImageRequest, Service } from "@swarmkit/proto/types";
+import { isRestoreActive, restoreRecords } from "@swarmkit/spec/backups";
 import { decide } from "../../../core/access/decide.ts";
 import { unredacted } from "../../../core/access/redaction.ts";
 import type { AuthorizationContext } from "../../../core/ca/authorize.ts";
 import type { Principal } from "../../../core/model/principal.ts";
 import { findInForce } from "../../../core/records/in-force.ts";
+import { findRecord } from "../../../core/records/records.ts";
 import type { ReadView } from "../../../core/store/types.ts";
 import { unwrap } from "../../base/refusal-error.ts";
 import { identify, LeaderClient, type Origin } from "../../grpc/forward/leader-client.ts";
@@ -24,6 +26,8 @@ import type { EngineCall, EngineCaller, EngineReply } from "./engine-api.ts";
 import { toAction } from "./rpc.ts";
 import { rpcTable, type TableRpc } from "./rpc-table.ts";
 import { bindRpc, toTarget } from "./serve-rpc.ts";
+
+export type Restorable = Service & { readonly awaitsData: boolean };
 
 export interface ManagerApiParts {
   readonly apis: Apis;
@@ -99,12 +103,15 @@ export class ManagerApi {
   }
 
   /** Returns the released version of a service, with the registry credentials that are hidden from a deployer. */
-  toRestorable(seen: Service): Service {
+  toRestorable(seen: Service): Restorable {
     const view = this.#parts.view();
     const stored = view.get("service", seen.id);
     // This manager's copy may lag behind.
     const service = stored && stored.specVersion?.index === seen.specVersion?.index ? stored : seen;
-    return findInForce(view, service).pinned ?? service;
+    const restore = findRecord(view, restoreRecords, service.spec.annotations.name);
+    const awaitsData =
+      restore?.serviceId === service.id && (isRestoreActive(restore) || restore.isIncomplete);
+    return { ...(findInForce(view, service).pinned ?? service), awaitsData };
   }
 
   /** Prepares both to forward a call and to serve it here. */
