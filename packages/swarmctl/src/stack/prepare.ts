@@ -118,7 +118,7 @@ async function prepareStack(
   name: string | undefined,
   built: BuiltImages,
 ): Promise<Prepared> {
-  const { adoption, compose, data, home, loaded, parts, profiles, recordHome, stack } =
+  const { adoption, compose, data, home, loaded, parts, profiles, recordHome, stack, ...placed } =
     await loadStack(context, flags, name);
   const isLenient = flags.lenient === true;
   const prunes = flags.prune === true;
@@ -175,13 +175,17 @@ async function prepareStack(
   reportProblems(context, problems, { isLenient });
   if (flags.quiet !== true)
     context.tell(describePorts(prepared.plan) + describeRestarts(prepared.plan));
-  return { ...prepared, adoption, recordHome };
+  // With this code, the leader would confirm every copy that a service can reach, named or not.
+  const acceptedCodes = (prepared.acceptedCodes ?? []).filter(
+    (it) => it !== "outdated-directory" || !placed.confirmsCopies,
+  );
+  return { ...prepared, acceptedCodes, adoption, recordHome };
 }
 
 interface LoadedStack
   extends Pick<StackFiles, "compose" | "loaded">,
     Pick<PlanInput, "data" | "profiles" | "stack">,
-    Pick<PlacedStack, "home" | "recordHome"> {
+    Pick<PlacedStack, "confirmsCopies" | "home" | "recordHome"> {
   readonly adoption: Adoption | undefined;
   /** The stack with each container of a pod as a service. */
   readonly parts: PlanInput["stack"];
@@ -212,7 +216,7 @@ async function loadStack(
     paths: listHostPaths(adoption),
   };
   const options = { files, adopted, isLenient, requested: flags.home };
-  const { home, note, recordHome, stack } = await placeStack(
+  const { note, stack, ...placed } = await placeStack(
     context,
     foldStack(parts, written),
     options,
@@ -222,7 +226,7 @@ async function loadStack(
   const profiles = await loadSeccompProfiles(context, parts.services, problems);
   reportProblems(context, problems, { isLenient });
   if (flags.quiet !== true) context.tell(note);
-  return { adoption, compose, data, home, loaded, parts, profiles, recordHome, stack };
+  return { ...placed, adoption, compose, data, loaded, parts, profiles, stack };
 }
 
 /** The stack name is the prefix of service names, so it follows their rules. */

@@ -82,13 +82,14 @@ export async function checkHome(
         ? eligible
         : eligible.filter(({ id }) => id === home.nodeId);
       const destination = { mount, path, nodes };
-      const isOutdated =
-        checkCopy(destination, path, facts, problems) || checkSpread(destination, facts, problems);
-      if (isOutdated) doubtful.push(destination);
+      const hosts =
+        checkSpread(destination, facts, problems) ?? checkCopy(destination, path, facts, problems);
+      const named = nodes.filter((it) => hosts?.includes(toHostName(it).hostname));
+      if (hosts) doubtful.push({ ...destination, nodes: named });
       else await checkFiles(context, destination, facts, problems);
     }
   }
-  return doubtful;
+  return doubtful.filter(({ nodes }) => nodes.length > 0);
 }
 
 export interface Destination {
@@ -98,13 +99,13 @@ export interface Destination {
   readonly nodes: readonly Node[];
 }
 
-/** Returns whether the mount could get an earlier copy than the one that was last in use, at the path `from`. */
+/** Reports an earlier copy than the one last used at `from`, if any. Returns the hosts to confirm: none for a warning. */
 function checkCopy(
   { mount, nodes, path }: Destination,
   from: string,
   facts: HomeFacts,
   problems: Problems,
-): boolean {
+): readonly string[] | undefined {
   const { present, records, uses } = facts;
   const own = listLastWrites(facts, mount.owner.name, from);
   const last = own.length > 0 ? own : uses.filter((it) => it.path === from && it.isWritable);
@@ -117,10 +118,10 @@ function checkCopy(
   );
   const [target] = nodes.map((it) => toHostName(it).hostname).filter((it) => copies.includes(it));
   const [holder] = holders.map((it) => toHostName(it).hostname);
-  if (target === undefined || holder === undefined) return false;
+  if (target === undefined || holder === undefined) return undefined;
   const isCommon = ({ id }: Node): boolean =>
     own.every(({ service }) => own.some((it) => it.service === service && it.nodeId === id));
-  if (reached.length === 1 || reached.some(isCommon)) return false;
+  if (reached.length === 1 || reached.some(isCommon)) return undefined;
   const isUnchanged = present.tasks
     .filter((it) => isWanted(it) && it.serviceAnnotations.name === mount.owner.name)
     .filter(({ nodeId }) => nodes.some(({ id }) => id === nodeId))
@@ -133,15 +134,15 @@ function checkCopy(
         ? "choose a copy with deploy.placement.constraints: [node.hostname == NODE]"
         : `keep the service there, with the constraint node.hostname == ${holder} and without --home, or copy them from ${holder} while nothing writes to them: ${formatCopy(from, target, path)}; --lenient then uses the files that are on ${target}`,
   });
-  return true;
+  return isUnchanged ? [] : [target];
 }
 
-/** Returns whether the service needs so many nodes that a task would wait for one with an outdated copy. */
+/** Returns the hosts with outdated copies, if the service needs so many nodes that a task would wait for one of them. */
 function checkSpread(
   { mount, nodes, path }: Destination,
   { records, uses }: HomeFacts,
   problems: Problems,
-): boolean {
+): readonly string[] | undefined {
   const { name, spec } = mount.owner;
   const written = records.filter((it) => it.path === path && it.isWritable);
   const used = uses.filter((it) => it.path === path && (it.isWritable || it.service === name));
@@ -149,15 +150,15 @@ function checkSpread(
     .filter(({ id }) => used.every(({ nodeId }) => nodeId !== id))
     .map((it) => toHostName(it).hostname)
     .filter((host) => written.some((it) => it.formerHostnames.includes(host)));
-  if (outdated.length === 0 || fitsOnOneNode(spec)) return false;
+  if (outdated.length === 0 || fitsOnOneNode(spec)) return undefined;
   const room = (nodes.length - outdated.length) * replicasPerNodeMax(spec);
-  if (spec.replicated && (spec.replicated.replicas ?? 1) <= room) return false;
+  if (spec.replicated && (spec.replicated.replicas ?? 1) <= room) return undefined;
   problems.cannot(mount.place, {
-    what: `${nameMount(mount)} may get an outdated copy on ${nameSome(outdated)}`,
+    what: `${nameMount(mount)} may get an outdated copy on ${outdated.join(", ")}`,
     why: `the files were last used in ${path} on ${nameSome([...new Set(written.map((it) => it.hostname))])}`,
     remedy: "run the service on other nodes, or replace the outdated files and add --lenient",
   });
-  return true;
+  return outdated;
 }
 
 async function checkFiles(

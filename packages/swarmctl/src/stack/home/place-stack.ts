@@ -65,6 +65,8 @@ export interface PlacedStack {
   readonly home: Readonly<Record<string, string>>;
   /** Says where the home is, unless it is known to be this checkout. */
   readonly note: string;
+  /** Whether `recordHome` confirms outdated copies. */
+  readonly confirmsCopies?: boolean;
   /** Must be called under the deployment lease, before any service is written. */
   recordHome(): Promise<void>;
 }
@@ -124,6 +126,7 @@ export async function placeStack(
     stack: { ...stack, services },
     home: homeRecords.toLabels(home),
     note: isNews ? describeHome(home, services, relative.length > 0, isHere) : "",
+    confirmsCopies: doubtful.length > 0,
     recordHome: async () => {
       if (listed === undefined) return;
       const written = replaceHome(context, stack.name, stored?.record, home);
