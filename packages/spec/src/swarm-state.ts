@@ -55,11 +55,18 @@ export type NodeQuery =
   | { readonly by: "role"; readonly role: NodeRole }
   | { readonly by: "membership"; readonly membership: NodeSpecMembership };
 
+/** Finds the records of a directory that has left a copy on another host. */
+type MovedPathQuery = { readonly by: "moved-path"; readonly path: string };
+
+export function movedPathOf({ annotations: { labels } }: Resource): string {
+  return (readLabel(labels, "formerHostnames") && readLabel(labels, "path")) ?? "";
+}
+
 export type Query<T extends TableName> =
   | CommonQuery
   | (T extends "task" ? TaskQuery : never)
   | (T extends "node" ? NodeQuery : never)
-  | (T extends "resource" ? Extract<TaskQuery, { by: "node" }> : never);
+  | (T extends "resource" ? Extract<TaskQuery, { by: "node" }> | MovedPathQuery : never);
 
 export interface SwarmState {
   get<T extends TableName>(table: T, id: string): Tables[T] | undefined;
@@ -111,7 +118,7 @@ export function keyOf<T>({ namePrefix }: RecordKind<T>, { annotations }: Resourc
 }
 
 type Stored = Tables[TableName];
-type AnyQuery = Query<"task"> | Query<"node"> | { readonly by: "id"; readonly id: string };
+type AnyQuery = Query<TableName> | { readonly by: "id"; readonly id: string };
 
 /** Answers queries from lists of objects. Each index is built on first use. */
 export function toSwarmState(
@@ -161,6 +168,8 @@ function toLookup(query: AnyQuery): readonly [wanted: string, keyFor: (object: n
       ];
     case "task-state":
       return [query.state, (task: Task) => task.status.state];
+    case "moved-path":
+      return [query.path, movedPathOf];
     case "role":
       return [query.role, (node: Node) => node.role];
     case "membership":

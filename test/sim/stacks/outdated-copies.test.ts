@@ -1,6 +1,8 @@
 // No task starts on a copy that its data has left, unless the user has confirmed that copy.
 import { expect, test } from "vitest";
 import { withIntent } from "../../../packages/spec/src/admission/index.ts";
+import { directoryRecords } from "../../../packages/spec/src/local-data/directories.ts";
+import { listRecords } from "../../../packages/spec/src/swarm-state.ts";
 import { createPrng } from "../../../packages/swarmd/src/core/lib/prng.ts";
 import { Hosts, server, web } from "./directory-hosts.ts";
 
@@ -51,9 +53,10 @@ test.each([1, 2, 3, 4])(
   },
 );
 
-async function leaveCopy(): Promise<Hosts> {
+async function leaveCopy(nodes = ["node-1", "node-3"]): Promise<Hosts> {
   const hosts = new Hosts();
-  for (const node of ["node-1", "node-3"]) {
+  if (nodes.includes("node-4")) hosts.join("node-4", 4);
+  for (const node of nodes) {
     hosts.existing.add(`${node}:/srv/shop/data`);
     const deploy = `deploy: {placement: {constraints: [node.hostname==${node}]}}`;
     await hosts.ctl("stack deploy", web("./data", deploy));
@@ -105,5 +108,40 @@ test.each(["./data", "plain"])(
     hosts.agent(node).isCutOff = false;
     hosts.advance(30_000);
     expect(hosts.runningOn).toEqual([node]);
+  },
+);
+
+function listOutdated({ view }: Hosts): readonly string[] {
+  return [...listRecords(view, directoryRecords).values()].flatMap((it) => it.formerHostnames);
+}
+
+test("--lenient confirms only the host that its finding names", async () => {
+  const hosts = await leaveCopy(["node-1", "node-4", "node-3"]);
+  const constraints = "[node.hostname!=node-2, node.hostname!=node-3]";
+  const compose = web("./data", `deploy: {placement: {constraints: ${constraints}}}`);
+  expect(await hosts.ctl("stack deploy --lenient", compose)).toContain("copy on node-1");
+  expect(hosts.runningOn).toEqual(["node-1"]);
+  expect(listOutdated(hosts)).toEqual(["node-4", "node-3"]);
+});
+
+test.each(["replicated", "global"])(
+  "a %s reader stays on a copy that remains outdated",
+  async (mode) => {
+    const hosts = new Hosts();
+    const on = (node: string) => `placement: {constraints: [node.hostname==${node}]}`;
+    const compose = (node: string, image = "reader") => `services:
+    web: {image: web, volumes: ['./data:/data'], deploy: {${on(node)}}}
+    reader: {image: ${image}, volumes: ['./data:/data:ro'], deploy: {mode: ${mode}, ${on("node-1")}}}`;
+    await hosts.ctl("stack deploy --home node-2", compose("node-1"));
+    hosts.reportFiles("/srv/shop/data");
+    hosts.existing.add("node-3:/srv/shop/data");
+    await hosts.ctl("stack deploy", compose("node-3"));
+    for (const line of ["service update -d --force shop_reader", "stack deploy --lenient"]) {
+      await hosts.ctl(line, compose("node-3", "newer"));
+      hosts.setPower("node-1", false);
+      hosts.setPower("node-1", true);
+      expect(hosts.runningOn).toEqual(["node-1", "node-3"]);
+      expect(listOutdated(hosts)).toEqual(["node-1"]);
+    }
   },
 );

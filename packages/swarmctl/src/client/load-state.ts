@@ -11,7 +11,7 @@ import type { ControlClient } from "./control-client.ts";
 import { ignoring } from "./rpc-error.ts";
 
 type Stored = Tables[TableName];
-type AnyQuery = Query<"task"> | Query<"node">;
+type AnyQuery = Query<TableName>;
 type Client = Pick<ControlClient, "call">;
 
 /** Beyond this many queries of a table, one list of the whole table is cheaper. */

@@ -31,8 +31,9 @@ import { splitMark } from "@swarmkit/spec/pods";
 import { escapeKey } from "@swarmkit/spec/records";
 import { ownerIdOf } from "@swarmkit/spec/releases";
 import { stackOf } from "@swarmkit/spec/stack";
+import { hasStarted } from "../model/start-failure.ts";
 import { changeRecord, findRecord, listRecords, putRecord } from "../records/records.ts";
-import type { ReadView, WriteTransaction } from "../store/types.ts";
+import type { ReadView, StoreEvent, WriteTransaction } from "../store/types.ts";
 
 type User = VolumeUser & Partial<Pick<Task, "nodeId">>;
 
@@ -106,20 +107,44 @@ export function findOutdatedCopies(
   task: Task,
 ): ReadonlyMap<string, DirectoryRecord> {
   const outdated = new Map<string, DirectoryRecord>();
-  const paths = listProjectPaths(view, task);
+  const paths = listProjectPaths(view, task).filter((it) => hasMoved(view, it));
   // Only a deployment chooses the home, and it has checked that copy.
   if (paths.length === 0 || findStackHome(view, task) || movesWithoutData(view, task))
     return outdated;
   for (const path of paths) {
     const own = findDirectory(view, task, path);
     const written = listOfStack(view, task, path).flatMap(([, it]) => (it.isWritable ? it : []));
+    const readOn = listReaderHosts(view, task, path);
     // A copy that another slot still has is outdated only for the slots that have left it.
     for (const record of written)
-      for (const host of record.formerHostnames)
+      for (const host of record.formerHostnames.filter((it) => !readOn.includes(it)))
         if (own?.formerHostnames.includes(host) || written.every((it) => it.hostname !== host))
           outdated.set(host, record);
   }
   return outdated;
+}
+
+/** A reader cannot make the copies diverge, so it may stay where it has run. Failed starts can fill its history. */
+function listReaderHosts(view: ReadView, task: Task, path: string): readonly string[] {
+  const isReader = ({ spec }: Task): boolean => {
+    const mounts = spec.container?.mounts.filter((it) => hostPathOf(it) === path) ?? [];
+    return mounts.length > 0 && mounts.every((it) => it.readonly);
+  };
+  if (!isReader(task)) return [];
+  return view
+    .find("task", { by: "service", serviceId: task.serviceId })
+    .filter((it) => isReader(it) && (hasStarted(it) || it.status.state === "REJECTED"))
+    .flatMap(({ nodeId }) => view.get("node", nodeId)?.description?.hostname ?? []);
+}
+
+function hasMoved(view: ReadView, path: string): boolean {
+  return view.find("resource", { by: "moved-path", path }).length > 0;
+}
+
+export function affectsOutdatedCopies(view: ReadView, event: StoreEvent): boolean {
+  if (event.table !== "resource" || event.object.kind !== directoryRecords.kind) return false;
+  const old = directoryRecords.read(event.kind === "update" ? event.old : event.object);
+  return old.formerHostnames.length > 0 || hasMoved(view, old.path);
 }
 
 /** A client that accepts the finding has confirmed the copies that the service can reach. */

@@ -8,10 +8,10 @@
 
 import type { Task } from "@swarmkit/proto/types";
 import { compareTaskStates, isTerminal, isWanted } from "@swarmkit/spec";
-import { resourceKinds } from "@swarmkit/spec/labels";
 import { isStateful, moveMarkerOf } from "@swarmkit/spec/local-data";
 import { earliest, type Millis } from "../lib/time.ts";
 import { claimVolumes } from "../local-data/claim-volumes.ts";
+import { affectsOutdatedCopies } from "../local-data/directories.ts";
 import { RestoreHolds } from "../local-data/restore-holds.ts";
 import { VolumeLocator } from "../local-data/volume-locator.ts";
 import { clusterMounts } from "../model/volume-sources.ts";
@@ -74,7 +74,7 @@ export class Scheduler implements Component {
   readonly #rules = new PlacementRules();
   /** The services whose tasks have been placed or stopped since the last pass. Empty in a swarm without rules. */
   readonly #shiftedIds = new Set<string>();
-  /** Set when a directory's record has changed, or a service or node in a swarm with rules. Any verdict may then differ. */
+  /** Set when a moved directory's record has changed, or a service or node in a swarm with rules. Any verdict may then differ. */
   #areRulesStale = false;
   readonly #rebalancer: Rebalancer;
   /** The entries of `#groups` and `#preassigned` that have not been tried since they were added. */
@@ -175,8 +175,7 @@ export class Scheduler implements Component {
 
   #learnRules(event: StoreEvent, store: Batch): void {
     const { id } = event.object;
-    if (event.table === "resource" && event.object.kind === resourceKinds.directory)
-      this.#areRulesStale = true;
+    this.#areRulesStale ||= affectsOutdatedCopies(store, event);
     const wasEmpty = this.#rules.isEmpty;
     if (event.table === "service") this.#rules.put(id, store);
     if (wasEmpty && this.#rules.isEmpty) return;

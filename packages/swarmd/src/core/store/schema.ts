@@ -2,6 +2,7 @@
 import type { Message, StoreSnapshot } from "@swarmkit/proto/types";
 import { taskName } from "@swarmkit/spec";
 import { readLabel } from "@swarmkit/spec/labels";
+import { movedPathOf } from "@swarmkit/spec/swarm-state";
 import type { Query, TableName, Tables } from "./types.ts";
 
 /** A snapshot field that holds a table. */
@@ -83,7 +84,10 @@ export const schemas: { readonly [T in TableName]: TableSchema<T> } = {
     snapshotField: "resources",
     name: (resource) => resource.annotations.name,
     isNameUnique: true,
-    indexes: { node: (resource) => readLabel(resource.annotations.labels, "nodeId") ?? "" },
+    indexes: {
+      node: (resource) => readLabel(resource.annotations.labels, "nodeId") ?? "",
+      "moved-path": movedPathOf,
+    },
   },
   extension: {
     snapshotField: "extensions",
@@ -114,10 +118,7 @@ export interface IndexLookup {
   readonly key: string;
 }
 
-type KeyedQuery = Exclude<
-  Query<"task"> | Query<"node">,
-  { by: "all" | "id-prefix" | "name" | "name-prefix" }
->;
+type KeyedQuery = Exclude<Query<TableName>, { by: "all" | "id-prefix" | "name" | "name-prefix" }>;
 
 /** Converts a query by reference or state to an index lookup. */
 export function toIndexLookup(query: KeyedQuery): IndexLookup {
@@ -130,6 +131,8 @@ export function toIndexLookup(query: KeyedQuery): IndexLookup {
       return { index: query.by, key: slotKey(query.serviceId, query.slot) };
     case "task-state":
       return { index: query.by, key: query.state };
+    case "moved-path":
+      return { index: query.by, key: query.path };
     case "role":
       return { index: query.by, key: query.role };
     case "membership":

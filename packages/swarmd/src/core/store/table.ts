@@ -146,7 +146,7 @@ export class Table<T extends TableName> {
   /** Returns the matching objects, sorted by ID. */
   find(query: Query<T>): readonly Tables[T][] {
     if (this.size === 0) return [];
-    const selection = query as Query<"task"> | Query<"node">;
+    const selection = query as Query<TableName>;
     switch (selection.by) {
       case "all":
         return this.all();
