@@ -14,7 +14,7 @@ export const wireTexts = {
   constraintsBroken: define("assigned node no longer meets constraints") as WireText,
   nonZeroExit: define("^task: non-zero exit ({})") as WireText,
   restartedByNode: define(
-    "^restarted without a manager (attempt {}, last exit code {})",
+    "^restarted without a manager after exit code {}, attempt {}",
   ) as WireText,
   startFailed: define("^starting container failed") as WireText,
   imageMissing: define("No such image: {}") as WireText,

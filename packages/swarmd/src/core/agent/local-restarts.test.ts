@@ -208,7 +208,7 @@ test("managers that return learn of a restart", () => {
   const host = new Host({}).crashAlone();
   host.finish();
   host.reconnect();
-  const message = "restarted without a manager (attempt 1, last exit code 3)";
+  const message = "restarted without a manager after exit code 3, attempt 1";
   expect(host.reported.get("a")).toMatchObject({ state: "RUNNING", message, err: "" });
 });
 

@@ -192,8 +192,8 @@ export class TaskMachine {
     const { attempt, exit } = this.#restart;
     this.#restart = undefined;
     const message = wireTexts.restartedByNode.format(
-      attempt,
       exit.container?.exitCode ?? "unknown",
+      attempt,
     );
     const { container, ports: portStatus } = observed ?? {};
     const running = { ...this.#task.status, message, err: "", container, portStatus };
