@@ -50,7 +50,7 @@ export const areas: Readonly<Record<string, Area>> = {
   ),
   executors: area(
     `container-* docker-executor docker-meddling docker-networks host-access host-chaos leftovers-docker process-*
-     masked-values node-faults one-off-tasks pod* port-forward restart* service-* task-exec watchdog`,
+     masked-values node-faults one-off-tasks pod* port-forward restart* service-* task-exec`,
     core("agent container engine-exchange log-search"),
     shell("log-search worker/agent worker/docker worker/executor worker/logs worker/process"),
     spec("cdi pods"),
@@ -70,7 +70,10 @@ export const areas: Readonly<Record<string, Area>> = {
     core("zone"),
     shell("dns worker/network/dns"),
   ),
-  fencing: area("fencing watchdog", ["packages/spec/src/fencing.ts"]),
+  fencing: area("fencing watchdog", [
+    "packages/spec/src/fencing.ts",
+    "packages/swarmd/src/shell/worker/docker/watchdog",
+  ]),
   "floating IP": area("floating-ip", core("floating-ip"), shell("node/floating-ip")),
   gossip: area("dockerd-networks engine-*", core("gossip"), shell("gossip")),
   gateway: area(
