@@ -59,6 +59,16 @@ test.each<[Record<string, string>, DeepPartial<Mount>, string | undefined]>([
     { ...volume, type: "BIND", source: "/run/a.sock" },
     "needs a named local volume",
   ],
+  [
+    { "backup-command": "dump", "restore-command": "load" },
+    { ...volume, source: "" },
+    "needs a named local volume",
+  ],
+  [
+    { "backup-command": "dump", "restore-command": "load", "verify-command": "check" },
+    { ...volume, source: "" },
+    undefined,
+  ],
 ])("%j with the mount %j has the problem: %s", (policies, mount, problem) => {
   const message = checkServicePolicies(aSpec(policies, mount), undefined)?.message;
   expect(message).toEqual(problem && expect.stringContaining(problem));

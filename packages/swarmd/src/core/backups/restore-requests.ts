@@ -64,7 +64,7 @@ export function queueRestore(
   if (stored.spec.replicated === undefined || listWrittenVolumes(tx, stored, 1).length === 0)
     return obstacle(
       describeEnclosing(tx, stored) ??
-        "only a replicated service with a named local volume can be restored, or one with a bind mount and a backup method",
+        "only a replicated service with a named local volume can be restored, or one with a bind mount and a backup method; load any other dump with 'restic dump' and 'swarmctl task exec'",
     );
   const target =
     copyName === "" ? succeed(stored) : createCopy(tx, inForce(tx, stored), copyName, ids());

@@ -1,12 +1,14 @@
+import { reportedLabels } from "@swarmkit/spec/labels";
 import { joinMembers, listMembers, mainRole } from "@swarmkit/spec/pods";
+import { leaderFeatures } from "@swarmkit/spec/policies";
 import { stackLabel } from "@swarmkit/spec/stack";
 import { expect, test } from "vitest";
-import { aService } from "../../testing/builders.ts";
+import { aNode, aService } from "../../testing/builders.ts";
 import { ComponentHarness } from "../../testing/component-harness.ts";
 import { toPolicyLabels } from "../../testing/stateful-world.ts";
 import { createJob } from "../records/runs.ts";
 import { isOwnBackup } from "./verification.ts";
-import { removeVerifiers, toVerifierSpec } from "./verify-loader.ts";
+import { planVerification, removeVerifiers, toVerifierSpec } from "./verify-loader.ts";
 
 const staging = "swarmkit-verify.1.0.incoming-0123abcd";
 const access = toPolicyLabels({
@@ -71,5 +73,28 @@ test.each([
     const spec = { annotations: { labels: { [stackLabel]: "shop" } } };
     const service = aService({ spec, meta: { createdAt: { seconds: 5 } } });
     expect(isOwnBackup(service, { stack, timeMs })).toBe(isOwn);
+  },
+);
+
+test.each([
+  ["command", "/db.1.dump", "check", true],
+  ["command", "/db.1.dump", "", false],
+  ["command", "/db.1.postgres.sql", "check", false],
+  ["live", "/db.1.data.tar", "check", false],
+])(
+  "without volumes, the %s backup %s with verify command %j is verified: %s",
+  (method, path, check, isVerified) => {
+    const labels = toPolicyLabels({ "restore-command": "load", "verify-command": check });
+    const service = aService({ spec: { annotations: { name: "db", labels } } });
+    const harness = new ComponentHarness([]);
+    const engine = { labels: { [reportedLabels.features]: leaderFeatures.join() } };
+    harness.create("node", aNode({ description: { engine }, status: { state: "READY" } }));
+    harness.create("service", service);
+    const plan = planVerification(harness.view, service, { method, files: [{ slot: 1, path }] });
+    expect(plan).toMatchObject(
+      isVerified
+        ? { value: [{ volumes: [], load: { words: ["load"] } }] }
+        : { message: "the service has no volume to restore into" },
+    );
   },
 );

@@ -1,12 +1,23 @@
 // The job that runs on a verification's scratch volumes. Nobody watches it start, so it must not be able to reach production.
 
 import type { BackupEntry, Mount, Service, ServiceSpec, TaskSpec } from "@swarmkit/proto/types";
-import { newRestore, resolveDumpCommands } from "@swarmkit/spec/backups";
+import {
+  newRestore,
+  presetOfDump,
+  resolveDumpCommands,
+  verifyCommandPolicy,
+} from "@swarmkit/spec/backups";
 import { isDataPath } from "@swarmkit/spec/directories";
 import { otherMarkers, serviceMarkers } from "@swarmkit/spec/labels";
 import { slotOfService } from "@swarmkit/spec/local-data";
 import { listMembers, mapMembers } from "@swarmkit/spec/pods";
-import { listFeatures, networkModePolicy, pullPolicy, usernsPolicy } from "@swarmkit/spec/policies";
+import {
+  isPolicySet,
+  listFeatures,
+  networkModePolicy,
+  pullPolicy,
+  usernsPolicy,
+} from "@swarmkit/spec/policies";
 import { ownerIdOf } from "@swarmkit/spec/releases";
 import { type Outcome, succeed } from "../lib/outcome.ts";
 import { findDirectory } from "../local-data/directories.ts";
@@ -44,7 +55,7 @@ export function planVerification(
   service: Service,
   backup: BackupEntry,
 ): Outcome<readonly SlotTarget[]> {
-  if (listWrittenVolumes(view, service, 1).length === 0)
+  if (listWrittenVolumes(view, service, 1).length === 0 && !isRehearsable(service, backup))
     return obstacle(
       describeEnclosing(view, service) ?? "the service has no volume to restore into",
     );
@@ -58,6 +69,12 @@ export function planVerification(
     ({ nodeId }) => !listFeatures(view.get("node", nodeId) ?? {}).includes("backup-history"),
   );
   return old ? obstacle(`node ${old.hostname} runs an older swarmd; upgrade it`) : succeed(slots);
+}
+
+/** A client of a database elsewhere needs no volume. Only its verify command can then show that anything was loaded. */
+function isRehearsable({ spec }: Service, { files, method }: BackupEntry): boolean {
+  const isOwnDump = method === "command" && !files.some(({ path }) => presetOfDump(path));
+  return isOwnDump && isPolicySet(verifyCommandPolicy, spec);
 }
 
 /** Returns the bind mounts that the job may need. A check of files must not find live data that the backup lacks. */

@@ -132,12 +132,7 @@ export class BackupLoader {
     const task = await this.startTask(target);
     await pause(clock, delayMs, signal);
     await waitWhile(this.#context, (view) => describeStart(view, target, task.serviceId));
-    const [volume = ""] = this.staged.get(target.slot)?.values() ?? [];
-    const node = volumesOn(this.#context, target);
-    const { seconds: since } = await node.ask<VolumeCheckpoint>(
-      { volume, operation: "checkpoint" },
-      signal,
-    );
+    const since = await this.#checkpoint(target);
     const command = new TaskCommand({ callNode, task, words, signal, view: () => store.view() });
     const bytesBefore = this.loadedBytes;
     const error = await command
@@ -158,6 +153,14 @@ export class BackupLoader {
         : undefined;
     });
     return { error, since };
+  }
+
+  async #checkpoint(target: SlotTarget): Promise<number> {
+    const [volume] = this.staged.get(target.slot)?.values() ?? [];
+    if (volume === undefined) return 0;
+    const node = volumesOn(this.#context, target);
+    const call = { volume, operation: "checkpoint" } as const;
+    return (await node.ask<VolumeCheckpoint>(call, this.#context.signal)).seconds;
   }
 
   /** A failure of restic aborts the restore, so that the node's complaint about its input does not hide the cause. */

@@ -107,7 +107,8 @@ export class VerifyRun {
     renew().catch((error) => isOver || this.#abort.abort(error));
     try {
       const filled = await this.#loader.load(target);
-      if (filled.length === 0) throw new Error("the restore command has not changed any volume");
+      if (filled.length === 0 && volumes.length > 0)
+        throw new Error("the restore command has not changed any volume");
       if (target.load === undefined && this.#words.length > 0)
         await this.#check(await this.#loader.startTask(target));
     } catch (error) {
