@@ -9,6 +9,7 @@ import { ensureNewestEngine } from "../lib/debian/debian-engine.ts";
 import { hasProgramsFor, hostPrograms } from "../lib/debian/test-programs.ts";
 import { hasNetworkLabFor } from "../lib/hosts/network-lab.ts";
 import { removeNomadCgroups } from "./everyday/nomad-cluster.ts";
+import { measureSite } from "./faults/ha/measure.ts";
 import type { Programs } from "./faults/lab.ts";
 import type { FaultOptions } from "./faults/options.ts";
 import type { System } from "./faults/orchestrator.ts";
@@ -32,7 +33,9 @@ export async function measureFaults({
   await runOrThrow("flock", ["scripts/build.ts", "sh", "-c", script, process.execPath, copy.path], {
     timeoutMs: buildTimeoutMs,
   });
-  await runMatrix(faults, join(copy.path, "swarmd.cjs"), signal);
+  const swarmd = join(copy.path, "swarmd.cjs");
+  if (faults.rows.length > 0) await runMatrix(faults, swarmd, signal);
+  if (faults.siteRows.length > 0) await measureSite(faults.siteRows, swarmd, signal);
   return [];
 }
 

@@ -1,5 +1,6 @@
 // The row without a fault: deployments on an overloaded machine must replace no healthy task and report no node.
 import { spawn } from "node:child_process";
+import type { Lift } from "../../lib/hosts/faults/fault.ts";
 import { rollOut, toServer } from "./application.ts";
 import type { Row } from "./trial.ts";
 
@@ -14,12 +15,7 @@ export const falseAlarms: Row = {
   notFor: { docker: reason, nomad: reason },
   inject: async (scene) => {
     const { application, observer, runners, signal, hold, holdSeconds, notes, at } = scene;
-    for (let count = 0; count < busyProcesses; count += 1) {
-      const words = ["--pdeathsig", "KILL", "sh", "-c", "while :; do :; done"];
-      // The kernel may share CPU time per session, so each process gets its own, as each swarmd does.
-      const busy = spawn("setpriv", words, { stdio: "ignore", detached: true });
-      hold(async () => void busy.kill());
-    }
+    hold(overloadMachine());
     const readSeconds = (): number => (Date.now() - observer.recording.startMs) / 1000;
     let revision = 0;
     for (; readSeconds() < holdSeconds; revision += 1) {
@@ -35,3 +31,14 @@ export const falseAlarms: Row = {
     notes.push(`${revision} deployments`, `${nodes.size} nodes reported unfit or down`);
   },
 };
+
+export function overloadMachine(): Lift {
+  const words = ["--pdeathsig", "KILL", "sh", "-c", "while :; do :; done"];
+  // The kernel may share CPU time per session, so each process gets its own, as each swarmd does.
+  const children = Array.from({ length: busyProcesses }, () =>
+    spawn("setpriv", words, { stdio: "ignore", detached: true }),
+  );
+  return async () => {
+    for (const child of children) child.kill();
+  };
+}

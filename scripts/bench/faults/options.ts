@@ -1,11 +1,14 @@
 // The command-line options of the fault matrix.
 import { falseAlarms } from "./false-alarms.ts";
+import { type SiteRow, siteRows } from "./ha/rows.ts";
 import { type System, systems } from "./orchestrator.ts";
 import { rows } from "./rows.ts";
 import type { Row } from "./trial.ts";
 
 export interface FaultOptions {
   readonly rows: readonly Row[];
+  /** The rows of examples/ha, which share one swarm. */
+  readonly siteRows: readonly SiteRow[];
   readonly systems: readonly System[];
   readonly parallel: number;
 }
@@ -20,10 +23,11 @@ export const faultFlags = {
 } as const;
 
 export const faultUsage: string = `Options of faults, which runs only if selected with --only:
-  --rows A,B        the rows to run (default: all except ${falseAlarms.name}):
+  --rows A,B        the rows to run (default: those on the next line):
                     ${rows.map(({ name }) => name).join(", ")}
+                    ${[falseAlarms, ...siteRows].map(({ name }) => name).join(", ")}
   --systems A,B     the systems to run (default ${systems.join(",")})
-  --hold SECONDS    how long each fault, or ${falseAlarms.name}, lasts (default: set by the row)
+  --hold SECONDS    how long each fault or overload lasts (default: set by the row)
   --parallel N      rows to run at the same time (default ${parallelDefault})
 `;
 
@@ -47,13 +51,15 @@ export function parseFaultOptions(
     throw new Error(`--${flag} ${text}: must be an integer from 1 to 99999`);
   };
   const holdSeconds = count("hold");
-  const selected = select("rows", [...rows, falseAlarms], ({ name }) => name) ?? rows;
+  const selected = select("rows", [...rows, falseAlarms, ...siteRows], ({ name }) => name) ?? rows;
   if (selected.includes(falseAlarms) && selected.length > 1)
     throw new Error(`--rows ${falseAlarms.name}: its load would distort other rows; run it alone`);
+  const held = selected.map((row) =>
+    holdSeconds && row.holdSeconds !== 0 ? { ...row, holdSeconds } : row,
+  );
   return {
-    rows: selected.map((row) =>
-      holdSeconds && row.holdSeconds !== 0 ? { ...row, holdSeconds } : row,
-    ),
+    rows: held.filter((row) => "inject" in row),
+    siteRows: held.filter((row) => "run" in row),
     systems: select("systems", systems, String) ?? systems,
     parallel: count("parallel") ?? parallelDefault,
   };

@@ -65,6 +65,6 @@ function listDeficits(own: Outcome, results: Results): readonly string[] {
   });
 }
 
-function toLine(cells: readonly (string | number)[]): string {
+export function toLine(cells: readonly (string | number)[]): string {
   return `| ${cells.map((cell) => String(cell).replace(/[\s|]+/g, " ")).join(" | ")} |\n`;
 }
