@@ -8,7 +8,8 @@ import { hasEngine } from "../../operations/node/engine-nodes.ts";
 import { ofStack, type Present } from "../present.ts";
 
 const askedAtOnceMax = 30;
-const answerMsMax = 5000;
+/** A busy engine takes seconds to remove each container. */
+const answerMsMax = 15_000;
 
 export async function releaseNames(
   context: CommandContext,
