@@ -86,6 +86,8 @@ export class NodeGateway {
   readonly #subscription: GatewaySubscription;
   /** The local gateway tasks that have not stopped. */
   readonly #tasks = new Map<string, LocalProxy>();
+  /** The local gateway tasks that should run. One that has exited may restart without a manager, and needs the last routes. */
+  readonly #wanted = new Set<string>();
   #source: EndpointSource | undefined;
   #presence: Presence | undefined;
   #fallback: KeyPair | undefined;
@@ -103,13 +105,15 @@ export class NodeGateway {
 
   taskChanged(task: Task): void {
     if (!isGatewayTask(task)) return;
+    this.#wanted[task.desiredState === "RUNNING" ? "add" : "delete"](task.id);
     if (isTerminal(task.status.state)) this.#tasks.delete(task.id);
     else this.#tasks.set(task.id, Object.assign(this.#tasks.get(task.id) ?? {}, { task }));
     this.follow(this.#source);
   }
 
   taskGone(taskId: string): void {
-    if (this.#tasks.delete(taskId)) this.follow(this.#source);
+    const wasWanted = this.#wanted.delete(taskId);
+    if (this.#tasks.delete(taskId) || wasWanted) this.follow(this.#source);
   }
 
   /** Pass undefined when the manager is lost. */
@@ -164,7 +168,7 @@ export class NodeGateway {
   #release(): void {
     this.#cancelRetry?.();
     this.#presence?.leave();
-    this.#subscription.current = undefined;
+    if (this.#wanted.size === 0) this.#subscription.current = undefined;
   }
 
   async #syncAll(): Promise<void> {
