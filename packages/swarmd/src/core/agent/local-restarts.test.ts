@@ -159,23 +159,32 @@ test("a task restarts exactly when its node is isolated and its restart policy s
 
 const bind = { type: "BIND", source: "/srv/data", target: "/data" } as const;
 const volume = { type: "VOLUME", source: "data", target: "/data" } as const;
-const nfs = { ...volume, volumeOptions: { driverConfig: { options: { type: "nfs" } } } };
+const withVolume = (options: Record<string, string>, name = "local"): Changes => ({
+  spec: {
+    container: { mounts: [{ ...volume, volumeOptions: { driverConfig: { name, options } } }] },
+  },
+});
 const macvlan = { name: "macvlan" };
 const addresses = ["10.0.0.9/24"];
 const sticky = { serviceAnnotations: { labels: { [stickyVolumesPolicy.label]: "true" } } };
 
-test.for<[string, "always" | "if bound" | "never", Changes]>([
+test.for<[string, "always" | "never", Changes]>([
   ["a local volume", "always", { spec: { container: { mounts: [volume] } } }],
   [
     "a read-only bind mount",
     "always",
     { spec: { container: { mounts: [{ ...bind, readonly: true }] } } },
   ],
-  ["a bind mount", "if bound", { spec: { container: { mounts: [bind] } } }],
-  ["an NFS volume", "if bound", { spec: { container: { mounts: [nfs] } } }],
+  ["a bind mount", "never", { spec: { container: { mounts: [bind] } } }],
+  ["an NFS volume", "never", withVolume({ type: "nfs" })],
+  ["a bind-backed volume", "never", withVolume({ type: "none", o: "bind", device: "/mnt/db" })],
+  ["a volume on a block device", "never", withVolume({ type: "ext4", device: "/dev/sdb" })],
+  ["a plugin volume", "never", withVolume({}, "rexray")],
+  ["a tmpfs volume", "always", withVolume({ type: "tmpfs", device: "tmpfs" })],
+  ["a volume with a quota", "always", withVolume({ size: "1G" })],
   [
     "a fixed address",
-    "if bound",
+    "never",
     {
       spec: { networks: [{ target: "n", addresses }] },
       networks: [
@@ -201,7 +210,7 @@ test.for<[string, "always" | "if bound" | "never", Changes]>([
     host.pass(60_000);
     return host.calls.get("a") === "restart";
   });
-  expect(restarted).toEqual([when === "always", when !== "never", when !== "never"]);
+  expect(restarted).toEqual(Array(3).fill(when === "always"));
 });
 
 test("managers that return learn of a restart", () => {

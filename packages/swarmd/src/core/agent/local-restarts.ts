@@ -2,9 +2,8 @@
 import type { Mount, Task } from "@swarmkit/proto/types";
 import { restartAttemptsMax, restartCondition, restartDelay, restartWindow } from "@swarmkit/spec";
 import { leaseDurationMs } from "@swarmkit/spec/fencing";
-import { isOnDisk, isWritableBind } from "@swarmkit/spec/local-data";
+import { isWritableBind } from "@swarmkit/spec/local-data";
 import { listContainers } from "@swarmkit/spec/pods";
-import { readPolicy, stickyVolumesPolicy } from "@swarmkit/spec/policies";
 import { toMs } from "@swarmkit/spec/text";
 import type { Millis } from "../lib/time.ts";
 import { isFixed } from "../model/fixed-addresses.ts";
@@ -16,29 +15,32 @@ export const isolationMs: Millis = 10_000;
 /** Keeps a restart delay of zero from becoming a busy loop. */
 const delayMsMin: Millis = 1000;
 
-/** Whether the task may run again here, although the managers may have replaced it without this node's knowledge. */
+/**
+ * Whether the task may run again here, although the managers may have replaced it without this node's knowledge. That
+ * includes sticky and global tasks, for example after `node rm --force`.
+ */
 function isSafeToRestart(task: Task): boolean {
   const isOfService = task.serviceId !== "" && task.jobIteration === undefined;
   if (!isOfService || task.desiredState !== "RUNNING") return false;
   if (leaseDurationMs(task) !== undefined || task.volumes.length > 0) return false;
-  if (isBoundToNode(task)) return true;
   const mounts = listContainers(task.spec).flatMap(({ spec }) => spec.container?.mounts ?? []);
   return !mounts.some(mayBeShared) && !task.networks.some((network) => isFixed(task, network));
-}
-
-/**
- * Whether a replacement would run on the same node. `--replace-after never` is not enough: it does not hold back the
- * replacement of a task whose failure has reached the managers.
- */
-export function isBoundToNode({ serviceAnnotations: annotations, slot }: Task): boolean {
-  return slot === 0 || readPolicy(stickyVolumesPolicy, { annotations });
 }
 
 /** Any directory of the host can be on a network file system. */
 function mayBeShared(mount: Mount): boolean {
   if (mount.type !== "VOLUME") return isWritableBind(mount);
   const { name = "", options = {} } = mount.volumeOptions?.driverConfig ?? {};
-  return !mount.readonly && !isOnDisk(name, options);
+  return !mount.readonly && !isPrivateVolume(name, options);
+}
+
+/** Whether no other node can write to a volume. A device can be a shared disk, or a directory on a network file system. */
+export function isPrivateVolume(
+  driver: string,
+  options: Readonly<Record<string, string>>,
+): boolean {
+  const { device = "", type = "" } = options;
+  return ["", "local"].includes(driver) && (type === "tmpfs" || (type === "" && device === ""));
 }
 
 interface Attempts {

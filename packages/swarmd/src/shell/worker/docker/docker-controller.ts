@@ -3,7 +3,6 @@
 
 import type { ContainerStatus, PortStatus, Task } from "@swarmkit/proto/types";
 import { taskName } from "@swarmkit/spec";
-import { isOnDisk } from "@swarmkit/spec/local-data";
 import {
   findPodProblem,
   isPod,
@@ -14,7 +13,7 @@ import {
 } from "@swarmkit/spec/pods";
 import { isOneOff } from "@swarmkit/spec/records";
 import type { ContainerInspectInfo, MountSettings } from "dockerode";
-import { isBoundToNode } from "../../../core/agent/local-restarts.ts";
+import { isPrivateVolume } from "../../../core/agent/local-restarts.ts";
 import { toMemberTask } from "../../../core/container/member-task.ts";
 import { aboutMember } from "../../../core/container/pod-lifecycle.ts";
 import { selectFiles } from "../../../core/container/task-files.ts";
@@ -162,7 +161,7 @@ export class DockerController implements Controller {
         const info = await inspector.inspect(signal);
         if (info.State.Running)
           throw new ExecutorError("unavailable", "the container is still running");
-        if (!isBoundToNode(this.#task)) await this.#checkUnshared(info, signal);
+        await this.#checkUnshared(info, signal);
         inspector.disregardedRun = info.State.StartedAt;
       }
       clearProgress(this.#task);
@@ -247,7 +246,7 @@ export class DockerController implements Controller {
   async #checkUnshared({ Mounts }: ContainerInspectInfo, signal: AbortSignal): Promise<void> {
     for (const { Name, RW } of Mounts) {
       const volume = RW && Name && (await this.#options.engine.findVolume(Name, signal));
-      if (volume && !isOnDisk(volume.Driver, volume.Options ?? {}))
+      if (volume && !isPrivateVolume(volume.Driver, volume.Options ?? {}))
         throw new ExecutorError("rejected", `another node may be writing to volume ${Name}`);
     }
   }
