@@ -39,6 +39,8 @@ export class SenderFilter {
   readonly #options: SenderFilterOptions;
   readonly #schedule = new ChallengeSchedule();
   readonly #sockets = new Map<string, Socket>();
+  /** Caches `usableSource`, which lists the host's interfaces synchronously. */
+  readonly #sources = new Map<string, string>();
   #challenges: ReadonlyMap<string, Challenge> | undefined;
   #plans: readonly NetworkPlan[] = [];
   /** The last applied rules, without their secret. */
@@ -58,6 +60,7 @@ export class SenderFilter {
 
   invalidate(): void {
     this.#isStale = true;
+    this.#sources.clear();
   }
 
   /**
@@ -90,8 +93,9 @@ export class SenderFilter {
   /** Sends a VXLAN packet to a peer as the tunnel would. */
   send({ peer, tunnel }: Challenge, packet: Uint8Array): void {
     if (this.#isStopped) return;
-    const socket = this.#sockets.get(tunnel.source) ?? this.#socketFor(usableSource(tunnel.source));
-    sendDatagram(socket, packet, tunnel.port, peer.host);
+    const source = this.#sources.get(tunnel.source) ?? usableSource(tunnel.source);
+    this.#sources.set(tunnel.source, source);
+    sendDatagram(this.#socketFor(source), packet, tunnel.port, peer.host);
   }
 
   stop(): void {
@@ -176,7 +180,10 @@ export class SenderFilter {
     const socket = createSocket(isIpv6(address) ? "udp6" : "udp4");
     this.#sockets.set(address, socket);
     // The host may just have lost the address. The next challenge tries again.
-    socket.on("error", () => this.#sockets.delete(address) && socket.close());
+    socket.on("error", () => {
+      this.#sources.clear();
+      if (this.#sockets.delete(address)) socket.close();
+    });
     return socket.bind({ address });
   }
 }
