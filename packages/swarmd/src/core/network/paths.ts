@@ -16,6 +16,8 @@ const portsMax = 4;
 /** Consecutive failed rounds before a fault is reported. A single failure may be packet loss or a restart. */
 const failedRoundsMin = 2;
 
+type Endpoints = [CarriedEndpoint, ...CarriedEndpoint[]];
+
 /** The route to another node through one UDP port. */
 export interface Path {
   readonly id: string;
@@ -24,6 +26,8 @@ export interface Path {
   readonly networkId: string;
   /** The other node's address in that network. */
   readonly address: string;
+  /** The networks that can stand for the path, starting with the one above. Ingress stands alone. */
+  readonly targets: readonly Pick<Path, "address" | "networkId">[];
   readonly hostAddress: string;
   /** Whether the other node has tasks in a shared network that uses this port. */
   readonly hasTasks: boolean;
@@ -38,7 +42,7 @@ export interface Path {
  * node is in some samples. Uses one network per UDP port, preferring ingress.
  */
 export function choosePaths(map: EndpointMap, ownId: string): readonly Path[] {
-  const byNode = new Map<string, Map<string, CarriedEndpoint>>();
+  const byNode = new Map<string, Map<string, Endpoints>>();
   const routed = new Set<string>();
   const networks = [...map.networks.values()].sort(
     (left, right) => Number(right.ingress) - Number(left.ingress) || compareText(left.id, right.id),
@@ -51,8 +55,9 @@ export function choosePaths(map: EndpointMap, ownId: string): readonly Path[] {
       const id = pathIdOf(endpoint.nodeId, port);
       if (endpoint.taskId !== "") routed.add(id);
       else if (endpoint.nodeId !== ownId && hasVersion4(options)) {
-        const byId = byNode.get(endpoint.nodeId) ?? new Map<string, CarriedEndpoint>();
-        if (!byId.has(id)) byNode.set(endpoint.nodeId, byId.set(id, endpoint));
+        const byId = byNode.get(endpoint.nodeId) ?? new Map<string, Endpoints>();
+        byId.get(id)?.push(endpoint);
+        if (!byId.has(id)) byNode.set(endpoint.nodeId, byId.set(id, [endpoint]));
       }
     }
   }
@@ -60,7 +65,8 @@ export function choosePaths(map: EndpointMap, ownId: string): readonly Path[] {
   const sample = new Set<string>();
   return [...sorted.filter((id) => id > ownId), ...sorted.filter((id) => id < ownId)].flatMap(
     (nodeId) =>
-      [...(byNode.get(nodeId) ?? [])].flatMap(([id, endpoint], position) => {
+      [...(byNode.get(nodeId) ?? [])].flatMap(([id, shared], position) => {
+        const [endpoint] = shared;
         const { byGossip: isForeign, networkId, nodeAddress: hostAddress, state } = endpoint;
         // A node that is known to be down needs no report.
         if (!isForeign && state !== "DRAINING" && sample.size < sampledNodesMax) sample.add(nodeId);
@@ -68,7 +74,22 @@ export function choosePaths(map: EndpointMap, ownId: string): readonly Path[] {
         const hasTasks = routed.has(id);
         if (!hasTasks && !isSampled) return [];
         const address = bare(endpoint.address);
-        return { id, nodeId, networkId, address, hostAddress, hasTasks, isSampled, isForeign };
+        const usable = map.networks.get(networkId)?.ingress ? [endpoint] : shared;
+        const targets = usable.map((it) => ({
+          networkId: it.networkId,
+          address: bare(it.address),
+        }));
+        return {
+          id,
+          nodeId,
+          networkId,
+          address,
+          targets,
+          hostAddress,
+          hasTasks,
+          isSampled,
+          isForeign,
+        };
       }),
   );
 }

@@ -90,3 +90,55 @@ test("a node that was silent without tasks is used from its first answer", () =>
   run(1, () => true);
   expect(reachability.avoided.size).toBe(0);
 });
+
+function pathsThrough(networkIds: readonly string[]): readonly Path[] {
+  const endpoints = networkIds.flatMap((networkId) => [
+    ...[0, 1].map((n) => ({
+      ...aNodePlace(`n${n}`, `10.0.${networkId}.${n + 1}/24`),
+      id: `${networkId}.${n}`,
+      networkId,
+    })),
+    aTaskPlace({ taskId: networkId, nodeId: "n1", networkId }),
+  ]);
+  const networks = networkIds.map((id) => aCarriedNetwork({ id }));
+  return choosePaths(aMapOf({ networks, endpoints }), "n0");
+}
+
+test.each([
+  ["known", 30],
+  ["new", 8],
+  ["dead", 8],
+])("one working network keeps a %s peer in use, among %i", (history, count) => {
+  const ids = Array.from({ length: count }, (_, n) => `${10 + n}`);
+  for (const working of ids) {
+    const { reachability, run } = start(1, () => false);
+    const answers = ({ networkId }: Path) => networkId === working;
+    reachability.setPaths(pathsThrough(history === "known" ? [working] : ids));
+    if (history === "dead") run(20, () => false);
+    if (history !== "new") run(count, answers);
+    for (let round = 0; round < 20; round += 1) {
+      reachability.setPaths(pathsThrough(ids));
+      run(1, answers);
+      expect(reachability.avoided.size).toBe(0);
+    }
+  }
+});
+
+test("at 4,700 nodes, a node that returns is used again right after its hold", () => {
+  const { dead, reachability, run } = start(4700, () => true);
+  run(270, () => true);
+  run(270, ({ nodeId }) => nodeId !== "n3000");
+  expect(dead()).toEqual(["n3000"]);
+  run(22, () => true);
+  expect(reachability.avoided.size).toBe(0);
+});
+
+test.each([1, 18, 50, 4699])("each of %i hosts returns at most 2,000 probes a second", (hosts) => {
+  const { reachability, run } = start(4700, (n) => n >= 4700 - hosts);
+  const probed: string[] = [];
+  run(300, ({ nodeId }) => probed.push(nodeId) > 0);
+  const seconds = (300 * reachability.roundMsFor(4700)) / 1000;
+  expect((4700 * probed.filter((id) => id === "n4699").length) / seconds).toBeLessThanOrEqual(2000);
+  run(2, () => false);
+  expect(reachability.roundMsFor(4700)).toBe(roundMs);
+});

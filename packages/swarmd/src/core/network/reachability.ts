@@ -6,6 +6,9 @@ import type { Avoidance } from "./endpoint-map.ts";
 import type { Path } from "./paths.ts";
 
 export const roundMs: Millis = 500;
+const idleRoundMs: Millis = 1500;
+/** Bounds what a host's kernel returns when a large swarm routes to few hosts. */
+const echoesPerSecondMax = 2000;
 /** Bounds the cost, whatever the size of the swarm. */
 const pathsPerRoundMax = 20;
 const sampledPerRoundMax = 2;
@@ -23,6 +26,8 @@ interface PathState {
   path: Path;
   hasAnswered: boolean;
   missedRounds: number;
+  /** Selects the target of the second probe. */
+  detours: number;
   isSilent: boolean;
   failures: number;
   /** Infinite if the next answer starts a hold. */
@@ -34,6 +39,8 @@ export class Reachability {
   /** The paths to tasks and the sampled paths, each with the least recently probed first. */
   readonly #routed = new Set<PathState>();
   readonly #sampled = new Set<PathState>();
+  /** The avoided paths have their own queue, so that their return does not wait for a sweep of all paths. */
+  readonly #awaited = new Set<PathState>();
   /** The paths whose probe of the current round is unanswered. */
   readonly #pending = new Set<PathState>();
   readonly #avoided = new Map<string, Avoidance>();
@@ -43,9 +50,13 @@ export class Reachability {
     return this.#avoided;
   }
 
-  /** Whether no request depends on the next round, and no path is in doubt. */
-  get isIdle(): boolean {
-    return this.#routed.size === 0 && ![...this.#pending].some((it) => it.missedRounds > 0);
+  /** Returns the length of the current round, if this many nodes probe the same tasks. */
+  roundMsFor(nodeCount: number): Millis {
+    if ([...this.#pending].some((it) => it.missedRounds > 0 && !it.isSilent)) return roundMs;
+    if (this.#routed.size === 0)
+      return [...this.#pending].some((it) => it.isSilent) ? roundMs : idleRoundMs;
+    const probesPerHost = nodeCount * Math.min(1, pathsPerRoundMax / this.#routed.size);
+    return Math.max(roundMs, (1000 * probesPerHost) / echoesPerSecondMax);
   }
 
   isSilent({ id }: Path): boolean {
@@ -59,16 +70,18 @@ export class Reachability {
     for (const path of paths) {
       const state = before.get(path.id) ?? createState(path);
       before.delete(path.id);
-      if (state.path.address !== path.address) state.hasAnswered = false;
-      state.path = path;
+      // The peer may not have set up a new network yet, so probes stay in the one that they use.
+      const kept = path.targets.find(({ networkId }) => networkId === state.path.networkId);
+      if (state.path.address !== (kept ?? path).address) state.hasAnswered = false;
+      state.path = { ...path, ...kept };
       this.#states.set(path.id, state);
       this.#routed[path.hasTasks ? "add" : "delete"](state);
       this.#sampled[path.isSampled ? "add" : "delete"](state);
-      if (state.isSilent && path.hasTasks) this.#avoided.set(path.id, "dead");
+      if (state.isSilent && path.hasTasks) this.#avoid(state, "dead");
     }
-    for (const [id, state] of before) {
+    for (const state of before.values()) {
       for (const set of [this.#routed, this.#sampled, this.#pending]) set.delete(state);
-      this.#avoided.delete(id);
+      this.#avoid(state, undefined);
     }
   }
 
@@ -82,34 +95,46 @@ export class Reachability {
     state.isSilent = false;
     if (state.usableAt === Infinity)
       state.usableAt = now + backOffDelayMs(holds, state.failures - 1);
-    if (state.usableAt > now) this.#avoided.set(pathId, "recovering");
-    else this.#avoided.delete(pathId);
+    this.#avoid(state, state.usableAt > now ? "recovering" : undefined);
     return true;
   }
 
   /** Ends a round, and returns the probes of the next. A probe that cannot be sent says nothing about its path. */
   nextRound(now: Millis, canProbe: (path: Path) => boolean): readonly Path[] {
-    const suspects = [...this.#pending].filter((state) => this.#miss(state, now));
+    const suspects = [...this.#pending].filter((state) => this.#miss(state, now, canProbe));
     const chosen = new Set(suspects);
-    rotate(this.#sampled, chosen, Math.min(chosen.size + sampledPerRoundMax, pathsPerRoundMax));
+    rotate(this.#awaited, chosen, Math.min(suspects.length + 1, pathsPerRoundMax));
+    rotate(this.#sampled, chosen, Math.min(suspects.length + sampledPerRoundMax, pathsPerRoundMax));
     rotate(this.#routed, chosen, pathsPerRoundMax);
     this.#pending.clear();
     for (const state of chosen) if (canProbe(state.path)) this.#pending.add(state);
     // Suspects get a second probe, so that ordinary packet loss rarely adds up to a verdict.
-    return [...chosen, ...suspects].filter((it) => this.#pending.has(it)).map(({ path }) => path);
+    const repeats = suspects.filter((it) => this.#pending.has(it)).map(detour);
+    return [...[...this.#pending].map(({ path }) => path), ...repeats.filter(canProbe)];
+  }
+
+  #avoid(state: PathState, avoidance: Avoidance | undefined): void {
+    this.#awaited[avoidance ? "add" : "delete"](state);
+    if (avoidance) this.#avoided.set(state.path.id, avoidance);
+    else this.#avoided.delete(state.path.id);
   }
 
   /** Returns true while the verdict is open. */
-  #miss(state: PathState, now: Millis): boolean {
+  #miss(state: PathState, now: Millis, canProbe: (path: Path) => boolean): boolean {
     const { hasAnswered, path } = state;
-    if (state.isSilent) return false;
+    if (state.isSilent) {
+      // The peer may return with only some of its networks.
+      const next = detour(state);
+      if (canProbe(next)) state.path = next;
+      return false;
+    }
     state.missedRounds += 1;
     if (state.missedRounds < missedRoundsMax[hasAnswered ? "known" : "new"]) return true;
     // Nothing guarantees that a Docker Engine node returns probes.
     state.isSilent = hasAnswered || !path.isForeign;
     // A node without tasks removes its networks when swarmd stops, which must not count against it.
     if (!state.isSilent || !path.hasTasks) return false;
-    this.#avoided.set(path.id, "dead");
+    this.#avoid(state, "dead");
     if (hasAnswered) {
       state.failures = now > state.usableAt + memoryMs ? 1 : state.failures + 1;
       state.usableAt = Infinity;
@@ -118,8 +143,23 @@ export class Reachability {
   }
 }
 
+/** Returns the path through the next shared network, or through the last one again if that was answered. */
+function detour(state: PathState): Path {
+  const { missedRounds, path } = state;
+  if (missedRounds > 1) state.detours += 1;
+  return { ...path, ...path.targets[state.detours % path.targets.length] };
+}
+
 function createState(path: Path): PathState {
-  return { path, hasAnswered: false, missedRounds: 0, isSilent: false, failures: 0, usableAt: 0 };
+  return {
+    path,
+    hasAnswered: false,
+    missedRounds: 0,
+    detours: 1,
+    isSilent: false,
+    failures: 0,
+    usableAt: 0,
+  };
 }
 
 /** Fills `chosen` from the front of the queue, and moves those paths to its end. */

@@ -12,13 +12,12 @@ import {
   type Path,
   PathTracker,
 } from "../../../core/network/paths.ts";
-import { Reachability, roundMs } from "../../../core/network/reachability.ts";
+import { Reachability } from "../../../core/network/reachability.ts";
 import type { Clock } from "../../base/clock.ts";
 import type { Logger } from "../../base/log.ts";
 import { pause } from "../../base/pause.ts";
 import type { PeerProbes } from "./peer-probes.ts";
 
-const idleRoundMs: Millis = 1500;
 const reportIntervalMs: Millis = 20_000;
 /** A node that has lost all connectivity loses its session in fewer rounds. */
 const unwitnessedRoundsMin = 40;
@@ -54,6 +53,7 @@ export class DataPathWatch {
   readonly #tracker = new PathTracker();
   #dataPath: DataPath | undefined;
   #sample: readonly Path[] = [];
+  #nodeCount = 0;
   #avoidedIds: readonly string[] = [];
   #isolation: Isolation | undefined;
   #cutPort: number | undefined;
@@ -92,7 +92,7 @@ export class DataPathWatch {
       const before = this.faults;
       this.faults = this.#findFaults();
       if (!isEqual(before, this.faults)) changed();
-      await pause(clock, this.#reachability.isIdle ? idleRoundMs : roundMs, signal);
+      await pause(clock, this.#reachability.roundMsFor(this.#nodeCount), signal);
     }
   }
 
@@ -100,6 +100,7 @@ export class DataPathWatch {
     const { map, nodeId } = this.#options.endpoints;
     const paths = choosePaths(map, nodeId);
     this.#reachability.setPaths(paths);
+    this.#nodeCount = new Set([...map.endpoints.values()].map((it) => it.nodeId)).size;
     this.#sample = paths.filter(({ isSampled }) => isSampled);
     return chooseDataPath(map, this.#sample);
   }
