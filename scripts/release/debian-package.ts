@@ -53,6 +53,17 @@ case $(systemctl show --property=KillMode --value swarmd.service) in
 esac
 `;
 
+/** swarmd leaves its keepalived running for the next swarmd. On SIGTERM, keepalived hands the address over. */
+export function releaseFloatingIpScript(runDirectory: string): string {
+  return `for directory in ${runDirectory}/swarmkit-vrrp-*; do
+  [ -d "$directory" ] || continue
+  pid=$(cat "$directory/keepalived.pid") && grep -qsF "$directory" "/proc/$pid/cmdline" && kill "$pid" || true
+  iptables -w -S INPUT | sed -n '/sk-float/s/^-A/-D/p' | xargs -rL1 iptables -w || true
+  rm -rf "$directory"
+done
+`;
+}
+
 /** The prerm script. Stops swarmd on removal, unless it runs another installation. During an upgrade, swarmd keeps running until postinst. */
 const beforeRemoval = `#!/bin/sh
 set -e
@@ -64,7 +75,7 @@ if systemctl --quiet is-active swarmd.service; then
   esac
 fi
 systemctl stop swarmd-standby.socket || true
-`;
+${releaseFloatingIpScript("/run")}`;
 
 const afterRemoval = `#!/bin/sh
 set -e
