@@ -49,6 +49,17 @@ export function checkFirewall(facts: HostFacts, needs: FirewallNeeds): readonly 
   return findings;
 }
 
+/** swarmd's own iptables rule for VRRP overrides ufw, but not firewalld. */
+export function checkVrrp(facts: HostFacts): readonly Finding[] {
+  const { program, ruleSets, zone } = facts.firewall ?? {};
+  const isAllowed = ruleSets?.some((set) => isOpen(set, "/vrrp") || isOpen(set, "/112"));
+  if (program !== "firewalld" || isAllowed) return [];
+  const allow = `firewall-cmd --permanent${zone ? ` --zone=${zone}` : ""} --add-protocol=vrrp`;
+  const remedy = `${asRoot(facts, allow)} && ${asRoot(facts, "firewall-cmd --reload")}`;
+  const why = "this host claims the floating IP even while another node holds it";
+  return [{ subject: "ports", weight: "limits", what: "firewalld blocks VRRP", why, remedy }];
+}
+
 /** Returns a command that opens ports such as `4242/tcp`, only to `sources`. */
 export function openPorts(
   facts: HostFacts,

@@ -13,7 +13,7 @@ import { listProblems } from "../../operations/list-problems.ts";
 import { factMark, ownFactsScript } from "../facts/facts-script.ts";
 import { type HostFacts, readHostFacts } from "../facts/host-facts.ts";
 import { oldResticTest } from "../facts/installation-script.ts";
-import { addressOf, checkFirewall } from "./check-firewall.ts";
+import { addressOf, checkFirewall, checkVrrp } from "./check-firewall.ts";
 import { checkHost } from "./check-host.ts";
 import { checkNode, type NodeSnapshot, type SwarmSnapshot } from "./check-node.ts";
 import { hasJustFailed } from "./check-swarmd.ts";
@@ -36,7 +36,8 @@ export async function diagnoseHost(context: DiagnosisContext): Promise<Diagnosis
   const host = await context.findHost();
   const [output, status] = await Promise.all([
     host.runScript(
-      `${ownFactsScript}${oldResticTest} && report restic old\nhas restic || report restic no\n`,
+      `${ownFactsScript}${oldResticTest} && report restic old\nhas restic || report restic no
+! ls -d /run/swarmkit-vrrp-* >/dev/null 2>&1 || report vrrp yes\n`,
     ),
     context.client.findStatus(),
   ]);
@@ -59,6 +60,7 @@ export async function diagnoseHost(context: DiagnosisContext): Promise<Diagnosis
       peers,
       settings: facts.listeners,
     }),
+    ...(output.includes(`${factMark}vrrp yes`) ? checkVrrp(facts) : []),
     ...ofNode.filter(({ subject }) => !(isLacking && subject === "networks")),
   ]);
   const isBlocked = findings.some(({ weight }) => weight === "blocks");

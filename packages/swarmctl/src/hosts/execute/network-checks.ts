@@ -1,6 +1,7 @@
 // Checks the hosts' planned network settings against those of the swarm.
 import type { Node } from "@swarmkit/proto/types";
 import { parseSubnet } from "@swarmkit/spec";
+import { reportTextOf } from "@swarmkit/spec/floating-ip";
 import {
   type AddressPools,
   addressPoolPolicy,
@@ -16,7 +17,7 @@ import { explainPublicPaths, type NamedPath } from "../../format/explain-public-
 import { nameSome, nodeName } from "../../format/names.ts";
 import { toPrintable } from "../../format/printable.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
-import { addressOf, checkFirewall, openPorts } from "../doctor/check-firewall.ts";
+import { addressOf, checkFirewall, checkVrrp, openPorts } from "../doctor/check-firewall.ts";
 import { findHostPublicPath } from "../facts/public-path.ts";
 import type { Settings } from "../up/desired-host.ts";
 import type { HostPlan, UpPlan } from "../up/plan.ts";
@@ -47,6 +48,8 @@ export async function checkNetworks(
   context: CommandContext,
   { nodes, plan, swarm }: NetworkPlan,
 ): Promise<readonly Obstacle[]> {
+  const blocked = nodes.some(reportTextOf) ? plan.hosts.flatMap(findVrrpObstacles) : [];
+  if (blocked.length > 0) return blocked;
   const joining = plan.hosts.filter(({ host }) => host.facts.certificate === undefined);
   // A single node sends no overlay traffic.
   const isAlone = Math.max(plan.hosts.length, nodes.length + joining.length) < 2;
@@ -118,6 +121,12 @@ function describeUnlistedFirewalls({ nodes, plan }: Omit<NetworkPlan, "swarm">):
       return `Note: cannot check the firewall of ${names}. If ${program} is active there, run this on ${names}:\n  ${openPorts(facts, ports, sources)}\n`;
     })
     .join("");
+}
+
+/** A new candidate that receives no VRRP would break a floating IP that works. */
+function findVrrpObstacles({ host, installsKeepalived, membership }: HostPlan): Obstacle[] {
+  const isNew = installsKeepalived || (membership === "join" && !host.lacksKeepalived);
+  return isNew ? checkVrrp(host.facts).map((it) => ({ ...it, host: host.wanted.name })) : [];
 }
 
 function findPublicPaths({ host, settings }: HostPlan): readonly NamedPath[] {

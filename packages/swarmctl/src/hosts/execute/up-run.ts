@@ -115,36 +115,25 @@ export class UpRun {
       if (this.#options.plan.kit)
         await this.#runner.run(host.wanted, "use the kit", checkReleaseStep);
     }
-    if (plan.installsRestic) await this.#installRestic(plan);
-    if (plan.installsKeepalived) await this.#installKeepalived(plan);
+    if (plan.installsRestic) await this.#install(plan, "restic");
+    if (plan.installsKeepalived) await this.#install(plan, "keepalived");
     if (starts) return;
     if (host.hasJoinSettings) await this.#runner.run(host.wanted, "finish", removeJoinSettingsStep);
     progress.finish(host.wanted.name);
   }
 
-  /** A swarm works without restic, but a recovery does not. */
-  async #installRestic({ host: { wanted } }: HostPlan): Promise<void> {
-    const isRequired = this.#options.plan.kit !== undefined;
+  /** A swarm works without either package, but a recovery needs restic. */
+  async #install({ host: { wanted } }: HostPlan, name: "keepalived" | "restic"): Promise<void> {
+    const isRequired = name === "restic" && this.#options.plan.kit !== undefined;
     try {
-      await this.#runner.run(wanted, "install restic", packageStep("restic", { isRequired }));
-      this.#runner.progress.say(wanted.name, "installed restic");
+      await this.#runner.run(wanted, `install ${name}`, packageStep(name, { isRequired }));
+      this.#runner.progress.say(wanted.name, `installed ${name}`);
     } catch (error) {
       if (!(error instanceof HostError)) throw error;
       const remedy = `install restic 0.14 or later on that host; if it has no such package, ${resticDownloadAdvice}`;
       if (isRequired) throw new HostError({ ...error.details, remedy });
-      const warning = `warning: restic was not installed: ${error.details.why}; to use backups, ${remedy}`;
-      this.#runner.progress.say(wanted.name, warning);
-    }
-  }
-
-  async #installKeepalived({ host: { wanted } }: HostPlan): Promise<void> {
-    const step = packageStep("keepalived", { isRequired: false });
-    try {
-      await this.#runner.run(wanted, "install keepalived", step);
-      this.#runner.progress.say(wanted.name, "installed keepalived");
-    } catch (error) {
-      if (!(error instanceof HostError)) throw error;
-      const warning = `warning: keepalived was not installed: ${error.details.why}; only --floating-ip needs it`;
+      const use = name === "restic" ? `to use backups, ${remedy}` : "only --floating-ip needs it";
+      const warning = `warning: ${name} was not installed: ${error.details.why}; ${use}`;
       this.#runner.progress.say(wanted.name, warning);
     }
   }

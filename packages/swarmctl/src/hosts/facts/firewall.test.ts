@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { openPorts } from "../doctor/check-firewall.ts";
+import { checkVrrp, openPorts } from "../doctor/check-firewall.ts";
 import { type Firewall, readFirewall } from "./firewall.ts";
 
 const ufw = ["Status: active", "Default: deny (incoming), allow (outgoing), disabled (routed)"];
@@ -124,4 +124,16 @@ test("ports are opened in the zone of the host's interface", () => {
   expect(openPorts({ firewall, userId: 0 }, ["4242/tcp"], ["10.0.0.2"])).toBe(
     'firewall-cmd --permanent --zone=work --add-rich-rule="rule family=ipv4 source address=10.0.0.2 port port=4242 protocol=tcp accept" && firewall-cmd --reload',
   );
+});
+
+test.each([
+  ["ports: 1-65535/tcp 1-65535/udp", 1],
+  ["protocols: vrrp", 0],
+  ["protocols: 112", 0],
+  ["services: vrrp", 0],
+  ['rule protocol value="vrrp" accept', 0],
+  ['rule family="ipv4" source address="10.0.0.0/24" accept', 0],
+])("firewalld with %j has %i findings about VRRP, and ufw has none", (line, count) => {
+  expect(checkVrrp({ firewall: read({ firewalld: [...zone, line] }) })).toHaveLength(count);
+  expect(checkVrrp({ firewall: read({ ufw }) })).toEqual([]);
 });

@@ -5,7 +5,10 @@ import { takeLockScript } from "./host-files.ts";
 import { beginScript, type Step } from "./steps.ts";
 
 /** Only the first command has a timeout, because a package manager that is killed while it installs needs repair. */
-const script = `if command -v apt-get >/dev/null; then
+const script = `if [ $package = keepalived ] && { [ -s /etc/keepalived/keepalived.conf ] || systemctl --quiet is-active keepalived; }; then
+  fail "the host has its own keepalived configuration or service, which the package would start or replace"
+fi
+if command -v apt-get >/dev/null; then
   refresh="apt-get -o Acquire::Retries=0 update"
   install="apt-get -o Acquire::Retries=0 -o DPkg::Lock::Timeout=$seconds install --yes --no-remove --no-install-recommends"
 elif command -v dnf >/dev/null; then refresh="dnf makecache" install="dnf install --assumeyes"

@@ -11,8 +11,9 @@ interface Section {
 
 type Traffic = Pick<Rule, "ports" | "protocol">;
 
-/** The host reports only user-defined services, so this built-in firewalld service is defined here. */
+/** The host reports only user-defined services, so these built-in firewalld services are defined here. */
 const dockerSwarm = ["docker-swarm", "ports: 2377/tcp 7946/tcp 7946/udp 4789/udp"];
+const vrrp = ["vrrp", "protocols: vrrp"];
 
 /**
  * Returns undefined if firewalld is not running. A zone that matches the source takes precedence over the interface's
@@ -20,7 +21,7 @@ const dockerSwarm = ["docker-swarm", "ports: 2377/tcp 7946/tcp 7946/udp 4789/udp
  */
 export function readFirewalld(all: FindLines, local: LocalInterface): RuleSet | undefined {
   const zones = readSections(all("firewalld"));
-  const services = readSections([...all("firewalld-service"), ...dockerSwarm]);
+  const services = readSections([...all("firewalld-service"), ...dockerSwarm, ...vrrp]);
   const [defaultName] = all("firewalld-default");
   const defaultZone = zones.find(({ name }) => name === defaultName) ?? zones[0];
   const zone =
