@@ -13,14 +13,18 @@ export { floatingIpPolicy, isHostAddress };
 export const floatingIpLabel = "sk-float";
 
 export interface FloatingIpReport {
+  /** Empty on a candidate that the leader has not chosen. */
   readonly address: string;
   /** The address from which the node can run VRRP, if any. */
   readonly source: string;
   /** The comma-separated peers of its running keepalived. */
   readonly peers: string;
-  readonly role: "holder" | "standby" | "none";
-  /** Why the node cannot hold the address, or cannot serve it. */
+  /** `elected` becomes `holder` when the takeover executable succeeds. */
+  readonly role: "holder" | "elected" | "standby" | "none";
+  /** Why the node cannot hold the address. */
   readonly problem: string;
+  /** Why the node cannot serve clients. */
+  readonly unfit: string;
 }
 
 export type NodeReport = FloatingIpReport & { readonly node: Node };
@@ -30,6 +34,10 @@ export function findFloatingIp(state: SwarmState): string {
   const cluster = findCluster(state);
   const address = cluster === undefined ? "" : readPolicy(floatingIpPolicy, cluster.spec);
   return address === "" || findRecord(state, lineageRecords, currentKey)?.isDrill ? "" : address;
+}
+
+export function hasAddress({ role }: FloatingIpReport): boolean {
+  return role === "holder" || role === "elected";
 }
 
 export function reportTextOf({ description }: Node): string | undefined {
@@ -50,14 +58,16 @@ export function listReports(nodes: readonly Node[]): readonly NodeReport[] {
 }
 
 function parseReport(node: Node, text: string): NodeReport {
-  const { address = "", peers = "", problem = "", role, source = "" } = parseStringMap(text);
-  const isCurrent = node.status.state !== "DOWN" && (role === "holder" || role === "standby");
+  const fields = parseStringMap(text);
+  const { address = "", peers = "", problem = "", role, source = "", unfit = "" } = fields;
+  const isKnown = role === "holder" || role === "elected" || role === "standby";
   return {
     node,
     address,
     peers,
     problem,
-    role: isCurrent ? role : "none",
+    unfit,
+    role: isKnown && node.status.state !== "DOWN" ? role : "none",
     source: isHostAddress(source) ? source : "",
   };
 }

@@ -1,5 +1,5 @@
 import type { Node } from "@swarmkit/proto/types";
-import { findFloatingIp, listReports, type NodeReport } from "../floating-ip.ts";
+import { findFloatingIp, hasAddress, listReports, type NodeReport } from "../floating-ip.ts";
 import { nameSome } from "../parse/name-some.ts";
 import { nodeName } from "../text/names.ts";
 import { toMs } from "../text/time.ts";
@@ -8,7 +8,7 @@ import type { SwarmFacts } from "./swarm-facts.ts";
 
 type Code = "floating-ip-unheld" | "floating-ip-conflict" | "floating-ip-degraded";
 
-/** A holder that has lost power keeps its report until the leader finds it down. */
+/** A holder that has lost power keeps its report until the leader finds it down, and an executable may run this long. */
 const takeoverMs = 30_000;
 const candidateRemedy =
   "use an unused address of the nodes' subnet, and install keepalived on at least two of them ('swarmctl up' does on managers)";
@@ -16,9 +16,9 @@ const candidateRemedy =
 export function detectFloatingIp({ isPartial, nodes, nowMs, state }: SwarmFacts): Verdicts<Code> {
   const address = isPartial ? "" : findFloatingIp(state);
   const found = address === "" ? undefined : judgeFloatingIp(address, nodes);
-  if (found?.code !== "floating-ip-conflict") return found ? [found] : [];
+  if (found?.severity !== "error") return found ? [found] : [];
   const isRecent = listReports(nodes).some(
-    ({ node: { meta }, role }) => role === "holder" && nowMs - toMs(meta.updatedAt) < takeoverMs,
+    (it) => hasAddress(it) && !it.problem && nowMs - toMs(it.node.meta.updatedAt) < takeoverMs,
   );
   return [isRecent ? { undecided: `${found.code}/${address}` } : found];
 }
@@ -30,7 +30,7 @@ export function judgeFloatingIp(
 ): Detection<Code> | undefined {
   const live = nodes.filter(({ status }) => status.state !== "DOWN");
   const reports = listReports(live).filter((report) => report.address === address);
-  const holders = reports.filter(({ role }) => role === "holder");
+  const holders = reports.filter(hasAddress);
   const found = (code: Code, text: string, why: string, remedy: string): Detection<Code> => ({
     ...warning(code, "swarm", address, `The floating IP ${address} ${text}`, { why, remedy }),
     severity: code === "floating-ip-degraded" ? "warning" : "error",
@@ -43,15 +43,22 @@ export function judgeFloatingIp(
     const remedy = "allow IP protocol 112 between the nodes, in every firewall and security group";
     return found("floating-ip-conflict", "is on several nodes", why, remedy);
   }
-  const failures = describeProblems(reports.filter(({ source }) => source !== ""));
+  if (holders[0]?.role === "elected") {
+    const remedy = "check the address, and the takeover executable's messages in swarmd's log";
+    return found("floating-ip-unheld", "is routed to no node", obstacles, remedy);
+  }
+  const hasStandby = reports.some(({ role, unfit }) => role === "standby" && unfit === "");
+  const failures = describeProblems(
+    reports.filter((it) => it.source && (it.problem || it.role === "holder" || !hasStandby)),
+  );
   if (failures !== "")
     return found("floating-ip-degraded", "is at risk", failures, "fix the cause on those hosts");
-  if (live.length === 1 || reports.some(({ role }) => role === "standby")) return undefined;
+  if (live.length === 1 || hasStandby) return undefined;
   return found("floating-ip-degraded", "cannot fail over", obstacles, candidateRemedy);
 }
 
 function describeProblems(reports: readonly NodeReport[]): string {
-  return [...Map.groupBy(reports, ({ problem }) => problem)]
+  return [...Map.groupBy(reports, ({ problem, unfit }) => problem || unfit)]
     .flatMap(([problem, alike]) => (problem === "" ? [] : `${nameNodes(alike)}: ${problem}`))
     .join("; ");
 }

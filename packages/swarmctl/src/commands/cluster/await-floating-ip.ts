@@ -11,7 +11,8 @@ import { watchActions, watchSwarm } from "../../operations/watch-swarm.ts";
 
 /** Longer than an election, so that a second holder has appeared. */
 const settleMs = 4000;
-const waitMsMax = 30_000;
+/** Longer than an election and a run of the takeover executable. */
+const waitMsMax = 45_000;
 
 export async function awaitFloatingIp(
   context: CommandContext,
@@ -20,13 +21,14 @@ export async function awaitFloatingIp(
 ): Promise<void> {
   const address = readPolicy(floatingIpPolicy, after.spec);
   const previous = readPolicy(floatingIpPolicy, before.spec);
-  if (address === "" || address === previous) return;
   context.tell(`Waiting for a node to take ${address}\n`);
   const found = judgeFloatingIp(address, await awaitElection(context, address));
   if (found?.reasons[0] === undefined) return;
   const { remedy, why } = found.reasons[0];
   if (found.severity === "warning")
     return context.tell(`Warning: ${found.title}: ${why}; ${remedy}\n`);
+  if (address === previous)
+    throw new CliError("failed", { what: `the floating IP ${address} does not work`, why, remedy });
   await changeCluster(context, after, {
     change: (spec) =>
       readPolicy(floatingIpPolicy, spec) === address

@@ -7,6 +7,7 @@ import type {
   Driver,
   Duration,
 } from "@swarmkit/proto/types";
+import { floatingIpPolicy } from "@swarmkit/spec/floating-ip";
 import { clusterPolicies } from "@swarmkit/spec/policies";
 import { CliError, usageError } from "../../base/errors.ts";
 import { parseChoice } from "../../base/parse/choice.ts";
@@ -110,7 +111,8 @@ export const clusterUpdate: AnyCommand = defineCommand<Flags>({
     };
     const { autoLockManagers } = spec.encryptionConfig;
     const isRotation = Object.values(rotation).includes(true);
-    if (!isRotation && isSame(spec, cluster.spec)) throw noChanges(cluster);
+    const setsAddress = Boolean(values[floatingIpPolicy.flag]);
+    if (!isRotation && !setsAddress && isSame(spec, cluster.spec)) throw noChanges(cluster);
     const updated = await changeCluster(context, cluster, { change, rotation });
     context.write(`${updated.id}\n`);
     const { rotateJoinToken: role } = flags;
@@ -120,7 +122,7 @@ export const clusterUpdate: AnyCommand = defineCommand<Flags>({
       const { unlockKey } = await context.client.call("GetUnlockKey", {});
       context.write(formatManagerLock(unlockKey));
     }
-    await awaitFloatingIp(context, cluster, updated);
+    if (setsAddress) await awaitFloatingIp(context, cluster, updated);
   },
 });
 

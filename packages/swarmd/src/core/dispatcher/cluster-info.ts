@@ -1,7 +1,8 @@
 import type { Cluster, EncryptionKey, Node, Peer, SessionMessage } from "@swarmkit/proto/types";
 import { fromDuration } from "@swarmkit/spec";
+import { reportTextOf } from "@swarmkit/spec/floating-ip";
 import { readLogLimits } from "@swarmkit/spec/log-limits";
-import { encodePlan } from "../floating-ip/plan.ts";
+import { encodePlan, planFloatingIp } from "../floating-ip/plan.ts";
 import { DeadlineQueue } from "../lib/deadline-queue.ts";
 import { isEqual } from "../lib/equal.ts";
 import type { Millis } from "../lib/time.ts";
@@ -23,6 +24,7 @@ export class ClusterInfo {
   #rootCaPem: Uint8Array = new Uint8Array();
   #extensions: readonly Uint8Array[] = [];
   #floatingIp: Uint8Array = new Uint8Array();
+  #planForAll = "";
   #heartbeatPeriodMs: Millis = heartbeatPeriodMsDefault;
 
   get heartbeatPeriodMs(): Millis {
@@ -51,11 +53,15 @@ export class ClusterInfo {
     return !isSame;
   }
 
-  /** Returns true if agents must be notified. */
-  setFloatingIp(view: ReadView): boolean {
-    const before = this.#floatingIp;
-    this.#floatingIp = encodePlan(view);
-    return !isEqual(before, this.#floatingIp);
+  /** Returns which nodes must be notified, if any. Only the nodes that report need the peers. */
+  setFloatingIp(view: ReadView): ((node: Node) => boolean) | undefined {
+    const plan = planFloatingIp(view);
+    const field = encodePlan(plan);
+    if (isEqual(field, this.#floatingIp)) return undefined;
+    const before = this.#planForAll;
+    this.#floatingIp = field;
+    this.#planForAll = `${plan.address} ${plan.hasGateway}`;
+    return (node) => before !== this.#planForAll || reportTextOf(node) !== undefined;
   }
 
   toMessage(sessionId: string, node: Node): SessionMessage {

@@ -266,8 +266,8 @@ export class Dispatcher {
   handle(commit: Commit, committed: ReadView, now: Millis): DispatcherEffects {
     this.#assignments.observe(commit, committed, now);
     const effects = commit.events.flatMap((event) => this.#handleEvent(event, committed));
-    if (commit.events.some(affectsPlan) && this.#clusterInfo.setFloatingIp(committed))
-      effects.push(...this.#broadcast());
+    const needsPlan = commit.events.some(affectsPlan) && this.#clusterInfo.setFloatingIp(committed);
+    if (needsPlan) effects.push(...this.#broadcast(needsPlan));
     return [...effects, ...this.#assignments.flush(committed, now)];
   }
 
@@ -371,9 +371,9 @@ export class Dispatcher {
   }
 
   /** Sends a session message on every stream that has already received its first message. */
-  #broadcast(): DispatcherEffects {
+  #broadcast(isRecipient: (node: Node) => boolean = () => true): DispatcherEffects {
     return [...this.#sessions.values()].flatMap(({ id, stream }): DispatcherEffects => {
-      if (stream?.sentNode === undefined) return [];
+      if (stream?.sentNode === undefined || !isRecipient(stream.sentNode)) return [];
       const message = this.#clusterInfo.toMessage(id, stream.sentNode);
       return [{ kind: "session-message", streamId: stream.id, message }];
     });

@@ -21,6 +21,7 @@ import {
   PeerList,
   peersMax,
   silencePenalty,
+  TakeoverSchedule,
   toPriority,
 } from "./election.ts";
 import { planFloatingIp } from "./plan.ts";
@@ -125,6 +126,10 @@ test.each([
   ["holder", { role: "holder" }, "floating-ip-conflict"],
   ["holder", { role: "none" }, "floating-ip-degraded"],
   ["holder", { role: "standby", problem: "failed" }, "floating-ip-degraded"],
+  ["holder", { role: "standby", unfit: "drained" }, "floating-ip-degraded"],
+  ["standby", { role: "holder", unfit: "drained" }, "floating-ip-degraded"],
+  ["elected", { role: "standby" }, "floating-ip-unheld"],
+  ["elected", { role: "holder" }, "floating-ip-conflict"],
   ["none", { role: "holder", address: "192.0.2.99" }, "floating-ip-unheld"],
 ])("the role %s beside %j is the problem %s", (role, other, code) => {
   expect(judgeFloatingIp(address, [reporting(1, { role }), reporting(2, other)])?.code).toBe(code);
@@ -135,4 +140,39 @@ test("a removed peer stays listed until it has had the time to stop", () => {
   peers.update(["a", "b"], 0);
   expect(peers.update(["b"], departureMs - 1)).toEqual(["a", "b"]);
   expect(peers.update(["b"], departureMs)).toEqual(["b"]);
+});
+
+test("one standby that can serve is enough", () => {
+  const reports = [{ role: "holder" }, { role: "standby" }, { role: "standby", unfit: "drained" }];
+  const nodes = reports.map((report, index) => reporting(index + 1, report));
+  expect(judgeFloatingIp(address, nodes)).toBeUndefined();
+});
+
+test.each([
+  { isFit: true, isSaved: false, seconds: [0, 30, 60] },
+  { isFit: true, isSaved: true, seconds: [0] },
+  { isFit: false, isSaved: false, seconds: [0] },
+  { isFit: false, isSaved: true, seconds: [] },
+])("an elected node runs the takeover executable: %j", ({ isFit, isSaved, seconds }) => {
+  const sent = plan([reporting(1, { role: "elected", peers: "192.0.2.1" })]);
+  const known = isSaved ? { ...sent, holderPeers: [] } : sent;
+  const schedule = new TakeoverSchedule();
+  schedule.lose();
+  const runs: number[] = [];
+  for (let second = 0; second <= 60; second++) {
+    if (!schedule.isDue(known, isFit, second * 1000)) continue;
+    runs.push(second);
+    schedule.end("", second * 1000);
+  }
+  expect(runs).toEqual(seconds);
+});
+
+test("an outage of the cloud's API penalizes only a newly elected node, for a minute", () => {
+  const schedule = new TakeoverSchedule();
+  schedule.end("failed", 1000);
+  expect(schedule).toMatchObject({ failure: "failed", isRouted: true, yieldsUntil: 0 });
+  schedule.lose();
+  schedule.end("failed", 2000);
+  schedule.lose();
+  expect(schedule).toMatchObject({ failure: "failed", isRouted: false, yieldsUntil: 62_000 });
 });

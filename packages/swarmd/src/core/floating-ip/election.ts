@@ -108,3 +108,41 @@ export class PeerList {
     return [...this.#listedAt.keys()].sort();
   }
 }
+
+const takeoverRetryMs: Millis = 5000;
+const takeoverRepeatMs: Millis = 30_000;
+const takeoverPenaltyMs: Millis = 60_000;
+
+/** Decides when the holder runs the executable that makes a cloud route the address to it. */
+export class TakeoverSchedule {
+  failure = "";
+  /** Whether a run has succeeded since the last election. A restart of swarmd is not an election. */
+  isRouted = true;
+  /** Until then, the node leaves the address to other candidates. */
+  yieldsUntil: Millis = 0;
+  #endedAt: Millis = -Infinity;
+
+  /** The cloud may have routed the address to another node. */
+  lose(): void {
+    this.isRouted = false;
+    this.#endedAt = -Infinity;
+  }
+
+  /**
+   * A host that is cut off, or that boots with an outdated plan, elects itself unnoticed. The real holder therefore
+   * repeats the run. A saved plan has no `holderPeers`.
+   */
+  isDue(plan: FloatingIpPlan, isFit: boolean, now: Millis): boolean {
+    const isConfirmed = plan.holderPeers.length > 0;
+    if (this.isRouted) return isFit && isConfirmed && now >= this.#endedAt + takeoverRepeatMs;
+    return (isFit || isConfirmed) && now >= this.#endedAt + takeoverRetryMs;
+  }
+
+  /** A failed repetition has no penalty, because the cloud still routes the address here. */
+  end(failure: string, now: Millis): void {
+    this.failure = failure;
+    this.isRouted ||= failure === "";
+    this.yieldsUntil = this.isRouted ? 0 : now + takeoverPenaltyMs;
+    this.#endedAt = now;
+  }
+}

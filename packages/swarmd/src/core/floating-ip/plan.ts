@@ -2,7 +2,7 @@
 
 import { getCodec } from "@swarmkit/proto";
 import type { FloatingIpPlan, Node } from "@swarmkit/proto/types";
-import { findFloatingIp, listReports, reportTextOf } from "@swarmkit/spec/floating-ip";
+import { findFloatingIp, hasAddress, listReports, reportTextOf } from "@swarmkit/spec/floating-ip";
 import { isGateway } from "@swarmkit/spec/gateway";
 import { findGateway } from "../records/gateway.ts";
 import type { ReadView, StoreEvent } from "../store/types.ts";
@@ -13,7 +13,7 @@ export function planFloatingIp(view: ReadView): FloatingIpPlan {
   const address = findFloatingIp(view);
   const reports = address === "" ? [] : listReports(view.find("node", { by: "all" }));
   const candidates = reports.filter(({ source }) => source !== "");
-  const holders = candidates.filter((it) => it.role === "holder" && it.address === address);
+  const holders = candidates.filter((it) => hasAddress(it) && it.address === address);
   const ranked = [
     ...holders,
     ...candidates.filter(({ node }) => node.role === "MANAGER"),
@@ -28,14 +28,14 @@ export function planFloatingIp(view: ReadView): FloatingIpPlan {
 }
 
 /** Returns a field for a session message. */
-export function encodePlan(view: ReadView): Uint8Array {
-  return getCodec("SessionFloatingIp").encode({ plan: planFloatingIp(view) });
+export function encodePlan(plan: FloatingIpPlan): Uint8Array {
+  return getCodec("SessionFloatingIp").encode({ plan });
 }
 
 export function affectsPlan(event: StoreEvent): boolean {
   if (event.table === "service") return isGateway(event.object.spec.annotations);
   if (event.table !== "node") return event.table === "cluster";
-  const toKey = (node: Node): string =>
-    [reportTextOf(node), node.role, node.status.state === "DOWN"].join();
-  return event.kind !== "update" || toKey(event.object) !== toKey(event.old);
+  const toKey = (node: Node): string | undefined =>
+    reportTextOf(node) && [reportTextOf(node), node.role, node.status.state === "DOWN"].join();
+  return toKey(event.object) !== (event.kind === "update" ? toKey(event.old) : undefined);
 }

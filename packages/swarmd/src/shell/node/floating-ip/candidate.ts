@@ -7,11 +7,10 @@ import { readFile } from "node:fs/promises";
 import { networkInterfaces } from "node:os";
 import type { FloatingIpPlan } from "@swarmkit/proto/types";
 import { type FloatingIpReport, floatingIpLabel } from "@swarmkit/spec/floating-ip";
-import type { Serving } from "../../../core/floating-ip/election.ts";
+import type { Link, Serving } from "../../../core/floating-ip/election.ts";
 import {
   chooseLink,
   chooseStep,
-  type Link,
   PeerList,
   toPriority,
 } from "../../../core/floating-ip/election.ts";
@@ -37,7 +36,11 @@ export interface CandidateOptions {
   readonly flags: SwarmdFlags;
   readonly log: Logger;
   readonly swarmId: string;
-  readonly orders: () => { readonly plan: FloatingIpPlan; readonly ownAddress: string };
+  readonly orders: () => {
+    readonly plan: FloatingIpPlan;
+    readonly ownAddress: string;
+    readonly isManager: boolean;
+  };
   /** Undefined while swarmd is starting. */
   readonly judge: () => Serving | undefined;
   readonly changed: () => void;
@@ -62,7 +65,7 @@ export class Candidate {
     this.#takeover = floatingIpTakeover ? new Takeover(floatingIpTakeover) : undefined;
     this.#peers.update(this.#keepalived.instance?.peers ?? [], systemClock.now());
     // A first description without the report would remove this node from its peers' lists.
-    this.#publish(options.orders().plan.address, "");
+    this.#publish(options.orders().plan, "");
   }
 
   /** Runs until the swarm has no floating IP. */
@@ -93,13 +96,11 @@ export class Candidate {
     const { signal } = this.#stopping;
     while (!signal.aborted && (orders().plan.address || this.report || this.#keepalived.instance)) {
       const { plan } = orders();
-      const results = [
-        await this.#follow(plan).catch(messageOf),
-        await this.#compete().catch(messageOf),
-      ];
-      const problem = results.find(Boolean) ?? "";
+      const obstacle = await this.#follow(plan).catch(messageOf);
+      const failure = await this.#compete(plan).catch(messageOf);
+      const problem = obstacle ?? failure ?? "";
       try {
-        this.#publish(plan.address, problem);
+        this.#publish(plan, problem);
       } catch {
         // Listing the interfaces needs a free file descriptor. The next round tries again.
       }
@@ -128,38 +129,43 @@ export class Candidate {
       if (mac !== undefined) return `the address is in use by ${mac}`;
     }
     const routerId = 1 + (digest(this.#options.swarmId).readUInt16BE() % 255);
-    if (step === "run" || step === "probe")
-      await keepalived.run({ ...link, address, peers, routerId });
+    if (step === "stop" || step === "wait") return undefined;
+    if (address !== keepalived.instance?.address) this.#takeover?.reset();
+    await keepalived.run({ ...link, address, peers, routerId });
     return undefined;
   }
 
-  /** Returns why the address is, or would be, served badly here. */
-  async #compete(): Promise<string | undefined> {
+  /** Returns the failure of the takeover executable. */
+  async #compete(plan: FloatingIpPlan): Promise<string | undefined> {
     const { instance } = this.#keepalived;
+    const takeover = this.#takeover;
     const isHolder = this.#isHolder();
-    if (!isHolder) this.#takeover?.cancel();
+    if (!isHolder) takeover?.cancel();
     if (instance === undefined) return undefined;
-    if (isHolder) this.#takeover?.hold(instance, this.#keepalived.takeElection());
-    const serving = this.#options.judge();
-    const grade = this.#takeover?.failure ? "unable" : serving?.grade;
+    const now = systemClock.now();
+    const grade = this.#options.judge()?.grade;
+    if (isHolder && this.#keepalived.takeElection()) takeover?.schedule.lose();
+    if (isHolder && takeover?.schedule.isDue(plan, grade === "fit", now))
+      void takeover.run(instance);
+    const offered = takeover && now < takeover.schedule.yieldsUntil ? "unable" : grade;
     const rank = isHolder ? "holder" : instance.peers.indexOf(instance.source);
-    this.#keepalived.beat(grade && toPriority(grade, rank));
-    return this.#takeover?.failure || (isHolder ? serving?.reason : undefined);
+    this.#keepalived.beat(offered && toPriority(offered, rank));
+    return instance.address === plan.address ? takeover?.schedule.failure : undefined;
   }
 
-  #publish(address: string, problem: string): void {
+  /** Every change of the report opens a new session, so nodes that take no part report as little as possible. */
+  #publish(plan: FloatingIpPlan, problem: string): void {
     const { instance } = this.#keepalived;
-    const link = this.#findLink(address);
+    const link = this.#findLink(plan.address);
     const source = typeof link === "string" ? (instance?.source ?? "") : link.source;
-    const role = instance?.address !== address ? "none" : this.#isHolder() ? "holder" : "standby";
-    const report: FloatingIpReport = {
-      address,
-      source,
-      peers: instance?.peers.join() ?? "",
-      role,
-      problem,
-    };
-    const text = address && JSON.stringify(report);
+    const won = this.#takeover?.schedule.isRouted === false ? "elected" : "holder";
+    const role = instance?.address !== plan.address ? "none" : this.#isHolder() ? won : "standby";
+    const peers = instance?.peers.join() ?? "";
+    const unfit = (instance && this.#options.judge()?.reason) ?? "";
+    const address = instance || problem || plan.peers.includes(source) ? plan.address : "";
+    const report: FloatingIpReport = { address, source, peers, role, problem, unfit };
+    const isRelevant = source !== "" || this.#options.orders().isManager || isKeepalivedInstalled();
+    const text = plan.address && isRelevant ? JSON.stringify(report) : "";
     if (text === this.report) return;
     this.report = text;
     this.#options.log.info("the state of the floating IP has changed", { address, role, problem });

@@ -11,26 +11,33 @@ import {
 } from "../../../core/floating-ip/election.ts";
 import { isEqual } from "../../../core/lib/equal.ts";
 import { atomicWrite } from "../../base/atomic-file.ts";
+import { type Clock, systemClock } from "../../base/clock.ts";
 import type { HttpListener, Page } from "../../base/http-listener.ts";
 import { messageOf } from "../../base/message-of.ts";
+import { pause } from "../../base/pause.ts";
 import type { Candidate, CandidateOptions } from "./candidate.ts";
 
 export interface ClientEntryOptions extends Omit<CandidateOptions, "judge" | "orders"> {
   /** Keeps the orders for a start without a quorum. */
   readonly file: string;
+  readonly clock?: Clock;
   /** Undefined while swarmd is starting. */
   readonly facts: () => Omit<ServingFacts, "hasGateway" | "isDrained"> | undefined;
 }
 
+/** The time for a load balancer to count several failed checks. */
+const balancerMs = 10_000;
 const noPlan: FloatingIpPlan = { address: "", peers: [], holderPeers: [], hasGateway: false };
 
 export class ClientEntry {
   readonly #options: ClientEntryOptions;
-  #orders = { plan: noPlan, isDrained: false, ownAddress: "" };
+  #orders = { plan: noPlan, isDrained: false, isManager: false, ownAddress: "" };
   #candidate: Candidate | undefined;
   #listener: HttpListener | undefined;
   #saving = Promise.resolve();
-  #isStopped = false;
+  #isSaved = false;
+  #readyAt = -Infinity;
+  readonly #stopping = new AbortController();
 
   constructor(options: ClientEntryOptions) {
     this.#options = options;
@@ -41,17 +48,19 @@ export class ClientEntry {
   }
 
   async open(): Promise<void> {
-    const { file, flags, swarmId } = this.#options;
+    const { clock = systemClock, file, flags, swarmId } = this.#options;
     const saved = await readFile(file, "utf8")
       .then(JSON.parse)
       .catch(() => undefined);
     if (saved?.swarmId === swarmId) this.#orders = saved.orders;
-    if (saved !== undefined) await this.#wake();
+    this.#isSaved = saved !== undefined;
+    if (this.#isSaved) await this.#wake();
     if (flags.listenHealth === undefined) return;
     const { HttpListener, HttpRefusal } = await import("../../base/http-listener.ts");
     const ready = (): Page => {
       const reason = this.#judge()?.reason ?? "swarmd is starting";
       if (reason !== "") throw new HttpRefusal(503, reason);
+      this.#readyAt = clock.now();
       return { contentType: "text/plain", text: "ready\n" };
     };
     const pages = { "/ready": ready };
@@ -64,27 +73,31 @@ export class ClientEntry {
 
   /** The last plan stays in effect under a leader that sends none. */
   observe({ $unknown = [], node }: SessionMessage): void {
-    if (node === undefined || this.#isStopped) return;
+    if (node === undefined || this.#stopping.signal.aborted) return;
     const before = this.#orders;
     const [plan = before.plan] = $unknown.flatMap(
       (field) => getCodec("SessionFloatingIp").decode(field).plan ?? [],
     );
     if (plan.address !== "" && ![plan.address, ...plan.peers].every(isHostAddress)) return;
     const isDrained = node.spec.availability === "DRAIN";
-    const orders = { plan, isDrained, ownAddress: dataPathAddressOf(node) };
+    const isManager = node.role === "MANAGER";
+    const orders = { plan, isDrained, isManager, ownAddress: dataPathAddressOf(node) };
     if (isEqual(orders, before)) return;
     this.#orders = orders;
-    if (plan.address || before.plan.address || this.#listener) this.#save();
+    this.#save();
     if (plan.address) void this.#wake();
   }
 
   async handOver(): Promise<void> {
     await this.#candidate?.handOver();
+    const { clock = systemClock } = this.#options;
+    const leftMs = this.#readyAt + balancerMs - clock.now();
+    if (leftMs > 0 && this.#judge()?.reason) await pause(clock, leftMs, this.#stopping.signal);
   }
 
   /** Unless it is released, the address stays for the next swarmd. */
   async stop(options: { readonly releases: boolean }): Promise<void> {
-    this.#isStopped = true;
+    this.#stopping.abort();
     this.#listener?.close();
     await this.#candidate?.stop(options).catch((error) => this.#warn("release", error));
     await this.#saving;
@@ -92,7 +105,7 @@ export class ClientEntry {
 
   async #wake(): Promise<void> {
     const { Candidate } = await import("./candidate.ts");
-    if (this.#isStopped) return;
+    if (this.#stopping.signal.aborted) return;
     const isFirst = this.#candidate === undefined;
     this.#candidate ??= new Candidate({
       ...this.#options,
@@ -109,10 +122,12 @@ export class ClientEntry {
     return facts && judgeServing({ ...facts, isDrained, hasGateway: plan.hasGateway });
   }
 
-  /** Omits the holder's peers, which may have changed by the next start. */
+  /** Omits the holder's peers, which may have changed by the next start. A node becomes a peer only after it has reported. */
   #save(): void {
+    if (!this.report && !this.#listener && !this.#isSaved) return;
     const { file, swarmId } = this.#options;
     const orders = { ...this.#orders, plan: { ...this.#orders.plan, holderPeers: [] } };
+    this.#isSaved = true;
     this.#saving = this.#saving
       .then(() => atomicWrite(file, JSON.stringify({ swarmId, orders }), 0o600))
       .catch((error) => this.#warn("save", error));
