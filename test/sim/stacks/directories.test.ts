@@ -7,8 +7,8 @@ import { detectUnprotectedData } from "../../../packages/spec/src/problems/detec
 import { listUnsaved } from "../../../packages/swarmd/src/core/backups/backup-plan.ts";
 import { succeed } from "../../../packages/swarmd/src/core/lib/outcome.ts";
 import { createPrng } from "../../../packages/swarmd/src/core/lib/prng.ts";
-import { mountsPath } from "../../../packages/swarmd/src/core/local-data/directories.ts";
 import { findHostData } from "../../../packages/swarmd/src/core/node-groups/protection.ts";
+import { mountsPath } from "../../../packages/swarmd/src/core/records/directories.ts";
 import {
   changeRecord,
   findRecord,

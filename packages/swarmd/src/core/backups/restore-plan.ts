@@ -15,15 +15,15 @@ import { nameSome } from "@swarmkit/spec/parse";
 import { hasFeature } from "@swarmkit/spec/policies";
 import { copyRecords } from "@swarmkit/spec/records";
 import { type Outcome, type Refusal, succeed } from "../lib/outcome.ts";
+import { findCurrent, listCopies, listRecordsOn } from "../local-data/volume-copies.ts";
+import { type Location, VolumeLocator } from "../local-data/volume-locator.ts";
+import { hostOf } from "../model/engine-support.ts";
 import {
   findDirectoryNode,
   findNodeOf,
   findStackHome,
   mountsPath,
-} from "../local-data/directories.ts";
-import { findCurrent, listCopies, listRecordsOn } from "../local-data/volume-copies.ts";
-import { type Location, VolumeLocator } from "../local-data/volume-locator.ts";
-import { hostOf } from "../model/engine-support.ts";
+} from "../records/directories.ts";
 import { findVersionFor } from "../records/in-force.ts";
 import { keyOfSlot } from "../records/slot-data.ts";
 import { isNodeLost } from "../records/task-liveness.ts";

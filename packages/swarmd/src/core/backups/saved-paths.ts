@@ -16,7 +16,7 @@ import {
   findDirectoryNode,
   isProjectPath,
   listDirectoryMounts,
-} from "../local-data/directories.ts";
+} from "../records/directories.ts";
 import type { ReadView } from "../store/types.ts";
 
 /** With its suffix, the name of a staging volume must fit into a file name. */

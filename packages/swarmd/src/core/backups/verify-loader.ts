@@ -20,7 +20,7 @@ import {
 } from "@swarmkit/spec/policies";
 import { ownerIdOf } from "@swarmkit/spec/releases";
 import { type Outcome, succeed } from "../lib/outcome.ts";
-import { findDirectory } from "../local-data/directories.ts";
+import { findDirectory } from "../records/directories.ts";
 import { findVersionFor } from "../records/in-force.ts";
 import { toLoaderSpec } from "../records/run-spec.ts";
 import { withNameSuffix } from "../records/runs.ts";

@@ -25,8 +25,8 @@ import {
   withFindings,
 } from "@swarmkit/spec/admission";
 import { type Outcome, type Refusal, refuseWith, succeed } from "../lib/outcome.ts";
-import { confirmCopies } from "../local-data/directories.ts";
 import type { Principal } from "../model/principal.ts";
+import { confirmCopies } from "../records/directories.ts";
 import { recordWarning } from "../records/warnings.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
 import type { RequestContext } from "./context.ts";

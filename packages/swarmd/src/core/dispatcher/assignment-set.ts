@@ -6,8 +6,8 @@ import type {
   Task,
 } from "@swarmkit/proto/types";
 import { isTerminal } from "@swarmkit/spec";
-import { guardDirectories } from "../local-data/directories.ts";
 import { isUnsupportedPod } from "../model/unsupported-pod.ts";
+import { guardDirectories } from "../records/directories.ts";
 import type { ReadView } from "../store/types.ts";
 import { Dependencies, referencesOf, secretsOf } from "./dependencies.ts";
 import { DriverSecrets } from "./driver-secrets.ts";

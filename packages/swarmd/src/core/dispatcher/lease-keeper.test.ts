@@ -10,7 +10,7 @@ import { aService, aTask } from "../../testing/builders.ts";
 import { ComponentHarness } from "../../testing/component-harness.ts";
 import { StatefulWorld, toPolicyLabels } from "../../testing/stateful-world.ts";
 import { succeed } from "../lib/outcome.ts";
-import { changeDirectories } from "../local-data/directories.ts";
+import { changeDirectories } from "../records/directories.ts";
 import { distrustLeases } from "../records/slot-leases.ts";
 import { LeaseKeeper } from "./lease-keeper.ts";
 

@@ -19,8 +19,8 @@ import {
 import { stackLabel } from "@swarmkit/spec/stack";
 import { isEqual } from "../lib/equal.ts";
 import { type Outcome, refuse, succeed } from "../lib/outcome.ts";
+import { recordIdentities } from "../records/directories.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
-import { recordIdentities } from "./directories.ts";
 import { listKeptVolumes } from "./kept-volumes.ts";
 import { canReplace, hasReached } from "./markers.ts";
 import { listCopies, listRecordsOn, putCopy, removeCopy } from "./volume-copies.ts";

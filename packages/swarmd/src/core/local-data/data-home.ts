@@ -23,17 +23,17 @@ import { nameSome } from "@swarmkit/spec/parse";
 import { isOneOff } from "@swarmkit/spec/records";
 import { hostOf } from "../model/engine-support.ts";
 import { compareByCreation } from "../model/task-time.ts";
-import { findServiceOf } from "../records/in-force.ts";
-import { findDataNode, isSticky } from "../records/slot-data.ts";
-import { isNodeInvalid } from "../records/task-liveness.ts";
-import type { ReadView } from "../store/types.ts";
 import {
   findDirectory,
   findStackHome,
   isProjectPath,
   listDirectoryMounts,
   locateDirectories,
-} from "./directories.ts";
+} from "../records/directories.ts";
+import { findServiceOf } from "../records/in-force.ts";
+import { findDataNode, isSticky } from "../records/slot-data.ts";
+import { isNodeInvalid } from "../records/task-liveness.ts";
+import type { ReadView } from "../store/types.ts";
 import type { Location, VolumeLocator } from "./volume-locator.ts";
 
 export interface DataHome {

@@ -11,9 +11,9 @@ import {
 import { listVolumeMounts, type VolumeUser } from "@swarmkit/spec/local-data";
 import { stackOf } from "@swarmkit/spec/stack";
 import { isEqual } from "../lib/equal.ts";
+import { mountsPath } from "../records/directories.ts";
 import { findRecord, listRecords } from "../records/records.ts";
 import type { ReadView, StoreEvent } from "../store/types.ts";
-import { mountsPath } from "./directories.ts";
 
 export class RestoreHolds {
   /** The reason for each held volume. */

@@ -25,11 +25,11 @@ import {
 } from "@swarmkit/spec/policies";
 import { isOneOff } from "@swarmkit/spec/records";
 import { listEarlierWriters } from "../../local-data/data-home.ts";
-import { findNodeOf, findStackHome } from "../../local-data/directories.ts";
 import { findMoveGroup, hasOtherData } from "../../local-data/move-group.ts";
 import { listCopies } from "../../local-data/volume-copies.ts";
 import { findMount } from "../../local-data/volume-locator.ts";
 import { hostOf } from "../../model/engine-support.ts";
+import { findNodeOf, findStackHome } from "../../records/directories.ts";
 import type { ReadView } from "../../store/types.ts";
 import { awaitsUpdate } from "../held-versions.ts";
 import { isNodeLost } from "../task-health.ts";

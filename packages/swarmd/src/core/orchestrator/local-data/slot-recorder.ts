@@ -10,13 +10,9 @@ import {
   slotKey,
   slotRecords,
 } from "@swarmkit/spec/local-data";
-import {
-  isLeftOver,
-  listDirectoryMounts,
-  recordDirectories,
-} from "../../local-data/directories.ts";
 import { hasStarted } from "../../model/start-failure.ts";
 import { compareByCreation } from "../../model/task-time.ts";
+import { isLeftOver, listDirectoryMounts, recordDirectories } from "../../records/directories.ts";
 import { findVersionFor, listVersions } from "../../records/in-force.ts";
 import { findRecord, listRecords, putRecord, removeRecord } from "../../records/records.ts";
 import { findDataNode, recordDataNode } from "../../records/slot-data.ts";

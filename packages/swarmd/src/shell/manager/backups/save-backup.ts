@@ -22,7 +22,7 @@ import { describeRuleLimit, isRepetition } from "../../../core/backups/retention
 import type { SaveJob } from "../../../core/backups/save-job.ts";
 import { listBlobs } from "../../../core/images/pushed-images.ts";
 import { succeed } from "../../../core/lib/outcome.ts";
-import { changeDirectories } from "../../../core/local-data/directories.ts";
+import { changeDirectories } from "../../../core/records/directories.ts";
 import { imagesFile, type JobContext, removeStaged, stateFile, volumesOn } from "./job-context.ts";
 import { expireBackups } from "./remove-backups.ts";
 import type { SnapshotHead } from "./restic.ts";

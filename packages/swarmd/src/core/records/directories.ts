@@ -32,8 +32,8 @@ import { escapeKey } from "@swarmkit/spec/records";
 import { ownerIdOf } from "@swarmkit/spec/releases";
 import { stackOf } from "@swarmkit/spec/stack";
 import { hasStarted } from "../model/start-failure.ts";
-import { changeRecord, findRecord, listRecords, putRecord } from "../records/records.ts";
 import type { ReadView, StoreEvent, WriteTransaction } from "../store/types.ts";
+import { changeRecord, findRecord, listRecords, putRecord } from "./records.ts";
 
 type User = VolumeUser & Partial<Pick<Task, "nodeId">>;
 
