@@ -363,3 +363,30 @@ test("a rolling update keeps the old network's virtual IP until it is complete",
   swarm.advance(60_000);
   expect(addresses()).toEqual([expect.not.objectContaining(old)]);
 });
+
+test.each(["app:1", "other:1"])(
+  "a fenced service never exists beside its successor with %s",
+  async (image) => {
+    const swarm = new StackSwarm();
+    const counts = [];
+    const count = () => counts.push(swarm.view.find("service", { by: "all" }).length);
+    swarm.extendHandlers = (handlers) =>
+      Object.fromEntries(
+        Object.entries(handlers).map(([name, handle]) => [
+          name,
+          (...values) => {
+            count();
+            return handle(...values);
+          },
+        ]),
+      );
+    const old = { image: "app:1", deploy: { labels: { "swarmkit.ts.stop-after": "20s" } } };
+    await swarm.deploy({ old }, 0, "-d");
+    expect(await swarm.deploy({ next: old }, 1, "-d")).toContain(
+      "does not keep two services apart",
+    );
+    await swarm.deploy({ next: { ...old, image } }, 0, "-d --prune");
+    expect(Math.max(...counts)).toBe(1);
+    expect(swarm.service("next")).toBeDefined();
+  },
+);

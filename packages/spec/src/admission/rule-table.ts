@@ -167,7 +167,8 @@ export const admissionRules: Readonly<Record<string, AdmissionRule>> = {
     stack: findFailedHandovers,
   },
   "renamed-service": {
-    summary: "A renamed service would write to a volume beside the old one",
+    summary:
+      "A renamed service would run beside the old one, which is fenced or writes to the same volume",
     refuses: "unless-accepted",
     key: "volumes",
     service: findRenamedService,

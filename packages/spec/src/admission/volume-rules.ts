@@ -20,7 +20,8 @@ import { listSharedWrites } from "../local-data/writers.ts";
 import { listMembers } from "../pods/members.ts";
 import { programOf } from "../pods/writers.ts";
 import { defaultStickyVolumesPolicy } from "../policies/cluster-policies.ts";
-import { showPolicy } from "../policies/policy.ts";
+import { stopAfterPolicy } from "../policies/container-policies.ts";
+import { isPolicySet, showPolicy } from "../policies/policy.ts";
 import { stickyVolumesPolicy } from "../policies/service-policies.ts";
 import { isPending } from "../problems/membership.ts";
 import { ownerIdOf } from "../releases/runs.ts";
@@ -55,11 +56,17 @@ export function findRenamedService(
   proposal: Proposal,
 ): Objections {
   if (before !== undefined || !proposal.isDeployment) return undefined;
+  const isFormer = (other: ServiceSpec): boolean =>
+    proposal.isOrphan(other) && programOf(after.task) === programOf(other.task);
+  const fenced = proposal.specs.find((it) => isFormer(it) && isPolicySet(stopAfterPolicy, it));
+  if (fenced !== undefined)
+    return {
+      reason: `service ${name} would run beside ${fenced.annotations.name}, which runs the same image and is no longer in the files: --stop-after does not keep two services apart`,
+      remedy: `deploy with --prune, or remove service ${fenced.annotations.name} first`,
+    };
   return listSharedVolumes(after, proposal)
     .filter(({ mount, otherMount }) => mount.isWritable && otherMount.isWritable)
-    .filter(
-      ({ other }) => proposal.isOrphan(other) && programOf(after.task) === programOf(other.task),
-    )
+    .filter(({ other }) => isFormer(other))
     .map(({ mount, other: { annotations } }) => ({
       reason: `service ${name} would write to volume ${mount.name} beside ${annotations.name}, which runs the same image and is no longer in the files: two databases would corrupt the data`,
       remedy: `deploy with --prune, or remove service ${annotations.name} first`,

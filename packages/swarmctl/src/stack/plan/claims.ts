@@ -4,7 +4,7 @@ import type { Service, ServiceSpec } from "@swarmkit/proto/types";
 import { isJob, publishedPortKey, wantedNetworks } from "@swarmkit/spec";
 import { sharesStorage } from "@swarmkit/spec/deployments";
 import { routeKey, routesOf, routesPolicy } from "@swarmkit/spec/gateway";
-import { withPolicy } from "@swarmkit/spec/policies";
+import { isPolicySet, stopAfterPolicy, withPolicy } from "@swarmkit/spec/policies";
 import { isUpdateHeld } from "@swarmkit/spec/releases";
 import { nameOf, type Present } from "../present.ts";
 
@@ -67,17 +67,23 @@ export function keepClaims(spec: ServiceSpec, isKept: (key: string) => boolean):
 }
 
 /**
- * A removed service keeps running until the new ones are up, unless they need the same name, port, route, address or writable
+ * A removed service keeps running until the new ones are up, unless they need the same name, port, route, address, lease or writable
  * storage. Reservations and host networking also count as conflicts, because free capacity and the ports in use are
  * unknown.
  */
-export function competes(old: Service, spec: ServiceSpec, { networks }: Present): boolean {
+export function competes(
+  old: Service,
+  spec: ServiceSpec,
+  { networks, services }: Present,
+): boolean {
+  const own = services.find((service) => nameOf(service) === spec.annotations.name);
   const hostId = networks.find((network) => nameOf(network) === "host")?.id;
   const isOnHost = (one: ServiceSpec): boolean =>
     wantedNetworks(one.task, one).some(({ target }) => target === hostId);
   const listens = (one: ServiceSpec): boolean => isOnHost(one) || portKeys(one).length > 0;
   return (
     takesClaim(old, spec) ||
+    takesLease(old, spec, own && runningSpecOf(own)) ||
     (reserves(old.spec) && reserves(spec)) ||
     (isOnHost(old.spec) && listens(spec)) ||
     (isOnHost(spec) && listens(old.spec)) ||
@@ -93,7 +99,17 @@ export function isSuccessor(
 ): boolean {
   const shares = (one: ServiceSpec | undefined): boolean =>
     one !== undefined && sharesStorage(old.spec.task, one.task);
-  return takesClaim(old, spec) || (shares(spec) && !shares(before));
+  return (
+    takesClaim(old, spec) || takesLease(old, spec, before) || (shares(spec) && !shares(before))
+  );
+}
+
+/** A new fenced service may be the old one under another name, and waits for its leases only once it is removed. */
+function takesLease(old: Service, spec: ServiceSpec, before: ServiceSpec | undefined): boolean {
+  return (
+    before === undefined &&
+    [runningSpecOf(old), spec].every((it) => it && isPolicySet(stopAfterPolicy, it))
+  );
 }
 
 /** Whether the spec may be the old service under another name. */
