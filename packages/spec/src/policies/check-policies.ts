@@ -4,6 +4,7 @@
 import type { ClusterSpec, NodeSpec, ServiceSpec } from "@swarmkit/proto/types";
 import { refuse, type SpecRefusal } from "../checks/refusal.ts";
 import { referenceMs } from "../cron/expression.ts";
+import { fromDuration } from "../duration.ts";
 import {
   hasProjectLabel,
   type Labels,
@@ -23,11 +24,11 @@ import {
   backupMethodPolicy,
   backupPolicy,
   restoreCommandPolicy,
-  verifyCommandPolicy,
 } from "./backup-policies.ts";
 import { clusterPolicies } from "./cluster-policies.ts";
 import {
   containerPolicies,
+  fencingMsMax,
   healthActionPolicy,
   healthRestartAfterPolicy,
   loopbackPortsPolicy,
@@ -175,8 +176,12 @@ function findHealthProblem(spec: ServiceSpec, before: ServiceSpec | undefined): 
 }
 
 function findFencingProblem(spec: ServiceSpec): string | undefined {
+  if (!isPolicySet(stopAfterPolicy, spec)) return undefined;
+  const grace = spec.task.container?.stopGracePeriod;
+  if (grace !== undefined && (grace.seconds < 0 || fromDuration(grace) > fencingMsMax))
+    return `with ${namePolicy(stopAfterPolicy)}, every failover waits for the whole grace period: use a --stop-grace-period between 0s and ${fencingMsMax / 60_000}m`;
   const phase = (["update", "rollback"] as const).find((it) => spec[it]?.order === "START_FIRST");
-  if (phase === undefined || !isPolicySet(stopAfterPolicy, spec)) return undefined;
+  if (phase === undefined) return undefined;
   return `${namePolicy(stopAfterPolicy)} never runs two tasks of a replica at once, which start-first requires: use --${phase}-order stop-first`;
 }
 
@@ -258,8 +263,6 @@ function describe(spec: ServiceSpec): string | undefined {
     return `${command} and ${method} exclude each other: use --backup-command '' or --backup-method none`;
   if (isPolicySet(backupPolicy, spec) && !hasCommand && !hasMethod)
     return `a backup needs either ${command} or ${method}`;
-  // A verification can load the dump of a database elsewhere without a volume.
-  if (hasCommand && isPolicySet(verifyCommandPolicy, spec)) return undefined;
   const needy = [backupMethodPolicy, restoreCommandPolicy].find((it) => isPolicySet(it, spec));
   const hasVolume = (): boolean =>
     listVolumeMounts(slotOfService({ id: "", spec }, 1)).some(({ isWritable }) => isWritable);

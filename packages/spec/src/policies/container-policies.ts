@@ -103,12 +103,15 @@ export const healthRestartAfterPolicy: Policy<number> = definePolicy({
   requires: () => "readiness",
 });
 
+/** Limits both the lease and the grace period, because nothing but time frees the lease of a dead host. */
+export const fencingMsMax: number = 5 * 60_000;
+
 export const stopAfterPolicy: Policy<number> = definePolicy({
   name: "stop-after",
   title: "Stop After",
   summary:
     "stop a task whose node has reached no leader for this long, and only then start its replacement (default never)",
-  type: durationOrNever(5000, 24 * 3_600_000),
+  type: durationOrNever(5000, fencingMsMax),
   default: Number.POSITIVE_INFINITY,
   modes: ["replicated"],
   leaderFeature: "fencing",
