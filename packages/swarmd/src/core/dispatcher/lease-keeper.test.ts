@@ -5,7 +5,7 @@ import { reportedLabels } from "@swarmkit/spec/labels";
 import { checkServicePolicies, featureLabel, withTaskPolicies } from "@swarmkit/spec/policies";
 import { explainTask, findProblems, toSwarmFacts } from "@swarmkit/spec/problems";
 import { stackLabel } from "@swarmkit/spec/stack";
-import { expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
 import { aService, aTask } from "../../testing/builders.ts";
 import { ComponentHarness } from "../../testing/component-harness.ts";
 import { StatefulWorld, toPolicyLabels } from "../../testing/stateful-world.ts";
@@ -198,6 +198,7 @@ test.each([[[]], [[{ type: "BIND", source: "/mnt/nas", target: "/d" } as const]]
   (mounts) => {
     const { world, leader } = deploy(toSpec(fenced, { task: { container: { mounts } } }));
     for (let count = 0; count < 5; count += 1) {
+      world.harness.change((tx) => changeDirectories(tx, "/mnt/nas", { identity: "shared" }));
       const before = listStarted(world);
       leader.advance(waitMs);
       expect(listStarted(world)).not.toEqual(before);
@@ -206,23 +207,42 @@ test.each([[[]], [[{ type: "BIND", source: "/mnt/nas", target: "/d" } as const]]
   },
 );
 
-test.each([
-  ["shared", ["node-2"]],
-  [`${localIdentityPrefix}1`, []],
-  ["", []],
-])("after a clean shutdown, a task in the directory '%s' runs on %j", (identity, nodeIds) => {
-  const mounts = [{ type: "BIND", source: "/mnt/nas", target: "/d" } as const];
-  const { world, leader, id } = deploy(toSpec(fenced, { task: { container: { mounts } } }));
-  world.harness.change((tx) => changeDirectories(tx, "/mnt/nas", { identity }));
-  world.describe("node-1", {
-    [featureLabel("fencing")]: "true",
-    [reportedLabels.shutDown]: "true",
+describe.each([
+  ["/mnt/nas", "shared", true],
+  ["/srv/ledger", `${localIdentityPrefix}1`, false],
+  ["/srv/unreported", "", false],
+])("a task in %s", (source, identity, isShared) => {
+  function start(): ReturnType<typeof deploy> {
+    const mounts = [{ type: "BIND", source, target: "/d" } as const];
+    const deployed = deploy(toSpec(fenced, { task: { container: { mounts } } }));
+    deployed.world.harness.change((tx) => changeDirectories(tx, source, { identity }));
+    return deployed;
+  }
+
+  test("leaves a healthy node after an expiry only if the path is shared", () => {
+    const { world, leader } = start();
+    leader.advance(waitMs);
+    expect(listStarted(world)).toEqual([isShared ? "node-2" : "node-1"]);
   });
-  world.setNode("node-1", { state: "DOWN" });
-  world.report(id, "FAILED");
-  leader.release(id, "node-1");
-  leader.advance(10_000);
-  expect(listStarted(world)).toEqual(nodeIds);
+
+  test.each([true, false])(
+    "awaits a reboot unless the path is shared (released: %s)",
+    (isReleased) => {
+      const { world, leader, id } = start();
+      world.describe("node-1", {
+        [featureLabel("fencing")]: "true",
+        [reportedLabels.shutDown]: "true",
+      });
+      world.setNode("node-1", { state: "DOWN" });
+      if (isReleased) {
+        world.report(id, "FAILED");
+        leader.release(id, "node-1");
+      }
+      leader.advance(isReleased ? 10_000 : waitMs);
+      const kept = isReleased ? [] : ["node-1"];
+      expect(listStarted(world)).toEqual(isShared ? ["node-2"] : kept);
+    },
+  );
 });
 
 test("expired leases use neither restart attempts nor the delay, under any leader", () => {
@@ -280,7 +300,11 @@ test.each<[string, ServiceSpec]>([
   ["--rollback-order", toSpec(fenced, { rollback: { order: "START_FIRST" } })],
   ["a cron job", toSpec({ ...fenced, cron: "@daily" }, { replicated: { replicas: 0 } })],
   ["too short", toSpec({ "stop-after": "4s" })],
-  ["too long", toSpec({ "stop-after": "25h" })],
+  ["too long", toSpec({ "stop-after": "301s" })],
+  ...[-1, 301].map((seconds): [string, ServiceSpec] => [
+    "between 0s and 5m",
+    toSpec(fenced, { task: { container: { stopGracePeriod: { seconds } } } }),
+  ]),
 ])("a refusal says %s", (text, spec) => {
   expect(checkServicePolicies(spec, undefined)?.message).toContain(text);
 });

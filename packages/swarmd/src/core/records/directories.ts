@@ -18,9 +18,13 @@ import {
   toHostName,
   withConfirmedCopies,
 } from "@swarmkit/spec/directories";
+import { isFenced } from "@swarmkit/spec/fencing";
 import { taskMarkers } from "@swarmkit/spec/labels";
 import {
   isMoveOver,
+  isWritableBind,
+  listVolumeMounts,
+  localVolumesOf,
   moveRecords,
   slotKey,
   slotOfService,
@@ -185,10 +189,14 @@ export function locateDirectories(view: ReadView, user: User): HostName | undefi
   return node === undefined ? host : toHostName(node);
 }
 
-/** Whether nodes have reported all of the task's directories, and none of them on their own disks. */
-export function isOnSharedStorage(view: ReadView, user: User): boolean {
-  return listDirectoryMounts(view, user)
-    .map((it) => findDirectory(view, user, hostPathOf(it)))
+/** Whether the task is fenced, and all of its data is known to be on shared storage, so that no node is worth a wait. */
+export function failsOver(view: ReadView, task: Task): boolean {
+  if (!isFenced(task) || findStackHome(view, task) !== undefined) return false;
+  if (localVolumesOf(task.spec).length > 0 || listVolumeMounts(task).length > 0) return false;
+  // A templated path has no record.
+  const binds = (task.spec.container?.mounts ?? []).filter(isWritableBind);
+  return [...listDirectoryMounts(view, task), ...binds.filter((it) => !isScratchPath(it.source))]
+    .map((it) => findDirectory(view, task, hostPathOf(it)))
     .every((it) => it !== undefined && it.identity !== "" && !isOnOwnDisk(it));
 }
 

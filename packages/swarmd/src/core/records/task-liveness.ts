@@ -8,6 +8,7 @@ import { findRebootWaitMs } from "@swarmkit/spec/local-data-operations";
 import { readPolicy, replaceAfterPolicy } from "@swarmkit/spec/policies";
 import { isFixed } from "../model/fixed-addresses.ts";
 import type { ReadView } from "../store/types.ts";
+import { failsOver } from "./directories.ts";
 import { findReplaceAfterMs } from "./slot-data.ts";
 
 /** Whether the node is removed or DOWN, so that no more status reports are expected from it. */
@@ -38,7 +39,8 @@ export function isWrittenOff(view: ReadView, task: Task): boolean {
 export function replaceAfterMsOf(view: ReadView, task: Task): number {
   const service = view.get("service", task.serviceId);
   if (service === undefined) return 0;
-  const node = isGlobal(service.spec) ? undefined : view.get("node", task.nodeId);
+  const awaitsReboot = !isGlobal(service.spec) && !failsOver(view, task);
+  const node = awaitsReboot ? view.get("node", task.nodeId) : undefined;
   return Math.max(findReplaceAfterMs(view, service), findRebootWaitMs(task, node));
 }
 

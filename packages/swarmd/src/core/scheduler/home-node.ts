@@ -3,7 +3,6 @@
 
 import type { Node, Service, Task } from "@swarmkit/proto/types";
 import { compareTaskStates, isTerminal, isWanted } from "@swarmkit/spec";
-import { isFenced } from "@swarmkit/spec/fencing";
 import { judgeFitness, takesTasks } from "@swarmkit/spec/fitness";
 import { readLabel, serviceMarkers, taskMarkers } from "@swarmkit/spec/labels";
 import {
@@ -30,7 +29,7 @@ import type { Millis } from "../lib/time.ts";
 import { type DataHome, findDataHome, listEarlierWriters } from "../local-data/data-home.ts";
 import type { VolumeLocator } from "../local-data/volume-locator.ts";
 import { hostOf } from "../model/engine-support.ts";
-import { isOnSharedStorage, locateDirectories } from "../records/directories.ts";
+import { failsOver, locateDirectories } from "../records/directories.ts";
 import { findServiceOf } from "../records/in-force.ts";
 import { listRecords } from "../records/records.ts";
 import { findDataNode, findReplaceAfterMs, isSticky } from "../records/slot-data.ts";
@@ -103,7 +102,7 @@ export function chooseHome(
     return { kind: "wait", reason: formatAwaitedNode(name, home.hasData, obstacle, home.path) };
   };
   if (node === undefined) return home.isRequired ? wait(lostNodeObstacles.removed) : anywhere;
-  if (!home.isRequired && failsOver(task, service, node.node, view)) return anywhere;
+  if (!home.isRequired && leavesHome(task, service, node.node, view)) return anywhere;
   const user = home.hasData ? describeOtherUser(task, node.id, view) : undefined;
   const verdict = judge(filters, node);
   if (verdict === undefined) return user === undefined ? { kind: "assign", node } : wait(user);
@@ -122,13 +121,10 @@ export function chooseHome(
   return findUnfitWait(view, task, home.hasData ? node.node : undefined, context) ?? anywhere;
 }
 
-/** A fenced task does not wait for the node of a bind mount if its lease has expired there, or the path is shared. */
-function failsOver(task: Task, service: Service, node: Node, view: ReadView): boolean {
-  if (!isFenced(task) || isStateful(service.spec) || listVolumeMounts(task).length > 0)
-    return false;
-  if (findReplaceAfterMs(view, service) > 0) return false;
-  if (findExpiredNodeId(task, view) === node.id) return true;
-  return !takesTasks(node) && isOnSharedStorage(view, task);
+/** On shared storage, a fenced task prefers its last node, which certainly has the mount, but never waits for it. */
+function leavesHome(task: Task, service: Service, node: Node, view: ReadView): boolean {
+  if (!failsOver(view, task) || findReplaceAfterMs(view, service) > 0) return false;
+  return !takesTasks(node) || findExpiredNodeId(task, view) === node.id;
 }
 
 /** Returns the node that is importing a volume that the task would otherwise find empty. */

@@ -1,8 +1,9 @@
 // Finds where the slot of a waiting task was last placed. A global service's slot is its node.
 import type { Task } from "@swarmkit/proto/types";
 import { compareTaskStates, isTerminal } from "@swarmkit/spec";
-import { hasLeaseExpired, isFenced } from "@swarmkit/spec/fencing";
+import { hasLeaseExpired } from "@swarmkit/spec/fencing";
 import { creationTime } from "../model/task-time.ts";
+import { failsOver } from "../records/directories.ts";
 import type { ReadView } from "../store/types.ts";
 
 export type SlotOf = Pick<Task, "serviceId" | "slot" | "nodeId">;
@@ -28,8 +29,8 @@ export function findLastPlaced(slot: SlotOf, view: ReadView): Task | undefined {
     .at(-1);
 }
 
-/** Returns the node on which the slot's lease has just expired. That node is probably lost, but may still be READY. */
+/** Returns the node to avoid because the slot's lease has just expired there. It is probably lost, but may still be READY. */
 export function findExpiredNodeId(task: Task, view: ReadView): string | undefined {
-  const last = isFenced(task) ? findLastPlaced(task, view) : undefined;
+  const last = failsOver(view, task) ? findLastPlaced(task, view) : undefined;
   return last !== undefined && hasLeaseExpired(last) ? last.nodeId : undefined;
 }
