@@ -2,7 +2,7 @@
 import { spawn } from "node:child_process";
 import { randomBytes } from "node:crypto";
 import { once } from "node:events";
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { uptime } from "node:os";
 import { text } from "node:stream/consumers";
 import { describe, type TestContext, test } from "vitest";
@@ -49,6 +49,12 @@ describe.runIf(isPossible).concurrent.each(cases)("a watchdog in $root/$name", (
       return JSON.parse(record()).process.pid;
     };
     const pid = await extend();
+    const directory = `/dev/shm/swarmkit-${task.nodeId}/${task.id}.hosts`;
+    const listInodes = () => readdirSync(directory).map((it) => statSync(`${directory}/${it}`).ino);
+    const inodes = listInodes();
+    // A full tmpfs has no room for a new file.
+    (await open()).extend(uptime() * 1000 + 300_000);
+    context.expect(listInodes()).toEqual(inodes);
     context.expect(await extend()).toBe(pid);
     context.expect(listPids(cgroupRoot)).toContain(pid);
     process.kill(pid, "SIGKILL");

@@ -52,7 +52,9 @@ kill_all() {
 
 while [ -f "$files/permit" ] && [ -z "$interrupted" ]; do
   read_clock
-  read -r renewed <"$files/deadline" && deadline=$renewed
+  for file in "$files"/deadline.*; do
+    [ -e "$file" ] && deadline=\${file##*.}
+  done
   [ $now -lt $deadline ] || break
   if [ $((deadline - now)) -gt 1000 ]; then command eval sleep 1; else command eval sleep 0.1; fi
 done

@@ -1,7 +1,7 @@
 // A fenced task's watchdog process and its files. See docs/inside/watchdog.md.
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
-import { existsSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, readdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { setPriority } from "node:os";
 import { join } from "node:path";
 import type { Task } from "@swarmkit/proto/types";
@@ -14,6 +14,8 @@ import type { TaskFence } from "../executor/port.ts";
 import { parseSignal } from "../executor/stop-signal.ts";
 import { lastingOwnerOf } from "./hosts-file.ts";
 import { watchdogScript } from "./watchdog-script.ts";
+
+const deadlinePrefix = "deadline.";
 
 export interface WatchdogOptions {
   readonly cgroupRoot: string;
@@ -32,9 +34,10 @@ export class Watchdog implements TaskFence {
     this.#task = task;
     this.#options = options;
     this.#directory = filesDirectory(lastingOwnerOf(task));
-    const [deadline, record] = readFiles(lastingOwnerOf(task), ["deadline", "watchdog"]) ?? [];
+    const [record] = readFiles(lastingOwnerOf(task), ["watchdog"]) ?? [];
+    const [deadline] = record === undefined ? [] : this.#listDeadlines();
     if (deadline === undefined || record === undefined) return;
-    this.until = Number(Buffer.from(deadline).toString());
+    this.until = Number(deadline.slice(deadlinePrefix.length));
     this.#record = JSON.parse(Buffer.from(record).toString());
   }
 
@@ -66,15 +69,23 @@ export class Watchdog implements TaskFence {
   }
 
   extend(until: Millis): void {
-    if (this.until === undefined) this.#writePermit();
+    const isFirst = this.until === undefined;
+    if (isFirst) this.#writePermit();
     else if (!existsSync(this.#permit)) throw new Error("the watchdog has revoked the lease");
-    if (until !== this.until) this.#write("deadline", Math.floor(until));
+    if (until !== this.until) this.#writeDeadline(until);
     this.until = until;
     if (this.#record.process !== undefined && isAlive(this.#record.process)) return;
     const started = findProcess(this.#spawn(stopGraceMs(this.#task)).pid ?? 0);
     if (started === undefined) throw new Error("cannot start the watchdog");
     this.#record.process = started;
-    this.#write("watchdog", this.#record);
+    const path = join(this.#directory, "watchdog");
+    try {
+      writeFileSync(`${path}.new`, JSON.stringify(this.#record));
+      renameSync(`${path}.new`, path);
+    } catch (error) {
+      // An outdated record only makes the next swarmd start another copy.
+      if (isFirst) throw error;
+    }
   }
 
   /** Runs another copy of the script, because the first may be frozen or dead. */
@@ -93,10 +104,16 @@ export class Watchdog implements TaskFence {
     writeFiles(lastingOwnerOf(this.#task), [file], { owners: false });
   }
 
-  #write(name: string, value: unknown): void {
-    const path = join(this.#directory, name);
-    writeFileSync(`${path}.new`, `${JSON.stringify(value)}\n`);
-    renameSync(`${path}.new`, path);
+  /** The time is in the file's name, because a rename is atomic and works on a full tmpfs. */
+  #writeDeadline(until: Millis): void {
+    const [old] = this.#listDeadlines();
+    const path = join(this.#directory, deadlinePrefix + Math.floor(until));
+    if (old === undefined) writeFileSync(path, "");
+    else renameSync(join(this.#directory, old), path);
+  }
+
+  #listDeadlines(): readonly string[] {
+    return readdirSync(this.#directory).filter((name) => name.startsWith(deadlinePrefix));
   }
 
   #spawn(graceMs: Millis): ChildProcess {
