@@ -83,3 +83,21 @@ test("a release is repeated until a manager responds, and is final", () => {
   leases.step({ type: "answered", sentAt: 1000, grants: [] }, 1001);
   expect(leases.nextDeadline()).toBeUndefined();
 });
+
+test.each([true, false])("retries scale with the rest of the lease (failures: %s)", (fails) => {
+  const listTimes = (jitter: number): readonly number[] => {
+    const leases = new Leases(jitter);
+    const times: number[] = [];
+    for (let now = 0; now < 60_000; now = leases.nextDeadline() ?? Infinity) {
+      expect(leases.step({ type: "want", taskId, until: 60_000 }, now)).toHaveLength(1);
+      if (fails) leases.step({ type: "failed", sentAt: now }, now);
+      times.push(now);
+    }
+    return times;
+  };
+  expect(listTimes(0)[1]).not.toBe(listTimes(0.5)[1]);
+  for (const times of [0, 0.5, 1].map(listTimes)) {
+    expect(times.filter((at) => at < 10_000).length).toBeLessThan(5);
+    expect(times.at(-1)).toBeGreaterThanOrEqual(59_000);
+  }
+});

@@ -5,9 +5,11 @@
 import { earliest, type Millis } from "../lib/time.ts";
 
 const renewalsPerLease = 5;
-/** Delay before the next request while a lease is not granted or a manager does not respond. */
+/** A retry waits for between one and two times this share of the rest of the lease. */
+const retryShare = 1 / 20;
+/** Minimum delay before the next request while a lease is not granted or a manager does not respond. */
 export const leaseRetryMs: Millis = 1000;
-/** Delay between requests that fail, which spares the managers while they have no leader. */
+/** Minimum delay between requests that fail, which spares the managers while they have no leader. */
 const failureRetryMs: Millis = 250;
 /** A release only saves the successor a wait, so it is not repeated forever. */
 const releaseMsMax: Millis = 600_000;
@@ -49,7 +51,13 @@ interface Lease {
 export class Leases {
   readonly #leases = new Map<string, Lease>();
   readonly #releases = new Map<string, { readonly at: Millis; requestAt: Millis }>();
+  readonly #jitter: number;
   #lastSentAt: Millis | undefined;
+
+  /** `jitter` is between 0 and 1, and keeps nodes from retrying together. */
+  constructor(jitter = 0) {
+    this.#jitter = jitter;
+  }
 
   step(input: LeaseInput, now: Millis): readonly LeaseEffect[] {
     // A release that is on its way could overtake a new grant.
@@ -66,7 +74,8 @@ export class Leases {
     for (const [taskId, { at }] of this.#releases)
       if (at < confirmedAt) this.#releases.delete(taskId);
     if (input.type === "failed" && input.sentAt === this.#lastSentAt)
-      for (const lease of this.#leases.values()) lease.requestAt = input.sentAt + failureRetryMs;
+      for (const lease of this.#leases.values())
+        lease.requestAt = this.#retryAt(lease, input.sentAt, failureRetryMs);
     // Expiry comes first, because the watchdog may have acted while the response was waiting.
     const expired = this.#expire(now);
     const extended = input.type === "answered" ? this.#extend(input.grants, input.sentAt, now) : [];
@@ -98,10 +107,16 @@ export class Leases {
     });
   }
 
+  #retryAt({ until = 0 }: Partial<Lease>, sentAt: Millis, delayMsMin: Millis): Millis {
+    return (
+      sentAt + Math.max(delayMsMin, Math.round((until - sentAt) * retryShare * (1 + this.#jitter)))
+    );
+  }
+
   #request(now: Millis): readonly LeaseEffect[] {
     const leases = [...this.#leases.values(), ...this.#releases.values()];
     if (leases.every(({ requestAt }) => requestAt > now)) return [];
-    for (const lease of leases) lease.requestAt = now + leaseRetryMs;
+    for (const lease of leases) lease.requestAt = this.#retryAt(lease, now, leaseRetryMs);
     this.#lastSentAt = now;
     const releasedTaskIds = [...this.#releases.keys()];
     return [{ type: "request", sentAt: now, taskIds: [...this.#leases.keys()], releasedTaskIds }];

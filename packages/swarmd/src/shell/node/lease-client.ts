@@ -4,6 +4,7 @@ import { leasesPerRequestMax } from "@swarmkit/spec/fencing";
 import type { LeaseGrant, LeaseRequest } from "../../core/agent/leases.ts";
 import { RpcClient } from "../grpc/client/client.ts";
 import type { RenewalTarget } from "../identity/join/renew.ts";
+import type { NodeIdentity } from "../identity/node-identity.ts";
 import type { LeaseSource } from "../worker/agent/lease-runner.ts";
 import type { NodeParts } from "./assemble-node.ts";
 import { toDialTarget } from "./manager-calls.ts";
@@ -13,42 +14,53 @@ const timeoutMs = 10_000;
 
 export class LeaseClient implements LeaseSource {
   readonly #parts: NodeParts;
+  /** By address. A failure closes none, or every election would cause a flood of TLS handshakes. */
+  readonly #clients = new Map<string, RpcClient>();
+  #identity: NodeIdentity | undefined;
   #untried: RenewalTarget[] = [];
-  /** Undefined while a request uses the connection, so that a silent manager gets no second request. */
-  #proven: RpcClient | undefined;
+  /** Undefined during a request, so that the next one skips a silent manager. */
+  #proven: RenewalTarget | undefined;
 
   constructor(parts: NodeParts) {
     this.#parts = parts;
   }
 
   async renew({ taskIds, releasedTaskIds }: LeaseRequest): Promise<readonly LeaseGrant[]> {
-    const client = this.#proven ?? this.#dialNext();
+    const target = this.#proven ?? this.#nextTarget();
     this.#proven = undefined;
+    const client = this.#connect(target);
     const request = {
       taskIds: taskIds.slice(0, leasesPerRequestMax),
       releasedTaskIds: releasedTaskIds.slice(0, leasesPerRequestMax),
     };
-    try {
-      const { granted } = await client.call(services.Fencing.RenewLeases, request, { timeoutMs });
-      this.disconnect();
-      this.#proven = client;
-      return granted;
-    } catch (error) {
-      client.close();
-      throw error;
+    const { granted } = await client.call(services.Fencing.RenewLeases, request, { timeoutMs });
+    this.#proven = target;
+    this.disconnect(client);
+    return granted;
+  }
+
+  disconnect(except?: RpcClient): void {
+    for (const [address, client] of this.#clients) {
+      if (client === except) continue;
+      client.retire();
+      this.#clients.delete(address);
     }
   }
 
-  disconnect(): void {
-    this.#proven?.close();
-    this.#proven = undefined;
-  }
-
-  #dialNext(): RpcClient {
+  #nextTarget(): RenewalTarget {
     if (this.#untried.length === 0) this.#untried = [...this.#parts.route.renewalTargets()];
     const target = this.#untried.shift();
     if (target === undefined) throw new Error("no manager is known");
-    const { address, trust } = toDialTarget(target, this.#parts.security.identity);
-    return new RpcClient(address, trust);
+    return target;
+  }
+
+  #connect(target: RenewalTarget): RpcClient {
+    const { identity } = this.#parts.security;
+    if (identity !== this.#identity) this.disconnect();
+    this.#identity = identity;
+    const { address, trust } = toDialTarget(target, identity);
+    const client = this.#clients.get(address) ?? new RpcClient(address, trust);
+    this.#clients.set(address, client);
+    return client;
   }
 }

@@ -54,12 +54,14 @@ interface Holder {
   readonly lost: AbortController;
   /** False after a reboot, and on a copy of the machine, which must not release the original's lease. */
   isRequested?: boolean;
+  /** Why the first grant could not be enforced. Unlike an expiry, this counts against the restart policy. */
+  startError?: string;
   stopped?: Promise<void>;
 }
 
 export class LeaseRunner {
   readonly #options: LeaseRunnerOptions;
-  readonly #leases = new Leases();
+  readonly #leases = new Leases(Math.random());
   readonly #holders = new Map<string, Holder>();
   readonly #closing = new AbortController();
   #cancelTimer: CancelTimer | undefined;
@@ -140,7 +142,7 @@ export class LeaseRunner {
     await controller.terminate(signal);
     // A task that exited by itself while swarmd was down keeps its own result.
     if (call !== "start" && !fence.hasFenced) return await controller.wait(signal);
-    throw new ExecutorError("failed", leaseExpiredError);
+    throw new ExecutorError("failed", holder.startError ?? leaseExpiredError);
   }
 
   #stop(holder: Holder, graceMs: Millis): Promise<void> {
@@ -185,12 +187,15 @@ export class LeaseRunner {
     }
   }
 
-  #arm({ task, fence, granted, lost }: Holder, until = fence.until): void {
+  #arm(holder: Holder, until = holder.fence.until): void {
+    const { task, fence, granted, lost } = holder;
     if (until === undefined || lost.signal.aborted) return;
+    const isFirst = fence.until === undefined;
     try {
       fence.extend(until);
       granted.resolve();
     } catch (error) {
+      if (isFirst) holder.startError = `cannot enforce --stop-after: ${messageOf(error)}`;
       this.#lose(task.id, messageOf(error));
     }
   }
