@@ -111,7 +111,7 @@ export const clusterUpdate: AnyCommand = defineCommand<Flags>({
     };
     const { autoLockManagers } = spec.encryptionConfig;
     const isRotation = Object.values(rotation).includes(true);
-    const setsAddress = Boolean(values[floatingIpPolicy.flag]);
+    const setsAddress = values[floatingIpPolicy.flag] !== undefined;
     if (!isRotation && !setsAddress && isSame(spec, cluster.spec)) throw noChanges(cluster);
     const updated = await changeCluster(context, cluster, { change, rotation });
     context.write(`${updated.id}\n`);
