@@ -3,6 +3,7 @@ import { findFloatingIp, hasAddress, listReports, type NodeReport } from "../flo
 import { nameSome } from "../parse/name-some.ts";
 import { nodeName } from "../text/names.ts";
 import { toMs } from "../text/time.ts";
+import { wireTexts } from "../text/wire-texts.ts";
 import { type Detection, type Verdicts, warning } from "./problem.ts";
 import type { SwarmFacts } from "./swarm-facts.ts";
 
@@ -10,8 +11,6 @@ type Code = "floating-ip-unheld" | "floating-ip-conflict" | "floating-ip-degrade
 
 /** A holder that has lost power keeps its report until the leader finds it down, and an executable may run this long. */
 const takeoverMs = 30_000;
-const candidateRemedy =
-  "use an unused address of the nodes' subnet, and install keepalived on at least two of them ('swarmctl up' does on managers)";
 
 export function detectFloatingIp({ isPartial, nodes, nowMs, state }: SwarmFacts): Verdicts<Code> {
   const address = isPartial ? "" : findFloatingIp(state);
@@ -36,6 +35,11 @@ export function judgeFloatingIp(
     severity: code === "floating-ip-degraded" ? "warning" : "error",
   });
   const obstacles = describeProblems(reports) || "no candidate is ready";
+  const installed = reports.filter(({ problem }) => !wireTexts.keepalivedMissing.parse(problem));
+  const candidateRemedy =
+    installed.length < Math.min(2, live.length)
+      ? "install keepalived on at least two nodes ('swarmctl up' does on managers), and use an unused address of their subnet"
+      : "use an unused address of the nodes' subnet";
   if (holders.length === 0)
     return found("floating-ip-unheld", "is on no node", obstacles, candidateRemedy);
   if (holders.length > 1) {
@@ -48,13 +52,21 @@ export function judgeFloatingIp(
     return found("floating-ip-unheld", "is routed to no node", obstacles, remedy);
   }
   const hasStandby = reports.some(({ role, unfit }) => role === "standby" && unfit === "");
-  const failures = describeProblems(
-    reports.filter((it) => it.source && (it.problem || it.role === "holder" || !hasStandby)),
+  const failing = reports.filter(
+    (it) => it.source && (it.problem || (it.unfit && (it.role === "holder" || !hasStandby))),
   );
-  if (failures !== "")
-    return found("floating-ip-degraded", "is at risk", failures, "fix the cause on those hosts");
+  if (failing.length > 0) {
+    const remedy = [...new Set(failing.map(toRemedy))].join("; ");
+    return found("floating-ip-degraded", "is at risk", describeProblems(failing), remedy);
+  }
   if (live.length === 1 || hasStandby) return undefined;
   return found("floating-ip-degraded", "cannot fail over", obstacles, candidateRemedy);
+}
+
+function toRemedy({ node, problem }: NodeReport): string {
+  return problem === "" && node.spec.availability === "DRAIN"
+    ? `run 'swarmctl node update --availability active ${nodeName(node)}', or add a candidate`
+    : "fix the cause on those hosts";
 }
 
 function describeProblems(reports: readonly NodeReport[]): string {

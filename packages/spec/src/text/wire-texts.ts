@@ -19,6 +19,7 @@ export const wireTexts = {
   startFailed: define("^starting container failed") as WireText,
   imageMissing: define("No such image: {}") as WireText,
   addressHeld: define("^address {} is held for {}: {}") as WireText,
+  keepalivedMissing: define("^keepalived is not installed") as WireText,
   volumeNotEmpty: define("volume {} is not empty") as WireText,
   volumeInUse: define("volume {} is in use by container {}") as WireText,
   connectionFailed: define("^connection {}") as WireText,

@@ -23,6 +23,7 @@ import {
   silencePenalty,
   TakeoverSchedule,
   toPriority,
+  worstGrade,
 } from "./election.ts";
 import { planFloatingIp } from "./plan.ts";
 
@@ -43,7 +44,9 @@ function plan(node: readonly Node[], resource: readonly Resource[] = []) {
 }
 
 test("a standby preempts exactly the holders of a worse grade, and silent ones of its own", () => {
-  const grades = ["unable", "impaired", "fit"] as const;
+  const grades = [...Array(worstGrade + 1).keys()].reverse();
+  expect(toPriority(0, "holder")).toBeLessThan(254);
+  expect(toPriority(worstGrade, "holder") - silencePenalty).toBeGreaterThan(0);
   for (const [held, holderGrade] of grades.entries()) {
     for (const [own, grade] of grades.entries()) {
       for (let rank = 0; rank < peersMax; rank++) {
@@ -113,11 +116,11 @@ test("a node serves unless its proxy is stopping or a fault affects its traffic"
   const proxy = aTask({ serviceAnnotations, status: { state: "RUNNING" } });
   const facts = { faults: [], hasGateway: true, isDrained: false, isRouting: true, tasks: [proxy] };
   const harmless = hostFaultKinds.filter(
-    (kind) => judgeServing({ ...facts, faults: [{ kind, detail: "" }] }).grade === "fit",
+    (kind) => judgeServing({ ...facts, faults: [{ kind, detail: "" }] }).grade === 0,
   );
   expect(harmless).toEqual(["disk-hung", "disk-unwritable", "starts-failing", "unstable"]);
-  expect(judgeServing({ ...facts, tasks: [{ ...proxy, desiredState: "SHUTDOWN" }] }).grade).toBe(
-    "unable",
+  expect(judgeServing({ ...facts, tasks: [{ ...proxy, desiredState: "SHUTDOWN" }] }).reason).toBe(
+    "the gateway's proxy is not running",
   );
 });
 
@@ -175,4 +178,36 @@ test("an outage of the cloud's API penalizes only a newly elected node, for a mi
   schedule.end("failed", 2000);
   schedule.lose();
   expect(schedule).toMatchObject({ failure: "failed", isRouted: false, yieldsUntil: 62_000 });
+});
+
+test("no set of shared defects hides another one on nodes that route", () => {
+  const kinds = ["data-path", "firewall-rules", "engine-hung"] as const;
+  const judge = (bits: number) =>
+    judgeServing({
+      faults: kinds.filter((_, index) => bits & (4 << index)).map((kind) => ({ kind, detail: "" })),
+      hasGateway: (bits & 1) !== 0,
+      isDrained: (bits & 2) !== 0,
+      isRouting: true,
+      tasks: [],
+    });
+  for (let shared = 0; shared < 32; shared++) {
+    for (const own of [1, 2, 4, 8, 16].filter((bit) => !(shared & bit))) {
+      const holder = judge(shared | own);
+      expect(toPriority(judge(shared).grade, 0)).toBeGreaterThan(
+        toPriority(holder.grade, "holder"),
+      );
+      expect(holder.reason).toContain(judge(own).reason);
+    }
+  }
+});
+
+test("the remedy fits the cause", () => {
+  const remedy = (...nodes: Node[]) => judgeFloatingIp(address, nodes)?.reasons[0]?.remedy;
+  const used = { problem: "the address is in use by 02:00:00:00:00:01" };
+  expect(remedy(reporting(1, used), reporting(2, used))).not.toContain("keepalived");
+  expect(remedy(reporting(1, { problem: "keepalived is not installed" }))).toContain("install");
+  const node = reporting(1, { role: "holder", unfit: "the node is drained" });
+  expect(remedy({ ...node, spec: { ...node.spec, availability: "DRAIN" } })).toContain(
+    "--availability active",
+  );
 });

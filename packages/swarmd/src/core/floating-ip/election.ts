@@ -7,10 +7,12 @@ import type { Millis } from "../lib/time.ts";
 
 export const peersMax = 8;
 
-/** An `impaired` node may still answer clients, so it is a better holder than an `unable` one. */
-const gradePriorities = { fit: 200, impaired: 140, unable: 80 } as const;
+/** Grades run from 0, a fit node, to this one. VRRP's 254 priorities have no room for more. */
+export const worstGrade = 13;
+/** keepalived adds 1, and 255 is reserved. */
+const priorityMax = 253;
 /** Standbys of equal priority would all take over in the same millisecond. */
-const rankStep = 5;
+const rankStep = 2;
 const holderBonus = peersMax * rankStep;
 /** Puts a holder whose swarmd is silent below the standbys of its grade. */
 export const silencePenalty: number = holderBonus + rankStep;
@@ -24,12 +26,15 @@ export interface ServingFacts {
 }
 
 export interface Serving {
-  readonly grade: keyof typeof gradePriorities;
+  readonly grade: number;
   /** Empty if the node is fit. */
   readonly reason: string;
 }
 
-/** Whether clients should enter the swarm through this node. */
+/**
+ * Whether clients should enter the swarm through this node. The weights add up, so that a defect that all nodes share
+ * hides no other. A node with a host fault still answers some requests, and one that is only drained answers all.
+ */
 export function judgeServing({
   faults,
   hasGateway,
@@ -39,20 +44,22 @@ export function judgeServing({
 }: ServingFacts): Serving {
   const isProxy = (task: Task): boolean =>
     isGatewayTask(task) && task.status.state === "RUNNING" && task.desiredState === "RUNNING";
-  if (!isRouting) return { grade: "unable", reason: "the routing mesh is not ready" };
-  if (hasGateway && !tasks.some(isProxy))
-    return { grade: "unable", reason: "the gateway's proxy is not running" };
-  const fault = faults.find(
-    (it) => isEngineFault(it) || it.kind === "data-path" || it.kind === "firewall-rules",
-  );
-  if (fault) return { grade: "impaired", reason: `host fault: ${fault.kind}` };
-  if (isDrained) return { grade: "impaired", reason: "the node is drained" };
-  return { grade: "fit", reason: "" };
+  const weights = new Map<string, number>();
+  if (!isRouting) weights.set("the routing mesh is not ready", 6);
+  if (hasGateway && !tasks.some(isProxy)) weights.set("the gateway's proxy is not running", 5);
+  for (const { kind } of faults) {
+    if (isEngineFault({ kind }) || kind === "data-path" || kind === "firewall-rules")
+      weights.set(`host fault: ${kind}`, 2);
+  }
+  if (isDrained) weights.set("the node is drained", 1);
+  const total = [...weights.values()].reduce((sum, weight) => sum + weight, 0);
+  return { grade: Math.min(total, worstGrade), reason: [...weights.keys()].join(", ") };
 }
 
 /** Only a node of a better grade preempts the holder. `rank` is the node's position among the peers. */
-export function toPriority(grade: Serving["grade"], rank: number | "holder"): number {
-  return gradePriorities[grade] + (rank === "holder" ? holderBonus : (rank % peersMax) * rankStep);
+export function toPriority(grade: number, rank: number | "holder"): number {
+  const base = priorityMax - holderBonus - grade * silencePenalty;
+  return base + (rank === "holder" ? holderBonus : (rank % peersMax) * rankStep);
 }
 
 export interface Link {

@@ -7,12 +7,14 @@ import { readFile } from "node:fs/promises";
 import { networkInterfaces } from "node:os";
 import type { FloatingIpPlan } from "@swarmkit/proto/types";
 import { type FloatingIpReport, floatingIpLabel } from "@swarmkit/spec/floating-ip";
+import { wireTexts } from "@swarmkit/spec/text";
 import type { Link, Serving } from "../../../core/floating-ip/election.ts";
 import {
   chooseLink,
   chooseStep,
   PeerList,
   toPriority,
+  worstGrade,
 } from "../../../core/floating-ip/election.ts";
 import { systemClock } from "../../base/clock.ts";
 import type { Logger } from "../../base/log.ts";
@@ -113,9 +115,10 @@ export class Candidate {
     const { address } = plan;
     const peers = this.#peers.update(plan.peers, systemClock.now());
     const keepalived = this.#keepalived;
-    if (keepalived.hasExited) {
+    const { failure } = keepalived;
+    if (failure !== undefined) {
       await keepalived.stop();
-      return "keepalived has exited; the host's system log has its messages";
+      return failure;
     }
     const link = this.#findLink(address);
     const source = typeof link === "string" ? "" : link.source;
@@ -145,11 +148,10 @@ export class Candidate {
     const now = systemClock.now();
     const grade = this.#options.judge()?.grade;
     if (isHolder && this.#keepalived.takeElection()) takeover?.schedule.lose();
-    if (isHolder && takeover?.schedule.isDue(plan, grade === "fit", now))
-      void takeover.run(instance);
-    const offered = takeover && now < takeover.schedule.yieldsUntil ? "unable" : grade;
+    if (isHolder && takeover?.schedule.isDue(plan, grade === 0, now)) void takeover.run(instance);
+    const offered = takeover && now < takeover.schedule.yieldsUntil ? worstGrade : grade;
     const rank = isHolder ? "holder" : instance.peers.indexOf(instance.source);
-    this.#keepalived.beat(offered && toPriority(offered, rank));
+    this.#keepalived.beat(offered === undefined ? undefined : toPriority(offered, rank));
     return instance.address === plan.address ? takeover?.schedule.failure : undefined;
   }
 
@@ -178,7 +180,7 @@ export class Candidate {
 
   #findLink(address: string): Link | string {
     if (process.getuid?.() !== 0) return "swarmd does not run as root";
-    if (!isKeepalivedInstalled()) return "keepalived is not installed";
+    if (!isKeepalivedInstalled()) return wireTexts.keepalivedMissing.format();
     return chooseLink(address, listOwnLinks(), this.#takeover && this.#options.orders().ownAddress);
   }
 }

@@ -16,6 +16,8 @@ import {
   findProcess,
   type HostProcess,
   isAlive,
+  parseStat,
+  readProcessFile,
   signalIfThere,
 } from "../../worker/executor/host-process.ts";
 import {
@@ -50,8 +52,14 @@ export class Keepalived {
     return this.#started?.instance;
   }
 
-  get hasExited(): boolean {
-    return this.#started !== undefined && !isAlive(this.#started.daemon);
+  /** Why keepalived must be replaced. A stopped one keeps the address while its peers elect another holder. */
+  get failure(): string | undefined {
+    const daemon = this.#started?.daemon;
+    if (daemon === undefined) return undefined;
+    if (!isAlive(daemon)) return "keepalived has exited; the host's system log has its messages";
+    const pids = [daemon.pid, Number(this.#read("vrrp.pid") ?? daemon.pid)];
+    const isStopped = pids.some((pid) => parseStat(readProcessFile(pid, "stat"))?.state === "T");
+    return isStopped ? "keepalived was stopped by a signal, and is being replaced" : undefined;
   }
 
   /** Starts keepalived, or reloads it if its configuration has changed. A reload keeps the address. */
