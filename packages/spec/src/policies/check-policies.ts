@@ -24,6 +24,7 @@ import {
   backupMethodPolicy,
   backupPolicy,
   restoreCommandPolicy,
+  verifyCommandPolicy,
 } from "./backup-policies.ts";
 import { clusterPolicies } from "./cluster-policies.ts";
 import {
@@ -263,6 +264,8 @@ function describe(spec: ServiceSpec): string | undefined {
     return `${command} and ${method} exclude each other: use --backup-command '' or --backup-method none`;
   if (isPolicySet(backupPolicy, spec) && !hasCommand && !hasMethod)
     return `a backup needs either ${command} or ${method}`;
+  // A verification can load the dump of a database elsewhere without a volume.
+  if (hasCommand && isPolicySet(verifyCommandPolicy, spec)) return undefined;
   const needy = [backupMethodPolicy, restoreCommandPolicy].find((it) => isPolicySet(it, spec));
   const hasVolume = (): boolean =>
     listVolumeMounts(slotOfService({ id: "", spec }, 1)).some(({ isWritable }) => isWritable);
