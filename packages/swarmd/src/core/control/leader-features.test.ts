@@ -109,6 +109,7 @@ const uses = {
     "the swarm",
   ],
   fencing: [service(label("stop-after", "20s")), "service db"],
+  "floating-ip": [swarm(label("floating-ip", "192.0.2.10")), "the swarm"],
   readiness: [service(label("health-action", "unroute")), "service db"],
   "lan-networks": [
     network({
