@@ -1,4 +1,6 @@
 // Runs a node's real lease machine, with a simulated watchdog that outlives the agent and needs no engine.
+
+import { stopGraceMs } from "@swarmkit/spec/pods";
 import type { RenewLeasesResponse, Task } from "../../../packages/proto/gen/types.ts";
 import { isFenced, leaseExpiredError } from "../../../packages/spec/src/fencing.ts";
 import type { CallOutcome, ControllerCall } from "../../../packages/swarmd/src/core/agent/call.ts";
@@ -7,7 +9,6 @@ import {
   type LeaseRequest,
   Leases,
 } from "../../../packages/swarmd/src/core/agent/leases.ts";
-import { stopGraceMs } from "../../../packages/swarmd/src/core/model/stop-grace.ts";
 import type { SimAgent, SimAgentOptions } from "./agent.ts";
 import type { Caller } from "./caller.ts";
 import { Timers } from "./timers.ts";

@@ -31,6 +31,7 @@ export {
 } from "./service-parts.ts";
 export { joinParts, listParts } from "./stack-parts.ts";
 export { hasPreDeployHook, listSteps, toInitSpec } from "./steps.ts";
+export { stopGraceMs, stopMsMax } from "./stop-grace.ts";
 export {
   type CredentialReach,
   findCounterpart,

@@ -3,10 +3,10 @@
 import type { GrantedLease, RenewLeasesRequest, RenewLeasesResponse } from "@swarmkit/proto/types";
 import { isTerminal, isWanted } from "@swarmkit/spec";
 import { leaseExpiredError, leasesPerRequestMax } from "@swarmkit/spec/fencing";
+import { stopMsMax } from "@swarmkit/spec/pods";
 import { DeadlineQueue } from "../lib/deadline-queue.ts";
 import { type Outcome, refuse, succeed } from "../lib/outcome.ts";
 import { type Millis, toTimestamp } from "../lib/time.ts";
-import { stopMsMax } from "../model/stop-grace.ts";
 import {
   changedKey,
   findRecord,

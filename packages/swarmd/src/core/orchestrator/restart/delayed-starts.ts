@@ -1,9 +1,9 @@
 import { isWanted } from "@swarmkit/spec";
 import { isFenced } from "@swarmkit/spec/fencing";
+import { stopMsMax } from "@swarmkit/spec/pods";
 import { DeadlineQueue } from "../../lib/deadline-queue.ts";
 import { addTo, removeFrom } from "../../lib/keyed.ts";
 import type { Millis } from "../../lib/time.ts";
-import { stopMsMax } from "../../model/stop-grace.ts";
 import { holdsLease } from "../../records/slot-leases.ts";
 import type { ReadView } from "../../store/types.ts";
 import { findInstanceTasks, type Instance, instanceKey } from "../instance.ts";

@@ -2,6 +2,7 @@
 import { uptime } from "node:os";
 import type { Task } from "@swarmkit/proto/types";
 import { leaseExpiredError } from "@swarmkit/spec/fencing";
+import { stopGraceMs } from "@swarmkit/spec/pods";
 import type { ControllerCall } from "../../../core/agent/call.ts";
 import {
   type LeaseGrant,
@@ -11,7 +12,6 @@ import {
   leaseRetryMs,
 } from "../../../core/agent/leases.ts";
 import type { Millis } from "../../../core/lib/time.ts";
-import { stopGraceMs } from "../../../core/model/stop-grace.ts";
 import type { CancelTimer, Clock } from "../../base/clock.ts";
 import type { Logger } from "../../base/log.ts";
 import { messageOf } from "../../base/message-of.ts";

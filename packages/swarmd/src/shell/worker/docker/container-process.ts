@@ -3,11 +3,11 @@
 import { uptime } from "node:os";
 import type { ContainerStatus, Task } from "@swarmkit/proto/types";
 import type { Member } from "@swarmkit/spec/pods";
+import { stopGraceMs } from "@swarmkit/spec/pods";
 import { toMs } from "@swarmkit/spec/text";
 import type { ContainerInspectInfo } from "dockerode";
 import type { Millis } from "../../../core/lib/time.ts";
 import { missedExitCode } from "../../../core/model/missed-exit.ts";
-import { stopGraceMs } from "../../../core/model/stop-grace.ts";
 import type { Clock } from "../../base/clock.ts";
 import { pause } from "../../base/pause.ts";
 import { checkProcess, type HostProcess, isAlive } from "../executor/host-process.ts";

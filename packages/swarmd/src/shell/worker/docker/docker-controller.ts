@@ -9,6 +9,7 @@ import {
   listContainers,
   listMembers,
   type Member,
+  stopGraceMs,
   toContainerName,
 } from "@swarmkit/spec/pods";
 import { isOneOff } from "@swarmkit/spec/records";
@@ -17,7 +18,6 @@ import { isPrivateVolume } from "../../../core/agent/local-restarts.ts";
 import { toMemberTask } from "../../../core/container/member-task.ts";
 import { aboutMember } from "../../../core/container/pod-lifecycle.ts";
 import { selectFiles } from "../../../core/container/task-files.ts";
-import { stopGraceMs } from "../../../core/model/stop-grace.ts";
 import type { Logger } from "../../base/log.ts";
 import { endingFiles, removeFiles, writeFiles } from "../executor/memory-files.ts";
 import {

@@ -1,11 +1,10 @@
 // Waits for a task's exit and stops the task through the engine, and through its processes if the engine cannot.
 import type { Task } from "@swarmkit/proto/types";
 import { hostFailurePrefix, isHostFailure } from "@swarmkit/spec/fitness";
-import { listMembers } from "@swarmkit/spec/pods";
+import { listMembers, stopMsMax } from "@swarmkit/spec/pods";
 import { judgeUnreportedExit } from "../../../core/agent/unreported-exit.ts";
 import { mayComplete } from "../../../core/container/pod-lifecycle.ts";
 import type { Millis } from "../../../core/lib/time.ts";
-import { stopMsMax } from "../../../core/model/stop-grace.ts";
 import { abortReason } from "../../base/abort-reason.ts";
 import type { Clock } from "../../base/clock.ts";
 import { pause } from "../../base/pause.ts";

@@ -1,7 +1,7 @@
 // Runs the containers and steps of a pod as if they were one container. Every operation is idempotent, and none
 // reports the task's exit or failure while a container still runs, except with `UnhealthyError`.
 import type { Task } from "@swarmkit/proto/types";
-import { listMembers, listSteps, type Member } from "@swarmkit/spec/pods";
+import { listMembers, listSteps, type Member, stopGraceMs } from "@swarmkit/spec/pods";
 import {
   aboutMember,
   describeExit,
@@ -17,7 +17,6 @@ import {
   planStart,
   type StartAction,
 } from "../../../core/container/pod-lifecycle.ts";
-import { stopGraceMs } from "../../../core/model/stop-grace.ts";
 import type { Clock } from "../../base/clock.ts";
 import { ExecutorError, type TaskExit, UnhealthyError } from "../executor/port.ts";
 import { readLastLines } from "./container-logs.ts";

@@ -5,9 +5,9 @@ import { existsSync, readdirSync, renameSync, rmSync, writeFileSync } from "node
 import { setPriority } from "node:os";
 import { join } from "node:path";
 import type { Task } from "@swarmkit/proto/types";
+import { stopGraceMs } from "@swarmkit/spec/pods";
 import type { MountSettings } from "dockerode";
 import type { Millis } from "../../../core/lib/time.ts";
-import { stopGraceMs } from "../../../core/model/stop-grace.ts";
 import { findProcess, type HostProcess, isAlive } from "../executor/host-process.ts";
 import { filesDirectory, readFiles, writeFiles } from "../executor/memory-files.ts";
 import type { TaskFence } from "../executor/port.ts";

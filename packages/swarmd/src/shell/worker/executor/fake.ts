@@ -12,13 +12,13 @@
 //   swarmkit.fake.last-output     lines to write to stdout when asked to stop
 
 import type { ContainerStatus, Task } from "@swarmkit/proto/types";
+import { stopGraceMs } from "@swarmkit/spec/pods";
 import {
   compareTimestamps,
   fromTimestamp,
   type Millis,
   toTimestamp,
 } from "../../../core/lib/time.ts";
-import { stopGraceMs } from "../../../core/model/stop-grace.ts";
 import type { Clock } from "../../base/clock.ts";
 import { orAborted } from "../../base/or-aborted.ts";
 import { pause } from "../../base/pause.ts";

@@ -1,13 +1,14 @@
 import type { Task } from "@swarmkit/proto/types";
-import { defaultStopGracePeriodMs, fromDuration } from "@swarmkit/spec";
-import { listMembers, listSteps } from "@swarmkit/spec/pods";
-import type { Millis } from "../lib/time.ts";
+import { fromDuration } from "../duration.ts";
+import { defaultStopGracePeriodMs } from "../service-defaults.ts";
+import { listMembers } from "./members.ts";
+import { listSteps } from "./steps.ts";
 
 /** The maximum grace period. It stays below the limit of timers, which is about 24 days. */
 const stopGraceMsMax = 20 * 24 * 60 * 60_000;
 
 /** Returns the time between the stop signal and SIGKILL: the task's setting, or the default. */
-export function stopGraceMs(task: Pick<Task, "spec">): Millis {
+export function stopGraceMs(task: Pick<Task, "spec">): number {
   const grace = task.spec.container?.stopGracePeriod;
   if (grace === undefined) return defaultStopGracePeriodMs;
   // Docker reads whole seconds, and takes a negative number of them as no limit.
@@ -16,7 +17,7 @@ export function stopGraceMs(task: Pick<Task, "spec">): Millis {
 }
 
 /** Returns the longest time that a task takes to stop. A container's `pre_stop` steps get a grace period of their own. */
-export function stopMsMax({ spec }: Task): Millis {
+export function stopMsMax({ spec }: Task): number {
   const members = listMembers(spec);
   const periods = members
     .filter(({ parent }) => parent === "")
