@@ -1,6 +1,6 @@
 // Runs a node's real lease machine, with a simulated watchdog that outlives the agent and needs no engine.
 
-import { stopGraceMs } from "@swarmkit/spec/pods";
+import { fencingGraceMs } from "@swarmkit/spec/pods";
 import type { RenewLeasesResponse, Task } from "../../../packages/proto/gen/types.ts";
 import { isFenced, leaseExpiredError } from "../../../packages/spec/src/fencing.ts";
 import type { CallOutcome, ControllerCall } from "../../../packages/swarmd/src/core/agent/call.ts";
@@ -89,7 +89,7 @@ export class NodeLeases {
       const task = this.#wanted.get(effect.taskId);
       if (task === undefined) continue;
       this.#deadlines.set(task.id, effect.until);
-      this.#watchdog.arm(task.id, effect.until + stopGraceMs(task) + killDelayMs);
+      this.#watchdog.arm(task.id, effect.until + fencingGraceMs(task) + killDelayMs);
     }
     this.#agent.timers.arm("leases", this.#machine.nextDeadline());
   }

@@ -31,7 +31,7 @@ export {
 } from "./service-parts.ts";
 export { joinParts, listParts } from "./stack-parts.ts";
 export { hasPreDeployHook, listSteps, toInitSpec } from "./steps.ts";
-export { stopGraceMs, stopMsMax } from "./stop-grace.ts";
+export { fencingGraceMs, stopGraceMs, stopMsMax } from "./stop-grace.ts";
 export {
   type CredentialReach,
   findCounterpart,

@@ -27,3 +27,9 @@ export function stopMsMax({ spec }: Task): number {
     stopGraceMsMax,
   );
 }
+
+/** Fencing signals all containers at once and kills them at once, so the longest grace period applies. */
+export function fencingGraceMs({ spec }: Pick<Task, "spec">): number {
+  const containers = listMembers(spec).filter(({ parent }) => parent === "");
+  return Math.max(...containers.map(stopGraceMs));
+}

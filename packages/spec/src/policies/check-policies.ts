@@ -4,7 +4,6 @@
 import type { ClusterSpec, NodeSpec, ServiceSpec } from "@swarmkit/proto/types";
 import { refuse, type SpecRefusal } from "../checks/refusal.ts";
 import { referenceMs } from "../cron/expression.ts";
-import { fromDuration } from "../duration.ts";
 import {
   hasProjectLabel,
   type Labels,
@@ -17,6 +16,7 @@ import { listWrittenPaths } from "../local-data/directories.ts";
 import { listVolumeMounts, slotOfService } from "../local-data/volume-mounts.ts";
 import { suggest } from "../parse/suggest.ts";
 import { listMembers } from "../pods/members.ts";
+import { fencingGraceMs } from "../pods/stop-grace.ts";
 import { modeOf } from "../service-mode.ts";
 import { findAutoscaleProblem } from "./autoscale-policy.ts";
 import {
@@ -178,9 +178,8 @@ function findHealthProblem(spec: ServiceSpec, before: ServiceSpec | undefined): 
 
 function findFencingProblem(spec: ServiceSpec): string | undefined {
   if (!isPolicySet(stopAfterPolicy, spec)) return undefined;
-  const grace = spec.task.container?.stopGracePeriod;
-  if (grace !== undefined && (grace.seconds < 0 || fromDuration(grace) > fencingMsMax))
-    return `with ${namePolicy(stopAfterPolicy)}, every failover waits for the whole grace period: use a --stop-grace-period between 0s and ${fencingMsMax / 60_000}m`;
+  if (fencingGraceMs({ spec: spec.task }) > fencingMsMax)
+    return `with ${namePolicy(stopAfterPolicy)}, every failover waits for the whole grace period: use a --stop-grace-period between 0s and ${fencingMsMax / 60_000}m for each container`;
   const phase = (["update", "rollback"] as const).find((it) => spec[it]?.order === "START_FIRST");
   if (phase === undefined) return undefined;
   return `${namePolicy(stopAfterPolicy)} never runs two tasks of a replica at once, which start-first requires: use --${phase}-order stop-first`;
@@ -210,6 +209,16 @@ function checkContainerLabels(
   if (key === undefined) return undefined;
   const remedy = "set it with --label, or under deploy.labels in a Compose file";
   return refuse(`label ${key} has no effect on a container: ${remedy}`);
+}
+
+/** Returns the written container labels that `withTaskPolicies` discards. Losing the fence could corrupt data. */
+export function findDiscardedLabels(
+  written: Labels,
+  serviceLabels: Partial<Labels>,
+): readonly { readonly label: string; readonly isRefused: boolean }[] {
+  return containerPolicies
+    .filter(({ label }) => label in written && written[label] !== serviceLabels[label])
+    .map(({ label }) => ({ label, isRefused: label === stopAfterPolicy.label }));
 }
 
 /** A port that the label does not match would be open to everyone. An entry may outlive its port, though. */

@@ -4,6 +4,7 @@ export {
   checkClusterPolicies,
   checkNodePolicies,
   checkServicePolicies,
+  findDiscardedLabels,
   findNewPolicies,
   policyTables,
 } from "./check-policies.ts";
@@ -49,7 +50,6 @@ export {
   builtInFeatures,
   featureConstraint,
   featureLabel,
-  featureOfConstraint,
   hasFeature,
   isPermission,
   type NodeFeature,

@@ -1,7 +1,7 @@
 // Explains the constraints that stand for node features, which the user has not written.
 import type { Node, TaskSpec } from "@swarmkit/proto/types";
 import { meetsConstraints } from "../index.ts";
-import { featureOfConstraint, isPermission } from "../policies/index.ts";
+import { featureOfConstraint, isPermission } from "../policies/node-features.ts";
 import { nameSome, nodeName } from "../text/names.ts";
 
 export function meetsOwnConstraints(spec: TaskSpec, node: Node): boolean {

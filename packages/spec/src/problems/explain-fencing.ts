@@ -22,6 +22,13 @@ export function explainLeaseWait(task: Task, siblings: readonly Task[]): Reason 
     "wait: a lease that is not renewed expires shortly after --stop-after plus the stop grace period";
   if (holder !== undefined)
     return { why: `task ${holder.id} may still be running under this replica's lease`, remedy };
+  // A lease outlives its task and its node, so the tasks do not always show the holder.
+  const isOrphan = (other: Task): boolean => isFenced(other) && other.status.state === "ORPHANED";
+  const isDelayed = task.desiredState === "READY" && task.status.state === "READY";
+  if (isDelayed && (isFenced(task) || siblings.some(isOrphan))) {
+    const why = "it is waiting for an earlier task's lease (--stop-after), or the restart delay";
+    return { why, remedy };
+  }
   if (!isFenced(task) || task.status.state !== "STARTING" || task.status.err !== "")
     return undefined;
   const why = "it is starting, or is waiting for the lease of an earlier task (--stop-after)";

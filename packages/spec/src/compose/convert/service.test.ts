@@ -121,3 +121,12 @@ test.each([
 ])("pull_policy: %s", (policy, service) => {
   expect(convertService(`pull_policy: ${policy}`)).toMatchObject({ service, messages: [] });
 });
+
+test.each([
+  ["stop-after=30s", /^error: .* no effect on a container/],
+  ["privileged=true", /^warning: .* no effect on a container/],
+])("the policy %s is reported if it is only a container label", (policy, message) => {
+  const line = `labels: [swarmkit.ts.${policy}]`;
+  expect(convertService(line).messages).toEqual([expect.stringMatching(message)]);
+  expect(convertService(`${line}\ndeploy: {${line}}`).messages).toEqual([]);
+});

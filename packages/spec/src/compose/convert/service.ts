@@ -4,6 +4,7 @@
 import type { DeepPartial, ServiceSpec } from "@swarmkit/proto/types";
 import { nameLengthMax } from "../../checks/names.ts";
 import { fromDuration } from "../../duration.ts";
+import { findDiscardedLabels } from "../../policies/check-policies.ts";
 import { pullPolicy } from "../../policies/container-policies.ts";
 import { toCronTemplate } from "../../policies/cron-policies.ts";
 import type { Labeled } from "../../policies/policy.ts";
@@ -49,12 +50,19 @@ export function convertService(input: ServiceInput): StackService | undefined {
   }
   const dependencies = findDependencies(project.name, service);
   const { mounts, binds } = convertMounts(input, report);
+  const spec = toCronTemplate(toSpec(input, { name, mounts, report }));
+  const written = Object.fromEntries(service.labels ?? []);
+  for (const { label, isRefused } of findDiscardedLabels(written, spec.annotations?.labels ?? {})) {
+    const reason = [`${label} has no effect on a container`, "move it to deploy.labels"] as const;
+    if (isRefused) report.refuse("labels", reason);
+    else report.warn("labels", "is only partly applied", reason);
+  }
   return {
     key,
     name,
     dependencies,
     place,
-    spec: toCronTemplate(toSpec(input, { name, mounts, report })),
+    spec,
     seccompPath: findSeccompPath(service, input.folder),
     isAwaited: input.isJob,
     impliesHostPorts:

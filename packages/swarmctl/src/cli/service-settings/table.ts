@@ -1,7 +1,8 @@
 // All service settings, in the order in which they are applied and documented.
 
 import type { Service, ServiceSpec } from "@swarmkit/proto/types";
-import { withTaskPolicies } from "@swarmkit/spec/policies";
+import { findDiscardedLabels, withTaskPolicies } from "@swarmkit/spec/policies";
+import { usageError } from "../../base/errors.ts";
 import type { Detail } from "../../format/details.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
 import type { AnyFlag } from "../../operations/command/define-command.ts";
@@ -69,7 +70,22 @@ export async function findChange(
     const change = await setting.findChange(context, values, before);
     if (change !== undefined) changes.push(change);
   }
-  return (spec) => withTaskPolicies(changes.reduce((changed, change) => change(changed), spec));
+  // An update applies the change several times.
+  const warned = new Set<string>();
+  return (spec) => {
+    const after = changes.reduce((changed, change) => change(changed), spec);
+    const written = after.task.container?.labels ?? {};
+    for (const { label, isRefused } of findDiscardedLabels(written, after.annotations.labels)) {
+      // An unchanged label is the copy of the previous policy.
+      if (written[label] === spec.task.container?.labels[label]) continue;
+      const why = `label ${label} has no effect on a container`;
+      const remedy = `set it with ${before ? "--label-add" : "--label"}`;
+      if (isRefused) throw usageError("invalid container label", why, remedy);
+      if (!warned.has(label)) context.tell(`Warning: ${why}; ${remedy}\n`);
+      warned.add(label);
+    }
+    return withTaskPolicies(after);
+  };
 }
 
 /** Returns the lines of one section of `service inspect`. */

@@ -90,3 +90,14 @@ describe("service create", () => {
     await expect(await transcribe(lines, { handlers })).toMatchFileSnapshot(golden("create-usage"));
   });
 });
+
+test.each([
+  ["stop-after=30s", "invalid container label"],
+  ["privileged=true", "Warning: label swarmkit.ts.privileged has no effect"],
+])("the policy %s is reported if it is only a container label", async (policy, message) => {
+  const label = `swarmkit.ts.${policy}`;
+  const create = `service create -d --name x --image y --container-label ${label}`;
+  for (const line of [create, `service update -d web --container-label-add ${label}`])
+    expect((await transcribe([line], { handlers })).split(message)).toHaveLength(2);
+  expect(await transcribe([`${create} --label ${label}`], { handlers })).not.toContain(message);
+});

@@ -2,16 +2,17 @@
 import type { DeepPartial, ServiceSpec } from "@swarmkit/proto/types";
 import { localIdentityPrefix } from "@swarmkit/spec/directories";
 import { reportedLabels } from "@swarmkit/spec/labels";
+import { joinService, mainRole } from "@swarmkit/spec/pods";
 import { checkServicePolicies, featureLabel, withTaskPolicies } from "@swarmkit/spec/policies";
 import { explainTask, findProblems, toSwarmFacts } from "@swarmkit/spec/problems";
 import { stackLabel } from "@swarmkit/spec/stack";
 import { describe, expect, test } from "vitest";
-import { aService, aTask } from "../../testing/builders.ts";
+import { aNode, aService, aTask } from "../../testing/builders.ts";
 import { ComponentHarness } from "../../testing/component-harness.ts";
 import { StatefulWorld, toPolicyLabels } from "../../testing/stateful-world.ts";
 import { succeed } from "../lib/outcome.ts";
 import { changeDirectories } from "../records/directories.ts";
-import { distrustLeases } from "../records/slot-leases.ts";
+import { distrustLeases, planLease } from "../records/slot-leases.ts";
 import { LeaseKeeper } from "./lease-keeper.ts";
 
 /** 20 s and the default grace period, with the margins. */
@@ -307,4 +308,37 @@ test.each<[string, ServiceSpec]>([
   ]),
 ])("a refusal says %s", (text, spec) => {
   expect(checkServicePolicies(spec, undefined)?.message).toContain(text);
+});
+
+function toPod(mainSeconds: number, sidecarSeconds: number): ServiceSpec {
+  const grace = (seconds: number) => ({ task: { container: { stopGracePeriod: { seconds } } } });
+  return joinService([
+    { role: { ...mainRole, name: "a" }, spec: toSpec(fenced, grace(mainSeconds)) },
+    { role: { ...mainRole, name: "b", kind: "SIDECAR" }, spec: toSpec({}, grace(sidecarSeconds)) },
+  ]);
+}
+
+test.each([
+  [3, 40],
+  [40, 3],
+])("a lease outlasts grace periods of %i s and %i s", (main, sidecar) => {
+  const { harness } = withRival();
+  const task = { ...harness.get("task", "b"), spec: toPod(main, sidecar).task };
+  expect(planLease(harness.view, task, [])?.waitMs).toBe(71_000);
+});
+
+test.each([-1, 301])("a sidecar's grace period of %i s is refused", (seconds) => {
+  expect(checkServicePolicies(toPod(3, seconds), undefined)?.message).toContain("0s and 5m");
+});
+
+test("a replacement names the lease after the holder's node was removed", () => {
+  const service = aService({ spec: toSpec(fenced) });
+  const { task: spec } = service.spec;
+  const orphan = aTask({ id: "a", spec, desiredState: "SHUTDOWN", status: { state: "ORPHANED" } });
+  const unfenced = aTask({ nodeId: "n", desiredState: "READY", status: { state: "READY" } });
+  const next = { ...unfenced, spec };
+  for (const tasks of [[next], [next, orphan], [unfenced, orphan]] as const) {
+    const facts = { service, nodes: [aNode({ id: "n" })], tasks, siblings: tasks, nowMs: 0 };
+    expect(JSON.stringify(explainTask(tasks[0], facts))).toContain("earlier task's lease");
+  }
 });

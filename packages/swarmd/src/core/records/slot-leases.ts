@@ -3,7 +3,7 @@ import type { Task } from "@swarmkit/proto/types";
 import { isTerminal, isWanted } from "@swarmkit/spec";
 import { isFenced, leaseDurationMs } from "@swarmkit/spec/fencing";
 import { readLabel, resourceKinds } from "@swarmkit/spec/labels";
-import { stopGraceMs } from "@swarmkit/spec/pods";
+import { fencingGraceMs } from "@swarmkit/spec/pods";
 import { defineRecordKind, type RecordKind } from "@swarmkit/spec/records";
 import { stackOf } from "@swarmkit/spec/stack";
 import type { Millis } from "../lib/time.ts";
@@ -100,7 +100,7 @@ function toLease(task: Task): SlotLease | undefined {
     slot,
     nodeId,
     durationMs: Math.floor(durationMs),
-    waitMs: Math.round((durationMs + stopGraceMs(task)) * clockRateRatioMax) + killMarginMs,
+    waitMs: Math.round((durationMs + fencingGraceMs(task)) * clockRateRatioMax) + killMarginMs,
   };
 }
 

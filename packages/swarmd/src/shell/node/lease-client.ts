@@ -10,19 +10,23 @@ import type { NodeParts } from "./assemble-node.ts";
 import { toDialTarget } from "./manager-calls.ts";
 
 /** Generous, because the next request does not wait for this one. */
-const timeoutMs = 10_000;
+const requestTimeoutMs = 10_000;
+/** A timeout has no error code of its own, and its timer can fire slightly early. */
+const timedOutShare = 0.9;
 
 export class LeaseClient implements LeaseSource {
   readonly #parts: NodeParts;
-  /** By address. A failure closes none, or every election would cause a flood of TLS handshakes. */
+  readonly #timeoutMs: number;
+  /** By address. A refusal closes none, or every election would cause a flood of TLS handshakes. */
   readonly #clients = new Map<string, RpcClient>();
   #identity: NodeIdentity | undefined;
   #untried: RenewalTarget[] = [];
   /** Undefined during a request, so that the next one skips a silent manager. */
   #proven: RenewalTarget | undefined;
 
-  constructor(parts: NodeParts) {
+  constructor(parts: NodeParts, timeoutMs: number = requestTimeoutMs) {
     this.#parts = parts;
+    this.#timeoutMs = timeoutMs;
   }
 
   async renew({ taskIds, releasedTaskIds }: LeaseRequest): Promise<readonly LeaseGrant[]> {
@@ -33,15 +37,26 @@ export class LeaseClient implements LeaseSource {
       taskIds: taskIds.slice(0, leasesPerRequestMax),
       releasedTaskIds: releasedTaskIds.slice(0, leasesPerRequestMax),
     };
-    const { granted } = await client.call(services.Fencing.RenewLeases, request, { timeoutMs });
+    const timedOutAt = performance.now() + this.#timeoutMs * timedOutShare;
+    const { granted } = await client
+      .call(services.Fencing.RenewLeases, request, { timeoutMs: this.#timeoutMs })
+      .catch((error: unknown) => {
+        // TCP's backoff would keep the connection, or its handshake, silent after the manager is back.
+        if (performance.now() >= timedOutAt) this.#retire((other) => other === client);
+        throw error;
+      });
     this.#proven = target;
-    this.disconnect(client);
+    this.#retire((other) => other !== client);
     return granted;
   }
 
-  disconnect(except?: RpcClient): void {
+  disconnect(): void {
+    this.#retire(() => true);
+  }
+
+  #retire(matches: (client: RpcClient) => boolean): void {
     for (const [address, client] of this.#clients) {
-      if (client === except) continue;
+      if (!matches(client)) continue;
       client.retire();
       this.#clients.delete(address);
     }

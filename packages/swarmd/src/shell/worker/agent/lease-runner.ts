@@ -2,7 +2,7 @@
 import { uptime } from "node:os";
 import type { Task } from "@swarmkit/proto/types";
 import { leaseExpiredError } from "@swarmkit/spec/fencing";
-import { stopGraceMs } from "@swarmkit/spec/pods";
+import { fencingGraceMs } from "@swarmkit/spec/pods";
 import type { ControllerCall } from "../../../core/agent/call.ts";
 import {
   type LeaseGrant,
@@ -87,7 +87,7 @@ export class LeaseRunner {
     } catch (error) {
       const isRetryable = error instanceof ExecutorError && error.retryable;
       if (!signal.aborted && !isRetryable && !(error instanceof UnhealthyError))
-        void this.#stop(holder, stopGraceMs(task));
+        void this.#stop(holder, fencingGraceMs(task));
       throw error;
     }
   }
@@ -135,7 +135,7 @@ export class LeaseRunner {
       const hasExpired = lost.signal.aborted || (fence.until ?? Infinity) <= readUptime();
       if (signal.aborted || !(hasExpired || fence.hasFenced)) throw error;
     }
-    const graceMs = stopGraceMs(task);
+    const graceMs = fencingGraceMs(task);
     const leftMs = Math.min(graceMs, (fence.until ?? 0) + graceMs - readUptime());
     await waitAtMost(this.#options.clock, leftMs, this.#stop(holder, graceMs), signal);
     signal.throwIfAborted();
@@ -204,7 +204,7 @@ export class LeaseRunner {
     const holder = this.#holders.get(taskId);
     if (holder === undefined || holder.lost.signal.aborted) return;
     this.#options.log.warn("stopping a task that has lost its lease", { taskId, reason });
-    void this.#stop(holder, stopGraceMs(holder.task));
+    void this.#stop(holder, fencingGraceMs(holder.task));
   }
 
   #request(request: LeaseRequest): void {

@@ -5,7 +5,7 @@ import { existsSync, readdirSync, renameSync, rmSync, writeFileSync } from "node
 import { setPriority } from "node:os";
 import { join } from "node:path";
 import type { Task } from "@swarmkit/proto/types";
-import { stopGraceMs } from "@swarmkit/spec/pods";
+import { fencingGraceMs } from "@swarmkit/spec/pods";
 import type { MountSettings } from "dockerode";
 import type { Millis } from "../../../core/lib/time.ts";
 import { findProcess, type HostProcess, isAlive } from "../executor/host-process.ts";
@@ -75,7 +75,7 @@ export class Watchdog implements TaskFence {
     if (until !== this.until) this.#writeDeadline(until);
     this.until = until;
     if (this.#record.process !== undefined && isAlive(this.#record.process)) return;
-    const started = findProcess(this.#spawn(stopGraceMs(this.#task)).pid ?? 0);
+    const started = findProcess(this.#spawn(fencingGraceMs(this.#task)).pid ?? 0);
     if (started === undefined) throw new Error("cannot start the watchdog");
     this.#record.process = started;
     const path = join(this.#directory, "watchdog");
