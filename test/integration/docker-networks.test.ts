@@ -6,6 +6,7 @@ import { taskName } from "../../packages/spec/src/index.ts";
 import { systemClock } from "../../packages/swarmd/src/shell/base/clock.ts";
 import { silentLogger } from "../../packages/swarmd/src/shell/base/log.ts";
 import { DockerExecutor } from "../../packages/swarmd/src/shell/worker/docker/docker-executor.ts";
+import { networkIdLabel } from "../../packages/swarmd/src/shell/worker/docker/networks.ts";
 import type { Controller } from "../../packages/swarmd/src/shell/worker/executor/port.ts";
 import { aNode } from "../../packages/swarmd/src/testing/builders.ts";
 import { callEngine, requestEngine } from "../../scripts/lib/engine/engine-api.ts";
@@ -42,7 +43,7 @@ describe.runIf(hasEngineFor(title))(`creating and removing ${title}`, () => {
     expect(await containersOn(back)).toEqual([tasks.map(taskName).sort()]);
   });
 
-  test("duplicate networks left by earlier releases are reduced to one", async () => {
+  test("duplicate networks are reduced to one", async () => {
     // Engines since Docker 25 refuse the second.
     for (let count = 0; count < 3; count++) await create(back);
     const [one, two] = [aNetworkTask([back]), aNetworkTask([back])];
@@ -241,7 +242,7 @@ async function run(task: Task): Promise<Controller> {
 
 /** Makes a network by hand, also when one has its name, if the engine lets us. */
 async function create(name: string): Promise<void> {
-  const body = { Name: name, CheckDuplicate: false };
+  const body = { Name: name, Labels: { [networkIdLabel]: "" }, CheckDuplicate: false };
   const { status } = await requestEngine(testEngine, {
     method: "POST",
     path: "/networks/create",
