@@ -1,8 +1,8 @@
 // Runs a node's real lease machine, with a simulated watchdog that outlives the agent and needs no engine.
 
-import { fencingGraceMs } from "@swarmkit/spec/pods";
 import type { RenewLeasesResponse, Task } from "../../../packages/proto/gen/types.ts";
 import { isFenced, leaseExpiredError } from "../../../packages/spec/src/fencing.ts";
+import { fencingGraceMs } from "../../../packages/spec/src/pods/index.ts";
 import type { CallOutcome, ControllerCall } from "../../../packages/swarmd/src/core/agent/call.ts";
 import {
   type LeaseInput,
