@@ -7,13 +7,36 @@ const source = new URL(
   "../../packages/swarmd/src/shell/worker/network/kernel-checksum.ts",
   import.meta.url,
 );
-/** Prints the checksum after each of its arguments has run. */
-const program = `
+const header = `
 import { execFileSync } from "node:child_process";
-import { readFirewallChecksum as firewall, readKernelChecksum } from "${source}";
+import { setTimeout } from "node:timers/promises";
+import { KernelChecksum, readFirewallChecksum as firewall } from "${source}";
+const run = (script) => execFileSync("sh", ["-ec", script]).toString();
+let now = 0;
+const open = () => new KernelChecksum({ clock: { now: () => now }, namespaces: ["net"], hasTunnel: false, hasIpsec: false, firewall });`;
+/** Prints the checksum after each of its arguments has run. */
+const program = `${header}
 for (const script of process.argv.slice(1)) {
-  execFileSync("sh", ["-ec", script]);
-  console.log(await readKernelChecksum({ namespaces: ["net"], hasTunnel: false, hasIpsec: false, firewall }) ?? "none");
+  run(script);
+  console.log(await open().read() ?? "none");
+}`;
+/** Runs each argument while the checksum is cached, and prints those that the monitors miss. */
+const monitoringProgram = `${header}
+const until = async (check) => {
+  for (const end = Date.now() + 10_000; Date.now() < end; await setTimeout(20)) if (await check()) return true;
+};
+const sockets = "cat /proc/net/netlink; nsenter --net=/run/netns/net cat /proc/net/netlink";
+const countListeners = () => run(sockets).match(/^\\w+ +\\d+ +\\d+ +(?!0{8})\\w{8} /gm)?.length ?? 0;
+run(process.argv[1]);
+for (const script of process.argv.slice(2)) {
+  await until(() => countListeners() === 0);
+  const checksum = open();
+  if (!(await until(async () => (await checksum.read()) && countListeners() === 3))) throw new Error("no monitors");
+  now += 60_000;
+  const before = await checksum.read();
+  run(script);
+  if (!(await until(async () => (await checksum.read()) !== before))) console.log(script);
+  checksum.close();
 }`;
 
 const inside = "nsenter --net=/run/netns/net";
@@ -28,6 +51,7 @@ const ignored = [
   "ip address change 10.9.0.1/24 dev sk-ing valid_lft 500 preferred_lft 500",
   "nft 'add element ip other banned { 10.9.0.9 }'",
 ];
+const unannounced = `${inside} sysctl -w net.ipv4.conf.br0.accept_local=1`;
 const noticed = [
   "nft 'add element ip swarmkit-mesh ports { 80 }'",
   "nft add chain ip other forward",
@@ -41,7 +65,12 @@ const noticed = [
   "ip -n net neigh add 10.0.0.4 lladdr 02:42:0a:00:00:04 dev br0 nud permanent",
   "bridge -n net fdb add 02:42:0a:00:00:04 dev port master static",
   `${inside} nft add table ip any`,
-  `${inside} sysctl -w net.ipv4.conf.br0.accept_local=1`,
+  `${inside} nft flush ruleset`,
+  "ip -n net neigh delete 10.0.0.4 dev br0",
+  "bridge -n net fdb delete 02:42:0a:00:00:04 dev port master",
+  "ip -n net route add blackhole default",
+  `${inside} sysctl -w net.ipv4.conf.br0.rp_filter=1`,
+  unannounced,
   "ip -n net link delete br0",
 ];
 
@@ -54,5 +83,22 @@ test.runIf(hasNetworkLabFor("the kernel checksum"))(
     const checksums = stdout.trim().split("\n");
     expect(steps.filter((_, index) => checksums[index] === checksums[index - 1])).toEqual(ignored);
     expect(checksums.indexOf("none")).toBe(steps.length - 1);
+  },
+);
+
+test.runIf(hasNetworkLabFor("the kernel checksum"))(
+  "is read again only when the kernel announces a change",
+  async () => {
+    // The kernel announces the settings of a bridge only while it is up.
+    const steps = [
+      `${setUp}; ip -n net link set br0 addrgenmode none up`,
+      ...noticed,
+      "ip netns delete net",
+    ];
+    const node = [process.execPath, "--conditions=@swarmkit/source", "-e", monitoringProgram];
+    const { stdout } = await runOrThrow("unshare", ["--net", "--mount", ...node, ...steps], {
+      timeoutMs: 110_000,
+    });
+    expect(stdout.trim()).toBe(unannounced);
   },
 );

@@ -1,7 +1,7 @@
 // Decides whether a periodic check must reapply the network configuration, which takes dozens of processes.
 
-/** Bounds the life of a fault that the checksum does not cover. */
-export const skippedChecksMax = 19;
+/** Bounds the life of a fault that the checksum does not cover, to an hour. */
+export const skippedChecksMax = 119;
 
 export interface DriftCheckOptions {
   /** Returns undefined if the kernel's state cannot be read. */

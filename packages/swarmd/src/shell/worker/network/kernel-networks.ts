@@ -14,7 +14,7 @@ import type { SwarmDns } from "./dns/swarm-dns.ts";
 import { DriftCheck } from "./drift-check.ts";
 import type { EncryptionPlans, HostEncryption } from "./host-encryption.ts";
 import { HostRules, type HostRulesOptions } from "./host-rules.ts";
-import { readKernelChecksum } from "./kernel-checksum.ts";
+import { KernelChecksum } from "./kernel-checksum.ts";
 import { changeLinks, changeRules } from "./kernel-tools.ts";
 import { MeshKernel, removeMesh } from "./mesh-kernel.ts";
 import { listDetached, listOurs, readLinkMtu, removeUnusedNamespaces } from "./namespaces.ts";
@@ -70,6 +70,7 @@ export class KernelNetworks {
   #seenDetached: ReadonlySet<string> = new Set();
   /** The data path's interface, as of the last repair. */
   #link: { readonly address: string; readonly mtu: Promise<number | undefined> } | undefined;
+  #checksum: KernelChecksum | undefined;
   #failureCount = 0;
   #isStarted = false;
   #isStale = false;
@@ -94,6 +95,7 @@ export class KernelNetworks {
 
   stop(): void {
     this.#closing.abort();
+    this.#closeChecksum();
     this.#senders.stop();
     this.#round.resolve();
     // No more rounds will run, so later waiters must rely on their own timeouts.
@@ -114,6 +116,7 @@ export class KernelNetworks {
     this.#change.resolve();
     this.#change = Promise.withResolvers();
     this.#drift.invalidate();
+    this.#closeChecksum();
     const mustWait = this.#isAtWork && this.#isRepairing;
     this.#schedule();
     if (mustWait && !this.#isWithdrawing) void this.#withdrawBackends();
@@ -357,16 +360,23 @@ export class KernelNetworks {
   }
 
   async #readChecksum(): Promise<string | undefined> {
-    const { problems, wanted } = this.#options;
+    const { clock, problems, wanted } = this.#options;
     // The cause of a problem can go away without a change in the kernel.
-    if (problems.all.size > 0) return undefined;
+    if (problems.all.size > 0 || this.#closing.signal.aborted) return undefined;
     const { encryption, ipsec, plans } = wanted();
-    return await readKernelChecksum({
+    this.#checksum ??= new KernelChecksum({
+      clock,
       namespaces: plans.map(({ namespace }) => namespace),
       hasTunnel: encryption !== undefined,
       hasIpsec: ipsec !== undefined,
       firewall: () => this.#hostRules.readFirewallChecksum(),
     });
+    return await this.#checksum.read();
+  }
+
+  #closeChecksum(): void {
+    this.#checksum?.close();
+    this.#checksum = undefined;
   }
 
   async #repair(): Promise<boolean> {

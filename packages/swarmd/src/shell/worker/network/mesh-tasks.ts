@@ -23,6 +23,8 @@ import { restoreClientAddresses } from "./stale-flows.ts";
 /** Matches the names of the engine's bridge interfaces. */
 const engineBridge = /^(docker0|docker_gwbridge|br-[0-9a-f]{12})$/;
 const answerMsMax: Millis = 2000;
+/** Nothing announces a change inside a container, so every twentieth periodic check probes anyway. */
+const skippedChecksMax = 19;
 const problemKey = "source-ip";
 const sourceIpLost =
   "tasks see a node's address instead of the client's source IP on published ports";
@@ -59,6 +61,7 @@ export class MeshTasks {
   #silent: ReadonlySet<string> = new Set();
   /** IDs of the tasks that may change their own routes and firewall, as a VPN client does. */
   readonly #netAdmins = new Set<string>();
+  #skippedChecks = 0;
   #hasFailed = false;
   #isLooking = false;
   #isStale = false;
@@ -71,8 +74,14 @@ export class MeshTasks {
     return this.#own;
   }
 
-  /** Whether another probe could have a different result even though the host's configuration is unchanged. */
-  get isUnsettled(): boolean {
+  /** Called after each periodic check. Probes again if the result could differ. */
+  checked(isHostUnchanged: boolean): void {
+    this.#skippedChecks += 1;
+    if (!isHostUnchanged || this.#isUnsettled || this.#skippedChecks > skippedChecksMax)
+      this.#look();
+  }
+
+  get #isUnsettled(): boolean {
     const mayChange = (id: string): boolean =>
       this.#netAdmins.has(id) || !this.#own.answering.has(id);
     return this.#hasFailed || [...this.#noted].some(mayChange);
@@ -94,11 +103,12 @@ export class MeshTasks {
   note(taskIds: readonly string[]): void {
     const isNew = taskIds.some((id) => !this.#noted.has(id));
     this.#noted = new Set(taskIds);
-    if (isNew) this.look();
+    if (isNew) this.#look();
   }
 
   /** Probes all tasks. */
-  look(): void {
+  #look(): void {
+    this.#skippedChecks = 0;
     this.#isStale = true;
     if (!this.#isLooking) void this.#work();
   }

@@ -387,7 +387,7 @@ export class OverlayNetworks implements HostNetworks {
         void repairEngine(engine, { addresses: absentAddresses, isLost }, log);
         void this.#dns.prune();
         this.attached.checked(absentAddresses);
-        if (!isUnchanged || this.#meshTasks.isUnsettled) this.#meshTasks.look();
+        this.#meshTasks.checked(isUnchanged);
       },
     });
   }

@@ -1,5 +1,5 @@
-// Waits for the kernel to announce a change of the host's firewall or routing rules. Node has no netlink sockets, so the
-// monitors of nftables and iproute2 listen instead.
+// Waits for the kernel to announce a change of the network configuration. Node has no netlink sockets, so the monitors
+// of nftables and iproute2 listen instead.
 import { spawn } from "node:child_process";
 import { createInterface } from "node:readline";
 import { readKernelFile } from "../executor/kernel-file.ts";
@@ -8,27 +8,53 @@ import { readKernelFile } from "../executor/kernel-file.ts";
 const dataBytesMax = 32 * 1024 * 1024;
 /** The kernel ends a monitor when swarmd exits, even by SIGKILL. */
 const limits = ["--pdeathsig", "KILL", "prlimit", `--data=${dataBytesMax}`, "--core=0"];
-const monitors = [
-  ["nft", "monitor"],
-  ["ip", "monitor", "rule"],
-];
 /** Any line but the end of a transaction or a set element of another program, such as an address that fail2ban has banned. */
-const change = /^(?!# new generation|\w+ element (?!ip swarmkit-mesh ))./;
+const ruleChange = /^(?!# new generation|\w+ element (?!ip swarmkit-mesh ))./;
+/** Any line but the progress of address resolution. */
+const namespaceChange = /^Deleted|^(?!.* (REACHABLE|STALE|DELAY|PROBE|INCOMPLETE|FAILED) *$)./;
 /** Polling is cheaper than following the reload of a large blocklist. */
 const ignoredLinesMax = 1000;
 
 /** `unavailable`: changes may have gone unnoticed. */
 export type MonitorResult = "changed" | "unavailable";
 
-/** The monitors take a moment to start listening. They end at the first change, or when the signal is aborted. */
+/** Watches the host's firewall and routing rules. */
 export async function awaitRuleChange(signal: AbortSignal): Promise<MonitorResult> {
   // The legacy iptables backend announces nothing.
   if (readKernelFile("/proc/net/ip_tables_names").includes("filter")) return "unavailable";
+  return await awaitLine(["nft monitor", "ip monitor rule"], ruleChange, signal);
+}
+
+/** Watches the host's interfaces and routing. */
+export function awaitHostChange(signal: AbortSignal): Promise<MonitorResult> {
+  return awaitLine(["ip monitor link address route rule"], /./, signal);
+}
+
+/** Watches a network's namespace, and keeps it alive meanwhile. */
+export function awaitNamespaceChange(path: string, signal: AbortSignal): Promise<MonitorResult> {
+  // xtables-monitor reports every nftables transaction, in a tenth of the memory of `nft monitor`.
+  const monitors = [
+    "ip monitor link address route rule neigh netconf",
+    "stdbuf -oL xtables-monitor --event",
+  ];
+  return awaitLine(
+    monitors.map((it) => `nsenter --net=${path} -- ${it}`),
+    namespaceChange,
+    signal,
+  );
+}
+
+/** The monitors take a moment to start listening. They end at the first change, or when the signal is aborted. */
+async function awaitLine(
+  monitors: readonly string[],
+  change: RegExp,
+  signal: AbortSignal,
+): Promise<MonitorResult> {
   const { promise, resolve } = Promise.withResolvers<MonitorResult>();
   const fail = (): void => resolve("unavailable");
-  for (const words of monitors) {
+  for (const monitor of monitors) {
     try {
-      const child = spawn("setpriv", [...limits, ...words], {
+      const child = spawn("setpriv", [...limits, ...monitor.split(" ")], {
         stdio: ["ignore", "pipe", "ignore"],
         signal,
       });
