@@ -27,10 +27,13 @@ export function parseNetDev(text: string, isCounted: (name: string) => boolean):
 
 /** Sums the selected devices of `/proc/diskstats`. */
 export function parseDiskStats(text: string, isCounted: (name: string) => boolean): BytePair {
-  const lines = text.split("\n").map((line) => line.trim().split(/ +/));
-  const counted = lines.filter(([, , name = ""]) => isCounted(name));
+  const lines = [...text.matchAll(/^ *\d+ +\d+ (\S+)(?: +\d+){2} +(\d+)(?: +\d+){3} +(\d+)/gm)];
+  // A host has many unused loop devices, and selecting a device takes a system call.
+  const counted = lines.filter(
+    ([, name = "", read, written]) => (read !== "0" || written !== "0") && isCounted(name),
+  );
   return sumPairs(
-    counted.map((line) => [toCount(line[5]) * sectorBytes, toCount(line[9]) * sectorBytes]),
+    counted.map((match) => [toCount(match[2]) * sectorBytes, toCount(match[3]) * sectorBytes]),
   );
 }
 

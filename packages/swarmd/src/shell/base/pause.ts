@@ -1,31 +1,21 @@
 import type { Millis } from "../../core/lib/time.ts";
 import type { Clock } from "./clock.ts";
-import { orAborted } from "./or-aborted.ts";
 
 /** Resolves after `durationMs`, or as soon as the signal is aborted. */
 export function pause(clock: Clock, durationMs: Millis, signal: AbortSignal): Promise<void> {
-  return new Promise((resolve) => {
-    const end = (): void => {
-      cancel();
-      signal.removeEventListener("abort", end);
-      resolve();
-    };
-    const cancel = clock.setTimer(clock.now() + durationMs, end);
-    if (signal.aborted) end();
-    else signal.addEventListener("abort", end);
-  });
+  return new Promise((resolve) => startWait(clock, durationMs, signal, resolve));
 }
 
 /** Waits for `work`, but no longer than `durationMs` or until the signal is aborted. The work is not canceled. */
-export async function waitAtMost(
+export function waitAtMost(
   clock: Clock,
   durationMs: Millis,
   work: Promise<unknown>,
   signal?: AbortSignal,
 ): Promise<void> {
-  const over = new AbortController();
-  const either = signal === undefined ? over.signal : AbortSignal.any([signal, over.signal]);
-  await Promise.race([work, pause(clock, durationMs, either)]).finally(() => over.abort());
+  return new Promise((resolve, reject) => {
+    void work.catch(reject).then(startWait(clock, durationMs, signal, resolve));
+  });
 }
 
 /**
@@ -44,10 +34,24 @@ export async function settlesWithin(
     isSettled = true;
   });
   for (let left = durationMs; left > 0 && !isSettled && !signal.aborted; left -= stepMs)
-    await waitAtMost(
-      clock,
-      stepMs,
-      orAborted(settled, signal).catch(() => undefined),
-    );
+    await waitAtMost(clock, stepMs, settled, signal);
   return isSettled;
+}
+
+/** Returns a function that ends the wait early. An AbortController for that would cost more than most periodic checks. */
+function startWait(
+  clock: Clock,
+  durationMs: Millis,
+  signal: AbortSignal | undefined,
+  ended: () => void,
+): () => void {
+  const end = (): void => {
+    cancel();
+    signal?.removeEventListener("abort", end);
+    ended();
+  };
+  const cancel = clock.setTimer(clock.now() + durationMs, end);
+  if (signal?.aborted) end();
+  else signal?.addEventListener("abort", end);
+  return end;
 }

@@ -77,7 +77,7 @@ export async function assembleNode(options: AssemblyOptions): Promise<NodeParts>
   const remotes = await Remotes.open(paths.stateFile, flags.join?.addresses);
   // With a token, the addresses date from the join. Without one, they redirect the node.
   if (flags.join?.token && options.entrance === undefined) await remotes.addStored();
-  const storagePlugins = createStoragePlugins(flags, paths, log);
+  const storagePlugins = createStoragePlugins(flags, paths, log, executor);
   const ownSocket = (): string | undefined =>
     supervisor.isServing ? flags.listenControlApi : undefined;
   const members = (): ManagerSupervisor["members"] => supervisor.members;

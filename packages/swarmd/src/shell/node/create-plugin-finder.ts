@@ -2,6 +2,7 @@ import { resolve } from "node:path";
 import type { Millis } from "../../core/lib/time.ts";
 import { systemClock } from "../base/clock.ts";
 import type { Logger } from "../base/log.ts";
+import { RevisionCache } from "../base/revision-cache.ts";
 import { engineSocketOf, type SwarmdFlags } from "../base/swarmd-flags.ts";
 import { withinLimit } from "../base/within-limit.ts";
 import type { StatePaths } from "../identity/state-dir/state-paths.ts";
@@ -10,6 +11,7 @@ import type { StoragePlugin } from "../plugins/csi/storage-plugin.ts";
 import { StoragePlugins } from "../plugins/csi/storage-plugins.ts";
 import { PluginFinder } from "../plugins/plugin-finder.ts";
 import { Engine } from "../worker/docker/engine.ts";
+import type { Executor } from "../worker/executor/port.ts";
 
 /** Timeout for listing the engine's storage plugins, which delays the node's description. */
 const listLimitMs: Millis = 2000;
@@ -26,9 +28,12 @@ export function createStoragePlugins(
   flags: SwarmdFlags,
   paths: StatePaths,
   log: Logger,
+  executor: Pick<Executor, "engineRevision">,
 ): StoragePlugins {
   const engine = new Engine(engineSocketOf(flags));
-  const ofEngine = () => withinLimit(askEngine(engine, listStoragePlugins), listLimitMs);
+  const listed = new RevisionCache<readonly StoragePlugin[]>();
+  const list = () => withinLimit(askEngine(engine, listStoragePlugins), listLimitMs);
+  const ofEngine = () => listed.get(executor.engineRevision, list);
   // The path must be absolute, because plugins have their own working directory.
   const volumeDir = resolve(paths.worker, "volumes");
   return new StoragePlugins({ socketDir: flags.csiDir, volumeDir, ofEngine, log });

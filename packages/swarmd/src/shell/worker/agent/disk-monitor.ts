@@ -1,6 +1,8 @@
 // Finds a disk that rejects writes or hangs. One probe runs at a time, because a hung one occupies one of libuv's threads.
 
-import { constants, realpath, statfs, writeFile } from "node:fs/promises";
+import { writeFile } from "node:fs";
+import { constants, realpath, statfs } from "node:fs/promises";
+import { promisify } from "node:util";
 import type { HostFault } from "@swarmkit/spec/fitness";
 import { isEqual } from "../../../core/lib/equal.ts";
 import type { Millis } from "../../../core/lib/time.ts";
@@ -12,6 +14,9 @@ import { readKernelFile } from "../executor/kernel-file.ts";
 const unnamedFile = 0o20000000 | constants.O_DIRECTORY | constants.O_WRONLY;
 /** A full disk is reported as pressure, and a missing or forbidden directory says nothing about its disk. */
 const diskErrors: readonly unknown[] = ["EROFS", "EIO", "ESTALE", "ENOTCONN"];
+
+/** The version in `fs/promises` takes twice the CPU time. */
+const write = promisify(writeFile);
 
 const probeIntervalMs: Millis = 5000;
 const hungMs: Millis = 10_000;
@@ -90,9 +95,12 @@ async function probeDisk(
   flush: boolean,
 ): Promise<"writable" | "unwritable" | "read-only-view" | "unknown"> {
   try {
-    // Network file systems have no unnamed files, but this call reaches their server.
-    await statfs(directory);
-    await writeFile(directory, "probe", { flag: unnamedFile, mode: 0o600, flush });
+    const options = { flag: unnamedFile as never, mode: 0o600, flush };
+    await write(directory, "probe", options).catch(async (error: unknown) => {
+      // Network file systems have no unnamed files, but this call reaches their server.
+      await statfs(directory);
+      throw error;
+    });
     return "writable";
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;

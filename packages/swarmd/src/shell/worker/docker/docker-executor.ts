@@ -6,10 +6,10 @@ import { isContainerAttachment } from "@swarmkit/spec/container-attachment";
 import type { HostFault } from "@swarmkit/spec/fitness";
 import { isGatewayTask } from "@swarmkit/spec/gateway";
 import type { Permission } from "@swarmkit/spec/policies";
-import type { ContainerInfo, NetworkInspectInfo } from "dockerode";
+import type { ContainerInfo, NetworkInspectInfo, PluginInfo } from "dockerode";
 import type { Clock } from "../../base/clock.ts";
 import type { Logger } from "../../base/log.ts";
-import { RevisionCache } from "../../base/revision-cache.ts";
+import { type Revision, RevisionCache } from "../../base/revision-cache.ts";
 import type { LogRecords } from "../../log-search/records.ts";
 import { listTasksWithFiles, removeFiles } from "../executor/memory-files.ts";
 import type {
@@ -91,6 +91,7 @@ type EngineFacts = readonly [
   info: DockerInfo,
   configNetworks: readonly NetworkInspectInfo[],
   layerDirectory: string | undefined,
+  plugins: readonly PluginInfo[],
 ];
 
 /** Runs tasks as containers on this host's Docker Engine. */
@@ -181,12 +182,21 @@ export class DockerExecutor implements Executor {
     });
     if (networks !== undefined) this.networks = networks;
     this.#localNetworks = new LocalNetworks(this.#engine, networks);
-    this.shared = new SharedEngine(this.#engine, () => this.#nodeId);
+    this.shared = new SharedEngine(
+      this.#engine,
+      () => this.#nodeId,
+      () => this.engineRevision,
+    );
   }
 
   get faults(): readonly HostFault[] {
     const kind = this.#monitor.fault;
     return [kind ? { kind, detail: "" } : [], this.#startCheck.fault ?? []].flat();
+  }
+
+  get engineRevision(): Revision {
+    const revisions = [this.#events.revision, this.#resourceEvents.revision];
+    return revisions.includes(undefined) ? undefined : revisions.join();
   }
 
   watchFaults(listener: () => void): void {
@@ -195,11 +205,7 @@ export class DockerExecutor implements Executor {
   }
 
   async describe(): Promise<ExecutorDescription> {
-    // The plugins are never cached, because that request shows whether the engine responds.
-    const [[info, networks, layers], plugins] = await Promise.all([
-      this.#readFacts(),
-      this.#engine.plugins(),
-    ]);
+    const [info, networks, layers, plugins] = await this.#readFacts();
     this.#monitor.info = info;
     this.#layerDirectory = layers ?? this.#layerDirectory;
     this.dataDirectories = [...new Set([info.DockerRootDir, this.#layerDirectory ?? []].flat())];
@@ -234,15 +240,15 @@ export class DockerExecutor implements Executor {
         info,
         this.#engine.listNetworksOf(configOnlyDriver),
         info.then(findLayerDirectory),
+        this.#engine.plugins(),
       ]);
     });
   }
 
   /** Once all networks are in use, that holds until a container or a network changes. */
   async #removeUnusedNetworks(driver: string): Promise<void> {
-    const revisions = [this.#events.revision, this.#resourceEvents.revision];
     await this.#cleanup.get(
-      revisions.includes(undefined) ? undefined : revisions.join(),
+      this.engineRevision,
       async () => (await this.#localNetworks.removeUnused(driver)) === 0 || undefined,
     );
   }

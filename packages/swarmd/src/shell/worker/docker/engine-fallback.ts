@@ -6,8 +6,8 @@ import { judgeUnreportedExit } from "../../../core/agent/unreported-exit.ts";
 import { mayComplete } from "../../../core/container/pod-lifecycle.ts";
 import type { Millis } from "../../../core/lib/time.ts";
 import { abortReason } from "../../base/abort-reason.ts";
-import type { Clock } from "../../base/clock.ts";
-import { pause } from "../../base/pause.ts";
+import type { CancelTimer, Clock } from "../../base/clock.ts";
+import { orAborted } from "../../base/or-aborted.ts";
 import { ExecutorError, type TaskExit, UnhealthyError } from "../executor/port.ts";
 import type { ContainerProcess } from "./container-process.ts";
 import { type EngineMonitor, engineTickMs } from "./engine-monitor.ts";
@@ -126,18 +126,22 @@ export class EngineFallback {
     const { clock, monitor } = this.#options;
     const over = new AbortController();
     const either = AbortSignal.any([signal, over.signal]);
-    const watch = async (): Promise<Verdict> => {
-      for (;;) {
-        if (this.#deadSince === undefined) await monitor.nextTick(either);
-        else await pause(clock, engineTickMs, either);
-        either.throwIfAborted();
-        const verdict = judge();
-        if (verdict !== undefined) return verdict;
-      }
+    const { promise: judged, resolve } = Promise.withResolvers<Verdict>();
+    let cancelTimer: CancelTimer | undefined;
+    const check = (): Verdict | undefined => {
+      cancelTimer?.();
+      const verdict = judge();
+      if (verdict !== undefined) resolve(verdict);
+      else if (this.#deadSince !== undefined)
+        cancelTimer = clock.setTimer(clock.now() + engineTickMs, check);
+      return verdict;
     };
+    const unwatch = monitor.onTick(check);
     try {
-      return judge() ?? (await Promise.race([ask(either), watch()]));
+      return check() ?? (await Promise.race([ask(either), orAborted(judged, either)]));
     } finally {
+      unwatch();
+      cancelTimer?.();
       over.abort(abortReason);
     }
   }

@@ -39,7 +39,7 @@ export class EngineMonitor {
   readonly #clock: Clock;
   readonly #signal: AbortSignal;
   #listener: (() => void) | undefined;
-  #tick = Promise.withResolvers<void>();
+  readonly #tasks = new Set<() => void>();
   #doubt = Promise.withResolvers<void>();
   #contact: keyof typeof hungMs = "none";
   #isSlow = false;
@@ -64,12 +64,10 @@ export class EngineMonitor {
       await this.#probe();
       await pause(this.#clock, engineTickMs, this.#signal);
       if (this.fault !== undefined) continue;
-      const doubt = Promise.allSettled([orAborted(this.#doubt.promise, this.#signal)]);
       for (let ms = engineTickMs; ms < probeIntervalMs; ms += processCheckMs) {
         if (ms > engineTickMs) this.#wakeTasks();
-        await waitAtMost(this.#clock, processCheckMs, doubt);
+        await waitAtMost(this.#clock, processCheckMs, this.#doubt.promise, this.#signal);
       }
-      this.#doubt.resolve();
     }
   }
 
@@ -98,9 +96,13 @@ export class EngineMonitor {
     if (isUp === false && !timeout.aborted) this.#set("engine-stopped");
   }
 
-  /** Resolves at the next process check, or within `engineTickMs` unless the engine is responding. All tasks share this timer. */
-  nextTick(signal: AbortSignal): Promise<void> {
-    return orAborted(this.#tick.promise, signal);
+  /**
+   * Calls `check` at each process check, and every `engineTickMs` unless the engine is responding, until the returned
+   * function is called. All tasks share this timer.
+   */
+  onTick(check: () => void): () => void {
+    this.#tasks.add(check);
+    return () => this.#tasks.delete(check);
   }
 
   #ask(signal: AbortSignal): Promise<boolean> {
@@ -129,18 +131,18 @@ export class EngineMonitor {
   }
 
   #wakeTasks(): void {
-    this.#tick.resolve();
-    this.#tick = Promise.withResolvers();
+    for (const check of this.#tasks) check();
   }
 
   #set(fault: EngineFault | undefined): void {
     if (fault === undefined && !this.#isSlow) this.#contact = "made";
     if (fault === "engine-stopped") this.stoppedAt = this.#clock.now();
     this.#engine.setHung(fault !== undefined && this.#isSlow);
+    if (fault !== this.fault) {
+      this.fault = fault;
+      this.changedAt = this.#clock.now();
+      this.#listener?.();
+    }
     this.#wakeTasks();
-    if (fault === this.fault) return;
-    this.fault = fault;
-    this.changedAt = this.#clock.now();
-    this.#listener?.();
   }
 }

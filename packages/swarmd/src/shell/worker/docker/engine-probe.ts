@@ -1,6 +1,5 @@
 // Tests whether dockerd and containerd respond. Each probe reconnects, because an engine that is shutting down
 // refuses new connections but still serves open ones.
-import { get } from "node:http";
 import { connect } from "node:net";
 import { setTimeout as delay } from "node:timers/promises";
 import type { Millis } from "../../../core/lib/time.ts";
@@ -21,17 +20,26 @@ export async function probeEngine(
   // `/version` calls containerd, but also runs two programs, so it is avoided where possible.
   const path = containerdSocket && (await greets(containerdSocket)) ? "/_ping" : "/version";
   for (;;) {
-    const error = await new Promise<NodeJS.ErrnoException | undefined>((resolve) => {
-      get({ socketPath, path, signal, agent: false }, (response) => {
-        response.resume();
-        resolve(undefined);
-      }).on("error", resolve);
-    });
+    const error = await request(socketPath, path, signal);
     if (ownShortages.has(error?.code)) throw error;
     if (error?.code !== "EAGAIN") return error === undefined;
     // The engine is listening, but its backlog is full.
     await delay(backlogRetryMs, undefined, { signal });
   }
+}
+
+/** Returns the error, if any. Node's HTTP client would take several times the CPU time to parse an unused response. */
+function request(
+  socketPath: string,
+  path: string,
+  signal: AbortSignal,
+): Promise<NodeJS.ErrnoException | undefined> {
+  const socket = connect({ path: socketPath, signal });
+  socket.write(`GET ${path} HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n`);
+  return new Promise<NodeJS.ErrnoException | undefined>((resolve) => {
+    socket.on("data", () => resolve(undefined)).on("error", resolve);
+    socket.on("end", () => resolve(new Error("closed without a response")));
+  }).finally(() => socket.destroy());
 }
 
 /** A gRPC server sends its HTTP/2 settings as soon as it accepts a connection. */

@@ -1,6 +1,7 @@
 // Several nodes can share one engine: the nodes of a quickstart, a node that rejoined under a new ID, or swarmd next to
 // a dockerd in swarm mode. Container labels identify the owning node.
 
+import { type Revision, RevisionCache } from "../../base/revision-cache.ts";
 import { removeFiles } from "../executor/memory-files.ts";
 import type { ForeignTrace, SharedHost } from "../executor/port.ts";
 import { taskLabels } from "./container-config.ts";
@@ -16,8 +17,15 @@ const socketPathDefault = "/var/run/docker.sock";
 export class SharedEngine implements SharedHost {
   readonly #engine: Engine;
   readonly #ownNodeId: () => string | undefined;
+  readonly #revision: () => Revision;
+  readonly #traces = new RevisionCache<readonly ForeignTrace[]>();
 
-  constructor(engine: Engine, ownNodeId: () => string | undefined) {
+  constructor(
+    engine: Engine,
+    ownNodeId: () => string | undefined,
+    revision: () => Revision = () => undefined,
+  ) {
+    this.#revision = revision;
     this.#engine = engine;
     this.#ownNodeId = ownNodeId;
   }
@@ -26,6 +34,18 @@ export class SharedEngine implements SharedHost {
   async list(): Promise<readonly ForeignTrace[]> {
     const own = this.#ownNodeId();
     if (own === undefined) return [];
+    const traces = await this.#traces.get(this.#revision(), () => this.#listAll());
+    const others = traces.filter(({ nodeId, taskId }) => ![own, ""].includes(nodeId) && taskId);
+    if (others.length === 0) return [];
+    const { Swarm } = await this.#engine.info();
+    // A task with sidecars has several containers, and concurrent removals of one task would conflict.
+    const byTask = new Map<string, ForeignTrace>();
+    for (const trace of others)
+      if (!byTask.get(trace.taskId)?.isRunning) byTask.set(trace.taskId, trace);
+    return [...byTask.values()].filter(({ nodeId }) => nodeId !== Swarm?.NodeID);
+  }
+
+  async #listAll(): Promise<readonly ForeignTrace[]> {
     const containers = await this.#engine.listContainers([]);
     const traces = containers
       .filter(({ Labels }) => taskLabels.mark in Labels)
@@ -37,14 +57,7 @@ export class SharedEngine implements SharedHost {
     // An attachment does not count as running, because `stopCommand` does not apply to it.
     for (const { nodeId, taskId } of await findLanEndpoints(this.#engine, containers))
       traces.push({ nodeId, taskId, isRunning: false });
-    const others = traces.filter(({ nodeId, taskId }) => ![own, ""].includes(nodeId) && taskId);
-    if (others.length === 0) return [];
-    const { Swarm } = await this.#engine.info();
-    // A task with sidecars has several containers, and concurrent removals of one task would conflict.
-    const byTask = new Map<string, ForeignTrace>();
-    for (const trace of others)
-      if (!byTask.get(trace.taskId)?.isRunning) byTask.set(trace.taskId, trace);
-    return [...byTask.values()].filter(({ nodeId }) => nodeId !== Swarm?.NodeID);
+    return traces;
   }
 
   async remove({ nodeId, taskId }: ForeignTrace): Promise<void> {

@@ -32,6 +32,7 @@ import type { HostFault } from "@swarmkit/spec/fitness";
 import type { TaskFile } from "../../../core/container/task-files.ts";
 import type { UsageCounters } from "../../../core/usage/usage.ts";
 import type { NetworkFacts } from "../../base/metrics/metrics.ts";
+import type { Revision } from "../../base/revision-cache.ts";
 import type { ExecutorKind } from "../../base/swarmd-flags.ts";
 import type { LogEntry, LogRecords } from "../../log-search/records.ts";
 import type { NameKeeper, VolumeEngine, VolumeKeeper } from "./volume-engine.ts";
@@ -236,6 +237,8 @@ export interface Executor {
   watch?(listener: () => void): void;
   /** Calls `listener` when a volume is created, mounted, unmounted or removed, and without a name if events were lost. */
   watchVolumes?(listener: (name: string | undefined) => void): void;
+  /** Changes with every event of the engine's tasks, networks, volumes and plugins. */
+  readonly engineRevision?: Revision;
   /** Calls `listener` after a change that managers should learn of before the next periodic `describe`. */
   watchDescription?(listener: () => void): void;
   /** Called after swarmd has created the unix socket at `path`, so that containers that mount the old file get the new one. */
