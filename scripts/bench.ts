@@ -22,6 +22,7 @@ import {
 } from "./bench/faults/options.ts";
 import { measureFaults } from "./bench/faults.ts";
 import { measureGateway } from "./bench/gateway.ts";
+import { measureIdleCpu } from "./bench/idle-cpu.ts";
 import { measureIdleCron } from "./bench/idle-cron.ts";
 import { measureIdleMemory } from "./bench/idle-memory.ts";
 import { measureImageLookups } from "./bench/image-lookups.ts";
@@ -95,6 +96,7 @@ const alone: Readonly<Record<string, Measure<LonePlace>>> = {
   failover: paired(measureFailover),
   faults: measureFaults,
   gateway: measureGateway,
+  "idle-cpu": measureIdleCpu,
   "idle-cron": measureIdleCron,
   "image-push": measureImagePush,
   "killed-deployments": measureKilledDeployments,
@@ -121,7 +123,7 @@ const alone: Readonly<Record<string, Measure<LonePlace>>> = {
 
 const partNames: readonly string[] = [...Object.keys(shared), ...Object.keys(alone)];
 /** Excluded by default because each takes about ten minutes or more. */
-const onlyWhenNamed: readonly string[] = ["churn", "faults", "killed-deployments"];
+const onlyWhenNamed: readonly string[] = ["churn", "faults", "idle-cpu", "killed-deployments"];
 /** The benchmarks that support --baseline. */
 const pairedNames: readonly string[] = [
   "failover",

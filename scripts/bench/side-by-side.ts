@@ -7,7 +7,7 @@ import { runOrThrow, waitUntil } from "../lib/base/run.ts";
 import { skip } from "../lib/base/skip.ts";
 import { isOnPath } from "../lib/debian/debian-packages.ts";
 import { ContainerHosts, productionHeartbeat } from "../lib/hosts/container-hosts.ts";
-import { executableOf, listHostProcesses } from "../lib/hosts/host-processes.ts";
+import { executableOf, listHostProcesses, parentOf } from "../lib/hosts/host-processes.ts";
 import { hasNetworkLabFor } from "../lib/hosts/network-lab.ts";
 import { ensureTestImage } from "../lib/images/test-image.ts";
 import type { LocalNode } from "../lib/swarm/local-node.ts";
@@ -91,20 +91,22 @@ export async function compareIdle({ sides, signal }: SideBySide): Promise<readon
     role,
     hosts: mapPair(sides, ({ hosts }) => {
       const list = (): readonly string[] => listHostProcesses(hosts.engine(role));
-      const swarmd = list().filter((pid) => executableOf(pid) === process.execPath);
+      const [main] = list().filter((pid) => executableOf(pid) === process.execPath);
+      const swarmd = (): readonly string[] =>
+        list().filter((pid) => pid === main || String(parentOf(Number(pid))) === main);
       return { swarmd, readCpu: watchCpu(list), memory: [] as number[] };
     }),
   }));
   for (let sample = 0; sample < memorySamples; sample += 1) {
     await pause(idleMs / memorySamples, undefined, { signal });
     for (const { memory, swarmd } of watched.flatMap(({ hosts }) => hosts))
-      memory.push(readMemoryMib(swarmd));
+      memory.push(readMemoryMib(swarmd()));
   }
   return watched.flatMap(({ hosts, role }) => {
     const memory = mapPair(hosts, (host) => host.memory);
     const cpu = mapPair(hosts, ({ readCpu }) => [readCpu()]);
     return [
-      ...comparePair(`idle ${role}, RSS of swarmd`, "MiB", memory),
+      ...comparePair(`idle ${role}, RSS of swarmd and its helpers`, "MiB", memory),
       ...comparePair(`idle ${role}, CPU of the host`, "%", cpu),
     ];
   });

@@ -20,8 +20,8 @@ export async function startSwarm(
   program: "swarmd" | "Docker",
   network: Network,
   signal: AbortSignal,
+  tag: string = `e${program[0]}${network[0]}`.toLowerCase(),
 ): Promise<Cluster> {
-  const tag = `e${program[0]}${network[0]}`.toLowerCase();
   const isDocker = program === "Docker";
   const hosts = isDocker
     ? await ContainerHosts.startDocker(tag, ["manager"])
