@@ -79,7 +79,8 @@ describe.runIf(isPossible)(what, () => {
 
   test("a repair leaves the rules as they were, so that an idle node finds no drift", async () => {
     await hosts.local.nodes[1].waitUntilReady();
-    const list = (flags = "") => on("one", `nft ${flags} list chain inet swarmkit-senders overlay`);
+    const chains = ["arriving", "overlay"].map((it) => `list chain inet swarmkit-senders ${it}`);
+    const list = (flags = "") => on("one", chains.map((it) => `nft ${flags} ${it}`).join("; "));
     const [rules, handles] = [await list(), await list("--handle")];
     await on("one", "iptables -A FORWARD -j DROP");
     await hosts.until("a repair", async () => `${(await list("--handle")) !== handles}`, /true/);

@@ -58,6 +58,8 @@ export const releaseLines: readonly string[] = [
 /**
  * Returns the rules for a DNS server on this address, leaving the list of names unchanged. Queries from a container
  * without a redirect are all held, because they come from the engine's resolver, which has no other upstream server.
+ *
+ * Every packet of the network passes `arriving`, so its first rules start with an address, the cheapest match.
  */
 export function standbyScript(address: string): string {
   const chains = ["serving", "query", "response", "turn-back", "hold"];
@@ -108,7 +110,7 @@ table ${table} {
     tcp sport set 53 goto turn-back
   }
   chain arriving {
-    iifname ${releaseInterface} ip daddr ${holdAddress} ip daddr set ${address} notrack accept
+    ip daddr ${holdAddress} iifname ${releaseInterface} ip daddr set ${address} notrack accept
     ip daddr != ${address} accept
     ip saddr @redirected udp sport ${engineResolverPort} notrack goto response
     ip saddr @redirected tcp sport ${engineResolverPort} notrack goto response

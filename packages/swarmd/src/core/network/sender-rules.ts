@@ -76,17 +76,18 @@ export function sendersScript(
   const ipv6Ports = tunnels.filter(({ source }) => isIpv6(source)).map(({ port }) => port);
   if (ipv6Ports.length > 0)
     ours.push(`udp dport ${setOf(ipv6Ports)} exthdr frag exists goto overlay`);
+  const ports = setOf(tunnels.map(({ port }) => port));
   const known = families.flatMap(({ family }) => {
     const own = hosts.filter((host) => isIpv6(host) === (family === "ip6"));
-    return own.length === 0 ? [] : `${family} saddr ${setOf(own)} accept`;
+    return own.length === 0 ? [] : `udp dport ${ports} ${family} saddr ${setOf(own)} accept`;
   });
   const answer = `${isEcho(echoReply)} ${field(at.secret, secretBytes)} 0x${secret}`;
   const intervalMs = challengeIntervalMs(listChallenges(networks).size);
   const recentSeconds = Math.ceil((recentChallenges * intervalMs) / 1000);
   const chains = {
-    arriving: ours,
+    // Nearly all packets come from a known address, which is accepted whatever the VXLAN ID.
+    arriving: [...known, ...ours],
     overlay: [
-      ...known,
       ...families.flatMap(({ family, suffix }) => [
         `${answer} update @answered${suffix} { ${family} saddr } update @recent${suffix} { ${family} saddr timeout ${recentSeconds}s } drop`,
         `${family} saddr @answered${suffix} accept`,
