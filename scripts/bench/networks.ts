@@ -4,16 +4,17 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { join } from "node:path";
 import { describeError, say } from "../lib/base/run.ts";
+import { hasProgramsFor } from "../lib/debian/test-programs.ts";
 import { whyNoNetworkLab } from "../lib/hosts/network-lab.ts";
-import { previousCommit } from "../lib/swarm/previous-release.ts";
 import type { Place } from "./managers.ts";
+import { withBaselinePaths } from "./networks/baseline-paths.ts";
 import { compareWithRelease } from "./networks/before-after.ts";
-import { TwoHosts, type Way } from "./networks/two-hosts.ts";
+import { measureThroughput, type NetworkPath } from "./networks/throughput.ts";
+import { TwoHosts } from "./networks/two-hosts.ts";
 import type { Figure } from "./report.ts";
-import { ratios, summarize } from "./statistics.ts";
+import { median, ratios, summarize } from "./statistics.ts";
 
-/** Long enough for TCP to reach the capacity of the path. */
-const streamMs = 3000;
+const transfersPerRound = 8;
 const connectMs = 800;
 const endpointCount = 5000;
 const changesPerRound = 10;
@@ -29,47 +30,52 @@ export async function measureNetworks(
     say(`SKIPPED: networks: ${why}.`);
     return [];
   }
+  if (!hasProgramsFor("networks", ["iperf3"])) return [];
   if (baseline !== undefined) return await compareWithRelease(baseline, rounds, signal);
   const endpoints = await measureEndpoints(rounds, signal);
   const hosts = await TwoHosts.start().catch((error: unknown) => {
     say(`SKIPPED: cross-host paths, which require Docker Engine (${describeError(error)}).`);
   });
   if (hosts === undefined) return endpoints;
-  const ways = await measureWays(hosts, rounds, signal).finally(() => hosts.destroy());
-  return [...ways, ...endpoints, ...(await compareWithRelease(previousCommit, rounds, signal))];
+  const paths = await withBaselinePaths((baselines) =>
+    measurePaths(hosts, baselines, rounds, signal),
+  ).finally(() => hosts.destroy());
+  return [...paths, ...endpoints];
 }
 
 type Series = Map<string, number[]>;
 
-async function measureWays(
+async function measurePaths(
   hosts: TwoHosts,
+  baselines: readonly NetworkPath[],
   rounds: number,
   signal: AbortSignal,
 ): Promise<readonly Figure[]> {
-  const { across: ours, within } = await hosts.listWays();
-  const across = [...(await hosts.addReferenceWays()), ...ours];
+  const { across, within } = await hosts.listPaths();
   const [streams, connects, firstAnswers]: [Series, Series, number[]] = [new Map(), new Map(), []];
-  const measure = async (
+  const record = async (
     series: Series,
-    kind: "stream" | "connect",
     place: string,
-    ways: readonly Way[],
+    paths: readonly NetworkPath[],
+    measure: (path: NetworkPath) => Promise<number>,
   ): Promise<void> => {
-    for (const way of ways) {
+    for (const path of paths) {
       signal.throwIfAborted();
-      const figure = await hosts.measure(kind, way, kind === "stream" ? streamMs : connectMs);
-      const key = `${way.name}, ${place}`;
-      series.set(key, [...(series.get(key) ?? []), figure]);
+      const key = `${path.name}, ${place}`;
+      series.set(key, [...(series.get(key) ?? []), await measure(path)]);
     }
   };
+  // Alternate the order, so that changes in machine load affect all paths equally.
+  const inTurn = (turn: number, paths: readonly NetworkPath[]): readonly NetworkPath[] =>
+    turn % 2 === 0 ? paths.toReversed() : paths;
+  for (let turn = 1; turn <= rounds * transfersPerRound; turn += 1) {
+    await record(streams, "two hosts", inTurn(turn, [...baselines, ...across]), measureThroughput);
+    await record(streams, "one host", inTurn(turn, within), measureThroughput);
+  }
+  const fromTask = across.filter(({ name }) => name !== "mesh");
+  const connect = (path: NetworkPath) => hosts.measure("connect", path, connectMs);
   for (let round = 1; round <= rounds; round += 1) {
-    // Alternate the order, so that changes in machine load affect all paths equally.
-    const inTurn = (ways: readonly Way[]): readonly Way[] =>
-      round % 2 === 0 ? [...ways].reverse() : ways;
-    await measure(streams, "stream", "two hosts", inTurn(across));
-    await measure(streams, "stream", "one host", inTurn(within));
-    const called = across.filter(({ name }) => name === "task to task" || name.startsWith("serv"));
-    await measure(connects, "connect", "two hosts", inTurn(called));
+    await record(connects, "two hosts", inTurn(round, fromTask), connect);
     firstAnswers.push(await hosts.measureFirstAnswer(round));
   }
   return [
@@ -86,36 +92,43 @@ async function measureWays(
 function toStreamFigures(streams: Series): readonly Figure[] {
   const rates = [...streams].map(([name, values]) => ({
     name,
-    unit: "MiB/s",
-    summary: summarize(values.map((value) => value / bytesPerMib)),
+    unit: "MiB/CPU s",
+    summary: summarizeRounds(values.map((value) => value / bytesPerMib)),
   }));
-  const compare = (way: string, place: string, baseline: string): Figure => ({
-    name: `${way} / ${baseline}, ${place}`,
+  const compare = (path: string, place: string, baseline: string): Figure => ({
+    name: `${path} / ${baseline}, ${place}`,
     unit: "×",
-    summary: summarize(
-      ratios(streams.get(`${way}, ${place}`) ?? [], streams.get(`${baseline}, ${place}`) ?? []),
+    summary: summarizeRounds(
+      ratios(streams.get(`${path}, ${place}`) ?? [], streams.get(`${baseline}, ${place}`) ?? []),
     ),
   });
   return [
     ...rates,
-    compare("VXLAN alone", "two hosts", "host to host"),
-    compare("task to task", "two hosts", "VXLAN alone"),
+    compare("plain VXLAN", "two hosts", "host to host"),
+    compare("Docker's overlay", "two hosts", "plain VXLAN"),
+    compare("task to task", "two hosts", "plain VXLAN"),
     compare("task to task", "two hosts", "Docker's overlay"),
-    compare("service address", "two hosts", "VXLAN alone"),
-    compare("mesh", "two hosts", "VXLAN alone"),
-    compare("service address", "one host", "task to task"),
+    compare("virtual IP", "two hosts", "plain VXLAN"),
+    compare("mesh", "two hosts", "plain VXLAN"),
+    compare("virtual IP", "one host", "task to task"),
     compare("mesh", "one host", "task to task"),
   ];
 }
 
+/** A round's value is the median of its transfers. */
+function summarizeRounds(values: readonly number[]): Figure["summary"] {
+  const rounds = Map.groupBy(values, (_, index) => Math.floor(index / transfersPerRound));
+  return summarize([...rounds.values()].map(median));
+}
+
 function toConnectFigures(connects: Series): readonly Figure[] {
   const direct = connects.get("task to task, two hosts") ?? [];
-  const served = connects.get("service address, two hosts") ?? [];
+  const served = connects.get("virtual IP, two hosts") ?? [];
   return [
     { name: "new connections, task to task", unit: "1/s", summary: summarize(direct) },
-    { name: "new connections, service address", unit: "1/s", summary: summarize(served) },
+    { name: "new connections, virtual IP", unit: "1/s", summary: summarize(served) },
     {
-      name: "service address / task to task",
+      name: "virtual IP / task to task",
       unit: "×",
       summary: summarize(ratios(served, direct)),
     },

@@ -5,6 +5,7 @@ import { buildBaseline, comparePair, orderOfSides, type Pair } from "../baseline
 import type { Figure } from "../report.ts";
 import { summarize } from "../statistics.ts";
 import type { Memory } from "./swarmd-memory.ts";
+import { measureThroughput } from "./throughput.ts";
 import { TwoHosts } from "./two-hosts.ts";
 
 const tasksCount = 50;
@@ -12,7 +13,6 @@ const tasksCount = 50;
 const settleMs = 20_000;
 const memoryIntervalMs = 2000;
 const dnsMs = 2000;
-const streamMs = 2000;
 const bytesPerMib = 1024 ** 2;
 
 interface Rate {
@@ -24,7 +24,7 @@ interface Rate {
 const rates: readonly Rate[] = [
   dnsRate("service name", "server"),
   dnsRate("external name", "server.example.test"),
-  streamRate("service address"),
+  streamRate("virtual IP"),
   streamRate("mesh"),
 ];
 
@@ -108,9 +108,9 @@ function dnsRate(kind: string, name: string): Rate {
 
 function streamRate(name: string): Rate {
   const measure = async (hosts: TwoHosts): Promise<number> => {
-    const way = (await hosts.listWays()).across.find((other) => other.name === name);
-    if (way === undefined) throw new Error(`the hosts have no path called ${name}`);
-    return (await hosts.measure("stream", way, streamMs)) / bytesPerMib;
+    const path = (await hosts.listPaths()).across.find((other) => other.name === name);
+    if (path === undefined) throw new Error(`the hosts have no path called ${name}`);
+    return (await measureThroughput(path)) / bytesPerMib;
   };
-  return { name: `throughput, ${name}`, unit: "MiB/s", measure };
+  return { name: `throughput, ${name}`, unit: "MiB/CPU s", measure };
 }

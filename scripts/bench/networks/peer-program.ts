@@ -1,9 +1,7 @@
-// A TCP client and server, run in different networks to measure the path between them. The server sends the data, as is
-// typical.
-// Modes: `serve PORT`, `stream ADDRESS PORT MS`, `connect ADDRESS PORT MS`, `first ADDRESS PORT MS`
-import { connect, createServer, type Socket } from "node:net";
+// A TCP client and server, run in different networks to measure the path between them.
+// Modes: `serve PORT`, `connect ADDRESS PORT MS`, `first ADDRESS PORT MS`
+import { connect, createServer } from "node:net";
 
-const chunk = Buffer.alloc(1024 * 1024);
 /** The number of concurrent connections. */
 const callersCount = 16;
 const retryMs = 2;
@@ -11,39 +9,13 @@ const retryMs = 2;
 const [mode = "", ...words] = process.argv.slice(2);
 const [host = "", port = 0, durationMs = 0] = [words[0], Number(words[1]), Number(words[2])];
 
-/** For the request `s`, streams data until the client disconnects. Responds to any other request with one byte. */
+/** Responds to a request with one byte. */
 function serve(own: number): void {
   const server = createServer((socket) => {
     socket.on("error", () => undefined);
-    socket.once("data", (question) => {
-      if (question.toString() === "s") send(socket);
-      else socket.write("!");
-    });
+    socket.once("data", () => socket.write("!"));
   });
   server.listen(own, () => process.stdout.write("ready\n"));
-}
-
-function send(socket: Socket): void {
-  socket.write(chunk, (error) => {
-    if (!error) send(socket);
-  });
-}
-
-/** Returns bytes per second, measured after a warm-up of a quarter of the duration for TCP slow start. */
-async function stream(): Promise<number> {
-  let [bytes, startMs] = [0, 0];
-  const callback = (count: number): boolean => {
-    bytes += count;
-    return true;
-  };
-  const socket = connect({ host, port, onread: { buffer: Buffer.alloc(chunk.length), callback } });
-  socket.write("s");
-  await new Promise((resolve) => setTimeout(resolve, durationMs / 4));
-  [bytes, startMs] = [0, performance.now()];
-  await new Promise((resolve) => setTimeout(resolve, durationMs));
-  const rate = bytes / ((performance.now() - startMs) / 1000);
-  socket.destroy();
-  return rate;
 }
 
 /** Returns new connections per second, each with one request and response. */
@@ -88,7 +60,7 @@ function ask(): Promise<void> {
   });
 }
 
-const measures = { stream, connect: countConnections, first: waitForAnswer };
+const measures = { connect: countConnections, first: waitForAnswer };
 if (mode === "serve") serve(Number(words[0]));
 else {
   const figure = await measures[mode as keyof typeof measures]();

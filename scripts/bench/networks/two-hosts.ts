@@ -3,11 +3,11 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { join } from "node:path";
 import type { Timestamp } from "../../../packages/proto/gen/types.ts";
-import { run, runOrThrow, say } from "../../lib/base/run.ts";
+import { runOrThrow } from "../../lib/base/run.ts";
 import { ContainerHosts, productionHeartbeat } from "../../lib/hosts/container-hosts.ts";
 import { startUpstream } from "../../lib/hosts/dns-upstream.ts";
-import { dockerCaller, dockerServer, startDockerOverlay } from "./docker-overlay.ts";
 import { type Memory, readSwarmdMemory } from "./swarmd-memory.ts";
+import { type NetworkPath, streamPort } from "./throughput.ts";
 
 const program = join(import.meta.dirname, "peer-program.ts");
 const questionsProgram = join(import.meta.dirname, "questions-program.ts");
@@ -16,22 +16,12 @@ const [near, far] = ["one", "two"] as const;
 const port = 5001;
 /** The service's published port on the routing mesh. */
 const publishedPort = 8001;
-/** From the range reserved for benchmarks (RFC 2544), to avoid conflicts. */
-const bareAddresses = { [near]: "198.18.0.1", [far]: "198.18.0.2" } as const;
 const firstAnswerMsMax = 50_000;
 /** A mock DNS server on a third machine. */
 const upstream = "192.0.2.53";
 const files = { "resolv.conf": `nameserver ${upstream}\n` };
 /** The server and one client. */
 const workerTasksCount = 2;
-
-/** A network path: where the client runs, and the address that it connects to. */
-export interface Way {
-  readonly name: string;
-  readonly launcher: readonly string[];
-  readonly address: string;
-  readonly port: number;
-}
 
 export class TwoHosts {
   readonly #hosts: ContainerHosts;
@@ -61,35 +51,20 @@ export class TwoHosts {
   }
 
   /** Lists the paths between the hosts and within one host. */
-  async listWays(): Promise<Readonly<Record<"across" | "within", readonly Way[]>>> {
+  async listPaths(): Promise<Readonly<Record<"across" | "within", readonly NetworkPath[]>>> {
     const service = await this.#resolve("server");
     const task = await this.#resolve("tasks.server");
-    const fromTask = async (name: string): Promise<readonly Way[]> => {
-      const launcher = await this.#hosts.launcherOf(`caller-${name}`);
+    const server = await this.#hosts.launcherOf("server");
+    const from = async (host: string): Promise<readonly NetworkPath[]> => {
+      const client = await this.#hosts.launcherOf(`caller-${host}`);
+      const { address, launcher } = this.#hosts.engine(host);
       return [
-        { name: "task to task", launcher, address: task, port },
-        { name: "service address", launcher, address: service, port },
+        { name: "task to task", client, server, address: task },
+        { name: "virtual IP", client, server, address: service },
+        { name: "mesh", client: launcher, server, address, port: publishedPort },
       ];
     };
-    const mesh = (name: string): Way =>
-      this.#fromHost(name, "mesh", this.#hosts.engine(name).address, publishedPort);
-    return {
-      across: [...(await fromTask(near)), mesh(near)],
-      within: [...(await fromTask(far)), mesh(far)],
-    };
-  }
-
-  /** Adds baseline paths that bypass swarmd: direct, plain VXLAN, and Docker's overlay network. */
-  async addReferenceWays(): Promise<readonly Way[]> {
-    for (const name of [near, far]) await this.#addBareVxlan(name);
-    await this.#serve(this.#hosts.engine(far).launcher);
-    await startDockerOverlay(this.#hosts, { worker: near, manager: far, image });
-    await this.#serve(await this.#hosts.launcherOf(dockerServer));
-    return [
-      this.#fromHost(near, "host to host", this.#hosts.engine(far).address),
-      this.#fromHost(near, "VXLAN alone", bareAddresses[far]),
-      await this.#findDockerWay(),
-    ];
+    return { across: await from(near), within: await from(far) };
   }
 
   /** Adds tasks until the worker has `count`. Each looks up a name, as an application does when it starts. */
@@ -123,15 +98,14 @@ export class TwoHosts {
     return Number(stdout);
   }
 
-  /** Returns bytes per second for `stream`, and connections per second for `connect`. */
+  /** Returns connections per second for `connect`, and the time of the first response for `first`. */
   async measure(
-    kind: "stream" | "connect" | "first",
-    way: Omit<Way, "name">,
+    kind: "connect" | "first",
+    { address, client, port: to = port }: Omit<NetworkPath, "name" | "server">,
     durationMs: number,
   ): Promise<number> {
-    const { address, launcher } = way;
-    const [first = "", ...words] = [...launcher, process.execPath, program, kind, address];
-    const { stdout } = await runOrThrow(first, [...words, String(way.port), String(durationMs)]);
+    const [first = "", ...words] = [...client, process.execPath, program, kind, address];
+    const { stdout } = await runOrThrow(first, [...words, String(to), String(durationMs)]);
     return Number(stdout);
   }
 
@@ -144,7 +118,7 @@ export class TwoHosts {
     const [name, published] = [`late-${round}`, 8100 + round];
     const answering = ["sh", "-c", "exec nc -ll -p 80 -e cat"];
     const [answeredAtMs] = await Promise.all([
-      this.measure("first", { address, launcher, port: published }, firstAnswerMsMax),
+      this.measure("first", { address, client: launcher, port: published }, firstAnswerMsMax),
       this.#create(name, far, "--publish", `${published}:80`, image, ...answering),
     ]);
     const [task] = await this.#hosts.local.list<ListedTask>("service", "ps", name);
@@ -155,7 +129,7 @@ export class TwoHosts {
 
   async #prepare(): Promise<void> {
     await this.#hosts.local.mustCtl("network", "create", "back");
-    const published = ["--publish", `${publishedPort}:${port}`];
+    const published = ["--publish", `${publishedPort}:${streamPort}`];
     await this.#create("server", far, "--network", "back", ...published, image, "sleep", "100000");
     for (const name of [near, far]) {
       await this.#create(`caller-${name}`, name, "--network", "back", image, "sleep", "100000");
@@ -165,38 +139,12 @@ export class TwoHosts {
     this.#servers.push(await startUpstream(await this.#hosts.launcherOutside(), [upstream]));
   }
 
-  #fromHost(host: string, name: string, address: string, to = port): Way {
-    return { name, launcher: this.#hosts.engine(host).launcher, address, port: to };
-  }
-
-  async #findDockerWay(): Promise<Way> {
-    const launcher = await this.#hosts.launcherOf(dockerCaller);
-    const address = await this.#hosts.addressOf(dockerServer);
-    return { name: "Docker's overlay", launcher, address, port };
-  }
-
   async #create(name: string, host: string, ...words: readonly string[]): Promise<void> {
     const where = ["--constraint", `node.hostname==${host}`];
     await this.#hosts.local.mustCtl("service", "create", "--name", name, ...where, ...words);
   }
 
-  async #addBareVxlan(name: typeof near | typeof far): Promise<void> {
-    const remote = this.#hosts.engine(name === near ? far : near).address;
-    const ip = (...words: readonly string[]) => this.#hosts.runOn(name, "ip", ...words);
-    const kind = ["type", "vxlan", "id", "77", "dstport", "4799", "remote", remote];
-    await ip("link", "add", "bare", ...kind, "dev", "eth0");
-    await ip("addr", "add", `${bareAddresses[name]}/24`, "dev", "bare");
-    await ip("link", "set", "bare", "up");
-  }
-
-  /** Starts a server that uses CUBIC, the Linux default, regardless of the host's congestion control setting. */
   async #serve(launcher: readonly string[]): Promise<void> {
-    const [enter = "", ...rest] = [...launcher, "sysctl", "-qw"];
-    const { status } = await run(enter, [...rest, "net.ipv4.tcp_congestion_control=cubic"]);
-    if (status !== 0)
-      say(
-        "networks: CUBIC is not allowed on this machine; using its configured congestion control",
-      );
     const [first = "", ...words] = [...launcher, process.execPath, program, "serve", String(port)];
     const server = spawn(first, words, { stdio: ["ignore", "pipe", "inherit"] });
     this.#servers.push(server);
