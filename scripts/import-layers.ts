@@ -205,7 +205,7 @@ export const layers: readonly Layer[] = [
       "pino",
       "prom-client",
     ],
-    mayImportTypes: [`${core}/usage`],
+    mayImportTypes: [`${core}/model`, `${core}/usage`],
   },
   {
     path: `${shell}/dns`,

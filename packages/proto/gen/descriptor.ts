@@ -476,7 +476,11 @@ export const messages: Readonly<Record<string, string>> = {
 3 slot uint64
 4 source string
 5 hostname string
-6 id_shift string`,
+6 id_shift string
+7 tree BackupTree`,
+  BackupTree: `swarmkit.extension.v1.BackupTree
+1 snapshot_id string
+2 bytes uint64`,
   BlacklistedCertificate: `docker.swarmkit.v1.BlacklistedCertificate
 1 expiry Timestamp`,
   BlobData: `swarmkit.extension.v1.BlobData

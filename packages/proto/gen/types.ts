@@ -722,6 +722,15 @@ export interface BackupFile extends Message {
   readonly hostname: string;
   /** The host's `UID.GID` of a container's root. Empty for a command's output, and if it was not recorded. */
   readonly idShift: string;
+  /** Set if the volume was saved as files. `path` then has only a note that names their snapshot. */
+  readonly tree?: BackupTree | undefined;
+}
+
+/** A volume's files, for `restic restore`. */
+export interface BackupTree extends Message {
+  readonly snapshotId: string;
+  /** About the size that the volume's archive would have. */
+  readonly bytes: number;
 }
 
 /** The certificate of a removed node, which is rejected until it expires. */
@@ -5526,6 +5535,7 @@ export interface MessageTypes {
   readonly AwaitDrainedResponse: AwaitDrainedResponse;
   readonly BackupEntry: BackupEntry;
   readonly BackupFile: BackupFile;
+  readonly BackupTree: BackupTree;
   readonly BlacklistedCertificate: BlacklistedCertificate;
   readonly BlobData: BlobData;
   readonly BlobReference: BlobReference;

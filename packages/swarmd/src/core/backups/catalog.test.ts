@@ -1,7 +1,13 @@
 import type { BackupEntry } from "@swarmkit/proto/types";
 import { expect, test } from "vitest";
 import { createPrng } from "../lib/prng.ts";
-import { type ResticSnapshot, readCatalog, toTags } from "./catalog.ts";
+import {
+  listSnapshotIds,
+  type ResticSnapshot,
+  readCatalog,
+  toTags,
+  toTreeTags,
+} from "./catalog.ts";
 
 const pieces = [..."ab0=,% \t\n./@é🙂", "x\u00a0x", "%2C", "%25", "%C2", "slot=9"];
 
@@ -56,5 +62,31 @@ test("a backup is read back with any names, and is complete only if it has all o
       else if (files.length > 0) incomplete.push({ ...head, files });
     }
     expect(readCatalog(snapshots)).toEqual({ complete, incomplete });
+  }
+});
+
+test("a tree counts only with its receipt, and every snapshot belongs to one entry", () => {
+  const head = { id: "b", service: "db", method: "live" };
+  const states = ["", "tree", "receipt", "archive", "tree receipt", "tree archive"];
+  for (const pair of states.flatMap((one) => states.map((other) => [one, other]))) {
+    const snapshots = pair.flatMap((state, slot) => {
+      const file = { path: `/${slot}`, slot };
+      const tags = {
+        tree: toTreeTags(head, file),
+        receipt: toTags(head, { ...file, tree: { bytes: 5 } }, 2),
+        archive: toTags(head, file, 2),
+      };
+      // Earlier releases would count the tree as a file.
+      expect(tags.tree.join()).not.toContain("files=");
+      return (state.match(/\w+/g) ?? []).map((it) => ({ id: it + slot, tags: tags[it] }));
+    });
+    const { complete, incomplete } = readCatalog(snapshots);
+    const entries = [...complete, ...incomplete];
+    const isWhole = pair.every((it) => /archive|tree receipt/.test(it));
+    expect(complete.map(({ files }) => files.map(({ tree }) => tree?.snapshotId))).toEqual(
+      isWhole ? [pair.map((it, slot) => (it === "tree receipt" ? `tree${slot}` : undefined))] : [],
+    );
+    expect(entries.flatMap(listSnapshotIds).sort()).toEqual(snapshots.map(({ id }) => id).sort());
+    expect(new Set(entries.map(({ id }) => id)).size).toBe(entries.length);
   }
 });

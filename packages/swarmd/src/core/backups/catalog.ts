@@ -3,6 +3,8 @@
 import type { BackupEntry, BackupFile } from "@swarmkit/proto/types";
 import type { Millis } from "../lib/time.ts";
 
+export const treeTag = "format=tree";
+
 export interface ResticSnapshot {
   readonly id: string;
   readonly timeMs: Millis;
@@ -30,7 +32,7 @@ export function toTags(backup: BackupHead, file: FileHead, fileCount: number): r
   const { id, service, method, epoch, lineage, generation, rule, isUnscheduled, sizes } = backup;
   const { path, slot, source, hostname, idShift: shift = "" } = file;
   const fields = { service, stack: backup.stack, backup: id, method, epoch, files: fileCount };
-  const origin = { slot, source, node: hostname, shift };
+  const origin = { slot, source, node: hostname, shift, tree: file.tree?.bytes };
   const history = {
     lineage,
     generation,
@@ -46,10 +48,25 @@ export function toTags(backup: BackupHead, file: FileHead, fileCount: number): r
     .map(([key, value]) => `${key}=${encode(String(value))}`);
 }
 
+/** Earlier releases ignore a tree, because it has no `files` tag. */
+export function toTreeTags(backup: BackupHead, file: FileHead): readonly string[] {
+  return [...toTags(backup, file, 0), treeTag];
+}
+
+export function listSnapshotIds({ files }: BackupEntry): readonly string[] {
+  return files.flatMap(({ snapshotId, tree }) => [snapshotId, ...(tree ? [tree.snapshotId] : [])]);
+}
+
+interface Part {
+  readonly snapshot: ResticSnapshot;
+  readonly tag: (key: string) => string;
+}
+
 /** Ignores the snapshots that others have saved. */
 export function readCatalog(snapshots: readonly ResticSnapshot[]): Catalog {
-  const tagged = snapshots.map((snapshot) => ({ snapshot, tag: readTags(snapshot) }));
-  const ours = tagged.filter(({ tag }) => tag("backup") !== "" && tag("files") !== "");
+  const ours = snapshots
+    .map((snapshot) => ({ snapshot, tag: readTags(snapshot) }))
+    .filter((it) => it.tag("backup") !== "" && (it.tag("files") !== "" || isTree(it)));
   const sizes = Object.fromEntries(
     ours.flatMap(({ tag }) =>
       tag("sizes")
@@ -60,35 +77,60 @@ export function readCatalog(snapshots: readonly ResticSnapshot[]): Catalog {
   const complete: BackupEntry[] = [];
   const incomplete: BackupEntry[] = [];
   for (const [id, parts] of Map.groupBy(ours, ({ tag }) => tag("backup"))) {
-    const files = parts.map(({ snapshot, tag }) => ({
-      snapshotId: snapshot.id,
-      path: `/${tag("file")}`,
-      slot: Number(tag("slot")),
-      source: tag("source"),
-      hostname: tag("node"),
-      idShift: tag("shift"),
-    }));
-    const [{ snapshot, tag }] = parts as [(typeof parts)[number]];
-    const isComplete = new Set(files.map(({ path }) => path)).size === Number(tag("files"));
-    (isComplete ? complete : incomplete).push({
-      id,
-      service: tag("service"),
-      stack: tag("stack"),
-      method: tag("method"),
-      timeMs: snapshot.timeMs,
-      epoch: Number(tag("epoch")),
-      lineage: tag("lineage"),
-      generation: Number(tag("generation")),
-      rule: tag("rule"),
-      isUnscheduled: tag("unscheduled") !== "",
-      bytes: Number(sizes[id]) || 0,
-      isForeign: false,
-      isLost: false,
-      isPinned: false,
-      files,
+    const entry = toEntry(parts[0] as Part, Number(sizes[id]) || 0);
+    const trees = parts.filter(isTree).map(toFile);
+    const counted = parts.filter((it) => !isTree(it));
+    const files = counted.flatMap((part): BackupFile | [] => {
+      const [file, bytes] = [toFile(part), Number(part.tag("tree"))];
+      if (bytes === 0) return file;
+      const tree = trees.find(({ path }) => path === file.path);
+      return tree ? { ...file, tree: { snapshotId: tree.snapshotId, bytes } } : [];
     });
+    if (new Set(files.map(({ path }) => path)).size !== Number(counted[0]?.tag("files"))) {
+      incomplete.push({ ...entry, files: parts.map(toFile) });
+      continue;
+    }
+    complete.push({ ...entry, files });
+    // An archive has taken the place of such a tree, which expires like any other remainder.
+    for (const file of trees)
+      if (!files.some(({ tree }) => tree?.snapshotId === file.snapshotId))
+        incomplete.push({ ...entry, id: file.snapshotId.slice(0, 12), files: [file] });
   }
   return { complete: complete.sort((left, right) => left.timeMs - right.timeMs), incomplete };
+}
+
+function isTree({ snapshot }: Part): boolean {
+  return snapshot.tags?.includes(treeTag) ?? false;
+}
+
+function toFile({ snapshot, tag }: Part): BackupFile {
+  return {
+    snapshotId: snapshot.id,
+    path: `/${tag("file")}`,
+    slot: Number(tag("slot")),
+    source: tag("source"),
+    hostname: tag("node"),
+    idShift: tag("shift"),
+  };
+}
+
+function toEntry({ snapshot, tag }: Part, bytes: number): Omit<BackupEntry, "files"> {
+  return {
+    id: tag("backup"),
+    service: tag("service"),
+    stack: tag("stack"),
+    method: tag("method"),
+    timeMs: snapshot.timeMs,
+    epoch: Number(tag("epoch")),
+    lineage: tag("lineage"),
+    generation: Number(tag("generation")),
+    rule: tag("rule"),
+    isUnscheduled: tag("unscheduled") !== "",
+    bytes,
+    isForeign: false,
+    isLost: false,
+    isPinned: false,
+  };
 }
 
 function readTags({ tags }: ResticSnapshot): (key: string) => string {

@@ -11,7 +11,7 @@ import type { ReadView } from "../store/types.ts";
 export type DataIds = Readonly<Record<string, string>>;
 
 /** A file that has shrunk by more than this factor has probably lost its data. */
-const shrinkFactorMax = 10;
+export const shrinkFactorMax = 10;
 
 /** `sizes` are those of the previous backup. `errorOutput` is undefined unless the file is a dump. */
 export function checkSize(

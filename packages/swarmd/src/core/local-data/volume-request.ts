@@ -24,6 +24,7 @@ const audited = {
   freeze: false,
   handover: true,
   snapshot: true,
+  save: true,
   restore: true,
   unused: false,
   track: false,

@@ -8,6 +8,7 @@ import type { Replica } from "../../core/replica/replica.ts";
 import type { Commit } from "../../core/store/types.ts";
 import type { ManagerFacts } from "../base/metrics/meter.ts";
 import { chooseOwnAddress } from "../base/own-address.ts";
+import type { TreeRepository } from "../base/tree-repository.ts";
 import { lostLogError } from "../identity/state-dir/raft-state.ts";
 import { ManagerApi } from "./api/manager-api.ts";
 import { assembleManager, type ManagerParts } from "./assemble-manager.ts";
@@ -122,6 +123,11 @@ export class Manager {
   /** A counter that increases while the log makes progress; undefined while the log is not running. */
   get raftProgress(): number | undefined {
     return this.#isStopped ? undefined : this.#raft?.progress;
+  }
+
+  openRepository(signal: AbortSignal): TreeRepository | undefined {
+    const { repository } = this.#parts.leaderServices;
+    return repository.openTrees(AbortSignal.any([signal, this.#stopping.signal]));
   }
 
   members(): readonly ClusterMember[] {

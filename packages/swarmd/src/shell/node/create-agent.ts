@@ -92,6 +92,7 @@ export async function createAgent(parts: NodeParts, options: NodeAgentOptions): 
       }),
     handOver: () => entry.handOver(),
     exchangeTargets: await listTargets(parts, options),
+    openRepository: supervisor.openRepository,
     openLeases: () => openLeases(parts, log),
     callForVolume: (request) => storage.perform(request),
     log,

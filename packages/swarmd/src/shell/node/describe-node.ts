@@ -5,6 +5,7 @@ import { deploymentsFeature } from "@swarmkit/spec/deployments";
 import { reportedLabels } from "@swarmkit/spec/labels";
 import { withNodeAddresses } from "@swarmkit/spec/overlay";
 import { directoriesFeature, isCdiName, leaderFeatures } from "@swarmkit/spec/policies";
+import { backupTreesFeature } from "../../core/model/backup-trees.ts";
 import { withSwarmdVersion } from "@swarmkit/spec/swarmd-version";
 import { logSearchFeature } from "../../core/log-search/sources.ts";
 import { standaloneLabel } from "../../core/model/engine-support.ts";
@@ -61,6 +62,7 @@ export async function describeNode(
       admissionFeature,
       deploymentsFeature,
       directoriesFeature,
+      backupTreesFeature,
     ].join(","),
     ...(options.floatingIp && { [reportedLabels.floatingIp]: options.floatingIp }),
     ...(flags.listenUsers && { [reportedLabels.listenUsers]: formatHostPort(flags.listenUsers) }),

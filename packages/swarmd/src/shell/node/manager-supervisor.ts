@@ -1,11 +1,13 @@
 // Runs a manager in this process while the node's certificate has the manager role. Promotion and demotion do not
 // interrupt running tasks (swarmkit node/node.go, superviseManager).
+
 import type { Millis } from "../../core/lib/time.ts";
 import type { ClusterMember } from "../../core/model/cluster-member.ts";
 import type { Clock } from "../base/clock.ts";
 import { SwarmdError } from "../base/errors.ts";
 import type { Logger } from "../base/log.ts";
 import { waitAtMost } from "../base/pause.ts";
+import type { OpenRepository } from "../base/tree-repository.ts";
 import type { SecurityConfig } from "../identity/security-config.ts";
 
 /** How long to wait for a worker certificate after removal from the Raft group (SwarmKit: 16 s). */
@@ -18,6 +20,7 @@ export interface SupervisedManager {
   start(listening: () => void): Promise<"serving" | "uninitialized">;
   /** The Raft members, once the manager has started. */
   members(): readonly ClusterMember[];
+  readonly openRepository: OpenRepository;
   /** Transfers leadership and stops. Must be called even if the manager did not start. */
   stop(): Promise<void>;
 }
@@ -73,6 +76,9 @@ export class ManagerSupervisor {
   get members(): readonly ClusterMember[] | undefined {
     return this.#isServing ? this.#manager?.members() : undefined;
   }
+
+  readonly openRepository: OpenRepository = (signal) =>
+    this.#isServing ? this.#manager?.openRepository(signal) : undefined;
 
   /** Resolves when the first manager has created its control socket, and at the latest with `firstStart`. */
   get firstListen(): Promise<void> {

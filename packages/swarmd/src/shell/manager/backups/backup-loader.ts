@@ -3,7 +3,7 @@ import type { Task } from "@swarmkit/proto/types";
 import { isTerminal } from "@swarmkit/spec";
 import { findPresetWarning } from "@swarmkit/spec/backups";
 import type { VolumeInspection } from "@swarmkit/spec/local-data";
-import type { SlotTarget } from "../../../core/backups/restore-plan.ts";
+import type { SlotTarget, TargetVolume } from "../../../core/backups/restore-plan.ts";
 import {
   adviseOnLoader,
   findLoaderTask,
@@ -15,7 +15,9 @@ import { isNodeLost, mayRun } from "../../../core/records/task-liveness.ts";
 import type { ReadView } from "../../../core/store/types.ts";
 import { messageOf } from "../../base/message-of.ts";
 import { pause } from "../../base/pause.ts";
+import type { VolumeCall } from "../local-data/node-volumes.ts";
 import { type JobContext, volumesOn } from "./job-context.ts";
+import { loadTree } from "./load-tree.ts";
 import { TaskCommand } from "./task-command.ts";
 
 /** A database stops reading a dump while it builds an index. */
@@ -100,19 +102,14 @@ export class BackupLoader {
   }
 
   async #stage(target: SlotTarget): Promise<void> {
-    const { restic, signal } = this.#context;
+    const { signal } = this.#context;
     const node = volumesOn(this.#context, target);
     const staged = new Map<string, string>();
     this.staged.set(target.slot, staged);
-    for (const { name: volume, source: like, archive } of target.volumes) {
+    for (const wanted of target.volumes) {
+      const { name: volume, archive } = wanted;
       const bytesBefore = this.loadedBytes;
-      const source = archive && {
-        query: `archive&${new URLSearchParams({ idShift: archive.idShift })}`,
-        body: this.#count(restic.read(archive)),
-      };
-      const query = like.startsWith("/") ? String(new URLSearchParams({ like })) : "";
-      const call = { volume, operation: "restore", query, ...source } as const;
-      const { staging } = await node.ask<{ staging: string }>(call, signal).catch((error) => {
+      const staging = await this.#fill(target, wanted).catch((error) => {
         throw signal.aborted ? signal.reason : error;
       });
       staged.set(volume, staging);
@@ -120,6 +117,31 @@ export class BackupLoader {
       if (archive && (await node.ask<VolumeInspection>(inspect, signal)).hasFiles)
         this.sizes.set(staging, this.loadedBytes - bytesBefore);
     }
+  }
+
+  /** Returns the new staging volume. */
+  async #fill(
+    target: SlotTarget,
+    { name: volume, source: like, archive }: TargetVolume,
+  ): Promise<string> {
+    const { restic, signal } = this.#context;
+    const stage = async (source: Pick<VolumeCall, "body" | "query">): Promise<string> => {
+      const call = { volume, operation: "restore", ...source } as const;
+      return (await volumesOn(this.#context, target).ask<{ staging: string }>(call, signal))
+        .staging;
+    };
+    if (archive === undefined)
+      return await stage({
+        query: like.startsWith("/") ? String(new URLSearchParams({ like })) : "",
+      });
+    const { idShift, tree } = archive;
+    const extract = (data: AsyncIterable<Uint8Array>): Promise<string> =>
+      stage({ query: `archive&${new URLSearchParams({ idShift })}`, body: this.#count(data) });
+    if (tree === undefined) return await extract(restic.read(archive));
+    const bytesAfter = this.loadedBytes + tree.bytes;
+    const staging = await loadTree(this.#context, { tree, idShift, target, volume, extract });
+    this.loadedBytes = bytesAfter;
+    return staging;
   }
 
   /** Returns the command's error, and when it began by the node's clock. Other failures are thrown, because another attempt would not help. */

@@ -8,6 +8,7 @@ import {
   resticDownloadAdvice,
 } from "@swarmkit/spec/backups";
 import { nameSome } from "@swarmkit/spec/parse";
+import { listSnapshotIds } from "../../../core/backups/catalog.ts";
 import { type CheckJob, changeCheck, findCheck } from "../../../core/backups/check-job.ts";
 import { listVanished, recordRemoval } from "../../../core/backups/expiry.ts";
 import { checkWriter } from "../../../core/backups/lineage.ts";
@@ -166,9 +167,8 @@ export class CheckRun {
         ({ id }) =>
           lostIds.includes(id) || (old.imagelessIds.includes(id) && old.abandonedIds.includes(id)),
       )
-      .filter(({ files }) =>
-        files.every((it) => it.path === imagesFile || !snapshotIds.includes(it.snapshotId)),
-      )
+      .map((it) => ({ ...it, files: it.files.filter(({ path }) => path !== imagesFile) }))
+      .filter((it) => !listSnapshotIds(it).some((id) => snapshotIds.includes(id)))
       .map(({ id }) => id);
     const known = new Set([...old.healedIds, ...old.lostIds]);
     const healedIds = this.#complete
@@ -179,9 +179,7 @@ export class CheckRun {
   }
 
   #findBackups(snapshotIds: readonly string[]): readonly BackupEntry[] {
-    return this.#backups.filter(({ files }) =>
-      files.some((it) => snapshotIds.includes(it.snapshotId)),
-    );
+    return this.#backups.filter((it) => listSnapshotIds(it).some((id) => snapshotIds.includes(id)));
   }
 
   get #stored(): CheckRecord {

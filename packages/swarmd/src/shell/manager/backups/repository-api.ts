@@ -1,6 +1,6 @@
 // Serves the requests that need the backup repository itself, and performs the planner's jobs.
 import { randomBytes } from "node:crypto";
-import { join } from "node:path";
+import { join, resolve } from "node:path";
 import type { EnableBackupsRequest, RecoveryKit } from "@swarmkit/proto/types";
 import { checkVariables, type KitVariables, swarmKey } from "@swarmkit/spec/backups";
 import { findCluster } from "@swarmkit/spec/swarm-state";
@@ -25,10 +25,12 @@ import type { Logger } from "../../base/log.ts";
 import { messageOf } from "../../base/message-of.ts";
 import { pause } from "../../base/pause.ts";
 import { RefusalError, unwrap } from "../../base/refusal-error.ts";
+import type { TreeRepository } from "../../base/tree-repository.ts";
 import type { CatalogContext } from "./catalog-requests.ts";
 import { CheckRun } from "./check-repository.ts";
 import type { JobContext, RepositoryServices } from "./job-context.ts";
 import { Restic } from "./restic.ts";
+import { ResticTrees } from "./restic-trees.ts";
 import { RestoreRun } from "./restore-backup.ts";
 import { restoreImages } from "./restore-images.ts";
 import { BackupRun } from "./save-backup.ts";
@@ -100,6 +102,14 @@ export class RepositoryApi {
       this.#log.warn("a backup or restore has failed", { ...fields, error: result.error });
     else this.#log.info("a backup or restore has finished", fields);
     return result;
+  }
+
+  /** For this manager's own agent, whether or not it is the leader. */
+  openTrees(signal: AbortSignal): TreeRepository | undefined {
+    const { paths, store } = this.#services;
+    const kit = findKit(store.view());
+    if (!kit.ok) return undefined;
+    return new ResticTrees(this.#open(kit.value, signal), resolve(paths.restic, "trees"));
   }
 
   async #serve<T>(

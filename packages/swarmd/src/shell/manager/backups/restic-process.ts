@@ -1,6 +1,7 @@
 // Runs one restic command so that it can neither outlive swarmd nor mistake a broken input for a complete one.
 import { spawn } from "node:child_process";
 import { once } from "node:events";
+import { readFileSync } from "node:fs";
 import { createInterface } from "node:readline";
 import type { Readable, Writable } from "node:stream";
 import type { Millis } from "../../../core/lib/time.ts";
@@ -17,31 +18,44 @@ const absent = /^Load\(<data.*(does not exist|no such file)/;
 /** The first line of a frame in Go's stack traces, which restic prints after some errors. */
 const stackFrame = /^(main|runtime|[\w.-]+\/[\w./-]+)\.[\w.()*]+$/;
 const errorCharactersMax = 4000;
+/** A stalled restic still renews its lock. */
+const idleBytesMax = 256 * 1024;
 
 /**
  * restic saves a snapshot when its input ends, whatever the cause. So the shell keeps the pipe open until swarmd confirms
  * the input on descriptor 3. If that descriptor closes first, because swarmd has exited, it kills the process group.
  */
-const withInput = '{ cat && read -r line <&3 || kill -s KILL 0; } | exec nice restic "$@" 3<&-';
+const withInput = '{ cat && read -r line <&3 || kill -s KILL 0; } | exec "$@" 3<&-';
 const withoutInput = `(read -r line <&3; kill -s KILL 0) > /dev/null 2>&1 &
-exec nice restic "$@" 3<&-`;
+exec "$@" 3<&-`;
 
 export interface ResticCall {
   readonly words: readonly string[];
   /** If it throws, restic is killed and the call fails with that error. */
-  readonly input?: AsyncIterable<Uint8Array>;
+  readonly input?: AsyncIterable<Uint8Array> | readonly Uint8Array[];
   readonly directory?: string;
+  /** A command that replaces itself with its further arguments. */
+  readonly launcher?: readonly string[];
   /** How long the command may go without any input or output. */
   readonly idleMs: Millis;
+  /** Whether files and the network count as input and output too. */
+  readonly countsFileIo?: boolean;
   /** How long one request may keep failing. */
   readonly retryMs?: Millis;
   readonly onErrorLine?: (line: string) => void;
   readonly signal: AbortSignal;
 }
 
-/** The message is restic's own, and may contain credentials. */
+/** The message is restic's own, and may contain credentials until `Restic` has masked them. */
 export class ResticError extends Error {
   override readonly name = "ResticError";
+  /** Undefined unless restic has exited by itself. */
+  readonly status: number | undefined;
+
+  constructor(message: string, status?: number) {
+    super(message);
+    this.status = status;
+  }
 }
 
 /** Yields the standard output, and throws at its end unless restic has succeeded. Leaving the loop kills restic. */
@@ -49,12 +63,13 @@ export async function* runRestic(
   call: ResticCall,
   environment: Readonly<Record<string, string>>,
 ): AsyncGenerator<Uint8Array, void, undefined> {
-  const { words, input, directory = "/" } = call;
+  const { words, input, directory = "/", launcher = [] } = call;
+  const command = [...launcher, "nice", "restic", ...words];
   const failure = new AbortController();
   const signal = AbortSignal.any([call.signal, failure.signal]);
   signal.throwIfAborted();
   const child = startAsUsual(() =>
-    spawn("sh", ["-c", input ? withInput : withoutInput, "restic", ...words], {
+    spawn("sh", ["-c", input ? withInput : withoutInput, "restic", ...command], {
       env: environment,
       cwd: directory,
       detached: true,
@@ -75,7 +90,7 @@ export async function* runRestic(
   const kill = (): void => signalGroup(child.pid, "SIGKILL");
   signal.addEventListener("abort", kill, { once: true });
   if (signal.aborted) kill();
-  const watch = new ErrorWatch(stderr, call, (error) => failure.abort(error));
+  const watch = new ErrorWatch(stderr, child.pid, call, (error) => failure.abort(error));
   try {
     if (input === undefined) stdin.end();
     else feed(input, { stdin, lifeline, watch, signal }).catch((error) => failure.abort(error));
@@ -88,7 +103,8 @@ export async function* runRestic(
     }
     const [[status]] = await exited;
     signal.throwIfAborted();
-    if (status !== 0) throw watch.explain(status === 127 ? notInstalled : `exit status ${status}`);
+    if (status !== 0)
+      throw watch.explain(status === 127 ? notInstalled : `exit status ${status}`, status);
   } finally {
     watch.stop();
     failure.abort();
@@ -101,7 +117,7 @@ const notInstalled =
   "it is not installed on this manager; install the package restic on every manager";
 
 async function feed(
-  input: AsyncIterable<Uint8Array>,
+  input: NonNullable<ResticCall["input"]>,
   to: {
     readonly stdin: Writable;
     readonly lifeline: Writable;
@@ -127,13 +143,22 @@ class ErrorWatch {
   readonly #idleTimer: NodeJS.Timeout;
   #text = "";
   #isInTrace = false;
+  #ioBytes = 0;
   /** When each request has failed, by restic's name for it. */
   readonly #failures = new Map<string, readonly Millis[]>();
 
-  constructor(stderr: Readable, call: ResticCall, fail: (error: Error) => void) {
+  constructor(
+    stderr: Readable,
+    pid: number | undefined,
+    call: ResticCall,
+    fail: (error: Error) => void,
+  ) {
     const { idleMs, onErrorLine, retryMs = retryMsMax } = call;
     const stalled = `no progress for ${Math.round(idleMs / 1000)} s`;
-    this.#idleTimer = setTimeout(() => this.isHeldUp || fail(this.explain(stalled)), idleMs);
+    this.#idleTimer = setTimeout(() => {
+      if (call.countsFileIo && this.#hasMovedData(pid)) this.#idleTimer.refresh();
+      else if (!this.isHeldUp) fail(this.explain(stalled));
+    }, idleMs);
     createInterface(stderr).on("line", (line) => {
       this.#isInTrace ||= stackFrame.test(line);
       if (this.#isInTrace) return;
@@ -141,6 +166,18 @@ class ErrorWatch {
       onErrorLine?.(line);
       if (this.#keepsFailing(line, retryMs)) fail(this.explain(stalled));
     });
+  }
+
+  #hasMovedData(pid: number | undefined): boolean {
+    const before = this.#ioBytes;
+    try {
+      const [read, written] = readFileSync(`/proc/${pid}/io`, "utf8").match(/\d+/g) ?? [];
+      this.#ioBytes = Number(read) + Number(written);
+      return this.#ioBytes - before > idleBytesMax;
+    } catch {
+      // This kernel keeps no count.
+      return true;
+    }
   }
 
   #keepsFailing(line: string, retryMs: Millis): boolean {
@@ -164,7 +201,7 @@ class ErrorWatch {
     clearTimeout(this.#idleTimer);
   }
 
-  explain(fallback: string): ResticError {
+  explain(fallback: string, status?: number): ResticError {
     const lines = this.#text.split(/[\r\n]+/).filter((line) => line.trim() !== "");
     const fatal = lines.findLast((line) => /Fatal: |already locked/.test(line));
     const causes = [
@@ -172,6 +209,9 @@ class ErrorWatch {
       fatal ?? lines.at(-1),
     ];
     const text = fallback === notInstalled ? "" : [...new Set(causes.filter(Boolean))].join("; ");
-    return new ResticError(text.replace(/Fatal: |, retrying after [\w.]+/g, "") || fallback);
+    return new ResticError(
+      text.replace(/Fatal: |, retrying after [\w.]+/g, "") || fallback,
+      status,
+    );
   }
 }

@@ -1,6 +1,7 @@
 // The restic commands that find and remove damage. Checks bypass the cache, which has intact copies of damaged files.
 import { mkdir, rm, truncate, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
+import { treeTag } from "../../../core/backups/catalog.ts";
 import { argumentsMax, type Restic, silentMs } from "./restic.ts";
 import { Damage } from "./restic-damage.ts";
 import type { ResticCall } from "./restic-process.ts";
@@ -32,7 +33,7 @@ export class ResticRepair {
     return damage.evidence === "" ? damage : await this.#checkOnce(flags);
   }
 
-  /** Returns the IDs of the snapshots whose ID or root tree has one of the prefixes. */
+  /** Returns the IDs of the snapshots whose ID, or that of a directory in them, has one of the prefixes. */
   async findSnapshots(prefixes: readonly string[]): Promise<readonly string[]> {
     if (prefixes.length === 0) return [];
     // Only the cache can still tell what a damaged snapshot was.
@@ -40,10 +41,31 @@ export class ResticRepair {
       words: ["snapshots", "--json", "--no-lock"],
       idleMs: silentMs,
     });
-    const snapshots: readonly { id: string; tree: string }[] = JSON.parse(listed) ?? [];
+    const snapshots: readonly { id: string; tree: string; tags?: string[] }[] =
+      JSON.parse(listed) ?? [];
+    const hasTrees = snapshots.some(({ tags }) => tags?.includes(treeTag));
+    const all = [...prefixes, ...(hasTrees ? await this.#findOwners(prefixes) : [])];
     return snapshots
-      .filter(({ id, tree }) => prefixes.some((it) => id.startsWith(it) || tree.startsWith(it)))
+      .filter(({ id, tree }) => all.some((it) => id.startsWith(it) || tree.startsWith(it)))
       .map(({ id }) => id);
+  }
+
+  /** restic reports damage for the directory that has it, which is the root in all snapshots but trees. */
+  async #findOwners(prefixes: readonly string[]): Promise<ReadonlySet<string>> {
+    const left = prefixes.map((id) => (id.length < 64 ? id.slice(0, 8) : id));
+    const owners = new Set<string>();
+    while (left.length > 0) {
+      const words = [
+        "find",
+        "--json",
+        `--tag=${treeTag}`,
+        "--tree",
+        ...left.splice(0, argumentsMax),
+      ];
+      for (const [, id = ""] of (await this.#read(words)).matchAll(/"snapshot":"(\w+)"/g))
+        owners.add(id);
+    }
+    return owners;
   }
 
   /** Replaces the packs with their intact blobs. Needs restic 0.17. */

@@ -5,7 +5,12 @@ import { join } from "node:path";
 import { countBulkData } from "@swarmkit/proto/bulk-data";
 import type { BackupEntry, BackupFile } from "@swarmkit/proto/types";
 import { type KitVariables, redactLocation, resticDownloadAdvice } from "@swarmkit/spec/backups";
-import { type Catalog, type ResticSnapshot, readCatalog } from "../../../core/backups/catalog.ts";
+import {
+  type Catalog,
+  listSnapshotIds,
+  type ResticSnapshot,
+  readCatalog,
+} from "../../../core/backups/catalog.ts";
 import type { Millis } from "../../../core/lib/time.ts";
 import { readBody } from "../../base/read-body.ts";
 import { Damage } from "./restic-damage.ts";
@@ -17,7 +22,7 @@ const checkMs: Millis = 25_000;
 const releaseMs: Millis = 10_000;
 const listMs: Millis = 2 * 60_000;
 /** A database can take minutes before it writes the first byte of a dump. */
-const streamIdleMs: Millis = 10 * 60_000;
+export const streamIdleMs: Millis = 10 * 60_000;
 /** For the commands that print nothing while they work. */
 export const silentMs: Millis = 12 * 3_600_000;
 const outputBytesMax = 256 * 1024 * 1024;
@@ -93,11 +98,16 @@ export class Restic {
   }
 
   /** Saves no snapshot unless the input ends without an error. */
-  async save(head: SnapshotHead, path: string, input: AsyncIterable<Uint8Array>): Promise<void> {
-    const words = [...this.#toBackup(head), "--stdin", "--stdin-filename", path.slice(1)];
-    // The input can be read only once, so a lock must not fail the first attempt.
-    if (!this.#hasUnlocked) await this.unlock();
-    await this.run({ words, input, idleMs: streamIdleMs });
+  async save(
+    head: SnapshotHead,
+    path: string,
+    input: NonNullable<ResticCall["input"]>,
+  ): Promise<void> {
+    const words = [...this.toBackup(head), "--stdin", "--stdin-filename", path.slice(1)];
+    const unlocks = Array.isArray(input);
+    // A stream can be read only once, so a lock must not fail the first attempt.
+    if (!unlocks && !this.#hasUnlocked) await this.unlock();
+    await this.run({ words, input, idleMs: streamIdleMs }, { unlocks });
   }
 
   /** `rereads` ignores the previous snapshot, since restic fails if that one lacks data. */
@@ -108,7 +118,7 @@ export class Restic {
     { rereads }: { readonly rereads?: boolean } = {},
   ): Promise<void> {
     const words = [
-      ...this.#toBackup(head),
+      ...this.toBackup(head),
       ...(rereads ? ["--force"] : []),
       "--exclude",
       exclude,
@@ -117,8 +127,9 @@ export class Restic {
     await this.run({ words, directory, idleMs: silentMs }, { unlocks: true });
   }
 
-  async *read({ snapshotId, path }: BackupFile): AsyncGenerator<Uint8Array, void, undefined> {
-    const words = ["dump", "--no-lock", snapshotId, path];
+  /** For a tree, the output only proves that its contents are readable, and must not be restored. */
+  async *read({ snapshotId, path, tree }: BackupFile): AsyncGenerator<Uint8Array, void, undefined> {
+    const words = ["dump", "--no-lock", ...(tree ? [tree.snapshotId, "/"] : [snapshotId, path])];
     for await (const chunk of this.#readData(words, streamIdleMs)) {
       countBulkData(chunk);
       yield chunk;
@@ -137,7 +148,7 @@ export class Restic {
   }
 
   async forget(backups: readonly BackupEntry[]): Promise<void> {
-    const ids = backups.flatMap(({ files }) => files.map(({ snapshotId }) => snapshotId));
+    const ids = backups.flatMap(listSnapshotIds);
     while (ids.length > 0) {
       const words = ["forget", "--quiet", ...ids.splice(0, argumentsMax)];
       await this.run({ words, idleMs: streamIdleMs }, { unlocks: true });
@@ -153,7 +164,7 @@ export class Restic {
     return `--host=${this.#kit["SWARM_ID"] ?? ""}${isRecovered ? ".recovered" : ""}`;
   }
 
-  #toBackup({ lineage, timeMs, tags }: SnapshotHead): readonly string[] {
+  toBackup({ lineage, timeMs, tags }: SnapshotHead): readonly string[] {
     const time = new Date(timeMs).toISOString().slice(0, 19).replace("T", " ");
     return [
       "backup",
@@ -168,7 +179,6 @@ export class Restic {
 
   /** The cache would hide damage that a recovery on a new host runs into. */
   async *#readData(words: readonly string[], idleMs: Millis): AsyncGenerator<Uint8Array> {
-    const { onReadFailure, signal } = this.#options;
     const damage = new Damage();
     try {
       yield* this.stream({
@@ -177,11 +187,16 @@ export class Restic {
         onErrorLine: (line) => damage.read(line),
       });
     } catch (error) {
-      // Missing data proves nothing, because a prune may have moved it meanwhile.
-      const isProven = damage.evidence.includes("verification failed");
-      if (!signal.aborted) await onReadFailure?.(isProven ? this.mask(damage.evidence) : "");
+      await this.reportReadFailure(damage.evidence);
       throw error;
     }
+  }
+
+  async reportReadFailure(evidence: string): Promise<void> {
+    const { onReadFailure, signal } = this.#options;
+    // Missing data proves nothing, because a prune may have moved it meanwhile.
+    const isProven = evidence.includes("verification failed");
+    if (!signal.aborted) await onReadFailure?.(isProven ? this.mask(evidence) : "");
   }
 
   /** With `unlocks`, the command is repeated if a dead process had left its lock. */
@@ -221,7 +236,8 @@ export class Restic {
       yield* (this.#options.runRestic ?? runRestic)({ ...call, words, signal }, environment);
     } catch (error) {
       if (!(error instanceof ResticError)) throw error;
-      throw new Error(`restic: ${this.mask(error.message)}${this.#hintFor(error.message)}`);
+      const message = `restic: ${this.mask(error.message)}${this.#hintFor(error.message)}`;
+      throw new ResticError(message, error.status);
     } finally {
       if (files && key) await this.#keepHostKey(files);
       if (files) await rm(files, { recursive: true, force: true });

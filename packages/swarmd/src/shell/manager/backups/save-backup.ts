@@ -20,15 +20,20 @@ import {
 import { checkWriter, listHistory, recordWriter } from "../../../core/backups/lineage.ts";
 import { describeRuleLimit, isRepetition } from "../../../core/backups/retention.ts";
 import type { SaveJob } from "../../../core/backups/save-job.ts";
+import { formatReceipt, orderTree } from "../../../core/backups/trees.ts";
 import { listBlobs } from "../../../core/images/pushed-images.ts";
 import { succeed } from "../../../core/lib/outcome.ts";
+import type { SavedTree } from "../../../core/model/backup-trees.ts";
 import { changeDirectories } from "../../../core/records/directories.ts";
+import { messageOf } from "../../base/message-of.ts";
 import { imagesFile, type JobContext, removeStaged, stateFile, volumesOn } from "./job-context.ts";
 import { expireBackups } from "./remove-backups.ts";
 import type { SnapshotHead } from "./restic.ts";
 import { restoreBlobs } from "./restore-images.ts";
 import { TaskCommand } from "./task-command.ts";
 import { Trailer } from "./trailer.ts";
+
+const causeCharactersMax = 300;
 
 export class BackupRun {
   readonly #context: JobContext;
@@ -55,7 +60,7 @@ export class BackupRun {
       this.#job = { ...this.#job, head: { ...head, isUnscheduled: true } };
     this.#fileCount = plan?.slots.flatMap(({ files }) => files).length ?? 0;
     const omitted = plan === undefined ? await this.#saveSwarm(catalog) : plan.warning;
-    for (const slot of plan?.slots ?? []) await this.#saveSlot(slot);
+    for (const slot of plan?.slots ?? []) await this.#saveSlot(slot, catalog);
     this.#warnings.add(describeRuleLimit(catalog, head));
     const kept = this.#isDamaged
       ? damageWarning
@@ -103,7 +108,7 @@ export class BackupRun {
     return missingCount === 0 ? "" : "some pushed images are incomplete; see 'swarmctl image ls'";
   }
 
-  async #saveSlot(slot: SlotSource): Promise<void> {
+  async #saveSlot(slot: SlotSource, catalog: Catalog): Promise<void> {
     const { callNode, signal, store } = this.#context;
     const { exec, files } = slot;
     const node = volumesOn(this.#context, slot);
@@ -143,6 +148,7 @@ export class BackupRun {
         const { hasFiles, idShift = "", nestedPaths = [] } = inspection;
         const problem = checkNested(store.view(), file.volume, nestedPaths);
         if (problem !== undefined) throw new Error(problem);
+        if (await this.#saveTree(slot, { ...file, idShift }, catalog)) continue;
         const trailer = new Trailer();
         const options = `trailer=${trailer.success}${isPaused ? "&strict" : "&report"}`;
         const archive = node.stream({ ...call, operation: "export", query: options }, signal);
@@ -152,6 +158,42 @@ export class BackupRun {
     } finally {
       if (isPaused) await removeStaged(node, [volume, ...others]);
     }
+  }
+
+  /** Returns false if the volume must be saved as an archive. The receipt commits the tree, so a failure leaves no backup. */
+  async #saveTree(
+    slot: SlotSource,
+    file: SlotSource["files"][number],
+    catalog: Catalog,
+  ): Promise<boolean> {
+    const { restic, signal, store } = this.#context;
+    const { path, volume } = file;
+    const order = orderTree(store.view(), this.#job, catalog, { ...file, nodeId: slot.nodeId });
+    if (order === undefined) return false;
+    const giveUp = (why: string): void => {
+      signal.throwIfAborted();
+      const cause = why.slice(0, causeCharactersMax).toWellFormed();
+      this.#warnings.add(
+        `all of ${volume} was sent through the leader, which is slower (${cause})`,
+      );
+    };
+    const query = String(new URLSearchParams({ order: JSON.stringify(order) }));
+    const saved = await volumesOn(this.#context, slot)
+      .ask<SavedTree>({ volume, operation: "save", query }, signal)
+      .catch((error: unknown) => giveUp(messageOf(error)));
+    if (saved?.bytes === undefined) return false;
+    // A path or a local address can lead to another repository on each host.
+    const begun = (await restic.list()).incomplete.find(({ id }) => id === this.#job.head.id);
+    const { snapshotId } = begun?.files.find((it) => it.path === path) ?? {};
+    if (snapshotId === undefined) {
+      giveUp(`${slot.hostname} has another repository at the same location`);
+      return false;
+    }
+    const head = this.#describe({ ...file, tree: { snapshotId, bytes: saved.bytes } });
+    await restic.save(head, path, [Buffer.from(formatReceipt(snapshotId))]);
+    this.#sizes[path] = saved.bytes;
+    this.#warnings.add(describeMoved(volume, saved.report ?? ""));
+    return true;
   }
 
   /** The size is checked before restic's input is closed, so a rejected file leaves no snapshot. */

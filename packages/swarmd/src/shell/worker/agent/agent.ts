@@ -13,6 +13,7 @@ import type { Clock } from "../../base/clock.ts";
 import { DeadlineTimer } from "../../base/deadline-timer.ts";
 import type { Logger } from "../../base/log.ts";
 import { messageOf } from "../../base/message-of.ts";
+import type { OpenRepository } from "../../base/tree-repository.ts";
 import type { NodeVolumeRequest } from "../../plugins/csi/node-plugins.ts";
 import type { Executor } from "../executor/port.ts";
 import { createNodeVolumes, type NodeVolumes } from "../local-data/node-volumes.ts";
@@ -55,6 +56,7 @@ export interface AgentOptions {
   readonly callForVolume?: (request: NodeVolumeRequest) => Promise<ResourceOutcome>;
   /** Resolves when outside clients have moved to another node, if this one is about to stop serving them. */
   readonly handOver?: () => Promise<void>;
+  readonly openRepository?: OpenRepository;
   readonly openLeases?: () => Promise<LeaseRunner>;
   readonly exchangeTargets?: readonly ExchangeTarget[];
   readonly log: Logger;
@@ -189,6 +191,7 @@ export class Agent {
       engine: executor.volumeEngine,
       keeper: executor.volumeKeeper,
       names: executor.nameKeeper,
+      openRepository: this.#options.openRepository,
       tasks: () => this.tasks(),
       hostname: () => this.#hostname,
       clock,

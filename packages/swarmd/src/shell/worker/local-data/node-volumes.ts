@@ -1,10 +1,12 @@
 // Connects this node's local volumes to the agent's tasks and to its manager.
+
 import type { Task } from "@swarmkit/proto/types";
 import { isHeld } from "@swarmkit/spec/local-data";
 import type { Millis } from "../../../core/lib/time.ts";
 import { scratchPrefix } from "../../../core/local-data/volume-request.ts";
 import type { Clock } from "../../base/clock.ts";
 import type { Logger } from "../../base/log.ts";
+import type { OpenRepository } from "../../base/tree-repository.ts";
 import type { VolumeGuard } from "../agent/controller-runner.ts";
 import type { ExchangeTarget } from "../agent/exchange-target.ts";
 import type { NameKeeper, VolumeEngine, VolumeKeeper } from "../executor/volume-engine.ts";
@@ -24,6 +26,7 @@ export interface NodeVolumesOptions {
   readonly engine: VolumeEngine;
   readonly keeper?: VolumeKeeper | undefined;
   readonly names?: NameKeeper | undefined;
+  readonly openRepository?: OpenRepository | undefined;
   readonly tasks: () => readonly Task[];
   readonly hostname: () => string;
   readonly clock: Clock;
@@ -67,7 +70,7 @@ export function createNodeVolumes(options: NodeVolumesOptions): NodeVolumes {
   /** The held tasks for which the engine has created volumes, until they start. */
   const unstarted = new Set<string>();
   return {
-    target: volumeTarget(volumes, log, signal),
+    target: volumeTarget(volumes, log, signal, options.openRepository),
     reporter,
     guard: {
       prepare: (task, callSignal, create, remove) =>

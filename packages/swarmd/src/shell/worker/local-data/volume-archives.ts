@@ -6,7 +6,9 @@ import { pipeline } from "node:stream/promises";
 import { countBulkData } from "@swarmkit/proto/bulk-data";
 import { fileEntry, readRequestName } from "@swarmkit/spec/directories";
 import { wireTexts } from "@swarmkit/spec/text";
-import { type Confined, startConfined } from "./confined.ts";
+import type { TreeFailure } from "../../../core/model/backup-trees.ts";
+import { type Confined, runConfined, startConfined } from "./confined.ts";
+import { checkRoom } from "./scratch-requests.ts";
 import { VolumeError } from "./volume-error.ts";
 import { jsonReply, streamReply, type VolumeReply, type VolumeRequest } from "./volume-request.ts";
 
@@ -16,7 +18,7 @@ const blockBytes = 512;
 /** This many blocks of zeros end an archive. */
 const endMarkerBlocks = 2;
 
-const reportedPathsMax = 10;
+export const reportedPathsMax = 10;
 /** tar does not notice a move from a directory that it has yet to read. A move sets only the change time. */
 const listMoved = `find . -mindepth 1 -cnewer /started ! -newer /started -prune -print 2> /dev/null | head -n ${reportedPathsMax}`;
 
@@ -61,7 +63,7 @@ export async function importVolume(request: VolumeRequest): Promise<VolumeReply>
   });
 }
 
-/** Creates a staging volume beside one that may be in use, and fills it if there is an `archive`. */
+/** Creates a staging volume beside one that may be in use, and fills it if there is an `archive` or a `tree`. */
 export async function restoreVolume(request: VolumeRequest): Promise<VolumeReply> {
   const { volumes, name, query, signal } = request;
   const [saved, own] = [query.get("idShift"), await volumes.idShift()];
@@ -76,9 +78,26 @@ export async function restoreVolume(request: VolumeRequest): Promise<VolumeReply
   const path = source && (await volumes.resolvePath(source, signal));
   const staging = await volumes.stage(name, signal);
   volumes.sweepAfterMove(staging);
+  if (query.has("tree")) return jsonReply((await unpackTree(staging, request)) ?? { staging });
   if (query.has("archive")) await extract(await volumes.locateStaging(staging, signal), request);
   else if (path !== undefined) await copyOwner(path, await volumes.locateStaging(staging, signal));
   return jsonReply({ staging });
+}
+
+/** A failure of restic is a result, because it can show damage, and otherwise another manager may succeed. */
+async function unpackTree(
+  staging: string,
+  request: VolumeRequest,
+): Promise<TreeFailure | undefined> {
+  const { volumes, query, signal } = request;
+  const repository = request.openRepository?.(signal);
+  if (repository === undefined) return { error: "its manager is not running", evidence: "" };
+  if (query.has("room")) await checkRoom(volumes, Number(query.get("room")), "free some");
+  const directory = await volumes.locateStaging(staging, signal);
+  const failure = await repository.restore(directory, query.get("tree") ?? "");
+  if (failure === undefined)
+    await runConfined({ directory, access: "rw", script: "sync -f .", signal });
+  return failure;
 }
 
 /** The program that loads a dump needs the access that the user has given it to its directory. */

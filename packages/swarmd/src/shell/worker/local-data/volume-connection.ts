@@ -1,8 +1,10 @@
 // Serves the managers' requests for local volumes. To the agent each looks like a request to the engine.
+
 import { PassThrough, Readable } from "node:stream";
 import { readEngineRequest } from "../../../core/engine-exchange/engine-request.ts";
 import type { VolumeOperation } from "../../../core/local-data/volume-request.ts";
 import type { Logger } from "../../base/log.ts";
+import type { OpenRepository } from "../../base/tree-repository.ts";
 import { drained } from "../../grpc/drained.ts";
 import type { ExchangeTarget, TargetConnection } from "../agent/exchange-target.ts";
 import type { LocalVolumes } from "./local-volumes.ts";
@@ -14,6 +16,7 @@ import { VolumeError } from "./volume-error.ts";
 import { jsonReply, type VolumeReply, type VolumeRequest } from "./volume-request.ts";
 import { snapshot } from "./volume-snapshot.ts";
 import * as sync from "./volume-sync.ts";
+import { saveTree } from "./volume-trees.ts";
 
 const handlers: Readonly<
   Record<VolumeOperation, (request: VolumeRequest) => Promise<VolumeReply>>
@@ -40,6 +43,7 @@ const handlers: Readonly<
   freeze,
   handover,
   snapshot,
+  save: saveTree,
   restore: restoreVolume,
   scratch: renewScratch,
   inert: checkInert,
@@ -53,6 +57,7 @@ export function volumeTarget(
   volumes: LocalVolumes,
   log: Logger,
   stopping: AbortSignal,
+  openRepository?: OpenRepository,
 ): ExchangeTarget {
   // A paused container must not wait for a manager.
   const resumed = volumes.resumeInterrupted(stopping).catch(() => volumes.keepResuming(stopping));
@@ -71,7 +76,13 @@ export function volumeTarget(
       if (!action.ok || action.value.volumeOperation === undefined) return undefined;
       const { path, target: name, volumeOperation } = action.value;
       const query = new URLSearchParams(path.split("?")[1]);
-      return new VolumeConnection(volumeOperation, { volumes, name, query, signal });
+      return new VolumeConnection(volumeOperation, {
+        volumes,
+        name,
+        query,
+        signal,
+        openRepository,
+      });
     },
   };
 }

@@ -1,6 +1,8 @@
 // The interface of the handlers that serve volume requests on a node.
+
 import { pipeline } from "node:stream/promises";
 import { countBulkData } from "@swarmkit/proto/bulk-data";
+import type { OpenRepository } from "../../base/tree-repository.ts";
 import type { Confined } from "./confined.ts";
 import type { LocalVolumes } from "./local-volumes.ts";
 
@@ -10,6 +12,7 @@ export interface VolumeRequest {
   readonly query: URLSearchParams;
   readonly body: AsyncIterable<Uint8Array>;
   readonly signal: AbortSignal;
+  readonly openRepository?: OpenRepository | undefined;
   /** Replaces the delays between the attempts of a snapshot. */
   readonly retryDelaysMs?: readonly number[];
 }

@@ -1,0 +1,77 @@
+// Saves a volume with this manager's own restic, which reads only the files that have changed.
+import { isUtf8 } from "node:buffer";
+import { statfs } from "node:fs/promises";
+import type { SavedTree, TreeOrder } from "../../../core/model/backup-trees.ts";
+import { runConfined, startConfined } from "./confined.ts";
+import { reportedPathsMax } from "./volume-archives.ts";
+import { jsonReply, streamReply, type VolumeReply, type VolumeRequest } from "./volume-request.ts";
+
+const reportCharactersMax = 2000;
+/** A tar header with its extended header. */
+const entryBytes = 1536;
+/** restic reads holes as data, and before 0.15 also restores them as data. */
+const holeShareMax = 0.1;
+/** ext4, XFS, Btrfs, ZFS and F2FS. Elsewhere, a file can change and keep its change time. */
+const reliableTypes = [0xef53, 0x58465342, 0x9123683e, 0x2fc12fc1, 0xf2f52010];
+
+/** find fails for files that vanish, and restic reports all other failures. A move sets only the change time. */
+const surveyScript = `
+find . -printf '%y %n %s %b %l\\0' -newerct "@$1" ! -newermt "@$1" ! -name . -printf 'moved 0 0 0 %p\\0' 2> /dev/null || [ $? = 1 ]`;
+
+/** The snapshot counts only once the leader has saved its receipt, so declining is safe at any point. */
+export async function saveTree(request: VolumeRequest): Promise<VolumeReply> {
+  const { volumes, name, query, signal } = request;
+  const order: TreeOrder = JSON.parse(query.get("order") ?? "");
+  const { directory, file } = await volumes.locateData(name, signal);
+  const repository = request.openRepository?.(signal);
+  const declined = jsonReply({} satisfies SavedTree);
+  if (repository === undefined || file !== undefined) return declined;
+  const before = await survey(directory, Date.now(), signal);
+  if (!before.isSuitable || before.bytes < order.bytesMin) return declined;
+  const parentId = reliableTypes.includes((await statfs(directory)).type) ? order.parentId : "";
+  // After this, even a write to a mapped page updates the change time.
+  await runConfined({ directory, access: "ro", script: "sync -f .", signal });
+  const startedAt = Date.now();
+  const vanished = await repository.save(directory, { ...order, parentId });
+  if (vanished === undefined) return declined;
+  const { bytes, isSuitable, moved } = await survey(directory, startedAt, signal);
+  if (!isSuitable || bytes < order.bytesMin) return declined;
+  const report = [...moved, ...vanished].join("\n").slice(0, reportCharactersMax);
+  return jsonReply({ bytes, report } satisfies SavedTree);
+}
+
+interface Survey {
+  readonly bytes: number;
+  /** False if only tar can save the volume faithfully. */
+  readonly isSuitable: boolean;
+  readonly moved: readonly string[];
+}
+
+async function survey(directory: string, sinceMs: number, signal: AbortSignal): Promise<Survey> {
+  const words = [(sinceMs / 1000).toFixed(3)];
+  const program = startConfined({ directory, access: "ro", script: surveyScript, words, signal });
+  const moved: string[] = [];
+  let [bytes, holeBytes, isFaithful, rest] = [0, 0, true, ""];
+  for await (const chunk of streamReply(program)) {
+    const entries = (rest + Buffer.from(chunk).toString("latin1")).split("\0");
+    rest = entries.pop() ?? "";
+    for (const entry of entries) {
+      const [type, links, size, blocks, ...path] = entry.split(" ");
+      if (type === "moved") {
+        if (moved.length < reportedPathsMax) moved.push(`${Buffer.from(path.join(" "), "latin1")}`);
+        continue;
+      }
+      const linkCount = Math.max(1, Number(links));
+      bytes += entryBytes;
+      if (type === "f") {
+        bytes += Number(size) / linkCount;
+        holeBytes += Math.max(0, Number(size) - Number(blocks) * 512) / linkCount;
+      } else if (type !== "d") {
+        // restic keeps hard links only between regular files, and 0.14 alters a link's target unless it is UTF-8.
+        isFaithful &&= linkCount === 1 && isUtf8(Buffer.from(entry, "latin1"));
+      }
+    }
+  }
+  const isSuitable = isFaithful && holeBytes <= bytes * holeShareMax;
+  return { bytes: Math.round(bytes), isSuitable, moved };
+}
