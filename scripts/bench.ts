@@ -61,6 +61,8 @@ const roundsMax = 1000;
 const sizeDefault: ScaleSize = { nodes: 1000, tasks: 10_000 };
 const minutesDefault = 50;
 const minutesMax = 10_000;
+const filesDefault = 20_000;
+const filesMax = 10_000_000;
 const seedMax = 1_000_000;
 /** Already more sockets than the default per-process limit allows. */
 const nodesMax = 10_000;
@@ -70,6 +72,7 @@ interface LonePlace extends Place {
   readonly size: ScaleSize;
   readonly dockerRounds: number;
   readonly minutes: number;
+  readonly files: number;
   readonly seed: number;
   readonly baseline: string | undefined;
   readonly faults: FaultOptions;
@@ -146,6 +149,7 @@ const usage = `usage: pnpm bench [--only NAME ...] [--rounds N] [--nodes N] [--t
   --docker-rounds N rounds of scale with Docker's manager, from 0 to --rounds (default: all)
   --minutes N       duration of churn after a ten-minute warm-up (default ${minutesDefault});
                     churn runs only if selected with --only
+  --files N         files of 50 kB in backup (default ${filesDefault})
   --seed N          seed of killed-deployments, which also runs only if selected (default 1)
   --baseline COMMIT compare the working tree with this commit instead of with Docker;
                     supported by ${pairedNames.join(", ")}
@@ -160,6 +164,7 @@ interface Options {
   readonly size: ScaleSize;
   readonly dockerRounds: number;
   readonly minutes: number;
+  readonly files: number;
   readonly seed: number;
   readonly baseline: string | undefined;
   readonly directory: string;
@@ -180,18 +185,7 @@ function paired(measure: Measure<LonePlace>): Measure<LonePlace> {
 async function bench(options: Options, signal: AbortSignal): Promise<void> {
   // The fault matrix builds its own copy.
   if (options.names.some((name) => name !== "faults")) await buildPrograms();
-  const {
-    names,
-    rounds,
-    size,
-    dockerRounds,
-    minutes,
-    seed,
-    baseline,
-    directory: parent,
-    install,
-    faults,
-  } = options;
+  const { names, rounds, baseline, directory: parent, install } = options;
   const figures: Figure[] = [];
   let conditions = await describeConditions(undefined, parent);
   const describeStolen = watchStolenTime();
@@ -228,7 +222,7 @@ async function bench(options: Options, signal: AbortSignal): Promise<void> {
       await measure(shared, world);
     });
   }
-  await measure(alone, { parent, signal, size, dockerRounds, minutes, seed, baseline, faults });
+  await measure(alone, { ...options, parent, signal });
   const repeats = figures.length > 0 ? `; ${rounds} rounds` : "";
   process.stdout.write(`Conditions: ${conditions}; ${describeStolen()}${repeats}.\n\n`);
   if (figures.length > 0) process.stdout.write(formatTable(figures));
@@ -245,6 +239,7 @@ function parseOptions(words: readonly string[]): Options | undefined {
       tasks: { type: "string" },
       "docker-rounds": { type: "string" },
       minutes: { type: "string" },
+      files: { type: "string" },
       seed: { type: "string" },
       baseline: { type: "string" },
       directory: { type: "string" },
@@ -255,7 +250,7 @@ function parseOptions(words: readonly string[]): Options | undefined {
   });
   if (values.help === true) return undefined;
   const count = (
-    name: "rounds" | "nodes" | "tasks" | "docker-rounds" | "minutes" | "seed",
+    name: "rounds" | "nodes" | "tasks" | "docker-rounds" | "minutes" | "files" | "seed",
     standard: number,
     max: number,
     min = 1,
@@ -286,6 +281,7 @@ function parseOptions(words: readonly string[]): Options | undefined {
     size,
     dockerRounds,
     minutes,
+    files: count("files", filesDefault, filesMax),
     seed: count("seed", 1, seedMax),
     baseline: values.baseline,
     directory,

@@ -35,11 +35,11 @@ export class BackupLab {
     this.#dir = dir;
   }
 
-  /** The first host is the leader. MinIO's disk is a tmpfs of the given size, such as `2g`. */
+  /** The first host is the leader. MinIO's disk is a tmpfs of the given size, such as `2g`, or else a directory. */
   static async start(
     tag: string,
     names: readonly string[],
-    diskSize: string,
+    diskSize: string | undefined,
     options: HostsOptions = { ...productionHeartbeat, managers: 3 },
   ): Promise<BackupLab> {
     const dir = makeTestDir();
@@ -48,7 +48,8 @@ export class BackupLab {
     // swarmd and swarmctl inherit these.
     Object.assign(process.env, minioCredentials, { PATH: `${bin}:${process.env["PATH"]}` });
     const hosts = await ContainerHosts.start(tag, names, options);
-    await runOrThrow("mount", ["-t", "tmpfs", "-o", `size=${diskSize}`, "minio", directory]);
+    if (diskSize !== undefined)
+      await runOrThrow("mount", ["-t", "tmpfs", "-o", `size=${diskSize}`, "minio", directory]);
     const [, address = ""] =
       /inet (\S+)\//.exec(await hosts.runOutside("ip", "address", "show", "eth0")) ?? [];
     const minio = new Minio({ launcher: await hosts.launcherOutside(), address, directory });
@@ -99,11 +100,15 @@ export class BackupLab {
   }
 
   /** Runs a script on MinIO's machine, with nothing of the swarm but the kit. */
-  async withKit(script: string, launcher?: readonly string[]): Promise<RunResult> {
+  async withKit(
+    script: string,
+    launcher?: readonly string[],
+    timeoutMs = 300_000,
+  ): Promise<RunResult> {
     const [program = "", ...words] = launcher ?? (await this.hosts.launcherOutside());
     const input = `${readFileSync(this.kit, "utf8")}set -e\n${script}`;
     const environment = { PATH: process.env["PATH"], HOME: this.#dir.path };
-    return await run(program, [...words, "bash"], { input, environment, timeoutMs: 300_000 });
+    return await run(program, [...words, "bash"], { input, environment, timeoutMs });
   }
 
   async untilReady(): Promise<void> {
