@@ -20,7 +20,7 @@ import { earliest, type Millis } from "../core/lib/time.ts";
 import { computePlan } from "../core/plan/plan-request.ts";
 import { Planner } from "../core/plan/planner.ts";
 import type { Component } from "../core/store/component.ts";
-import { MemoryStore } from "../core/store/memory-store.ts";
+import { MemoryStore, type StoreFork } from "../core/store/memory-store.ts";
 import type {
   Batch,
   Commit,
@@ -77,6 +77,10 @@ export class SwarmWorld {
 
   scratch(): Scratch {
     return this.#store.scratch(this.now);
+  }
+
+  fork(): StoreFork {
+    return this.#store.fork();
   }
 
   plan(

@@ -7,7 +7,8 @@ import { nodeKey } from "./keys.ts";
 
 export interface NodeFacts {
   readonly held: AllocationPool;
-  readonly tasks: readonly Task[];
+  /** The networks that the node's tasks use. */
+  readonly networks: readonly Network[];
   /** The ingress network, once allocated. Every node takes part in the routing mesh. */
   readonly ingress: Network | undefined;
 }
@@ -22,15 +23,10 @@ interface NodeAllocation {
  * Allocates the node's load balancer address on each network that its tasks use. A node whose engine does not support
  * overlay networks gets no addresses.
  */
-export function allocateNode(node: Node, { held, tasks, ingress }: NodeFacts): NodeAllocation {
+export function allocateNode(node: Node, { held, networks, ingress }: NodeFacts): NodeAllocation {
   const wanted = new Map<string, Network>();
   if (ingress !== undefined) wanted.set(ingress.id, ingress);
-  for (const { status, networks } of tasks) {
-    if (isTerminal(status.state)) continue;
-    for (const { network } of networks) {
-      if (network !== undefined && !isLocal(network)) wanted.set(network.id, network);
-    }
-  }
+  for (const network of networks) if (!isLocal(network)) wanted.set(network.id, network);
   const used = new Set([...wanted.keys()].filter((id) => id !== ingress?.id));
   for (const network of wanted.values()) {
     // A node that no longer supports the driver keeps the attachment while its existing tasks use the network.
@@ -51,6 +47,15 @@ export function allocateNode(node: Node, { held, tasks, ingress }: NodeFacts): N
     attachments.push({ network, addresses, aliases: [], driverAttachmentOpts: {} });
   }
   return { attachments, waitsFor };
+}
+
+export function listUsedNetworks(tasks: readonly Task[]): readonly Network[] {
+  const used: Network[] = [];
+  for (const { status, networks } of tasks) {
+    if (isTerminal(status.state)) continue;
+    for (const { network } of networks) if (network !== undefined) used.push(network);
+  }
+  return used;
 }
 
 function canJoin({ description }: Node, network: Network): boolean {

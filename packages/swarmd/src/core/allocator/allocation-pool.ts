@@ -19,6 +19,18 @@ export class AllocationPool {
   /** The most recently picked number in each space. */
   readonly #latest = new Map<string, number>();
   #picked: readonly Claim[] = [];
+  readonly #prepare: (space: string) => void;
+
+  /** `prepare` is called before a space is searched, and may still `add` claims. */
+  constructor(prepare: (space: string) => void = () => undefined) {
+    this.#prepare = prepare;
+  }
+
+  /** Records the claims of an object that has none, and keeps the tentative picks. */
+  add(owner: string, claims: readonly Claim[]): void {
+    for (const claim of claims) this.#count(claim, 1);
+    if (claims.length > 0) this.#claims.set(owner, claims);
+  }
 
   /** Replaces an object's claims and discards tentative picks. Returns the claims that became free. */
   settle(owner: string, claims: readonly Claim[]): readonly Claim[] {
@@ -37,6 +49,7 @@ export class AllocationPool {
 
   /** Picks a specific number. Returns false if an object other than `owner` and `sharers` holds it. */
   pick(owner: string, claim: Claim, sharers: readonly string[] = []): boolean {
+    this.#prepare(claim.space);
     const isSame = ({ space, number }: Claim): boolean =>
       space === claim.space && number === claim.number;
     const own = [owner, ...sharers].flatMap((it) => this.claimsOf(it)).filter(isSame).length;
@@ -51,6 +64,7 @@ export class AllocationPool {
    * as possible, because old connections and caches may still refer to it.
    */
   pickNext(space: string, range: Range): number | undefined {
+    this.#prepare(space);
     const size = range.last - range.first + 1;
     const held = this.#counts.get(space) ?? new Map<number, number>();
     const latest = this.#latest.get(space) ?? highestIn(range, held.keys());
@@ -68,6 +82,7 @@ export class AllocationPool {
 
   /** Whether these ranges contain more than `count` free numbers. */
   hasMoreFree(space: string, ranges: readonly Range[], count: number): boolean {
+    this.#prepare(space);
     const held = this.#counts.get(space) ?? new Map<number, number>();
     let free = ranges.reduce((sum, { first, last }) => sum + Math.max(0, last - first + 1), 0);
     if (free - held.size > count) return true;
@@ -80,6 +95,7 @@ export class AllocationPool {
 
   /** Whether any object other than `owner` holds a number in this space. */
   isUsedByOthers(space: string, owner: string): boolean {
+    this.#prepare(space);
     const own = (this.#claims.get(owner) ?? []).filter((claim) => claim.space === space).length;
     let count = 0;
     for (const claims of this.#counts.get(space)?.values() ?? []) {

@@ -14,12 +14,13 @@ import { type Millis, toTimestamp } from "../lib/time.ts";
 import { overlayNetworkIds } from "../model/overlay-networks.ts";
 import { isPendingNode } from "../model/pending-node.ts";
 import { inForce } from "../records/in-force.ts";
-import type { Component } from "../store/component.ts";
+import { type Component, listInherited, type Term } from "../store/component.ts";
 import type { NodeAddresses } from "../store/node-addresses.ts";
+import type { SteadyServices } from "../store/steady-services.ts";
 import { isMereProgress } from "../store/task-progress.ts";
 import type { Batch, Commit, StoreEvent } from "../store/types.ts";
 import { allocateNetwork } from "./allocate-network.ts";
-import { allocateNode } from "./allocate-node.ts";
+import { allocateNode, listUsedNetworks } from "./allocate-node.ts";
 import { allocateService, isAllocated, type ServiceFacts } from "./allocate-service.ts";
 import { allocateTask } from "./allocate-task.ts";
 import { waitFor } from "./allocation.ts";
@@ -63,6 +64,8 @@ export class Allocator implements Component {
   /** The version of each service that was fully allocated, keyed by service ID. */
   readonly #served = new Map<string, Service>();
   #ingressId: string | undefined;
+  /** Set during the start of a plan, which checks every node but must not read every task. */
+  #listNetworksOn: ((nodeId: string) => readonly Network[]) | undefined;
   readonly #options: AllocatorOptions;
 
   /** The scheduler's view of node addresses. */
@@ -80,15 +83,17 @@ export class Allocator implements Component {
     this.#options = options;
   }
 
-  start(store: Batch, now: Millis): void {
+  start(store: Batch, now: Millis, term?: Term): void {
     const networks = store.find("network", { by: "all" });
     const services = store.find("service", { by: "all" });
     const nodes = store.find("node", { by: "all" });
+    const tasks = listInherited(store, term);
+    if (term?.steady !== undefined) this.#defer(term.steady, tasks, store);
     // Load all existing allocations before making new ones.
     for (const network of networks) this.#learnNetwork(network, store);
     for (const service of services) this.#inUse.settleService(service, store);
     for (const node of nodes) this.#inUse.settleNode(node.id, node);
-    for (const task of store.find("task", { by: "all" })) {
+    for (const task of tasks) {
       revokeFixedAddresses(task, store);
       this.#inUse.settleTask(task.id, task);
       this.#inUse.findLingering(task, store);
@@ -97,11 +102,12 @@ export class Allocator implements Component {
     for (const network of networks.filter(isIngress)) this.#allocateNetwork(network.id, store);
     for (const { id } of networks) this.#allocateNetwork(id, store);
     for (const { id } of services) this.#allocateService(id, store);
-    for (const { id } of store.find("task", { by: "task-state", state: "NEW" })) {
-      this.#allocateTask(id, store, now);
+    for (const { id, status } of tasks) {
+      if (status.state === "NEW") this.#allocateTask(id, store, now);
     }
     for (const { id } of nodes) this.#allocateNode(id, store);
     this.#serveWaiting(store, now);
+    this.#listNetworksOn = undefined;
   }
 
   handle(commit: Commit, store: Batch, now: Millis): void {
@@ -167,6 +173,16 @@ export class Allocator implements Component {
       ...[...subnets.keys()].map((networkId) => `subnets of ${networkId}`),
       ...[...this.#waiting.waiters()].map((waiter) => `${waiter} waits`),
     ].sort();
+  }
+
+  #defer(steady: SteadyServices, others: readonly Task[], store: Batch): void {
+    this.#inUse.defer(steady);
+    const byNode = Map.groupBy(others, ({ nodeId }) => nodeId);
+    this.#listNetworksOn = (nodeId) => {
+      const tasks = (byNode.get(nodeId) ?? []).flatMap(({ id }) => store.get("task", id) ?? []);
+      const ids = [...(steady.loadOn(nodeId)?.networks.keys() ?? [])];
+      return [...ids.flatMap((id) => store.get("network", id) ?? []), ...listUsedNetworks(tasks)];
+    };
   }
 
   #learnNetwork(network: Network, store: Batch): void {
@@ -305,10 +321,12 @@ export class Allocator implements Component {
       return;
     }
     const { ingress } = this.#facts(store);
-    const tasks = store.find("task", { by: "node", nodeId: id });
+    const networks =
+      this.#listNetworksOn?.(id) ??
+      listUsedNetworks(store.find("task", { by: "node", nodeId: id }));
     const { attachments, waitsFor } = allocateNode(node, {
       held: this.#inUse.held,
-      tasks,
+      networks,
       ingress,
     });
     if (!isEqual(attachments, node.attachments)) {

@@ -1,6 +1,7 @@
 import type { Network, Node, Service, Task } from "@swarmkit/proto/types";
 import { isTerminal, parseSubnet, type Subnet } from "@swarmkit/spec";
 import { isLanNetwork } from "@swarmkit/spec/addresses";
+import type { DeferredTasks, SteadyServices } from "../store/steady-services.ts";
 import type { ReadView } from "../store/types.ts";
 import { hasMoreAddresses } from "./addresses.ts";
 import { AllocationPool } from "./allocation-pool.ts";
@@ -35,7 +36,9 @@ import { NodeReserve } from "./node-reserve.ts";
  * leaked or allocated twice when the leader changes.
  */
 export class NumbersInUse {
-  readonly held: AllocationPool = new AllocationPool();
+  readonly held: AllocationPool = new AllocationPool((space) =>
+    this.#deferred?.readNetwork(networkOfSpace(space) ?? ""),
+  );
   readonly subnets: Map<string, readonly Subnet[]> = new Map();
   readonly reserve: NodeReserve = new NodeReserve();
   /** The owners that reserve fixed addresses. */
@@ -46,10 +49,16 @@ export class NumbersInUse {
   /** Networks that were removed from the store but still have tasks that have not stopped. */
   readonly #lingering = new Set<string>();
   readonly #signaledKeys: Set<string>;
+  #deferred: DeferredTasks | undefined;
 
   /** The wait keys of released resources are added to `signaledKeys`. */
   constructor(signaledKeys: Set<string>) {
     this.#signaledKeys = signaledKeys;
+  }
+
+  /** Leaves the addresses of steady tasks unread until their network is searched, or one of the tasks changes. */
+  defer(steady: SteadyServices): void {
+    this.#deferred = steady.defer((task) => this.held.add(taskKey(task.id), claimsOfTask(task)));
   }
 
   /** Records the claims that an object holds in the store. */
@@ -78,6 +87,7 @@ export class NumbersInUse {
   }
 
   settleTask(id: string, task: Task | undefined): void {
+    this.#deferred?.readTask(id);
     this.settle(taskKey(id), task === undefined ? [] : claimsOfTask(task));
     for (const networkId of this.reserve.settleTask(id, task))
       this.#signaledKeys.add(addressKey(networkId));

@@ -12,7 +12,7 @@ export function removeFrom<Item>(groups: Map<string, Set<Item>>, key: string, it
   if (group?.size === 0) groups.delete(key);
 }
 
-export function addCount(counts: Map<string, number>, key: string, amount: number): void {
+export function addCount<Key>(counts: Map<Key, number>, key: Key, amount: number): void {
   const sum = (counts.get(key) ?? 0) + amount;
   if (sum === 0) counts.delete(key);
   else counts.set(key, sum);

@@ -14,7 +14,7 @@ import { isGlobal, isJob, isOfThisRun, isTerminal, isWanted } from "@swarmkit/sp
 import type { IdSource } from "../lib/ids.ts";
 import { earliest, type Millis } from "../lib/time.ts";
 import { isNodeInvalid } from "../records/task-liveness.ts";
-import type { Component } from "../store/component.ts";
+import { type Component, listInherited, type Term } from "../store/component.ts";
 import type { Batch, Commit, StoreEvent } from "../store/types.ts";
 import { isSlotDirty } from "./dirty-slots.ts";
 import { findPlace, findPlaces, planGlobal } from "./global/plan-global.ts";
@@ -78,15 +78,16 @@ export class Orchestrator implements Component {
     this.#findStanding = (tasks, service) => this.#restarts.findStanding(tasks, service);
   }
 
-  start(store: Batch, now: Millis): void {
-    this.#mover.start(store, now);
-    const unhandled = takeOverTasks({ store, restarts: this.#restarts, now });
+  start(store: Batch, now: Millis, term?: Term): void {
+    const tasks = listInherited(store, term);
+    this.#mover.start(store, tasks, now);
+    const unhandled = takeOverTasks({ store, tasks, restarts: this.#restarts, now });
     for (const taskId of unhandled) this.#toRestart.add(taskId);
     for (const service of store.find("service", { by: "all" })) {
-      this.#toReconcile.add(service.id);
+      if (!term?.steady?.has(service.id)) this.#toReconcile.add(service.id);
       if (isGlobal(service.spec)) this.#globalIds.add(service.id);
     }
-    this.#act(store, now, store.count("task"));
+    this.#act(store, now, tasks.length);
   }
 
   handle(commit: Commit, store: Batch, now: Millis): void {

@@ -6,7 +6,7 @@ import { DeadlineQueue } from "../lib/deadline-queue.ts";
 import { type Millis, toTimestamp } from "../lib/time.ts";
 import { findCopyJob, finishCopy } from "../local-data/copy-jobs.ts";
 import { changedKey, findRecord } from "../records/records.ts";
-import type { Component } from "../store/component.ts";
+import { type Component, listInherited, type Term } from "../store/component.ts";
 import type { Batch, Commit, WriteTransaction } from "../store/types.ts";
 
 /** A node is slower than the leader, which therefore always decides before a task has stopped and freed its resources. */
@@ -18,8 +18,8 @@ export class IdealNodes implements Component {
   readonly name = "ideal-nodes";
   readonly #steps = new DeadlineQueue();
 
-  start(store: Batch, now: Millis): void {
-    for (const task of store.find("task", { by: "all" })) {
+  start(store: Batch, now: Millis, term?: Term): void {
+    for (const task of listInherited(store, term)) {
       // Nobody knows how long a job that is already running will take.
       const isRunningJob = task.desiredState === "COMPLETE" && task.status.state === "RUNNING";
       if (!isRunningJob) this.#schedule(task, now);

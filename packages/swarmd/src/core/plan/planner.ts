@@ -22,9 +22,12 @@ import { findRecord } from "../records/records.ts";
 import { nodeStatusWaitMs } from "../scheduler/dependency-gate.ts";
 import { formatAmounts } from "../scheduler/filters.ts";
 import { NodeInfo } from "../scheduler/node-info.ts";
-import type { Component } from "../store/component.ts";
+import { type Component, listInherited } from "../store/component.ts";
 import type { MemoryStore, StoreFork } from "../store/memory-store.ts";
+import type { SteadyServices } from "../store/steady-services.ts";
+import type { TaskSummary } from "../store/task-totals.ts";
 import type { Batch, Proposal, ReadView, WriteTransaction } from "../store/types.ts";
+import { findSteadyServices } from "./find-steady.ts";
 import { IdealNodes } from "./ideal-nodes.ts";
 import { type TaskChange, TaskChanges } from "./task-changes.ts";
 
@@ -46,6 +49,8 @@ export class Planner {
   readonly #before: ReadView;
   readonly #components: readonly Component[];
   readonly #changes: TaskChanges;
+  readonly #summary: TaskSummary | undefined;
+  #steady: SteadyServices | undefined;
   #queue: Proposal[] = [];
   #nextIndex: number;
   #now: Millis;
@@ -53,8 +58,9 @@ export class Planner {
   /** The services that the requests change. Undefined once one changes a node, which concerns them all. */
   #subjectIds: Set<string> | undefined;
 
-  constructor({ nextIndex, store }: StoreFork, { ids, now, serviceIds }: PlannerOptions) {
+  constructor({ nextIndex, store, summary }: StoreFork, { ids, now, serviceIds }: PlannerOptions) {
     this.#store = store;
+    this.#summary = summary;
     this.#before = store.view();
     this.#changes = new TaskChanges(this.#before, serviceIds);
     // The time of day stands still, so that no cron job becomes due.
@@ -78,10 +84,12 @@ export class Planner {
 
   /** The components start in the past, because the running leader no longer doubts the stored task statuses. */
   *start(): Generator<void> {
+    this.#steady = this.#summary && (yield* findSteadyServices(this.#before, this.#summary));
+    const term = { since: this.#now - nodeStatusWaitMs, isFirst: false, steady: this.#steady };
     for (const component of this.#components) {
       // A new leader checks every node at once, whereas the running one checks a node only when it changes.
       if (component.name === "constraint-enforcer") continue;
-      this.#batch((store) => component.start(store, this.#now - nodeStatusWaitMs));
+      this.#batch((store) => component.start(store, term.since, term));
       yield;
     }
     yield* this.#commitAll();
@@ -139,7 +147,7 @@ export class Planner {
     );
     const counts: Record<string, number> = {};
     for (const { action } of all) counts[action] = (counts[action] ?? 0) + 1;
-    const tasks = yield* addShortfalls(all.slice(0, listedTasksMax), view);
+    const tasks = yield* addShortfalls(all.slice(0, listedTasksMax), view, this.#steady);
     const subjects = [...(this.#subjectIds ?? [])].flatMap((id) => view.get("service", id) ?? []);
     const skipped = rebalancedIds.flatMap((id) => {
       const service = this.#before.get("service", id);
@@ -184,7 +192,10 @@ export class Planner {
 
   #enqueue(proposals: readonly Proposal[]): void {
     this.#nextIndex += proposals.length;
-    for (const proposal of proposals) this.#queue.push(proposal);
+    for (const proposal of proposals) {
+      this.#queue.push(proposal);
+      for (const { task } of proposal.actions) if (task) this.#steady?.exclude(task.serviceId);
+    }
   }
 }
 
@@ -192,35 +203,50 @@ export class Planner {
 function* addShortfalls(
   changes: readonly TaskChange[],
   view: ReadView,
+  steady: SteadyServices | undefined,
 ): Generator<void, readonly PlannedTask[]> {
   const known = new Map<string, string>();
   const tasks: PlannedTask[] = [];
+  let nodes: readonly NodeInfo[] | undefined;
   for (const { serviceId, waiting, ...task } of changes) {
     const key = `${serviceId} ${waiting?.nodeId}`;
-    if (waiting !== undefined && !known.has(key))
-      known.set(key, yield* findShortfall(waiting, view));
+    if (waiting !== undefined && !known.has(key)) {
+      const lacksRoom = parseReasons(waiting.status.err).some(({ code }) => code === "resources");
+      if (lacksRoom) nodes ??= yield* listOpenNodes(view, steady);
+      known.set(key, lacksRoom && nodes ? findShortfall(waiting, nodes) : "");
+      yield;
+    }
     tasks.push({ ...task, shortfall: (waiting && known.get(key)) ?? "" });
   }
   return tasks;
 }
 
+function* listOpenNodes(
+  view: ReadView,
+  steady: SteadyServices | undefined,
+): Generator<void, readonly NodeInfo[]> {
+  const open = view.find("node", { by: "all" }).filter((node) => takesTasks(node));
+  const nodes = new Map(open.map((node) => [node.id, new NodeInfo(node)]));
+  for (const [id, info] of nodes) info.assume(steady?.loadOn(id));
+  for (const task of listInherited(view, { steady })) {
+    const { state } = task.status;
+    if (compareTaskStates(state, "ASSIGNED") >= 0 && !isTerminal(state))
+      nodes.get(task.nodeId)?.put(task);
+    yield;
+  }
+  return [...nodes.values()];
+}
+
 /**
- * Says by how much a task misses the node that comes closest to having room for it. Yields after each node. Returns an
- * empty string unless the task lacks CPUs or memory.
+ * Says by how much a task misses the node that comes closest to having room for it. Returns an empty string unless the
+ * task lacks CPUs or memory.
  */
-function* findShortfall(task: Task, view: ReadView): Generator<void, string> {
+function findShortfall(task: Task, nodes: readonly NodeInfo[]): string {
   const { memoryBytes = 0, nanoCpus = 0 } = task.spec.resources?.reservations ?? {};
-  if (!parseReasons(task.status.err).some(({ code }) => code === "resources")) return "";
   let best = { share: Number.POSITIVE_INFINITY, text: "" };
-  for (const node of view.find("node", { by: "all" })) {
-    const isAvailable = takesTasks(node);
-    if (!isAvailable || !meetsConstraints(task.spec, node) || ![node.id, ""].includes(task.nodeId))
-      continue;
-    const info = new NodeInfo(node);
-    for (const other of view.find("task", { by: "node", nodeId: node.id })) {
-      const { state } = other.status;
-      if (compareTaskStates(state, "ASSIGNED") >= 0 && !isTerminal(state)) info.put(other);
-    }
+  for (const info of nodes) {
+    const { node } = info;
+    if (![node.id, ""].includes(task.nodeId) || !meetsConstraints(task.spec, node)) continue;
     const cpus = Math.max(0, nanoCpus - info.nanoCpusAvailable);
     const memory = Math.max(0, memoryBytes - info.memoryBytesAvailable);
     const share = cpus / (nanoCpus || 1) + memory / (memoryBytes || 1);
@@ -229,7 +255,6 @@ function* findShortfall(task: Task, view: ReadView): Generator<void, string> {
         share,
         text: `${hostOf(node)} comes closest, and lacks ${formatAmounts(cpus, memory).join(" and ")}`,
       };
-    yield;
   }
   return best.text;
 }

@@ -3,6 +3,8 @@ import { isWanted } from "@swarmkit/spec";
 import { addCount } from "../lib/keyed.ts";
 import type { Millis } from "../lib/time.ts";
 import { hostPorts } from "../model/host-ports.ts";
+import type { DeferredTasks } from "../store/steady-services.ts";
+import type { NodeLoad } from "../store/task-totals.ts";
 import { GenericLedger, type GenericRequest } from "./generic-resources.ts";
 
 /** After this many recent failures, a node becomes the last choice for that service and spec version. */
@@ -40,6 +42,8 @@ export class NodeInfo {
   #activeCount = 0;
   #nanoCpusReserved = 0;
   #memoryBytesReserved = 0;
+  /** Itemizes the assumed tasks on demand. */
+  #deferred: DeferredTasks | undefined;
 
   constructor(node: Node) {
     this.id = node.id;
@@ -65,11 +69,13 @@ export class NodeInfo {
   }
 
   activeCountOf(serviceId: string): number {
+    this.#deferred?.readService(serviceId);
     return this.#activeByService.get(serviceId) ?? 0;
   }
 
   activeCountAmong(serviceIds: ReadonlySet<string>): number {
     let count = 0;
+    this.#deferred?.readServices(serviceIds);
     if (serviceIds.size <= this.#activeByService.size) {
       for (const id of serviceIds) count += this.activeCountOf(id);
     } else {
@@ -96,6 +102,7 @@ export class NodeInfo {
   }
 
   has(taskId: string): boolean {
+    this.#deferred?.readTask(taskId);
     return this.#shares.has(taskId);
   }
 
@@ -116,6 +123,21 @@ export class NodeInfo {
     this.#generic.describe(node.description?.resources?.generic ?? []);
   }
 
+  /** Adds running tasks to the totals without reading them. */
+  assume(load: NodeLoad | undefined, deferred?: DeferredTasks): void {
+    if (load === undefined) return;
+    this.#deferred = deferred;
+    this.#nanoCpusReserved += load.nanoCpus;
+    this.#memoryBytesReserved += load.memoryBytes;
+    this.#activeCount += load.taskCount;
+  }
+
+  /** Records the share of an assumed task. */
+  itemize(task: Task): void {
+    this.#shares.set(task.id, toShare(task));
+    addCount(this.#activeByService, task.serviceId, 1);
+  }
+
   /** Adds or updates a task in the totals. Returns true if that freed capacity. */
   put(task: Task): boolean {
     const old = this.#shares.get(task.id);
@@ -131,6 +153,7 @@ export class NodeInfo {
 
   /** Counts a task as active, even if it has stopped, until the returned function is called. */
   keep(task: Task): () => void {
+    this.#deferred?.readService(task.serviceId);
     const known = this.#shares.get(task.id);
     const kept = { ...toShare(task), isActive: true };
     if (known !== undefined) this.#count(known, -1);

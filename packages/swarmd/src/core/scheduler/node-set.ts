@@ -1,5 +1,6 @@
 import type { Node, Task } from "@swarmkit/proto/types";
 import { isPendingNode } from "../model/pending-node.ts";
+import type { DeferredTasks, SteadyServices } from "../store/steady-services.ts";
 import { NodeInfo } from "./node-info.ts";
 
 /** Tracks all nodes, their resource usage, and which of them may have gained capacity since the last pass. */
@@ -8,6 +9,17 @@ export class NodeSet {
   /** The node ID of each counted task. */
   readonly #places = new Map<string, string>();
   #changed = new Set<string>();
+  #deferred: DeferredTasks | undefined;
+
+  start(nodes: readonly Node[], steady: SteadyServices | undefined): void {
+    for (const node of nodes) this.put(node);
+    if (steady === undefined) return;
+    this.#deferred = steady.defer((task) => {
+      this.#places.set(task.id, task.nodeId);
+      this.#nodes.get(task.nodeId)?.itemize(task);
+    });
+    for (const info of this.#nodes.values()) info.assume(steady.loadOn(info.id), this.#deferred);
+  }
 
   get(id: string): NodeInfo | undefined {
     return this.#nodes.get(id);
@@ -53,6 +65,7 @@ export class NodeSet {
 
   /** Counts a task toward its node's totals. Tasks on unknown nodes are ignored. */
   putTask(task: Task): void {
+    this.#deferred?.readService(task.serviceId);
     const node = this.#nodes.get(task.nodeId);
     if (node === undefined) return;
     this.#places.set(task.id, task.nodeId);
@@ -61,6 +74,7 @@ export class NodeSet {
 
   /** Stops counting a task, and returns the node that it was on. */
   deleteTask(taskId: string): NodeInfo | undefined {
+    this.#deferred?.readTask(taskId);
     const nodeId = this.#places.get(taskId);
     if (nodeId === undefined) return undefined;
     this.#places.delete(taskId);

@@ -15,7 +15,7 @@ import { RestoreHolds } from "../local-data/restore-holds.ts";
 import { VolumeLocator } from "../local-data/volume-locator.ts";
 import { clusterMounts } from "../model/volume-sources.ts";
 import { affectsOutdatedCopies } from "../records/directories.ts";
-import type { Component, Term } from "../store/component.ts";
+import { type Component, listInherited, type Term } from "../store/component.ts";
 import type { NodeAddresses } from "../store/node-addresses.ts";
 import { isMereProgress } from "../store/task-progress.ts";
 import type { Batch, Commit, StoreEvent } from "../store/types.ts";
@@ -94,11 +94,11 @@ export class Scheduler implements Component {
   start(store: Batch, now: Millis, term: Term = { since: now, isFirst: false }): void {
     this.#gate.begin(store, term);
     this.#holds.refresh(store);
-    for (const node of store.find("node", { by: "all" })) this.#nodes.put(node);
+    this.#nodes.start(store.find("node", { by: "all" }), term.steady);
     this.#volumes.refresh(store.find("volume", { by: "all" }));
     for (const service of store.find("service", { by: "all" })) this.#rules.put(service.id, store);
     this.#rebalancer.start(store, now);
-    const tasks = store.find("task", { by: "all" });
+    const tasks = listInherited(store, term);
     for (const { id } of tasks) this.#leaving.note(id, store);
     for (const task of tasks) this.#putTask(task, store, now);
     this.#letIn(store, now);

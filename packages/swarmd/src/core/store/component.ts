@@ -1,13 +1,26 @@
 // The contract between a leader and its components. It is defined alongside the store because the state and its commits
 // are all that the components share.
+
+import type { Task } from "@swarmkit/proto/types";
 import type { Millis } from "../lib/time.ts";
-import type { Batch, Commit, StoreEvent } from "./types.ts";
+import type { SteadyServices } from "./steady-services.ts";
+import type { Batch, Commit, ReadView, StoreEvent } from "./types.ts";
 
 export interface Term {
   /** When this manager became the leader. Nodes have been reporting since then. */
   readonly since: Millis;
   /** Whether the manager has known no leader since it started, so that the managers were down. */
   readonly isFirst: boolean;
+  /** Set only in a plan. */
+  readonly steady?: SteadyServices | undefined;
+}
+
+/** Returns the tasks that a component must examine when it starts, sorted by ID. */
+export function listInherited(
+  store: ReadView,
+  term: Pick<Term, "steady"> | undefined,
+): readonly Task[] {
+  return term?.steady?.listOtherTasks(store) ?? store.find("task", { by: "all" });
 }
 
 /**

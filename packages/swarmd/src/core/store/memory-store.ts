@@ -22,6 +22,7 @@ import { Draft, type Stamp } from "./draft.ts";
 import { droppedUpdatesMax, requestIdBytesMax, transactionBytesMax } from "./limits.ts";
 import { createRoot, type Root, RootView } from "./root.ts";
 import { fromSnapshot, toSnapshot } from "./snapshot.ts";
+import { type TaskSummary, TaskTotals } from "./task-totals.ts";
 import type {
   Authors,
   Batch,
@@ -46,6 +47,8 @@ export interface MemoryStoreOptions {
 export interface StoreFork {
   readonly store: MemoryStore;
   readonly nextIndex: number;
+  /** Without it, a plan reads every task. */
+  readonly summary: TaskSummary | undefined;
 }
 
 const noBytes = new Uint8Array();
@@ -55,6 +58,8 @@ export class MemoryStore {
   readonly #inFlight: Prepared[] = [];
   #committed: Root = createRoot();
   #committedIndex = 0;
+  /** Undefined in a fork. */
+  #totals: TaskTotals | undefined = new TaskTotals();
   #dropped: DroppedUpdate[] = [];
 
   constructor(options: MemoryStoreOptions) {
@@ -82,7 +87,8 @@ export class MemoryStore {
     const store = new MemoryStore({ encodeAction: () => noBytes });
     store.#committed = this.#committed;
     store.#committedIndex = this.#committedIndex;
-    return { store, nextIndex: this.#committedIndex + 1 };
+    store.#totals = undefined;
+    return { store, nextIndex: this.#committedIndex + 1, summary: this.#totals?.summarize() };
   }
 
   /** The number of uncommitted proposals. */
@@ -176,6 +182,7 @@ export class MemoryStore {
     assert(first?.proposal === proposal, "a proposal was committed out of order");
     this.#committed = first.root;
     this.#committedIndex = proposal.index;
+    this.#totals?.observe(first.events);
     return { index: proposal.index, events: first.events, authors: proposal.authors };
   }
 
@@ -195,6 +202,7 @@ export class MemoryStore {
     for (const action of entry.actions) draft.apply(fromStoreAction(action));
     this.#committed = draft.root;
     this.#committedIndex = entry.index;
+    this.#totals?.observe(draft.events);
     return { index: entry.index, events: draft.events, authors: entry.authors };
   }
 
@@ -219,6 +227,7 @@ export class MemoryStore {
     const { root, events } = fromSnapshot(snapshot, this.#committed);
     this.#committed = root;
     this.#committedIndex = index;
+    this.#totals = new TaskTotals(root.task.all());
     return { index, events, isRestored: true };
   }
 

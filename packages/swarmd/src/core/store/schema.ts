@@ -58,7 +58,7 @@ export const schemas: { readonly [T in TableName]: TableSchema<T> } = {
     isNameUnique: false,
     areNamesScanned: true,
     indexes: {
-      service: (task) => task.serviceId,
+      service: (task) => serviceKey(task.serviceId),
       node: (task) => task.nodeId,
       slot: (task) => slotKey(task.serviceId, task.slot),
     },
@@ -124,7 +124,7 @@ type KeyedQuery = Exclude<Query<TableName>, { by: "all" | "id-prefix" | "name" |
 export function toIndexLookup(query: KeyedQuery): IndexLookup {
   switch (query.by) {
     case "service":
-      return { index: query.by, key: query.serviceId };
+      return { index: query.by, key: serviceKey(query.serviceId) };
     case "node":
       return { index: query.by, key: query.nodeId };
     case "slot":
@@ -160,6 +160,11 @@ function isAscii(text: string): boolean {
     if (text.charCodeAt(position) > 0x7f) return false;
   }
   return true;
+}
+
+/** Never empty, so that the attachments of standalone containers are indexed too. */
+function serviceKey(serviceId: string): string {
+  return serviceId || "\0";
 }
 
 function slotKey(serviceId: string, slot: number): string {

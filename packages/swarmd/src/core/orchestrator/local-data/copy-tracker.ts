@@ -19,7 +19,7 @@ import {
 } from "../../local-data/volume-copies.ts";
 import { VolumeLocator } from "../../local-data/volume-locator.ts";
 import { listRecords } from "../../records/records.ts";
-import type { Component } from "../../store/component.ts";
+import { type Component, listInherited, type Term } from "../../store/component.ts";
 import type { Batch, Commit, ReadView, StoreEvent } from "../../store/types.ts";
 import { enforceCopies } from "./enforce-copies.ts";
 import { adoptSlots, followTask } from "./infer-copies.ts";
@@ -27,9 +27,9 @@ import { adoptSlots, followTask } from "./infer-copies.ts";
 export class CopyTracker implements Component {
   readonly name = "copy-tracker";
 
-  start(store: Batch, now: Millis): void {
+  start(store: Batch, now: Millis, term?: Term): void {
     adoptSlots(store);
-    for (const task of store.find("task", { by: "all" })) followTask(store, task);
+    for (const task of listInherited(store, term)) followTask(store, task);
     const locator = new VolumeLocator(store);
     for (const name of pruneAllCopies(store)) {
       recordArrivals(store, name);

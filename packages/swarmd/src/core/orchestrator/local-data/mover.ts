@@ -1,5 +1,7 @@
 // Takes tasks off nodes for reasons other than a failure or an update: a drain, a requested move, a restore, or a node
 // that has been down or unfit for long enough. It follows each service's update order and availability budget, and never edits a spec.
+
+import type { Task } from "@swarmkit/proto/types";
 import { earliest, type Millis } from "../../lib/time.ts";
 import { CopyLeases } from "../../local-data/requests.ts";
 import type { Batch, ReadView, StoreEvent } from "../../store/types.ts";
@@ -26,8 +28,8 @@ export class Mover {
     this.#restores = new RestoreStops(restarts);
   }
 
-  start(store: Batch, now: Millis): void {
-    this.#moves.start(store, now);
+  start(store: Batch, tasks: readonly Task[], now: Millis): void {
+    this.#moves.start(store, tasks, now);
     this.#drains.start(store, now);
     this.#lostNodes.start(store, now);
     this.#unfitNodes.start(store, now);

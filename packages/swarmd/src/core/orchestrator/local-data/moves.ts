@@ -1,5 +1,6 @@
 // Follows the move records, which clients and drains create, and advances each one whenever it may be able to continue.
 
+import type { Task } from "@swarmkit/proto/types";
 import { statusRecords } from "@swarmkit/spec/backups";
 import {
   isHeld,
@@ -45,8 +46,8 @@ export class Moves {
    * Aborts the moves that have not released their task, because the previous leader's transfers may still be running.
    * A drain simply requests its move again.
    */
-  start(store: Batch, now: Millis): void {
-    for (const task of store.find("task", { by: "all" })) {
+  start(store: Batch, tasks: readonly Task[], now: Millis): void {
+    for (const task of tasks) {
       if (isHeld(task)) this.#orphans.add(task.id);
     }
     for (const [key, move] of listRecords(store, moveRecords)) {

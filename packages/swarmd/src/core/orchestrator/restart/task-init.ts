@@ -12,6 +12,7 @@ import type { RestartSupervisor } from "./restart-supervisor.ts";
 
 export interface TaskInitOptions {
   readonly store: Batch;
+  readonly tasks: readonly Task[];
   readonly restarts: RestartSupervisor;
   readonly now: Millis;
 }
@@ -23,7 +24,7 @@ export interface TaskInitOptions {
 export function takeOverTasks(options: TaskInitOptions): readonly string[] {
   const { store, restarts, now } = options;
   const toRestart: string[] = [];
-  const byService = Map.groupBy(store.find("task", { by: "all" }), ({ serviceId }) => serviceId);
+  const byService = Map.groupBy(options.tasks, ({ serviceId }) => serviceId);
   for (const [serviceId, tasks] of byService) {
     if (serviceId === "") continue;
     const service = store.get("service", serviceId);

@@ -9,7 +9,7 @@ import { findCluster } from "@swarmkit/spec/swarm-state";
 import type { Millis } from "../../lib/time.ts";
 import { compareByStatusTime } from "../../model/task-time.ts";
 import { findServiceOf } from "../../records/in-force.ts";
-import type { Component } from "../../store/component.ts";
+import { type Component, listInherited, type Term } from "../../store/component.ts";
 import type { Batch, Commit, ReadView } from "../../store/types.ts";
 import { findInstanceTasks, type Instance, instanceKey, instanceOf } from "../instance.ts";
 import { isDone } from "../task-health.ts";
@@ -28,9 +28,9 @@ export class TaskReaper implements Component {
   readonly #toRemove = new Set<string>();
   #deadline: Millis | undefined;
 
-  start(store: Batch, now: Millis): void {
+  start(store: Batch, now: Millis, term?: Term): void {
     // The previous leader's marks are lost, so scan all tasks.
-    for (const task of store.find("task", { by: "all" })) this.#mark(task, false, store);
+    for (const task of listInherited(store, term)) this.#mark(task, false, store);
     this.#act(store);
     this.#arm(store, now);
   }
@@ -125,7 +125,7 @@ function findSurplus(
 }
 
 /** If restarts are limited, keeps enough history to count them. */
-function retentionOf(service: Service, cluster: Cluster | undefined): number {
+export function retentionOf(service: Service, cluster: Cluster | undefined): number {
   const maxAttempts = service.spec.task.restart?.maxAttempts ?? 0;
   if (maxAttempts > 0) return maxAttempts + 1;
   return cluster?.spec.orchestration.taskHistoryRetentionLimit ?? defaultRetention;
