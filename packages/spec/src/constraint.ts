@@ -58,46 +58,68 @@ export function meetsConstraints(spec: TaskSpec, node: Node): boolean {
   return !parsed.ok || nodeMatches(parsed.constraints, node);
 }
 
-function satisfies(constraint: Constraint, node: Node): boolean {
-  const key = constraint.key.toLowerCase();
-  switch (key) {
-    case "node.id":
-      return compares(constraint, node.id);
-    case "node.hostname":
-      return compares(constraint, node.description?.hostname);
-    case "node.ip":
-      return satisfiesAddress(constraint, node.status.addr);
-    case "node.role":
-      return compares(constraint, node.role);
-    case "node.platform.os":
-      return compares(constraint, node.description?.platform?.os);
-    case "node.platform.arch":
-      return compares(constraint, node.description?.platform?.architecture);
-    default:
-      return satisfiesLabel(constraint, key, node);
+/** Matches many sets of constraints against one list of nodes. A set with an equality does not scan the list. */
+export class NodeSelector {
+  readonly #nodes: readonly Node[];
+  /** By constraint key, and then by lowercase value. */
+  readonly #indexes = new Map<string, ReadonlyMap<string | undefined, readonly Node[]>>();
+  readonly #selected = new Map<string, readonly Node[]>();
+
+  constructor(nodes: readonly Node[]) {
+    this.#nodes = nodes;
+  }
+
+  /** Keeps the order of the nodes. Ignores invalid constraints, as `meetsConstraints` does. */
+  select(expressions: readonly string[]): readonly Node[] {
+    const key = JSON.stringify(expressions);
+    const nodes = this.#selected.get(key) ?? this.#match(parseConstraints(expressions));
+    this.#selected.set(key, nodes);
+    return nodes;
+  }
+
+  #match(parsed: ParsedConstraints): readonly Node[] {
+    if (!parsed.ok) return this.#nodes;
+    let fewest = this.#nodes;
+    for (const { key, operator, value } of parsed.constraints) {
+      if (operator !== "==" || isAddressKey(key)) continue;
+      const index =
+        this.#indexes.get(key) ??
+        Map.groupBy(this.#nodes, (node) => readProperty(key, node)?.toLowerCase());
+      this.#indexes.set(key, index);
+      const nodes = index.get(value.toLowerCase()) ?? [];
+      if (nodes.length < fewest.length) fewest = nodes;
+    }
+    return fewest.filter((node) => nodeMatches(parsed.constraints, node));
   }
 }
 
-function satisfiesLabel(constraint: Constraint, key: string, node: Node): boolean {
-  if (isLabelKey(key, nodeLabelPrefix)) {
-    const name = constraint.key.slice(nodeLabelPrefix.length);
-    return compares(constraint, readLabel(node.spec.annotations.labels, name));
-  }
-  if (isLabelKey(key, engineLabelPrefix)) {
-    const name = constraint.key.slice(engineLabelPrefix.length);
-    return compares(constraint, readLabel(node.description?.engine?.labels, name));
-  }
-  return false;
+function satisfies(constraint: Constraint, node: Node): boolean {
+  const { key, operator, value } = constraint;
+  if (isAddressKey(key)) return satisfiesAddress(constraint, node.status.addr);
+  const actual = readProperty(key, node)?.toLowerCase();
+  return actual !== undefined && (actual === value.toLowerCase()) === (operator === "==");
+}
+
+function isAddressKey(key: string): boolean {
+  return key.toLowerCase() === "node.ip";
+}
+
+/** Returns undefined for an unknown key. A missing property is an empty string, so `!=` matches it. */
+function readProperty(written: string, { description, id, role, spec }: Node): string | undefined {
+  const key = written.toLowerCase();
+  if (key === "node.id") return id;
+  if (key === "node.hostname") return description?.hostname ?? "";
+  if (key === "node.role") return role;
+  if (key === "node.platform.os") return description?.platform?.os ?? "";
+  if (key === "node.platform.arch") return description?.platform?.architecture ?? "";
+  if (isLabelKey(key, nodeLabelPrefix))
+    return readLabel(spec.annotations.labels, written.slice(nodeLabelPrefix.length)) ?? "";
+  if (!isLabelKey(key, engineLabelPrefix)) return undefined;
+  return readLabel(description?.engine?.labels, written.slice(engineLabelPrefix.length)) ?? "";
 }
 
 function isLabelKey(key: string, prefix: string): boolean {
   return key.startsWith(prefix) && key.length > prefix.length;
-}
-
-/** A missing property is treated as an empty string, so `!=` matches it. */
-function compares(constraint: Constraint, actual: string | undefined): boolean {
-  const isSame = (actual ?? "").toLowerCase() === constraint.value.toLowerCase();
-  return isSame === (constraint.operator === "==");
 }
 
 /** The value must be an IP address or CIDR block. Any other value matches with neither operator. */

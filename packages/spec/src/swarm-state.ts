@@ -117,18 +117,43 @@ export function keyOf<T>({ namePrefix }: RecordKind<T>, { annotations }: Resourc
   return annotations.name.slice(namePrefix.length);
 }
 
+/** Like `Map.groupBy`, but an item can have any number of keys. */
+export function groupByEach<T>(
+  items: readonly T[],
+  listKeys: (item: T) => readonly string[],
+): ReadonlyMap<string, readonly T[]> {
+  const groups = new Map<string, T[]>();
+  for (const item of items) {
+    for (const key of listKeys(item)) {
+      const group = groups.get(key);
+      if (group === undefined) groups.set(key, [item]);
+      else if (group.at(-1) !== item) group.push(item);
+    }
+  }
+  return groups;
+}
+
+/** Computes a value once for each immutable object, such as a stored object or the result of a query. */
+export function cacheByIdentity<Key extends object, T>(compute: (key: Key) => T): (key: Key) => T {
+  const known = new WeakMap<Key, T>();
+  return (key) => {
+    if (!known.has(key)) known.set(key, compute(key));
+    return known.get(key) as T;
+  };
+}
+
 type Stored = Tables[TableName];
+type Index = ReadonlyMap<string, readonly Stored[]>;
 type AnyQuery = Query<TableName> | { readonly by: "id"; readonly id: string };
 
 /** Answers queries from lists of objects. Each index is built on first use. */
 export function toSwarmState(
   lists: { readonly [T in TableName]?: readonly Tables[T][] },
 ): SwarmState {
-  const indexes = new Map<string, ReadonlyMap<string, readonly Stored[]>>();
+  const indexes = new Map<string, Index>();
   const find = (table: TableName, query: AnyQuery): readonly Stored[] => {
     const [wanted, keyFor] = toLookup(query);
-    if ("prefix" in query)
-      return find(table, { by: "all" }).filter((it) => keyFor(it as never).startsWith(wanted));
+
     const name = `${table} ${query.by}`;
     const objects: readonly Stored[] = lists[table] ?? [];
     const index =
@@ -138,9 +163,24 @@ export function toSwarmState(
         (it) => keyFor(it as never),
       );
     indexes.set(name, index);
-    return index.get(wanted) ?? [];
+    return "prefix" in query ? findByPrefix(index, wanted) : (index.get(wanted) ?? []);
   };
   return { find, get: (table, id) => find(table, { by: "id", id })[0] } as SwarmState;
+}
+
+const sortKeys = cacheByIdentity((index: Index) => [...index.keys()].sort());
+
+function findByPrefix(index: Index, prefix: string): readonly Stored[] {
+  const keys = sortKeys(index);
+  let [start, end] = [0, keys.length];
+  while (start < end) {
+    const middle = (start + end) >>> 1;
+    if ((keys[middle] ?? "") < prefix) start = middle + 1;
+    else end = middle;
+  }
+  while (keys[end]?.startsWith(prefix)) end += 1;
+  const found = keys.slice(start, end).flatMap((key) => index.get(key) ?? []);
+  return found.sort((left, right) => compareText(left.id, right.id));
 }
 
 function toLookup(query: AnyQuery): readonly [wanted: string, keyFor: (object: never) => string] {

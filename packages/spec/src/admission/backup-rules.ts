@@ -64,9 +64,9 @@ export function findDroppedBackups(
 /** A volume loses its backups when it changes its service, as it does with a container that joins or leaves a pod. */
 export function findUnsavedVolumes({ spec }: Service, proposal: Proposal): Objections {
   return listSaved(spec).flatMap((volume) => {
-    const writers = proposal.specs.filter(({ task }) => localVolumesOf(task).includes(volume));
+    const writers = proposal.findSpecs(listWritten, volume);
     const [writer] = writers;
-    if (writer === undefined || writers.flatMap(listSaved).includes(volume)) return [];
+    if (writer === undefined || writers.some((it) => listSaved(it).includes(volume))) return [];
     const subject = writer.annotations.name;
     const what = `volume ${volume} will no longer be backed up`;
     return isScheduled(writer)
@@ -109,6 +109,10 @@ export function findEmptyStart(
 
 function isScheduled(spec: ServiceSpec): boolean {
   return isPolicySet(backupPolicy, spec);
+}
+
+function listWritten({ task }: ServiceSpec): readonly string[] {
+  return localVolumesOf(task);
 }
 
 function listSaved(spec: ServiceSpec): readonly string[] {

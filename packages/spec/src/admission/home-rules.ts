@@ -91,8 +91,8 @@ function isTwin(home: StackHome, own: string, other: string): boolean {
 export function findSharedDirectories(change: ProposedService, proposal: Proposal): Objections {
   return selectCaused(change, proposal, (spec) =>
     listWritten(spec).flatMap(({ path }) => {
-      const rival = proposal.specs
-        .filter((other) => listWritten(other).some((it) => it.path === path))
+      const rival = proposal
+        .findSpecs(listPaths, path)
         .filter((other) => stackOf({ spec: other }) !== stackOf({ spec }) && !ownerIdOf(other))
         .filter((other) =>
           [spec, other].some((it) => findHomeOf(proposal.state, it)?.relativePaths.includes(path)),
@@ -106,6 +106,10 @@ export function findSharedDirectories(change: ProposedService, proposal: Proposa
       };
     }),
   );
+}
+
+function listPaths(spec: ServiceSpec): readonly string[] {
+  return listWritten(spec).map(({ path }) => path);
 }
 
 function listWritten(spec: ServiceSpec | undefined): readonly { path: string; target: string }[] {

@@ -21,11 +21,11 @@ import type {
   UserGrant,
 } from "@swarmkit/proto/types";
 import type { SpecRefusal } from "../checks/refusal.ts";
-import { nodeMatches, parseConstraints } from "../constraint.ts";
+import { NodeSelector } from "../constraint.ts";
 import { findHomeOf, homeRecords } from "../local-data/directories.ts";
 import { isPending } from "../problems/membership.ts";
 import { stackOf } from "../stack/labels.ts";
-import { type SwarmState, toSwarmState } from "../swarm-state.ts";
+import { groupByEach, type SwarmState, toSwarmState } from "../swarm-state.ts";
 
 /** One request, in the field that is named after its RPC. */
 export interface AdmittedChange extends Partial<PlannedChange> {
@@ -75,6 +75,8 @@ export interface ProposedNode {
   readonly after: NodeSpec;
 }
 
+type ListKeys = (spec: ServiceSpec) => readonly string[];
+
 export class Proposal {
   /** The swarm before the first request, with the home that a deployment records first. */
   readonly state: SwarmState;
@@ -94,7 +96,11 @@ export class Proposal {
   readonly #wholeState: SwarmState;
   readonly #displaced: Service[] = [];
   readonly #eligible = new Map<string, ReadonlySet<Node>>();
+  readonly #indexes = new Map<ListKeys, ReadonlyMap<string, readonly ServiceSpec[]>>();
   #specs: readonly ServiceSpec[] | undefined;
+  #unconfinedSpecs: readonly ServiceSpec[] | undefined;
+  #orphans: readonly ServiceSpec[] | undefined;
+  #selector: NodeSelector | undefined;
 
   /** Ignores requests for objects that do not exist, which their handlers refuse. */
   constructor(state: SwarmState, changes: readonly AdmittedChange[], facts: AdmissionFacts) {
@@ -118,7 +124,23 @@ export class Proposal {
 
   /** Includes the services that a deployer cannot see, which no finding may name. */
   get unconfinedSpecs(): readonly ServiceSpec[] {
-    return this.#listSpecs(this.#wholeState);
+    this.#unconfinedSpecs ??= this.#listSpecs(this.#wholeState);
+    return this.#unconfinedSpecs;
+  }
+
+  get orphans(): readonly ServiceSpec[] {
+    this.#orphans ??= this.specs.filter((spec) => this.isOrphan(spec));
+    return this.#orphans;
+  }
+
+  /**
+   * Returns the `specs` that have a key, in order. A rule that scanned them instead would be quadratic in the size of a
+   * stack. `listKeys` identifies the index, so it must not be a closure.
+   */
+  findSpecs(listKeys: ListKeys, key: string): readonly ServiceSpec[] {
+    const index = this.#indexes.get(listKeys) ?? groupByEach(this.specs, listKeys);
+    this.#indexes.set(listKeys, index);
+    return index.get(key) ?? [];
   }
 
   sees(stack: string | undefined): boolean {
@@ -148,10 +170,8 @@ export class Proposal {
     const constraints = home === undefined ? own : [...own, `node.id==${home.nodeId}`];
     const known = this.#eligible.get(constraints.join());
     if (known !== undefined) return known;
-    const parsed = parseConstraints(constraints);
-    const isEligible = (node: Node): boolean =>
-      !isPending(node) && (!parsed.ok || nodeMatches(parsed.constraints, node));
-    const nodes = new Set(this.state.find("node", { by: "all" }).filter(isEligible));
+    this.#selector ??= new NodeSelector(this.state.find("node", { by: "all" }));
+    const nodes = new Set(this.#selector.select(constraints).filter((node) => !isPending(node)));
     this.#eligible.set(constraints.join(), nodes);
     return nodes;
   }

@@ -16,7 +16,13 @@ import { isUpdateHeld, readRevisionSpec, revisionRecords } from "../releases/rev
 import { isSameVersion } from "../releases/versions.ts";
 import { modeOf } from "../service-mode.ts";
 import { stackOf } from "../stack/labels.ts";
-import { findRecord, findResource, findResources, type SwarmState } from "../swarm-state.ts";
+import {
+  cacheByIdentity,
+  findRecord,
+  findResource,
+  findResources,
+  type SwarmState,
+} from "../swarm-state.ts";
 import { serviceName } from "../text/names.ts";
 import { toMs } from "../text/time.ts";
 import {
@@ -188,7 +194,7 @@ function findSeparations(
 ): readonly Objection[] {
   if (!isUpdate(held) || !hasCanary(held.after)) return [];
   const old = findRunningSpec(held.before);
-  return listUpdates(proposal)
+  return listReattached(proposal)
     .filter(
       ({ after, before }) => sharesNetwork(old, before.spec) && sharesNetwork(held.after, after),
     )
@@ -212,6 +218,19 @@ function isUpdate(change: ProposedService): change is Update {
 
 function listUpdates({ services }: Proposal): readonly Update[] {
   return [...services.values()].filter(isUpdate);
+}
+
+const listReattached = cacheByIdentity((proposal: Proposal) =>
+  listUpdates(proposal).filter(({ after, before }) => changesNetworks(before.spec, after)),
+);
+
+function changesNetworks(before: ServiceSpec, after: ServiceSpec): boolean {
+  const [old, next] = [before, after].map((spec) =>
+    wantedNetworks(spec.task, spec)
+      .map(({ target }) => target)
+      .join(),
+  );
+  return old !== next;
 }
 
 function findRunningSpec(service: Service): ServiceSpec {

@@ -9,6 +9,7 @@ import { hasPreDeployHook } from "../pods/steps.ts";
 import { type Route, routeKey } from "../policies/routes-type.ts";
 import { stackOf } from "../stack/labels.ts";
 import type { SwarmState } from "../swarm-state.ts";
+import { cacheByIdentity } from "../swarm-state.ts";
 import { nodeName, serviceName } from "../text/names.ts";
 import type { Objections, Proposal, ProposedService } from "./proposal.ts";
 
@@ -29,12 +30,15 @@ export function findOpenedRoutes(
       routesOf(service.spec).map((route) => ({ route, owner: serviceName(service) })),
     );
   const all = [...present.map(({ route }) => route), ...specs.flatMap(routesOf)];
+  const byKey = Map.groupBy(present, ({ route }) => routeKey(route));
+  const byHost = Map.groupBy(all, ({ host }) => host);
   return exposed.flatMap(({ after, isReplaced, name }) =>
     routesOf(after).flatMap((route) => {
-      const old =
-        restrictionsOf(route) && present.find((it) => routeKey(it.route) === routeKey(route));
+      const old = restrictionsOf(route) && byKey.get(routeKey(route))?.[0];
       const shorter =
-        old && (old.owner !== name || isReplaced) && all.find((it) => isFallback(it, old.route));
+        old &&
+        (old.owner !== name || isReplaced) &&
+        byHost.get(old.route.host)?.find((it) => isFallback(it, old.route));
       if (!shorter) return [];
       return {
         subject: name,
@@ -55,15 +59,19 @@ function restrictionsOf({ allow = [], auth }: Route): string {
   return [...allow, ...(auth === undefined ? [] : [auth])].join();
 }
 
+const findDownProxiesOnce = cacheByIdentity(({ state }: Proposal) => findDownProxies(state));
+
 export function findStaleProxies(
   { after, before }: ProposedService,
-  { state }: Proposal,
+  proposal: Proposal,
 ): Objections {
-  return isServed(after) || (before && isServed(before.spec)) ? findDownProxies(state) : undefined;
+  return isServed(after) || (before && isServed(before.spec))
+    ? findDownProxiesOnce(proposal)
+    : undefined;
 }
 
-export function findProxiesLeft({ spec }: Service, { state }: Proposal): Objections {
-  return isServed(spec) ? findDownProxies(state) : undefined;
+export function findProxiesLeft({ spec }: Service, proposal: Proposal): Objections {
+  return isServed(spec) ? findDownProxiesOnce(proposal) : undefined;
 }
 
 function isServed(spec: ServiceSpec): boolean {

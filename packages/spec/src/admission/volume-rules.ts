@@ -55,10 +55,11 @@ export function findRenamedService(
   { after, before, name }: ProposedService,
   proposal: Proposal,
 ): Objections {
-  if (before !== undefined || !proposal.isDeployment) return undefined;
+  if (before !== undefined || !proposal.isDeployment || proposal.orphans.length === 0)
+    return undefined;
   const isFormer = (other: ServiceSpec): boolean =>
     proposal.isOrphan(other) && programOf(after.task) === programOf(other.task);
-  const fenced = proposal.specs.find((it) => isFormer(it) && isPolicySet(stopAfterPolicy, it));
+  const fenced = proposal.orphans.find((it) => isFormer(it) && isPolicySet(stopAfterPolicy, it));
   if (fenced !== undefined)
     return {
       reason: `service ${name} would run beside ${fenced.annotations.name}, which runs the same image and is no longer in the files: --stop-after does not keep two services apart`,
@@ -77,8 +78,7 @@ export function findSecondWriters(change: ProposedService, proposal: Proposal): 
   // A staged version runs only its hook.
   if (change.action === "stage") return undefined;
   return selectCaused(change, proposal, (spec) => [
-    ...listSharedVolumes(spec, proposal)
-      .slice(0, comparedServicesMax)
+    ...listSharedVolumes(spec, proposal, comparedServicesMax)
       .filter(({ other }) => !areApart(spec, other, proposal))
       .flatMap(({ other }) => explainRivalry(spec, other) ?? []),
     ...findDoubledSidecars(spec, proposal.state),
@@ -117,11 +117,9 @@ function findDoubledSidecars(spec: ServiceSpec, state: SwarmState): readonly Obj
 
 export function findSplitVolumes(change: ProposedService, proposal: Proposal): Objections {
   return selectCaused(change, proposal, (spec) => [
-    ...listSharedVolumes(spec, proposal)
-      .slice(0, comparedServicesMax)
-      .flatMap(
-        (shared) => findSplit(spec, shared, proposal) ?? findStray(change, shared, proposal) ?? [],
-      ),
+    ...listSharedVolumes(spec, proposal, comparedServicesMax).flatMap(
+      (shared) => findSplit(spec, shared, proposal) ?? findStray(change, shared, proposal) ?? [],
+    ),
     ...findSplitAdopted(spec),
   ]);
 }
@@ -230,10 +228,14 @@ export function selectCaused(
 }
 
 /** Returns the volumes that the service has in common with another, and that one of the two writes to. */
-function listSharedVolumes(spec: ServiceSpec, proposal: Proposal): readonly SharedVolume[] {
+function listSharedVolumes(
+  spec: ServiceSpec,
+  proposal: Proposal,
+  countMax = Number.POSITIVE_INFINITY,
+): readonly SharedVolume[] {
   const shared: SharedVolume[] = [];
   for (const mount of volumeMountsOf(spec)) {
-    for (const other of proposal.specs) {
+    for (const other of proposal.findSpecs(listVolumeNames, mount.name)) {
       const otherMount = volumeMountsOf(other).find(
         ({ name, isWritable }) => name === mount.name && (isWritable || mount.isWritable),
       );
@@ -243,9 +245,14 @@ function listSharedVolumes(spec: ServiceSpec, proposal: Proposal): readonly Shar
         ownerIdOf(other) === undefined
       )
         shared.push({ other, mount, otherMount });
+      if (shared.length === countMax) return shared;
     }
   }
   return shared;
+}
+
+function listVolumeNames(spec: ServiceSpec): readonly string[] {
+  return volumeMountsOf(spec).map(({ name }) => name);
 }
 
 /** Whether both services can run, but never on the same node. */

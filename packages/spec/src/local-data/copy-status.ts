@@ -1,6 +1,7 @@
 // Tells users what one copy of a volume is.
 import type { CopyRecord } from "../records/volume-copies.ts";
-import { type CurrentCopy, findChooser, isHeldBy, withRivals } from "./current-copies.ts";
+import { groupByEach } from "../swarm-state.ts";
+import { type CurrentCopy, listGivenUp, withRivals } from "./current-copies.ts";
 
 /** docs/how-to/storage.md explains each one. */
 export type CopyStatus =
@@ -27,28 +28,35 @@ export interface VolumeInspection {
   readonly pathType?: "directory" | "file" | "missing";
 }
 
-/** `copies` are the volume's records, and `current` is what `findCurrentCopies` makes of them. */
-export function findCopyStatus(
-  copy: CopyRecord,
+/**
+ * Returns a function that takes constant time, because a volume can have a copy on every node. `copies` are the volume's
+ * records, and `current` is what `findCurrentCopies` makes of them.
+ */
+export function judgeCopies(
   copies: readonly CopyRecord[],
   current: readonly CurrentCopy[],
-): CopyStatus {
-  if (copy.presence === "missing") return "missing";
-  const data = current.find((one) => withRivals(one).some((it) => isHeldBy(it, copy.nodeId)));
-  if (data?.rivals.length) return "diverged";
-  if (data !== undefined) return describeData(data, current);
-  if (copy.state !== "current" && copy.state !== "blank") return copy.state;
-  // The node has not learned yet that its copy is superseded.
-  return findChooser(copies, copy.dataId) === undefined ? "outdated" : "discarded";
-}
-
-function describeData(data: CurrentCopy, current: readonly CurrentCopy[]): CopyStatus {
-  const { isPerNode, generation, serviceId } = data.record;
-  const others = current.filter((other) => other !== data).map(({ record }) => record);
-  // The first copy was created before the service had several replicas.
-  const hasSibling = others.some((other) => other.isPerNode && other.serviceId === serviceId);
-  if (isPerNode || hasSibling) return "per-node";
-  // A volume that no task has used does not cast doubt on one that a task has.
-  const isRivaled = others.some((it) => generation === 0 || (it.generation > 0 && !it.isPerNode));
-  return isRivaled ? "separate" : "current";
+): (copy: CopyRecord) => CopyStatus {
+  const byHolder = groupByEach(current, (one) =>
+    withRivals(one).flatMap(({ holders }) => holders.map(({ nodeId }) => nodeId)),
+  );
+  const givenUp = listGivenUp(copies);
+  const records = current.map(({ record }) => record);
+  const perNodeIds = new Set(records.filter((it) => it.isPerNode).map((it) => it.serviceId));
+  const used = records.filter((it) => it.generation > 0 && !it.isPerNode);
+  const describeData = ({ record, rivals }: CurrentCopy): CopyStatus => {
+    if (rivals.length > 0) return "diverged";
+    // The first copy may have been created before the service had several replicas.
+    if (perNodeIds.has(record.serviceId)) return "per-node";
+    // A volume that no task has used does not cast doubt on one that a task has.
+    const isRivaled = (record.generation === 0 ? records : used).some((it) => it !== record);
+    return isRivaled ? "separate" : "current";
+  };
+  return ({ dataId, nodeId, presence, state }) => {
+    if (presence === "missing") return "missing";
+    const data = byHolder.get(nodeId)?.[0];
+    if (data !== undefined) return describeData(data);
+    if (state !== "current" && state !== "blank") return state;
+    // The node has not learned yet that its copy is superseded.
+    return givenUp.has(dataId) ? "discarded" : "outdated";
+  };
 }

@@ -1,8 +1,8 @@
 // A view of the copy records, which also answers what the removal of a copy would lose.
 import type { Service } from "@swarmkit/proto/types";
 import { type CopyRecord, copyKeyPrefix, copyRecords } from "../records/volume-copies.ts";
-import { listRecords, type SwarmState } from "../swarm-state.ts";
-import { type CopyStatus, findCopyStatus, type VolumeInspection } from "./copy-status.ts";
+import { cacheByIdentity, listRecords, type SwarmState } from "../swarm-state.ts";
+import { type CopyStatus, judgeCopies, type VolumeInspection } from "./copy-status.ts";
 import { type CurrentCopy, findCurrentCopies, withRivals } from "./current-copies.ts";
 import { type SlotRecord, slotRecords } from "./records.ts";
 import { stagingName } from "./volume-mounts.ts";
@@ -18,10 +18,20 @@ interface Evidence extends Partial<VolumeInspection> {
   readonly owner?: string | undefined;
 }
 
+const groupByNode = cacheByIdentity((copies: readonly CopyRecord[]) =>
+  Map.groupBy(copies, ({ nodeId }) => nodeId),
+);
+
 export class VolumeIndex {
   readonly all: readonly CopyRecord[];
   readonly #byName: ReadonlyMap<string, readonly CopyRecord[]>;
   readonly #serviceIds: ReadonlySet<string>;
+  readonly #findCurrent = cacheByIdentity((copies: readonly CopyRecord[]) =>
+    findCurrentCopies(copies, (id) => this.hasService(id)),
+  );
+  readonly #judge = cacheByIdentity((copies: readonly CopyRecord[]) =>
+    judgeCopies(copies, this.#findCurrent(copies)),
+  );
 
   constructor(copies: readonly CopyRecord[], services: readonly Pick<Service, "id">[]) {
     this.all = copies;
@@ -38,11 +48,11 @@ export class VolumeIndex {
   }
 
   find(name: string, nodeId: string): CopyRecord | undefined {
-    return this.copiesOf(name).find((copy) => copy.nodeId === nodeId);
+    return groupByNode(this.copiesOf(name)).get(nodeId)?.[0];
   }
 
   currentOf(name: string): readonly CurrentCopy[] {
-    return findCurrentCopies(this.copiesOf(name), (id) => this.hasService(id));
+    return this.#findCurrent(this.copiesOf(name));
   }
 
   /** Returns the data that the name most plainly means: that of an existing service, if any has some. */
@@ -53,7 +63,7 @@ export class VolumeIndex {
   }
 
   statusOf(copy: CopyRecord): CopyStatus {
-    return findCopyStatus(copy, this.copiesOf(copy.name), this.currentOf(copy.name));
+    return this.#judge(this.copiesOf(copy.name))(copy);
   }
 
   /** Returns the other copies that have all of this one's data. Only a move proves that. */
@@ -122,7 +132,9 @@ export function listVolumeOwners(
   volume: string,
 ): readonly (readonly [string, SlotRecord])[] {
   return [...listRecords(state, slotRecords)].filter(([key, slot]) =>
-    slot.volumes.some((source) => toPattern(source, key, slot).test(volume)),
+    slot.volumes.some((source) =>
+      source.includes("{{") ? toPattern(source, key, slot).test(volume) : source === volume,
+    ),
   );
 }
 

@@ -15,6 +15,7 @@ import {
   readBackupRecords,
   swarmKey,
 } from "../backups/index.ts";
+import { NodeSelector } from "../constraint.ts";
 import { describeGap, featureTable } from "../features/index.ts";
 import { isWanted } from "../index.ts";
 import { readLabel } from "../labels.ts";
@@ -118,9 +119,15 @@ export function detectDivergedVolumes({ nodes, state }: SwarmFacts): Verdicts<"v
 export function detectUnprotectedData({ nodes, state }: SwarmFacts): Verdicts<"data-unprotected"> {
   const cluster = findCluster(state);
   if (cluster === undefined) return [];
+  const selector = new NodeSelector(nodes);
+  const listEligible = ({ task }: ServiceSpec): readonly Node[] =>
+    task.container?.mounts.length ? selector.select(task.placement?.constraints ?? []) : [];
   const names = state
     .find("service", { by: "all" })
-    .filter(({ spec }) => isUnprotected(spec, nodes, cluster.spec) && !findHomeOf(state, spec))
+    .filter(
+      ({ spec }) =>
+        isUnprotected(spec, listEligible(spec), cluster.spec) && !findHomeOf(state, spec),
+    )
     .map(({ spec }) => spec.annotations.name);
   const directories = state
     .find("service", { by: "all" })

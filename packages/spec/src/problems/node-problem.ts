@@ -11,7 +11,7 @@ import {
 import { networkProblemOf, networkProblemsOf, pathFaultsOf } from "../overlay/index.ts";
 import { formatShellLine } from "../parse/index.ts";
 import { moveVolumesPolicy, readPolicy } from "../policies/index.ts";
-import { listRecords, type SwarmState } from "../swarm-state.ts";
+import { cacheByIdentity, listRecords, type SwarmState } from "../swarm-state.ts";
 import { nameSome, nodeName } from "../text/names.ts";
 import { toMs } from "../text/time.ts";
 import { adviseOnFailedDrain } from "./explain-data.ts";
@@ -77,6 +77,10 @@ function hasSession(node: Node): boolean {
   return node.status.state === "READY";
 }
 
+const groupByAwaitedHost = cacheByIdentity((pending: readonly Task[]) =>
+  Map.groupBy(pending.filter(isWanted), (task) => readUnfitWait(task)?.name),
+);
+
 function explainEffects(node: Node, state: SwarmState): readonly Reason[] {
   const { fault, isCounted } = judgeFitness(node);
   const nameServices = (tasks: readonly Task[]): string =>
@@ -87,9 +91,8 @@ function explainEffects(node: Node, state: SwarmState): readonly Reason[] {
       ({ serviceId, status }) => !isCounted && serviceId !== "" && status.state === "RUNNING",
     );
   const mayBeAwaited = fault !== undefined || lost.flatMap(listVolumeMounts).length > 0;
-  const waiting = (
-    mayBeAwaited ? state.find("task", { by: "task-state", state: "PENDING" }) : []
-  ).filter((task) => isWanted(task) && readUnfitWait(task)?.name === node.description?.hostname);
+  const pending = mayBeAwaited ? state.find("task", { by: "task-state", state: "PENDING" }) : [];
+  const waiting = groupByAwaitedHost(pending).get(node.description?.hostname) ?? [];
   const loss = {
     why: `it had ${lost.length} ${lost.length === 1 ? "task" : "tasks"} of ${nameServices(lost)}`,
     remedy: "run 'swarmctl service ls' to see which services lack tasks",

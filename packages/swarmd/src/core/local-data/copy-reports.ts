@@ -4,6 +4,7 @@ import type {
   MarkerChange,
   ReportCopiesRequest,
   ReportCopiesResponse,
+  Service,
 } from "@swarmkit/proto/types";
 import { isTerminal, isWanted } from "@swarmkit/spec";
 import { reportedLabels } from "@swarmkit/spec/labels";
@@ -17,6 +18,7 @@ import {
   toMarker,
 } from "@swarmkit/spec/records";
 import { stackLabel } from "@swarmkit/spec/stack";
+import { cacheByIdentity } from "@swarmkit/spec/swarm-state";
 import { isEqual } from "../lib/equal.ts";
 import { type Outcome, refuse, succeed } from "../lib/outcome.ts";
 import { recordIdentities } from "../records/directories.ts";
@@ -76,11 +78,14 @@ export function reportCopies(
   });
 }
 
+const listStacks = cacheByIdentity(
+  (services: readonly Service[]) =>
+    new Set(services.map(({ spec }) => spec.annotations.labels[stackLabel])),
+);
+
 function findStacks(view: ReadView, stacks: readonly string[]): Record<string, boolean> {
   if (stacks.length === 0) return {};
-  const existing = new Set(
-    view.find("service", { by: "all" }).map(({ spec }) => spec.annotations.labels[stackLabel]),
-  );
+  const existing = listStacks(view.find("service", { by: "all" }));
   return Object.fromEntries(stacks.map((stack) => [stack, existing.has(stack)]));
 }
 
@@ -129,12 +134,16 @@ function hasLiveUser(view: ReadView, { name, nodeId }: CopyRecord): boolean {
     );
 }
 
+const listChoosers = cacheByIdentity((copies: readonly CopyRecord[]) =>
+  copies.filter(({ replaces }) => replaces !== ""),
+);
+
 function findWantedMarker(view: ReadView, record: CopyRecord): CopyMarker | undefined {
   const { presence, state, dataId, generation, name } = record;
   if (presence === "chosen" || presence === "assumed") return toMarker(record);
   if (presence !== "reported" || (state !== "current" && state !== "incoming")) return undefined;
   const copies = listCopies(view, name);
-  const successor = findChooser(copies, dataId)?.hostname;
+  const successor = findChooser(listChoosers(copies), dataId)?.hostname;
   if (successor !== undefined)
     return { ...toMarker(record), generation: generation || 1, state: "discarded", successor };
   const hasArrived = state === "incoming" && isMoveCommitted(copies, record);

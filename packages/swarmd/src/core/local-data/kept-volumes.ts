@@ -1,16 +1,16 @@
 // Decides which volumes a node keeps from its own engine's prune: the sticky data that `volume rm` would refuse to remove.
-import type { ReportCopiesResponse } from "@swarmkit/proto/types";
+import type { ReportCopiesResponse, Service } from "@swarmkit/proto/types";
 import { directoryRecords, toVolumeName } from "@swarmkit/spec/directories";
-import { readVolumeIndex } from "@swarmkit/spec/local-data";
+import { readVolumeIndex, VolumeIndex } from "@swarmkit/spec/local-data";
 import { copyLeaseRecords, isSwarmData, replacedName } from "@swarmkit/spec/local-data-operations";
 import { defaultStickyVolumesPolicy, readPolicy } from "@swarmkit/spec/policies";
 import type { CopyRecord } from "@swarmkit/spec/records";
-import { findCluster } from "@swarmkit/spec/swarm-state";
+import { cacheByIdentity, findCluster } from "@swarmkit/spec/swarm-state";
 import { listRecords } from "../records/records.ts";
 import { isSticky } from "../records/slot-data.ts";
 import { isNodeLost } from "../records/task-liveness.ts";
 import type { ReadView } from "../store/types.ts";
-import { listRecordsOn } from "./volume-copies.ts";
+import { listCopies, listRecordsOn } from "./volume-copies.ts";
 import { VolumeLocator } from "./volume-locator.ts";
 
 export function listKeptVolumes(
@@ -29,6 +29,18 @@ export function listKeptVolumes(
   return lists;
 }
 
+/** Every node repeats its report, and all of them can have a volume of the same name. */
+const indexAmong = cacheByIdentity((services: readonly Service[]) => {
+  const byId = new Map(services.map((service) => [service.id, service]));
+  return cacheByIdentity(
+    (copies: readonly CopyRecord[]) =>
+      new VolumeIndex(
+        copies,
+        copies.flatMap(({ serviceId }) => byId.get(serviceId) ?? []),
+      ),
+  );
+});
+
 /** Returns undefined if the last verdict stands, as it does after the removal of the service. */
 function judge(
   locator: VolumeLocator,
@@ -36,7 +48,9 @@ function judge(
   nodeId: string,
 ): "kept" | "released" | undefined {
   const { view } = locator;
-  const index = readVolumeIndex(view, name);
+  const index = replacedName.test(name)
+    ? readVolumeIndex(view, name)
+    : indexAmong(view.find("service", { by: "all" }))(listCopies(view, name));
   const copy = index.find(name, nodeId);
   if (copy === undefined) return undefined;
   const isUp = (id: string): boolean => !isNodeLost(view.get("node", id));

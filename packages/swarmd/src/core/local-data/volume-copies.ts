@@ -3,18 +3,16 @@ import type { Resource } from "@swarmkit/proto/types";
 import { type CurrentCopy, findCurrentCopies } from "@swarmkit/spec/local-data";
 import type { RecordKind } from "@swarmkit/spec/records";
 import { type CopyRecord, copyKey, copyKeyPrefix, copyRecords } from "@swarmkit/spec/records";
+import { cacheByIdentity } from "@swarmkit/spec/swarm-state";
 import { findResources, putRecord, removeRecord } from "../records/records.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
 
 /** The scheduler reads all records of a name for each task, and a name can have one on every node. */
-const decoded = new WeakMap<Resource, CopyRecord>();
+const decode = cacheByIdentity(copyRecords.read);
+const decodeAll = cacheByIdentity((resources: readonly Resource[]) => resources.map(decode));
 
 export function listCopies(view: ReadView, name: string): readonly CopyRecord[] {
-  return findResources(view, copyRecords, copyKeyPrefix(name)).map((resource) => {
-    const copy = decoded.get(resource) ?? copyRecords.read(resource);
-    decoded.set(resource, copy);
-    return copy;
-  });
+  return decodeAll(findResources(view, copyRecords, copyKeyPrefix(name)));
 }
 
 /** Returns the records of a kind that has a `nodeId` field. */

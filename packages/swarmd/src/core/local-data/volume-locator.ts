@@ -1,6 +1,14 @@
 // Decides which copy of a local volume a task must use. This is the one rule for replicas, jobs, cron runs and hooks.
 import type { Node, Service, Task } from "@swarmkit/proto/types";
-import { isGlobal, isTerminal, isWanted, meetsConstraints } from "@swarmkit/spec";
+import {
+  compareText,
+  isGlobal,
+  isTerminal,
+  isUpdatePaused,
+  isUpdateUnderWay,
+  isWanted,
+  meetsConstraints,
+} from "@swarmkit/spec";
 import {
   type CurrentCopy,
   followData,
@@ -16,6 +24,7 @@ import {
 } from "@swarmkit/spec/local-data";
 import type { CopyRecord } from "@swarmkit/spec/records";
 import { ownerIdOf } from "@swarmkit/spec/releases";
+import { cacheByIdentity, groupByEach } from "@swarmkit/spec/swarm-state";
 import { findServiceOf, inForce, listVersions } from "../records/in-force.ts";
 import { findRecord } from "../records/records.ts";
 import { keyOfSlot } from "../records/slot-data.ts";
@@ -50,21 +59,27 @@ interface Request {
 /** Caches which services name each volume, so it must not outlive a change to the services. */
 export class VolumeLocator {
   readonly view: ReadView;
-  #sharers: ReadonlyMap<string, readonly Sharer[]> | undefined;
+  readonly #sharers = new Map<string, readonly Sharer[]>();
+  #updatingByVolume: ReadonlyMap<string, readonly Service[]> | undefined;
 
   constructor(view: ReadView) {
     this.view = view;
   }
 
   sharersOf(name: string): readonly Sharer[] {
-    this.#sharers ??= Map.groupBy(
-      this.view
-        .find("service", { by: "all" })
-        .filter(({ spec }) => ownerIdOf(spec) === undefined)
-        .flatMap((service) => listSharers(this.view, service)),
-      ({ mount }) => mount.name,
+    const known = this.#sharers.get(name);
+    if (known !== undefined) return known;
+    const { byVolume, updating } = indexServices(this.view.find("service", { by: "all" }));
+    this.#updatingByVolume ??= groupByEach(updating, (service) =>
+      listSharers(this.view, service).map(({ mount }) => mount.name),
     );
-    return this.#sharers.get(name) ?? [];
+    const sharers = [byVolume, this.#updatingByVolume]
+      .flatMap((index) => index.get(name) ?? [])
+      .sort((left, right) => compareText(left.id, right.id))
+      .flatMap((service) => listSharers(this.view, service))
+      .filter(({ mount }) => mount.name === name);
+    this.#sharers.set(name, sharers);
+    return sharers;
   }
 
   /** Returns the tasks that are meant to run on the node's copy of the volume. A job's task stays wanted after it ends. */
@@ -219,6 +234,18 @@ export class VolumeLocator {
     return this.usersOn(nodeId, name).some((task) => findMount(task, name)?.isWritable);
   }
 }
+
+/** The volumes of a service that is being updated also depend on its hold, which is not in the list. */
+const indexServices = cacheByIdentity((services: readonly Service[]) => {
+  const { settled = [], updating = [] } = Object.groupBy(
+    services.filter(({ spec }) => ownerIdOf(spec) === undefined),
+    (it) => (isUpdateUnderWay(it) || isUpdatePaused(it) ? "updating" : "settled"),
+  );
+  const byVolume = groupByEach(settled, (service) =>
+    listVolumeMounts(slotOfService(service, 1)).map(({ name }) => name),
+  );
+  return { byVolume, updating };
+});
 
 /** Includes the volumes of a held version, which its hook uses. */
 function listSharers(view: ReadView, newest: Service): readonly Sharer[] {

@@ -1,5 +1,5 @@
 // Keeps tasks with the host directories that they have had.
-import type { Annotations, Message, Mount, Node, Task } from "@swarmkit/proto/types";
+import type { Annotations, Message, Mount, Node, Resource, Task } from "@swarmkit/proto/types";
 import { isWanted, meetsConstraints } from "@swarmkit/spec";
 import { type AdmittedChange, readIntent } from "@swarmkit/spec/admission";
 import {
@@ -35,6 +35,7 @@ import { splitMark } from "@swarmkit/spec/pods";
 import { escapeKey } from "@swarmkit/spec/records";
 import { ownerIdOf } from "@swarmkit/spec/releases";
 import { stackOf } from "@swarmkit/spec/stack";
+import { cacheByIdentity, findResources, keyOf } from "@swarmkit/spec/swarm-state";
 import { hasStarted } from "../model/start-failure.ts";
 import type { ReadView, StoreEvent, WriteTransaction } from "../store/types.ts";
 import { changeRecord, findRecord, listRecords, putRecord } from "./records.ts";
@@ -265,6 +266,10 @@ function describeMove(
   return { identity: "", formerHostnames: isOnOwnDisk(old) ? [...others, old.hostname] : others };
 }
 
+const groupByNode = cacheByIdentity((resources: readonly Resource[]) =>
+  Map.groupBy(resources, (it) => directoryRecords.read(it).nodeId),
+);
+
 /** Stores a node's report, up to `countMax` changes. Returns whether there were any. */
 export function recordIdentities(
   tx: WriteTransaction,
@@ -273,9 +278,9 @@ export function recordIdentities(
   countMax: number,
 ): boolean {
   const changes = Object.entries(identities).flatMap(([path, identity]) =>
-    [...listRecords(tx, directoryRecords, toPathPrefix(path))]
-      .filter(([, it]) => it.nodeId === nodeId && it.identity !== identity)
-      .map(([key]) => ({ key, identity })),
+    (groupByNode(findResources(tx, directoryRecords, toPathPrefix(path))).get(nodeId) ?? [])
+      .filter((it) => directoryRecords.read(it).identity !== identity)
+      .map((it) => ({ key: keyOf(directoryRecords, it), identity })),
   );
   for (const { key, identity } of changes.slice(0, countMax))
     changeRecord(tx, directoryRecords, key, { identity });

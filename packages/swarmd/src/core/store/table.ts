@@ -1,4 +1,5 @@
 import { compareText } from "@swarmkit/spec";
+import { setNewest } from "../lib/keyed.ts";
 import {
   createOrderedMap,
   loadOrderedMap,
@@ -34,6 +35,9 @@ interface Place {
 
 /** Slack in the size limit of the row cache. */
 const knownRowsSpare = 1024;
+/** Shorter results are cheap to find again. */
+const keptObjectsMin = 8;
+const keptResultsMax = 64;
 
 /**
  * The objects of one kind, with their indexes. `clone` is cheap, and neither copy sees the other's later writes.
@@ -56,6 +60,12 @@ export class Table<T extends TableName> {
   #freeRows: FreeRows;
   /** The latest lookup by name, until the next write. Most requests look up the same cluster and network. */
   #lastFound: { readonly name: string; readonly objects: readonly Tables[T][] } | undefined;
+
+  /**
+   * The results of costly queries, until the next write. Each node or service may repeat the same one, and callers can
+   * cache what they derive from a result by its identity.
+   */
+  #kept: Map<string, readonly Tables[T][]> | undefined;
 
   private constructor(schema: TableSchema<T>, parts: Parts<T>) {
     this.#schema = schema;
@@ -149,7 +159,7 @@ export class Table<T extends TableName> {
     const selection = query as Query<TableName>;
     switch (selection.by) {
       case "all":
-        return this.all();
+        return this.#keep("all", () => this.all(), 0);
       case "id-prefix":
         return this.#take(valuesWithPrefix(this.#ids, selection.prefix));
       case "name":
@@ -159,15 +169,33 @@ export class Table<T extends TableName> {
         }
         return this.#lastFound.objects;
       case "name-prefix":
-        return this.#findByNamePrefix(toNameKey(selection.prefix));
+        if (this.#names === undefined) return this.#findByNamePrefix(toNameKey(selection.prefix));
+        return this.#keep(`name-prefix ${selection.prefix}`, () =>
+          this.#findByNamePrefix(toNameKey(selection.prefix)),
+        );
       default: {
         const { index, key } = toIndexLookup(selection);
         const entries = this.#indexes.get(index);
         if (entries !== undefined && key !== "") return this.#findByKey(entries, key);
         const keyOf = this.#schema.indexes[index] ?? this.#schema.scanned?.[index];
-        return keyOf === undefined ? [] : this.all().filter((object) => keyOf(object) === key);
+        if (keyOf === undefined) return [];
+        return this.#keep(`${index} ${key}`, () => this.all().filter((it) => keyOf(it) === key), 0);
       }
     }
+  }
+
+  #keep(
+    key: string,
+    find: () => readonly Tables[T][],
+    lengthMin: number = keptObjectsMin,
+  ): readonly Tables[T][] {
+    const known = this.#kept?.get(key);
+    if (known !== undefined) return known;
+    const found = find();
+    if (found.length < lengthMin) return found;
+    this.#kept ??= new Map();
+    setNewest(this.#kept, key, found, keptResultsMax);
+    return found;
   }
 
   /** Adds an object. Returns false and changes nothing if its ID exists. */
@@ -193,6 +221,7 @@ export class Table<T extends TableName> {
     const { id } = object;
     this.#rows.set(row, object);
     this.#lastFound = undefined;
+    this.#kept = undefined;
     this.#rename({ id, row }, old, object);
     if (old !== undefined && this.#schema.areFiledAlike?.(old, object) === true) return;
     this.#refile({ id, row }, old, object);
@@ -205,6 +234,7 @@ export class Table<T extends TableName> {
     this.#ids.delete(id);
     this.#rows.set(row, undefined);
     this.#lastFound = undefined;
+    this.#kept = undefined;
     this.#freeRows = { row, next: this.#freeRows };
     this.#knownRows.delete(id);
     this.#rename({ id, row }, old, undefined);
