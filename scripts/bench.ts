@@ -22,6 +22,7 @@ import {
 } from "./bench/faults/options.ts";
 import { measureFaults } from "./bench/faults.ts";
 import { measureGateway } from "./bench/gateway.ts";
+import { measureGrowth } from "./bench/growth.ts";
 import { measureIdleCpu } from "./bench/idle-cpu.ts";
 import { measureIdleCron } from "./bench/idle-cron.ts";
 import { measureIdleMemory } from "./bench/idle-memory.ts";
@@ -99,6 +100,7 @@ const alone: Readonly<Record<string, Measure<LonePlace>>> = {
   failover: paired(measureFailover),
   faults: measureFaults,
   gateway: measureGateway,
+  growth: measureGrowth,
   "idle-cpu": measureIdleCpu,
   "idle-cron": measureIdleCron,
   "image-push": measureImagePush,

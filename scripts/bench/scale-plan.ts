@@ -2,7 +2,7 @@
 import { setTimeout as pause } from "node:timers/promises";
 import type { DeepPartial, PlannedChange } from "../../packages/proto/src/index.ts";
 import { replicasMax } from "../../packages/spec/src/replicas.ts";
-import { say } from "../lib/base/run.ts";
+import { say, waitUntil } from "../lib/base/run.ts";
 import type { Control } from "./control.ts";
 import { startNodes } from "./crowd.ts";
 import { writeUntilDone } from "./failover.ts";
@@ -10,9 +10,13 @@ import { connect, entranceOf, type Place, withManagers } from "./managers.ts";
 import type { Figure } from "./report.ts";
 import type { ScaleSize } from "./scale.ts";
 import { countLostLeads, startService } from "./scale-failover.ts";
-import { summarize } from "./statistics.ts";
+import { ratios, summarize } from "./statistics.ts";
 
 const betweenMs = 50;
+const largeRoundsMax = 2;
+const fewTasks = 1000;
+/** A round has this many small plans, because one takes only milliseconds. */
+const plansPerRound = 10;
 
 export async function measureScalePlan(
   place: Place & { readonly size: ScaleSize },
@@ -29,11 +33,27 @@ export async function measureScalePlan(
     });
     const control = connect((await world.order())[0]);
     try {
-      const { serviceIds } = await startService(world, crowd, place);
-      const figures: Figure[] = [];
+      const few = await startService(world, crowd, { signal, size: { ...size, tasks: fewTasks } });
+      await waitForRunning(control, few.serviceIds, fewTasks, signal);
+      // Warms up the JIT compiler, from which only the larger swarm would profit otherwise.
+      await timeSmallPlans(control, 3);
+      const amongFew = await timeSmallPlans(control, roundCount);
+      const more = await control.createTasks("more", Math.max(0, size.tasks - fewTasks));
+      const serviceIds = [...few.serviceIds, ...more];
+      await waitForRunning(control, serviceIds, size.tasks, signal);
+      const amongAll = await timeSmallPlans(control, roundCount);
+      const figures: Figure[] = [
+        {
+          name: `${fewTasks} tasks: plan of a small service`,
+          unit: "ms",
+          summary: summarize(amongFew),
+        },
+        { name: `- ${size.tasks} tasks`, unit: "ms", summary: summarize(amongAll) },
+        { name: "- ratio", unit: "×", summary: summarize(ratios(amongAll, amongFew)) },
+      ];
       for (const [name, change] of Object.entries(listChanges(serviceIds, size))) {
         const rounds: Timing[] = [];
-        for (let round = 0; round < roundCount; round += 1)
+        for (let round = 0; round < Math.min(roundCount, largeRoundsMax); round += 1)
           rounds.push(await timePlan(control, change, `${name}-${round}`));
         figures.push(
           {
@@ -63,20 +83,43 @@ function listChanges(
   serviceIds: readonly string[],
   { tasks }: ScaleSize,
 ): Readonly<Record<string, DeepPartial<PlannedChange>>> {
-  const create = (replicas: number): DeepPartial<PlannedChange> => ({
-    createService: {
-      spec: {
-        annotations: { name: "planned" },
-        task: { container: { image: "none" } },
-        replicated: { replicas },
-      },
-    },
-  });
   return {
-    "small-service": create(10),
     rebalance: { rebalance: { serviceIds } },
-    "large-service": create(Math.min(tasks, replicasMax)),
+    "large-service": toCreation(Math.min(tasks, replicasMax)),
   };
+}
+
+function toCreation(replicas: number): DeepPartial<PlannedChange> {
+  const task = { container: { image: "none" } };
+  return {
+    createService: { spec: { annotations: { name: "planned" }, task, replicated: { replicas } } },
+  };
+}
+
+async function waitForRunning(
+  control: Control,
+  serviceIds: readonly string[],
+  count: number,
+  signal: AbortSignal,
+): Promise<void> {
+  const check = async (): Promise<true | undefined> => {
+    // Counting keeps the leader from starting tasks.
+    await pause(2000);
+    return (await control.countRunning(...serviceIds)) >= count || undefined;
+  };
+  await waitUntil(check, { what: `${count} tasks to run`, timeoutMs: 1_800_000, signal });
+}
+
+/** Returns the mean duration of a plan in each round. */
+async function timeSmallPlans(control: Control, roundCount: number): Promise<readonly number[]> {
+  const means: number[] = [];
+  while (means.length < roundCount) {
+    const start = performance.now();
+    for (let count = 0; count < plansPerRound; count += 1) await control.plan(toCreation(10));
+    means.push((performance.now() - start) / plansPerRound);
+  }
+  say(`scale-plan: small service: ${means.map((ms) => ms.toFixed(1)).join(", ")} ms`);
+  return means;
 }
 
 interface Timing {

@@ -1,0 +1,30 @@
+// Cost is counted in function calls, which include every read of a stored object.
+import { expect, test } from "vitest";
+import { countSteps } from "../../testing/count-steps.ts";
+import { buildSwarm, listOperations, planOn } from "../../testing/large-swarm.ts";
+
+test("the plan of a small service costs the same among 100 times as many tasks", () => {
+  const stores = [20, 2000].map((replicas) => buildSwarm(10, [{ replicated: { replicas } }]));
+  for (const [nanoCpus, action] of [
+    [0, "START"],
+    [64e9, "WAIT"],
+  ] as const) {
+    const task = { container: { image: "web" }, resources: { reservations: { nanoCpus } } };
+    const spec = { annotations: { name: "web" }, task, replicated: { replicas: 3 } };
+    const [few = 0, many = 0] = stores.map((store) =>
+      countSteps(() => {
+        const { plan } = planOn(store.fork(), [{ createService: { spec } }]);
+        expect(plan).toMatchObject({ value: { counts: { [action]: 3 } } });
+      }),
+    );
+    expect(many).toBeLessThan(1.1 * few);
+  }
+});
+
+test("no operation costs more than five times as much in a swarm of five times the size", () => {
+  const [small, large] = [listOperations(10), listOperations(50)];
+  for (const name of Object.keys(small)) {
+    const [few, many] = [countSteps(small[name]), countSteps(large[name])];
+    expect.soft(many / few, name).toBeLessThan(5.25);
+  }
+});
