@@ -159,6 +159,8 @@ export class Allocator implements Component {
     store.update((transaction) => {
       assert(transaction.create("task", first).ok, `task ${task.id} already exists`);
     });
+    // Without networks, a task holds nothing. A failed attempt may have left tentative picks.
+    if (state?.ok === true && first.networks.length === 0) return;
     this.#inUse.settleTask(task.id, store.get("task", task.id) ?? task);
   }
 

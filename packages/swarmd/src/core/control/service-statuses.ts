@@ -2,12 +2,14 @@ import type {
   ListServiceStatusesRequest,
   ListServiceStatusesResponse,
   ListServiceStatusesResponseServiceStatus,
+  Node,
   Service,
   Task,
 } from "@swarmkit/proto/types";
 import { isGlobal, isOfThisRun } from "@swarmkit/spec";
 import { judgeFitness } from "@swarmkit/spec/fitness";
 import { isAvailable } from "@swarmkit/spec/health";
+import { cacheByIdentity } from "@swarmkit/spec/swarm-state";
 import { type Outcome, succeed } from "../lib/outcome.ts";
 import { inForce } from "../records/in-force.ts";
 import type { ReadView } from "../store/types.ts";
@@ -17,19 +19,28 @@ export function listServiceStatuses(
   { services }: ListServiceStatusesRequest,
   view: ReadView,
 ): Outcome<ListServiceStatusesResponse> {
-  return succeed({ statuses: services.map((serviceId) => countTasks(serviceId, view)) });
+  const staleIds = listStaleIds(view.find("node", { by: "all" }));
+  return succeed({ statuses: services.map((serviceId) => countTasks(serviceId, staleIds, view)) });
 }
 
-function countTasks(serviceId: string, view: ReadView): ListServiceStatusesResponseServiceStatus {
+/** Clients poll the counts, and looking up the node of each task would double their cost. */
+const listStaleIds = cacheByIdentity(
+  (nodes: readonly Node[]) =>
+    new Set(nodes.filter((node) => !judgeFitness(node).isCounted).map(({ id }) => id)),
+);
+
+function countTasks(
+  serviceId: string,
+  staleIds: ReadonlySet<string>,
+  view: ReadView,
+): ListServiceStatusesResponseServiceStatus {
   const service = view.get("service", serviceId);
   const all = view.find("task", { by: "service", serviceId });
   const tasks = service === undefined ? all : all.filter((task) => isOfThisRun(task, service));
   let runningTasks = 0;
-  for (const { nodeId, status } of tasks) {
-    const node = view.get("node", nodeId);
-    const isStale = node !== undefined && !judgeFitness(node).isCounted;
-    if (isAvailable(status) && !isStale) runningTasks += 1;
-  }
+
+  for (const { nodeId, status } of tasks)
+    if (isAvailable(status) && !staleIds.has(nodeId)) runningTasks += 1;
   return {
     serviceId,
     desiredTasks: service === undefined ? 0 : countDesired(inForce(view, service), tasks),

@@ -106,11 +106,14 @@ export function findDirectory(
   return found?.[1];
 }
 
+const noCopies: ReadonlyMap<string, DirectoryRecord> = new Map();
+
 /** Maps each host whose copy of a project's directory is outdated for the task to the record that says so. */
 export function findOutdatedCopies(
   view: ReadView,
   task: Task,
 ): ReadonlyMap<string, DirectoryRecord> {
+  if (!task.spec.container?.mounts.length) return noCopies;
   const outdated = new Map<string, DirectoryRecord>();
   const paths = listProjectPaths(view, task).filter((it) => hasMoved(view, it));
   // Only a deployment chooses the home, and it has checked that copy.

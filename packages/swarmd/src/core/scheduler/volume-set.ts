@@ -96,6 +96,7 @@ export class VolumeSet {
    * read-only ones. Every writable volume is also readable, so this order finds a solution whenever one exists.
    */
   choose(mounts: readonly Mount[], node: NodeInfo): VolumeChoice {
+    if (mounts.length === 0) return { ok: true, attachments: [] };
     const taken = new Map<string, readonly VolumeUse[]>();
     const chosen = new Map<Mount, string>();
     const claims = mounts.length > 1 ? toClaims(mounts) : mounts;
