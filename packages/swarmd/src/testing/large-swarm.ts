@@ -24,6 +24,7 @@ import { listRecords, putRecord } from "../core/records/records.ts";
 import { MemoryStore, type StoreFork } from "../core/store/memory-store.ts";
 import type { WriteTransaction } from "../core/store/types.ts";
 import { aCluster, aNode, aService, aTask, testEpoch } from "./builders.ts";
+import { toPolicyLabels } from "./stateful-world.ts";
 import { SwarmWorld } from "./swarm-world.ts";
 
 /** Equal arguments give equal IDs. Also returns the planner, for its final state. */
@@ -91,7 +92,7 @@ function buildStatefulSwarm(nodeCount: number): MemoryStore {
     (_, at): DeepPartial<ServiceSpec> => ({
       annotations: {
         name: `s${at}`,
-        labels: { [stackLabel]: "shop", "swarmkit.ts.backup": "@daily" },
+        labels: { [stackLabel]: "shop", ...toPolicyLabels({ backup: "@daily" }) },
       },
       task: {
         placement: { constraints: [`node.hostname==node-${at % nodeCount}`] },
