@@ -10,9 +10,10 @@ import { measureChurn } from "./bench/churn.ts";
 import { describeConditions, watchStolenTime } from "./bench/conditions.ts";
 import { measureCreateService } from "./bench/create-service.ts";
 import { measureCreateToRunning } from "./bench/create-to-running.ts";
+import { measureDeploy } from "./bench/deploy.ts";
 import { measureDockerApi } from "./bench/docker-api.ts";
 import { measureEventHistory } from "./bench/event-history.ts";
-import { measureEveryday } from "./bench/everyday.ts";
+import { measureEveryday, measureOperations } from "./bench/everyday.ts";
 import { measureFailover } from "./bench/failover.ts";
 import {
   type FaultOptions,
@@ -95,6 +96,7 @@ const shared: Readonly<Record<string, Measure<World>>> = {
 const alone: Readonly<Record<string, Measure<LonePlace>>> = {
   backup: measureBackup,
   churn: measureChurn,
+  deploy: measureDeploy,
   "docker-api": measureDockerApi,
   everyday: measureEveryday,
   failover: paired(measureFailover),
@@ -110,6 +112,7 @@ const alone: Readonly<Record<string, Measure<LonePlace>>> = {
   nat: measureNat,
   networks: measureNetworks,
   "log-search": measureLogSearch,
+  operations: measureOperations,
   "port-forward": measurePortForward,
   "replicated-writes": paired(measureReplicatedWrites),
   restart: measureRestart,

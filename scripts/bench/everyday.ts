@@ -41,9 +41,30 @@ const setups = [
   ["Docker", "overlay"],
 ] as const;
 
-export async function measureEveryday(
-  { signal }: Place,
-  rounds: number,
+export function measureEveryday({ signal }: Place, rounds: number): Promise<readonly Figure[]> {
+  return withSubjects(signal, async (subjects) => {
+    await measureIdle(subjects, 0, signal);
+    const few = await fill(subjects, fewTasks, signal);
+    await measureIdle(subjects, fewTasks, signal);
+    await Promise.all(few.map((operations) => operations.remove()));
+    const bridged = subjects.filter(({ network }) => network === "bridge");
+    await timePowerLoss(bridged, Math.min(rounds, powerLossRoundsMax), signal);
+    await fill(subjects, manyTasks, signal);
+    await measureIdle(subjects, manyTasks, signal);
+  });
+}
+
+export function measureOperations({ signal }: Place, rounds: number): Promise<readonly Figure[]> {
+  return withSubjects(signal, async (subjects) => {
+    const warmUp = await fill(subjects, 1, signal);
+    await Promise.all(warmUp.map((operations) => operations.remove()));
+    await timeOperations(subjects, rounds, signal);
+  });
+}
+
+async function withSubjects(
+  signal: AbortSignal,
+  measure: (subjects: readonly Subject[]) => Promise<void>,
 ): Promise<readonly Figure[]> {
   const hasEngine = isOnPath("dockerd") || skip("everyday", "needs dockerd");
   if (!hasEngine || !hasNetworkLabFor("everyday")) return [];
@@ -57,16 +78,7 @@ export async function measureEveryday(
         : startSwarm(program, network, signal));
       subjects.push({ program, network, cluster, results: new Map() });
     }
-    await measureIdle(subjects, 0, signal);
-    // This deployment also serves as the warm-up for the timed rounds.
-    const few = await fill(subjects, fewTasks, signal);
-    await measureIdle(subjects, fewTasks, signal);
-    await Promise.all(few.map((operations) => operations.remove()));
-    await timeOperations(subjects, rounds, signal);
-    const bridged = subjects.filter(({ network }) => network === "bridge");
-    await timePowerLoss(bridged, Math.min(rounds, powerLossRoundsMax), signal);
-    await fill(subjects, manyTasks, signal);
-    await measureIdle(subjects, manyTasks, signal);
+    await measure(subjects);
     return toFigures(subjects);
   } finally {
     await Promise.all(subjects.map(({ cluster }) => cluster.destroy()));

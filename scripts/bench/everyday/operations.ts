@@ -3,6 +3,7 @@
 import { join } from "node:path";
 import { callEngine } from "../../lib/engine/engine-api.ts";
 import { type Cluster, revisionLabel, until, type Workload } from "./cluster.ts";
+import { readStartTimes } from "./start-times.ts";
 
 /** One workload on one cluster. Times are in milliseconds. */
 export class Operations {
@@ -65,14 +66,13 @@ export class Operations {
       return ids.length === replicas;
     });
     await this.#awaitConvergence();
-    const startTimes: number[] = [];
     for (const id of ids) {
       const { State: state } = JSON.parse(await this.#call("GET", `/containers/${id}/json`));
       if (!state.Running)
         throw new Error(`a container of ${name} exited with status ${state.ExitCode}`);
-      startTimes.push(Date.parse(state.StartedAt));
     }
-    return Math.max(...startTimes) - startMs;
+    const times = await readStartTimes(this.#cluster.hosts.engine("worker").socketPath, startMs);
+    return Math.max(...times.values()) - startMs;
   }
 
   async #awaitConvergence(): Promise<void> {
