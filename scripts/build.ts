@@ -50,11 +50,6 @@ const parts = [
     output: "packages/swarmctl/dist/swarmctl-ui.mjs",
   },
   {
-    name: /\/compose\.ts$/,
-    entry: "packages/swarmctl/src/stack/load/compose.ts",
-    output: "packages/swarmctl/dist/swarmctl-compose.mjs",
-  },
-  {
     name: /\/code-flow\.ts$/,
     entry: "packages/swarmctl/src/client/oidc/code-flow.ts",
     output: "packages/swarmctl/dist/swarmctl-login.mjs",

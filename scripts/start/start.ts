@@ -34,13 +34,15 @@ export function start(
   // Keep child Node.js processes from inheriting the cache directory.
   delete process.env["NODE_COMPILE_CACHE"];
   const { path, line, digest } = place;
+  // A cache holds the code of the run that wrote it. A deployment needs far more, which would slow other commands down.
+  const variant = process.argv.includes("deploy") ? "-deploy" : "";
   const source = String(wrapper);
   const loaded = loadProgram<Program>({
     // The parentheses make V8 compile the program without preparsing it. Adding them here would copy the whole text.
     text: source.slice(source.indexOf("(function"), -1),
     path,
     line,
-    keptPath: `${cache}/${keptPrefix}${process.version}-${process.arch}-${digest}`,
+    keptPath: `${cache}/${keptPrefix}${process.version}-${process.arch}-${digest}${variant}`,
   });
   loaded.value(load, module, dir, importModule, loaded.keep);
 }

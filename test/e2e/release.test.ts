@@ -89,7 +89,7 @@ test("the programs of an unpacked archive run a service when started through sym
   }
 });
 
-test("swarmctl loads its Compose bundle without warnings", async () => {
+test("swarmctl reads a Compose file without warnings", async () => {
   writeFileSync(join(dir.path, "compose.yaml"), "services: { web: { image: nginx } }\n");
   const words = ["stack", "config", "--compose-file", join(dir.path, "compose.yaml")];
   const told = await runOrThrow(join(dir.path, "prefix/bin/swarmctl"), words);

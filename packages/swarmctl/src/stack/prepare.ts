@@ -133,7 +133,10 @@ async function prepareStack(
   // A newer image could change the data so that the project cannot run again.
   const own = adoption ? { ...flags, resolveImage: flags.resolveImage ?? "never" } : flags;
   const lookup = isViewer ? { noResolveImage: true } : own;
-  const present = await loadPresent(context, stack.name);
+  const [present, history] = await Promise.all([
+    loadPresent(context, stack.name),
+    loadStackHistory(context.client, stack.name),
+  ]);
   const known = byName(ofStack(present.services, stack.name));
   warnOfInactiveServices(context, loaded, known, prunes);
   const { changes } = built;
@@ -152,7 +155,7 @@ async function prepareStack(
     stack,
     home,
     dir: loaded.folder,
-    history: await loadStackHistory(context.client, stack.name),
+    history,
     present,
     initial: present,
     retries: findRetries(present, context.now()),

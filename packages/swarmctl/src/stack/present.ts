@@ -47,10 +47,10 @@ export async function loadPresent(context: CommandContext, stack?: string): Prom
     ]);
   const clusterId = clusters[0]?.id ?? "";
   const serviceIds = stack === undefined ? [] : ofStack(services, stack).map(({ id }) => id);
-  const { tasks } =
-    serviceIds.length === 0
-      ? { tasks: [] }
-      : await client.call("ListTasks", { filters: { serviceIds } });
+  const [{ tasks }, manualIds] = await Promise.all([
+    serviceIds.length === 0 ? { tasks: [] } : client.call("ListTasks", { filters: { serviceIds } }),
+    loadManualIds(context),
+  ]);
   return {
     clusterId,
     cluster: clusters[0]?.spec,
@@ -61,7 +61,7 @@ export async function loadPresent(context: CommandContext, stack?: string): Prom
     secrets,
     configs,
     volumes,
-    manualIds: await loadManualIds(context),
+    manualIds,
   };
 }
 

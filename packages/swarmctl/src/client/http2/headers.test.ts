@@ -7,8 +7,8 @@ function decodeAll(...blocks: readonly string[]): readonly Record<string, string
   return blocks.map((block) => Object.fromEntries(decoder.decode(Buffer.from(block, "hex"))));
 }
 
-test("headers round-trip", () => {
-  const headers = { ":path": "/a", "user-agent": "x".repeat(200), empty: "" };
+test.each([126, 127, 200])("headers of %i bytes round-trip", (length) => {
+  const headers = { ":path": "/a", "user-agent": "x".repeat(length), empty: "" };
   expect(decodeAll(encodeHeaders(headers).toString("hex"))).toEqual([headers]);
 });
 

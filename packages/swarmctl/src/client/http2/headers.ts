@@ -29,13 +29,16 @@ const staticHeaders: readonly Header[] = listed.split(/\s/).map((header) => {
 
 /** Encodes every header as a literal. Requests have few headers, and this needs no dynamic table. */
 export function encodeHeaders(headers: Readonly<Record<string, string>>): Buffer {
-  const literal = Uint8Array.of(0);
-  const parts = Object.entries(headers).flatMap(([name, value]) => [
-    literal,
-    encodeHpackString(Buffer.from(name)),
-    encodeHpackString(Buffer.from(value)),
-  ]);
-  return Buffer.concat(parts);
+  let block = "";
+  for (const [name, value] of Object.entries(headers))
+    block += `\0${toLiteral(name)}${toLiteral(value)}`;
+  return Buffer.from(block, "latin1");
+}
+
+/** Returns one character for each byte. Short ASCII strings need no buffers, which are slow in code that has just started. */
+function toLiteral(text: string): string {
+  if (/^[ -~]{0,126}$/.test(text)) return String.fromCharCode(text.length) + text;
+  return Buffer.from(encodeHpackString(Buffer.from(text))).toString("latin1");
 }
 
 /** Decodes the header blocks of one connection. They must be decoded in order, because they share a dynamic table. */

@@ -78,9 +78,9 @@ async function needsLookup(
   if (name === undefined || image.includes("@") || flags.isLocal === true) return false;
   if (isPushedImage(image)) return true;
   try {
-    for (const key of new Set([tagKey(name), tagKey(name, flags.stack)]))
-      if ((await findRecord(context.client, tagRecords, key)) !== undefined) return true;
-    return false;
+    const keys = [...new Set([tagKey(name), tagKey(name, flags.stack)])];
+    const tags = await Promise.all(keys.map((key) => findRecord(context.client, tagRecords, key)));
+    return tags.some((tag) => tag !== undefined);
   } catch (error) {
     // Managers that cannot store images do not know the method, or the kind of record.
     const statuses = ["UNIMPLEMENTED", "INVALID_ARGUMENT"];

@@ -1,4 +1,4 @@
-// The YAML readers for Compose files and host inventories. They are a separate bundle, because most commands do not
+// The YAML readers for Compose files and host inventories. They are loaded on demand, because most commands do not
 // need them.
 export {
   Budget,
