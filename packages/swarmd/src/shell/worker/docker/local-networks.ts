@@ -209,8 +209,10 @@ export class LocalNetworks {
 
   /** Removes networks that have the name or the subnet of this one. The task waits while containers run on them. */
   async #removeObsolete(network: AttachedNetwork): Promise<void> {
-    const named = await this.#engine.listNetworks(network.name);
-    const overlays = network.isOverlay ? await this.#engine.listNetworksOf(network.driver) : [];
+    const [named, overlays] = await Promise.all([
+      this.#engine.listNetworks(network.name),
+      network.isOverlay ? this.#engine.listNetworksOf(network.driver) : [],
+    ]);
     const obsolete = [
       ...named.filter((other) => isPredecessor(other, network)),
       ...overlays.filter((other) => holdsSubnetOf(other, network)),

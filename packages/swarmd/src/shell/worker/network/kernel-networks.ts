@@ -113,8 +113,7 @@ export class KernelNetworks {
 
   /** Schedules a round. The kernel is not modified before the first call. */
   changed(): void {
-    this.#change.resolve();
-    this.#change = Promise.withResolvers();
+    this.#announceChange();
     this.#drift.invalidate();
     this.#closeChecksum();
     const mustWait = this.#isAtWork && this.#isRepairing;
@@ -133,6 +132,11 @@ export class KernelNetworks {
       await Promise.all(owners.map(({ backends }) => backends.refresh()));
     }
     this.#isWithdrawing = false;
+  }
+
+  #announceChange(): void {
+    this.#change.resolve();
+    this.#change = Promise.withResolvers();
   }
 
   #schedule(): void {
@@ -175,7 +179,7 @@ export class KernelNetworks {
     return this.#failures;
   }
 
-  /** Resolves when the desired state next changes. */
+  /** Resolves when the desired state next changes, or a network has been applied. */
   nextChange(): Promise<void> {
     return this.#change.promise;
   }
@@ -287,6 +291,8 @@ export class KernelNetworks {
     const namespace = this.#namespaces.get(plan.id) ?? new NetworkNamespace(plan.namespace, newer);
     this.#namespaces.set(plan.id, namespace);
     await namespace.apply(plan, findSmallerMtu(plan, await this.#readLimits(plan)));
+    // Containers begin to start now, and wait for the DNS server only when they join the network.
+    this.#announceChange();
     await this.#options.names.serve(plan);
   }
 

@@ -38,7 +38,7 @@ export async function setUpInterfaces(
   present: readonly ShownLink[],
 ): Promise<void> {
   const names = new Set(present.map(({ ifname }) => ifname));
-  await setUpTunnels({ namespace, tunnels }, present);
+  const aliases = await setUpTunnels({ namespace, tunnels }, present);
   await mergeSegments({ namespace, tunnels });
   const bridge = names.has(bridgeInterface) ? [] : [`link add ${bridgeInterface} type bridge`];
   // Setting the MAC flushes the interface's neighbor entries, even if the MAC is unchanged.
@@ -50,6 +50,7 @@ export async function setUpInterfaces(
   const filtered = isIngress ? 0 : 1;
   await changeLinks(
     [
+      ...aliases,
       "link set lo up",
       ...bridge,
       `link set ${bridgeInterface} mtu ${mtu} up`,
@@ -75,11 +76,15 @@ export async function setUpInterfaces(
   await attachPorts(present.filter(isLoose).map(toAttachedPort), { mtu, namespace });
 }
 
-/** Creates missing VXLAN interfaces, and replaces those with a different port, source address or IP version. */
+/**
+ * Creates missing VXLAN interfaces, and replaces those with a different port, source address or IP version. Returns the `ip`
+ * commands that set their aliases.
+ */
 async function setUpTunnels(
   { namespace, tunnels }: Pick<NetworkPlan, "namespace" | "tunnels">,
   present: readonly ShownLink[],
-): Promise<void> {
+): Promise<readonly string[]> {
+  const aliases: string[] = [];
   for (const { iface, port, source: wanted, vxlanId } of tunnels) {
     const source = usableSource(wanted);
     const known = present.find(({ ifname }) => ifname === iface);
@@ -92,8 +97,9 @@ async function setUpTunnels(
       if (!(await removeLeftoverTunnel(iface))) throw error;
       await changeLinks([add]);
     });
-    await changeLinks([`link set ${iface} alias ${source}`], { namespace });
+    aliases.push(`link set ${iface} alias ${source}`);
   }
+  return aliases;
 }
 
 /**
@@ -136,17 +142,18 @@ export function usableSource(address: string): string {
   return isOnHost ? address : anySource(address);
 }
 
-/** Attaches the veth peers of tasks to the bridge. */
+/** Attaches the veth peers of tasks to the bridge. `additions` are the `ip` commands that create them first. */
 export async function attachPorts(
   ports: readonly AttachedPort[],
   { mtu, namespace }: Pick<NetworkPlan, "mtu" | "namespace">,
+  additions: readonly string[] = [],
 ): Promise<void> {
   const links = ports.flatMap(({ iface, mac }) => [
     // The alias stores the container's MAC for reattaching the interface later.
     ...(mac === "" ? [] : [`link set ${iface} alias ${mac}`]),
     `link set ${iface} mtu ${mtu} master ${bridgeInterface} up`,
   ]);
-  await changeLinks(links, { namespace });
+  await changeLinks([...additions, ...links], { namespace });
   const lines = ports.flatMap(({ iface, mac }) => [
     // Enable hairpin mode, because a task that connects to its own service may be balanced to itself.
     `link set dev ${iface} hairpin on learning off`,

@@ -139,10 +139,8 @@ export class NetworkNamespace {
     const plan = this.#plan;
     if (plan === undefined) throw new Error("the network is not set up yet");
     const { mtu, namespace } = plan;
-    await changeLinks([
-      `link add ${iface} mtu ${mtu} type veth peer name ${peer} netns ${namespace}`,
-    ]);
-    await attachPorts([{ iface: peer, mac }], { mtu, namespace });
+    const add = `link add ${peer} type veth peer name ${iface} mtu ${mtu} netns ${process.pid}`;
+    await attachPorts([{ iface: peer, mac }], { mtu, namespace }, [add]);
   }
 
   /** Returns the state that the namespace already has. */

@@ -94,8 +94,9 @@ export class ToolShell {
  * because dash never waits for the process that writes a long one. If swarmd is PID 1, nothing else reaps it either.
  */
 function toScript(id: string, command: readonly string[], input: string): string {
-  const writer = formatShellLine(["printf", "%s", input]);
-  return `(complaint=$(${writer} | ${formatShellLine(command)} 2>&1 >/dev/null)
+  // A pipeline costs two more processes.
+  const source = input === "" ? "< /dev/null" : `${formatShellLine(["printf", "%s", input])} |`;
+  return `(complaint=$(${source} ${formatShellLine(command)} 2>&1 >/dev/null)
 printf '${id} %s %.${complaintCharactersMax}s\\n' "$?" "\${complaint%%
 *}") &
 `;

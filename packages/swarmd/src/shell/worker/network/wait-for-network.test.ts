@@ -32,7 +32,6 @@ function wait(
       failures: new Map([["back", "nft: refused"]]),
       find: () => ({ plan: planNetworks(aMapOf({ networks, endpoints: applied }), "here")[0] }),
       nextChange: () => new Promise(() => undefined),
-      nextRound: () => new Promise(() => undefined),
     },
     whyNoIpsec: () => "no IPsec",
   });

@@ -23,7 +23,7 @@ export interface WaitOptions {
   readonly clock: Clock;
   readonly signal: AbortSignal;
   readonly endpoints: Pick<NodeEndpoints, "map" | "plans">;
-  readonly kernel: Pick<KernelNetworks, "failures" | "find" | "nextChange" | "nextRound">;
+  readonly kernel: Pick<KernelNetworks, "failures" | "find" | "nextChange">;
   /** Returns the reason why this node cannot share encrypted networks with Docker Engine nodes, if there is one. */
   readonly whyNoIpsec: () => string | undefined;
 }
@@ -54,8 +54,7 @@ export async function waitForNetwork(
     if (reason !== undefined) throw new ExecutorError("rejected", reason);
     if (stage === "planned" && planned !== undefined) return;
     if (clock.now() > endAt) throw new ExecutorError("unavailable", whyMissing(networkId, options));
-    const progress = stage === "planned" ? kernel.nextChange() : kernel.nextRound();
-    await waitAtMost(clock, retryDelayMs, progress, signal);
+    await waitAtMost(clock, retryDelayMs, kernel.nextChange(), signal);
   }
 }
 

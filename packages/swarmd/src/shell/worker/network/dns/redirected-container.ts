@@ -73,6 +73,11 @@ export class RedirectedContainer {
     return this.#enqueueRequired(() => this.#write());
   }
 
+  /** Writes the rules without the costly search for the engine's resolver. `complete` must follow. */
+  begin(): Promise<boolean> {
+    return this.#enqueueRequired(() => this.#write({ mayHaveResolver: false }));
+  }
+
   /**
    * Writes the rules as soon as the namespace exists, unless `isApplied`, and again once the engine's resolver does. The
    * engine starts the resolver before it takes `iface` from the host, which is far cheaper to poll than the resolver.
@@ -111,7 +116,7 @@ export class RedirectedContainer {
     }
   }
 
-  async #write(): Promise<boolean> {
+  async #write(options?: { readonly mayHaveResolver: boolean }): Promise<boolean> {
     const isGone = (): boolean => inspectSandbox(this.sandbox) !== "visible";
     if (isGone()) return true;
     const [primary] = this.endpoints;
@@ -122,6 +127,7 @@ export class RedirectedContainer {
           this.sandbox,
           { containerAddress, serverAddress },
           hasVersion4,
+          options,
         );
       }
       await removeRedirect(this.sandbox);

@@ -21,16 +21,19 @@ import { listOurs, type ShownAddresses } from "../namespaces.ts";
  * Queries return to their containers with the node's own source address, which Linux forwards only with `accept_local`.
  */
 const setUpProgram = `
-ip link show ${holdInterface} > /dev/null 2>&1 || ip ${addHoldInterfaces}
+add=
+[ -e /proc/sys/net/ipv4/conf/${holdInterface} ] || add="${addHoldInterfaces}"
 echo 1 > /proc/sys/net/ipv4/conf/${bridgeInterface}/accept_local
-ip -batch -
+ip -batch - << END
+$add
+${holdInterfaceLines.join("\n")}
+END
+exec nft -f -
 `;
 
 /** Idempotent. `address` is the node's own address in the network. */
 export async function setUpStandby(namespace: string, address: string): Promise<void> {
-  const lines = holdInterfaceLines.map((line) => `${line}\n`);
-  await runInside(`${namespacesDirectory}/${namespace}`, setUpProgram, lines.join(""));
-  await changeRules(standbyScript(address), { namespace });
+  await runInside(`${namespacesDirectory}/${namespace}`, setUpProgram, standbyScript(address));
 }
 
 /** Delivers the queries that were held while no server was listening. */

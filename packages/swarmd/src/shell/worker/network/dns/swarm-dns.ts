@@ -47,6 +47,8 @@ export class SwarmDns {
     | { readonly names: Names; readonly profiles: ReadonlyMap<string, DnsProfile> }
     | undefined;
   #resuming: Promise<unknown> = Promise.resolve();
+  /** The servers that are starting, by network ID. */
+  readonly #starting = new Map<string, Promise<void>>();
   /** Undefined until the node's own map is complete. */
   #nodeId: string | undefined;
   #isResumed = false;
@@ -130,8 +132,9 @@ export class SwarmDns {
 
   /** Starts serving DNS on a network. Idempotent. */
   async serve(network: ServedNetwork): Promise<void> {
-    await this.#resuming;
-    await this.#serve(network);
+    const starting = this.#resuming.then(() => this.#serve(network));
+    this.#starting.set(network.id, starting);
+    await starting.finally(() => this.#starting.delete(network.id));
   }
 
   /** Stops the servers of all other networks, because an open socket would keep their namespaces alive. */
@@ -169,6 +172,8 @@ export class SwarmDns {
 
   async join(sandbox: string, endpoint: ContainerEndpoint, iface: string): Promise<void> {
     if (this.canRedirect) await this.#containers.join(sandbox, endpoint, iface);
+    // The container's process must not run before the server listens. The caller of `serve` reports a failure.
+    await this.#starting.get(endpoint.networkId)?.catch(() => undefined);
   }
 
   /** Also covers endpoints that joined under the previous swarmd process. */
