@@ -1,5 +1,5 @@
 // Measures moving a PostgreSQL database of 1 GB between two hosts while a client writes to it, compared with
-// `tar | ssh tar` for the same files. Each of the three hosts is a manager, and the leader relays the data.
+// `tar | ssh tar` and `sync` for the same files. Each of the three hosts is a manager, and the third is the leader.
 import { mkdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { runOrThrow, say } from "../lib/base/run.ts";
@@ -40,7 +40,7 @@ export async function measureVolumeMove(
   const isPossible =
     hasGoEngine(what) && hasNetworkLabFor(what) && hasProgramsFor(what, ["rsync", "sshd"]);
   if (!isPossible) return [];
-  const hosts = await ContainerHosts.start("bvm", ["relay", "left", "right"], {
+  const hosts = await ContainerHosts.start("bvm", ["leader", "left", "right"], {
     ...productionHeartbeat,
     managers: 3,
     swarmd,
@@ -51,8 +51,9 @@ export async function measureVolumeMove(
     for (let round = 0; round < rounds; round += 1) {
       signal.throwIfAborted();
       const [from, to] = round % 2 === 0 ? ["left", "right"] : ["right", "left"];
-      const tarMs = await timeTar(hosts, from, to);
-      results.push({ tarMs, ...(await timeMove(hosts, to)) });
+      const tarFirstMs = round % 2 === 0 ? await timeTar(hosts, from, to) : undefined;
+      const move = await timeMove(hosts, to);
+      results.push({ tarMs: tarFirstMs ?? (await timeTar(hosts, to, from)), ...move });
       await hosts.local.mustCtl("volume", "rm", "--node", from, "data");
       say(`${what}: ${JSON.stringify(results.at(-1))}`);
     }
@@ -73,7 +74,7 @@ async function deploy(hosts: ContainerHosts): Promise<void> {
   await ctl("node pause right");
   await ctl(
     "service create --name db --network db --volume data:/var/lib/postgresql/data --sticky-volumes",
-    ...["--constraint", "node.hostname!=relay", "--stop-signal", "SIGINT"],
+    ...["--constraint", "node.hostname!=leader", "--stop-signal", "SIGINT"],
     ...["--env", "POSTGRES_USER=bench", "--env", "POSTGRES_PASSWORD_FILE=/proc/sys/kernel/ostype"],
     image.name,
   );
@@ -86,7 +87,7 @@ async function deploy(hosts: ContainerHosts): Promise<void> {
   for (let batch = 0; batch < fillerBatches; batch += 1) await query(hosts, fill);
   await query(hosts, "CHECKPOINT");
   await ctl(
-    "service create --name writer --network db --constraint node.hostname==relay",
+    "service create --name writer --network db --constraint node.hostname==leader",
     ...["--env", "PGHOST=db", "--env", "PGUSER=bench", "--env", "PGPASSWORD=Linux"],
     ...[image.name, "sh", "-c", writer],
   );
@@ -97,7 +98,6 @@ async function query(hosts: ContainerHosts, ...statements: readonly string[]): P
   return (await hosts.exec("db", "psql", "-qAt", "-U", "bench", ...commands)).trim();
 }
 
-/** The time does not include writing the files to disk, which a move waits for. */
 async function timeTar(hosts: ContainerHosts, from: string, to: string): Promise<number> {
   const [source, target] = [hosts.engine(from), hosts.engine(to)];
   const dir = join(target.path, "tar");
@@ -111,9 +111,10 @@ async function timeTar(hosts: ContainerHosts, from: string, to: string): Promise
   };
   try {
     await hosts.until("sshd", () => onSource(`${ssh} echo ready`), /ready/);
+    await runOrThrow("sync", ["-f", target.path]);
     const start = performance.now();
     await onSource(
-      `tar -C ${source.path}/data/volumes/data/_data -c . | ${ssh} tar -C ${dir}/copy -x`,
+      `tar -C ${source.path}/data/volumes/data/_data -c . | ${ssh} 'tar -C ${dir}/copy -x && sync -f ${dir}'`,
     );
     return performance.now() - start;
   } finally {
@@ -126,6 +127,7 @@ async function timeTar(hosts: ContainerHosts, from: string, to: string): Promise
 async function timeMove(hosts: ContainerHosts, to: string): Promise<Omit<Round, "tarMs">> {
   const findLastWrite = (): Promise<string> => query(hosts, "SELECT max(id) FROM writes");
   const first = await hosts.until("a write", findLastWrite, /^\d+$/);
+  await runOrThrow("sync", ["-f", hosts.engine(to).path]);
   const stopWatching = watchGrowth(await findSwarmdPids(hosts));
   const start = performance.now();
   await hosts.local.mustCtl("service", "move", "db", to).catch((error: unknown) => {
@@ -161,7 +163,7 @@ function toFigures(results: readonly Round[]): readonly Figure[] {
   const all = (key: keyof Round): readonly number[] => results.map((round) => round[key]);
   const rows: readonly (readonly [string, string, readonly number[]])[] = [
     ["service move, PostgreSQL with 1 GB", "ms", all("moveMs")],
-    ["tar | ssh tar", "ms", all("tarMs")],
+    ["tar | ssh tar, and sync", "ms", all("tarMs")],
     ["service move / tar", "×", ratios(all("moveMs"), all("tarMs"))],
     ["longest gap between commits", "ms", all("downMs")],
     ["longest gap / service move", "×", ratios(all("downMs"), all("moveMs"))],

@@ -84,7 +84,7 @@ export const areas: Readonly<Record<string, Area>> = {
     swarmctl("commands/certificate commands/gateway commands/route operations/gateway"),
   ),
   volumes: area(
-    "*volumes compose-data move-faults old-util-linux shop* stateful-mixed",
+    "*volumes compose-data move-faults move-routes old-util-linux shop* stateful-mixed",
     core("csi local-data orchestrator/local-data records"),
     shell("manager/local-data plugins worker/local-data"),
     spec("local-data records"),

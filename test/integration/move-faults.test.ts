@@ -16,7 +16,7 @@ const what = "interrupted moves";
 const isPossible =
   hasGoEngine("move-faults.test.ts") && hasNetworkLabFor(what) && hasProgramsFor(what, ["rsync"]);
 const image = "swarmkit-test:latest";
-const payload = randomBytes(20_000_000);
+const payload = randomBytes(40_000_000);
 
 let hosts: ContainerHosts;
 const ctl = (line: string) => hosts.local.mustCtl(...line.split(" "));
@@ -25,6 +25,14 @@ const fileOn = (name: string) => join(hosts.engine(name).path, "data/volumes/dat
 const listVolumes = () => ctl("volume ls --local --format {{.Node}}/{{.Name}}");
 const findContainer = (name: string) => hosts.engine(name).docker("ps", "-q", "-f", "name=^db");
 const limitSource = (line: string) => hosts.runOn("source", "tc", "qdisc", ...line.split(" "));
+/** The burst lets the probe of a direct link pass. The copy then takes over a minute, so every fault happens during it. */
+const throttle = (burst: string) =>
+  limitSource(`replace dev eth0 root tbf rate 2mbit burst ${burst} limit 128kb`);
+const countLogged = (text: string) =>
+  hosts.local.nodes
+    .map(({ logFile }) => readFileSync(logFile, "utf8"))
+    .join()
+    .split(text).length - 1;
 
 describe.runIf(isPossible)("a move", () => {
   beforeAll(async () => {
@@ -37,17 +45,19 @@ describe.runIf(isPossible)("a move", () => {
     );
     await ctl("service update db --constraint-rm node.hostname==source");
     writeFileSync(fileOn("source"), payload);
-    // The copy then takes over a minute, so every fault happens during it.
-    await limitSource("add dev eth0 root tbf rate 2mbit burst 32kb latency 100ms");
     return () => hosts.destroy();
   });
 
-  test("is canceled by Ctrl-C", async () => {
-    expect(await interruptMove(async (client) => client.kill("SIGINT"))).toBe(130);
+  test.each([
+    ["through the leader", "32kb"],
+    ["directly", "20mb"],
+  ])("is canceled by Ctrl-C while it copies %s", async (way, burst) => {
+    expect(await interruptMove(async (client) => client.kill("SIGINT"), "relay", burst)).toBe(130);
+    expect(countLogged(`copying a volume ${way}`)).toBe(1);
+    await hosts.until("the empty volume to be removed", listVolumes, /^source\/data\n$/);
   });
 
-  test("leaves neither a container nor an empty volume on the target", async () => {
-    await hosts.until("the empty volume to be removed", listVolumes, /^source\/data\n$/);
+  test("leaves no container on the target", async () => {
     expect(await hosts.engine("target").docker("ps", "-aq", "-f", "name=^db")).toBe("");
     // From here on, the volume shows that the target is part of a listing. It is kept, because no move created it.
     await hosts.engine("target").docker("volume", "create", "data");
@@ -93,9 +103,23 @@ describe.runIf(isPossible)("a move", () => {
     expect(exitCode).toBe(1);
   });
 
-  test("succeeds afterward, and leaves no partial copy", async () => {
-    await limitSource("del dev eth0 root");
-    await ctl("service move db target");
+  test("succeeds afterward although its direct link goes silent, and leaves no partial copy", async () => {
+    await untilAllReady();
+    await throttle("20mb");
+    const cutLink = async () => {
+      await untilPartialCopy();
+      // The link is the connection that has carried megabytes.
+      const link = /:4242 +\S+:(\d+) .*bytes_acked:\d{7}/;
+      const list = () =>
+        hosts.runOn("source", "ss", "-tinOH", "dst", hosts.engine("target").address);
+      const [, port] = link.exec(await hosts.until("the link", list, link)) ?? [];
+      for (const rule of [`INPUT -p tcp --dport ${port}`, `OUTPUT -p tcp --sport ${port}`])
+        await hosts.runOn("target", "iptables", "-I", ...rule.split(" "), "-j", "DROP");
+      await limitSource("del dev eth0 root");
+    };
+    const before = countLogged("continuing through the leader");
+    await Promise.all([ctl("service move db target"), cutLink()]);
+    expect(countLogged("continuing through the leader")).toBe(before + 1);
     expect(readFileSync(fileOn("target")).equals(payload)).toBe(true);
     expect([await findContainer("source"), await listVolumes()]).toEqual([
       "",
@@ -103,6 +127,11 @@ describe.runIf(isPossible)("a move", () => {
     ]);
   });
 });
+
+async function untilPartialCopy(): Promise<void> {
+  const partial = join(hosts.engine("target").path, "data/volumes/*.incoming-*/_data/payload");
+  await hosts.until("the partial copy", async () => globSync(partial).join(), /payload/);
+}
 
 async function untilAllReady(): Promise<void> {
   await hosts.local.api.until(
@@ -115,10 +144,12 @@ async function untilAllReady(): Promise<void> {
 async function interruptMove(
   fault: (client: ReturnType<typeof spawn>) => Promise<unknown>,
   manager = "relay",
+  burst = "20mb",
 ): Promise<number> {
   await untilAllReady();
   // A restarted node can be listed as ready before its own manager serves requests.
   await hosts.local.waitUntilServing(nodeOf(manager));
+  await throttle(burst);
   const container = await findContainer("source");
   const { words, environment } = toNodeCommand(nodeOf(manager), [
     "service",
@@ -134,8 +165,7 @@ async function interruptMove(
   });
   await hosts.until("the copy", async () => output, /copying its volumes/);
   // Between two steps, a move would survive a quick restart.
-  const partial = join(hosts.engine("target").path, "data/volumes/*.incoming-*/_data/payload");
-  await hosts.until("the partial copy", async () => globSync(partial).join(), /payload/);
+  await untilPartialCopy();
   await fault(client);
   const [exitCode] = await closed;
   expect(output).toContain("the task keeps its node and its data");

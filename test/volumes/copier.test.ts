@@ -1,140 +1,18 @@
-// Copies volumes on a real file system, through the leader's VolumeTransfer and the handlers of two nodes.
-import { execFileSync, spawn, spawnSync } from "node:child_process";
-import { hash } from "node:crypto";
+// Checks that the copy of a volume equals its original, whatever happens to either during the move.
+import { spawn } from "node:child_process";
 import { once } from "node:events";
 import * as fs from "node:fs";
 import { dirname, join } from "node:path";
-import { json } from "node:stream/consumers";
 import { setTimeout as pause } from "node:timers/promises";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { createPrng } from "../../packages/swarmd/src/core/lib/prng.ts";
-import { readVolumeRequest } from "../../packages/swarmd/src/core/local-data/volume-request.ts";
-import {
-  type CallNode,
-  NodeVolumes,
-} from "../../packages/swarmd/src/shell/manager/local-data/node-volumes.ts";
-import { VolumeTransfer } from "../../packages/swarmd/src/shell/manager/local-data/volume-transfer.ts";
-import { LocalVolumes } from "../../packages/swarmd/src/shell/worker/local-data/local-volumes.ts";
-import { VolumeConnection } from "../../packages/swarmd/src/shell/worker/local-data/volume-connection.ts";
-import { DirectoryEngine } from "../../packages/swarmd/src/testing/directory-engine.ts";
-import { skip } from "../../scripts/lib/base/skip.ts";
-import { hasProgramsFor } from "../../scripts/lib/debian/test-programs.ts";
+import { describeTree, isPossible, prepare, prepareLarge, settleMs, shell } from "./copier.ts";
 import { RandomWriter } from "./random-writer.ts";
-
-const what = "copying volumes";
-const isPossible =
-  (spawnSync("unshare", ["--mount", "--pid", "--fork", "true"]).status === 0 ||
-    skip(what, "requires root")) &&
-  hasProgramsFor(what, ["rsync", "setfacl", "setfattr"]);
 
 const [firstSeed = 0, seedCount = 0] = (process.env["SWARMKIT_TEST_COPIER_SEEDS"] ?? "1+4")
   .split("+")
   .map(Number);
 const seeds = Array.from({ length: seedCount }, (_, index) => firstSeed + index);
-
-/** Much shorter than in production, so that the nodes cache hashes within a test. */
-const settleMs = 20;
-const operationsSince030 = ["hash", "verify", "manifest", "repair"];
-
-/** The nodes in `oldNodes` behave like version 0.3.0. */
-async function prepare(oldNodes: readonly string[] = [], targetParent = "/var/tmp") {
-  // /tmp can be a tmpfs, for which the source caches nothing.
-  const engines = {
-    source: new DirectoryEngine("/var/tmp"),
-    target: new DirectoryEngine(targetParent),
-  };
-  const abort = new AbortController();
-  onTestFinished(() => {
-    abort.abort();
-    for (const { root } of Object.values(engines)) root.remove();
-  });
-  await engines.source.createVolume({ Name: "data" });
-  const hooks = {
-    onData: (_chunk: Buffer, _operation: string): unknown => undefined,
-    afterResponse: (_operation: string) => {},
-  };
-  const callNode: CallNode = async (nodeId, call, signal) => {
-    const [path = "", search] = call.path.split("?");
-    const { operation, volume: name } = readVolumeRequest("POST", path) ?? expect.unreachable();
-    const isOld = oldNodes.includes(nodeId);
-    if (isOld && operationsSince030.includes(operation)) throw new Error("unknown operation");
-    const volumes = new LocalVolumes(engines[nodeId as keyof typeof engines], () => undefined);
-    const query = new URLSearchParams(search);
-    const connection = new VolumeConnection(operation, { volumes, name, query, signal });
-    async function feed() {
-      for await (const chunk of call.body ?? []) await connection.write(chunk);
-      await connection.end();
-    }
-    feed().catch(() => undefined);
-    const { status, output } = await connection.response;
-    async function* respond(): AsyncGenerator<Uint8Array, void, undefined> {
-      if (isOld && ["measure", "stage"].includes(operation)) {
-        const reply = { ...((await json(output)) as object), verifiesContents: undefined };
-        return yield Buffer.from(JSON.stringify(reply));
-      }
-      for await (const chunk of output) {
-        await hooks.onData(chunk, operation);
-        yield chunk;
-      }
-      hooks.afterResponse(operation);
-    }
-    return { status, headers: {}, body: respond() };
-  };
-  const toEnd = (nodeId: string) => {
-    const node = new NodeVolumes(callNode, { nodeId, hostname: nodeId, volumes: ["data"] });
-    return { node, hostname: nodeId, volume: "data" };
-  };
-  const { signal } = abort;
-  const transfer = new VolumeTransfer({
-    source: toEnd("source"),
-    target: toEnd("target"),
-    signal,
-    settleMs,
-  });
-  const source = engines.source.pathOf("data");
-  const staging = () => engines.target.pathOf(Object.keys(engines.target.contents())[0] ?? "");
-  /** Makes the first pass, and one in which every file is old enough for the cache. */
-  const copyLive = async () => {
-    await transfer.prepare(0);
-    await transfer.copy();
-    await pause(2 * settleMs);
-    await transfer.copy();
-  };
-  const expectExactCopy = async () => {
-    const original = describeTree(source);
-    await transfer.finish();
-    await transfer.activate();
-    expect(describeTree(engines.target.pathOf("data"))).toEqual(original);
-  };
-  return { copyLive, expectExactCopy, hooks, source, staging, transfer };
-}
-
-function shell(cwd: string, script: string) {
-  return execFileSync("sh", ["-ec", script], { cwd, encoding: "latin1" });
-}
-
-/** Describes everything that a move must preserve, without any code of the copier. */
-function describeTree(root: string) {
-  const entries: Record<string, object> = {};
-  const links = new Map<bigint, string[]>();
-  const visit = (path: string) => {
-    const file = Buffer.from(join(root, path), "latin1");
-    const stats = fs.lstatSync(file, { bigint: true });
-    const { mode, uid, gid, ino, mtimeNs } = stats;
-    const paths = links.get(ino) ?? [];
-    links.set(ino, paths);
-    paths.push(path);
-    const data = stats.isFile() && [hash("sha256", fs.readFileSync(file)), mtimeNs];
-    const link = stats.isSymbolicLink() && fs.readlinkSync(file);
-    entries[path] = { mode, uid, gid, paths, data, link };
-    if (!stats.isDirectory()) return;
-    for (const name of fs.readdirSync(file, "latin1").sort()) visit(join(path, name));
-  };
-  visit(".");
-  // ACLs are extended attributes too.
-  const attributes = shell(root, "getfattr -RPh -d -m - -e hex .").split("\n\n");
-  return { entries, attributes: attributes.map((text) => text.split("\n").sort().join()).sort() };
-}
 
 /** The bytes that this process and its finished children have read. */
 function countReadBytes() {
@@ -143,13 +21,16 @@ function countReadBytes() {
 
 describe.runIf(isPossible)("a copy is exact", () => {
   test.each(seeds)("after random changes between and during its passes: seed %d", async (seed) => {
-    const { expectExactCopy, hooks, source, transfer } = await prepare();
+    const { expectExactCopy, hooks, source, transfer } = await (seed % 2 === 0
+      ? prepare()
+      : prepareLarge(seed % 4 === 1 ? { source: "manager" } : { target: "manager" }));
     const random = createPrng(seed);
     const writer = new RandomWriter(source, random);
     const changeSome = () => {
       for (let count = random() * 8; count >= 1; count -= 1) writer.change();
     };
     await transfer.prepare(0);
+    fs.rmSync(join(source, "filler"), { force: true });
     for (let passes = 1 + Math.floor(random() * 3); passes > 0; passes -= 1) {
       const activity = random() ** 2;
       const mayChange = () => void (random() < activity && writer.change());

@@ -11,6 +11,7 @@ const audited = {
   checkpoint: false,
   changes: false,
   invalidate: false,
+  probe: false,
   send: true,
   receive: false,
   progress: false,
@@ -47,6 +48,8 @@ export interface VolumeSize {
   readonly idShift: string;
   /** Whether the node serves `hash`, `verify`, `manifest` and `repair`. Version 0.3.0 does not. */
   readonly verifiesContents?: boolean;
+  /** Whether the node serves `probe`, and can send and receive over a direct link. */
+  readonly hasLinks?: boolean;
 }
 
 export interface StagedVolume {
@@ -54,7 +57,20 @@ export interface StagedVolume {
   readonly freeBytes: number;
   readonly idShift: string;
   readonly verifiesContents?: boolean;
+  readonly hasLinks?: boolean;
 }
+
+export interface LinkSpeed {
+  readonly bytesPerSecond: number;
+}
+
+export interface LinkedPass {
+  /** What the target has read from the link. */
+  readonly bytes: number;
+}
+
+/** Part of the error of a request whose direct link did not open, or broke. */
+export const linkFailure = "the connection between the nodes failed";
 
 /** Part of the error of a `send` or `receive` that failed for a reason that another pass can resolve. */
 export const partialTransfer = "some files were not copied";

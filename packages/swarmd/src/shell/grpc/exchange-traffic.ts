@@ -5,6 +5,9 @@ import { services } from "@swarmkit/proto";
 /** Smaller than the largest message that a member may send, so it adds little to the memory that a node can fill. */
 export const exchangeWindowBytes: number = 1024 * 1024;
 
+/** The ALPN name of the connections in direct-links.ts. */
+export const directLinkProtocol = "swarmkit-link/1";
+
 const { Blobs, EngineExchanges, EngineRelay, Engines } = services;
 
 export function isExchangePath(path: string | undefined): boolean {

@@ -100,6 +100,7 @@ export function assembleManager(options: ManagerOptions, links: ManagerLinks): M
     identity: security.identity,
     controlSocket: flags.listenControlApi,
     controlSocketGroup: flags.controlSocketGroup,
+    links: options.links,
     log,
     meter,
   });

@@ -1,5 +1,5 @@
 import type { TLSSocket } from "node:tls";
-import type { Peer } from "../../core/ca/authorize.ts";
+import type { CertificateIdentity, Peer } from "../../core/ca/authorize.ts";
 import type { IdSource } from "../../core/lib/ids.ts";
 import type { Prng } from "../../core/lib/prng.ts";
 import type { ClusterInit } from "../../core/model/new-cluster.ts";
@@ -40,6 +40,8 @@ export interface ManagerOptions {
    * or changes its rights. Without this function, such connections are closed.
    */
   readonly serveDockerApi?: (socket: TLSSocket, peer: Extract<Peer, { kind: "key" }>) => void;
+  /** Takes over the connections that other nodes open to move a volume. */
+  readonly links?: { accept(socket: TLSSocket, peer: CertificateIdentity): void };
   /** Called on an unrecoverable error. The process must exit. */
   fatal(error: Error): void;
   /** Called when this manager has been removed from the Raft group. */

@@ -1,4 +1,5 @@
 // Creates and wires the components of a node that has an identity. node.ts controls when they start and stop.
+
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import type { IdSource } from "../../core/lib/ids.ts";
@@ -8,6 +9,7 @@ import type { Logger } from "../base/log.ts";
 import type { Meter } from "../base/metrics/meter.ts";
 import type { SwarmdFlags } from "../base/swarmd-flags.ts";
 import type { SwarmGossip } from "../gossip/swarm-gossip.ts";
+import { DirectLinks } from "../grpc/direct-links.ts";
 import { CertificateRenewer } from "../identity/certificate-renewer.ts";
 import { IdentityKeeper } from "../identity/identity-keeper.ts";
 import { fetchUnlockKey } from "../identity/join/fetch-unlock-key.ts";
@@ -67,6 +69,7 @@ export interface NodeParts {
   readonly updates: SessionUpdates;
   readonly supervisor: ManagerSupervisor;
   readonly removal: Removal;
+  readonly links: DirectLinks;
 }
 
 const prng = Math.random;
@@ -113,14 +116,15 @@ export async function assembleNode(options: AssemblyOptions): Promise<NodeParts>
     adopt: (identity) => keeper.adopt(identity),
   });
   const updates = new SessionUpdates({ security, keeper, renewer, remotes, log });
-  const parts = { route, renewer, storagePlugins, updates };
+  const links = new DirectLinks(() => security.identity);
+  const parts = { links, route, renewer, storagePlugins, updates };
   const supervisor = createSupervisor(options, parts);
   return { ...parts, paths, security, executor, keeper, removal, supervisor };
 }
 
 function createSupervisor(
   options: AssemblyOptions,
-  parts: Pick<NodeParts, "route" | "renewer" | "storagePlugins" | "updates">,
+  parts: Pick<NodeParts, "links" | "route" | "renewer" | "storagePlugins" | "updates">,
 ): ManagerSupervisor {
   const { fatal, flags, gossip, ids, log, meter, paths, security } = options;
   const { route, renewer, storagePlugins, updates } = parts;
@@ -158,6 +162,7 @@ function createSupervisor(
         meter,
         log,
         fatal,
+        links: parts.links,
         serveDockerApi: options.serveDockerApi,
         removed: () => end("removed"),
         copied: () => end("copied"),

@@ -93,6 +93,7 @@ export async function createAgent(parts: NodeParts, options: NodeAgentOptions): 
     handOver: () => entry.handOver(),
     exchangeTargets: await listTargets(parts, options),
     openRepository: supervisor.openRepository,
+    links: parts.links,
     openLeases: () => openLeases(parts, log),
     callForVolume: (request) => storage.perform(request),
     log,

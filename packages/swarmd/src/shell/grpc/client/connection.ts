@@ -314,7 +314,7 @@ export class ConnectionPool {
   }
 }
 
-function dial(target: string, trust: Trust): Socket {
+export function dial(target: string, trust: Trust, protocol = "h2"): Socket {
   const unixPath = /^unix:(?:\/\/)?(.+)$/.exec(target)?.[1];
   if (unixPath !== undefined) return connectPlain(unixPath);
   const address = splitHostPort(target);
@@ -324,7 +324,7 @@ function dial(target: string, trust: Trust): Socket {
   const { port } = address;
   const host = address.host || "localhost";
   if (trust.kind === "local") return connectPlain({ host, port });
-  const common = { host, port, lookup, ALPNProtocols: ["h2"], minVersion } as const;
+  const common = { host, port, lookup, ALPNProtocols: [protocol], minVersion } as const;
   if (trust.kind === "unverified") {
     return connectTls({ ...common, servername: "swarm-ca", rejectUnauthorized: false });
   }

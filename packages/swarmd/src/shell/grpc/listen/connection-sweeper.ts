@@ -1,5 +1,7 @@
 // Closes connections that have become dead, expired or untrusted.
+
 import { isIssuedByRoot } from "../../tls/peer-chain.ts";
+import { directLinkProtocol } from "../exchange-traffic.ts";
 import type { Admitted, AdmittedConnections } from "./admitted-connections.ts";
 
 /**
@@ -39,7 +41,9 @@ export class ConnectionSweeper {
       const { socket, expiresMs } = connection;
       const isSilent = socket.bytesRead === (this.#bytesRead.get(connection) ?? 0);
       this.#bytesRead.set(connection, socket.bytesRead);
-      if (isSilent || expiresMs <= nowMs) socket.destroy();
+      // The sending end of a link can receive nothing for hours. The link closes with its request.
+      const isDead = isSilent && socket.alpnProtocol !== directLinkProtocol;
+      if (isDead || expiresMs <= nowMs) socket.destroy();
     }
   }
 

@@ -21,7 +21,8 @@ import { listenOnPort } from "../../base/listen.ts";
 import type { Logger } from "../../base/log.ts";
 import { findReason, isPeerTrusted } from "../../tls/peer-chain.ts";
 import type { ServerIdentity } from "../../tls/server-identity.ts";
-import { exchangeWindowBytes, isExchangePath } from "../exchange-traffic.ts";
+import type { DirectLinks } from "../direct-links.ts";
+import { directLinkProtocol, exchangeWindowBytes, isExchangePath } from "../exchange-traffic.ts";
 import { createInjector, type Inject } from "../server/injector.ts";
 import { AdmittedConnections } from "./admitted-connections.ts";
 import { ConnectionSweeper } from "./connection-sweeper.ts";
@@ -59,6 +60,7 @@ export class RemoteListener {
   readonly #injectMember: Inject;
   readonly #injectUnauthenticated: Inject;
   readonly #log: Logger;
+  readonly #links: Pick<DirectLinks, "accept"> | undefined;
   #rootPem: string;
   #isServing = false;
   #isClosed = false;
@@ -69,8 +71,10 @@ export class RemoteListener {
     identity: ServerIdentity,
     log: Logger,
     unauthenticated: Server = grpcServer,
+    links?: Pick<DirectLinks, "accept">,
   ) {
     this.#log = log;
+    this.#links = links;
     this.#rootPem = identity.rootPem;
     this.#injectMember = createInjector(grpcServer, log, (stream, path) => {
       if (stream.session !== undefined) this.#forwarding.observe(stream.session, path);
@@ -83,7 +87,7 @@ export class RemoteListener {
       requestCert: true,
       // Verified below, because Node.js would also reject clients without a certificate.
       rejectUnauthorized: false,
-      ALPNProtocols: ["h2"],
+      ALPNProtocols: ["h2", directLinkProtocol],
       handshakeTimeout: handshakeTimeoutMs,
     });
     this.#queue.acceptor.maxConnections = Math.min(
@@ -210,7 +214,10 @@ export class RemoteListener {
   }
 
   #inject(socket: TLSSocket, peer: Peer): void {
-    (peer.kind === "node" ? this.#injectMember : this.#injectUnauthenticated)(socket);
+    if (socket.alpnProtocol !== directLinkProtocol)
+      (peer.kind === "node" ? this.#injectMember : this.#injectUnauthenticated)(socket);
+    else if (peer.kind === "node" && this.#links) this.#links.accept(socket, peer.certificate);
+    else socket.destroy();
   }
 }
 

@@ -118,7 +118,7 @@ export class LeaderServices implements LeaderService {
     });
     const { dispatcher, logs, exchanges, ca, drains } = this;
     this.logSearch = new LogSearchApi({ store, clock, logs, callNode: callOverExchange });
-    const copies = new CopyService({ store, clock, log, callNode: callOverExchange });
+    const copies = new CopyService({ ...options, callNode: callOverExchange });
     this.backups = new SnapshotApi({ takeState: options.facts.takeState, wallNow: Date.now });
     const saveState = (): AsyncIterable<Uint8Array> => this.backups.saveUnlocked();
     this.repository = new RepositoryApi(

@@ -61,7 +61,13 @@ async function prepare(keepsMarkers = false) {
     }
     return { status: fault === "refuse" ? 500 : 200, headers: {}, body: respond() };
   };
-  const service = new CopyService({ store: leader.store, callNode, clock, log: silentLogger });
+  const service = new CopyService({
+    store: leader.store,
+    callNode,
+    managers: () => [],
+    clock,
+    log: silentLogger,
+  });
   leader.subscribe(service);
   onTestFinished(() => service.stop());
   const labels = { [featureLabel("volume-markers")]: String(keepsMarkers) };

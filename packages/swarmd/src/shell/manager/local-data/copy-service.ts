@@ -11,20 +11,16 @@ import {
 import { changedKey } from "../../../core/records/records.ts";
 import type { Commit, WriteTransaction } from "../../../core/store/types.ts";
 import type { Clock } from "../../base/clock.ts";
-import type { Logger } from "../../base/log.ts";
 import { messageOf } from "../../base/message-of.ts";
 import { pause } from "../../base/pause.ts";
 import type { StoreClient } from "../store/store-client.ts";
-import { MoveCopy, removePartialCopies } from "./move-copy.ts";
-import type { CallNode } from "./node-volumes.ts";
+import { MoveCopy, type MoveCopyOptions, removePartialCopies } from "./move-copy.ts";
 
 const progressIntervalMs: Millis = 1000;
 
-export interface CopyServiceOptions {
+export interface CopyServiceOptions extends MoveCopyOptions {
   readonly store: Pick<StoreClient, "batch" | "view">;
-  readonly callNode: CallNode;
   readonly clock: Clock;
-  readonly log: Logger;
 }
 
 interface Attempt {
@@ -61,7 +57,7 @@ export class CopyService {
   }
 
   #follow(key: string, move: MoveRecord, before: MoveRecord): void {
-    const { callNode, store } = this.#options;
+    const { store } = this.#options;
     const job = findCopyJob(key, move);
     if (job === undefined || move.phase === before.phase) return;
     const known = this.#attempts.get(key);
@@ -73,7 +69,7 @@ export class CopyService {
     }
     const plan = planCopy(store.view(), move);
     if (plan === undefined) return;
-    const attempt = { copy: new MoveCopy(callNode, plan), job };
+    const attempt = { copy: new MoveCopy(this.#options, plan), job };
     this.#attempts.set(key, attempt);
     void this.#perform(attempt);
   }

@@ -1,9 +1,12 @@
 // Copies all volumes of one move.
+
 import type { MoveRecord } from "@swarmkit/spec/local-data";
 import { type CopyEnd, type CopyPlan, findMarkers } from "../../../core/local-data/copy-jobs.ts";
 import { toIncoming } from "../../../core/local-data/markers.ts";
+import type { ClusterMember } from "../../../core/model/cluster-member.ts";
 import type { VolumeClaim } from "../../../core/model/volume-claims.ts";
 import type { ReadView } from "../../../core/store/types.ts";
+import type { Logger } from "../../base/log.ts";
 import { type CallNode, NodeVolumes } from "./node-volumes.ts";
 import { type TransferEnd, VolumeTransfer } from "./volume-transfer.ts";
 
@@ -13,6 +16,12 @@ const livePassesMax = 4;
 const smallPassBytes = 8 * 2 ** 20;
 const cleanUpTimeoutMs = 60_000;
 
+export interface MoveCopyOptions {
+  readonly callNode: CallNode;
+  readonly managers: () => readonly ClusterMember[];
+  readonly log: Logger;
+}
+
 export class MoveCopy {
   /** The names on the source. */
   readonly volumes: readonly string[];
@@ -21,10 +30,11 @@ export class MoveCopy {
   readonly #plan: CopyPlan;
   readonly #source: NodeVolumes;
 
-  constructor(call: CallNode, { source, target }: CopyPlan) {
+  constructor({ callNode: call, managers, log }: MoveCopyOptions, { source, target }: CopyPlan) {
     const toEnd = (end: CopyEnd, index: number): TransferEnd => ({
       node: new NodeVolumes(call, end),
       hostname: end.hostname,
+      address: managers().find(({ nodeId }) => nodeId === end.nodeId)?.addr,
       volume: end.volumes[index] ?? "",
     });
     this.volumes = source.volumes;
@@ -36,6 +46,7 @@ export class MoveCopy {
           source: toEnd(source, index),
           target: toEnd(target, index),
           signal: this.#abort.signal,
+          log,
         }),
     );
   }

@@ -38,8 +38,12 @@ export class NodeVolumes {
     this.#end = end;
   }
 
+  get id(): string {
+    return this.#end.nodeId;
+  }
+
   async ask<T>(call: VolumeCall, signal: AbortSignal): Promise<T> {
-    return JSON.parse(await readText(this.stream(call, signal))) as T;
+    return await readJson(this.stream(call, signal));
   }
 
   /** Errors name the node, since either end of a transfer can fail. */
@@ -49,7 +53,7 @@ export class NodeVolumes {
     try {
       const request = { method: "POST", path, headers: {}, ...(body && { body }) };
       const reply = await this.#call(this.#end.nodeId, request, signal);
-      if (reply.status !== 200) throw new Error(JSON.parse(await readText(reply.body)).message);
+      if (reply.status !== 200) throw new Error((await readJson<Error>(reply.body)).message);
       yield* reply.body;
       // A canceled response just ends.
       signal.throwIfAborted();
@@ -73,6 +77,6 @@ export async function isModifiedCopy(
     .isModified;
 }
 
-async function readText(body: AsyncIterable<Uint8Array>): Promise<string> {
-  return (await readBody(body, responseBytesMax)).toString();
+export async function readJson<T>(body: AsyncIterable<Uint8Array>): Promise<T> {
+  return JSON.parse((await readBody(body, responseBytesMax)).toString()) as T;
 }

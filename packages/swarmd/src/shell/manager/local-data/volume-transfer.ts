@@ -1,18 +1,26 @@
-// Copies one volume from a move's source to its target. The data streams through the leader with backpressure.
+// Copies one volume from a move's source to its target, over a direct link or through the leader.
 import { randomBytes } from "node:crypto";
 import { PassThrough } from "node:stream";
 import { pipeline } from "node:stream/promises";
 import type { CopyMarker } from "@swarmkit/spec/records";
 import type { Millis } from "../../../core/lib/time.ts";
-import {
-  partialTransfer,
-  type StagedVolume,
-  type VolumeCheckpoint,
-  type VolumeOperation,
-  type VolumeSize,
+import type {
+  LinkedPass,
+  StagedVolume,
+  VolumeCheckpoint,
+  VolumeOperation,
+  VolumeSize,
 } from "../../../core/local-data/volume-request.ts";
-import { messageOf } from "../../base/message-of.ts";
-import type { NodeVolumes, VolumeCall } from "./node-volumes.ts";
+import type { Logger } from "../../base/log.ts";
+import {
+  callLinked,
+  type DirectRoute,
+  findDirectRoute,
+  isLinkFailure,
+  isPartial,
+  type RouteEnd,
+} from "./direct-route.ts";
+import type { VolumeCall } from "./node-volumes.ts";
 
 /** A write sets the ctime before it stores its data, and the kernel can throttle it in between. */
 const sourceSettleMs: Millis = 2000;
@@ -23,17 +31,20 @@ const targetSettleMs: Millis = 20;
  * deadlock too, so the limit grows.
  */
 const idleLimitsMs = [1000, 10_000, 60_000] as const;
+/** Relaying a smaller volume costs less than probing a link. */
+const linkedBytesMin = 16 * 2 ** 20;
+/** Above a gigabit, rsync compresses more slowly than the network carries the data. */
+const compressedBytesPerSecondMax = 125e6;
 
-export interface TransferEnd {
-  readonly node: NodeVolumes;
+export interface TransferEnd extends RouteEnd {
   readonly hostname: string;
-  readonly volume: string;
 }
 
 export interface TransferOptions {
   readonly source: TransferEnd;
   readonly target: TransferEnd;
   readonly signal: AbortSignal;
+  readonly log: Logger;
   /** How long a file on the source must have been unchanged before its hash is cached. */
   readonly settleMs?: Millis;
 }
@@ -41,13 +52,17 @@ export interface TransferOptions {
 export class VolumeTransfer {
   /** The size of the files, including their holes. */
   totalBytes = 0;
-  /** The compressed bytes that the source has sent in all passes. */
+  /** The bytes that the source has sent in all passes. */
   sentBytes = 0;
   readonly #options: TransferOptions;
   #staging = "";
   /** The key of the content hashes. Undefined if one of the nodes can compare only metadata. */
   #key: string | undefined;
   #hasCopied = false;
+  /** Undefined while the leader relays the data. */
+  #route: DirectRoute | undefined;
+  /** rsync sends holes as zeros, so such a volume is always compressed. */
+  #isMostlyHoles = false;
   /** Without a key, the next pass compares the contents of the files that have changed since then. */
   #checkpoint: VolumeCheckpoint | undefined;
 
@@ -57,7 +72,7 @@ export class VolumeTransfer {
 
   /** Returns the disk space that the copy needs. `reservedBytes` is needed by the move's other volumes. */
   async prepare(reservedBytes: number): Promise<number> {
-    const { source, target, signal } = this.#options;
+    const { source, target, signal, log } = this.#options;
     const size = await source.node.ask<VolumeSize>({ ...source, operation: "measure" }, signal);
     const staged = await target.node.ask<StagedVolume>({ ...target, operation: "stage" }, signal);
     this.#staging = staged.staging;
@@ -78,6 +93,11 @@ export class VolumeTransfer {
         `${target.hostname} has ${free} MiB of free disk space and needs ${needed} MiB`,
       );
     }
+    this.#isMostlyHoles = size.apparentBytes > 2 * size.bytes;
+    if (size.hasLinks && staged.hasLinks && size.apparentBytes >= linkedBytesMin)
+      this.#route = await findDirectRoute(this.#options, signal);
+    const way = this.#route ? "directly" : "through the leader";
+    log.info(`move: copying a volume ${way}`, { volume: source.volume, ...this.#route });
     return size.bytes;
   }
 
@@ -187,6 +207,34 @@ export class VolumeTransfer {
 
   /** The receiver decides the outcome: it fails if the sender stops early, and it checks every file's checksum. */
   async #rsync(query: string, targetQuery = ""): Promise<void> {
+    if (this.#route === undefined) return await this.#relay(query, targetQuery);
+    const { source, signal, log } = this.#options;
+    const { listener, bytesPerSecond } = this.#route;
+    const isPlain = bytesPerSecond > compressedBytesPerSecondMax && !this.#isMostlyHoles;
+    const calls = {
+      source: { volume: source.volume, operation: "send", query },
+      target: {
+        volume: this.#staging,
+        operation: "receive",
+        query: isPlain ? `${targetQuery}&plain` : targetQuery,
+      },
+    } as const;
+    try {
+      const { bytes } = await callLinked<LinkedPass>(this.#options, listener, calls, signal);
+      this.sentBytes += bytes;
+    } catch (error) {
+      signal.throwIfAborted();
+      if (!isLinkFailure(error)) throw error;
+      log.warn("move: continuing through the leader", {
+        volume: source.volume,
+        error: String(error),
+      });
+      this.#route = undefined;
+      await this.#relay(query, targetQuery);
+    }
+  }
+
+  async #relay(query: string, targetQuery: string): Promise<void> {
     const { source, target } = this.#options;
     const sent = (bytes: number): void => {
       this.sentBytes += bytes;
@@ -220,8 +268,4 @@ export class VolumeTransfer {
       over.abort();
     }
   }
-}
-
-function isPartial(error: unknown): boolean {
-  return messageOf(error).includes(partialTransfer);
 }

@@ -1,5 +1,6 @@
 // A manager's listeners: the TCP port for other nodes, with stricter limits for unauthenticated peers, the control socket
 // for local users, and optionally the TLS port for remote users and the DNS port.
+
 import type { Server } from "@grpc/grpc-js";
 import type { Load } from "../../../core/lib/load.ts";
 import type { Millis } from "../../../core/lib/time.ts";
@@ -28,6 +29,7 @@ export interface ManagerListenersOptions {
   readonly identity: NodeIdentity;
   readonly controlSocket: string;
   readonly controlSocketGroup?: number | undefined;
+  readonly links?: ManagerOptions["links"];
   readonly log: Logger;
   readonly meter: Meter;
 }
@@ -48,7 +50,8 @@ export class ManagerListeners {
       unauthenticated: createServer(unauthenticatedLimits, interceptors),
       local: createServer(memberLimits, interceptors),
     };
-    this.#remote = new RemoteListener(this.#grpc.remote, identity, log, this.#grpc.unauthenticated);
+    const { remote, unauthenticated } = this.#grpc;
+    this.#remote = new RemoteListener(remote, identity, log, unauthenticated, options.links);
     this.#local = new LocalListener(this.#grpc.local, { path, group, identity, log });
   }
 

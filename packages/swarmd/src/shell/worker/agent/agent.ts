@@ -14,6 +14,7 @@ import { DeadlineTimer } from "../../base/deadline-timer.ts";
 import type { Logger } from "../../base/log.ts";
 import { messageOf } from "../../base/message-of.ts";
 import type { OpenRepository } from "../../base/tree-repository.ts";
+import type { DirectLinks } from "../../grpc/direct-links.ts";
 import type { NodeVolumeRequest } from "../../plugins/csi/node-plugins.ts";
 import type { Executor } from "../executor/port.ts";
 import { createNodeVolumes, type NodeVolumes } from "../local-data/node-volumes.ts";
@@ -58,6 +59,7 @@ export interface AgentOptions {
   readonly handOver?: () => Promise<void>;
   readonly openRepository?: OpenRepository;
   readonly openLeases?: () => Promise<LeaseRunner>;
+  readonly links?: DirectLinks;
   readonly exchangeTargets?: readonly ExchangeTarget[];
   readonly log: Logger;
   readonly observer?: AgentObserver;
@@ -192,6 +194,7 @@ export class Agent {
       keeper: executor.volumeKeeper,
       names: executor.nameKeeper,
       openRepository: this.#options.openRepository,
+      links: this.#options.links,
       tasks: () => this.tasks(),
       hostname: () => this.#hostname,
       clock,

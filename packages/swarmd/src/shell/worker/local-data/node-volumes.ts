@@ -7,6 +7,7 @@ import { scratchPrefix } from "../../../core/local-data/volume-request.ts";
 import type { Clock } from "../../base/clock.ts";
 import type { Logger } from "../../base/log.ts";
 import type { OpenRepository } from "../../base/tree-repository.ts";
+import type { DirectLinks } from "../../grpc/direct-links.ts";
 import type { VolumeGuard } from "../agent/controller-runner.ts";
 import type { ExchangeTarget } from "../agent/exchange-target.ts";
 import type { NameKeeper, VolumeEngine, VolumeKeeper } from "../executor/volume-engine.ts";
@@ -27,6 +28,7 @@ export interface NodeVolumesOptions {
   readonly keeper?: VolumeKeeper | undefined;
   readonly names?: NameKeeper | undefined;
   readonly openRepository?: OpenRepository | undefined;
+  readonly links?: DirectLinks | undefined;
   readonly tasks: () => readonly Task[];
   readonly hostname: () => string;
   readonly clock: Clock;
@@ -70,7 +72,7 @@ export function createNodeVolumes(options: NodeVolumesOptions): NodeVolumes {
   /** The held tasks for which the engine has created volumes, until they start. */
   const unstarted = new Set<string>();
   return {
-    target: volumeTarget(volumes, log, signal, options.openRepository),
+    target: volumeTarget(volumes, log, signal, options.openRepository, options.links),
     reporter,
     guard: {
       prepare: (task, callSignal, create, remove) =>

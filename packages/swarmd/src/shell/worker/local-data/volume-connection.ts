@@ -5,6 +5,7 @@ import { readEngineRequest } from "../../../core/engine-exchange/engine-request.
 import type { VolumeOperation } from "../../../core/local-data/volume-request.ts";
 import type { Logger } from "../../base/log.ts";
 import type { OpenRepository } from "../../base/tree-repository.ts";
+import type { DirectLinks } from "../../grpc/direct-links.ts";
 import { drained } from "../../grpc/drained.ts";
 import type { ExchangeTarget, TargetConnection } from "../agent/exchange-target.ts";
 import type { LocalVolumes } from "./local-volumes.ts";
@@ -13,6 +14,7 @@ import { checkInert, renewScratch } from "./scratch-requests.ts";
 import { exportVolume, importVolume, restoreVolume } from "./volume-archives.ts";
 import * as checks from "./volume-checks.ts";
 import { VolumeError } from "./volume-error.ts";
+import { probe } from "./volume-link.ts";
 import { jsonReply, type VolumeReply, type VolumeRequest } from "./volume-request.ts";
 import { snapshot } from "./volume-snapshot.ts";
 import * as sync from "./volume-sync.ts";
@@ -29,6 +31,7 @@ const handlers: Readonly<
   checkpoint: sync.checkpoint,
   changes: sync.listChanges,
   invalidate: sync.invalidate,
+  probe,
   send: sync.send,
   receive: sync.receive,
   progress: sync.progress,
@@ -58,6 +61,7 @@ export function volumeTarget(
   log: Logger,
   stopping: AbortSignal,
   openRepository?: OpenRepository,
+  links?: DirectLinks,
 ): ExchangeTarget {
   // A paused container must not wait for a manager.
   const resumed = volumes.resumeInterrupted(stopping).catch(() => volumes.keepResuming(stopping));
@@ -82,6 +86,7 @@ export function volumeTarget(
         query,
         signal,
         openRepository,
+        links,
       });
     },
   };

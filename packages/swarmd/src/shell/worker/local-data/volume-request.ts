@@ -3,6 +3,7 @@
 import { pipeline } from "node:stream/promises";
 import { countBulkData } from "@swarmkit/proto/bulk-data";
 import type { OpenRepository } from "../../base/tree-repository.ts";
+import type { DirectLinks } from "../../grpc/direct-links.ts";
 import type { Confined } from "./confined.ts";
 import type { LocalVolumes } from "./local-volumes.ts";
 
@@ -13,6 +14,7 @@ export interface VolumeRequest {
   readonly body: AsyncIterable<Uint8Array>;
   readonly signal: AbortSignal;
   readonly openRepository?: OpenRepository | undefined;
+  readonly links?: DirectLinks | undefined;
   /** Replaces the delays between the attempts of a snapshot. */
   readonly retryDelaysMs?: readonly number[];
 }

@@ -1,6 +1,7 @@
-// The steps of copying a volume to another node with rsync. The leader connects the two nodes' streams, and
+// The steps of copying a volume to another node with rsync. The leader relays or links the two nodes' streams, and
 // docs/inside/stateful.md explains how the steps fit together. `checkpoint`, `listChanges`, `invalidate` and `digest`
 // serve moves in which the leader or the other node cannot verify contents. Restores use the first two as well.
+
 import { createHash } from "node:crypto";
 import { statfs } from "node:fs/promises";
 import { pipeline } from "node:stream/promises";
@@ -10,9 +11,10 @@ import type {
   VolumeCheckpoint,
   VolumeSize,
 } from "../../../core/local-data/volume-request.ts";
-import { runConfined, startConfined } from "./confined.ts";
+import { type Confined, runConfined, startConfined } from "./confined.ts";
 import { markPartial, watchForDeadlock } from "./rsync-failures.ts";
 import { VolumeError } from "./volume-error.ts";
+import { receiveOverLink, sendOverLink } from "./volume-link.ts";
 import { jsonReply, streamReply, type VolumeReply, type VolumeRequest } from "./volume-request.ts";
 
 /** File times come from a coarse clock, and some file systems store whole seconds. */
@@ -31,18 +33,17 @@ exec rsync --daemon --config=/rsyncd.conf <&3
 /** Both copies share rsync's socket, so it sees the end of its input only when both have exited. */
 const connectScript = "exec 4<&0; cat <&4 >&3 & cat <&3; kill $! 2> /dev/null";
 
-/**
- * Compression is cheaper than relaying, and rsync would otherwise send the holes of a sparse file as zeros. Status 24
- * means that files disappeared during the transfer, which the next pass corrects.
- */
+/** Status 24 means that files disappeared during the transfer, which the next pass corrects. */
 const receiveScript = `
 RSYNC_CONNECT_PROG='${connectScript}' rsync --archive --hard-links --acls --xattrs --sparse \\
-  --numeric-ids --delete --inplace --modify-window=-1 --compress --compress-level=1 \\
+  --numeric-ids --delete --inplace --modify-window=-1 $2 \\
   --timeout=${stallSecondsMax} --info=progress2 --no-human-readable source::volume/ .
 status=$?
 [ $status = 0 ] || [ $status = 24 ] || exit $status
 [ "$1" = nosync ] || sync -f .
 `;
+
+const abilities = { verifiesContents: true, hasLinks: true } as const;
 
 /** How many bytes each running `receive` has written, by staging volume. */
 const received = new Map<string, number>();
@@ -55,7 +56,7 @@ export async function measure({ volumes, name, signal }: VolumeRequest): Promise
   const output = await runConfined({ directory, access: "ro", script, signal });
   const [bytes = 0, apparentBytes = 0] = (output.match(/^\d+/gm) ?? []).map(Number);
   const idShift = await volumes.idShift();
-  const size: VolumeSize = { bytes, apparentBytes, idShift, verifiesContents: true };
+  const size: VolumeSize = { bytes, apparentBytes, idShift, ...abilities };
   return jsonReply(size);
 }
 
@@ -66,7 +67,7 @@ export async function stage({ volumes, name, signal }: VolumeRequest): Promise<V
   const { bavail, bsize } = await statfs(await volumes.locateStaging(staging, signal));
   const idShift = await volumes.idShift();
   const freeBytes = bavail * bsize;
-  const staged: StagedVolume = { staging, freeBytes, idShift, verifiesContents: true };
+  const staged: StagedVolume = { staging, freeBytes, idShift, ...abilities };
   return jsonReply(staged);
 }
 
@@ -119,24 +120,36 @@ export async function send(request: VolumeRequest): Promise<VolumeReply> {
     usesSocket: true,
     signal,
   } as const;
-  return markPartial(streamReply(startConfined(options), body));
+  const start = (): Confined => startConfined(options);
+  return markPartial(
+    query.has("ticket") ? sendOverLink(request, start) : streamReply(start(), body),
+  );
 }
 
-/** `idle` enables the detection of deadlocks. With `nosync`, a later request must write the files to disk. */
+/**
+ * `idle` enables the detection of deadlocks, and `plain` disables compression. With `nosync`, a later request must write
+ * the files to disk.
+ */
 export async function receive(request: VolumeRequest): Promise<VolumeReply> {
-  const { volumes, name, query, body } = request;
-  const deadlock = new AbortController();
-  const signal = AbortSignal.any([request.signal, deadlock.signal]);
+  const { volumes, name, query, body, signal } = request;
   const directory = await volumes.locateStaging(name, signal);
-  const script = receiveScript;
-  const words = query.has("nosync") ? ["nosync"] : [];
+  const start = (): Confined => startReceiver(request, directory);
+  return markPartial(
+    query.has("ticket") ? receiveOverLink(request, start) : streamReply(start(), body),
+  );
+}
+
+function startReceiver(request: VolumeRequest, directory: string): Confined {
+  const { name, query } = request;
+  const deadlock = new AbortController();
+  const compression = query.has("plain") ? "" : "--compress --compress-level=1";
   const confined = startConfined({
     directory,
     access: "rw",
-    script,
-    words,
+    script: receiveScript,
+    words: [query.has("nosync") ? "nosync" : "", compression],
     usesSocket: true,
-    signal,
+    signal: AbortSignal.any([request.signal, deadlock.signal]),
   });
   if (query.has("idle")) watchForDeadlock(confined, Number(query.get("idle")), deadlock);
   confined.stdout
@@ -146,7 +159,7 @@ export async function receive(request: VolumeRequest): Promise<VolumeReply> {
       if (bytes !== undefined) received.set(name, Number(bytes));
     })
     .on("close", () => received.delete(name));
-  return markPartial(streamReply(confined, body));
+  return confined;
 }
 
 export async function progress({ name }: VolumeRequest): Promise<VolumeReply> {
