@@ -1,8 +1,9 @@
 // Saves a volume with this manager's own restic, which reads only the files that have changed.
 import { isUtf8 } from "node:buffer";
 import { statfs } from "node:fs/promises";
+import type { Millis } from "../../../core/lib/time.ts";
 import type { SavedTree, TreeOrder } from "../../../core/model/backup-trees.ts";
-import { runConfined, startConfined } from "./confined.ts";
+import { type ConfinedOptions, runConfined, startConfined } from "./confined.ts";
 import { reportedPathsMax } from "./volume-archives.ts";
 import { jsonReply, streamReply, type VolumeReply, type VolumeRequest } from "./volume-request.ts";
 
@@ -14,9 +15,11 @@ const holeShareMax = 0.1;
 /** ext4, XFS, Btrfs, ZFS and F2FS. Elsewhere, a file can change and keep its change time. */
 const reliableTypes = [0xef53, 0x58465342, 0x9123683e, 0x2fc12fc1, 0xf2f52010];
 
-/** find fails for files that vanish, and restic reports all other failures. A move sets only the change time. */
-const surveyScript = `
-find . -printf '%y %n %s %b %l\\0' -newerct "@$1" ! -newermt "@$1" ! -name . -printf 'moved 0 0 0 %p\\0' 2> /dev/null || [ $? = 1 ]`;
+/** A write sets the change time before it stores its data, and the kernel can throttle it in between. */
+const writeMsMax: Millis = 2000;
+
+/** find fails for files that vanish, and restic reports all other failures. */
+const surveyScript = `find . -printf '%y %n %s %b %l\\0' "$@" 2> /dev/null || [ $? = 1 ]`;
 
 /** The snapshot counts only once the leader has saved its receipt, so declining is safe at any point. */
 export async function saveTree(request: VolumeRequest): Promise<VolumeReply> {
@@ -26,18 +29,50 @@ export async function saveTree(request: VolumeRequest): Promise<VolumeReply> {
   const repository = request.openRepository?.(signal);
   const declined = jsonReply({} satisfies SavedTree);
   if (repository === undefined || file !== undefined) return declined;
-  const before = await survey(directory, Date.now(), signal);
+  const before = await survey({ directory, access: "ro", signal });
   if (!before.isSuitable || before.bytes < order.bytesMin) return declined;
   const parentId = reliableTypes.includes((await statfs(directory)).type) ? order.parentId : "";
+  const settledAt = Date.now() - writeMsMax;
   // After this, even a write to a mapped page updates the change time.
   await runConfined({ directory, access: "ro", script: "sync -f .", signal });
   const startedAt = Date.now();
   const vanished = await repository.save(directory, { ...order, parentId });
   if (vanished === undefined) return declined;
-  const { bytes, isSuitable, moved } = await survey(directory, startedAt, signal);
+  const words = [...listMoved(startedAt), ",", ...markUnsettled(settledAt)];
+  const { bytes, isSuitable, moved } = await survey({ directory, access: "rw", words, signal });
   if (!isSuitable || bytes < order.bytesMin) return declined;
   const report = [...moved, ...vanished].join("\n").slice(0, reportCharactersMax);
   return jsonReply({ bytes, report } satisfies SavedTree);
+}
+
+/** A move sets only the change time. */
+function listMoved(since: Millis): readonly string[] {
+  const time = toFindTime(since);
+  return [
+    "-newerct",
+    time,
+    "!",
+    "-newermt",
+    time,
+    "!",
+    "-name",
+    ".",
+    "-printf",
+    "moved 0 0 0 %p\\0",
+  ];
+}
+
+/**
+ * A file that was written during the backup can change again without a new change time, for example through a mapped page
+ * that is still dirty. Setting its access time renews its change time, so that the next backup reads it again.
+ */
+function markUnsettled(since: Millis): readonly string[] {
+  const mark = `touch -ach "$@" || printf 'unmarked\\0'`;
+  return ["-type", "f", "-newerct", toFindTime(since), "-exec", "sh", "-c", mark, "sh", "{}", "+"];
+}
+
+function toFindTime(time: Millis): string {
+  return `@${(time / 1000).toFixed(3)}`;
 }
 
 interface Survey {
@@ -47,9 +82,9 @@ interface Survey {
   readonly moved: readonly string[];
 }
 
-async function survey(directory: string, sinceMs: number, signal: AbortSignal): Promise<Survey> {
-  const words = [(sinceMs / 1000).toFixed(3)];
-  const program = startConfined({ directory, access: "ro", script: surveyScript, words, signal });
+/** `words` continue find's expression. */
+async function survey(options: Omit<ConfinedOptions, "script">): Promise<Survey> {
+  const program = startConfined({ ...options, script: surveyScript });
   const moved: string[] = [];
   let [bytes, holeBytes, isFaithful, rest] = [0, 0, true, ""];
   for await (const chunk of streamReply(program)) {
@@ -63,7 +98,8 @@ async function survey(directory: string, sinceMs: number, signal: AbortSignal): 
       }
       const linkCount = Math.max(1, Number(links));
       bytes += entryBytes;
-      if (type === "f") {
+      if (type === "unmarked") isFaithful = false;
+      else if (type === "f") {
         bytes += Number(size) / linkCount;
         holeBytes += Math.max(0, Number(size) - Number(blocks) * 512) / linkCount;
       } else if (type !== "d") {
