@@ -98,6 +98,28 @@ describe.runIf(isPossible).each(["debian", "conda-forge"] as const)("with %s's r
     expect(await restic("list snapshots")).not.toContain(treeId);
     await ctl("backup verify db");
   });
+
+  test("a repair finds every backup that shares a lost directory", async () => {
+    await inVolume("mkdir shared; : > shared/file");
+    // A file that was written just before a backup is saved again by the next one.
+    const age = () => inVolume("find shared -type f -newerct '3 seconds ago'");
+    await lab.hosts.until("the file to age", age, /^$/);
+    const first = await save();
+    await inVolume("date +%N > other");
+    const second = await save();
+    const enter = async (tree: string, name: string) =>
+      JSON.parse(await restic(`cat blob ${tree}`)).nodes.find((it) => it.name === name).subtree;
+    const { tree } = JSON.parse(await restic(`cat snapshot ${second.treeId}`));
+    const shared = await enter(await enter(tree, "volume"), "shared");
+    const [, pack] = /pack (\w{64})/.exec(await restic(`find --show-pack-id --tree ${shared}`));
+    await lab.minio.request("DELETE", `swarm/data/${pack.slice(0, 2)}/${pack}`);
+    await inVolume("rm -r shared");
+    await tryCtl("backup repair");
+    const lost = (await list()).filter((it) => it.notes.includes("lost"));
+    expect(lost.map((it) => it.id)).toEqual([first.id, second.id]);
+    await ctl("backup repair --force");
+    await ctl("backup verify db");
+  });
 });
 
 describe.runIf(isPossible)("a large volume", () => {

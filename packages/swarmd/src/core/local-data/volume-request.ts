@@ -77,6 +77,8 @@ export const partialTransfer = "some files were not copied";
 
 /** Begins the names of a verification's volumes. A node keeps them only while the leader repeats its `scratch` request. */
 export const scratchPrefix = "swarmkit-verify.";
+/** Begins the names of the copies that a manager unpacks for a restore on another node. */
+export const relayPrefix = "swarmkit-relay.";
 
 export interface VolumeCheckpoint {
   /** Unix time by the node's own clock. */

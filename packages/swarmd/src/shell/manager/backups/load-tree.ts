@@ -2,7 +2,7 @@
 // manager's temporary copy. `restic dump` needs no copy, but loses hard links, special files and fractions of seconds.
 import type { BackupTree } from "@swarmkit/proto/types";
 import { listTreeReaders } from "../../../core/backups/trees.ts";
-import { scratchPrefix } from "../../../core/local-data/volume-request.ts";
+import { relayPrefix, scratchPrefix } from "../../../core/local-data/volume-request.ts";
 import type { TreeFailure } from "../../../core/model/backup-trees.ts";
 import { hostOf } from "../../../core/model/engine-support.ts";
 import { messageOf } from "../../base/message-of.ts";
@@ -24,7 +24,7 @@ export async function loadTree(context: JobContext, load: TreeLoad): Promise<str
   const { restic, signal, store } = context;
   const { extract, idShift, target, tree, volume } = load;
   // Under a fixed name, the next job removes the copy that a lost leader has left.
-  const relay = `swarmkit-relay.${volume.startsWith(scratchPrefix) ? "verify" : "restore"}`;
+  const relay = `${relayPrefix}${volume.startsWith(scratchPrefix) ? "verify" : "restore"}`;
   const errors: string[] = [];
   for (const reader of listTreeReaders(store.view(), target.nodeId)) {
     const node = volumesOn(context, { nodeId: reader.id, hostname: hostOf(reader) });

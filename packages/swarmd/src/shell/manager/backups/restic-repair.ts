@@ -54,6 +54,7 @@ export class ResticRepair {
   async #findOwners(prefixes: readonly string[]): Promise<ReadonlySet<string>> {
     const left = prefixes.map((id) => (id.length < 64 ? id.slice(0, 8) : id));
     const owners = new Set<string>();
+    const suspects = new Set<string>();
     while (left.length > 0) {
       const words = [
         "find",
@@ -62,9 +63,13 @@ export class ResticRepair {
         "--tree",
         ...left.splice(0, argumentsMax),
       ];
-      for (const [, id = ""] of (await this.#read(words)).matchAll(/"snapshot":"(\w+)"/g))
-        owners.add(id);
+      const found = await this.#read(words);
+      for (const [, id = ""] of found.matchAll(/"snapshot":"(\w+)"/g)) owners.add(id);
+      for (const [, id = ""] of found.matchAll(/belongs to snapshot (\w+)/g)) suspects.add(id);
     }
+    // restic does not compare the ID of a directory that it cannot load, which a failed request can cause too.
+    for (const id of suspects.difference(owners))
+      if (!(await this.#isReadable(id, new Set()))) owners.add(id);
     return owners;
   }
 

@@ -207,7 +207,7 @@ export class Restic {
     try {
       return String(await readBody(this.stream(call), outputBytesMax));
     } catch (error) {
-      if ((unlocks || call.input) && this.#options.signal.aborted) await this.#releaseLock();
+      if ((unlocks || call.input) && this.#options.signal.aborted) await this.releaseLock();
       if (!unlocks || !/already locked/.test(String(error))) throw error;
       await this.unlock();
       return await this.run(call);
@@ -215,7 +215,7 @@ export class Restic {
   }
 
   /** Only this host can tell that a killed command's lock is stale, and the next leader may be another one. */
-  async #releaseLock(): Promise<void> {
+  async releaseLock(): Promise<void> {
     const signal = AbortSignal.timeout(releaseMs);
     await new Restic({ ...this.#options, signal }).unlock().catch(() => undefined);
   }

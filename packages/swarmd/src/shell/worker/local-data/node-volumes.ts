@@ -3,7 +3,7 @@
 import type { Task } from "@swarmkit/proto/types";
 import { isHeld } from "@swarmkit/spec/local-data";
 import type { Millis } from "../../../core/lib/time.ts";
-import { scratchPrefix } from "../../../core/local-data/volume-request.ts";
+import { relayPrefix, scratchPrefix } from "../../../core/local-data/volume-request.ts";
 import type { Clock } from "../../base/clock.ts";
 import type { Logger } from "../../base/log.ts";
 import type { OpenRepository } from "../../base/tree-repository.ts";
@@ -115,7 +115,8 @@ function sweep(
   isSpent = false,
 ): void {
   const { engine, tasks, clock, log, signal } = options;
-  const keptUntil = isSpent || tasks().some(isHeld) ? 0 : clock.now() + tasklessMoveMsMax;
+  const endsWithTask = !staging.startsWith(relayPrefix) && tasks().some(isHeld);
+  const keptUntil = isSpent || endsWithTask ? 0 : clock.now() + tasklessMoveMsMax;
   const isLeased = watchLease(volumes, clock, staging);
   const hasHeldTask = (): boolean =>
     staging.startsWith(scratchPrefix)
