@@ -12,10 +12,11 @@ import {
 } from "../../../core/local-data/volume-request.ts";
 import { messageOf } from "../../base/message-of.ts";
 import { ticketCharacters } from "../../grpc/direct-links.ts";
-import type { Confined } from "./confined.ts";
+import { type Confined, ProgramError } from "./confined.ts";
 import { VolumeError } from "./volume-error.ts";
 import { jsonReply, type VolumeReply, type VolumeRequest } from "./volume-request.ts";
 
+const rsyncTimeoutStatus = 30;
 /** How much may wait to be written in each direction. */
 const queuedBytesMax = 2 ** 20;
 /** A chunk below the minimum starts no batch, because rsync may be waiting for its answer. */
@@ -69,7 +70,8 @@ export function receiveOverLink(
 ): AsyncIterable<Uint8Array> {
   return withLink(request, async (link): Promise<LinkedPass> => {
     await splice(link, start()).catch((error: unknown) => {
-      throw link.errored ? toLinkError(link.errored) : error;
+      const isStalled = error instanceof ProgramError && error.exitStatus === rsyncTimeoutStatus;
+      throw link.errored || isStalled ? toLinkError(link.errored ?? error) : error;
     });
     return { bytes: link.bytesRead };
   });
