@@ -59,7 +59,7 @@ export class ContainerRedirects {
     if (known !== undefined) return;
     const isApplied = inspectSandbox(sandbox) === "visible";
     try {
-      if (isApplied) await container.begin();
+      if (isApplied) await container.apply();
     } catch (error) {
       await this.leave(endpoint.endpointId);
       throw error;

@@ -73,11 +73,6 @@ export class RedirectedContainer {
     return this.#enqueueRequired(() => this.#write());
   }
 
-  /** Writes the rules without the costly search for the engine's resolver. `complete` must follow. */
-  begin(): Promise<boolean> {
-    return this.#enqueueRequired(() => this.#write({ mayHaveResolver: false }));
-  }
-
   /**
    * Writes the rules as soon as the namespace exists, unless `isApplied`, and again once the engine's resolver does. The
    * engine starts the resolver before it takes `iface` from the host, which is far cheaper to poll than the resolver.
@@ -116,7 +111,7 @@ export class RedirectedContainer {
     }
   }
 
-  async #write(options?: { readonly mayHaveResolver: boolean }): Promise<boolean> {
+  async #write(): Promise<boolean> {
     const isGone = (): boolean => inspectSandbox(this.sandbox) !== "visible";
     if (isGone()) return true;
     const [primary] = this.endpoints;
@@ -127,7 +122,6 @@ export class RedirectedContainer {
           this.sandbox,
           { containerAddress, serverAddress },
           hasVersion4,
-          options,
         );
       }
       await removeRedirect(this.sandbox);

@@ -52,8 +52,8 @@ export async function awaitSandboxPath(
  * being closed. Routing of loopback addresses is turned on only after the rules that guard it. Conntrack zones are
  * optional in the kernel, and matter only after a restart of the engine.
  */
-const toProgram = (redirect: DnsRedirect, mayHaveResolver: boolean): string => `
-sockets=${mayHaveResolver ? `$(ss -Hlntu src ${engineResolverAddress})` : ""}
+const toProgram = (redirect: DnsRedirect): string => `
+sockets=$(ss -Hlntu src ${engineResolverAddress})
 udp=0 tcp=0
 while read -r protocol _ _ _ address _; do
   case $protocol in udp) udp=\${address##*:} ;; tcp) tcp=\${address##*:} ;; esac
@@ -74,15 +74,10 @@ export async function redirectQueries(
   path: string,
   redirect: DnsRedirect,
   hasAddress: boolean,
-  { mayHaveResolver = true }: { readonly mayHaveResolver?: boolean } = {},
 ): Promise<boolean> {
   // In a network without IPv4 the container must still answer ARP for its address.
   const addAddress = `ip address replace ${redirect.containerAddress}/32 dev lo scope host`;
-  return await runInside(
-    path,
-    (hasAddress ? "" : addAddress) + toProgram(redirect, mayHaveResolver),
-    "",
-  );
+  return await runInside(path, (hasAddress ? "" : addAddress) + toProgram(redirect), "");
 }
 
 export async function removeRedirect(path: string): Promise<void> {
