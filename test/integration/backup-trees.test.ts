@@ -76,7 +76,8 @@ describe.runIf(isPossible).each(["debian", "conda-forge"] as const)("with %s's r
     await inVolume("rm -r deep; chmod 700 .");
     await ctl(`backup restore db --id ${id}`);
     expect(await inVolume(describeAll)).toBe(saved);
-    await restic(`restore ${treeId} --target ${lab.directory}/${build}`);
+    const receipt = await restic("dump --path /db.1.data.tar latest /db.1.data.tar");
+    await restic(`${/restic (.*) DIRECTORY/.exec(receipt)[1]} ${lab.directory}/${build}`);
     expect(await runIn(join(lab.directory, build, "volume"), describeAll)).toBe(saved);
     const asArchive = "restic dump --path /db.1.data.tar latest /db.1.data.tar | tar -t";
     expect((await lab.withKit(asArchive)).stderr).toContain("does not look like a tar archive");
@@ -114,9 +115,12 @@ describe.runIf(isPossible).each(["debian", "conda-forge"] as const)("with %s's r
     const [, pack] = /pack (\w{64})/.exec(await restic(`find --show-pack-id --tree ${shared}`));
     await lab.minio.request("DELETE", `swarm/data/${pack.slice(0, 2)}/${pack}`);
     await inVolume("rm -r shared");
-    await tryCtl("backup repair");
+    const { stderr } = await tryCtl("backup repair");
     const lost = (await list()).filter((it) => it.notes.includes("lost"));
-    expect(lost.map((it) => it.id)).toEqual([first.id, second.id]);
+    expect(
+      lost.map((it) => it.id),
+      stderr,
+    ).toEqual([first.id, second.id]);
     await ctl("backup repair --force");
     await ctl("backup verify db");
   });

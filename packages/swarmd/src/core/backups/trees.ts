@@ -1,5 +1,7 @@
 // Decides when a manager saves a volume as a tree of files instead of an archive, and which managers can read a tree.
+
 import type { Node } from "@swarmkit/proto/types";
+import { formatShellLine } from "@swarmkit/spec/parse";
 import { hasFeature, listFeatures } from "@swarmkit/spec/policies";
 import { backupTreesFeature, type TreeOrder } from "../model/backup-trees.ts";
 import type { ReadView } from "../store/types.ts";
@@ -47,8 +49,10 @@ export function listTreeReaders(view: ReadView, nodeId: string): readonly Node[]
 }
 
 /** The text that takes the archive's place. Whoever expects the archive gets an error from tar, instead of an older backup. */
-export function formatReceipt(snapshotId: string): string {
-  const command = `restic restore ${snapshotId} --target DIRECTORY`;
+export function formatReceipt({ tags }: TreeOrder): string {
+  // Unlike the snapshot's ID, its tags survive `restic copy`.
+  const filter = tags.filter((tag) => /^(backup|file|format)=/.test(tag)).join();
+  const command = `restic restore latest ${formatShellLine(["--tag", filter])} --target DIRECTORY`;
   // tar reports an invalid header only if it has read a whole block.
   return `This volume was saved as files, not as an archive. Run: ${command.padEnd(1024)}\n`;
 }

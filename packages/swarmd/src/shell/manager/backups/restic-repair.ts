@@ -68,8 +68,8 @@ export class ResticRepair {
       for (const [, id = ""] of found.matchAll(/belongs to snapshot (\w+)/g)) suspects.add(id);
     }
     // restic does not compare the ID of a directory that it cannot load, which a failed request can cause too.
-    for (const id of suspects.difference(owners))
-      if (!(await this.#isReadable(id, new Set()))) owners.add(id);
+    for (const id of suspects)
+      if (!owners.has(id) && !(await this.#isReadable(["ls", id]))) owners.add(id);
     return owners;
   }
 
@@ -115,13 +115,16 @@ export class ResticRepair {
       ]);
       for (const [, id = ""] of found.matchAll(/"snapshot":"(\w+)"/g)) users.add(id);
     }
-    for (const id of users) if (await this.#isReadable(id, packs)) return id;
+    for (const id of users) if (await this.#isReadable(["dump", id, "/"], packs)) return id;
     return undefined;
   }
 
-  async #isReadable(snapshotId: string, packs: ReadonlySet<string>): Promise<boolean> {
+  async #isReadable(
+    command: readonly string[],
+    packs: ReadonlySet<string> = new Set(),
+  ): Promise<boolean> {
     const damage = new Damage();
-    const words = ["dump", "--no-lock", "--no-cache", snapshotId, "/"];
+    const words = [...command, "--no-lock", "--no-cache"];
     const call: Omit<ResticCall, "signal"> = {
       words,
       idleMs: silentMs,

@@ -129,6 +129,8 @@ export class Restic {
 
   /** For a tree, the output only proves that its contents are readable, and must not be restored. */
   async *read({ snapshotId, path, tree }: BackupFile): AsyncGenerator<Uint8Array, void, undefined> {
+    // `dump` can omit a directory that it cannot load, and still succeed.
+    if (tree) yield* this.#readData(["ls", "--no-lock", tree.snapshotId], streamIdleMs);
     const words = ["dump", "--no-lock", ...(tree ? [tree.snapshotId, "/"] : [snapshotId, path])];
     for await (const chunk of this.#readData(words, streamIdleMs)) {
       countBulkData(chunk);

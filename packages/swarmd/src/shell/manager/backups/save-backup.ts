@@ -190,7 +190,7 @@ export class BackupRun {
       return false;
     }
     const head = this.#describe({ ...file, tree: { snapshotId, bytes: saved.bytes } });
-    await restic.save(head, path, [Buffer.from(formatReceipt(snapshotId))]);
+    await restic.save(head, path, [Buffer.from(formatReceipt(order))]);
     this.#sizes[path] = saved.bytes;
     this.#warnings.add(describeMoved(volume, saved.report ?? ""));
     return true;
