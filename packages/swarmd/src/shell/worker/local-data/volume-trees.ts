@@ -18,8 +18,15 @@ const reliableTypes = [0xef53, 0x58465342, 0x9123683e, 0x2fc12fc1, 0xf2f52010];
 /** A write sets the change time before it stores its data, and the kernel can throttle it in between. */
 const writeMsMax: Millis = 2000;
 
-/** find fails for files that vanish, and restic reports all other failures. */
-const surveyScript = `find . -printf '%y %n %s %b %l\\0' "$@" 2> /dev/null || [ $? = 1 ]`;
+/** restic restores with absolute paths, which must fit in 4096 bytes. */
+const pathBytesMax = 3500;
+
+/**
+ * restic's times overflow in 2262. find fails for files that vanish, and restic reports all other failures.
+ */
+const surveyScript = `
+find . \\( -path '${"?".repeat(pathBytesMax)}*' -o -newermt 2262-01-01 \\) -printf 'unsuitable\\0' , \\
+  -printf '%y %n %s %b %l\\0' "$@" 2> /dev/null || [ $? = 1 ]`;
 
 /** The snapshot counts only once the leader has saved its receipt, so declining is safe at any point. */
 export async function saveTree(request: VolumeRequest): Promise<VolumeReply> {
@@ -67,7 +74,7 @@ function listMoved(since: Millis): readonly string[] {
  * that is still dirty. Setting its access time renews its change time, so that the next backup reads it again.
  */
 function markUnsettled(since: Millis): readonly string[] {
-  const mark = `touch -ach "$@" || printf 'unmarked\\0'`;
+  const mark = `touch -ach "$@" || printf 'unsuitable\\0'`;
   return ["-type", "f", "-newerct", toFindTime(since), "-exec", "sh", "-c", mark, "sh", "{}", "+"];
 }
 
@@ -98,7 +105,7 @@ async function survey(options: Omit<ConfinedOptions, "script">): Promise<Survey>
       }
       const linkCount = Math.max(1, Number(links));
       bytes += entryBytes;
-      if (type === "unmarked") isFaithful = false;
+      if (type === "unsuitable") isFaithful = false;
       else if (type === "f") {
         bytes += Number(size) / linkCount;
         holeBytes += Math.max(0, Number(size) - Number(blocks) * 512) / linkCount;
