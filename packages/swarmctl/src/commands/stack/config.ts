@@ -5,7 +5,6 @@ import {
   type FlagRecords,
 } from "../../operations/command/define-command.ts";
 import { type FileFlags, fileFlags, filesOf } from "../../stack/load/file-flags.ts";
-import { loadCompose } from "../../stack/load/load-compose.ts";
 import { loadStackFiles } from "../../stack/load/load-files.ts";
 import { loadPresent, ofStack } from "../../stack/present.ts";
 
@@ -27,7 +26,7 @@ export const stackConfig: AnyCommand = defineCommand<Flags>({
       const present = await loadPresent(context);
       const services = ofStack(present.services, name);
       if (services.length === 0) throw noStack(name);
-      const { formatProject, fromSwarm } = await loadCompose();
+      const { formatProject, fromSwarm } = await import("../../stack/load/compose.ts");
       context.write(formatProject(fromSwarm({ ...present, name, services })));
       return;
     }

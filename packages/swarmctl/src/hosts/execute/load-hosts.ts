@@ -7,7 +7,6 @@ import { describeTarget } from "../../client/ssh/target.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
 import type { FlagRecords, FlagValues } from "../../operations/command/define-command.ts";
 import { reportProblems } from "../../stack/check/report-problems.ts";
-import { loadCompose } from "../../stack/load/load-compose.ts";
 import { type DesiredHost, isLocal } from "../up/desired-host.ts";
 import { loadVariableFiles } from "../up/inventory/load-variable-files.ts";
 import { parseHostWord } from "../up/inventory/read-host.ts";
@@ -91,7 +90,7 @@ async function loadInventory(
       : { why: found.why, remedy: found.remedy ?? "specify an inventory file" };
     throw new CliError("failed", { what: `cannot read ${path}`, ...reason });
   }
-  const compose = await loadCompose();
+  const compose = await import("../../stack/load/compose.ts");
   const problems = new compose.Problems();
   const beside = path === "-" ? {} : await loadVariableFiles(context, path);
   const budget = new compose.Budget();

@@ -5,7 +5,7 @@ import { CliError } from "../../base/errors.ts";
 import { hasUserRole } from "../../operations/caller-rights.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
 import type { Adoption } from "../adopt/adoption.ts";
-import type { Compose } from "../load/load-compose.ts";
+import type { Compose } from "../load/load-files.ts";
 import { type Changes, listChanges } from "../plan/list-changes.ts";
 import { type PlanInput, planStack, type StackPlan } from "../plan/plan.ts";
 import { listVersions, loadPresent } from "../present.ts";

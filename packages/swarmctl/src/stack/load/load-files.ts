@@ -5,7 +5,8 @@ import type { CommandContext } from "../../operations/command/context.ts";
 import type { FlagValues } from "../../operations/command/define-command.ts";
 import { reportProblems } from "../check/report-problems.ts";
 import { type FileFlags, filesOf } from "./file-flags.ts";
-import { type Compose, loadCompose } from "./load-compose.ts";
+
+export type Compose = typeof import("./compose.ts");
 
 export interface StackFiles {
   readonly compose: Compose;
@@ -21,7 +22,7 @@ export async function loadStackFiles(
   name: string | undefined,
   { keepsVariables = false }: { readonly keepsVariables?: boolean } = {},
 ): Promise<StackFiles> {
-  const compose = await loadCompose();
+  const compose = await import("./compose.ts");
   const problems = new compose.Problems();
   const options = {
     name,

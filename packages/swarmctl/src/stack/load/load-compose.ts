@@ -1,5 +1,0 @@
-export type Compose = typeof import("./compose.ts");
-
-export function loadCompose(): Promise<Compose> {
-  return import("./compose.ts");
-}
