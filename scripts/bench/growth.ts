@@ -1,5 +1,7 @@
 // Measures the admission rules, the problem list and the volume index in one process, at two sizes of a swarm.
+
 import { listOperations } from "../../packages/swarmd/src/testing/large-swarm.ts";
+import { listSharingOperations } from "../../packages/swarmd/src/testing/sharing-swarms.ts";
 import { orderOfSides, type Pair } from "./baseline.ts";
 import type { Place } from "./managers.ts";
 import type { Figure } from "./report.ts";
@@ -13,7 +15,9 @@ export async function measureGrowth({ signal }: Place, rounds: number): Promise<
   for (let round = 0; round <= rounds; round += 1) {
     signal.throwIfAborted();
     for (const side of orderOfSides(round)) {
-      for (const [name, run] of Object.entries(listOperations(nodeCounts[side]))) {
+      const size = nodeCounts[side];
+      const operations = { ...listOperations(size), ...listSharingOperations(size) };
+      for (const [name, run] of Object.entries(operations)) {
         const times = results.get(name) ?? [[], []];
         results.set(name, times);
         const start = performance.now();

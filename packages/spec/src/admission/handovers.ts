@@ -12,6 +12,8 @@ import { listWriters, type Writer } from "../pods/writers.ts";
 import type { Reason } from "../problems/reason.ts";
 import { findHoldReason } from "../releases/holds.ts";
 import { stackOf } from "../stack/labels.ts";
+import { cacheByIdentity, groupByEach } from "../swarm-state.ts";
+import { compareText } from "../task-lists.ts";
 import { nodeName, serviceName } from "../text/names.ts";
 import type { Objections, Proposal } from "./proposal.ts";
 import { volumeMountsOf } from "./volume-rules.ts";
@@ -38,11 +40,15 @@ export function findHandovers(
   const arrivals = specs.flatMap((to) =>
     subtract(to, running.get(to.annotations.name)).map((writer) => ({ to, writer })),
   );
+  const bySource = Map.groupBy(arrivals.entries(), ([, { writer }]) => writer.mount.source);
   return services.flatMap((from) => {
     const versions = [from.spec, running.get(serviceName(from))];
     const remainder = wanted.get(serviceName(from));
     const leaving = versions.flatMap((spec) => subtract(spec, remainder));
-    return arrivals
+    return [...new Set(leaving.map(({ mount }) => mount.source))]
+      .flatMap((source) => bySource.get(source) ?? [])
+      .sort(([left], [right]) => left - right)
+      .map(([, arrival]) => arrival)
       .filter(({ to }) => to.annotations.name !== serviceName(from))
       .filter(({ writer }) => leaving.some((old) => succeeds(writer, old)))
       .map(({ to, writer }) => ({ from, to, remainder, source: writer.mount.source }));
@@ -118,14 +124,18 @@ function findObstacle({ from, source, to }: Handover, proposal: Proposal): Reaso
   const [home] = homes;
   if (home === undefined) return undefined;
   const where = `volume ${source} is on ${nodeName(home)}`;
-  const remedy = adviseMove(from, proposal.state.find("node", { by: "all" }));
   const distant = volumeMountsOf(to)
     .filter(({ isWritable }) => isWritable)
-    .map((it) => locate(it.name, proposal, proposal.state.find("service", { by: "all" })))
+    .map((it) => locate(it.name, proposal, groupByVolume(proposal).get(it.name) ?? []))
     .find((nodes) => nodes.length > 0 && !nodes.some((node) => homes.includes(node)))?.[0];
   if (distant === undefined) return checkConstraints(to, source, homes);
+  const remedy = adviseMove(from, proposal.state.find("node", { by: "all" }));
   return { why: `${where}, but ${name} also needs data on ${nodeName(distant)}`, remedy };
 }
+
+const groupByVolume = cacheByIdentity(({ state }: Proposal) =>
+  groupByEach(state.find("service", { by: "all" }), ({ spec }) => localVolumesOf(spec.task)),
+);
 
 /** Tasks stand in for a volume that the index does not have yet. */
 function locate(
@@ -143,9 +153,9 @@ function locate(
       : users
           .flatMap(({ id }) => state.find("task", { by: "service", serviceId: id }))
           .filter(isWanted);
-  return state
-    .find("node", { by: "all" })
-    .filter(({ id }) => places.some(({ nodeId }) => nodeId === id));
+  return [...new Set(places.map(({ nodeId }) => nodeId))]
+    .sort(compareText)
+    .flatMap((id) => state.get("node", id) ?? []);
 }
 
 /** A move needs a task, and a target that the service's constraints allow. */

@@ -15,7 +15,12 @@ import { escapeKey } from "../records/record-kind.ts";
 import { ownerIdOf } from "../releases/runs.ts";
 import { stackOf } from "../stack/labels.ts";
 import { findRecord, listRecords } from "../swarm-state.ts";
-import type { Objections, Proposal, ProposedService } from "./proposal.ts";
+import {
+  cachePerProposal,
+  type Objections,
+  type Proposal,
+  type ProposedService,
+} from "./proposal.ts";
 import { areApart, selectCaused } from "./volume-rules.ts";
 
 /** Clients that know nothing of homes resolve `./data` in their own checkout, and revisions keep their paths. */
@@ -61,16 +66,25 @@ export function findOutdatedDirectory(change: ProposedService, proposal: Proposa
   };
 }
 
+const locateDirectory = cachePerProposal(({ state }, path: string, stack: string) => {
+  const all = listRecords(state, directoryRecords, `${escapeKey(path)}:`);
+  const records = [...all.values()].filter((it) => it.stack === stack && it.isWritable);
+  return {
+    currentHosts: new Set(records.map(({ hostname }) => hostname)),
+    moves: records.filter((it) => it.formerHostnames.length > 0),
+  };
+});
+
 /** Returns a project's directory of which the service can reach a former copy, but no current one. */
 function findOutdatedCopy(spec: ServiceSpec, proposal: Proposal): DirectoryRecord | undefined {
   const stack = stackOf({ spec }) ?? "";
   for (const { path } of listWritten(spec)) {
     if (!findRecord(proposal.state, homeRecords, stack)?.relativePaths.includes(path)) continue;
     const hosts = [...proposal.eligibleNodes(spec)].map((it) => toHostName(it).hostname);
-    const all = listRecords(proposal.state, directoryRecords, `${escapeKey(path)}:`);
-    const records = [...all.values()].filter((it) => it.stack === stack && it.isWritable);
-    const moved = records.find((it) => it.formerHostnames.some((host) => hosts.includes(host)));
-    if (moved && !records.some(({ hostname }) => hosts.includes(hostname))) return moved;
+    const { currentHosts, moves } = locateDirectory(proposal, path, stack);
+    if (hosts.some((host) => currentHosts.has(host))) continue;
+    const moved = moves.find((it) => it.formerHostnames.some((host) => hosts.includes(host)));
+    if (moved) return moved;
   }
   return undefined;
 }
@@ -91,13 +105,9 @@ function isTwin(home: StackHome, own: string, other: string): boolean {
 export function findSharedDirectories(change: ProposedService, proposal: Proposal): Objections {
   return selectCaused(change, proposal, (spec) =>
     listWritten(spec).flatMap(({ path }) => {
-      const rival = proposal
-        .findSpecs(listPaths, path)
-        .filter((other) => stackOf({ spec: other }) !== stackOf({ spec }) && !ownerIdOf(other))
-        .filter((other) =>
-          [spec, other].some((it) => findHomeOf(proposal.state, it)?.relativePaths.includes(path)),
-        )
-        .find((other) => !areApart(spec, other, proposal));
+      const isOwn = isProjectPath(spec, path, proposal);
+      const rivals = listRivals(proposal, path, stackOf({ spec }), isOwn);
+      const rival = rivals.find((other) => !areApart(spec, other, proposal));
       if (rival === undefined) return [];
       return {
         reason: `services ${change.name} and ${rival.annotations.name} are not in the same stack, but both write to ${path}, which can corrupt the data`,
@@ -106,6 +116,19 @@ export function findSharedDirectories(change: ProposedService, proposal: Proposa
       };
     }),
   );
+}
+
+/** Returns the path's writers outside the stack. Unless the path is the stack's own, it must be theirs. */
+const listRivals = cachePerProposal(
+  (proposal, path: string, stack: string | undefined, isOwn: boolean) =>
+    proposal
+      .findSpecs(listPaths, path)
+      .filter((spec) => stackOf({ spec }) !== stack && !ownerIdOf(spec))
+      .filter((spec) => isOwn || isProjectPath(spec, path, proposal)),
+);
+
+function isProjectPath(spec: ServiceSpec, path: string, { state }: Proposal): boolean {
+  return findHomeOf(state, spec)?.relativePaths.includes(path) === true;
 }
 
 function listPaths(spec: ServiceSpec): readonly string[] {

@@ -25,7 +25,7 @@ import { NodeSelector } from "../constraint.ts";
 import { findHomeOf, homeRecords } from "../local-data/directories.ts";
 import { isPending } from "../problems/membership.ts";
 import { stackOf } from "../stack/labels.ts";
-import { groupByEach, type SwarmState, toSwarmState } from "../swarm-state.ts";
+import { cacheByIdentity, groupByEach, type SwarmState, toSwarmState } from "../swarm-state.ts";
 
 /** One request, in the field that is named after its RPC. */
 export interface AdmittedChange extends Partial<PlannedChange> {
@@ -242,6 +242,18 @@ export class Proposal {
       change.addUser ?? change.updateUser ?? (change.addLoginRule ?? change.updateLoginRule)?.rule;
     if (holder?.grant) this.grants.set(holder.name, holder.grant);
   }
+}
+
+/** For what many services or tasks of one proposal ask alike, such as the users of a path. */
+export function cachePerProposal<Keys extends readonly (string | boolean | undefined)[], T>(
+  compute: (proposal: Proposal, ...keys: Keys) => T,
+): (proposal: Proposal, ...keys: Keys) => T {
+  const cacheOf = cacheByIdentity((_: Proposal) => new Map<string, T>());
+  return (proposal, ...keys) => {
+    const [cache, key] = [cacheOf(proposal), JSON.stringify(keys)];
+    if (!cache.has(key)) cache.set(key, compute(proposal, ...keys));
+    return cache.get(key) as T;
+  };
 }
 
 /** Only an administrator can record a home. */

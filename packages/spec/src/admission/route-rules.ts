@@ -8,8 +8,7 @@ import { nameSome } from "../parse/name-some.ts";
 import { hasPreDeployHook } from "../pods/steps.ts";
 import { type Route, routeKey } from "../policies/routes-type.ts";
 import { stackOf } from "../stack/labels.ts";
-import type { SwarmState } from "../swarm-state.ts";
-import { cacheByIdentity } from "../swarm-state.ts";
+import { cacheByIdentity, type SwarmState } from "../swarm-state.ts";
 import { nodeName, serviceName } from "../text/names.ts";
 import type { Objections, Proposal, ProposedService } from "./proposal.ts";
 

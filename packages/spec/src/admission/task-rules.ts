@@ -18,7 +18,12 @@ import { isSameVersion } from "../releases/versions.ts";
 import { isJob } from "../service-mode.ts";
 import { findResources } from "../swarm-state.ts";
 import { serviceName } from "../text/names.ts";
-import type { Objections, Proposal, ProposedService } from "./proposal.ts";
+import {
+  cachePerProposal,
+  type Objections,
+  type Proposal,
+  type ProposedService,
+} from "./proposal.ts";
 
 export interface PlannedService {
   readonly service: Service;
@@ -124,6 +129,12 @@ export function findLeftByPlan({ service, steps }: PlannedService, proposal: Pro
   }));
 }
 
+const listSharedCopies = cachePerProposal(({ state }, name: string) =>
+  readVolumeIndex(state, name)
+    .meantBy(name)
+    .filter(({ record }) => !record.isPerNode),
+);
+
 /** Describes the data that is not on the node of a replica's new task. */
 function findLeft(service: Service, step: PlannedTask, proposal: Proposal): readonly string[] {
   const { action, fromNode, slot, toNode } = step;
@@ -136,9 +147,7 @@ function findLeft(service: Service, step: PlannedTask, proposal: Proposal): read
       : `will start on ${toNode} without the data in ${what}, which stays on ${host}`;
   const volumes = (isDrain(proposal) ? [] : localVolumesOf(task)).flatMap((source) => {
     const name = toVolumeMount(source, true, slotOfService(service, slot))?.name ?? source;
-    const copies = readVolumeIndex(proposal.state, name)
-      .meantBy(name)
-      .filter(({ record }) => !record.isPerNode);
+    const copies = listSharedCopies(proposal, name);
     if (copies.length > 0 && copies.every((copy) => isHeldBy(copy, targetId))) return [];
     // Only the index knows where the data of a slot without a task is.
     const host =

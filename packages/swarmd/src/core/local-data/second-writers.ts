@@ -2,7 +2,7 @@
 // separately, so both could run on the same data.
 import type { Service, ServiceSpec } from "@swarmkit/proto/types";
 import { listSharedWrites } from "@swarmkit/spec/local-data-operations";
-import { isPod, type Writer } from "@swarmkit/spec/pods";
+import { isPod, listWriters, type Writer } from "@swarmkit/spec/pods";
 import { ownerIdOf } from "@swarmkit/spec/releases";
 import { findHold } from "../records/holds.ts";
 import { listVersions } from "../records/in-force.ts";
@@ -19,7 +19,12 @@ export function findSecondWriter(
     listSharedWrites(spec, version)
       .filter(({ own, other, areRivals }) => areRivals && (own.isSidecar || other.isSidecar))
       .map(({ other }) => other);
+  const sources = new Set(listWriters(spec).map(({ mount }) => mount.source));
+  // A pod's spec has the mounts of all its members, so only the pods that may be rivals need to be decoded.
+  const sharesSource = (version: ServiceSpec | undefined): boolean =>
+    version?.task.container?.mounts.some(({ source }) => sources.has(source)) === true;
   for (const other of view.find("service", { by: "all" })) {
+    if (!sharesSource(other.spec) && !sharesSource(other.previousSpec)) continue;
     if (other.id === serviceId || ownerIdOf(other.spec) !== undefined) continue;
     const versions = [other.spec, other.previousSpec];
     if (![spec, ...versions].some((it) => it && isPod(it.task))) continue;

@@ -21,8 +21,18 @@ export function listRecordsOn<T>(view: ReadView, kind: RecordKind<T>, nodeId: st
   return resources.filter((resource) => resource.kind === kind.kind).map(kind.read);
 }
 
+/** Only a missing copy makes the answer depend on the services. */
+const findUnlessMissing = cacheByIdentity((copies: readonly CopyRecord[]) =>
+  copies.some(({ presence }) => presence === "missing")
+    ? undefined
+    : findCurrentCopies(copies, () => false),
+);
+
 export function findCurrent(view: ReadView, copies: readonly CopyRecord[]): readonly CurrentCopy[] {
-  return findCurrentCopies(copies, (id) => view.get("service", id) !== undefined);
+  return (
+    findUnlessMissing(copies) ??
+    findCurrentCopies(copies, (id) => view.get("service", id) !== undefined)
+  );
 }
 
 export function putCopy(transaction: WriteTransaction, copy: CopyRecord): void {

@@ -2,6 +2,8 @@
 import { expect, test } from "vitest";
 import { countSteps } from "../../testing/count-steps.ts";
 import { buildSwarm, listOperations, planOn } from "../../testing/large-swarm.ts";
+import { aPod, listSharingOperations } from "../../testing/sharing-swarms.ts";
+import { findSecondWriter } from "../local-data/second-writers.ts";
 
 test("the plan of a small service costs the same among 100 times as many tasks", () => {
   const stores = [20, 2000].map((replicas) => buildSwarm(10, [{ replicated: { replicas } }]));
@@ -27,4 +29,19 @@ test("no operation costs more than five times as much in a swarm of five times t
     const [few, many] = [countSteps(small[name]), countSteps(large[name])];
     expect.soft(many / few, name).toBeLessThan(5.25);
   }
+});
+
+test("a review does not compare each user of shared data with all others", () => {
+  const [small, large] = [listSharingOperations(5), listSharingOperations(25)];
+  // Above 5, because lookups in the store take logarithmic time.
+  for (const name of Object.keys(small)) {
+    const [few, many] = [countSteps(small[name]), countSteps(large[name])];
+    expect.soft(many / few, name).toBeLessThan(6.5);
+  }
+});
+
+test("the check for a second writer does not decode the pods that have other volumes", () => {
+  const pods = Array.from({ length: 100 }, (_, at) => aPod(at));
+  const [view, spec] = [buildSwarm(1, pods).view(), aPod(pods.length)];
+  expect(countSteps(() => findSecondWriter(view, "", spec))).toBeLessThan(10 * pods.length);
 });
