@@ -82,7 +82,7 @@ export class MemoryRestic {
     else if (command === "check") this.#check(call, flag("--read-data-subset")[0]);
     else if (command === "repair") this.#repair(operands);
     else if (command === "prune") this.#prune();
-    else if (command !== "init" && command !== "unlock")
+    else if (command !== "init" && command !== "list")
       throw new TypeError(`restic ${words.join(" ")} is not simulated`);
     return "";
   }

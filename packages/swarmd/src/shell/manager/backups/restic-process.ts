@@ -101,8 +101,9 @@ export async function* runRestic(
       watch.isHeldUp = false;
       watch.progressed();
     }
-    const [[status]] = await exited;
+    const [[status, killedBy]] = await exited;
     signal.throwIfAborted();
+    if (status === null) throw watch.explain(`killed by ${killedBy}`);
     if (status !== 0)
       throw watch.explain(status === 127 ? notInstalled : `exit status ${status}`, status);
   } finally {

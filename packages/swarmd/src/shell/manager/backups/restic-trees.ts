@@ -66,7 +66,6 @@ export class ResticTrees implements TreeRepository {
       await restic.run(call, { unlocks: true });
     } catch (error) {
       const status = error instanceof ResticError ? error.status : undefined;
-      if (error instanceof ResticError && !status) await restic.releaseLock();
       if (status === unconfinedStatus) return undefined;
       if (unread !== "") throw new Error(`restic: ${restic.mask(unread)}`);
       if (status !== incompleteStatus || vanished.length === 0) throw error;

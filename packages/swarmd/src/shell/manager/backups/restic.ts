@@ -14,12 +14,13 @@ import {
 import type { Millis } from "../../../core/lib/time.ts";
 import { readBody } from "../../base/read-body.ts";
 import { Damage } from "./restic-damage.ts";
+import { removeStaleLocks } from "./restic-locks.ts";
 import { type ResticCall, ResticError, runRestic } from "./restic-process.ts";
 
 /** Two of these fit into a client's default timeout. */
 const checkMs: Millis = 25_000;
 /** A restore may be waiting. */
-const releaseMs: Millis = 10_000;
+const releaseMs: Millis = 15_000;
 const listMs: Millis = 2 * 60_000;
 /** A database can take minutes before it writes the first byte of a dump. */
 export const streamIdleMs: Millis = 10 * 60_000;
@@ -93,7 +94,7 @@ export class Restic {
 
   /** Removes the locks of processes that have died. Those from other hosts expire after 30 minutes. */
   async unlock(): Promise<void> {
-    await this.run({ words: ["unlock"], idleMs: listMs });
+    await removeStaleLocks((words) => this.run({ words, idleMs: listMs }));
     this.#hasUnlocked = true;
   }
 
@@ -209,7 +210,8 @@ export class Restic {
     try {
       return String(await readBody(this.stream(call), outputBytesMax));
     } catch (error) {
-      if ((unlocks || call.input) && this.#options.signal.aborted) await this.releaseLock();
+      const hasExited = error instanceof ResticError && Boolean(error.status);
+      if ((unlocks || call.input) && !hasExited) await this.#releaseLock();
       if (!unlocks || !/already locked/.test(String(error))) throw error;
       await this.unlock();
       return await this.run(call);
@@ -217,7 +219,7 @@ export class Restic {
   }
 
   /** Only this host can tell that a killed command's lock is stale, and the next leader may be another one. */
-  async releaseLock(): Promise<void> {
+  async #releaseLock(): Promise<void> {
     const signal = AbortSignal.timeout(releaseMs);
     await new Restic({ ...this.#options, signal }).unlock().catch(() => undefined);
   }
