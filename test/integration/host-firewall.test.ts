@@ -32,10 +32,14 @@ const untilSeen = (name: string) =>
   hosts.until("the client's address", () => call(name), new RegExp(`^${client}$`));
 const untilInOrder = (name: string) =>
   hosts.until("the jumps", () => shell(name, "iptables -S FORWARD"), inOrder);
-const listMonitors = (name: string) => shell(name, "grep -lszx monitor /proc/[0-9]*/cmdline || :");
+const listMonitors = (name: string) =>
+  shell(
+    name,
+    "for file in $(grep -Elszx '(xtables-)?monitor' /proc/[0-9]*/cmdline); do xargs -0 < $file; done; :",
+  );
 /** Waits until swarmd has gone from polling the rules to listening for changes. */
 const untilMonitored = (name: string) =>
-  hosts.until("the monitors", () => listMonitors(name), /^(.+\n){2}$/);
+  hosts.until("the monitors", () => listMonitors(name), /^ip monitor rule$/m);
 
 /** A point-to-point tunnel whose peer is routed by a separate table. */
 const vpn = (own: string, other: string, peer: string): string =>
@@ -150,6 +154,19 @@ describe.runIf(isPossible)("the routing mesh", () => {
 });
 
 describe.runIf(isPossible)("swarmd", () => {
+  test("restores its rules while another program bans addresses", async () => {
+    await shell("one", "nft 'add table ip bans; add set ip bans banned { type ipv4_addr; }'");
+    let count = 0;
+    const ban = async () => {
+      count += 1;
+      await shell("one", `nft 'add element ip bans banned { 10.99.${count >> 8}.${count % 256} }'`);
+      return await listMonitors("one");
+    };
+    await hosts.until("the monitor that ignores bans", ban, /^nft monitor$/m);
+    await shell("one", "iptables -F FORWARD");
+    await untilInOrder("one");
+  });
+
   test("leaves no monitor process behind when it is killed", async () => {
     await untilMonitored("two");
     const node = hosts.local.nodes.find(({ name }) => name === "two");

@@ -26,7 +26,7 @@ import {
   readKernel,
 } from "./kernel-tools.ts";
 import type { ProblemReports } from "./problem-reports.ts";
-import { awaitRuleChange } from "./rule-monitor.ts";
+import { RuleMonitor } from "./rule-monitor.ts";
 import { watchRules } from "./watch-rules.ts";
 
 const problemKey = "iptables";
@@ -77,11 +77,12 @@ export class HostRules {
 
   /** Calls `changed` when a program has changed the FORWARD chain or the routing rules. */
   async watch(changed: () => void, signal: AbortSignal): Promise<void> {
+    const monitor = new RuleMonitor();
     await watchRules({
       clock: this.#options.clock,
       signal,
       readChecksum: readHostRulesChecksum,
-      awaitChange: awaitRuleChange,
+      awaitChange: () => monitor.awaitChange(signal),
       changed: () => {
         changed();
         this.checkFirewall();

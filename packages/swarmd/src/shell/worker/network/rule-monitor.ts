@@ -8,6 +8,8 @@ import { readKernelFile } from "../executor/kernel-file.ts";
 const dataBytesMax = 32 * 1024 * 1024;
 /** The kernel ends a monitor when swarmd exits, even by SIGKILL. */
 const limits = ["--pdeathsig", "KILL", "prlimit", `--data=${dataBytesMax}`, "--core=0"];
+/** Reports every nftables transaction, in a fraction of the memory of `nft monitor`. */
+const transactionMonitor = "stdbuf -oL xtables-monitor --event";
 /** Any line but the end of a transaction or a set element of another program, such as an address that fail2ban has banned. */
 const ruleChange = /^(?!# new generation|\w+ element (?!ip swarmkit-mesh ))./;
 /** Any line but the progress of address resolution. */
@@ -19,39 +21,50 @@ const ignoredLinesMax = 1000;
 export type MonitorResult = "changed" | "unavailable";
 
 /** Watches the host's firewall and routing rules. */
-export async function awaitRuleChange(signal: AbortSignal): Promise<MonitorResult> {
-  // The legacy iptables backend announces nothing.
-  if (readKernelFile("/proc/net/ip_tables_names").includes("filter")) return "unavailable";
-  return await awaitLine(["nft monitor", "ip monitor rule"], ruleChange, signal);
+export class RuleMonitor {
+  #needsNft = false;
+
+  async awaitChange(signal: AbortSignal): Promise<MonitorResult> {
+    // The legacy iptables backend announces nothing.
+    if (readKernelFile("/proc/net/ip_tables_names").includes("filter")) return "unavailable";
+    if (this.#needsNft) {
+      this.#needsNft = false;
+      return toResult(await awaitLine(["nft monitor", "ip monitor rule"], ruleChange, signal));
+    }
+    const line = await awaitLine([transactionMonitor, "ip monitor rule"], /./, signal);
+    // A transaction without details has changed set elements. Only nft can tell whose they are, if more follow.
+    this.#needsNft = line === undefined || line.startsWith("NEWGEN");
+    return "changed";
+  }
 }
 
 /** Watches the host's interfaces and routing. */
 export function awaitHostChange(signal: AbortSignal): Promise<MonitorResult> {
-  return awaitLine(["ip monitor link address route rule"], /./, signal);
+  return awaitLine(["ip monitor link address route rule"], /./, signal).then(toResult);
 }
 
 /** Watches a network's namespace, and keeps it alive meanwhile. */
 export function awaitNamespaceChange(path: string, signal: AbortSignal): Promise<MonitorResult> {
-  // xtables-monitor reports every nftables transaction, in a tenth of the memory of `nft monitor`.
-  const monitors = [
-    "ip monitor link address route rule neigh netconf",
-    "stdbuf -oL xtables-monitor --event",
-  ];
+  const monitors = ["ip monitor link address route rule neigh netconf", transactionMonitor];
   return awaitLine(
     monitors.map((it) => `nsenter --net=${path} -- ${it}`),
     namespaceChange,
     signal,
-  );
+  ).then(toResult);
 }
 
-/** The monitors take a moment to start listening. They end at the first change, or when the signal is aborted. */
+function toResult(line: string | undefined): MonitorResult {
+  return line === undefined ? "unavailable" : "changed";
+}
+
+/** Returns the first change, or undefined if a monitor has ended without one. The monitors take a moment to start listening. */
 async function awaitLine(
   monitors: readonly string[],
   change: RegExp,
   signal: AbortSignal,
-): Promise<MonitorResult> {
-  const { promise, resolve } = Promise.withResolvers<MonitorResult>();
-  const fail = (): void => resolve("unavailable");
+): Promise<string | undefined> {
+  const { promise, resolve } = Promise.withResolvers<string | undefined>();
+  const fail = (): void => resolve(undefined);
   for (const monitor of monitors) {
     try {
       const child = spawn("setpriv", [...limits, ...monitor.split(" ")], {
@@ -62,7 +75,7 @@ async function awaitLine(
       let lineCount = 0;
       createInterface({ input: child.stdout }).on("line", (line) => {
         lineCount += 1;
-        if (change.test(line) || lineCount > ignoredLinesMax) resolve("changed");
+        if (change.test(line) || lineCount > ignoredLinesMax) resolve(line);
       });
       void promise.then(() => child.kill());
     } catch {
