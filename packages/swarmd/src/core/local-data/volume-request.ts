@@ -41,10 +41,15 @@ export interface VolumeAction {
   readonly isAudited: boolean;
 }
 
+/** In an export's report, precedes a path that was omitted because of its length. */
+export const overlongMark = "the overlong path ";
+
 export interface VolumeSize {
   /** Disk usage, without the holes of sparse files. */
   readonly bytes: number;
   readonly apparentBytes: number;
+  /** Whether no file has holes. Earlier releases do not say. */
+  readonly isDense?: boolean;
   readonly idShift: string;
   /** Whether the node serves `hash`, `verify`, `manifest` and `repair`. Version 0.3.0 does not. */
   readonly verifiesContents?: boolean;

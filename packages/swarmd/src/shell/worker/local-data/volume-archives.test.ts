@@ -2,7 +2,9 @@ import { execSync, spawnSync } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { buffer } from "node:stream/consumers";
 import { expect, onTestFinished, test } from "vitest";
+import { describeOmitted } from "../../../core/backups/data-checks.ts";
 import { exportVolume, restoreVolume } from "./volume-archives.ts";
 
 function restore(query: string) {
@@ -58,3 +60,25 @@ test.runIf(canConfine).each([
   const [, report] = Buffer.concat(chunks).toString("latin1").split("the-trailer");
   expect(report).toEqual(path ? expect.stringContaining(`${path}\n`) : "");
 });
+
+test.runIf(canConfine).each([4094, 4095, 4096, 4200])(
+  "a backup with paths of %i bytes can be unpacked, and has them or warns",
+  async (bytes) => {
+    const root = mkdtempSync(join(tmpdir(), "export-"));
+    onTestFinished(() => void execSync(`rm -r ${root}`));
+    const run = (script, input) => String(execSync(script, { cwd: root, input, shell: "bash" }));
+    const parent = `./${`${"p".repeat(199)}/`.repeat(20)}`;
+    const [file, directory] = ["f", "d"].map((letter) => letter.repeat(bytes - parent.length));
+    run(`mkdir -p copy data/${parent}; cd data/${parent}; touch ${file}; mkdir ${directory}`);
+    const reply = await exportVolume({
+      volumes: { locateData: async () => ({ directory: join(root, "data") }) },
+      query: new URLSearchParams("trailer=the-trailer&report"),
+      signal: new AbortController().signal,
+    });
+    const [archive, report] = String(await buffer(reply)).split("the-trailer");
+    run("cd copy; tar --xattrs --acls -xp", archive);
+    const fits = bytes < 4096;
+    expect(run(`ls copy/${parent}`)).toBe(fits ? `${directory}\n${file}\n` : "");
+    expect(describeOmitted("data", report)).toMatch(fits ? /^$/ : /lacks every .* such as \.\/ppp/);
+  },
+);
