@@ -63,6 +63,8 @@ export class VolumeTransfer {
   #route: DirectRoute | undefined;
   /** rsync sends holes as zeros, so such a volume is always compressed. */
   #isMostlyHoles = false;
+  /** To create holes, rsync writes only 1 KiB at a time, so the first pass does without if it can. */
+  #isDense = false;
   /** Without a key, the next pass compares the contents of the files that have changed since then. */
   #checkpoint: VolumeCheckpoint | undefined;
 
@@ -94,6 +96,7 @@ export class VolumeTransfer {
       );
     }
     this.#isMostlyHoles = size.apparentBytes > 2 * size.bytes;
+    this.#isDense = size.isDense ?? false;
     if (size.hasLinks && staged.hasLinks && size.apparentBytes >= linkedBytesMin)
       this.#route = await findDirectRoute(this.#options, signal);
     const way = this.#route ? "directly" : "through the leader";
@@ -197,7 +200,8 @@ export class VolumeTransfer {
   /** Returns false if the pass has to be repeated. The target syncs the files later, while it hashes them. */
   async #tryRsync(query: string, idleMs: Millis): Promise<boolean> {
     try {
-      await this.#rsync(query, `nosync&idle=${idleMs}`);
+      const dense = this.#isDense && !this.#hasCopied ? "&dense" : "";
+      await this.#rsync(query, `nosync&idle=${idleMs}${dense}`);
       return true;
     } catch (error) {
       if (isPartial(error)) return false;

@@ -37,13 +37,18 @@ const connectScript = "exec 4<&0; cat <&4 >&3 & cat <&3; kill $! 2> /dev/null";
 
 /** Status 24 means that files disappeared during the transfer, which the next pass corrects. */
 const receiveScript = `
-RSYNC_CONNECT_PROG='${connectScript}' rsync --archive --hard-links --acls --xattrs --sparse \\
+RSYNC_CONNECT_PROG='${connectScript}' rsync --archive --hard-links --acls --xattrs \\
   --numeric-ids --delete --inplace --modify-window=-1 $2 \\
   --timeout=$3 --info=progress2 --no-human-readable source::volume/ .
 status=$?
 [ $status = 0 ] || [ $status = 24 ] || exit $status
 [ "$1" = nosync ] || sync -f .
 `;
+
+/** du fails for files that disappear while it runs. `%S` is below 1 for a file with holes. */
+const measureScript = `rsync --version > /dev/null && {
+  du -s -B1 .; du -s -b .; find . -type f -size +0 -printf '%S\\n' | grep -qE '^0|e-' || echo dense
+} 2> /dev/null`;
 
 const abilities = { verifiesContents: true, hasLinks: true } as const;
 
@@ -53,12 +58,11 @@ const received = new Map<string, number>();
 export async function measure({ volumes, name, signal }: VolumeRequest): Promise<VolumeReply> {
   const directory = await volumes.locate(name, signal);
   await volumes.checkMovable(name, signal);
-  // du fails for files that disappear while it runs.
-  const script = "rsync --version > /dev/null && { du -s -B1 .; du -s -b .; true; } 2> /dev/null";
-  const output = await runConfined({ directory, access: "ro", script, signal });
+  const output = await runConfined({ directory, access: "ro", script: measureScript, signal });
   const [bytes = 0, apparentBytes = 0] = (output.match(/^\d+/gm) ?? []).map(Number);
   const idShift = await volumes.idShift();
-  const size: VolumeSize = { bytes, apparentBytes, idShift, ...abilities };
+  const isDense = output.includes("dense");
+  const size: VolumeSize = { bytes, apparentBytes, isDense, idShift, ...abilities };
   return jsonReply(size);
 }
 
@@ -129,8 +133,8 @@ export async function send(request: VolumeRequest): Promise<VolumeReply> {
 }
 
 /**
- * `idle` enables the detection of deadlocks, and `plain` disables compression. With `nosync`, a later request must write
- * the files to disk.
+ * `idle` enables the detection of deadlocks, `plain` disables compression, and `dense` the creation of holes. With
+ * `nosync`, a later request must write the files to disk.
  */
 export async function receive(request: VolumeRequest): Promise<VolumeReply> {
   const { volumes, name, query, body, signal } = request;
@@ -146,11 +150,12 @@ function startReceiver(request: VolumeRequest, directory: string): Confined {
   const deadlock = new AbortController();
   const stallSeconds = query.has("ticket") ? linkStallSecondsMax : stallSecondsMax;
   const compression = query.has("plain") ? "" : "--compress --compress-level=1";
+  const flags = query.has("dense") ? compression : `${compression} --sparse`;
   const confined = startConfined({
     directory,
     access: "rw",
     script: receiveScript,
-    words: [query.has("nosync") ? "nosync" : "", compression, String(stallSeconds)],
+    words: [query.has("nosync") ? "nosync" : "", flags, String(stallSeconds)],
     usesSocket: true,
     signal: AbortSignal.any([request.signal, deadlock.signal]),
   });
