@@ -12,8 +12,9 @@ const limits = ["--pdeathsig", "KILL", "prlimit", `--data=${dataBytesMax}`, "--c
 const transactionMonitor = "stdbuf -oL xtables-monitor --event";
 /** Any line but the end of a transaction or a set element of another program, such as an address that fail2ban has banned. */
 const ruleChange = /^(?!# new generation|\w+ element (?!ip swarmkit-mesh ))./;
-/** Any line but the progress of address resolution. */
-const namespaceChange = /^Deleted|^(?!.* (REACHABLE|STALE|DELAY|PROBE|INCOMPLETE|FAILED) *$)./;
+/** Any line but the progress of address resolution, or the expiry of a multicast address's cache entry. */
+const namespaceChange =
+  /^Deleted (?!(ff02:|224\.).* NOARP *$)|^(?!Deleted|.* (REACHABLE|STALE|DELAY|PROBE|INCOMPLETE|FAILED) *$)./;
 /** Polling is cheaper than following the reload of a large blocklist. */
 const ignoredLinesMax = 1000;
 
