@@ -11,13 +11,17 @@ test.each([
   ["a reused PID", false, [dead, reused]],
   ["a reused PID in an expired lock", true, [{ ...reused, time: "2020-01-01T00:00:00Z" }]],
   ["that PID on another host", true, [{ ...reused, hostname: "elsewhere" }]],
-  ["a lock that disappears", true, [undefined, dead]],
+  ["a lock that disappears", true, ["Load(<lock/0>): no such file", dead]],
+  ["a damaged lock", true, ["load <lock/0>: invalid data returned", dead]],
+  ["a lock that cannot be read", false, ["connection refused", dead]],
 ])("with %s, restic unlocks: %s", async (_, unlocks, locks) => {
   const commands = [];
   await removeStaleLocks(async ([command, ...words]) => {
     commands.push(command);
     if (command !== "cat") return locks.map((_, id) => String(id).padStart(64, "0")).join("\n");
-    return JSON.stringify(locks[Number(words.at(-1))]) ?? Promise.reject(new Error("not found"));
+    const lock = locks[Number(words.at(-1))];
+    if (typeof lock === "string") throw new Error(lock);
+    return JSON.stringify(lock);
   });
   expect(commands.includes("unlock")).toBe(unlocks);
 });

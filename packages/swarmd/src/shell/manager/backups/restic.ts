@@ -94,7 +94,10 @@ export class Restic {
 
   /** Removes the locks of processes that have died. Those from other hosts expire after 30 minutes. */
   async unlock(): Promise<void> {
-    await removeStaleLocks((words) => this.run({ words, idleMs: listMs }));
+    // restic 0.14 keeps asking for a lock that has just been removed.
+    await removeStaleLocks((words) =>
+      this.run({ words, idleMs: listMs, ...(words[0] === "cat" && { retryMs: 0 }) }),
+    );
     this.#hasUnlocked = true;
   }
 

@@ -44,6 +44,7 @@ describe.runIf(canConfine)("a tree", () => {
     ["touch -d 2200-01-01 file", true],
     ["touch -d 2300-01-01 file", false],
   ])("after %s, counts: %s", async (script, counts) => {
-    expect(await saveDuring((cwd) => execSync(script, { cwd }))).toBe(counts);
+    const outcome = await saveDuring((cwd) => execSync(script, { cwd })).catch(String);
+    expect(outcome).toEqual(counts || expect.stringContaining("only tar can save it"));
   });
 });

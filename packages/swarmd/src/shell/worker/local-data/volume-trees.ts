@@ -5,8 +5,11 @@ import type { Millis } from "../../../core/lib/time.ts";
 import type { SavedTree, TreeOrder } from "../../../core/model/backup-trees.ts";
 import { type ConfinedOptions, runConfined, startConfined } from "./confined.ts";
 import { reportedPathsMax } from "./volume-archives.ts";
+import { VolumeError } from "./volume-error.ts";
 import { jsonReply, streamReply, type VolumeReply, type VolumeRequest } from "./volume-request.ts";
 
+const unsuitableChange =
+  "a file that changed during the backup is append-only or immutable, or only tar can save it";
 const reportCharactersMax = 2000;
 /** A tar header with its extended header. */
 const entryBytes = 1536;
@@ -47,7 +50,9 @@ export async function saveTree(request: VolumeRequest): Promise<VolumeReply> {
   if (vanished === undefined) return declined;
   const words = [...listMoved(startedAt), ",", ...markUnsettled(settledAt)];
   const { bytes, isSuitable, moved } = await survey({ directory, access: "rw", words, signal });
-  if (!isSuitable || bytes < order.bytesMin) return declined;
+  // Unlike declining, this warns the user, because it can double the cost of every backup.
+  if (!isSuitable) throw new VolumeError(409, unsuitableChange);
+  if (bytes < order.bytesMin) return declined;
   const report = [...moved, ...vanished].join("\n").slice(0, reportCharactersMax);
   return jsonReply({ bytes, report } satisfies SavedTree);
 }
