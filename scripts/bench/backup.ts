@@ -77,7 +77,7 @@ async function prepareSides(lab: BackupLab, directory: string): Promise<readonly
   await minio.request("PUT", "plain");
   for (const path of ["config", `keys/${keyId}`])
     await minio.put(`plain/${path}`, await minio.request("GET", `swarm/${path}`));
-  const restic = `restic -r ${minio.locate("plain")} backup -q ${directory}`;
+  const restic = `restic -r ${minio.locate("plain")} backup -q --no-scan ${directory}`;
   const { words, environment } = toNodeCommand(lab.node("leader"), ["backup", "run", "db"]);
   return [
     () => lab.withKit(restic, hosts.engine("node").launcher, timeoutMs),
