@@ -173,3 +173,17 @@ describe.runIf(isPossible)("the final pass", () => {
     expect(fs.readFileSync(join(staging(), "small"), "utf8")).toBe("2\n");
   });
 });
+
+test.runIf(isPossible).each(["before", "after"])(
+  "a sparse file that appears %s the volume is measured keeps its holes",
+  async (when) => {
+    const { source, staging, transfer } = await prepare();
+    const create = () => shell(source, "truncate -s 80M sparse; ln sparse link");
+    if (when === "before") create();
+    await transfer.prepare(0);
+    if (when === "after") create();
+    await transfer.copy();
+    await transfer.finish();
+    expect(fs.statSync(join(staging(), "sparse"))).toMatchObject({ blocks: 0, nlink: 2 });
+  },
+);

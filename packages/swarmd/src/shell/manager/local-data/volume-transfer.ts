@@ -35,6 +35,7 @@ const idleLimitsMs = [1000, 10_000, 60_000] as const;
 const linkedBytesMin = 16 * 2 ** 20;
 /** Above a gigabit, rsync compresses more slowly than the network carries the data. */
 const compressedBytesPerSecondMax = 125e6;
+const denseGrowthBytes = 64 * 2 ** 20;
 
 export interface TransferEnd extends RouteEnd {
   readonly hostname: string;
@@ -200,7 +201,9 @@ export class VolumeTransfer {
   /** Returns false if the pass has to be repeated. The target syncs the files later, while it hashes them. */
   async #tryRsync(query: string, idleMs: Millis): Promise<boolean> {
     try {
-      const dense = this.#isDense && !this.#hasCopied ? "&dense" : "";
+      // A huge file that has appeared since the measurement may consist of holes, and would fill the target's disk.
+      const dense = this.#isDense ? `&dense=${this.totalBytes + denseGrowthBytes}` : "";
+      this.#isDense = false;
       await this.#rsync(query, `nosync&idle=${idleMs}${dense}`);
       return true;
     } catch (error) {

@@ -133,8 +133,8 @@ export async function send(request: VolumeRequest): Promise<VolumeReply> {
 }
 
 /**
- * `idle` enables the detection of deadlocks, `plain` disables compression, and `dense` the creation of holes. With
- * `nosync`, a later request must write the files to disk.
+ * `idle` enables the detection of deadlocks, and `plain` disables compression. `dense=BYTES` creates no holes, and leaves
+ * larger files to a later pass. With `nosync`, a later request must write the files to disk.
  */
 export async function receive(request: VolumeRequest): Promise<VolumeReply> {
   const { volumes, name, query, body, signal } = request;
@@ -150,12 +150,12 @@ function startReceiver(request: VolumeRequest, directory: string): Confined {
   const deadlock = new AbortController();
   const stallSeconds = query.has("ticket") ? linkStallSecondsMax : stallSecondsMax;
   const compression = query.has("plain") ? "" : "--compress --compress-level=1";
-  const flags = query.has("dense") ? compression : `${compression} --sparse`;
+  const holes = query.has("dense") ? `--max-size=${Number(query.get("dense"))}` : "--sparse";
   const confined = startConfined({
     directory,
     access: "rw",
     script: receiveScript,
-    words: [query.has("nosync") ? "nosync" : "", flags, String(stallSeconds)],
+    words: [query.has("nosync") ? "nosync" : "", `${compression} ${holes}`, String(stallSeconds)],
     usesSocket: true,
     signal: AbortSignal.any([request.signal, deadlock.signal]),
   });
