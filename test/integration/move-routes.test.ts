@@ -1,6 +1,6 @@
 // Checks which way a volume's data takes between two nodes on loopback, and what happens when that way closes.
 import * as fs from "node:fs";
-import { describe, expect, test } from "vitest";
+import { describe, expect, test, vi } from "vitest";
 import { isPossible, type Network, prepareLarge } from "../volumes/copier.ts";
 
 describe.runIf(isPossible)("a large volume", () => {
@@ -46,6 +46,16 @@ describe.runIf(isPossible)("a large volume", () => {
       expect([...ways]).toEqual(["plain", "relayed"]);
     },
   );
+
+  test("continues through the leader if the link loses data without TCP noticing", async () => {
+    const { expectExactCopy, nodes, transfer, ways } = await disturb({ source: "manager" }, () =>
+      vi.spyOn(open.mock.settledResults[0].value, "write").mockReturnValue(true),
+    );
+    const open = vi.spyOn(nodes.source.links, "open");
+    await transfer.copy();
+    await expectExactCopy();
+    expect([...ways]).toEqual(["plain", "relayed"]);
+  });
 
   test("is not relayed after a cancellation", async () => {
     const { transfer, ways } = await disturb({ source: "manager" }, ({ abort }) => abort.abort());

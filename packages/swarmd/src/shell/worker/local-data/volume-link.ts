@@ -12,11 +12,15 @@ import {
 } from "../../../core/local-data/volume-request.ts";
 import { messageOf } from "../../base/message-of.ts";
 import { ticketCharacters } from "../../grpc/direct-links.ts";
-import { type Confined, ProgramError } from "./confined.ts";
+import type { Confined } from "./confined.ts";
 import { VolumeError } from "./volume-error.ts";
 import { jsonReply, type VolumeReply, type VolumeRequest } from "./volume-request.ts";
 
-const rsyncTimeoutStatus = 30;
+/**
+ * TCP keepalive finds a partition sooner, but not while data is unacknowledged. This must be shorter than the interval of
+ * rsync's keepalives, which count as activity even if they are lost.
+ */
+const silenceMsMax: Millis = 45_000;
 /** How much may wait to be written in each direction. */
 const queuedBytesMax = 2 ** 20;
 /** A chunk below the minimum starts no batch, because rsync may be waiting for its answer. */
@@ -69,9 +73,9 @@ export function receiveOverLink(
   start: () => Confined,
 ): AsyncIterable<Uint8Array> {
   return withLink(request, async (link): Promise<LinkedPass> => {
+    link.setTimeout(silenceMsMax, () => link.destroy(new Error("it has stalled")));
     await splice(link, start()).catch((error: unknown) => {
-      const isStalled = error instanceof ProgramError && error.exitStatus === rsyncTimeoutStatus;
-      throw link.errored || isStalled ? toLinkError(link.errored ?? error) : error;
+      throw link.errored ? toLinkError(link.errored) : error;
     });
     return { bytes: link.bytesRead };
   });

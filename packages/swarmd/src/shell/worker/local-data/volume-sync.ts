@@ -22,8 +22,6 @@ const timeMarginSeconds = 2;
 
 /** rsync sends keepalives while it computes, so this much silence means that the other end hangs. */
 const stallSecondsMax = 300;
-/** The leader can relay the data instead, and TCP takes minutes to give up on unacknowledged data. */
-const linkStallSecondsMax = 30;
 
 /** With a socket as its standard input, the daemon serves that one connection. */
 const sendScript = `
@@ -39,7 +37,7 @@ const connectScript = "exec 4<&0; cat <&4 >&3 & cat <&3; kill $! 2> /dev/null";
 const receiveScript = `
 RSYNC_CONNECT_PROG='${connectScript}' rsync --archive --hard-links --acls --xattrs \\
   --numeric-ids --delete --inplace --modify-window=-1 $2 \\
-  --timeout=$3 --info=progress2 --no-human-readable source::volume/ .
+  --timeout=${stallSecondsMax} --info=progress2 --no-human-readable source::volume/ .
 status=$?
 [ $status = 0 ] || [ $status = 24 ] || exit $status
 [ "$1" = nosync ] || sync -f .
@@ -148,14 +146,13 @@ export async function receive(request: VolumeRequest): Promise<VolumeReply> {
 function startReceiver(request: VolumeRequest, directory: string): Confined {
   const { name, query } = request;
   const deadlock = new AbortController();
-  const stallSeconds = query.has("ticket") ? linkStallSecondsMax : stallSecondsMax;
   const compression = query.has("plain") ? "" : "--compress --compress-level=1";
   const holes = query.has("dense") ? `--max-size=${Number(query.get("dense"))}` : "--sparse";
   const confined = startConfined({
     directory,
     access: "rw",
     script: receiveScript,
-    words: [query.has("nosync") ? "nosync" : "", `${compression} ${holes}`, String(stallSeconds)],
+    words: [query.has("nosync") ? "nosync" : "", `${compression} ${holes}`],
     usesSocket: true,
     signal: AbortSignal.any([request.signal, deadlock.signal]),
   });
