@@ -5,7 +5,6 @@ import { backupMayShrinkPolicy, findPresetWarning, presetOfDump } from "@swarmki
 import { nameSome } from "@swarmkit/spec/parse";
 import { splitMark } from "@swarmkit/spec/pods";
 import { VolumeLocator } from "../local-data/volume-locator.ts";
-import { overlongMark } from "../local-data/volume-request.ts";
 import type { ReadView } from "../store/types.ts";
 
 /** The identity of each volume's data, by `VOLUME/SLOT`. */
@@ -104,17 +103,10 @@ export function describeErrorOutput(path: string, errorOutput: string): string {
 }
 
 /** Returns a warning. `report` comes from the node, and has one path in each line. */
-export function describeOmitted(volume: string, report: string): string {
-  const lines = [...new Set(report.split("\n").filter(Boolean))];
-  const overlong = lines.find((line) => line.startsWith(overlongMark));
-  const moved = lines.filter((line) => line !== overlong);
-  const warnings = [
-    overlong &&
-      `the backup of ${volume} lacks every file whose path exceeds the limit of 4 KiB, such as ${overlong.slice(overlongMark.length)}; shorten those paths, and back up again`,
-    moved.length > 0 &&
-      `files in ${volume} were renamed or removed during the backup, which may lack ${nameSome(moved)}; back up again, or use --backup-method pause`,
-  ];
-  return warnings.filter(Boolean).join("; ");
+export function describeMoved(volume: string, report: string): string {
+  const paths = [...new Set(report.split("\n").filter(Boolean))];
+  if (paths.length === 0) return "";
+  return `files in ${volume} were renamed or removed during the backup, which may lack ${nameSome(paths)}; back up again, or use --backup-method pause`;
 }
 
 function adviseOnLoss(service: string): string {

@@ -41,9 +41,6 @@ export interface VolumeAction {
   readonly isAudited: boolean;
 }
 
-/** In an export's report, precedes a path that was omitted because of its length. */
-export const overlongMark = "the overlong path ";
-
 export interface VolumeSize {
   /** Disk usage, without the holes of sparse files. */
   readonly bytes: number;

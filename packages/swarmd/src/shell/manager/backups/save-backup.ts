@@ -15,7 +15,7 @@ import {
   checkNested,
   checkSize,
   describeErrorOutput,
-  describeOmitted,
+  describeMoved,
 } from "../../../core/backups/data-checks.ts";
 import { checkWriter, listHistory, recordWriter } from "../../../core/backups/lineage.ts";
 import { describeRuleLimit, isRepetition } from "../../../core/backups/retention.ts";
@@ -153,7 +153,7 @@ export class BackupRun {
         const options = `trailer=${trailer.success}${isPaused ? "&strict" : "&report"}`;
         const archive = node.stream({ ...call, operation: "export", query: options }, signal);
         await this.#saveFile({ ...file, idShift }, confirm(trailer, archive, slot), { hasFiles });
-        this.#warnings.add(describeOmitted(file.volume, String(trailer.report)));
+        this.#warnings.add(describeMoved(file.volume, String(trailer.report)));
       }
     } finally {
       if (isPaused) await removeStaged(node, [volume, ...others]);
@@ -192,7 +192,7 @@ export class BackupRun {
     const head = this.#describe({ ...file, tree: { snapshotId, bytes: saved.bytes } });
     await restic.save(head, path, [Buffer.from(formatReceipt(order))]);
     this.#sizes[path] = saved.bytes;
-    this.#warnings.add(describeOmitted(volume, saved.report ?? ""));
+    this.#warnings.add(describeMoved(volume, saved.report ?? ""));
     return true;
   }
 

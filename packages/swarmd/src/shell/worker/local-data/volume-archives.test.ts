@@ -4,7 +4,6 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { buffer } from "node:stream/consumers";
 import { expect, onTestFinished, test } from "vitest";
-import { describeOmitted } from "../../../core/backups/data-checks.ts";
 import { exportVolume, restoreVolume } from "./volume-archives.ts";
 
 function restore(query: string) {
@@ -62,7 +61,7 @@ test.runIf(canConfine).each([
 });
 
 test.runIf(canConfine).each([4094, 4095, 4096, 4200])(
-  "a backup with paths of %i bytes can be unpacked, and has them or warns",
+  "a backup with paths of %i bytes fails unless it can be unpacked",
   async (bytes) => {
     const root = mkdtempSync(join(tmpdir(), "export-"));
     onTestFinished(() => void execSync(`rm -r ${root}`));
@@ -75,10 +74,8 @@ test.runIf(canConfine).each([4094, 4095, 4096, 4200])(
       query: new URLSearchParams("trailer=the-trailer&report"),
       signal: new AbortController().signal,
     });
-    const [archive, report] = String(await buffer(reply)).split("the-trailer");
-    run("cd copy; tar --xattrs --acls -xp", archive);
-    const fits = bytes < 4096;
-    expect(run(`ls copy/${parent}`)).toBe(fits ? `${directory}\n${file}\n` : "");
-    expect(describeOmitted("data", report)).toMatch(fits ? /^$/ : /lacks every .* such as \.\/ppp/);
+    if (bytes >= 4096) return await expect(buffer(reply)).rejects.toThrow("shorten ./ppp");
+    run("cd copy; tar --xattrs --acls -xp", await buffer(reply));
+    expect(run(`ls copy/${parent}`)).toBe(`${directory}\n${file}\n`);
   },
 );

@@ -6,7 +6,6 @@ import { pipeline } from "node:stream/promises";
 import { countBulkData } from "@swarmkit/proto/bulk-data";
 import { fileEntry, readRequestName } from "@swarmkit/spec/directories";
 import { wireTexts } from "@swarmkit/spec/text";
-import { overlongMark } from "../../../core/local-data/volume-request.ts";
 import type { TreeFailure } from "../../../core/model/backup-trees.ts";
 import { type Confined, runConfined, startConfined } from "./confined.ts";
 import { checkRoom } from "./scratch-requests.ts";
@@ -23,9 +22,9 @@ export const reportedPathsMax = 10;
 /** tar does not notice a move from a directory that it has yet to read. A move sets only the change time. */
 const listMoved = `find . -mindepth 1 -cnewer /started ! -newer /started -prune -print 2> /dev/null | head -n ${reportedPathsMax}`;
 
-/** tar can pack a path that exceeds the kernel's limit, but not unpack it, so one such file would fail a whole restore. */
-const overlong = `'${"?".repeat(4096)}*'`;
-const listOverlong = `find . -path ${overlong} -printf '${overlongMark}%.100p...\\n' -quit 2> /dev/null`;
+/** tar can pack a path that exceeds the kernel's limit, but not unpack it. */
+const refuseOverlong = `long=$(find . -path '${"?".repeat(4096)}*' -printf %.100p -quit 2> /dev/null)
+[ -z "$long" ] || { printf 'a path over 4 KiB could not be restored, so nothing was saved; shorten %s...' "$long" >&2; exit 2; }`;
 
 /**
  * With `strict`, the volume must not change. A `trailer` follows the archive, as proof that nothing has cut it short.
@@ -41,10 +40,10 @@ export async function exportVolume(request: VolumeRequest): Promise<VolumeReply>
     "--format=posix --pax-option=exthdr.name=%d/PaxHeaders/%f,delete=atime,delete=ctime";
   const entries = file === "" ? "." : `--transform 's,.*,./${fileEntry},' "./$2"`;
   const reports = query.has("report") && file === "";
-  const reported = reports ? `--warning=no-file-changed --anchored --exclude=${overlong}` : "";
-  const create = `${tar} --sparse ${format} --sort=name --warning=no-file-ignored ${reported} -cf - ${entries}`;
+  const quiet = `--warning=no-file-ignored ${reports ? "--warning=no-file-changed" : ""}`;
+  const create = `${tar} --sparse ${format} --sort=name ${quiet} -cf - ${entries}`;
   const send = `${create} ${tolerance} && printf %s "$1"`;
-  const script = reports ? `: > /started; ${send} && { ${listOverlong}; ${listMoved}; }` : send;
+  const script = reports ? `${refuseOverlong}; : > /started; ${send} && ${listMoved}` : send;
   const words = [query.get("trailer") ?? "", file];
   const program = startConfined({ directory, access: "ro", script, words, signal });
   return reports ? appendVanished(program) : streamReply(program);

@@ -132,6 +132,11 @@ class Hasher {
     const parts = [Buffer.from(`${this.#options.directory}/`), Buffer.from(path, "latin1")];
     const located = await openFile(Buffer.concat(parts), O_PATH | constants.O_NOFOLLOW).catch(
       (error: NodeJS.ErrnoException) => {
+        if (error.code === "ENAMETOOLONG")
+          throw new VolumeError(
+            409,
+            `a path is too long; shorten ${parts[1]?.subarray(0, 100)}...`,
+          );
         if (!["ENOENT", "ENOTDIR", "ELOOP"].includes(error.code ?? "")) throw error;
       },
     );
