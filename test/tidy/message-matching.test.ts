@@ -35,6 +35,7 @@ const foreign = [
   "ask-engine.ts",
   "backup/recover.ts",
   "backups/restic-repair.ts",
+  "backups/restic-locks.ts",
   "backups/restic.ts",
   "base/http-request.ts",
   "client/dry-run.ts",
