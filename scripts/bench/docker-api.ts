@@ -82,7 +82,7 @@ async function compareLists(
 async function timeList(socketPath: string): Promise<number> {
   const start = performance.now();
   const text = await new Promise<string>((resolve, reject) => {
-    const call = request({ socketPath, path: "/v1.41/tasks", agent: false }, (response) => {
+    const call = request({ socketPath, path: "/tasks", agent: false }, (response) => {
       const chunks: Buffer[] = [];
       response.on("data", (chunk: Buffer) => chunks.push(chunk));
       response.on("end", () => resolve(Buffer.concat(chunks).toString()));
