@@ -21,8 +21,6 @@ export interface Endpoint extends EventTarget {
   readonly address: number;
 }
 
-const endpointsMax = 32;
-
 export const goodNetwork: NetworkConditions = {
   lossShare: 0,
   doubleShare: 0,
@@ -36,7 +34,7 @@ export class Network {
   readonly #world: World;
   readonly #random: Random;
   /** The number of active faults that cut each link. The row is the sender and the column is the receiver. */
-  readonly #cuts = new Uint8Array(endpointsMax * endpointsMax);
+  #cuts: number[][] = [];
 
   constructor(world: World, random: Random) {
     this.#world = world;
@@ -44,21 +42,22 @@ export class Network {
   }
 
   cut(from: number, to: number): void {
-    const link = from * endpointsMax + to;
-    this.#cuts[link] = (this.#cuts[link] ?? 0) + 1;
+    const row = this.#cuts[from] ?? [];
+    row[to] = (row[to] ?? 0) + 1;
+    this.#cuts[from] = row;
   }
 
   heal(from: number, to: number): void {
-    const link = from * endpointsMax + to;
-    this.#cuts[link] = Math.max(0, (this.#cuts[link] ?? 0) - 1);
+    const row = this.#cuts[from] ?? [];
+    row[to] = Math.max(0, (row[to] ?? 0) - 1);
   }
 
   healAll(): void {
-    this.#cuts.fill(0);
+    this.#cuts = [];
   }
 
   isCut(from: number, to: number): boolean {
-    return this.#cuts[from * endpointsMax + to] !== 0;
+    return (this.#cuts[from]?.[to] ?? 0) > 0;
   }
 
   /** Sends a datagram. Returns false if it is lost, which a real sender could not know immediately. */

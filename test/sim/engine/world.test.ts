@@ -82,3 +82,16 @@ test("a clock does not jump when its rate changes", () => {
   expect(clock.read(200) - start).toBe(1300);
   expect(clock.until(start + 400, 200)).toBe(0);
 });
+
+test("a cut affects only its own link, however many machines have joined", () => {
+  const network = new Network(new World(), new Random(1, "network"));
+  const addresses = Array.from({ length: 100 }, (_, address) => address);
+  const listCuts = () =>
+    addresses.flatMap((from) =>
+      addresses.filter((to) => network.isCut(from, to)).map((to) => [from, to]),
+    );
+  network.cut(1, 70);
+  expect(listCuts()).toEqual([[1, 70]]);
+  network.healAll();
+  expect(listCuts()).toEqual([]);
+});
