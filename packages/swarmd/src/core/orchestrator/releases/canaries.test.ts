@@ -50,6 +50,18 @@ test("a new version replaces the held one, whose tasks never become the stable v
   expect([world.versions(), world.holdReason()]).toEqual(["1 1 1", undefined]);
 });
 
+test("a promotion stops the unscheduled tasks that an earlier update has left in other slots", () => {
+  const world = aHeldWorld(2, {}, { update: { parallelism: 1, order: "START_FIRST" } });
+  const listUnscheduled = () => world.wanted().filter(({ nodeId }) => nodeId === "");
+  for (const id of ["node-1", "node-2", "node-3"]) world.setNode(id, { availability: "PAUSE" });
+  world.request("promote");
+  world.setImage("web:3");
+  expect(listUnscheduled().map(versionOf)).toEqual(["3", "2"]);
+  world.request("promote", true);
+  expect(listUnscheduled().map(versionOf)).toEqual(["3"]);
+  expect(world.wanted().map(versionOf).sort()).toEqual(["1", "2", "3"]);
+});
+
 test("a failing canary leaves nine of ten old tasks untouched", () => {
   const world = new ReleaseWorld();
   world.create(10, { "update-canary": "1" }, { update: { parallelism: 5 } });

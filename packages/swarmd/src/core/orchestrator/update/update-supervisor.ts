@@ -51,6 +51,11 @@ export class UpdateSupervisor {
       if (!isSlotDirty(store, service, tasks)) clean.push(first);
       else dirty.push({ instance: instanceOf(first, service), isPlaced: tasks.some(isPlaced) });
     }
+    const updated = new Set(isUpdatePaused(service) ? [] : slots);
+    // This also applies to an update in progress, which gains slots when its canaries are promoted.
+    for (const { id } of [...updated].flatMap((tasks) => findOvertaken(store, service, tasks))) {
+      store.update((transaction) => setDesiredState(transaction, id, "SHUTDOWN"));
+    }
     const running = this.#updaters.get(service.id);
     if (running?.isFor(service)) {
       this.#writeStarted(store, service.id, now);
@@ -61,7 +66,6 @@ export class UpdateSupervisor {
     }
     this.cancel(service.id);
     // The previous leader may have had settlements pending, which no updater completes.
-    const updated = new Set(isUpdatePaused(service) ? [] : slots);
     for (const tasks of all) {
       if (tasks.length < 2 || updated.has(tasks) || tasks.some(isIncoming)) continue;
       for (const task of tasks) this.settle(store, service, task, now);
@@ -74,9 +78,6 @@ export class UpdateSupervisor {
       return;
     }
     this.#writeStarted(store, service.id, now);
-    for (const { id } of slots.flatMap((tasks) => findOvertaken(store, service, tasks))) {
-      store.update((transaction) => setDesiredState(transaction, id, "SHUTDOWN"));
-    }
     const restarts = this.#restarts;
     const updater = new Updater({ service, restarts });
     updater.resume(store, begun, clean, now);
