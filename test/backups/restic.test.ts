@@ -5,6 +5,11 @@ import { readdirSync, watch } from "node:fs";
 import { createServer } from "node:http";
 import { join } from "node:path";
 import { describe, expect, onTestFinished, test } from "vitest";
+import {
+  listWarnings,
+  toTags,
+  toWarningTags,
+} from "../../packages/swarmd/src/core/backups/catalog.ts";
 import { Restic } from "../../packages/swarmd/src/shell/manager/backups/restic.ts";
 import { makeTempDir } from "../../packages/swarmd/src/shell/manager/raft/testing/temp-dir.ts";
 import { hasProgramsFor } from "../../scripts/lib/debian/test-programs.ts";
@@ -38,6 +43,20 @@ describe.runIf(hasProgramsFor("restic's logins and locks", ["restic"]))(
       ]);
       expect(request.headers.authorization).toBe(`Basic ${btoa(`me:${password}`)}`);
       expect(error).not.toMatch(/p(@|%40)ss/);
+    });
+
+    test("saves a warning while its archive's input is still open", async () => {
+      const { restic } = open({ SWARM_ID: "swarm" });
+      await restic.run({ words: ["init"], idleMs: 60_000 });
+      const [head, file, text] = [{ id: "b", timeMs: 0 }, { path: "/a.tar" }, './"é", ./100%'];
+      async function* archive() {
+        // This exceeds the pipe's buffer, so restic has its lock before the warning is saved.
+        yield Buffer.alloc(4_000_000);
+        const tags = toWarningTags(head, file, text);
+        await restic.save({ ...head, tags }, "/warning.txt", [Buffer.from(text)]);
+      }
+      await restic.save({ ...head, tags: toTags(head, file, 1) }, file.path, archive());
+      expect((await restic.list()).complete.map(listWarnings)).toEqual([[text]]);
     });
 
     test("leaves no lock if it is interrupted", async () => {

@@ -139,6 +139,7 @@ describe.runIf(isPossible)("a large volume", () => {
   test("is saved with a warning if a directory moves meanwhile", async () => {
     const { status, stderr } = await saveDuring(() => inVolume("mv empty moved"));
     expect([status, stderr]).toEqual([0, expect.stringContaining("may lack ./moved")]);
+    expect((await list()).at(-1).notes).toContain("may lack files");
   });
 
   test("is not saved if the backup is canceled, or if it shrinks meanwhile", async () => {

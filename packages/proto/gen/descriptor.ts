@@ -477,10 +477,14 @@ export const messages: Readonly<Record<string, string>> = {
 4 source string
 5 hostname string
 6 id_shift string
-7 tree BackupTree`,
+7 tree BackupTree
+8 warning BackupWarning`,
   BackupTree: `swarmkit.extension.v1.BackupTree
 1 snapshot_id string
 2 bytes uint64`,
+  BackupWarning: `swarmkit.extension.v1.BackupWarning
+1 snapshot_id string
+2 text string`,
   BlacklistedCertificate: `docker.swarmkit.v1.BlacklistedCertificate
 1 expiry Timestamp`,
   BlobData: `swarmkit.extension.v1.BlobData

@@ -724,6 +724,8 @@ export interface BackupFile extends Message {
   readonly idShift: string;
   /** Set if the volume was saved as files. `path` then has only a note that names their snapshot. */
   readonly tree?: BackupTree | undefined;
+  /** Set if the backup may lack some of the volume's files. */
+  readonly warning?: BackupWarning | undefined;
 }
 
 /** A volume's files, for `restic restore`. */
@@ -731,6 +733,13 @@ export interface BackupTree extends Message {
   readonly snapshotId: string;
   /** About the size that the volume's archive would have. */
   readonly bytes: number;
+}
+
+/** Says which files a backup may lack. */
+export interface BackupWarning extends Message {
+  /** The snapshot that stores the warning. */
+  readonly snapshotId: string;
+  readonly text: string;
 }
 
 /** The certificate of a removed node, which is rejected until it expires. */
@@ -5536,6 +5545,7 @@ export interface MessageTypes {
   readonly BackupEntry: BackupEntry;
   readonly BackupFile: BackupFile;
   readonly BackupTree: BackupTree;
+  readonly BackupWarning: BackupWarning;
   readonly BlacklistedCertificate: BlacklistedCertificate;
   readonly BlobData: BlobData;
   readonly BlobReference: BlobReference;

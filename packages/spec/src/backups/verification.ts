@@ -20,6 +20,8 @@ export interface Verification {
   readonly backupId: string;
   readonly savedAt: number;
   readonly verifiedAt: number;
+  /** Says which files that backup may lack. */
+  readonly warning: string;
   /** Why the latest backup has not passed. */
   readonly error: string;
   readonly failures: number;
@@ -36,6 +38,7 @@ export interface Verification {
   readonly isRequested: boolean;
   readonly requestedId: string;
   readonly requestError: string;
+  readonly requestWarning: string;
 }
 
 export const newVerification: Verification = {
@@ -44,6 +47,7 @@ export const newVerification: Verification = {
   backupId: "",
   savedAt: 0,
   verifiedAt: 0,
+  warning: "",
   error: "",
   failures: 0,
   nextAt: 0,
@@ -55,6 +59,7 @@ export const newVerification: Verification = {
   isRequested: false,
   requestedId: "",
   requestError: "",
+  requestWarning: "",
 };
 
 export const verificationRecords: RecordKind<Verification> = defineRecordKind(
@@ -82,7 +87,9 @@ export function describeVerificationChange(
   if (old.isRequested && !next.isRequested)
     return next.requestError
       ? `verification failed: ${next.requestError}`
-      : `verified ${next.requestedId}`;
+      : `verified ${next.requestedId}${next.requestWarning && `: ${next.requestWarning}`}`;
   if (next.error !== "" && next.error !== old.error) return `verification failed: ${next.error}`;
-  return next.verifiedAt > old.verifiedAt ? `verified ${next.backupId}` : undefined;
+  return next.verifiedAt > old.verifiedAt
+    ? `verified ${next.backupId}${next.warning && `: ${next.warning}`}`
+    : undefined;
 }

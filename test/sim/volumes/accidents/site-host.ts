@@ -6,6 +6,8 @@ import { HostMarkers } from "../host-markers.ts";
 import { mountsOf } from "../volume-host.ts";
 
 export class SiteHost {
+  /** The paths that an export reports as renamed or removed, one in each line. */
+  moved = "";
   /** The markers take a volume's first write for its identity. An empty volume has no write. */
   readonly #volumes = new Map<string, readonly { readonly id: number; text: string }[]>();
   readonly #staged = new Map<string, string>();
@@ -60,7 +62,7 @@ export class SiteHost {
     if (operation === "inspect") return { hasFiles: Boolean(text) };
     if (operation === "export") {
       if (text === undefined) throw new Error(`volume ${volume} does not exist`);
-      return text + query.get("trailer");
+      return text + query.get("trailer") + this.moved;
     }
     if (operation === "restore") this.#staged.set(staging, body);
     else if (operation === "unstage") this.#staged.delete(staging);

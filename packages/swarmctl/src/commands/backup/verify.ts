@@ -3,6 +3,7 @@ import { newVerification, swarmKey, verificationRecords } from "@swarmkit/spec/b
 import { CliError } from "../../base/errors.ts";
 import { textFlag } from "../../cli/flags/flag-records.ts";
 import { serviceName } from "../../format/names.ts";
+import { toPrintable } from "../../format/printable.ts";
 import { type AnyCommand, defineCommand } from "../../operations/command/define-command.ts";
 import { findService } from "../../operations/find-object.ts";
 import { poll } from "../../operations/poll.ts";
@@ -47,6 +48,7 @@ export const backupVerify: AnyCommand = defineCommand<Flags>({
     if (why !== "")
       throw new CliError("failed", { what: `cannot verify the backup of ${key}`, why, remedy });
     tell(`Verified backup ${result.requestedId} of ${key}\n`);
+    if (result.requestWarning !== "") tell(`Warning: ${toPrintable(result.requestWarning)}\n`);
     context.write(`${result.requestedId}\n`);
   },
 });

@@ -41,11 +41,14 @@ export function toTags(backup: BackupHead, file: FileHead, fileCount: number): r
     sizes: sizes?.join("+"),
   };
   const entries = Object.entries({ ...fields, file: path.slice(1), ...origin, ...history });
-  // restic splits tags at commas and trims them.
-  const encode = (text: string): string => text.replace(/[%, \t-\r]/g, encodeURIComponent);
   return entries
     .filter(([, value]) => value)
     .map(([key, value]) => `${key}=${encode(String(value))}`);
+}
+
+/** restic splits tags at commas and trims them. */
+function encode(text: string): string {
+  return text.replace(/[%, \t-\r]/g, encodeURIComponent);
 }
 
 /** Earlier releases ignore a tree, because it has no `files` tag. */
@@ -53,8 +56,19 @@ export function toTreeTags(backup: BackupHead, file: FileHead): readonly string[
   return [...toTags(backup, file, 0), treeTag];
 }
 
+/** A warning needs its own snapshot, because restic takes a file's tags before its data. Earlier releases ignore it too. */
+export function toWarningTags(backup: BackupHead, file: FileHead, text: string): readonly string[] {
+  return [...toTags(backup, file, 0), `warning=${encode(text)}`];
+}
+
+export function listWarnings({ files }: BackupEntry): readonly string[] {
+  return files.flatMap(({ warning }) => warning?.text ?? []);
+}
+
 export function listSnapshotIds({ files }: BackupEntry): readonly string[] {
-  return files.flatMap(({ snapshotId, tree }) => [snapshotId, ...(tree ? [tree.snapshotId] : [])]);
+  return files.flatMap((file) =>
+    [file, file.tree, file.warning].flatMap((it) => it?.snapshotId ?? []),
+  );
 }
 
 interface Part {
@@ -66,7 +80,7 @@ interface Part {
 export function readCatalog(snapshots: readonly ResticSnapshot[]): Catalog {
   const ours = snapshots
     .map((snapshot) => ({ snapshot, tag: readTags(snapshot) }))
-    .filter((it) => it.tag("backup") !== "" && (it.tag("files") !== "" || isTree(it)));
+    .filter((it) => it.tag("backup") !== "" && (it.tag("files") !== "" || isAttachment(it)));
   const sizes = Object.fromEntries(
     ours.flatMap(({ tag }) =>
       tag("sizes")
@@ -79,9 +93,9 @@ export function readCatalog(snapshots: readonly ResticSnapshot[]): Catalog {
   for (const [id, parts] of Map.groupBy(ours, ({ tag }) => tag("backup"))) {
     const entry = toEntry(parts[0] as Part, Number(sizes[id]) || 0);
     const trees = parts.filter(isTree).map(toFile);
-    const counted = parts.filter((it) => !isTree(it));
+    const counted = parts.filter((it) => !isAttachment(it));
     const files = counted.flatMap((part): BackupFile | [] => {
-      const [file, bytes] = [toFile(part), Number(part.tag("tree"))];
+      const [file, bytes] = [attachWarning(toFile(part), parts), Number(part.tag("tree"))];
       if (bytes === 0) return file;
       const tree = trees.find(({ path }) => path === file.path);
       return tree ? { ...file, tree: { snapshotId: tree.snapshotId, bytes } } : [];
@@ -101,6 +115,17 @@ export function readCatalog(snapshots: readonly ResticSnapshot[]): Catalog {
 
 function isTree({ snapshot }: Part): boolean {
   return snapshot.tags?.includes(treeTag) ?? false;
+}
+
+/** Whether the snapshot belongs to one of the backup's files, instead of counting as one. */
+function isAttachment(part: Part): boolean {
+  return isTree(part) || part.tag("warning") !== "";
+}
+
+function attachWarning(file: BackupFile, parts: readonly Part[]): BackupFile {
+  const part = parts.find((it) => it.tag("warning") !== "" && toFile(it).path === file.path);
+  if (part === undefined) return file;
+  return { ...file, warning: { snapshotId: part.snapshot.id, text: part.tag("warning") } };
 }
 
 function toFile({ snapshot, tag }: Part): BackupFile {

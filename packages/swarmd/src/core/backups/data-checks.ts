@@ -106,7 +106,7 @@ export function describeErrorOutput(path: string, errorOutput: string): string {
 export function describeMoved(volume: string, report: string): string {
   const paths = [...new Set(report.split("\n").filter(Boolean))];
   if (paths.length === 0) return "";
-  return `files in ${volume} were renamed or removed during the backup, which may lack ${nameSome(paths)}; back up again, or use --backup-method pause`;
+  return `files in ${volume} were renamed or removed during the backup, which may lack ${nameSome(paths)}`;
 }
 
 function adviseOnLoss(service: string): string {

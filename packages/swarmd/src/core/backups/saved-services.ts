@@ -23,6 +23,7 @@ import type { ReadView } from "../store/types.ts";
 import { obstacle } from "./backup-plan.ts";
 import { findStatus } from "./backup-status.ts";
 import type { Catalog } from "./catalog.ts";
+import { listWarnings } from "./catalog.ts";
 import { findCheck } from "./check-job.ts";
 import { listHistory } from "./lineage.ts";
 import { parseTable } from "./save-job.ts";
@@ -121,7 +122,8 @@ export function* findSavedServices(
     const moment = data ?? history.findLast((it) => others.includes(it));
     const fitting = moment && (yield* findFitting(states, serviceName(last.service), moment));
     members.push({ ...(fitting ?? last), data });
-    if (data !== undefined) warnings.push(...describeFit(data, fitting, last));
+    if (data !== undefined)
+      warnings.push(...describeFit(data, fitting, last), ...listWarnings(data));
   }
   warnings.push(...(yield* describePredecessors(members, intact, states)));
   return succeed({ members, warnings });

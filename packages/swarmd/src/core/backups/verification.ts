@@ -171,18 +171,24 @@ export function finishVerification(
 ): void {
   let record = findVerification(tx, key);
   const error = "error" in outcome ? outcome.error : "";
-  const { backupId, savedAt } = "error" in outcome ? newVerification : outcome;
+  const { backupId, savedAt, warning } = "error" in outcome ? newVerification : outcome;
   const latestId = findStatus(tx, key).backupId;
   const isLatest =
     latestId !== "" && (!before.isRequested || ["", latestId].includes(before.requestedId));
   if (record.isRequested && record.ticket === before.ticket)
-    record = { ...record, isRequested: false, requestedId: backupId, requestError: error };
+    record = {
+      ...record,
+      isRequested: false,
+      requestedId: backupId,
+      requestError: error,
+      requestWarning: warning,
+    };
   if (
     error === "" &&
     (isLatest || savedAt >= record.savedAt) &&
     before.repositoryId === findRepository(tx).id
   )
-    record = { ...record, backupId, savedAt, verifiedAt: wallNow };
+    record = { ...record, backupId, savedAt, warning, verifiedAt: wallNow };
   // A change during the job has made the next one due.
   if (isLatest && record.nextAt === before.nextAt) {
     const nextAt = error === "" ? 0 : wallNow + backOffDelayMs(retryDelays, record.failures);

@@ -12,6 +12,7 @@ import {
 import { slotKey } from "@swarmkit/spec/local-data";
 import { toMarker } from "@swarmkit/spec/records";
 import { toArchivePath } from "../../../core/backups/backup-plan.ts";
+import { listWarnings } from "../../../core/backups/catalog.ts";
 import { findCheck } from "../../../core/backups/check-job.ts";
 import { listHistory } from "../../../core/backups/lineage.ts";
 import { describeMissing, omitSuperseded } from "../../../core/backups/recovered-volumes.ts";
@@ -76,6 +77,7 @@ export class RestoreRun {
     try {
       await this.#change({ phase: "loading", loadedBytes: 0, notes: "" });
       const backup = await this.#findBackup();
+      this.#notes.push(...listWarnings(backup));
       await waitWhile(this.#context, (view) => describeLease(view, restore));
       const plan = await this.#write((tx, service) => {
         changeRecord(tx, restoreRecords, key, { savedAt: backup.timeMs });

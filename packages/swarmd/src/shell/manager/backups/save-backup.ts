@@ -9,6 +9,7 @@ import {
   type Catalog,
   type FileHead,
   toTags,
+  toWarningTags,
 } from "../../../core/backups/catalog.ts";
 import { damageWarning, findCheck } from "../../../core/backups/check-job.ts";
 import {
@@ -152,8 +153,8 @@ export class BackupRun {
         const trailer = new Trailer();
         const options = `trailer=${trailer.success}${isPaused ? "&strict" : "&report"}`;
         const archive = node.stream({ ...call, operation: "export", query: options }, signal);
-        await this.#saveFile({ ...file, idShift }, confirm(trailer, archive, slot), { hasFiles });
-        this.#warnings.add(describeMoved(file.volume, String(trailer.report)));
+        const data = confirm(trailer, archive, slot, (report) => this.#saveWarning(file, report));
+        await this.#saveFile({ ...file, idShift }, data, { hasFiles });
       }
     } finally {
       if (isPaused) await removeStaged(node, [volume, ...others]);
@@ -190,10 +191,22 @@ export class BackupRun {
       return false;
     }
     const head = this.#describe({ ...file, tree: { snapshotId, bytes: saved.bytes } });
+    await this.#saveWarning(file, saved.report ?? "");
     await restic.save(head, path, [Buffer.from(formatReceipt(order))]);
     this.#sizes[path] = saved.bytes;
-    this.#warnings.add(describeMoved(volume, saved.report ?? ""));
     return true;
+  }
+
+  /** Must finish before the file is committed, so that the backup never exists without its warning. */
+  async #saveWarning(file: SlotSource["files"][number], report: string): Promise<void> {
+    const text = describeMoved(file.volume, report);
+    if (text === "") return;
+    const { head } = this.#job;
+    const tags = toWarningTags(head, file, text);
+    // The ID keeps backups from sharing this blob, whose loss would then affect them all.
+    const content = Buffer.from(`${head.id}: ${text}\n`);
+    await this.#context.restic.save({ ...head, tags }, "/warning.txt", [content]);
+    this.#warnings.add(`${text}; back up again, or use --backup-method pause`);
   }
 
   /** The size is checked before restic's input is closed, so a rejected file leaves no snapshot. */
@@ -244,7 +257,9 @@ async function* confirm(
   trailer: Trailer,
   archive: AsyncIterable<Uint8Array>,
   { hostname }: SlotSource,
+  onReport: (report: string) => Promise<void>,
 ): AsyncGenerator<Uint8Array> {
   yield* trailer.strip(archive);
   if (trailer.status !== 0) throw new Error(`${hostname}: the transfer was interrupted`);
+  await onReport(String(trailer.report));
 }

@@ -3,6 +3,7 @@ import type { BackupEntry, Service, Task } from "@swarmkit/proto/types";
 import { splitCommand, swarmKey, verifyCommandPolicy } from "@swarmkit/spec/backups";
 import { readPolicy } from "@swarmkit/spec/policies";
 import { type BackupOutcome, findStatus } from "../../../core/backups/backup-status.ts";
+import { listWarnings } from "../../../core/backups/catalog.ts";
 import { listHistory } from "../../../core/backups/lineage.ts";
 import type { SlotTarget } from "../../../core/backups/restore-plan.ts";
 import { findLoaderTask, type Loader } from "../../../core/backups/restore-steps.ts";
@@ -58,7 +59,8 @@ export class VerifyRun {
     for (const file of backup.files.filter(({ path }) => !loaded.includes(path)))
       for await (const _ of restic.read(file));
     await verifyImages(this.#context, backup);
-    return { backupId: backup.id, savedAt: backup.timeMs, bytes: 0, sizes: "{}", warning: "" };
+    const warning = listWarnings(backup).join("; ");
+    return { backupId: backup.id, savedAt: backup.timeMs, bytes: 0, sizes: "{}", warning };
   }
 
   get #service(): Service {
