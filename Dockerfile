@@ -2,7 +2,7 @@
 #
 #   docker build -t swarmkit .        also builds the programs, using the official Node image
 #   docker run -d --name swarmd --init -v /var/run/docker.sock:/var/run/docker.sock -p 4242:4242 \
-#     swarmkit swarmd --listen-remote-api 0.0.0.0:4242          no overlay networks; to enable them, see docs/how-to/install.md
+#     swarmkit swarmd --listen-remote-api 0.0.0.0:4242          no overlay networks; to enable them, see docs/reference/installation.md
 #   docker exec swarmd swarmctl node ls
 #
 # Without access to a registry, scripts/build-image.ts creates a base image locally and builds the

@@ -1,4 +1,4 @@
-// Runs a provider. docs/how-to/node-groups.md is the contract.
+// Runs a provider. docs/reference/node-providers.md is the contract.
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { join } from "node:path";

@@ -180,7 +180,7 @@ export class ProcessController implements Controller {
 
   #restoreLimits(): void {
     const remedy =
-      "delegate a cgroup to swarmd's systemd unit, as described in docs/how-to/install.md";
+      "delegate a cgroup to swarmd's systemd unit, as described in docs/reference/installation.md";
     const task = this.#task.id;
     try {
       const limits = this.#processes.restoreLimits(this.#limits);
