@@ -10,7 +10,7 @@ export const testLibrary: RegExp = /^(scripts\/lib|test\/(lib|integration\/netwo
  * durations. The READMEs of packages are part of a release, so they count as code.
  */
 export function isLeaf(path: string): boolean {
-  return /^docs\/|^[^/]+\.md$|\.test\.tsx?$|^test\/durations\.json$/.test(path);
+  return /^docs\/|^[^/]+\.md$|^test\/.*\.md$|\.test\.tsx?$|^test\/durations\.json$/.test(path);
 }
 
 /** A test reads its own file, and the documents whose paths it or its libraries quote. A job without a file may read any. */

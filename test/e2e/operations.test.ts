@@ -1,4 +1,4 @@
-// Runs the manual's operational procedures on real processes. docs/inside/procedure-tests.md maps each procedure to its
+// Runs the manual's operational procedures on real processes. test/README.md maps each procedure to its
 // tests, and a tidy test checks that table.
 import { closeSync, openSync, readdirSync, readFileSync, rmSync, writeSync } from "node:fs";
 import { join } from "node:path";

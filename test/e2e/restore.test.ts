@@ -1,4 +1,4 @@
-// Runs the manual's backup and restore procedures on real processes. See docs/inside/procedure-tests.md.
+// Runs the manual's backup and restore procedures on real processes. See test/README.md.
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { startManagers } from "../lib/swarm/own-world.ts";

@@ -1,5 +1,5 @@
 // Checks every container spec field against the engine's inspect output for a real container. One container covers
-// nearly all fields. docs/inside/executors.md maps the fields to these tests, and a tidy test checks that list.
+// nearly all fields. test/README.md maps the fields to these tests, and a tidy test checks that list.
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import type { DeepPartial, TaskSpec } from "../../packages/proto/gen/types.ts";
 import { systemClock } from "../../packages/swarmd/src/shell/base/clock.ts";

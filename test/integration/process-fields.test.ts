@@ -1,4 +1,4 @@
-// Checks that the process executor applies or rejects every container spec field. docs/inside/executors.md maps the
+// Checks that the process executor applies or rejects every container spec field. test/README.md maps the
 // fields to these tests, and a tidy test checks that list.
 
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";

@@ -1,4 +1,4 @@
-// Tests the built package on whole emulated machines: `pnpm machines [--hold] [NAME ...]`. See docs/inside/kernel-host.md.
+// Tests the built package on whole emulated machines: `pnpm machines [--hold] [NAME ...]`. See docs/inside/testing.md.
 import { once } from "node:events";
 import { mkdtempDisposableSync } from "node:fs";
 import { tmpdir } from "node:os";

@@ -4,8 +4,8 @@ import { firstCode, readTable } from "./markdown.ts";
 import { readText } from "./repository.ts";
 
 const fields = readFields(readText("packages/proto/gen/types.ts"), "ContainerSpec");
-const pages = ["docs/inside/executors.md", "docs/reference/process-executor.md"];
-/** Files of tests, with the column of docs/inside/executors.md that names their tests. */
+const pages = ["test/README.md", "docs/reference/process-executor.md"];
+/** Files of tests, with the column of test/README.md that names their tests. */
 const testsPaths = [
   ["test/integration/container-fields.test.ts", 2],
   ["test/integration/process-fields.test.ts", 3],
@@ -31,14 +31,11 @@ test.each(pages)("%s lists the fields of ContainerSpec", (page) => {
   expect(readRows(page).map(([field]) => firstCode(field))).toEqual(fields);
 });
 
-test.each(testsPaths)(
-  "the tests of %s that docs/inside/executors.md names exist",
-  (path, column) => {
-    const tests = readText(path);
-    const names = readRows("docs/inside/executors.md").map((row) => firstCode(row[column]));
-    expect(names.filter((name) => !hasTest(tests, name))).toEqual([]);
-  },
-);
+test.each(testsPaths)("the tests of %s that test/README.md names exist", (path, column) => {
+  const tests = readText(path);
+  const names = readRows("test/README.md").map((row) => firstCode(row[column]));
+  expect(names.filter((name) => !hasTest(tests, name))).toEqual([]);
+});
 
 test("fields are read from a type, and tests found by name or key", () => {
   const types =

@@ -102,9 +102,7 @@ test("every swarm test belongs to an area, and the areas name only existing path
 
 test("every feature in the README names a swarm test of the gate", () => {
   const [, list] = /^## Features\n\n((?:- .*\n)+)/m.exec(readText("README.md"));
-  const [, table] = /^\| Feature \|.*\n.*\n((?:\|.*\n)+)/m.exec(
-    readText("docs/inside/test-tiers.md"),
-  );
+  const [, table] = /^\| Feature \|.*\n.*\n((?:\|.*\n)+)/m.exec(readText("test/README.md"));
   const rows = table.match(/.+/g).map((row) => row.split("|").map((cell) => cell.trim()));
   const features = list.match(/(?<=^- ).+/gm);
   expect(

@@ -1,4 +1,4 @@
-// Checks the table in docs/inside/procedure-tests.md: every operational procedure in the manual has an end-to-end test, and
+// Checks the table in test/README.md: every operational procedure in the manual has an end-to-end test, and
 // every such test belongs to a procedure.
 import { expect, test } from "vitest";
 import { findCode, readTable } from "./markdown.ts";
@@ -12,21 +12,24 @@ const testPaths = [
 ];
 
 /** Every section of these pages needs a test, except for those in `exemptSections`. */
-const procedurePages = ["high-availability", "recover-quorum", "back-up", "certificates"];
+const procedurePages = ["high-availability", "recover-quorum", "back-up", "restore", "certificates"];
 const exemptSections = [
   // Explanations without a procedure.
   "How many managers you need",
   "Keep services available",
-  // Procedures that rely on other programs, such as restic, pg_dump and tar.
+  // Procedures that rely on other programs, such as restic and pg_dump.
   "Enable backups",
   "Back up a service",
+  "Verify backups",
+  "Choose how long to keep backups",
   "When a backup fails",
+  "Repair the repository",
+  "Keep a copy that the swarm cannot delete",
+  "Replace a service's data",
+  "Bring back a removed service or stack",
   "Recover from the loss of all hosts",
-  "Read backups without a swarm",
-  "Limits of the repository",
-  "Schedule backups of the swarm",
-  "Back up a volume",
-  "Restore a volume",
+  "Verify backups",
+  "Choose how long to keep backups",
 ];
 
 /** The test titles of each procedure, by the text of the link to its section. */
@@ -49,7 +52,7 @@ function readTitles(source: string): readonly string[] {
   return [...titles].map(([, title = ""]) => title);
 }
 
-const procedures = readProcedures(readText("docs/inside/procedure-tests.md"));
+const procedures = readProcedures(readText("test/README.md"));
 const titles = testPaths.flatMap((path) => readTitles(readText(path)));
 
 test("every procedure in the manual is listed", () => {

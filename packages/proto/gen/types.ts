@@ -3611,7 +3611,7 @@ export interface PluginSpec extends Message {
   readonly env: readonly string[];
 }
 
-/** Stored in base64 in the container label `swarmkit.ts.pod`. See docs/inside/pods.md. */
+/** Stored in base64 in the container label `swarmkit.ts.pod`. See docs/inside/executors.md. */
 export interface Pod extends Message {
   /** The main container comes first. Sidecars start, and the steps of each container run, in this order. */
   readonly members: readonly PodMember[];

@@ -1,6 +1,6 @@
 // The POSIX shell scripts of the database presets, which run in the official images. Passwords stay in the environment.
 // A restore script runs only in a new server, and must keep loading the dumps of earlier releases.
-// docs/inside/backup-presets.md explains the steps.
+// docs/inside/backups.md explains the steps.
 import type { BackupPreset } from "../policies/backup-policies.ts";
 
 const startSecondsMax = 300;

@@ -1,4 +1,4 @@
-// What a stack owns, or has been lent. docs/inside/ownership.md explains the model.
+// What a stack owns, or has been lent. docs/inside/security.md explains the model.
 import { resourceKinds } from "../labels.ts";
 import { defineRecordKind, escapeKey, type RecordKind } from "./record-kind.ts";
 

@@ -1,4 +1,4 @@
-// Decides when a node that cannot reach a manager starts an exited task again. See docs/inside/task-lifecycle.md.
+// Decides when a node that cannot reach a manager starts an exited task again. See docs/inside/orchestration.md.
 import type { Mount, Task } from "@swarmkit/proto/types";
 import { restartAttemptsMax, restartCondition, restartDelay, restartWindow } from "@swarmkit/spec";
 import { leaseDurationMs } from "@swarmkit/spec/fencing";

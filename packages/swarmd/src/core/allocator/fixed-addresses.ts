@@ -1,4 +1,4 @@
-// Reserves fixed addresses, and passes them from one task of a service to the next (docs/inside/addresses.md).
+// Reserves fixed addresses, and passes them from one task of a service to the next (docs/inside/networks.md).
 
 import type { Network, NetworkAttachmentConfig, Service, Task } from "@swarmkit/proto/types";
 import { compareTaskStates, isTerminal, isWanted, parseIpv4 } from "@swarmkit/spec";

@@ -1,4 +1,4 @@
-// A fixed address is one that a service requests for its task (docs/inside/addresses.md).
+// A fixed address is one that a service requests for its task (docs/inside/networks.md).
 import type {
   NetworkAttachment,
   NetworkAttachmentConfig,

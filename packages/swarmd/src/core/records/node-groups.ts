@@ -1,4 +1,4 @@
-// The records of node groups and their machines. docs/inside/node-groups.md explains the model.
+// The records of node groups and their machines. docs/inside/placement.md explains the model.
 import { type Labels, resourceKinds } from "@swarmkit/spec/labels";
 import { defineRecordKind, type FieldCodec, oneOf, type RecordKind } from "@swarmkit/spec/records";
 import type { Millis } from "../lib/time.ts";

@@ -1,4 +1,4 @@
-// Answers usage requests on the leader, for clients and the autoscaler. See docs/inside/usage.md.
+// Answers usage requests on the leader, for clients and the autoscaler. See docs/inside/logs.md.
 import { getCodec } from "@swarmkit/proto";
 import type { GetUsageRequest, GetUsageResponse, Node } from "@swarmkit/proto/types";
 import { notLeading } from "../../../core/engine-exchange/refusals.ts";

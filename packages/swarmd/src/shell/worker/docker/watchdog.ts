@@ -1,4 +1,4 @@
-// A fenced task's watchdog process and its files. See docs/inside/watchdog.md.
+// A fenced task's watchdog process and its files. See docs/inside/fencing.md.
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { existsSync, readdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
