@@ -59,7 +59,7 @@ test.runIf(hasProgramsFor("lineages of backups", ["restic"]))(
     await production(`backup rm -f ${first}`);
     expect(await production("backup ls --all")).not.toContain(first);
 
-    const manual = readFileSync("docs/how-to/keep-backups.md", "utf8");
+    const manual = readFileSync("docs/how-to/back-up.md", "utf8");
     const [, script] = /## Keep a copy.*?```sh\n(.*?)```/s.exec(manual);
     const local = script.replaceAll("/srv", directory);
     await runOrThrow("sh", [

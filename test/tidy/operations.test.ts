@@ -12,7 +12,13 @@ const testPaths = [
 ];
 
 /** Every section of these pages needs a test, except for those in `exemptSections`. */
-const procedurePages = ["high-availability", "recover-quorum", "back-up", "restore", "certificates"];
+const procedurePages = [
+  "high-availability",
+  "recover-quorum",
+  "back-up",
+  "restore",
+  "certificates",
+];
 const exemptSections = [
   // Explanations without a procedure.
   "How many managers you need",

@@ -3,7 +3,7 @@ import type { CopyRecord } from "../records/volume-copies.ts";
 import { groupByEach } from "../swarm-state.ts";
 import { type CurrentCopy, listGivenUp, withRivals } from "./current-copies.ts";
 
-/** docs/how-to/storage.md explains each one. */
+/** docs/reference/volumes.md explains each one. */
 export type CopyStatus =
   | "current"
   | "per-node"

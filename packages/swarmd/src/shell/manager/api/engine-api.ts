@@ -40,7 +40,7 @@ export interface EngineCaller extends Origin {
 export interface EngineCall {
   readonly method: string;
   /**
-   * Includes the query, and the API version if needed. docs/how-to/inspect-containers.md lists the paths that nodes
+   * Includes the query, and the API version if needed. docs/reference/access.md lists the paths that nodes
    * allow.
    */
   readonly path: string;
