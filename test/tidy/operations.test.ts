@@ -34,8 +34,6 @@ const exemptSections = [
   "Replace a service's data",
   "Bring back a removed service or stack",
   "Recover from the loss of all hosts",
-  "Verify backups",
-  "Choose how long to keep backups",
 ];
 
 /** The test titles of each procedure, by the text of the link to its section. */
