@@ -10,11 +10,13 @@ const allPaths = listFiles();
 
 /** Limits count words, because lines can have any length. */
 const wordsMax: Readonly<Record<string, number>> = {
-  "README.md": 1500,
-  "ARCHITECTURE.md": 4000,
+  "README.md": 900,
+  "ARCHITECTURE.md": 2500,
   "CONTRIBUTING.md": 1500,
-  "CHANGELOG.md": Infinity,
+  "CHANGELOG.md": 2000,
 };
+/** Splitting a page must not be a way around its limit. */
+const directoryWordsMax = { "docs/how-to/": 35_000, "docs/inside/": 32_000 };
 const pageWordsMax = 3000;
 const checklistWordsMax = 600;
 /** The length of these pages depends on the number of commands and flags, so they have no limit. */
@@ -97,12 +99,16 @@ function findUnlinked(pages: readonly SourceFile[]): readonly string[] {
     .map(({ path }) => `${path}: no other page links to it`);
 }
 
+function countWords(text: string): number {
+  return text.trim().split(/\s+/).length;
+}
+
 function findTooLong({ path, text }: SourceFile): readonly string[] {
   if (path.startsWith(generatedPages)) return [];
   const limit =
     wordsMax[path] ??
     (path.startsWith("docs/inside/checklists/") ? checklistWordsMax : pageWordsMax);
-  const words = text.trim().split(/\s+/).length;
+  const words = countWords(text);
   return words <= limit ? [] : [`${path}: ${words} words, at most ${limit}: say less, or split it`];
 }
 
@@ -169,12 +175,18 @@ test("no document is longer than its limit", () => {
   expect(documents.flatMap(findTooLong)).toEqual([]);
 });
 
+test.each(Object.entries(directoryWordsMax))("%s has at most %i words", (directory, limit) => {
+  const pages = documents.filter(({ path }) => path.startsWith(directory));
+  expect(pages).not.toEqual([]);
+  expect(countWords(pages.map(({ text }) => text).join("\n"))).toBeLessThanOrEqual(limit);
+});
+
 test("a page that is too long is detected", () => {
-  expect(findTooLong({ path: "README.md", text: "x ".repeat(1501) })).toHaveLength(1);
+  expect(findTooLong({ path: "README.md", text: "x ".repeat(901) })).toHaveLength(1);
   expect(findTooLong({ path: "docs/inside/checklists/x.md", text: "x ".repeat(601) })).toHaveLength(
     1,
   );
-  expect(findTooLong({ path: "README.md", text: "x ".repeat(1500) })).toEqual([]);
+  expect(findTooLong({ path: "README.md", text: "x ".repeat(900) })).toEqual([]);
 });
 
 test("the standard project documents exist", () => {

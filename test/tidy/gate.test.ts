@@ -104,7 +104,7 @@ test("every feature in the README names a swarm test of the gate", () => {
   const [, list] = /^## Features\n\n((?:- .*\n)+)/m.exec(readText("README.md"));
   const [, table] = /^\| Feature \|.*\n.*\n((?:\|.*\n)+)/m.exec(readText("test/README.md"));
   const rows = table.match(/.+/g).map((row) => row.split("|").map((cell) => cell.trim()));
-  const features = list.match(/(?<=^- ).+/gm);
+  const features = list.match(/(?<=^- \[).+/gm);
   expect(
     features.map((text) => rows.find(([, start]) => text.startsWith(start))?.[1] ?? text),
   ).toEqual(rows.map(([, start]) => start));

@@ -1,5 +1,5 @@
-// docs/reference/policies.md lists every policy, and docs/how-to/upgrade.md every leader feature. Run vitest with -u to
-// regenerate their tables.
+// docs/reference/policies.md lists every policy, and docs/reference/mixed-versions.md every leader feature. Run vitest
+// with -u to regenerate their tables.
 import { globSync } from "node:fs";
 import { expect, test } from "vitest";
 import { featureTable } from "../../packages/spec/src/features/index.ts";
@@ -47,8 +47,8 @@ test("docs/reference/policies.md has all policies", async () => {
   await expect(byHand + sections.join("")).toMatchFileSnapshot(`../../${page}`);
 });
 
-test("docs/how-to/upgrade.md has all leader features", async () => {
-  const upgrade = "docs/how-to/upgrade.md";
+test("docs/reference/mixed-versions.md has all leader features", async () => {
+  const path = "docs/reference/mixed-versions.md";
   const verdicts = { warn: "Allowed", consent: "Needs consent", refuse: "Refused" };
   const toCell = (text: string) =>
     text.replace(/^./, (it) => it.toUpperCase()).replace(/--[\w-]+/g, "`$&`");
@@ -62,8 +62,8 @@ test("docs/how-to/upgrade.md has all leader features", async () => {
     ];
     return `| ${cells.map(toCell).join(" | ")} |\n`;
   });
-  const [before, after] = readText(upgrade).split(/(?<=\| Promotion \|\n.*\n)(?:\|.*\n)+/);
-  await expect(before + rows.join("") + after).toMatchFileSnapshot(`../../${upgrade}`);
+  const [before, after] = readText(path).split(/(?<=\| Promotion \|\n.*\n)(?:\|.*\n)+/);
+  await expect(before + rows.join("") + after).toMatchFileSnapshot(`../../${path}`);
 });
 
 test("only the label table spells out the project's label prefix", () => {
