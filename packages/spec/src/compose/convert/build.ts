@@ -6,6 +6,7 @@ import type { ComposeProject } from "../model/file.ts";
 import type { ComposeService } from "../model/service.ts";
 import { placeOf } from "../shape/origin.ts";
 import { isAbsolute, joinPath } from "../source/paths.ts";
+import * as restrictions from "./restrictions.ts";
 import type { ServiceReport } from "./service-report.ts";
 import type { ServiceInput, StackBuild } from "./types.ts";
 
@@ -42,11 +43,7 @@ export function convertBuild(input: ServiceInput, report: ServiceReport): StackB
   if (build === undefined || !isBuilt(service, buildsAll)) return undefined;
   const { context = input.folder, dockerfile, dockerfile_inline: inline, platforms = [] } = build;
   if (platforms.length > 1) {
-    const why = "a pushed image has one platform, so only that of the nodes is built";
-    report.warn("build.platforms", "is only partly applied", [
-      why,
-      "list one platform, or push the image to a registry and deploy it without building",
-    ]);
+    report.warn("build.platforms", "is only partly applied", restrictions.severalPlatforms.reason);
   }
   const image = imageOf(project, key);
   const isLocal = dockerfile !== undefined && isAbsolute(context);

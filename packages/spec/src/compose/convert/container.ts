@@ -18,6 +18,7 @@ import type { ConvertedMounts } from "./mounts.ts";
 import { toSwarmName, trimName, withStackLabel } from "./names.ts";
 import { convertCapabilities, convertPrivileges } from "./privileges.ts";
 import { findPidsLimit } from "./resources.ts";
+import * as restrictions from "./restrictions.ts";
 import type { ServiceReport } from "./service-report.ts";
 import type { ServiceInput } from "./types.ts";
 
@@ -88,8 +89,7 @@ function convertCommand(
 ): Pick<DeepPartial<ContainerSpec>, "command" | "args"> {
   const clears = entrypoint?.length === 0;
   if (command?.length === 0 && (entrypoint ?? null) === null) {
-    const why = "an empty command is treated as unset, so the image's command would run";
-    report.cannot("command", [why, "also set entrypoint, which clears the image's command"]);
+    report.cannot("command", restrictions.emptyCommand.reason);
   }
   return { command: clears ? [""] : (entrypoint ?? []), args: command ?? [] };
 }

@@ -15,6 +15,7 @@ import { toPolicyLabel } from "../../policies/policy.ts";
 import type { DeviceRequest } from "../model/devices.ts";
 import type { ComposeService } from "../model/service.ts";
 import { countDevices, listDeviceRequests } from "./resources.ts";
+import * as restrictions from "./restrictions.ts";
 import type { ServiceReport } from "./service-report.ts";
 
 /** Each key, with the values that describe what a container gets anyway. */
@@ -38,10 +39,7 @@ export function convertHostAccess(service: ComposeService, report: ServiceReport
     if (text === "" || defaults.some((word) => word === text)) continue;
     const mode = policy.type.parse(text);
     if (mode.ok) Object.assign(labels, toPolicyLabel(policy, mode.value));
-    else {
-      const why = `"${text}" is not supported: a task can share a namespace only with its host`;
-      report.cannot(key, [why, "remove it, or use host"]);
-    }
+    else report.cannot(key, restrictions.sharedNamespace.reason(text));
   }
   return labels;
 }

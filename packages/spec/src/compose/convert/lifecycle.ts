@@ -13,6 +13,7 @@ import { formatShellLine } from "../../parse/shell-line.ts";
 import { preDeployPolicy, preDeployTimeoutPolicy } from "../../policies/release-policies.ts";
 import type { ComposeRollout } from "../model/deploy.ts";
 import type { ComposeService } from "../model/service.ts";
+import * as restrictions from "./restrictions.ts";
 import type { ServiceReport } from "./service-report.ts";
 
 /** Converts a duration string from the Compose model. */
@@ -51,8 +52,7 @@ export function convertRestart(
   const policy = deploy?.restart_policy;
   if (policy === undefined) return convertOldRestart(restart);
   if (restart !== undefined) {
-    const why = "deploy.restart_policy takes precedence";
-    report.warn("restart", "is ignored", [why, "remove one of the two"]);
+    report.warn("restart", "is ignored", restrictions.twoRestartPolicies.reason);
   }
   const { condition = "any", delay, max_attempts = 0, window } = policy;
   return {

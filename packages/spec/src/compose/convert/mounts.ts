@@ -9,6 +9,7 @@ import { placeOf, writtenAs } from "../shape/origin.ts";
 import { isWindowsPath } from "../source/paths.ts";
 import type { Place } from "../source/place.ts";
 import { withStackLabel } from "./names.ts";
+import * as restrictions from "./restrictions.ts";
 import type { Reason, ServiceReport } from "./service-report.ts";
 import type { BindSource, ServiceInput } from "./types.ts";
 import { isClusterVolume } from "./volumes.ts";
@@ -70,10 +71,9 @@ function findUnsupportedReason({
   target,
   ...options
 }: ComposeMount): Reason | undefined {
-  if (type === "image")
-    return ["swarm tasks do not support image mounts", "copy the files into your own image"];
+  if (type === "image") return restrictions.imageMount.reason;
   if (type === "npipe" || isWindowsPath(source) || isWindowsPath(target)) {
-    return ["it is a Windows path", "use a Linux path on the nodes"];
+    return restrictions.windowsPath.reason;
   }
   if (type === "cluster" && source === "") return ["the volume name is missing", "add source"];
   const other = (["bind", "volume", "tmpfs"] as const).find(

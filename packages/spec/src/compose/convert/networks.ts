@@ -9,8 +9,10 @@ import type { ComposeService } from "../model/service.ts";
 import { placeOf } from "../shape/origin.ts";
 import type { Problems } from "../source/problems.ts";
 import { findMainKey, toSwarmName, withStackLabel } from "./names.ts";
+import * as restrictions from "./restrictions.ts";
 import type { ServiceReport } from "./service-report.ts";
 import type { ServiceInput, StackNetwork } from "./types.ts";
+import { unsupportedAttachmentKeys } from "./unsupported.ts";
 
 /** Docker Engine's predefined networks, which have no service discovery. */
 const nodeNetworks: ReadonlySet<string> = new Set(["host", "bridge", "none", "default", "nat"]);
@@ -38,17 +40,19 @@ export function convertNetworks(
       });
     const spec = isExternal ? undefined : toNetworkSpec(network, project.name, report);
     if (!isExternal && network.driver === "bridge") {
+      const [why, remedy] = restrictions.bridgeDriver.reason;
       problems.warn(placeOf(network, "driver") ?? place, {
         what: `networks.${key} is created as an overlay network`,
-        why: "a bridge network is local to one node, so services on different nodes could not reach each other",
-        remedy: "remove driver",
+        why,
+        remedy,
       });
     }
     if (isOverlay(network) && network.driver_opts?.has(bridgeNameOption)) {
+      const [why, remedy] = restrictions.bridgeName.reason;
       problems.warn(placeOf(network, "driver_opts") ?? place, {
         what: `networks.${key}.driver_opts: ${bridgeNameOption} is ignored`,
-        why: "an overlay network has no bridge on the host",
-        remedy: "remove it, and change any firewall rules that name the interface",
+        why,
+        remedy,
       });
     }
     return [{ key, name: toSwarmName(network.name ?? key), spec, place }];
@@ -78,15 +82,11 @@ function toNetworkSpec(
   if (isOverlay(network)) options.delete(bridgeNameOption);
   for (const option of options.keys()) {
     if (!isOverlay(network) || !option.startsWith("com.docker.network.bridge.")) continue;
-    report(
-      "driver_opts",
-      `${option} is a bridge option, but this is an overlay network`,
-      "remove it",
-    );
+    report("driver_opts", ...restrictions.bridgeOption.reason(option));
     options.delete(option);
   }
   if (!enable_ipv4) options.set(ipv4Option, "false");
-  if (ipam?.options !== undefined) report("ipam", "IPAM options are not supported", "remove them");
+  if (ipam?.options !== undefined) report("ipam", ...restrictions.ipamOptions.reason);
   const pools = ipam?.config ?? [];
   return {
     annotations: { name: toSwarmName(name), labels: withStackLabel(stack, labels) },
@@ -139,9 +139,7 @@ export function convertAttachments(
   if (network_mode === "none") return [];
   if (findMainKey(project, key) !== key) return [];
   if (network_mode !== undefined && nodeNetwork === undefined) {
-    const why = `"${network_mode}" is not supported: a container can share a network namespace only with an active service of its stack`;
-    const remedy = "use service:NAME, or put both on one network and connect by name";
-    report.cannot("network_mode", [why, remedy]);
+    report.cannot("network_mode", restrictions.foreignNetworkMode.reason(network_mode));
     return [];
   }
   if (nodeNetwork !== undefined) return [{ target: nodeNetwork }];
@@ -175,10 +173,9 @@ function reportAttachment(
   report: ServiceReport,
   name: string,
 ): void {
-  for (const key of ["mac_address", "interface_name", "gw_priority", "link_local_ips"] as const) {
-    if (attachment[key] === undefined) continue;
-    const why = "the swarm assigns each task's network settings automatically";
-    report.cannot(`networks.${name}.${key}`, [why, "remove it"], placeOf(attachment, key));
+  for (const [key, reason] of Object.entries(unsupportedAttachmentKeys)) {
+    if (attachment[key as keyof ComposeAttachment] === undefined) continue;
+    report.cannot(`networks.${name}.${key}`, reason, placeOf(attachment, key));
   }
 }
 

@@ -5,6 +5,7 @@ import { joinParts } from "../../pods/stack-parts.ts";
 import type { ComposeProject } from "../model/file.ts";
 import type { Problems } from "../source/problems.ts";
 import { findMainKey, toServiceName } from "./names.ts";
+import * as restrictions from "./restrictions.ts";
 import { ServiceReport } from "./service-report.ts";
 import { mergeSidecar } from "./sidecar-settings.ts";
 import { convertSteps, type PodSource } from "./steps.ts";
@@ -113,8 +114,7 @@ function convertVolumesFrom({ report, written }: PodSource, group: Group): reado
   const isInPod = (text: string): boolean =>
     group.some(({ converted }) => converted.key === text.replace(/:r[ow]$/, ""));
   if (!sources.every(isInPod)) {
-    const why = "the other service's containers may run on a different node";
-    report.cannot("volumes_from", [why, "mount the volume in both services"]);
+    report.cannot("volumes_from", restrictions.foreignVolumes.reason);
   }
   return sources.filter(isInPod).map((text) => text.replace(/:rw$/, ""));
 }

@@ -6,6 +6,7 @@ import { toPolicyLabel } from "../../policies/policy.ts";
 import type { ComposePort } from "../model/ports.ts";
 import type { ComposeService } from "../model/service.ts";
 import { placeOf } from "../shape/origin.ts";
+import * as restrictions from "./restrictions.ts";
 import type { ServiceReport } from "./service-report.ts";
 
 const protocols = { tcp: "TCP", udp: "UDP", sctp: "SCTP" } as const;
@@ -52,11 +53,11 @@ function findUsable(
 ): readonly ComposePort[] {
   if (nodeNetwork !== undefined && nodeNetwork !== "bridge") {
     if (ports.length === 0) return [];
-    const why =
+    const reason =
       nodeNetwork === "none"
-        ? "the containers have no network, so nothing can reach their ports"
-        : "the containers use the node's network, so their ports are already open there";
-    report.warn("ports", "is ignored", [why, "remove it"]);
+        ? restrictions.portsWithoutNetwork.reason
+        : restrictions.portsOnHostNetwork.reason;
+    report.warn("ports", "is ignored", reason);
     return [];
   }
   return ports.filter((port, index) => {
@@ -78,19 +79,10 @@ function findUnsupportedReason({
     !["0.0.0.0", "::"].includes(host_ip) &&
     !isLoopbackAddress(host_ip)
   ) {
-    const why = `the port would be published on every address of the nodes, not only on ${host_ip}`;
-    const inside =
-      "remove the port, since services do not need published ports to reach each other";
-    return [
-      why,
-      `${inside}; for external clients, remove the address, use mode: host and restrict access with a firewall`,
-    ];
+    return restrictions.hostAddress.reason(host_ip);
   }
   if (published?.includes("-") === true && mode !== undefined) {
-    return [
-      "a swarm cannot pick a port from a range",
-      "specify one port, or omit it to get a free port",
-    ];
+    return restrictions.portRange.reason;
   }
   return undefined;
 }

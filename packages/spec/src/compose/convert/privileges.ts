@@ -9,6 +9,7 @@ import { parseCapability } from "../../parse/index.ts";
 import type { ComposeService } from "../model/service.ts";
 import { placeOf } from "../shape/origin.ts";
 import { resolvePath } from "../source/paths.ts";
+import * as restrictions from "./restrictions.ts";
 import type { ServiceReport } from "./service-report.ts";
 
 const contexts = ["user", "role", "type", "level"] as const;
@@ -31,9 +32,8 @@ export function convertPrivileges(
     } else if (key === "apparmor" && value === "unconfined") {
       privileges = { ...privileges, apparmor: { mode: "DISABLED" } };
     } else {
-      const why = `"${option}" is not supported for swarm tasks`;
       const place = placeOf(security_opt, index);
-      report.cannot("security_opt", [why, "remove it, or configure it on the nodes"], place);
+      report.cannot("security_opt", restrictions.securityOption.reason(option), place);
     }
   }
   return { ...privileges, ...(selinux === undefined ? {} : { selinuxContext: selinux }) };

@@ -30,6 +30,7 @@ import { convertAttachments, nodeNetworkOf } from "./networks.ts";
 import { convertPorts } from "./ports.ts";
 import { findSeccompPath } from "./privileges.ts";
 import { convertResources } from "./resources.ts";
+import * as restrictions from "./restrictions.ts";
 import { ServiceReport } from "./service-report.ts";
 import type { ServiceInput, StackDependency, StackService } from "./types.ts";
 import { reportUnsupported } from "./unsupported.ts";
@@ -144,12 +145,7 @@ function checkImage(
 ): boolean {
   // A pull policy says that the image is meant to come from elsewhere.
   if (service.build !== undefined && !isBuilt(service, buildsAll) && !service.pull_policy) {
-    const remedy =
-      "use --build to build it and push it to the swarm, or set pull_policy: missing and push it to a registry: docker compose build --push";
-    report.warn("build", "is ignored", [
-      "the service names an image, which the nodes pull",
-      remedy,
-    ]);
+    report.warn("build", "is ignored", restrictions.buildWithImage.reason);
   }
   return imageOf(project, key) !== "";
 }
@@ -206,11 +202,7 @@ function convertPlacement(
   const { constraints = [], preferences = [], max_replicas_per_node = 0 } = deploy?.placement ?? {};
   const [os = "", architecture = "", variant] = (platform ?? "").split("/");
   if (variant !== undefined) {
-    const why = `nodes do not report their CPU variant, so ${variant} is ignored`;
-    report.warn("platform", "is only partly applied", [
-      why,
-      "remove the variant; a constraint on a node label can take its place",
-    ]);
+    report.warn("platform", "is only partly applied", restrictions.cpuVariant.reason(variant));
   }
   return {
     constraints,

@@ -10,6 +10,7 @@ import type { ComposeService } from "../model/service.ts";
 import { placeOf } from "../shape/origin.ts";
 import { convertEnvironment } from "./container.ts";
 import { toServiceName, withStackLabel } from "./names.ts";
+import * as restrictions from "./restrictions.ts";
 import type { ServiceReport } from "./service-report.ts";
 import type { StackPart, StackService } from "./types.ts";
 
@@ -79,8 +80,7 @@ function checkHook(hook: ComposeHook, path: string, isInit: boolean, report: Ser
     report.refuse(path, ["it has no command", "add one"]);
   for (const key of isInit ? [] : (["image", "per_replica"] as const)) {
     if (hook[key] === undefined) continue;
-    const why = "the command runs inside each of the service's containers";
-    report.refuse(`${path}.${key}`, [why, "remove it, or use pre_start"], placeOf(hook, key));
+    report.refuse(`${path}.${key}`, restrictions.initOnly.reason, placeOf(hook, key));
   }
 }
 

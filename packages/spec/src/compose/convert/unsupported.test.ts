@@ -41,3 +41,14 @@ test.each([
 ])("%s is accepted because it has no effect", (line) => {
   expect(convertService(line).messages).toEqual([]);
 });
+
+test.each([
+  ["ports: [{target: 80, #}]", "app_protocol: http"],
+  ["networks: {default: {#}}", "priority: 5"],
+  ["gpus: [{count: 1, #}]", "options: {a: b}"],
+  ["volumes: [{type: bind, source: /a, target: /a, bind: {#}}]", "selinux: z"],
+])("in %s, %s changes nothing", (template, setting) => {
+  const { spec, messages } = convertService(template.replace("#", setting));
+  expect(messages).toEqual([]);
+  expect(spec).toEqual(convertService(template.replace("#", "")).spec);
+});

@@ -1,4 +1,6 @@
 // Compose keys that a swarm does not support, each with a reason and an alternative.
+
+import type { ComposeAttachment } from "../model/networks.ts";
 import type { ComposeService } from "../model/service.ts";
 import type { Reason, ServiceReport } from "./service-report.ts";
 
@@ -7,7 +9,7 @@ const leaveOut = "remove it";
 
 type Keys = keyof ComposeService;
 
-const reasons: { readonly [Key in Keys]?: Reason } = {
+export const unsupportedServiceKeys: { readonly [Key in Keys]?: Reason } = {
   annotations: [noField, "use labels"],
   blkio_config: [noField, leaveOut],
   cgroup_parent: [noField, leaveOut],
@@ -43,8 +45,17 @@ const reasons: { readonly [Key in Keys]?: Reason } = {
   ],
 };
 
+const assigned: Reason = ["the swarm assigns each task's network settings automatically", leaveOut];
+
+export const unsupportedAttachmentKeys: { readonly [Key in keyof ComposeAttachment]?: Reason } = {
+  mac_address: assigned,
+  interface_name: assigned,
+  gw_priority: assigned,
+  link_local_ips: assigned,
+};
+
 export function reportUnsupported(service: ComposeService, report: ServiceReport): void {
-  for (const [key, reason] of Object.entries(reasons)) {
+  for (const [key, reason] of Object.entries(unsupportedServiceKeys)) {
     if (isSaid(service[key as Keys])) report.cannot(key, reason);
   }
 }

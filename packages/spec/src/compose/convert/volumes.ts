@@ -9,7 +9,7 @@ import type { Problems } from "../source/problems.ts";
 import { withStackLabel } from "./names.ts";
 import type { StackVolume } from "./types.ts";
 
-const clusterSpec = "x-cluster-spec";
+export const clusterSpec = "x-cluster-spec";
 
 function clusterSpecOf(volume: ComposeVolume): Raw | undefined {
   return (volume as { readonly [clusterSpec]?: Raw })[clusterSpec];

@@ -3,7 +3,7 @@ import { type Pairs, pairs, variables } from "../shape/dictionary.ts";
 import { textOrTexts, texts } from "../shape/list.ts";
 import { record } from "../shape/record.ts";
 import { bytes, text, truth } from "../shape/scalars.ts";
-import type { Shape } from "../shape/shape.ts";
+import { type Shape, withUnused } from "../shape/shape.ts";
 import { pathOrAddress } from "./common.ts";
 import { type FileReference, fileReferences } from "./file-references.ts";
 import { extraHosts } from "./hosts.ts";
@@ -58,7 +58,11 @@ export const build: Shape<ComposeBuild> = record<ComposeBuild>(
     isolation: text,
     network: text,
     target: text,
-    secrets: fileReferences("/run/secrets"),
+    secrets: withUnused(
+      fileReferences("/run/secrets"),
+      ["uid", "gid", "mode"],
+      "the Dockerfile sets this where it mounts the secret",
+    ),
     shm_size: bytes,
     tags: textOrTexts,
     ulimits,

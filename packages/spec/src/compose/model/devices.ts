@@ -4,7 +4,7 @@ import { type Pairs, pairs } from "../shape/dictionary.ts";
 import { list, uniqueTexts } from "../shape/list.ts";
 import { record } from "../shape/record.ts";
 import { text } from "../shape/scalars.ts";
-import { type Shape, scalar, takeLater } from "../shape/shape.ts";
+import { type Shape, scalar, takeLater, unused } from "../shape/shape.ts";
 
 export interface DeviceRequest {
   readonly capabilities?: readonly string[];
@@ -28,7 +28,7 @@ const deviceRequest: Shape<DeviceRequest> = record<DeviceRequest>(
     driver: text,
     count: deviceCount,
     device_ids: uniqueTexts,
-    options: pairs,
+    options: unused(pairs, "devices are requested only by name or count"),
   },
   {
     finish: (request) =>
@@ -42,6 +42,7 @@ export const deviceRequests: Shape<readonly DeviceRequest[]> = list(deviceReques
 
 /** `all`, or a list of device requests. */
 export const gpus: Shape<readonly DeviceRequest[]> = {
+  fields: deviceRequest.fields,
   merge: takeLater,
   read: (tree, reading) =>
     tree.kind === "text" && tree.text.toLowerCase() === "all"

@@ -4,7 +4,7 @@ import { list, textOrTexts } from "../shape/list.ts";
 import { lastOfAnything, type Raw } from "../shape/raw.ts";
 import { record } from "../shape/record.ts";
 import { text, truth } from "../shape/scalars.ts";
-import { type Shape, takeLater } from "../shape/shape.ts";
+import { type Shape, takeLater, unused } from "../shape/shape.ts";
 import { type ComposeNetwork, network } from "./networks.ts";
 import { type ComposeService, service } from "./service.ts";
 import { type ComposeData, type ComposeVolume, config, secret, volume } from "./storage.ts";
@@ -51,14 +51,14 @@ const names = /^[a-zA-Z0-9._-]+$/;
 export const file: Shape<ComposeFile> = record<ComposeFile>(
   {
     name: text,
-    version: text,
+    version: unused(text, "the key is obsolete"),
     include: { ...list(include), merge: takeLater },
     services: dictionary(service, { names }),
     networks: dictionary(network, { names, nothing: {} }),
     volumes: dictionary(volume, { names, nothing: {} }),
     secrets: dictionary(secret, { names }),
     configs: dictionary(config, { names }),
-    models: dictionary(lastOfAnything, { names }),
+    models: unused(dictionary(lastOfAnything, { names }), "a swarm does not run models"),
     "x-upload-binds": truth,
   },
   {

@@ -12,7 +12,7 @@ const fields: Shape<ComposeLogging> = record<ComposeLogging>({ driver: text, opt
 
 /** When a later file changes the driver, the earlier driver's options are dropped. */
 export const logging: Shape<ComposeLogging> = {
-  read: fields.read,
+  ...fields,
   merge: (earlier, later) => {
     const isOther =
       earlier.driver !== undefined && later.driver !== undefined && earlier.driver !== later.driver;

@@ -3,7 +3,7 @@ import { dictionary, type Pairs, pairs } from "../shape/dictionary.ts";
 import { list, uniqueTexts } from "../shape/list.ts";
 import { record } from "../shape/record.ts";
 import { integer, text, truth } from "../shape/scalars.ts";
-import type { Shape } from "../shape/shape.ts";
+import { type Shape, unused } from "../shape/shape.ts";
 import { type External, external, finishExternal } from "./external.ts";
 
 export interface ComposeNetwork {
@@ -82,7 +82,7 @@ const attachment: Shape<ComposeAttachment> = record<ComposeAttachment>({
   ipv6_address: text,
   link_local_ips: uniqueTexts,
   mac_address: text,
-  priority: integer,
+  priority: unused(integer, "networks are attached in the order of their names"),
 });
 
 /** Null means an attachment with default settings. */

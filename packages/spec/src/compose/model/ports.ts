@@ -11,7 +11,7 @@ import {
 import { listOf } from "../shape/list.ts";
 import { record } from "../shape/record.ts";
 import { choice, text } from "../shape/scalars.ts";
-import { type Reading, type Shape, scalar, take } from "../shape/shape.ts";
+import { type Reading, type Shape, scalar, take, unused } from "../shape/shape.ts";
 import type { Tree } from "../source/tree.ts";
 
 export interface ComposePort {
@@ -59,7 +59,7 @@ const longPort: Shape<ComposePort> = record<ComposePort>(
     target,
     published,
     protocol: choice(...protocols),
-    app_protocol: text,
+    app_protocol: unused(text, "it only describes the port"),
   },
   {
     required: ["target"],
@@ -67,10 +67,13 @@ const longPort: Shape<ComposePort> = record<ComposePort>(
   },
 );
 
-export const ports: Shape<readonly ComposePort[]> = listOf(readPorts, {
-  keyOf: ({ host_ip = "0.0.0.0", published: open = "", target: inside, protocol }) =>
-    `${host_ip} ${open} ${inside} ${protocol}`,
-});
+export const ports: Shape<readonly ComposePort[]> = {
+  ...listOf(readPorts, {
+    keyOf: ({ host_ip = "0.0.0.0", published: open = "", target: inside, protocol }) =>
+      `${host_ip} ${open} ${inside} ${protocol}`,
+  }),
+  fields: longPort.fields,
+};
 
 function readPorts(tree: Tree, reading: Reading): readonly ComposePort[] | undefined {
   if (tree.kind === "text") return take(tree, reading, parseShort(tree.text));

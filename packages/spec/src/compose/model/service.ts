@@ -17,7 +17,7 @@ import {
   text,
   truth,
 } from "../shape/scalars.ts";
-import { type Shape, scalar } from "../shape/shape.ts";
+import { type Shape, scalar, unused } from "../shape/shape.ts";
 import { build, type ComposeBuild } from "./build.ts";
 import { type Command, command } from "./command.ts";
 import { type ComposeDependency, dependencies } from "./dependencies.ts";
@@ -193,9 +193,9 @@ export const service: Shape<ComposeService> = record<ComposeService>(
   {
     profiles: list(profile, { keyOf: (name) => name }),
     annotations: pairs,
-    attach: truth,
+    attach: unused(truth, "a deployment does not follow logs"),
     build,
-    develop,
+    develop: unused(develop, "it applies only to docker compose watch"),
     blkio_config: blkio,
     cap_add: uniqueTexts,
     cap_drop: uniqueTexts,
@@ -227,7 +227,10 @@ export const service: Shape<ComposeService> = record<ComposeService>(
     provider,
     environment: variables,
     env_file: envFiles,
-    expose: list(exposed, { keyOf: (port) => port }),
+    expose: unused(
+      list(exposed, { keyOf: (port) => port }),
+      "services on one network reach all of each other's ports",
+    ),
     extends: extending,
     external_links: texts,
     extra_hosts: extraHosts,

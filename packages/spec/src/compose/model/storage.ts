@@ -3,7 +3,7 @@ import { type Pairs, pairs } from "../shape/dictionary.ts";
 import { withWritten } from "../shape/origin.ts";
 import { record } from "../shape/record.ts";
 import { text } from "../shape/scalars.ts";
-import type { Reading, Shape } from "../shape/shape.ts";
+import { type Reading, type Shape, withUnused } from "../shape/shape.ts";
 import { resolveMountSource } from "../source/paths.ts";
 import type { Tree } from "../source/tree.ts";
 import { path } from "./common.ts";
@@ -75,7 +75,11 @@ const data: Shape<ComposeData> = record<ComposeData>(
 );
 
 export const secret: Shape<ComposeData> = data;
-export const config: Shape<ComposeData> = data;
+export const config: Shape<ComposeData> = withUnused(
+  data,
+  ["driver", "driver_opts"],
+  "only secrets have drivers",
+);
 
 function finishData(value: ComposeData, tree: Tree, reading: Reading): ComposeData | undefined {
   const sources = ["file", "environment", "content", "driver"].filter((key) => key in value);

@@ -18,6 +18,7 @@ const both: Shape<{ readonly soft: number; readonly hard: number }> = record(
 );
 
 export const ulimits: Shape<ReadonlyMap<string, Ulimit>> = dictionary<Ulimit>({
+  fields: both.fields,
   merge: takeLater,
   read: (tree, reading) => (tree.kind === "text" ? limit : both).read(tree, reading),
 });

@@ -19,6 +19,7 @@ export function dictionary<T>(
   rules: DictionaryRules<T> = {},
 ): Shape<ReadonlyMap<string, T>> {
   return {
+    fields: shape.fields,
     read: (tree, reading) => {
       const { listed } = rules;
       if (tree.kind === "list" && listed !== undefined)

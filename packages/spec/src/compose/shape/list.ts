@@ -37,10 +37,11 @@ export function listOf<T>(
 }
 
 export function list<T>(shape: Shape<T>, rules: ListRules<T> = {}): Shape<readonly T[]> {
-  const items = listOf<T>((tree, reading) => {
+  const plain = listOf<T>((tree, reading) => {
     const value = shape.read(tree, reading);
     return value === undefined ? undefined : [value];
   }, rules);
+  const items = { ...plain, fields: shape.fields };
   const { keyOf, mergesEqual } = rules;
   if (keyOf === undefined || mergesEqual !== true) return items;
   return {

@@ -29,6 +29,7 @@ type AnyFields = Readonly<Record<string, Shape<unknown>>>;
 export function record<T extends object>(fields: Fields<T>, rules: RecordRules<T> = {}): Shape<T> {
   const shapes = fields as unknown as AnyFields;
   return {
+    fields: shapes,
     read: (tree, reading) => {
       if (tree.kind === "text" && rules.short !== undefined) return rules.short(tree, reading);
       if (tree.kind !== "mapping") return refuseKind(tree, reading, "a mapping: KEY: VALUE");

@@ -28,6 +28,24 @@ export interface Shape<T> {
   merge(earlier: T, later: T): T;
   /** Whether a null value is meaningful. Otherwise the key is treated as absent. */
   readonly takesNothing?: boolean;
+  /** The fixed keys of the mapping, or of each item of the collection. The manual's list of keys is generated from them. */
+  readonly fields?: Readonly<Record<string, Shape<unknown>>> | undefined;
+  /** Why a deployment does not read the value. */
+  readonly unusedReason?: string;
+}
+
+/** Marks a key that is validated and printed, but has no effect on a deployment and causes no warning. */
+export function unused<T>(shape: Shape<T>, unusedReason: string): Shape<T> {
+  return { ...shape, unusedReason };
+}
+
+/** Like `unused`, for some keys of a mapping whose shape is shared with a section that does use them. */
+export function withUnused<T>(shape: Shape<T>, keys: readonly string[], reason: string): Shape<T> {
+  const fields = Object.entries(shape.fields ?? {}).map(([key, field]) => [
+    key,
+    keys.includes(key) ? unused(field, reason) : field,
+  ]);
+  return { ...shape, fields: Object.fromEntries(fields) };
 }
 
 export function below(reading: Reading, key: string | number): Reading {
