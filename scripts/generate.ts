@@ -1,5 +1,6 @@
 // Writes the generated files: packages/proto/gen from the .proto files, docs/reference/cli from the command
-// definitions, and docs/reference/problems from the detectors and the admission rules.
+// definitions, docs/reference/problems from the detectors and the admission rules, and docs/reference/compose-keys.md
+// from the Compose loader and converter.
 // With --check, it writes nothing and exits with 1 if a generated file is out of date.
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
@@ -30,14 +31,20 @@ update("docs/reference/problems", {
   "README.md": makeProblemReference(),
   "rules.md": makeRuleReference(),
 });
+const { makeComposeKeyReference } = await import("./generate/compose-keys.ts");
+update("docs/reference", { "compose-keys.md": makeComposeKeyReference() }, { keepsOthers: true });
 
-/** Makes the directory contain exactly these files. With --check, it only reports the differences. */
-function update(directory: string, files: Readonly<Record<string, string>>): void {
+/** Writes these files, and by default removes the directory's other files. With --check, it only reports the differences. */
+function update(
+  directory: string,
+  files: Readonly<Record<string, string>>,
+  { keepsOthers = false } = {},
+): void {
   const path = join(root, directory);
   const existing = existsSync(path) ? readdirSync(path) : [];
   const read = (name: string): string | undefined =>
     existing.includes(name) ? readFileSync(join(path, name), "utf8") : undefined;
-  const names = new Set([...Object.keys(files), ...existing]);
+  const names = new Set([...Object.keys(files), ...(keepsOthers ? [] : existing)]);
   const stale = [...names].filter((name) => read(name) !== files[name]);
   if (stale.length === 0) return;
   if (isCheck) {
