@@ -44,6 +44,8 @@ export function convertMounts(
     }
     mounts.push(convertMount(mount, project));
     if (mount.type === "bind" && mount.source !== undefined) {
+      if (mount.bind?.selinux !== undefined)
+        report.warn("volumes", "has an ignored option", restrictions.selinuxLabel.reason, place);
       binds.push({
         path: mount.source,
         written,

@@ -177,6 +177,10 @@ function reportAttachment(
     if (attachment[key as keyof ComposeAttachment] === undefined) continue;
     report.cannot(`networks.${name}.${key}`, reason, placeOf(attachment, key));
   }
+  if (attachment.ipv4_address === undefined || attachment.ipv6_address === undefined) return;
+  const { reason } = restrictions.secondAddress;
+  const place = placeOf(attachment, "ipv6_address");
+  report.warn(`networks.${name}.ipv6_address`, "is ignored", reason, place);
 }
 
 function findNames(key: string, project: ComposeProject): readonly string[] {

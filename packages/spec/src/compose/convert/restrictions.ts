@@ -53,6 +53,22 @@ export const windowsPath: Restriction = {
   reason: ["it is a Windows path", "use a Linux path on the nodes"],
 };
 
+export const selinuxLabel: Restriction = {
+  keys: ["services.volumes.bind.selinux"],
+  effect: "warning",
+  reason: [
+    "services do not relabel bind mounts",
+    "remove z or Z, and on SELinux hosts, give the directory the type container_file_t",
+  ],
+};
+
+export const secondAddress: Restriction = {
+  keys: ["services.networks.ipv6_address"],
+  effect: "warning",
+  when: "beside `ipv4_address`",
+  reason: ["only the IPv4 address of a task can be fixed", "remove it"],
+};
+
 export const foreignVolumes: Restriction = {
   keys: ["services.volumes_from"],
   effect: "refused",

@@ -46,9 +46,18 @@ test.each([
   ["ports: [{target: 80, #}]", "app_protocol: http"],
   ["networks: {default: {#}}", "priority: 5"],
   ["gpus: [{count: 1, #}]", "options: {a: b}"],
-  ["volumes: [{type: bind, source: /a, target: /a, bind: {#}}]", "selinux: z"],
 ])("in %s, %s changes nothing", (template, setting) => {
   const { spec, messages } = convertService(template.replace("#", setting));
   expect(messages).toEqual([]);
+  expect(spec).toEqual(convertService(template.replace("#", "")).spec);
+});
+
+test.each([
+  ["volumes: [{type: bind, source: /a, target: /a, bind: {#}}]", "selinux: z"],
+  ["volumes: ['/a:/a:ro#']", ",Z"],
+  ["networks: {default: {ipv4_address: 10.0.0.5, #}}", "ipv6_address: 'fd00::5'"],
+])("in %s, %s is ignored with a warning", (template, setting) => {
+  const { spec, messages } = convertService(template.replace("#", setting));
+  expect(messages).toEqual([expect.stringMatching(/^warning: .* ignored/)]);
   expect(spec).toEqual(convertService(template.replace("#", "")).spec);
 });

@@ -12,7 +12,7 @@ import { list } from "../shape/list.ts";
 import { withWritten } from "../shape/origin.ts";
 import { record } from "../shape/record.ts";
 import { bytes, choice, text, truth } from "../shape/scalars.ts";
-import { type Reading, type Shape, take, unused } from "../shape/shape.ts";
+import { type Reading, type Shape, take } from "../shape/shape.ts";
 import { cleanPath, isInOtherHome, isWindowsPath, resolveMountSource } from "../source/paths.ts";
 import type { Tree } from "../source/tree.ts";
 import { modeNumber } from "./common.ts";
@@ -52,7 +52,7 @@ const longMount: Shape<ComposeMount> = record<ComposeMount>(
     read_only: truth,
     consistency: text,
     bind: record<BindOptions>({
-      selinux: unused(text, "services do not support z and Z, so label the directory manually"),
+      selinux: text,
       propagation: choice(...propagationModes),
       create_host_path: truth,
       recursive: choice("enabled", "disabled", "writable", "readonly"),
