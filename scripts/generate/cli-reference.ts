@@ -6,6 +6,7 @@ import {
   topLevelVerbs,
   type Verb,
 } from "../../packages/swarmctl/src/commands/command-tree.ts";
+import { formatExamples } from "../../packages/swarmctl/src/commands/program/help.ts";
 import { globalFlags } from "../../packages/swarmctl/src/operations/command/global-flags.ts";
 import { parseFlags } from "../../packages/swarmd/src/shell/node/flags.ts";
 import {
@@ -116,6 +117,7 @@ async function describeVerb(verb: Verb, parent: string): Promise<Blocks> {
     `\`\`\`\nUsage: ${usage}\n\`\`\``,
     ...describeAliases(verb, parent),
     ...choices,
+    ...(command.examples ? [`\`\`\`sh\n${formatExamples(command.examples)}\n\`\`\``] : []),
     ...tables,
   ];
 }

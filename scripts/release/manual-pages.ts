@@ -6,6 +6,7 @@ import {
   topLevelVerbs,
   type Verb,
 } from "../../packages/swarmctl/src/commands/command-tree.ts";
+import { formatExamples } from "../../packages/swarmctl/src/commands/program/help.ts";
 import type { AnyCommand } from "../../packages/swarmctl/src/operations/command/define-command.ts";
 import { globalFlags } from "../../packages/swarmctl/src/operations/command/global-flags.ts";
 import {
@@ -93,7 +94,10 @@ function beginPage(
 function describeCommand({ words, command }: NamedCommand): readonly string[] {
   const title = escapeText([words, ...formatArguments(command)].join(" "));
   const flags = listVisibleFlags(command.flags).flatMap(describeFlag);
-  return [`.SS "${title}"`, escapeText(`${command.summary}.`), ...flags];
+  const examples = command.examples
+    ? [".PP", ".nf", escapeText(formatExamples(command.examples)), ".fi"]
+    : [];
+  return [`.SS "${title}"`, escapeText(`${command.summary}.`), ...examples, ...flags];
 }
 
 function describeFlag({ syntax, summary }: DocumentedFlag): readonly string[] {

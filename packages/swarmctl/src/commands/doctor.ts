@@ -13,6 +13,7 @@ interface DoctorFlags extends ReportFlags {
 
 export const doctorCommand: AnyCommand = defineCommand<DoctorFlags>({
   summary: "Check this host for problems and suggest fixes",
+  examples: [["Run all checks, including those that need root", "sudo swarmctl doctor"]],
   flags: {
     ...reportFlags,
     quiet: {

@@ -31,6 +31,7 @@ interface Flags extends InventoryFlag, YesFlag {
 
 export const downCommand: AnyCommand = defineCommand<Flags>({
   summary: "Remove hosts from the swarm and uninstall swarmd",
+  examples: [["Remove a host from the swarm", "swarmctl down root@host-3"]],
   moreArguments: [{ name: "host", isVariadic: true }],
   flags: {
     ...inventoryFlag,

@@ -13,6 +13,13 @@ import { explainListen } from "./web.ts";
 
 export const portForwardCommand: AnyCommand = defineCommand<{ readonly address: string }>({
   summary: "Forward local TCP ports to a service or task",
+  examples: [
+    ["Reach a database at localhost:5432", "swarmctl port-forward shop_db 5432"],
+    [
+      "Forward local port 8080 to port 80 of the second replica",
+      "swarmctl port-forward web.2 8080:80",
+    ],
+  ],
   argument: { name: "service|task", completes: "service" },
   moreArguments: [{ name: "[local:]port", isVariadic: true }],
   flags: {

@@ -10,6 +10,10 @@ import { listProblems } from "../operations/list-problems.ts";
 
 export const statusCommand: AnyCommand = defineCommand<ReportFlags>({
   summary: "Show the swarm's health and problems; exit with 1 if it has any",
+  examples: [
+    ["Check whether anything needs attention", "swarmctl status"],
+    ["Print the result for a monitoring script", "swarmctl status --format json"],
+  ],
   flags: reportFlags,
   async run(context, { flags }) {
     const { client, widthMax } = context;

@@ -46,6 +46,14 @@ interface Flags extends RecoveryFlags, InventoryFlag {
 
 export const upCommand: AnyCommand = defineCommand<Flags>({
   summary: "Create a swarm locally or over SSH, add hosts, or change their settings",
+  examples: [
+    ["Make this host a swarm", "sudo swarmctl up --local"],
+    ["Create a swarm of three hosts over SSH", "swarmctl up root@host-1 root@host-2 root@host-3"],
+    [
+      "Upgrade those hosts to this release",
+      "swarmctl up root@host-1 root@host-2 root@host-3 --upgrade",
+    ],
+  ],
   moreArguments: [{ name: "host", isVariadic: true }],
   flags: {
     ...inventoryFlag,

@@ -24,6 +24,12 @@ interface Flags extends KitFlags {
 
 export const backupEnable: AnyCommand = defineCommand<Flags>({
   summary: "Start backing up to a restic repository, and write a recovery kit",
+  examples: [
+    [
+      "Back up to S3, using $AWS_ACCESS_KEY_ID and $AWS_SECRET_ACCESS_KEY",
+      "swarmctl backup enable s3:https://s3.example.com/shop",
+    ],
+  ],
   argument: { name: "location" },
   flags: {
     ...kitFlags,

@@ -52,6 +52,14 @@ interface Flags {
 
 export const backupRestore: AnyCommand = defineCommand<Flags>({
   summary: "Replace a service's data with a backup, or bring back a removed service or stack",
+  examples: [
+    [
+      "Restore into a new service, and leave the original unchanged",
+      "swarmctl backup restore shop_db --as drill",
+    ],
+    ["Replace a service's data with its latest backup", "swarmctl backup restore shop_db"],
+    ["Return to the data of two days ago", "swarmctl backup restore shop_db --at 2d"],
+  ],
   argument: { name: "service", completes: "service" },
   flags: {
     at: value(

@@ -4,6 +4,16 @@ import { type ContextFlags, contextFlags, readSwarmFlags } from "./context-flags
 
 export const contextCreate: AnyCommand = defineCommand<ContextFlags>({
   summary: "Create a context for connecting to a swarm",
+  examples: [
+    [
+      "Connect to a manager over SSH",
+      "swarmctl context create production --host ssh://root@host-1",
+    ],
+    [
+      "Connect with a credential from 'swarmctl user add'",
+      "swarmctl context create production --credential-file me.credential",
+    ],
+  ],
   argument: { name: "name" },
   flags: contextFlags,
   async run(context, { names: [name], flags }) {

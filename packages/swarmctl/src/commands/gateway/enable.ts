@@ -43,6 +43,12 @@ const port = { kind: "value", placeholder: "port", parse: parsePort } as const;
 
 export const gatewayEnable: AnyCommand = defineCommand<EnableFlags>({
   summary: "Run the gateway on the nodes, or change its settings",
+  examples: [
+    [
+      "Serve HTTPS with certificates from Let's Encrypt",
+      "swarmctl gateway enable --email ops@example.com",
+    ],
+  ],
   flags: {
     email: {
       ...text,

@@ -31,6 +31,10 @@ interface Flags extends DryRunFlags {
 
 export const nodeDrain: AnyCommand = defineCommand<Flags>({
   summary: "Move tasks off nodes and stop scheduling on them",
+  examples: [
+    ["Move tasks off a node before maintenance", "swarmctl node drain host-2 --wait"],
+    ["Also move the data of sticky volumes", "swarmctl node drain host-2 --move-volumes --wait"],
+  ],
   argument: { name: "node", completes: "node", isVariadic: true },
   flags: {
     ...policyFlags(nodePolicies),

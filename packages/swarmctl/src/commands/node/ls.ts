@@ -14,6 +14,10 @@ import { type AnyCommand, defineCommand } from "../../operations/command/define-
 
 export const nodeLs: AnyCommand = defineCommand<ListFlags & UsageFlags>({
   summary: "List nodes",
+  examples: [
+    ["List all nodes", "swarmctl node ls"],
+    ["List the managers", "swarmctl node ls --filter role=manager"],
+  ],
   flags: { ...listFlags(nodeKeys), ...usageFlags },
   async run(context, { flags }) {
     const [listed, ownNodeId] = await Promise.all([

@@ -21,6 +21,7 @@ import {
   topLevelVerbs,
   type Verb,
 } from "../command-tree.ts";
+import { formatExamples, formatMainHelp, formatNames } from "./help.ts";
 import { isNegative, readFlags } from "./read-flags.ts";
 import { explainCommanderError } from "./usage-errors.ts";
 
@@ -52,15 +53,6 @@ const summaryWidthMin = 20;
 
 const flagsOfAll: Readonly<Record<string, AnyFlag>> = globalFlags;
 
-const epilogue = `
-Get started:
-  sudo swarmctl up --local    Make this host a swarm
-  swarmctl stack deploy       Deploy the Compose file in this directory
-
-Exit codes: 0 success, 1 failure, 2 usage error, 3 not found,
-4 permission denied, 5 conflict, 6 unavailable, 7 service did not converge,
-8 rolled back, 9 timeout, 130 interrupted.`;
-
 const globalGroup = "Global options:";
 
 /** Parses the arguments after the program name. Throws CliError for an invalid command line. */
@@ -83,11 +75,10 @@ export async function readCommandLine(
       outputError: () => undefined,
     })
     .configureHelp({ subcommandTerm: describeWords, minWidthToWrap: summaryWidthMin })
-    .helpCommand("help [command]", "Show help for a command")
-    .addHelpText("after", epilogue);
+    .helpCommand("help [command]", "Show help for a command");
   setUp(program);
   addFlags(program, flagsOfAll, { group: globalGroup });
-  program.optionsGroup("Options:").version(versionText, "-v, --version", "print the version");
+  program.version(versionText, "-v, --version", "print the version");
   const found: CommandLine[] = [];
   // Only global flags can precede the verb.
   const path = withoutFlags(words, knownFlags([]));
@@ -96,6 +87,8 @@ export async function readCommandLine(
     { nouns, verbs: topLevelVerbs },
     path[0] === "help" ? path.slice(1) : path,
   );
+  // Subcommands inherit the configuration when they are added, so this applies only to the main help.
+  program.configureHelp({ ...program.configureHelp(), formatHelp: formatMainHelp });
   for (const [leaf, command] of leaves) {
     leaf.action(() => void found.push(toRun(leaf, command)));
   }
@@ -135,7 +128,7 @@ function describeWords(command: Command): string {
     const name = argument.variadic ? `${argument.name()}...` : argument.name();
     return argument.required ? `<${name}>` : `[${name}]`;
   });
-  return [[command.name(), ...command.aliases()].join("|"), ...words].join(" ");
+  return [formatNames(command), ...words].join(" ");
 }
 
 function pathOf(command: Command): string {
@@ -191,6 +184,11 @@ function addVerb(parent: Command, { name, aliases }: Verb, record: AnyCommand): 
   for (const more of moreArguments) command.argument(`[${toWord(more)}]`, toMeaning(more));
   addFlags(command, record.flags, {});
   addFlags(command, globalsBeside(record), { group: globalGroup });
+  if (record.examples !== undefined) {
+    // After the options, where they are still on the screen when a long list has scrolled by.
+    const text = formatExamples(record.examples).replace(/^(?=.)/gm, "  ");
+    command.addHelpText("after", `\nExamples:\n${text}`);
+  }
   return command;
 }
 

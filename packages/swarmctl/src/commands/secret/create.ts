@@ -16,6 +16,10 @@ interface Flags extends PayloadFlags {
 
 export const secretCreate: AnyCommand = defineCommand<Flags>({
   summary: "Create a secret from a file or standard input",
+  examples: [
+    ["Store a file", "swarmctl secret create api-key api-key.txt"],
+    ["Store a random password", "openssl rand -hex 24 | swarmctl secret create db-password -"],
+  ],
   argument: { name: "name" },
   moreArguments: payloadArguments,
   flags: {

@@ -25,6 +25,24 @@ const imagePartMax = 30;
 
 export const serviceCreate: AnyCommand = defineCommand<DryRunFlags & MessageFlag & WaitFlags>({
   summary: "Create a service",
+  examples: [
+    [
+      "Run three replicas, published on port 8080",
+      "swarmctl service create --name web --replicas 3 -p 8080:80 nginx:1.29",
+    ],
+    [
+      "Serve a host name through the gateway",
+      "swarmctl service create --name shop --route shop.example.com:8080 shop:1",
+    ],
+    [
+      "Keep a service on the node that has its data",
+      "swarmctl service create --name cache --volume cache:/data \\\n  --sticky-volumes redis:7",
+    ],
+    [
+      "Run a command every night",
+      "swarmctl service create --name report --cron '30 2 * * *' shop:1 ./report",
+    ],
+  ],
   moreArguments: [
     { name: "image", endsFlags: true },
     { name: "argument", isVariadic: true },

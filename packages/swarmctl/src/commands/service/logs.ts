@@ -12,6 +12,13 @@ import { findService } from "../../operations/find-object.ts";
 
 export const serviceLogs: AnyCommand = defineCommand<LogFlags>({
   summary: "Show the logs of services",
+  examples: [
+    [
+      "Show the last 100 lines, and follow new ones",
+      "swarmctl service logs --follow --tail 100 web",
+    ],
+    ["Search the last three days", "swarmctl service logs --since 3d --grep ERROR web"],
+  ],
   argument: { name: "service", completes: "service", isVariadic: true },
   flags: logFlags,
   async run(given, input) {

@@ -8,6 +8,10 @@ import { listServices } from "./list-services.ts";
 
 export const serviceLs: AnyCommand = defineCommand<ListFlags>({
   summary: "List services",
+  examples: [
+    ["List all services", "swarmctl service ls"],
+    ["List the services whose names start with shop", "swarmctl service ls --filter name=shop"],
+  ],
   flags: listFlags(serviceKeys),
   async run(context, { flags }) {
     const { filter, format = "table", quiet } = flags;

@@ -12,6 +12,7 @@ import { loadAutoscaleStatus } from "./autoscale-status.ts";
 
 export const servicePs: AnyCommand = defineCommand<TaskListFlags & UsageFlags>({
   summary: "List the tasks of services and their errors",
+  examples: [["Show where the tasks of a service run", "swarmctl service ps web"]],
   argument: { name: "service", completes: "service", isVariadic: true },
   flags: { ...taskListFlags, ...usageFlags },
   async run(context, { names, flags }) {

@@ -11,6 +11,10 @@ import { toUpdate } from "../../operations/task-plan.ts";
 
 export const serviceScale: AnyCommand = defineCommand<DryRunFlags & WaitFlags>({
   summary: "Set the number of replicas of services",
+  examples: [
+    ["Scale two services", "swarmctl service scale web=5 worker=2"],
+    ["Stop a service without removing it", "swarmctl service scale web=0"],
+  ],
   argument: { name: "service=count", completes: "service", isVariadic: true },
   flags: { ...dryRunFlags, ...waitFlags },
   async run(context, { names, flags }) {

@@ -44,6 +44,14 @@ const ownFlags: FlagRecords<OwnFlags> = {
 
 export const serviceUpdate: AnyCommand = defineCommand<OwnFlags & DryRunFlags & WaitFlags>({
   summary: "Update a service",
+  examples: [
+    [
+      "Roll out a new image, and roll back if it fails",
+      "swarmctl service update web --image shop:2 --update-failure-action rollback",
+    ],
+    ["Set an environment variable", "swarmctl service update web --env-add LOG=debug"],
+    ["Restart all tasks with a rolling update", "swarmctl service update web --force"],
+  ],
   argument: { name: "service", completes: "service" },
   flags: { ...flagsOf("update"), ...ownFlags, ...dryRunFlags, ...waitFlags },
   async run(context, { names: [wanted], flags }) {

@@ -56,6 +56,15 @@ const flagRecords: FlagRecords<Flags> = {
 
 export const stackDeploy: AnyCommand = defineCommand<Flags>({
   summary: "Create or update a stack from Compose files",
+  examples: [
+    ["Deploy the Compose file in this directory", "swarmctl stack deploy"],
+    [
+      "Merge two files, and name the stack",
+      "swarmctl stack deploy -f compose.yaml -f production.yaml shop",
+    ],
+    ["Preview a deployment", "swarmctl stack deploy --dry-run"],
+    ["Take over a project that Docker Compose is running", "swarmctl stack deploy --adopt"],
+  ],
   moreArguments: [{ name: "stack" }],
   flags: flagRecords,
   async run(context, { more: [name], flags }) {

@@ -7,6 +7,10 @@ import { findStackServices } from "./find-stack.ts";
 
 export const stackLogs: AnyCommand = defineCommand<LogFlags>({
   summary: "Show the logs of a stack",
+  examples: [
+    ["Follow the logs of all services", "swarmctl stack logs --follow shop"],
+    ["Search the last two hours", "swarmctl stack logs --since 2h --grep 'order 1234' shop"],
+  ],
   argument: { name: "stack" },
   flags: logFlags,
   async run(context, { names: [stack], flags }) {

@@ -5,6 +5,7 @@ import { findStackServices } from "./find-stack.ts";
 
 export const stackPs: AnyCommand = defineCommand<TaskListFlags>({
   summary: "List the tasks of a stack and their errors",
+  examples: [["Show where the tasks of a stack run", "swarmctl stack ps shop"]],
   argument: { name: "stack" },
   flags: taskListFlags,
   async run(context, { names: [stack], flags }) {

@@ -25,6 +25,7 @@ const flagRecords: FlagRecords<Flags> = {
 
 export const stackRemove: AnyCommand = defineCommand<Flags>({
   summary: "Remove stacks; volumes are kept",
+  examples: [["Remove a stack, and keep the data in its volumes", "swarmctl stack rm shop"]],
   argument: { name: "stack", isVariadic: true },
   flags: flagRecords,
   async run(context, { names, flags }) {

@@ -17,6 +17,10 @@ interface Flags extends MessageFlag, WaitFlags, YesFlag {
 
 export const stackRollback: AnyCommand = defineCommand<Flags>({
   summary: "Return a stack's services, configs and secrets to an earlier deployment",
+  examples: [
+    ["Preview a rollback", "swarmctl stack rollback shop --dry-run"],
+    ["Return to the previous revision", "swarmctl stack rollback shop"],
+  ],
   argument: { name: "stack" },
   flags: {
     to: {

@@ -10,6 +10,13 @@ import { findRunning } from "../../operations/task/find-running.ts";
 
 export const taskExec: AnyCommand = defineCommand<ExecOptions & ContainerFlags>({
   summary: "Run a command in a task's container, on any node",
+  examples: [
+    ["Open a shell in the first replica", "swarmctl task exec -it web.1 sh"],
+    [
+      "Send a file to a command's standard input",
+      "swarmctl task exec -i db psql -U postgres < dump.sql",
+    ],
+  ],
   argument: { name: "task", completes: "task" },
   moreArguments: [{ name: "command", isVariadic: true, endsFlags: true }],
   flags: {

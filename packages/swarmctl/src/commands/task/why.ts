@@ -11,6 +11,10 @@ import { loadExplanation, loadFacts } from "../../operations/task/explain.ts";
 
 export const taskWhy: AnyCommand = defineCommand<ReportFlags>({
   summary: "Explain why a task or service is not running and suggest a fix",
+  examples: [
+    ["Find out why a service is not running", "swarmctl task why web"],
+    ["Explain one replica", "swarmctl task why web.2"],
+  ],
   argument: { name: "task", completes: "task" },
   flags: reportFlags,
   async run(context, { names: [wanted], flags }) {

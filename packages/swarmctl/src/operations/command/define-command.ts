@@ -93,12 +93,16 @@ export interface CommandInput<Values> {
   readonly flags: FlagValues<Values>;
 }
 
+/** What an example does, and its shell command. */
+export type Example = readonly [purpose: string, line: string];
+
 export interface CommandRecord<Values> {
   /** One line, without a trailing period. */
   readonly summary: string;
   /** The required argument. If it is variadic, at least one value is required. */
   readonly argument?: ArgumentRecord;
   readonly moreArguments?: readonly OptionalArgument[];
+  readonly examples?: readonly Example[];
   readonly flags: FlagRecords<Values>;
   /** Throws CliError or RpcError. */
   run(context: CommandContext, input: CommandInput<Values>): Promise<void>;
@@ -112,6 +116,7 @@ export interface AnyCommand {
   readonly summary: string;
   readonly argument?: ArgumentRecord;
   readonly moreArguments?: readonly OptionalArgument[];
+  readonly examples?: readonly Example[];
   readonly flags: Readonly<Record<string, AnyFlag>>;
   run(context: CommandContext, input: CommandInput<Record<string, unknown>>): Promise<void>;
 }
