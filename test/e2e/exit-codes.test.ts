@@ -55,7 +55,7 @@ test("swarmctl exits with 5 if the manager reports a name conflict", async () =>
     signal: undefined,
     stdout: "",
     stderr:
-      "Error: service create failed: name conflicts with an existing object: service web already exists; " +
+      "Error: service create failed: name conflicts with an existing object: service web already exists\n  Fix: " +
       "choose another name, or update the existing object\n",
   });
 });

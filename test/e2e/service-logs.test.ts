@@ -41,7 +41,9 @@ test("when a node hangs, service logs prints the available lines and names the m
     expect(status).toBe(1);
     expect(stdout).toMatch(new RegExp(`^cut\\.\\d\\.\\w+@${leader.name} \\| 0$`, "m"));
     expect(stdout).not.toContain(`@${other.name}`);
-    expect(stderr).toMatch(/^Error: the logs of cut are incomplete: node manager-\d .+\n$/);
+    expect(stderr).toMatch(
+      /^Error: the logs of cut are incomplete: node manager-\d .+\n {2}Fix: .+\n( {7}.+\n)*$/,
+    );
     // Another node's agent may have its session with the manager that hangs; then it is named as well.
     const isTold = tasks.map(({ id, slot }) =>
       `${stdout}${stderr}`.includes(`cut.${slot}.${id.slice(0, 12)}`),

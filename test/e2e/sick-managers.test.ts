@@ -69,7 +69,7 @@ describe.runIf(hasDisks && hasLab)("of three managers,", () => {
     const [leader, sick = leader] = await world.order();
     await world.lab?.cut([{ from: leader.name, to: sick.name }]);
     await expectReadyDuringFault(leader, faultMs);
-    await expectRefusal(sick, /no contact with a leader, but 2 of 3.*another manager first/);
+    await expectRefusal(sick, /no contact with a leader, but 2 of 3.*another manager first/s);
     await world.lab?.heal();
     await expectUnharmed(sick);
   });
@@ -145,7 +145,7 @@ async function hangDisk(sick: LocalNode, during: () => Promise<void>): Promise<v
     worker?.start();
     await during();
     expect(sick.logOfThisRun()).toContain("a write to the Raft log hangs");
-    await expectRefusal(sick, /disk is not responding.*check this manager's disk/);
+    await expectRefusal(sick, /disk is not responding.*check this manager's disk/s);
   });
   await expectUnharmed(sick);
 }

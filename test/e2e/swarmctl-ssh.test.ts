@@ -19,17 +19,17 @@ const refusals = [
   [
     "ssh://manager/no/such.sock",
     6,
-    "such.sock on manager: the socket does not exist; start swarmd",
+    "such.sock on manager: the socket does not exist\n  Fix: start swarmd",
   ],
   [
     "ssh://closed/SOCKET",
     4,
-    "sshd on that host does not allow forwarding to Unix sockets; set 'AllowStream",
+    "sshd on that host does not allow forwarding to Unix sockets\n  Fix: set 'AllowStream",
   ],
   [
     "ssh://stranger",
     4,
-    "cannot reach stranger over ssh: the host accepted none of your keys for that user;",
+    "cannot reach stranger over ssh: the host accepted none of your keys for that user\n  Fix: ",
   ],
   ["ssh://nobody-knows", 6, "cannot reach nobody-knows over ssh: "],
 ] as const;
@@ -113,7 +113,7 @@ describe.runIf(isPossible)("swarmctl over SSH", () => {
     const place = host.replace("/SOCKET", swarm.manager.controlSocket);
     const refused = await ctl("--host", place, "node", "ls");
     expect(refused).toMatchObject({ status, stdout: "", stderr: expect.stringContaining(line) });
-    expect(refused.stderr).toMatch(/^Error: .+\n$/);
+    expect(refused.stderr).toMatch(/^Error: .+\n {2}Fix: .+\n( {7}.+\n)*$/);
   });
 
   test("explains that a worker accepts no commands", async () => {

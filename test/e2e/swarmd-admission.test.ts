@@ -65,7 +65,7 @@ test("a pending node survives restarts of both sides, and joins once it is accep
   // A pending node has no host name yet, only an address.
   expect(await swarm.mustCtl("node", "ls")).toMatch(/ \(127\.0\.0\.1\) +PENDING /);
   expect((await swarm.ctlOn(joiner, "node", "ls")).stderr).toContain(
-    "swarmd is running, but this node is still waiting to join a swarm; on a manager (127.0.0.1), ",
+    "swarmd is running, but this node is still waiting to join a swarm\n  Fix: on a manager (127.0.0.1), ",
   );
 
   await joiner.stop("SIGKILL");
@@ -90,7 +90,7 @@ test("a pending node survives restarts of both sides, and joins once it is accep
     stdout: "",
     stderr:
       `Error: cannot reach swarmd at ${joiner.controlSocket}: this node is a worker, and only ` +
-      "managers accept commands; run this command on a manager (127.0.0.1), or promote this node from " +
+      "managers accept commands\n  Fix: run this command on a manager (127.0.0.1), or promote this node from " +
       "there with 'swarmctl node promote'\n",
   });
 });

@@ -31,7 +31,7 @@ test("revocation and expiry end a stream on a follower, and leave other users' s
   await swarm.local.api.use((client) => client.call("RevokeUser", { name: "ann" }));
   expect(await annEvents?.ended).toEqual({
     status: 4,
-    stderr: expect.stringMatching(/revoked; run [^;]+\n$/),
+    stderr: expect.stringMatching(/revoked\n {2}Fix: run [^;]+\n$/),
   });
   expect(await swarm.ctl(ann, "node ls")).toMatchObject({ status: 4, stdout: "" });
 

@@ -133,7 +133,7 @@ test("an added user's rights change, its key rotates, and its revocation is fina
 });
 
 test("a login needs a verified swarm and a matching rule, and keeps other contexts", async () => {
-  expect(await logInAt("bob", `login ${addresses[1]}`, as("bob"))).toMatch(/^4: .*set --ca-hash/);
+  expect(await logInAt("bob", `login ${addresses[1]}`, as("bob"))).toMatch(/^4: .*set --ca-hash/s);
   expect(await logInAt("bob", `login ${addresses[1]} --ca-hash sha256:00`, as("bob"))).toMatch(
     /^4: .*cannot trust/,
   );
@@ -157,7 +157,7 @@ test("a login needs a verified swarm and a matching rule, and keeps other contex
   );
   expect(statSync(file).mode & 0o077).toBe(0);
   await root("user revoke bob@example.com");
-  expect(await whoami("bob")).toMatch(/^4: .*swarmctl login/);
+  expect(await whoami("bob")).toMatch(/^4: .*swarmctl login/s);
   expect(await logInAt("bob", "login", as("bob"))).toMatch(/^0: /);
   expect(await whoami("bob")).toMatchObject({ name: (before as User).name });
 
@@ -175,7 +175,7 @@ test("a renewal keeps the rule that the user chose over a stronger one", async (
   expect(await logInAt("modest", `${logIn} --rule look`, as("alice"))).toMatch(/^0: /);
   expect(await ctl("modest", "logout")).toMatchObject({ status: 0 });
   expect(await root("user ls")).not.toContain(" look ");
-  expect(await whoami("modest")).toMatch(/^4: .*swarmctl login/);
+  expect(await whoami("modest")).toMatch(/^4: .*swarmctl login/s);
   expect(await logInAt("modest", "login", as("alice"))).toMatch(/^0: /);
   expect(await whoami("modest")).toMatchObject({ rule: "look" });
   await root("login-rule rm look");

@@ -112,7 +112,7 @@ beforeAll(async () => {
 
 describe.runIf(isPossible)(title, () => {
   test.each([
-    ["app", undefined, /Compose project app exists on one.*--adopt/],
+    ["app", undefined, /Compose project app exists on one.*--adopt/s],
     ["--lenient other", undefined, /share .* with container app-db-1.*app-web-1 .* has that port/s],
     [
       "other",

@@ -124,7 +124,7 @@ async function grow(): Promise<void> {
   expect(cut.stderr).toContain("srv1: cannot exchange overlay packets with srv3:");
   expect(cut.stderr).not.toContain("hosts ready");
   await servers.mustRun(
-    /^srv3: .* on this host with: (.*)/m.exec(cut.stderr)?.[1] ?? "false",
+    /^srv3: .*\n {2}Fix: .* on this host with: (.*)/m.exec(cut.stderr)?.[1] ?? "false",
     "srv3",
   );
 

@@ -41,7 +41,7 @@ afterAll(() => hosts?.destroy());
 
 describe.runIf(isPossible)(title, () => {
   test("an older leader gets no part of the stack", async () => {
-    expect((await deploy("all", {})).stderr).toMatch(/sidecars .*: one; upgrade/);
+    expect((await deploy("all", {})).stderr).toMatch(/sidecars .*: one\n {2}Fix: upgrade/);
     expect((await ctl("network ls")) + (await ctl("service ls"))).not.toContain("all_");
   });
 
@@ -93,7 +93,9 @@ test.runIf(isPossible)("a Docker leader gets no part of a stack with a pod", asy
   hosts = await ContainerHosts.startDocker("pm", ["one"]);
   const node = await hosts.joinDocker("two", "manager");
   await hosts.local.waitUntilServing(node);
-  expect((await deploy("all", {}, image, node)).stderr).toMatch(/sidecars .*: one; upgrade/);
+  expect((await deploy("all", {}, image, node)).stderr).toMatch(
+    /sidecars .*: one\n {2}Fix: upgrade/,
+  );
   for (const kind of ["network", "service"])
     expect(await hosts.engine("one").docker(kind, "ls")).not.toContain("all_");
 });

@@ -46,7 +46,7 @@ describe.runIf(isPossible)(what, () => {
 
   test("sticky volumes are rejected under a Docker leader until mixed managers are allowed", async () => {
     const line = `${create} --sticky-volumes --constraint node.hostname==docker ${image}`;
-    expect((await ctl(line)).stderr).toMatch(/would be ignored .*: docker;/);
+    expect((await ctl(line)).stderr).toMatch(/would be ignored .*: docker\n {2}Fix: /);
     await mustCtl("cluster update --allow-mixed-managers");
     await mustCtl(line);
     await mustCtl("service update db --constraint-rm node.hostname==docker");

@@ -65,7 +65,7 @@ test("Ctrl-C cancels a call, prints a message, and exits with 130", async () => 
   child = start("node", "ls");
   const [exitCode, stdout, stderr] = await finish(child);
   expect([exitCode, stdout]).toEqual([130, ""]);
-  expect(stderr).toMatch(/^Error: interrupted: .+\n$/);
+  expect(stderr).toMatch(/^Error: interrupted: .+\n {2}Fix: .+\n$/);
 });
 
 test("Ctrl-C silently stops followed logs", async () => {

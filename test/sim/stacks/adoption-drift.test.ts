@@ -64,7 +64,7 @@ test.each([
     for (const isInContainer of [false, true]) {
       const { exitCode, stderr } = await plan(isInFile ? keys : {}, isInContainer ? recorded : {});
       const expected = isInFile === isInContainer ? undefined : name;
-      expect(/it would change (.*?);/.exec(stderr)?.[1], stderr).toBe(expected);
+      expect(/it would change (.*?)[;\n]/.exec(stderr)?.[1], stderr).toBe(expected);
       expect(exitCode === 0, stderr).toBe(expected === undefined);
     }
 });

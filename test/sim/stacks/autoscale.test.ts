@@ -224,9 +224,11 @@ test("errors name the flag and one remedy, and inspect aligns the status", async
   const swarm = await scaledToSix();
   const errorOf = async (line: string) => (await swarm.run({ line })).stderr;
   expect(await errorOf(`service create --name all --mode global ${policy} web:1`)).toContain(
-    "--autoscale (label swarmkit.ts.autoscale) applies only to replicated services; remove it\n",
+    "--autoscale (label swarmkit.ts.autoscale) applies only to replicated services\n  Fix: remove it\n",
   );
-  expect(await errorOf("service scale web=3")).toMatch(/set by --autoscale .*; change .* off\n$/);
+  expect(await errorOf("service scale web=3")).toMatch(
+    /set by --autoscale .*\n {2}Fix: change .* off\n$/,
+  );
   const labels =
     (await swarm.ctl("service inspect web")).match(/^(Name|Autoscaler|Last Scaling) +:/gm) ?? [];
   expect(labels.map(({ length }) => length)).toEqual(Array(3).fill(labels[0]?.length));

@@ -46,7 +46,7 @@ describe("a command that runs once", () => {
     const runs = finishSeeds(world, () => life * 1000);
     for (const kind of ["Note", "Warning"]) {
       const { exitCode, stderr } = await deploy(world, "a: {image: seed}");
-      expect(stderr).toMatch(new RegExp(`^${kind}: .*restart: "no"`, "m"));
+      expect(stderr).toMatch(new RegExp(`^${kind}: .*(?:\n  Fix: .*)?restart: "no"`, "m"));
       expect(exitCode).toBe(life < 5 ? 7 : 0);
       world.advance(100_000);
     }
@@ -63,7 +63,7 @@ describe("a command that runs once", () => {
     const world = new DeployWorld();
     finishSeeds(world, (run) => (run === 3 ? 8000 : 0));
     const { stderr } = await deploy(world, "a: {image: seed}");
-    expect(stderr).toMatch(/^Error: .* keeps rerunning its command.*restart: "no"/m);
+    expect(stderr).toMatch(/^Error: .* keeps rerunning its command.*\n {2}Fix: .*restart: "no"/m);
     await expectAdvice(world, "shop_a", 'restart: "no"');
   });
 
@@ -98,7 +98,7 @@ test.each([
   const base = `${box}, deploy: {update_config: {failure_action: ${action || "pause"}}}`;
   if (action) await deployCleanly(world, `a: {${base}}`);
   const { stderr } = await deploy(world, `a: {${base}, healthcheck: {test: up}}`, "", flags);
-  expect(stderr).toMatch(/^Error: .*start_period/m);
+  expect(stderr).toMatch(/^Error: .*(?:\n .*)*start_period/m);
   await expectAdvice(world, "shop_a", "start_period");
   await deployCleanly(world, `a: {${base}, healthcheck: {test: up, start_period: 1m}}`);
 });

@@ -238,7 +238,7 @@ describe("an object of another stack", () => {
   ])("%s is not taken over", async (kind, first, second) => {
     const world = await aWorldWith(deploy(first, "shop", files));
     expect(await refusalOf(world, deploy(second, "shop_api", files))).toMatch(
-      new RegExp(`: ${kind} shop_api_\\w+ already exists and belongs to stack shop;`),
+      new RegExp(`: ${kind} shop_api_\\w+ already exists and belongs to stack shop\n`),
     );
   });
 

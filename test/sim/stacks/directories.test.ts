@@ -77,7 +77,7 @@ test.each(listSeeds("1+2"))("tasks get the copy that was last in use (seed %i)",
     const line = `stack deploy --prune${way === "home" ? ` --home ${target}` : ""}`;
     if (target !== current && hosts.existing.has(`${target}:${path}`))
       expect(await hosts.ctl(line, compose, server, 1)).toContain(
-        `last used in ${path} on ${current};`,
+        `last used in ${path} on ${current}\n`,
       );
     hosts.existing.add(`${target}:${path}`);
     hosts.seen.clear();

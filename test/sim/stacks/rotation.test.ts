@@ -33,7 +33,7 @@ describe("a rotation", () => {
     if (then !== "") await swarm.ctl(then);
     const before = findWeb(swarm);
     expect(await swarm.ctl(`${rotate} -q`, { site: "two" }, 7)).toMatch(
-      new RegExp(`skipped web .*${reason}.*repeat this command`),
+      new RegExp(`skipped web .*${reason}.*repeat this command`, "s"),
     );
     expect([findWeb(swarm), swarm.configOf("other")]).toEqual([before, "two"]);
     await swarm.ctl("service rollback web");

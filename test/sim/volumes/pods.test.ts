@@ -174,7 +174,9 @@ test.each([
       await service(`scale app_${name}=0`);
       const { exitCode, stderr } = await run("deploy --prune", after);
       expect(exitCode).toBe(1);
-      expect(stderr).toMatch(new RegExp(`is on h3.*scale app_${from}=1.*constraint.*service move`));
+      expect(stderr).toMatch(
+        new RegExp(`is on h3.*scale app_${from}=1.*constraint.*service move`, "s"),
+      );
     }
     await service(`scale app_${from}=1`);
     await service(`update app_${from} --constraint-rm node.hostname==h3`);

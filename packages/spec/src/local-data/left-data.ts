@@ -1,6 +1,8 @@
 // Finds the data that a move or a choice does not take along.
+
 import type { Finding, Mount, Node, Task } from "@swarmkit/proto/types";
 import { isWanted } from "../liveness.ts";
+import { formatShellLine } from "../parse/index.ts";
 import { nameSome } from "../parse/name-some.ts";
 import { splitMark } from "../pods/members.ts";
 import type { SwarmState } from "../swarm-state.ts";
@@ -121,7 +123,7 @@ export function findSplitData(state: SwarmState, volume: string, node: Node): re
       const distant = names.includes(volume) ? names.filter(isDistant) : [];
       if (distant.length === 0) return [];
       const what = `${key} cannot start on ${host} yet: it also needs volume ${distant.join(", ")}, whose current data is on another node`;
-      const remedy = `bring that data along with 'swarmctl service move ${key} ${host}', or give it up by choosing the copy on ${host} too`;
+      const remedy = `bring that data along with 'swarmctl service move ${key} ${formatShellLine([host])}', or give it up by choosing the copy on ${host} too`;
       return toWarning("data-split", key, what, remedy);
     });
 }

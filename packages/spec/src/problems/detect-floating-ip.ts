@@ -1,5 +1,6 @@
 import type { Node } from "@swarmkit/proto/types";
 import { findFloatingIp, hasAddress, listReports, type NodeReport } from "../floating-ip.ts";
+import { formatShellLine } from "../parse/index.ts";
 import { nameSome } from "../parse/name-some.ts";
 import { nodeName } from "../text/names.ts";
 import { toMs } from "../text/time.ts";
@@ -65,7 +66,7 @@ export function judgeFloatingIp(
 
 function toRemedy({ node, problem }: NodeReport): string {
   return problem === "" && node.spec.availability === "DRAIN"
-    ? `run 'swarmctl node update --availability active ${nodeName(node)}', or add a candidate`
+    ? `run 'swarmctl node update --availability active ${formatShellLine([nodeName(node)])}', or add a candidate`
     : "fix the cause on those hosts";
 }
 

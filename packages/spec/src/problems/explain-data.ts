@@ -101,9 +101,9 @@ export function explainLeftData(task: Task, nodes: readonly Node[]): readonly Re
   const node = dataLeftOn(task) === task.nodeId ? undefined : names.get(dataLeftOn(task) ?? "");
   const [only, ...others] = listVolumeMounts(task);
   const choose = `'swarmctl volume choose ${only && others.length === 0 ? only.name : "VOLUME"} --node NODE'`;
-  const back = `to return to that data, run 'swarmctl service move ${placeName(task, false)} ${node} --no-copy' when the node is available`;
+  const back = `to return to that data, run 'swarmctl service move ${placeName(task, false)} ${formatShellLine([node ?? "NODE"])} --no-copy' when the node is available`;
   const lost = `to return to that data, bring back the host that has it, find it with 'swarmctl volume ls --local', and run ${choose}; if no host has it, restore a backup`;
-  const keep = `'swarmctl service move ${placeName(task, false)} ${names.get(task.nodeId)} --no-copy'`;
+  const keep = `'swarmctl service move ${placeName(task, false)} ${formatShellLine([names.get(task.nodeId) ?? task.nodeId])} --no-copy'`;
   const bind = `'swarmctl service update ${task.serviceAnnotations.name} --sticky-volumes'`;
   const remedy =
     task.jobIteration === undefined

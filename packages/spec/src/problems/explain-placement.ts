@@ -185,7 +185,7 @@ function adviseOnConstraints(
   const constraints = spec.placement?.constraints ?? [];
   const labels = constraints.flatMap((constraint) => {
     const [, key, value] = /^\s*node\.labels\.(\S+?)\s*==\s*(.*?)\s*$/i.exec(constraint) ?? [];
-    return key === undefined ? [] : [` --label-add ${key}=${value}`];
+    return key === undefined ? [] : [` --label-add ${formatShellLine([`${key}=${value}`])}`];
   });
   const change = `'${update} --constraint-rm' and '--constraint-add'`;
   if (data !== undefined) {

@@ -65,7 +65,7 @@ export function detectLostManager(node: Node, { nodes }: SwarmFacts): Verdicts<"
   const name = nodeName(node);
   const count = nodes.filter(({ managerStatus }) => managerStatus !== undefined).length;
   const why = `a swarm with ${count} managers can lose ${Math.ceil(count / 2) - 1} and still keep its quorum`;
-  const remedy = `start swarmd on it, or run 'swarmctl node demote ${name}' if it is permanently lost`;
+  const remedy = `start swarmd on it, or run 'swarmctl node demote ${formatShellLine([name])}' if it is permanently lost`;
   const found = warning("manager-down", "node", name, `Manager ${name} is unreachable`, {
     why,
     remedy,
@@ -99,8 +99,7 @@ function explainEffects(node: Node, state: SwarmState): readonly Reason[] {
   };
   const wait = {
     why: `tasks of ${nameServices(waiting)} wait for it`,
-    remedy:
-      "run 'swarmctl task why SERVICE' now, to see whether a task is about to start without its data",
+    remedy: `run 'swarmctl task why ${waiting[0]?.serviceAnnotations.name}' now, to see whether a task is about to start without its data`,
   };
   return [...(lost.length > 0 ? [loss] : []), ...(waiting.length > 0 ? [wait] : [])];
 }

@@ -1,3 +1,4 @@
+import { splitClauses } from "../text/index.ts";
 /** A reason why a task is not running, and its remedy. */
 export interface Reason {
   readonly why: string;
@@ -6,6 +7,6 @@ export interface Reason {
 
 /** Reads a message of the form `cause; remedy`. The remedy is empty if the message has none. */
 export function parseReason(message: string): Reason {
-  const [why = "", ...rest] = message.split("; ");
+  const [why = "", ...rest] = splitClauses(message, []);
   return { why, remedy: rest.join("; ") };
 }

@@ -1,4 +1,12 @@
 // Names, times and quantities as people read them.
+export {
+  type Advice,
+  formatAdvice,
+  formatRemedy,
+  parseAdvice,
+  readLastAdvice,
+  splitClauses,
+} from "./advice.ts";
 export { type NamesById, nameSome, nodeName, serviceName } from "./names.ts";
 export {
   colorCodePattern,

@@ -1,6 +1,6 @@
-// User-facing errors: one line that says what failed, why, and what to do, and a stable exit code for scripts (see the
-// README).
+// User-facing errors: what failed, why, and what to do, and a stable exit code for scripts (see the README).
 
+import { formatAdvice } from "@swarmkit/spec/text";
 /** The kinds of failure, each with its exit code. */
 export const exitCodes = {
   /** The request was rejected or failed. */
@@ -24,11 +24,15 @@ export const exitCodes = {
 
 export type ErrorKind = keyof typeof exitCodes;
 
-/** The parts of an error's line: `Error: <what>: <why>; <remedy>`. */
 export interface ErrorParts {
   readonly what: string;
   readonly why: string;
   readonly remedy: string;
+}
+
+/** Formats `LABEL: WHAT: WHY`, and the remedy below it. The label is `Error`, or the name of a host. */
+export function formatError(label: string, { what, why, remedy }: ErrorParts): string {
+  return formatAdvice({ cause: `${label}: ${what}: ${why}`, remedy });
 }
 
 /** An error whose message is shown to the user unchanged. */

@@ -1,8 +1,7 @@
-// Formats errors for stderr, as a line of text or a JSON object.
+// Formats errors for stderr, as text or a JSON object.
 
-import { CliError, CommandExit, exitCodes } from "../base/errors.ts";
-import { toPrintable } from "../format/printable.ts";
-import { describeRpcError, RpcError } from "./rpc-error.ts";
+import { CliError, CommandExit, exitCodes, formatError } from "../base/errors.ts";
+import { describeRpcError, preferOwnRemedy, RpcError } from "./rpc-error.ts";
 
 export interface ErrorReport {
   readonly text: string;
@@ -12,6 +11,8 @@ export interface ErrorReport {
 export interface ReportOptions {
   /** The command name, for example `service update`. */
   readonly command: string;
+  /** The arguments of the command line. */
+  readonly words: readonly string[];
   readonly isDebug: boolean;
   readonly isJson: boolean;
 }
@@ -28,15 +29,14 @@ export function reportError(error: unknown, options: ReportOptions): ErrorReport
     const content = { kind: known.kind, ...known.parts, exitCode, background };
     return { text: `${JSON.stringify({ error: content })}\n`, exitCode };
   }
-  const line = toPrintable(
-    background === undefined ? known.message : `${known.message} (${background})`,
-  );
+  const parts = preferOwnRemedy(known, options.words);
+  const why = background === undefined ? parts.why : `${parts.why} (${background})`;
   const stack =
     options.isDebug && known.kind === "failed" && !isExpected(error) ? stackOf(error) : "";
-  return { text: `Error: ${line}\n${stack}`, exitCode };
+  return { text: `${formatError("Error", { ...parts, why })}\n${stack}`, exitCode };
 }
 
-/** Reports one line per error, with the exit code of the first. */
+/** Reports each error, with the exit code of the first. */
 function reportEach(errors: readonly unknown[], options: ReportOptions): ErrorReport {
   const reports = errors.map((error) => reportError(error, options));
   const exitCode = reports[0]?.exitCode ?? exitCodes.failed;

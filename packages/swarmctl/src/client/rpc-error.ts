@@ -1,6 +1,6 @@
 // Maps gRPC statuses to user-facing errors.
 import type { Finding } from "@swarmkit/proto/types";
-import { wireTexts } from "@swarmkit/spec/text";
+import { parseAdvice, wireTexts } from "@swarmkit/spec/text";
 import { CliError, type ErrorKind, type ErrorParts } from "../base/errors.ts";
 
 /** An error status returned by a manager. */
@@ -72,7 +72,7 @@ const outOfSequence: Meaning = {
 /** For a name conflict with an immutable object. */
 const takenForGood: Meaning = {
   kind: "conflict",
-  remedy: "the existing object cannot be updated, so remove it first or choose another name",
+  remedy: "the existing object cannot be updated, so choose another name, or remove it first",
 };
 const noLeader: Meaning = {
   kind: "unavailable",
@@ -134,6 +134,13 @@ export function describeRpcError(error: RpcError, command: string): CliError {
       cause: error,
     },
   );
+}
+
+/** Replaces the general remedy for a status with the one in the manager's message, if there is one. */
+export function preferOwnRemedy({ cause, parts }: CliError, words: readonly string[]): ErrorParts {
+  if (!(cause instanceof RpcError) || parts.remedy !== meanings[cause.status].remedy) return parts;
+  const own = parseAdvice(parts.why, words);
+  return own.remedy === "" ? parts : { what: parts.what, why: own.cause, remedy: own.remedy };
 }
 
 /** Whether an update failed with a version conflict. */

@@ -70,7 +70,7 @@ test.each([
   const files = new Map([["-", Buffer.from("hosts: {m1: {}, w1: {}}")]]);
   const options = { hosts: swarm.access, files };
   const refused = await runSwarmctl(`${line} --yes`, options);
-  expect(refused.stderr).toMatch(/nothing was changed.*--host ssh:\/\/ANOTHER-MANAGER.*--force/);
+  expect(refused.stderr).toMatch(/nothing was changed.*--host ssh:\/\/ANOTHER-MANAGER.*--force/s);
   expect([refused.exitCode, listChanges(swarm)]).toEqual([1, []]);
   const forced = await runSwarmctl(`${line} --yes --force`, options);
   expect(forced.stderr).toContain("without a drain, and local volumes were not checked");
@@ -120,7 +120,9 @@ test("a context that names a worker is refused, unless a manager leaves too", as
   const options = { hosts: swarm.access, environment: { SWARM_HOST: "ssh://w1" } };
   const { exitCode, stderr } = await runSwarmctl("down w1 --yes", options);
   expect([exitCode, listChanges(swarm)]).toEqual([1, []]);
-  expect(stderr).toContain("w1: cannot list nodes: cannot reach a manager: this node is a worker;");
+  expect(stderr).toContain(
+    "w1: cannot list nodes: cannot reach a manager: this node is a worker\n",
+  );
   expect(await runSwarmctl("down m1 w1 --yes", options)).toMatchObject({ exitCode: 0 });
 });
 
@@ -139,7 +141,7 @@ test("a stopped manager is told to start, and what --force deletes", async () =>
   swarm.member("m1").pid = 0;
   const refused = await runSwarmctl("down m1 --yes", { hosts: swarm.access });
   expect(refused.stderr).toMatch(
-    /systemctl start swarmd.*--force, which deletes the Raft state on m1/,
+    /systemctl start swarmd.*--force, which deletes the Raft state on m1/s,
   );
   const { stderr } = await runSwarmctl("down m1 --yes --force", { hosts: swarm.access });
   expect(stderr).toContain("Warning: this deletes the Raft state on m1");

@@ -1,10 +1,9 @@
 import { isWanted } from "@swarmkit/spec";
 import { localVolumesOf, nameVolumes } from "@swarmkit/spec/local-data";
 import { placeName } from "@swarmkit/spec/problems";
-import { CliError, usageError } from "../base/errors.ts";
+import { CliError, formatError, usageError } from "../base/errors.ts";
 import { refuseOnWindows } from "../base/windows.ts";
 import { type YesFlag, yesFlag } from "../cli/flags/yes-flag.ts";
-import { toPrintable } from "../format/printable.ts";
 import { formatTable } from "../format/table.ts";
 import { type DownPlan, describeDown, findObstacle, planDown } from "../hosts/down/plan-down.ts";
 import type { DownManager } from "../hosts/execute/down-manager.ts";
@@ -109,7 +108,7 @@ async function loadChosen(
 
 function printFailures({ tell }: CommandContext, failures: readonly Failure[]): void {
   for (const { host, what, why, remedy } of failures) {
-    tell(`${toPrintable(`${host}: ${what}: ${why}; ${remedy}`)}\n`);
+    tell(`${formatError(host, { what, why, remedy })}\n`);
   }
 }
 

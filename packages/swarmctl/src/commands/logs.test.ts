@@ -109,7 +109,7 @@ test("missing logs are reported by name at the end, and fail the command", async
     stdout: "web.1.taskweb1@a         | hello\n",
     stderr:
       "Error: the logs of web are incomplete: node long-name is not available " +
-      "(missing: web.2.taskweb2); all available logs are shown above\n",
+      "(missing: web.2.taskweb2)\n  Fix: all available logs are shown above\n",
     exitCode: 1,
   });
 });
@@ -169,7 +169,7 @@ test("retries without a leader are limited, and happen only when following", asy
     exitCode: 6,
     stderr:
       "Connection interrupted: The swarm does not have a leader; retrying for 2 s\n" +
-      "Error: service logs failed: The swarm does not have a leader; " +
-      "start enough managers to restore a majority, then try again; if most are lost for good, see 'Recover a swarm' in the manual\n",
+      "Error: service logs failed: The swarm does not have a leader\n  Fix: " +
+      "start enough managers to restore a majority, then try again;\n       if most are lost for good, see 'Recover a swarm' in the manual\n",
   });
 });

@@ -27,7 +27,7 @@ test.each(["top", "web"])("%s fails if the swarm cannot be loaded", async (comma
   });
   expect(run).toMatchObject({
     stdout: "",
-    stderr: `Error: ${command} failed: no leader; try again in a few seconds\n`,
+    stderr: `Error: ${command} failed: no leader\n  Fix: try again in a few seconds\n`,
     exitCode: 6,
   });
 });
@@ -43,7 +43,7 @@ test("top reports a session that fails later", async () => {
 test("without a terminal top names the commands that need none", async () => {
   const { stderr, exitCode } = await runSwarmctl("top");
   expect(stderr).toBe(
-    "Error: top requires a terminal: standard input or output is not a terminal; " +
+    "Error: top requires a terminal: standard input or output is not a terminal\n  Fix: " +
       "use 'swarmctl service ls' for a list, or 'swarmctl events' for changes\n",
   );
   expect(exitCode).toBe(2);

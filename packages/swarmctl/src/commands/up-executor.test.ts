@@ -20,7 +20,7 @@ test.each([
   ["docker", "--setting executor=process --dry-run"],
   ["process asked", "--setting executor=docker"],
 ])("a node that runs tasks with %s refuses %s", async (executor, flags) => {
-  const stderr = expect.stringMatching(/w1: the executor cannot change.*swarmctl node drain w1/);
+  const stderr = expect.stringMatching(/w1: the executor cannot change.*swarmctl node drain w1/s);
   expect(await up(flags, executor)).toMatchObject({ exitCode: 1, restarts: [], stderr });
   expect(await up(flags, executor, "SHUTDOWN")).toMatchObject({ exitCode: 0 });
 });
@@ -45,7 +45,7 @@ test("a node whose swarmd is stopped must be started with its old executor befor
   const { stderr } = await runSwarmctl("up m1 w1 --setting executor=process", {
     hosts: swarm.access,
   });
-  expect(stderr).toMatch(/swarmctl up w1 --setting executor=docker.*node drain w1/);
+  expect(stderr).toMatch(/swarmctl up w1 --setting executor=docker.*node drain w1/s);
 });
 
 test("an executor that swarmd has not read yet gets a warning that asks for a drain", async () => {

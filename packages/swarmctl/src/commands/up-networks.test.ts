@@ -22,7 +22,7 @@ test.each(["m1 w1", "m1 w1 --dry-run"])(
     const { exitCode, stderr } = await up(line, aPublicSwarm(1));
     expect(exitCode).toBe(0);
     expect(stderr).toMatch(
-      /unencrypted.*203.0.113.1 of m1.*--encrypt-networks.*10.0.0.1 on m1.*10.0.0.2 on w1/,
+      /unencrypted.*203.0.113.1 of m1.*--encrypt-networks.*10.0.0.1 on m1.*10.0.0.2 on w1/s,
     );
   },
 );

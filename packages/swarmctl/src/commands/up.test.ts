@@ -362,5 +362,7 @@ test("a context whose manager fails does not lead to the advice to create anothe
   });
   const world = { connect: () => Promise.reject(failure) };
   const { stderr } = await runSwarmctl("up h1 --package p", { ...options, world });
-  expect(stderr).toBe("Error: cannot add hosts to the swarm of m1: cannot reach m1: off; wait\n");
+  expect(stderr).toBe(
+    "Error: cannot add hosts to the swarm of m1: cannot reach m1: off\n  Fix: wait\n",
+  );
 });

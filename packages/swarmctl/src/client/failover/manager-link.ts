@@ -1,5 +1,7 @@
 // A connection to one manager, and the check of whether that manager is fit to serve.
+
 import type { ListManagersResponse } from "@swarmkit/proto/types";
+import { formatShellLine } from "@swarmkit/spec/parse";
 import { CliError } from "../../base/errors.ts";
 import type { ControlClient } from "../control-client.ts";
 import { isUnknownCall, RpcError } from "../rpc-error.ts";
@@ -77,7 +79,7 @@ export class ManagerLink {
     throw new OtherSwarmError("failed", {
       what: `cannot use the manager at ${this.url}`,
       why: "it belongs to another swarm than the one that this context was used with",
-      remedy: `to use that swarm, run 'swarmctl context update CONTEXT --host ${this.url}'`,
+      remedy: `to use that swarm, run 'swarmctl context update CONTEXT --host ${formatShellLine([this.url])}'`,
     });
   }
 }

@@ -1,6 +1,8 @@
 // Diagnoses why swarmd's socket on a remote host is unreachable although ssh has connected.
+
 import { execFile } from "node:child_process";
 import { basename } from "node:path";
+import { formatShellLine } from "@swarmkit/spec/parse";
 import { CliError } from "../../base/errors.ts";
 import { noManager } from "../call-errors.ts";
 import { readNodeStatus } from "../node-status.ts";
@@ -42,7 +44,7 @@ export function explainSocket(
       why: `only the socket's owner and the group ${group} may use it`,
       remedy:
         group === "root"
-          ? `log in as root, or give one of your groups root-equivalent access with 'swarmctl up ${describeTarget(ssh)} --setting control-socket-group=GROUP'`
+          ? `log in as root, or give one of your groups root-equivalent access with 'swarmctl up ${formatShellLine([describeTarget(ssh)])} --setting control-socket-group=GROUP'`
           : `log in as root, or add your user to the group on that host: sudo usermod -aG ${group} ${ssh.user ?? "USER"}`,
     },
     silent: {

@@ -16,7 +16,7 @@ import {
   swarmKey,
 } from "@swarmkit/spec/backups";
 import { findMissingBind } from "@swarmkit/spec/directories";
-import { nameSome } from "@swarmkit/spec/parse";
+import { formatShellLine, nameSome } from "@swarmkit/spec/parse";
 import { describeBackupTime } from "@swarmkit/spec/problems";
 import { cronRecords } from "@swarmkit/spec/releases";
 import { CliError } from "../../base/errors.ts";
@@ -177,7 +177,7 @@ async function describeLockout({ client }: CommandContext): Promise<readonly str
   if (responses === undefined) return [];
   const [{ managers }, { users }, { rules }] = responses;
   if (users.length + rules.length === 0 || managers.some((it) => it.usersAddress !== "")) return [];
-  const hosts = managers.map(({ hostname }) => hostname).join(" ");
+  const hosts = formatShellLine(managers.map(({ hostname }) => hostname));
   return [
     `users cannot connect, because no manager listens for them and a backup has no swarmd settings; run 'swarmctl up ${hosts} --setting listen-users=0.0.0.0:4243', with the hosts as you reach them over SSH`,
   ];

@@ -48,7 +48,7 @@ export const backupRepair: AnyCommand = defineCommand<Flags>({
     if (unsaved.length > 0)
       throw fail(
         "some live data was not saved",
-        "fix the cause, then run 'swarmctl backup run SERVICE'",
+        `fix the cause, then run ${unsaved.map(({ key }) => `'swarmctl backup run${key === swarmKey ? "" : ` ${key}`}'`).join(" and ")}`,
       );
   },
 });

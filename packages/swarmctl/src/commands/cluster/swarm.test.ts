@@ -47,7 +47,9 @@ test("keys are shown and rotated, and settings have Docker's names", async () =>
     clusters: [{ ...cluster, spec: { annotations: { name: "default" } } }],
   });
   const { stderr } = await runSwarmctl("swarm unlock-key --rotate", { handlers: unlocked });
-  expect(stderr).toContain("autolock is not enabled; run 'swarmctl swarm update --autolock'");
+  expect(stderr).toContain(
+    "autolock is not enabled\n  Fix: run 'swarmctl swarm update --autolock'",
+  );
 });
 
 test("swarm init, join and unlock print the equivalent swarmd commands", async () => {

@@ -1,3 +1,4 @@
+import { formatShellLine } from "@swarmkit/spec/parse";
 import { isPending } from "@swarmkit/spec/problems";
 import { CliError } from "../../base/errors.ts";
 import { type AnyCommand, defineCommand } from "../../operations/command/define-command.ts";
@@ -21,6 +22,6 @@ function isMember(wanted: string): CliError {
   return new CliError("failed", {
     what: `node ${wanted} cannot be rejected`,
     why: "it is already a member",
-    remedy: "use 'swarmctl node remove' to remove it",
+    remedy: `use 'swarmctl node remove ${formatShellLine([wanted])}' to remove it`,
   });
 }

@@ -66,7 +66,7 @@ describe("version", () => {
 });
 
 describe("usage errors", () => {
-  test("are explained in one line, with a suggestion", async () => {
+  test("are explained, with a suggestion", async () => {
     const lines = [
       "nod ls",
       "node lss",
@@ -122,7 +122,7 @@ describe("the socket", () => {
     expect(await runSwarmctl("node ls", { handlers, environment })).toMatchObject({
       exitCode: 2,
       stderr:
-        'Error: invalid value "tcp://host:1" in $SWARM_SOCKET: "tcp" sockets are not supported; ' +
+        'Error: invalid value "tcp://host:1" in $SWARM_SOCKET: "tcp" sockets are not supported\n  Fix: ' +
         "specify the path of swarmd's socket, for example unix:///var/run/swarmd.sock\n",
     });
   });
@@ -150,7 +150,7 @@ describe("a manager's error", () => {
     const run = await runSwarmctl("node ls", refusing(status, "because"));
     expect(run.exitCode).toBe(exitCode);
     expect(run.stdout).toBe("");
-    expect(run.stderr).toMatch(/^Error: node ls failed: because; .+\n$/);
+    expect(run.stderr).toMatch(/^Error: node ls failed: because\n {2}Fix: .+(?:;\n {7}.+)?\n$/);
   });
 
   test("is recognized as a missing leader by its message, whatever the status", async () => {
@@ -163,7 +163,7 @@ describe("a manager's error", () => {
   test("cannot move the cursor, and stays on one line", async () => {
     const { stderr } = await runSwarmctl("node ls", refusing("INTERNAL", "a\n\u001b[2Jb\tc"));
     expect(stderr).toBe(
-      "Error: node ls failed: a ?[2Jb c; check swarmd's log on the manager for details\n",
+      "Error: node ls failed: a ?[2Jb c\n  Fix: check swarmd's log on the manager for details\n",
     );
   });
 
@@ -201,8 +201,8 @@ describe("an internal error", () => {
     };
     const { stderr, exitCode } = await runSwarmctl("node ls", options);
     expect(stderr).toBe(
-      "Error: node ls failed: x is not a function; " +
-        "this is a bug in swarmctl; run the command again with --debug and report the output\n",
+      "Error: node ls failed: x is not a function\n  Fix: " +
+        "this is a bug in swarmctl;\n       run the command again with --debug and report the output\n",
     );
     expect(exitCode).toBe(1);
     expect((await runSwarmctl("node ls --debug", options)).stderr).toContain("program.test.ts");
@@ -232,4 +232,23 @@ test.each(["a%zz", "a%ff"])("the ssh user %s is a usage error", async (user) => 
   const { exitCode, stderr } = await runSwarmctl(`-H ssh://${user}@manager node ls`);
   expect(stderr).toContain("is not a valid user name");
   expect(exitCode).toBe(2);
+});
+
+describe("a remedy in the manager's message", () => {
+  const options = refusing("FAILED_PRECONDITION", "it is busy; wait for it");
+
+  test("replaces the general one", async () => {
+    const { stderr } = await runSwarmctl("node ls", options);
+    expect(stderr).toBe("Error: node ls failed: it is busy\n  Fix: wait for it\n");
+  });
+
+  test("stays in the JSON field that scripts read", async () => {
+    const { stderr } = await runSwarmctl("node ls --format json", options);
+    expect(JSON.parse(stderr).error.why).toBe("it is busy; wait for it");
+  });
+
+  test("is not taken from the user's arguments", async () => {
+    const { stderr } = await runSwarmctl("node ls --filter 'name=busy; wait for it'", options);
+    expect(stderr).toContain("it is busy; wait for it\n  Fix: resolve this first");
+  });
 });

@@ -28,6 +28,7 @@ export async function runProgram(words: readonly string[], given: World): Promis
   } catch (error) {
     const { text, exitCode } = reportError(error, {
       command,
+      words,
       // Parsing may have failed, so look for these two flags in the raw arguments.
       isDebug: words.some((word) => word === "--debug" || word === "-D"),
       isJson: words.some(

@@ -93,7 +93,7 @@ async function loadSeries(
   throw new CliError("failed", {
     what: `secret ${wanted} cannot be updated`,
     why: "a driver supplies its data",
-    remedy: "change the data at its source, then run 'swarmctl service update --force'",
+    remedy: "change the data at its source, then run 'swarmctl service update --force SERVICE'",
   });
 }
 

@@ -88,7 +88,9 @@ describe("service update", () => {
         },
       },
     });
-    expect(stderr).toMatch(/^Error: service update failed: update out of sequence; another client/);
+    expect(stderr).toMatch(
+      /^Error: service update failed: update out of sequence\n {2}Fix: another client/,
+    );
     expect(exitCode).toBe(5);
     expect(calls.filter(({ method }) => method === "UpdateService")).toHaveLength(10);
   });

@@ -1,7 +1,9 @@
 // Compose keeps a service's anonymous volumes, but a task takes its own with it. A deployment says so when such a volume
 // first appears, and again before it replaces a task that has files in one.
+
 import type { Finding, ServiceSpec } from "@swarmkit/proto/types";
 import { describePath, toWarning } from "@swarmkit/spec/local-data-operations";
+import { formatShellLine } from "@swarmkit/spec/parse";
 import { splitMark } from "@swarmkit/spec/pods";
 import { stackOf } from "@swarmkit/spec/stack";
 import type { CommandContext } from "../../operations/command/context.ts";
@@ -50,7 +52,7 @@ export async function findLosses(
       const { nodeId, path, sidecar, task } = volume;
       const point = toMountPoint(volume);
       const name = `${stackOf({ spec: { annotations: task.serviceAnnotations } })}_${keyOf(point)}`;
-      const save = `swarmctl task cp${sidecar && ` --container ${sidecar}`} ${describeTask(task)}:${path}/. - | swarmctl volume import ${name} --node ${nodeId}`;
+      const save = `swarmctl task cp${sidecar && ` --container ${sidecar}`} ${formatShellLine([`${describeTask(task)}:${path}/.`])} - | swarmctl volume import ${name} --node ${nodeId}`;
       const subject = `the files in ${describe(point)}`;
       return toWarning(
         "dropped-volume",

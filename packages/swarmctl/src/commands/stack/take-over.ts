@@ -10,6 +10,7 @@ import {
   projectRequestPrefix,
   suspensionLeaseMs,
 } from "@swarmkit/spec/local-data-operations";
+import { formatShellLine } from "@swarmkit/spec/parse";
 import { listMembers } from "@swarmkit/spec/pods";
 import { suggestSetting } from "@swarmkit/spec/problems";
 import { CliError, type ErrorKind } from "../../base/errors.ts";
@@ -113,7 +114,7 @@ export class Takeover {
       throw new CliError("failed", {
         what: `cannot adopt ${this.#title}`,
         why: `${other.record.hostname} also has a volume ${name}, on which the stack might start`,
-        remedy: `if the project's copy is the right one, run 'swarmctl volume choose ${name} --node ${nodeName(node)}'`,
+        remedy: `if the project's copy is the right one, run 'swarmctl volume choose ${name} --node ${formatShellLine([nodeName(node)])}'`,
       });
   }
 

@@ -110,27 +110,27 @@ describe("task exec", () => {
     [
       "task exec web ls",
       1,
-      "service web has more than one task: 2 tasks are running; specify one of them: web.1, web.2",
+      "service web has more than one task: 2 tasks are running\n  Fix: specify one of them: web.1, web.2",
     ],
     [
       "task exec idle ls",
       1,
-      "service idle has no running task: none of its 1 tasks is RUNNING; run 'swarmctl task why idle' for details",
+      "service idle has no running task: none of its 1 tasks is RUNNING\n  Fix: run 'swarmctl task why idle' for details",
     ],
     [
       "task exec idle.1 ls",
       1,
-      "task idle.1 has no running container: its state is PREPARING; run 'swarmctl task why idle.1' for details",
+      "task idle.1 has no running container: its state is PREPARING\n  Fix: run 'swarmctl task why idle.1' for details",
     ],
     [
       "task exec web.1",
       2,
-      "the command is missing: there is nothing to run in web.1; add it after the task",
+      "the command is missing: there is nothing to run in web.1\n  Fix: add it after the task",
     ],
     [
       "task exec -it web.1 sh",
       2,
-      "cannot use --tty: standard input is not a terminal; omit --tty, or run the command from a terminal",
+      "cannot use --tty: standard input is not a terminal\n  Fix: omit --tty, or run the command from a terminal",
     ],
   ])("%s is refused", async (line, exitCode, message) => {
     expect(await run(line)).toMatchObject({ exitCode, stderr: `Error: ${message}\n`, asked: [] });
@@ -144,7 +144,7 @@ describe("task exec", () => {
     expect(result).toMatchObject({
       exitCode: 5,
       stderr:
-        "Error: the node's Docker Engine rejected the request: container c1 is paused; a backup can pause a task for up to 30 seconds, so try again after that\n",
+        "Error: the node's Docker Engine rejected the request: container c1 is paused\n  Fix: a backup can pause a task for up to 30 seconds, so try again after that\n",
     });
   });
 });

@@ -6,6 +6,7 @@ import {
   type ListedContainer,
   taskIdOfContainer,
 } from "@swarmkit/spec/local-data-operations";
+import { formatShellLine } from "@swarmkit/spec/parse";
 import { CliError } from "../../base/errors.ts";
 import { nodeName } from "../../format/names.ts";
 import { askEngine } from "../../operations/ask-engine.ts";
@@ -66,7 +67,7 @@ async function removeLocalVolume(
         askEngine(context, { nodeId: node.id, method, path }, lost);
       const loss = force ? undefined : await askForLoss(context, node, name);
       if (loss !== undefined) {
-        const remedy = `save it with 'swarmctl volume export ${name} --node ${nodeName(node)} --output FILE' if you need it, and then use --force`;
+        const remedy = `save it with 'swarmctl volume export ${name} --node ${formatShellLine([nodeName(node)])} --output FILE' if you need it, and then use --force`;
         throw new CliError("failed", { what, why: loss, remedy });
       }
       const filters = encodeURIComponent(JSON.stringify({ volume: [name] }));

@@ -1,5 +1,6 @@
 import type { VolumeSpec } from "@swarmkit/proto/types";
 import { isEqual } from "@swarmkit/spec";
+import { formatShellLine } from "@swarmkit/spec/parse";
 import { CliError, usageError } from "../../base/errors.ts";
 import {
   applyLabelFlags,
@@ -35,7 +36,7 @@ export const volumeUpdate: AnyCommand = defineCommand<AvailabilityFlags & LabelF
       throw new CliError("failed", {
         what: `no change for volume ${wanted}`,
         why: "it already has these settings",
-        remedy: `run 'swarmctl volume inspect ${wanted}' to see its settings`,
+        remedy: `run 'swarmctl volume inspect ${formatShellLine([wanted])}' to see its settings`,
       });
     }
     await changeNewest(seen, {

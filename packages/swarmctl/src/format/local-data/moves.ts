@@ -1,5 +1,7 @@
 // Describes the progress and outcome of a move.
+
 import { isMoveOver, type MovePhase, type MoveRecord } from "@swarmkit/spec/local-data";
+import { formatShellLine } from "@swarmkit/spec/parse";
 import { type NamesById, nameSome } from "../names.ts";
 import { formatBytes } from "../quantity.ts";
 
@@ -54,7 +56,7 @@ export function describeOldCopies(move: MoveRecord, nodeNames: NamesById): reado
     .filter(({ volumes }) => volumes.length > 0)
     .map(({ nodeId, volumes, what }) => {
       const node = nodeNames.get(nodeId) ?? nodeId;
-      const command = `swarmctl volume rm --node ${node} ${volumes.join(" ")}`;
+      const command = `swarmctl volume rm --node ${formatShellLine([node])} ${volumes.join(" ")}`;
       return `${what} is kept on ${node}; to remove it, run '${command}'`;
     })
     .concat(notes);

@@ -3,6 +3,7 @@
 
 import type { Node } from "@swarmkit/proto/types";
 import { resticDownloadAdvice } from "@swarmkit/spec/backups";
+import { formatShellLine } from "@swarmkit/spec/parse";
 import { defaultPort, portOf } from "../../base/parse/node-address.ts";
 import type { NodeStatus } from "../../client/node-status.ts";
 import { explainPublicPaths } from "../../format/explain-public-paths.ts";
@@ -196,7 +197,7 @@ function checkAvailability(node: Node): readonly Finding[] {
       why: isDrained
         ? "its availability is drain, so it runs no tasks"
         : "its availability is pause, so it gets no new tasks",
-      remedy: `swarmctl node activate ${nodeName(node)}`,
+      remedy: `swarmctl node activate ${formatShellLine([nodeName(node)])}`,
     },
   ];
 }

@@ -1,3 +1,4 @@
+import { formatRemedy } from "@swarmkit/spec/text";
 import { breakLines } from "../../format/details.ts";
 import { toPrintable } from "../../format/printable.ts";
 import type { HostFacts } from "../facts/host-facts.ts";
@@ -17,7 +18,6 @@ export interface HostReport {
 const indent = " ".repeat(3);
 const hangingIndent = " ".repeat(8);
 
-/** The remedy is never wrapped, so that it can be copied. */
 export function formatReport(report: HostReport, facts: HostFacts, widthMax: number): string {
   const { findings, hostname, unseen } = report;
   const entries = findings.map(({ remedy, weight, what, why }, index) => {
@@ -25,7 +25,7 @@ export function formatReport(report: HostReport, facts: HostFacts, widthMax: num
     return [
       `${index + 1}. ${toPrintable(what)} (${weight})`,
       `${indent}Why: ${lines.join(`\n${hangingIndent}`)}`,
-      `${indent}Fix: ${toPrintable(remedy)}`,
+      formatRemedy({ cause: `${what}: ${why}`, remedy }, indent),
     ].join("\n");
   });
   if (findings.length === 0) {

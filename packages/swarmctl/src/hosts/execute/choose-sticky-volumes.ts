@@ -1,4 +1,5 @@
 import { defaultStickyVolumesPolicy } from "@swarmkit/spec/policies";
+import { formatAdvice } from "@swarmkit/spec/text";
 import type { CommandContext } from "../../operations/command/context.ts";
 import type { NetworkPlan } from "./network-checks.ts";
 import { orWarn } from "./release-checks.ts";
@@ -24,7 +25,7 @@ export async function chooseStickyVolumes(
   if (context.confirm === undefined) {
     const remedy =
       "to make them wait for their data, run 'swarmctl cluster update --sticky-volumes'";
-    if (addsSecond) context.tell(`Warning: ${risk}; ${remedy}\n`);
+    if (addsSecond) context.tell(`Warning: ${formatAdvice({ cause: risk, remedy })}\n`);
     return undefined;
   }
   context.tell(

@@ -1,4 +1,5 @@
 // Explains a failure on a remote host from the output of ssh and of the programs it ran.
+import { readLastAdvice } from "@swarmkit/spec/text";
 import { explainSshEnd } from "../../client/ssh/explain-ssh.ts";
 import type { SshAnswer } from "../../client/ssh/run-script.ts";
 import type { DesiredHost } from "../up/desired-host.ts";
@@ -16,10 +17,14 @@ export function explainFailure(
   answer: SshAnswer,
 ): FailureDetails {
   if (answer.exitCode === 255) return explainSshEnd(answer.errors, target).parts;
-  const lines = answer.errors.split(/\r?\n/).filter((line) => line.trim() !== "");
-  const last = lines.at(-1)?.trim() ?? `exit code ${answer.exitCode} and no message`;
+  const { cause, remedy } = readLastAdvice(answer.errors);
+  const last = cause || `exit code ${answer.exitCode} and no message`;
   const why = readJsonError(last) ?? last;
-  return { what: `cannot ${step}`, why, remedy: "fix the error, then run the command again" };
+  return {
+    what: `cannot ${step}`,
+    why,
+    remedy: remedy || "fix the error, then run the command again",
+  };
 }
 
 /** With `--format json`, swarmctl prints its error as JSON. Its remedy is omitted, because it is meant for local use. */

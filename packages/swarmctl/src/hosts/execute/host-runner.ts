@@ -51,7 +51,7 @@ export class HostRunner {
   fail(failure: Failure): void {
     const { host, what, why, remedy } = failure;
     this.failures.push(failure);
-    this.progress.say(host, `${what}: ${why}; ${remedy}`);
+    this.progress.say(host, `${what}: ${why}`, remedy);
   }
 
   /** Retries `attempt` while it throws HostError, for up to a minute. */

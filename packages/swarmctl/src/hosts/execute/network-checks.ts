@@ -1,4 +1,5 @@
 // Checks the hosts' planned network settings against those of the swarm.
+
 import type { Node } from "@swarmkit/proto/types";
 import { parseSubnet } from "@swarmkit/spec";
 import { reportTextOf } from "@swarmkit/spec/floating-ip";
@@ -13,6 +14,8 @@ import {
   hasAddressPools,
   subnetSizePolicy,
 } from "@swarmkit/spec/overlay";
+import { formatAdvice } from "@swarmkit/spec/text";
+import { formatError } from "../../base/errors.ts";
 import { explainPublicPaths, type NamedPath } from "../../format/explain-public-paths.ts";
 import { nameSome, nodeName } from "../../format/names.ts";
 import { toPrintable } from "../../format/printable.ts";
@@ -59,7 +62,9 @@ export async function checkNetworks(
   const cluster = exists ? await orWarn(context, swarm.loadCluster()) : undefined;
   const first = plan.hosts.some(({ host }) => host.facts.firewall) ? openTunnelFirst : "";
   if (warning !== undefined && !encryptsNetworks(cluster?.spec))
-    context.tell(`Warning: ${toPrintable(`${warning.why}; ${first}${warning.remedy}`)}\n`);
+    context.tell(
+      `Warning: ${formatAdvice({ cause: warning.why, remedy: first + warning.remedy })}\n`,
+    );
   const wanted = toPools(plan.pools);
   const host = plan.hosts[0]?.host.wanted.name ?? swarm.name;
   if (cluster === undefined) {
@@ -80,7 +85,7 @@ export async function checkRestoredNetworks(
   { plan, swarm }: Omit<NetworkPlan, "nodes">,
 ): Promise<void> {
   for (const { what, why, remedy } of await checkNetworks(context, { nodes: [], plan, swarm }))
-    context.tell(`Warning: ${what}: ${why}; ${remedy}\n`);
+    context.tell(`${formatError("Warning", { what, why, remedy })}\n`);
 }
 
 /** Prints the commands that open the hosts' firewalls. */

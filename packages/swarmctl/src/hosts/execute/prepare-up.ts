@@ -2,7 +2,8 @@
 // anything.
 
 import type { Node } from "@swarmkit/proto/types";
-import { CliError } from "../../base/errors.ts";
+import { formatAdvice } from "@swarmkit/spec/text";
+import { CliError, formatError } from "../../base/errors.ts";
 import { inTurns } from "../../base/in-turns.ts";
 import { toPrintable } from "../../format/printable.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
@@ -235,16 +236,17 @@ function printWarnings(
     const isRepaired = action === "replace" && offered?.format === "deb";
     const texts = [...checkSurvey(host), ...(isRepaired ? [] : checkInstalledFiles(host.facts))]
       .filter(({ weight }) => weight === "limits")
-      .map(({ what, why, remedy }) => `${what}: ${why}; ${remedy}`);
-    texts.push(...[hint, describeKeptExecutor(plan)].filter((text) => text !== undefined));
+      .map(({ what, why, remedy }) => formatAdvice({ cause: `${what}: ${why}`, remedy }));
+    texts.push(
+      ...[hint, describeKeptExecutor(plan)].filter((text) => text !== undefined).map(toPrintable),
+    );
     const isUnread = host.isEdited && !host.hasOwnUnit && !starts && action === "keep";
     if (isUnread)
       texts.push(editedWarning + (changesExecutor(plan) ? ", once its node is drained" : ""));
     if (host.hasOwnUnit && host.wanted.settings.size > 0) texts.push(ownUnitWarning);
     for (const text of texts) alike.set(text, [...(alike.get(text) ?? []), host.wanted.name]);
   }
-  for (const [text, names] of alike)
-    tell(`Warning: ${toPrintable(`${nameHosts(names)}: ${text}`)}\n`);
+  for (const [text, names] of alike) tell(`Warning: ${toPrintable(nameHosts(names))}: ${text}\n`);
 }
 
 /** The most hosts to list by name. */
@@ -266,7 +268,7 @@ function refuse(
   const kept = [...names].filter((name) => obstacles.some(({ host }) => host === name));
   for (const name of kept) {
     for (const { host, what, why, remedy } of obstacles) {
-      if (host === name) tell(`${toPrintable(`${host}: ${what}: ${why}; ${remedy}`)}\n`);
+      if (host === name) tell(`${formatError(host, { what, why, remedy })}\n`);
     }
   }
   throw new CliError("failed", {

@@ -1,3 +1,4 @@
+import { formatAdvice } from "@swarmkit/spec/text";
 import { toPrintable } from "../../format/printable.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
 import { LiveArea } from "../../operations/live-area.ts";
@@ -31,8 +32,8 @@ export class Progress {
   }
 
   /** Prints a permanent message about a host. */
-  say(host: string, text: string): void {
-    this.#draw([toPrintable(`${host}: ${text}`)]);
+  say(host: string, text: string, remedy = ""): void {
+    this.#draw(formatAdvice({ cause: `${host}: ${text}`, remedy }).split("\n"));
   }
 
   finish(host: string): void {

@@ -1,7 +1,9 @@
 // Compares the executor that a host has used with the one that its settings will name.
+
 import type { Task } from "@swarmkit/proto/types";
 import { mayBeRunning } from "@swarmkit/spec";
 import { isGatewayTask } from "@swarmkit/spec/gateway";
+import { formatShellLine } from "@swarmkit/spec/parse";
 import type { HostPlan } from "./plan.ts";
 import type { Obstacle } from "./preflight.ts";
 import { readSettings } from "./settings-file.ts";
@@ -28,7 +30,7 @@ export function findExecutorObstacles(plan: HostPlan, tasks: readonly Task[]): r
     : "";
   const drain = `run 'swarmctl node drain ${nodeId}'`;
   // Only a running swarmd can stop the tasks, and it does not start with the new executor.
-  const revert = `start swarmd with 'swarmctl up ${wanted.name} --setting executor=${executor?.kind}'`;
+  const revert = `start swarmd with 'swarmctl up ${formatShellLine([wanted.name])} --setting executor=${executor?.kind}'`;
   return [
     {
       host: wanted.name,

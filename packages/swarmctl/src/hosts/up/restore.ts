@@ -1,5 +1,7 @@
 // What `up --restore` adds to the preflight checks and to the steps.
+
 import type { Node } from "@swarmkit/proto/types";
+import { formatShellLine } from "@swarmkit/spec/parse";
 import { kitSupportTest } from "./host-files.ts";
 import type { Obstacle } from "./preflight.ts";
 import { beginScript, type Step } from "./steps.ts";
@@ -37,13 +39,13 @@ export function findRestoreObstacles(
       host: name,
       what: "it is still a node of the swarm that the kit is for",
       why: "a recovery needs hosts that are in no swarm",
-      remedy: `omit the host, or remove it from the swarm: swarmctl down ${name}; to resume a recovery, include its first manager`,
+      remedy: `to resume a recovery, include its first manager; otherwise omit the host, or remove it from the swarm: swarmctl down ${formatShellLine([name])}`,
     })),
     ...outdated.map(({ wanted: { name } }) => ({
       host: name,
       what: "it cannot take part in a recovery",
       why: tooOld,
-      remedy: `install a newer release on it, or uninstall this one: swarmctl down ${name}`,
+      remedy: `install a newer release on it, or uninstall this one: swarmctl down ${formatShellLine([name])}`,
     })),
   ];
 }

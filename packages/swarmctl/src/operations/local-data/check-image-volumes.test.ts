@@ -118,7 +118,7 @@ describe.each(["service move -d db.1 b", "node drain a --move-volumes"])("%s", (
     const { exitCode, stderr, hasChanged } = await run(line, setup);
     expect([exitCode, hasChanged]).toEqual([1, false]);
     expect(stderr).toMatch(
-      /cannot move db.1: .*task cp db.1:\/srv\/db\/data\/.*target=\/srv\/db\/data/,
+      /cannot move db.1: .*task cp db.1:\/srv\/db\/data\/.*target=\/srv\/db\/data/s,
     );
   });
 

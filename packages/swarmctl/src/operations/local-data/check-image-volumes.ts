@@ -1,4 +1,5 @@
 // Finds the risks to local data that only a node's engine knows: an image's own volumes, and unmanaged containers.
+
 import type { Finding, Node, ServiceSpec, Task } from "@swarmkit/proto/types";
 import { isWanted } from "@swarmkit/spec";
 import { isTemplated, localVolumesOf } from "@swarmkit/spec/local-data";
@@ -11,6 +12,7 @@ import {
   toWarning,
   volumeNamesOf,
 } from "@swarmkit/spec/local-data-operations";
+import { formatShellLine } from "@swarmkit/spec/parse";
 import { placeName } from "@swarmkit/spec/problems";
 import { CliError } from "../../base/errors.ts";
 import { nameSome } from "../../format/names.ts";
@@ -155,8 +157,8 @@ function explain({ path, outerVolume, sidecar }: ImageVolume): string {
 
 function advise({ task, nodeId, path, sidecar }: ImageVolume): string {
   const flag = sidecar && ` --container ${sidecar}`;
-  const save = `swarmctl task cp${flag} ${describeTask(task)}:${path}/. - | swarmctl volume import NAME --node ${nodeId}`;
-  const mount = `swarmctl service update ${task.serviceAnnotations.name}${flag} --mount-add type=volume,source=NAME,target=${path}`;
+  const save = `swarmctl task cp${flag} ${formatShellLine([`${describeTask(task)}:${path}/.`])} - | swarmctl volume import NAME --node ${nodeId}`;
+  const mount = `swarmctl service update ${task.serviceAnnotations.name}${flag} --mount-add ${formatShellLine([`type=volume,source=NAME,target=${path}`])}`;
   return (
     `to keep it, pause the application's writes and save each replica's data to a new volume, as with '${save}', ` +
     `then mount that volume at exactly this path with '${mount}' or in the Compose file`

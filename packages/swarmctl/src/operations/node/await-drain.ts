@@ -13,6 +13,7 @@ import {
   readOnlyVolumesOf,
   slotRecords,
 } from "@swarmkit/spec/local-data";
+import { formatShellLine } from "@swarmkit/spec/parse";
 import { moveVolumesPolicy, readPolicy } from "@swarmkit/spec/policies";
 import { CliError } from "../../base/errors.ts";
 import { describeWait, isOccupying } from "../../format/drain.ts";
@@ -41,8 +42,7 @@ export async function awaitDrain(
   throw new CliError("failed", {
     what: "the drain is incomplete",
     why: failure,
-    remedy:
-      "fix the problem and run the command again; a task that was stopped but not moved stays down until then, or until you run 'swarmctl node activate NODE'",
+    remedy: `fix the problem and run the command again; a task that was stopped but not moved stays down until then, or until you run 'swarmctl node activate ${formatShellLine(nodeIds)}'`,
   });
 }
 

@@ -136,8 +136,8 @@ describe("an image that its registry does not have", () => {
       expect(refused).toMatchObject({
         exitCode: 3,
         stderr:
-          `Error: cannot update to image ${image}: registry r.example: it has no such image; fix ` +
-          "the name or push the image; if the nodes already have it, use --no-resolve-image\n",
+          `Error: cannot update to image ${image}: registry r.example: it has no such image\n  Fix: fix ` +
+          "the name or push the image;\n       if the nodes already have it, use --no-resolve-image\n",
       });
       expect(refused.calls.map(({ method }) => method)).not.toContain("UpdateService");
     },

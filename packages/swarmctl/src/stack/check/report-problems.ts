@@ -2,7 +2,7 @@
 
 import { formatFinding } from "@swarmkit/spec/admission";
 import type { Problem, Problems } from "@swarmkit/spec/compose";
-import { CliError, type ErrorParts } from "../../base/errors.ts";
+import { CliError, type ErrorParts, formatError } from "../../base/errors.ts";
 import { toPrintable } from "../../format/printable.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
 
@@ -31,7 +31,7 @@ export function reportProblems(
   const last = fatal.at(-1);
   if (last === undefined) return;
   for (const [first, more] of fatal.slice(0, -1)) {
-    tell(`Error: ${formatParts(toParts(first, more))}\n`);
+    tell(`${formatError("Error", toParts(first, more))}\n`);
   }
   throw new CliError("failed", toParts(...last));
 }

@@ -69,7 +69,7 @@ export async function checkHome(
       problems.refuse(place, {
         what,
         why: "the running service has uploaded files there, and would lose them",
-        remedy: `${mount.isReadOnly ? "" : "add :ro and "}use --upload-binds or set x-upload-binds: true, or write an absolute path to mount the node's files`,
+        remedy: `to keep them, ${mount.isReadOnly ? "" : "add :ro and "}use --upload-binds or set x-upload-binds: true; to mount the node's files instead, write an absolute path`,
       });
     } else if (unaware.length > 0 && eligible.length > 1) {
       problems[isPlainlyRelative(mount) ? "cannot" : "warn"](place, {

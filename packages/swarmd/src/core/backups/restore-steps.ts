@@ -1,4 +1,5 @@
 // The store's part in each step of a restore. The shell moves the data in between.
+
 import type { Service, Task } from "@swarmkit/proto/types";
 import {
   describeDumpRestore,
@@ -13,6 +14,7 @@ import {
   slotOfService,
   withRivals,
 } from "@swarmkit/spec/local-data";
+import { formatShellLine } from "@swarmkit/spec/parse";
 import { isPod } from "@swarmkit/spec/pods";
 import type { CopyRecord } from "@swarmkit/spec/records";
 import type { IdSource } from "../lib/ids.ts";
@@ -168,7 +170,7 @@ export function listAbandoned(
 }
 
 function describeEmptied(name: string, host: string): string {
-  const save = `'swarmctl volume export ${name} --node ${host} --output FILE'`;
+  const save = `'swarmctl volume export ${name} --node ${formatShellLine([host])} --output FILE'`;
   const load = `'swarmctl volume import ${name} FILE --replace'`;
   return `volume ${name} starts empty; to get its data back when ${host} returns, run ${save}, stop the volume's users, and run ${load}`;
 }

@@ -1,4 +1,5 @@
 // Handlers of the Releases API: pausing, resuming and promoting updates, restoring versions and starting cron jobs.
+
 import type {
   PauseUpdateRequest,
   PromoteUpdateRequest,
@@ -14,6 +15,7 @@ import { isUpdatePaused, isUpdateUnderWay, isWanted } from "@swarmkit/spec";
 import { isUnrouted } from "@swarmkit/spec/health";
 import { readPolicy } from "@swarmkit/spec/policies";
 import { cronOverlapPolicy, type HoldRecord, isCronJob, newHold } from "@swarmkit/spec/releases";
+import { serviceName } from "@swarmkit/spec/text";
 import { type Outcome, type Refusal, refuse, succeed } from "../lib/outcome.ts";
 import { findCanaryTasks, findCrashedCanaries, findHealthySince } from "../records/canaries.ts";
 import { findHold, findHoldAfterHook, writeHold } from "../records/holds.ts";
@@ -76,7 +78,7 @@ function resumeHold(
   if (stage === "promotion" && failure === "" && !isPaused) {
     return refuseFor(
       service,
-      "is waiting for its canaries to be promoted: run 'swarmctl service promote'",
+      `is waiting for its canaries to be promoted; run 'swarmctl service promote ${serviceName(service)}'`,
     );
   }
   // Failed canaries are monitored again, as if they were new.
@@ -115,7 +117,7 @@ function checkPromotion(view: ReadView, service: Service, force: boolean): Refus
   const hold = findHold(view, service);
   if (hold === undefined || hold.stage === "rollout" || hold.hasHookPassed) {
     const remedy = isUpdatePaused(service)
-      ? ": run 'swarmctl service resume' to continue its update"
+      ? `; run 'swarmctl service resume ${serviceName(service)}' to continue its update`
       : "";
     return refuseFor(service, `has no canaries to promote${remedy}`);
   }
@@ -224,7 +226,6 @@ function writeStatus(
 }
 
 function refuseFailedHook(service: Service): Refusal {
-  const remedy =
-    "run it again with 'swarmctl service update --force', or skip it with 'swarmctl service promote --force'";
-  return refuseFor(service, `has a failed pre-deploy hook: ${remedy}`);
+  const remedy = `run it again with 'swarmctl service update --force ${serviceName(service)}', or skip it with 'swarmctl service promote --force ${serviceName(service)}'`;
+  return refuseFor(service, `has a failed pre-deploy hook; ${remedy}`);
 }

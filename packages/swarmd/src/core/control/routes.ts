@@ -64,7 +64,7 @@ export function checkRoutes(
   const conflict = findRouteConflict(view, serviceId, spec);
   if (conflict !== undefined) {
     const what = `route ${routeKey(conflict)} belongs to service ${conflict.service.spec.annotations.name}`;
-    return refuse("invalid-argument", `${what}: remove it there first, or use another path`);
+    return refuse("invalid-argument", `${what}; use another path, or remove it there first`);
   }
   const shared = findSharedWebHost(view, serviceId, spec, present);
   if (shared !== undefined) {

@@ -185,7 +185,7 @@ export function checkWriters({ id, spec }: Service, view: ReadView): Refusal | u
   if (why === undefined) return undefined;
   return refuse(
     "failed-precondition",
-    `${why}: remove it, or scale that service to 0 and wait until it has stopped`,
+    `${why}; scale that service to 0 and wait until it has stopped, or remove it`,
   );
 }
 

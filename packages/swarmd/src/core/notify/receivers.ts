@@ -59,7 +59,7 @@ export function addReceiver(
   if (findRecord(tx, receiverRecords, name) !== undefined)
     return refuse(
       "already-exists",
-      `receiver ${name} already exists; remove it first, or choose another name`,
+      `receiver ${name} already exists; choose another name, or remove it first`,
     );
   if (listRecords(tx, receiverRecords).size >= receiversMax)
     return refuse(

@@ -1,5 +1,7 @@
 // Entry point of swarmd: parses the command line, runs the node and shuts it down on a signal.
+
 import { forgetIdleMessages, idleMessagesMs } from "@swarmkit/proto";
+import { formatAdvice, parseAdvice } from "@swarmkit/spec/text";
 import { systemClock } from "../base/clock.ts";
 import { SwarmdError } from "../base/errors.ts";
 import { createLogger, type Logger } from "../base/log.ts";
@@ -74,7 +76,7 @@ async function run(flags: SwarmdFlags, log: Logger): Promise<void> {
     stopping.resolve();
   };
   const fatal = (error: unknown): never => {
-    service.end(`failed: ${toLine(error)}`);
+    service.end(`failed: ${formatFailure(error)}`);
     fail(error, exitStatusOf(error, { isSystemd: service.isListening }));
   };
   const node = new SwarmNode({ flags, log, left, fatal });
@@ -103,15 +105,19 @@ function endOnDefects(log: Logger): void {
   }
 }
 
-/** Prints a one-line error message and exits. */
+/** Prints an error message and exits. */
 function fail(error: unknown, status: number): never {
-  process.stderr.write(`swarmd: error: ${toLine(error)}\n`);
+  process.stderr.write(`swarmd: error: ${formatFailure(error)}\n`);
   process.exit(status);
 }
 
-function toLine(error: unknown): string {
+function formatFailure(error: unknown): string {
   const message = messageOf(error);
-  return error instanceof SwarmdError ? `${message} [${error.code}]` : message;
+  if (!(error instanceof SwarmdError)) return message;
+  // A log gets one line, because every release of `swarmctl up` and `doctor` reads only that line from the journal.
+  if (!process.stderr.isTTY) return `${message} [${error.code}]`;
+  const { cause, remedy } = parseAdvice(message, process.argv);
+  return formatAdvice({ cause: `${cause} [${error.code}]`, remedy });
 }
 
 void main();

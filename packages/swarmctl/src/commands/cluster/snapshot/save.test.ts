@@ -78,7 +78,7 @@ test("an error mid-stream leaves no file", async () => {
   }
   const options = { handlers: { saveSnapshot }, files };
   const { exitCode, stderr } = await runSwarmctl("cluster snapshot save /backup", options);
-  expect(stderr).toMatch(/^Error: cluster snapshot save failed: lost leader status; /);
+  expect(stderr).toMatch(/^Error: cluster snapshot save failed: lost leader status\n {2}Fix: /);
   expect(exitCode).toBe(6);
   expect(files.size).toBe(0);
 });

@@ -361,8 +361,8 @@ function nameTaken({ Driver, Labels, Name }: NetworkInspectInfo): ExecutorError 
   const project = Labels?.[composeLabels.project];
   const owner = project ? `Compose project ${project}` : `a ${Driver} network outside the swarm`;
   const remedy = project
-    ? "remove the stack and deploy it with 'swarmctl stack deploy --adopt', or rename one of them"
-    : "remove or rename one of the two networks";
+    ? "rename one of them, or remove the stack and deploy it with 'swarmctl stack deploy --adopt'"
+    : "rename or remove one of the two networks";
   return new ExecutorError(
     "rejected",
     `on this node, the name of network ${Name} belongs to ${owner}: ${remedy}`,

@@ -3,6 +3,7 @@
 // Option values can contain passwords, so no message includes them.
 
 import type { Node } from "@swarmkit/proto/types";
+import { formatShellLine } from "@swarmkit/spec/parse";
 import type { HostConfig } from "../../../../core/docker-api/create-body.ts";
 import { type VolumeSource, volumeNames } from "../../../../core/docker-api/host-dependencies.ts";
 import { hostOf } from "../../../../core/model/engine-support.ts";
@@ -45,7 +46,7 @@ async function provideVolume(engines: VolumeEngines, node: Node, name: string): 
   throw new ApiProblem(
     409,
     `volume ${name} is a plain local volume on node ${host}, but has a driver or driver options on node ` +
-      `${hostOf(source.node)}; save any data in it with 'swarmctl volume export ${name} --node ${host} --output FILE', ` +
+      `${hostOf(source.node)}; save any data in it with 'swarmctl volume export ${name} --node ${formatShellLine([host])} --output FILE', ` +
       `then remove it with 'docker volume rm ${host}/${name}'`,
   );
 }
