@@ -300,8 +300,8 @@ export class Restic {
   }
 
   mask(text: string): string {
-    const secrets = Object.entries(this.#kit).filter(([name]) =>
-      /PASS|SECRET|KEY$|TOKEN|SAS/.test(name),
+    const secrets = Object.entries(this.#kit).filter(
+      ([name, value]) => value !== "" && /PASS|SECRET|KEY$|TOKEN|SAS/.test(name),
     );
     const masked = text.replace(/\S+:\/\/\S+/g, redactLocation);
     return secrets.reduce((rest, [, value]) => rest.replaceAll(value, "***"), masked);
