@@ -1,5 +1,6 @@
 import type { Finding, Node } from "@swarmkit/proto/types";
 import {
+  containerName,
   findMountedVolume,
   taskIdOfContainer,
   toWarning,
@@ -78,6 +79,6 @@ async function findLeftWriters(
   }
   return containers
     .filter((it) => !taskIdOfContainer(it) && findMountedVolume(it, [volume], "write"))
-    .map(({ Names }) => `container ${Names[0]?.slice(1)} keeps writing to ${copy}`)
+    .map((it) => `container ${containerName(it)} keeps writing to ${copy}`)
     .map((reason) => toWarning("unmanaged-container", volume, reason, "stop the container"));
 }

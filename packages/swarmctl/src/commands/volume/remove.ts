@@ -2,6 +2,7 @@ import type { Node } from "@swarmkit/proto/types";
 import { isTerminal } from "@swarmkit/spec";
 import { findVolumeLoss } from "@swarmkit/spec/local-data";
 import {
+  containerName,
   findBindWriters,
   type ListedContainer,
   taskIdOfContainer,
@@ -87,7 +88,7 @@ async function removeLocalVolume(
       const running = (await ask("GET", "/containers/json")) as ListedContainer[];
       const blocker = mounter ?? findBindWriters(running).get(name);
       if (blocker !== undefined) {
-        const why = `container ${blocker.Names[0]?.slice(1)} uses it`;
+        const why = `container ${containerName(blocker)} uses it`;
         throw new CliError("failed", {
           what,
           why,

@@ -2,6 +2,7 @@
 import { compareText } from "@swarmkit/spec";
 import { otherMarkers } from "@swarmkit/spec/labels";
 import type { CopyStatus, VolumeIndex } from "@swarmkit/spec/local-data";
+import { containerName } from "@swarmkit/spec/local-data-operations";
 import { formatBytes } from "../quantity.ts";
 import type { Rows } from "../rows/row.ts";
 import type { Table } from "../table.ts";
@@ -14,6 +15,7 @@ export interface EngineVolume {
 }
 
 export interface EngineContainer {
+  readonly Id: string;
   readonly Names: readonly string[];
   readonly State: string;
   readonly Labels: Readonly<Record<string, string>> | null;
@@ -79,8 +81,8 @@ export function describeLastUse(
 }
 
 /** A task's container is named `SERVICE.SLOT.TASK`, and a sidecar's `SERVICE.SLOT.TASK.NAME`. */
-function toUser({ Names, Labels }: EngineContainer): string {
-  const name = Names[0]?.slice(1) ?? "";
+function toUser({ Id, Names, Labels }: EngineContainer): string {
+  const name = containerName({ Id, Names });
   const member = Labels?.[otherMarkers.member];
   if (member) return `${name.slice(0, -member.length).replace(/\.[^.]+\.$/, "")}/${member}`;
   return Labels?.["com.docker.swarm.task.id"] ? name.replace(/\.[^.]+$/, "") : name;

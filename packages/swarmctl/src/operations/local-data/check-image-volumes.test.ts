@@ -188,3 +188,9 @@ test.each([
   const { exitCode, requests } = await run("service move -d --no-copy db.1 b", { writer });
   expect([exitCode, requests.length]).toEqual([0, count]);
 });
+
+test("a warning names a container by its own name, not by the alias of a legacy link", () => {
+  const Mounts = [{ Name: "data", Destination: "/data", RW: true }];
+  const container = { Id: "1", Names: ["/app/database", "/db"], Labels: null, Mounts };
+  expect(checkUnmanaged(container, ["data"], false)?.reason).toContain("container db can write");
+});

@@ -4,6 +4,7 @@ import type { Finding, Node, ServiceSpec, Task } from "@swarmkit/proto/types";
 import { isWanted } from "@swarmkit/spec";
 import { isTemplated, localVolumesOf } from "@swarmkit/spec/local-data";
 import {
+  containerName,
   describePath,
   findMountedVolume,
   type ListedContainer,
@@ -74,7 +75,7 @@ export function checkUnmanaged(
 ): Finding | undefined {
   const used = findMountedVolume(container, volumes, "any");
   if (used === undefined || taskIdOfContainer(container)) return undefined;
-  const name = container.Names[0]?.slice(1);
+  const name = containerName(container);
   const written = skipsCopy ? undefined : findMountedVolume(container, volumes, "write");
   if (written === undefined) {
     const reason = `container ${name} does not move, and keeps using the old copy of volume ${used}`;

@@ -14,6 +14,7 @@ import {
 import { otherMarkers, readLabel } from "@swarmkit/spec/labels";
 import { isSuperseded, versionOf } from "@swarmkit/spec/local-data";
 import {
+  containerName,
   findMountedVolume,
   type ListedContainer,
   taskIdOfContainer,
@@ -328,7 +329,7 @@ export class LocalVolumes {
     for (const { Id, Names } of users) {
       // The list keeps a container's old state if the engine could not save the new one, as on a full disk.
       if (!(await this.#engine.findContainer(Id, signal))?.State.Running) continue;
-      const container = Names[0]?.slice(1) ?? Id;
+      const container = containerName({ Id, Names });
       throw new VolumeError(
         409,
         wireTexts.volumeInUse.format(readRequestName(name) ?? name, container),
