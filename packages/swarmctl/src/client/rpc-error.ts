@@ -172,10 +172,10 @@ export function hasStatus(error: unknown, ...wanted: readonly GrpcStatus[]): boo
   return error instanceof RpcError && wanted.includes(error.status);
 }
 
-/** A `catch` handler for an expected status. */
-export function ignoring(status: GrpcStatus): (error: unknown) => undefined {
+/** A `catch` handler for expected statuses. */
+export function ignoring(...statuses: readonly GrpcStatus[]): (error: unknown) => undefined {
   return (error) => {
-    if (!hasStatus(error, status)) throw error;
+    if (!hasStatus(error, ...statuses)) throw error;
   };
 }
 

@@ -30,7 +30,7 @@ import type { SwarmState } from "@swarmkit/spec/swarm-state";
 import { toPrintable } from "@swarmkit/spec/text";
 import { CliError } from "../base/errors.ts";
 import type { ControlClient, ManagerRequest, ManagerResponse } from "../client/control-client.ts";
-import { hasStatus, ignoring, RpcError } from "../client/rpc-error.ts";
+import { ignoring, RpcError } from "../client/rpc-error.ts";
 import type { CommandContext } from "./command/context.ts";
 import { findMissingImages } from "./history/obstacles.ts";
 import { readLocalData } from "./local-data/requests.ts";
@@ -92,9 +92,7 @@ export async function checkChanges(
   const changes = requests.map((request) => getCodec("PlannedChange").create(request));
   const response = await client
     .call("CheckChanges", withIntent({ changes }, intent))
-    .catch((error: unknown) => {
-      if (!hasStatus(error, "UNIMPLEMENTED", "RESOURCE_EXHAUSTED")) throw error;
-    });
+    .catch(ignoring("UNIMPLEMENTED", "RESOURCE_EXHAUSTED"));
   if (response?.isReviewed) return response;
   return { refusals: response?.refusals, findings: await reviewHere(client, changes, intent) };
 }

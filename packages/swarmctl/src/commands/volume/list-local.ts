@@ -6,7 +6,7 @@ import { stackLabel } from "@swarmkit/spec/stack";
 import { usageError } from "../../base/errors.ts";
 import { filterObjects } from "../../cli/filters/filter-key.ts";
 import { commonKeys } from "../../cli/filters/keys/common.ts";
-import { type ListFlags, writeList } from "../../cli/print/output-flags.ts";
+import { type ListFlags, showsTable, writeList } from "../../cli/print/output-flags.ts";
 import { ignoring } from "../../client/rpc-error.ts";
 import {
   type LocalVolume,
@@ -33,8 +33,7 @@ export async function listLocalVolumes(
   }
   const all = await loadLocalVolumes(context, flags.node);
   // Scripts pass the names from the other formats to commands that take only volumes.
-  const isTable = flags.quiet !== true && (flags.format ?? "table") === "table";
-  const directories = isTable ? await loadDirectories(context, flags.node) : [];
+  const directories = showsTable(flags) ? await loadDirectories(context, flags.node) : [];
   const described = [...all, ...directories].map((volume) => ({
     id: volume.name,
     spec: { annotations: volume },

@@ -1,7 +1,7 @@
 // How `up` talks to the swarm: through a manager among its hosts, or through the manager of the current context.
 import type { Cluster, ClusterSpec, Network, Node, Service, Task } from "@swarmkit/proto/types";
 import { gatewayName, isGateway } from "@swarmkit/spec/gateway";
-import { defaultStickyVolumesPolicy } from "@swarmkit/spec/policies";
+import { defaultStickyVolumesPolicy, withPolicy } from "@swarmkit/spec/policies";
 import { CliError } from "../../base/errors.ts";
 import { describeRpcError, RpcError } from "../../client/rpc-error.ts";
 import { changeCluster } from "../../operations/change-cluster.ts";
@@ -161,10 +161,8 @@ export class ContextManager implements SwarmAccess {
 
   async setStickyVolumes(isOn: boolean): Promise<void> {
     const cluster = await toHostError(findCluster(this.#context, undefined));
-    const change = ({ annotations, ...spec }: ClusterSpec): ClusterSpec => {
-      const labels = { ...annotations.labels, [defaultStickyVolumesPolicy.label]: String(isOn) };
-      return { ...spec, annotations: { ...annotations, labels } };
-    };
+    const change = (spec: ClusterSpec): ClusterSpec =>
+      withPolicy(spec, defaultStickyVolumesPolicy, isOn);
     await toHostError(changeCluster(this.#context, cluster, { change }));
   }
 

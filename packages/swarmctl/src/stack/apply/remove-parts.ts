@@ -2,7 +2,7 @@
 
 import { withIntent } from "@swarmkit/spec/admission";
 import { CliError } from "../../base/errors.ts";
-import { ignoring, RpcError } from "../../client/rpc-error.ts";
+import { hasStatus, ignoring, RpcError } from "../../client/rpc-error.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
 import type { Removal, RemovedKind } from "../plan/find-removals.ts";
 import { awaitGone, withRuns } from "./await-gone.ts";
@@ -42,14 +42,10 @@ export async function removeParts(
       await removeOne(context, removal);
     } catch (error) {
       // Another client already removed it.
-      if (error instanceof RpcError && error.status === "NOT_FOUND") return;
+      if (hasStatus(error, "NOT_FOUND")) return;
       if (!(error instanceof RpcError)) throw error;
       // Another service has started to use the old version, or it is lent, which does not affect this stack.
-      if (
-        removal.isOldVersion === true &&
-        ["INVALID_ARGUMENT", "PERMISSION_DENIED"].includes(error.status)
-      )
-        return;
+      if (removal.isOldVersion && hasStatus(error, "INVALID_ARGUMENT", "PERMISSION_DENIED")) return;
       failures.push(`${kind} ${name} (${error.message})`);
     }
   };
@@ -69,7 +65,7 @@ export async function removeParts(
   for (const other of leases.slice(1)) await other.check();
   const isDone =
     steps.length === 0 ||
-    (await leases[0]?.tryApply(steps).catch(ignoring("NOT_FOUND")).catch(ignoring("ABORTED")));
+    (await leases[0]?.tryApply(steps).catch(ignoring("NOT_FOUND", "ABORTED")));
   for (const service of isDone ? [] : services) await remove(service);
   if (failures.length === 0) await afterServices?.();
   // The tasks of a service that could not be removed would never stop.
