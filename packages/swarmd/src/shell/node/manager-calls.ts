@@ -51,15 +51,14 @@ export function toDialTarget(target: RenewalTarget, identity: NodeIdentity): Blo
  * a heartbeat without a session, which has no side effects and which both Go and TypeScript managers answer.
  */
 export async function isRemovedBy(address: string, identity: NodeIdentity): Promise<boolean> {
-  const { nodeId, rootPem } = identity;
-  const trust = { kind: "swarm", serverName: "swarm-manager", rootPem, identity } as const;
+  const { trust } = toDialTarget({ kind: "remote", address }, identity);
   const client = new RpcClient(address, trust);
   try {
     const { Heartbeat } = services.Dispatcher;
     await client.call(Heartbeat, { sessionId: "" }, { timeoutMs: memberTimeoutMs });
     return false;
   } catch (error) {
-    return error instanceof RpcError && meaningOf(error, nodeId) === "node-removed";
+    return error instanceof RpcError && meaningOf(error, identity.nodeId) === "node-removed";
   } finally {
     client.close();
   }

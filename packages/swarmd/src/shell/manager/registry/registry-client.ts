@@ -4,6 +4,7 @@ import { createHash } from "node:crypto";
 import type { Platform } from "@swarmkit/proto/types";
 import type { ImageName } from "@swarmkit/spec";
 import type { RegistryCredentials } from "@swarmkit/spec/images";
+import { setNewest } from "../../../core/lib/keyed.ts";
 import { describeFailure, type HttpAnswer } from "../../base/http-request.ts";
 import { RefusalError } from "../../base/refusal-error.ts";
 import { findSignatures, type SignatureSearchResult } from "./find-signatures.ts";
@@ -65,12 +66,8 @@ export class RegistryClient {
       if (platforms)
         return { digest, mediaType, size: Number(headers["content-length"] ?? 0), platforms };
       const reading = readImage(reader, name, signal);
-      this.#images.set(
-        key,
-        reading.catch(() => undefined),
-      );
-      const [oldest = ""] = this.#images.keys();
-      if (this.#images.size > cachedImagesMax) this.#images.delete(oldest);
+      const settled = reading.catch(() => undefined);
+      setNewest(this.#images, key, settled, cachedImagesMax);
       return await reading;
     });
   }

@@ -1,9 +1,9 @@
 // Finds a container's main process in /proc. The cgroup proves that a process is the container's.
-import { readdirSync } from "node:fs";
 import {
   findProcess,
   type HostProcess,
   isAlive,
+  listPids,
   readProcessFile,
 } from "../executor/host-process.ts";
 
@@ -43,8 +43,4 @@ export function seesContainers(pids: readonly number[] = listPids()): boolean {
 
 function isInside(pid: number, containerId: string): boolean {
   return containerId !== "" && readProcessFile(pid, "cgroup").includes(containerId);
-}
-
-function listPids(): readonly number[] {
-  return readdirSync("/proc").map(Number).filter(Boolean);
 }

@@ -1,5 +1,5 @@
 // Host processes, as seen in /proc. PIDs are reused, so a process is identified by its PID, start time and boot ID.
-import { readFileSync } from "node:fs";
+import { readdirSync, readFileSync } from "node:fs";
 
 /** Uniquely identifies a process on this host. */
 export interface HostProcess {
@@ -77,6 +77,10 @@ export function signalIfThere(pid: number, signal: NodeJS.Signals | number): voi
     // The process has exited in the meantime.
     if ((error as NodeJS.ErrnoException).code !== "ESRCH") throw error;
   }
+}
+
+export function listPids(): readonly number[] {
+  return readdirSync("/proc").map(Number).filter(Boolean);
 }
 
 let bootId: string | undefined;

@@ -5,6 +5,7 @@ import type { Socket } from "node:net";
 import { createInterface } from "node:readline";
 import { formatShellLine } from "@swarmkit/spec/parse";
 import type { Millis } from "../../../core/lib/time.ts";
+import { signalGroup } from "../../base/signal-group.ts";
 
 const timeoutMs: Millis = 30_000;
 /** Maximum length of an error message. It is below PIPE_BUF, so that results of concurrent tools do not interleave. */
@@ -73,12 +74,7 @@ export class ToolShell {
 
   /** Kills the shell and all of its programs, because a hung tool would never exit. */
   #end(): void {
-    const pid = this.#shell?.pid;
-    try {
-      if (pid !== undefined) process.kill(-pid, "SIGKILL");
-    } catch {
-      // The shell has already exited.
-    }
+    signalGroup(this.#shell?.pid, "SIGKILL");
   }
 
   #forget(shell: ChildProcess, error: Error): void {

@@ -1,12 +1,12 @@
 // Finds a task's processes where swarmd cannot create cgroups. Each process has the task's directory in its
 // environment.
 
-import { existsSync, readdirSync, statSync } from "node:fs";
+import { existsSync, statSync } from "node:fs";
 import { isAbsolute } from "node:path";
 import type { Millis } from "../../../core/lib/time.ts";
 import type { Clock } from "../../base/clock.ts";
 import { pause } from "../../base/pause.ts";
-import { signalIfThere } from "../executor/host-process.ts";
+import { listPids, signalIfThere } from "../executor/host-process.ts";
 import { readKernelFile } from "../executor/kernel-file.ts";
 
 /** The polling interval while waiting for processes to exit, in milliseconds. */
@@ -19,7 +19,7 @@ export const taskVariable = "SWARMKIT_TASK";
 export function killStrays(taskDirectory: string): boolean {
   const mark = `${taskVariable}=${taskDirectory}`;
   const strays = listPids().filter((pid) => readEnvironment(pid).includes(mark));
-  for (const pid of strays) signalIfThere(Number(pid), "SIGKILL");
+  for (const pid of strays) signalIfThere(pid, "SIGKILL");
   return strays.length === 0;
 }
 
@@ -40,7 +40,7 @@ export async function endForgotten(
   for (let left = first; left.length > 0 && !stopping.aborted; left = findForgotten(root)) {
     const signal = clock.now() < killAt ? "SIGTERM" : "SIGKILL";
     if (left === first || signal === "SIGKILL") {
-      for (const { pid } of left) signalIfThere(Number(pid), signal);
+      for (const { pid } of left) signalIfThere(pid, signal);
     }
     await pause(clock, lookIntervalMs, stopping);
   }
@@ -49,7 +49,7 @@ export async function endForgotten(
 
 function findForgotten(
   root: string,
-): readonly { readonly pid: string; readonly directory: string }[] {
+): readonly { readonly pid: number; readonly directory: string }[] {
   // A relative path could refer to another directory in another process.
   if (!isAbsolute(root)) return [];
   const mark = `${taskVariable}=${root}/`;
@@ -62,7 +62,7 @@ function findForgotten(
 }
 
 /** Whether the process has the same root directory. In a container, the same path is a different directory. */
-function hasOurFiles(pid: string): boolean {
+function hasOurFiles(pid: number): boolean {
   try {
     const [own, other] = ["/", `/proc/${pid}/root`].map((path) => statSync(path));
     return own?.dev === other?.dev && own?.ino === other?.ino;
@@ -72,10 +72,6 @@ function hasOurFiles(pid: string): boolean {
   }
 }
 
-function listPids(): readonly string[] {
-  return readdirSync("/proc").filter((name) => /^\d+$/.test(name));
-}
-
-function readEnvironment(pid: string): readonly string[] {
+function readEnvironment(pid: number): readonly string[] {
   return readKernelFile(`/proc/${pid}/environ`).split("\0");
 }
