@@ -54,7 +54,7 @@ test("data goes to stdout, errors go to stderr, and the exit code gives the resu
   expect(await finish(start("node", "ls", "-q"))).toEqual([
     6,
     "",
-    `Error: cannot reach swarmd at ${socketPath}: the socket does not exist; ` +
+    `Error: cannot reach swarmd at ${socketPath}: the socket does not exist\n  Fix: ` +
       "start swarmd, specify its socket with --socket or $SWARM_SOCKET, or use --host ssh://MANAGER for a remote swarm\n",
   ]);
 });

@@ -53,7 +53,7 @@ export function checkContainerChange(
 ): SpecRefusal | undefined {
   if (before && isPod(before.task) && !isPod(spec.task) && hasMarks(spec.task.container)) {
     const what = `container label ${serviceMarkers.pod} cannot be removed, because the main container would get the others' settings`;
-    return refuse(`${what}: remove the sidecars and steps from the Compose file, and deploy it`);
+    return refuse(`${what}; remove the sidecars and steps from the Compose file, and deploy it`);
   }
   const refusal = checkEachMember(spec.task, (member) => {
     const { container } = member.spec;
@@ -80,7 +80,7 @@ function checkContainer(
 ): SpecRefusal | undefined {
   const { member } = otherMarkers;
   if (member in container.labels && !(old && member in old.labels))
-    return refuse(`ContainerSpec: label ${member} is reserved for the nodes: remove it`);
+    return refuse(`ContainerSpec: label ${member} is reserved for the nodes; remove it`);
   return (
     checkEnvironment(container, old) ??
     checkNulBytes(container, old) ??
@@ -159,7 +159,7 @@ function* listServiceFaults({
 function* listTaskFaults({ container, logDriver, resources }: TaskSpec): Iterable<string> {
   yield* outside("swappiness", resources?.memorySwappiness?.value ?? 0, -1, swappinessMax);
   const swap = resources?.swapBytes?.value ?? 0;
-  if (swap < -1) yield `invalid swap limit ${swap}: use a size, or -1 for unlimited`;
+  if (swap < -1) yield `invalid swap limit ${swap}; use a size, or -1 for unlimited`;
   if (resources?.reservations?.generic.some((it) => it.discreteResourceSpec?.kind === ""))
     yield "a generic resource has no kind";
   if (logDriver && "" in logDriver.options) yield "a log option has no name";
@@ -193,7 +193,7 @@ function* listContainerFaults(container: ContainerSpec): Iterable<string> {
   for (const it of container.ulimits)
     yield* invalid("ulimit", `${it.name}=${it.soft}:${it.hard}`, findUlimitFault(it));
   if ("" in container.labels) yield "a label has no name";
-  if (pidsLimit < -1) yield `invalid process limit ${pidsLimit}: use a count, or -1 for unlimited`;
+  if (pidsLimit < -1) yield `invalid process limit ${pidsLimit}; use a count, or -1 for unlimited`;
   // Docker reads whole seconds, and takes a negative number of them as no limit.
   const { seconds = 0, nanos = 0 } = container.stopGracePeriod ?? {};
   if (seconds === 0 && nanos < 0) yield `invalid stop grace period ${nanos}ns: it is negative`;
@@ -207,5 +207,5 @@ function invalid(what: string, value: string, fault: string | undefined): readon
 
 function outside(what: string, value: number, min: number, max: number): readonly string[] {
   const isWithin = value >= min && value <= max;
-  return isWithin ? [] : [`invalid ${what} ${value}: use an integer from ${min} to ${max}`];
+  return isWithin ? [] : [`invalid ${what} ${value}; use an integer from ${min} to ${max}`];
 }

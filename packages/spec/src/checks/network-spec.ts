@@ -54,13 +54,13 @@ function checkDriver(spec: NetworkSpec): SpecRefusal | undefined {
     const options = spec.driverConfig?.options ?? {};
     if (!hasVersion4(options) && (!spec.ipv6Enabled || spec.ingress)) {
       const remedy = "enable IPv6 (--ipv6), IPv4 or both";
-      return refuse(`the network would have no addresses: ${remedy}`);
+      return refuse(`the network would have no addresses; ${remedy}`);
     }
     const fault = findOptionFault(options);
     return fault === undefined ? undefined : refuse(fault);
   }
   const known = [overlayDriver, ...localDrivers].join(", ");
-  const unsupported = `network driver ${driver} is not supported: use one of ${known}`;
+  const unsupported = `network driver ${driver} is not supported; use one of ${known}`;
   if (reservedDrivers.has(driver)) return refuse(unsupported);
   if (usesNetworkPlugin(spec)) return checkPluginSettings(spec);
   return refuse(`${unsupported}, or add --config-from if it is a node-local network plugin`);
@@ -71,7 +71,7 @@ function checkPluginSettings(spec: NetworkSpec): SpecRefusal | undefined {
   const { annotations, driverConfig, internal, ipam, ipv6Enabled, network } = spec;
   if (network === annotations.name) {
     return refuse(
-      `network ${network} has the name of its config-only network: choose another name`,
+      `network ${network} has the name of its config-only network; choose another name`,
     );
   }
   const options = Object.keys({ ...driverConfig?.options, ...ipam?.driver?.options });
@@ -85,17 +85,17 @@ function checkIpam(spec: NetworkSpec): SpecRefusal | undefined {
   const driver = spec.ipam?.driver?.name || "default";
   if (driver !== "default") {
     const plugin = "set it on the config-only network of a node-local network (--config-from)";
-    return refuse(`ipam driver ${driver} is not supported: use default, or ${plugin}`);
+    return refuse(`ipam driver ${driver} is not supported; use default, or ${plugin}`);
   }
   const configs = spec.ipam?.configs ?? [];
   if (isLanNetwork({ spec })) {
     const subnets = configs.map(({ subnet }) => subnet).filter((subnet) => !isIpv6(subnet));
     if (subnets.length === 0 || subnets.includes(""))
-      return invalid("the swarm cannot choose the subnet of a LAN: specify its IPv4 subnet");
+      return invalid("the swarm cannot choose the subnet of a LAN; specify its IPv4 subnet");
   } else if (configs.length > 0 && localDrivers.has(driverOf(spec))) {
     const remedy = "remove the subnets, or refer to a config-only network that exists on each node";
     return refuse(
-      `addresses on a ${driverOf(spec)} network are assigned by each node, not by the swarm: ${remedy}`,
+      `addresses on a ${driverOf(spec)} network are assigned by each node, not by the swarm; ${remedy}`,
     );
   }
   for (const config of configs) {
@@ -119,14 +119,14 @@ function checkIpv6Config(
   }
   if (block.prefixBits > ipv6PrefixBitsMax) {
     const remedy = `use a /${ipv6PrefixBitsMax} or larger subnet, such as a /64`;
-    return invalid(`subnet ${subnet} is too small to embed the IPv4 addresses of tasks: ${remedy}`);
+    return invalid(`subnet ${subnet} is too small to embed the IPv4 addresses of tasks; ${remedy}`);
   }
   if ((ipam?.configs ?? []).filter((other) => isIpv6(other.subnet)).length > 1) {
-    return invalid("a network can have only one IPv6 subnet: remove the others");
+    return invalid("a network can have only one IPv6 subnet; remove the others");
   }
   if (range !== "" || Object.keys(reserved).length > 0) {
     const why = "IPv6 addresses are derived from the IPv4 addresses";
-    return invalid(`${why}: remove the IP range and reserved addresses of ${subnet}`);
+    return invalid(`${why}; remove the IP range and reserved addresses of ${subnet}`);
   }
   const address = gateway === "" ? block.base : parseAddress(gateway);
   if (address === undefined) return invalid(`invalid gateway ${gateway}`);
@@ -159,7 +159,7 @@ function checkIpamConfig({
   }
   if (pool.first === pool.last) {
     return invalid(
-      `subnet ${subnet} has only one address, which the gateway uses: choose a larger subnet`,
+      `subnet ${subnet} has only one address, which the gateway uses; choose a larger subnet`,
     );
   }
   const part = range === "" ? pool : parseSubnet(range);

@@ -41,5 +41,5 @@ function checkData(
 function checkTemplating({ templating }: SecretSpec | ConfigSpec): SpecRefusal | undefined {
   const language = templating?.name ?? "";
   if (language === "" || language === "golang") return undefined;
-  return refuse(`unrecognized template type "${language}": use golang`);
+  return refuse(`unrecognized template type "${language}"; use golang`);
 }

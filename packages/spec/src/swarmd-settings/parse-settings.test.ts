@@ -43,7 +43,7 @@ test.each([
   ["join-addr a:1", "write join-addr = VALUE"],
   ["join-addr", "join-addr has no value: write join-addr = VALUE"],
   ["join-addr =", "join-addr has no value: write join-addr = VALUE, or remove the line"],
-  ["[swarmd]", "invalid line: use FLAG = VALUE, or start a comment with #"],
+  ["[swarmd]", "invalid line; use FLAG = VALUE, or start a comment with #"],
   ["manager", "manager has no value: write manager = true"],
   ["manager = yes", "manager is a boolean setting: write manager = true, or remove the line"],
   ['hostname = "a"', "write the value of hostname without quotes"],
@@ -53,10 +53,10 @@ test.each([
     "the value of hostname contains a comment: move the comment to its own line",
   ],
   ["hostname = a\u200bb", "the value of hostname contains an invisible character: retype it"],
-  ["hostname = a\nhostname = a", "hostname is already set on line 1: remove one of them"],
+  ["hostname = a\nhostname = a", "hostname is already set on line 1; remove one of them"],
   [
     "join-addr = a\njoin-addr = b",
-    "join-addr is already set on line 1: list all addresses on one line",
+    "join-addr is already set on line 1; list all addresses on one line",
   ],
 ])("%j is refused", (text, why) => {
   expect(read(text)).toContain(`${text.split("\n").length}: ${why}`);

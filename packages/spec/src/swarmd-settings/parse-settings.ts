@@ -60,7 +60,7 @@ function refuseName(name: string, value: string | undefined, names: readonly str
   const isShown = /^[\x21-\x7e]+$/.test(word) && word.length <= nameCharactersMax;
   const meant = isShown ? suggest(plain, names) : undefined;
   if (meant !== undefined) return `unknown flag "${word}": did you mean ${meant}?`;
-  if (value === undefined) return "invalid line: use FLAG = VALUE, or start a comment with #";
+  if (value === undefined) return "invalid line; use FLAG = VALUE, or start a comment with #";
   const what = isShown ? `unknown flag "${word}"` : "unknown flag";
   return `${what}: see swarmd --help, and omit the hyphens before the name`;
 }
@@ -99,5 +99,5 @@ function refuseSecond(
     name === "join-addr"
       ? "list all addresses on one line, separated by commas"
       : "remove one of them";
-  return `${name} is already set on line ${before}: ${remedy}`;
+  return `${name} is already set on line ${before}; ${remedy}`;
 }

@@ -29,7 +29,7 @@ const spans = new RegExp(
 
 /** The words with which our remedies start. Any other clause continues the cause. */
 const remedyStart =
-  /^(?:'swarmctl|add|ask|change|check|choose|copy|correct|create|delete|demote|deploy|disable|drain|enable|first|fix|free|give|if|install|move|omit|pass|promote|provide|raise|rejoin|remove|rename|restart|restore|retry|revoke|run|scale|see|set|specify|start|stop|to|try|update|upgrade|use|wait)[ ,;]/;
+  /^(?:'swarmctl|add|ask|change|check|choose|copy|correct|create|delete|demote|deploy|disable|drain|enable|first|fix|free|give|if|install|list|move|omit|pass|promote|provide|raise|rejoin|remove|rename|restart|restore|retry|revoke|run|scale|see|set|specify|start|stop|to|try|update|upgrade|use|wait)[ ,;]/;
 
 /** Reads the last message of a program's output, which may have the layout of `formatAdvice`. */
 export function readLastAdvice(output: string): Advice {

@@ -90,7 +90,7 @@ test("a node cannot fill the store with attachments", () => {
   expect([attach(harness, "open"), attach(harness, "open", ["x".repeat(200)])]).toEqual([
     refuse(
       "resource-exhausted",
-      "this node already has 1000 containers attached to swarm networks: remove some of them, or use a service",
+      "this node already has 1000 containers attached to swarm networks; remove some of them, or use a service",
     ),
     invalidArgument,
   ]);

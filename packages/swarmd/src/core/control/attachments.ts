@@ -127,7 +127,7 @@ function createAttachment(
 ): Outcome<AttachNetworkResponse> {
   if (findAttachments(tx, nodeId).length >= attachmentsPerNodeMax) {
     const why = `this node already has ${attachmentsPerNodeMax} containers attached to swarm networks`;
-    return refuse("resource-exhausted", `${why}: remove some of them, or use a service`);
+    return refuse("resource-exhausted", `${why}; remove some of them, or use a service`);
   }
   const task: Task = {
     id: ids(),

@@ -54,8 +54,8 @@ function listProblems({ id, spec }: Service, view: ReadView): readonly string[] 
 
 function findExcessTasks(spec: ServiceSpec, tasksMax: number, view: ReadView): string | undefined {
   const advise = (remedy: string): string =>
-    `cannot be shared by several tasks: ${remedy}, or remove the address`;
-  if (isCronJob(spec)) return "would not apply to the runs of a cron job: remove the address";
+    `cannot be shared by several tasks; ${remedy}, or remove the address`;
+  if (isCronJob(spec)) return "would not apply to the runs of a cron job; remove the address";
   if ((autoscaleOf(spec)?.max ?? 0) > tasksMax)
     return advise("use one replica without autoscaling");
   if ((spec.replicated?.replicas ?? 0) > tasksMax) return advise("use one replica");
@@ -81,11 +81,11 @@ function findObstacle(
     .map((subnet) => usableRange(subnet, ""));
   // In a dry run, a new network may have no subnet yet.
   if (ranges.length > 0 && !ranges.some(({ first, last }) => first <= number && number <= last))
-    return `is not a host address of its subnet: choose an address in ${subnets.join(" or ")}`;
+    return `is not a host address of its subnet; choose an address in ${subnets.join(" or ")}`;
   const use = findUse(number, network, serviceId, view);
   return use === undefined
     ? findReservation(number, network, serviceId, view)
-    : `is ${use}: choose another address`;
+    : `is ${use}; choose another address`;
 }
 
 function findReservation(
@@ -99,7 +99,7 @@ function findReservation(
   for (const service of view.find("service", { by: "all" })) {
     if (service.id === serviceId) continue;
     const [name, on] = [service.spec.annotations.name, network.spec.annotations.name];
-    const what = `is reserved for service ${name}: choose another address`;
+    const what = `is reserved for service ${name}; choose another address`;
     if (fixedAttachmentsOf(service.spec).some(isIt) || listUnreleased(service, view).some(isIt)) {
       const release = `swarmctl service update ${name} --network-rm ${on} --network-add ${on}`;
       return `${what}, or release it with '${release}' (unless an update is already changing it) and wait for the update to complete`;

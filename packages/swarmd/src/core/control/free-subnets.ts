@@ -43,7 +43,7 @@ export function checkFreeSubnets(spec: NetworkSpec, view: ReadView): Refusal | u
     const other = taken.find((candidate) => doBlocksOverlap(candidate.subnet, subnet));
     if (other !== undefined) {
       const why = `subnet ${text} overlaps with network ${other.owner}`;
-      return refuse("invalid-argument", `ipam configuration: ${why}: choose a different subnet`);
+      return refuse("invalid-argument", `ipam configuration: ${why}; choose a different subnet`);
     }
     taken.push({ subnet, text, owner: spec.annotations.name });
   }

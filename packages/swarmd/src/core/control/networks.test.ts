@@ -96,7 +96,7 @@ test.each([
   [
     withPool({ subnet: "10.1.1.1/32" }),
     "invalid-argument",
-    "subnet 10.1.1.1/32 has only one address, which the gateway uses: choose a larger subnet",
+    "subnet 10.1.1.1/32 has only one address, which the gateway uses; choose a larger subnet",
   ],
   [
     {
@@ -144,10 +144,10 @@ test("subnets cannot overlap between networks or within one", () => {
     api.call("CreateNetwork", subnets("back", "10.2.0.0/24", "10.2.0.0/25")),
   ]).toEqual([
     invalid(
-      "ipam configuration: subnet 10.1.2.0/24 overlaps with network front: choose a different subnet",
+      "ipam configuration: subnet 10.1.2.0/24 overlaps with network front; choose a different subnet",
     ),
     invalid(
-      "ipam configuration: subnet 10.2.0.0/25 overlaps with network back: choose a different subnet",
+      "ipam configuration: subnet 10.2.0.0/25 overlaps with network back; choose a different subnet",
     ),
   ]);
 });

@@ -96,7 +96,7 @@ function checkNetworkPlugin(spec: NetworkSpec, view: ReadView): Refusal | undefi
   if (global !== undefined) {
     return refuse(
       "invalid-argument",
-      `network driver ${driver} has global scope on ${hostOf(global)}, and only node-local plugins are supported: run the plugin with local scope, or use an overlay network`,
+      `network driver ${driver} has global scope on ${hostOf(global)}, and only node-local plugins are supported; run the plugin with local scope, or use an overlay network`,
     );
   }
   return checkFirstUse(view, "network-plugins");

@@ -128,7 +128,7 @@ function checkPromotion(view: ReadView, service: Service, force: boolean): Refus
   const doubt = force ? undefined : findDoubt(view, service, hold);
   return doubt === undefined
     ? undefined
-    : refuseFor(service, `${doubt}: use --force to promote anyway`);
+    : refuseFor(service, `${doubt}; use --force to promote anyway`);
 }
 
 function findDoubt(view: ReadView, service: Service, hold: HoldRecord): string | undefined {
@@ -196,7 +196,7 @@ export function runJob(
       result === "running" && tx.get("service", oldest.serviceId) !== undefined
         ? `wait for it, or stop it with 'swarmctl service rm ${name}'`
         : "try again when its tasks have stopped";
-    return refuseFor(owner, `is still running as ${name}: ${remedy}`);
+    return refuseFor(owner, `is still running as ${name}; ${remedy}`);
   }
   const id = ids();
   startRun(tx, owner, { id, trigger: "manual", plannedAt: 0, now });

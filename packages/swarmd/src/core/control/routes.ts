@@ -59,7 +59,7 @@ export function checkRoutes(
   if (added === undefined) return undefined;
   if (findGateway(view) === undefined) {
     const what = `route ${routeKey(added)} needs the gateway`;
-    return refuse("failed-precondition", `${what}: run swarmctl gateway enable`);
+    return refuse("failed-precondition", `${what}; run 'swarmctl gateway enable'`);
   }
   const conflict = findRouteConflict(view, serviceId, spec);
   if (conflict !== undefined) {

@@ -88,7 +88,7 @@ test("an invalid spec is rejected", () => {
     badSize,
     badSize,
     invalid("secret driver must have a name"),
-    invalid('unrecognized template type "jinja": use golang'),
+    invalid('unrecognized template type "jinja"; use golang'),
   ]);
   expect(api.store.view().count("secret")).toBe(0);
   expect(api.call("CreateConfig", { spec: { ...spec, data: new Uint8Array(1_024_000) } })).toEqual(

@@ -66,7 +66,7 @@ test("a volume needs a driver, a name, an access mode and its secrets", () => {
     invalid("secrets not found: s2, s3"),
     invalid("secret not found: s2"),
     invalid(
-      "secret s4 uses a secret driver, which only tasks support: use a secret whose data is stored in the swarm",
+      "secret s4 uses a secret driver, which only tasks support; use a secret whose data is stored in the swarm",
     ),
   ]);
   expect(create(aSpec({ secrets: secrets.slice(0, 1) })).ok).toBe(true);

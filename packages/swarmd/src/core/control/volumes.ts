@@ -123,7 +123,7 @@ function checkSecrets({ secrets }: VolumeSpec, view: ReadView): Refusal | undefi
   const remedy = "use a secret whose data is stored in the swarm";
   return refuse(
     "invalid-argument",
-    `secret ${driven} uses a secret driver, which only tasks support: ${remedy}`,
+    `secret ${driven} uses a secret driver, which only tasks support; ${remedy}`,
   );
 }
 

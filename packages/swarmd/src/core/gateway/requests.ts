@@ -79,7 +79,7 @@ export function addCertificate(
     const remedy = "use up to 64 letters, digits, dots, hyphens and underscores";
     return refuse(
       "invalid-argument",
-      `invalid certificate name ${JSON.stringify(name)}: ${remedy}`,
+      `invalid certificate name ${JSON.stringify(name)}; ${remedy}`,
     );
   }
   const record = { ...noCertificate, name: name.toLowerCase(), isUploaded: true };
@@ -122,8 +122,8 @@ export function renewCertificate(tx: WriteTransaction, text: string, now: Millis
   }
   const acme = findAcme(tx);
   if (findGateway(tx) === undefined || acme.directoryUrl === "") {
-    const remedy = "run swarmctl gateway enable --email ADDRESS";
-    return refuse("failed-precondition", `the swarm does not order certificates: ${remedy}`);
+    const remedy = "run 'swarmctl gateway enable --email ADDRESS'";
+    return refuse("failed-precondition", `the swarm does not order certificates; ${remedy}`);
   }
   const uploaded = new CertificateChooser(tx, now).findUploaded(host);
   if (uploaded !== undefined) {

@@ -70,7 +70,7 @@ test("the command line wins, and replaces all values of a flag", () => {
 test.each([
   [
     "\nlisten-remote-api = 4242",
-    ':2: --listen-remote-api "4242" is invalid: use host:port, such as',
+    ':2: --listen-remote-api "4242" is invalid; use host:port, such as',
   ],
   ["\n\nexecutor = qemu", ":3: option '--executor <kind>' argument 'qemu' is invalid"],
   ["external-ca = protocol=cfssl,url=https://a\nexternal-ca = x", ":2: invalid field 'x' must be"],

@@ -48,7 +48,7 @@ test.each(["unix://docker.sock", "docker.sock", "http://host:1", "tcp://host", "
   "%j is not a valid listen address",
   (text) => {
     expect(refusalOf("--listen-docker-api", text)).toBe(
-      `flag-invalid: --listen-docker-api "${text}" is invalid: use unix:///PATH or tcp://HOST:PORT`,
+      `flag-invalid: --listen-docker-api "${text}" is invalid; use unix:///PATH or tcp://HOST:PORT`,
     );
   },
 );

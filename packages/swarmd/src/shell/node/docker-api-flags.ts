@@ -61,7 +61,7 @@ export function readDockerApiFlags(raw: RawDockerApiFlags): readonly DockerApiAd
       const address = parseHostPort(/^tcp:\/\/([^/]+)\/?$/.exec(text)?.[1] ?? "");
       if (address !== undefined)
         return { kind: "tcp", address, tls: readTls(flag, raw), isReadOnly };
-      throw invalid(`${flag} "${text}" is invalid: use unix:///PATH or tcp://HOST:PORT`);
+      throw invalid(`${flag} "${text}" is invalid; use unix:///PATH or tcp://HOST:PORT`);
     });
   return [
     ...read("--listen-docker-api", raw.listenDockerApi),

@@ -105,11 +105,11 @@ describe("joining", () => {
     [["--ca-hash", "x"], "flag-invalid: --ca-hash requires --join-addr with a manager's host:port"],
     [
       ["--join-addr", "host:1", "--ca-hash", "x"],
-      'flag-invalid: --ca-hash "x" is not a valid certificate hash: use the sha256:... value that `swarmctl cluster inspect default` shows on a manager',
+      'flag-invalid: --ca-hash "x" is not a valid certificate hash; use the sha256:... value that `swarmctl cluster inspect default` shows on a manager',
     ],
     [
       ["--join-addr", "host:1", "--join-token", "x", "--ca-hash", "x"],
-      "flag-invalid: --ca-hash cannot be used with --join-token, which already contains the hash: remove --ca-hash",
+      "flag-invalid: --ca-hash cannot be used with --join-token, which already contains the hash; remove --ca-hash",
     ],
     [
       ["--auto-accept", "manager"],
@@ -129,7 +129,7 @@ describe("invalid flags", () => {
     ],
     [
       ["--listen-remote-api", "4242"],
-      'flag-invalid: --listen-remote-api "4242" is invalid: use host:port, such as 0.0.0.0:4242',
+      'flag-invalid: --listen-remote-api "4242" is invalid; use host:port, such as 0.0.0.0:4242',
     ],
     [
       ["--join-addr", "010.0.0.1:4242"],
@@ -137,15 +137,15 @@ describe("invalid flags", () => {
     ],
     [
       ["--listen-remote-api", "0.0.0.0:70000"],
-      'flag-invalid: --listen-remote-api "0.0.0.0:70000" is invalid: use host:port, such as 0.0.0.0:4242',
+      'flag-invalid: --listen-remote-api "0.0.0.0:70000" is invalid; use host:port, such as 0.0.0.0:4242',
     ],
     [
       ["--advertise-remote-api", "0.0.0.0:4242"],
-      'flag-invalid: --advertise-remote-api "0.0.0.0:4242" is not reachable by other nodes: use a specific host and a nonzero port',
+      'flag-invalid: --advertise-remote-api "0.0.0.0:4242" is not reachable by other nodes; use a specific host and a nonzero port',
     ],
     [
       ["--engine-addr", "tcp://10.0.0.1:2375"],
-      'flag-invalid: --engine-addr "tcp://10.0.0.1:2375" is not a local socket: use unix:///PATH',
+      'flag-invalid: --engine-addr "tcp://10.0.0.1:2375" is not a local socket; use unix:///PATH',
     ],
     [
       ["--election-tick", "1"],
@@ -161,11 +161,11 @@ describe("invalid flags", () => {
     ],
     [
       ["--restore", "/backup", "--join-addr", "host:1"],
-      "flag-invalid: --restore initializes a swarm from a backup and cannot be used with --join-addr: remove one of them",
+      "flag-invalid: --restore initializes a swarm from a backup and cannot be used with --join-addr; remove one of them",
     ],
     [
       ["--restore", "/backup", "--force-new-cluster"],
-      "flag-invalid: --restore initializes a swarm from a backup and cannot be used with --force-new-cluster: remove one of them",
+      "flag-invalid: --restore initializes a swarm from a backup and cannot be used with --force-new-cluster; remove one of them",
     ],
     [
       ["--unlock-key", "SWMKEY-1-x"],

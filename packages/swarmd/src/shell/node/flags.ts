@@ -366,13 +366,13 @@ function checkRootHash({ caHash, joinToken }: RawFlags): string | undefined {
   if (caHash === "") return undefined;
   if (joinToken !== "")
     throw invalid(
-      "--ca-hash cannot be used with --join-token, which already contains the hash: remove --ca-hash",
+      "--ca-hash cannot be used with --join-token, which already contains the hash; remove --ca-hash",
     );
   const digest = parseRootDigest(caHash);
   if (digest !== undefined) return digest;
   const remedy =
     "use the sha256:... value that `swarmctl cluster inspect default` shows on a manager";
-  throw invalid(`--ca-hash "${caHash}" is not a valid certificate hash: ${remedy}`);
+  throw invalid(`--ca-hash "${caHash}" is not a valid certificate hash; ${remedy}`);
 }
 
 function checkRestore(raw: RawFlags): string | undefined {
@@ -380,13 +380,13 @@ function checkRestore(raw: RawFlags): string | undefined {
   const other = raw.joinAddr !== "" ? "--join-addr" : "--force-new-cluster";
   if (raw.joinAddr === "" && raw.forceNewCluster !== true) return raw.restore;
   throw invalid(
-    `--restore initializes a swarm from a backup and cannot be used with ${other}: remove one of them`,
+    `--restore initializes a swarm from a backup and cannot be used with ${other}; remove one of them`,
   );
 }
 
 function checkEngine(address: string): string {
   if (address.startsWith("unix:///")) return address;
-  throw invalid(`--engine-addr "${address}" is not a local socket: use unix:///PATH`);
+  throw invalid(`--engine-addr "${address}" is not a local socket; use unix:///PATH`);
 }
 
 /** `host` is the default for an address without a host. */
@@ -408,7 +408,7 @@ function checkAdvertised(address: string): string | undefined {
   const { host, port } = parseTcpAddress("--advertise-remote-api", address);
   if (host !== "" && !isUnspecifiedHost(host) && port !== 0) return address;
   throw invalid(
-    `--advertise-remote-api "${address}" is not reachable by other nodes: use a specific host and a nonzero port`,
+    `--advertise-remote-api "${address}" is not reachable by other nodes; use a specific host and a nonzero port`,
   );
 }
 
@@ -417,7 +417,7 @@ function parseTcpAddress(flag: string, text: string): HostPort {
   const match = /^(\[[0-9a-fA-F:.]+\]|[^:[\]]*):([0-9]{1,5})$/.exec(text);
   const port = Number(match?.[2] ?? Number.NaN);
   if (match === null || port > 65_535) {
-    throw invalid(`${flag} "${text}" is invalid: use host:port, such as 0.0.0.0:4242`);
+    throw invalid(`${flag} "${text}" is invalid; use host:port, such as 0.0.0.0:4242`);
   }
   const host = (match[1] ?? "").replace(/^\[|\]$/g, "");
   const cause = findLeadingZero(host);

@@ -14,7 +14,7 @@ export function checkHostname({ hostname = "", stateDir }: SwarmdFlags): string 
   if (character === undefined) return undefined;
   const code = (character.codePointAt(0) ?? 0).toString(16).toUpperCase().padStart(4, "0");
   const shown = /[!-~]/.test(character) ? `the character ${character}` : `the character U+${code}`;
-  const problem = `--hostname contains ${shown}, which is unsafe in terminals and shells: use letters, digits, '.', '-' and '_'`;
+  const problem = `--hostname contains ${shown}, which is unsafe in terminals and shells; use letters, digits, '.', '-' and '_'`;
   if (existsSync(statePaths(stateDir).nodeCertificate)) return problem;
   throw new SwarmdError("flag-invalid", problem);
 }
