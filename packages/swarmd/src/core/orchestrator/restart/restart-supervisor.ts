@@ -81,7 +81,7 @@ export class RestartSupervisor {
     const backOff = planBackOff(transaction, version, { task, successor: moved, isCrash, now });
     const successor = backOff === undefined ? moved : withBackOff(moved, backOff);
     createTask(transaction, successor);
-    if (!usesNoAttempt(task)) this.#history.record(instance, successor);
+    this.recordRestart(instance, task, successor);
     const delayMs =
       backOff?.delayMs ?? (isCrash && !isDelayOver(task, now) ? restartDelay(task) : 0);
     if (backOff !== undefined) this.#dependents.add(successor.id, service);
@@ -171,9 +171,9 @@ export class RestartSupervisor {
     return this.#starts.has(taskId);
   }
 
-  /** Counts a task created by a previous leader as a restart. */
-  recordRestart(instance: Instance, replacement: Task): void {
-    this.#history.record(instance, replacement);
+  /** Counts the replacement of `task` as a restart, unless it uses no attempt. */
+  recordRestart(instance: Instance, task: Task, replacement: Task): void {
+    if (!usesNoAttempt(task)) this.#history.record(instance, replacement);
   }
 
   forgetService(serviceId: string): void {

@@ -1,3 +1,4 @@
+import { hostFailurePrefix } from "@swarmkit/spec/fitness";
 import { expect, test } from "vitest";
 import { aNode, aTask, testEpoch } from "../../../testing/builders.ts";
 import { anOrchestratedWorld as aWorld } from "../../../testing/orchestration-world.ts";
@@ -116,4 +117,20 @@ test("of two tasks in a slot, a new leader keeps the one whose desired state is 
   );
   world.harness.start();
   expect(world.wanted()).toMatchObject([{ id: "b", status: { state: "RUNNING" } }]);
+});
+
+test("a new leader does not count a start that the host refused as an attempt", () => {
+  const world = aWorld();
+  world.createService({ spec: { task: { restart: { ...noDelay, maxAttempts: 1 } } } });
+  const task = { spec: world.service().spec.task, specVersion: { index: 0 }, nodeId: "node-1" };
+  const refused = { state: "REJECTED", err: `${hostFailurePrefix}read-only file system` } as const;
+  world.harness.create(
+    "task",
+    aTask({ ...task, id: "a", desiredState: "SHUTDOWN", status: refused }),
+    aTask({ ...task, id: "b", status: { state: "RUNNING" } }),
+  );
+  world.harness.start();
+  world.report("b", "FAILED");
+  world.harness.advance(60_000);
+  expect(world.wanted()).toMatchObject([{ status: { state: "RUNNING" } }]);
 });

@@ -1,6 +1,5 @@
 import type { Task } from "@swarmkit/proto/types";
 import { isGlobal } from "@swarmkit/spec";
-import { hasLeaseExpired } from "@swarmkit/spec/fencing";
 import type { Millis } from "../../lib/time.ts";
 import { compareByCreation } from "../../model/task-time.ts";
 import type { Batch } from "../../store/types.ts";
@@ -49,10 +48,7 @@ export function takeOverTasks(options: TaskInitOptions): readonly string[] {
   return toRestart;
 }
 
-/**
- * Among the tasks with the newest task's spec version and job run, each one after the first counts as a restart, unless
- * it follows an expired lease.
- */
+/** Among the tasks with the newest task's spec version and job run, each one has replaced the one before it. */
 function countRestarts(
   restarts: RestartSupervisor,
   instance: Instance,
@@ -63,6 +59,6 @@ function countRestarts(
   const current = inOrder.filter((task) => newest !== undefined && isOfSameRun(task, newest));
   for (const [index, task] of current.entries()) {
     const replacement = current[index + 1];
-    if (replacement && !hasLeaseExpired(task)) restarts.recordRestart(instance, replacement);
+    if (replacement) restarts.recordRestart(instance, task, replacement);
   }
 }
