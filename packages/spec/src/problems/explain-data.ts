@@ -27,6 +27,7 @@ import { findRebootWaitMs } from "../local-data/reboots.ts";
 import { awaitsData, readAwaitedPath } from "../local-data/task-moves.ts";
 import { formatShellLine } from "../parse/index.ts";
 import { hasReason } from "../placement/reasons.ts";
+import { parseStringMap } from "../records/json-fields.ts";
 import { writerObstacles } from "../records/one-offs.ts";
 import { isGlobal } from "../service-mode.ts";
 import { nodeName } from "../text/names.ts";
@@ -144,7 +145,7 @@ export function explainEmptyStart(
   siblings: readonly Task[] | undefined,
   backup: BackupStatus,
 ): readonly Reason[] {
-  const saved: Readonly<Record<string, string>> = JSON.parse(backup.dataIds);
+  const saved = parseStringMap(backup.dataIds);
   return listCreatedVolumes(task, siblings)
     .filter(({ name, dataId }) => (saved[`${name}/${task.slot}`] ?? dataId) !== dataId)
     .map(({ name }) => ({

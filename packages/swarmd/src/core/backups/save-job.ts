@@ -11,6 +11,7 @@ import {
   swarmKey,
 } from "@swarmkit/spec/backups";
 import { readPolicy } from "@swarmkit/spec/policies";
+import { parseJson, parseStringMap } from "@swarmkit/spec/records";
 import { stackOf } from "@swarmkit/spec/stack";
 import type { IdSource } from "../lib/ids.ts";
 import { succeed } from "../lib/outcome.ts";
@@ -74,7 +75,7 @@ export function beginSave(
     key === swarmKey ? succeed(undefined) : obstacle("the service has been removed");
   const plan = service
     ? (checkSavable(store, service, status) ??
-      planBackup(store, service, parseTable(previous.dataIds)))
+      planBackup(store, service, parseStringMap(previous.dataIds)))
     : noService;
   if (!plan.ok) {
     const canWait = ticket === status.served && wallNow < status.nextAt + graceMs;
@@ -100,7 +101,7 @@ export function beginSave(
     ticket,
     head: { id: ids().slice(0, 12), service: key, timeMs, epoch, method, ...history },
     plan: plan.value,
-    sizes: mayShrink ? {} : parseTable(previous.sizes),
+    sizes: mayShrink ? {} : Object(parseJson(previous.sizes)),
     repositoryId,
     prunes: key === swarmKey && Math.abs(wallNow - prunedAt) >= pruneAfterMs,
   };
@@ -151,13 +152,4 @@ export function finishSave(
 export function describeSuspension(key: string): string {
   const why = "the swarm was restored from a snapshot file, so the repository may have newer data";
   return `${why}; once all hosts have rejoined and you have checked the data and the pins, run 'swarmctl backup run --force ${key}'`;
-}
-
-/** Any client can write a record. */
-export function parseTable<T>(text: string): Readonly<Record<string, T>> {
-  try {
-    return { ...JSON.parse(text) };
-  } catch {
-    return {};
-  }
 }

@@ -8,7 +8,7 @@ import type {
 import { restoreRecords, swarmKey } from "@swarmkit/spec/backups";
 import { directoryRecords } from "@swarmkit/spec/directories";
 import { nameSome } from "@swarmkit/spec/parse";
-import type { Claim } from "@swarmkit/spec/records";
+import { type Claim, parseStringMap } from "@swarmkit/spec/records";
 import { ownerIdOf } from "@swarmkit/spec/releases";
 import { stackOf } from "@swarmkit/spec/stack";
 import { serviceName } from "@swarmkit/spec/text";
@@ -26,7 +26,6 @@ import type { Catalog } from "./catalog.ts";
 import { listWarnings } from "./catalog.ts";
 import { findCheck } from "./check-job.ts";
 import { listHistory } from "./lineage.ts";
-import { parseTable } from "./save-job.ts";
 
 export interface SavedService {
   readonly service: Service;
@@ -283,7 +282,7 @@ function* findDataIds(
     const directories = [...listRecords(state, directoryRecords).values()]
       .filter((it) => it.service === data.service && !it.isFile && it.identity !== "")
       .map((it) => it.identity);
-    return [...Object.values(parseTable<string>(dataIds)), ...directories];
+    return [...Object.values(parseStringMap(dataIds)), ...directories];
   }
   return [];
 }

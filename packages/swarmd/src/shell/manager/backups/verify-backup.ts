@@ -2,12 +2,12 @@
 import type { BackupEntry, Service, Task } from "@swarmkit/proto/types";
 import { splitCommand, swarmKey, verifyCommandPolicy } from "@swarmkit/spec/backups";
 import { readPolicy } from "@swarmkit/spec/policies";
+import { parseStringMap } from "@swarmkit/spec/records";
 import { type BackupOutcome, findStatus } from "../../../core/backups/backup-status.ts";
 import { listWarnings } from "../../../core/backups/catalog.ts";
 import { listHistory } from "../../../core/backups/lineage.ts";
 import type { SlotTarget } from "../../../core/backups/restore-plan.ts";
 import { findLoaderTask, type Loader } from "../../../core/backups/restore-steps.ts";
-import { parseTable } from "../../../core/backups/save-job.ts";
 import { isOwnBackup, type VerifyJob } from "../../../core/backups/verification.ts";
 import {
   listWantedPaths,
@@ -99,8 +99,8 @@ export class VerifyRun {
     const node = volumesOn(this.#context, target);
     const reserve = (bytes: number): Promise<unknown> =>
       node.ask({ volume: lease, operation: "scratch", query: `bytes=${bytes}` }, limit(signal));
-    const sizes = parseTable<number>(findStatus(store.view(), this.#job.key).sizes);
-    await reserve(listFiles(target).reduce((sum, path) => sum + (sizes[path] ?? 0), 0));
+    const sizes = parseStringMap(findStatus(store.view(), this.#job.key).sizes);
+    await reserve(listFiles(target).reduce((sum, path) => sum + (Number(sizes[path]) || 0), 0));
     let isOver = false;
     const renew = async (): Promise<void> => {
       while (!isOver && !signal.aborted)
