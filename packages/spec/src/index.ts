@@ -27,7 +27,14 @@ export {
   shortenImageName,
 } from "./image-name.ts";
 export { findLeadingZero, networkOf, parseAddress } from "./ip-address.ts";
-export { isCurrent, isOfThisRun, isWanted, mayBeRunning, wantedTaskStates } from "./liveness.ts";
+export {
+  isCurrent,
+  isOfThisRun,
+  isOnNode,
+  isWanted,
+  mayBeRunning,
+  wantedTaskStates,
+} from "./liveness.ts";
 export { doesTakeCallers, withMeshCallers } from "./mesh-callers.ts";
 export {
   driverOf,

@@ -6,6 +6,7 @@ import { formatShellLine } from "../parse/index.ts";
 import { nameSome } from "../parse/name-some.ts";
 import { splitMark } from "../pods/members.ts";
 import type { SwarmState } from "../swarm-state.ts";
+import { nodeName } from "../text/names.ts";
 import { isHeldBy } from "./current-copies.ts";
 import { findHomeOf } from "./directories.ts";
 import {
@@ -103,7 +104,7 @@ function describeMount(mount: Mount): string | undefined {
 /** A task's volumes are chosen one at a time, so a choice that separates them cannot be refused. */
 export function findSplitData(state: SwarmState, volume: string, node: Node): readonly Finding[] {
   const index = readVolumeIndex(state, volume);
-  const host = node.spec.annotations.name || node.description?.hostname || node.id;
+  const host = nodeName(node);
   const isDistant = (name: string): boolean => {
     const current = readVolumeIndex(state, name).meantBy(name);
     return name !== volume && current.length > 0 && !current.some((it) => isHeldBy(it, node.id));

@@ -1,13 +1,12 @@
 // Added users who are about to lose their access. Logins renew their own keys.
 import { expiryNoticeMs, keyRecords, userRecords } from "../access/records.ts";
-import { listRecords } from "../swarm-state.ts";
+import { findResources, listRecords } from "../swarm-state.ts";
 import { type Verdicts, warning } from "./problem.ts";
 import type { SwarmFacts } from "./swarm-facts.ts";
 
 export function detectExpiringKeys({ nowMs, state }: SwarmFacts): Verdicts<"key-expiring"> {
   // A swarm can have thousands of logins' keys, which are not worth parsing.
-  const added = state
-    .find("resource", { by: "name-prefix", prefix: keyRecords.namePrefix })
+  const added = findResources(state, keyRecords)
     .filter(({ annotations }) => annotations.labels["rule"] === "")
     .map(keyRecords.read)
     .filter(({ isRevoked, origin }) => origin === "added" && !isRevoked);

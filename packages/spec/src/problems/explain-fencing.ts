@@ -1,7 +1,8 @@
 // Explains the waits and stops that --stop-after causes, and finds the tasks that it does not cover.
 import type { Node, Service, Task } from "@swarmkit/proto/types";
 import { isFenced } from "../fencing.ts";
-import { compareTaskStates, isTerminal, isWanted } from "../index.ts";
+import { isWanted } from "../index.ts";
+import { isOnNode } from "../liveness.ts";
 import { stopAfterPolicy } from "../policies/container-policies.ts";
 import { isPolicySet } from "../policies/policy.ts";
 import type { SwarmState } from "../swarm-state.ts";
@@ -17,7 +18,7 @@ export const expiredLeaseReason: Reason = {
 };
 
 export function explainLeaseWait(task: Task, siblings: readonly Task[]): Reason | undefined {
-  const holder = siblings.find((other) => !isWanted(other) && isFenced(other) && mayRun(other));
+  const holder = siblings.find((other) => !isWanted(other) && isFenced(other) && isOnNode(other));
   const remedy =
     "wait: a lease that is not renewed expires shortly after --stop-after plus the stop grace period; after a restore or a quorum recovery, it takes up to 11 minutes unless every node is READY, so power off and remove those that are gone";
   if (holder !== undefined)
@@ -60,11 +61,7 @@ export function explainLostUnfenced(state: SwarmState, service: Service): Reason
 
 function findUnfenced(state: SwarmState, { id }: Service): readonly { task: Task; node: Node }[] {
   return state.find("task", { by: "service", serviceId: id }).flatMap((task) => {
-    const node = mayRun(task) && !isFenced(task) && state.get("node", task.nodeId);
+    const node = isOnNode(task) && !isFenced(task) && state.get("node", task.nodeId);
     return node ? { task, node } : [];
   });
-}
-
-function mayRun({ status }: Task): boolean {
-  return compareTaskStates(status.state, "ASSIGNED") >= 0 && !isTerminal(status.state);
 }

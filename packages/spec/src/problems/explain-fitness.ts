@@ -30,6 +30,12 @@ export function listFaults(node: Node | undefined): readonly Reason[] {
   return fault === undefined ? [] : [{ why: fault.why, remedy: fault.remedy }];
 }
 
+/** For a node that has not reported the fault itself. */
+export function explainEngine(node: Node): Reason {
+  const { remedy, why } = describeFault({ kind: "engine-stopped", detail: "" }, nodeName(node));
+  return { why, remedy };
+}
+
 function describeFault({ detail, kind }: HostFault, name: string): FaultExplanation {
   const details = detail === "" ? "" : ` (${detail})`;
   switch (kind) {

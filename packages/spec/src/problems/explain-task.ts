@@ -34,7 +34,7 @@ import {
   explainLeftData,
   hasLostData,
 } from "./explain-data.ts";
-import { explainEngine, hasEngineError, isEngineDown } from "./explain-engine.ts";
+import { hasEngineError, isEngineDown } from "./explain-engine.ts";
 import {
   explainFailure,
   explainPast,
@@ -42,7 +42,7 @@ import {
   hasExitedEarly,
 } from "./explain-failure.ts";
 import { expiredLeaseReason, explainLeaseWait } from "./explain-fencing.ts";
-import { listFaults } from "./explain-fitness.ts";
+import { explainEngine, listFaults } from "./explain-fitness.ts";
 import { explainPlacement } from "./explain-placement.ts";
 import { explainUnattached } from "./explain-subnets.ts";
 import { explainUpdate } from "./explain-update.ts";

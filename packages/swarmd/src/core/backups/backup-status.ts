@@ -20,10 +20,11 @@ import { readLabel } from "@swarmkit/spec/labels";
 import { isPolicySet, readPolicy } from "@swarmkit/spec/policies";
 import { findNextTime, ownerIdOf } from "@swarmkit/spec/releases";
 import { stackOf } from "@swarmkit/spec/stack";
+import { toMs } from "@swarmkit/spec/text";
 import { type ControlContext, isByDeployer } from "../control/context.ts";
 import { notFound } from "../control/refusals.ts";
 import { type Outcome, succeed } from "../lib/outcome.ts";
-import { fromTimestamp, type Millis } from "../lib/time.ts";
+import type { Millis } from "../lib/time.ts";
 import { isRecovering } from "../local-data/restore-holds.ts";
 import { isDrill } from "../records/drill.ts";
 import { inForce } from "../records/in-force.ts";
@@ -129,11 +130,8 @@ function planAfterChanges(
   const changes = groups
     .filter((group) => group.some((it) => findStatus(view, it.spec.annotations.name).savedAt > 0))
     .flat()
-    .flatMap((service) => {
-      // A restore ignores a spec that was saved while a hook or a canary held it.
-      const completedAt = service.updateStatus?.completedAt;
-      return [findRevisedAt(view, service), completedAt ? fromTimestamp(completedAt) : 0];
-    })
+    // A restore ignores a spec that was saved while a hook or a canary held it.
+    .flatMap((service) => [findRevisedAt(view, service), toMs(service.updateStatus?.completedAt)])
     .filter((time) => time > savedAt && time <= wallNow);
   const dueAt = Math.max(Math.min(...changes) + changeDelayMs, savedAt + changeGapMsMin);
   return Math.min(nextAt, Math.floor(dueAt));

@@ -13,9 +13,10 @@ import {
 import { readPolicy } from "@swarmkit/spec/policies";
 import { parseJson, parseStringMap } from "@swarmkit/spec/records";
 import { stackOf } from "@swarmkit/spec/stack";
+import { toMs } from "@swarmkit/spec/text";
 import type { IdSource } from "../lib/ids.ts";
 import { succeed } from "../lib/outcome.ts";
-import { fromTimestamp, type Millis } from "../lib/time.ts";
+import type { Millis } from "../lib/time.ts";
 import { inForce } from "../records/in-force.ts";
 import { changeRecord, listRecords } from "../records/records.ts";
 import type { Batch, ReadView, WriteTransaction } from "../store/types.ts";
@@ -83,7 +84,7 @@ export function beginSave(
   }
   // A new service may be removed before the backup of the swarm that follows its own, and no other has its secrets.
   const swarm = findStatus(store, swarmKey);
-  const createdAt = stored?.meta.createdAt ? fromTimestamp(stored.meta.createdAt) : 0;
+  const createdAt = toMs(stored?.meta.createdAt);
   if (swarm.plannedAt < createdAt && createdAt <= wallNow && swarm.error === "")
     return beginSave(store, swarmKey, swarm, { ids, wallNow });
   store.update((tx) => changeRecord(tx, statusRecords, key, { isRunning: true }));

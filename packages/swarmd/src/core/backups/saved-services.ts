@@ -1,20 +1,14 @@
 // Finds a service or a stack in the backups of the swarm, and pairs each backup of data with the spec that wrote it.
-import type {
-  BackupEntry,
-  RecreateServicesRequest,
-  Service,
-  Timestamp,
-} from "@swarmkit/proto/types";
+import type { BackupEntry, RecreateServicesRequest, Service } from "@swarmkit/proto/types";
 import { restoreRecords, swarmKey } from "@swarmkit/spec/backups";
 import { directoryRecords } from "@swarmkit/spec/directories";
 import { nameSome } from "@swarmkit/spec/parse";
 import { type Claim, parseStringMap } from "@swarmkit/spec/records";
 import { ownerIdOf } from "@swarmkit/spec/releases";
 import { stackOf } from "@swarmkit/spec/stack";
-import { serviceName } from "@swarmkit/spec/text";
+import { serviceName, toMs } from "@swarmkit/spec/text";
 import { isEqual } from "../lib/equal.ts";
 import { type Outcome, refuse, succeed } from "../lib/outcome.ts";
-import { fromTimestamp } from "../lib/time.ts";
 import { findClaim, findRemovedAt, listClaims } from "../records/claims.ts";
 import { findInForce } from "../records/in-force.ts";
 import { findRecord, listRecords } from "../records/records.ts";
@@ -285,8 +279,4 @@ function* findDataIds(
     return [...Object.values(parseStringMap(dataIds)), ...directories];
   }
   return [];
-}
-
-function toMs(time: Timestamp | undefined): number {
-  return time === undefined ? 0 : fromTimestamp(time);
 }

@@ -12,7 +12,7 @@ import type { ReadView } from "../store/types.ts";
 import { Dependencies, referencesOf, secretsOf } from "./dependencies.ts";
 import { DriverSecrets } from "./driver-secrets.ts";
 import { removedTask } from "./removed-objects.ts";
-import { isForAgent, isWorthSending } from "./task-updates.ts";
+import { isAssigned, isWorthSending } from "./task-updates.ts";
 import { VolumeAssignments } from "./volume-assignments.ts";
 
 /**
@@ -92,7 +92,7 @@ export class AssignmentSet {
   }
 
   #needsSending(task: Task): boolean {
-    if (!isForAgent(task)) return false;
+    if (!isAssigned(task)) return false;
     const sent = this.#sent.get(task.id);
     if (sent === undefined) return true;
     return isWorthSending(sent, task) || this.#mayRelease(task);

@@ -13,7 +13,7 @@ import {
   engineSettleMs,
 } from "./limits.ts";
 import { TaskBurst } from "./task-burst.ts";
-import { isForAgent, isWorthSending } from "./task-updates.ts";
+import { isAssigned, isWorthSending } from "./task-updates.ts";
 
 interface AssignmentStream {
   readonly id: StreamId;
@@ -172,7 +172,7 @@ class TaskList {
 
   /** Records a change to one of this node's tasks. */
   note(task: Task): void {
-    if (!isForAgent(task)) return;
+    if (!isAssigned(task)) return;
     const sent = this.#sent.get(task.id);
     if (sent === undefined || isWorthSending(sent, task)) this.#noted.add(task.id);
   }
@@ -182,7 +182,7 @@ class TaskList {
   }
 
   toMessage(view: ReadView): TasksMessage {
-    const tasks = view.find("task", { by: "node", nodeId: this.#nodeId }).filter(isForAgent);
+    const tasks = view.find("task", { by: "node", nodeId: this.#nodeId }).filter(isAssigned);
     this.#noted.clear();
     this.#sent.clear();
     for (const task of tasks) this.#sent.set(task.id, task);

@@ -5,7 +5,6 @@
 // before it gets its assignments, so no agent sees a desired state move backward.
 import type { Node, Service, Task } from "@swarmkit/proto/types";
 import {
-  compareTaskStates,
   isGlobal,
   isOfThisRun,
   isTaskDirty,
@@ -28,6 +27,7 @@ import { listRuns } from "../records/runs.ts";
 import { mayRun } from "../records/task-liveness.ts";
 import { selectWithinRules } from "../scheduler/rules/within-rules.ts";
 import type { Batch, ReadView, WriteTransaction } from "../store/types.ts";
+import { isAssigned } from "./task-updates.ts";
 
 export function reinstateLostTasks(node: Node, store: Batch): void {
   const lost = store
@@ -128,8 +128,4 @@ function findSiblings(view: ReadView, task: Task): readonly Task[] {
   return view
     .find("task", isGlobal(service.spec) ? { by: "node", nodeId } : { by: "slot", serviceId, slot })
     .filter((it) => it.serviceId === serviceId && it.id !== id && isOfThisRun(it, service));
-}
-
-function isAssigned({ status }: Task): boolean {
-  return compareTaskStates(status.state, "ASSIGNED") >= 0;
 }

@@ -1,8 +1,8 @@
 // The dispatcher's writes to nodes, and to the tasks of lost nodes. Writes Node.Status, Node.Description and
 // Task.Status.
 
-import type { Node, NodeDescription, Task } from "@swarmkit/proto/types";
-import { compareTaskStates, isTerminal, overlayDriver } from "@swarmkit/spec";
+import type { Node, NodeDescription } from "@swarmkit/proto/types";
+import { isOnNode, overlayDriver } from "@swarmkit/spec";
 import { outageMessages } from "@swarmkit/spec/fitness";
 import { readLabel, reportedLabels } from "@swarmkit/spec/labels";
 import {
@@ -85,20 +85,15 @@ export function orphanTasks(
     const service = store.get("service", task.serviceId);
     // An orphaned task is replaced, which its service may not allow yet.
     const isAwaited = service !== undefined && findReplaceAfterMs(store, service) > orphanAfterMs;
-    if (!mayRun(task) || isAwaited || holdsFixedAddress(store, task)) continue;
+    if (!isOnNode(task) || isAwaited || holdsFixedAddress(store, task)) continue;
     store.update((transaction) => {
       const current = transaction.get("task", task.id);
-      if (current === undefined || !mayRun(current)) return;
+      if (current === undefined || !isOnNode(current)) return;
       const applied = { appliedBy: stamp.leaderId, appliedAt: timestamp };
       const status = { ...current.status, state: "ORPHANED", timestamp, ...applied } as const;
       transaction.update("task", { ...current, status });
     });
   }
-}
-
-function mayRun(task: Task): boolean {
-  const { state } = task.status;
-  return compareTaskStates(state, "ASSIGNED") >= 0 && !isTerminal(state);
 }
 
 function changeNode(nodeId: string, store: Batch, change: (node: Node) => Node): void {

@@ -5,7 +5,7 @@ import { compareTaskStates } from "@swarmkit/spec";
 import { isEqual } from "../lib/equal.ts";
 
 /** A task is not sent until the scheduler has assigned it. */
-export function isForAgent({ status }: Task): boolean {
+export function isAssigned({ status }: Task): boolean {
   return compareTaskStates(status.state, "ASSIGNED") >= 0;
 }
 

@@ -2,7 +2,7 @@
 import type { Resource } from "@swarmkit/proto/types";
 import { type RevisionOutcome, stackRecords } from "@swarmkit/spec/releases";
 import { toMs } from "@swarmkit/spec/text";
-import { changeRecord, findResource, listRecords } from "../records/records.ts";
+import { changeRecord, findResource, findResources, listRecords } from "../records/records.ts";
 import type { JobWorld } from "../store/job-planner.ts";
 import type { Batch, ReadView } from "../store/types.ts";
 import { queuedMessagesMax, queueMessage, shorten } from "./announcer.ts";
@@ -44,8 +44,7 @@ export class DeploymentReporter {
 }
 
 function listHistory(view: ReadView): readonly RevisionChange[] {
-  return view
-    .find("resource", { by: "name-prefix", prefix: stackRecords.namePrefix })
+  return findResources(view, stackRecords)
     .toSorted((left, right) => left.meta.version.index - right.meta.version.index)
     .map((object) => ({ object }));
 }

@@ -1,7 +1,7 @@
 // Writes that are safe against stale state. Each reads the latest object and changes it only if the change still
 // applies.
 import type { Service, Task, TaskState } from "@swarmkit/proto/types";
-import { compareTaskStates, isTerminal } from "@swarmkit/spec";
+import { isOnNode, isTerminal } from "@swarmkit/spec";
 import { taskMarkers } from "@swarmkit/spec/labels";
 import { assert } from "../lib/assert.ts";
 import { withTaskLabels } from "../model/task-markers.ts";
@@ -27,8 +27,8 @@ export function setDesiredState(
 
 /** The dispatcher may reinstate such a task when its node returns (`core/dispatcher/lost-tasks.ts`). */
 function mayRunOnDownNode(view: ReadView, { desiredState, nodeId, status }: Task): boolean {
-  const isOnNode = compareTaskStates(status.state, "ASSIGNED") >= 0 && !isTerminal(status.state);
-  return isOnNode && desiredState !== "READY" && view.get("node", nodeId)?.status.state === "DOWN";
+  if (!isOnNode({ status }) || desiredState === "READY") return false;
+  return view.get("node", nodeId)?.status.state === "DOWN";
 }
 
 /**

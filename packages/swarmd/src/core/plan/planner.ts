@@ -3,9 +3,8 @@
 
 import type { PlanChangesResponse, PlannedTask, Task } from "@swarmkit/proto/types";
 import {
-  compareTaskStates,
   isJob,
-  isTerminal,
+  isOnNode,
   isUpdatePaused,
   isUpdateUnderWay,
   meetsConstraints,
@@ -229,9 +228,7 @@ function* listOpenNodes(
   const nodes = new Map(open.map((node) => [node.id, new NodeInfo(node)]));
   for (const [id, info] of nodes) info.assume(steady?.loadOn(id));
   for (const task of listInherited(view, { steady })) {
-    const { state } = task.status;
-    if (compareTaskStates(state, "ASSIGNED") >= 0 && !isTerminal(state))
-      nodes.get(task.nodeId)?.put(task);
+    if (isOnNode(task)) nodes.get(task.nodeId)?.put(task);
     yield;
   }
   return [...nodes.values()];

@@ -15,7 +15,8 @@ import {
   toRevisionPayload,
 } from "@swarmkit/spec/releases";
 import { stackOf } from "@swarmkit/spec/stack";
-import { fromTimestamp, type Millis } from "../lib/time.ts";
+import { toMs } from "@swarmkit/spec/text";
+import type { Millis } from "../lib/time.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
 import { findHold } from "./holds.ts";
 import { changeRecord, findRecord, listRecords, putRecord, removeRecord } from "./records.ts";
@@ -70,7 +71,7 @@ export function recordRevision(tx: WriteTransaction, service: Service, next: Suc
 /** Returns when the service was created or got its present revision. Scaling makes no revision. */
 export function findRevisedAt(view: ReadView, { id, meta }: Service): Millis {
   const times = [...listRecords(view, revisionRecords, `${id}/`).values()].map((it) => it.nextAt);
-  return Math.floor(Math.max(meta.createdAt ? fromTimestamp(meta.createdAt) : 0, ...times));
+  return Math.floor(Math.max(toMs(meta.createdAt), ...times));
 }
 
 /** Call this before a removal, so that a restore can tell whether a backup has the service's last spec. */

@@ -10,8 +10,9 @@ import {
   unfitObstacle,
 } from "@swarmkit/spec/local-data";
 import { findRebootWaitMs } from "@swarmkit/spec/local-data-operations";
+import { toMs } from "@swarmkit/spec/text";
 import { type Millis, toTimestamp } from "../lib/time.ts";
-import { changedAt, downSince } from "../model/down-since.ts";
+import { downSince } from "../model/down-since.ts";
 import { hostOf } from "../model/engine-support.ts";
 import { failedOn } from "../model/task-markers.ts";
 import { creationTime } from "../model/task-time.ts";
@@ -72,7 +73,7 @@ export function findUnfitWait(
   if (!isFailover) return hasData ? wait(unfitObstacle) : undefined;
   const replaceAt = endOf(creationTime(task), replaceAfterMs);
   // The task may have waited for other reasons long before the node's last change, which is or follows the fault.
-  const unfitSince = Math.max(creationTime(task), changedAt(node));
+  const unfitSince = Math.max(creationTime(task), toMs(node.meta.updatedAt));
   return waitUntil(hasData ? Math.max(replaceAt, unfitSince + findDataWaitMs(node)) : replaceAt);
 }
 

@@ -1,6 +1,6 @@
 // Limits failed logins by source IP. An attempt counts from its start, so that parallel attempts gain nothing.
 
-import { setNewest } from "../lib/keyed.ts";
+import { addCount, setNewest } from "../lib/keyed.ts";
 import type { Millis } from "../lib/time.ts";
 
 const burstMax = 30;
@@ -32,14 +32,9 @@ export class LoginLimiter {
   /** Limits only how many codes of a source are exchanged at once. Returns the function that ends the exchange. */
   beginExchange(address: string): (() => void) | undefined {
     const source = sourceOf(address);
-    const add = (change: number): void => {
-      const count = (this.#exchanges.get(source) ?? 0) + change;
-      if (count === 0) this.#exchanges.delete(source);
-      else this.#exchanges.set(source, count);
-    };
     if (this.#exchanges.get(source) === exchangesMax) return undefined;
-    add(1);
-    return () => add(-1);
+    addCount(this.#exchanges, source, 1);
+    return () => addCount(this.#exchanges, source, -1);
   }
 }
 

@@ -3,7 +3,7 @@
 // nodes because they are emptied anyway. Reads nodes, tasks and services, and writes Task.status.
 
 import type { Node, Task } from "@swarmkit/proto/types";
-import { compareTaskStates, isTerminal, meetsConstraints } from "@swarmkit/spec";
+import { compareTaskStates, isOnNode, meetsConstraints } from "@swarmkit/spec";
 import { wireTexts } from "@swarmkit/spec/text";
 import { type Millis, toTimestamp } from "../../lib/time.ts";
 import { compareByCreation } from "../../model/task-time.ts";
@@ -80,10 +80,6 @@ function isEnforceable({ desiredState, status }: Task): boolean {
     compareTaskStates(desiredState, "COMPLETE") <= 0 &&
     isOnNode({ status })
   );
-}
-
-function isOnNode({ status }: Pick<Task, "status">): boolean {
-  return compareTaskStates(status.state, "ASSIGNED") >= 0 && !isTerminal(status.state);
 }
 
 /**

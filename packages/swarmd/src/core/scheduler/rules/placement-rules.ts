@@ -1,7 +1,7 @@
 // Knows the services that have affinity rules or a zone limit, and builds the rules that apply to any service. A swarm
 // without such services pays one check of an empty map for each group of tasks.
 import type { Node, Service, Task } from "@swarmkit/proto/types";
-import { compareTaskStates, isTerminal, isWanted } from "@swarmkit/spec";
+import { isOnNode, isWanted } from "@swarmkit/spec";
 import {
   type AffinityRule,
   affinityPolicy,
@@ -140,11 +140,9 @@ function hasRules(service: Service): boolean {
 
 /** Returns the node of each task that this one replaces and that is still meant to run. Interrupted updates leave several. */
 export function findLeavingNodes({ id, serviceId, slot }: Task, view: ReadView): readonly Node[] {
-  const isPlaced = ({ status }: Task): boolean =>
-    compareTaskStates(status.state, "ASSIGNED") >= 0 && !isTerminal(status.state);
   const others = slot === 0 ? [] : view.find("task", { by: "slot", serviceId, slot });
   return others
-    .filter((other) => other.id !== id && isWanted(other) && isPlaced(other))
+    .filter((other) => other.id !== id && isWanted(other) && isOnNode(other))
     .flatMap(({ nodeId }) => view.get("node", nodeId) ?? []);
 }
 

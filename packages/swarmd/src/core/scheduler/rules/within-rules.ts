@@ -1,5 +1,5 @@
 import type { Node, Task } from "@swarmkit/proto/types";
-import { compareTaskStates, isTerminal } from "@swarmkit/spec";
+import { isOnNode } from "@swarmkit/spec";
 import type { ReadView } from "../../store/types.ts";
 import { NodeInfo } from "../node-info.ts";
 import { NodeSet } from "../node-set.ts";
@@ -30,8 +30,7 @@ export function selectWithinRules(
   for (const other of view.find("node", { by: "all" })) world.nodes.put(other);
   for (const serviceId of countedIds) {
     for (const task of view.find("task", { by: "service", serviceId })) {
-      const { state } = task.status;
-      if (compareTaskStates(state, "PENDING") > 0 && !isTerminal(state)) world.nodes.putTask(task);
+      if (isOnNode(task)) world.nodes.putTask(task);
     }
   }
   // Tasks that must be together count on each other.
