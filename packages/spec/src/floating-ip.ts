@@ -5,7 +5,7 @@ import { readLabel, reportedLabels } from "./labels.ts";
 import { floatingIpPolicy, isHostAddress } from "./policies/cluster-policies.ts";
 import { readPolicy } from "./policies/policy.ts";
 import { parseStringMap } from "./records/json-fields.ts";
-import { findCluster, findRecord, type SwarmState } from "./swarm-state.ts";
+import { cacheByIdentity, findCluster, findRecord, type SwarmState } from "./swarm-state.ts";
 
 export { floatingIpPolicy, isHostAddress };
 
@@ -45,20 +45,14 @@ export function reportTextOf({ description }: Node): string | undefined {
 }
 
 /** Node objects are immutable, and the leader reads all reports whenever one changes. */
-const parsed = new WeakMap<Node, NodeReport>();
+const reportOf = cacheByIdentity(parseReport);
 
 export function listReports(nodes: readonly Node[]): readonly NodeReport[] {
-  return nodes.flatMap((node) => {
-    const text = reportTextOf(node);
-    if (text === undefined) return [];
-    const report = parsed.get(node) ?? parseReport(node, text);
-    parsed.set(node, report);
-    return report;
-  });
+  return nodes.filter((node) => reportTextOf(node) !== undefined).map(reportOf);
 }
 
-function parseReport(node: Node, text: string): NodeReport {
-  const fields = parseStringMap(text);
+function parseReport(node: Node): NodeReport {
+  const fields = parseStringMap(reportTextOf(node) ?? "");
   const { address = "", peers = "", problem = "", role, source = "", unfit = "" } = fields;
   const isKnown = role === "holder" || role === "elected" || role === "standby";
   return {

@@ -27,7 +27,7 @@ import { isPending } from "../problems/membership.ts";
 import { ownerIdOf } from "../releases/runs.ts";
 import { isGlobal } from "../service-mode.ts";
 import { stackOf } from "../stack/labels.ts";
-import { findCluster, type SwarmState } from "../swarm-state.ts";
+import { cacheByIdentity, findCluster, type SwarmState } from "../swarm-state.ts";
 import type { Objection, Objections, Proposal, ProposedService } from "./proposal.ts";
 
 interface SharedVolume {
@@ -39,16 +39,13 @@ interface SharedVolume {
 /** Hundreds of services can mount one volume, and each comparison scans the nodes. */
 export const comparedServicesMax = 20;
 const networkStorage = "use an NFS or cluster volume";
-const mountsBySpec = new WeakMap<ServiceSpec, readonly VolumeMount[]>();
+const listMountsOnce = cacheByIdentity((spec: ServiceSpec) =>
+  listVolumeMounts(slotOfService({ id: spec.annotations.name, spec }, 1)),
+);
 
 /** Cached, because a write of a service with volumes reads the mounts of all others. */
 export function volumeMountsOf(spec: ServiceSpec): readonly VolumeMount[] {
-  if (!spec.task.container?.mounts.length) return [];
-  const known = mountsBySpec.get(spec);
-  if (known !== undefined) return known;
-  const mounts = listVolumeMounts(slotOfService({ id: spec.annotations.name, spec }, 1));
-  mountsBySpec.set(spec, mounts);
-  return mounts;
+  return spec.task.container?.mounts.length ? listMountsOnce(spec) : [];
 }
 
 export function findRenamedService(

@@ -17,6 +17,7 @@ import {
   stackRecords,
 } from "@swarmkit/spec/releases";
 import { stackOf } from "@swarmkit/spec/stack";
+import { cacheByIdentity } from "@swarmkit/spec/swarm-state";
 import { toMs } from "@swarmkit/spec/text";
 import type { Millis } from "../lib/time.ts";
 import { statusTime } from "../model/task-time.ts";
@@ -112,17 +113,11 @@ function findDoubt(
   return doubts.includes("failed") ? "failed" : doubts.find(Boolean);
 }
 
-const digests = new WeakMap<ServiceSpec, number>();
+const digestOf = cacheByIdentity((spec: ServiceSpec) => Number.parseInt(digestRevision(spec), 16));
 
 /** Changes with any new revision of a service of the stack, but not with scaling. */
 export function takeFingerprint(view: ReadView, stack: string): number {
-  let sum = 0;
-  for (const { spec } of listServices(view, stack)) {
-    const digest = digests.get(spec) ?? Number.parseInt(digestRevision(spec), 16);
-    digests.set(spec, digest);
-    sum += digest;
-  }
-  return sum;
+  return listServices(view, stack).reduce((sum, { spec }) => sum + digestOf(spec), 0);
 }
 
 function listServices(view: ReadView, stack: string): readonly Service[] {

@@ -1,6 +1,7 @@
 // Registers, revokes and sweeps the records of keys. No timer is involved: every write of this component sweeps.
 import type { Resource, User, UserKey } from "@swarmkit/proto/types";
 import { combineGrants, type KeyRecord, keyRecords, userRecords } from "@swarmkit/spec/access";
+import { cacheByIdentity, keyOf } from "@swarmkit/spec/swarm-state";
 import { authenticate, findHolders } from "../access/authenticate.ts";
 import { assert } from "../lib/assert.ts";
 import type { IdSource } from "../lib/ids.ts";
@@ -39,7 +40,9 @@ const shortLivedRetentionMs = 2 * hourMs;
 const addedRetentionMs = 30 * 24 * hourMs;
 
 /** Every write lists all keys, and parsing thousands of records each time would delay the leader's heartbeats. */
-const parsed = new WeakMap<Resource, Keys[number]>();
+const toEntry = cacheByIdentity(
+  (it: Resource) => [keyOf(keyRecords, it), keyRecords.read(it)] as const,
+);
 
 export function isShortLived({ origin = "added" }: KeyRecord): boolean {
   return origin !== "added";
@@ -76,14 +79,7 @@ export function sweepKeys(tx: WriteTransaction, wallNow: Millis): Keys {
 }
 
 export function listKeys(view: ReadView): Keys {
-  const entries = findResources(view, keyRecords).map((resource) => {
-    const entry = parsed.get(resource) ?? [
-      resource.annotations.name.slice(keyRecords.namePrefix.length),
-      keyRecords.read(resource),
-    ];
-    parsed.set(resource, entry);
-    return entry;
-  });
+  const entries = findResources(view, keyRecords).map(toEntry);
   return entries.sort(([, a], [, b]) => a.createdAt - b.createdAt);
 }
 
