@@ -67,6 +67,10 @@ export function openPorts(
   sources: readonly string[],
 ): string {
   const { program, zone } = facts.firewall ?? {};
+  // A rule of firewalld names one address family.
+  const families = [...Map.groupBy(sources, (source) => source.includes(":")).values()];
+  if (program !== "ufw" && families.length > 1)
+    return families.map((family) => openPorts(facts, ports, family)).join(" && ");
   const list = formatShellLine(sources);
   const source = sources.length === 1 ? list : "$ip";
   const rules = ports.map((port) => {
