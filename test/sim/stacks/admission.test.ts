@@ -366,13 +366,13 @@ test.each(Object.keys(admissionRules))("%s is reported to every client", async (
     current.stderr,
   ).toContain(code);
   const finding = findings.find((it) => it.code === code);
-  // swarmctl prints the remedy of a policy's error after a semicolon.
+  // swarmctl prints the remedy of a policy's error on its own line.
   const reason = code === "manual-scaling" ? finding.reason.split(": ")[0] : finding.reason;
 
   const { refuses } = admissionRules[code];
   const isRefused = refuses !== undefined && !readIntent(request).acceptedCodes.includes(code);
   for (const { exitCode, stderr, writes } of [current, await runCommand(example, true)]) {
-    expect(stderr).toContain(reason);
+    expect(stderr.replace("\n  Fix: ", "; ")).toContain(reason);
     if (isRefused) expect([exitCode, writes]).toEqual([1, []]);
     else
       expect(stderr.split("\n").filter((line) => line.includes(reason))).toEqual([

@@ -99,12 +99,12 @@ test("a corrupt context is rejected, kept and listed, and does not hide the othe
   await ctl("context use shop");
   const path = join(settingsDir, "contexts/shop.json");
   writeFileSync(path, '{ "host": ');
-  const line = `cannot read ${path}: it is not valid JSON; fix the file, or remove the context`;
+  const line = `cannot read ${path}: it is not valid JSON\n  Fix: fix the file, or remove the context`;
   expect((await ctl("node ls")).stderr).toContain(line);
   expect((await ctl("context create shop --host ssh://new")).exitCode).toBe(5);
   expect(readFileSync(path, "utf8")).toBe('{ "host": ');
   const { stdout } = await ctl("context ls");
-  expect(stdout).toContain(line);
+  expect(stdout).toContain(line.replace("\n  Fix: ", "; "));
   expect(stdout).toContain("ssh://sound");
   expect((await ctl("context rm -f shop")).exitCode).toBe(0);
   expect((await ctl("node ls")).exitCode).toBe(0);
