@@ -1,3 +1,4 @@
+import { parseReason } from "@swarmkit/spec/problems";
 import { CliError } from "../../base/errors.ts";
 import { RpcError } from "../../client/rpc-error.ts";
 import { timeoutMsMax } from "../../client/timeout.ts";
@@ -29,7 +30,7 @@ export const clusterLeave: AnyCommand = defineCommand<Flags>({
 /** Explains the refusal of a node that would need --force to leave. */
 function toRefusal(error: unknown): unknown {
   if (!(error instanceof RpcError) || error.status !== "FAILED_PRECONDITION") return error;
-  const why = error.message;
-  const remedy = "use --force to leave anyway";
+  const { why, remedy: safe } = parseReason(error.message);
+  const remedy = `${safe && `${safe}; or `}use --force to leave anyway`;
   return new CliError("failed", { what: "cannot leave the swarm", why, remedy });
 }
