@@ -1,6 +1,6 @@
 import { execFileSync } from "node:child_process";
 import { expect, test } from "vitest";
-import { openPorts } from "./firewall.ts";
+import { openPorts } from "./check-firewall.ts";
 
 test("each rule for firewalld has the address family of its source", () => {
   const facts = { userId: 0, firewall: { program: "firewalld" } };
