@@ -49,3 +49,21 @@ test("the user's text is not taken for a remedy", () => {
     "see the list",
   );
 });
+
+test.each(['said "no', "can't open 'a", "missing `a", "failed (code 1", "the nodes' disks"])(
+  "the unbalanced cause %j does not swallow the remedy",
+  (cause) => {
+    const remedy = "run 'swarmctl node ls'";
+    expect(parseAdvice(`${cause}; ${remedy}`, [])).toEqual({ cause, remedy });
+  },
+);
+
+test("an unrelated semicolon in an argument or a cause changes nothing", () => {
+  expect(parseAdvice("it exists; remove it", ["cd /; rm a"]).remedy).toBe("remove it");
+  const text = formatAdvice({ cause: "a is down; two tasks wait", remedy: "wait; try again" });
+  expect(text.split("\n")).toHaveLength(3);
+});
+
+test("a huge message does not overflow the stack", () => {
+  expect(parseAdvice(`"${"a".repeat(16_000_000)}"`, []).remedy).toBe("");
+});

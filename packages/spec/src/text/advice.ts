@@ -10,17 +10,23 @@ export interface Advice {
   readonly remedy: string;
 }
 
-/** Matches a semicolon between two clauses, or else a span in which a semicolon separates nothing. */
+/** Longer texts are not split, because `spans` can take quadratic time and overflow the stack. */
+const splitLengthMax = 10_000;
+
+/**
+ * Matches a semicolon between two clauses, or else a span in which a semicolon separates nothing. A quote or parenthesis
+ * that is never closed, as in a program's truncated output, starts no span.
+ */
 const spans = new RegExp(
   [
-    /"(?:[^"\\]|\\.)*"?/,
+    /"(?:[^"\\]|\\.)*"/,
     // A quoted command can contain shell-quoted arguments.
-    /(?<!\w)'(?:[ =]'[^']*'(?:\\''[^']*')*|[^'])*'?/,
-    /`[^`]*`?/,
-    /\([^)]*\)?/,
+    /(?<!\w)'(?:[ =]'[^']*'(?:\\''[^']*')*|[^'])*'(?!\w)/,
+    /`[^`]*`/,
+    /\([^)]*\)/,
     / # .*/,
     /\bfor \w+ in [^;]*; do .*/,
-    /; (?=\S)/,
+    /; (?=(?<next>\w+|\S))/,
   ]
     .map(({ source }) => source)
     .join("|"),
@@ -29,7 +35,7 @@ const spans = new RegExp(
 
 /** The words with which our remedies start. Any other clause continues the cause. */
 const remedyStart =
-  /^(?:'swarmctl|add|ask|change|check|choose|copy|correct|create|delete|demote|deploy|disable|drain|enable|first|fix|free|give|if|install|list|move|omit|pass|promote|provide|raise|rejoin|remove|rename|restart|restore|retry|revoke|run|scale|see|set|specify|start|stop|to|try|update|upgrade|use|wait)[ ,;]/;
+  /^(?:'swarmctl|add|ask|change|check|choose|copy|correct|create|delete|demote|deploy|disable|drain|enable|first|fix|free|give|if|install|list|mount|move|omit|pass|promote|provide|raise|rejoin|remove|rename|restart|restore|retry|revoke|run|scale|see|set|shorten|specify|start|stop|to|try|update|upgrade|use|wait)[ ,;]/;
 
 /** Reads the last message of a program's output, which may have the layout of `formatAdvice`. */
 export function readLastAdvice(output: string): Advice {
@@ -68,12 +74,13 @@ export function parseAdvice(message: string, inputs: readonly string[]): Advice 
 
 /** Splits at the semicolons that are outside quotes and parentheses, and are not part of one of the `inputs`. */
 export function splitClauses(text: string, inputs: readonly string[]): readonly string[] {
+  if (text.length > splitLengthMax) return [text];
+  const printable = inputs.map(toPrintable);
   const clauses: string[] = [];
   let start = 0;
-  for (const { 0: span, index } of text.matchAll(spans)) {
+  for (const { 0: span, groups, index } of text.matchAll(spans)) {
     if (span !== "; ") continue;
-    const surroundings = text.slice(index, index + span.length + 1);
-    if (inputs.some((input) => toPrintable(input).includes(surroundings))) continue;
+    if (printable.some((input) => input.includes(`; ${groups?.["next"]}`))) continue;
     clauses.push(text.slice(start, index));
     start = index + span.length;
   }
