@@ -214,3 +214,7 @@ test.each([
 ])("the usage error for %j says what is wrong", (argv, refusal) => {
   expect(refusalOf(...argv)).toBe(refusal);
 });
+
+test("the error for an unknown permission states its cause before the remedy", () => {
+  expect(() => parseFlags(["--allow", "typo"])).toThrow("--allow typo is invalid; choose from ");
+});

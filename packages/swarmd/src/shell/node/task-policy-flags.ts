@@ -35,7 +35,7 @@ export function readTaskPolicyFlags(
   const list = raw.allow.join(",");
   const allowed = parsePermissions(list);
   if (allowed === undefined)
-    throw new SwarmdError("flag-invalid", `--allow ${list}; choose from ${choices}`);
+    throw new SwarmdError("flag-invalid", `--allow ${list} is invalid; choose from ${choices}`);
   return { allowed, signatureKeys: raw.signatureKeys.flatMap(readKeys) };
 }
 
