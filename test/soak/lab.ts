@@ -4,7 +4,7 @@ import { join } from "node:path";
 import type { Service, Task } from "../../packages/proto/gen/types.ts";
 import { swarmctlOptions } from "../../scripts/lib/base/node-options.ts";
 import { lastLines, type RunResult, run } from "../../scripts/lib/base/run.ts";
-import { ContainerHosts } from "../../scripts/lib/hosts/container-hosts.ts";
+import { ContainerHosts, productionHeartbeat } from "../../scripts/lib/hosts/container-hosts.ts";
 import { Workstation } from "../../scripts/lib/hosts/workstation.ts";
 import { ControlCaller } from "../../scripts/lib/swarm/control-caller.ts";
 import { toSwarmctlCommand } from "../../scripts/lib/swarm/local-swarm.ts";
@@ -54,6 +54,7 @@ export class Lab {
     for (const name of ["swarmd", "swarmctl"])
       cpSync(`packages/${name}/dist`, programs, { recursive: true });
     const machines = await ContainerHosts.start("sok", [], {
+      ...productionHeartbeat,
       swarmd: join(programs, "swarmd.cjs"),
       flags: ["--listen-debug", debugAddress, "--listen-users", "0.0.0.0:4243"],
       routers: { "host-4": routerName },
