@@ -18,6 +18,8 @@ export interface RunOptions {
   readonly input?: string | Uint8Array;
   /** The child is killed after this time; the default is one minute. */
   readonly timeoutMs?: number;
+  /** Kills the child with SIGKILL, which the result then shows. */
+  readonly signal?: AbortSignal | undefined;
 }
 
 export interface WaitOptions {
@@ -58,6 +60,7 @@ export function run(
     });
     const stdout = captureTail(child.stdout);
     const stderr = captureTail(child.stderr);
+    options.signal?.addEventListener("abort", () => child.kill("SIGKILL"));
     let isLate = false;
     const timer = setTimeout(() => {
       isLate = true;

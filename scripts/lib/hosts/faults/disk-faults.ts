@@ -3,22 +3,31 @@ import { statfsSync } from "node:fs";
 import type { GoEngine } from "../go-engine.ts";
 import { enter, holdInShell, type Lift, runScript } from "./fault.ts";
 
-const inodes = 16_384;
+interface DiskOptions {
+  readonly inodes: number;
+  readonly hasBarriers: boolean;
+}
 
 /** An ext4 file system in a sparse file. Mount it before its host boots, because the host copies the mount table. */
 export class Disk {
   readonly path: string;
   readonly #image: string;
+  readonly #options: DiskOptions;
 
-  private constructor(path: string, image: string) {
+  private constructor(path: string, image: string, options: DiskOptions) {
     this.path = path;
     this.#image = image;
+    this.#options = options;
   }
 
-  static async create(path: string, image: string): Promise<Disk> {
-    const disk = new Disk(path, image);
+  static async create(
+    path: string,
+    image: string,
+    options: DiskOptions = { inodes: 16_384, hasBarriers: true },
+  ): Promise<Disk> {
+    const disk = new Disk(path, image, options);
     await runScript(
-      `mkfs.ext4 -q -m 0 -N ${inodes} -E lazy_journal_init ${image} 8G; mkdir -p ${path}`,
+      `mkfs.ext4 -q -m 0 -N ${options.inodes} -E lazy_journal_init ${image} 8G; mkdir -p ${path}`,
     );
     await disk.#mount();
     await runScript(`rmdir ${path}/lost+found; chmod 700 ${path}`);
@@ -40,7 +49,9 @@ export class Disk {
 
   async exhaustInodes(): Promise<Lift> {
     const directory = `${this.path}/fillers`;
-    await runScript(`mkdir ${directory}; cd ${directory}; ! seq ${inodes} | xargs touch`);
+    await runScript(
+      `mkdir ${directory}; cd ${directory}; ! seq ${this.#options.inodes} | xargs touch`,
+    );
     return () => runScript(`rm -r ${directory}`);
   }
 
@@ -62,7 +73,8 @@ export class Disk {
   }
 
   async #mount(): Promise<void> {
-    await runScript(`mount -o loop,noinit_itable ${this.#image} ${this.path}`);
+    const barrier = this.#options.hasBarriers ? "barrier" : "nobarrier";
+    await runScript(`mount -o loop,noinit_itable,${barrier} ${this.#image} ${this.path}`);
   }
 }
 

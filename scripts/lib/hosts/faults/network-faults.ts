@@ -12,7 +12,9 @@ export function disconnect(host: GoEngine): Promise<Lift> {
 }
 
 export function cutDataPath(host: GoEngine): Promise<Lift> {
-  return drop(host, ["udp dport 4789"], ["udp dport 4789"]);
+  // VXLAN and WireGuard. NAT changes one of WireGuard's two ports.
+  const matches = ["udp dport { 4789, 51821 }", "udp sport 51821"];
+  return drop(host, matches, matches);
 }
 
 /** Drops control traffic in both directions or, given `from`, only the packets that arrive from that host. */

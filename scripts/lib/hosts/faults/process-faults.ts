@@ -13,11 +13,11 @@ import {
 } from "../host-processes.ts";
 import { enter, type Lift, runScript } from "./fault.ts";
 
-const daemons = {
+export const daemons: Readonly<Record<"dockerd" | "containerd" | "agent", RegExp>> = {
   dockerd: /^\S*dockerd /,
   containerd: /^\S*containerd /,
   agent: /^swarmd |swarmd\.cjs |^\S*nomad\S* agent /,
-} as const;
+};
 const stopTimeoutMs = 60_000;
 
 /** SIGTERM also stops the containers, unless the engine has live-restore. */
