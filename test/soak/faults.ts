@@ -1,151 +1,221 @@
-// Injected faults. Requests may fail until the swarm has recovered, which it must do without an operator, except in `rejoin`.
+// Injected faults. The swarm must recover without an operator, except in `rejoin`.
 import { setTimeout } from "node:timers/promises";
 import { waitUntil } from "../../scripts/lib/base/run.ts";
-import { untilConverged, untilNone } from "./convergence.ts";
+import type { FaultKind } from "./bounds.ts";
+import { untilNone } from "./convergence.ts";
 import type { Host } from "./host.ts";
+import { aimAt, during, type HostFault, inject, lastingMsMin } from "./inject.ts";
+import type { Replica } from "./lab.ts";
 import type { Operation, World } from "./operation.ts";
-import { requestKinds } from "./requests.ts";
 import type { Choose } from "./schedule.ts";
 import { stores } from "./stores.ts";
 
 /** Too short for the managers to mark a node as down. */
 const briefMs = 4000;
-const lastingMsMin = 35_000;
 /** A heartbeat that a majority has confirmed just before an outage arrives within this time. */
 const heartbeatInFlightMs = 3000;
-const outages = ["whilePartitioned", "whilePoweredOff", "whileSwarmdIsDown"] as const;
+const outages = ["partition", "power-off", "swarmd-down"] as const;
 
-const lasting = (untilReported: () => Promise<void>) => (): Promise<unknown> =>
-  Promise.all([setTimeout(lastingMsMin), untilReported()]);
-
-async function interruptHost(
-  { webhook }: World,
+/** Holds a fault until it has been reported, has outlasted its bounds, and `condition` has resolved. */
+async function injectLasting(
+  world: World,
+  kind: HostFault,
   host: Host,
-  how: (typeof outages)[number],
-  choose: Choose,
+  condition?: () => Promise<void>,
 ): Promise<string> {
-  const length = choose(["brief", "lasting"]);
-  if (length === "brief") await host[how](() => setTimeout(briefMs));
-  else await webhook.expectProblem(host, "recovered", (reported) => host[how](lasting(reported)));
-  return `${host.name}, ${length}`;
+  const target = await aimAt(world, host);
+  const roles = [target.isLeader && "leader", target.isHolder && "holder", ...target.services];
+  await world.webhook.expectProblem(host, "recovered", (untilReported) =>
+    inject(world, kind, target, (outlast) =>
+      Promise.all([outlast(), untilReported(), condition?.()]),
+    ),
+  );
+  return `${host.name} (${roles.filter(Boolean).join(", ")})`;
 }
 
-function fault(inject: Operation): Operation {
-  return async (world, choose) => {
-    let description = "";
-    await world.traffic.excuse(requestKinds, async () => {
-      description = await inject(world, choose);
-      await untilConverged(world.lab);
-    });
-    return description;
-  };
+async function interrupt(
+  world: World,
+  kind: HostFault,
+  host: Host,
+  choose: Choose,
+): Promise<string> {
+  if (choose([false, true])) return `${await injectLasting(world, kind, host)}, lasting`;
+  await inject(world, kind, await aimAt(world, host), () => setTimeout(briefMs));
+  return `${host.name}, brief`;
+}
+
+/** Prefers the host whose loss clients would notice most. */
+function chooseVictim({ lab, floating }: World, choose: Choose): Host {
+  const holders = lab.restartable.filter(({ name }) => floating.holders.includes(name));
+  return choose([...holders, choose(lab.restartable)]);
+}
+
+function sicken(kind: HostFault): Operation {
+  return (world, choose) => injectLasting(world, kind, chooseVictim(world, choose));
+}
+
+async function kill(world: World, service: string, { host, container }: Replica): Promise<void> {
+  const victim = { ...(await aimAt(world, host)), services: [service], isCandidate: false };
+  await during(world, ["task-killed"], victim, {
+    start: async () => void (await host.engine.docker("kill", container)),
+  });
 }
 
 export const faults: Readonly<Record<string, Operation>> = {
-  "kill-task": fault(async ({ lab }, choose) => {
+  async "kill-task"(world, choose) {
     const service = choose(["shop_db", "shop_redis", "shop_web"]);
-    const { host, container } = choose(await lab.listReplicas(service));
-    await host.engine.docker("kill", container);
-    return `${service} on ${host.name}`;
-  }),
+    const replica = choose(await world.lab.listReplicas(service));
+    await kill(world, service, replica);
+    return `${service} on ${replica.host.name}`;
+  },
 
-  "kill-sidecar": fault(async ({ lab }) => {
-    const { host, container: main } = await lab.findReplica("shop_uploads");
-    await host.engine.docker("kill", ...(await host.engine.findContainers("\\.proxy$")));
+  async "kill-sidecar"(world) {
+    const { host, container: main } = await world.lab.findReplica("shop_uploads");
+    const [container = ""] = await host.engine.findContainers("\\.proxy$");
+    await kill(world, "shop_uploads", { host, container });
     await untilNone(async () =>
-      (await lab.findReplica("shop_uploads")).container === main
+      (await world.lab.findReplica("shop_uploads")).container === main
         ? ["the task runs without its sidecar"]
         : [],
     );
     return host.name;
-  }),
+  },
 
-  "kill-swarmd": fault((world, choose) =>
-    interruptHost(world, choose(world.lab.restartable), "whileSwarmdIsDown", choose),
-  ),
+  "kill-swarmd": (world, choose) =>
+    interrupt(world, "swarmd-down", chooseVictim(world, choose), choose),
 
-  "lose-quorum": fault(async ({ lab, webhook }, choose) => {
+  async "lose-quorum"(world, choose) {
+    const managers = world.lab.restartable.filter(({ isManager }) => isManager);
+    const targets = await Promise.all(managers.map((host) => aimAt(world, host)));
     const [startMs, lengthMs] = [Date.now(), choose([briefMs, lastingMsMin])];
-    const managers = lab.restartable.filter(({ isManager }) => isManager);
-    await Promise.all(managers.map((host) => host.whileSwarmdIsDown(() => setTimeout(lengthMs))));
-    await webhook.expectHeartbeatGap(startMs + heartbeatInFlightMs, startMs + lengthMs);
+    await Promise.all(
+      targets.map((it) => inject(world, "no-quorum", it, () => setTimeout(lengthMs))),
+    );
+    await world.webhook.expectHeartbeatGap(startMs + heartbeatInFlightMs, startMs + lengthMs);
     return `for ${lengthMs / 1000} s`;
-  }),
+  },
 
-  reboot: fault((world, choose) =>
-    interruptHost(world, choose(world.lab.restartable), "whilePoweredOff", choose),
-  ),
+  reboot: (world, choose) => interrupt(world, "power-off", chooseVictim(world, choose), choose),
 
-  partition: fault(async (world, choose) => {
+  async partition(world, choose) {
     const host = choose([await world.lab.findLeader(), choose(world.lab.hosts)]);
-    return await interruptHost(world, host, "whilePartitioned", choose);
-  }),
+    return await interrupt(world, "partition", host, choose);
+  },
 
-  "change-address": fault(({ lab }) => lab.changeRouterAddress()),
+  async "lose-holder"(world, choose) {
+    const { lab, floating } = world;
+    const host = choose(lab.hosts.filter(({ name }) => floating.holders.includes(name)));
+    const kind = host === lab.witness ? "partition" : choose(outages);
+    return `${await injectLasting(world, kind, host)}, ${kind}`;
+  },
 
-  rejoin: fault(async ({ lab, webhook }, choose) => {
+  /** These faults leave the task running, so only its lease can stop it. */
+  async fence(world, choose) {
+    const { host } = await world.lab.findReplica("ledger");
+    const kind = choose(["partition", "swarmd-down"] as const);
+    return `${await injectLasting(world, kind, host, () => world.ledger.untilWritten(host))}, ${kind}`;
+  },
+
+  "stop-engine": sicken("engine-stopped"),
+  "hang-engine": sicken("engine-hung"),
+  "hang-disk": sicken("disk-hung"),
+  "cut-data-path": sicken("data-path"),
+
+  async "change-address"(world, choose) {
+    const worker = choose(world.lab.hosts.filter(({ isManager }) => !isManager));
+    await during(world, ["new-address"], await aimAt(world, worker), {
+      start: async () => void (await world.lab.changeRouterAddress()),
+    });
+    return worker.name;
+  },
+
+  async rejoin(world, choose) {
+    const { lab, traffic, webhook } = world;
     const [host, { service }] = [choose(lab.restartable), choose(stores)];
-    const how = choose(["whilePoweredOff", "whileSwarmdIsDown"] as const);
+    const kind = choose(["power-off", "swarmd-down"] as const);
     if ((await lab.findReplica(service)).host !== host)
-      await lab.ctl(`service move ${service} ${host.name}`);
+      await traffic.whileStopping([service], () => lab.ctl(`service move ${service} ${host.name}`));
+    const target = await aimAt(world, host);
+    const remove = async (): Promise<undefined> => {
+      if (host.isManager) await lab.ctl(`node demote ${host.name}`);
+      await lab.ctl(`node remove --force ${host.name}`);
+      host.clearStateDirectory();
+    };
     await webhook.expectProblem(host, "removed", async (untilReported) => {
-      await host[how](async () => {
-        await untilReported();
-        if (host.isManager) await lab.ctl(`node demote ${host.name}`);
-        await lab.ctl(`node remove --force ${host.name}`);
-        host.clearStateDirectory();
+      await inject(world, kind, target, async (outlast) => {
+        await Promise.all([outlast(), untilReported()]);
+        await during(world, ["rejoin"], target, { start: remove });
       });
       await host.node.waitUntilReady();
       await lab.register(host);
     });
-    return `${host.name} with ${service} (${how}), now ${host.id}`;
-  }),
+    return `${host.name} with ${service} (${kind}), now ${host.id}`;
+  },
 
-  "full-disk": fault(async ({ lab, webhook }, choose) => {
-    const { host: database } = await lab.findReplica("shop_db");
+  async "full-disk"(world, choose) {
+    const { lab, webhook } = world;
+    const database = await lab.findReplica("shop_db");
     const other = choose(lab.restartable);
-    const host = database === lab.witness ? other : choose([database, other]);
-    const replicas = [
-      ...(await lab.listReplicas("shop_db")),
-      ...(await lab.listReplicas("shop_web")),
-    ];
-    const victim = replicas.find((replica) => replica.host === host);
-    // A manager exits when it cannot write, and systemd would restart it.
-    const supervisor = setInterval(() => {
+    const host = database.host === lab.witness ? other : choose([database.host, other]);
+    const service = host === database.host ? "shop_db" : "shop_web";
+    const replica = (await lab.listReplicas(service)).find((it) => it.host === host);
+    const target = await aimAt(world, host);
+    // Restarts swarmd as systemd would.
+    using _ = setInterval(() => {
       if (host.node.process !== undefined && !host.node.isRunning) host.node.start();
     }, 3000);
-    try {
-      await webhook.expectProblem(host, "recovered", (untilReported) =>
-        host.whileDiskIsFull(async () => {
-          if (victim !== undefined) await host.engine.docker("kill", victim.container);
+    await webhook.expectProblem(host, "recovered", (untilReported) =>
+      during(world, listDiskFaults(host), target, {
+        start: () => host.disk.fill(),
+        async hold(outlast) {
+          if (replica !== undefined) await kill(world, service, replica);
           await setTimeout(10_000);
-          await host.whileSwarmdIsDown(() => setTimeout(1000));
-          await Promise.all([setTimeout(20_000), untilReported()]);
-        }),
-      );
-    } finally {
-      clearInterval(supervisor);
-    }
-    return host === database ? `${host.name}, with the database` : host.name;
-  }),
+          await inject(world, "swarmd-down", target, () => setTimeout(1000));
+          await Promise.all([outlast(), untilReported()]);
+        },
+      }),
+    );
+    return `${host.name}, with ${service}`;
+  },
 
-  "interrupt-move": fault(async ({ lab, webhook }, choose) => {
+  /** Only a reboot makes the file system writable again. */
+  async "read-only-disk"(world, choose) {
+    const host = chooseVictim(world, choose);
+    const target = await aimAt(world, host);
+    const reboot = (): Promise<void> =>
+      inject(world, "power-off", target, () => host.disk.repair());
+    await world.webhook.expectProblem(host, "recovered", (untilReported) =>
+      during(world, listDiskFaults(host), target, {
+        start: () => host.disk.abort().then(() => reboot),
+        hold: (outlast) => Promise.all([outlast(), untilReported()]),
+      }),
+    );
+    return host.name;
+  },
+
+  async "interrupt-move"(world, choose) {
+    const { lab, traffic, webhook } = world;
     const { service } = choose(stores);
     const { host: source } = await lab.findReplica(service);
-    const target = choose(lab.restartable.filter((host) => host !== source));
-    const how = choose(outages);
+    const host = choose(lab.restartable.filter((it) => it !== source));
+    const [kind, target] = [choose(outages), await aimAt(world, host)];
     const findCopy = async (): Promise<string | undefined> =>
-      (await target.listVolumes()).find((name) => name.includes(".incoming-"));
-    let description = `${service} from ${source.name} to ${target.name} (${how})`;
-    await webhook.expectProblem(target, "recovered", async (untilReported) => {
+      (await host.listVolumes()).find((name) => name.includes(".incoming-"));
+    let description = `${service} from ${source.name} to ${host.name} (${kind})`;
+    await webhook.expectProblem(host, "recovered", async (untilReported) => {
       const [{ status }] = await Promise.all([
-        lab.tryCtl(`service move ${service} ${target.name}`),
+        traffic.whileStopping([service], () => lab.tryCtl(`service move ${service} ${host.name}`)),
         waitUntil(findCopy, { what: "the copy to begin", timeoutMs: 60_000 }).then(() =>
-          target[how](lasting(untilReported)),
+          inject(world, kind, target, (outlast) => Promise.all([outlast(), untilReported()])),
         ),
       ]);
       description += `, exit code ${status}`;
     });
     return description;
-  }),
+  },
 };
+
+/** A manager exits when it cannot write. */
+function listDiskFaults({ isManager }: Host): readonly FaultKind[] {
+  return isManager ? ["disk-unwritable", "swarmd-down"] : ["disk-unwritable"];
+}

@@ -1,21 +1,13 @@
-// One host of the soak test. Its engine and swarmd share a file system of their own, which can be filled.
-import {
-  appendFileSync,
-  copyFileSync,
-  mkdirSync,
-  openSync,
-  readdirSync,
-  rmSync,
-  statfsSync,
-  truncateSync,
-} from "node:fs";
+// One host of the soak test.
+import { copyFileSync, readdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { readIfThere } from "../../scripts/lib/base/read-if-there.ts";
-import { run, runOrThrow } from "../../scripts/lib/base/run.ts";
 import { callEngine } from "../../scripts/lib/engine/engine-api.ts";
 import type { ContainerHosts } from "../../scripts/lib/hosts/container-hosts.ts";
+import type { Lift } from "../../scripts/lib/hosts/faults/fault.ts";
 import type { GoEngine } from "../../scripts/lib/hosts/go-engine.ts";
 import type { LocalNode } from "../../scripts/lib/swarm/local-node.ts";
+import { HostDisk } from "./host-disk.ts";
 
 export interface HostProcess {
   readonly pid: number;
@@ -29,19 +21,25 @@ export class Host {
   readonly dataDirectory: string;
   /** The node IDs that the host has had, oldest first. */
   readonly ids: string[] = [];
+  readonly disk: HostDisk;
   readonly #hosts: ContainerHosts;
-  readonly #disk: string;
-  readonly #mounts: string[] = [];
-  /** Names an open descriptor. After an interrupted run has unmounted the disk, an ordinary path would fill the real one. */
-  #filler = "";
 
-  constructor(hosts: ContainerHosts, node: LocalNode) {
+  private constructor(hosts: ContainerHosts, node: LocalNode, disk: HostDisk) {
     this.#hosts = hosts;
     this.name = node.name;
     this.node = node;
     this.engine = hosts.engine(node.name);
     this.dataDirectory = join(this.engine.path, "data");
-    this.#disk = join(this.engine.path, "disk");
+    this.disk = disk;
+  }
+
+  static async create(hosts: ContainerHosts, node: LocalNode): Promise<Host> {
+    const { path } = hosts.engine(node.name);
+    const disk = await HostDisk.create(join(path, "disk"), [
+      join(path, "data"),
+      node.stateDirectory,
+    ]);
+    return new Host(hosts, node, disk);
   }
 
   get id(): string {
@@ -60,27 +58,17 @@ export class Host {
   async install(): Promise<void> {
     await this.node.stop();
     await this.engine.kill();
-    const image = `${this.#disk}.img`;
-    await runOrThrow("mkfs.ext4", ["-q", "-m", "0", image, "6G"]);
-    mkdirSync(this.#disk);
-    // With barriers, one host's sync would stall the others, whose images are on the same real disk.
-    await this.#mount("loop,nobarrier,noinit_itable", image, this.#disk);
-    this.#filler = `/proc/${process.pid}/fd/${openSync(join(this.#disk, "filler"), "w")}`;
-    for (const [name, target] of Object.entries({
-      engine: this.dataDirectory,
-      swarmd: this.node.stateDirectory,
-    })) {
-      await runOrThrow("cp", ["--archive", target, join(this.#disk, name)]);
-      await this.#mount("bind", join(this.#disk, name), target);
-    }
+    await this.disk.install();
     await this.#hosts.restart(this.name);
     await this.node.waitUntilReady();
   }
 
   async destroy(logDirectory: string): Promise<void> {
+    // A process that waits for a frozen disk cannot be killed.
+    await this.disk.thaw();
     await this.engine.kill();
     await this.node.stop("SIGKILL");
-    for (const target of this.#mounts.toReversed()) await runOrThrow("umount", ["--lazy", target]);
+    await this.disk.unmount();
     this.#clearMemory();
     copyFileSync(this.engine.logFile, join(logDirectory, `${this.name}-dockerd.log`));
     copyFileSync(this.node.logFile, join(logDirectory, `${this.name}-swarmd.log`));
@@ -117,71 +105,19 @@ export class Host {
       rmSync(join(stateDirectory, name), { recursive: true });
   }
 
-  async whileSwarmdIsDown(action: () => Promise<unknown>): Promise<void> {
+  async killSwarmd(): Promise<Lift> {
     await this.node.stop("SIGKILL");
-    await action().finally(() => this.node.start());
+    return async () => this.node.start();
   }
 
-  async whilePoweredOff(action: () => Promise<unknown>): Promise<void> {
-    const links = (await this.run("ip", "-brief", "link")).match(/^veth\w+/gm) ?? [];
-    const gateway = /via (\S+)/.exec(await this.run("ip", "route", "show", "default"))?.[1];
+  async powerOff(): Promise<Lift> {
     await this.#hosts.lose(this.name);
     this.#clearMemory();
-    try {
-      await action();
-    } finally {
-      await this.#hosts.restart(this.name);
-      // Unlike in a real reboot, unclosed connections can keep a dead container's interface and address in use.
-      await this.run("sh", "-c", 'for link; do ip link delete "$link" || :; done', "sh", ...links);
-      await this.run("ip", "link", "set", "eth0", "up");
-      if (gateway) await this.run("ip", "route", "replace", "default", "via", gateway);
-    }
-  }
-
-  async whilePartitioned(action: () => Promise<unknown>): Promise<void> {
-    const chains = [
-      "chain in { type filter hook prerouting priority -400; iifname eth0 drop; }",
-      "chain out { type filter hook postrouting priority 400; oifname eth0 drop; }",
-    ];
-    await this.run("nft", `table inet partition { ${chains.join("; ")}; }`);
-    try {
-      await action();
-    } finally {
-      await this.run("nft", "delete table inet partition");
-    }
-  }
-
-  async whileDiskIsFull(action: () => Promise<unknown>): Promise<void> {
-    const filler = this.#filler;
-    let refill: NodeJS.Timeout | undefined;
-    try {
-      // Both commands fail when they have taken all the space that they can.
-      await run("sh", ["-c", 'fallocate --length 6G "$0"; cat /dev/zero >> "$0"', filler]);
-      if (statfsSync(this.#disk).bavail > 256) throw new Error(`cannot fill ${this.#disk}`);
-      // Otherwise the few blocks that a daemon frees would be enough for its next write.
-      refill = setInterval(() => takeFreeBlocks(filler), 2);
-      await action();
-    } finally {
-      clearInterval(refill);
-      truncateSync(filler);
-    }
+    return () => this.#hosts.powerOn(this.name);
   }
 
   #clearMemory(): void {
     for (const path of this.memoryDirectories) rmSync(path, { recursive: true, force: true });
-  }
-
-  async #mount(options: string, source: string, target: string): Promise<void> {
-    await runOrThrow("mount", ["-o", options, source, target]);
-    this.#mounts.push(target);
-  }
-}
-
-function takeFreeBlocks(file: string): void {
-  try {
-    for (;;) appendFileSync(file, Buffer.alloc(4096));
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code !== "ENOSPC") throw error;
   }
 }
 

@@ -3,7 +3,7 @@ import { appendFileSync, cpSync } from "node:fs";
 import { join } from "node:path";
 import type { Service, Task } from "../../packages/proto/gen/types.ts";
 import { swarmctlOptions } from "../../scripts/lib/base/node-options.ts";
-import { lastLines, type RunResult, run } from "../../scripts/lib/base/run.ts";
+import { lastLines, type RunResult, run, runOrThrow } from "../../scripts/lib/base/run.ts";
 import { ContainerHosts, productionHeartbeat } from "../../scripts/lib/hosts/container-hosts.ts";
 import { Workstation } from "../../scripts/lib/hosts/workstation.ts";
 import { ControlCaller } from "../../scripts/lib/swarm/control-caller.ts";
@@ -15,6 +15,12 @@ export const debugAddress = "127.0.0.1:6060";
 const commandTimeoutMs = 300_000;
 const routerName = "office";
 
+/** A string is split at its spaces. */
+type CommandLine = string | readonly string[];
+
+const toWords = (line: CommandLine): readonly string[] =>
+  typeof line === "string" ? line.split(" ") : line;
+
 interface LabParts {
   readonly machines: ContainerHosts;
   readonly hosts: readonly Host[];
@@ -22,6 +28,7 @@ interface LabParts {
   /** A copy of the built programs, which later builds do not change. */
   readonly programs: string;
   readonly output: string;
+  readonly sharedDirectory: string;
 }
 
 export class Lab {
@@ -30,16 +37,26 @@ export class Lab {
   readonly workstation: Workstation;
   /** The directory for logs and samples. */
   readonly output: string;
+  /** A file system that every host has mounted, and that swarmd does not take for a local disk. */
+  readonly sharedDirectory: string;
   /** The manager whose daemons are never restarted, so that a leak has the whole run to show. Clients connect to it. */
   readonly witness: Host;
   readonly control: ControlCaller;
   readonly #programs: string;
 
-  private constructor({ machines, hosts, workstation, programs, output }: LabParts) {
+  private constructor({
+    machines,
+    hosts,
+    workstation,
+    programs,
+    output,
+    sharedDirectory,
+  }: LabParts) {
     this.machines = machines;
     this.hosts = hosts;
     this.workstation = workstation;
     this.output = output;
+    this.sharedDirectory = sharedDirectory;
     this.#programs = programs;
     this.witness = hosts[0] as Host;
     this.control = new ControlCaller({
@@ -58,12 +75,16 @@ export class Lab {
       swarmd: join(programs, "swarmd.cjs"),
       flags: ["--listen-debug", debugAddress, "--listen-users", "0.0.0.0:4243"],
       routers: { "host-4": routerName },
+      restartsEngines: true,
     });
     cleanUp(() => machines.destroy());
+    const sharedDirectory = join(machines.local.directory, "shared");
+    await runOrThrow("mount", ["-t", "tmpfs", "-o", "X-mount.mkdir", "tmpfs", sharedDirectory]);
+    cleanUp(() => runOrThrow("umount", ["--lazy", sharedDirectory]));
     const hosts: Host[] = [];
     for (const name of ["host-1", "host-2", "host-3", "host-4"]) {
       const { local } = machines;
-      const host = new Host(
+      const host = await Host.create(
         machines,
         await (hosts.length < 3 ? local.addManager(name) : local.startWorker(name)),
       );
@@ -74,7 +95,7 @@ export class Lab {
     }
     const workstation = await Workstation.start();
     cleanUp(() => workstation.engine.destroy());
-    const lab = new Lab({ machines, hosts, workstation, programs, output });
+    const lab = new Lab({ machines, hosts, workstation, programs, output, sharedDirectory });
     cleanUp(() => lab.control.close());
     for (const host of hosts) await lab.register(host);
     await lab.#routeClientToLan();
@@ -90,15 +111,13 @@ export class Lab {
     await this.ctl(`node update ${host.name} --label-add shop-db=true`);
   }
 
-  /** Returns the new address. */
-  async changeRouterAddress(): Promise<string> {
+  async changeRouterAddress(): Promise<void> {
     const router = await this.machines.router(routerName);
     const address = router.address.replace(/\d+$/, (last) =>
       String(200 + ((Number(last) + 1) % 50)),
     );
     await router.changeAddress(address);
     await this.#routeClientToLan();
-    return address;
   }
 
   /** Lets the client test every host. The managers have no such route. */
@@ -113,7 +132,12 @@ export class Lab {
   }
 
   /** Runs swarmctl in the workstation's project directory. With `SWARM_CREDENTIAL`, it connects from outside, over TLS. */
-  async tryCtl(line: string, variables: NodeJS.ProcessEnv = {}): Promise<RunResult> {
+  async tryCtl(
+    line: CommandLine,
+    variables: NodeJS.ProcessEnv = {},
+    signal?: AbortSignal,
+  ): Promise<RunResult> {
+    const words = toWords(line);
     const program = [...swarmctlOptions, join(this.#programs, "swarmctl.cjs")];
     const isUser = "SWARM_CREDENTIAL" in variables;
     const [first = "", ...rest] = isUser
@@ -123,8 +147,8 @@ export class Lab {
     const XDG_CONFIG_HOME = join(this.workstation.engine.path, "config");
     const DOCKER_HOST = `unix://${this.workstation.engine.socketPath}`;
     const log = join(this.output, "commands.log");
-    appendFileSync(log, `${new Date().toISOString()} swarmctl ${line}\n`);
-    const result = await run(first, [...rest, ...flags, ...line.split(" ")], {
+    appendFileSync(log, `${new Date().toISOString()} swarmctl ${words.join(" ")}\n`);
+    const result = await run(first, [...rest, ...flags, ...words], {
       cwd: this.workstation.project,
       environment: {
         ...toSwarmctlCommand([]).environment,
@@ -133,14 +157,16 @@ export class Lab {
         ...variables,
       },
       timeoutMs: 2 * commandTimeoutMs,
+      signal,
     });
     appendFileSync(log, result.stderr + result.stdout.replace(/SWMCRED\S+/, "(credential)"));
     return result;
   }
 
-  async ctl(line: string, variables: NodeJS.ProcessEnv = {}): Promise<string> {
+  async ctl(line: CommandLine, variables: NodeJS.ProcessEnv = {}): Promise<string> {
     const { status, stdout, stderr } = await this.tryCtl(line, variables);
-    if (status !== 0) throw new Error(`swarmctl ${line} failed:\n${lastLines(stderr, 5)}`);
+    if (status !== 0)
+      throw new Error(`swarmctl ${toWords(line).join(" ")} failed:\n${lastLines(stderr, 5)}`);
     return stdout;
   }
 
@@ -167,6 +193,14 @@ export class Lab {
     const [first] = await this.listReplicas(service);
     if (first === undefined) throw new Error(`${service} has no running task`);
     return first;
+  }
+
+  async listServicesOn(host: Host): Promise<readonly string[]> {
+    const { services } = await this.control.must("ListServices", {});
+    const { tasks } = await this.control.must("ListTasks", { filters: { nodeIds: [host.id] } });
+    return services
+      .filter(({ id }) => tasks.some((task) => task.serviceId === id && isRunning(task)))
+      .map(({ spec }) => spec.annotations.name);
   }
 
   async findLeader(): Promise<Host> {

@@ -61,7 +61,7 @@ async function main(): Promise<void> {
   const plan = readPlan();
   const isPossible =
     hasNetworkLabFor(what) &&
-    hasProgramsFor(what, [...hostPrograms, "chromium", "restic", "rsync"]) &&
+    hasProgramsFor(what, [...hostPrograms, "chromium", "keepalived", "restic", "rsync"]) &&
     hasShopProgramsFor(what);
   if (!isPossible) throw new Error(`this machine cannot run ${what}`);
   await buildPrograms();

@@ -1,4 +1,6 @@
+import type { FloatingIp } from "./floating-ip.ts";
 import type { Lab } from "./lab.ts";
+import type { Ledger } from "./ledger.ts";
 import type { OpenPage } from "./open-page.ts";
 import type { Choose } from "./schedule.ts";
 import type { Shop } from "./shop.ts";
@@ -9,6 +11,8 @@ export interface World {
   readonly lab: Lab;
   readonly shop: Shop;
   readonly traffic: Traffic;
+  readonly floating: FloatingIp;
+  readonly ledger: Ledger;
   readonly page: OpenPage;
   readonly webhook: Webhook;
 }

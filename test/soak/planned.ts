@@ -1,14 +1,13 @@
 // What an operator does on purpose. Every command must succeed, and so must every request that does not need a
 // single-replica store while that store is moved or restored.
 import { untilConverged, untilNone } from "./convergence.ts";
+import { killDeployment, killDeploymentLate } from "./kill-deployment.ts";
 import type { Lab } from "./lab.ts";
 import type { Operation } from "./operation.ts";
-import type { RequestKind } from "./requests.ts";
 import { restore } from "./restore.ts";
-import { shopHost } from "./shop.ts";
-import { database, type Store, sharedVolume, stores } from "./stores.ts";
-
-const webReplicas = 3;
+import { shopHost, webReplicas } from "./shop.ts";
+import { database, type Store, sharedVolume } from "./stores.ts";
+import { verifyBackup } from "./verify.ts";
 
 export const planned: Readonly<Record<string, Operation>> = {
   async deploy({ lab, shop }) {
@@ -29,14 +28,15 @@ export const planned: Readonly<Record<string, Operation>> = {
     return `release ${release}, ${decision}`;
   },
 
-  async drain({ lab, traffic }, choose) {
+  "kill-deploy": killDeployment,
+  "kill-deploy-late": killDeploymentLate,
+
+  async drain({ lab, traffic, floating }, choose) {
     const host = choose(lab.hosts);
-    const kinds: RequestKind[] = [];
-    for (const { service, neededBy } of stores)
-      if ((await lab.findReplica(service)).host === host) kinds.push(...neededBy);
-    if ((await lab.findReplica("shop_redis")).host === host) kinds.push("status");
+    const singletons = (await lab.listServicesOn(host)).filter((name) => name !== "shop_web");
+    if (floating.holders.includes(host.name)) floating.allowMoves();
     await traffic
-      .excuse(kinds, () => lab.ctl(`node drain ${host.name} --move-volumes --wait`))
+      .whileStopping(singletons, () => lab.ctl(`node drain ${host.name} --move-volumes --wait`))
       .finally(() => lab.ctl(`node activate ${host.name}`));
     await untilConverged(lab);
     await lab.ctl("service rebalance shop_web");
@@ -47,6 +47,8 @@ export const planned: Readonly<Record<string, Operation>> = {
   "move-shared": move(sharedVolume),
   restore: restore(database),
   "restore-shared": restore(sharedVolume),
+  verify: verifyBackup(database),
+  "verify-shared": verifyBackup(sharedVolume),
 
   /** The service scales down again during the following operations. */
   async autoscale({ lab }) {
@@ -93,11 +95,11 @@ export const planned: Readonly<Record<string, Operation>> = {
   },
 };
 
-function move({ service, sharedWith, neededBy }: Store): Operation {
+function move({ service, sharedWith }: Store): Operation {
   return async ({ lab, traffic }, choose) => {
     const { host: source } = await lab.findReplica(service);
     const target = choose(lab.hosts.filter((host) => host !== source));
-    await traffic.excuse(neededBy, () => lab.ctl(`service move ${service} ${target.name}`));
+    await traffic.whileStopping([service], () => lab.ctl(`service move ${service} ${target.name}`));
     for (const name of [service, ...sharedWith]) {
       const { host } = await lab.findReplica(name);
       if (host !== target) throw new Error(`${name} is on ${host.name}, not ${target.name}`);

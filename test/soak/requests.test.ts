@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { isExcused } from "./requests.ts";
+import { findExcuse } from "./requests.ts";
 
 test.each([
   ["order", 12, 13, true],
@@ -11,7 +11,9 @@ test.each([
 ] as const)(
   "a database outage from 10 to 20 excuses %s from %i to %i: %s",
   (kind, startMs, endMs, expected) => {
-    const outage = { kinds: ["order", "status"], startMs: 10, endMs: 20 } as const;
-    expect(isExcused({ kind, url: "", startMs, endMs }, [outage])).toBe(expected);
+    const outage = { reason: "", kinds: ["order", "status"], startMs: 10, endMs: 20 } as const;
+    expect(
+      findExcuse({ kind, url: "http://192.0.2.1/", startMs, endMs }, [outage]) === outage,
+    ).toBe(expected);
   },
 );

@@ -25,7 +25,7 @@ export function restore(store: Store): Operation {
         : ["no write has followed the backup"],
     );
     const times = { backupStartMs, backupEndMs, restoreStartMs: Date.now(), restoreEndMs: 0 };
-    await traffic.excuse(store.neededBy, async () => {
+    await traffic.whileStopping([store.service], async () => {
       await lab.ctl(`backup restore ${store.service} --id ${id}`);
       times.restoreEndMs = Date.now();
     });

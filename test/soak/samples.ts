@@ -2,6 +2,8 @@
 import { appendFileSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { run, say } from "../../scripts/lib/base/run.ts";
+import { daemons } from "../../scripts/lib/hosts/faults/process-faults.ts";
+import { findHostProcess } from "../../scripts/lib/hosts/host-processes.ts";
 import { judgeGrowth, type Point, seriesMinutesMin } from "./growth.ts";
 import { type Host, listDirectory } from "./host.ts";
 import { debugAddress } from "./lab.ts";
@@ -75,7 +77,7 @@ export class Samples {
     const { heapUsed, external } = JSON.parse(variables).memoryBytes;
     this.#add(subject, "heap-mib", (heapUsed + external) / mebibyte);
     this.#add(subject, "processes", processes.length - processes.indexOf(swarmd));
-    this.#measureProcess(`${host.name} dockerd`, host.engine.pid);
+    this.#measureProcess(`${host.name} dockerd`, findHostProcess(host.engine, daemons.dockerd));
   }
 
   async #measureDisk({ name, node, dataDirectory }: Host): Promise<void> {

@@ -7,8 +7,15 @@ import { buildTraefikImage } from "../../scripts/lib/images/traefik-image.ts";
 import type { Pebble } from "../lib/apps/pebble.ts";
 import { buildBaseImage, buildRedisImage } from "../lib/apps/shop-images.ts";
 import type { Lab } from "./lab.ts";
+import { floatingIp } from "./requests.ts";
 
 export const shopHost = "shop.example.com";
+export const webReplicas = 3;
+
+interface DeploymentOptions {
+  readonly canaries?: number;
+  readonly hasSecondStage?: boolean;
+}
 
 export class Shop {
   readonly #lab: Lab;
@@ -41,30 +48,53 @@ export class Shop {
     mkdirSync(repository);
     await lab.ctl(`backup enable ${repository}`);
     await lab.ctl(`gateway enable --email ops@example.com ${this.#pebble.gatewayFlags.join(" ")}`);
+    await lab.ctl(`cluster update --floating-ip ${floatingIp}`);
     const grants = `--stack shop --route ${shopHost} --port 8000 --port 8001 --port 8002`;
     this.#credential = (await lab.ctl(`user add ci --role deployer ${grants}`)).trim();
     await this.deploy();
   }
 
+  get deployer(): NodeJS.ProcessEnv {
+    return { SWARM_CREDENTIAL: this.#credential };
+  }
+
   asDeployer(line: string, variables: NodeJS.ProcessEnv = {}): Promise<string> {
-    return this.#lab.ctl(line, { ...variables, SWARM_CREDENTIAL: this.#credential });
+    return this.#lab.ctl(line, { ...variables, ...this.deployer });
   }
 
   /** Builds, pushes and deploys a new release, and returns its name. */
   async deploy(canaries = 0): Promise<string> {
+    const release = this.writeRelease();
+    await this.asDeployer(...this.toDeployment({ canaries }));
+    return release;
+  }
+
+  /** Changes the shop's source, and returns the name of the new release. */
+  writeRelease(): string {
     const { workstation } = this.#lab;
     this.#releaseCount += 1;
     const release = String(this.#releaseCount);
     const source = readFileSync(join(workstation.project, "web/app.py"), "utf8");
     workstation.write({ "web/app.py": source.replace(/^RELEASE = .*/m, `RELEASE = "${release}"`) });
-    await this.asDeployer(
-      "stack deploy --resolve-image never -f compose.yaml -f https.yaml -f backup.yaml -f soak.yaml shop",
-      {
-        SHOP_HOST: shopHost,
-        CANARIES: String(canaries),
-      },
-    );
     return release;
+  }
+
+  /** Returns the command line and the variables that deploy the latest release. */
+  toDeployment({
+    canaries = 0,
+    hasSecondStage = false,
+  }: DeploymentOptions): [string, NodeJS.ProcessEnv] {
+    const files = [
+      "compose",
+      "https",
+      "backup",
+      "soak",
+      ...(hasSecondStage ? ["second-stage"] : []),
+    ];
+    return [
+      `stack deploy --resolve-image never ${files.map((name) => `-f ${name}.yaml`).join(" ")} shop`,
+      { SHOP_HOST: shopHost, CANARIES: String(canaries), RELEASE: String(this.#releaseCount) },
+    ];
   }
 
   /** Throws unless exactly `count` web tasks run the release. */

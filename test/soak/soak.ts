@@ -3,11 +3,14 @@ import { join } from "node:path";
 import { describeError, say } from "../../scripts/lib/base/run.ts";
 import { Pebble } from "../lib/apps/pebble.ts";
 import { untilConverged, untilNone } from "./convergence.ts";
+import { FloatingIp } from "./floating-ip.ts";
 import { Lab } from "./lab.ts";
+import { Ledger } from "./ledger.ts";
 import { findLeftovers } from "./leftovers.ts";
 import { OpenPage } from "./open-page.ts";
 import type { Operation, World } from "./operation.ts";
 import { untilWorkers } from "./planned.ts";
+import { floatingIp } from "./requests.ts";
 import { Samples } from "./samples.ts";
 import { deal } from "./schedule.ts";
 import { Shop, shopHost } from "./shop.ts";
@@ -33,12 +36,14 @@ export async function startWorld(
   cleanUp(() => pebble.stop());
   const shop = new Shop(lab, pebble);
   await shop.install();
+  const ledger = new Ledger(lab);
+  await ledger.install();
   await untilConverged(lab);
   await untilNone(() => shop.readCertificates().then(() => []));
   const words = [
     shopHost,
     pebble.path("root.pem"),
-    ...lab.hosts.map(({ engine }) => engine.address),
+    ...lab.hosts.flatMap(({ engine }) => [floatingIp, engine.address]),
   ];
   const traffic = new Traffic(
     await lab.machines.launcherOutside(),
@@ -48,12 +53,13 @@ export async function startWorld(
   cleanUp(() => traffic.stop());
   const webhook = new Webhook(lab, pebble.address);
   await webhook.start(cleanUp);
-  return { lab, shop, traffic, page, webhook };
+  const floating = new FloatingIp(lab, traffic, cleanUp);
+  return { lab, shop, traffic, floating, ledger, page, webhook };
 }
 
 /** Returns the number of violations. Throws if the swarm does not recover, because nothing more could be learned. */
 export async function soak(world: World, plan: SoakPlan): Promise<number> {
-  const { lab, shop, traffic, page, webhook } = world;
+  const { lab, shop, traffic, floating, ledger, page, webhook } = world;
   const samples = new Samples(world);
   const endMs = performance.now() + plan.minutes * 60_000;
   let violations = 0;
@@ -69,7 +75,10 @@ export async function soak(world: World, plan: SoakPlan): Promise<number> {
       }
     }
   };
-  const writeChecks = stores.map((store) => () => checkWrites(world, store));
+  const writeChecks = [
+    ...stores.map((store) => () => checkWrites(world, store)),
+    () => ledger.check(),
+  ];
   for (const { card, deck, choose } of deal(plan.operations, plan.seed)) {
     if (deck > 1 && performance.now() >= endMs) break;
     const [name, operation] = card;
@@ -79,11 +88,13 @@ export async function soak(world: World, plan: SoakPlan): Promise<number> {
     await verify(async () => say(`  ${await operation(world, choose)}`));
     await untilConverged(lab);
     await verify(
+      () => traffic.untilSteady(),
       ...writeChecks,
       () => shop.removeOldCopies(),
       () => untilNone(() => findLeftovers(lab)),
       () => page.check(),
       () => samples.take(),
+      () => floating.check(),
       () => traffic.check(),
     );
     say(
@@ -98,11 +109,12 @@ export async function soak(world: World, plan: SoakPlan): Promise<number> {
   await verify(
     ...writeChecks,
     () => traffic.check(),
+    () => floating.check(),
     () => webhook.checkOrder(),
     () => samples.check(),
   );
   say(
-    `${count} operations, ${traffic.requestCount} requests, ${traffic.excusedCount} excused failures, ${traffic.writes.order.size} orders, ${traffic.writes.file.size} files, ${violations} violations`,
+    `${count} operations, ${traffic.requestCount} requests, ${traffic.excusedCount} excused failures, ${traffic.writes.order.size} orders, ${traffic.writes.file.size} files, ${ledger.writerCount} fenced writers, ${violations} violations`,
   );
   return violations;
 }

@@ -2,7 +2,7 @@
 import { describeError, waitUntil } from "../../scripts/lib/base/run.ts";
 import type { Lab } from "./lab.ts";
 import type { World } from "./operation.ts";
-import type { RequestKind, WriteKind } from "./requests.ts";
+import type { WriteKind } from "./requests.ts";
 import { findMissing, parseStored, type Stored } from "./writes.ts";
 
 export interface Store {
@@ -11,7 +11,8 @@ export interface Store {
   /** The other services that mount the volume. */
   readonly sharedWith: readonly string[];
   readonly writeKind: WriteKind;
-  readonly neededBy: readonly RequestKind[];
+  /** Returns a command that succeeds only if the store has the write. */
+  readonly toExistenceTest: (id: number) => string;
   /** Prints the input of `parseStored`. */
   readonly listCommand: readonly string[];
 }
@@ -23,7 +24,7 @@ export const database: Store = {
   service: "shop_db",
   sharedWith: [],
   writeKind: "order",
-  neededBy: ["order", "status"],
+  toExistenceTest: (id) => `psql -U shop -c "SELECT 1 / count(*) FROM orders WHERE id = ${id}"`,
   listCommand: ["psql", "-qAt", "-F:", "-U", "shop", "-c", ordersQuery],
 };
 
@@ -31,7 +32,7 @@ export const sharedVolume: Store = {
   service: "shop_uploads",
   sharedWith: ["shop_invoices"],
   writeKind: "file",
-  neededBy: ["file"],
+  toExistenceTest: (id) => `test -s /files/${id}`,
   listCommand: ["grep", "-r", ".", "/files"],
 };
 

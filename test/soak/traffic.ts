@@ -4,17 +4,14 @@ import { once } from "node:events";
 import { appendFileSync } from "node:fs";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
-import { waitUntil } from "../../scripts/lib/base/run.ts";
-import {
-  isExcused,
-  type Outage,
-  type RequestKind,
-  type RequestResult,
-  type WriteKind,
-} from "./requests.ts";
+import { say, waitUntil } from "../../scripts/lib/base/run.ts";
+import { limits, listKindsNeeding } from "./bounds.ts";
+import { findExcuse, type Outage, type RequestResult, type WriteKind } from "./requests.ts";
 import type { Write } from "./writes.ts";
 
-/** Two rounds over all routes and hosts. They take longer than a request's timeout, so no failure is still to come. */
+/** The time in which the client tries every route at every address. */
+export const roundMs = 10_000;
+/** One round. It takes longer than a request's timeout, so no failure is still to come. */
 const steadyRequestsMin = 64;
 const steadyTimeoutMs = 90_000;
 
@@ -27,6 +24,7 @@ export class Traffic {
   readonly #closed: Promise<unknown>;
   readonly #outages: Outage[] = [];
   readonly #failures: RequestResult[] = [];
+  readonly #logFile: string;
   #successesInARow = 0;
 
   /** `words` are the arguments of the client program. Every failure is appended to `logFile`. */
@@ -35,31 +33,48 @@ export class Traffic {
     const [first = "", ...rest] = [...launcher, process.execPath, program, ...words];
     const child = spawn(first, rest, { stdio: ["pipe", "pipe", "inherit"] });
     this.#child = child;
+    this.#logFile = logFile;
     this.#closed = once(child, "close");
-    createInterface(child.stdout).on("line", (line) => this.#record(JSON.parse(line), logFile));
+    createInterface(child.stdout).on("line", (line) => this.#record(JSON.parse(line)));
   }
 
-  /** Lets these kinds of requests fail from now until the shop answers steadily after the action. */
-  async excuse(kinds: readonly RequestKind[], action: () => Promise<unknown>): Promise<void> {
-    const outage = { kinds, startMs: Date.now(), endMs: Number.POSITIVE_INFINITY };
-    this.#outages.push(outage);
+  allow(...outages: readonly Outage[]): void {
+    this.#outages.push(...outages);
+  }
+
+  /** Excuses the requests that need these services, while a command stops and starts their only tasks. */
+  async whileStopping<Result>(
+    services: readonly string[],
+    command: () => Promise<Result>,
+  ): Promise<Result> {
+    const [kinds, startMs] = [services.flatMap(listKindsNeeding), Date.now()];
     try {
-      await action();
-      this.#successesInARow = 0;
-      await waitUntil(() => this.#successesInARow >= steadyRequestsMin || undefined, {
-        what: "the shop to answer every request",
-        timeoutMs: steadyTimeoutMs,
-      });
+      return await command();
     } finally {
-      outage.endMs = Date.now();
+      this.allow({
+        reason: "stopped by a command",
+        kinds,
+        startMs,
+        endMs: Date.now() + limits.reroute * 1000,
+      });
     }
   }
 
-  /** Throws if a request has failed without an excuse since the last check. */
+  /** After an outage, waits until a whole round of requests has succeeded. */
+  async untilSteady(): Promise<void> {
+    if (this.#outages.length === 0) return;
+    this.#successesInARow = 0;
+    await waitUntil(() => this.#successesInARow >= steadyRequestsMin || undefined, {
+      what: "the shop to answer every request",
+      timeoutMs: steadyTimeoutMs,
+    });
+  }
+
+  /** Throws if a request has failed without an excuse since the last check. Ends all outages, so that none covers the next operation. */
   check(): void {
     const { exitCode, signalCode } = this.#child;
     if (exitCode || signalCode) throw new Error(`the client exited with ${exitCode ?? signalCode}`);
-    const failures = this.#failures.splice(0);
+    const failures = this.#takeUnexcused();
     if (failures.length === 0) return;
     const examples = failures.slice(0, 5).map(describeFailure);
     throw new Error([`${failures.length} requests failed:`, ...examples].join("\n"));
@@ -71,7 +86,7 @@ export class Traffic {
     await this.#closed;
   }
 
-  #record(result: RequestResult, logFile: string): void {
+  #record(result: RequestResult): void {
     this.requestCount += 1;
     this.#successesInARow += 1;
     const { order, file, startMs, endMs } = result;
@@ -79,10 +94,28 @@ export class Traffic {
     if (file !== undefined) this.writes.file.add({ id: file, startMs, endMs });
     if (result.error === undefined) return;
     this.#successesInARow = 0;
-    const hasExcuse = isExcused(result, this.#outages);
-    if (hasExcuse) this.excusedCount += 1;
-    else this.#failures.push(result);
-    appendFileSync(logFile, `${describeFailure(result)}${hasExcuse ? " (excused)" : ""}\n`);
+    this.#failures.push(result);
+  }
+
+  /** Logs every failure, and prints how much of each bound was used. */
+  #takeUnexcused(): readonly RequestResult[] {
+    // A failure counts toward the longest outage that covers it.
+    const outages = this.#outages.splice(0).sort((left, right) => right.endMs - left.endMs);
+    const groups = Map.groupBy(this.#failures.splice(0), (it) => findExcuse(it, outages));
+    for (const [outage, failures] of groups) {
+      const lines = failures.map(
+        (it) => `${describeFailure(it)} (${outage?.reason ?? "no excuse"})\n`,
+      );
+      appendFileSync(this.#logFile, lines.join(""));
+      if (outage === undefined) continue;
+      this.excusedCount += failures.length;
+      const toSeconds = (ms: number): string => ((ms - outage.startMs) / 1000).toFixed(1);
+      const lastMs = Math.max(...failures.map(({ startMs }) => startMs));
+      say(
+        `  ${outage.reason}: ${failures.length} failed, the last after ${toSeconds(lastMs)} of ${toSeconds(outage.endMs)} s`,
+      );
+    }
+    return groups.get(undefined) ?? [];
   }
 }
 

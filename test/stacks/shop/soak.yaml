@@ -9,6 +9,9 @@ x-file-server: &file-server
 
 services:
   web:
+    environment:
+      # Requests that need no store must be served while others wait for one, and while the disk takes no writes.
+      GUNICORN_CMD_ARGS: --threads 32 --keep-alive 0 --worker-tmp-dir /dev/shm
     deploy:
       labels:
         swarmkit.ts.update-canary: ${CANARIES:-0}
@@ -38,6 +41,8 @@ services:
 
   invoices:
     <<: *file-server
+    # With the same command as uploads, the swarm would report a second writer.
+    command: web invoices
     ports: ["8002:80"]
 
   dump:
