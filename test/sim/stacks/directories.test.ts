@@ -222,7 +222,7 @@ test("local files are reported unless the checkout is the home", async () => {
 
 test.each([
   ["plain", ", and volume shop_plain starts empty"],
-  ["./other", "; to keep them, stop the service and copy them to /srv/shop/other"],
+  ["./other", "; unless /srv/shop/other already has them, stop the service and copy them there"],
 ])("replacing a directory by %s is reported", async (source, text) => {
   const hosts = new Hosts();
   await hosts.ctl("stack deploy", web("./data"));

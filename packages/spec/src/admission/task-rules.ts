@@ -80,8 +80,9 @@ export function findReplacedDirectories(
     const hint = home?.relativePaths.includes(to)
       ? "; if only the Compose file has moved, name its directory with --home instead"
       : "";
-    if (to !== "")
-      return { reason, remedy: `to keep them, stop the service and copy them to ${to}${hint}` };
+    // The leader cannot see into a directory that no task has used, and a second copy would overwrite newer files.
+    const copy = `unless ${to} already has them, stop the service and copy them there`;
+    if (to !== "") return { reason, remedy: copy + hint };
     if (!isLocalVolume(next)) return { reason };
     if (readVolumeIndex(state, next.source).meantBy(next.source).length > 0) return [];
     const pack = formatShellLine(["sudo", "tar", "-cf", "-", "-C", path, "."]);

@@ -228,7 +228,7 @@ function adviseOnMove(task: Task, isDataLost: boolean): string {
   }
   const move = `swarmctl service move ${placeName(task, false)} NODE`;
   return isDataLost
-    ? `run '${move} --no-copy' to start it elsewhere without its data`
+    ? `restore a backup, or as a last resort, run '${move} --no-copy' to start it elsewhere without its data`
     : `run '${move}' to move it with its data`;
 }
 

@@ -136,7 +136,9 @@ test.each<[string, DeepPartial<Task>]>([
   ["has left its data on a node that is down", leftOn("nodelostid")],
   ["has left its data on a removed node", leftOn("removed")],
 ])("why offers the backup to a task that %s", async (_, parts) => {
-  expect((await why(parts)).reasons.at(-1)).toEqual({
+  const offered = (await why(parts)).reasons;
+  expect(JSON.stringify(offered).split("backup")[0]).not.toContain("elsewhere without its data");
+  expect(offered.at(-1)).toEqual({
     why: "the latest backup of db is k3f9w1z8b5ne of 2026-03-01T11:40:00Z (20 minutes ago)",
     remedy:
       "if the data is lost, run 'swarmctl backup restore db' to replace its data with that backup",

@@ -53,7 +53,7 @@ export const planFlags: FlagRecords<PlanFlags> = {
     kind: "value",
     placeholder: "when",
     choices: ["always", "changed", "never"],
-    summary: "when to resolve image tags to digests (default always)",
+    summary: "when to resolve image tags to digests: always (the default), changed or never",
     parse: parseChoice({ always: "always", changed: "changed", never: "never" }),
   },
   noResolveImage: { kind: "switch", summary: "same as --resolve-image never" },

@@ -63,8 +63,8 @@ export const backupEnable: AnyCommand = defineCommand<Flags>({
     const swarm = await findRecord(client, statusRecords, swarmKey);
     await awaitBackup(context, swarmKey, swarm?.record.requested ?? 0);
     context.tell(
-      "Next step: swarmctl service update SERVICE --backup @daily --backup-method pause\n" +
-        `For a service of a stack, set the labels ${backupPolicy.label} and ${backupMethodPolicy.label} in its Compose file instead.\n`,
+      `Next step: set the labels ${backupPolicy.label} and ${backupMethodPolicy.label} in your Compose file, and deploy it.\n` +
+        "For a service outside a stack: swarmctl service update SERVICE --backup @daily --backup-method pause\n",
     );
   },
 });

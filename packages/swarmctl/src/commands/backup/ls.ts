@@ -29,6 +29,8 @@ export const backupLs: AnyCommand = defineCommand<ListFlags & { readonly all: bo
       service && backups.length === 0 ? await findDeployerStacks(context.client) : undefined;
     if (granted?.every((stack) => !service.startsWith(`${stack}_`)))
       throw outsideStacks(`cannot list the backups of ${service}`, granted);
+    if (service && backups.length === 0)
+      context.tell("No service of that name has backups. 'swarmctl backup ls' lists them all.\n");
     const objects = filterObjects(keys, flags.filter, backups.map(toListedBackup));
     const makeTable = () => toBackupTable(objects, context.nowMs);
     await writeList(context, flags, { objects, makeTable });

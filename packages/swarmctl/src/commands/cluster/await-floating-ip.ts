@@ -55,7 +55,7 @@ async function awaitHolder(
     return isHeld || isRefused ? settleMs : waitMsMax;
   });
   const found = judgeFloatingIp(address, nodes);
-  if (found?.reasons[0] === undefined) return;
+  if (found?.reasons[0] === undefined) return context.tell(`A node now holds ${address}\n`);
   const { remedy, why } = found.reasons[0];
   if (found.severity === "warning")
     return context.tell(`Warning: ${found.title}: ${why}; ${remedy}\n`);
