@@ -154,7 +154,7 @@ async function endProcesses(factory: ExecutorFactory, log: Logger): Promise<void
   await processes.close();
 }
 
-function parseChoice(text: string): Choice | undefined {
+export function parseChoice(text: string): Choice | undefined {
   const [kind, asked] = text.trim().split(/\s+/);
   return isKind(kind) ? { kind, isAsked: kind === "fake" || asked === askedWord } : undefined;
 }

@@ -135,7 +135,7 @@ export function joinError(error: RpcError, address: string): SwarmdError {
  * request can claim the node for which a single-use token was spent. The key is encrypted with the token, so another
  * token starts a new request.
  */
-async function openJoinKey(path: string, token: string): Promise<RequestKey> {
+export async function openJoinKey(path: string, token: string): Promise<RequestKey> {
   const bytes = await readFileIfAny(path);
   const saved = bytes && decrypt(bytes, token);
   if (saved !== undefined) return saved;

@@ -29,9 +29,27 @@ export interface ClientEntryOptions extends Omit<CandidateOptions, "judge" | "or
 const balancerMs = 10_000;
 const noPlan: FloatingIpPlan = { address: "", peers: [], holderPeers: [], hasGateway: false };
 
+type Orders = ReturnType<CandidateOptions["orders"]> & { readonly isDrained: boolean };
+
+export const noOrders: Orders = {
+  plan: noPlan,
+  isDrained: false,
+  isManager: false,
+  ownAddress: "",
+};
+
+/** Returns undefined without a usable file. The orders of another swarm do not apply. */
+export async function readOrders(file: string, swarmId: string): Promise<Orders | undefined> {
+  const saved = await readFile(file, "utf8")
+    .then(JSON.parse)
+    .catch(() => undefined);
+  if (saved === undefined) return undefined;
+  return saved?.swarmId === swarmId ? saved.orders : noOrders;
+}
+
 export class ClientEntry {
   readonly #options: ClientEntryOptions;
-  #orders = { plan: noPlan, isDrained: false, isManager: false, ownAddress: "" };
+  #orders = noOrders;
   #candidate: Candidate | undefined;
   #listener: HttpListener | undefined;
   #saving = Promise.resolve();
@@ -49,10 +67,8 @@ export class ClientEntry {
 
   async open(): Promise<void> {
     const { clock = systemClock, file, flags, swarmId } = this.#options;
-    const saved = await readFile(file, "utf8")
-      .then(JSON.parse)
-      .catch(() => undefined);
-    if (saved?.swarmId === swarmId) this.#orders = saved.orders;
+    const saved = await readOrders(file, swarmId);
+    this.#orders = saved ?? this.#orders;
     this.#isSaved = saved !== undefined;
     if (this.#isSaved) await this.#wake();
     if (flags.listenHealth === undefined) return;

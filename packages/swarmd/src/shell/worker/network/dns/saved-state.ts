@@ -13,15 +13,17 @@ import {
 import { join } from "node:path";
 
 /** Next to the engine's runtime state. A swarmd in a container shares this directory with its host. */
-const directory = "/run/docker/plugins/swarmkit-dns";
+const runDirectory = "/run/docker/plugins/swarmkit-dns";
 /** A file of another version is ignored. */
 const version = 1;
 
 export class SavedState<Content> {
+  readonly #directory: string;
   readonly #path: string;
 
-  constructor(name: string) {
-    this.#path = join(directory, `${name}.state`);
+  constructor(name: string, root = "/") {
+    this.#directory = join(root, runDirectory);
+    this.#path = join(this.#directory, `${name}.state`);
   }
 
   /** Returns undefined if the file is missing or unusable. */
@@ -36,7 +38,7 @@ export class SavedState<Content> {
 
   /** Synchronous, so that writes keep their order; the directory is in memory. */
   write(content: Content): void {
-    mkdirSync(directory, { recursive: true, mode: 0o700 });
+    mkdirSync(this.#directory, { recursive: true, mode: 0o700 });
     writeFileSync(`${this.#path}.new`, JSON.stringify({ version, content }));
     renameSync(`${this.#path}.new`, this.#path);
   }
@@ -44,6 +46,6 @@ export class SavedState<Content> {
   remove(): void {
     if (!existsSync(this.#path)) return;
     rmSync(this.#path);
-    if (readdirSync(directory).length === 0) rmdirSync(directory);
+    if (readdirSync(this.#directory).length === 0) rmdirSync(this.#directory);
   }
 }
