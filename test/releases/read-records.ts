@@ -6,6 +6,7 @@ import { listRecords } from "../../packages/proto/src/records.ts";
 import * as access from "../../packages/spec/src/access/index.ts";
 import { autoscaleRecords } from "../../packages/spec/src/autoscale/index.ts";
 import * as backups from "../../packages/spec/src/backups/index.ts";
+import { deploymentRecords } from "../../packages/spec/src/deployments/records.ts";
 import * as gateway from "../../packages/spec/src/gateway/index.ts";
 import { imageRecords, parseBlobs, tagRecords } from "../../packages/spec/src/images/index.ts";
 import { resourceKinds } from "../../packages/spec/src/labels.ts";
@@ -70,7 +71,7 @@ export async function readRecords(view: ReadView): Promise<Record<string, readon
     deployment: await leaseOf(client, "claimed", "intent")
       .check()
       .then(
-        () => [{ stack: "claimed" }],
+        async () => [{ stack: "claimed", all: await read(deploymentRecords) }],
         () => [],
       ),
     drain: await read(stateful.drainRecords),

@@ -1,27 +1,29 @@
 // Records the sample of a release: `pnpm record-release COMMIT`. See docs/inside/stored-data.md.
 //
 // The release's swarmd writes the data, and the release's modules read it back for the report. The fake executor runs
-// the tasks, so the sample has no process IDs or paths of this machine.
+// the tasks of the manager's sample, and record-host.ts records what needs a real engine.
 import { deepStrictEqual } from "node:assert";
-import { cpSync, globSync, writeFileSync } from "node:fs";
+import { cpSync, existsSync, globSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
+import { isDeepStrictEqual } from "node:util";
 import type { DeepPartial, ServiceSpec } from "../../packages/proto/src/index.ts";
+import { resourceKinds } from "../../packages/spec/src/labels.ts";
 import { silentLogger } from "../../packages/swarmd/src/shell/base/log.ts";
 import { statePaths } from "../../packages/swarmd/src/shell/identity/state-dir/state-paths.ts";
 import type * as BackupReader from "../../packages/swarmd/src/shell/manager/snapshots/backup-reader.ts";
+import { Remotes } from "../../packages/swarmd/src/shell/node/remotes.ts";
 import type * as Journals from "../../packages/swarmd/src/shell/worker/agent/journal.ts";
-import { run, runOrThrow, say } from "../../scripts/lib/base/run.ts";
+import { runOrThrow, say } from "../../scripts/lib/base/run.ts";
 import type * as Callers from "../../scripts/lib/swarm/control-caller.ts";
 import { LocalNode } from "../../scripts/lib/swarm/local-node.ts";
 import { buildRelease } from "../../scripts/lib/swarm/previous-release.ts";
 import { makeTestDir } from "../../scripts/lib/swarm/swarmd-run.ts";
 import type * as StoredStore from "../lib/swarm/stored-store.ts";
 import type * as Readers from "./read-records.ts";
+import { recordHost } from "./record-host.ts";
 import { sampleFiles, samplesDirectory, toPlain } from "./sample.ts";
 import type * as Writers from "./write-records.ts";
-
-/** The first release with records, an event history and image blobs. */
-const firstWithRecords = "5312ac13";
+import { writeUnfinished } from "./write-unfinished.ts";
 
 const [commit = ""] = process.argv.slice(2);
 if (!/^[0-9a-f]{7,40}$/.test(commit)) {
@@ -29,8 +31,6 @@ if (!/^[0-9a-f]{7,40}$/.test(commit)) {
   process.exit(2);
 }
 const programs = await buildRelease(commit);
-const hasRecords =
-  (await run("git", ["merge-base", "--is-ancestor", firstWithRecords, commit])).status === 0;
 const temporary = makeTestDir();
 const directory = temporary.path;
 const sources = join(directory, "sources");
@@ -38,19 +38,32 @@ const node = createNode(sampleFiles.state);
 const locked = createNode("locked");
 const paths = statePaths(node.stateDirectory);
 
+const output = resolve(samplesDirectory, commit);
+
 try {
-  await checkOut();
-  const live = await fillSwarm();
-  const report = { ...live, unlockKey: await saveLockedFiles(), ...(await readContent()) };
-  const output = resolve(samplesDirectory, commit);
-  writeFileSync(`${output}.json`, `${formatReport(toPlain(report))}\n`);
-  // Without --sparse, the archive would hold the 64 MB that the WAL preallocates.
-  const options = ["--sparse", "--owner=0", "--group=0", "--numeric-owner", "-C", directory];
-  await runOrThrow("tar", ["-czf", `${output}.tar.gz`, ...options, ...Object.values(sampleFiles)]);
-  say(`Wrote ${commit}.tar.gz and ${commit}.json in ${samplesDirectory}`);
+  // A sample is never replaced, because that could hide a change of its format.
+  if (!existsSync(`${output}.tar.gz`)) {
+    await checkOut();
+    const live = await fillSwarm();
+    const report = { ...live, unlockKey: await saveLockedFiles(), ...(await readContent()) };
+    await saveUnfinishedFiles();
+    writeFileSync(`${output}.json`, `${formatReport(toPlain(report))}\n`);
+    await pack(`${output}.tar.gz`, Object.values(sampleFiles));
+  }
+  if (!existsSync(`${output}-host.tar.gz`)) {
+    await recordHost(commit, join(directory, "host"));
+    await pack(`${output}-host.tar.gz`, ["host"]);
+  }
+  say(`The samples of ${commit} are in ${samplesDirectory}`);
 } finally {
   await Promise.all([node.stop(), locked.stop()]);
   temporary.remove();
+}
+
+async function pack(archive: string, names: readonly string[]): Promise<void> {
+  // Without --sparse, the archive would hold the 64 MB that the WAL preallocates.
+  const options = ["--sparse", "--owner=0", "--group=0", "--numeric-owner", "-C", directory];
+  await runOrThrow("tar", ["-czf", archive, ...options, ...names]);
 }
 
 function createNode(name: string): LocalNode {
@@ -67,8 +80,10 @@ async function checkOut(): Promise<void> {
   const options = { cwd: sources, environment: { ...process.env, CI: "true" }, timeoutMs: 300_000 };
   await runOrThrow("git", ["checkout", "--quiet", commit], options);
   await runOrThrow("pnpm", ["install", "--frozen-lockfile", "--prefer-offline"], options);
-  // A release that has these files keeps its own, which match its code.
-  cpSync("test/releases", join(sources, "test/releases"), { recursive: true, force: false });
+  // A release with other record kinds keeps its own writers and readers, which match its code.
+  const labels = await load<{ resourceKinds: object }>("packages/spec/src/labels.ts");
+  const force = isDeepStrictEqual(labels.resourceKinds, resourceKinds);
+  cpSync("test/releases", join(sources, "test/releases"), { recursive: true, force });
 }
 
 /** Imports a module of the release. Modules have moved between directories, so the pattern has wildcards. */
@@ -84,7 +99,7 @@ async function swarmctl(line: string, { controlSocket }: LocalNode = node): Prom
     "--socket",
     controlSocket,
     "--timeout",
-    "20s",
+    "3m",
     ...line.split(" "),
   ];
   return (await runOrThrow(process.execPath, words, { cwd: directory })).stdout.trim();
@@ -93,13 +108,14 @@ async function swarmctl(line: string, { controlSocket }: LocalNode = node): Prom
 /** Runs the manager, and returns what only a running manager can report. */
 async function fillSwarm(): Promise<object> {
   const { ControlCaller } = await load<typeof Callers>("{scripts,test}/lib/**/control-caller.ts");
-  const writers = hasRecords ? await load<typeof Writers>("test/*/write-records.ts") : undefined;
+  const writers = await load<typeof Writers>("test/*/write-records.ts");
   const control = new ControlCaller({ socketPath: node.controlSocket, timeoutMs: 30_000 });
+  overwriteRecords(control);
   node.start();
   await node.waitUntilReady();
 
   await createObjects(control, "in-snapshot");
-  await writers?.writeRecords({ directory, stateDirectory: paths.root, control, swarmctl });
+  await writers.writeRecords({ directory, stateDirectory: paths.root, control, swarmctl });
   await waitForTasks(control);
   await swarmctl("cluster update default --snapshot-interval 1");
   await node.waitFor("save a snapshot", () =>
@@ -110,12 +126,29 @@ async function fillSwarm(): Promise<object> {
   await swarmctl("config remove in-snapshot-unused");
   await waitForTasks(control);
 
-  const events = (await writers?.listEvents(control)) ?? [];
+  const events = await writers.listEvents(control);
   const nodeId = (await control.must("ListNodes", {})).nodes[0]?.id;
   await swarmctl(`cluster snapshot save ${sampleFiles.backup}`);
   control.close();
   await node.stop();
   return { recordedAtMs: Date.now(), nodeId, events };
+}
+
+/** The leader writes some records after a delay. The sample must get the test data, whichever comes first. */
+function overwriteRecords(control: Callers.ControlCaller): void {
+  const call = control.call.bind(control);
+  control.call = async (method, request) => {
+    const end = await call(method, request);
+    if (method !== "CreateResource" || end.status !== "ALREADY_EXISTS") return end;
+    const { annotations } = request;
+    const filters = { names: [annotations.name] };
+    const [{ id, meta }] = (await control.must("ListResources", { filters })).resources;
+    return await call("UpdateResource", {
+      resourceId: id,
+      resourceVersion: meta.version,
+      annotations,
+    });
+  };
 }
 
 /** Creates an object in every table that a client can write. */
@@ -189,12 +222,24 @@ async function saveLockedFiles(): Promise<string> {
   return await swarmctl("cluster unlock-key default --quiet", locked);
 }
 
+async function saveUnfinishedFiles(): Promise<void> {
+  const remotes = await Remotes.open(statePaths(locked.stateDirectory).stateFile);
+  const [token = ""] = /SWMTKN-\S+/.exec(await swarmctl("cluster inspect default", locked)) ?? [];
+  await writeUnfinished(
+    load,
+    join(directory, sampleFiles.unfinished),
+    remotes.inOrder(() => 0),
+    token,
+  );
+  await locked.stop();
+}
+
 async function readContent(): Promise<object> {
   const stored = await load<typeof StoredStore>("test/lib/**/stored-store.ts");
   const shell = "packages/swarmd/src/shell/**";
   const { readBackup } = await load<typeof BackupReader>(`${shell}/backup-reader.ts`);
   const { Journal } = await load<typeof Journals>(`${shell}/journal.ts`);
-  const readers = hasRecords ? await load<typeof Readers>("test/*/read-records.ts") : undefined;
+  const readers = await load<typeof Readers>("test/*/read-records.ts");
 
   const objects = await stored.readObjects(paths.root);
   const { store } = await readBackup(join(directory, sampleFiles.backup), undefined);
@@ -207,9 +252,9 @@ async function readContent(): Promise<object> {
   return {
     objects: Object.fromEntries(objects),
     journal: await journal.load(),
-    kinds: readers?.kinds ?? [],
-    records: (await readers?.readRecords(await stored.openStore(node))) ?? {},
-    blobs: (await readers?.readBlobs(paths.blobs)) ?? {},
+    kinds: readers.kinds,
+    records: await readers.readRecords(await stored.openStore(node)),
+    blobs: await readers.readBlobs(paths.blobs),
   };
 }
 

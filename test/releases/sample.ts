@@ -10,6 +10,8 @@ export const sampleFiles = {
   /** From a second swarm, which has autolock and one secret. */
   lockedBackup: "locked.backup",
   lockedKey: "locked.key",
+  /** A state directory with the files of unfinished operations. Samples before 1fc9b518 lack it. */
+  unfinished: "unfinished",
 } as const;
 
 /** What a release's own code read from its sample, converted by `toPlain`. */

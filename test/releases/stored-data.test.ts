@@ -29,27 +29,18 @@ import { kinds, readBlobs, readRecords } from "./read-records.ts";
 import { type Report, sampleFiles, samplesDirectory, toPlain } from "./sample.ts";
 
 /** Record kinds that were added after the latest release. Recording the next release empties this list. */
-const unreleasedKinds: readonly string[] = [
-  "swarmkit.ts.copy-lease",
-  "swarmkit.ts.slot-lease",
-  "swarmkit.ts.directory",
-  "swarmkit.ts.stack-home",
-  "swarmkit.ts.backup-check",
-  "swarmkit.ts.backup-lineage",
-  "swarmkit.ts.backup-pin",
-  "swarmkit.ts.ownership",
-  "swarmkit.ts.warning",
-  "swarmkit.ts.backup-verification",
-];
+const unreleasedKinds: readonly string[] = [];
 
 /** A restore revokes, suspends or closes these records, because they may have changed since the backup. */
 const changedByRestore: readonly string[] = [
   resourceKinds.backupStatus,
+  resourceKinds.backupVerification,
   resourceKinds.joinToken,
   resourceKinds.machine,
   resourceKinds.nodeGroup,
   resourceKinds.notification,
   resourceKinds.openProblem,
+  resourceKinds.slotLease,
   resourceKinds.userKey,
 ];
 
@@ -61,7 +52,7 @@ const withRecords = samples.filter(({ report }) => report.kinds.length > 0);
 
 test("every release has a sample", () => {
   expect(samples.map(({ commit }) => commit)).toEqual(
-    expect.arrayContaining(["45b53cd", "a776f05", "5312ac13", "c1344784"]),
+    expect.arrayContaining(["45b53cd", "a776f05", "5312ac13", "c1344784", "1fc9b518", "73b0f814"]),
   );
 });
 

@@ -7,6 +7,7 @@ import { join } from "node:path";
 import { Readable } from "node:stream";
 import { type ListEventsResponse, type Method, services } from "../../packages/proto/src/index.ts";
 import { createRecord } from "../../packages/proto/src/records.ts";
+import { keyRecords } from "../../packages/spec/src/access/index.ts";
 import { autoscaleRecords } from "../../packages/spec/src/autoscale/index.ts";
 import * as backups from "../../packages/spec/src/backups/index.ts";
 import {
@@ -17,10 +18,12 @@ import {
   tagKey,
   tagRecords,
 } from "../../packages/spec/src/images/index.ts";
+import { directoryRecords, homeRecords } from "../../packages/spec/src/local-data/directories.ts";
 import * as stateful from "../../packages/spec/src/local-data/index.ts";
 import { planCopyRecord } from "../../packages/spec/src/local-data/index.ts";
 import { copyLeaseRecords } from "../../packages/spec/src/local-data/operations.ts";
 import { copyKey, copyRecords, leaseRecords } from "../../packages/spec/src/records/index.ts";
+import { claimKey, claimRecords, newClaim } from "../../packages/spec/src/records/ownership.ts";
 import * as notify from "../../packages/swarmd/src/core/notify/records.ts";
 import {
   groupRecords,
@@ -28,6 +31,7 @@ import {
   newGroup,
   newMachine,
 } from "../../packages/swarmd/src/core/records/node-groups.ts";
+import { slotLeases } from "../../packages/swarmd/src/core/records/slot-leases.ts";
 import { warningRecords } from "../../packages/swarmd/src/core/records/warnings.ts";
 import * as containers from "../../packages/swarmd/src/shell/docker-api/containers/standalone/container-records.ts";
 import { recordVolumes } from "../../packages/swarmd/src/shell/docker-api/containers/standalone/volume-locations.ts";
@@ -54,6 +58,7 @@ export async function writeRecords(release: RunningRelease): Promise<void> {
   await writeImage(release);
   await writeDirectly(release);
   await writeBackupRecords(release);
+  await writeHostRecords(release);
   const token = { role: "worker", ttl: { seconds: 3600 }, uses: 2, labels: { zone: "a" } };
   await ask(release.control, services.ExpiringTokens.CreateJoinToken, token);
   await writeUsers(release);
@@ -80,10 +85,20 @@ async function writeNotifications({ control }: RunningRelease): Promise<void> {
     closedAt: 0,
   };
   const notices = [notice];
+  const deployment = {
+    author: "ci",
+    cause: "deploy",
+    message: "test",
+    number: 2,
+    outcome: "interrupted",
+  } as const;
   await createRecord(client, notify.receiverRecords, "ops", {
     ...notify.newReceiver,
     id,
     periodMs,
+    swarmName: "test-swarm",
+    deployments: true,
+    revisionIndex: 1_000_000,
   });
   await createRecord(client, notify.openProblemRecords, `${id}/node/gone`, {
     notices,
@@ -93,7 +108,7 @@ async function writeNotifications({ control }: RunningRelease): Promise<void> {
     id: "test-message",
     number: 1,
     createdAt,
-    notices,
+    notices: [notice, { ...notice, id: "test-deployment", resolution: "superseded", deployment }],
   });
 }
 
@@ -110,16 +125,32 @@ async function writeUsers({ control }: RunningRelease): Promise<void> {
   await ask(control, services.Users.CreateLoginLink, { name: "ci" });
   const client = { issuer: "https://127.0.0.1:1", clientId: "swarm", scopes: ["groups"] };
   const rule = { name: "ops", kind: "people", claims: { groups: "ops" }, grant, ...client };
-  await ask(control, services.Users.AddLoginRule, { rule });
+  await ask(control, services.Users.AddLoginRule, {
+    rule: { ...rule, redirect: "localhost:8400" },
+    clientSecret: "test secret",
+  });
+  const key = {
+    user: "person",
+    rule: "ops",
+    holderId: "test-rule",
+    otherRules: "dev:test-other",
+    createdAt: Date.now(),
+    isRevoked: false,
+    expiresAt: Date.now() + 3_600_000,
+  };
+  await createRecord(toClient(control), keyRecords, "b".repeat(64), key);
 }
 
 async function runCommands({ directory, swarmctl }: RunningRelease): Promise<void> {
   writeFileSync(join(directory, "shop.yaml"), "services: { web: { image: example.test/shop:1 } }");
+  const named = "{ image: app, container_name: custom, network_mode: host, volumes: [data:/data] }";
+  writeFileSync(join(directory, "old.yaml"), `services: { db: ${named} }\nvolumes: { data: {} }`);
   const create = "service create --no-resolve-image --name";
   const image = "example.test/app:1";
   for (const line of [
     "cluster update default --rotate-ca",
     "stack deploy --detach --resolve-image never -c shop.yaml shop",
+    "stack deploy --detach --resolve-image never -c old.yaml old",
     `${create} db --sticky-volumes --mount type=volume,src=db,dst=/data ${image}`,
     `${create} scaled --autoscale min=1,max=3,cpu=70 --reserve-cpu 0.01 ${image}`,
     `${create} yearly --cron @yearly --container-label swarmkit.fake.duration-ms=1 ${image}`,
@@ -232,7 +263,7 @@ async function writeDirectly({ control }: RunningRelease): Promise<void> {
     copiedBytes: 5_000_000_000,
   });
   const place = { name: "Data", nodeId, hostname: "test-host" };
-  const copy = planCopyRecord([], place, "chosen", { dataId: "test-data", replaces: "a,b" });
+  const copy = planCopyRecord([], place, "reported", { dataId: "test-data", replaces: "a,b" });
   await createRecord(client, copyRecords, copyKey(copy), copy);
   // `stack deploy` stored one too, but a deployment record can be read only by comparing it with its intent.
   await leaseOf(client, "claimed", "intent").hold(async () => undefined);
@@ -269,10 +300,86 @@ async function writeBackupRecords({ control }: RunningRelease): Promise<void> {
   });
   const status = { ...backups.newBackupStatus, ...saved, bytes: 5_000_000_000 };
   await createRecord(client, backups.statusRecords, "db", status);
-  const restore = { ...backups.newRestore, ...saved, id: "test-restore", phase: "done" } as const;
+  const restore = {
+    ...backups.newRestore,
+    ...saved,
+    id: "test-restore",
+    phase: "done",
+    batchId: "test-batch",
+    lostVolumes: ["a", "b"],
+  } as const;
   await createRecord(client, backups.restoreRecords, "db", restore);
-  const recovery = { ...backups.newRecovery, backupId, savedAt, phase: "done" } as const;
+  const recovery = {
+    ...backups.newRecovery,
+    backupId,
+    savedAt,
+    phase: "done",
+    fallback: "test fallback",
+  } as const;
   await createRecord(client, backups.recoveryRecords, backups.currentKey, recovery);
+  const lineage = {
+    ...backups.firstLineage,
+    id: "test-lineage",
+    generation: 2,
+    ancestors: ["a", "b"],
+  };
+  await createRecord(client, backups.lineageRecords, backups.currentKey, lineage);
+  await createRecord(client, backups.pinRecords, backupId, { service: "db", repositoryId: "test" });
+  const verification = {
+    ...backups.newVerification,
+    ...saved,
+    repositoryId: "test",
+    verifiedAt: savedAt,
+  };
+  await createRecord(client, backups.verificationRecords, "db", verification);
+  const removed = {
+    kind: "service",
+    name: "shop_old",
+    stack: "shop",
+    isIdle: true,
+    revisedAt: savedAt,
+    removedAt: savedAt,
+  };
+  await createRecord(client, claimRecords, claimKey(removed), { ...newClaim, ...removed });
+}
+
+/** The fake executor has no bind mounts and no fencing. */
+async function writeHostRecords({ control }: RunningRelease): Promise<void> {
+  const client = toClient(control);
+  const [nodeId, hostname, stack, path] = ["test-node", "test-host", "shop", "/srv/shop/data"];
+  await createRecord(client, homeRecords, stack, {
+    nodeId,
+    hostname,
+    directory: "/srv/shop",
+    userDirectory: "/srv/user",
+    paths: [path, "/srv/a,b"],
+    relativePaths: [path],
+    movedPaths: new Map([["/srv/old", path]]),
+    volumes: ["shop_data"],
+    services: ["web"],
+    exempt: ["proxy"],
+  });
+  await createRecord(client, directoryRecords, "test", {
+    nodeId,
+    hostname,
+    path,
+    target: "/data",
+    service: "shop_web",
+    stack,
+    isWritable: true,
+    isFile: false,
+    identity: "local:1",
+    formerHostnames: ["old-host"],
+  });
+  await createRecord(client, slotLeases, "test-task", {
+    serviceId: "test-service",
+    serviceName: "shop_ledger",
+    stack,
+    slot: 1,
+    nodeId,
+    durationMs: 300_000,
+    waitMs: 600_000,
+  });
 }
 
 export async function listEvents(control: ControlCaller): Promise<readonly object[]> {
@@ -282,7 +389,10 @@ export async function listEvents(control: ControlCaller): Promise<readonly objec
 /** Stands in for the clients of swarmctl and of the Docker API, whose writers use only `call`. */
 function toClient(control: ControlCaller): never {
   const call = async (method: ControlMethod, request: object): Promise<unknown> => {
-    const end = await control.call(method, request);
+    const service = Object.values(services).find((it) => method in it);
+    const end = await (method in services.Control
+      ? control.call(method, request)
+      : control.ask(service[method], request));
     if (end.kind === "ok") return end.value;
     const status = end.kind === "refused" ? end.status : "UNKNOWN";
     throw Object.assign(new Error(`${method} failed: ${end.message}`), { status });

@@ -59,10 +59,14 @@ export async function installLargeImage(host: DebianHost, image: ImportOptions):
   await installImage(engine, image);
 }
 
-/** Copies this machine's rsync, with the libraries that the host lacks. */
-export async function installRsync(host: DebianHost): Promise<void> {
-  const { stdout } = await runOrThrow("ldd", ["/usr/bin/rsync"]);
-  for (const path of ["/usr/bin/rsync", ...(stdout.match(/(?<==> )\S+/g) ?? [])]) {
+export function installRsync(host: DebianHost): Promise<void> {
+  return installProgram(host, "/usr/bin/rsync");
+}
+
+/** Copies a program of this machine, with the libraries that the host lacks. */
+export async function installProgram(host: DebianHost, program: string): Promise<void> {
+  const { stdout } = await runOrThrow("ldd", [program]);
+  for (const path of [program, ...(stdout.match(/(?<==> )\S+/g) ?? [])]) {
     if (!existsSync(host.pathOf(path))) copyFileSync(path, host.pathOf(path));
   }
 }
