@@ -158,7 +158,8 @@ export class Candidate {
     if (isHolder && takeover?.schedule.isDue(plan, grade === 0, now)) void takeover.run(instance);
     const offered = takeover && now < takeover.schedule.yieldsUntil ? worstGrade : grade;
     const rank = isHolder ? "holder" : instance.peers.indexOf(instance.source);
-    this.#keepalived.beat(offered === undefined ? undefined : toPriority(offered, rank));
+    const priority = offered === undefined ? undefined : toPriority(offered, rank);
+    this.#keepalived.beat(priority, process.uptime() * 1000);
     return instance.address === plan.address ? takeover?.schedule.failure : undefined;
   }
 

@@ -1,5 +1,5 @@
 import { spawn } from "node:child_process";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
@@ -22,4 +22,14 @@ test.each(["main", "vrrp"] as const)("a stopped %s process is a failure", async 
   processes[name].kill("SIGSTOP");
   // Node.js has no event for a child that stops.
   await expect.poll(() => keepalived.failure, { timeout: 5000 }).toContain("stopped");
+});
+
+test("a swarmd in a crash loop does not count as alive, but stays in the election", () => {
+  const directory = mkdtempSync(join(tmpdir(), "keepalived-"));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  const keepalived = new Keepalived(directory);
+  keepalived.beat(253, 3000);
+  expect(readdirSync(directory).sort()).toEqual(["informed", "priority"]);
+  keepalived.beat(253, 10_000);
+  expect(readdirSync(directory)).toContain("alive");
 });

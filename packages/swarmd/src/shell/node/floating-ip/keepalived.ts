@@ -30,6 +30,8 @@ import { findExecutable } from "../../worker/process/find-executable.ts";
 const stopMsMax = 3000;
 const pollMs = 50;
 const firewallCheckMs = 5000;
+/** A swarmd that keeps exiting sooner, like a manager with a full disk, maintains no routes and counts as stopped. */
+const uptimeMsMin = 10_000;
 const searchPath = `${process.env["PATH"]}:/usr/sbin`;
 
 export function isKeepalivedInstalled(): boolean {
@@ -76,9 +78,10 @@ export class Keepalived {
   }
 
   /** Tells keepalived that swarmd is alive. Without a priority, the previous one stays. */
-  beat(priority: number | undefined): void {
+  beat(priority: number | undefined, uptimeMs: number): void {
     if (priority !== undefined) this.#write("priority", `${priority}\n`);
-    for (const name of ["alive", "informed"]) writeFileSync(this.#path(name), "");
+    writeFileSync(this.#path("informed"), "");
+    if (uptimeMs >= uptimeMsMin) writeFileSync(this.#path("alive"), "");
   }
 
   /** Whether this node has won an election since the last call, possibly against a second holder. */
@@ -106,7 +109,8 @@ export class Keepalived {
   }
 
   async #spawn(): Promise<HostProcess> {
-    this.beat(0);
+    // keepalived tolerates no miss in its first check.
+    this.beat(0, uptimeMsMin);
     const words = [
       "--dont-fork",
       "--vrrp",
