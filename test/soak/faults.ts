@@ -1,6 +1,7 @@
 // Injected faults. The swarm must recover without an operator, except in `rejoin`.
 import { setTimeout } from "node:timers/promises";
 import { waitUntil } from "../../scripts/lib/base/run.ts";
+import type { Lift } from "../../scripts/lib/hosts/faults/fault.ts";
 import type { FaultKind } from "./bounds.ts";
 import { untilNone } from "./convergence.ts";
 import type { Host } from "./host.ts";
@@ -157,25 +158,35 @@ export const faults: Readonly<Record<string, Operation>> = {
     const database = await lab.findReplica("shop_db");
     const other = choose(lab.restartable);
     const host = database.host === lab.witness ? other : choose([database.host, other]);
-    const service = host === database.host ? "shop_db" : "shop_web";
+    const service = choose(host === database.host ? ["shop_db", "shop_web"] : ["shop_web"]);
     const replica = (await lab.listReplicas(service)).find((it) => it.host === host);
     const target = await aimAt(world, host);
     // Restarts swarmd as systemd would.
     using _ = setInterval(() => {
       if (host.node.process !== undefined && !host.node.isRunning) host.node.start();
     }, 3000);
+    const kinds = [...listDiskFaults(host)];
+    if (host.isManager && replica !== undefined && service === "shop_web")
+      kinds.push("unseen-exit");
+    const start = async (): Promise<Lift> => {
+      const free = await host.disk.fill();
+      try {
+        if (replica !== undefined) await kill(world, service, replica);
+        await setTimeout(10_000);
+        await inject(world, "swarmd-down", target, () => setTimeout(1000));
+        return free;
+      } catch (error) {
+        await free();
+        throw error;
+      }
+    };
     await webhook.expectProblem(host, "recovered", (untilReported) =>
-      during(world, listDiskFaults(host), target, {
-        start: () => host.disk.fill(),
-        async hold(outlast) {
-          if (replica !== undefined) await kill(world, service, replica);
-          await setTimeout(10_000);
-          await inject(world, "swarmd-down", target, () => setTimeout(1000));
-          await Promise.all([outlast(), untilReported()]);
-        },
+      during(world, kinds, target, {
+        start,
+        hold: (outlast) => Promise.all([outlast(), untilReported()]),
       }),
     );
-    return `${host.name}, with ${service}`;
+    return replica === undefined ? host.name : `${host.name}, with ${service}`;
   },
 
   /** Only a reboot makes the file system writable again. */
@@ -186,7 +197,12 @@ export const faults: Readonly<Record<string, Operation>> = {
       inject(world, "power-off", target, () => host.disk.repair());
     await world.webhook.expectProblem(host, "recovered", (untilReported) =>
       during(world, listDiskFaults(host), target, {
-        start: () => host.disk.abort().then(() => reboot),
+        async start() {
+          await host.disk.abort();
+          // Makes a manager write, and so exit, before its bounds begin. The request itself may fail.
+          await world.lab.tryCtl(`node update ${host.name} --label-add failed=${Date.now()}`);
+          return reboot;
+        },
         hold: (outlast) => Promise.all([outlast(), untilReported()]),
       }),
     );
