@@ -3,7 +3,7 @@
 import type { HealthConfig, Task } from "@swarmkit/proto/types";
 import { taskName } from "@swarmkit/spec";
 import { toEngineImage } from "@swarmkit/spec/images";
-import { otherMarkers } from "@swarmkit/spec/labels";
+import { otherMarkers, serviceMarkers } from "@swarmkit/spec/labels";
 import { stopGraceMs } from "@swarmkit/spec/pods";
 import { isOneOff } from "@swarmkit/spec/records";
 import type { ContainerCreateOptions } from "dockerode";
@@ -64,9 +64,11 @@ export function toContainerConfig(
 function toLabels(task: Task): Record<string, string> {
   // A Docker leader accepts any label, and this one would disguise the main container as a sidecar.
   const { [otherMarkers.member]: _, ...labels } = task.spec.container?.labels ?? {};
+  const ownerId = task.serviceAnnotations.labels[serviceMarkers.runOf];
   return {
     ...labels,
     ...task.annotations.labels,
+    ...(ownerId !== undefined && { [serviceMarkers.runOf]: ownerId }),
     [taskLabels.mark]: "",
     [taskLabels.taskId]: task.id,
     [taskLabels.taskName]: taskName(task),

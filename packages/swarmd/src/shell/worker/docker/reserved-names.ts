@@ -3,7 +3,7 @@
 import { mkdir } from "node:fs/promises";
 import { dirname } from "node:path";
 import { backOffDelayMs } from "@swarmkit/spec";
-import { otherMarkers } from "@swarmkit/spec/labels";
+import { type Labels, otherMarkers, serviceMarkers } from "@swarmkit/spec/labels";
 import { anonymousVolumeName } from "@swarmkit/spec/local-data";
 import {
   composeLabels,
@@ -31,6 +31,16 @@ const releasedSuffix = ".released";
 const validName = /^[a-zA-Z0-9][\w.-]+$/;
 /** One pass covers a burst of events. A failed start causes events too, so failures delay the next pass. */
 const passDelays = { firstMs: 250, maxMs: 30_000 };
+
+/** Returns the name that Compose would give a stack's container, if it could create one. */
+export function findComposeName(labels: Labels): string | undefined {
+  const { [stackLabel]: stack = "", [taskLabels.serviceName]: service = "" } = labels;
+  const key = labels[otherMarkers.member] ?? service.slice(stack.length + 1);
+  // Each hook, cron run and restore is a service with a new name, which no Compose file has.
+  const derived = serviceMarkers.runOf in labels ? "" : `${stack}-${key}-1`;
+  const name = labels[otherMarkers.composeName] ?? derived;
+  return validName.test(name) ? name : undefined;
+}
 
 export class ReservedNames implements NameKeeper {
   onChange: (() => void) | undefined;
@@ -197,10 +207,9 @@ export class ReservedNames implements NameKeeper {
   /** After `docker compose down`, the labels of a volume show that a stack continues a project. Without a network of its own, any stack may do so. */
   async #examine(task: ContainerInfo): Promise<void> {
     const { engine, signal } = this.#options;
-    const { [stackLabel]: stack = "", [taskLabels.serviceName]: service = "" } = task.Labels;
-    const key = task.Labels[otherMarkers.member] ?? service.slice(stack.length + 1);
-    const name = task.Labels[otherMarkers.composeName] ?? `${stack}-${key}-1`;
-    if (!validName.test(name)) return;
+    const { [stackLabel]: stack = "" } = task.Labels;
+    const name = findComposeName(task.Labels);
+    if (name === undefined) return;
     // Compose fails if the stack has its network. A hyphen may stand for a dot, and then the names differ.
     const hasNetwork = Object.keys(task.NetworkSettings.Networks).some(
       (it) => it.startsWith(`${stack}_`) && !it.includes("-", stack.length),
