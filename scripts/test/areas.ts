@@ -155,7 +155,7 @@ export const areas: Readonly<Record<string, Area>> = {
     "scripts/wine.ts",
   ]),
   installation: area(
-    "ansible-inventory debian-* host-shutdown image move-from-compose npm-platforms quickstart release up*",
+    "ansible-inventory debian-* host-shutdown image move-from-compose npm-* quickstart release up*",
     swarmctl("client/ssh hosts"),
     ["Dockerfile", "scripts/build", "scripts/quickstart", "scripts/release"],
     ["scripts/start/"],

@@ -2,7 +2,7 @@
 // the port published.
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { buildImage } from "../../scripts/build-image.ts";
 import { runOrThrow, waitUntil } from "../../scripts/lib/base/run.ts";
 import { callEngine } from "../../scripts/lib/engine/engine-api.ts";
@@ -13,15 +13,16 @@ import { ownArchitecture } from "../../scripts/release/pinned-node.ts";
 import { hasEngineFor, testEngine } from "../lib/base/test-engine.ts";
 
 const tag = "swarmkit:test";
+const mounts = [`${testEngine}:/var/run/docker.sock`, "/dev/shm:/dev/shm"];
+const volumes = mounts.flatMap((mount) => ["--volume", mount]);
+const polling = { timeout: 60_000, interval: 500 };
+
+let container = "";
 
 describe.runIf(hasEngineFor("the container image"))("the container image", () => {
-  let container = "";
-
   beforeAll(async () => {
     await buildImage({ socketPath: testEngine, tag });
-    const mounts = [`${testEngine}:/var/run/docker.sock`, "/dev/shm:/dev/shm"];
     const command = ["swarmd", "--listen-remote-api", "0.0.0.0:4242"];
-    const volumes = mounts.flatMap((mount) => ["--volume", mount]);
     const options = ["--detach", ...volumes, "--publish", "127.0.0.1::4242"];
     container = (await docker("run", ...options, tag, ...command)).trim();
     await waitUntil(() => answers(), { what: "swarmd in the container", timeoutMs: 30_000 });
@@ -55,6 +56,32 @@ describe.runIf(hasEngineFor("the container image"))("the container image", () =>
     });
   });
 
+  test("runs a service on a manager and on a worker in another container", async () => {
+    const format = "{{range .NetworkSettings.Networks}}{{.IPAddress}}{{end}}";
+    const address = (await docker("inspect", "--format", format, container)).trim();
+    const [token] = /SWMTKN-\S+/.exec(await ctl("cluster", "inspect", "default"));
+    const command = ["swarmd", "--join-addr", `${address}:4242`, "--join-token", token];
+    const worker = (await docker("run", "--detach", ...volumes, tag, ...command)).trim();
+    onTestFinished(() => docker("rm", "--force", "--volumes", worker));
+    const describeNodes = async () =>
+      (await listNodes()).map(({ role, status }) => `${role} ${status.state}`).sort();
+    await expect.poll(describeNodes, polling).toEqual(["MANAGER READY", "WORKER READY"]);
+
+    await ctl(
+      "service",
+      "create",
+      "--name",
+      "in-image",
+      "--mode",
+      "global",
+      "swarmkit-test:latest",
+    );
+    const tasks = (await running()).map((it) => [it.Labels["com.docker.swarm.node.id"], it.State]);
+    expect(tasks.sort()).toEqual((await listNodes()).map(({ id }) => [id, "running"]).sort());
+    await ctl("service", "remove", "in-image");
+    await expect.poll(running, polling).toEqual([]);
+  });
+
   test("of a release is reproducible, and loads without a build", async () => {
     const { version } = readManifest();
     const content = { version, architecture: ownArchitecture(), timeSeconds: 1 };
@@ -80,27 +107,31 @@ describe.runIf(hasEngineFor("the container image"))("the container image", () =>
       dir.remove();
     }
   });
-
-  async function answers(): Promise<true | undefined> {
-    try {
-      await ctl("cluster", "ls");
-      return true;
-    } catch {
-      // Not yet; when it never comes, the wait says so.
-      return undefined;
-    }
-  }
-
-  async function running(): Promise<readonly unknown[]> {
-    const filters = JSON.stringify({ label: ["com.docker.swarm.service.name=in-image"] });
-    const path = `/containers/json?all=1&filters=${encodeURIComponent(filters)}`;
-    return JSON.parse(await callEngine(testEngine, { method: "GET", path }));
-  }
-
-  function ctl(...commandArguments: readonly string[]): Promise<string> {
-    return docker("exec", container, "swarmctl", ...commandArguments);
-  }
 });
+
+async function answers(): Promise<true | undefined> {
+  try {
+    await ctl("cluster", "ls");
+    return true;
+  } catch {
+    // Not yet; when it never comes, the wait says so.
+    return undefined;
+  }
+}
+
+async function listNodes() {
+  return (await ctl("node", "ls", "--format", "json")).match(/.+/g).map((line) => JSON.parse(line));
+}
+
+async function running(): Promise<readonly unknown[]> {
+  const filters = JSON.stringify({ label: ["com.docker.swarm.service.name=in-image"] });
+  const path = `/containers/json?all=1&filters=${encodeURIComponent(filters)}`;
+  return JSON.parse(await callEngine(testEngine, { method: "GET", path }));
+}
+
+function ctl(...commandArguments: readonly string[]): Promise<string> {
+  return docker("exec", container, "swarmctl", ...commandArguments);
+}
 
 async function docker(...commandArguments: readonly string[]): Promise<string> {
   const host = ["--host", `unix://${testEngine}`];
