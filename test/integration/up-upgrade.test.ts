@@ -1,10 +1,13 @@
 // Tests `swarmctl up --upgrade` on hosts with systemd and Docker Engine. The previous release's own swarmctl installs the
-// swarm, and creates a stack, the gateway, a sticky database, a cron job and a held canary. The tests run in order.
+// swarm, and creates a stack, the gateway, a sticky database, a cron job, a held canary, a user and a backup. The tests
+// run in order.
+import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { say } from "../../scripts/lib/base/run.ts";
 import { hasCondaProgramsFor } from "../../scripts/lib/debian/conda-programs.ts";
 import { hasProgramsFor } from "../../scripts/lib/debian/test-programs.ts";
 import { hasGoEngine } from "../../scripts/lib/hosts/go-engine.ts";
+import { Minio, minioCredentials } from "../../scripts/lib/hosts/minio.ts";
 import { buildPostgresImage } from "../../scripts/lib/images/postgres-image.ts";
 import { ensureTestImage } from "../../scripts/lib/images/test-image.ts";
 import { buildTraefikImage } from "../../scripts/lib/images/traefik-image.ts";
@@ -18,13 +21,16 @@ import { startWriter } from "../lib/apps/steady-writer.ts";
 import { installEngine, installLargeImage, installRsync } from "../lib/hosts/debian-engine-host.ts";
 import { DebianHosts, hasDebianHostsFor } from "../lib/hosts/debian-hosts.ts";
 import { Operator } from "../lib/hosts/operator.ts";
+import { offerRestic } from "../lib/hosts/restic-source.ts";
 
+/** Release 0.4.0. */
+const oldCommit = "1fc9b518";
 const title = "a swarm of the previous release with an application";
 const isPossible =
   hasGoEngine("up-upgrade.test.ts") &&
-  hasProgramsFor(title, ["openssl", "pebble", "psql", "rsync"]) &&
-  hasCondaProgramsFor(title, ["traefik"]) &&
-  (await hasReleaseFor(title)) &&
+  hasProgramsFor(title, ["openssl", "pebble", "psql", "restic", "rsync"]) &&
+  hasCondaProgramsFor(title, ["minio", "traefik"]) &&
+  (await hasReleaseFor(title, oldCommit)) &&
   (await hasDebianHostsFor(title));
 
 /** On a new machine, this includes a build of the previous release. */
@@ -40,6 +46,7 @@ const create = `${swarmctl} service create --no-resolve-image`;
 const createServices = `
 ${create} --name db --sticky-volumes --mount type=volume,source=data,target=/var/lib/postgresql/data \
   --constraint node.hostname!=host-2 --constraint node.hostname!=host-3 -p 5432:5432 \
+  --backup-command 'pg_dump -U app app' --restore-command 'psql -U app -v ON_ERROR_STOP=1 app' \
   -e POSTGRES_USER=app -e POSTGRES_PASSWORD_FILE=/proc/sys/kernel/ostype postgres:17
 ${create} --name shop --replicas 3 --route ${shop}:80 swarmkit-test:latest
 ${swarmctl} service update shop --no-resolve-image --image swarmkit-test:2 --update-canary 1 --update-canary-weight 10%
@@ -49,28 +56,18 @@ ${create} --name tick --cron '*/${cronSeconds} * * * * *' --cron-overlap allow -
 let hosts: DebianHosts;
 let operator: Operator;
 let pebble: Pebble;
+let minio: Minio;
+let credential: string;
+let backupId: string;
 let certificates: readonly string[];
 let acknowledged: readonly string[];
 
 describe.runIf(isPossible)(title, { timeout: 600_000 }, () => {
-  beforeAll(async () => {
-    const release = await buildInstallTree();
-    hosts = await DebianHosts.start(names);
-    operator = await Operator.install(hosts, release);
-    await prepareHosts();
-    pebble = await startPebble(hosts, "host-2", operator.temporaryDirectory);
-    await sh(`swarmctl up ${names.join(" ")}
-      ${swarmctl} gateway enable --email ops@example.com ${pebble.gatewayFlags.join(" ")}
-      ${deploy}${createServices}`);
-    await vi.waitFor(() => query("CREATE TABLE writes (id uuid)"), polling);
-    certificates = await vi.waitFor(() => readCertificates(shop), polling);
-    await expectAnswers();
-    await expectCanaryShare(10);
-    await vi.waitUntil(async () => (await listRuns()).length > 0, polling);
-  }, setupTimeoutMs);
+  beforeAll(installOldRelease, setupTimeoutMs);
 
   afterAll(async () => {
     pebble?.stop();
+    await minio?.kill();
     operator?.remove();
     await hosts?.destroy();
   });
@@ -85,7 +82,6 @@ describe.runIf(isPossible)(title, { timeout: 600_000 }, () => {
     await awaitRuns(3).finally(stopClients);
     expect(upgrade.status, upgrade.stderr).toBe(0);
     expect(upgrade.stderr.match(/: upgraded$/gm)).toHaveLength(names.length);
-    expect(upgrade.stderr).toContain("run 'swarmctl gateway enable'");
     expect(await listContainers()).toEqual(containers);
   });
 
@@ -95,6 +91,13 @@ describe.runIf(isPossible)(title, { timeout: 600_000 }, () => {
     expect(times).toEqual(times.map((_, index) => times[0] + index * cronSeconds));
     expect(runs.filter(({ due, ran }) => ran < due || ran > due + 2 * cronSeconds)).toEqual([]);
     await sh(`${swarmctl} service rm tick`);
+  });
+
+  test("accepts the user's credential, with the same rights", async () => {
+    const asUser = `SWARM_CREDENTIAL=${credential} ${hosts.launcher.join(" ")} swarmctl`;
+    expect(await sh(`${asUser} whoami`)).toMatch(/\bci\b.*deployer/s);
+    await sh(`${asUser} config create --label com.docker.stack.namespace=app app_new LICENSE`);
+    expect(await sh(`! ${asUser} service rm db 2>&1`)).toContain("service db not found");
   });
 
   test("restarts no task when the same file is deployed again", async () => {
@@ -119,6 +122,15 @@ describe.runIf(isPossible)(title, { timeout: 600_000 }, () => {
     expect(await vi.waitFor(readRows, polling)).toEqual(acknowledged);
   });
 
+  test("restores the backup of the previous release, and then a new one", async () => {
+    const count = () => query("SELECT note, (SELECT count(*) FROM writes) FROM notes");
+    const newId = await saveDatabase();
+    await sh(`${swarmctl} backup restore db --id ${backupId}`);
+    expect(await vi.waitFor(count, polling)).toBe("saved|0");
+    await sh(`${swarmctl} backup restore db --id ${newId}`);
+    expect(await vi.waitFor(count, polling)).toBe(`saved|${acknowledged.length}`);
+  });
+
   test("holds the canary with its share of the traffic until it is promoted", async () => {
     expect(await sh(`${swarmctl} service ps shop 2>&1`)).toContain("held");
     await expectCanaryShare(10);
@@ -133,8 +145,7 @@ describe.runIf(isPossible)(title, { timeout: 600_000 }, () => {
     await expectCanaryShare(100, "new.example.com");
   });
 
-  test("applies the gateway's new defaults on request", async () => {
-    expect(await sh(`${swarmctl} gateway status`)).toContain("run 'swarmctl gateway enable'");
+  test("keeps its certificate when the gateway is enabled again", async () => {
     const status = await sh(`${swarmctl} gateway enable; ${swarmctl} gateway status`);
     expect(status).toContain("read timeout 10m");
     expect(status).not.toContain("Warning");
@@ -142,17 +153,55 @@ describe.runIf(isPossible)(title, { timeout: 600_000 }, () => {
   });
 });
 
+async function installOldRelease(): Promise<void> {
+  const release = await buildInstallTree(oldCommit);
+  hosts = await DebianHosts.start(names);
+  operator = await Operator.install(hosts, release);
+  await prepareHosts();
+  pebble = await startPebble(hosts, "host-2", operator.temporaryDirectory);
+  await sh(`swarmctl up ${names.join(" ")} --setting listen-users=0.0.0.0:4243
+      ${swarmctl} gateway enable --email ops@example.com ${pebble.gatewayFlags.join(" ")}
+      ${deploy}${createServices}`);
+  await vi.waitFor(() => query("CREATE TABLE writes (id uuid)"), polling);
+  credential = (await sh(`${swarmctl} user add ci --role deployer --stack app`)).trim();
+  await backUp();
+  certificates = await vi.waitFor(() => readCertificates(shop), polling);
+  await expectAnswers();
+  await expectCanaryShare(10);
+  await vi.waitUntil(async () => (await listRuns()).length > 0, polling);
+}
+
 async function prepareHosts(): Promise<void> {
   const [traefik, postgres] = await Promise.all([buildTraefikImage(), buildPostgresImage()]);
   const prepare = async (name: string): Promise<void> => {
     const host = hosts.host(name);
     await installEngine(host);
     await installRsync(host);
+    await offerRestic(host);
+    await host.run("dpkg", "--install", "/srv/packages/restic.deb");
     await ensureTestImage(host.pathOf("/run/docker.sock"), "swarmkit-test:2");
     await installLargeImage(host, traefik);
     if (databaseHosts.includes(name)) await installLargeImage(host, postgres);
   };
   await Promise.all(names.map(prepare));
+}
+
+async function backUp(): Promise<void> {
+  const directory = join(operator.temporaryDirectory, "bucket");
+  minio = new Minio({ launcher: hosts.launcher, address: pebble.address, directory });
+  await minio.start();
+  await query("CREATE TABLE notes AS SELECT 'saved' AS note");
+  const variables = Object.entries(minioCredentials).map((pair) => pair.join("="));
+  await sh(
+    `${variables.join(" ")} ${swarmctl} backup enable ${minio.locate("app")} --output ~/kit`,
+  );
+  backupId = await saveDatabase();
+}
+
+/** Returns the backup's ID. */
+async function saveDatabase(): Promise<string> {
+  await sh(`${swarmctl} backup run db`);
+  return JSON.parse(await sh(`${swarmctl} backup ls db --format json | tail -n 1`)).id;
 }
 
 /** Returns the function that stops the clients and checks their results. */
