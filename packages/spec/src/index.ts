@@ -27,14 +27,7 @@ export {
   shortenImageName,
 } from "./image-name.ts";
 export { findLeadingZero, networkOf, parseAddress } from "./ip-address.ts";
-export {
-  isCurrent,
-  isOfThisRun,
-  isOnNode,
-  isWanted,
-  mayBeRunning,
-  wantedTaskStates,
-} from "./liveness.ts";
+export { isCurrent, isOfThisRun, isWanted, mayBeRunning, wantedTaskStates } from "./liveness.ts";
 export { doesTakeCallers, withMeshCallers } from "./mesh-callers.ts";
 export {
   driverOf,
@@ -76,6 +69,7 @@ export {
   subnetAt,
   usableRange,
 } from "./subnet.ts";
+export { isOnNode } from "./task-assignment.ts";
 export { isTaskDirty } from "./task-dirty.ts";
 export { compareSlots, compareText, countOwn, countTasks, type TaskCounts } from "./task-lists.ts";
 export { taskName } from "./task-name.ts";

@@ -25,8 +25,3 @@ export function isOfThisRun(task: Task, service: Service): boolean {
 export function mayBeRunning({ spec, status: { state } }: Task): boolean {
   return spec.container !== undefined && (state === "STARTING" || state === "RUNNING");
 }
-
-/** Whether the scheduler has given the task to a node, and the task has not terminated. */
-export function isOnNode({ status }: Pick<Task, "status">): boolean {
-  return compareTaskStates(status.state, "ASSIGNED") >= 0 && !isTerminal(status.state);
-}

@@ -2,10 +2,10 @@
 import type { Node, Service, Task } from "@swarmkit/proto/types";
 import { isFenced } from "../fencing.ts";
 import { isWanted } from "../index.ts";
-import { isOnNode } from "../liveness.ts";
 import { stopAfterPolicy } from "../policies/container-policies.ts";
 import { isPolicySet } from "../policies/policy.ts";
 import type { SwarmState } from "../swarm-state.ts";
+import { isOnNode } from "../task-assignment.ts";
 import { nodeName, serviceName } from "../text/names.ts";
 import { type Verdicts, warning } from "./problem.ts";
 import type { Reason } from "./reason.ts";
