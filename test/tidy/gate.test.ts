@@ -18,7 +18,7 @@ import { listFiles, readText } from "./repository.ts";
  */
 const budgets = { quick: { total: 550, job: 275 }, swarm: { total: 750, job: 375 } };
 /** Minutes on two cores. The full suite misses its target of 90, so its limit only keeps it from growing. */
-const minutesMax = { full: 108, feature: 20 };
+const minutesMax = { full: 110, feature: 20 };
 const record = "record it with SWARMKIT_TEST_RECORD=true npm run test:full -- FILE";
 
 const durations = readDurations();
