@@ -12,7 +12,7 @@ import { issueKey, type KeyFlags, keyFlags } from "./new-key.ts";
 export const userAdd: AnyCommand = defineCommand<GrantFlags & KeyFlags>({
   summary: "Add a user and print its credential",
   examples: [
-    ["Add a read-only user", "swarmctl user add review --role viewer > review.credential"],
+    ["Add a read-only user", "swarmctl user add review --role viewer"],
     [
       "Let a pipeline deploy one stack for 90 days",
       "swarmctl user add ci --role deployer --stack shop \\\n  --expires 90d > ci.credential",
