@@ -1,21 +1,22 @@
-// Which requests each fault may fail, and for how long. Page names refer to the manual.
+// Which requests each fault may fail, and for how long. The source of a bound is "Time bounds" in
+// docs/reference/host-faults.md, unless its comment names another.
 import { floatingIp, type Outage, type RequestKind, requestKinds } from "./requests.ts";
 
 /** In seconds. */
 export const limits = {
-  /** self-healing.md: the other nodes skip the tasks of a node that does not answer. */
+  /** The other nodes skip the tasks of a node that does not answer. */
   reroute: 5,
-  /** floating-ip.md: another node takes over "in about 2 s". */
+  /** Another node takes the floating IP over. */
   takeover: 3,
-  /** floating-ip.md: the holder keeps the address while its swarmd is stopped. */
+  /** The holder keeps the address while its swarmd is stopped. */
   silentHolder: 30,
-  /** high-availability.md: three missing heartbeats. */
+  /** Three missing heartbeats. */
   nodeDown: 15,
   /** Replaces `nodeDown` for the leader: an election, and the six heartbeat periods in which nodes must find the winner. */
   leaderDown: 35,
   /** service-options.md: the default of --restart-delay. */
   restartDelay: 5,
-  /** deploy-a-stack.md: the history shows that a deployment was interrupted. */
+  /** deployments.md: the history shows that a deployment was interrupted. */
   interruption: 60,
   /** A request to a manager that times out after 5 s, the longest back-off of 8 s, and a registration. */
   reconnect: 15,
