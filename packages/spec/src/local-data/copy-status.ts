@@ -26,6 +26,8 @@ export interface VolumeInspection {
   readonly idShift?: string;
   /** Set if the request names a path of the host. */
   readonly pathType?: "directory" | "file" | "missing";
+  /** Set for a directory of the host, if the node serves `witness` requests. */
+  readonly inode?: number;
 }
 
 /**

@@ -66,7 +66,7 @@ export function toBackupTable(backups: readonly ListedBackup[], nowMs: number): 
       time,
       formatAge(Date.parse(time), nowMs),
       method,
-      files.map(({ path }) => path).join(", "),
+      [...new Set(files.map(({ path }) => path))].join(", "),
       bytes ? formatBytes(bytes) : "",
       lineage,
       notes.join(", "),

@@ -18,7 +18,11 @@ export type BackupHead = Omit<
   /** `ID:BYTES` of earlier backups. restic takes the tags before the data, so a backup cannot state its own size. */
   readonly sizes?: readonly string[];
 };
-export type FileHead = Omit<BackupFile, "snapshotId" | "idShift"> & { readonly idShift?: string };
+export type FileHead = Omit<BackupFile, "snapshotId" | "idShift"> & {
+  readonly idShift?: string;
+  /** The other slots that have the same directory. The catalog lists the file for each of them too. */
+  readonly sharers?: readonly number[];
+};
 
 export interface Catalog {
   /** Oldest first. */
@@ -32,7 +36,14 @@ export function toTags(backup: BackupHead, file: FileHead, fileCount: number): r
   const { id, service, method, epoch, lineage, generation, rule, isUnscheduled, sizes } = backup;
   const { path, slot, source, hostname, idShift: shift = "" } = file;
   const fields = { service, stack: backup.stack, backup: id, method, epoch, files: fileCount };
-  const origin = { slot, source, node: hostname, shift, tree: file.tree?.bytes };
+  const origin = {
+    slot,
+    source,
+    node: hostname,
+    shift,
+    tree: file.tree?.bytes,
+    sharers: file.sharers?.join("+"),
+  };
   const history = {
     lineage,
     generation,
@@ -62,13 +73,14 @@ export function toWarningTags(backup: BackupHead, file: FileHead, text: string):
 }
 
 export function listWarnings({ files }: BackupEntry): readonly string[] {
-  return files.flatMap(({ warning }) => warning?.text ?? []);
+  return [...new Set(files.flatMap(({ warning }) => warning?.text ?? []))];
 }
 
 export function listSnapshotIds({ files }: BackupEntry): readonly string[] {
-  return files.flatMap((file) =>
+  const ids = files.flatMap((file) =>
     [file, file.tree, file.warning].flatMap((it) => it?.snapshotId ?? []),
   );
+  return [...new Set(ids)];
 }
 
 interface Part {
@@ -94,11 +106,13 @@ export function readCatalog(snapshots: readonly ResticSnapshot[]): Catalog {
     const entry = toEntry(parts[0] as Part, Number(sizes[id]) || 0);
     const trees = parts.filter(isTree).map(toFile);
     const counted = parts.filter((it) => !isAttachment(it));
-    const files = counted.flatMap((part): BackupFile | [] => {
+    const files = counted.flatMap((part): readonly BackupFile[] => {
       const [file, bytes] = [attachWarning(toFile(part), parts), Number(part.tag("tree"))];
-      if (bytes === 0) return file;
+      if (bytes === 0) return withSharers(part, file);
       const tree = trees.find(({ path }) => path === file.path);
-      return tree ? { ...file, tree: { snapshotId: tree.snapshotId, bytes } } : [];
+      return tree
+        ? withSharers(part, { ...file, tree: { snapshotId: tree.snapshotId, bytes } })
+        : [];
     });
     if (new Set(files.map(({ path }) => path)).size !== Number(counted[0]?.tag("files"))) {
       incomplete.push({ ...entry, files: parts.map(toFile) });
@@ -111,6 +125,11 @@ export function readCatalog(snapshots: readonly ResticSnapshot[]): Catalog {
         incomplete.push({ ...entry, id: file.snapshotId.slice(0, 12), files: [file] });
   }
   return { complete: complete.sort((left, right) => left.timeMs - right.timeMs), incomplete };
+}
+
+function withSharers({ tag }: Part, file: BackupFile): readonly BackupFile[] {
+  const sharers = tag("sharers").split("+").filter(Boolean);
+  return [file, ...sharers.map((slot) => ({ ...file, slot: Number(slot) }))];
 }
 
 function isTree({ snapshot }: Part): boolean {

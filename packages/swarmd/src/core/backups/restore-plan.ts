@@ -51,6 +51,7 @@ export interface SlotTarget {
   readonly slot: number;
   readonly nodeId: string;
   readonly hostname: string;
+  /** Omits those that another slot fills on the same node. */
   readonly volumes: readonly TargetVolume[];
   readonly load: { readonly dump: BackupFile; readonly words: readonly string[] } | undefined;
 }
@@ -119,13 +120,17 @@ export function planLoad(request: Request, backup: BackupEntry): Outcome<Restore
         origins.get(it) === first.hostname &&
         [undefined, homes.get(it.slot)].includes(homes.get(slot)),
     );
-    const place = twin ? succeed(twin) : chooseNode(request, slot, rivals, placed);
+    // Replicas whose directories were saved as one do not compete for a node.
+    const alike = rivals.filter((it) => loadsSameArchives(it, { volumes: matched.value }));
+    const others = rivals.filter((it) => !alike.includes(it));
+    const place = twin ? succeed(twin) : chooseNode(request, slot, others, placed);
     if (!place.ok) return place;
+    const filler = twin ?? alike.find((it) => it.nodeId === place.value.nodeId);
     const volumes = matched.value.filter(
-      ({ name }) => !twin?.volumes.some((it) => it.name === name),
+      ({ name }) => !filler?.volumes.some((it) => it.name === name),
     );
     placed.set(slot, place.value.nodeId);
-    if (twin !== undefined && volumes.length === 0) continue;
+    if (twin !== undefined && volumes.length === 0 && !alike.includes(twin)) continue;
     const target = { ...place.value, slot, volumes, load };
     slots.push(target);
     origins.set(target, first.hostname);
@@ -134,6 +139,16 @@ export function planLoad(request: Request, backup: BackupEntry): Outcome<Restore
   slots.sort((left, right) => left.slot - right.slot);
   for (const slot of spare) notes.push(`${slotKey(name, slot)} is not in the backup`);
   return succeed({ slots, notes: [...new Set(notes)] });
+}
+
+export function loadsSameArchives(
+  { volumes: left }: Pick<SlotTarget, "volumes">,
+  { volumes: right }: Pick<SlotTarget, "volumes">,
+): boolean {
+  const isInRight = ({ archive, name }: TargetVolume): boolean =>
+    archive !== undefined &&
+    right.some((it) => it.name === name && it.archive?.path === archive.path);
+  return left.length > 0 && left.length === right.length && left.every(isInRight);
 }
 
 /** Also ensures that no other operation holds any of the volumes. */

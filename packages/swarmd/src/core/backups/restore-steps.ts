@@ -7,6 +7,7 @@ import {
   type RestoreRecord,
   restoreRecords,
 } from "@swarmkit/spec/backups";
+import { isOnOwnDisk } from "@swarmkit/spec/directories";
 import {
   chooseCopy,
   isHeldBy,
@@ -22,9 +23,15 @@ import { type Outcome, succeed } from "../lib/outcome.ts";
 import type { Millis } from "../lib/time.ts";
 import { findCurrent, listCopies, putCopy } from "../local-data/volume-copies.ts";
 import { findMount, VolumeLocator } from "../local-data/volume-locator.ts";
-import { changeDirectories, mountsPath, recordDirectories } from "../records/directories.ts";
+import {
+  changeDirectories,
+  findDirectory,
+  isProjectPath,
+  mountsPath,
+  recordDirectories,
+} from "../records/directories.ts";
 import { findVersionFor } from "../records/in-force.ts";
-import { changeRecord, findRecord } from "../records/records.ts";
+import { changeRecord, findRecord, listRecords } from "../records/records.ts";
 import { toLoaderSpec } from "../records/run-spec.ts";
 import { createJob } from "../records/runs.ts";
 import { keyOfSlot, recordDataNode } from "../records/slot-data.ts";
@@ -32,6 +39,7 @@ import { isNodeLost, mayRun } from "../records/task-liveness.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
 import { isWrittenByMain, obstacle } from "./backup-plan.ts";
 import { acceptData } from "./backup-status.ts";
+import { findLineage } from "./lineage.ts";
 import {
   checkStranded,
   listTargetNames,
@@ -173,6 +181,26 @@ function describeEmptied(name: string, host: string): string {
   const save = `'swarmctl volume export ${name} --node ${formatShellLine([host])} --output FILE'`;
   const load = `'swarmctl volume import ${name} FILE --replace'`;
   return `volume ${name} starts empty; to get its data back when ${host} returns, run ${save}, stop the volume's users, and run ${load}`;
+}
+
+/** Returns the paths in which a drill must not replace any files, because its host may have mounted production's share. */
+export function listGuardedPaths(
+  view: ReadView,
+  service: Service,
+  { nodeId, slot, volumes }: SlotTarget,
+): readonly string[] {
+  const restores = listRecords(view, restoreRecords);
+  if (!findLineage(view).isDrill || restores.get(service.spec.annotations.name)?.isForced)
+    return [];
+  const loaded = [...restores.values()].flatMap((it) => it.loadedVolumes);
+  const user = slotOfService(service, slot);
+  return volumes
+    .filter(isPath)
+    .map(({ name }) => name)
+    .filter((path) => !loaded.includes(`${path}/${nodeId}`))
+    .filter(
+      (path) => !(isProjectPath(view, user, path) && isOnOwnDisk(findDirectory(view, user, path))),
+    );
 }
 
 /** Makes the swarm stop the volumes' users. */

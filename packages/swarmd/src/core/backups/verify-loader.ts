@@ -26,7 +26,7 @@ import { toLoaderSpec } from "../records/run-spec.ts";
 import { withNameSuffix } from "../records/runs.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
 import { listWrittenVolumes, obstacle } from "./backup-plan.ts";
-import { planLoad, type SlotTarget } from "./restore-plan.ts";
+import { loadsSameArchives, planLoad, type SlotTarget } from "./restore-plan.ts";
 import { withVolumes } from "./restore-requests.ts";
 import type { Loader } from "./restore-steps.ts";
 import { describeEnclosing } from "./saved-paths.ts";
@@ -49,7 +49,7 @@ const idle = {
   healthcheck: { test: ["NONE"], retries: 0 },
 };
 
-/** Returns what a restore would load now. */
+/** Returns what a restore would load now, with each archive once. */
 export function planVerification(
   view: ReadView,
   service: Service,
@@ -64,7 +64,9 @@ export function planVerification(
     return obstacle("nothing says how to load the dump; set --restore-command");
   const plan = planLoad({ view, service, restore: newRestore }, backup);
   if (!plan.ok) return obstacle(`a restore would be refused (${plan.message})`);
-  const { slots } = plan.value;
+  const slots = plan.value.slots
+    .filter(({ load, volumes }) => load !== undefined || volumes.length > 0)
+    .filter((target, at, all) => !all.slice(0, at).some((it) => loadsSameArchives(it, target)));
   const old = slots.find(
     ({ nodeId }) => !listFeatures(view.get("node", nodeId) ?? {}).includes("backup-history"),
   );

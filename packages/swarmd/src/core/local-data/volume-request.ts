@@ -31,6 +31,7 @@ const audited = {
   track: false,
   scratch: false,
   inert: false,
+  witness: false,
 } as const;
 
 export type VolumeOperation = keyof typeof audited;
@@ -81,6 +82,9 @@ export const partialTransfer = "some files were not copied";
 export const scratchPrefix = "swarmkit-verify.";
 /** Begins the names of the copies that a manager unpacks for a restore on another node. */
 export const relayPrefix = "swarmkit-relay.";
+
+/** Begins the name of the temporary file that shows which nodes share a directory. */
+export const witnessPrefix = ".swarmkit-witness-";
 
 export interface VolumeCheckpoint {
   /** Unix time by the node's own clock. */

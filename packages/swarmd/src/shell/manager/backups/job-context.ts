@@ -32,7 +32,7 @@ export const stateFile = "/swarm.backup";
 /** Stands for the snapshot of the blobs' directory. */
 export const imagesFile = "/images";
 
-const cleanUpTimeoutMs = 60_000;
+export const cleanUpTimeoutMs = 60_000;
 
 export interface NodePlace {
   readonly nodeId: string;

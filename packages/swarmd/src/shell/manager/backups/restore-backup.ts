@@ -19,6 +19,7 @@ import { describeMissing, omitSuperseded } from "../../../core/backups/recovered
 import type { RestoreJob } from "../../../core/backups/repository-planner.ts";
 import {
   describeLease,
+  loadsSameArchives,
   planRestore,
   type RestorePlan,
   type SlotTarget,
@@ -28,6 +29,7 @@ import {
   findVolumeUser,
   holdVolumes,
   listAbandoned,
+  listGuardedPaths,
   planMarkers,
   recordRestored,
   removeLoader,
@@ -44,6 +46,7 @@ import { pause } from "../../base/pause.ts";
 import { unwrap } from "../../base/refusal-error.ts";
 import { BackupLoader, waitWhile } from "./backup-loader.ts";
 import { type JobContext, removeStaged, volumesOn } from "./job-context.ts";
+import { groupSharers, inspectOn } from "./shared-directories.ts";
 
 const progressIntervalMs: Millis = 1000;
 /** For a node that the restore can do without. */
@@ -83,12 +86,16 @@ export class RestoreRun {
         changeRecord(tx, restoreRecords, key, { savedAt: backup.timeMs });
         return planRestore({ view: tx, service, restore }, backup);
       }).then(unwrap);
+      for (const target of plan.slots) await this.#protectProduction(target);
+      const groups = await groupSharers(this.#context, plan.slots, (first, other) =>
+        loadsSameArchives(first, other) ? first.volumes.map(({ name }) => name) : [],
+      );
       const slots: SlotTarget[] = [];
-      for (const target of plan.slots) {
+      for (const [target, sharers] of groups) {
         begun.push(target);
-        slots.push(await this.#load(target));
+        slots.push(await this.#load(target), ...sharers);
       }
-      await this.#replace({ ...plan, slots });
+      await this.#replace({ ...plan, slots }, backup);
       const missing = await this.#write(describeMissing);
       if (missing !== undefined) throw new Error(missing);
     } finally {
@@ -115,6 +122,17 @@ export class RestoreRun {
     throw new Error(backupId ? `backup ${backupId} does not exist` : "the service has no backup");
   }
 
+  async #protectProduction(target: SlotTarget): Promise<void> {
+    const { key, restore } = this.#job;
+    const view = this.#context.store.view();
+    const service = view.get("service", restore.serviceId);
+    for (const path of service ? listGuardedPaths(view, inForce(view, service), target) : [])
+      if ((await inspectOn(this.#context, target, path)).hasFiles)
+        throw new Error(
+          `this is a drill, and ${path} on ${target.hostname} has files that may be production's; unmount the share or, only if the files can be replaced, run 'swarmctl backup restore ${key} --force'`,
+        );
+  }
+
   /** Returns the target with the volumes that are to be replaced. */
   async #load(target: SlotTarget): Promise<SlotTarget> {
     const changed = await this.#loader.load(target);
@@ -124,7 +142,7 @@ export class RestoreRun {
     return unwrap(await this.#write((tx, service) => selectLoaded(tx, service, target, changed)));
   }
 
-  async #replace(loaded: RestorePlan): Promise<void> {
+  async #replace(loaded: RestorePlan, { files }: BackupEntry): Promise<void> {
     const { ids, signal } = this.#context;
     const { key } = this.#job;
     const { plan, abandoned } = await this.#write((tx, service) => {
@@ -161,9 +179,13 @@ export class RestoreRun {
       sizes[toDumpPath(slotKey(key, target.slot))] =
         target.load && this.#loader.sizes.get(target.load.dump.path);
       for (const copy of copies) {
-        const staging = this.#loader.staged.get(target.slot)?.get(copy.name) ?? "";
-        sizes[toArchivePath(slotKey(key, target.slot), copy.name)] =
-          this.#loader.sizes.get(staging);
+        const staging = this.#loader.staged.get(target.slot)?.get(copy.name);
+        // An earlier slot has filled the directory that this one shares.
+        if (staging === undefined) continue;
+        const { archive } = target.volumes.find(({ name }) => name === copy.name) ?? {};
+        const sharers = files.filter((it) => it !== archive && it.path === archive?.path);
+        for (const { slot } of [target, ...sharers])
+          sizes[toArchivePath(slotKey(key, slot), copy.name)] = this.#loader.sizes.get(staging);
         const query = String(
           new URLSearchParams({ staging, marker: JSON.stringify(toMarker(copy)) }),
         );

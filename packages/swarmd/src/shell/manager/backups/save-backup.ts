@@ -1,8 +1,8 @@
 // Saves one backup, of a service or of the swarm, and then forgets the backups that have expired.
 import { mkdir } from "node:fs/promises";
 import { toRequestName } from "@swarmkit/spec/directories";
-import type { VolumeInspection } from "@swarmkit/spec/local-data";
-import type { SlotSource } from "../../../core/backups/backup-plan.ts";
+import { slotKey, type VolumeInspection } from "@swarmkit/spec/local-data";
+import { type SlotSource, toArchivePath } from "../../../core/backups/backup-plan.ts";
 import type { BackupOutcome } from "../../../core/backups/backup-status.ts";
 import {
   type BackupHead,
@@ -23,6 +23,7 @@ import { describeRuleLimit, isRepetition } from "../../../core/backups/retention
 import type { SaveJob } from "../../../core/backups/save-job.ts";
 import { formatReceipt, orderTree } from "../../../core/backups/trees.ts";
 import { listBlobs } from "../../../core/images/pushed-images.ts";
+import { isEqual } from "../../../core/lib/equal.ts";
 import { succeed } from "../../../core/lib/outcome.ts";
 import type { SavedTree } from "../../../core/model/backup-trees.ts";
 import { changeDirectories } from "../../../core/records/directories.ts";
@@ -31,6 +32,7 @@ import { imagesFile, type JobContext, removeStaged, stateFile, volumesOn } from 
 import { expireBackups } from "./remove-backups.ts";
 import type { SnapshotHead } from "./restic.ts";
 import { restoreBlobs } from "./restore-images.ts";
+import { groupSharers } from "./shared-directories.ts";
 import { TaskCommand } from "./task-command.ts";
 import { Trailer } from "./trailer.ts";
 
@@ -59,9 +61,10 @@ export class BackupRun {
     if (refusal !== undefined) throw new Error(refusal.message);
     if (isRepetition(catalog, head))
       this.#job = { ...this.#job, head: { ...head, isUnscheduled: true } };
-    this.#fileCount = plan?.slots.flatMap(({ files }) => files).length ?? 0;
+    const slots = await this.#mergeSharers(plan?.slots ?? []);
+    this.#fileCount = slots.flatMap(({ files }) => files).length;
     const omitted = plan === undefined ? await this.#saveSwarm(catalog) : plan.warning;
-    for (const slot of plan?.slots ?? []) await this.#saveSlot(slot, catalog);
+    for (const slot of slots) await this.#saveSlot(slot, catalog);
     this.#warnings.add(describeRuleLimit(catalog, head));
     const kept = this.#isDamaged
       ? damageWarning
@@ -70,9 +73,29 @@ export class BackupRun {
       backupId: head.id,
       savedAt: head.timeMs,
       bytes: Object.values(this.#sizes).reduce((sum, bytes) => sum + bytes, 0),
-      sizes: JSON.stringify(plan === undefined ? {} : this.#sizes),
+      sizes: JSON.stringify(plan === undefined ? {} : this.#listSizes(slots)),
       warning: [omitted, ...this.#warnings, kept].filter(Boolean).join("; "),
     };
+  }
+
+  async #mergeSharers(slots: readonly SlotSource[]): Promise<readonly SlotSource[]> {
+    const namesOf = ({ files }: SlotSource): readonly string[] => files.map((it) => it.volume);
+    const groups = await groupSharers(this.#context, slots, (first, other) =>
+      isEqual(namesOf(first), namesOf(other)) ? namesOf(first) : [],
+    );
+    return [...groups].map(([first, others]) => {
+      const sharers = others.flatMap(({ files }) => files[0]?.slot ?? []);
+      return { ...first, files: first.files.map((file) => ({ ...file, sharers })) };
+    });
+  }
+
+  /** Each sharer gets the size too, so that the next backup rejects the empty mount point of a host that has lost the share. */
+  #listSizes(slots: readonly SlotSource[]): Readonly<Record<string, number>> {
+    const sizes = { ...this.#sizes };
+    for (const { path, sharers = [], volume } of slots.flatMap(({ files }) => files))
+      for (const slot of sharers)
+        sizes[toArchivePath(slotKey(this.#job.key, slot), volume)] = sizes[path] ?? 0;
+    return sizes;
   }
 
   get #isDamaged(): boolean {

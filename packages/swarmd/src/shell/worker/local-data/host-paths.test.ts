@@ -1,9 +1,9 @@
-import { mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readdirSync, realpathSync, rmSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { isDataPath, toRequestName } from "@swarmkit/spec/directories";
 import { findMountedVolume, listWrittenData } from "@swarmkit/spec/local-data-operations";
 import { beforeEach, expect, test } from "vitest";
-import { copyData, locatePath, resolvePath } from "./host-paths.ts";
+import { copyData, locatePath, resolvePath, setWitness } from "./host-paths.ts";
 
 let root = "";
 const at = (name: string) => `${root}/${name}`;
@@ -55,6 +55,17 @@ test.runIf(process.getuid?.() === 0)(
     await expect(copyData(other, place, signal)).rejects.toThrow("has become a link");
   },
 );
+
+test.runIf(process.getuid?.() === 0)("a directory has only the latest witness file", async () => {
+  const { signal } = new AbortController();
+  mkdirSync(at("private/.own"));
+  const place = await locatePath(at("private"));
+  for (const token of ["a", "b"]) await setWitness(place, token, signal);
+  expect(readdirSync(at("private"))).toEqual([".own", ".swarmkit-witness-b"]);
+  await expect(setWitness(place, "a/b", signal)).rejects.toThrow("token");
+  await setWitness(place, "", signal);
+  expect(readdirSync(at("private"))).toEqual([".own"]);
+});
 
 test.each([
   ["/srv/data", true, true],

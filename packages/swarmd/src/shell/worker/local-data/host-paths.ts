@@ -4,6 +4,7 @@ import { mkdir, readdir, readlink, realpath, stat } from "node:fs/promises";
 import { basename, dirname, isAbsolute, join } from "node:path";
 import { fileEntry, isDataPath, isWithin } from "@swarmkit/spec/directories";
 import type { VolumeInspection } from "@swarmkit/spec/local-data";
+import { witnessPrefix } from "../../../core/local-data/volume-request.ts";
 import { runConfined, withoutLinks } from "./confined.ts";
 import { hasFiles } from "./marker-file.ts";
 import { VolumeError } from "./volume-error.ts";
@@ -20,7 +21,12 @@ export async function inspectPath(path: string): Promise<VolumeInspection> {
   });
   if (info === undefined) return { pathType: "missing", hasFiles: false, isModified: false };
   if (!info.isDirectory()) return { pathType: "file", hasFiles: true, isModified: false };
-  return { pathType: "directory", hasFiles: await hasFiles(path), isModified: false };
+  return {
+    pathType: "directory",
+    hasFiles: await hasFiles(path),
+    isModified: false,
+    inode: info.ino,
+  };
 }
 
 /** Returns the real path, which need not exist. `mounted` are the paths that containers can write to. */
@@ -60,6 +66,18 @@ function toPlace(real: string, isFile: boolean): DataPlace {
   return isFile
     ? { directory: withoutLinks(dirname(real)), file: basename(real) }
     : { directory: withoutLinks(real) };
+}
+
+/** Removes all witness files, including those of an interrupted job, and creates a new one unless `token` is empty. */
+export async function setWitness(
+  { directory, file }: DataPlace,
+  token: string,
+  signal: AbortSignal,
+): Promise<void> {
+  if (file !== undefined || !/^[\w-]*$/.test(token))
+    throw new VolumeError(400, "a witness file needs a directory and an alphanumeric token");
+  const script = `rm -f ${witnessPrefix}* && { [ -z "$1" ] || touch "${witnessPrefix}$1"; }`;
+  await runConfined({ directory, access: "rw", script, words: [token], signal });
 }
 
 /** Makes `to` equal to `from`. Either both name a file, or neither does. */

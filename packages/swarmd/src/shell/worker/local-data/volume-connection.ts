@@ -8,6 +8,7 @@ import type { OpenRepository } from "../../base/tree-repository.ts";
 import type { DirectLinks } from "../../grpc/direct-links.ts";
 import { drained } from "../../grpc/drained.ts";
 import type { ExchangeTarget, TargetConnection } from "../agent/exchange-target.ts";
+import { setWitness } from "./host-paths.ts";
 import type { LocalVolumes } from "./local-volumes.ts";
 import { freeze, handover, inspect, track } from "./marker-requests.ts";
 import { checkInert, renewScratch } from "./scratch-requests.ts";
@@ -50,6 +51,10 @@ const handlers: Readonly<
   restore: restoreVolume,
   scratch: renewScratch,
   inert: checkInert,
+  witness: async ({ volumes, name, query, signal }) => {
+    await setWitness(await volumes.locateData(name, signal), query.get("token") ?? "", signal);
+    return jsonReply({});
+  },
   unused: ({ volumes, name, signal }) =>
     volumes.checkUnused(name, "any", signal).then(() => jsonReply({})),
 };

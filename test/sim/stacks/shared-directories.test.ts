@@ -1,0 +1,196 @@
+// A directory that replicas share is saved and restored once, and separate directories are never taken for one.
+import { expect, test } from "vitest";
+import {
+  currentKey,
+  firstLineage,
+  lineageRecords,
+  restoreRecords,
+} from "../../../packages/spec/src/backups/index.ts";
+import { readRequestName } from "../../../packages/spec/src/local-data/directories.ts";
+import { leaderFeatures } from "../../../packages/spec/src/policies/index.ts";
+import {
+  enableBackups,
+  findStatus,
+  requestBackup,
+} from "../../../packages/swarmd/src/core/backups/backup-status.ts";
+import { restoreBackup } from "../../../packages/swarmd/src/core/backups/restore-requests.ts";
+import { succeedNodes } from "../../../packages/swarmd/src/core/backups/successors.ts";
+import { planVerification } from "../../../packages/swarmd/src/core/backups/verify-loader.ts";
+import { succeed } from "../../../packages/swarmd/src/core/lib/outcome.ts";
+import { witnessPrefix } from "../../../packages/swarmd/src/core/local-data/volume-request.ts";
+import { findRecord, putRecord } from "../../../packages/swarmd/src/core/records/records.ts";
+import { Random } from "../engine/random.ts";
+import { type NodeRequest, RepositoryHost } from "../volumes/repository-host.ts";
+import { Hosts, web } from "./directory-hosts.ts";
+
+const path = "/mnt/data";
+
+/** All directories have the same inode, as on cloned hosts. */
+class ShareHosts extends Hosts {
+  readonly repository = new RepositoryHost(this, new Random(1, "repository"));
+  /** One letter for each node, which names the disk that it has at the path. */
+  disks = "";
+  isFull = false;
+  readonly files: Record<string, string> = { a: "A", b: "B", c: "C" };
+  readonly witnesses: Record<string, string> = {};
+  readonly exported: string[] = [];
+  /** `DISK=FILES` for each replacement. */
+  readonly filled: string[] = [];
+
+  override addNode(node) {
+    const features = { "swarmkit.ts.features": leaderFeatures.join() };
+    return super.addNode({ ...node, engineLabels: { ...node.engineLabels, ...features } });
+  }
+
+  isReachable = (id: string) => !this.agent(id).isCutOff;
+  guard = (step: () => void) => step();
+  begun = () => undefined;
+  saved = () => undefined;
+
+  serve({ body, nodeId, operation, query, volume }: NodeRequest): string | object {
+    const disk = this.disks[Number(nodeId.at(-1)) - 1];
+    const name = readRequestName(volume);
+    if (operation === "inspect" && name === path)
+      return { pathType: "directory", inode: 2, hasFiles: disk in this.files };
+    if (operation === "inspect" && name !== undefined)
+      return {
+        pathType: name === `${path}/${witnessPrefix}${this.witnesses[disk]}` ? "file" : "missing",
+      };
+    if (operation === "export") {
+      this.exported.push(disk);
+      return `${this.files[disk]}${query.get("trailer")}`;
+    }
+    if (operation === "witness" && this.isFull) throw new Error("no space left on device");
+    if (operation === "witness") this.witnesses[disk] = query.get("token") ?? "";
+    if (operation === "activate") this.filled.push(`${disk}=${query.get("staging")}`);
+    return { staging: body, hasFiles: true };
+  }
+
+  get service() {
+    return this.view.find("service", { by: "name", name: "shop_web" })[0];
+  }
+
+  async work(): Promise<void> {
+    for (let left = 60; left > 0; left -= 1) {
+      this.advance(1000);
+      this.repository.step();
+      this.swarm.settle();
+      await new Promise(setImmediate);
+    }
+  }
+
+  /** Returns the error, or else the replacements. */
+  async restore(options = {}): Promise<string> {
+    const blank = {
+      backupId: "",
+      nodeId: "",
+      command: "",
+      copyName: "",
+      volumes: [],
+      force: false,
+    };
+    const request = { ...blank, serviceId: this.service.id, ...options };
+    this.swarm.write((tx) => restoreBackup(request, tx, this.swarm.controlContext()));
+    await this.work();
+    const { error } = findRecord(this.view, restoreRecords, request.copyName || "shop_web");
+    return error || this.filled.toSorted().join(" ");
+  }
+}
+
+async function backUp(
+  disks: string,
+  { isSticky = false, isFull = false } = {},
+): Promise<ShareHosts> {
+  const hosts = Object.assign(new ShareHosts(), { disks, isFull });
+  hosts.onCommit = (commit) => hosts.repository.handle(commit);
+  const labels = {
+    "swarmkit.ts.backup": "@daily",
+    "swarmkit.ts.backup-method": "live",
+    "swarmkit.ts.sticky-volumes": String(isSticky),
+  };
+  await hosts.ctl("stack deploy", web(path, `deploy: ${JSON.stringify({ replicas: 3, labels })}`));
+  expect(hosts.runningOn).toEqual(["node-1", "node-2", "node-3"]);
+  hosts.swarm.write((tx) => enableBackups(tx, { RESTIC_REPOSITORY: "/r" }, hosts.swarm.now));
+  await hosts.work();
+  expect(findStatus(hosts.view, "shop_web").error).toBe("");
+  return hosts;
+}
+
+test.each([
+  ["aaa", "aaa", "a=A"],
+  ["abc", "abc", "a=A b=B c=C"],
+  ["aba", "aba", "a=A b=B"],
+  ["abb", "abb", "a=A b=B"],
+  ["aaa", "xyz", "x=A y=A z=A"],
+])("a backup of the disks %s, restored onto %s, writes %s", async (before, after, expected) => {
+  const hosts = await backUp(before);
+  const distinct = [...new Set(before)];
+  expect(hosts.exported.toSorted()).toEqual(distinct);
+  const backup = hosts.repository.catalog.complete.find((it) => it.service === "shop_web");
+  expect(planVerification(hosts.view, hosts.service, backup).value).toHaveLength(distinct.length);
+  hosts.disks = after;
+  expect(await hosts.restore()).toBe(expected);
+  expect(hosts.runningOn).toEqual(["node-1", "node-2", "node-3"]);
+  expect(Object.values(hosts.witnesses).join("")).toBe("");
+});
+
+test("without evidence, each replica is saved", async () => {
+  const hosts = await backUp("aaa", { isFull: true });
+  expect(hosts.exported).toHaveLength(3);
+  expect(await hosts.restore()).toBe("a=A a=A a=A");
+});
+
+test.each([false, true])(
+  "a share is restored onto the last host (sticky: %s)",
+  async (isSticky) => {
+    const hosts = await backUp("aaa", { isSticky });
+    for (const id of ["node-1", "node-3"]) hosts.setPower(id, false);
+    expect(await hosts.restore()).toBe("a=A");
+    expect(hosts.runningOn).toEqual(["node-2", "node-2", "node-2"]);
+  },
+);
+
+test.each([
+  ["aaa", /^x=A$/],
+  ["abc", /gets the volume of another replica/],
+])("one successor of the hosts with the disks %s gives %s", async (disks, expected) => {
+  const hosts = await backUp(disks);
+  const formers = hosts.runningOn.map((id) => ({ id, hostname: id, labels: {} }));
+  for (const { id } of formers) hosts.agent(id).isCutOff = true;
+  for (const { id } of formers) await hosts.ctl(`node rm --force ${id}`);
+  hosts.join("node-4", 4);
+  hosts.advance(10_000);
+  hosts.disks += "x";
+  hosts.swarm.batch((store) => void succeedNodes(store, JSON.stringify(formers)));
+  expect(await hosts.restore()).toMatch(expected);
+});
+
+test.each(["xaa", "axa", "aax"])("the empty mount point in %s is not saved", async (disks) => {
+  const hosts = await backUp("aaa");
+  hosts.disks = disks;
+  hosts.swarm.write((tx) => succeed(requestBackup(tx, "shop_web")));
+  await hosts.work();
+  expect(findStatus(hosts.view, "shop_web").error).toContain("has become empty");
+});
+
+test.each([
+  ["xxa", false, /may be production's/, []],
+  ["xxx", false, /^x=A$/, ["x=A"]],
+  ["aaa", true, /^a=A$/, ["a=A"]],
+])("a drill on the disks %s (forced: %s) gives %s", async (disks, force, expected, filled) => {
+  const hosts = await backUp("aaa");
+  const lineage = { ...firstLineage, isDrill: true };
+  hosts.swarm.write((tx) => succeed(putRecord(tx, lineageRecords, currentKey, lineage)));
+  hosts.disks = disks;
+  expect(await hosts.restore({ force })).toMatch(expected);
+  expect(hosts.filled).toEqual(filled);
+});
+
+test("all replicas of a copy run on the node that has its one volume", async () => {
+  const hosts = await backUp("aaa");
+  const { backupId } = findStatus(hosts.view, "shop_web");
+  hosts.disks = "123";
+  const filled = await hosts.restore({ copyName: "old", backupId });
+  const tasks = hosts.tasks.filter((it) => it.serviceAnnotations.name === "old");
+  expect(tasks.map(({ nodeId }) => `${nodeId.at(-1)}=A`)).toEqual([filled, filled, filled]);
+});
