@@ -305,8 +305,9 @@ export class AccidentWorld implements Surroundings {
       (it) => this.#restic.has(it.snapshotId) && !this.#restic.isReadable(it.data),
     );
     for (const backup of lost) await this.#changeBackup(this.#admin, "unpin", backup);
-    const forced = exitCode !== 0 && (await this.#run(this.#admin, "backup repair --force"));
-    if (forced && forced.stderr.includes("a restore needs backup")) {
+    const forced =
+      exitCode === 0 ? undefined : await this.#run(this.#admin, "backup repair --force");
+    if (forced?.stderr.includes("a restore needs backup")) {
       for (const name of stacks) await this.#run(this.#admin, `backup restore ${name}_db --cancel`);
       await this.#run(this.#admin, "backup repair --force");
     }

@@ -1,5 +1,5 @@
 import { type FilterKeys, filterObjects, prefixKey } from "../../cli/filters/filter-key.ts";
-import { type ListFlags, listFlags, writeList } from "../../cli/print/output-flags.ts";
+import { type ListFlags, listFlags, showsTable, writeList } from "../../cli/print/output-flags.ts";
 import { type ListedBackup, toBackupTable, toListedBackup } from "../../format/backup-tables.ts";
 import { findDeployerStacks, outsideStacks } from "../../operations/caller-rights.ts";
 import { type AnyCommand, defineCommand } from "../../operations/command/define-command.ts";
@@ -29,7 +29,7 @@ export const backupLs: AnyCommand = defineCommand<ListFlags & { readonly all: bo
       service && backups.length === 0 ? await findDeployerStacks(context.client) : undefined;
     if (granted?.every((stack) => !service.startsWith(`${stack}_`)))
       throw outsideStacks(`cannot list the backups of ${service}`, granted);
-    if (service && backups.length === 0)
+    if (service && backups.length === 0 && showsTable(flags))
       context.tell("No service of that name has backups. 'swarmctl backup ls' lists them all.\n");
     const objects = filterObjects(keys, flags.filter, backups.map(toListedBackup));
     const makeTable = () => toBackupTable(objects, context.nowMs);
