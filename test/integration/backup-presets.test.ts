@@ -23,8 +23,10 @@ const servers = {
     health: "pg_isready -h 127.0.0.1",
     admin: 'psql -U shop -c "$1" "$0"',
     reader: 'PGPASSWORD=own psql -h 127.0.0.1 -U reader -At -c "$1" "$0"',
+    configured: 'PGPASSWORD=$(cat /run/secrets/password) psql -h 127.0.0.1 -U shop -Atc "$0"',
     account: "CREATE USER reader PASSWORD 'own' IN ROLE readers",
     special: [
+      "ALTER USER shop PASSWORD 'former'",
       "COPY (SELECT WHERE false) TO PROGRAM 'mkdir /tmp/space'",
       "CREATE TABLESPACE space LOCATION '/tmp/space'",
       "ALTER TABLE notes SET TABLESPACE space",
@@ -36,13 +38,20 @@ const servers = {
   mariadb: {
     build: buildMariadbImage,
     path: "/var/lib/mysql",
-    environment: { MARIADB_DATABASE: "shop", MARIADB_ROOT_PASSWORD_FILE: "/run/secrets/password" },
+    environment: {
+      MARIADB_DATABASE: "shop",
+      MARIADB_USER: "shop",
+      MARIADB_PASSWORD: "current",
+      MARIADB_ROOT_PASSWORD_FILE: "/run/secrets/password",
+    },
     health: "mariadb --defaults-file=/var/lib/mysql/.my-healthcheck.cnf -h 127.0.0.1 -e 'DO 0'",
     admin: 'MYSQL_PWD=$(cat /run/secrets/password) mariadb -e "$1" "$0"',
     reader: 'mariadb -u reader -pown -N -e "$1" "$0"',
+    configured: 'mariadb -u shop -pcurrent -N -e "$0"',
     account:
       "CREATE USER reader IDENTIFIED BY 'own'; GRANT readers TO reader; SET DEFAULT ROLE readers FOR reader",
     special: [
+      "ALTER USER shop IDENTIFIED BY 'former'",
       "CREATE TABLE sizes (rounded FLOAT, scaled FLOAT(12, 2), exact DOUBLE)",
       "CREATE VIEW shown AS SELECT * FROM sizes",
     ],
@@ -109,7 +118,11 @@ test.runIf(isPossible)(
       stderr: expect.stringContaining("not in the backup: archive;"),
     });
 
-    for (const [name, { reader }] of Object.entries(servers)) {
+    for (const [name, { configured, reader }] of Object.entries(servers)) {
+      // The dump has another password for this account.
+      expect(await hosts.exec(`app_${name}`, "sh", "-c", configured, "SELECT 6 * 7")).toContain(
+        "42",
+      );
       for (const database of ["shop", "wiki"]) {
         const run = (sql) => hosts.exec(`app_${name}`, "sh", "-c", reader, database, sql);
         expect(await run("SELECT concat(note, place()) FROM notes")).toContain(

@@ -11,6 +11,7 @@ if [ ! -d /var/lib/mysql/mysql ]; then
   until mariadb -e 'DO 0'; do sleep 1; done
   random=$(cat /proc/sys/kernel/random/uuid)
   printf '[client]\\nuser=healthcheck\\npassword=%s\\n' "$random" > /var/lib/mysql/.my-healthcheck.cnf
+  [ -z "\${MARIADB_USER-}" ] || mariadb -e "CREATE USER $MARIADB_USER IDENTIFIED BY '$MARIADB_PASSWORD'"
   mariadb -e "CREATE DATABASE $MARIADB_DATABASE; CREATE USER healthcheck@localhost IDENTIFIED BY '$random';
     SET PASSWORD = PASSWORD('$(cat "$MARIADB_ROOT_PASSWORD_FILE")'); SHUTDOWN"
   wait

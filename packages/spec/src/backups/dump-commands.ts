@@ -48,7 +48,7 @@ export function presetOfDump(path: string): BackupPreset | undefined {
 export function describeDumpRestore(path: string): string {
   return presetOfDump(path) === undefined
     ? "the dump replaces the whole volume: whatever it lacks, such as other databases and roles, is removed from the service"
-    : "the dump replaces the whole server: accounts get the passwords that they had then, and configuration files in the data directory are reset";
+    : "the dump replaces the whole server: accounts get the passwords in the service's variables, or else those that they had then, and configuration files in the data directory are reset";
 }
 
 export function splitCommand(command: string): readonly string[] {

@@ -82,13 +82,12 @@ SELECT format(step, rolname)
 CREATE DATABASE template1 TEMPLATE template0 IS_TEMPLATE true;
 CREATE DATABASE postgres TEMPLATE template0 ALLOW_CONNECTIONS false;" | sql
 self=$(sql -c 'SELECT quote_ident(current_user)')
-(PGPASSWORD= sql -c '' 2> /dev/null) && needs_password=false || needs_password=true
 {
   while IFS= read -r line; do
     case $line in
       '-- Omitted: '*) warn "databases that are not in the backup" "${"$"}{line#*: }" "they did not allow connections" ;;
       "DROP ROLE IF EXISTS $self;" | "CREATE ROLE $self;") ;;
-      "ALTER ROLE $self WITH "*) $needs_password || printf '%s\n' "$line"; break ;;
+      "ALTER ROLE $self WITH "*) [ -n "$PGPASSWORD" ] || printf '%s\n' "$line"; break ;;
       '\connect '*) printf '%s\n' "$line"; break ;;
       *) printf '%s\n' "$line" ;;
     esac
@@ -169,7 +168,15 @@ drops=$(sql -e "SELECT CONCAT('DROP DATABASE \"', REPLACE(schema_name, '\"', '\"
 sql -e "SET GLOBAL max_allowed_packet = 1073741824, GLOBAL automatic_sp_privileges = 0,
   GLOBAL log_bin_trust_function_creators = 1, SESSION foreign_key_checks = 0, SESSION sql_mode = ANSI_QUOTES; $drops"
 case $("$client" --help) in *print-query-on-error*) set -- --skip-print-query-on-error ;; esac
+user=$(setting MARIADB_USER MYSQL_USER)
+logins=$(sql -e "SELECT CONCAT('ALTER USER IF EXISTS ', QUOTE(User), '@', QUOTE(Host),
+  ' IDENTIFIED WITH ', plugin, ' AS ', QUOTE(CONVERT(authentication_string USING utf8mb4)), ';') FROM mysql.user
+  WHERE authentication_string <> '' AND (User = '$user' OR User = 'root' AND Host <> 'localhost')")
 sql "$@" --binary-mode --comments --init-command='SET sql_log_bin = 0, autocommit = 1'
+printf '%s\n' "SET sql_log_bin = 0, sql_mode = ''; $logins" | sql --binary-mode > /dev/null 2>&1 ||
+  fail "cannot give the accounts their configured passwords; load the dump with --command"
+[ -z "$user" ] || [ -n "$(sql -e "SELECT 1 FROM mysql.user WHERE User = '$user'")" ] ||
+  warn "the configured user is not in the backup" "$user" "create it, and grant it access"
 sql -e 'FLUSH TABLES'`;
 
 export const presetScripts: Readonly<
