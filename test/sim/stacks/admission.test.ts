@@ -27,6 +27,7 @@ import { aNode, aService, aTask } from "../../../packages/swarmd/src/testing/bui
 import { sendToDockerApi } from "./docker-requests.ts";
 import { Swarm } from "./user-swarm.ts";
 
+const changePassword = "service update -d db --env-add POSTGRES_PASSWORD=new";
 const inShop = "--label com.docker.stack.namespace=shop";
 const putHome = (tx) =>
   putRecord(tx, homeRecords, "shop", {
@@ -277,6 +278,10 @@ const cases = {
   "unusable-backup": { steps: [create(`${sticky} ${backup}`)] },
   "dropped-backup": {
     steps: [create(sticky), `service update -d db ${backup}`, "service rollback -d db"],
+    ui: rollback,
+  },
+  "reverted-password": {
+    steps: [create("--env POSTGRES_PASSWORD=old"), changePassword, "service rollback -d db"],
     ui: rollback,
   },
   "stale-proxy": {

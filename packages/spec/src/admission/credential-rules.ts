@@ -1,5 +1,6 @@
 // Nodes pull with the stored credentials for as long as a service exists. Findings never quote any part of them.
 
+import { listChangedPasswords } from "../backups/passwords.ts";
 import { listMembers } from "../pods/members.ts";
 import { claimKey, claimRecords } from "../records/ownership.ts";
 import { decodeFields, findRegistry, readRegistryCredentials } from "../registry-credentials.ts";
@@ -66,4 +67,17 @@ function describeToken(registryAuth: string, nowMs: number | undefined): string 
   if (typeof exp !== "number") return undefined;
   const leftMs = exp * 1000 - (nowMs ?? Number(iat ?? nbf) * 1000);
   return leftMs <= nearExpiryMs ? "a token that has expired or expires within 7 days" : undefined;
+}
+
+export function findRevertedPasswords({
+  action,
+  after,
+  before,
+  name,
+}: ProposedService): Objections {
+  if (before === undefined || (action !== "rollback" && action !== "restore")) return undefined;
+  return listChangedPasswords(before.spec, after).map((variable) => ({
+    reason: `${name} returns to an earlier ${variable}, but a rollback does not change the password in the database`,
+    remedy: "if you have changed it there, deploy the earlier version with the current password",
+  }));
 }

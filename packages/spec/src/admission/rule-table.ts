@@ -7,7 +7,11 @@ import {
   findUnsavedVolumes,
   findUnusableBackups,
 } from "./backup-rules.ts";
-import { findExpiringCredentials, findLostCredentials } from "./credential-rules.ts";
+import {
+  findExpiringCredentials,
+  findLostCredentials,
+  findRevertedPasswords,
+} from "./credential-rules.ts";
 import { findLeftByDrain, findLeftByRemoval } from "./drain-rules.ts";
 import { findOutdatedByStack, findOutdatedFiles } from "./file-rules.ts";
 import { findFailedHandovers } from "./handovers.ts";
@@ -235,6 +239,10 @@ export const admissionRules: Readonly<Record<string, AdmissionRule>> = {
   "lost-credentials": {
     summary: "A rollback recreates a service without its registry credentials",
     service: findLostCredentials,
+  },
+  "reverted-password": {
+    summary: "A rollback returns to a password that the database may no longer accept",
+    service: findRevertedPasswords,
   },
   "outdated-data": {
     summary: "A service keeps an earlier version of a secret or config from outside its stack",

@@ -26,6 +26,7 @@ export {
   toDumpPath,
 } from "./dump-commands.ts";
 export { formatVolumeHold, readRestoreHold, recoveryHold } from "./holds.ts";
+export { listChangedPasswords } from "./passwords.ts";
 export { findPresetWarning } from "./preset-scripts.ts";
 export {
   type BackupProblem,

@@ -6,7 +6,13 @@ import type {
 } from "@swarmkit/proto/types";
 import { isJob, isWanted } from "@swarmkit/spec";
 import { formatFinding, readFindings, withIntent } from "@swarmkit/spec/admission";
-import { isRestoreActive, newRestore, restoreRecords } from "@swarmkit/spec/backups";
+import {
+  isRestoreActive,
+  listChangedPasswords,
+  newRestore,
+  presetOfDump,
+  restoreRecords,
+} from "@swarmkit/spec/backups";
 import { nameSome } from "@swarmkit/spec/parse";
 import { describeBackupTime } from "@swarmkit/spec/problems";
 import { isCronJob } from "@swarmkit/spec/releases";
@@ -253,6 +259,14 @@ function supersedes({ data: other }: Member, { data }: Member): boolean {
   );
 }
 
+/** A preset keeps the configured passwords. Secrets are compared by their data instead, because a restore changes their IDs. */
+function describeChangedPasswords({ data, service }: Member, live: Service): string | undefined {
+  if (data === undefined || data.files.some(({ path }) => presetOfDump(path))) return undefined;
+  const names = listChangedPasswords(service.spec, live.spec).filter((it) => !it.endsWith("_FILE"));
+  if (names.length === 0) return undefined;
+  return `${nameSome(names)} of ${serviceName(live)} has changed since the backup, so you may have to set the current password in the restored database; to avoid that, choose a later backup`;
+}
+
 function describeMismatch(
   view: ReadView,
   saved: Member,
@@ -266,7 +280,7 @@ function describeMismatch(
   const lacking = read(saved.state, saved.service)
     .filter(({ data }) => !read(view, live).some((it) => isEqual(it.data, data)))
     .map(({ annotations }) => annotations.name);
-  if (lacking.length === 0) return undefined;
+  if (lacking.length === 0) return describeChangedPasswords(saved, live);
   const again = backupId === "" ? "repeat this command" : `restore with --id ${backupId}`;
   const advice = findCheck(view).damage
     ? "the backup may be lost, so run 'swarmctl backup repair' before you remove anything"
