@@ -54,13 +54,17 @@ export const backupEnable: AnyCommand = defineCommand<Flags>({
     if (flags.sshKey && !location.startsWith("sftp:"))
       throw usageError(what, "--ssh-key applies only to sftp: locations", "remove the flag");
     await saveKit(context, flags, () => client.call("EnableBackups", { variables }));
+    const swarm = await findRecord(client, statusRecords, swarmKey);
+    if (swarm?.record.savedAt)
+      context.tell(
+        "Note: earlier kits can decrypt new backups too, unless both the location and $RESTIC_PASSWORD are new\n",
+      );
     if (/^(local:)?\//.test(location))
       context.tell(
         "Warning: every manager must mount this directory from other storage, or the backups are lost with the leader's disk\n",
       );
     if ("AWS_SESSION_TOKEN" in variables)
       context.tell("Warning: backups and the kit stop working when AWS_SESSION_TOKEN expires\n");
-    const swarm = await findRecord(client, statusRecords, swarmKey);
     await awaitBackup(context, swarmKey, swarm?.record.requested ?? 0);
     context.tell(
       `Next step: set the labels ${backupPolicy.label} and ${backupMethodPolicy.label} in your Compose file, and deploy it.\n` +

@@ -12,11 +12,13 @@ import { withOwnRemedy } from "./own-remedy.ts";
 const listings = "'swarmctl user ls --keys', 'login-rule ls' and 'cluster token ls'";
 
 const adviceForAdmins = `Note: an administrator can have copied the swarm's secrets. Rotate them:
+  swarmctl backup disable                 (the old kit could read the new keys)
   swarmctl cluster join-token --rotate manager
   swarmctl cluster join-token --rotate worker
   swarmctl cluster unlock-key --rotate    (with autolock)
   swarmctl cluster ca --rotate            (a snapshot contains the CA's key)
   the services' secrets, and the credentials of registries and backups
+  swarmctl backup enable NEW_LOCATION     (with a new $RESTIC_PASSWORD)
 Also review 'swarmctl audit', 'node ls' and 'notify ls'.
 `;
 
