@@ -4,6 +4,7 @@ import { currentKey, lineageRecords } from "@swarmkit/spec/backups";
 import { hostFaultKinds } from "@swarmkit/spec/fitness";
 import { floatingIpPolicy } from "@swarmkit/spec/floating-ip";
 import { gatewayLabels, gatewayName } from "@swarmkit/spec/gateway";
+import { unhealthyMessage } from "@swarmkit/spec/health";
 import { reportedLabels } from "@swarmkit/spec/labels";
 import { withPolicy } from "@swarmkit/spec/policies";
 import { judgeFloatingIp } from "@swarmkit/spec/problems";
@@ -113,7 +114,7 @@ test("only another host address of a subnet has a link, unless a cloud routes it
   expect(chooseLink(address, links, link.source)).toEqual(link);
 });
 
-test("a node serves unless its proxy is stopping or a fault affects its traffic", () => {
+test("a node serves unless its proxy is stopping or gone, or a fault affects its traffic", () => {
   const serviceAnnotations = { name: gatewayName, labels: gatewayLabels };
   const proxy = aTask({ serviceAnnotations, status: { state: "RUNNING" } });
   const facts = { faults: [], hasGateway: true, isDrained: false, isRouting: true, tasks: [proxy] };
@@ -121,9 +122,13 @@ test("a node serves unless its proxy is stopping or a fault affects its traffic"
     (kind) => judgeServing({ ...facts, faults: [{ kind, detail: "" }] }).grade === 0,
   );
   expect(harmless).toEqual(["disk-hung", "disk-unwritable", "starts-failing", "unstable"]);
-  expect(judgeServing({ ...facts, tasks: [{ ...proxy, desiredState: "SHUTDOWN" }] }).reason).toBe(
-    "the gateway's proxy is not running",
-  );
+  const stopping = { ...proxy, desiredState: "SHUTDOWN" } as const;
+  // A task has this status from the exit of its process until the engine reports it.
+  const gone = { ...proxy, status: { ...proxy.status, message: unhealthyMessage } };
+  for (const task of [stopping, gone]) {
+    const { reason } = judgeServing({ ...facts, tasks: [task] });
+    expect(reason).toBe("the gateway's proxy is not running");
+  }
 });
 
 test.each([

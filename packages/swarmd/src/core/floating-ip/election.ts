@@ -3,6 +3,7 @@ import type { FloatingIpPlan, Task } from "@swarmkit/proto/types";
 import { parseIpv4, parseSubnet } from "@swarmkit/spec";
 import { type HostFault, isEngineFault } from "@swarmkit/spec/fitness";
 import { isGatewayTask } from "@swarmkit/spec/gateway";
+import { isAvailable } from "@swarmkit/spec/health";
 import type { Millis } from "../lib/time.ts";
 
 export const peersMax = 8;
@@ -43,7 +44,7 @@ export function judgeServing({
   tasks,
 }: ServingFacts): Serving {
   const isProxy = (task: Task): boolean =>
-    isGatewayTask(task) && task.status.state === "RUNNING" && task.desiredState === "RUNNING";
+    isGatewayTask(task) && isAvailable(task.status) && task.desiredState === "RUNNING";
   const weights = new Map<string, number>();
   if (!isRouting) weights.set("the routing mesh is not ready", 6);
   if (hasGateway && !tasks.some(isProxy)) weights.set("the gateway's proxy is not running", 5);
