@@ -86,7 +86,7 @@ export interface EngineEventsOptions {
   readonly subject?: EventSubject;
   readonly engine: Pick<Engine, "events" | "connectionLost">;
   /** Called for each sign that the engine may be shutting down. */
-  readonly suspect?: (sign: "container-died" | "stream-ended") => void;
+  readonly suspect?: (sign: "container-died" | "disconnected") => void;
   readonly clock: Clock;
   readonly log: Logger;
 }
@@ -184,7 +184,7 @@ export class EngineEvents {
       }
       this.#isConnected = false;
       engine.connectionLost();
-      this.#options.suspect?.("stream-ended");
+      this.#options.suspect?.("disconnected");
       await pause(clock, backOffDelayMs(reconnectDelays, this.#failures), signal);
       this.#failures += 1;
     }

@@ -6,7 +6,7 @@ import { orAborted } from "../../base/or-aborted.ts";
 import { pause, settlesWithin, waitAtMost } from "../../base/pause.ts";
 import type { Engine } from "./engine.ts";
 import type { DockerInfo } from "./engine-info.ts";
-import { probeEngine } from "./engine-probe.ts";
+import { holdConnection, probeEngine } from "./engine-probe.ts";
 
 const probeIntervalMs: Millis = 5000;
 /** An engine that has just hung reports no exit, so tasks also check their processes between probes. */
@@ -43,6 +43,7 @@ export class EngineMonitor {
   #doubt = Promise.withResolvers<void>();
   #contact: keyof typeof hungMs = "none";
   #isSlow = false;
+  #isHolding = false;
   #confirming: Promise<unknown> | undefined;
 
   constructor(engine: Engine, clock: Clock, signal: AbortSignal) {
@@ -64,6 +65,7 @@ export class EngineMonitor {
       await this.#probe();
       await pause(this.#clock, engineTickMs, this.#signal);
       if (this.fault !== undefined) continue;
+      void this.#watchForShutdown();
       for (let ms = engineTickMs; ms < probeIntervalMs; ms += processCheckMs) {
         if (ms > engineTickMs) this.#wakeTasks();
         await waitAtMost(this.#clock, processCheckMs, this.#doubt.promise, this.#signal);
@@ -72,8 +74,8 @@ export class EngineMonitor {
   }
 
   /** Probes soon. */
-  suspect(sign: "container-died" | "stream-ended"): void {
-    if (sign === "stream-ended") this.#contact = "lost";
+  suspect(sign: "container-died" | "disconnected"): void {
+    if (sign === "disconnected") this.#contact = "lost";
     this.#doubt.resolve();
   }
 
@@ -103,6 +105,13 @@ export class EngineMonitor {
   onTick(check: () => void): () => void {
     this.#tasks.add(check);
     return () => this.#tasks.delete(check);
+  }
+
+  async #watchForShutdown(): Promise<void> {
+    if (this.#isHolding || this.#signal.aborted) return;
+    this.#isHolding = true;
+    if (await holdConnection(this.#engine.socketPath, this.#signal)) this.suspect("disconnected");
+    this.#isHolding = false;
   }
 
   #ask(signal: AbortSignal): Promise<boolean> {

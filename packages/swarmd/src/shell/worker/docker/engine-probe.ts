@@ -28,6 +28,16 @@ export async function probeEngine(
   }
 }
 
+/**
+ * Keeps an idle connection until it is closed, and returns whether the engine had accepted it. With socket activation,
+ * this is the only early sign of a shutdown: new connections still succeed, and the event stream ends last.
+ */
+export function holdConnection(socketPath: string, signal: AbortSignal): Promise<boolean> {
+  const socket = connect({ path: socketPath, signal }).on("error", () => undefined);
+  socket.resume().write("GET /_ping HTTP/1.1\r\nHost: localhost\r\n\r\n");
+  return new Promise((resolve) => socket.on("close", () => resolve(socket.bytesRead > 0)));
+}
+
 /** Returns the error, if any. Node's HTTP client would take several times the CPU time to parse an unused response. */
 function request(
   socketPath: string,
