@@ -31,6 +31,8 @@ import type { ReadView, WriteTransaction } from "../store/types.ts";
 const kitSecret = "backup/kit";
 /** Stored before a repository is initialized with it, and never removed, so that no failure can lose it. */
 const passwordSecret = "backup/password";
+/** The other passwords that kits have had, in the order of their first use. */
+const laterPasswordsSecret = "backup/later-passwords";
 
 export function findKit(view: ReadView): Outcome<KitVariables> {
   const text = readInternalSecret(view, kitSecret);
@@ -59,9 +61,26 @@ export function ensureDefaults(
   if (readInternalSecret(tx, passwordSecret) === undefined)
     putInternalSecret(tx, passwordSecret, fresh);
   return {
-    RESTIC_PASSWORD: current["RESTIC_PASSWORD"] ?? readInternalSecret(tx, passwordSecret) ?? fresh,
+    RESTIC_PASSWORD: current["RESTIC_PASSWORD"] ?? listPasswords(tx).at(-1) ?? fresh,
     ...(isAppendOnly(current) && { SWARM_APPEND_ONLY: "true" }),
   };
+}
+
+/** Returns the generated password, and then the later ones. One that is used again keeps its place, because it may have leaked. */
+export function listPasswords(view: ReadView): readonly string[] {
+  const kit = findKit(view);
+  const later: readonly string[] = JSON.parse(
+    readInternalSecret(view, laterPasswordsSecret) ?? "[]",
+  );
+  const current = kit.ok ? kit.value["RESTIC_PASSWORD"] : undefined;
+  const all = [readInternalSecret(view, passwordSecret), ...later, current];
+  return [...new Set(all.flatMap((it) => it || []))];
+}
+
+/** Runs before the kit is replaced or removed, which also covers a kit that an earlier release has stored. */
+function rememberPassword(tx: WriteTransaction): void {
+  const [, ...later] = listPasswords(tx);
+  if (later.length > 0) putInternalSecret(tx, laterPasswordsSecret, JSON.stringify(later));
 }
 
 export function putKit(
@@ -71,6 +90,7 @@ export function putKit(
   id: string = findRepository(tx).id,
 ): void {
   const location = redactLocation(kit["RESTIC_REPOSITORY"] ?? "");
+  rememberPassword(tx);
   putInternalSecret(tx, kitSecret, JSON.stringify(kit));
   putRecord(tx, repositoryRecords, currentKey, {
     ...newRepository,
@@ -84,6 +104,7 @@ export function putKit(
 export function disableBackups(_request: object, tx: WriteTransaction): Outcome<object> {
   const refusal = checkNoRestore(tx);
   if (refusal !== undefined) return refusal;
+  rememberPassword(tx);
   removeInternalSecret(tx, kitSecret);
   removeRecord(tx, repositoryRecords, currentKey);
   return succeed({});

@@ -13,6 +13,7 @@ import {
   ensureDefaults,
   findKit,
   findRepository,
+  listPasswords,
 } from "../../../core/backups/repository.ts";
 import type {
   Interruption,
@@ -69,7 +70,16 @@ export class RepositoryApi {
       const kit = { ...defaults, ...variables, SWARM_ID: findCluster(tx)?.id ?? "" };
       return checkFirstUse(tx, "backups") ?? checkNoDrill(tx) ?? checkNoRestore(tx) ?? succeed(kit);
     }, author);
-    const { kit, id } = await this.#serve(unwrap(given), signal, (restic) => restic.prepare());
+    const wanted: KitVariables = unwrap(given);
+    const prepare = (kit: KitVariables) => this.#serve(kit, signal, (restic) => restic.prepare());
+    const { kit, id } = await prepare(wanted).catch((error: unknown) => {
+      // The generated password still opens the repositories that have it, since the user may have no copy of it.
+      const [generated = ""] = listPasswords(store.view());
+      const isUntried =
+        !("RESTIC_PASSWORD" in variables) && generated !== wanted["RESTIC_PASSWORD"];
+      if (!isUntried || !messageOf(error).includes("no key found")) throw error;
+      return prepare({ ...wanted, RESTIC_PASSWORD: generated });
+    });
     unwrap(await store.write((tx) => enableBackups(tx, kit, wallNow(), id), author));
     return { variables: kit };
   }
