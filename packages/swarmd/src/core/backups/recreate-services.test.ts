@@ -18,16 +18,15 @@ test.each([
   ["/db.1.dump", "hunter2", true],
   ["/db.1.data.tar", "hunter1", false],
   ["/db.1.postgres.sql", "hunter2", false],
-])("restoring %s, saved with hunter1, under %s needs --force: %s", (path, password, isRefused) => {
+])("restoring %s, saved with hunter1, under %s warns: %s", (path, password, warns) => {
   const api = new ControlCaller();
   const data = getCodec("BackupEntry").create({ id: "first", files: [{ path }] });
   const member = { service: withPassword("hunter1"), state: api.store.view(), data };
   const request = getCodec("RecreateServicesRequest").create({ name: "db", backupId: "first" });
   api.change((tx) => {
     tx.create("service", withPassword(password));
-    expect(new Recreation(request, tx).run([member]).ok).toBe(!isRefused);
-    const { warnings } = new Recreation({ ...request, force: true }, tx).run([member]).value;
-    expect(warnings).toEqual(isRefused ? [expect.stringContaining("POSTGRES_PASSWORD of db")] : []);
+    const { warnings } = new Recreation(request, tx).run([member]).value;
+    expect(warnings).toEqual(warns ? [expect.stringContaining("POSTGRES_PASSWORD of db")] : []);
     expect(warnings.join()).not.toContain("hunter");
   });
 });

@@ -153,7 +153,8 @@ export class Recreation {
     const isChosen = backupId !== "" || untilMs !== 0;
     const mismatch = describeMismatch(this.#tx, member, live, backupId);
     if (mismatch && isChosen && !force) return obstacle(`${mismatch}, or add --force`);
-    if (mismatch) this.#warnings.push(mismatch);
+    const warning = mismatch ?? describeChangedPasswords(member, live);
+    if (warning) this.#warnings.push(warning);
     // RestoreBackup restores a single service that exists.
     if (isAlone) return undefined;
     const isSame = old.serviceId === live.id && (!isChosen || old.backupId === (data?.id ?? ""));
@@ -280,7 +281,7 @@ function describeMismatch(
   const lacking = read(saved.state, saved.service)
     .filter(({ data }) => !read(view, live).some((it) => isEqual(it.data, data)))
     .map(({ annotations }) => annotations.name);
-  if (lacking.length === 0) return describeChangedPasswords(saved, live);
+  if (lacking.length === 0) return undefined;
   const again = backupId === "" ? "repeat this command" : `restore with --id ${backupId}`;
   const advice = findCheck(view).damage
     ? "the backup may be lost, so run 'swarmctl backup repair' before you remove anything"
