@@ -1,9 +1,17 @@
-import { mkdirSync, mkdtempSync, readdirSync, realpathSync, rmSync, symlinkSync } from "node:fs";
+import {
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  realpathSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { isDataPath, toRequestName } from "@swarmkit/spec/directories";
 import { findMountedVolume, listWrittenData } from "@swarmkit/spec/local-data-operations";
 import { beforeEach, expect, test } from "vitest";
-import { copyData, locatePath, resolvePath, setWitness } from "./host-paths.ts";
+import { copyData, inspectPath, locatePath, resolvePath, setWitness } from "./host-paths.ts";
 
 let root = "";
 const at = (name: string) => `${root}/${name}`;
@@ -65,6 +73,13 @@ test.runIf(process.getuid?.() === 0)("a directory has only the latest witness fi
   await expect(setWitness(place, "a/b", signal)).rejects.toThrow("token");
   await setWitness(place, "", signal);
   expect(readdirSync(at("private"))).toEqual([".own"]);
+});
+
+test("a witness file is not data", async () => {
+  writeFileSync(at("private/.swarmkit-witness-a"), "");
+  expect(await inspectPath(at("private"))).toMatchObject({ hasFiles: false });
+  writeFileSync(at("private/.own"), "");
+  expect(await inspectPath(at("private"))).toMatchObject({ hasFiles: true });
 });
 
 test.each([

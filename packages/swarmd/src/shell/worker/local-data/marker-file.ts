@@ -5,6 +5,7 @@ import { open, opendir, stat } from "node:fs/promises";
 import { hostname } from "node:os";
 import { dirname, join } from "node:path";
 import { blankMarker, type CopyMarker, copyStates, toMarker } from "@swarmkit/spec/records";
+import { witnessPrefix } from "../../../core/local-data/volume-request.ts";
 import { atomicWrite, readFileIfAny } from "../../base/atomic-file.ts";
 import { SwarmdError } from "../../base/errors.ts";
 
@@ -48,10 +49,9 @@ export async function hasFiles(directory: string): Promise<boolean> {
     if (error.code !== "ENOENT") throw error;
   });
   if (entries === undefined) return false;
-  return await entries
-    .read()
-    .then(Boolean)
-    .finally(() => entries.close());
+  // The witness file of an interrupted job must not make an empty mount point pass for data.
+  for await (const { name } of entries) if (!name.startsWith(witnessPrefix)) return true;
+  return false;
 }
 
 function parse(bytes: Uint8Array | undefined): CopyMarker | undefined {
