@@ -70,6 +70,10 @@ class ShareHosts extends Hosts {
     return this.view.find("service", { by: "name", name: "shop_web" })[0];
   }
 
+  get notes(): string {
+    return findRecord(this.view, restoreRecords, "shop_web").notes;
+  }
+
   async work(): Promise<void> {
     for (let left = 60; left > 0; left -= 1) {
       this.advance(1000);
@@ -99,7 +103,7 @@ class ShareHosts extends Hosts {
 
 async function backUp(
   disks: string,
-  { isSticky = false, isFull = false } = {},
+  { isSticky = false, isFull = false, placement = {} } = {},
 ): Promise<ShareHosts> {
   const hosts = Object.assign(new ShareHosts(), { disks, isFull });
   hosts.onCommit = (commit) => hosts.repository.handle(commit);
@@ -108,7 +112,10 @@ async function backUp(
     "swarmkit.ts.backup-method": "live",
     "swarmkit.ts.sticky-volumes": String(isSticky),
   };
-  await hosts.ctl("stack deploy", web(path, `deploy: ${JSON.stringify({ replicas: 3, labels })}`));
+  await hosts.ctl(
+    "stack deploy",
+    web(path, `deploy: ${JSON.stringify({ replicas: 3, labels, placement })}`),
+  );
   expect(hosts.runningOn).toEqual(["node-1", "node-2", "node-3"]);
   hosts.swarm.write((tx) => enableBackups(tx, { RESTIC_REPOSITORY: "/r" }, hosts.swarm.now));
   await hosts.work();
@@ -137,7 +144,38 @@ test.each([
 test("without evidence, each replica is saved", async () => {
   const hosts = await backUp("aaa", { isFull: true });
   expect(hosts.exported).toHaveLength(3);
+  hosts.isFull = false;
   expect(await hosts.restore()).toBe("a=A a=A a=A");
+  expect(hosts.notes).toContain("only the files of replica 3");
+});
+
+test("the files of a replica that has lost its own disk do not replace the share", async () => {
+  const hosts = await backUp("aab", { isSticky: true });
+  hosts.setPower("node-3", false);
+  expect(await hosts.restore()).toContain("were saved separately");
+  expect(hosts.filled).toEqual([]);
+  expect(await hosts.restore({ force: true })).toBe("a=A a=B");
+});
+
+test("a replica whose node was replaced does not join a full node", async () => {
+  const hosts = await backUp("aaaa", { isSticky: true, placement: { max_replicas_per_node: 1 } });
+  hosts.setPower("node-3", false);
+  await hosts.ctl("node rm --force node-3");
+  hosts.existing.add(`node-4:${path}`);
+  hosts.join("node-4", 4);
+  hosts.advance(10_000);
+  expect(await hosts.restore()).toBe("a=A");
+  expect(hosts.runningOn).toEqual(["node-1", "node-2", "node-4"]);
+});
+
+test.each([
+  ["aaa", false],
+  ["abc", true],
+])("one remaining replica of the disks %s lacks data: %s", async (disks, lacksData) => {
+  const hosts = await backUp(disks);
+  await hosts.ctl("service scale -d shop_web=1");
+  expect(await hosts.restore()).toMatch(/^.=.$/);
+  expect(hosts.notes.includes("was not restored")).toBe(lacksData);
 });
 
 test.each([false, true])(

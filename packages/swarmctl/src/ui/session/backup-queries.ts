@@ -14,7 +14,7 @@ export async function listBackups({ client }: CommandContext): Promise<QueryResu
     name: backup.service,
     createdAt: backup.timeMs,
     method: backup.method,
-    files: backup.files.map(({ path }) => path),
+    files: [...new Set(backup.files.map(({ path }) => path))],
     bytes: backup.bytes,
     marks: toListedBackup(backup).notes,
   }));

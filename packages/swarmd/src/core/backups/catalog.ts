@@ -72,6 +72,11 @@ export function toWarningTags(backup: BackupHead, file: FileHead, text: string):
   return [...toTags(backup, file, 0), `warning=${encode(text)}`];
 }
 
+/** Lists a file that several slots share once. */
+export function listDistinctFiles({ files }: BackupEntry): readonly BackupFile[] {
+  return [...new Map(files.map((file) => [file.snapshotId, file])).values()];
+}
+
 export function listWarnings({ files }: BackupEntry): readonly string[] {
   return [...new Set(files.flatMap(({ warning }) => warning?.text ?? []))];
 }

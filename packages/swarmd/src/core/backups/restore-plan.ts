@@ -91,6 +91,7 @@ export function planLoad(request: Request, backup: BackupEntry): Outcome<Restore
   const notes: string[] = [];
   const homes = new Map(own.map((slot) => [slot, survey(view, service, slot).homeIds[0]]));
   const placed = new Map(homes);
+  const used = new Set<string>();
   const origins = new Map<SlotTarget, string>();
   // A replica that has failed over to another one's node must not take that node from it.
   const hasLeft = ([slot, [file]]: readonly [number, readonly BackupFile[]]): number => {
@@ -102,26 +103,23 @@ export function planLoad(request: Request, backup: BackupEntry): Outcome<Restore
   );
   for (const [savedSlot, files] of ordered) {
     const slot = own.includes(savedSlot) ? savedSlot : spare.shift();
-    if (slot === undefined) {
-      notes.push(
-        `the data of replica ${savedSlot} was not restored: ${name} has fewer replicas now`,
-      );
-      continue;
-    }
+    if (slot === undefined) continue;
     const [first] = files as [BackupFile];
+    for (const { path } of files) used.add(path);
     const load = backup.method === "command" ? { dump: first, words } : undefined;
     const matched = matchVolumes(request, slot, load ? undefined : files);
     if (!matched.ok) return matched;
     const names = matched.value.map((it) => it.name);
     const rivals = slots.filter(({ volumes }) => volumes.some((it) => names.includes(it.name)));
+    // Replicas whose directories were saved as one do not compete for a node.
+    const alike = rivals.filter((it) => loadsSameArchives(it, { volumes: matched.value }));
     // Replicas that have shared a volume on one node share it again, unless they have parted since.
     const twin = rivals.find(
       (it) =>
         origins.get(it) === first.hostname &&
+        !(alike.includes(it) && isFull(request, slot, it.nodeId, placed)) &&
         [undefined, homes.get(it.slot)].includes(homes.get(slot)),
     );
-    // Replicas whose directories were saved as one do not compete for a node.
-    const alike = rivals.filter((it) => loadsSameArchives(it, { volumes: matched.value }));
     const others = rivals.filter((it) => !alike.includes(it));
     const place = twin ? succeed(twin) : chooseNode(request, slot, others, placed);
     if (!place.ok) return place;
@@ -137,6 +135,8 @@ export function planLoad(request: Request, backup: BackupEntry): Outcome<Restore
     notes.push(...describeUnmatched(request, slot, load ? [] : files, matched.value));
   }
   slots.sort((left, right) => left.slot - right.slot);
+  for (const { slot } of backup.files.filter(({ path }) => !used.has(path)))
+    notes.push(`the data of replica ${slot} was not restored: ${name} has fewer replicas now`);
   for (const slot of spare) notes.push(`${slotKey(name, slot)} is not in the backup`);
   return succeed({ slots, notes: [...new Set(notes)] });
 }
@@ -292,30 +292,40 @@ function findRenamed(
   return alike.length === 1 && files.filter(isAlike).length === 1 ? alike[0] : undefined;
 }
 
-/** `rivals` get volumes of the same names. `placed` has the node of each slot of the service. */
+/** The node of each slot of the service. */
+type Placed = ReadonlyMap<number, string | undefined>;
+
+function countOthers(slot: number, nodeId: string, placed: Placed): number {
+  return [...placed].filter(([other, id]) => other !== slot && id === nodeId).length;
+}
+
+function isFull({ view, service }: Request, slot: number, nodeId: string, placed: Placed): boolean {
+  const { spec } = findVersionFor(view, service, { slot, nodeId: "" });
+  return countOthers(slot, nodeId, placed) >= (spec.task.placement?.maxReplicas || Infinity);
+}
+
+/** `rivals` get volumes of the same names. */
 function chooseNode(
-  { view, service, restore }: Request,
+  request: Request,
   slot: number,
   rivals: readonly SlotTarget[],
-  placed: ReadonlyMap<number, string | undefined>,
+  placed: Placed,
 ): Outcome<Pick<SlotTarget, "nodeId" | "hostname">> {
+  const { view, service, restore } = request;
   const { spec } = findVersionFor(view, service, { slot, nodeId: "" });
   const { foreign, homeIds, sharers, tied } = survey(view, service, slot);
-  const countReplicas = ({ id }: Node): number =>
-    [...placed].filter(([other, nodeId]) => other !== slot && nodeId === id).length;
   const listMissing = ({ id }: Node): readonly Location[] =>
     homeIds.includes(id) ? [] : tied.filter(({ node }) => node?.id !== id);
   const check = (node: Node): ReturnType<typeof chooseNode> => {
     const hostname = hostOf(node);
     const isHome = homeIds.includes(node.id);
     const taken = isHome ? undefined : foreign.find((it) => isHeldBy(it, node.id))?.record;
-    const isFull = !isHome && countReplicas(node) >= (spec.task.placement?.maxReplicas || Infinity);
     const why =
       (node.spec.availability !== "ACTIVE" && "is drained or paused") ||
       (!meetsConstraints(spec.task, node) && "does not meet the service's constraints") ||
       (rivals.some((it) => it.nodeId === node.id) && "gets the volume of another replica") ||
       (taken && `has the data of ${taken.writer || taken.usedBy} in volume ${taken.name}`) ||
-      (isFull && "has the maximum number of replicas") ||
+      (!isHome && isFull(request, slot, node.id, placed) && "has the maximum number of replicas") ||
       checkDirectories(view, service, slot, node);
     const place = succeed({ nodeId: node.id, hostname });
     return checkNode(node) ?? (why ? obstacle(`node ${hostname} ${why}`) : place);
@@ -332,7 +342,7 @@ function chooseNode(
     homeIds.includes(node.id) ? 0 : 1,
     listMissing(node).length,
     sharers.filter((it) => !meetsConstraints(it.spec.task, node)).length,
-    countReplicas(node),
+    countOthers(slot, node.id, placed),
     listRecordsOn(view, copyRecords, node.id).length,
   ];
   const nodes = view.find("node", { by: "all" });

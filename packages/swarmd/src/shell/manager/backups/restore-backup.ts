@@ -12,7 +12,7 @@ import {
 import { slotKey } from "@swarmkit/spec/local-data";
 import { toMarker } from "@swarmkit/spec/records";
 import { toArchivePath } from "../../../core/backups/backup-plan.ts";
-import { listWarnings } from "../../../core/backups/catalog.ts";
+import { listDistinctFiles, listWarnings } from "../../../core/backups/catalog.ts";
 import { findCheck } from "../../../core/backups/check-job.ts";
 import { listHistory } from "../../../core/backups/lineage.ts";
 import { describeMissing, omitSuperseded } from "../../../core/backups/recovered-volumes.ts";
@@ -36,6 +36,7 @@ import {
   selectLoaded,
   startLoader,
 } from "../../../core/backups/restore-steps.ts";
+import { isEqual } from "../../../core/lib/equal.ts";
 import { refuse, succeed } from "../../../core/lib/outcome.ts";
 import type { Millis } from "../../../core/lib/time.ts";
 import { inForce } from "../../../core/records/in-force.ts";
@@ -90,6 +91,7 @@ export class RestoreRun {
       const groups = await groupSharers(this.#context, plan.slots, (first, other) =>
         loadsSameArchives(first, other) ? first.volumes.map(({ name }) => name) : [],
       );
+      await this.#checkSeparate([...groups.keys()], backup);
       const slots: SlotTarget[] = [];
       for (const [target, sharers] of groups) {
         begun.push(target);
@@ -131,6 +133,28 @@ export class RestoreRun {
         throw new Error(
           `this is a drill, and ${path} on ${target.hostname} has files that may be production's; unmount the share or, only if the files can be replaced, run 'swarmctl backup restore ${key} --force'`,
         );
+  }
+
+  /** Different archives overwrite each other in one directory, as when a replica moves from its own disk to a host with the share. */
+  async #checkSeparate(targets: readonly SlotTarget[], backup: BackupEntry): Promise<void> {
+    const namesOf = ({ volumes }: SlotTarget): readonly string[] =>
+      volumes.map((it) => it.name).sort();
+    const groups = await groupSharers(this.#context, targets, (first, other) =>
+      first.load === undefined && isEqual(namesOf(first), namesOf(other)) ? namesOf(first) : [],
+    );
+    // A backup without sharers may have several archives of one share, as those of earlier releases do.
+    const hasSharers = listDistinctFiles(backup).length < backup.files.length;
+    for (const [first, others] of groups) {
+      const last = others.at(-1);
+      if (last === undefined) continue;
+      const what = `replicas ${first.slot} and ${last.slot} were saved separately, but ${first.hostname} and ${last.hostname} share ${namesOf(first).join(", ")}`;
+      const result = `only the files of replica ${last.slot}`;
+      if (hasSharers && !this.#job.restore.isForced)
+        throw new Error(
+          `${what}; provide a node without that share, or add --force to keep ${result}`,
+        );
+      this.#notes.push(`${what}, so ${result} remain`);
+    }
   }
 
   /** Returns the target with the volumes that are to be replaced. */

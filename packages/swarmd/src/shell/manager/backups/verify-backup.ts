@@ -4,7 +4,7 @@ import { splitCommand, swarmKey, verifyCommandPolicy } from "@swarmkit/spec/back
 import { readPolicy } from "@swarmkit/spec/policies";
 import { parseStringMap } from "@swarmkit/spec/records";
 import { type BackupOutcome, findStatus } from "../../../core/backups/backup-status.ts";
-import { listWarnings } from "../../../core/backups/catalog.ts";
+import { listDistinctFiles, listWarnings } from "../../../core/backups/catalog.ts";
 import { listHistory } from "../../../core/backups/lineage.ts";
 import type { SlotTarget } from "../../../core/backups/restore-plan.ts";
 import { findLoaderTask, type Loader } from "../../../core/backups/restore-steps.ts";
@@ -56,7 +56,7 @@ export class VerifyRun {
     for (const target of slots) await this.#verifySlot(target);
     // restic authenticates what it reads, which is all that can be proven of the files that go into no volume.
     const loaded = [imagesFile, ...slots.flatMap(listFiles)];
-    for (const file of backup.files.filter(({ path }) => !loaded.includes(path)))
+    for (const file of listDistinctFiles(backup).filter(({ path }) => !loaded.includes(path)))
       for await (const _ of restic.read(file));
     await verifyImages(this.#context, backup);
     const warning = listWarnings(backup).join("; ");
