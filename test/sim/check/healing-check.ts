@@ -1,5 +1,5 @@
 // The oracle of the sick-host phase. It reads only containers, engines, disks and links, and never the store or the
-// swarm's opinion of a node. The exception is `isWrittenOff` in stop-check.ts. It assumes one fault at a time.
+// swarm's opinion of a node. The exceptions come from stop-check.ts. It assumes one fault at a time.
 import type { Task } from "../../../packages/proto/gen/types.ts";
 import { Violation } from "../engine/world.ts";
 import type { SimAgent } from "../machine/agent.ts";
@@ -79,7 +79,8 @@ export class HealingCheck implements ContainerObserver {
   }
 
   sawStop(task: Task): void {
-    this.#expectReplaceable(task, "is stopped");
+    // The leader cannot know whether a replacement that it withdraws has just started.
+    if (!this.#stops.isWithdrawn(task)) this.#expectReplaceable(task, "is stopped");
   }
 
   #isReplaceable(task: Task): boolean {

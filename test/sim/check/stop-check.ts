@@ -17,11 +17,19 @@ export class StopCheck implements ContainerObserver {
   readonly #reported = new Set<string>();
   readonly #restartedAfterReport = new Set<string>();
   readonly #ended = new Set<string>();
+  readonly #withdrawn = new Set<string>();
 
   take({ events }: Commit, view: ReadView): void {
-    for (const event of events) {
-      if (event.table === "task" && event.kind === "update" && isWitness(event.object))
-        this.#sawTask(event.object, event.old);
+    const updates = events.flatMap((event) =>
+      event.table === "task" && event.kind === "update" && isWitness(event.object) ? [event] : [],
+    );
+    const reinstated = updates
+      .filter(({ object, old }) => old.desiredState === "SHUTDOWN" && isServing(object))
+      .map(({ object }) => instanceOf(object));
+    for (const { object, old } of updates) {
+      this.#sawTask(object, old);
+      const isRemovedEarly = object.desiredState === "REMOVE" && old.status.state !== "RUNNING";
+      if (isRemovedEarly && reinstated.includes(instanceOf(object))) this.#withdrawn.add(object.id);
     }
     for (const { id, nodeId, serviceId } of this.#protected.values()) {
       const isDrained = view.get("node", nodeId)?.spec.availability === "DRAIN";
@@ -32,6 +40,11 @@ export class StopCheck implements ContainerObserver {
   /** Whether a node has restarted the task after reporting its exit, and that report is in the store. No task can return from that state. */
   isWrittenOff({ id }: Task): boolean {
     return this.#ended.has(id) && this.#restartedAfterReport.has(id);
+  }
+
+  /** Whether the task gave its slot back to the running task of a returning node, before the store knew of its own start. */
+  isWithdrawn({ id }: Task): boolean {
+    return this.#withdrawn.has(id);
   }
 
   sawExitReported(task: Task): void {
