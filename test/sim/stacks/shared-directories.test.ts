@@ -128,7 +128,7 @@ test.each([
   ["abc", "abc", "a=A b=B c=C"],
   ["aba", "aba", "a=A b=B"],
   ["abb", "abb", "a=A b=B"],
-  ["aaa", "xyz", "x=A y=A z=A"],
+  ["aaa", "xxx", "x=A"],
 ])("a backup of the disks %s, restored onto %s, writes %s", async (before, after, expected) => {
   const hosts = await backUp(before);
   const distinct = [...new Set(before)];
@@ -139,6 +139,22 @@ test.each([
   expect(await hosts.restore()).toBe(expected);
   expect(hosts.runningOn).toEqual(["node-1", "node-2", "node-3"]);
   expect(Object.values(hosts.witnesses).join("")).toBe("");
+});
+
+test.each([
+  ["xaa", "node-1", "a=A x=A"],
+  ["aax", "node-3", "a=A x=A"],
+  ["xyz", "node-., node-.", "x=A y=A z=A"],
+])("only a forced restore splits a share over the disks %s", async (disks, named, expected) => {
+  const hosts = await backUp("aaa");
+  const before = hosts.tasks;
+  hosts.disks = disks;
+  expect(await hosts.restore()).toMatch(new RegExp(`but ${named} cannot .*; mount the share`));
+  expect(hosts.filled).toEqual([]);
+  expect(hosts.tasks).toEqual(before);
+  expect(await hosts.restore({ force: true })).toBe(expected);
+  expect(hosts.notes).toContain("separate copies");
+  expect(hosts.runningOn).toEqual(["node-1", "node-2", "node-3"]);
 });
 
 test("without evidence, each replica is saved", async () => {
@@ -213,6 +229,7 @@ test.each(["xaa", "axa", "aax"])("the empty mount point in %s is not saved", asy
 
 test.each([
   ["xxa", false, /may be production's/, []],
+  ["xyz", false, /mount a share other than production's/, []],
   ["xxx", false, /^x=A$/, ["x=A"]],
   ["aaa", true, /^a=A$/, ["a=A"]],
 ])("a drill on the disks %s (forced: %s) gives %s", async (disks, force, expected, filled) => {

@@ -14,7 +14,7 @@ import { toMarker } from "@swarmkit/spec/records";
 import { toArchivePath } from "../../../core/backups/backup-plan.ts";
 import { listDistinctFiles, listWarnings } from "../../../core/backups/catalog.ts";
 import { findCheck } from "../../../core/backups/check-job.ts";
-import { listHistory } from "../../../core/backups/lineage.ts";
+import { findLineage, listHistory } from "../../../core/backups/lineage.ts";
 import { describeMissing, omitSuperseded } from "../../../core/backups/recovered-volumes.ts";
 import type { RestoreJob } from "../../../core/backups/repository-planner.ts";
 import {
@@ -36,6 +36,7 @@ import {
   selectLoaded,
   startLoader,
 } from "../../../core/backups/restore-steps.ts";
+import { isPath } from "../../../core/backups/saved-paths.ts";
 import { isEqual } from "../../../core/lib/equal.ts";
 import { refuse, succeed } from "../../../core/lib/outcome.ts";
 import type { Millis } from "../../../core/lib/time.ts";
@@ -91,6 +92,7 @@ export class RestoreRun {
       const groups = await groupSharers(this.#context, plan.slots, (first, other) =>
         loadsSameArchives(first, other) ? first.volumes.map(({ name }) => name) : [],
       );
+      this.#checkShared(groups);
       await this.#checkSeparate([...groups.keys()], backup);
       const slots: SlotTarget[] = [];
       for (const [target, sharers] of groups) {
@@ -133,6 +135,29 @@ export class RestoreRun {
         throw new Error(
           `this is a drill, and ${path} on ${target.hostname} has files that may be production's; unmount the share or, only if the files can be replaced, run 'swarmctl backup restore ${key} --force'`,
         );
+  }
+
+  /** A host that has lost the share would get its own copy, and its replicas would serve other files from then on. */
+  #checkShared(groups: ReadonlyMap<SlotTarget, readonly SlotTarget[]>): void {
+    const { key, restore } = this.#job;
+    const hostsOf = (first: SlotTarget): readonly string[] =>
+      [first, ...(groups.get(first) ?? [])].map((it) => it.hostname);
+    // The largest group most likely has the share.
+    const left = new Set([...groups.keys()].sort((a, b) => hostsOf(b).length - hostsOf(a).length));
+    for (const first of left) {
+      left.delete(first);
+      const apart = [...left].filter((it) => loadsSameArchives(first, it));
+      if (apart.length === 0 || !first.volumes.every(isPath)) continue;
+      for (const other of apart) left.delete(other);
+      const paths = first.volumes.map(({ name }) => name).join(", ");
+      const what = `${paths} was saved as one directory, but ${apart.flatMap(hostsOf).join(", ")} cannot be shown to share it with ${hostsOf(first).join(", ")}`;
+      const { isDrill } = findLineage(this.#context.store.view());
+      if (!restore.isForced)
+        throw new Error(
+          `${what}; mount ${isDrill ? "a share other than production's" : "the share"} on each host and check that the directory exists and is writable, or add --force to 'swarmctl backup restore ${key}' to accept separate copies`,
+        );
+      this.#notes.push(`${what}, so the replicas may have separate copies now`);
+    }
   }
 
   /** Different archives overwrite each other in one directory, as when a replica moves from its own disk to a host with the share. */
