@@ -13,12 +13,19 @@ import {
   findStatus,
   requestBackup,
 } from "../../../packages/swarmd/src/core/backups/backup-status.ts";
-import { restoreBackup } from "../../../packages/swarmd/src/core/backups/restore-requests.ts";
+import {
+  cancelRestore,
+  restoreBackup,
+} from "../../../packages/swarmd/src/core/backups/restore-requests.ts";
 import { succeedNodes } from "../../../packages/swarmd/src/core/backups/successors.ts";
 import { planVerification } from "../../../packages/swarmd/src/core/backups/verify-loader.ts";
 import { succeed } from "../../../packages/swarmd/src/core/lib/outcome.ts";
 import { witnessPrefix } from "../../../packages/swarmd/src/core/local-data/volume-request.ts";
-import { findRecord, putRecord } from "../../../packages/swarmd/src/core/records/records.ts";
+import {
+  changeRecord,
+  findRecord,
+  putRecord,
+} from "../../../packages/swarmd/src/core/records/records.ts";
 import { Random } from "../engine/random.ts";
 import { type NodeRequest, RepositoryHost } from "../volumes/repository-host.ts";
 import { Hosts, web } from "./directory-hosts.ts";
@@ -239,6 +246,22 @@ test.each([
   hosts.disks = disks;
   expect(await hosts.restore({ force })).toMatch(expected);
   expect(hosts.filled).toEqual(filled);
+});
+
+test("a drill warns that canceling its restore starts the tasks on production's share", async () => {
+  const hosts = await backUp("aaa");
+  const lineage = { ...firstLineage, isDrill: true };
+  hosts.swarm.write((tx) => succeed(putRecord(tx, lineageRecords, currentKey, lineage)));
+  expect(await hosts.restore()).toContain("the drill's tasks would write to after --cancel");
+  // A recovery holds the data from the start.
+  const held = { heldVolumes: [path], isIncomplete: true };
+  hosts.swarm.write((tx) => succeed(changeRecord(tx, restoreRecords, "shop_web", held)));
+  await hosts.work();
+  expect(hosts.runningOn).toEqual([]);
+  expect(hosts.tasks.map((it) => it.status.err).join()).toMatch(/--cancel .* production's share/);
+  hosts.swarm.write((tx) => cancelRestore({ serviceId: hosts.service.id }, tx));
+  await hosts.work();
+  expect(hosts.runningOn).toEqual(["node-1", "node-2", "node-3"]);
 });
 
 test("all replicas of a copy run on the node that has its one volume", async () => {

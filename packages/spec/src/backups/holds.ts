@@ -6,7 +6,7 @@ export const recoveryHold: string =
 
 export function formatVolumeHold(volume: string, service: string, hasFailed: boolean): string {
   return hasFailed
-    ? `the restore of ${service} is incomplete; fix the cause that 'swarmctl backup status' shows and run 'swarmctl backup restore ${service}' again, or add --cancel to start without the missing data`
+    ? `the restore of ${service} is incomplete; fix the cause that 'swarmctl backup status' shows and run 'swarmctl backup restore ${service}' again, or add --cancel to start on whatever its mounts contain, which in a drill may be production's share`
     : `waiting for volume ${volume} to be restored from a backup`;
 }
 

@@ -209,7 +209,7 @@ function checkRestore(name: string, restore: RestoreRecord): readonly BackupProb
   const { error, isIncomplete, isRecovery, phase, serviceId } = restore;
   if (phase !== "failed" || !isIncomplete) return [];
   const again = isRecovery && restore.backupId === "" ? "recover" : `restore ${name}`;
-  const remedy = `fix the cause, then run 'swarmctl backup ${again}'; to start it without the missing data, run 'swarmctl backup restore ${name} --cancel'`;
+  const remedy = `fix the cause, then run 'swarmctl backup ${again}'; to start it on whatever its mounts contain, run 'swarmctl backup restore ${name} --cancel'`;
   const what = `${name} is stopped because its restore has failed`;
   return [{ code: "restore-failed", name, serviceId, what, why: error, remedy }];
 }

@@ -98,7 +98,7 @@ export const backupRecover: AnyCommand = defineCommand<RecoveryFlags>({
       ...(swarm.imagesError === "" ? [] : [`pushed images: ${swarm.imagesError}`]),
       ...failed.map(
         ({ key, record }) =>
-          `${key}: ${record.error}. To start it without the missing data, run 'swarmctl backup restore ${key} --cancel'`,
+          `${key}: ${record.error}. To start it on whatever its mounts contain, run 'swarmctl backup restore ${key} --cancel'`,
       ),
       ...stopped
         .filter((name) => !failed.some(({ key }) => key === name))

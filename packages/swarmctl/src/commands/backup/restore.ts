@@ -424,7 +424,7 @@ function toFailure(name: string, restore: RestoreRecord): CliError {
     what,
     why: restore.error,
     remedy: restore.isIncomplete
-      ? `the service stays stopped; fix the cause, then run 'swarmctl backup restore ${name}', or add --cancel to start without the missing data`
+      ? `the service stays stopped; fix the cause, then run 'swarmctl backup restore ${name}', or add --cancel to start on whatever its mounts contain`
       : "its data is unchanged; fix the cause, then run the command again",
   });
 }
