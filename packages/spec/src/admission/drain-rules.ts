@@ -7,6 +7,7 @@ import { isWanted } from "../liveness.ts";
 import { directoryRecords, findHomeOf, listWrittenPaths } from "../local-data/directories.ts";
 import { describeUncopied, listSharedSources, volumeNamesOf } from "../local-data/left-data.ts";
 import {
+  declinesStickyVolumes,
   hasStickyVolumes,
   isScratchPath,
   isStateful,
@@ -97,7 +98,9 @@ function findSeparated(task: Task, node: Node, state: SwarmState): Objection | u
     };
   return {
     reason: `${name} will start on another node without the data in ${nameVolumes(spec)}, which stays on ${nodeName(node)}${need ? `; ${need}` : ""}`,
-    remedy: `${remedy}, or set --sticky-volumes on the service to make it wait for this node`,
+    remedy: declinesStickyVolumes(spec.annotations)
+      ? remedy
+      : `${remedy}, or set --sticky-volumes on the service to make it wait for this node`,
   };
 }
 

@@ -23,6 +23,7 @@ import {
   replaceAfterMs,
   splitDataDoubt,
 } from "../local-data/index.ts";
+import { declinesStickyVolumes } from "../local-data/local-volumes.ts";
 import { findRebootWaitMs } from "../local-data/reboots.ts";
 import { awaitsData, readAwaitedPath } from "../local-data/task-moves.ts";
 import { formatShellLine } from "../parse/index.ts";
@@ -75,6 +76,8 @@ export function explainAwaitedNode(task: Task, siblings: readonly Task[] = []): 
 function adviseOnUnfit(task: Task, siblings: readonly Task[]): string {
   const { hasData, isLimited } = readUnfitWait(task) ?? {};
   if (!hasData) return "to replace the task now, update its service with --replace-after 0s";
+  if (isLimited && declinesStickyVolumes(task.serviceAnnotations))
+    return "otherwise the task starts on another node, with the data that it finds there";
   if (isLimited)
     return `to keep the task from starting without its data, run 'swarmctl service update ${task.serviceAnnotations.name} --sticky-volumes --detach'`;
   if (siblings.some(({ status }) => status.state === "RUNNING"))
@@ -105,10 +108,12 @@ export function explainLeftData(task: Task, nodes: readonly Node[]): readonly Re
   const back = `to return to that data, run 'swarmctl service move ${placeName(task, false)} ${formatShellLine([node ?? "NODE"])} --no-copy' when the node is available`;
   const lost = `to return to that data, bring back the host that has it, find it with 'swarmctl volume ls --local', and run ${choose}; if no host has it, restore a backup`;
   const keep = `'swarmctl service move ${placeName(task, false)} ${formatShellLine([names.get(task.nodeId) ?? task.nodeId])} --no-copy'`;
-  const bind = `'swarmctl service update ${task.serviceAnnotations.name} --sticky-volumes'`;
+  const prevent = declinesStickyVolumes(task.serviceAnnotations)
+    ? ""
+    : `; to prevent this, run 'swarmctl service update ${task.serviceAnnotations.name} --sticky-volumes'`;
   const remedy =
     task.jobIteration === undefined
-      ? `${node === undefined ? lost : back}; to keep the new data instead, run ${keep}; to prevent this, run ${bind}`
+      ? `${node === undefined ? lost : back}; to keep the new data instead, run ${keep}${prevent}`
       : `keep one of the copies with ${choose}`;
   return [
     {
