@@ -4,6 +4,7 @@ import {
   currentKey,
   firstLineage,
   lineageRecords,
+  newRestore,
   restoreRecords,
 } from "../../../packages/spec/src/backups/index.ts";
 import { readRequestName } from "../../../packages/spec/src/local-data/directories.ts";
@@ -91,7 +92,7 @@ class ShareHosts extends Hosts {
   }
 
   /** Returns the error, or else the replacements. */
-  async restore(options = {}): Promise<string> {
+  async restore(options = {}, fields = {}): Promise<string> {
     const blank = {
       backupId: "",
       nodeId: "",
@@ -101,16 +102,21 @@ class ShareHosts extends Hosts {
       force: false,
     };
     const request = { ...blank, serviceId: this.service.id, ...options };
-    this.swarm.write((tx) => restoreBackup(request, tx, this.swarm.controlContext()));
+    const key = request.copyName || "shop_web";
+    this.swarm.write((tx) => {
+      const outcome = restoreBackup(request, tx, this.swarm.controlContext());
+      changeRecord(tx, restoreRecords, key, fields);
+      return outcome;
+    });
     await this.work();
-    const { error } = findRecord(this.view, restoreRecords, request.copyName || "shop_web");
+    const { error } = findRecord(this.view, restoreRecords, key);
     return error || this.filled.toSorted().join(" ");
   }
 }
 
 async function backUp(
   disks: string,
-  { isSticky = false, isFull = false, placement = {} } = {},
+  { isSticky = false, isFull = false, placement = {}, replicas = 3 } = {},
 ): Promise<ShareHosts> {
   const hosts = Object.assign(new ShareHosts(), { disks, isFull });
   hosts.onCommit = (commit) => hosts.repository.handle(commit);
@@ -121,9 +127,9 @@ async function backUp(
   };
   await hosts.ctl(
     "stack deploy",
-    web(path, `deploy: ${JSON.stringify({ replicas: 3, labels, placement })}`),
+    web(path, `deploy: ${JSON.stringify({ replicas, labels, placement })}`),
   );
-  expect(hosts.runningOn).toEqual(["node-1", "node-2", "node-3"]);
+  expect(hosts.runningOn).toEqual(["node-1", "node-2", "node-3"].slice(0, replicas));
   hosts.swarm.write((tx) => enableBackups(tx, { RESTIC_REPOSITORY: "/r" }, hosts.swarm.now));
   await hosts.work();
   expect(findStatus(hosts.view, "shop_web").error).toBe("");
@@ -168,16 +174,51 @@ test("without evidence, each replica is saved", async () => {
   const hosts = await backUp("aaa", { isFull: true });
   expect(hosts.exported).toHaveLength(3);
   hosts.isFull = false;
-  expect(await hosts.restore()).toBe("a=A a=A a=A");
-  expect(hosts.notes).toContain("only the files of replica 3");
+  expect(await hosts.restore()).toContain("were saved separately");
+  expect(await hosts.restore({ force: true })).toBe("a=A");
+  expect(hosts.notes).toContain("only the files of replica 1");
 });
 
-test("the files of a replica that has lost its own disk do not replace the share", async () => {
-  const hosts = await backUp("aab", { isSticky: true });
-  hosts.setPower("node-3", false);
+test.each([
+  ["aab", 3, "node-3"],
+  ["aba", 2, "node-2"],
+  ["baa", 2, "node-1"],
+])("a replica's lost disk in %s does not replace the share", async (disks, replicas, lost) => {
+  const hosts = await backUp(disks, { isSticky: true, replicas });
+  hosts.setPower(lost, false);
   expect(await hosts.restore()).toContain("were saved separately");
   expect(hosts.filled).toEqual([]);
-  expect(await hosts.restore({ force: true })).toBe("a=A a=B");
+  expect(await hosts.restore({ force: true })).toBe("a=A");
+});
+
+test("a refusal names everything that --force would accept", async () => {
+  const hosts = await backUp("aab");
+  hosts.disks = "xaa";
+  expect(await hosts.restore()).toMatch(
+    /--force .* separate copies, and only the files of replica/,
+  );
+  expect(await hosts.restore({ force: true })).toBe("a=A x=A");
+});
+
+test.each([
+  ["aaa", ""],
+  ["aab", "a=A"],
+  ["abc", "a=A b=B"],
+])("a newer backup on the last of the disks %s leaves %j to restore", async (disks, filled) => {
+  const hosts = await backUp(disks);
+  await hosts.ctl("service create -d --name other --replicas 0 web");
+  const newer = {
+    ...newRestore,
+    serviceId: hosts.view.find("service", { by: "name", name: "other" })[0].id,
+    batchId: "batch",
+    phase: "done",
+    savedAt: Number.MAX_SAFE_INTEGER,
+    loadedVolumes: [`${path}/node-3`],
+  };
+  hosts.swarm.write((tx) => succeed(putRecord(tx, restoreRecords, "other", newer)));
+  expect(await hosts.restore({}, { batchId: "batch" })).toBe(filled);
+  expect(hosts.notes).toContain("has the newer backup of other");
+  expect(hosts.runningOn).toEqual(["node-1", "node-2", "node-3"]);
 });
 
 test("a replica whose node was replaced does not join a full node", async () => {

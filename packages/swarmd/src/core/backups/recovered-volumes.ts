@@ -7,32 +7,49 @@ import type { ReadView } from "../store/types.ts";
 import { listSlots, listWrittenVolumes } from "./backup-plan.ts";
 import type { RestorePlan } from "./restore-plan.ts";
 
-/** Omits the volumes that already have the data of another service's newer backup. */
-export function omitSuperseded(view: ReadView, service: Service, plan: RestorePlan): RestorePlan {
-  const { own, others } = listRestores(view, service);
+/** A volume or directory on a node, which already has the data of another service's newer backup. */
+export interface NewerCopy {
+  readonly name: string;
+  readonly nodeId: string;
+  readonly service: string;
+}
+
+export function listNewerCopies(view: ReadView, serviceId: string): readonly NewerCopy[] {
+  const { own, others } = listRestores(view, serviceId);
   // A backup that the user has chosen wins.
-  if (own === undefined || (own.backupId !== "" && own.batchId === "")) return plan;
-  const newer = others.filter(([, it]) => it.batchId === own.batchId && it.savedAt > own.savedAt);
-  const notes = [...plan.notes];
+  if (own === undefined || (own.backupId !== "" && own.batchId === "")) return [];
+  return others
+    .filter(([, it]) => it.batchId === own.batchId && it.savedAt > own.savedAt)
+    .flatMap(([service, it]) =>
+      it.loadedVolumes.map((entry) => ({ ...parseLoaded(entry), service })),
+    );
+}
+
+export function omitSuperseded(plan: RestorePlan, newer: readonly NewerCopy[]): RestorePlan {
+  const notes = new Set(plan.notes);
   const slots = plan.slots.map((target) => ({
     ...target,
     volumes: target.volumes.filter(({ name }) => {
-      const copy = `${name}/${target.nodeId}`;
-      const [other] = newer.find(([, it]) => it.loadedVolumes.includes(copy)) ?? [];
-      if (other !== undefined) notes.push(`volume ${name} has the newer backup of ${other}`);
-      return other === undefined;
+      const copy = newer.find((it) => it.name === name && it.nodeId === target.nodeId);
+      if (copy !== undefined) notes.add(`volume ${name} has the newer backup of ${copy.service}`);
+      return copy === undefined;
     }),
   }));
-  return { slots, notes };
+  return { slots, notes: [...notes] };
+}
+
+function parseLoaded(entry: string): Omit<NewerCopy, "service"> {
+  const at = entry.lastIndexOf("/");
+  return { name: entry.slice(0, at), nodeId: entry.slice(at + 1) };
 }
 
 /** Returns an error if the service has a volume that no restore has loaded, and that no other one still holds. */
 export function describeMissing(view: ReadView, service: Service): string | undefined {
-  const { own, others } = listRestores(view, service);
+  const { own, others } = listRestores(view, service.id);
   if (own === undefined) return undefined;
   const loaded = [own, ...others.map(([, it]) => it)].flatMap((it) => it.loadedVolumes);
   const covered = [
-    ...loaded.map((entry) => entry.slice(0, entry.lastIndexOf("/"))),
+    ...loaded.map((entry) => parseLoaded(entry).name),
     ...others.flatMap(([, it]) => it.heldVolumes),
   ];
   const missing = listSlots(view, service)
@@ -48,7 +65,7 @@ export function describeMissing(view: ReadView, service: Service): string | unde
 /** Includes the restores with which the user repeats a failed one, and those of recreated services. */
 function listRestores(
   view: ReadView,
-  { id }: Service,
+  id: string,
 ): {
   readonly own: RestoreRecord | undefined;
   readonly others: readonly (readonly [string, RestoreRecord])[];

@@ -11,15 +11,20 @@ import {
 } from "@swarmkit/spec/backups";
 import { slotKey } from "@swarmkit/spec/local-data";
 import { toMarker } from "@swarmkit/spec/records";
+import { nodeName } from "@swarmkit/spec/text";
 import { toArchivePath } from "../../../core/backups/backup-plan.ts";
-import { listDistinctFiles, listWarnings } from "../../../core/backups/catalog.ts";
+import { listWarnings } from "../../../core/backups/catalog.ts";
 import { findCheck } from "../../../core/backups/check-job.ts";
 import { findLineage, listHistory } from "../../../core/backups/lineage.ts";
-import { describeMissing, omitSuperseded } from "../../../core/backups/recovered-volumes.ts";
+import {
+  describeMissing,
+  listNewerCopies,
+  type NewerCopy,
+  omitSuperseded,
+} from "../../../core/backups/recovered-volumes.ts";
 import type { RestoreJob } from "../../../core/backups/repository-planner.ts";
 import {
   describeLease,
-  loadsSameArchives,
   planRestore,
   type RestorePlan,
   type SlotTarget,
@@ -37,7 +42,13 @@ import {
   startLoader,
 } from "../../../core/backups/restore-steps.ts";
 import { isPath } from "../../../core/backups/saved-paths.ts";
-import { isEqual } from "../../../core/lib/equal.ts";
+import {
+  describeSharingRefusal,
+  listCommonNames,
+  listSharingConflicts,
+  type Sharers,
+  sortByPrecedence,
+} from "../../../core/backups/shared-restore.ts";
 import { refuse, succeed } from "../../../core/lib/outcome.ts";
 import type { Millis } from "../../../core/lib/time.ts";
 import { inForce } from "../../../core/records/in-force.ts";
@@ -48,7 +59,7 @@ import { pause } from "../../base/pause.ts";
 import { unwrap } from "../../base/refusal-error.ts";
 import { BackupLoader, waitWhile } from "./backup-loader.ts";
 import { type JobContext, removeStaged, volumesOn } from "./job-context.ts";
-import { groupSharers, inspectOn } from "./shared-directories.ts";
+import { groupSharers, inspectOn, selectSharing } from "./shared-directories.ts";
 
 const progressIntervalMs: Millis = 1000;
 /** For a node that the restore can do without. */
@@ -89,11 +100,9 @@ export class RestoreRun {
         return planRestore({ view: tx, service, restore }, backup);
       }).then(unwrap);
       for (const target of plan.slots) await this.#protectProduction(target);
-      const groups = await groupSharers(this.#context, plan.slots, (first, other) =>
-        loadsSameArchives(first, other) ? first.volumes.map(({ name }) => name) : [],
-      );
-      this.#checkShared(groups);
-      await this.#checkSeparate([...groups.keys()], backup);
+      const ordered = sortByPrecedence(plan.slots, backup);
+      const groups = await groupSharers(this.#context, ordered, listCommonNames);
+      this.#checkSharing(groups);
       const slots: SlotTarget[] = [];
       for (const [target, sharers] of groups) {
         begun.push(target);
@@ -137,49 +146,33 @@ export class RestoreRun {
         );
   }
 
-  /** A host that has lost the share would get its own copy, and its replicas would serve other files from then on. */
-  #checkShared(groups: ReadonlyMap<SlotTarget, readonly SlotTarget[]>): void {
+  #checkSharing(groups: Sharers): void {
     const { key, restore } = this.#job;
-    const hostsOf = (first: SlotTarget): readonly string[] =>
-      [first, ...(groups.get(first) ?? [])].map((it) => it.hostname);
-    // The largest group most likely has the share.
-    const left = new Set([...groups.keys()].sort((a, b) => hostsOf(b).length - hostsOf(a).length));
-    for (const first of left) {
-      left.delete(first);
-      const apart = [...left].filter((it) => loadsSameArchives(first, it));
-      if (apart.length === 0 || !first.volumes.every(isPath)) continue;
-      for (const other of apart) left.delete(other);
-      const paths = first.volumes.map(({ name }) => name).join(", ");
-      const what = `${paths} was saved as one directory, but ${apart.flatMap(hostsOf).join(", ")} cannot be shown to share it with ${hostsOf(first).join(", ")}`;
-      const { isDrill } = findLineage(this.#context.store.view());
-      if (!restore.isForced)
-        throw new Error(
-          `${what}; mount ${isDrill ? "a share other than production's" : "the share"} on each host and check that the directory exists and is writable, or add --force to 'swarmctl backup restore ${key}' to accept separate copies`,
-        );
-      this.#notes.push(`${what}, so the replicas may have separate copies now`);
-    }
+    const conflicts = listSharingConflicts(groups, findLineage(this.#context.store.view()).isDrill);
+    if (conflicts.length > 0 && !restore.isForced)
+      throw new Error(describeSharingRefusal(key, conflicts));
+    for (const { what, result } of conflicts)
+      this.#notes.push(`${what}, so the restore has left ${result}`);
   }
 
-  /** Different archives overwrite each other in one directory, as when a replica moves from its own disk to a host with the share. */
-  async #checkSeparate(targets: readonly SlotTarget[], backup: BackupEntry): Promise<void> {
-    const namesOf = ({ volumes }: SlotTarget): readonly string[] =>
-      volumes.map((it) => it.name).sort();
-    const groups = await groupSharers(this.#context, targets, (first, other) =>
-      first.load === undefined && isEqual(namesOf(first), namesOf(other)) ? namesOf(first) : [],
-    );
-    // A backup without sharers may have several archives of one share, as those of earlier releases do.
-    const hasSharers = listDistinctFiles(backup).length < backup.files.length;
-    for (const [first, others] of groups) {
-      const last = others.at(-1);
-      if (last === undefined) continue;
-      const what = `replicas ${first.slot} and ${last.slot} were saved separately, but ${first.hostname} and ${last.hostname} share ${namesOf(first).join(", ")}`;
-      const result = `only the files of replica ${last.slot}`;
-      if (hasSharers && !this.#job.restore.isForced)
-        throw new Error(
-          `${what}; provide a node without that share, or add --force to keep ${result}`,
-        );
-      this.#notes.push(`${what}, so ${result} remain`);
+  /** Adds the plan's nodes that have those copies through a share. */
+  async #findNewerCopies({ slots }: RestorePlan): Promise<readonly NewerCopy[]> {
+    const view = this.#context.store.view();
+    const loaded = listNewerCopies(view, this.#job.restore.serviceId);
+    const copies = [...loaded];
+    for (const copy of loaded.filter(isPath)) {
+      const node = view.get("node", copy.nodeId);
+      if (node?.status.state !== "READY") continue;
+      const others = slots.filter(
+        ({ nodeId, volumes }) =>
+          volumes.some(({ name }) => name === copy.name) &&
+          !copies.some((it) => it.name === copy.name && it.nodeId === nodeId),
+      );
+      const place = { nodeId: node.id, hostname: nodeName(node) };
+      for (const { nodeId } of await selectSharing(this.#context, copy.name, place, others))
+        copies.push({ ...copy, nodeId });
     }
+    return copies;
   }
 
   /** Returns the target with the volumes that are to be replaced. */
@@ -194,10 +187,10 @@ export class RestoreRun {
   async #replace(loaded: RestorePlan, { files }: BackupEntry): Promise<void> {
     const { ids, signal } = this.#context;
     const { key } = this.#job;
-    const { plan, abandoned } = await this.#write((tx, service) => {
+    const plan = omitSuperseded(loaded, await this.#findNewerCopies(loaded));
+    const abandoned = await this.#write((tx, service) => {
       holdVolumes(tx, key, loaded);
-      const plan = omitSuperseded(tx, service, loaded);
-      return { plan, abandoned: listAbandoned(tx, service, plan) };
+      return listAbandoned(tx, service, plan);
     });
     await waitWhile(this.#context, (view) => {
       const user = findVolumeUser(view, plan);

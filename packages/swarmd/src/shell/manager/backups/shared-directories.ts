@@ -41,7 +41,8 @@ export function inspectOn(
   return volumesOn(context, place).ask({ volume, operation: "inspect" }, context.signal);
 }
 
-async function selectSharing(
+/** Returns the other nodes that have the same directory as the first. */
+export async function selectSharing(
   context: JobContext,
   path: string,
   first: NodePlace,
