@@ -83,8 +83,8 @@ const groupByAwaitedHost = cacheByIdentity((pending: readonly Task[]) =>
 
 function explainEffects(node: Node, state: SwarmState): readonly Reason[] {
   const { fault, isCounted } = judgeFitness(node);
-  const nameServices = (tasks: readonly Task[]): string =>
-    nameSome([...new Set(tasks.map(({ serviceAnnotations }) => serviceAnnotations.name))].sort());
+  const listServices = (tasks: readonly Task[]): readonly string[] =>
+    [...new Set(tasks.map(({ serviceAnnotations }) => serviceAnnotations.name))].sort();
   const lost = state
     .find("task", { by: "node", nodeId: node.id })
     .filter(
@@ -94,12 +94,13 @@ function explainEffects(node: Node, state: SwarmState): readonly Reason[] {
   const pending = mayBeAwaited ? state.find("task", { by: "task-state", state: "PENDING" }) : [];
   const waiting = groupByAwaitedHost(pending).get(node.description?.hostname) ?? [];
   const loss = {
-    why: `it had ${lost.length} ${lost.length === 1 ? "task" : "tasks"} of ${nameServices(lost)}`,
+    why: `it had ${lost.length} ${lost.length === 1 ? "task" : "tasks"} of ${nameSome(listServices(lost))}`,
     remedy: "run 'swarmctl service ls' to see which services lack tasks",
   };
+  const awaiting = listServices(waiting);
   const wait = {
-    why: `tasks of ${nameServices(waiting)} wait for it`,
-    remedy: `run 'swarmctl task why ${waiting[0]?.serviceAnnotations.name}' now, to see whether a task is about to start without its data`,
+    why: `tasks of ${nameSome(awaiting)} wait for it`,
+    remedy: `run ${nameSome(awaiting.map((name) => `'swarmctl task why ${name}'`))} now, to see whether a task is about to start without its data`,
   };
   return [...(lost.length > 0 ? [loss] : []), ...(waiting.length > 0 ? [wait] : [])];
 }
