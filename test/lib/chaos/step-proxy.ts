@@ -16,7 +16,8 @@ export class StepProxy {
   /** Settles when the faults so far have been injected. */
   struck: Promise<void> = Promise.resolve();
   readonly #engineSocket: string;
-  readonly #server = createServer((incoming, outgoing) => {
+  /** Like the engine, it never closes an idle connection. */
+  readonly #server = createServer({ keepAliveTimeout: 0 }, (incoming, outgoing) => {
     this.#forward(incoming, outgoing).catch(() => outgoing.destroy());
   });
 

@@ -29,8 +29,9 @@ export async function probeEngine(
 }
 
 /**
- * Keeps an idle connection until it is closed, and returns whether the engine had accepted it. With socket activation,
- * this is the only early sign of a shutdown: new connections still succeed, and the event stream ends last.
+ * Keeps an idle connection until it is closed, and returns whether the engine had accepted it. The engine closes one
+ * only to shut down. With socket activation, there is no earlier sign: new connections still succeed, and the event
+ * stream ends last.
  */
 export function holdConnection(socketPath: string, signal: AbortSignal): Promise<boolean> {
   const socket = connect({ path: socketPath, signal }).on("error", () => undefined);
