@@ -55,6 +55,20 @@ test.each([
   expect(isExcused(toFault(name, roles), kind, address, 1)).toBe(false);
 });
 
+test("a restart of swarmd excuses no outage of its tasks", () => {
+  const fault = { ...toFault("swarmd-down", db), repairedMs: 4000 };
+  expect(isExcused(fault, "order", other, 10)).toBe(false);
+  expect(isExcused({ ...fault, repairedMs: 35_000 }, "order", other, 10)).toBe(true);
+});
+
+test("a slow shutdown of the engine does not extend the holder's bound", () => {
+  const fault = { ...toFault("engine-stopped", { isHolder: true }), injectedMs: 15_000 };
+  expect([5, 6].map((second) => isExcused(fault, "file", floatingIp, second))).toEqual([
+    true,
+    false,
+  ]);
+});
+
 test("the last deadline ignores the bounds that wait for the repair", () => {
   const services = ["shop_web", "shop_redis", "shop_db"];
   expect(findLastDeadline(toFault("power-off", { services }))).toBe(40_000);

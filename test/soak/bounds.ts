@@ -8,6 +8,8 @@ export const limits = {
   reroute: 5,
   /** Another node takes the floating IP over. */
   takeover: 3,
+  /** A node notices that its engine has begun to shut down. */
+  engineShutdown: 2,
   /** The holder keeps the address while its swarmd is stopped. */
   silentHolder: 30,
   /** Three missing heartbeats. */
@@ -37,11 +39,11 @@ export type Role =
   | "store";
 
 interface Bound {
-  /** A bound that counts from the repair also covers the whole fault. */
-  readonly from: "fault" | "repair";
+  /** A fault has its onset before it is fully in effect. A bound that counts from the repair also covers the whole fault. */
+  readonly from: "onset" | "fault" | "repair";
   readonly seconds: number;
   readonly only?: readonly RequestKind[];
-  /** Nothing is excused for this long after the start of the fault. */
+  /** Nothing is excused for this long after the start of the fault, or at all if the fault is shorter. */
   readonly delaySeconds?: number;
 }
 
@@ -72,7 +74,8 @@ type Row = Readonly<Partial<Record<Role, Bound>>>;
 
 /** A role that a row does not name excuses nothing. `down` is the time until the managers mark the node as down. */
 function tabulate(down: number): Readonly<Record<FaultKind, Row>> {
-  const { reroute, takeover, silentHolder, restartDelay, reconnect, start } = limits;
+  const { reroute, takeover, engineShutdown, silentHolder, restartDelay, reconnect, start } =
+    limits;
   const restart = restartDelay + start;
   const reconnected = afterRepair(reconnect);
   const swarmdIsBack = afterRepair(start);
@@ -80,6 +83,7 @@ function tabulate(down: number): Readonly<Record<FaultKind, Row>> {
   const rerouted = within(reroute);
   const replaced = within(down + restart);
   const yielded = within(reroute + takeover);
+  const noticed = (then: number): Bound => ({ from: "onset", seconds: engineShutdown + then });
   // biome-ignore format: one line for each fault
   return {
     "task-killed": { replica: rerouted, singleton: within(restart), store: within(restart) },
@@ -91,7 +95,7 @@ function tabulate(down: number): Readonly<Record<FaultKind, Row>> {
     "data-path": { entry: reconnected, holder: yielded, replica: rerouted, singleton: reconnected, store: reconnected },
     "new-address": { entry: reconnected, replica: rerouted, singleton: replaced, store: reconnected },
     rejoin: { entry: tasksAreBack, holder: within(takeover), store: tasksAreBack },
-    "engine-stopped": { entry: tasksAreBack, holder: within(takeover), replica: rerouted, singleton: within(restart), store: tasksAreBack },
+    "engine-stopped": { entry: tasksAreBack, holder: noticed(takeover), replica: noticed(reroute), singleton: within(restart), store: tasksAreBack },
     "engine-hung": {},
     "disk-hung": { store: afterRepair(restart) },
     "disk-unwritable": { store: tasksAreBack },
@@ -143,12 +147,13 @@ export function listOutages(fault: Fault): readonly Outage[] {
     const bound = row[role];
     if (bound === undefined) return [];
     const { from, seconds, only = requestKinds, delaySeconds = 0 } = bound;
+    if (repairedMs - startMs < delaySeconds * 1000) return [];
     return {
       reason: `${kind}, ${role}`,
       kinds: kinds.filter((it) => only.includes(it)),
       address,
       startMs: startMs + delaySeconds * 1000,
-      endMs: (from === "fault" ? injectedMs : repairedMs) + seconds * 1000,
+      endMs: { onset: startMs, fault: injectedMs, repair: repairedMs }[from] + seconds * 1000,
     };
   });
 }
