@@ -47,6 +47,8 @@ export function describeTaskEvent(task: Task, facts: TaskEventFacts): TaskEvent 
   }
   switch (state) {
     case "RUNNING": {
+      // On a lost node, a task that has been replaced keeps this state.
+      if (task.desiredState === "SHUTDOWN") return undefined;
       if (isUnrouted(task)) return event(`is unhealthy on ${node}${why}`, true);
       const left = describeLeftData(task, facts.nodeNames);
       return event(`is running on ${node}${left ? ` ${left}` : ""}`, left !== undefined);
