@@ -26,6 +26,11 @@ describe("tasks are replaced after a change of", () => {
     ["deploy.resources", { container: { pidsLimit: 5 }, resources: { limits: { nanoCpus: 1 } } }],
     ["deploy.restart_policy", { restart: { condition: "NONE" } }],
     ["deploy.placement", { placement: { maxReplicas: 1 } }],
+    ["deploy.placement", { placement: { platforms: [{ os: "linux" }] } }],
+    [
+      "image web:1 → web:2",
+      { container: { image: "web:2" }, placement: { platforms: [{ os: "linux" }] } },
+    ],
     ["logging", { logDriver: { name: "syslog" } }],
     ["networks", { networks: [{ target: "a" }] }],
     ["forced restart", { forceUpdate: 1 }],

@@ -82,7 +82,11 @@ function findOwnChanges(before: ServiceSpec, after: ServiceSpec): Changes {
   // The replica count of an autoscaled service is state, not configuration.
   const replicated = (autoscaleOf(after) && before.replicated) ?? after.replicated;
   const [old, present] = [toComparable(before), toComparable({ ...after, replicated })];
-  const paths = findPaths(old, present, "");
+  const all = findPaths(old, present, "");
+  // Resolving an image sets its platforms, which the file does not mention.
+  const paths = all.filter(
+    (path) => path !== "task.placement.platforms" || !all.includes("task.container.image"),
+  );
   const fields = [...new Set(paths.map(toKey))].map((key) => describe(key, before, after));
   // Tasks hold a copy of the service's endpoint spec, if it has one.
   const copied = before.endpoint === undefined ? /^task\./ : /^(?:task\.|endpoint$)/;
@@ -96,6 +100,7 @@ const opened: ReadonlySet<string> = new Set([
   "annotations.labels",
   "task",
   "task.container",
+  "task.placement",
 ]);
 
 /** Finds the differing paths, down to the level of Compose keys. */
@@ -103,9 +108,11 @@ function findPaths(old: Comparable, present: Comparable, path: string): readonly
   if (isDeepStrictEqual(old, present)) return [];
   if (!opened.has(path) || !isMapping(old) || !isMapping(present)) return [path];
   const names = new Set([...Object.keys(old), ...Object.keys(present)]);
-  return [...names].flatMap((name) =>
-    findPaths(old[name] ?? "", present[name] ?? "", path === "" ? name : `${path}.${name}`),
-  );
+  return [...names].flatMap((name) => {
+    const inner = path === "" ? name : `${path}.${name}`;
+    const unset = opened.has(inner) ? {} : "";
+    return findPaths(old[name] ?? unset, present[name] ?? unset, inner);
+  });
 }
 
 function isMapping(value: Comparable): value is { readonly [key: string]: Comparable } {
