@@ -289,17 +289,19 @@ test.each([
   expect(hosts.filled).toEqual(filled);
 });
 
-test("a drill warns that canceling its restore starts the tasks on production's share", async () => {
+test("a drill is not advised to cancel its restore, which starts its tasks on production's share", async () => {
   const hosts = await backUp("aaa");
   const lineage = { ...firstLineage, isDrill: true };
   hosts.swarm.write((tx) => succeed(putRecord(tx, lineageRecords, currentKey, lineage)));
-  expect(await hosts.restore()).toContain("the drill's tasks would write to after --cancel");
+  expect(await hosts.restore()).not.toContain("--cancel");
   // A recovery holds the data from the start.
   const held = { heldVolumes: [path], isIncomplete: true };
   hosts.swarm.write((tx) => succeed(changeRecord(tx, restoreRecords, "shop_web", held)));
   await hosts.work();
   expect(hosts.runningOn).toEqual([]);
-  expect(hosts.tasks.map((it) => it.status.err).join()).toMatch(/--cancel .* production's share/);
+  expect(hosts.tasks.map((it) => it.status.err).join()).toMatch(
+    /unless this is a drill, run .* --cancel/,
+  );
   hosts.swarm.write((tx) => cancelRestore({ serviceId: hosts.service.id }, tx));
   await hosts.work();
   expect(hosts.runningOn).toEqual(["node-1", "node-2", "node-3"]);

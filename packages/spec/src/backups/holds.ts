@@ -4,9 +4,14 @@ import type { Task } from "@swarmkit/proto/types";
 export const recoveryHold: string =
   "waiting for the recovery of the swarm; 'swarmctl backup recover' continues it";
 
+/** The hosts of a drill may have mounted production's share, to which the tasks would then write. */
+export function offerCancel(service: string): string {
+  return `to start it on whatever its mounts contain, unless this is a drill, run 'swarmctl backup restore ${service} --cancel'`;
+}
+
 export function formatVolumeHold(volume: string, service: string, hasFailed: boolean): string {
   return hasFailed
-    ? `the restore of ${service} is incomplete; fix the cause that 'swarmctl backup status' shows and run 'swarmctl backup restore ${service}' again, or add --cancel to start on whatever its mounts contain, which in a drill may be production's share`
+    ? `the restore of ${service} is incomplete; fix the cause that 'swarmctl backup status' shows and run 'swarmctl backup restore ${service}' again; ${offerCancel(service)}`
     : `waiting for volume ${volume} to be restored from a backup`;
 }
 

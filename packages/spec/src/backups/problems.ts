@@ -6,6 +6,7 @@ import { backupCommandPolicy, restoreCommandPolicy } from "../policies/backup-po
 import { isPolicySet } from "../policies/policy.ts";
 import type { RecordKind } from "../records/record-kind.ts";
 import { type CheckRecord, checkRecords } from "./checks.ts";
+import { offerCancel } from "./holds.ts";
 import {
   type BackupStatus,
   hasLostSchedule,
@@ -209,7 +210,7 @@ function checkRestore(name: string, restore: RestoreRecord): readonly BackupProb
   const { error, isIncomplete, isRecovery, phase, serviceId } = restore;
   if (phase !== "failed" || !isIncomplete) return [];
   const again = isRecovery && restore.backupId === "" ? "recover" : `restore ${name}`;
-  const remedy = `fix the cause, then run 'swarmctl backup ${again}'; to start it on whatever its mounts contain, run 'swarmctl backup restore ${name} --cancel'`;
+  const remedy = `fix the cause, then run 'swarmctl backup ${again}'; ${offerCancel(name)}`;
   const what = `${name} is stopped because its restore has failed`;
   return [{ code: "restore-failed", name, serviceId, what, why: error, remedy }];
 }

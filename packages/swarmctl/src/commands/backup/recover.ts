@@ -7,6 +7,7 @@ import {
   type LineageRecord,
   lineageRecords,
   newRecovery,
+  offerCancel,
   type RecoveryRecord,
   type RestoreRecord,
   recoveryRecords,
@@ -98,7 +99,7 @@ export const backupRecover: AnyCommand = defineCommand<RecoveryFlags>({
       ...(swarm.imagesError === "" ? [] : [`pushed images: ${swarm.imagesError}`]),
       ...failed.map(
         ({ key, record }) =>
-          `${key}: ${record.error}. To start it on whatever its mounts contain, run 'swarmctl backup restore ${key} --cancel'`,
+          `${key}: ${record.error}${lineage.isDrill ? "" : `; ${offerCancel(key)}`}`,
       ),
       ...stopped
         .filter((name) => !failed.some(({ key }) => key === name))

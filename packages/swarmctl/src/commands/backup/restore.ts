@@ -3,6 +3,7 @@ import type { BackupEntry, Service } from "@swarmkit/proto/types";
 import {
   currentKey,
   isRestoreActive,
+  offerCancel,
   type RestoreRecord,
   repositoryRecords,
   restoreRecords,
@@ -424,7 +425,7 @@ function toFailure(name: string, restore: RestoreRecord): CliError {
     what,
     why: restore.error,
     remedy: restore.isIncomplete
-      ? `the service stays stopped; fix the cause, then run 'swarmctl backup restore ${name}', or add --cancel to start on whatever its mounts contain`
+      ? `the service stays stopped; fix the cause, then run 'swarmctl backup restore ${name}'; ${offerCancel(name)}`
       : "its data is unchanged; fix the cause, then run the command again",
   });
 }

@@ -142,7 +142,7 @@ export class RestoreRun {
     for (const path of service ? listGuardedPaths(view, inForce(view, service), target) : [])
       if ((await inspectOn(this.#context, target, path)).hasFiles)
         throw new Error(
-          `this is a drill, and ${path} on ${target.hostname} has files that may be production's, which the drill's tasks would write to after --cancel; unmount the share or, only if the files can be replaced, run 'swarmctl backup restore ${key} --force'`,
+          `this is a drill, and ${path} on ${target.hostname} has files that may be production's; unmount the share and repeat the recovery; if the files can be replaced, run 'swarmctl backup restore ${key} --force'`,
         );
   }
 
