@@ -267,6 +267,23 @@ test.each([
   expect(await hosts.restore()).toMatch(expected);
 });
 
+test.each([
+  ["aaa", "aab", /shared \/mnt\/data .* node-1, node-3 seem to have separate copies/],
+  ["aab", "aab", /^$/],
+  ["abc", "aaa", /^$/],
+])("backups warn when the disks %s have become %s: %s", async (before, after, expected) => {
+  const hosts = await backUp(before);
+  hosts.disks = after;
+  for (const _ of ["first", "second"]) {
+    hosts.swarm.write((tx) => succeed(requestBackup(tx, "shop_web")));
+    await hosts.work();
+    expect(findStatus(hosts.view, "shop_web")).toMatchObject({
+      error: "",
+      warning: expect.stringMatching(expected),
+    });
+  }
+});
+
 test.each(["xaa", "axa", "aax"])("the empty mount point in %s is not saved", async (disks) => {
   const hosts = await backUp("aaa");
   hosts.disks = disks;

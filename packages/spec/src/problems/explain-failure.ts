@@ -89,7 +89,7 @@ const remedies: readonly (readonly [RegExp, string])[] = [
   ],
   [
     /bind source path (?:does not exist|is empty)|invalid mount config/i,
-    "if that path has had data, mount its share or disk on the task's node, bring back the node that has it ('swarmctl volume ls --local' names the node), or restore it; to start without data, create the directory on the task's node with any file in it, which you can delete once a task has started",
+    "if that path has had data, mount its share or disk on the task's node, bring back the node that has it ('swarmctl volume ls --local' names the node), or restore it; to start without data, and apart from any replicas that share it, create the directory on the task's node with any file in it, which you can delete once a task has started",
   ],
   [
     /executable file not found|command not found|no such file or directory|permission denied/i,

@@ -1,11 +1,13 @@
 // Recognizes data that must not be saved, because it would become the latest backup and push a good one out. Each check
 // returns the error.
 
+import type { BackupEntry } from "@swarmkit/proto/types";
 import { backupMayShrinkPolicy, findPresetWarning, presetOfDump } from "@swarmkit/spec/backups";
 import { nameSome } from "@swarmkit/spec/parse";
 import { splitMark } from "@swarmkit/spec/pods";
 import { VolumeLocator } from "../local-data/volume-locator.ts";
 import type { ReadView } from "../store/types.ts";
+import type { FileHead } from "./catalog.ts";
 
 /** The identity of each volume's data, by `VOLUME/SLOT`. */
 export type DataIds = Readonly<Record<string, string>>;
@@ -107,6 +109,22 @@ export function describeMoved(volume: string, report: string): string {
   const paths = [...new Set(report.split("\n").filter(Boolean))];
   if (paths.length === 0) return "";
   return `files in ${volume} were renamed or removed during the backup, which may lack ${nameSome(paths)}`;
+}
+
+/** Returns a warning if `files` has separate archives of a directory that one of the service's `earlier` backups has once. */
+export function describeSplit(files: readonly FileHead[], earlier: readonly BackupEntry[]): string {
+  const wereOne = (one: FileHead, other: FileHead): boolean =>
+    earlier.some((backup) => {
+      const [left, right] = [one, other].map(({ slot, source }) =>
+        backup.files.find((it) => it.slot === slot && it.source === source),
+      );
+      return left !== undefined && left.path === right?.path;
+    });
+  const split = files.filter((one) => files.some((other) => other !== one && wereOne(one, other)));
+  if (split.length === 0) return "";
+  const list = (key: "source" | "hostname"): string =>
+    nameSome([...new Set(split.map((file) => file[key]))]);
+  return `the replicas shared ${list("source")} in an earlier backup, but ${list("hostname")} seem to have separate copies now; check that each host has mounted the share, and that it is writable`;
 }
 
 function adviseOnLoss(service: string): string {

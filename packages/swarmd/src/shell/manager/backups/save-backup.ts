@@ -17,6 +17,7 @@ import {
   checkSize,
   describeErrorOutput,
   describeMoved,
+  describeSplit,
 } from "../../../core/backups/data-checks.ts";
 import { checkWriter, listHistory, recordWriter } from "../../../core/backups/lineage.ts";
 import { describeRuleLimit, isRepetition } from "../../../core/backups/retention.ts";
@@ -62,7 +63,10 @@ export class BackupRun {
     if (isRepetition(catalog, head))
       this.#job = { ...this.#job, head: { ...head, isUnscheduled: true } };
     const slots = await this.#mergeSharers(plan?.slots ?? []);
-    this.#fileCount = slots.flatMap(({ files }) => files).length;
+    const files = slots.flatMap((slot) => slot.files);
+    this.#fileCount = files.length;
+    const earlier = listHistory(store.view(), catalog).filter((it) => it.service === head.service);
+    this.#warnings.add(describeSplit(files, earlier));
     const omitted = plan === undefined ? await this.#saveSwarm(catalog) : plan.warning;
     for (const slot of slots) await this.#saveSlot(slot, catalog);
     this.#warnings.add(describeRuleLimit(catalog, head));
