@@ -39,6 +39,8 @@ class ShareHosts extends Hosts {
   /** One letter for each node, which names the disk that it has at the path. */
   disks = "";
   isFull = false;
+  /** The tasks whose directory has been mounted over. */
+  stale = [];
   readonly files: Record<string, string> = { a: "A", b: "B", c: "C" };
   readonly witnesses: Record<string, string> = {};
   readonly exported: string[] = [];
@@ -59,7 +61,12 @@ class ShareHosts extends Hosts {
     const disk = this.disks[Number(nodeId.at(-1)) - 1];
     const name = readRequestName(volume);
     if (operation === "inspect" && name === path)
-      return { pathType: "directory", inode: 2, hasFiles: disk in this.files };
+      return {
+        pathType: "directory",
+        inode: 2,
+        hasFiles: disk in this.files,
+        staleTaskIds: this.stale.filter((it) => it.nodeId === nodeId).map((it) => it.id),
+      };
     if (operation === "inspect" && name !== undefined)
       return {
         pathType: name === `${path}/${witnessPrefix}${this.witnesses[disk]}` ? "file" : "missing",
@@ -282,6 +289,16 @@ test.each([
       warning: expect.stringMatching(expected),
     });
   }
+});
+
+test.each([1, 2, 3])("a backup fails while replica %i writes under the share", async (slot) => {
+  const hosts = await backUp("aaa");
+  hosts.stale = hosts.tasks.filter((it) => it.slot === slot);
+  hosts.swarm.write((tx) => succeed(requestBackup(tx, "shop_web")));
+  await hosts.work();
+  const { error } = findStatus(hosts.view, "shop_web");
+  expect(error).toContain(`'swarmctl task cp ${hosts.stale[0].id}:/data rescued'`);
+  expect(hosts.exported).toEqual(["a"]);
 });
 
 test.each(["xaa", "axa", "aax"])("the empty mount point in %s is not saved", async (disks) => {

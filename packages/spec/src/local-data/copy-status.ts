@@ -28,6 +28,8 @@ export interface VolumeInspection {
   readonly pathType?: "directory" | "file" | "missing";
   /** Set for a directory of the host, if the node serves `witness` requests. */
   readonly inode?: number;
+  /** For a path of the host and the query `tasks`: the tasks that still write to an earlier directory at that path. */
+  readonly staleTaskIds?: readonly string[];
 }
 
 /**

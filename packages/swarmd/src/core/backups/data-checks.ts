@@ -2,8 +2,10 @@
 // returns the error.
 
 import type { BackupEntry } from "@swarmkit/proto/types";
+import { taskName } from "@swarmkit/spec";
 import { backupMayShrinkPolicy, findPresetWarning, presetOfDump } from "@swarmkit/spec/backups";
-import { nameSome } from "@swarmkit/spec/parse";
+import { hostPathOf } from "@swarmkit/spec/directories";
+import { formatShellLine, nameSome } from "@swarmkit/spec/parse";
 import { splitMark } from "@swarmkit/spec/pods";
 import { VolumeLocator } from "../local-data/volume-locator.ts";
 import type { ReadView } from "../store/types.ts";
@@ -95,6 +97,21 @@ export function checkNested(
   if (path === undefined) return undefined;
   const what = `the data in ${path} is not in volume ${volume}, but in an anonymous volume that the image declares, which is lost with the task`;
   return `${what}; first save it with 'swarmctl task cp' and 'swarmctl volume import', then mount that volume at exactly this path`;
+}
+
+/** The backup reads the host's path, so it would lack what such a task writes. */
+export function checkStaleMounts(
+  view: ReadView,
+  { hostname, source }: FileHead,
+  taskIds: readonly string[],
+): string | undefined {
+  const [task] = taskIds.flatMap((id) => view.get("task", id) ?? []);
+  if (task === undefined) return undefined;
+  const mount = task.spec.container?.mounts.find((it) => hostPathOf(it) === source);
+  const inside = splitMark(mount?.target ?? "PATH")[1];
+  const copy = formatShellLine(["swarmctl", "task", "cp", `${task.id}:${inside}`, "rescued"]);
+  const what = `task ${taskName(task)} still writes to the directory that was at ${source} on ${hostname} before it was replaced or mounted over, so the backup would lack those files`;
+  return `${what}; first save them with '${copy}', then run 'swarmctl service update --force ${task.serviceAnnotations.name}'`;
 }
 
 /** Returns a warning, because a first or forced dump has no size check, and a pipe can hide a late failure. */

@@ -15,6 +15,7 @@ import { damageWarning, findCheck } from "../../../core/backups/check-job.ts";
 import {
   checkNested,
   checkSize,
+  checkStaleMounts,
   describeErrorOutput,
   describeMoved,
   describeSplit,
@@ -22,6 +23,7 @@ import {
 import { checkWriter, listHistory, recordWriter } from "../../../core/backups/lineage.ts";
 import { describeRuleLimit, isRepetition } from "../../../core/backups/retention.ts";
 import type { SaveJob } from "../../../core/backups/save-job.ts";
+import { isPath } from "../../../core/backups/saved-paths.ts";
 import { formatReceipt, orderTree } from "../../../core/backups/trees.ts";
 import { listBlobs } from "../../../core/images/pushed-images.ts";
 import { isEqual } from "../../../core/lib/equal.ts";
@@ -62,6 +64,7 @@ export class BackupRun {
     if (refusal !== undefined) throw new Error(refusal.message);
     if (isRepetition(catalog, head))
       this.#job = { ...this.#job, head: { ...head, isUnscheduled: true } };
+    for (const slot of plan?.slots ?? []) await this.#checkMounts(slot);
     const slots = await this.#mergeSharers(plan?.slots ?? []);
     const files = slots.flatMap((slot) => slot.files);
     this.#fileCount = files.length;
@@ -80,6 +83,17 @@ export class BackupRun {
       sizes: JSON.stringify(plan === undefined ? {} : this.#listSizes(slots)),
       warning: [omitted, ...this.#warnings, kept].filter(Boolean).join("; "),
     };
+  }
+
+  async #checkMounts(slot: SlotSource): Promise<void> {
+    const { signal, store } = this.#context;
+    const node = volumesOn(this.#context, slot);
+    for (const file of slot.files.filter(({ volume }) => isPath({ name: volume }))) {
+      const call = { volume: file.volume, operation: "inspect", query: "tasks" } as const;
+      const { staleTaskIds = [] } = await node.ask<VolumeInspection>(call, signal);
+      const problem = checkStaleMounts(store.view(), file, staleTaskIds);
+      if (problem !== undefined) throw new Error(problem);
+    }
   }
 
   async #mergeSharers(slots: readonly SlotSource[]): Promise<readonly SlotSource[]> {

@@ -35,6 +35,7 @@ import {
   resolvePath,
 } from "./host-paths.ts";
 import { hasFiles, markerPath, readMarker, writeMarker } from "./marker-file.ts";
+import { listStaleTasks } from "./stale-mounts.ts";
 import { VolumeError } from "./volume-error.ts";
 import { VolumeMarkers } from "./volume-markers.ts";
 
@@ -133,6 +134,10 @@ export class LocalVolumes {
       ...listed.filter((it) => it.RW).map((it) => it.Source ?? ""),
       ...declared.filter((it) => !it.readonly).map(hostPathOf),
     ]);
+  }
+
+  async listStaleTasks(path: string, signal: AbortSignal): Promise<readonly string[]> {
+    return await listStaleTasks(await this.#engine.listContainers([], signal), path);
   }
 
   /** Returns the directory of a staging volume. No other volume can be written to. */

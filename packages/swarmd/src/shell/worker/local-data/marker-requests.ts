@@ -18,8 +18,11 @@ export async function inspect({
   signal,
 }: VolumeRequest): Promise<VolumeReply> {
   const hostPath = readRequestName(name);
-  if (hostPath !== undefined)
-    return jsonReply({ ...(await inspectPath(hostPath)), idShift: await volumes.idShift() });
+  if (hostPath !== undefined) {
+    const staleTaskIds = query.has("tasks") ? await volumes.listStaleTasks(hostPath, signal) : [];
+    const idShift = await volumes.idShift();
+    return jsonReply({ ...(await inspectPath(hostPath)), idShift, staleTaskIds });
+  }
   await volumes.reports.report();
   let directory = "";
   const marker = await volumes.markers.change(name, signal, (old, path) => {
