@@ -30,7 +30,8 @@ function runUnprivileged(statements: string, input: Uint8Array = Buffer.of()): s
   const script = `const { localFiles } = await import("${new URL("local-files.ts", import.meta.url)}");
     if (process.getuid() === 0) process.setuid(65534);
     try { ${statements} } catch (error) { process.stderr.write(error.message) }`;
-  return spawnSync(process.execPath, ["-e", script], { cwd: directory, input }).stderr.toString();
+  const words = ["--conditions=@swarmkit/source", "-e", script];
+  return spawnSync(process.execPath, words, { cwd: directory, input }).stderr.toString();
 }
 
 const file: Entry[] = [["file", "f", "new"]];
