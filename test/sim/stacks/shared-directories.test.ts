@@ -201,8 +201,10 @@ test.each([
 test("a refusal names everything that --force would accept", async () => {
   const hosts = await backUp("aab");
   hosts.disks = "xaa";
+  const { backupId } = findStatus(hosts.view, "shop_web");
+  expect(await hosts.restore({ backupId })).toContain(`restore shop_web --id ${backupId} --force'`);
   expect(await hosts.restore()).toMatch(
-    /--force .* separate copies, and only the files of replica/,
+    /--force' .* separate copies, and only the files of replica/,
   );
   expect(await hosts.restore({ force: true })).toBe("a=A x=A");
 });
@@ -297,7 +299,7 @@ test.each([1, 2, 3])("a backup fails while replica %i writes under the share", a
   hosts.swarm.write((tx) => succeed(requestBackup(tx, "shop_web")));
   await hosts.work();
   const { error } = findStatus(hosts.view, "shop_web");
-  expect(error).toContain(`'swarmctl task cp ${hosts.stale[0].id}:/data rescued'`);
+  expect(error).toContain(`files, which stay on ${hosts.stale[0].nodeId}, into ${path}`);
   expect(hosts.exported).toEqual(["a"]);
 });
 

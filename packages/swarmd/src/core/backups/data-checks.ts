@@ -4,8 +4,7 @@
 import type { BackupEntry } from "@swarmkit/proto/types";
 import { taskName } from "@swarmkit/spec";
 import { backupMayShrinkPolicy, findPresetWarning, presetOfDump } from "@swarmkit/spec/backups";
-import { hostPathOf } from "@swarmkit/spec/directories";
-import { formatShellLine, nameSome } from "@swarmkit/spec/parse";
+import { nameSome } from "@swarmkit/spec/parse";
 import { splitMark } from "@swarmkit/spec/pods";
 import { VolumeLocator } from "../local-data/volume-locator.ts";
 import type { ReadView } from "../store/types.ts";
@@ -107,11 +106,12 @@ export function checkStaleMounts(
 ): string | undefined {
   const [task] = taskIds.flatMap((id) => view.get("task", id) ?? []);
   if (task === undefined) return undefined;
-  const mount = task.spec.container?.mounts.find((it) => hostPathOf(it) === source);
-  const inside = splitMark(mount?.target ?? "PATH")[1];
-  const copy = formatShellLine(["swarmctl", "task", "cp", `${task.id}:${inside}`, "rescued"]);
   const what = `task ${taskName(task)} still writes to the directory that was at ${source} on ${hostname} before it was replaced or mounted over, so the backup would lack those files`;
-  return `${what}; first save them with '${copy}', then run 'swarmctl service update --force ${task.serviceAnnotations.name}'`;
+  // The engine's copy command mounts the host's path again, and so cannot reach those files.
+  const restart = `run 'swarmctl service update --force ${task.serviceAnnotations.name}'`;
+  const reveal =
+    "to see files that a mount hides, run 'sudo unshare --mount' there, and unmount it in that shell";
+  return `${what}; first ${restart}; then merge the earlier directory's files, which stay on ${hostname}, into ${source}; ${reveal}`;
 }
 
 /** Returns a warning, because a first or forced dump has no size check, and a pipe can hide a late failure. */

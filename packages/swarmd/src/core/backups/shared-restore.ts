@@ -76,13 +76,14 @@ function listMerges(groups: Sharers): readonly SharingConflict[] {
   );
 }
 
+/** `forced` is the command that repeats the restore with `--force`. */
 export function describeSharingRefusal(
-  service: string,
+  forced: string,
   conflicts: readonly SharingConflict[],
 ): string {
   const list = (part: keyof SharingConflict): string =>
     [...new Set(conflicts.map((conflict) => conflict[part]))].join(", and ");
-  return `${list("what")}; ${list("remedy")}, or add --force to 'swarmctl backup restore ${service}' to accept ${list("result")}`;
+  return `${list("what")}; ${list("remedy")}, or run '${forced}' to accept ${list("result")}`;
 }
 
 function namePaths({ volumes }: SlotTarget): string {

@@ -135,22 +135,26 @@ export class RestoreRun {
     throw new Error(backupId ? `backup ${backupId} does not exist` : "the service has no backup");
   }
 
-  async #protectProduction(target: SlotTarget): Promise<void> {
+  get #forcedCommand(): string {
     const { key, restore } = this.#job;
+    return `swarmctl backup restore ${key}${restore.backupId && ` --id ${restore.backupId}`} --force`;
+  }
+
+  async #protectProduction(target: SlotTarget): Promise<void> {
+    const { restore } = this.#job;
     const view = this.#context.store.view();
     const service = view.get("service", restore.serviceId);
     for (const path of service ? listGuardedPaths(view, inForce(view, service), target) : [])
       if ((await inspectOn(this.#context, target, path)).hasFiles)
         throw new Error(
-          `this is a drill, and ${path} on ${target.hostname} has files that may be production's; unmount the share and repeat the recovery; if the files can be replaced, run 'swarmctl backup restore ${key} --force'`,
+          `this is a drill, and ${path} on ${target.hostname} has files that may be production's; unmount the share and repeat the recovery; if the files can be replaced, run '${this.#forcedCommand}'`,
         );
   }
 
   #checkSharing(groups: Sharers): void {
-    const { key, restore } = this.#job;
     const conflicts = listSharingConflicts(groups, findLineage(this.#context.store.view()).isDrill);
-    if (conflicts.length > 0 && !restore.isForced)
-      throw new Error(describeSharingRefusal(key, conflicts));
+    if (conflicts.length > 0 && !this.#job.restore.isForced)
+      throw new Error(describeSharingRefusal(this.#forcedCommand, conflicts));
     for (const { what, result } of conflicts)
       this.#notes.push(`${what}, so the restore has left ${result}`);
   }
