@@ -82,9 +82,18 @@ backups() {
   await "swarmctl task exec mariadb.1 mariadb --defaults-file=/var/lib/mysql/.my-healthcheck.cnf -h 127.0.0.1 -e 'DO 0'"
   swarmctl task exec postgres.1 psql -U shop -c "$sql"
   swarmctl task exec mariadb.1 mariadb -pLinux -e "$sql" shop
-  for name in postgres mariadb large; do swarmctl backup run $name; done
+  mkdir /srv/share
+  echo shared >/srv/share/file
+  create shared $saved live --replicas 2 --volume /srv/share:/data $image
+  for name in postgres mariadb large shared; do swarmctl backup run $name; done
+  # A backup gets a warning only if it meets a file that has just been renamed.
+  create renaming $saved live --volume renaming:/data $image \
+    sh -c 'cd /data; touch $(seq 200); n=1; while mv $n $((n + 200)); do n=$((n + 1)); done'
+  await 'swarmctl backup run --force renaming; swarmctl backup ls renaming | grep "may lack files"'
   swarmctl backup disable
-  swarmctl service rm postgres mariadb large
+  swarmctl service rm postgres mariadb large shared renaming
+  RESTIC_PASSWORD='later password' swarmctl backup enable /srv/repository --output /srv/recovery-kit.txt
+  swarmctl backup disable
 }
 
 # The second deployment is killed while its update of web waits for db.

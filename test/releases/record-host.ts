@@ -18,7 +18,7 @@ import { DebianHosts } from "../lib/hosts/debian-hosts.ts";
 import { startDockerRegistry } from "../lib/servers/docker-registry.ts";
 
 /** The first sample of 0.5.0, which added `up --local` and the later steps. */
-const firstWithAllSteps = "73b0f814";
+const firstWithAllSteps = "6aab1e94";
 const name = "test-host";
 const settings =
   "--setting listen-users=0.0.0.0:4243 --setting listen-docker-api=unix:///run/swarm-api.sock";

@@ -11,6 +11,8 @@ import { resourceKinds, taskMarkers } from "../../packages/spec/src/labels.ts";
 import { listMembers } from "../../packages/spec/src/pods/index.ts";
 import { loadStackHistory } from "../../packages/swarmctl/src/stack/history/stack-history.ts";
 import { reservationsOfNetwork } from "../../packages/swarmd/src/core/allocator/fixed-addresses.ts";
+import { listWarnings } from "../../packages/swarmd/src/core/backups/catalog.ts";
+import { listPasswords } from "../../packages/swarmd/src/core/backups/repository.ts";
 import { readClientSecret } from "../../packages/swarmd/src/core/users/client-secrets.ts";
 import { fetchSwarm } from "../../packages/swarmd/src/shell/manager/backups/fetch-swarm.ts";
 import { openStore } from "../lib/swarm/stored-store.ts";
@@ -63,6 +65,10 @@ export const storeFormats: Readonly<Record<string, FormatCheck>> = {
     backupLineage: ["ancestors"],
     backupPin: ["service"],
   }),
+  "Later passwords of repositories": ({ store }) => {
+    const view = { get: (_, id) => store.secrets.find((it) => it.id === id) };
+    expect(listPasswords(view)).toEqual([expect.any(String), "later password"]);
+  },
   "Recovery fallbacks, restore batches and lost volumes": records({
     recovery: ["fallback"],
     restore: ["batchId", "lostVolumes"],
@@ -140,6 +146,16 @@ export const repositoryFormats: Readonly<Record<string, FormatCheck>> = {
     const [receipt] = (await restic.list()).complete.find((it) => it.service === "large").files;
     expect(receipt.tree.bytes).toBeGreaterThanOrEqual(70_000_000);
     expect(await text(restic.read({ ...receipt, tree: undefined }))).toContain("restic restore");
+  },
+  "Backups of shared directories": async ({ openRepository }) => {
+    const { complete } = await (await openRepository()).list();
+    const [first, ...sharers] = complete.find((it) => it.service === "shared").files;
+    expect(sharers).toEqual([{ ...first, slot: 2 }]);
+  },
+  "Warnings of backups and verifications": async (sample) => {
+    records({ backupVerification: ["warning", "requestWarning"] })(sample);
+    const { complete } = await (await sample.openRepository()).list();
+    expect(complete.flatMap(listWarnings)).toEqual([expect.stringContaining("may lack ./")]);
   },
   "Dumps of database presets": async ({ openRepository }) => {
     const files = (await (await openRepository()).list()).complete.flatMap((it) => it.files);

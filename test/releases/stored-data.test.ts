@@ -52,7 +52,7 @@ const withRecords = samples.filter(({ report }) => report.kinds.length > 0);
 
 test("every release has a sample", () => {
   expect(samples.map(({ commit }) => commit)).toEqual(
-    expect.arrayContaining(["45b53cd", "a776f05", "5312ac13", "c1344784", "1fc9b518", "73b0f814"]),
+    expect.arrayContaining(["45b53cd", "a776f05", "5312ac13", "c1344784", "1fc9b518", "6aab1e94"]),
   );
 });
 

@@ -107,7 +107,9 @@ export const taskFormats: Readonly<Record<string, FormatCheck>> = {
       Name: "/custom",
       State: { Status: "running" },
       HostConfig: { PidsLimit: 99, RestartPolicy: { Name: "always" } },
-      NetworkSettings: { Networks: { old_default: { NetworkID: "new", Aliases: ["db"] } } },
+      NetworkSettings: {
+        Networks: { old_default: { NetworkID: "new", Aliases: expect.arrayContaining(["db"]) } },
+      },
     });
   },
   "Reserved Compose names, and a task's Compose name": async ({ find, report }) => {

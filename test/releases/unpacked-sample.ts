@@ -13,7 +13,7 @@ export type FormatCheck = (sample: UnpackedSample) => unknown;
 export type UnpackedSample = Awaited<ReturnType<typeof unpackSample>>;
 
 /** The commit of each release that has a host's sample. */
-export const hostSamples = { "0.4.0": "1fc9b518", "0.5.0": "73b0f814" } as const;
+export const hostSamples = { "0.4.0": "1fc9b518", "0.5.0": "6aab1e94" } as const;
 
 export async function unpackSample(commit: string) {
   const { path, remove } = makeTempDir();

@@ -330,6 +330,8 @@ async function writeBackupRecords({ control }: RunningRelease): Promise<void> {
     ...saved,
     repositoryId: "test",
     verifiedAt: savedAt,
+    warning: "test warning",
+    requestWarning: "test warning",
   };
   await createRecord(client, backups.verificationRecords, "db", verification);
   const removed = {
