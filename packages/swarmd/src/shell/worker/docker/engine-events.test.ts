@@ -23,6 +23,28 @@ test("a container without engine events is still inspected", async () => {
   expect(clock.nextTimer()).toBeUndefined();
 });
 
+test("a request for events that is never answered is replaced", async () => {
+  const clock = new ManualClock();
+  const stream = new PassThrough();
+  const requests: AbortSignal[] = [];
+  const engine = {
+    events: (_, signal) =>
+      requests.push(signal) === 1 ? new Promise(() => {}) : Promise.resolve(stream),
+    connectionLost: () => undefined,
+  };
+  const events = new EngineEvents({ engine, clock, log: silentLogger });
+  events.watchAll(() => undefined);
+  for (let ms = 0; ms < 10_000; ms += 500) {
+    expect(events.revision).toBeUndefined();
+    clock.advance(500);
+    await new Promise(setImmediate);
+  }
+  expect(requests.map(({ aborted }) => aborted)).toEqual([true, false]);
+  expect(events.revision).toBeDefined();
+  stream.end();
+  await events.close();
+});
+
 test("a cached read is repeated after an event, after a long silence, and without a connection", async () => {
   const clock = new ManualClock();
   const stream = new PassThrough();

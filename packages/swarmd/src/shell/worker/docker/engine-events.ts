@@ -9,7 +9,7 @@ import { composeLabels } from "@swarmkit/spec/local-data-operations";
 import { stackLabel } from "@swarmkit/spec/stack";
 import type { CancelTimer, Clock } from "../../base/clock.ts";
 import type { Logger } from "../../base/log.ts";
-import { pause } from "../../base/pause.ts";
+import { pause, settlesWithin } from "../../base/pause.ts";
 import type { Revision } from "../../base/revision-cache.ts";
 import { configOnlyDriver } from "./config-networks.ts";
 import { taskLabels } from "./container-config.ts";
@@ -20,6 +20,9 @@ const lookAgainDelayMs = 2000;
 
 /** Interval between inspections of containers without events, in milliseconds. */
 export const unaskedLookMs = 300_000;
+
+/** The engine sends the headers of an event stream at once. */
+const connectMsMax = 10_000;
 
 const reconnectDelays = { firstMs: 100, maxMs: 5000 };
 
@@ -176,7 +179,7 @@ export class EngineEvents {
     const { signal } = this.#abort;
     while (!signal.aborted) {
       try {
-        await this.#read(await engine.events(this.#subject.filters, signal));
+        await this.#read(await this.#connect(signal));
         this.#tellOnce("the Docker Engine closed its event stream; reconnecting");
       } catch (error) {
         if (signal.aborted) return;
@@ -187,6 +190,21 @@ export class EngineEvents {
       this.#options.suspect?.("disconnected");
       await pause(clock, backOffDelayMs(reconnectDelays, this.#failures), signal);
       this.#failures += 1;
+    }
+  }
+
+  /** A connection to a stopping engine can stay unanswered forever, while the next engine serves new ones. */
+  async #connect(signal: AbortSignal): Promise<NodeJS.ReadableStream> {
+    const { clock, engine } = this.#options;
+    for (;;) {
+      const attempt = new AbortController();
+      const stream = engine.events(
+        this.#subject.filters,
+        AbortSignal.any([signal, attempt.signal]),
+      );
+      if (await settlesWithin(clock, connectMsMax, stream, signal)) return await stream;
+      attempt.abort();
+      signal.throwIfAborted();
     }
   }
 
