@@ -174,6 +174,18 @@ test("enable changes nothing if the kit cannot be written, and leaves no file if
   expect([...files].map(([path, bytes]) => `${path}: ${bytes}`)).toEqual(["recovery-kit.txt: old"]);
 });
 
+test("recover says how to point the web UI at the new managers", async () => {
+  const service = aService("swarmkit-web");
+  const handlers = {
+    ...smallBackups(),
+    ListServices: () => ({ services: [service] }),
+    ListServiceStatuses: () => ({ statuses: [{ serviceId: service.id, desiredTasks: 1 }] }),
+  };
+  const { exitCode, stdout } = await runSwarmctl("backup recover", { handlers });
+  expect(stdout).toContain("swarmkit-web is not running; run 'swarmctl web enable'");
+  expect(exitCode).toBe(1);
+});
+
 test("recover names a missing directory while it waits, and in its report", async () => {
   const service = aService("wiki");
   const task = aTask("wiki", 1, {

@@ -1,5 +1,6 @@
 import { findRecord, listRecords, type Stored } from "@swarmkit/proto/records";
 import { isJob } from "@swarmkit/spec";
+import { webName } from "@swarmkit/spec/access";
 import {
   currentKey,
   firstLineage,
@@ -103,11 +104,7 @@ export const backupRecover: AnyCommand = defineCommand<RecoveryFlags>({
       ),
       ...stopped
         .filter((name) => !failed.some(({ key }) => key === name))
-        .map(
-          (name) =>
-            missing?.get(name) ??
-            `${name} is not running; run 'swarmctl service ps ${name}' for the cause`,
-        ),
+        .map((name) => missing?.get(name) ?? describeStopped(name)),
     ];
     if (problems.length === 0) return;
     for (const problem of problems) write(`Not restored: ${toPrintable(problem)}\n`);
@@ -118,6 +115,12 @@ export const backupRecover: AnyCommand = defineCommand<RecoveryFlags>({
     });
   },
 });
+
+function describeStopped(name: string): string {
+  return name === webName
+    ? `${name} is not running; run 'swarmctl web enable' to give it the addresses of the new managers`
+    : `${name} is not running; run 'swarmctl service ps ${name}' for the cause`;
+}
 
 /** The options take effect when the first manager starts, so a repeated command cannot change them. */
 function checkIntent(lineage: LineageRecord, at: string, isDrill: boolean): void {
