@@ -303,6 +303,18 @@ test.each([1, 2, 3])("a backup fails while replica %i writes under the share", a
   expect(hosts.exported).toEqual(["a"]);
 });
 
+test.each([
+  ["type:1", false, true],
+  ["type:1", true, false],
+  ["local:1", false, false],
+])("with --move-volumes, a replica on %s (sticky: %s) leaves: %s", async (id, isSticky, leaves) => {
+  const hosts = await backUp("aaa", { isSticky });
+  hosts.reportFiles(path, id);
+  await hosts.ctl("node drain --move-volumes node-2");
+  hosts.advance(20_000);
+  expect(hosts.runningOn.filter((it) => it !== "node-2")).toHaveLength(leaves ? 3 : 2);
+});
+
 test.each(["xaa", "axa", "aax"])("the empty mount point in %s is not saved", async (disks) => {
   const hosts = await backUp("aaa");
   hosts.disks = disks;

@@ -15,6 +15,7 @@ export {
   withRivals,
 } from "./current-copies.ts";
 export {
+  declinesStickyVolumes,
   hasStickyVolumes,
   isLocalVolume,
   isOnDisk,

@@ -21,6 +21,7 @@ import {
 import { isFenced } from "@swarmkit/spec/fencing";
 import { taskMarkers } from "@swarmkit/spec/labels";
 import {
+  declinesStickyVolumes,
   isMoveOver,
   isWritableBind,
   listVolumeMounts,
@@ -193,9 +194,13 @@ export function locateDirectories(view: ReadView, user: User): HostName | undefi
   return node === undefined ? host : toHostName(node);
 }
 
-/** Whether the task is fenced, and all of its data is known to be on shared storage, so that no node is worth a wait. */
+/**
+ * Whether no node is worth a wait: the task is fenced or declines sticky volumes, and all of its data is known to be on
+ * shared storage.
+ */
 export function failsOver(view: ReadView, task: Task): boolean {
-  if (!isFenced(task) || findStackHome(view, task) !== undefined) return false;
+  const mayLeave = isFenced(task) || declinesStickyVolumes(task.serviceAnnotations);
+  if (!mayLeave || findStackHome(view, task) !== undefined) return false;
   if (localVolumesOf(task.spec).length > 0 || listVolumeMounts(task).length > 0) return false;
   // A templated path has no record.
   const binds = (task.spec.container?.mounts ?? []).filter(isWritableBind);

@@ -121,7 +121,7 @@ export function chooseHome(
   return findUnfitWait(view, task, home.hasData ? node.node : undefined, context) ?? anywhere;
 }
 
-/** On shared storage, a fenced task prefers its last node, which certainly has the mount, but never waits for it. */
+/** On shared storage, a task prefers its last node, which certainly has the mount, but never waits for it. */
 function leavesHome(task: Task, service: Service, node: Node, view: ReadView): boolean {
   if (!failsOver(view, task) || findReplaceAfterMs(view, service) > 0) return false;
   return !takesTasks(node) || findExpiredNodeId(task, view) === node.id;
