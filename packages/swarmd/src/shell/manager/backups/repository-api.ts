@@ -30,7 +30,7 @@ import type { TreeRepository } from "../../base/tree-repository.ts";
 import type { CatalogContext } from "./catalog-requests.ts";
 import { CheckRun } from "./check-repository.ts";
 import type { JobContext, RepositoryServices } from "./job-context.ts";
-import { Restic } from "./restic.ts";
+import { isWrongPassword, Restic } from "./restic.ts";
 import { ResticTrees } from "./restic-trees.ts";
 import { RestoreRun } from "./restore-backup.ts";
 import { restoreImages } from "./restore-images.ts";
@@ -77,7 +77,7 @@ export class RepositoryApi {
       const [generated = ""] = listPasswords(store.view());
       const isUntried =
         !("RESTIC_PASSWORD" in variables) && generated !== wanted["RESTIC_PASSWORD"];
-      if (!isUntried || !messageOf(error).includes("no key found")) throw error;
+      if (!isUntried || !isWrongPassword(error)) throw error;
       return prepare({ ...wanted, RESTIC_PASSWORD: generated });
     });
     unwrap(await store.write((tx) => enableBackups(tx, kit, wallNow(), id), author));

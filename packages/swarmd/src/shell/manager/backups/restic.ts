@@ -1,4 +1,5 @@
 // The operations on a restic repository. They work with restic 0.14 and later.
+
 import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { hostname } from "node:os";
 import { join } from "node:path";
@@ -12,6 +13,7 @@ import {
   readCatalog,
 } from "../../../core/backups/catalog.ts";
 import type { Millis } from "../../../core/lib/time.ts";
+import { messageOf } from "../../base/message-of.ts";
 import { readBody } from "../../base/read-body.ts";
 import { Damage } from "./restic-damage.ts";
 import { removeStaleLocks } from "./restic-locks.ts";
@@ -46,6 +48,10 @@ export interface SnapshotHead {
   readonly timeMs: Millis;
   readonly lineage?: string;
   readonly tags: readonly string[];
+}
+
+export function isWrongPassword(error: unknown): boolean {
+  return messageOf(error).includes("no key found");
 }
 
 export class Restic {
