@@ -4,10 +4,14 @@ import type { Node, Task } from "@swarmkit/proto/types";
 import { isEqual } from "../equal.ts";
 import { takesTasks } from "../fitness/judge-fitness.ts";
 import { isWanted } from "../liveness.ts";
-import { directoryRecords, findHomeOf, listWrittenPaths } from "../local-data/directories.ts";
-import { describeUncopied, listSharedSources, volumeNamesOf } from "../local-data/left-data.ts";
 import {
   declinesStickyVolumes,
+  directoryRecords,
+  findHomeOf,
+  listWrittenPaths,
+} from "../local-data/directories.ts";
+import { describeUncopied, listSharedSources, volumeNamesOf } from "../local-data/left-data.ts";
+import {
   hasStickyVolumes,
   isScratchPath,
   isStateful,

@@ -1,6 +1,7 @@
 // Directories of a host that tasks mount. They belong to the user, so unlike volumes they carry no markers.
 import type { DeepPartial, Mount, Node, ServiceSpec, Task } from "@swarmkit/proto/types";
 import { readLabel, resourceKinds } from "../labels.ts";
+import { readPolicy } from "../policies/policy.ts";
 import { stickyVolumesPolicy } from "../policies/service-policies.ts";
 import {
   defineRecordKind,
@@ -108,6 +109,12 @@ export const directoryRecords: RecordKind<DirectoryRecord> = defineRecordKind<Di
 
 export function isOnOwnDisk(record: DirectoryRecord | undefined): boolean {
   return record?.identity.startsWith(localIdentityPrefix) === true;
+}
+
+/** Whether the service itself has turned sticky volumes off, as one on shared storage does. */
+export function declinesStickyVolumes(annotations: ServiceSpec["annotations"]): boolean {
+  const isSet = Boolean(readLabel(annotations.labels, stickyVolumesPolicy.label));
+  return isSet && !readPolicy(stickyVolumesPolicy, { annotations });
 }
 
 /** Returns the record once the user has confirmed that the nodes' copies are not outdated. */

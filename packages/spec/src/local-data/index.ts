@@ -15,7 +15,6 @@ export {
   withRivals,
 } from "./current-copies.ts";
 export {
-  declinesStickyVolumes,
   hasStickyVolumes,
   isLocalVolume,
   isOnDisk,

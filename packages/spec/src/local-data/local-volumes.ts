@@ -80,12 +80,6 @@ export function hasStickyVolumes(spec: ServiceSpec, cluster?: ClusterSpec): bool
   return localVolumesOf(spec.task).length > 0 && readPolicy(defaultStickyVolumesPolicy, cluster);
 }
 
-/** Whether the service itself has turned sticky volumes off, as one on shared storage does. */
-export function declinesStickyVolumes(annotations: ServiceSpec["annotations"]): boolean {
-  const isSet = Boolean(readLabel(annotations.labels, stickyVolumesPolicy.label));
-  return isSet && !readPolicy(stickyVolumesPolicy, { annotations });
-}
-
 /** Whether the leader tracks the node of each slot. */
 export function isStateful(spec: ServiceSpec): boolean {
   if (spec.replicated === undefined) return false;

@@ -5,6 +5,7 @@ import type { BackupStatus } from "../backups/index.ts";
 import { formatTime } from "../docker/time.ts";
 import { describeLeftData } from "../events/index.ts";
 import { readLabel, taskMarkers } from "../labels.ts";
+import { declinesStickyVolumes } from "../local-data/directories.ts";
 import {
   dataLeftOn,
   hasStickyVolumes,
@@ -23,7 +24,6 @@ import {
   replaceAfterMs,
   splitDataDoubt,
 } from "../local-data/index.ts";
-import { declinesStickyVolumes } from "../local-data/local-volumes.ts";
 import { findRebootWaitMs } from "../local-data/reboots.ts";
 import { awaitsData, readAwaitedPath } from "../local-data/task-moves.ts";
 import { formatShellLine } from "../parse/index.ts";

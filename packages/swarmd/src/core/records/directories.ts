@@ -4,6 +4,7 @@ import { isWanted, meetsConstraints } from "@swarmkit/spec";
 import { type AdmittedChange, readIntent } from "@swarmkit/spec/admission";
 import {
   type DirectoryRecord,
+  declinesStickyVolumes,
   directoryRecords,
   findHomeOf,
   findHost,
@@ -21,7 +22,6 @@ import {
 import { isFenced } from "@swarmkit/spec/fencing";
 import { taskMarkers } from "@swarmkit/spec/labels";
 import {
-  declinesStickyVolumes,
   isMoveOver,
   isWritableBind,
   listVolumeMounts,
