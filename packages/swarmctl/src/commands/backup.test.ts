@@ -181,8 +181,8 @@ test("recover says how to point the web UI at the new managers", async () => {
     ListServices: () => ({ services: [service] }),
     ListServiceStatuses: () => ({ statuses: [{ serviceId: service.id, desiredTasks: 1 }] }),
   };
-  const { exitCode, stdout } = await runSwarmctl("backup recover", { handlers });
-  expect(stdout).toContain("swarmkit-web is not running; run 'swarmctl web enable'");
+  const { exitCode, stderr, stdout } = await runSwarmctl("backup recover", { handlers });
+  for (const text of [stderr, stdout]) expect(text).toContain("run 'swarmctl web enable'");
   expect(exitCode).toBe(1);
 });
 

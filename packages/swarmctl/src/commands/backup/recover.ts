@@ -89,7 +89,7 @@ export const backupRecover: AnyCommand = defineCommand<RecoveryFlags>({
     ];
     write(formatNotes("Note", notes.join("\n")));
     const roleProblems = await reportRole(context, lineage);
-    const missing = stopped.length > 0 ? await describeMissingPaths(context) : undefined;
+    const causes = stopped.length > 0 ? await listCauses(context) : undefined;
     const problems = [
       ...roleProblems,
       ...(swarm.fallback === "" || at !== ""
@@ -104,7 +104,11 @@ export const backupRecover: AnyCommand = defineCommand<RecoveryFlags>({
       ),
       ...stopped
         .filter((name) => !failed.some(({ key }) => key === name))
-        .map((name) => missing?.get(name) ?? describeStopped(name)),
+        .map(
+          (name) =>
+            causes?.get(name) ??
+            `${name} is not running; run 'swarmctl service ps ${name}' for the cause`,
+        ),
     ];
     if (problems.length === 0) return;
     for (const problem of problems) write(`Not restored: ${toPrintable(problem)}\n`);
@@ -116,10 +120,10 @@ export const backupRecover: AnyCommand = defineCommand<RecoveryFlags>({
   },
 });
 
-function describeStopped(name: string): string {
-  return name === webName
-    ? `${name} is not running; run 'swarmctl web enable' to give it the addresses of the new managers`
-    : `${name} is not running; run 'swarmctl service ps ${name}' for the cause`;
+/** By service, the known reasons why it would not start in a recovered swarm. */
+async function listCauses(context: CommandContext): Promise<ReadonlyMap<string, string>> {
+  const web = `${webName} needs a manager at one of the earlier addresses; run 'swarmctl web enable' to give it the new ones`;
+  return new Map([[webName, web], ...(await describeMissingPaths(context))]);
 }
 
 /** The options take effect when the first manager starts, so a repeated command cannot change them. */
@@ -234,9 +238,10 @@ function awaitTasks(context: CommandContext, isHurried: boolean): Promise<readon
       .map(serviceName)
       .sort();
     if (names.length === 0) return { result: names };
-    const missing = await describeMissingPaths(context);
-    const causes = names.flatMap((name) => missing.get(name) ?? []);
-    const isStuck = isHurried || causes.length === names.length;
+    const known = await listCauses(context);
+    const causes = names.flatMap((name) => known.get(name) ?? []);
+    // The web UI does start if a manager has kept its address.
+    const isStuck = isHurried || (causes.length === names.length && !names.includes(webName));
     if (now() - changedAt > startMsMax / (isStuck ? 6 : 1)) return { result: names };
     const texts = [`waiting for ${nameSome(names)} to start`, ...causes];
     return { lines: texts.map((text) => ({ text: toPrintable(text) })) };
