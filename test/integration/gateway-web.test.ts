@@ -85,6 +85,7 @@ describe.runIf(isPossible)("web enable", () => {
     await lab.hosts.runOn("one", "iptables", "-I", ...blocking);
     expect(await refusalOf("web enable")).toContain("cannot reach swarmd");
     const refusal = await refusalOf("web enable --route new.example.com");
+    expect(refusal).toContain("firewalls must let containers connect");
     expect(refusal).toMatch(/cannot reach swarmd[\s\S]*was rolled back/);
     await lab.hosts.runOn("one", "iptables", "-D", ...blocking);
     await lab.hosts.until("the route", () => post("status"), /"isLoggedIn":true/);

@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from "node:util";
 import type { GetGatewayResponse, Service, ServiceSpec } from "@swarmkit/proto/types";
 import { webName } from "@swarmkit/spec/access";
 import { gatewayPortsOf, parseRoute, type Route, routesOf } from "@swarmkit/spec/gateway";
@@ -171,7 +172,15 @@ async function awaitWeb(
   });
   if (failure !== undefined) {
     const { lastCrash } = failure.watched;
-    if (lastCrash !== undefined) await showLastLines(context, lastCrash);
+    // After a rollback, the last crash can be that of a task with the addresses of lost managers.
+    if (
+      lastCrash &&
+      isDeepStrictEqual(lastCrash.spec.container?.env, service.spec.task.container?.env)
+    )
+      await showLastLines(context, lastCrash);
+    context.tell(
+      `Note: the managers' firewalls must let containers connect to the port of --listen-users. 'swarmctl service logs ${webName}' shows every attempt.\n`,
+    );
     throw endOf(failure.verdict, webName, context.timeoutMs);
   }
   // A new task has just reached a manager, or it would not be healthy. A task that was kept has to try again.
