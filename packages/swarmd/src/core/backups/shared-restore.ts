@@ -27,10 +27,10 @@ export function sortByPrecedence(
   slots: readonly SlotTarget[],
   { files }: BackupEntry,
 ): readonly SlotTarget[] {
-  const countSharers = ({ volumes: [first] }: SlotTarget): number =>
-    files.filter(({ path }) => path === first?.archive?.path).length;
-  const hasStayed = ({ hostname, volumes: [first] }: SlotTarget): number =>
-    Number(first?.archive?.hostname === hostname);
+  const countSharers = ({ volumes }: SlotTarget): number =>
+    files.filter(({ path }) => path === volumes.find(isPath)?.archive?.path).length;
+  const hasStayed = ({ hostname, volumes }: SlotTarget): number =>
+    Number(volumes.find(isPath)?.archive?.hostname === hostname);
   return slots.toSorted((a, b) => countSharers(b) - countSharers(a) || hasStayed(b) - hasStayed(a));
 }
 
