@@ -18,6 +18,8 @@ const reportDelayMs: Millis = 100;
 const retryDelayMs: Millis = 2000;
 /** A volume plugin that does not answer blocks the engine's list of volumes, and must not keep the node down. */
 const registrationDelayMsMax: Millis = 2000;
+/** A node registers again within seconds, unless it has lost its manager. */
+const reconnectionMsMax: Millis = 10_000;
 /** A manager that does not answer must not hold up the host's shutdown. */
 const announcementMsMax: Millis = 3000;
 /** Nothing tells a node that a stopped service has become sticky, or that its keeper has been removed. */
@@ -50,6 +52,7 @@ export class CopyReporter {
   #queued: Promise<void> | undefined;
   #isRegistering = false;
   #index: CopyIndex | undefined;
+  #reconnected = Promise.withResolvers<void>();
   /** The number of volumes that the current manager knows of. Undefined until it has received a report. */
   #reportedCount: number | undefined;
   #cancelTimer: CancelTimer | undefined;
@@ -63,6 +66,8 @@ export class CopyReporter {
   /** Resolves when the node may register, so that the scheduler knows its data when it becomes ready. */
   async connected(index: CopyIndex): Promise<void> {
     this.#index = index;
+    this.#reconnected.resolve();
+    this.#reconnected = Promise.withResolvers();
     this.#reportedCount = undefined;
     this.#isRegistering = true;
     await waitAtMost(this.#options.clock, registrationDelayMsMax, this.#reportOrRetry());
@@ -95,8 +100,24 @@ export class CopyReporter {
     this.#cancelTimer = undefined;
   }
 
-  /** Resolves when the index shows this node's markers as they are now. */
-  report(): Promise<void> {
+  /**
+   * Resolves when the index shows this node's markers as they are now. The caller's request outlives the session, which
+   * ends whenever the node's description changes, so an interrupted report continues in the next one.
+   */
+  async report(): Promise<void> {
+    for (;;) {
+      const index = this.#index;
+      try {
+        return await this.#enqueue();
+      } catch (error) {
+        if (this.#index === undefined)
+          await waitAtMost(this.#options.clock, reconnectionMsMax, this.#reconnected.promise);
+        if (this.#index === undefined || this.#index === index) throw error;
+      }
+    }
+  }
+
+  #enqueue(): Promise<void> {
     this.#queued ??= this.#previous.then(() => {
       this.#queued = undefined;
       return this.#report();
@@ -107,7 +128,7 @@ export class CopyReporter {
 
   async #reportOrRetry(): Promise<void> {
     try {
-      await this.report();
+      await this.#enqueue();
     } catch (error) {
       this.#options.log.info("cannot report the local volumes; retrying", {
         reason: messageOf(error),

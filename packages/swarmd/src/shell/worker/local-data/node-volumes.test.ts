@@ -109,6 +109,38 @@ test("a copy keeps its identity when the node loses its state, until the engine 
   expect(engine.contents()).toEqual({});
 });
 
+/** Starts a request, and closes the session while its report is under way. */
+async function inspectWhileDisconnecting() {
+  await fill();
+  const closed = Promise.withResolvers<void>();
+  const closing = {
+    async reportCopies() {
+      node.reporter.disconnected();
+      closed.resolve();
+      throw new Error("the connection was closed");
+    },
+  };
+  const session = { ...index };
+  await node.reporter.connected(session);
+  Object.assign(session, closing);
+  const reply = request("inspect", {});
+  await closed.promise;
+  await new Promise(setImmediate);
+  return { reply };
+}
+
+test("a request survives a new registration of its node", async () => {
+  const { reply } = await inspectWhileDisconnecting();
+  await node.reporter.connected(index);
+  expect(await reply).toMatchObject({ status: 200 });
+});
+
+test("a request fails if its node stays disconnected", async () => {
+  const { reply } = await inspectWhileDisconnecting();
+  clock.advance(10_000);
+  expect(await reply).toMatchObject({ message: "the connection was closed" });
+});
+
 test.each(["", "{", "null", '{"dataId":"x","state":"later"}'])(
   "data with the marker '%s' is reported as unused, under a stable ID",
   async (marker) => {
