@@ -69,7 +69,9 @@ async function cycle(stack, host, proxy) {
     await proxy.struck;
     const { tasks } = await local.api.read();
     if (!tasks.some(({ status }) => status.state === "RUNNING")) return "no running task";
-    const names = (await engine.listContainers({})).map(({ name }) => name);
+    // Other containers reserve the names that Compose would use.
+    const containers = await engine.listContainers({ label: ["com.docker.swarm.task.id"] });
+    const names = containers.map(({ name }) => name);
     return names.sort().join(" ");
   };
   await until("exactly one pod", listRunning, /^(\S+) \1\.side$/);
