@@ -202,3 +202,17 @@ test("recover names a missing directory while it waits, and in its report", asyn
   for (const text of [stderr, stdout]) expect(text).toContain("wiki lacks the files of /srv/conf");
   expect(exitCode).toBe(1);
 });
+
+test.each([
+  ["", ""],
+  [" --id h6t2r8v4y0sc", "h6t2r8v4y0sc"],
+])("repeating a recovery's restore with '%s' names the backup '%s'", async (flags, backupId) => {
+  const record = { ...failed, backupId: "", isRecovery: true, isIncomplete: true };
+  const requests = [];
+  const handlers = {
+    ...smallBackups(aRestore("web", record)),
+    RestoreBackup: (request) => ({ restoreId: String(requests.push(request)) }),
+  };
+  await runSwarmctl(`backup restore web --force --detach${flags}`, { handlers });
+  expect(requests).toMatchObject([{ backupId }]);
+});

@@ -180,7 +180,9 @@ async function restoreData(
       "this backup's volumes can only be restored together",
       adviseOnVolumes(serviceName(service), backup, volumes),
     );
-  const request = { serviceId, backupId: backup.id, nodeId, command, copyName, volumes, force };
+  // A recovery names no backup. One that the user names would win over another service's newer backup of a shared volume.
+  const backupId = failed?.backupId ?? backup.id;
+  const request = { serviceId, backupId, nodeId, command, copyName, volumes, force };
   if (backup.service === serviceName(service)) await warnOfMismatch(context, backup);
   // The command that has recreated the service may have been interrupted.
   const isUnderWay =
