@@ -299,6 +299,7 @@ test.each([1, 2, 3])("a backup fails while replica %i writes under the share", a
   hosts.swarm.write((tx) => succeed(requestBackup(tx, "shop_web")));
   await hosts.work();
   const { error } = findStatus(hosts.view, "shop_web");
+  expect(error, "the safest remedy comes first").toMatch(/mount it again; .*scale shop_web=0/);
   expect(error).toContain(`files, which stay on ${hosts.stale[0].nodeId}, into ${path}`);
   expect(hosts.exported).toEqual(["a"]);
 });
@@ -335,6 +336,13 @@ test.each([
   hosts.disks = disks;
   expect(await hosts.restore({ force })).toMatch(expected);
   expect(hosts.filled).toEqual(filled);
+});
+
+test("the command that forces a restore keeps the chosen node", async () => {
+  const hosts = await backUp("aaa", { replicas: 1 });
+  const lineage = { ...firstLineage, isDrill: true };
+  hosts.swarm.write((tx) => succeed(putRecord(tx, lineageRecords, currentKey, lineage)));
+  expect(await hosts.restore({ nodeId: "node-2" })).toContain("shop_web --node node-2 --force'");
 });
 
 test("a drill is not advised to cancel its restore, which starts its tasks on production's share", async () => {

@@ -106,12 +106,15 @@ export function checkStaleMounts(
 ): string | undefined {
   const [task] = taskIds.flatMap((id) => view.get("task", id) ?? []);
   if (task === undefined) return undefined;
-  const what = `task ${taskName(task)} still writes to the directory that was at ${source} on ${hostname} before it was replaced or mounted over, so the backup would lack those files`;
+  const what = `task ${taskName(task)} still writes to the directory that was at ${source} on ${hostname} before it was unmounted, replaced or mounted over, so the backup would lack those files`;
+  // A restart alone would move the task off an unmounted share, or onto an empty directory, which its node refuses.
+  const remount = "if a share or disk was unmounted there, mount it again";
+  const stop = `otherwise stop the service, for example with 'swarmctl service scale ${task.serviceAnnotations.name}=0'`;
   // The engine's copy command mounts the host's path again, and so cannot reach those files.
-  const restart = `run 'swarmctl service update --force ${task.serviceAnnotations.name}'`;
+  const merge = `then merge the earlier directory's files, which stay on ${hostname}, into ${source}, and start the service again`;
   const reveal =
     "to see files that a mount hides, run 'sudo unshare --mount' there, and unmount it in that shell";
-  return `${what}; first ${restart}; then merge the earlier directory's files, which stay on ${hostname}, into ${source}; ${reveal}`;
+  return [what, remount, stop, merge, reveal].join("; ");
 }
 
 /** Returns a warning, because a first or forced dump has no size check, and a pipe can hide a late failure. */

@@ -70,7 +70,8 @@ function listMerges(groups: Sharers): readonly SharingConflict[] {
       .filter((other) => !loadsSameArchives(first, other))
       .map((other) => ({
         what: `replicas ${first.slot} and ${other.slot} were saved separately, but ${first.hostname} and ${other.hostname} share ${namePaths(first)}`,
-        remedy: "provide a node without that share",
+        remedy:
+          "choose a backup in which they shared it with --id, or provide a node without that share",
         result: `only the files of replica ${first.slot} there`,
       })),
   );

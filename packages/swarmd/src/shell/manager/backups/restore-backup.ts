@@ -136,8 +136,17 @@ export class RestoreRun {
   }
 
   get #forcedCommand(): string {
-    const { key, restore } = this.#job;
-    return `swarmctl backup restore ${key}${restore.backupId && ` --id ${restore.backupId}`} --force`;
+    const { backupId, chosenVolumes, command, nodeId } = this.#job.restore;
+    // Without its node, a forced restore could replace the files of another one.
+    const flags = [
+      backupId && `--id ${backupId}`,
+      nodeId && `--node ${nodeId}`,
+      command && "--command COMMAND",
+      ...chosenVolumes.map((name) => `--volume ${name}`),
+    ];
+    return ["swarmctl backup restore", this.#job.key, ...flags.filter(Boolean), "--force"].join(
+      " ",
+    );
   }
 
   async #protectProduction(target: SlotTarget): Promise<void> {
