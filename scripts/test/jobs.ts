@@ -90,7 +90,8 @@ export function onEngine(job: Job, { path }: UnpackedEngine): Job {
 function listQuickJobs(): readonly Job[] {
   const projects = ["unit", "io", "tidy", "sim"].map((name) => ({
     name,
-    command: vitest(`--project=${name}`),
+    // The I/O tests spend much of their time waiting, and would otherwise finish last.
+    command: ["vitest", "run", `--maxWorkers=${name === "io" ? 2 : 1}`, `--project=${name}`],
   }));
   return [...staticChecks, ...projects].map((job) => ({ ...job, stage: "quick" }));
 }
