@@ -119,7 +119,7 @@ export const areas: Readonly<Record<string, Area>> = {
     swarmctl("commands/stack operations/diff operations/history stack commands/rotation"),
   ),
   monitoring: area(
-    "event-history monitoring usage view-session web-* gateway-web *metrics",
+    "event-history monitoring usage view-session web* gateway-web *metrics",
     core("audit autoscale events usage watch"),
     shell("base/debug base/metrics manager/audit manager/usage worker/usage"),
     spec("autoscale events"),

@@ -8,7 +8,7 @@ import {
   gateTests,
   listSwarmTests,
   seedsTest,
-  slowSimTests,
+  slowTests,
   volumeSequencesTest,
 } from "./test-groups.ts";
 
@@ -69,7 +69,7 @@ export function listFullJobs(codeHash: string): readonly Job[] {
   for (const [file, range] of Object.entries(fullSeedRanges))
     seeds.push({ ...toSeedsJob(file, file, range), isExtraSample: true });
   const swarms = listSwarmTests().map(toSwarmJob);
-  return [...listQuickJobs(), ...seeds, ...slowSimTests.map(toFileJob), ...swarms];
+  return [...listQuickJobs(), ...seeds, ...slowTests.map(toFileJob), ...swarms];
 }
 
 /** The steps of a swarm test share one swarm, so the steps after a failure would only time out. */

@@ -33,23 +33,29 @@ export const fullSeedRanges: Readonly<Record<string, string>> = {
   "test/sim/stacks/removed-services.test.ts": "1+6",
 };
 
-/** The simulator tests that are too slow for the gate. */
-export const slowSimTests: readonly string[] = [
+/** The unit and simulator tests that are too slow for the gate. */
+export const slowTests: readonly string[] = [
+  "packages/spec/src/compose/load/large-projects.test.ts",
+  "packages/swarmd/src/core/plan/growth.test.ts",
   "test/sim/busy-manager.test.ts",
   "test/sim/demotion.test.ts",
   "test/sim/growth.test.ts",
   "test/sim/parallel-seeds.test.ts",
   "test/sim/planted-bugs.test.ts",
   "test/sim/simulation.test.ts",
+  "test/sim/stacks/compose-meaning.test.ts",
   "test/sim/stacks/concurrent-changes.test.ts",
   "test/sim/stacks/in-force.test.ts",
   "test/sim/stacks/large-stack.test.ts",
   "test/sim/stacks/plans.property.test.ts",
   "test/sim/stacks/release-model.test.ts",
+  "test/sim/stacks/release-order.test.ts",
   "test/sim/stacks/repeated-removals.test.ts",
+  "test/sim/stacks/route-options.test.ts",
   "test/sim/stacks/stack-model.test.ts",
   "test/sim/stacks/kill-model.test.ts",
   "test/sim/volumes/data-warnings.test.ts",
+  "test/sim/volumes/pods.test.ts",
 ];
 
 /** The tests of the built programs, of real engines, and of anything else that is too slow for the quick projects. */
@@ -61,6 +67,7 @@ export function listSwarmTests(): readonly string[] {
 export const gateTests: readonly string[] = [
   "test/gate/shop.test.ts",
   "test/gate/up.test.ts",
+  "test/gate/web.test.ts",
   "test/e2e/images-docker.test.ts",
   "test/e2e/managers-chaos.test.ts",
   "test/e2e/node-groups.test.ts",
@@ -70,7 +77,6 @@ export const gateTests: readonly string[] = [
   "test/e2e/stack-deploy.test.ts",
   "test/e2e/user-roles.test.ts",
   "test/e2e/volumes.test.ts",
-  "test/e2e/web-page.test.ts",
   "test/integration/container-fields.test.ts",
   "test/integration/control-api.test.ts",
   "test/integration/docker-executor.test.ts",

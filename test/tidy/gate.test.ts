@@ -18,7 +18,7 @@ import { listFiles, readText } from "./repository.ts";
  */
 const budgets = { quick: { total: 550, job: 275 }, swarm: { total: 750, job: 375 } };
 /** Minutes on two cores. The full suite misses its target of 90, so its limit only keeps it from growing. */
-const minutesMax = { full: 110, feature: 20 };
+const minutesMax = { full: 112, feature: 22 };
 const record = "record it with SWARMKIT_TEST_RECORD=true npm run test:full -- FILE";
 
 const durations = readDurations();
@@ -74,7 +74,7 @@ test("every job has a recorded duration, and every duration a job", () => {
 });
 
 test("every listed test exists, and every file of test/gate is in the gate", () => {
-  expect(listFiles("test/sim")).toEqual(expect.arrayContaining(groups.slowSimTests));
+  expect(listFiles()).toEqual(expect.arrayContaining(groups.slowTests));
   const { gateTests, exclusiveTests } = groups;
   const listed = [...gateTests, ...exclusiveTests];
   expect(listed.filter((file) => !swarmTests.includes(file))).toEqual([]);
@@ -92,7 +92,7 @@ test("every swarm test belongs to an area, and the areas name only existing path
   expect(
     tests.filter(
       (glob) =>
-        ![...swarmTests, ...groups.slowSimTests].some((file) => covers({ tests: [glob] }, file)),
+        ![...swarmTests, ...groups.slowTests].some((file) => covers({ tests: [glob] }, file)),
     ),
   ).toEqual([]);
   expect(

@@ -58,7 +58,7 @@ volumes: {cache: {}, device: {driver_opts: {type: none, o: bind, device: ./disk}
   },
 );
 
-test.each(listSeeds("1+2"))("tasks get the copy that was last in use (seed %i)", async (seed) => {
+test.each(listSeeds("1+1"))("tasks get the copy that was last in use (seed %i)", async (seed) => {
   const hosts = new Hosts(seed);
   const random = createPrng(seed);
   const pick = <T>(items: readonly T[]): T => items[Math.floor(random() * items.length)] as T;

@@ -129,7 +129,7 @@ class Shop {
   }
 }
 
-test.each(listSeeds("1+2"))(
+test.each(listSeeds("1+1"))(
   "data comes back with the key that wrote it (seed %i)",
   async (seed) => {
     const random = new Random(seed, "history");

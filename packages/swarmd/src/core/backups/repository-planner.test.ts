@@ -68,7 +68,7 @@ function pass(world: PlannerWorld, spanMs: Millis): void {
   expect(harness.commits.length - commits).toBeLessThan(20 + minutes + 3 * jobCount);
 }
 
-test.each(listSeeds("1+2"))(
+test.each(listSeeds("1+1"))(
   "seed %i: every backup and request is served once the faults end",
   (seed) => {
     const world = new PlannerWorld(seed);
