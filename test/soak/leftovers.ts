@@ -37,7 +37,7 @@ export async function findLeftovers({ control, hosts }: Lab): Promise<readonly s
 async function findInEngine(host: Host, tasks: readonly Task[]): Promise<readonly string[]> {
   const all = await host.askEngine<readonly Container[]>("/containers/json?all=1");
   // A host with sticky volumes has one keeper. A second one is a leftover.
-  const keeper = all.find(({ Labels }) => "swarmkit.ts.volume-keeper" in Labels);
+  const keeper = all.find(({ Names }) => Names[0]?.startsWith("/swarmkit-volume-keeper-"));
   const containers = all.filter((it) => it !== keeper);
   const found: string[] = [];
   for (const { Id, Labels, Names, State } of containers) {

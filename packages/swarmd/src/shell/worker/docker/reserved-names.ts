@@ -113,7 +113,7 @@ export class ReservedNames implements NameKeeper {
     await this.#exclusively(async () => {
       if (this.#examinedIds.has(containerId) && !this.stacks.includes(stack)) return;
       this.#exists.set(stack, true);
-      await this.#reconcile();
+      await this.#reconcile(containerId);
       const open = this.stacks.includes(stack) ? await this.listUnreserved(stack) : [];
       if (open.length === 0) return;
       // Only a starting task may block a container. Any other pass could overtake the return to Compose.
@@ -163,13 +163,15 @@ export class ReservedNames implements NameKeeper {
     });
   }
 
-  async #reconcile(): Promise<void> {
+  async #reconcile(startingId?: string): Promise<void> {
     const { engine, signal } = this.#options;
     const nodeId = this.#nodeId;
     if (nodeId === undefined || this.#path === undefined) return;
     const tasks = await engine.listContainers([taskLabels.mark, stackLabel], signal);
-    for (const task of tasks) if (!this.#examinedIds.has(task.Id)) await this.#examine(task);
-    this.#examinedIds = new Set(tasks.map(({ Id }) => Id));
+    // A container that is still being prepared may lack some of its networks.
+    const complete = tasks.filter(({ Id, State }) => State !== "created" || Id === startingId);
+    for (const task of complete) if (!this.#examinedIds.has(task.Id)) await this.#examine(task);
+    this.#examinedIds = new Set(complete.map(({ Id }) => Id));
     // The tasks of a removed stack write until they have stopped.
     const active = new Set(tasks.filter(isActive).map(({ Labels }) => Labels[stackLabel]));
     const holders = await this.#listHolders();
