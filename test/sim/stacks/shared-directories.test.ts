@@ -177,6 +177,16 @@ test.each([
   expect(hosts.runningOn).toEqual(["node-1", "node-2", "node-3"]);
 });
 
+test.each([false, true])(
+  "all replicas follow a restore to the chosen node (sticky: %s)",
+  async (isSticky) => {
+    const hosts = await backUp("aaa", { isSticky });
+    hosts.disks = "axa";
+    expect(await hosts.restore({ nodeId: "node-2" })).toBe("x=A");
+    expect(hosts.runningOn).toEqual(["node-2", "node-2", "node-2"]);
+  },
+);
+
 test("without evidence, each replica is saved", async () => {
   const hosts = await backUp("aaa", { isFull: true });
   expect(hosts.exported).toHaveLength(3);

@@ -53,6 +53,8 @@ export interface SlotTarget {
   readonly hostname: string;
   /** Omits those that another slot fills on the same node. */
   readonly volumes: readonly TargetVolume[];
+  /** Whether that omits a directory. */
+  readonly sharesPath?: boolean;
   readonly load: { readonly dump: BackupFile; readonly words: readonly string[] } | undefined;
 }
 
@@ -129,7 +131,8 @@ export function planLoad(request: Request, backup: BackupEntry): Outcome<Restore
     );
     placed.set(slot, place.value.nodeId);
     if (twin !== undefined && volumes.length === 0 && !alike.includes(twin)) continue;
-    const target = { ...place.value, slot, volumes, load };
+    const sharesPath = matched.value.some((it) => isPath(it) && !volumes.includes(it));
+    const target = { ...place.value, slot, volumes, sharesPath, load };
     slots.push(target);
     origins.set(target, first.hostname);
     notes.push(...describeUnmatched(request, slot, load ? [] : files, matched.value));

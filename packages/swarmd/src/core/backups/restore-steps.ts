@@ -273,7 +273,7 @@ export function planMarkers(
 export function recordRestored(
   tx: WriteTransaction,
   service: Service,
-  { slot, nodeId, volumes }: SlotTarget,
+  { slot, nodeId, sharesPath, volumes }: SlotTarget,
   copies: readonly RestoredCopy[],
 ): void {
   for (const { givenUpIds: replaces, ...copy } of copies.filter((it) => !isPath(it))) {
@@ -283,7 +283,8 @@ export function recordRestored(
       putCopy(tx, copy);
   }
   recordDataNode(tx, service, slot, nodeId);
-  if (volumes.some(isPath)) recordDirectories(tx, slotOfService(service, slot), nodeId);
+  if (sharesPath || volumes.some(isPath))
+    recordDirectories(tx, slotOfService(service, slot), nodeId);
   // The backup may be that of an empty directory.
   for (const { name } of volumes.filter(isPath)) changeDirectories(tx, name, { identity: "" });
   const key = service.spec.annotations.name;
