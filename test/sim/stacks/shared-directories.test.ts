@@ -183,6 +183,7 @@ test.each([false, true])(
     const hosts = await backUp("aaa", { isSticky });
     hosts.disks = "axa";
     expect(await hosts.restore({ nodeId: "node-2" })).toBe("x=A");
+    expect(hosts.notes).toContain("shop_web.3 moves to node-2, and its directories on node-3 keep");
     expect(hosts.runningOn).toEqual(["node-2", "node-2", "node-2"]);
   },
 );

@@ -27,6 +27,7 @@ import {
   changeDirectories,
   findDirectory,
   isProjectPath,
+  locateDirectories,
   mountsPath,
   recordDirectories,
 } from "../records/directories.ts";
@@ -160,7 +161,20 @@ export function describeReplacement(
       ]),
   );
   const dumps = plan.slots.flatMap(({ load }) => (load ? describeDumpRestore(load.dump.path) : []));
-  return [...new Set([...dumps, ...notes])];
+  const left = plan.slots.flatMap((target) => describeLeftDirectories(view, service, target));
+  return [...new Set([...dumps, ...notes, ...left])];
+}
+
+function describeLeftDirectories(
+  view: ReadView,
+  service: Service,
+  { hostname, sharesPath, slot, volumes }: SlotTarget,
+): readonly string[] {
+  const home = locateDirectories(view, slotOfService(service, slot))?.hostname ?? hostname;
+  if (home === hostname || !(sharesPath || volumes.some(isPath))) return [];
+  return [
+    `${keyOfSlot(service, slot)} moves to ${hostname}, and its directories on ${home} keep their previous files unless the two hosts share them`,
+  ];
 }
 
 /** Returns the current copies on other nodes, which the restore gives up without replacing their files. */
