@@ -70,7 +70,7 @@ async function cycle(stack, host, proxy) {
     const { tasks } = await local.api.read();
     if (!tasks.some(({ status }) => status.state === "RUNNING")) return "no running task";
     // Other containers reserve the names that Compose would use.
-    const containers = await engine.listContainers({ label: ["com.docker.swarm.task.id"] });
+    const containers = await engine.listContainers({ label: ["com.docker.swarm.service.id"] });
     const names = containers.map(({ name }) => name);
     return names.sort().join(" ");
   };

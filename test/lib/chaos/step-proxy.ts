@@ -63,7 +63,8 @@ export class StepProxy {
     const action = isCreation ? "create" : verb;
     if (kind === "exec" || verb === "exec")
       return /post_start|pre_stop/.exec(json)?.[0].replace(/^/, `${action} `);
-    if (!json.includes("com.docker.swarm.task.id")) return undefined;
+    // The containers that keep volumes or reserve names have a task ID too.
+    if (!json.includes("com.docker.swarm.service.id")) return undefined;
     return `${action} ${/"swarmkit.ts.member":"(.*?)"/.exec(json)?.[1] ?? "main"}`;
   }
 
