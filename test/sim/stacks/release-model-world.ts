@@ -117,7 +117,7 @@ export class ReleaseWorld extends DeployWorld {
     await this.oracle.deploy(this.#release, flag, async () => {
       const result = await this.#ctl(line, parts, timeout);
       // The model's services never call each other, so they can be on different networks during a canary.
-      const isSeparating = /Error: .* to both networks/.test(result.stderr);
+      const isSeparating = /Error: .* leaves the network of the old tasks/.test(result.stderr);
       return isSeparating ? await this.#ctl(`${line} --lenient`, parts, timeout) : result;
     });
   }
