@@ -2,14 +2,12 @@ import type {
   ListServiceStatusesRequest,
   ListServiceStatusesResponse,
   ListServiceStatusesResponseServiceStatus,
-  Node,
   Service,
   Task,
 } from "@swarmkit/proto/types";
 import { isGlobal, isOfThisRun } from "@swarmkit/spec";
 import { judgeFitness } from "@swarmkit/spec/fitness";
 import { isAvailable } from "@swarmkit/spec/health";
-import { cacheByIdentity } from "@swarmkit/spec/swarm-state";
 import { type Outcome, succeed } from "../lib/outcome.ts";
 import { inForce } from "../records/in-force.ts";
 import type { ReadView } from "../store/types.ts";
@@ -19,19 +17,23 @@ export function listServiceStatuses(
   { services }: ListServiceStatusesRequest,
   view: ReadView,
 ): Outcome<ListServiceStatusesResponse> {
-  const staleIds = listStaleIds(view.find("node", { by: "all" }));
-  return succeed({ statuses: services.map((serviceId) => countTasks(serviceId, staleIds, view)) });
+  // Clients poll the counts, and looking up the node for each of its tasks would double their cost.
+  const verdicts = new Map<string, boolean>();
+  const isCounted = (nodeId: string): boolean => {
+    let verdict = verdicts.get(nodeId);
+    if (verdict === undefined) {
+      const node = view.get("node", nodeId);
+      verdict = node === undefined || judgeFitness(node).isCounted;
+      verdicts.set(nodeId, verdict);
+    }
+    return verdict;
+  };
+  return succeed({ statuses: services.map((serviceId) => countTasks(serviceId, isCounted, view)) });
 }
-
-/** Clients poll the counts, and looking up the node of each task would double their cost. */
-const listStaleIds = cacheByIdentity(
-  (nodes: readonly Node[]) =>
-    new Set(nodes.filter((node) => !judgeFitness(node).isCounted).map(({ id }) => id)),
-);
 
 function countTasks(
   serviceId: string,
-  staleIds: ReadonlySet<string>,
+  isCounted: (nodeId: string) => boolean,
   view: ReadView,
 ): ListServiceStatusesResponseServiceStatus {
   const service = view.get("service", serviceId);
@@ -40,7 +42,7 @@ function countTasks(
   let runningTasks = 0;
 
   for (const { nodeId, status } of tasks)
-    if (isAvailable(status) && !staleIds.has(nodeId)) runningTasks += 1;
+    if (isAvailable(status) && isCounted(nodeId)) runningTasks += 1;
   return {
     serviceId,
     desiredTasks: service === undefined ? 0 : countDesired(inForce(view, service), tasks),
