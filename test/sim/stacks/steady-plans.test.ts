@@ -24,7 +24,7 @@ function drawSpec(random: Random, view: ReadView, name: string): DeepPartial<Ser
   const policies = {
     strategy: random.pick(["spread", "spread", "binpack"]),
     ...(random.chance(0.2) && { affinity: rule }),
-    ...(random.chance(0.15) && { canary: "1" }),
+    ...(random.chance(0.15) && { "update-canary": "1" }),
     ...(random.chance(0.15) && { "replace-after": "1m" }),
   };
   const mount = random.pick([
