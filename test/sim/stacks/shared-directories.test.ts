@@ -8,20 +8,25 @@ import {
   restoreRecords,
 } from "../../../packages/spec/src/backups/index.ts";
 import { readRequestName } from "../../../packages/spec/src/local-data/directories.ts";
+import { slotOfService } from "../../../packages/spec/src/local-data/index.ts";
 import { leaderFeatures } from "../../../packages/spec/src/policies/index.ts";
 import {
   enableBackups,
   findStatus,
   requestBackup,
 } from "../../../packages/swarmd/src/core/backups/backup-status.ts";
+import { planLoad } from "../../../packages/swarmd/src/core/backups/restore-plan.ts";
 import {
   cancelRestore,
   restoreBackup,
 } from "../../../packages/swarmd/src/core/backups/restore-requests.ts";
+import { recordRestored } from "../../../packages/swarmd/src/core/backups/restore-steps.ts";
+import { omitUnloadedPaths } from "../../../packages/swarmd/src/core/backups/shared-restore.ts";
 import { succeedNodes } from "../../../packages/swarmd/src/core/backups/successors.ts";
 import { planVerification } from "../../../packages/swarmd/src/core/backups/verify-loader.ts";
 import { succeed } from "../../../packages/swarmd/src/core/lib/outcome.ts";
 import { witnessPrefix } from "../../../packages/swarmd/src/core/local-data/volume-request.ts";
+import { locateDirectories } from "../../../packages/swarmd/src/core/records/directories.ts";
 import {
   changeRecord,
   findRecord,
@@ -187,6 +192,36 @@ test.each([false, true])(
     expect(hosts.runningOn).toEqual(["node-2", "node-2", "node-2"]);
   },
 );
+
+test.each([
+  ["archives", "live", [path], "node-2"],
+  ["a dump that fills the directory", "command", [path], "node-2"],
+  ["a dump that leaves the directory alone", "command", [], "node-1"],
+])("replicas of one node stay together in a restore of %s", async (_, method, filled, expected) => {
+  const hosts = new ShareHosts();
+  const others = ["node-2", "node-3"];
+  const labels = { "swarmkit.ts.backup": "@daily", "swarmkit.ts.backup-method": "live" };
+  const deploy = `deploy: ${JSON.stringify({ replicas: 3, labels })}`;
+  for (const id of others) await hosts.ctl(`node pause ${id}`);
+  await hosts.ctl("stack deploy", web(path, deploy));
+  for (const id of others) await hosts.ctl(`node activate ${id}`);
+  const { service, view } = hosts;
+  const slots = [1, 2, 3];
+  const files = slots.map((slot) => ({ slot, source: path, hostname: "node-1", path: `${slot}` }));
+  const restore = { ...newRestore, nodeId: "node-2", command: "load" };
+  const plan = planLoad({ view, service, restore }, { method, files }).value;
+  expect(plan.slots.filter((it) => it.load || it.volumes.length > 0)).toHaveLength(1);
+  const loaded = plan.slots.map((it) => ({
+    ...it,
+    volumes: it.volumes.filter(({ name }) => filled.includes(name)),
+  }));
+  for (const target of omitUnloadedPaths(loaded))
+    hosts.swarm.write((tx) => succeed(recordRestored(tx, service, target, [])));
+  hosts.swarm.settle();
+  expect(
+    slots.map((slot) => locateDirectories(hosts.view, slotOfService(service, slot)).hostname),
+  ).toEqual([expected, expected, expected]);
+});
 
 test("without evidence, each replica is saved", async () => {
   const hosts = await backUp("aaa", { isFull: true });

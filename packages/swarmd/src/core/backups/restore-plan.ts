@@ -53,8 +53,8 @@ export interface SlotTarget {
   readonly hostname: string;
   /** Omits those that another slot fills on the same node. */
   readonly volumes: readonly TargetVolume[];
-  /** Whether that omits a directory. */
-  readonly sharesPath?: boolean;
+  /** The directories among the omitted volumes. The slot follows them to the node. */
+  readonly sharedPaths: readonly string[];
   readonly load: { readonly dump: BackupFile; readonly words: readonly string[] } | undefined;
 }
 
@@ -130,9 +130,11 @@ export function planLoad(request: Request, backup: BackupEntry): Outcome<Restore
       ({ name }) => !filler?.volumes.some((it) => it.name === name),
     );
     placed.set(slot, place.value.nodeId);
-    if (twin !== undefined && volumes.length === 0 && !alike.includes(twin)) continue;
-    const sharesPath = matched.value.some((it) => isPath(it) && !volumes.includes(it));
-    const target = { ...place.value, slot, volumes, sharesPath, load };
+    const shared = matched.value.filter((it) => isPath(it) && !volumes.includes(it));
+    const sharedPaths = shared.map((it) => it.name);
+    // Without a volume to stage, a dump would be loaded into the live data.
+    const ownLoad = filler !== undefined && volumes.length === 0 ? undefined : load;
+    const target = { ...place.value, slot, volumes, sharedPaths, load: ownLoad };
     slots.push(target);
     origins.set(target, first.hostname);
     notes.push(...describeUnmatched(request, slot, load ? [] : files, matched.value));

@@ -168,10 +168,10 @@ export function describeReplacement(
 function describeLeftDirectories(
   view: ReadView,
   service: Service,
-  { hostname, sharesPath, slot, volumes }: SlotTarget,
+  { hostname, sharedPaths, slot, volumes }: SlotTarget,
 ): readonly string[] {
   const home = locateDirectories(view, slotOfService(service, slot))?.hostname ?? hostname;
-  if (home === hostname || !(sharesPath || volumes.some(isPath))) return [];
+  if (home === hostname || !(sharedPaths.length > 0 || volumes.some(isPath))) return [];
   return [
     `${keyOfSlot(service, slot)} moves to ${hostname}, and its directories on ${home} keep their previous files unless the two hosts share them`,
   ];
@@ -287,7 +287,7 @@ export function planMarkers(
 export function recordRestored(
   tx: WriteTransaction,
   service: Service,
-  { slot, nodeId, sharesPath, volumes }: SlotTarget,
+  { slot, nodeId, sharedPaths, volumes }: SlotTarget,
   copies: readonly RestoredCopy[],
 ): void {
   for (const { givenUpIds: replaces, ...copy } of copies.filter((it) => !isPath(it))) {
@@ -297,7 +297,7 @@ export function recordRestored(
       putCopy(tx, copy);
   }
   recordDataNode(tx, service, slot, nodeId);
-  if (sharesPath || volumes.some(isPath))
+  if (sharedPaths.length > 0 || volumes.some(isPath))
     recordDirectories(tx, slotOfService(service, slot), nodeId);
   // The backup may be that of an empty directory.
   for (const { name } of volumes.filter(isPath)) changeDirectories(tx, name, { identity: "" });

@@ -34,6 +34,15 @@ export function sortByPrecedence(
   return slots.toSorted((a, b) => countSharers(b) - countSharers(a) || hasStayed(b) - hasStayed(a));
 }
 
+/** A dump may leave a directory alone, and no slot must then follow it to a node that lacks its files. */
+export function omitUnloadedPaths(loaded: readonly SlotTarget[]): readonly SlotTarget[] {
+  return loaded.map((target) => {
+    const volumes = loaded.flatMap((it) => (it.nodeId === target.nodeId ? it.volumes : []));
+    const sharedPaths = target.sharedPaths.filter((path) => volumes.some((it) => it.name === path));
+    return { ...target, sharedPaths };
+  });
+}
+
 /** Returns all conflicts at once, because one `--force` accepts them all. */
 export function listSharingConflicts(
   groups: Sharers,

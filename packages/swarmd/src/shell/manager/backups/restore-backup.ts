@@ -46,6 +46,7 @@ import {
   describeSharingRefusal,
   listCommonNames,
   listSharingConflicts,
+  omitUnloadedPaths,
   type Sharers,
   sortByPrecedence,
 } from "../../../core/backups/shared-restore.ts";
@@ -108,7 +109,7 @@ export class RestoreRun {
         begun.push(target);
         slots.push(await this.#load(target), ...sharers);
       }
-      await this.#replace({ ...plan, slots }, backup);
+      await this.#replace({ ...plan, slots: omitUnloadedPaths(slots) }, backup);
       const missing = await this.#write(describeMissing);
       if (missing !== undefined) throw new Error(missing);
     } finally {
