@@ -106,13 +106,14 @@ export class CopyReporter {
    */
   async report(): Promise<void> {
     for (;;) {
-      const index = this.#index;
+      // The next session may reuse the connection, so the index does not tell them apart.
+      const session = this.#reconnected;
       try {
         return await this.#enqueue();
       } catch (error) {
         if (this.#index === undefined)
           await waitAtMost(this.#options.clock, reconnectionMsMax, this.#reconnected.promise);
-        if (this.#index === undefined || this.#index === index) throw error;
+        if (this.#index === undefined || this.#reconnected === session) throw error;
       }
     }
   }

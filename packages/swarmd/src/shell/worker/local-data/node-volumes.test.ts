@@ -126,14 +126,17 @@ async function inspectWhileDisconnecting() {
   const reply = request("inspect", {});
   await closed.promise;
   await new Promise(setImmediate);
-  return { reply };
+  return { reply, session };
 }
 
-test("a request survives a new registration of its node", async () => {
-  const { reply } = await inspectWhileDisconnecting();
-  await node.reporter.connected(index);
-  expect(await reply).toMatchObject({ status: 200 });
-});
+test.each(["a new", "the same"])(
+  "a request survives a registration on %s connection",
+  async (kind) => {
+    const { reply, session } = await inspectWhileDisconnecting();
+    await node.reporter.connected(kind === "a new" ? index : Object.assign(session, index));
+    expect(await reply).toMatchObject({ status: 200 });
+  },
+);
 
 test("a request fails if its node stays disconnected", async () => {
   const { reply } = await inspectWhileDisconnecting();
