@@ -142,6 +142,13 @@ class SurveyLab {
       );
     };
     await this.#hosts.until("both tasks of ailing to run", countRunning, /^2$/);
+    // Some engines ignore that an endpoint is disabled if that is the first gossip about it to reach a host.
+    const witness = await this.#waitFor("one-network@one");
+    const lookup: Lookup = { client: "udp", type: "A", name: "tasks.ailing" };
+    await until(`${witness.symbol} to resolve both tasks of ailing`, async () => {
+      const { records } = readResponses(await this.#exec(witness, [lookup]))(lookup);
+      return records.length === 2 ? [] : [`${lookup.name} (got ${records})`];
+    });
   }
 
   /** Makes one task unhealthy and kills another. Returns the killed container once it has been replaced. */
