@@ -1,5 +1,6 @@
 // The messages of tasks that wait for a restore or a recovery.
 import type { Task } from "@swarmkit/proto/types";
+import { formatRestoreCommand, type RestoreScope } from "../text/restore-command.ts";
 
 export const recoveryHold: string =
   "waiting for the recovery of the swarm; 'swarmctl backup recover' continues it";
@@ -9,9 +10,14 @@ export function offerCancel(service: string): string {
   return `to start it on whatever its mounts contain, unless this is a drill, run 'swarmctl backup restore ${service} --cancel'`;
 }
 
-export function formatVolumeHold(volume: string, service: string, hasFailed: boolean): string {
+export function formatVolumeHold(
+  volume: string,
+  service: string,
+  hasFailed: boolean,
+  scope: RestoreScope = {},
+): string {
   return hasFailed
-    ? `the restore of ${service} is incomplete; fix the cause that 'swarmctl backup status' shows and run 'swarmctl backup restore ${service}' again; ${offerCancel(service)}`
+    ? `the restore of ${service} is incomplete; fix the cause that 'swarmctl backup status' shows and run '${formatRestoreCommand(service, scope)}' again; ${offerCancel(service)}`
     : `waiting for volume ${volume} to be restored from a backup`;
 }
 

@@ -5,6 +5,7 @@ import { localVolumesOf } from "../local-data/local-volumes.ts";
 import { backupCommandPolicy, restoreCommandPolicy } from "../policies/backup-policies.ts";
 import { isPolicySet } from "../policies/policy.ts";
 import type { RecordKind } from "../records/record-kind.ts";
+import { formatRestoreCommand } from "../text/restore-command.ts";
 import { type CheckRecord, checkRecords } from "./checks.ts";
 import { offerCancel } from "./holds.ts";
 import {
@@ -209,8 +210,11 @@ function checkVerification(
 function checkRestore(name: string, restore: RestoreRecord): readonly BackupProblem[] {
   const { error, isIncomplete, isRecovery, phase, serviceId } = restore;
   if (phase !== "failed" || !isIncomplete) return [];
-  const again = isRecovery && restore.backupId === "" ? "recover" : `restore ${name}`;
-  const remedy = `fix the cause, then run 'swarmctl backup ${again}'; ${offerCancel(name)}`;
+  const again =
+    isRecovery && restore.backupId === ""
+      ? "swarmctl backup recover"
+      : formatRestoreCommand(name, restore);
+  const remedy = `fix the cause, then run '${again}'; ${offerCancel(name)}`;
   const what = `${name} is stopped because its restore has failed`;
   return [{ code: "restore-failed", name, serviceId, what, why: error, remedy }];
 }

@@ -216,3 +216,10 @@ test.each([
   await runSwarmctl(`backup restore web --force --detach${flags}`, { handlers });
   expect(requests).toMatchObject([{ backupId }]);
 });
+
+test("the command that repeats a failed restore keeps its node and volumes", async () => {
+  const record = { ...failed, isIncomplete: true, nodeId: "n2", chosenVolumes: ["data"] };
+  const handlers = smallBackups(aRestore("web", record));
+  const { stderr } = await runSwarmctl("backup restore web", { handlers });
+  expect(stderr).toContain("swarmctl backup restore web --node n2 --volume data");
+});

@@ -12,6 +12,7 @@ import { listWrittenPaths } from "@swarmkit/spec/directories";
 import { localVolumesOf } from "@swarmkit/spec/local-data";
 import { describeBackupTime } from "@swarmkit/spec/problems";
 import { stackOf } from "@swarmkit/spec/stack";
+import { formatRestoreCommand } from "@swarmkit/spec/text";
 import { CliError, usageError } from "../../base/errors.ts";
 import { noComma } from "../../base/parse/commas.ts";
 import { parseSince, type Since, toTimestamp } from "../../base/parse/since.ts";
@@ -427,7 +428,7 @@ function toFailure(name: string, restore: RestoreRecord): CliError {
     what,
     why: restore.error,
     remedy: restore.isIncomplete
-      ? `the service stays stopped; fix the cause, then run 'swarmctl backup restore ${name}'; ${offerCancel(name)}`
+      ? `the service stays stopped; fix the cause, then run '${formatRestoreCommand(name, restore)}'; ${offerCancel(name)}`
       : "its data is unchanged; fix the cause, then run the command again",
   });
 }

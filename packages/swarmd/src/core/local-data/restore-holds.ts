@@ -27,7 +27,7 @@ export class RestoreHolds {
     const entries = [...listRecords(view, restoreRecords)].flatMap(([service, restore]) =>
       restore.heldVolumes.map((volume) => [
         `/${volume}`,
-        formatVolumeHold(volume, service, restore.phase === "failed"),
+        formatVolumeHold(volume, service, restore.phase === "failed", restore),
       ]),
     );
     this.#byVolume = Object.fromEntries(entries);

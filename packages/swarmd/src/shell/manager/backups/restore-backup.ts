@@ -11,7 +11,7 @@ import {
 } from "@swarmkit/spec/backups";
 import { slotKey } from "@swarmkit/spec/local-data";
 import { toMarker } from "@swarmkit/spec/records";
-import { nodeName } from "@swarmkit/spec/text";
+import { formatRestoreCommand, nodeName } from "@swarmkit/spec/text";
 import { toArchivePath } from "../../../core/backups/backup-plan.ts";
 import { listWarnings } from "../../../core/backups/catalog.ts";
 import { findCheck } from "../../../core/backups/check-job.ts";
@@ -137,17 +137,10 @@ export class RestoreRun {
   }
 
   get #forcedCommand(): string {
-    const { backupId, chosenVolumes, command, nodeId } = this.#job.restore;
-    // Without its node, a forced restore could replace the files of another one.
-    const flags = [
-      backupId && `--id ${backupId}`,
-      nodeId && `--node ${nodeId}`,
-      command && "--command COMMAND",
-      ...chosenVolumes.map((name) => `--volume ${name}`),
-    ];
-    return ["swarmctl backup restore", this.#job.key, ...flags.filter(Boolean), "--force"].join(
-      " ",
-    );
+    const { key, restore } = this.#job;
+    const { backupId, command } = restore;
+    const flags = [backupId && `--id ${backupId}`, command && "--command COMMAND", "--force"];
+    return [formatRestoreCommand(key, restore), ...flags.filter(Boolean)].join(" ");
   }
 
   async #protectProduction(target: SlotTarget): Promise<void> {

@@ -1,0 +1,16 @@
+import { formatShellLine } from "../parse/shell-line.ts";
+
+export interface RestoreScope {
+  readonly nodeId?: string;
+  readonly chosenVolumes?: readonly string[];
+}
+
+/** A repeated restore does not inherit its node and volumes, and could replace other files without them. */
+export function formatRestoreCommand(
+  service: string,
+  { chosenVolumes = [], nodeId }: RestoreScope,
+): string {
+  const node = nodeId ? ["--node", nodeId] : [];
+  const volumes = chosenVolumes.flatMap((name) => ["--volume", name]);
+  return `swarmctl backup restore ${formatShellLine([service, ...node, ...volumes])}`;
+}
