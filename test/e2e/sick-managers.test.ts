@@ -64,6 +64,11 @@ describe.runIf(hasDisks && hasLab)("of three managers,", () => {
     });
   });
 
+  test("a follower keeps its node and tasks while its disk is full, and returns", async () => {
+    const [sick, healthy] = await pickManagers(1);
+    await fillDisk(sick, () => expectReadyDuringFault(healthy, faultMs));
+  });
+
   test("a follower that is cut off from the leader releases its agents, and refers clients to another manager", async () => {
     const expectUnharmed = await runEverywhere();
     const [leader, sick = leader] = await world.order();
@@ -81,16 +86,8 @@ describe.runIf(hasDisks)("the only manager", () => {
   test("withdraws while its disk hangs, and returns", () =>
     hangDisk(world.manager(1), () => setTimeout(faultMs)));
 
-  test("exits with the cause if its disk is full, and starts once there is room", async () => {
-    const sick = world.manager(1);
-    const filler = join(sick.stateDirectory, "filler");
-    await run("dd", ["if=/dev/zero", `of=${filler}`, "bs=4k"]);
-    await expect(world.writeMany(sick, "many", 10_000)).rejects.toThrow();
-    await sick.waitUntilEnded();
-    expect(sick.tail()).toMatch(/error: cannot write the Raft log .*no space left/);
-    rmSync(filler);
-    await world.restart(sick);
-  });
+  test("withdraws while its disk is full, and returns", () =>
+    fillDisk(world.manager(1), () => setTimeout(faultMs)));
 
   test("exits with the cause if its disk turns read-only", async () => {
     const sick = world.manager(1);
@@ -150,6 +147,17 @@ async function hangDisk(sick: LocalNode, during: () => Promise<void>): Promise<v
   await expectUnharmed(sick);
 }
 
+async function fillDisk(sick: LocalNode, during: () => Promise<void>): Promise<void> {
+  const expectUnharmed = await runEverywhere();
+  const filler = join(sick.stateDirectory, "filler");
+  await run("dd", ["if=/dev/zero", `of=${filler}`, "bs=4k"]);
+  await Promise.all([writeOnce(sick, 400_000), during()]);
+  expect(sick.logOfThisRun()).toContain("cannot write the Raft log: no space left");
+  await expectRefusal(sick, /the disk is full.*check this manager's disk space/s);
+  rmSync(filler);
+  await expectUnharmed(sick);
+}
+
 /**
  * Starts a task on each node. Returns a check that a manager has recovered, and that no task was replaced, and
  * then removes those tasks.
@@ -177,8 +185,8 @@ async function runEverywhere(): Promise<(sick: LocalNode) => Promise<void>> {
 }
 
 /** Makes the managers write to their logs, whether or not the request succeeds. */
-async function writeOnce(node: LocalNode): Promise<void> {
-  const spec = { annotations: { name: randomUUID() }, data: Buffer.from("data") };
+async function writeOnce(node: LocalNode, bytes = 4): Promise<void> {
+  const spec = { annotations: { name: randomUUID() }, data: Buffer.alloc(bytes) };
   await world.caller(node).call("CreateConfig", { spec });
 }
 

@@ -57,8 +57,6 @@ const onceDown = (bound: Bound): Bound => ({ ...bound, delaySeconds: 8 });
 export type FaultKind =
   | "task-killed"
   | "swarmd-down"
-  /** networking.md: a task has exited on a host whose swarmd can neither change its routes nor report the exit. */
-  | "unseen-exit"
   | "no-quorum"
   | "power-off"
   | "partition"
@@ -88,7 +86,6 @@ function tabulate(down: number): Readonly<Record<FaultKind, Row>> {
   return {
     "task-killed": { replica: rerouted, singleton: within(restart), store: within(restart) },
     "swarmd-down": { entry: lookups(swarmdIsBack), holder: lookups(within(silentHolder + takeover)), replica: lookups(within(down + reroute)), singleton: onceDown(replaced), store: onceDown(swarmdIsBack) },
-    "unseen-exit": { entry: swarmdIsBack, holder: within(silentHolder + takeover), replica: within(down + reroute) },
     "no-quorum": { replica: lookups(swarmdIsBack) },
     "power-off": { entry: tasksAreBack, holder: within(takeover), replica: rerouted, singleton: replaced, store: tasksAreBack },
     partition: { entry: reconnected, candidate: yielded, replica: rerouted, singleton: replaced, store: reconnected },

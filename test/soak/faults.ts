@@ -161,13 +161,6 @@ export const faults: Readonly<Record<string, Operation>> = {
     const service = choose(host === database.host ? ["shop_db", "shop_web"] : ["shop_web"]);
     const replica = (await lab.listReplicas(service)).find((it) => it.host === host);
     const target = await aimAt(world, host);
-    // Restarts swarmd as systemd would.
-    using _ = setInterval(() => {
-      if (host.node.process !== undefined && !host.node.isRunning) host.node.start();
-    }, 3000);
-    const kinds = [...listDiskFaults(host)];
-    if (host.isManager && replica !== undefined && service === "shop_web")
-      kinds.push("unseen-exit");
     const start = async (): Promise<Lift> => {
       const free = await host.disk.fill();
       try {
@@ -181,7 +174,7 @@ export const faults: Readonly<Record<string, Operation>> = {
       }
     };
     await webhook.expectProblem(host, "recovered", (untilReported) =>
-      during(world, kinds, target, {
+      during(world, ["disk-unwritable"], target, {
         start,
         hold: (outlast) => Promise.all([outlast(), untilReported()]),
       }),
@@ -231,7 +224,7 @@ export const faults: Readonly<Record<string, Operation>> = {
   },
 };
 
-/** A manager exits when it cannot write. */
+/** A manager exits when its disk turns read-only. */
 function listDiskFaults({ isManager }: Host): readonly FaultKind[] {
   return isManager ? ["disk-unwritable", "swarmd-down"] : ["disk-unwritable"];
 }

@@ -16,7 +16,7 @@ export type Hold = (outlast: () => Promise<void>) => Promise<unknown>;
 
 export type HostFault = Exclude<
   FaultKind,
-  "task-killed" | "unseen-exit" | "new-address" | "rejoin" | "disk-unwritable"
+  "task-killed" | "new-address" | "rejoin" | "disk-unwritable"
 >;
 
 const injectors: Readonly<Record<HostFault, (host: Host) => Promise<Lift>>> = {

@@ -85,7 +85,7 @@ const cutOff: Meaning = {
 };
 const hungDisk: Meaning = {
   kind: "unavailable",
-  remedy: "use another manager if there is one, and check this manager's disk and kernel log",
+  remedy: "use another manager if there is one, and check this manager's disk space and kernel log",
 };
 
 const meanings: Readonly<Record<GrpcStatus, Meaning>> = {

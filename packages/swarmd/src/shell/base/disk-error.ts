@@ -1,10 +1,15 @@
 import { SwarmdError } from "./errors.ts";
 
+export function isDiskFull(error: unknown): boolean {
+  const { code } = error as NodeJS.ErrnoException;
+  return code === "ENOSPC" || code === "EDQUOT" || code === "disk-full";
+}
+
 /** Converts a failed file operation into a coded error. Coded errors are returned unchanged. */
 export function toDiskError(cause: unknown, operation: string, path: string): SwarmdError {
   if (cause instanceof SwarmdError) return cause;
   const { code = "unknown", message } = cause as NodeJS.ErrnoException;
-  if (code === "ENOSPC" || code === "EDQUOT") {
+  if (isDiskFull(cause)) {
     return new SwarmdError(
       "disk-full",
       `cannot ${operation} ${path}: no space left on the disk; free some space and restart swarmd; ` +

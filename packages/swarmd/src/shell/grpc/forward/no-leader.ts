@@ -9,7 +9,7 @@ export interface ManagerReach {
   readonly unreached: readonly string[];
 }
 
-export const stalledText: string = `${wireTexts.diskHung.format()}: a write to its Raft log hangs.`;
+export const stalledText: string = `${wireTexts.diskHung.format()}: a write to its Raft log hangs, or the disk is full.`;
 
 /** SwarmKit's message, which users search for and clients match. */
 const noLeader =

@@ -120,18 +120,58 @@ test("a failed fdatasync ends leadership, then the driver, and nothing is applie
   await driver.stop();
 });
 
-test("a full disk is reported, and applied entries survive a restart", async () => {
+test.each([0, 1, 2, 3])(
+  "a disk that is full at random times loses nothing: seed %i",
+  async (seed) => {
+    const [files, prng] = [new MemoryDisk(), createPrng(seed)];
+    const hurried = {
+      ...systemClock,
+      setTimer: (atMs, fire) => systemClock.setTimer(Math.min(atMs, systemClock.now() + 2), fire),
+    };
+    const options = { files, clock: hurried, segmentBytes: 512, electionTicks: 10_000 };
+    const { driver, host } = await openLeader("/raft", options);
+    const refused = new Set();
+    files.fault = (operation) => {
+      if (!["open", "write"].includes(operation) || prng() < 0.5) return undefined;
+      refused.add(operation);
+      return systemError("ENOSPC");
+    };
+    for (let index = 0; index < 40; index += 1) {
+      driver.replica.propose(Buffer.from(`${index}`));
+      await host.until(() => host.applied.length > index || host.failure !== undefined);
+    }
+    const disk = files.copyAfterPowerLoss(prng);
+    await driver.stop();
+    expect([host.failure, refused.size]).toEqual([undefined, 2]);
+    const restarted = await openLeader("/raft", { files: disk, segmentBytes: 512 });
+    expect(restarted.host.applied).toEqual(host.applied);
+    await restarted.driver.stop();
+  },
+);
+
+test.each([
+  ["frees up", ["kept", "torn"]],
+  ["stays full", ["kept"]],
+])("a write that fits only in part is whole or absent if the disk %s", async (_, expected) => {
   const files = new MemoryDisk();
   const { driver, host } = await openLeader("/raft", { files, segmentBytes });
   driver.replica.propose(Buffer.from("kept"));
   await host.until(() => host.applied.length === 1);
   files.failWriteAfter(30, systemError("ENOSPC"));
-  driver.replica.propose(Buffer.from("refused by the disk"));
-  await host.until(() => host.failure !== undefined);
-  expect(host.failure).toMatchObject({ code: "disk-full" });
+  const [fail, refused] = [files.fault, Promise.withResolvers<void>()];
+  files.fault = (operation, path) => {
+    const error = fail(operation, path);
+    if (error !== undefined) refused.resolve();
+    return error;
+  };
+  driver.replica.propose(Buffer.from("torn"));
+  await refused.promise;
+  if (expected.includes("torn")) files.fault = () => undefined;
+  await host.until(() => host.applied.length === expected.length);
   await driver.stop();
+  expect([host.failure, host.applied]).toEqual([undefined, expected]);
   const restarted = await openLeader("/raft", { files: files.copy(), segmentBytes });
-  expect(restarted.host.applied).toEqual(["kept"]);
+  expect(restarted.host.applied).toEqual(expected);
   await restarted.driver.stop();
 });
 

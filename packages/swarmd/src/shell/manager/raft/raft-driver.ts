@@ -1,6 +1,6 @@
 /**
  * Drives a replica: ticks it and performs the effects of core/replica/log-machine.ts, which determines the order of
- * saving, sending and applying. A failed write stops the driver.
+ * saving, sending and applying. A failed write stops the driver, unless the disk is only full.
  */
 import { LostEntriesError, type Message } from "@swarmkit/raft";
 import type { Prng } from "../../../core/lib/prng.ts";
@@ -9,6 +9,7 @@ import { type LogEffect, type LogInput, LogMachine } from "../../../core/replica
 import { Replica } from "../../../core/replica/replica.ts";
 import type { SnapshotEffect, SnapshotPolicy } from "../../../core/replica/snapshot-machine.ts";
 import type { CancelTimer, Clock } from "../../base/clock.ts";
+import { isDiskFull } from "../../base/disk-error.ts";
 import type { Logger } from "../../base/log.ts";
 import type { DataKeys } from "../../identity/keys/data-keys.ts";
 import { outdatedLogError } from "../../identity/state-dir/raft-state.ts";
@@ -19,6 +20,7 @@ import { openRaftLog, type RaftLog } from "./raft-log.ts";
 import { replicaCodec } from "./replica-codec.ts";
 import { composeSnapshotData } from "./snapshot/snapshot-data.ts";
 import { Snapshotter } from "./snapshotter.ts";
+import { SpaceWaiter } from "./wal/space-waiter.ts";
 import { segmentBytesDefault } from "./wal/wal.ts";
 import { systemWalFiles, type WalFiles } from "./wal/wal-files.ts";
 
@@ -79,6 +81,7 @@ export class RaftDriver {
   readonly replica: Replica;
   readonly #options: RaftDriverOptions;
   readonly #raftLog: RaftLog;
+  readonly #space: SpaceWaiter;
   readonly #machine: LogMachine;
   readonly #snapshotter: Snapshotter;
   #cancelTick: CancelTimer = () => undefined;
@@ -105,7 +108,9 @@ export class RaftDriver {
 
   /** Opens the log. Call `start` next. Rejects with a coded error. */
   static async open(options: RaftDriverOptions): Promise<RaftDriver> {
+    const space = new SpaceWaiter(options.clock, options.log);
     const raftLog = await openRaftLog({
+      space,
       files: options.files ?? systemWalFiles,
       directories: options.directories,
       keys: options.keys,
@@ -120,12 +125,13 @@ export class RaftDriver {
         addr: options.address,
       },
     });
-    return new RaftDriver(options, raftLog);
+    return new RaftDriver(options, raftLog, space);
   }
 
-  private constructor(options: RaftDriverOptions, raftLog: RaftLog) {
+  private constructor(options: RaftDriverOptions, raftLog: RaftLog, space: SpaceWaiter) {
     this.#options = options;
     this.#raftLog = raftLog;
+    this.#space = space;
     this.replica = new Replica({
       raftId: raftLog.raftId,
       storage: raftLog.storage,
@@ -158,6 +164,7 @@ export class RaftDriver {
   /** Restores the host's state from the log and starts running. Throws a coded error. */
   start(): void {
     this.#isStarted = true;
+    this.#space.start();
     this.replica.start();
     this.#armTick(this.#options.clock.now());
     this.#schedule();
@@ -209,8 +216,8 @@ export class RaftDriver {
     // Finishing one operation may start another.
     while (this.#underWay.size > 0) await Promise.all(this.#underWay);
     await this.#raftLog.wal.close().catch((error: Error) => {
-      // An earlier failure has already been reported to the host.
-      if (!this.#isFailed) throw error;
+      // An earlier failure has already been reported to the host. A write that found no space was never acknowledged.
+      if (!this.#isFailed && !isDiskFull(error)) throw error;
     });
   }
 
@@ -429,6 +436,7 @@ export class RaftDriver {
     if (this.#isStopped) return;
     this.#isStopped = true;
     this.#cancelTick();
+    this.#space.stop();
     this.replica.stop();
   }
 }

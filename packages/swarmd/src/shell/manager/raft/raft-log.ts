@@ -12,6 +12,7 @@ import { LogKeys } from "./keys/log-keys.ts";
 import { type EncryptedLog, resumeKeyRotation } from "./log-key-rotation.ts";
 import { nothingToRecover, recoverAlone } from "./recovery.ts";
 import { SnapshotFiles, snapshotCorrupt } from "./snapshot/snapshot-files.ts";
+import type { SpaceWaiter } from "./wal/space-waiter.ts";
 import { type OpenedWal, Wal, type WalOptions } from "./wal/wal.ts";
 import type { WalFiles } from "./wal/wal-files.ts";
 import type { Replay } from "./wal/wal-replay.ts";
@@ -25,6 +26,7 @@ export interface RaftLogOptions {
   /** Removes the old key from the key file once nothing needs it. */
   readonly keyRotated?: () => Promise<void>;
   readonly segmentBytes: number;
+  readonly space?: SpaceWaiter;
   readonly log: Logger;
   /** Whether a missing or empty log will be replicated from an existing group. */
   readonly isJoining: boolean;
@@ -56,12 +58,12 @@ export async function openRaftLog(options: RaftLogOptions): Promise<RaftLog> {
 }
 
 async function openOrBootstrap(options: RaftLogOptions): Promise<RaftLog> {
-  const { directories, files, segmentBytes } = options;
+  const { directories, files, segmentBytes, space } = options;
   const { keyRotated = async () => undefined } = options;
   const keys = new LogKeys(options.keys);
   const snapshots = new SnapshotFiles(files, directories.snapshots, keys);
   await snapshots.prepare();
-  const walOptions = { files, directory: directories.wal, keys, segmentBytes };
+  const walOptions = { files, directory: directories.wal, keys, segmentBytes, space };
   if (await Wal.exists(files, directories.wal)) {
     const existing = await openExisting(options, walOptions, snapshots);
     return { ...existing, keys, keyRotated };

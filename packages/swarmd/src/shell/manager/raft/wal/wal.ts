@@ -1,7 +1,7 @@
 /**
  * The write-ahead log, in etcd's format with SwarmKit's encryption. Records are buffered in memory and flushed together
  * in one call that writes and syncs. A failed flush is permanent: the disk's contents are then unknown, and a retry
- * could report success for data that the kernel has dropped.
+ * could report success for data that the kernel has dropped. Only a write that finds the disk full is repeated.
  */
 import { dirname, join } from "node:path";
 import type { Entry, HardState } from "@swarmkit/raft";
@@ -14,6 +14,7 @@ import {
   encodeSnapshotPosition,
   type SnapshotPosition,
 } from "./log-codec.ts";
+import type { SpaceWaiter } from "./space-waiter.ts";
 import type { WalFile, WalFiles } from "./wal-files.ts";
 import { RecordEncoder, recordTypes, type WalRecord } from "./wal-record.ts";
 import { listSegments, type Replay, replayWal } from "./wal-replay.ts";
@@ -29,6 +30,8 @@ export interface WalOptions {
   readonly keys: LogKeys;
   /** See segmentBytesDefault; smaller in tests. */
   readonly segmentBytes: number;
+  /** If absent, a full disk fails the flush. */
+  readonly space?: SpaceWaiter | undefined;
 }
 
 /** An open log and its contents. */
@@ -287,9 +290,17 @@ export class Wal {
       this.#lastIndex = record.lastIndex ?? Math.max(this.#lastIndex, record.snapshotIndex ?? 0);
     }
     const bytes = this.#encoder.take();
-    if (durably) await this.#file.writeDurably(bytes, this.#offset);
-    else await this.#file.write(bytes, this.#offset);
+    await this.#withSpace(() =>
+      durably
+        ? this.#file.writeDurably(bytes, this.#offset)
+        : this.#file.write(bytes, this.#offset),
+    );
     this.#offset += bytes.length;
+  }
+
+  #withSpace<T>(write: () => Promise<T>): Promise<T> {
+    const { directory, space } = this.#options;
+    return space?.retry(directory, write) ?? write();
   }
 
   /** Starts a new segment. The old one is already complete and durable, and is then truncated to its content. */
@@ -307,7 +318,8 @@ export class Wal {
       this.#encoder.append({ type: recordTypes.state, data: encodeHardState(this.#hardState) });
     }
     const temporary = join(directory, "0.tmp");
-    const created = await createSegment(this.#options, temporary, this.#encoder.take());
+    const head = this.#encoder.take();
+    const created = await this.#withSpace(() => createSegment(this.#options, temporary, head));
     await files.rename(temporary, join(directory, segment.fileName));
     await files.syncDirectory(directory);
     const old = { file: this.#file, offset: this.#offset };

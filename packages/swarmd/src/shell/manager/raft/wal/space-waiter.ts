@@ -1,0 +1,44 @@
+// Turns a full disk into a write that hangs, so that the manager withdraws and the node's agent keeps running.
+import type { Millis } from "../../../../core/lib/time.ts";
+import type { Clock } from "../../../base/clock.ts";
+import { isDiskFull } from "../../../base/disk-error.ts";
+import type { Logger } from "../../../base/log.ts";
+import { pause } from "../../../base/pause.ts";
+
+const retryDelayMs: Millis = 1000;
+
+export class SpaceWaiter {
+  readonly #clock: Clock;
+  readonly #log: Logger;
+  #running: AbortController | undefined;
+
+  constructor(clock: Clock, log: Logger) {
+    this.#clock = clock;
+    this.#log = log;
+  }
+
+  /** Before `start` and after `stop`, a full disk is an error, because nothing could end the wait. */
+  start(): void {
+    this.#running = new AbortController();
+  }
+
+  stop(): void {
+    this.#running?.abort();
+  }
+
+  /** `write` must write all of its bytes each time, because the kernel may drop those of a failed attempt. */
+  async retry<T>(directory: string, write: () => Promise<T>): Promise<T> {
+    for (let isFirst = true; ; isFirst = false) {
+      try {
+        return await write();
+      } catch (error) {
+        const signal = this.#running?.signal;
+        if (!isDiskFull(error) || signal === undefined || signal.aborted) throw error;
+        const message =
+          "cannot write the Raft log: no space left on the disk; free some space, and this manager resumes";
+        if (isFirst) this.#log.error(message, { code: "disk-full", directory });
+        await pause(this.#clock, retryDelayMs, signal);
+      }
+    }
+  }
+}
