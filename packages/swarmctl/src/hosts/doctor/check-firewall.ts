@@ -15,6 +15,8 @@ export interface FirewallNeeds {
 }
 
 const listeners = { "listen-dns": ["udp", "tcp"], "listen-users": ["tcp"] };
+/** Docker's default pool. The web UI reaches the manager on its own host from there, and that may be the last one. */
+const containerSubnet = "172.16.0.0/12";
 const privateAddress = /^(10|192\.168|172\.(1[6-9]|2\d|3[01]))\./;
 
 export function checkFirewall(facts: HostFacts, needs: FirewallNeeds): readonly Finding[] {
@@ -42,7 +44,7 @@ export function checkFirewall(facts: HostFacts, needs: FirewallNeeds): readonly 
     const subnet = privateAddress.test(own?.address ?? "") ? own?.cidr : undefined;
     report(
       ports.filter((port) => ruleSets?.every((set) => !isOpen(set, port))),
-      [subnet ?? "CLIENT_SUBNET"],
+      [subnet ?? "CLIENT_SUBNET", ...(name === "listen-users" ? [containerSubnet] : [])],
       `clients cannot reach the port of ${name}`,
     );
   }
