@@ -21,7 +21,10 @@ import {
   restoreBackup,
 } from "../../../packages/swarmd/src/core/backups/restore-requests.ts";
 import { recordRestored } from "../../../packages/swarmd/src/core/backups/restore-steps.ts";
-import { omitUnloadedPaths } from "../../../packages/swarmd/src/core/backups/shared-restore.ts";
+import {
+  omitUnloadedPaths,
+  sortByPrecedence,
+} from "../../../packages/swarmd/src/core/backups/shared-restore.ts";
 import { succeedNodes } from "../../../packages/swarmd/src/core/backups/successors.ts";
 import { planVerification } from "../../../packages/swarmd/src/core/backups/verify-loader.ts";
 import { succeed } from "../../../packages/swarmd/src/core/lib/outcome.ts";
@@ -211,6 +214,7 @@ test.each([
   const restore = { ...newRestore, nodeId: "node-2", command: "load" };
   const plan = planLoad({ view, service, restore }, { method, files }).value;
   expect(plan.slots.filter((it) => it.load || it.volumes.length > 0)).toHaveLength(1);
+  expect(sortByPrecedence(plan.slots.toReversed(), { files })[0].volumes).toHaveLength(1);
   const loaded = plan.slots.map((it) => ({
     ...it,
     volumes: it.volumes.filter(({ name }) => filled.includes(name)),

@@ -31,7 +31,12 @@ export function sortByPrecedence(
     files.filter(({ path }) => path === volumes.find(isPath)?.archive?.path).length;
   const hasStayed = ({ hostname, volumes }: SlotTarget): number =>
     Number(volumes.find(isPath)?.archive?.hostname === hostname);
-  return slots.toSorted((a, b) => countSharers(b) - countSharers(a) || hasStayed(b) - hasStayed(a));
+  // A slot that only follows another must not be recorded before its data is there.
+  const fills = ({ volumes }: SlotTarget): number => Number(volumes.length > 0);
+  return slots.toSorted(
+    (a, b) =>
+      fills(b) - fills(a) || countSharers(b) - countSharers(a) || hasStayed(b) - hasStayed(a),
+  );
 }
 
 /** A dump may leave a directory alone, and no slot must then follow it to a node that lacks its files. */
