@@ -37,8 +37,8 @@ export type SnapshotEffect =
   | { readonly type: "encode-snapshot" }
   /** Durably records in the log that a snapshot file will be written. */
   | { readonly type: "record-snapshot"; readonly metadata: SnapshotMetadata }
-  /** Durably writes the snapshot file. */
-  | { readonly type: "write-snapshot"; readonly snapshot: Snapshot }
+  /** Durably writes the snapshot file. A member can continue without its own snapshot, but not without the leader's. */
+  | { readonly type: "write-snapshot"; readonly snapshot: Snapshot; readonly isOwn: boolean }
   /** Removes all but `keepCount` older snapshots, and then the log files that only they needed. */
   | {
       readonly type: "remove-old-snapshots";
@@ -149,7 +149,9 @@ export class SnapshotMachine {
         return [{ type: "record-snapshot", metadata }];
       case "snapshot-recorded":
         assert(job.data !== undefined, "a snapshot without data was recorded");
-        return [{ type: "write-snapshot", snapshot: { metadata, data: job.data } }];
+        return [
+          { type: "write-snapshot", snapshot: { metadata, data: job.data }, isOwn: job.isOwn },
+        ];
       case "snapshot-written":
         return this.#written(job, input.isUnderNewKey);
       case "old-snapshots-removed":

@@ -248,7 +248,7 @@ export class RaftDriver {
     if (isStalled) {
       const message =
         "a write to the Raft log hangs: this manager gives up any leadership and its agents until the write finishes; " +
-        "check the disk and the kernel log";
+        "check the free disk space and the kernel log";
       log.error(message, { directory: directories.wal });
     } else log.info("the write to the Raft log has finished; this manager is resuming");
   }
@@ -376,9 +376,12 @@ export class RaftDriver {
   }
 
   async #saveSnapshot(effect: SnapshotEffect): Promise<void> {
-    const input = await this.#snapshotter
-      .perform(effect)
-      .catch((error: Error): LogInput => ({ type: "snapshot-failed", error }));
+    const perform = (): Promise<LogInput> => this.#snapshotter.perform(effect);
+    const isRequired = effect.type === "write-snapshot" && !effect.isOwn;
+    const { snapshots } = this.#options.directories;
+    const input = await (isRequired ? this.#space.retry(snapshots, perform) : perform()).catch(
+      (error: Error): LogInput => ({ type: "snapshot-failed", error }),
+    );
     this.#step(input);
   }
 

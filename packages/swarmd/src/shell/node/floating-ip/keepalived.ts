@@ -30,7 +30,7 @@ import { findExecutable } from "../../worker/process/find-executable.ts";
 const stopMsMax = 3000;
 const pollMs = 50;
 const firewallCheckMs = 5000;
-/** A swarmd that keeps exiting sooner, like a manager with a full disk, maintains no routes and counts as stopped. */
+/** A swarmd that keeps exiting sooner, like a manager with a read-only disk, maintains no routes and counts as stopped. */
 const uptimeMsMin = 10_000;
 const searchPath = `${process.env["PATH"]}:/usr/sbin`;
 

@@ -37,7 +37,7 @@ const segmentBytes = 4 * 2 ** 20;
 const savesMax = 2;
 /** A log driver that hangs must not keep its container from being removed. */
 const saveTimeoutMs: Millis = 120_000;
-/** The archive does not grow into this free space, because a manager exits when its disk is full. */
+/** The archive does not grow into this free space, because a manager stalls when its disk is full. */
 const reservedBytes = 2 ** 30;
 const reservedShareMax = 0.1;
 const lossesMax = 200;

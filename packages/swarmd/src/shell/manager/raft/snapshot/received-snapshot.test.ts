@@ -8,7 +8,7 @@ import { systemClock } from "../../../base/clock.ts";
 import { silentLogger } from "../../../base/log.ts";
 import { LogKeys } from "../keys/log-keys.ts";
 import { RaftDriver, type RaftDriverOptions } from "../raft-driver.ts";
-import { MemoryDisk } from "../testing/memory-disk.ts";
+import { MemoryDisk, systemError } from "../testing/memory-disk.ts";
 import { RecordingHost, testKey } from "../testing/recording-host.ts";
 import { Wal } from "../wal/wal.ts";
 import { composeSnapshotData } from "./snapshot-data.ts";
@@ -92,6 +92,16 @@ test("entries that a leader's snapshot replaced do not reappear after a restart"
   expect(second.driver.replica.status()).toMatchObject({ lastIndex: 5, commit: 5, term: 4 });
   expect(second.host.applied).toEqual(["replaced"]);
   await second.driver.stop();
+});
+
+test("a leader's snapshot that does not fit is installed once there is space", async () => {
+  const { driver, files, host, take } = await new Follower(new MemoryDisk()).open();
+  const errors = [systemError("ENOSPC")];
+  files.fault = (operation, path) =>
+    operation === "write" && path.startsWith(directories.snapshots) ? errors.pop() : undefined;
+  await take(snapshotFrom("3"));
+  await driver.stop();
+  expect([errors, host.failure, host.applied]).toEqual([[], undefined, ["replaced"]]);
 });
 
 test("an unreadable snapshot from the leader is dropped, and the log continues, also after a restart", async () => {

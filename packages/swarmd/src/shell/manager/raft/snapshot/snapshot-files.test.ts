@@ -67,6 +67,10 @@ test("a save that fails at any step leaves the older snapshot to load", async ()
     await snapshots.save(aSnapshot(5));
     disk.fault = (operation) => (operation === step ? systemError("ENOSPC") : undefined);
     await expect(snapshots.save(aSnapshot(9))).rejects.toMatchObject({ code: "disk-full" });
+    expect(await disk.list("/snap")).toHaveLength(1);
+    disk.fault = (operation) =>
+      [step, "remove"].includes(operation) ? systemError("EIO") : undefined;
+    await expect(snapshots.save(aSnapshot(9))).rejects.toMatchObject({ code: "disk-failed" });
     const left = disk.copy();
     await openOn(left).prepare();
     expect((await openOn(left).load()).snapshot).toEqual(aSnapshot(5));

@@ -66,8 +66,8 @@ export class SnapshotFiles {
       snapshot.metadata,
       await this.#keys.sealInSlices(snapshot.data),
     );
+    const temporary = `${path}.tmp`;
     try {
-      const temporary = `${path}.tmp`;
       const file = await this.#files.open(temporary, { create: true });
       try {
         let offset = 0;
@@ -82,6 +82,8 @@ export class SnapshotFiles {
       await this.#files.rename(temporary, path);
       await this.#files.syncDirectory(this.#directory);
     } catch (error) {
+      // The partial file would keep the disk full. If it stays, `prepare` removes it.
+      await this.#files.remove(temporary).catch(() => undefined);
       throw toDiskError(error, "save the snapshot", path);
     }
     return key;

@@ -5,7 +5,9 @@ import { isDiskFull } from "../../../base/disk-error.ts";
 import type { Logger } from "../../../base/log.ts";
 import { pause } from "../../../base/pause.ts";
 
-const retryDelayMs: Millis = 1000;
+/** The delay grows with each attempt, because a snapshot is expensive to write. */
+const delayStepMs: Millis = 1000;
+const delayMsMax: Millis = 5000;
 
 export class SpaceWaiter {
   readonly #clock: Clock;
@@ -28,7 +30,7 @@ export class SpaceWaiter {
 
   /** `write` must write all of its bytes each time, because the kernel may drop those of a failed attempt. */
   async retry<T>(directory: string, write: () => Promise<T>): Promise<T> {
-    for (let isFirst = true; ; isFirst = false) {
+    for (let attempt = 1; ; attempt += 1) {
       try {
         return await write();
       } catch (error) {
@@ -36,8 +38,8 @@ export class SpaceWaiter {
         if (!isDiskFull(error) || signal === undefined || signal.aborted) throw error;
         const message =
           "cannot write the Raft log: no space left on the disk; free some space, and this manager resumes";
-        if (isFirst) this.#log.error(message, { code: "disk-full", directory });
-        await pause(this.#clock, retryDelayMs, signal);
+        if (attempt === 1) this.#log.error(message, { code: "disk-full", directory });
+        await pause(this.#clock, Math.min(attempt * delayStepMs, delayMsMax), signal);
       }
     }
   }
