@@ -86,6 +86,7 @@ describe.runIf(isPossible)("web enable", () => {
     expect(await refusalOf("web enable")).toContain("cannot reach swarmd");
     const refusal = await refusalOf("web enable --route new.example.com");
     expect(refusal).toContain("firewalls must let containers connect");
+    expect(refusal).toContain("ufw allow from 172.16.0.0/12 to any port 4243 proto tcp");
     expect(refusal).toMatch(/cannot reach swarmd[\s\S]*was rolled back/);
     await lab.hosts.runOn("one", "iptables", "-D", ...blocking);
     await lab.hosts.until("the route", () => post("status"), /"isLoggedIn":true/);

@@ -4,6 +4,7 @@ import { webName } from "@swarmkit/spec/access";
 import { gatewayPortsOf, parseRoute, type Route, routesOf } from "@swarmkit/spec/gateway";
 import { accept, type Parsed, refuse } from "@swarmkit/spec/parse";
 import { describeProblems } from "@swarmkit/spec/problems";
+import { containerSubnet } from "../../base/container-subnet.ts";
 import { CliError, usageError } from "../../base/errors.ts";
 import { toggle, value } from "../../cli/flags/flag-records.ts";
 import { waitFlags } from "../../cli/flags/wait-flags.ts";
@@ -72,7 +73,7 @@ export const webEnable: AnyCommand = defineCommand<Flags>({
           serviceVersion: old.meta.version,
           spec,
         }));
-    if (service !== undefined) await awaitWeb(context, service, flags.quiet === true);
+    if (service !== undefined) await awaitWeb(context, service, settings, flags.quiet === true);
     await warnOfCertificate(context, route);
     context.write(`${settings.origin}\n`);
   },
@@ -162,6 +163,7 @@ async function warnOfCertificate(
 async function awaitWeb(
   context: CommandContext,
   service: Service,
+  { managers }: WebSettings,
   isQuiet: boolean,
 ): Promise<void> {
   const before = await context.client.call("ListTasks", { filters: { serviceIds: [service.id] } });
@@ -178,10 +180,11 @@ async function awaitWeb(
       isDeepStrictEqual(lastCrash.spec.container?.env, service.spec.task.container?.env)
     )
       await showLastLines(context, lastCrash);
+    const allow = `sudo ufw allow from ${containerSubnet} to any port ${managers.split(":").at(-1)} proto tcp`;
     context.tell(
-      `Note: the managers' firewalls must let containers connect to the port of --listen-users. 'swarmctl service logs ${webName}' shows every attempt.\n`,
+      `Note: the managers' firewalls must let containers connect to the port of --listen-users. With ufw, run '${allow}' there, and repeat this command. 'swarmctl service logs ${webName}' shows every attempt.\n`,
     );
-    throw endOf(failure.verdict, webName, context.timeoutMs);
+    throw endOf(failure.verdict, webName, context.timeoutMs, { update: "'swarmctl web enable'" });
   }
   // A new task has just reached a manager, or it would not be healthy. A task that was kept has to try again.
   const container = await findRunning(context, webName);

@@ -2,6 +2,7 @@
 
 import type { Node } from "@swarmkit/proto/types";
 import { formatShellLine } from "@swarmkit/spec/parse";
+import { containerSubnet } from "../../base/container-subnet.ts";
 import { isOpen } from "../facts/firewall/rules.ts";
 import type { HostFacts } from "../facts/host-facts.ts";
 import type { Finding } from "./finding.ts";
@@ -15,8 +16,6 @@ export interface FirewallNeeds {
 }
 
 const listeners = { "listen-dns": ["udp", "tcp"], "listen-users": ["tcp"] };
-/** Docker's default pool. The web UI reaches the manager on its own host from there, and that may be the last one. */
-const containerSubnet = "172.16.0.0/12";
 const privateAddress = /^(10|192\.168|172\.(1[6-9]|2\d|3[01]))\./;
 
 export function checkFirewall(facts: HostFacts, needs: FirewallNeeds): readonly Finding[] {
