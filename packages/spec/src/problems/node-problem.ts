@@ -146,7 +146,7 @@ export function findNodeProblem(
       fault ? "node-fault" : "manager-unreachable",
       "error",
       fault?.summary ?? "is unreachable",
-      [...listFaults(node), { why, remedy }],
+      [...listFaults(node), ...(contact === "connected" ? listReports(node) : []), { why, remedy }],
     );
   }
   if (fault !== undefined)
