@@ -145,7 +145,7 @@ function checkDisk(facts: HostFacts): readonly Finding[] {
       subject: "disk",
       weight: isFull ? "blocks" : "limits",
       what: `the disk that holds ${stateDirectory} is ${isFull ? "full" : "nearly full"}: ${left}`,
-      why: "swarmd exits if it cannot write its state, and images need space",
+      why: "a manager stalls if it cannot write its state, and images need space",
       remedy: `${asRoot(facts, formatShellLine(["du", "-xh", "-d", "3", mountPoint]))} | sort -h | tail -n 20   # shows the largest directories`,
     },
   ];

@@ -10,7 +10,7 @@ import { type Blob, isDigest } from "@swarmkit/spec/images";
 import { syncDirectory } from "../../base/atomic-file.ts";
 import { RefusalError } from "../../base/refusal-error.ts";
 
-/** The Raft log shares the disk, and a manager exits if it cannot append to it. */
+/** The Raft log shares the disk, and a manager stalls if it cannot append to it. */
 export const reservedBytes: number = 512 * 1024 * 1024;
 /** The Raft log's own syncs can wait for other dirty data, so a large backlog could cost the leadership. */
 const unsyncedBytesMax = 8 * 1024 * 1024;
