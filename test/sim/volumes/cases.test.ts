@@ -374,3 +374,16 @@ test("a finished run does not draw its job to other data on its node", async () 
   const runs = world.view.find("task", { by: "task-state", state: "COMPLETE" });
   expect(runs.map(({ nodeId }) => world.hostOf(nodeId).name).sort()).toEqual(["h1", "h2"]);
 });
+
+test.each([
+  ["rejoins", ["wait 20", "rejoin h2"]],
+  ["returns", ["wait 20", "power-on h2"]],
+  ["returns at once", ["power-on h2"]],
+])("a new replica leaves a removed service's data to its heir if the host %s", async (_, steps) => {
+  const shards = sticky("shards", "shard", "--replicas 2 --replicas-max-per-node 1");
+  const { places } = await run(
+    ["power-off h1", "power-off h3", "wait 20", shards, "wait 5"],
+    ["power-off h2", "service rm shards", shards, ...steps],
+  );
+  expect(places).toEqual(["shards.1 h2", expect.stringMatching(/^shards.2 h[13]$/)]);
+});
