@@ -51,6 +51,14 @@ test.each([
   expect(log).toMatch(/app\.1 +RUNNING +RUNNING .* h2/);
 });
 
+test("a host that rejoins right after a restore has the current data", async () => {
+  const steps = [...db, "backup restore db --node h2 -d", "await activation", "rejoin h2"];
+  const logs = [];
+  for (let seed = 1; seed <= 8; seed += 1)
+    logs.push(await run([...steps, "wait 20", "service ps db"], seed));
+  expect(logs.join()).toMatch(/db\.1 +RUNNING +RUNNING .* h2/);
+});
+
 const parts = "--volume part-{{.Task.Slot}}:/p";
 
 test.each([`${parts} --volume data:/a`, `--volume data:/a ${parts}`])(

@@ -139,6 +139,8 @@ async function heal(world: VolumeWorld): Promise<void> {
     if (world.view.get("node", agent.nodeId)?.spec.availability === "DRAIN")
       await world.do(`node activate ${name}`);
   }
+  // Stands for the report that each node repeats every 30 seconds.
+  for (const host of world.hosts) host.report();
   await world.do("wait 80");
 }
 

@@ -58,7 +58,9 @@ export function reportCopies(
   let changedCount = 0;
   for (const name of new Set([...actual.keys(), ...known.keys()])) {
     const [old, copy] = [known.get(name), actual.get(name)];
-    const next = correct(transaction, old, copy);
+    const isSettled = old === undefined || old.presence === "reported";
+    const choice = isSettled && copy ? inheritChoice(transaction, copy) : undefined;
+    const next = correct(transaction, choice ?? old, copy);
     if (!isEqual(next, old)) {
       changedCount += 1;
       if (changedCount > changedCopiesMax)
@@ -150,14 +152,36 @@ function findWantedMarker(view: ReadView, record: CopyRecord): CopyMarker | unde
   return hasArrived ? { ...toMarker(record), state: "current" } : undefined;
 }
 
+const listChosen = cacheByIdentity((copies: readonly CopyRecord[]) =>
+  copies.filter(({ presence }) => presence === "chosen"),
+);
+
+/** A host can rejoin before it has written the marker of a choice, and its copy would then pass for an outdated one. */
+function inheritChoice(view: ReadView, copy: CopyRecord): CopyRecord | undefined {
+  const former = listChosen(listCopies(view, copy.name)).find(
+    (it) =>
+      it.dataId === copy.dataId &&
+      it.generation === copy.generation + 1 &&
+      isOfFormerNode(view, it, copy),
+  );
+  return former && copy.state === "current" ? { ...former, nodeId: copy.nodeId } : undefined;
+}
+
+function isOfFormerNode(
+  view: ReadView,
+  { hostname, nodeId }: CopyRecord,
+  copy: CopyRecord,
+): boolean {
+  return (
+    hostname === copy.hostname && (view.get("node", nodeId)?.status.state ?? "DOWN") === "DOWN"
+  );
+}
+
 /** A host that had no markers when it left the swarm can be recognized only by its name. */
 function recognizeHost(transaction: WriteTransaction, copy: CopyRecord): void {
   const former = listCopies(transaction, copy.name).find(
-    ({ hostname, nodeId, presence, state }) =>
-      presence === "assumed" &&
-      state === "current" &&
-      hostname === copy.hostname &&
-      (transaction.get("node", nodeId)?.status.state ?? "DOWN") === "DOWN",
+    (it) =>
+      it.presence === "assumed" && it.state === "current" && isOfFormerNode(transaction, it, copy),
   );
   // The former record may be the last proof that the copy's move has taken effect.
   if (former === undefined || (copy.state === "incoming" && copy.moveId === former.moveId)) return;
