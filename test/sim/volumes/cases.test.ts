@@ -387,3 +387,15 @@ test.each([
   );
   expect(places).toEqual(["shards.1 h2", expect.stringMatching(/^shards.2 h[13]$/)]);
 });
+
+test.each([
+  ["a new replica", "service scale -d parts=3"],
+  ["a drain", "node drain h1 --move-volumes"],
+])("%s does not take the only place of a replica that restarts", async (_, step) => {
+  const parts = sticky("parts", "part-{{.Task.Slot}}", "--replicas 2 --replicas-max-per-node 1");
+  const { places } = await run(
+    ["power-off h3", "wait 20", parts, "wait 5", step, "wait 5"],
+    ["power-off h2", "power-on h2", "wait 30"],
+  );
+  expect(places.filter((it) => !/ h\d$/.test(it))).toEqual([]);
+});

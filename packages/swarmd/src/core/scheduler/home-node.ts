@@ -27,7 +27,6 @@ import { exclusiveOneOff, writerObstacles } from "@swarmkit/spec/records";
 import { ownerIdOf } from "@swarmkit/spec/releases";
 import type { Millis } from "../lib/time.ts";
 import { type DataHome, findDataHome, listEarlierWriters } from "../local-data/data-home.ts";
-import { listCopies } from "../local-data/volume-copies.ts";
 import type { VolumeLocator } from "../local-data/volume-locator.ts";
 import { hostOf } from "../model/engine-support.ts";
 import { failsOver, locateDirectories } from "../records/directories.ts";
@@ -35,6 +34,7 @@ import { findServiceOf } from "../records/in-force.ts";
 import { listRecords } from "../records/records.ts";
 import { findDataNode, findReplaceAfterMs, isSticky } from "../records/slot-data.ts";
 import type { ReadView } from "../store/types.ts";
+import { findClaimedNode } from "./claimed-node.ts";
 import { explainFailures, type Filter, judge } from "./filter.ts";
 import type { NodeInfo } from "./node-info.ts";
 import type { NodeSet } from "./node-set.ts";
@@ -97,12 +97,15 @@ export function chooseHome(
   const silent = isOpen ? findSilentNode(task, service, view) : undefined;
   if (silent !== undefined)
     return { kind: "wait", reason: formatAwaitedNode(hostOf(silent), false, reconnectingObstacle) };
-  if (home === undefined)
-    return (
-      awaitHeir(task, locator, nodes, filters) ??
-      findUnfitWait(view, task, undefined, context) ??
-      anywhere
-    );
+  const claimed = home ? undefined : findClaimedNode(task, service, locator, nodes, filters);
+  if (claimed !== undefined) {
+    const user = describeOtherUser(task, claimed.id, view);
+    return {
+      kind: "wait",
+      reason: user ? formatAwaitedNode(hostOf(claimed.node), false, user) : "",
+    };
+  }
+  if (home === undefined) return findUnfitWait(view, task, undefined, context) ?? anywhere;
   const wait = (obstacle: string): HomeDecision => {
     const name = node === undefined ? home.hostname : hostOf(node.node);
     return { kind: "wait", reason: formatAwaitedNode(name, home.hasData, obstacle, home.path) };
@@ -125,33 +128,6 @@ export function chooseHome(
     mayReturn(node.node) || (user !== undefined && node.node.status.state !== "DOWN");
   if (home.isRequired || isTransient) return wait(obstacle);
   return findUnfitWait(view, task, home.hasData ? node.node : undefined, context) ?? anywhere;
-}
-
-/**
- * A replica without data must not take the copy that another one inherits from a removed service. The wait is short,
- * because a node that suits this task also suits the heir.
- */
-function awaitHeir(
-  task: Task,
-  locator: VolumeLocator,
-  nodes: Pick<NodeSet, "get">,
-  filters: readonly Filter[],
-): HomeDecision | undefined {
-  const { view } = locator;
-  for (const copy of listVolumeMounts(task).flatMap(({ name }) => listCopies(view, name))) {
-    const node = view.get("service", copy.serviceId) ? undefined : nodes.get(copy.nodeId);
-    if (node === undefined || judge(filters, node) !== undefined) continue;
-    const slot = Number(copy.writer.split(".").at(-1)) || 1;
-    const heir = view
-      .find("task", { by: "slot", serviceId: task.serviceId, slot })
-      .find((it) => isWanted(it) && it.nodeId === "");
-    const home = heir && findDataHome(locator, heir);
-    if (home?.nodeId !== node.id || home.doubt !== undefined) continue;
-    const obstacle = describeOtherUser(task, node.id, view);
-    const reason = obstacle ? formatAwaitedNode(hostOf(node.node), false, obstacle) : "";
-    return { kind: "wait", reason };
-  }
-  return undefined;
 }
 
 /** On shared storage, a task prefers its last node, which certainly has the mount, but never waits for it. */
