@@ -164,7 +164,12 @@ function inheritChoice(view: ReadView, copy: CopyRecord): CopyRecord | undefined
       it.generation === copy.generation + 1 &&
       isOfFormerNode(view, it, copy),
   );
-  return former && copy.state === "current" ? { ...former, nodeId: copy.nodeId } : undefined;
+  if (former === undefined || copy.state !== "current") return undefined;
+  // Once a host has written that marker, an older copy belongs to a clone.
+  const isTaken = listCopies(view, copy.name).some(
+    (it) => it.presence === "reported" && hasReached(it, former),
+  );
+  return isTaken ? undefined : { ...former, nodeId: copy.nodeId };
 }
 
 function isOfFormerNode(
