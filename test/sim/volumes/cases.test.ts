@@ -399,3 +399,12 @@ test.each([
   );
   expect(places.filter((it) => !/ h\d$/.test(it))).toEqual([]);
 });
+
+test("a new replica starts while another one waits for its node", async () => {
+  const parts = sticky("parts", "part-{{.Task.Slot}}", "--replicas-max-per-node 1");
+  const { output } = await run(
+    [parts, "wait 5", "power-off h1", "wait 30", "service scale -d parts=2", "wait 5"],
+    "service ps parts",
+  );
+  expect(output).toMatch(/parts\.2 +RUNNING +RUNNING/);
+});

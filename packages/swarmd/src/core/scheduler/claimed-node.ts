@@ -1,47 +1,53 @@
 // Keeps a task that could run anywhere from taking the place or the data of a replica that needs one particular node.
-import type { Service, Task } from "@swarmkit/proto/types";
+import type { Task } from "@swarmkit/proto/types";
 import { isWanted } from "@swarmkit/spec";
-import { replicasPerNodeMax } from "@swarmkit/spec/directories";
-import { listVolumeMounts, moveMarkerOf, slotRecords } from "@swarmkit/spec/local-data";
-import { findDataHome } from "../local-data/data-home.ts";
-import { listCopies } from "../local-data/volume-copies.ts";
+import { moveMarkerOf } from "@swarmkit/spec/local-data";
+import { cacheByIdentity } from "@swarmkit/spec/swarm-state";
+import { findDataHome, listEarlierWriters } from "../local-data/data-home.ts";
 import type { VolumeLocator } from "../local-data/volume-locator.ts";
-import { listRecords } from "../records/records.ts";
-import type { ReadView } from "../store/types.ts";
 import { type Filter, judge } from "./filter.ts";
 import type { NodeInfo } from "./node-info.ts";
 import type { NodeSet } from "./node-set.ts";
 
+interface Claim {
+  readonly taskId: string;
+  readonly nodeId: string;
+}
+
 /**
- * Returns a node that suits the task, but has the data of another replica that awaits its assignment. That wait is
- * short, because the node also suits the other replica.
+ * Returns a node that suits the task, but has the data of another replica that is about to be assigned. A replica that
+ * has been refused does not count, because its wait may never end, unless it only waits for a removed service's task.
  */
 export function findClaimedNode(
   task: Task,
-  service: Service,
   locator: VolumeLocator,
   nodes: Pick<NodeSet, "get">,
   filters: readonly Filter[],
 ): NodeInfo | undefined {
   const { view } = locator;
-  return listRivalSlots(view, task, service)
-    .filter((slot) => slot !== task.slot)
-    .flatMap((slot) => view.find("task", { by: "slot", serviceId: service.id, slot }))
-    .filter((it) => isWanted(it) && it.nodeId === "" && moveMarkerOf(it) !== "planned")
-    .flatMap((it) => findDataHome(locator, it) ?? [])
-    .filter(({ doubt }) => doubt === undefined)
-    .flatMap(({ nodeId }) => nodes.get(nodeId) ?? [])
-    .find((node) => judge(filters, node) === undefined);
+  for (const { nodeId, taskId } of listClaims(locator, task.serviceId)) {
+    const [rival, node] = [view.get("task", taskId), nodes.get(nodeId)];
+    if (rival?.nodeId !== "" || rival.slot === task.slot || node === undefined) continue;
+    const isDue = rival.status.err === "" || listEarlierWriters(view, rival, nodeId).length > 0;
+    if (isDue && judge(filters, node) === undefined) return node;
+  }
+  return undefined;
 }
 
-/** A slot can lose a copy that it has yet to inherit from a removed service, or its place on a node with a limit. */
-function listRivalSlots(view: ReadView, task: Task, { spec }: Service): readonly number[] {
-  const heirs = listVolumeMounts(task)
-    .flatMap(({ name }) => listCopies(view, name))
-    .filter(({ serviceId }) => view.get("service", serviceId) === undefined)
-    .map(({ writer }) => Number(writer.split(".").at(-1)) || 1);
-  const settled = Number.isFinite(replicasPerNodeMax(spec))
-    ? [...listRecords(view, slotRecords, `${spec.annotations.name}.`).values()]
-    : [];
-  return [...new Set([...heirs, ...settled.map(({ slot }) => slot)])];
+/** By service. A locator lasts for one scheduling pass. */
+const claimsOfPass = cacheByIdentity((_: VolumeLocator) => new Map<string, readonly Claim[]>());
+
+function listClaims(locator: VolumeLocator, serviceId: string): readonly Claim[] {
+  const known = claimsOfPass(locator);
+  const claims =
+    known.get(serviceId) ??
+    locator.view
+      .find("task", { by: "service", serviceId })
+      .filter((it) => it.nodeId === "" && isWanted(it) && moveMarkerOf(it) !== "planned")
+      .flatMap((it) => {
+        const home = findDataHome(locator, it);
+        return home === undefined ? [] : { taskId: it.id, nodeId: home.nodeId };
+      });
+  known.set(serviceId, claims);
+  return claims;
 }

@@ -33,7 +33,7 @@ import { failsOver, locateDirectories } from "../records/directories.ts";
 import { findServiceOf } from "../records/in-force.ts";
 import { listRecords } from "../records/records.ts";
 import { findDataNode, findReplaceAfterMs, isSticky } from "../records/slot-data.ts";
-import type { ReadView } from "../store/types.ts";
+import type { ReadView, StoreEvent } from "../store/types.ts";
 import { findClaimedNode } from "./claimed-node.ts";
 import { explainFailures, type Filter, judge } from "./filter.ts";
 import type { NodeInfo } from "./node-info.ts";
@@ -68,6 +68,13 @@ export function mayHaveHome(task: Task, view: ReadView): boolean {
   );
 }
 
+/** Leaves out the changes of nodes. Any change of an unassigned task may end its claim on a node. */
+export function affectsHomes(event: StoreEvent): boolean {
+  if (event.table !== "task") return ["service", "resource", "cluster"].includes(event.table);
+  const { nodeId, spec } = event.kind === "update" ? event.old : event.object;
+  return nodeId === "" && (spec.container?.mounts.length ?? 0) > 0;
+}
+
 export function chooseHome(
   task: Task,
   locator: VolumeLocator,
@@ -97,7 +104,7 @@ export function chooseHome(
   const silent = isOpen ? findSilentNode(task, service, view) : undefined;
   if (silent !== undefined)
     return { kind: "wait", reason: formatAwaitedNode(hostOf(silent), false, reconnectingObstacle) };
-  const claimed = home ? undefined : findClaimedNode(task, service, locator, nodes, filters);
+  const claimed = home ? undefined : findClaimedNode(task, locator, nodes, filters);
   if (claimed !== undefined) {
     const user = describeOtherUser(task, claimed.id, view);
     return {
@@ -124,6 +131,7 @@ export function chooseHome(
   if (predecessor?.nodeId === node.id) {
     return isWanted(predecessor) ? wait(obstacle) : { kind: "wait", reason: "" };
   }
+  if (isFull && countsEndedTask(node, task, view)) return { kind: "wait", reason: "" };
   const isTransient =
     mayReturn(node.node) || (user !== undefined && node.node.status.state !== "DOWN");
   if (home.isRequired || isTransient) return wait(obstacle);
@@ -198,6 +206,13 @@ function describeOtherUser(task: Task, nodeId: string, view: ReadView): string |
       ![key, ...move.companions].includes(own),
   );
   return isMoving ? movingObstacle : undefined;
+}
+
+/** The view includes writes that are not committed, so a task can have ended before its node's totals show it. */
+function countsEndedTask(node: NodeInfo, { serviceId, slot }: Task, view: ReadView): boolean {
+  return view
+    .find("task", { by: "slot", serviceId, slot })
+    .some(({ id, status }) => isTerminal(status.state) && node.has(id));
 }
 
 /** Returns another task of the slot that is on a node and has not terminated. */

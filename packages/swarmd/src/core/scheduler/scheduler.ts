@@ -26,7 +26,7 @@ import { DependencyGate } from "./dependency-gate.ts";
 import { explainFailures, type Filter, judge } from "./filter.ts";
 import { directoryFilters, filtersFor } from "./filters.ts";
 import { chooseFollowedNode, type FollowedNode, findFollowedNode } from "./followed-node.ts";
-import { chooseHome, type HomeDecision, mayHaveHome } from "./home-node.ts";
+import { affectsHomes, chooseHome, type HomeDecision, mayHaveHome } from "./home-node.ts";
 import { LeavingTasks } from "./leaving-tasks.ts";
 import type { NodeInfo } from "./node-info.ts";
 import { NodeSet } from "./node-set.ts";
@@ -169,8 +169,7 @@ export class Scheduler implements Component {
       const hasBecomeStateful = isStateful(event.object.spec) && !isStateful(event.old.spec);
       if (hasBecomeStateful) this.#homeTasksOf(id, store);
     }
-    if (event.table === "service" || event.table === "resource" || event.table === "cluster")
-      this.#isHomeDue ||= this.#homed.size > 0;
+    this.#isHomeDue ||= this.#homed.size > 0 && affectsHomes(event);
   }
 
   #learnRules(event: StoreEvent, store: Batch): void {
