@@ -15,8 +15,16 @@ export function findStopped(before: ReadView, after: ReadView): readonly Task[] 
   const gone = running.filter((task) => stateNow(task) !== "RUNNING");
   const hasEnded = (task: Task): boolean => ["COMPLETE", "FAILED"].includes(stateNow(task));
   const isRoomFree = gone.some(hasEnded);
+  // An update also continues under any leader once a task that was starting runs.
+  const hasAdvanced = ({ serviceId }: Task): boolean =>
+    before
+      .find("task", { by: "service", serviceId })
+      .some(
+        (it) => it.nodeId !== "" && it.status.state !== "RUNNING" && stateNow(it) === "RUNNING",
+      );
   const mayResume = (task: Task): boolean =>
-    isBeingUpdated(before, task) && (isRoomFree || awaitsAbsentNode(before, task));
+    isBeingUpdated(before, task) &&
+    (isRoomFree || hasAdvanced(task) || awaitsAbsentNode(before, task));
   return gone.filter((task) => !hasEnded(task) && !mayResume(task));
 }
 
