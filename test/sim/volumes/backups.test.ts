@@ -59,6 +59,14 @@ test("a host that rejoins right after a restore has the current data", async () 
   expect(logs.join()).toMatch(/db\.1 +RUNNING +RUNNING .* h2/);
 });
 
+test("a job's restore that a new leader repeats replaces the data that it shares", async () => {
+  const job =
+    "service create -d --name job --cron @yearly --volume data:/a --backup-method live box";
+  const restore = ["backup restore job --node h2 -d", "await unanswered activation", "new-leader"];
+  const log = await run([...db, job, "backup run job", ...restore, "wait 40", "service ps db"]);
+  expect(log).toMatch(/db\.1 +RUNNING +RUNNING .* h2/);
+});
+
 const parts = "--volume part-{{.Task.Slot}}:/p";
 
 test.each([`${parts} --volume data:/a`, `--volume data:/a ${parts}`])(

@@ -235,6 +235,8 @@ export function findVolumeUser(view: ReadView, plan: RestorePlan): Task | undefi
     );
 }
 
+const restoreUser = "backup restore";
+
 export interface RestoredCopy extends CopyRecord {
   /** The value of `replaces` once the restore of the slot has been recorded. */
   readonly givenUpIds: string;
@@ -256,10 +258,13 @@ export function planMarkers(
     const user = slotOfService(version, slot);
     return volumes.map(({ name }) => {
       const mount = findMount(user, name);
-      const { current, alternatives = [] } = (mount && locator.locate(user, mount)) ?? {};
       const copies = listCopies(view, name);
       const writer = keyOfSlot(service, slot);
-      // An interrupted restore may have left such a copy on another node.
+      // An interrupted restore may have left a copy, which must not hide the data that it was meant to replace.
+      const earlier = copies.filter(
+        (it) => it.writer !== writer || it.usedBy !== restoreUser || it.replaces !== "",
+      );
+      const { current, alternatives = [] } = (mount && locator.locate(user, mount, earlier)) ?? {};
       const own = findCurrent(view, copies).filter(({ record }) => record.writer === writer);
       const givenUp = [current ?? [], alternatives, own].flat().flatMap(withRivals);
       const choice = {
@@ -276,7 +281,7 @@ export function planMarkers(
         isPerNode: mount !== undefined && isPerNodeWriter(version.spec, mount),
         writer,
         serviceId: service.id,
-        usedBy: "backup restore",
+        usedBy: restoreUser,
       };
     });
   };

@@ -101,10 +101,14 @@ export class VolumeLocator {
     return listVolumeMounts(user).flatMap((mount) => this.locate(user, mount) ?? []);
   }
 
-  locate(user: VolumeUser, mount: VolumeMount): Location | undefined {
+  locate(
+    user: VolumeUser,
+    mount: VolumeMount,
+    among?: readonly CopyRecord[],
+  ): Location | undefined {
     const [service, owner] = [findServiceOf(this.view, user), this.ownerOf(user)];
     if (service === undefined || owner === undefined || isGlobal(service.spec)) return undefined;
-    const copies = listCopies(this.view, mount.name);
+    const copies = among ?? listCopies(this.view, mount.name);
     if (copies.length === 0 || copies.some(({ state }) => state === "remote")) return undefined;
     const request = { user, mount, service, owner };
     const all = this.#withoutIdleReservations(findCurrent(this.view, copies));
