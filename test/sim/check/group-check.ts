@@ -1,5 +1,6 @@
 // Checks the rules of node groups against the provider's calls and the committed nodes. It reads no group's records.
 import type { Node } from "../../../packages/proto/gen/types.ts";
+import { hostFaultsOf, isEngineFault } from "../../../packages/spec/src/fitness/index.ts";
 import { nodeMarkers, resourceKinds } from "../../../packages/spec/src/labels.ts";
 import type { Commit } from "../../../packages/swarmd/src/core/store/types.ts";
 import { Violation } from "../engine/world.ts";
@@ -67,7 +68,10 @@ export class GroupCheck {
     if (node.description === undefined) return;
     if (status.state !== "DOWN" && this.#withOrphans.has(id))
       throw new Violation("drain first", `${id} is removed with running tasks`);
-    if (status.state !== "DOWN" && this.withData.has(id))
+    // Without its engine, a node can no more list its volumes than one that is down. `sawDelete` covers the reported ones.
+    const canReport =
+      status.state !== "DOWN" && !hostFaultsOf(node.description.engine).some(isEngineFault);
+    if (canReport && this.withData.has(id))
       throw new Violation("no data deleted", `${id} was not asked for its volumes`);
     const workers = [...this.nodes.values()].filter((one) => one.description && !isManager(one));
     const down = workers.filter(
