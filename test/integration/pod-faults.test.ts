@@ -97,7 +97,12 @@ test.runIf(isPossible).for([
   async ([victim, moment, host], { onTestFinished }) => {
     const engine = hosts.engine(host);
     const node = hosts.local.nodes.find(({ name }) => name === host);
-    const restart = () => node.stop("SIGKILL").then(() => node.start());
+    const restart = async () => {
+      // Two steps can strike in a row, and swarmd survives a launcher that is killed before it has set its death signal.
+      await node.waitFor("write to its log", () => node.logOfThisRun() !== "" || undefined);
+      await node.stop("SIGKILL");
+      node.start();
+    };
     const path = join(engine.path, "run", "engine.sock");
     rmSync(path, { force: true });
     const proxy = new StepProxy(path, engine.socketPath);
