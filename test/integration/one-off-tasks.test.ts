@@ -180,6 +180,10 @@ describe.runIf(isPossible)("safety", () => {
 
   test("a replica waits for a command that began at scale 0", async () => {
     await mustCtl("service", "scale", "db=0");
+    // Draining the replica's connections may take as long as the command waits for its volumes.
+    await hosts.local.api.until("the replica to stop", ({ tasks }) =>
+      tasks.some(({ status }) => status.state === "RUNNING") ? undefined : true,
+    );
     const { child } = await begin("service", "run", "db");
     await mustCtl("service", "scale", "--detach", "db=1");
     await hosts.local.untilOutput(["task", "why", "db.1"], /'service run' is using its volumes/);
