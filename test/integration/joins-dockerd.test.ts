@@ -69,6 +69,8 @@ async function testNodeDescription(): Promise<void> {
   const ours = await inspect("ours");
   // Where SwarmKit has no field, our node says it by labels.
   const { Labels, ...engine } = ours.Engine;
+  // Whether the node lists swarmd's own network driver depends on when it last looked for plugins.
+  engine.Plugins = engine.Plugins.filter(({ Name }) => Name !== "swarmkit");
   expect({ ...ours, Engine: engine }).toEqual({ ...theirs, Hostname: "ours", Engine });
   expect(Labels).toMatchObject({ "swarmkit.ts.version": version });
 }
