@@ -42,7 +42,7 @@ export class SickHosts {
   }
 
   #suffer(name: HostFaultName, index: number): void {
-    const { cluster, faults } = this.#options;
+    const { cluster, faults, world } = this.#options;
     const random = this.#random;
     this.#watch(random.between(1000, 5000));
     const lastsMs = 60_000 + 60_000 * random.pick([0, 0, 0.2, 1]);
@@ -56,7 +56,10 @@ export class SickHosts {
     const restMs = lastsMs - quietMs;
     const transferMs = random.between(0, restMs);
     this.#watch(transferMs);
-    if (random.chance(0.3)) cluster.operator.transferLeadership();
+    if (random.chance(0.3)) {
+      cluster.operator.transferLeadership();
+      this.#check.sawTransfer(world.nowMs);
+    }
     this.#watch(restMs - transferMs + aftermathMs);
     this.#converge();
     this.#check.forgetLosses();

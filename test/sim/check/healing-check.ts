@@ -10,6 +10,10 @@ import type { StopCheck } from "./stop-check.ts";
 
 /** How long a replica may be missing while a fit node could run it. */
 const missingMsMax = 45_000;
+/** Three heartbeat periods with their jitter, after which a silent node is down. */
+const downMsMax = 16_500;
+/** A new leader waits six heartbeat periods for a silent node, however long its predecessor has waited. */
+const afterElectionMsMax = 35_000;
 /** How long the swarm may distrust a host after its engine has recovered: the hold of a fault that keeps recurring. */
 const distrustMsMax = 120_000;
 /** Nodes that return within this time of the majority count as returning with it. */
@@ -24,6 +28,7 @@ export class HealingCheck implements ContainerObserver {
   readonly #replaceable = new Set<string>();
   #lost: readonly SimAgent[] = [];
   #outageAtMs = -Infinity;
+  #transferAtMs = -Infinity;
   #missingSinceMs: ReadonlyMap<string, number> = new Map();
 
   constructor(cluster: Cluster, witnesses: readonly Witness[], stops: StopCheck) {
@@ -68,6 +73,10 @@ export class HealingCheck implements ContainerObserver {
     this.#replaceable.clear();
   }
 
+  sawTransfer(nowMs: number): void {
+    this.#transferAtMs = nowMs;
+  }
+
   sawStart(task: Task): void {
     // A lost node restarts its tasks, and cannot know whether they have been replaced.
     if (this.#lost.some(({ name }) => name === task.nodeId)) this.#replaceable.add(task.id);
@@ -98,6 +107,8 @@ export class HealingCheck implements ContainerObserver {
     this.#missingSinceMs = new Map(missing.map((name) => [name, before.get(name) ?? nowMs]));
     for (const [name, sinceMs] of this.#missingSinceMs) {
       if (nowMs - sinceMs <= missingMsMax) continue;
+      const isWaitRestarted = this.#transferAtMs - sinceMs <= downMsMax;
+      if (isWaitRestarted && nowMs - this.#transferAtMs <= afterElectionMsMax) continue;
       const message = `${name} has not run for ${missingMsMax} ms, although a fit node could run it`;
       throw new Violation("self-healing", message);
     }
