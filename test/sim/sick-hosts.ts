@@ -1,5 +1,6 @@
 // The last phase of some runs. An otherwise healthy swarm suffers one long host fault at a time, so that an oracle can
 // say what must run while the fault lasts.
+import { judgeFitness } from "../../packages/spec/src/fitness/index.ts";
 import { HealingCheck } from "./check/healing-check.ts";
 import { Random } from "./engine/random.ts";
 import { Violation } from "./engine/world.ts";
@@ -79,13 +80,20 @@ export class SickHosts {
     const untilMs = world.nowMs + healingMsMax;
     for (;;) {
       const trouble = cluster.operator.isContent
-        ? (findManagerTrouble() ?? this.#check.findTrouble())
+        ? (findManagerTrouble() ?? this.#check.findTrouble() ?? findOutage(cluster))
         : "a request does not succeed";
       if (trouble === undefined) return;
       if (world.nowMs >= untilMs) throw new Violation("progress", `sick hosts: ${trouble}`);
       this.#watch(lookMs);
     }
   }
+}
+
+/** The leader still waits for stragglers when the last agent has returned, which would delay its response to the next fault. */
+function findOutage(cluster: Cluster): string | undefined {
+  const nodes = cluster.leader()?.view().find("node", { by: "all" }) ?? [];
+  const awaited = nodes.find((node) => judgeFitness(node).contact === "outage");
+  return awaited && `${awaited.id} is still awaited`;
 }
 
 /** Simulated managers have no agents. Unless the demoted ones are drained, one more silent worker makes an outage. */
