@@ -60,7 +60,9 @@ export function concludeRound(
       store.update((transaction) => putRecord(transaction, moveRecords, key, { ...move, error }));
     // Until the old task has stopped, its resources are not free.
     const tasks = store.find("task", { by: "slot", serviceId: service.id, slot });
-    if (isMoving || tasks.some((task) => isStopping(store, task))) isOver = false;
+    // With start-first, the move is done just before the old task is told to stop.
+    const hasBoth = tasks.filter(isWanted).length > 1;
+    if (isMoving || hasBoth || tasks.some((task) => isStopping(store, task))) isOver = false;
     if (move.phase !== "done") movesCount -= 1;
     if (error !== "" && error !== leaderChangedError)
       reason ||= `the move of ${key} failed: ${error}`;
