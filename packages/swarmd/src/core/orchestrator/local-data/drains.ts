@@ -1,12 +1,16 @@
 // Follows the drained nodes, and runs a pass over each one whenever something may let its drain continue.
-import { isWanted } from "@swarmkit/spec";
+
+import type { Task } from "@swarmkit/proto/types";
+import { isUpdatePaused, isWanted } from "@swarmkit/spec";
 import { drainRecords, isIncoming, moveMarkerOf } from "@swarmkit/spec/local-data";
 import { holderKinds } from "@swarmkit/spec/local-data-operations";
 import { copyRecords } from "@swarmkit/spec/records";
 import { DeadlineQueue } from "../../lib/deadline-queue.ts";
 import type { Millis } from "../../lib/time.ts";
+import { findVersionFor } from "../../records/in-force.ts";
 import { listRecords, removeRecord } from "../../records/records.ts";
 import type { Batch, ReadView, StoreEvent } from "../../store/types.ts";
+import { isTaskDirtyIn } from "../dirty-slots.ts";
 import type { RestartSupervisor } from "../restart/restart-supervisor.ts";
 import { isServing } from "../task-health.ts";
 import { isPlaced } from "../update/task-places.ts";
@@ -71,11 +75,19 @@ function concerns(event: StoreEvent, nodeId: string, serviceIds: ReadonlySet<str
   return event.object.nodeId === nodeId || serviceIds.has(event.object.serviceId);
 }
 
+/** An update takes over the replacement of such a task, and would not create another one. */
+function isOutdated(view: ReadView, task: Task): boolean {
+  const service = view.get("service", task.serviceId);
+  if (service === undefined || isUpdatePaused(service)) return false;
+  return isTaskDirtyIn(view, findVersionFor(view, service, task), task);
+}
+
 /** Withdraws the replacements that have not found a node, since the tasks that they would replace can stay. */
 function endDrain(store: Batch, nodeId: string): void {
   store.update((transaction) => removeRecord(transaction, drainRecords, nodeId));
   for (const task of store.find("task", { by: "node", nodeId })) {
     if (task.slot === 0 || !isServing(store, task)) continue;
+    if (isOutdated(store, task)) continue;
     const { serviceId, slot } = task;
     for (const other of store.find("task", { by: "slot", serviceId, slot }).filter(isWanted)) {
       const isWaiting = isIncoming(other) && !isPlaced(other);
