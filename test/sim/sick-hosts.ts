@@ -100,6 +100,6 @@ function findOutage(cluster: Cluster): string | undefined {
 export function drainFormerManagers(cluster: Cluster): void {
   const workers = cluster.leader()?.view().find("node", { by: "role", role: "WORKER" }) ?? [];
   for (const { id } of workers)
-    if (!cluster.agents.some(({ name }) => name === id))
+    if (cluster.managers.some(({ nodeId }) => nodeId === id))
       cluster.operator.setAvailability(id, "DRAIN");
 }
