@@ -1,7 +1,7 @@
 // Moves one group's machines through their phases. Reads nodes, tasks and the volume index. Writes the group's records
 // and join tokens, and drains and removes its nodes. A user's change to a node takes precedence.
 
-import { judgeFitness } from "@swarmkit/spec/fitness";
+import { hostFaultsOf, isEngineFault, judgeFitness } from "@swarmkit/spec/fitness";
 import { nodeMarkers, readLabel } from "@swarmkit/spec/labels";
 import { drainRecords } from "@swarmkit/spec/local-data";
 import { drainDeadlinePolicy, readPolicy } from "@swarmkit/spec/policies";
@@ -9,6 +9,7 @@ import type { Millis } from "../lib/time.ts";
 import { type GroupRecord, groupRecords, machineRecords } from "../records/node-groups.ts";
 import { changeRecord, findRecord, removeRecord } from "../records/records.ts";
 import type { JobWorld } from "../store/job-planner.ts";
+import type { ReadView } from "../store/types.ts";
 import {
   Census,
   isDown,
@@ -79,11 +80,11 @@ export class GroupController {
     }
     bindNodes(next());
     this.#followNodes(next());
-    const jobs: GroupJob[] = [...this.#requestReports(next())];
     const { growBy, spareNodeId } = this.#scaler.takeAdvice();
     const isStopped =
       group.state === "paused" || next().census.findOutage((node) => !isReady(node));
     const lost = isStopped ? [] : this.#findLost(next());
+    const jobs: GroupJob[] = [...this.#requestReports(next(), lost)];
     if (!isStopped && this.#provider.listing?.names !== undefined) {
       this.#removeLost(next(), lost);
       this.#finishDrains(next());
@@ -148,7 +149,7 @@ export class GroupController {
     return hasFailed;
   }
 
-  #requestReports({ census, now, store }: Pass): readonly ReportJob[] {
+  #requestReports({ census, now, store }: Pass, lost: readonly string[]): readonly ReportJob[] {
     const due = census
       .withNodes("member", "draining", "kept")
       .filter(({ node }) => isReady(node))
@@ -156,7 +157,10 @@ export class GroupController {
     for (const { isInDoubt, name } of due)
       if (isInDoubt && this.#reports.take(name))
         store.update((tx) => changeRecord(tx, machineRecords, name, { isInDoubt: false }));
-    return this.#reports.plan(census.group, due, now);
+    const unfit = census
+      .withNodes("member", "draining", "kept")
+      .filter((it) => lost.includes(it.name) && owesReport(store, it));
+    return this.#reports.plan(census.group, [...due, ...unfit], now);
   }
 
   /** Returns the names of the machines that have failed to join, or have been down or useless for too long. */
@@ -189,7 +193,9 @@ export class GroupController {
       if (isJoining)
         this.#backOff(pass, explainJoin(store, machine, this.#provider.isListed(machine.name)));
       else if (isReplacing) continue;
-      if (this.#retire(pass, machine)) isReplacing = true;
+      const isKnown = isJoining || !owesReport(store, machine) || this.#reports.take(machine.name);
+      if (!isKnown && !this.#reports.hasFailed(machine.name)) continue;
+      if (isKnown && this.#retire(pass, machine)) isReplacing = true;
       else if (!isJoining) store.update((tx) => setPhase(tx, machine, "kept"));
       else if (!this.#provider.isListed(machine.name))
         store.update((tx) => releaseMachine(tx, machine));
@@ -335,4 +341,11 @@ function isDrained(census: Census, machine: Member): boolean {
   return (
     !isOptionalDrain(census, machine) || judgeReplacements(census.view, machine.node) === "running"
   );
+}
+
+/** Whether a lost machine could be deleted, and its node can still list its volumes first. */
+function owesReport(view: ReadView, machine: Machine): boolean {
+  const { node } = machine;
+  if (isDown(node) || hostFaultsOf(node?.description?.engine).some(isEngineFault)) return false;
+  return new Protection(view).explain(machine) === undefined;
 }

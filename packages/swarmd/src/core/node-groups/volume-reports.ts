@@ -49,6 +49,10 @@ export class VolumeReports {
       this.#byName.set(job.name, { ...result, job, endedAt: now });
   }
 
+  hasFailed(name: string): boolean {
+    return this.#byName.get(name)?.error !== undefined;
+  }
+
   /** Returns true once for each successful report. */
   take(name: string): boolean {
     const { endedAt, error } = this.#byName.get(name) ?? {};
