@@ -408,3 +408,12 @@ test("a new replica starts while another one waits for its node", async () => {
   );
   expect(output).toMatch(/parts\.2 +RUNNING +RUNNING/);
 });
+
+test("new replicas use the other nodes while one waits for a removed service's task", async () => {
+  const shards = (count) => sticky("s", "shard", `--replicas ${count} --replicas-max-per-node 1`);
+  const { output } = await run(
+    [shards(1), "wait 5", "power-off h1", "service rm s", shards(3), "wait 5"],
+    "service ps s",
+  );
+  expect(output.match(/s\.[23] +RUNNING +RUNNING/g)).toHaveLength(2);
+});

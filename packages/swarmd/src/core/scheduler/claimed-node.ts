@@ -3,11 +3,12 @@ import type { Task } from "@swarmkit/proto/types";
 import { isWanted } from "@swarmkit/spec";
 import { moveMarkerOf } from "@swarmkit/spec/local-data";
 import { cacheByIdentity } from "@swarmkit/spec/swarm-state";
-import { findDataHome, listEarlierWriters } from "../local-data/data-home.ts";
+import { findDataHome } from "../local-data/data-home.ts";
 import type { VolumeLocator } from "../local-data/volume-locator.ts";
 import { type Filter, judge } from "./filter.ts";
 import type { NodeInfo } from "./node-info.ts";
 import type { NodeSet } from "./node-set.ts";
+import { listVolumePreferences } from "./volume-preferences.ts";
 
 interface Claim {
   readonly taskId: string;
@@ -15,23 +16,45 @@ interface Claim {
 }
 
 /**
- * Returns a node that suits the task, but has the data of another replica that is about to be assigned. A replica that
- * has been refused does not count, because its wait may never end, unless it only waits for a removed service's task.
+ * Returns a node that the task must wait for. A replica that has been refused may keep its claim for long, so the task
+ * then waits only if no other node is as good, and otherwise relies on `avoidClaimedNodes`.
  */
 export function findClaimedNode(
   task: Task,
   locator: VolumeLocator,
-  nodes: Pick<NodeSet, "get">,
+  nodes: Pick<NodeSet, "get" | "values">,
   filters: readonly Filter[],
-): NodeInfo | undefined {
-  const { view } = locator;
-  for (const { nodeId, taskId } of listClaims(locator, task.serviceId)) {
-    const [rival, node] = [view.get("task", taskId), nodes.get(nodeId)];
-    if (rival?.nodeId !== "" || rival.slot === task.slot || node === undefined) continue;
-    const isDue = rival.status.err === "" || listEarlierWriters(view, rival, nodeId).length > 0;
-    if (isDue && judge(filters, node) === undefined) return node;
+): { readonly node: NodeInfo; readonly isBrief: boolean } | undefined {
+  const rivals = findRivals(task, locator);
+  for (const [nodeId, rival] of rivals) {
+    const node = nodes.get(nodeId);
+    if (node === undefined || rival.slot === task.slot || judge(filters, node) !== undefined)
+      continue;
+    if (rival.status.err === "") return { node, isBrief: true };
+    const met = filters.concat(
+      listVolumePreferences(task, locator).filter((it) => it.passes(node)),
+    );
+    if ([...nodes.values()].every((it) => rivals.has(it.id) || judge(met, it) !== undefined))
+      return { node, isBrief: false };
   }
   return undefined;
+}
+
+export function avoidClaimedNodes(task: Task, locator: VolumeLocator): readonly Filter[] {
+  const rivals = findRivals(task, locator);
+  if (rivals.size === 0) return [];
+  return [{ isStatic: true, reason: "unavailable", passes: ({ id }) => !rivals.has(id) }];
+}
+
+/** Returns the service's unassigned tasks, by the nodes that have their data. */
+function findRivals({ serviceId, spec }: Task, locator: VolumeLocator): ReadonlyMap<string, Task> {
+  const rivals = new Map<string, Task>();
+  if (!spec.container?.mounts.length) return rivals;
+  for (const { nodeId, taskId } of listClaims(locator, serviceId)) {
+    const rival = locator.view.get("task", taskId);
+    if (rival?.nodeId === "") rivals.set(nodeId, rival);
+  }
+  return rivals;
 }
 
 /** By service. A locator lasts for one scheduling pass. */
@@ -46,7 +69,7 @@ function listClaims(locator: VolumeLocator, serviceId: string): readonly Claim[]
       .filter((it) => it.nodeId === "" && isWanted(it) && moveMarkerOf(it) !== "planned")
       .flatMap((it) => {
         const home = findDataHome(locator, it);
-        return home === undefined ? [] : { taskId: it.id, nodeId: home.nodeId };
+        return home && !home.doubt ? { taskId: it.id, nodeId: home.nodeId } : [];
       });
   known.set(serviceId, claims);
   return claims;

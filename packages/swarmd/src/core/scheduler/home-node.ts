@@ -78,7 +78,7 @@ export function affectsHomes(event: StoreEvent): boolean {
 export function chooseHome(
   task: Task,
   locator: VolumeLocator,
-  nodes: Pick<NodeSet, "get">,
+  nodes: Pick<NodeSet, "get" | "values">,
   filters: readonly Filter[],
   context: WaitContext,
 ): HomeDecision {
@@ -106,11 +106,8 @@ export function chooseHome(
     return { kind: "wait", reason: formatAwaitedNode(hostOf(silent), false, reconnectingObstacle) };
   const claimed = home ? undefined : findClaimedNode(task, locator, nodes, filters);
   if (claimed !== undefined) {
-    const user = describeOtherUser(task, claimed.id, view);
-    return {
-      kind: "wait",
-      reason: user ? formatAwaitedNode(hostOf(claimed.node), false, user) : "",
-    };
+    const reason = formatAwaitedNode(hostOf(claimed.node.node), false, writerObstacles.claim);
+    return { kind: "wait", reason: claimed.isBrief ? "" : reason };
   }
   if (home === undefined) return findUnfitWait(view, task, undefined, context) ?? anywhere;
   const wait = (obstacle: string): HomeDecision => {

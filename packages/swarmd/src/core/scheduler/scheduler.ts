@@ -21,6 +21,7 @@ import { isMereProgress } from "../store/task-progress.ts";
 import type { Batch, Commit, StoreEvent } from "../store/types.ts";
 import { unlimitedAddresses } from "./address-filter.ts";
 import { CanaryRooms, type Turn } from "./canary-rooms.ts";
+import { avoidClaimedNodes } from "./claimed-node.ts";
 import { assignTask, describeFailure, shutDownTask } from "./decisions.ts";
 import { DependencyGate } from "./dependency-gate.ts";
 import { explainFailures, type Filter, judge } from "./filter.ts";
@@ -436,12 +437,13 @@ export class Scheduler implements Component {
       return;
     }
     group.setRules(this.#rules.build(sample, { view: store, nodes: this.#nodes }), store);
+    const locator = this.#locate(store);
     const rejected = placeGroup(group, {
       view: store,
       now,
       nodes: [...this.#nodes.values()],
       replaced: this.#replaced.countByNode(sample.serviceId, store),
-      preferred: listVolumePreferences(sample, this.#locate(store)),
+      preferred: [...listVolumePreferences(sample, locator), ...avoidClaimedNodes(sample, locator)],
       assign: (taskId, task, node) => {
         // An earlier assignment of this pass may have put the task's volumes on a node.
         const home = task && this.#homed.has(taskId) && this.#chooseHome(task, store, now);
