@@ -1,6 +1,6 @@
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
 import { generateBackupSequence, toBackupSequence } from "./backup-sequences.ts";
-import type { BackupWorld } from "./backup-world.ts";
+import { BackupWorld } from "./backup-world.ts";
 import { create, runOrShrink, runSequence } from "./sequences.ts";
 
 /** As `FIRST+COUNT`. */
@@ -63,8 +63,10 @@ test("a job's restore that a new leader repeats replaces the data that it shares
   const job =
     "service create -d --name job --cron @yearly --volume data:/a --backup-method live box";
   const restore = ["backup restore job --node h2 -d", "await unanswered activation", "new-leader"];
-  const log = await run([...db, job, "backup run job", ...restore, "wait 40", "service ps db"]);
-  expect(log).toMatch(/db\.1 +RUNNING +RUNNING .* h2/);
+  const steps = [...db, job, "backup run job", ...restore, "wait 40", "service ps db"];
+  const { log, view } = await runSequence(toBackupSequence(1, steps));
+  expect(log.join("\n")).toMatch(/db\.1 +RUNNING +RUNNING .* h2/);
+  expect(JSON.stringify(view.find("resource", { by: "all" }))).toContain("data stays on h1");
 });
 
 const parts = "--volume part-{{.Task.Slot}}:/p";
@@ -300,4 +302,28 @@ test("the advice on restoring one volume creates the volume to export, and repla
   await world.do(restore);
   const replaced = world.log.join("\n").match(/(?<=has replaced )[\w-]+/g);
   expect(replaced).toEqual([expect.stringMatching(/^copy-.*_data$/), save.split(" ")[2]]);
+});
+
+test("a waiting replica does not take the place of one that is being restored", async () => {
+  const service = saved("parts", `${parts} --replicas 2 --replicas-max-per-node 1`);
+  const restore = ["service scale -d parts=3", "wait 5", "backup restore parts", "wait 30"];
+  const log = await run(["power-off h3", "wait 20", ...service, ...restore, "service ps parts"]);
+  expect(log.match(/parts\.[12] +RUNNING +RUNNING/g)).toHaveLength(2);
+});
+
+test("a second restore leaves another service's separate volume of the same name", async () => {
+  const world = new BackupWorld(1);
+  // The oracle assumes that all users of a name share their data.
+  vi.spyOn(world.oracle, "open").mockReturnValue(undefined);
+  const on = (host) => `--constraint node.hostname==${host} --backup-method live`;
+  const steps = [
+    [`service create -d --name job --cron @yearly ${on("h1")} --volume data:/a box`, "job run job"],
+    ["backup run job", "backup restore job --as two"],
+    ["service update -d --backup-method live two", "backup run two"],
+    [`${create} db --sticky-volumes ${on("h3")} --volume two_data:/a box`, "wait 20"],
+    ["service update -d --constraint-rm node.hostname==h3 db", "wait 10"],
+    ["backup restore two", "wait 20", "service ps db"],
+  ];
+  for (const step of steps.flat()) await world.do(step);
+  expect(world.log.join("\n")).toMatch(/db\.1 +RUNNING +RUNNING .* h3/);
 });

@@ -12,6 +12,7 @@ import {
   chooseCopy,
   isHeldBy,
   isPerNodeWriter,
+  listVolumeMounts,
   slotOfService,
   withRivals,
 } from "@swarmkit/spec/local-data";
@@ -22,7 +23,7 @@ import type { IdSource } from "../lib/ids.ts";
 import { type Outcome, succeed } from "../lib/outcome.ts";
 import type { Millis } from "../lib/time.ts";
 import { findCurrent, listCopies, putCopy } from "../local-data/volume-copies.ts";
-import { findMount, VolumeLocator } from "../local-data/volume-locator.ts";
+import { findMount, type Location, VolumeLocator } from "../local-data/volume-locator.ts";
 import {
   changeDirectories,
   findDirectory,
@@ -144,8 +145,7 @@ export function describeReplacement(
 ): readonly string[] {
   const locator = new VolumeLocator(view);
   const notes = plan.slots.flatMap(({ slot, nodeId, volumes }) =>
-    locator
-      .locateAll(slotOfService(service, slot))
+    locateReplaced(locator, service, slot)
       .filter(({ mount }) => volumes.some(({ name }) => name === mount.name))
       .flatMap(({ mount: { name }, current }) => [
         ...locator
@@ -184,8 +184,7 @@ export function listAbandoned(
   plan: RestorePlan,
 ): readonly CopyRecord[] {
   return plan.slots.flatMap(({ slot, nodeId, volumes }) =>
-    new VolumeLocator(view)
-      .locateAll(slotOfService(service, slot))
+    locateReplaced(new VolumeLocator(view), service, slot)
       .flatMap(({ current }) => current.holders)
       .filter((copy) => copy.nodeId !== nodeId && volumes.some(({ name }) => name === copy.name)),
   );
@@ -236,6 +235,23 @@ export function findVolumeUser(view: ReadView, plan: RestorePlan): Task | undefi
 }
 
 const restoreUser = "backup restore";
+/** Marks a restored copy until the data that it replaces on another node has been given up. */
+const unfinishedUser = "unfinished backup restore";
+
+/** An interrupted restore may have left a copy, which must not hide the data that it was meant to replace. */
+function locateReplaced(
+  locator: VolumeLocator,
+  service: Service,
+  slot: number,
+): readonly Location[] {
+  const user = slotOfService(service, slot);
+  const isEarlier = ({ replaces, usedBy, writer }: CopyRecord): boolean =>
+    writer !== keyOfSlot(service, slot) || usedBy !== unfinishedUser || replaces !== "";
+  return listVolumeMounts(user).flatMap(
+    (mount) =>
+      locator.locate(user, mount, listCopies(locator.view, mount.name).filter(isEarlier)) ?? [],
+  );
+}
 
 export interface RestoredCopy extends CopyRecord {
   /** The value of `replaces` once the restore of the slot has been recorded. */
@@ -256,15 +272,12 @@ export function planMarkers(
   const planSlot = ({ slot, nodeId, hostname, volumes }: SlotTarget): readonly RestoredCopy[] => {
     const version = findVersionFor(view, service, { slot, nodeId: "" });
     const user = slotOfService(version, slot);
+    const replaced = locateReplaced(locator, version, slot);
     return volumes.map(({ name }) => {
       const mount = findMount(user, name);
       const copies = listCopies(view, name);
       const writer = keyOfSlot(service, slot);
-      // An interrupted restore may have left a copy, which must not hide the data that it was meant to replace.
-      const earlier = copies.filter(
-        (it) => it.writer !== writer || it.usedBy !== restoreUser || it.replaces !== "",
-      );
-      const { current, alternatives = [] } = (mount && locator.locate(user, mount, earlier)) ?? {};
+      const { current, alternatives = [] } = replaced.find((it) => it.mount.name === name) ?? {};
       const own = findCurrent(view, copies).filter(({ record }) => record.writer === writer);
       const givenUp = [current ?? [], alternatives, own].flat().flatMap(withRivals);
       const choice = {
@@ -274,14 +287,15 @@ export function planMarkers(
         freshId: ids(),
       };
       const copy = chooseCopy(copies, choice);
+      const replaces = current !== undefined && isHeldBy(current, nodeId) ? copy.replaces : "";
       return {
         ...copy,
-        replaces: current !== undefined && isHeldBy(current, nodeId) ? copy.replaces : "",
+        replaces,
         givenUpIds: copy.replaces,
         isPerNode: mount !== undefined && isPerNodeWriter(version.spec, mount),
         writer,
         serviceId: service.id,
-        usedBy: restoreUser,
+        usedBy: replaces === copy.replaces ? restoreUser : unfinishedUser,
       };
     });
   };
@@ -297,7 +311,7 @@ export function recordRestored(
 ): void {
   for (const { givenUpIds: replaces, ...copy } of copies.filter((it) => !isPath(it))) {
     if (replaces !== copy.replaces)
-      putCopy(tx, { ...copy, replaces, generation: copy.generation + 1 });
+      putCopy(tx, { ...copy, replaces, generation: copy.generation + 1, usedBy: restoreUser });
     else if (!listCopies(tx, copy.name).some(({ dataId }) => dataId === copy.dataId))
       putCopy(tx, copy);
   }
