@@ -110,3 +110,11 @@ test("the first backup after a restore refuses data that has become empty", asyn
   await run(world, "backup restore db", "service scale db=1");
   expect((await world.run({ line: "backup run db" })).stderr).toContain("has become empty");
 });
+
+test("with sticky volumes as the default, a prune leaves imported data that is only read", async () => {
+  const world = new VolumeWorld(1);
+  await run(world, "volume import data /shop/a.tar --node h1", "wait 9");
+  await run(world, "service create -d --name app --volume data:/a:ro box", "wait 9");
+  await run(world, "cluster update --sticky-volumes", "service scale app=0", "wait 9", "prune h1");
+  expect([...world.hosts[0].volumes.keys()]).toEqual(["data"]);
+});

@@ -69,5 +69,7 @@ function judge(
     return "released";
   const cluster = findCluster(view);
   const isDefault = cluster !== undefined && readPolicy(defaultStickyVolumesPolicy, cluster.spec);
-  return isDefault && isSwarmData(copy) ? "kept" : undefined;
+  // A reader's use hides that the data was imported.
+  const isRead = sharers.some(({ mount }) => !mount.isWritable);
+  return isDefault && (isRead || isSwarmData(copy)) ? "kept" : undefined;
 }
