@@ -417,3 +417,12 @@ test("new replicas use the other nodes while one waits for a removed service's t
   );
   expect(output.match(/s\.[23] +RUNNING +RUNNING/g)).toHaveLength(2);
 });
+
+test("the drains of two nodes that each have a part of a task's data both fail", async () => {
+  const { output } = await run(
+    [sticky("web", "data", "--volume logs:/l"), "wait 5"],
+    ["volume import data /shop/a.tar --node h2 --replace", "volume choose data --node h2 --force"],
+    ["h2", "h1"].map((host) => `node drain ${host} --move-volumes --wait`),
+  );
+  expect(output.match(/the drain is incomplete.*several nodes/g), output).toHaveLength(2);
+});

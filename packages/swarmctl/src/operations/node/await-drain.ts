@@ -62,8 +62,12 @@ async function check(
   const moving = up.filter(({ spec }) => readPolicy(moveVolumesPolicy, spec));
   // The leader updates a slot's record before it finishes the move, so this order misses no move.
   const unmoved = moving.length === 0 ? [] : await findUnmoved(context, moving, all);
+  // A slot can also have data on another drained node, whose move then stands for both.
+  const isDrained = (id: string): boolean =>
+    all.some((it) => it.id === id && it.spec.availability === "DRAIN");
   const moves = (moving.length === 0 ? [] : await listRecords(client, moveRecords)).filter(
-    ({ record }) => nodeIds.includes(record.sourceId),
+    ({ key, record: { sourceId } }) =>
+      nodeIds.includes(sourceId) || (unmoved.includes(key) && isDrained(sourceId)),
   );
   const active = moves.filter(({ record }) => !isMoveOver(record));
   const failed = moves.filter(

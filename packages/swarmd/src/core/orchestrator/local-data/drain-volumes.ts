@@ -45,7 +45,15 @@ export function moveNextVolumes(store: Batch, node: Node): DrainedData {
   const failed = own.filter(({ isDrain, phase }) => isDrain && phase === "failed");
   const failedVolumes = failed.flatMap(({ volumes }) => volumes);
   const keyOf = ({ service, slot }: DataSlot): string => keyOfSlot(service, slot);
-  const hasFailed = (it: DataSlot): boolean => failed.some((move) => move === moves.get(keyOf(it)));
+  const hasFailed = (it: DataSlot): boolean => {
+    const move = moves.get(keyOf(it));
+    if (!move?.isDrain || move.phase !== "failed") return false;
+    if (move.sourceId === node.id) return true;
+    // A slot has one record. With its data on two drained nodes, they would overwrite each other's failure forever.
+    const source = store.get("node", move.sourceId);
+    if (source?.spec.availability !== "DRAIN") return false;
+    return findSlotsWithData(locator, source).map(keyOf).includes(keyOf(it));
+  };
   const groupOf = ({ service, slot }: DataSlot): MoveGroup =>
     findMoveGroup(locator, slotOfService(service, slot), node.id);
   const awaited = slots.filter(
