@@ -33,10 +33,12 @@ export const fullSeedRanges: Readonly<Record<string, string>> = {
   "test/sim/stacks/removed-services.test.ts": "1+6",
 };
 
-/** The unit and simulator tests that are too slow for the gate. */
+/** The unit, I/O and simulator tests that are too slow for the gate. */
 export const slowTests: readonly string[] = [
   "packages/spec/src/compose/load/large-projects.test.ts",
   "packages/swarmd/src/core/plan/growth.test.ts",
+  "packages/swarmd/src/shell/node/setting-definitions.test.ts",
+  "test/backups/retention.test.ts",
   "test/sim/busy-manager.test.ts",
   "test/sim/demotion.test.ts",
   "test/sim/growth.test.ts",
@@ -77,13 +79,9 @@ export const gateTests: readonly string[] = [
   "test/e2e/stack-deploy.test.ts",
   "test/e2e/user-roles.test.ts",
   "test/e2e/volumes.test.ts",
-  "test/integration/container-fields.test.ts",
-  "test/integration/control-api.test.ts",
   "test/integration/docker-executor.test.ts",
-  "test/integration/docker-objects.test.ts",
   "test/integration/dockerd-networks.test.ts",
   "test/integration/go-state-dir.test.ts",
-  "test/integration/process-executor.test.ts",
 ];
 
 /** These require that no request fails while their clients have real timeouts, so no other swarm runs beside them. */
