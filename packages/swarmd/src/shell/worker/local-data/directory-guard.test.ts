@@ -1,4 +1,13 @@
-import { mkdirSync, mkdtempSync, readdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import {
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  renameSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
+import { isOnOwnDisk } from "@swarmkit/spec/directories";
 import { taskMarkers } from "@swarmkit/spec/labels";
 import { expect, onTestFinished, test } from "vitest";
 import { aTask } from "../../../testing/builders.ts";
@@ -40,6 +49,20 @@ test.each(cases)(
     expect(readdirSync(source)).toEqual(isEmpty ? [] : ["file"]);
   },
 );
+
+test("a file system of an unknown type does not count as shared storage", async () => {
+  const engine = new DirectoryEngine();
+  onTestFinished(() => engine.root.remove());
+  const disk = mkdtempSync("/var/tmp/swarmkit-");
+  onTestFinished(() => rmSync(disk, { recursive: true }));
+  const source = `${disk}/data`;
+  // Every Linux host has procfs, which is in neither list of types.
+  symlinkSync("/proc/sys/kernel", source);
+  const spec = { container: { mounts: [{ type: "BIND", source, target: "/data" }] } };
+  const guard = new DirectoryGuard({ engine, clock: new ManualClock(), changed() {} });
+  await guard.watch(aTask({ spec }), Promise.resolve());
+  expect(isOnOwnDisk({ identity: guard.identities[source] })).toBe(true);
+});
 
 test.each([1, 5])("%i hung shares admit no task, and leave local paths checked", async (count) => {
   const engine = new DirectoryEngine();

@@ -15,8 +15,24 @@ import { hasFiles } from "./marker-file.ts";
 
 const pollMs: Millis = 2000;
 const answerMsMax: Millis = 5000;
-/** ext4, XFS, Btrfs, ZFS, F2FS and overlayfs. Others may be shared, or renumber their inodes with each mount. */
-const localTypes = [0xef53, 0x58465342, 0x9123683e, 0x2fc12fc1, 0xf2f52010, 0x794c7630];
+/** ext4, XFS, Btrfs, ZFS, F2FS and overlayfs. Others may renumber their inodes with each mount. */
+const stableInodeTypes = [0xef53, 0x58465342, 0x9123683e, 0x2fc12fc1, 0xf2f52010, 0x794c7630];
+/** Any other file system counts as the host's own, because a wrong guess would start a task without its data. */
+const sharedTypes = Object.values({
+  nfs: 0x6969,
+  cifs: 0xff534d42,
+  smb2: 0xfe534d42,
+  ceph: 0x00c36400,
+  lustre: 0x0bd00bd0,
+  gpfs: 0x47504653,
+  gfs2: 0x01161970,
+  ocfs2: 0x7461636f,
+  "9p": 0x01021997,
+  // GlusterFS, virtiofs and the mounts of object stores.
+  fuse: 0x65735546,
+  // Not shared, but has no lasting data for a task to wait for.
+  tmpfs: 0x01021994,
+});
 
 interface DirectoryGuardOptions {
   readonly engine: VolumeEngine;
@@ -103,7 +119,9 @@ function listPaths({ spec }: Task): readonly string[] {
 /** Device numbers change with a reboot, and hosts that were cloned from one image have the same inodes. */
 async function identify(path: string): Promise<string> {
   const { type } = await statfs(path);
-  if (!localTypes.includes(type)) return `type:${type}`;
+  if (sharedTypes.includes(type)) return `type:${type}`;
+  const host = `${localIdentityPrefix}${hostname()}`;
+  if (!stableInodeTypes.includes(type)) return `${host}:type:${type}`;
   const { birthtimeMs, ino } = await stat(path, { bigint: true });
-  return `${localIdentityPrefix}${hostname()}:${ino}:${birthtimeMs}`;
+  return `${host}:${ino}:${birthtimeMs}`;
 }
