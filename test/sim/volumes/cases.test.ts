@@ -426,3 +426,19 @@ test("the drains of two nodes that each have a part of a task's data both fail",
   );
   expect(output.match(/the drain is incomplete.*several nodes/g), output).toHaveLength(2);
 });
+
+test.each([
+  ["keeps running", []],
+  ["is created again", ["service rm s", "create"]],
+])(
+  "a replica of a lost node leaves another one's node to it if the service %s",
+  async (_, more) => {
+    const line = `${create} s --volume shard:/d --replicas 2 --replicas-max-per-node 1 box`;
+    const steps = [
+      ["power-off h3", "wait 20", "create", "wait 5", "power-off h1", "wait 200"],
+      ["power-off h2", ...more, "power-on h2", "wait 30"],
+    ];
+    const { places } = await run(steps.flat().map((step) => (step === "create" ? line : step)));
+    expect(places).toContain("s.2 h2");
+  },
+);

@@ -26,18 +26,22 @@ export function findClaimedNode(
   filters: readonly Filter[],
 ): { readonly node: NodeInfo; readonly isBrief: boolean } | undefined {
   const rivals = findRivals(task, locator);
+  const suits = (node: NodeInfo): boolean => judge(filters, node) === undefined;
+  const claimed: NodeInfo[] = [];
   for (const [nodeId, rival] of rivals) {
     const node = nodes.get(nodeId);
-    if (node === undefined || rival.slot === task.slot || judge(filters, node) !== undefined)
-      continue;
+    if (node === undefined || rival.slot === task.slot || !suits(node)) continue;
     if (rival.status.err === "") return { node, isBrief: true };
-    const met = filters.concat(
-      listVolumePreferences(task, locator).filter((it) => it.passes(node)),
-    );
-    if ([...nodes.values()].every((it) => rivals.has(it.id) || judge(met, it) !== undefined))
-      return { node, isBrief: false };
+    claimed.push(node);
   }
-  return undefined;
+  if (claimed.length === 0) return undefined;
+  const preferences = listVolumePreferences(task, locator);
+  const free = [...nodes.values()].filter((it) => !rivals.has(it.id) && suits(it));
+  const node = claimed.find((candidate) => {
+    const met = preferences.filter((it) => it.passes(candidate));
+    return free.every((it) => judge(met, it) !== undefined);
+  });
+  return node && { node, isBrief: false };
 }
 
 export function avoidClaimedNodes(task: Task, locator: VolumeLocator): readonly Filter[] {

@@ -104,17 +104,15 @@ export function chooseHome(
   const silent = isOpen ? findSilentNode(task, service, view) : undefined;
   if (silent !== undefined)
     return { kind: "wait", reason: formatAwaitedNode(hostOf(silent), false, reconnectingObstacle) };
-  const claimed = home ? undefined : findClaimedNode(task, locator, nodes, filters);
-  if (claimed !== undefined) {
-    const reason = formatAwaitedNode(hostOf(claimed.node.node), false, writerObstacles.claim);
-    return { kind: "wait", reason: claimed.isBrief ? "" : reason };
-  }
-  if (home === undefined) return findUnfitWait(view, task, undefined, context) ?? anywhere;
+  // A task whose own node is usable has a claim itself, and two such tasks could wait for each other.
+  const elsewhere = (): HomeDecision =>
+    node && takesTasks(node.node) ? anywhere : yieldToClaims(task, locator, nodes, filters);
+  if (home === undefined) return findUnfitWait(view, task, undefined, context) ?? elsewhere();
   const wait = (obstacle: string): HomeDecision => {
     const name = node === undefined ? home.hostname : hostOf(node.node);
     return { kind: "wait", reason: formatAwaitedNode(name, home.hasData, obstacle, home.path) };
   };
-  if (node === undefined) return home.isRequired ? wait(lostNodeObstacles.removed) : anywhere;
+  if (node === undefined) return home.isRequired ? wait(lostNodeObstacles.removed) : elsewhere();
   if (!home.isRequired && leavesHome(task, service, node.node, view)) return anywhere;
   const user = home.hasData ? describeOtherUser(task, node.id, view) : undefined;
   const verdict = judge(filters, node);
@@ -132,7 +130,19 @@ export function chooseHome(
   const isTransient =
     mayReturn(node.node) || (user !== undefined && node.node.status.state !== "DOWN");
   if (home.isRequired || isTransient) return wait(obstacle);
-  return findUnfitWait(view, task, home.hasData ? node.node : undefined, context) ?? anywhere;
+  return findUnfitWait(view, task, home.hasData ? node.node : undefined, context) ?? elsewhere();
+}
+
+function yieldToClaims(
+  task: Task,
+  locator: VolumeLocator,
+  nodes: Pick<NodeSet, "get" | "values">,
+  filters: readonly Filter[],
+): HomeDecision {
+  const claimed = findClaimedNode(task, locator, nodes, filters);
+  if (claimed === undefined) return anywhere;
+  const reason = formatAwaitedNode(hostOf(claimed.node.node), false, writerObstacles.claim);
+  return { kind: "wait", reason: claimed.isBrief ? "" : reason };
 }
 
 /** On shared storage, a task prefers its last node, which certainly has the mount, but never waits for it. */
