@@ -327,3 +327,23 @@ test("a second restore leaves another service's separate volume of the same name
   for (const step of steps.flat()) await world.do(step);
   expect(world.log.join("\n")).toMatch(/db\.1 +RUNNING +RUNNING .* h3/);
 });
+
+test("a replica that no node has taken does not block the backup of the others", async () => {
+  const service = saved("parts", `${parts} --replicas 4 --replicas-max-per-node 1`);
+  const log = await run([...service, "backup restore parts"]);
+  expect(log).toContain("the backup omits parts.4, for which there is no node and no data yet");
+  expect(log.match(/has replaced part-\d/g)).toHaveLength(3);
+});
+
+test("a restore strands another user of the volume only if its node is lost, and says so", async () => {
+  const web = `${create} web --sticky-volumes --constraint node.hostname==h1 --volume data:/a box`;
+  const restore = "backup restore db --node h2";
+  const text = "web needs volume data too, and cannot run on h2 until you change its constraints";
+  const refused = await run([...db, web, "wait 5", restore]);
+  expect(refused).toContain(text);
+  expect(refused).not.toContain("has replaced");
+  const advice = "service update -d --constraint-rm node.hostname==h1 web";
+  const lost = await run([...db, web, "wait 5", "power-off h1", "wait 60", restore, advice]);
+  expect(lost).toContain(text);
+  expect(lost).toContain("volume data is on h2");
+});

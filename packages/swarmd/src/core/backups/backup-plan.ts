@@ -28,9 +28,10 @@ import { describeDoubt } from "../local-data/data-home.ts";
 import { RestoreHolds } from "../local-data/restore-holds.ts";
 import { VolumeLocator } from "../local-data/volume-locator.ts";
 import { hostOf } from "../model/engine-support.ts";
-import { findDirectoryNode } from "../records/directories.ts";
+import { findDirectoryNode, locateDirectories } from "../records/directories.ts";
 import { findVersionFor } from "../records/in-force.ts";
-import { listRecords } from "../records/records.ts";
+import { findRecord, listRecords } from "../records/records.ts";
+import { keyOfSlot } from "../records/slot-data.ts";
 import type { ReadView } from "../store/types.ts";
 import type { FileHead } from "./catalog.ts";
 import { checkDataIds, type DataIds, listHandedOver, omitVolumes } from "./data-checks.ts";
@@ -73,7 +74,8 @@ export function planBackup(
   const holds = new RestoreHolds();
   holds.refresh(view);
   const slots: SlotSource[] = [];
-  for (const slot of listSlots(view, service)) {
+  const unplaced = listUnplacedSlots(locator, service);
+  for (const slot of listSlots(view, service).filter((it) => !unplaced.includes(it))) {
     const key = slotKey(service.spec.annotations.name, slot);
     const tasks = view.find("task", { by: "slot", serviceId: service.id, slot });
     const hold = holds.explainVolumes(slotOfService(service, slot));
@@ -120,7 +122,32 @@ export function planBackup(
     listSlots(view, service),
   );
   if (loss !== undefined) return obstacle(loss);
-  return succeed({ method, slots, dataIds, warning: describeOmissions(view, service, method) });
+  const warnings = [describeOmissions(view, service, method), describeUnplaced(service, unplaced)];
+  return succeed({ method, slots, dataIds, warning: warnings.filter(Boolean).join("; ") });
+}
+
+/** Returns the replicas without data that the scheduler has found no node for, unless that is true of all. */
+export function listUnplacedSlots(locator: VolumeLocator, service: Service): readonly number[] {
+  const { view } = locator;
+  const slots = listSlots(view, service);
+  const unplaced = slots.filter((slot) => {
+    const tasks = view.find("task", { by: "slot", serviceId: service.id, slot });
+    const user = slotOfService(service, slot);
+    return (
+      tasks.every(({ nodeId }) => nodeId === "") &&
+      tasks.some((task) => isWanted(task) && task.status.err !== "") &&
+      findRecord(view, slotRecords, keyOfSlot(service, slot)) === undefined &&
+      locator.locateAll(user).length === 0 &&
+      locateDirectories(view, user) === undefined
+    );
+  });
+  return unplaced.length === slots.length ? [] : unplaced;
+}
+
+function describeUnplaced(service: Service, slots: readonly number[]): string {
+  if (slots.length === 0) return "";
+  const names = nameSome(slots.map((slot) => keyOfSlot(service, slot)));
+  return `the backup omits ${names}, for which there is no node and no data yet`;
 }
 
 function listDataIds(locator: VolumeLocator, service: Service): DataIds {

@@ -37,6 +37,7 @@ import {
 } from "./backup-plan.ts";
 import { listAllVolumes } from "./restore-requests.ts";
 import { describeEnclosing, isPath } from "./saved-paths.ts";
+import { listStranded } from "./stranded-services.ts";
 
 export interface TargetVolume {
   readonly name: string;
@@ -339,7 +340,7 @@ function chooseNode(
     const wanted = view.get("node", restore.nodeId);
     if (wanted === undefined) return obstacle("the node for the data has left the swarm");
     const [missing] = listMissing(wanted);
-    if (missing === undefined) return check(wanted);
+    if (missing === undefined) return checkSharers(request, slot, wanted) ?? check(wanted);
     const what = `the data is used with volume ${missing.mount.name} on ${missing.current.record.hostname}`;
     return obstacle(`${what}; omit --node, or run 'swarmctl service move' first`);
   }
@@ -363,6 +364,13 @@ function chooseNode(
   return obstacle(
     `no node can take the data of ${key}: ${nameSome(reasons)}; add a node, or make one available`,
   );
+}
+
+/** A service whose node is lost is down already, and must not delay the restore. */
+function checkSharers({ view, service }: Request, slot: number, wanted: Node): Refusal | undefined {
+  const stranded = listStranded(new VolumeLocator(view), service, slot, wanted);
+  const { message } = stranded.find(({ home }) => !isNodeLost(home)) ?? {};
+  return message ? obstacle(`${message}; omit --node, or change them first`) : undefined;
 }
 
 function checkDirectories(

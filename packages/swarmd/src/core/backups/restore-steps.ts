@@ -50,6 +50,7 @@ import {
 } from "./restore-plan.ts";
 import { withVolumes } from "./restore-requests.ts";
 import { isPath } from "./saved-paths.ts";
+import { listStranded } from "./stranded-services.ts";
 
 export interface Loader {
   readonly id: string;
@@ -162,7 +163,11 @@ export function describeReplacement(
   );
   const dumps = plan.slots.flatMap(({ load }) => (load ? describeDumpRestore(load.dump.path) : []));
   const left = plan.slots.flatMap((target) => describeLeftDirectories(view, service, target));
-  return [...new Set([...dumps, ...notes, ...left])];
+  const stranded = plan.slots.flatMap(({ nodeId, slot }) => {
+    const target = view.get("node", nodeId);
+    return target ? listStranded(locator, service, slot, target).map((it) => it.message) : [];
+  });
+  return [...new Set([...dumps, ...notes, ...left, ...stranded])];
 }
 
 function describeLeftDirectories(

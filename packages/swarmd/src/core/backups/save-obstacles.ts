@@ -3,10 +3,11 @@ import type { Service } from "@swarmkit/proto/types";
 import { isWanted } from "@swarmkit/spec";
 import { type BackupStatus, statusRecords } from "@swarmkit/spec/backups";
 import type { Refusal } from "../lib/outcome.ts";
+import { VolumeLocator } from "../local-data/volume-locator.ts";
 import { inForce } from "../records/in-force.ts";
 import { listRecords } from "../records/records.ts";
 import type { Batch, ReadView } from "../store/types.ts";
-import { obstacle, toArchivePath } from "./backup-plan.ts";
+import { listUnplacedSlots, obstacle, toArchivePath } from "./backup-plan.ts";
 import { requestBackup } from "./backup-status.ts";
 import { describeEnclosing } from "./saved-paths.ts";
 
@@ -23,8 +24,10 @@ export function checkSavable(
     );
   if (status.savedAt > 0 || status.requested > status.served) return undefined;
   // A volume exists before its first task has started.
+  const unplaced = listUnplacedSlots(new VolumeLocator(view), service);
   const isStarting = view
     .find("task", { by: "service", serviceId: service.id })
+    .filter(({ slot }) => !unplaced.includes(slot))
     .some((task) => isWanted(task) && task.status.state !== "RUNNING");
   return isStarting
     ? obstacle(`the first backup waits until the tasks of ${name} are running`)
