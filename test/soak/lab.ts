@@ -1,5 +1,5 @@
 // The swarm of the soak test: three managers and a worker behind NAT, and the workstation from which they are operated.
-import { appendFileSync, cpSync } from "node:fs";
+import { appendFileSync, cpSync, mkdirSync } from "node:fs";
 import { join } from "node:path";
 import type { Service, Task } from "../../packages/proto/gen/types.ts";
 import { swarmctlOptions } from "../../scripts/lib/base/node-options.ts";
@@ -79,7 +79,9 @@ export class Lab {
     });
     cleanUp(() => machines.destroy());
     const sharedDirectory = join(machines.local.directory, "shared");
-    await runOrThrow("mount", ["-t", "tmpfs", "-o", "X-mount.mkdir", "tmpfs", sharedDirectory]);
+    // A FUSE file system counts as shared storage.
+    mkdirSync(sharedDirectory);
+    await runOrThrow("bindfs", [sharedDirectory, sharedDirectory]);
     cleanUp(() => runOrThrow("umount", ["--lazy", sharedDirectory]));
     const hosts: Host[] = [];
     for (const name of ["host-1", "host-2", "host-3", "host-4"]) {

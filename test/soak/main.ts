@@ -61,7 +61,14 @@ async function main(): Promise<void> {
   const plan = readPlan();
   const isPossible =
     hasNetworkLabFor(what) &&
-    hasProgramsFor(what, [...hostPrograms, "chromium", "keepalived", "restic", "rsync"]) &&
+    hasProgramsFor(what, [
+      ...hostPrograms,
+      "bindfs",
+      "chromium",
+      "keepalived",
+      "restic",
+      "rsync",
+    ]) &&
     hasShopProgramsFor(what);
   if (!isPossible) throw new Error(`this machine cannot run ${what}`);
   await buildPrograms();

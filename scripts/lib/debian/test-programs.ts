@@ -25,6 +25,7 @@ const packageOfProgram = {
   // A library has no program, so it is named by its path.
   "/usr/lib/python3/dist-packages/croniter": "python3-croniter",
   "ansible-inventory": "ansible-core",
+  bindfs: "bindfs",
   bsdtar: "libarchive-tools",
   chromium: "chromium",
   debootstrap: "debootstrap",

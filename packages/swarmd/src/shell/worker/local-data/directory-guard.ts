@@ -28,11 +28,9 @@ const sharedTypes = Object.values({
   gfs2: 0x01161970,
   ocfs2: 0x7461636f,
   "9p": 0x01021997,
-  // GlusterFS, virtiofs and the mounts of object stores.
-  fuse: 0x65735546,
-  // Not shared, but has no lasting data for a task to wait for.
-  tmpfs: 0x01021994,
 });
+/** Shared as GlusterFS, or local as mergerfs. A task may leave, but not for another host's empty directory. */
+const fuseType = 0x65735546;
 
 interface DirectoryGuardOptions {
   readonly engine: VolumeEngine;
@@ -120,6 +118,7 @@ function listPaths({ spec }: Task): readonly string[] {
 async function identify(path: string): Promise<string> {
   const { type } = await statfs(path);
   if (sharedTypes.includes(type)) return `type:${type}`;
+  if (type === fuseType) return `type:${type}:${hostname()}`;
   const host = `${localIdentityPrefix}${hostname()}`;
   if (!stableInodeTypes.includes(type)) return `${host}:type:${type}`;
   const { birthtimeMs, ino } = await stat(path, { bigint: true });
