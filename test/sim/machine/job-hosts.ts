@@ -28,7 +28,11 @@ export function createJobHosts(manager: SimManager): readonly AnyJobHost[] {
       manager,
       "volumes",
       (now) => new VolumeManager(now + lockDelayMs),
-      (call, run) => storage.ask({ call, run }),
+      (call, run) =>
+        manager.core.store.readFresh((confirmed) => {
+          if (confirmed.ok) storage.ask({ call, run });
+          else run.finish(1, () => ({ ok: false, message: confirmed.message }));
+        }),
     ),
     createUsageHost(manager),
     createBackupHost(manager),

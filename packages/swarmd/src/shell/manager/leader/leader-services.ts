@@ -5,8 +5,7 @@ import { randomBytes } from "node:crypto";
 import { Autoscaler } from "../../../core/autoscale/autoscaler.ts";
 import { BackupSchedule } from "../../../core/backups/backup-schedule.ts";
 import { RepositoryPlanner } from "../../../core/backups/repository-planner.ts";
-import { lockDelayMs, type VolumeCall, VolumeManager } from "../../../core/csi/volume-manager.ts";
-import type { JobResult } from "../../../core/csi/volume-results.ts";
+import { lockDelayMs, VolumeManager } from "../../../core/csi/volume-manager.ts";
 import { CertificateOrders } from "../../../core/gateway/certificate-orders.ts";
 import type { IdSource } from "../../../core/lib/ids.ts";
 import type { Load } from "../../../core/lib/load.ts";
@@ -22,7 +21,6 @@ import { messageOf } from "../../base/message-of.ts";
 import { hashOf } from "../../identity/join/hash.ts";
 import { findCertificateExpiry } from "../../identity/node-identity.ts";
 import type { SecurityConfig } from "../../identity/security-config.ts";
-import { callController } from "../../plugins/csi/controller-plugins.ts";
 import type { StoragePlugins } from "../../plugins/csi/storage-plugins.ts";
 import { exportKey } from "../../tls/export-key.ts";
 import { createPrivateKey } from "../../tls/x509.ts";
@@ -49,6 +47,7 @@ import type { ServiceFacts } from "../service-facts.ts";
 import { createBackupSaver } from "../snapshots/scheduled-backups.ts";
 import type { StoreClient } from "../store/store-client.ts";
 import { JobRunner } from "./job-runner.ts";
+import { performVolumeCall } from "./volume-calls.ts";
 
 /** Starts and stops with each period of leadership, and receives every commit in between. */
 interface LeaderService {
@@ -219,24 +218,4 @@ export class LeaderServices implements LeaderService {
   stop(): void {
     for (const service of this.#all) service.stop();
   }
-}
-
-/** Makes the leader's calls to storage plugins for cluster volumes. */
-async function performVolumeCall(
-  { log, storagePlugins }: { readonly log: Logger; readonly storagePlugins: StoragePlugins },
-  call: VolumeCall,
-  signal: AbortSignal,
-): Promise<JobResult> {
-  const { job, volume } = call;
-  const result = await callController(call, storagePlugins, signal).catch(
-    (error: unknown): JobResult => ({
-      ok: false,
-      message: `plugin ${volume.spec.driver?.name}: ${messageOf(error)}`,
-    }),
-  );
-  if (signal.aborted) return result;
-  const fields = { volume: volume.spec.annotations.name, nodeId: job.nodeId };
-  if (result.ok) log.info(`volume: ${job.kind} succeeded`, fields);
-  else log.warn(`volume: ${job.kind} failed`, { ...fields, error: result.message });
-  return result;
 }
