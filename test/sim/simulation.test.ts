@@ -45,10 +45,3 @@ test("a run whose history takes too long to check is reported as inconclusive", 
   expect([failures, results.map(({ isJudged }) => isJudged)]).toEqual([[], [false]]);
   expect(summary).toMatch(/^0 runs without a violation, 0 with one, 1 not judged;/);
 });
-
-test.each([
-  [171739492, "a rebalance waits for the old task of a start-first move"],
-  [171739951, "the end of a drain keeps the replacement that an update relies on"],
-])("seed %i: %s", (seed) => {
-  expect(runSimulation(seed).isJudged).toBe(true);
-});

@@ -69,6 +69,18 @@ test("activating the node withdraws a replacement that has found no node", () =>
   expect(world.live()).toEqual(["1 node-1 RUNNING/RUNNING"]);
 });
 
+test("activating the node keeps a replacement that an update has taken over", () => {
+  const world = new StatefulWorld(1);
+  world.deploy(1, startFirst);
+  world.drain("node-1");
+  world.force();
+  const replacement = world.wanted().find(({ nodeId }) => nodeId === "");
+  world.setNode("node-1", { availability: "ACTIVE" });
+  world.harness.advance(minute);
+  expect(world.live()).toEqual(["1 node-1 RUNNING/RUNNING"]);
+  expect(world.wanted()[0].id).toBe(replacement.id);
+});
+
 test("a job may finish, and global tasks stop after it", () => {
   const world = new StatefulWorld(1);
   const job = { replicatedJob: { maxConcurrent: 1, totalCompletions: 1 } };
