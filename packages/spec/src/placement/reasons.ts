@@ -38,7 +38,7 @@ const reasons: Readonly<Record<ReasonCode, ReasonRecord>> = {
   },
   resources: {
     words: "insufficient resources",
-    remedy: (update) => `lower the reservations ('${update} --reserve-memory'), or add a node`,
+    remedy: (update) => `lower the reservations ('${update} --reserve-memory SIZE'), or add a node`,
     suggestsNode: true,
   },
   plugin: {
@@ -49,7 +49,7 @@ const reasons: Readonly<Record<ReasonCode, ReasonRecord>> = {
   constraints: {
     words: "scheduling constraints not satisfied",
     remedy: (update) =>
-      `change the constraints ('${update} --constraint-rm' and '--constraint-add'), or add a node that meets them`,
+      `change the constraints ('${update} --constraint-rm OLD --constraint-add NEW'), or add a node that meets them`,
   },
   platform: {
     words: "unsupported platform",
@@ -60,13 +60,14 @@ const reasons: Readonly<Record<ReasonCode, ReasonRecord>> = {
   "host-port": {
     words: "host-mode port already in use",
     remedy: (update) =>
-      `publish another port ('${update} --publish-rm' and '--publish-add'), run fewer tasks, or add a node`,
+      `publish another port ('${update} --publish-rm OLD --publish-add NEW'), run fewer tasks, or add a node`,
     suggestsNode: true,
   },
   "max-replicas": {
     words: "max replicas per node",
     write: () => "max replicas per node limit exceed",
-    remedy: (update) => `raise the limit ('${update} --replicas-max-per-node'), or add a node`,
+    remedy: (update) =>
+      `raise the limit ('${update} --replicas-max-per-node COUNT'), or add a node`,
     suggestsNode: true,
   },
   volume: {
@@ -94,13 +95,13 @@ const reasons: Readonly<Record<ReasonCode, ReasonRecord>> = {
   affinity: {
     words: "affinity rules not satisfied",
     remedy: (update) =>
-      `change the rule on the service that has it ('${update} --affinity' for this one, with ~ for a preference), run fewer tasks, or add a node that satisfies it`,
+      `change the rule on the service that has it ('${update} --affinity RULE' for this one, with ~ for a preference), run fewer tasks, or add a node that satisfies it`,
     suggestsNode: true,
   },
   "zone-max": {
     words: "zone limit reached",
     remedy: (update) =>
-      `raise the limit ('${update} --zone-max'), or label or add a node in another zone`,
+      `raise the limit ('${update} --zone-max LIMIT'), or label or add a node in another zone`,
     suggestsNode: true,
   },
 };

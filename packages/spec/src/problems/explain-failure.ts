@@ -49,7 +49,7 @@ const remedies: readonly (readonly [RegExp, string])[] = [
   ],
   [
     /network \S+ is encrypted/,
-    "recreate the network without '--opt encrypted', or detach the service from it ('UPDATE --network-rm')",
+    "recreate the network without '--opt encrypted', or detach the service from it ('UPDATE --network-rm NETWORK')",
   ],
   [
     rateLimited,
@@ -65,11 +65,11 @@ const remedies: readonly (readonly [RegExp, string])[] = [
   ],
   [
     /no such image|manifest|pull access denied|repository does not exist/i,
-    "check the image name ('UPDATE --image'), and that the node can pull it",
+    "check the image name ('UPDATE --image IMAGE'), and that the node can pull it",
   ],
   [
     /out of memory/i,
-    "raise the memory limit, or set one if the whole node ran out ('UPDATE --limit-memory'), or check 'swarmctl task logs TASK' for the cause",
+    "raise the memory limit, or set one if the whole node ran out ('UPDATE --limit-memory SIZE'), or check 'swarmctl task logs TASK' for the cause",
   ],
   [
     /non-zero exit \(137\)/,
@@ -85,7 +85,7 @@ const remedies: readonly (readonly [RegExp, string])[] = [
   ],
   [
     portTaken,
-    "another process on the node is using the port: stop it, or publish another port ('UPDATE --publish-rm' and '--publish-add')",
+    "another process on the node is using the port: stop it, or publish another port ('UPDATE --publish-rm OLD --publish-add NEW')",
   ],
   [
     /bind source path (?:does not exist|is empty)|invalid mount config/i,

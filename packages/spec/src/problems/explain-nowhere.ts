@@ -18,7 +18,7 @@ export function explainNowhere(spec: ServiceSpec, nodes: readonly Node[]): Reaso
     why: `no node meets its constraints (${constraints.join(", ")})`,
     remedy:
       "label nodes with 'swarmctl node update NODE --label-add KEY=VALUE', or fix the constraints with " +
-      `'swarmctl service update ${spec.annotations.name} --constraint-rm' and '--constraint-add'`,
+      `'swarmctl service update ${spec.annotations.name} --constraint-rm OLD --constraint-add NEW'`,
   };
 }
 

@@ -160,11 +160,11 @@ function adviseOnResources({ reason, task, update }: Situation): string {
   const kinds = generic.map((resource) => formatGenericResource(resource)[0]);
   const lacking = kinds.filter((kind) => lack.details.includes(kind));
   const flags = [
-    ...(hasDiagnosis(lack, "cpus") ? ["--reserve-cpu"] : []),
-    ...(hasDiagnosis(lack, "memory") ? ["--reserve-memory"] : []),
-    ...(lacking.length > 0 ? ["--generic-resource-add"] : []),
+    ...(hasDiagnosis(lack, "cpus") ? ["--reserve-cpu CPUS"] : []),
+    ...(hasDiagnosis(lack, "memory") ? ["--reserve-memory SIZE"] : []),
+    ...(lacking.length > 0 ? ["--generic-resource-add KIND=COUNT"] : []),
   ];
-  const [first = "--reserve-memory", ...more] = flags;
+  const [first = "--reserve-memory SIZE", ...more] = flags;
   const less = [`'${update} ${first}'`, ...more.map((flag) => `'${flag}'`)].join(" or ");
   const node =
     lacking.length === 0
@@ -187,7 +187,7 @@ function adviseOnConstraints(
     const [, key, value] = /^\s*node\.labels\.(\S+?)\s*==\s*(.*?)\s*$/i.exec(constraint) ?? [];
     return key === undefined ? [] : [` --label-add ${formatShellLine([`${key}=${value}`])}`];
   });
-  const change = `'${update} --constraint-rm' and '--constraint-add'`;
+  const change = `'${update} --constraint-rm OLD --constraint-add NEW'`;
   if (data !== undefined) {
     const name = data.node === undefined ? "NODE" : formatShellLine([nodeName(data.node)]);
     const safeStep =

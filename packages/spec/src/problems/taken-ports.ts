@@ -13,7 +13,7 @@ export function findTakenPorts(
 ): ReadonlyMap<string, Reason> {
   const { name } = spec.annotations;
   const update = `swarmctl service update ${name}`;
-  const remedy = `publish another port ('${update} --publish-rm' and '--publish-add'), or stop the process that uses it`;
+  const remedy = `publish another port ('${update} --publish-rm OLD --publish-add NEW'), or stop the process that uses it`;
   const reasons = new Map<string, Reason>();
   for (const port of endpoint?.ports ?? []) {
     const label = formatPort(port);

@@ -177,7 +177,7 @@ function describeTakeover(key: string): CliError {
   return new CliError("failed", {
     what: `cannot move ${key}`,
     why: "the task is still on a drained node, and the drain has taken over",
-    remedy: `run 'swarmctl task why ${key}' for details`,
+    remedy: `run 'swarmctl task why ${key}' for details; to move the task yourself, first activate the drained nodes that have its data`,
   });
 }
 
