@@ -69,16 +69,16 @@ test("activating the node withdraws a replacement that has found no node", () =>
   expect(world.live()).toEqual(["1 node-1 RUNNING/RUNNING"]);
 });
 
-test("activating the node keeps a replacement that an update has taken over", () => {
+test("the end of a drain keeps the replacement of an outdated task, which an update relies on", () => {
   const world = new StatefulWorld(1);
   world.deploy(1, startFirst);
   world.drain("node-1");
-  world.force();
-  const replacement = world.wanted().find(({ nodeId }) => nodeId === "");
-  world.setNode("node-1", { availability: "ACTIVE" });
-  world.harness.advance(minute);
-  expect(world.live()).toEqual(["1 node-1 RUNNING/RUNNING"]);
-  expect(world.wanted()[0].id).toBe(replacement.id);
+  const [old, replacement] = world.tasks();
+  const spec = { ...old.spec, forceUpdate: 9 };
+  world.harness.patch("task", old.id, { spec, specVersion: undefined });
+  world.setNode("node-1", { availability: "PAUSE" });
+  world.harness.advance(second);
+  expect(world.wanted().map(({ id }) => id)).toEqual([old.id, replacement.id]);
 });
 
 test("a job may finish, and global tasks stop after it", () => {
