@@ -34,6 +34,8 @@ const stopMs = 3000;
 
 export class BackupWorld extends VolumeWorld implements RepositoryWorld {
   readonly counts = { saved: 0, restored: 0 };
+  /** The hosts whose volumes are unrelated to the restored ones, so that their tasks may keep running. */
+  readonly separateHosts = new Set<string>();
   readonly #repository: RepositoryHost;
   /** The repository stores an index into this list. */
   readonly #archives: Archive[] = [];
@@ -286,7 +288,9 @@ export class BackupWorld extends VolumeWorld implements RepositoryWorld {
 
   /** Nothing can stop the tasks of a host that is cut off. */
   #listUsingHosts(volume: string): readonly VolumeHost[] {
-    return this.hosts.filter((it) => it.isConnected && it.findUsers(volume, "any").length > 0);
+    return this.hosts
+      .filter((it) => it.isConnected && !this.separateHosts.has(it.name))
+      .filter((it) => it.findUsers(volume, "any").length > 0);
   }
 
   #listWrites(): readonly Write[] {

@@ -315,6 +315,7 @@ test("a second restore leaves another service's separate volume of the same name
   const world = new BackupWorld(1);
   // The oracle assumes that all users of a name share their data.
   vi.spyOn(world.oracle, "open").mockReturnValue(undefined);
+  world.separateHosts.add("h3");
   const on = (host) => `--constraint node.hostname==${host} --backup-method live`;
   const steps = [
     [`service create -d --name job --cron @yearly ${on("h1")} --volume data:/a box`, "job run job"],
@@ -347,3 +348,28 @@ test("a restore strands another user of the volume only if its node is lost, and
   expect(lost).toContain(text);
   expect(lost).toContain("volume data is on h2");
 });
+
+test.each([
+  ["cannot reach", "node.hostname!=h3", true],
+  ["could reach", "node.hostname!=h2", false],
+])(
+  "a restore that %s (%s) a separate volume leaves its user running: %s",
+  async (_, rule, runs) => {
+    const world = new BackupWorld(1);
+    vi.spyOn(world.oracle, "open").mockReturnValue(undefined);
+    if (runs) world.separateHosts.add("h3");
+    const steps = [
+      ...saved("db", "--constraint node.hostname==h1 --volume data:/a"),
+      `${create} other --sticky-volumes --constraint node.hostname==h3 --volume data:/a box`,
+      "wait 10",
+      `service update -d --constraint-rm node.hostname==h1 --constraint-add ${rule} db`,
+      ...["wait 10", "backup restore db", "wait 10", "service ps other"],
+    ];
+    for (const step of steps) await world.do(step);
+    const log = world.log.join("\n");
+    expect(log).toContain("volume data is on h1");
+    expect(log).toMatch(/other\.1 +RUNNING +RUNNING .* h3/);
+    expect(/other\.1 +SHUTDOWN/.test(log)).toBe(!runs);
+    expect(log.includes("other also uses volume")).toBe(!runs);
+  },
+);

@@ -22,6 +22,7 @@ import type { CopyRecord } from "@swarmkit/spec/records";
 import type { IdSource } from "../lib/ids.ts";
 import { type Outcome, succeed } from "../lib/outcome.ts";
 import type { Millis } from "../lib/time.ts";
+import { isApartFromRestores } from "../local-data/separate-data.ts";
 import { findCurrent, listCopies, putCopy } from "../local-data/volume-copies.ts";
 import { findMount, type Location, VolumeLocator } from "../local-data/volume-locator.ts";
 import {
@@ -145,13 +146,17 @@ export function describeReplacement(
   plan: RestorePlan,
 ): readonly string[] {
   const locator = new VolumeLocator(view);
+  const isSpared = ({ id: serviceId }: Service, name: string): boolean =>
+    view
+      .find("task", { by: "service", serviceId })
+      .some((task) => mayRun(view, task) && isApartFromRestores(view, task, name));
   const notes = plan.slots.flatMap(({ slot, nodeId, volumes }) =>
     locateReplaced(locator, service, slot)
       .filter(({ mount }) => volumes.some(({ name }) => name === mount.name))
       .flatMap(({ mount: { name }, current }) => [
         ...locator
           .sharersOf(name)
-          .filter((sharer) => sharer.service.id !== service.id)
+          .filter((sharer) => sharer.service.id !== service.id && !isSpared(sharer.service, name))
           .map((sharer) => `${sharer.service.spec.annotations.name} also uses volume ${name}`),
         ...(isHeldBy(current, nodeId) || current.holders.length === 0
           ? []
@@ -235,7 +240,9 @@ export function findVolumeUser(view: ReadView, plan: RestorePlan): Task | undefi
     .find("task", { by: "all" })
     .filter((task) => mayRun(view, task))
     .find((task) =>
-      names.some((name) => findMount(task, name) !== undefined || mountsPath(task, name)),
+      names
+        .filter((name) => findMount(task, name) !== undefined || mountsPath(task, name))
+        .some((name) => !isApartFromRestores(view, task, name)),
     );
 }
 

@@ -49,12 +49,17 @@ export class RestoreHolds {
 
   /** Returns why the task must not use its volumes. */
   explainVolumes(task: VolumeUser): string | undefined {
-    if (!this.#hasVolumes) return undefined;
+    return this.listHeld(task).map((name) => this.#byVolume[`/${name}`])[0];
+  }
+
+  /** Returns the task's volumes and directories whose names a restore holds. */
+  listHeld(task: VolumeUser): readonly string[] {
+    if (!this.#hasVolumes) return [];
     const paths = Object.keys(this.#byVolume)
       .map((key) => key.slice(1))
       .filter((it) => mountsPath(task, it));
     const names = [...listVolumeMounts(task).map(({ name }) => name), ...paths];
-    return names.flatMap((name) => this.#byVolume[`/${name}`] ?? [])[0];
+    return names.filter((name) => `/${name}` in this.#byVolume);
   }
 }
 
