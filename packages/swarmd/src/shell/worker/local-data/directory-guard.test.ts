@@ -4,6 +4,7 @@ import {
   readdirSync,
   renameSync,
   rmSync,
+  statfsSync,
   symlinkSync,
   writeFileSync,
 } from "node:fs";
@@ -62,6 +63,24 @@ test("a file system of an unknown type does not count as shared storage", async 
   const guard = new DirectoryGuard({ engine, clock: new ManualClock(), changed() {} });
   await guard.watch(aTask({ spec }), Promise.resolve());
   expect(isOnOwnDisk({ identity: guard.identities[source] })).toBe(true);
+});
+
+test("an empty directory matches the claim of a release that recorded only its type", async () => {
+  const engine = new DirectoryEngine();
+  onTestFinished(() => engine.root.remove());
+  const [disk, memory] = ["/var/tmp", "/dev/shm"].map((it) => mkdtempSync(`${it}/directory-`));
+  onTestFinished(() => [disk, memory].forEach((it) => void rmSync(it, { recursive: true })));
+  const source = `${disk}/data`;
+  symlinkSync(memory, source);
+  const spec = { container: { mounts: [{ type: "BIND", source, target: "/data" }] } };
+  const guard = new DirectoryGuard({ engine, clock: new ManualClock(), changed() {} });
+  const admit = (claim) => {
+    const labels = { [taskMarkers.directoryClaims]: JSON.stringify({ [source]: claim }) };
+    return guard.admit(aTask({ spec, annotations: { labels } }));
+  };
+  const type = `type:${statfsSync(memory).type}`;
+  await admit(type);
+  await expect(admit(`local:another-host:${type}`)).rejects.toThrow("path is empty");
 });
 
 test.each([1, 5])("%i hung shares admit no task, and leave local paths checked", async (count) => {

@@ -62,7 +62,9 @@ export class DirectoryGuard {
           "unavailable",
           `cannot check ${path}: a file system is not responding`,
         );
-      if (((await probe) ?? claim) === claim) continue;
+      const identity = (await probe) ?? claim;
+      // An earlier release has recorded only the type of some file systems, which lasts until the directory has files.
+      if (identity === claim || identity.endsWith(`:${claim}`)) continue;
       const what = "bind source path is empty, and is not the directory that has had the files";
       throw new ExecutorError("rejected", `${what}: ${path}`);
     }
@@ -118,7 +120,7 @@ function listPaths({ spec }: Task): readonly string[] {
 async function identify(path: string): Promise<string> {
   const { type } = await statfs(path);
   if (sharedTypes.includes(type)) return `type:${type}`;
-  if (type === fuseType) return `type:${type}:${hostname()}`;
+  if (type === fuseType) return `fuse:${hostname()}:type:${type}`;
   const host = `${localIdentityPrefix}${hostname()}`;
   if (!stableInodeTypes.includes(type)) return `${host}:type:${type}`;
   const { birthtimeMs, ino } = await stat(path, { bigint: true });
