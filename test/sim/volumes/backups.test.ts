@@ -343,6 +343,8 @@ test("a restore strands another user of the volume only if its node is lost, and
   const refused = await run([...db, web, "wait 5", restore]);
   expect(refused).toContain(text);
   expect(refused).not.toContain("has replaced");
+  const paused = await run([...db, web, "wait 5", "node pause h1", "backup restore db"]);
+  expect(paused).toContain("restore on h1, or change them first");
   const advice = "service update -d --constraint-rm node.hostname==h1 web";
   const lost = await run([...db, web, "wait 5", "power-off h1", "wait 60", restore, advice]);
   expect(lost).toContain(text);
@@ -373,3 +375,19 @@ test.each([
     expect(log.includes("other also uses volume")).toBe(!runs);
   },
 );
+
+test("a restore stops the user of a volume that belongs to a replica which is scaled away", async () => {
+  const world = new BackupWorld(1);
+  vi.spyOn(world.oracle, "open").mockReturnValue(undefined);
+  const steps = [
+    saved("db", `${parts} --replicas 2 --replicas-max-per-node 1`),
+    `${create} other --sticky-volumes --constraint node.hostname==h2 --volume part-2:/a box`,
+    ["wait 10", "service scale db=0", "service update -d --constraint-add node.hostname!=h2 db"],
+    ["wait 20"],
+  ];
+  for (const step of steps.flat()) await world.do(step);
+  expect(await world.do("backup restore db")).toContain("other needs volume part-2 too");
+  await world.do("service update -d --constraint-rm node.hostname==h2 other");
+  await world.do("wait 10");
+  expect(await world.do("backup restore db")).toContain("other also uses volume part-2");
+});

@@ -30,8 +30,8 @@ import { VolumeLocator } from "../local-data/volume-locator.ts";
 import { hostOf } from "../model/engine-support.ts";
 import { findDirectoryNode, locateDirectories } from "../records/directories.ts";
 import { findVersionFor } from "../records/in-force.ts";
-import { findRecord, listRecords } from "../records/records.ts";
-import { keyOfSlot } from "../records/slot-data.ts";
+import { findRecord } from "../records/records.ts";
+import { keyOfSlot, listSlots } from "../records/slot-data.ts";
 import type { ReadView } from "../store/types.ts";
 import type { FileHead } from "./catalog.ts";
 import { checkDataIds, type DataIds, listHandedOver, omitVolumes } from "./data-checks.ts";
@@ -129,6 +129,8 @@ export function planBackup(
 /** Returns the replicas without data that the scheduler has found no node for, unless that is true of all. */
 export function listUnplacedSlots(locator: VolumeLocator, service: Service): readonly number[] {
   const { view } = locator;
+  // No record says whether a replica has had data in any other kind of mount.
+  if (listUnsaved(view, service).length > 0) return [];
   const slots = listSlots(view, service);
   const unplaced = slots.filter((slot) => {
     const tasks = view.find("task", { by: "slot", serviceId: service.id, slot });
@@ -185,16 +187,6 @@ function describeOmissions(view: ReadView, service: Service, method: BackupPlan[
 export function isWrittenByMain({ spec }: Service, source: string): boolean {
   const [main] = listMembers(spec.task);
   return (main.spec.container?.mounts ?? []).some((it) => it.source === source && !it.readonly);
-}
-
-/** Returns the slots that have a task or, if none has, those that have had data. */
-export function listSlots(view: ReadView, service: Service): readonly number[] {
-  const tasks = view.find("task", { by: "service", serviceId: service.id }).filter(isWanted);
-  const prefix = `${service.spec.annotations.name}.`;
-  const records = [...listRecords(view, slotRecords, prefix).values()];
-  const known = tasks.length > 0 ? tasks : records.filter((it) => it.serviceId === service.id);
-  const slots = new Set(known.length > 0 ? known.map(({ slot }) => slot) : [1]);
-  return [...slots].sort((left, right) => left - right);
 }
 
 export function listWrittenVolumes(

@@ -3,8 +3,9 @@ import type { Service } from "@swarmkit/proto/types";
 import { type RestoreRecord, restoreRecords } from "@swarmkit/spec/backups";
 import { nameSome } from "@swarmkit/spec/parse";
 import { listRecords } from "../records/records.ts";
+import { listSlots } from "../records/slot-data.ts";
 import type { ReadView } from "../store/types.ts";
-import { listSlots, listWrittenVolumes } from "./backup-plan.ts";
+import { listWrittenVolumes } from "./backup-plan.ts";
 import type { RestorePlan } from "./restore-plan.ts";
 
 /** A volume or directory on a node, which already has the data of another service's newer backup. */

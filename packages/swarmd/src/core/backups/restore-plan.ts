@@ -25,16 +25,10 @@ import {
   mountsPath,
 } from "../records/directories.ts";
 import { findVersionFor } from "../records/in-force.ts";
-import { keyOfSlot } from "../records/slot-data.ts";
+import { keyOfSlot, listSlots } from "../records/slot-data.ts";
 import { isNodeLost } from "../records/task-liveness.ts";
 import type { ReadView } from "../store/types.ts";
-import {
-  checkNode,
-  isWrittenByMain,
-  listSlots,
-  listWrittenVolumes,
-  obstacle,
-} from "./backup-plan.ts";
+import { checkNode, isWrittenByMain, listWrittenVolumes, obstacle } from "./backup-plan.ts";
 import { listAllVolumes } from "./restore-requests.ts";
 import { describeEnclosing, isPath } from "./saved-paths.ts";
 import { listStranded } from "./stranded-services.ts";
@@ -358,7 +352,7 @@ function chooseNode(
     .sort(
       (left, right) => left.rank.map((it, at) => it - (right.rank[at] ?? 0)).find(Boolean) ?? 0,
     );
-  if (best !== undefined) return check(best.node);
+  if (best !== undefined) return checkSharers(request, slot, best.node) ?? check(best.node);
   const key = keyOfSlot(service, slot);
   const reasons = nodes.map(check).flatMap((place) => (place.ok ? [] : place.message));
   return obstacle(
@@ -366,11 +360,14 @@ function chooseNode(
   );
 }
 
-/** A service whose node is lost is down already, and must not delay the restore. */
+/** A service whose node is lost or drained is down already, and must not delay the restore. */
 function checkSharers({ view, service }: Request, slot: number, wanted: Node): Refusal | undefined {
   const stranded = listStranded(new VolumeLocator(view), service, slot, wanted);
-  const { message } = stranded.find(({ home }) => !isNodeLost(home)) ?? {};
-  return message ? obstacle(`${message}; omit --node, or change them first`) : undefined;
+  const running = stranded.find(
+    ({ home }) => !isNodeLost(home) && home.spec.availability !== "DRAIN",
+  );
+  if (running === undefined) return undefined;
+  return obstacle(`${running.message}; restore on ${hostOf(running.home)}, or change them first`);
 }
 
 function checkDirectories(

@@ -149,7 +149,7 @@ export function describeReplacement(
   const isSpared = ({ id: serviceId }: Service, name: string): boolean =>
     view
       .find("task", { by: "service", serviceId })
-      .some((task) => mayRun(view, task) && isApartFromRestores(view, task, name));
+      .some((task) => mayRun(view, task) && isApartFromRestores(locator, task, name));
   const notes = plan.slots.flatMap(({ slot, nodeId, volumes }) =>
     locateReplaced(locator, service, slot)
       .filter(({ mount }) => volumes.some(({ name }) => name === mount.name))
@@ -236,13 +236,14 @@ export function holdVolumes(tx: WriteTransaction, key: string, plan: RestorePlan
 /** Returns a task that may still be using one of the volumes. */
 export function findVolumeUser(view: ReadView, plan: RestorePlan): Task | undefined {
   const names = listTargetNames(plan);
+  const locator = new VolumeLocator(view);
   return view
     .find("task", { by: "all" })
     .filter((task) => mayRun(view, task))
     .find((task) =>
       names
         .filter((name) => findMount(task, name) !== undefined || mountsPath(task, name))
-        .some((name) => !isApartFromRestores(view, task, name)),
+        .some((name) => !isApartFromRestores(locator, task, name)),
     );
 }
 

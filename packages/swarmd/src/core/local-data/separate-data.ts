@@ -1,32 +1,39 @@
 // A restore holds volumes by name, but another service may have unrelated data under that name on its own node.
-import type { Task } from "@swarmkit/proto/types";
+import type { Service, Task } from "@swarmkit/proto/types";
 import { meetsConstraints } from "@swarmkit/spec";
 import { restoreRecords } from "@swarmkit/spec/backups";
-import { isHeldBy, slotOfService } from "@swarmkit/spec/local-data";
+import { slotOfService, withRivals } from "@swarmkit/spec/local-data";
+import { cacheByIdentity } from "@swarmkit/spec/swarm-state";
 import { listVersions } from "../records/in-force.ts";
 import { listRecords } from "../records/records.ts";
-import type { ReadView } from "../store/types.ts";
-import { findMount, VolumeLocator } from "./volume-locator.ts";
+import { listSlots } from "../records/slot-data.ts";
+import { findMount, type VolumeLocator } from "./volume-locator.ts";
 
 /** Whether the task writes to its own copy on a node to which no restore can write, and whose data none gives up. */
-export function isApartFromRestores(view: ReadView, task: Task, name: string): boolean {
-  const locator = new VolumeLocator(view);
+export function isApartFromRestores(locator: VolumeLocator, task: Task, name: string): boolean {
+  const { view } = locator;
   const [node, mount] = [view.get("node", task.nodeId), findMount(task, name)];
-  const own = mount?.isWritable ? locator.locate(task, mount) : undefined;
-  if (node === undefined || own?.isOwn !== true || own.node?.id !== node.id) return false;
-  const holding = [...listRecords(view, restoreRecords).values()].filter(({ heldVolumes }) =>
-    heldVolumes.includes(name),
-  );
-  return holding.every(({ serviceId }) => {
-    const restored = view.get("service", serviceId);
-    if (restored === undefined || locator.ownerOf(task)?.id === serviceId) return false;
-    if (listVersions(view, restored).some(({ spec }) => meetsConstraints(spec.task, node)))
-      return false;
-    const slots = view.find("task", { by: "service", serviceId }).map(({ slot }) => slot);
-    return [...new Set([1, ...slots])]
-      .flatMap((slot) => locator.locateAll(slotOfService(restored, slot)))
-      .filter((it) => it.mount.name === name)
-      .flatMap(({ current, alternatives }) => [current, ...alternatives])
-      .every((copy) => !isHeldBy(copy, node.id) && copy.rivals.length === 0);
-  });
+  if (node === undefined || mount?.isWritable !== true) return false;
+  const isOutOfReach = (service: Service | undefined): boolean =>
+    service !== undefined &&
+    service.id !== locator.ownerOf(task)?.id &&
+    !listVersions(view, service).some(({ spec }) => meetsConstraints(spec.task, node)) &&
+    !copiesOf(locator)(service).has(`${name}/${node.id}`);
+  const restored = [...listRecords(view, restoreRecords).values()]
+    .filter(({ heldVolumes }) => heldVolumes.includes(name))
+    .map(({ serviceId }) => view.get("service", serviceId));
+  if (restored.length === 0 || !restored.every(isOutOfReach)) return false;
+  const own = locator.locate(task, mount);
+  return own?.isOwn === true && own.node?.id === node.id;
 }
+
+/** The copies that a restore of the service could give up, as `VOLUME/NODE_ID`. */
+const copiesOf = cacheByIdentity((locator: VolumeLocator) =>
+  cacheByIdentity((service: Service): ReadonlySet<string> => {
+    const copies = listSlots(locator.view, service)
+      .flatMap((slot) => locator.locateAll(slotOfService(service, slot)))
+      .flatMap(({ current, alternatives }) => [current, ...alternatives].flatMap(withRivals))
+      .flatMap(({ holders }) => holders);
+    return new Set(copies.map(({ name, nodeId }) => `${name}/${nodeId}`));
+  }),
+);

@@ -1,6 +1,7 @@
 // Finds and records the node on which a replicated service's slot has last run with local data.
 
 import type { Service, TaskSpec } from "@swarmkit/proto/types";
+import { isWanted } from "@swarmkit/spec";
 import { backupPolicy } from "@swarmkit/spec/backups";
 import { readLabel } from "@swarmkit/spec/labels";
 import {
@@ -21,10 +22,20 @@ import { isCronJob, ownerIdOf } from "@swarmkit/spec/releases";
 import { findCluster } from "@swarmkit/spec/swarm-state";
 import type { ReadView, StoreEvent, WriteTransaction } from "../store/types.ts";
 import { findVersionFor, inForce, listVersions } from "./in-force.ts";
-import { findRecord, putRecord } from "./records.ts";
+import { findRecord, listRecords, putRecord } from "./records.ts";
 
 export function keyOfSlot({ spec }: Service, slot: number): string {
   return slotKey(spec.annotations.name, slot);
+}
+
+/** Returns the slots that have a task or, if none has, those that have had data. */
+export function listSlots(view: ReadView, service: Service): readonly number[] {
+  const tasks = view.find("task", { by: "service", serviceId: service.id }).filter(isWanted);
+  const prefix = `${service.spec.annotations.name}.`;
+  const records = [...listRecords(view, slotRecords, prefix).values()];
+  const known = tasks.length > 0 ? tasks : records.filter((it) => it.serviceId === service.id);
+  const slots = new Set(known.length > 0 ? known.map(({ slot }) => slot) : [1]);
+  return [...slots].sort((left, right) => left - right);
 }
 
 /** Returns undefined if the slot has no data yet, or its record concerns volumes that the service no longer uses. */
