@@ -108,10 +108,10 @@ describe.runIf(isPossible)("a move", () => {
     await throttle("20mb");
     const cutLink = async () => {
       await untilPartialCopy();
-      // The link is the connection that has carried megabytes.
+      // The link is the connection that has carried megabytes. That of the previous test may still be closing.
       const link = /:4242 +\S+:(\d+) .*bytes_acked:\d{7}/;
-      const list = () =>
-        hosts.runOn("source", "ss", "-tinOH", "dst", hosts.engine("target").address);
+      const filter = ["state", "established", "dst", hosts.engine("target").address];
+      const list = () => hosts.runOn("source", "ss", "-tinOH", ...filter);
       const [, port] = link.exec(await hosts.until("the link", list, link)) ?? [];
       for (const rule of [`INPUT -p tcp --dport ${port}`, `OUTPUT -p tcp --sport ${port}`])
         await hosts.runOn("target", "iptables", "-I", ...rule.split(" "), "-j", "DROP");
