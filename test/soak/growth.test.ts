@@ -21,3 +21,13 @@ test.each<[string, boolean, (minute: number) => number]>([
 test.each([0, 40])("a series of %i minutes gets no verdict", (minutes) => {
   expect(judgeGrowth(sample(minutes, garbage), allowance)).toBeUndefined();
 });
+
+test("a host that refills after a drain is not growing, unless it passes its initial level", () => {
+  const refill = (step) =>
+    Array.from({ length: 61 }, (_, minute) => ({
+      minute,
+      value: minute < 20 ? 85 : 50 + (minute - 20) * step,
+    }));
+  expect(judgeGrowth(refill(1.1), 24).isGrowing).toBe(false);
+  expect(judgeGrowth(refill(3), 24).isGrowing).toBe(true);
+});

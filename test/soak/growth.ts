@@ -27,9 +27,11 @@ export function judgeGrowth(points: readonly Point[], allowance: number): Growth
   const [first, second, last] = [levelOf(0), levelOf(1), levelOf(2)];
   // A single step, as when a manager becomes the leader, is not a leak unless it is very large.
   const isSteady = Math.min(second - first, last - second) > allowance / 4;
+  // A host that has lost tasks to a move or a drain gets others gradually, which is not a leak.
+  const initial = lowerQuartile(points.slice(0, -values.length).map(({ value }) => value));
   return {
     levels: [first, second, last],
-    isGrowing: last - first > (isSteady ? 1 : 3) * allowance,
+    isGrowing: last - Math.max(first, initial) > (isSteady ? 1 : 3) * allowance,
   };
 }
 
