@@ -270,7 +270,7 @@ const cases = {
           ...newBackupStatus,
           backupId: "first",
           savedAt: 1,
-          dataIds: '{"data/1":"rows"}',
+          dataIds: { "data/1": "rows" },
         }),
       create(sticky),
     ],

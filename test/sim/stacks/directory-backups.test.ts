@@ -48,7 +48,7 @@ class BackupHosts extends Hosts {
         const world = { store, committed: store, now: swarm.now };
         for (const job of planner.tick(world).filter(({ kind }) => kind === "save")) {
           const paths = job.plan?.slots[0].files.map(({ path }) => [path, 1]) ?? [];
-          const sizes = JSON.stringify(Object.fromEntries(paths));
+          const sizes = Object.fromEntries(paths);
           planner.finished(
             job,
             { backupId: job.head.id, savedAt: swarm.now, bytes: 1, sizes, warning: "" },

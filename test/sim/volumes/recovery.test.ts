@@ -105,7 +105,7 @@ test.each([1, 2, 3, 4, 5, 6])(
     };
     world.advance(70_000);
     swarm.write((tx) => resumeRecovery({}, tx));
-    const { formerNodes = "" } = findRecord(world.view, recoveryRecords, currentKey) ?? {};
+    const { formerNodes = [] } = findRecord(world.view, recoveryRecords, currentKey) ?? {};
     // A new leader repeats the step.
     for (const _ of [1, 2]) swarm.batch((store) => succeedNodes(store, formerNodes));
     enter("images");

@@ -11,11 +11,11 @@ describe.each([
   ["{", 0],
   ["null", 0],
 ])("a backup status with the data IDs %s", (dataIds, count) => {
-  const status = { ...newBackupStatus, backupId: "first", savedAt: 1, dataIds };
+  const saved = statusRecords.write("db", { ...newBackupStatus, backupId: "first", savedAt: 1 });
+  const annotations = { ...saved, labels: { ...saved.labels, dataIds } };
+  const resource = getCodec("Resource").create({ kind: statusRecords.kind, annotations });
 
   test(`causes ${count} warnings about a new service`, () => {
-    const annotations = statusRecords.write("db", status);
-    const resource = getCodec("Resource").create({ kind: statusRecords.kind, annotations });
     const mounts = [{ type: "VOLUME", source: "data", target: "/data" }] as const;
     const spec = getCodec("ServiceSpec").create({
       annotations: { name: "db" },
@@ -30,6 +30,6 @@ describe.each([
   test(`gives ${count} reasons for a task that has created its volume`, () => {
     const labels = { [taskMarkers.volumeClaims]: '{"data":{"dataId":"task"}}' };
     const task = getCodec("Task").create({ id: "task", slot: 1, annotations: { labels } });
-    expect(explainEmptyStart(task, [], status)).toHaveLength(count);
+    expect(explainEmptyStart(task, [], statusRecords.read(resource))).toHaveLength(count);
   });
 });

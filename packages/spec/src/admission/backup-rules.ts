@@ -11,7 +11,6 @@ import { listVolumeMounts, slotOfService } from "../local-data/volume-mounts.ts"
 import { listMembers } from "../pods/members.ts";
 import { backupPolicy, findPreset } from "../policies/backup-policies.ts";
 import { isPolicySet, showPolicy } from "../policies/policy.ts";
-import { parseStringMap } from "../records/json-fields.ts";
 import { findRecord, findResource } from "../swarm-state.ts";
 import type { Objection, Objections, Proposal, ProposedService } from "./proposal.ts";
 
@@ -92,7 +91,7 @@ export function findEmptyStart(
   if (localVolumesOf(after.task).length === 0) return undefined;
   const backup = findRecord(state, statusRecords, name);
   if (!backup?.savedAt) return undefined;
-  const lost = Object.keys(parseStringMap(backup.dataIds)).flatMap((key) => {
+  const lost = Object.keys(backup.dataIds).flatMap((key) => {
     const [volume = "", slot] = key.split("/");
     const uses = (spec: ServiceSpec): boolean =>
       Number(slot) <= (spec.replicated?.replicas ?? 0) &&

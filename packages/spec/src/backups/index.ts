@@ -40,6 +40,7 @@ export {
 export {
   type BackupStatus,
   currentKey,
+  type FormerNode,
   firstLineage,
   hasLostSchedule,
   isInherited,

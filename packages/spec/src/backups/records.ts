@@ -1,7 +1,8 @@
 // The records of backups and restores. The repository has the backups themselves. Times are Unix milliseconds.
 import type { Service } from "@swarmkit/proto/types";
-import { resourceKinds } from "../labels.ts";
-import { defineRecordKind, type RecordKind } from "../records/record-kind.ts";
+import { type Labels, resourceKinds } from "../labels.ts";
+import { json, selectLike, toNumberMap, toStringMap } from "../records/json-fields.ts";
+import { defineRecordKind, phaseOf, type RecordKind } from "../records/record-kind.ts";
 
 /** The key of the only record of its kind. */
 export const currentKey = "current";
@@ -110,10 +111,10 @@ export interface BackupStatus {
   readonly backupId: string;
   readonly savedAt: number;
   readonly bytes: number;
-  /** JSON: the size of each of its files, with 0 for an empty volume. */
-  readonly sizes: string;
-  /** JSON: the data ID of each volume that it was made of, by `VOLUME/SLOT`. */
-  readonly dataIds: string;
+  /** The size of each of its files, with 0 for an empty volume. */
+  readonly sizes: Readonly<Record<string, number>>;
+  /** The data ID of each volume that it was made of, by `VOLUME/SLOT`. */
+  readonly dataIds: Readonly<Record<string, string>>;
   /** The repository to which the latest backup and `nextAt` refer. */
   readonly repositoryId: string;
   /** What the latest backup lacks, or why old backups could not be removed. */
@@ -148,8 +149,8 @@ export const newBackupStatus: BackupStatus = {
   backupId: "",
   savedAt: 0,
   bytes: 0,
-  sizes: "{}",
-  dataIds: "{}",
+  sizes: {},
+  dataIds: {},
   repositoryId: "",
   warning: "",
   error: "",
@@ -161,10 +162,10 @@ export const newBackupStatus: BackupStatus = {
   revisedAt: 0,
 };
 
-export const statusRecords: RecordKind<BackupStatus> = defineRecordKind(
+export const statusRecords: RecordKind<BackupStatus> = defineRecordKind<BackupStatus>(
   resourceKinds.backupStatus,
   "The backups of each service",
-  newBackupStatus,
+  { ...newBackupStatus, sizes: json(toNumberMap), dataIds: json(toStringMap) },
 );
 
 /** Whether a backup is of a removed service of the same name. A creation time in the future comes from a wrong clock. */
@@ -177,7 +178,10 @@ export function hasLostSchedule({ lastSchedule, schedule, serviceId }: BackupSta
   return serviceId !== "" && schedule === "" && lastSchedule !== "";
 }
 
-/** The latest restore of a service, keyed by the service's name. docs/inside/backups.md describes the phases. */
+/** docs/inside/backups.md describes the phases. */
+const restorePhases = ["waiting", "loading", "replacing", "done", "failed", "canceled"] as const;
+
+/** The latest restore of a service, keyed by the service's name. */
 export interface RestoreRecord {
   readonly id: string;
   readonly serviceId: string;
@@ -196,7 +200,8 @@ export interface RestoreRecord {
   readonly isRecovery: boolean;
   /** Shared by the restores of services that were recreated together. */
   readonly batchId: string;
-  readonly phase: "waiting" | "loading" | "replacing" | "done" | "failed" | "canceled";
+  /** In an unknown phase, the volumes stay held until the user repeats or cancels the restore. */
+  readonly phase: (typeof restorePhases)[number] | "unknown";
   /** The volumes that no task may use. */
   readonly heldVolumes: readonly string[];
   /** Whether those volumes lack their data, so that they stay held after a failure. */
@@ -239,25 +244,34 @@ export const newRestore: RestoreRecord = {
   error: "",
 };
 
-export const restoreRecords: RecordKind<RestoreRecord> = defineRecordKind(
+export const restoreRecords: RecordKind<RestoreRecord> = defineRecordKind<RestoreRecord>(
   resourceKinds.restore,
   "Restores from backups",
-  newRestore,
+  { ...newRestore, phase: phaseOf(restorePhases) },
 );
 
 export function isRestoreActive({ phase }: RestoreRecord): boolean {
   return phase === "waiting" || phase === "loading" || phase === "replacing";
 }
 
+const recoveryPhases = ["joining", "placing", "images", "data", "done"] as const;
+
+/** A node of the swarm that a recovery replaces. */
+export interface FormerNode {
+  readonly id: string;
+  readonly hostname: string;
+  readonly labels: Labels;
+}
+
 /** Exists in a swarm that was built from a recovery kit. */
 export interface RecoveryRecord {
-  /** No task starts before `data`. Cron jobs and backups wait for `done`. */
-  readonly phase: "joining" | "placing" | "images" | "data" | "done";
+  /** No task starts before `data`, nor in an unknown phase. Cron jobs and backups wait for `done`. */
+  readonly phase: (typeof recoveryPhases)[number] | "unknown";
   /** The backup of the swarm. */
   readonly backupId: string;
   readonly savedAt: number;
-  /** JSON: the lost nodes, until new ones have taken their places. */
-  readonly formerNodes: string;
+  /** The lost nodes, until new ones have taken their places. */
+  readonly formerNodes: readonly FormerNode[];
   /** Lines that say what differs from the lost swarm. */
   readonly notes: string;
   /** Why pushed images are missing. */
@@ -270,14 +284,19 @@ export const newRecovery: RecoveryRecord = {
   phase: "joining",
   backupId: "",
   savedAt: 0,
-  formerNodes: "[]",
+  formerNodes: [],
   notes: "",
   imagesError: "",
   fallback: "",
 };
 
-export const recoveryRecords: RecordKind<RecoveryRecord> = defineRecordKind(
+export const recoveryRecords: RecordKind<RecoveryRecord> = defineRecordKind<RecoveryRecord>(
   resourceKinds.recovery,
   "The recovery of the swarm from a backup",
-  newRecovery,
+  { ...newRecovery, phase: phaseOf(recoveryPhases), formerNodes: json(toFormerNodes) },
 );
+
+function toFormerNodes(list: unknown): readonly FormerNode[] {
+  const nodes = selectLike(list, { id: "", hostname: "", labels: {} });
+  return nodes.map((node) => ({ ...node, labels: toStringMap(node.labels) }));
+}

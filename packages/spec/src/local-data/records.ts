@@ -1,6 +1,6 @@
 // The records of stateful services, drains and scheduled backups. Times are Unix milliseconds.
 import { resourceKinds } from "../labels.ts";
-import { defineRecordKind, type RecordKind } from "../records/record-kind.ts";
+import { defineRecordKind, oneOf, phaseOf, type RecordKind } from "../records/record-kind.ts";
 
 /** The key of a slot's records. It uses the service's name, so that a recreated service finds its volumes again. */
 export function slotKey(serviceName: string, slot: number): string {
@@ -25,17 +25,21 @@ export const slotRecords: RecordKind<SlotRecord> = defineRecordKind<SlotRecord>(
 );
 
 /** docs/inside/stateful.md describes the phases and who advances them. */
-export type MovePhase =
-  | "requested"
-  | "placing"
-  | "copying"
-  | "copied"
-  | "stopping"
-  | "syncing"
-  | "synced"
-  | "starting"
-  | "done"
-  | "failed";
+const movePhases = [
+  "requested",
+  "placing",
+  "copying",
+  "copied",
+  "stopping",
+  "syncing",
+  "synced",
+  "starting",
+  "done",
+  "failed",
+] as const;
+
+/** A move in an unknown phase holds its volumes. Only a later leader writes one, so the next leader aborts it. */
+export type MovePhase = (typeof movePhases)[number] | "unknown";
 
 /** A request to move a slot to another node, and its progress. */
 export interface MoveRecord {
@@ -90,10 +94,10 @@ export const newMove: MoveRecord = {
   keptOnlyAs: [],
 };
 
-export const moveRecords: RecordKind<MoveRecord> = defineRecordKind(
+export const moveRecords: RecordKind<MoveRecord> = defineRecordKind<MoveRecord>(
   resourceKinds.move,
   "Moves of replicas to other nodes",
-  newMove,
+  { ...newMove, phase: phaseOf(movePhases) },
 );
 
 /** The error of a move that a new leader has aborted. It can simply be requested again. */
@@ -128,7 +132,12 @@ export const copyLeaseMs = 60_000;
 export const copyLeaseRecords: RecordKind<CopyLease> = defineRecordKind<CopyLease>(
   resourceKinds.copyLease,
   "Imports and removals of local volumes in progress",
-  { operation: "import", name: "", nodeId: "", renewals: 0 },
+  {
+    operation: oneOf(["import", "removal"], { unknown: "import" }),
+    name: "",
+    nodeId: "",
+    renewals: 0,
+  },
 );
 
 /** Keyed by node ID. Exists while a drained node has tasks or moves its volumes, so that a leader change does not extend the deadline. */

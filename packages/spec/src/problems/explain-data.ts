@@ -28,7 +28,6 @@ import { findRebootWaitMs } from "../local-data/reboots.ts";
 import { awaitsData, readAwaitedPath } from "../local-data/task-moves.ts";
 import { formatShellLine } from "../parse/index.ts";
 import { hasReason } from "../placement/reasons.ts";
-import { parseStringMap } from "../records/json-fields.ts";
 import { writerObstacles } from "../records/one-offs.ts";
 import { isGlobal } from "../service-mode.ts";
 import { nodeName } from "../text/names.ts";
@@ -152,7 +151,7 @@ export function explainEmptyStart(
   siblings: readonly Task[] | undefined,
   backup: BackupStatus,
 ): readonly Reason[] {
-  const saved = parseStringMap(backup.dataIds);
+  const saved = backup.dataIds;
   return listCreatedVolumes(task, siblings)
     .filter(({ name, dataId }) => (saved[`${name}/${task.slot}`] ?? dataId) !== dataId)
     .map(({ name }) => ({

@@ -11,6 +11,7 @@ export {
   parseMessage,
   parseStringMap,
   selectLike,
+  toNumberMap,
   toStringMap,
 } from "./json-fields.ts";
 export {

@@ -48,6 +48,14 @@ export function toStringMap(value: unknown): Readonly<Record<string, string>> {
   );
 }
 
+/** Omits the values that are not numbers. */
+export function toNumberMap(value: unknown): Readonly<Record<string, number>> {
+  const entries = Object.entries(isObject(value) ? value : {});
+  return Object.fromEntries(
+    entries.filter((it): it is [string, number] => typeof it[1] === "number"),
+  );
+}
+
 /** Returns the items of a list that have every field of `example`, with the same type. */
 export function selectLike<T extends object>(list: unknown, example: T): readonly (T & Fields)[] {
   const fields = Object.entries(example);

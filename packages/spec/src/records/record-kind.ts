@@ -95,6 +95,14 @@ export function oneOf<T extends string>(
   };
 }
 
+/**
+ * The phase of an operation. A later release's phase is read as `unknown`: the operation has not finished, and this
+ * release cannot advance it.
+ */
+export function phaseOf<T extends string>(phases: readonly [T, ...T[]]): FieldCodec<T | "unknown"> {
+  return oneOf<T | "unknown">(phases, { unknown: "unknown" });
+}
+
 /** Resource names ignore case, whereas the names of containers and volumes do not. */
 export function escapeKey(name: string): string {
   return name.replaceAll(/[A-Z^]/g, "^$&");

@@ -1,7 +1,7 @@
 // The marker that each copy of a local volume has on its node, and the managers' index of those markers.
 // docs/inside/stateful.md explains the model.
 import { resourceKinds } from "../labels.ts";
-import { defineRecordKind, escapeKey, type RecordKind } from "./record-kind.ts";
+import { defineRecordKind, escapeKey, oneOf, type RecordKind } from "./record-kind.ts";
 
 export const copyStates = [
   /** Nothing has been written to the volume, apart from the image's files for a task that only reads it. */
@@ -53,7 +53,9 @@ export interface CopyMarker {
  * - `chosen`: the user has chosen the copy, which may not exist yet.
  * - `assumed`: the node must have the copy, but has not reported it. Nodes that keep no markers never do.
  */
-export type CopyPresence = "reported" | "missing" | "reserved" | "chosen" | "assumed";
+const copyPresences = ["reported", "missing", "reserved", "chosen", "assumed"] as const;
+
+export type CopyPresence = (typeof copyPresences)[number];
 
 export interface CopyRecord extends CopyMarker {
   readonly name: string;
@@ -84,7 +86,17 @@ export const blankMarker: CopyMarker = {
 export const copyRecords: RecordKind<CopyRecord> = defineRecordKind<CopyRecord>(
   resourceKinds.volumeCopy,
   "The copies of local volumes, as reported by their nodes",
-  { ...blankMarker, name: "", nodeId: "", hostname: "", presence: "reported", basedOn: "" },
+  {
+    ...blankMarker,
+    // No task starts on a discarded copy, and removing one needs the user's consent.
+    state: oneOf(copyStates, { unknown: "discarded" }),
+    name: "",
+    nodeId: "",
+    hostname: "",
+    // A reported record requests no change from its node.
+    presence: oneOf(copyPresences, { unknown: "reported" }),
+    basedOn: "",
+  },
 );
 
 export function copyKeyPrefix(name: string): string {

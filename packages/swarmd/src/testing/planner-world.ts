@@ -167,7 +167,7 @@ export class PlannerWorld {
     const passed = isOld ? { backupId: "old", savedAt: 1 } : { backupId, savedAt };
     const result =
       this.verifyError === ""
-        ? { ...passed, bytes: 0, sizes: "{}", warning: "" }
+        ? { ...passed, bytes: 0, sizes: {}, warning: "" }
         : { error: this.verifyError };
     this.#verification = undefined;
     this.planner.finished(job, interruption ?? result, world);
@@ -194,7 +194,7 @@ export class PlannerWorld {
     let result: Parameters<RepositoryPlanner["finished"]>[1] = { error: hasFailed ? "no" : "" };
     if (job.kind === "save") {
       const { id: backupId, timeMs: savedAt } = job.head;
-      if (!hasFailed) result = { backupId, savedAt, bytes: 1, sizes: "{}", warning: "" };
+      if (!hasFailed) result = { backupId, savedAt, bytes: 1, sizes: {}, warning: "" };
       this.backOffs.set(job.key, hasFailed ? Math.floor(this.wallNow) + minuteMs : 0);
       this.owesSwarm ||= !hasFailed && job.key !== swarmKey;
     }

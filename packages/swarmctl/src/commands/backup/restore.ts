@@ -418,6 +418,12 @@ function awaitRestore(context: CommandContext, name: string, id: string): Promis
 
 function toFailure(name: string, restore: RestoreRecord): CliError {
   const what = `cannot restore ${name}`;
+  if (restore.phase === "unknown")
+    return new CliError("failed", {
+      what: `cannot follow the restore of ${name}`,
+      why: "it is in a phase that this release of swarmctl does not know",
+      remedy: "upgrade swarmctl, and run 'swarmctl backup status'",
+    });
   if (restore.phase === "canceled")
     return new CliError("failed", {
       what,

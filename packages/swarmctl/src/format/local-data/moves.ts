@@ -14,6 +14,7 @@ const activities: Readonly<Record<Exclude<MovePhase, "done" | "failed">, string>
   syncing: "copying the last changes and verifying the copy",
   synced: "copying the last changes and verifying the copy",
   starting: "starting the new task",
+  unknown: "in a phase that this release of swarmctl does not know",
 };
 
 export function describeMove(

@@ -259,8 +259,9 @@ export function acceptData(
   volumes: readonly string[],
 ): void {
   for (const [key, { dataIds }] of listRecords(tx, statusRecords)) {
-    if (key === service || volumes.some((name) => dataIds.includes(`"${name}/`)))
-      changeRecord(tx, statusRecords, key, { sizes: "{}", dataIds: "{}", needsForce: false });
+    const saved = Object.keys(dataIds).map((it) => it.slice(0, it.lastIndexOf("/")));
+    if (key === service || volumes.some((name) => saved.includes(name)))
+      changeRecord(tx, statusRecords, key, { sizes: {}, dataIds: {}, needsForce: false });
   }
 }
 

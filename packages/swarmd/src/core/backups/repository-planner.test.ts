@@ -15,7 +15,13 @@ import { PlannerWorld } from "../../testing/planner-world.ts";
 import { listSeeds } from "../../testing/seeds.ts";
 import type { Millis } from "../lib/time.ts";
 import { isRecovering } from "../local-data/restore-holds.ts";
-import { changeRecord, listRecords, putRecord, removeRecord } from "../records/records.ts";
+import {
+  changeRecord,
+  findResource,
+  listRecords,
+  putRecord,
+  removeRecord,
+} from "../records/records.ts";
 import { findStatus, runBackup } from "./backup-status.ts";
 import { forkLineage } from "./lineage.ts";
 import { listProtectedIds } from "./pins.ts";
@@ -199,7 +205,7 @@ test.each([
   world.deploy("a", "@hourly", true, { "backup-may-shrink": value });
   pass(world, 20 * minuteMs);
   world.harness.change((tx) =>
-    changeRecord(tx, statusRecords, "a", { sizes: '{"/a.1.dump":5000}' }),
+    changeRecord(tx, statusRecords, "a", { sizes: { "/a.1.dump": 5000 } }),
   );
   world.begun.length = 0;
   pass(world, hourMs);
@@ -213,7 +219,8 @@ test("a recovery in a later release's phase is neither ended nor started again",
   world.enable();
   world.harness.change((tx) => resumeRecovery({}, tx));
   pass(world, hourMs);
-  expect([...listRecords(world.harness.view, recoveryRecords).values()]).toEqual([recovery]);
+  const stored = findResource(world.harness.view, recoveryRecords, currentKey);
+  expect(stored?.annotations.labels).toEqual(recoveryRecords.toLabels(recovery));
   expect(world.begun).toEqual([]);
 });
 

@@ -182,8 +182,7 @@ export class RepositoryPlanner implements JobPlanner<RepositoryJob, RepositoryRe
     const kit = findKit(store);
     const recovery = findRecord(store, recoveryRecords, currentKey);
     // Ending a recovery in a later release's phase would start tasks without their data.
-    if (recovery && !["placing", "images", "data", "done"].includes(recovery.phase))
-      return Infinity;
+    if (recovery?.phase === "joining" || recovery?.phase === "unknown") return Infinity;
     if (recovery?.phase === "placing") return place(store, recovery, wallNow);
     if (recovery?.phase === "images" && kit.ok)
       return { kind: "images", kit: kit.value, backupId: recovery.backupId };
@@ -245,7 +244,7 @@ function cleanUp(store: Batch): void {
 
 function place(store: Batch, recovery: RecoveryRecord, wallNow: Millis): Millis {
   const notes = [...succeedNodes(store, recovery.formerNodes), recovery.notes].filter(Boolean);
-  const placed = { phase: "images", formerNodes: "[]", notes: notes.join("\n") } as const;
+  const placed = { phase: "images", formerNodes: [], notes: notes.join("\n") } as const;
   store.update((tx) => changeRecord(tx, recoveryRecords, currentKey, placed));
   return wallNow;
 }

@@ -11,7 +11,6 @@ import {
   swarmKey,
 } from "@swarmkit/spec/backups";
 import { readPolicy } from "@swarmkit/spec/policies";
-import { parseJson, parseStringMap } from "@swarmkit/spec/records";
 import { stackOf } from "@swarmkit/spec/stack";
 import { toMs } from "@swarmkit/spec/text";
 import type { IdSource } from "../lib/ids.ts";
@@ -71,12 +70,11 @@ export function beginSave(
   if (status.needsForce && !status.isForced) return fail(describeSuspension(key));
   const stored = store.get("service", status.serviceId);
   const service = stored && inForce(store, stored);
-  const previous = status.isForced ? { dataIds: "{}", sizes: "{}" } : status;
+  const previous = status.isForced ? { dataIds: {}, sizes: {} } : status;
   const noService =
     key === swarmKey ? succeed(undefined) : obstacle("the service has been removed");
   const plan = service
-    ? (checkSavable(store, service, status) ??
-      planBackup(store, service, parseStringMap(previous.dataIds)))
+    ? (checkSavable(store, service, status) ?? planBackup(store, service, previous.dataIds))
     : noService;
   if (!plan.ok) {
     const canWait = ticket === status.served && wallNow < status.nextAt + graceMs;
@@ -102,7 +100,7 @@ export function beginSave(
     ticket,
     head: { id: ids().slice(0, 12), service: key, timeMs, epoch, method, ...history },
     plan: plan.value,
-    sizes: mayShrink ? {} : Object(parseJson(previous.sizes)),
+    sizes: mayShrink ? {} : previous.sizes,
     repositoryId,
     prunes: key === swarmKey && Math.abs(wallNow - prunedAt) >= pruneAfterMs,
   };
@@ -139,10 +137,9 @@ export function finishSave(
 ): void {
   const { key, plan, prunes, repositoryId } = job;
   if (prunes) changeRecord(tx, repositoryRecords, currentKey, { prunedAt: wallNow });
-  const dataIds = JSON.stringify(plan?.dataIds ?? {});
   if (!("error" in outcome))
     changeRecord(tx, statusRecords, key, {
-      dataIds,
+      dataIds: plan?.dataIds ?? {},
       repositoryId,
       needsForce: false,
       isOutdated: false,

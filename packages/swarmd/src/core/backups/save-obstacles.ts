@@ -50,6 +50,6 @@ function describeDropped(
   { sizes }: BackupStatus,
 ): string | undefined {
   return describeEnclosing(view, service, (path) =>
-    sizes.includes(`${toArchivePath("", path).slice(1)}"`),
+    Object.keys(sizes).some((file) => file.endsWith(toArchivePath("", path).slice(1))),
   );
 }

@@ -3,7 +3,7 @@ import type { BackupEntry, RecreateServicesRequest, Service } from "@swarmkit/pr
 import { restoreRecords, swarmKey } from "@swarmkit/spec/backups";
 import { directoryRecords } from "@swarmkit/spec/directories";
 import { nameSome } from "@swarmkit/spec/parse";
-import { type Claim, parseStringMap } from "@swarmkit/spec/records";
+import type { Claim } from "@swarmkit/spec/records";
 import { ownerIdOf } from "@swarmkit/spec/releases";
 import { stackOf } from "@swarmkit/spec/stack";
 import { serviceName, toMs } from "@swarmkit/spec/text";
@@ -276,7 +276,7 @@ function* findDataIds(
     const directories = [...listRecords(state, directoryRecords).values()]
       .filter((it) => it.service === data.service && !it.isFile && it.identity !== "")
       .map((it) => it.identity);
-    return [...Object.values(parseStringMap(dataIds)), ...directories];
+    return [...Object.values(dataIds), ...directories];
   }
   return [];
 }

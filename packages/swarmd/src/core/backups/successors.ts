@@ -1,14 +1,15 @@
 // Lets the nodes of a recovered swarm take the places of the lost ones, so that placement constraints can be met.
 import type { Node, ServiceSpec, TaskSpec } from "@swarmkit/proto/types";
 import { compareText } from "@swarmkit/spec";
+import type { FormerNode } from "@swarmkit/spec/backups";
 import {
   directoryRecords,
   type HostName,
   homeRecords,
   toHostName,
 } from "@swarmkit/spec/directories";
-import { type Labels, labelPrefix } from "@swarmkit/spec/labels";
-import { parseJson, type RecordKind, selectLike, toStringMap } from "@swarmkit/spec/records";
+import { labelPrefix } from "@swarmkit/spec/labels";
+import type { RecordKind } from "@swarmkit/spec/records";
 import { ownerIdOf } from "@swarmkit/spec/releases";
 import { isEqual } from "../lib/equal.ts";
 import { hostOf } from "../model/engine-support.ts";
@@ -16,29 +17,19 @@ import { isPendingNode } from "../model/pending-node.ts";
 import { changeRecord, listRecords } from "../records/records.ts";
 import type { Batch, ReadView } from "../store/types.ts";
 
-interface FormerNode {
-  readonly id: string;
-  readonly hostname: string;
-  readonly labels: Labels;
-}
-
 const nodeConstraint = /^(\s*node\.(id|hostname)\s*[=!]=\s*)(.*?)\s*$/i;
 
-/** Returns JSON for `succeedNodes`. The project's own labels describe drains and other state of the lost hosts. */
-export function describeNodes(view: ReadView): string {
-  const former: readonly FormerNode[] = listNodes(view).map((node) => {
+/** Omits the project's own labels, which describe drains and other state of the lost hosts. */
+export function describeNodes(view: ReadView): readonly FormerNode[] {
+  return listNodes(view).map((node) => {
     const labels = Object.entries(node.spec.annotations.labels);
     const own = labels.filter(([key]) => !key.startsWith(labelPrefix));
     return { id: node.id, hostname: hostOf(node), labels: Object.fromEntries(own) };
   });
-  return JSON.stringify(former);
 }
 
 /** Copies labels and rewrites the constraints that name a node. Returns what the user should know. It can be repeated. */
-export function succeedNodes(store: Batch, formerNodes: string): readonly string[] {
-  const formers = selectLike(parseJson(formerNodes), { id: "", hostname: "", labels: {} }).map(
-    (former) => ({ ...former, labels: toStringMap(former.labels) }),
-  );
+export function succeedNodes(store: Batch, formers: readonly FormerNode[]): readonly string[] {
   const successors = chooseSuccessors(formers, listNodes(store));
   const notes: string[] = [];
   for (const [former, { id }] of successors) {

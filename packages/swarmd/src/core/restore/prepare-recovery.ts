@@ -49,8 +49,8 @@ export function prepareRecovery(snapshot: StoreSnapshot, context: RecoveryContex
   const { backup, catalog, ids, index, now, until } = context;
   const { SWARM_DRILL: drill, SWARM_RESTORE_AT: recoveryPoint = "", ...kit } = context.kit;
   return changeSnapshot(snapshot, { index, now }, (tx) => {
-    const earlier = findRecord(tx, recoveryRecords, currentKey)?.formerNodes ?? "[]";
-    const formerNodes = earlier === "[]" ? describeNodes(tx) : earlier;
+    const earlier = findRecord(tx, recoveryRecords, currentKey)?.formerNodes ?? [];
+    const formerNodes = earlier.length === 0 ? describeNodes(tx) : earlier;
     renewTasks(tx, context);
     // Removal also blacklists the certificates, so a host that turns up again cannot run its old tasks.
     for (const { id } of tx.find("node", { by: "all" }))

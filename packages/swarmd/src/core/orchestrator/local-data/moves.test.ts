@@ -29,6 +29,12 @@ const failures: Record<string, (world: StatefulWorld) => void> = {
   "the target goes down": (world) => world.setNode("node-2", { state: "DOWN" }),
   "the target is drained": (world) => world.drain("node-2"),
   "the leader changes": (world) => world.changeLeader(),
+  "a later release has led it into another phase": (world) => {
+    const move = { ...(world.move() ?? newMove), phase: "later" as never };
+    world.harness.change((transaction) => putRecord(transaction, moveRecords, "web.1", move));
+    expect(world.move()?.phase).toBe("unknown");
+    world.changeLeader();
+  },
   "the service is updated": (world) => world.force(),
   "its record is removed": ({ harness }) =>
     harness.change((transaction) => removeRecord(transaction, moveRecords, "web.1")),

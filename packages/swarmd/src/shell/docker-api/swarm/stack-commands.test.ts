@@ -89,10 +89,10 @@ test.each([true, false])("only a new writer keeps a service away (new: %s)", asy
 });
 
 test.each([
-  [{ phase: "loading" }, "{}", "its restore had not finished"],
-  [{ phase: "failed", isIncomplete: true }, "{}", "its restore had not finished"],
-  [{ phase: "failed" }, "{}", undefined],
-  [{ phase: "done" }, '{"shop_data/1":"lost"}', "empty volume shop_data"],
+  [{ phase: "loading" }, {}, "its restore had not finished"],
+  [{ phase: "failed", isIncomplete: true }, {}, "its restore had not finished"],
+  [{ phase: "failed" }, {}, undefined],
+  [{ phase: "done" }, { "shop_data/1": "lost" }, "empty volume shop_data"],
 ] as const)("no service returns without its data (%j, %s)", async (restore, dataIds, reason) => {
   for (const user of ["admin", "deployer"]) {
     const { find, send } = await prune(user, true, (tx) => {

@@ -10,7 +10,7 @@ import {
   toDumpPath,
 } from "@swarmkit/spec/backups";
 import { slotKey } from "@swarmkit/spec/local-data";
-import { toMarker } from "@swarmkit/spec/records";
+import { toMarker, toNumberMap } from "@swarmkit/spec/records";
 import { formatRestoreCommand, nodeName } from "@swarmkit/spec/text";
 import { toArchivePath } from "../../../core/backups/backup-plan.ts";
 import { listWarnings } from "../../../core/backups/catalog.ts";
@@ -248,7 +248,7 @@ export class RestoreRun {
       }
       await this.#write((tx, service) => {
         recordRestored(tx, service, target, copies);
-        changeRecord(tx, statusRecords, key, { sizes: JSON.stringify(sizes) });
+        changeRecord(tx, statusRecords, key, { sizes: toNumberMap(sizes) });
         changeRecord(tx, restoreRecords, key, { notes: notes.join("\n") });
       });
     }

@@ -80,7 +80,7 @@ export class BackupRun {
       backupId: head.id,
       savedAt: head.timeMs,
       bytes: Object.values(this.#sizes).reduce((sum, bytes) => sum + bytes, 0),
-      sizes: JSON.stringify(plan === undefined ? {} : this.#listSizes(slots)),
+      sizes: plan === undefined ? {} : this.#listSizes(slots),
       warning: [omitted, ...this.#warnings, kept].filter(Boolean).join("; "),
     };
   }

@@ -2,7 +2,6 @@
 import type { BackupEntry, Service, Task } from "@swarmkit/proto/types";
 import { splitCommand, swarmKey, verifyCommandPolicy } from "@swarmkit/spec/backups";
 import { readPolicy } from "@swarmkit/spec/policies";
-import { parseStringMap } from "@swarmkit/spec/records";
 import { type BackupOutcome, findStatus } from "../../../core/backups/backup-status.ts";
 import { listDistinctFiles, listWarnings } from "../../../core/backups/catalog.ts";
 import { listHistory } from "../../../core/backups/lineage.ts";
@@ -60,7 +59,7 @@ export class VerifyRun {
       for await (const _ of restic.read(file));
     await verifyImages(this.#context, backup);
     const warning = listWarnings(backup).join("; ");
-    return { backupId: backup.id, savedAt: backup.timeMs, bytes: 0, sizes: "{}", warning };
+    return { backupId: backup.id, savedAt: backup.timeMs, bytes: 0, sizes: {}, warning };
   }
 
   get #service(): Service {
@@ -99,8 +98,8 @@ export class VerifyRun {
     const node = volumesOn(this.#context, target);
     const reserve = (bytes: number): Promise<unknown> =>
       node.ask({ volume: lease, operation: "scratch", query: `bytes=${bytes}` }, limit(signal));
-    const sizes = parseStringMap(findStatus(store.view(), this.#job.key).sizes);
-    await reserve(listFiles(target).reduce((sum, path) => sum + (Number(sizes[path]) || 0), 0));
+    const { sizes } = findStatus(store.view(), this.#job.key);
+    await reserve(listFiles(target).reduce((sum, path) => sum + (sizes[path] ?? 0), 0));
     let isOver = false;
     const renew = async (): Promise<void> => {
       while (!isOver && !signal.aborted)
