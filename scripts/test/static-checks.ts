@@ -9,7 +9,7 @@ export interface Check {
 
 export const node: readonly string[] = [process.execPath, "--conditions=@swarmkit/source"];
 
-/** tsconfig.json also references the projects of the tests, which only editors use. */
+/** tsconfig.json also references the projects of the test cases, which only editors use. */
 function listSourceProjects(): readonly string[] {
   const { references } = JSON.parse(readFileSync("tsconfig.json", "utf8"));
   const paths: readonly string[] = references.map(({ path }: { path: string }) => path);
@@ -36,7 +36,7 @@ export const repositoryChecks: readonly Check[] = [
   },
   {
     name: "types",
-    command: ["tsc", "-b", ...listSourceProjects()],
+    command: ["tsc", "-b", ...listSourceProjects(), "test/tsconfig.worlds.json"],
     remedy: "fix the type errors above",
   },
 ];

@@ -2,15 +2,20 @@
 // request is served next, so concurrent and interrupted commands are reproducible.
 
 import type {
+  ApplyChangesRequest,
   CheckChangesRequest,
   CheckChangesResponse,
+  DeepPartial,
   Service,
   WatchMessage,
 } from "../../../packages/proto/gen/types.ts";
 import { getCodec } from "../../../packages/proto/src/index.ts";
 import { readIntent, reviewChanges } from "../../../packages/spec/src/admission/index.ts";
 import { ownerIdOf } from "../../../packages/spec/src/releases/index.ts";
-import type { ControlClient } from "../../../packages/swarmctl/src/client/control-client.ts";
+import type {
+  ControlClient,
+  ManagerMethod,
+} from "../../../packages/swarmctl/src/client/control-client.ts";
 import { RpcError } from "../../../packages/swarmctl/src/client/rpc-error.ts";
 import { fakeClient, type Handlers } from "../../../packages/swarmctl/src/testing/fake-client.ts";
 import { fakeHost } from "../../../packages/swarmctl/src/testing/fake-host.ts";
@@ -26,11 +31,14 @@ import type { UserPrincipal } from "../../../packages/swarmd/src/core/model/prin
 import type { Commit, ReadView } from "../../../packages/swarmd/src/core/store/types.ts";
 import { compileFilter } from "../../../packages/swarmd/src/core/watch/event-filter.ts";
 import { toWatchMessage } from "../../../packages/swarmd/src/core/watch/watch-message.ts";
-import { rpcTable } from "../../../packages/swarmd/src/shell/manager/api/rpc-table.ts";
+import {
+  rpcTable,
+  type TableRpc,
+} from "../../../packages/swarmd/src/shell/manager/api/rpc-table.ts";
 import { aCluster, aNode } from "../../../packages/swarmd/src/testing/builders.ts";
 import { asLocal } from "../../../packages/swarmd/src/testing/control-caller.ts";
 import { SwarmWorld } from "../../../packages/swarmd/src/testing/swarm-world.ts";
-import { callAs, isServedForUsers } from "./user-calls.ts";
+import { callAs, isServedForUsers, type MoreApis } from "./user-calls.ts";
 
 export interface Command {
   readonly line: string;
@@ -100,7 +108,7 @@ export class DeployWorld {
   onStep: () => void = () => undefined;
   onCommit: (commit: Commit) => void = () => undefined;
   /** Further parts of the manager, for the requests of users. */
-  protected apis: object = {};
+  protected apis: MoreApis = {};
   readonly #prng: Prng;
   readonly #watchers = new Set<(commit: Commit) => void>();
   #runCount = 0;
@@ -219,7 +227,7 @@ export class DeployWorld {
     };
     const direct = fakeClient(this.extendHandlers(this.#toHandlers(command, writes)));
     let count = 0;
-    const call: ControlClient["call"] = async (name, request) => {
+    const call = async (name: ManagerMethod & TableRpc, request: object): Promise<unknown> => {
       await new Promise<void>((resolve) => {
         process.requests.push(() => {
           count += 1;
@@ -259,7 +267,7 @@ export class DeployWorld {
           const { startsAfterMs: delayMs } = command;
           if (delayMs !== undefined)
             await this.#pause(process, delayMs, new AbortController().signal);
-          return { ...direct, call };
+          return { ...direct, call: call as ControlClient["call"] };
         },
       },
     }).then(end);
@@ -354,8 +362,10 @@ export class DeployWorld {
   }
 }
 
-function listWrites(method: string, { changes = [] }: { changes?: readonly object[] }): string[] {
-  if (method !== "ApplyChanges") return rpcTable[method].kind === "write" ? [method] : [];
+function listWrites(method: string, request: object): string[] {
+  if (method !== "ApplyChanges")
+    return rpcTable[method as TableRpc].kind === "write" ? [method] : [];
+  const { changes = [] }: DeepPartial<ApplyChangesRequest> = request;
   return changes
     .flatMap((change) => Object.entries(change))
     .filter(([, request]) => typeof request === "object")

@@ -1,5 +1,12 @@
 // Sends a Control API request as a Docker client would.
 import { onTestFinished } from "vitest";
+import type {
+  DeepPartial,
+  MessageTypes,
+  NetworkSpec,
+  NodeSpec,
+  ServiceSpec,
+} from "../../../packages/proto/gen/types.ts";
 import { getCodec } from "../../../packages/proto/src/index.ts";
 import {
   toDockerNetwork,
@@ -8,16 +15,28 @@ import {
 } from "../../../packages/spec/src/docker/index.ts";
 import { writeJson } from "../../../packages/spec/src/template/index.ts";
 import { warningRecords } from "../../../packages/swarmd/src/core/records/warnings.ts";
+import type { ReadView } from "../../../packages/swarmd/src/core/store/types.ts";
 import { DockerApiWorld } from "../../../packages/swarmd/src/shell/docker-api/testing/docker-api-world.ts";
+import { present } from "../engine/present.ts";
 
-function toDockerRequest(name, { nodeId, rollback, serviceId, spec }, view) {
-  const show = (type, convert) =>
-    JSON.parse(
-      writeJson(
-        convert(getCodec(type).create({ spec, ipam: spec.ipam, driverState: spec.driverConfig })),
-      ),
-    );
-  const version = (table, id) => view.get(table, id).meta.version.index;
+/** The fields of the requests that create or update a network, a node or a service. */
+interface ControlRequest {
+  readonly nodeId?: string;
+  readonly serviceId?: string;
+  readonly rollback?: string;
+  readonly spec: NetworkSpec & NodeSpec & ServiceSpec;
+}
+
+function toDockerRequest(name: string, request: ControlRequest, view: ReadView) {
+  const { nodeId = "", rollback = "NONE", serviceId = "", spec } = request;
+  const parts: object = { spec, ipam: spec.ipam, driverState: spec.driverConfig };
+  const show = <Type extends "Network" | "Node" | "Service">(
+    type: Type,
+    convert: (object: MessageTypes[Type]) => Parameters<typeof writeJson>[0],
+  ) =>
+    JSON.parse(writeJson(convert(getCodec(type).create(parts as DeepPartial<MessageTypes[Type]>))));
+  const version = (table: "node" | "service", id: string) =>
+    view.get(table, id)?.meta.version.index;
   if (name === "CreateNetwork")
     return { path: "/networks/create", body: show("Network", toDockerNetwork) };
   if (name === "UpdateNode")
@@ -30,7 +49,7 @@ function toDockerRequest(name, { nodeId, rollback, serviceId, spec }, view) {
     return {
       path: "/services/create",
       body,
-      headers: { "x-registry-auth": spec.task.container.pullOptions?.registryAuth ?? "" },
+      headers: { "x-registry-auth": spec.task.container?.pullOptions?.registryAuth ?? "" },
     };
   return {
     path: `/services/${serviceId}/update?version=${version("service", serviceId)}&rollback=${rollback.toLowerCase()}`,
@@ -39,11 +58,23 @@ function toDockerRequest(name, { nodeId, rollback, serviceId, spec }, view) {
 }
 
 /** Returns the response, or else the event for a route that has no field for warnings. */
-export async function sendToDockerApi({ view }, name, request) {
+export async function sendToDockerApi(
+  { view }: { readonly view: ReadView },
+  name: string,
+  request: ControlRequest,
+): Promise<string> {
   const docker = new DockerApiWorld();
   onTestFinished(() => docker.close());
   docker.control.change((tx) => tx.remove("node", "node1"));
-  for (const table of ["extension", "resource", "node", "network", "secret", "service", "task"])
+  for (const table of [
+    "extension",
+    "resource",
+    "node",
+    "network",
+    "secret",
+    "service",
+    "task",
+  ] as const)
     docker.control.add(table, ...view.find(table, { by: "all" }));
   await docker.open();
   const { store } = docker.control;
@@ -52,6 +83,6 @@ export async function sendToDockerApi({ view }, name, request) {
     ...toDockerRequest(name, request, store.view()),
   });
   if (text !== "") return Object.values(JSON.parse(text)).join();
-  return warningRecords.read(store.view().get("resource", `${warningRecords.namePrefix}latest`))
-    .message;
+  const warning = store.view().get("resource", `${warningRecords.namePrefix}latest`);
+  return warningRecords.read(present(warning, "the warning")).message;
 }

@@ -1,15 +1,23 @@
 // Two versions of an application, and what must hold between them. The model knows nothing of swarmctl's planner.
 import { findProblems, toSwarmFacts } from "../../../packages/spec/src/problems/index.ts";
 import { ownerIdOf, stackRecords } from "../../../packages/spec/src/releases/index.ts";
+import type { Handlers } from "../../../packages/swarmctl/src/testing/fake-client.ts";
 import { succeed } from "../../../packages/swarmd/src/core/lib/outcome.ts";
 import { createPrng } from "../../../packages/swarmd/src/core/lib/prng.ts";
 import { listRoutes } from "../../../packages/swarmd/src/core/records/gateway.ts";
 import { listRecords } from "../../../packages/swarmd/src/core/records/records.ts";
 import { aService } from "../../../packages/swarmd/src/testing/builders.ts";
+import type { FakeAgent } from "../../../packages/swarmd/src/testing/fake-agent.ts";
+import { present } from "../engine/present.ts";
+import type { Command } from "./deploy-world.ts";
 import { Swarm } from "./user-swarm.ts";
 
 /** Each part may depend on those before it. A renamed part keeps its image, and `db` its volume. */
-const names = { db: ["pg_main", "postgres"], api: ["api", "backend"], web: ["web", "front"] };
+const names: Readonly<Record<string, readonly [string, string]>> = {
+  db: ["pg_main", "postgres"],
+  api: ["api", "backend"],
+  web: ["web", "front"],
+};
 const restricted = "a.test/admin";
 const claims = ["8080", "8081", "a.test", restricted];
 
@@ -25,19 +33,33 @@ export const deployer = {
   routes: [],
 };
 
-export function generateVersions(seed) {
+interface ModelService {
+  readonly part: string;
+  readonly name: string;
+  readonly image: string;
+  readonly isGlobal: boolean;
+  readonly hasHook: boolean;
+  /** The parts that it depends on. */
+  readonly needs: readonly string[];
+  /** Its ports and routes. */
+  readonly claims: readonly string[];
+}
+
+type Version = readonly ModelService[];
+
+export function generateVersions(seed: number): readonly Version[] {
   const prng = createPrng(seed);
-  const pick = (values) => values[Math.floor(prng() * values.length)];
+  const pick = (values: readonly string[]) => values[Math.floor(prng() * values.length)];
   const parts = Object.keys(names);
   const first = claims.map(() => pick(parts));
   return [1, 2].map((number) => {
-    const changes = (chance) => number === 2 && prng() < chance;
+    const changes = (chance: number) => number === 2 && prng() < chance;
     const owners = first.map((owner) => (changes(0.35) ? pick(parts) : owner));
     return parts.map((part, index) => {
       const isGlobal = part !== "db" && changes(0.2);
       return {
         part,
-        name: names[part][Number(changes(0.35))],
+        name: present(names[part], part)[changes(0.35) ? 1 : 0],
         image: `${part}:${changes(0.7) ? 2 : 1}`,
         isGlobal,
         hasHook: !isGlobal && part !== "db" && changes(0.3),
@@ -48,8 +70,8 @@ export function generateVersions(seed) {
   });
 }
 
-export function toDeployment(version, more = {}) {
-  const nameOf = (part) => version.find((one) => one.part === part).name;
+export function toDeployment(version: Version, more: Partial<Command> = {}): Command {
+  const nameOf = (part: string) => version.find((one) => one.part === part)?.name;
   const services = version.map(({ claims: own, hasHook, image, isGlobal, name, needs, part }) => {
     const routes = own
       .filter((it) => !Number(it))
@@ -76,10 +98,10 @@ export function toDeployment(version, more = {}) {
 
 export class KillWorld extends Swarm {
   /** What went wrong at any moment. */
-  violations = new Set();
+  violations = new Set<string>();
   commitCount = 0;
 
-  static async start(version) {
+  static async start(version: Version): Promise<KillWorld> {
     const world = new KillWorld(1, [{ id: "node-1" }]);
     await world.ctl("network create --driver overlay swarmkit-gateway");
     const labels = { "swarmkit.ts.gateway": "isolated" };
@@ -89,7 +111,7 @@ export class KillWorld extends Swarm {
     const { line, files } = toDeployment(version);
     await world.ctl(line, files);
     // A task needs a few seconds to stop.
-    const { conduct } = world.swarm.agents.get("node-1");
+    const { conduct } = world.#agent;
     conduct.isStubborn = true;
     world.onStep = () => {
       conduct.isStubborn = false;
@@ -103,24 +125,27 @@ export class KillWorld extends Swarm {
     return world;
   }
 
-  extendHandlers(handlers) {
+  get #agent(): FakeAgent {
+    return present(this.swarm.agents.get("node-1"), "the agent");
+  }
+
+  protected override extendHandlers(handlers: Handlers): Handlers {
     return { ...handlers, GetGateway: () => ({}) };
   }
 
   /** Names the parts that do not run, and the ports and routes that no running service has. */
   listMissing() {
     const served = this.#listServices().filter(({ images }) => images.length > 0);
-    const found = served.flatMap((it) => [...it.claims, it.images[0].split(":")[0]]);
+    const found = served.flatMap((it) => [...it.claims, it.images[0]?.split(":")[0]]);
     return [...claims, ...Object.keys(names)].filter((it) => !found.includes(it));
   }
 
   /** Names the services that do not run as the version says. */
-  listDiffering(version) {
-    const describe = ({ claims: own, image, images = [image], isGlobal, name }) =>
-      `shop_${name} ${images} ${isGlobal} ${own}`;
-    const [actual, wanted] = [this.#listServices(), version].map(
-      (all) => new Set(all.map(describe)),
-    );
+  listDiffering(version: Version) {
+    const describe = (it: Pick<ModelService, "claims" | "isGlobal" | "name">, images: string) =>
+      `shop_${it.name} ${images} ${it.isGlobal} ${it.claims}`;
+    const actual = new Set(this.#listServices().map((it) => describe(it, it.images.join())));
+    const wanted = new Set(version.map((it) => describe(it, it.image)));
     return [...new Set([...actual.symmetricDifference(wanted)].map((it) => it.split(" ")[0]))];
   }
 
@@ -149,7 +174,7 @@ export class KillWorld extends Swarm {
         name: spec.annotations.name.slice("shop_".length),
         isGlobal: spec.global !== undefined,
         images: this.#listRunning().flatMap((it) =>
-          it.serviceId === id ? it.spec.container.image : [],
+          it.serviceId === id ? (it.spec.container?.image ?? "") : [],
         ),
         claims: [
           ...(endpoint?.ports ?? []).map(({ publishedPort }) => String(publishedPort)),
@@ -159,13 +184,13 @@ export class KillWorld extends Swarm {
   }
 
   #listRunning() {
-    return [...this.swarm.agents.get("node-1").tasks.values()].flatMap(({ state, task }) =>
+    return [...this.#agent.tasks.values()].flatMap(({ state, task }) =>
       state === "RUNNING" ? task : [],
     );
   }
 
   #checkSafety() {
-    const writers = this.#listRunning().filter(({ spec }) => spec.container.mounts.length > 0);
+    const writers = this.#listRunning().filter(({ spec }) => spec.container?.mounts.length);
     if (new Set(writers.map(({ serviceId }) => serviceId)).size > 1)
       this.violations.add("two writers");
     const routes = listRoutes(this.view);

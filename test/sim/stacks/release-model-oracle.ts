@@ -1,5 +1,6 @@
 // Judges a stack's releases by what the nodes run and by the services' public fields. It uses none of the product's logic.
 import type { Service, Task, TaskSpec } from "../../../packages/proto/gen/types.ts";
+import { present } from "../engine/present.ts";
 import type { DeployWorld, Result } from "./deploy-world.ts";
 import {
   cronJob,
@@ -192,16 +193,18 @@ export class ReleaseOracle {
 
   /** Scaling applies at once in every stage. */
   async scale(name: string, replicas: number, run: () => Promise<Result>): Promise<void> {
-    const holds = [this.#hookHolds, this.#canaryHolds].filter((all) => all.has(name));
-    const baselines = holds.map((all) => all.get(name));
-    for (const all of holds) all.delete(name);
+    const holds = [this.#hookHolds, this.#canaryHolds].flatMap((all) => {
+      const before = all.get(name);
+      return before === undefined ? [] : [{ all, before }];
+    });
+    for (const { all } of holds) all.delete(name);
     const isScaled = (await run()).writes.length > 0;
     this.#scaled.add(`${name} ${replicas}`);
-    for (const [index, before] of baselines.entries()) {
+    for (const { all, before } of holds) {
       const tasks = before.tasks.filter(
         (task) => replicas >= before.replicas || this.#isKept(task),
       );
-      holds[index].set(name, isScaled ? { ...before, replicas, tasks } : before);
+      all.set(name, isScaled ? { ...before, replicas, tasks } : before);
     }
   }
 
@@ -318,8 +321,8 @@ export class ReleaseOracle {
       const own = release.get(name);
       if (own?.version !== version) return false;
       if (this.#haveHooksPassed(release)) return true;
-      const needs = (one?: Settings) =>
-        one && (one.needs === name || needs(release.get(one.needs)));
+      const needs = (one?: Settings): boolean =>
+        one !== undefined && (one.needs === name || needs(release.get(one.needs)));
       if (![...release.values()].some((one) => one.hook && needs(one))) return false;
       // The other hook could never run if this service had no old version to run meanwhile.
       return !own.hook || (absent.includes(name) && this.#hasPassed(own));
@@ -349,7 +352,8 @@ export class ReleaseOracle {
   #isSteady(name: string): boolean {
     const tasks = this.#tasksOf(name);
     const isProven = (task: Task) =>
-      this.#isRunning(task) && this.#world.swarm.now / 1000 - task.status.timestamp.seconds >= 3;
+      this.#isRunning(task) &&
+      this.#world.swarm.now / 1000 - (task.status.timestamp?.seconds ?? 0) >= 3;
     if (tasks.length === 0 || !tasks.every(isProven)) return false;
     if (/UPDATING|STARTED/.test(this.#stateOf(name))) return false;
     return !this.#hasActiveHook(name) || !this.#isReleased(name, this.#versionOf(name));
@@ -358,8 +362,9 @@ export class ReleaseOracle {
   /** Whether all tasks have the version, secret and config of the spec, and no update is waiting. */
   #isUpdated(name: string): boolean {
     const describe = ({ container }: TaskSpec) =>
-      JSON.stringify([container.env, container.secrets, container.configs]);
-    const isCurrent = ({ spec }: Task) => describe(spec) === describe(this.#find(name).spec.task);
+      JSON.stringify([container?.env, container?.secrets, container?.configs]);
+    const isCurrent = ({ spec }: Task) =>
+      describe(spec) === describe(present(this.#find(name), name).spec.task);
     return this.#stateOf(name) !== "PAUSED" && this.#tasksOf(name).every(isCurrent);
   }
 
@@ -412,7 +417,10 @@ export class ReleaseOracle {
 
   #settingsOf(name: string, version: number): Settings {
     const all = this.#deployments.map(({ release }) => release.get(name));
-    return all.find((settings) => settings?.version === version);
+    return present(
+      all.find((settings) => settings?.version === version),
+      `${name} ${version}`,
+    );
   }
 
   /** Returns the tasks that are running or are meant to. */
@@ -431,7 +439,9 @@ export function isHook({ container }: TaskSpec): boolean {
 }
 
 function identify({ container }: TaskSpec) {
-  const { SERVICE: name, VERSION } = Object.fromEntries(container.env.map((it) => it.split("=")));
+  const { SERVICE: name, VERSION } = Object.fromEntries(
+    (container?.env ?? []).map((it) => it.split("=")),
+  );
   const version = Number(VERSION);
   return { name, version, key: keyOf({ name, version }) };
 }

@@ -1,5 +1,5 @@
 // Runs the steps of the release model on three nodes, and reports commands and task events to the oracle.
-import type { Task } from "../../../packages/proto/gen/types.ts";
+import type { Task, TaskState } from "../../../packages/proto/gen/types.ts";
 import { toPushedReference } from "../../../packages/spec/src/images/index.ts";
 import { leaderFeatures } from "../../../packages/spec/src/policies/index.ts";
 import { RpcError } from "../../../packages/swarmctl/src/client/rpc-error.ts";
@@ -11,6 +11,7 @@ import {
 } from "../../../packages/swarmd/src/core/images/pushed-images.ts";
 import { succeed } from "../../../packages/swarmd/src/core/lib/outcome.ts";
 import { aNode } from "../../../packages/swarmd/src/testing/builders.ts";
+import { present } from "../engine/present.ts";
 import { type Command, DeployWorld, type Result } from "./deploy-world.ts";
 import { changeRelease, nodeIds, type Release, toFiles } from "./release-model.ts";
 import { isHook, ReleaseOracle, type Rule } from "./release-model-oracle.ts";
@@ -49,7 +50,7 @@ export class ReleaseWorld extends DeployWorld {
     await this.run({ line: "secret create key /shop/data", files: { data: "original" } });
     for (const step of [...steps, "power-on", "wait 15"]) {
       await this.do(step);
-      if (this.oracle.violations.has(rule)) return this;
+      if (rule !== undefined && this.oracle.violations.has(rule)) return this;
     }
     if (this.oracle.mustRollBack()) await this.do("rollback");
     return this;
@@ -89,7 +90,7 @@ export class ReleaseWorld extends DeployWorld {
     return {
       ...handlers,
       ResolveImage: ({ image }) => {
-        const { digest, name } = findPushedImage(this.view, image);
+        const { digest, name } = present(findPushedImage(this.view, image), image);
         return { image: toPushedReference(name, digest) };
       },
       RemoveImage: (request) => {
@@ -110,7 +111,8 @@ export class ReleaseWorld extends DeployWorld {
     if (this.#release.size === 0) return;
     for (const { image, name } of this.#release.values()) this.#push(`${name}:${image}`);
     const [option, count] = flag.split("=");
-    const isKilled = (writes) => option === "--kill-after-writes" && writes.length >= Number(count);
+    const isKilled = (writes: readonly string[]) =>
+      option === "--kill-after-writes" && writes.length >= Number(count);
     const line = `stack deploy ${flag === "-d" ? "-d " : ""}shop`;
     const parts = { files: toFiles(this.#release), isKilled };
     const timeout = option === "--timeout" ? count : undefined;
@@ -136,7 +138,7 @@ export class ReleaseWorld extends DeployWorld {
 
   /** Powers off a node that runs the service. At most one node is down, so that every constraint can be met. */
   #powerOff(name: string): void {
-    const isOwn = ({ state, task }) =>
+    const isOwn = ({ state, task }: { state: TaskState; task: Task }) =>
       state === "RUNNING" && task.serviceAnnotations.name === `shop_${name}`;
     const agent = [...this.swarm.agents.values()].find(({ tasks }) => tasks.values().some(isOwn));
     if (agent === undefined || this.oracle.downNodeId !== undefined) return;
@@ -147,7 +149,7 @@ export class ReleaseWorld extends DeployWorld {
 
   #powerOn(): void {
     if (this.oracle.downNodeId === undefined) return;
-    this.swarm.agents.get(this.oracle.downNodeId).isCutOff = false;
+    present(this.swarm.agents.get(this.oracle.downNodeId), "the agent").isCutOff = false;
     this.oracle.downNodeId = undefined;
     this.advance(15_000);
   }
@@ -171,7 +173,7 @@ export class ReleaseWorld extends DeployWorld {
     const node = aNode({ id, status: { state: "UNKNOWN" }, description });
     this.swarm.write((tx) => succeed(tx.create("node", node)));
     const agent = this.swarm.addAgent(id);
-    const kindOf = ({ spec }: Task) => (isHook(spec) ? spec.container.args[1] : "");
+    const kindOf = ({ spec }: Task) => (isHook(spec) ? (spec.container?.args[1] ?? "") : "");
     agent.conduct.ailing = stalled;
     agent.isJobBroken = (task) =>
       kindOf(task).endsWith("fail") ||

@@ -1,4 +1,5 @@
 // A model of a stack's successive Compose files, and random sequences of releases, commands and faults.
+import { present } from "../engine/present.ts";
 import { Random } from "../engine/random.ts";
 
 /** The settings of one version of a service. */
@@ -40,10 +41,12 @@ const defaults = { image: 0, network: "front", port: 0, avoid: "", hook: "", nee
 export function changeRelease(last: Release, changes: readonly string[], version: number): Release {
   const release = new Map(last);
   for (const change of changes) {
-    const [name, key, value] = change.split(/[.=]/);
+    const [name = "", key, value] = change.split(/[.=]/);
     const replicas = name === "db" ? 1 : 2;
     const old = release.get(name) ?? { ...defaults, replicas, canary: 0, healthy: 0, sticky: 0 };
-    const setting = key && { [key]: typeof old[key] === "number" ? Number(value) : value };
+    const setting = key && {
+      [key]: typeof Reflect.get(old, key) === "number" ? Number(value) : value,
+    };
     release.set(name, { ...old, ...setting, name, version });
   }
   return release;
@@ -123,7 +126,7 @@ export function generateSteps(seed: number, only?: readonly string[]): readonly 
     .filter((name) => name === "web" || random.chance(0.9))
     .flatMap((name) => [
       ...change(name, random.chance(0.9) ? passing : ["flaky"]),
-      ...maybe(0.6, `${name}.needs=${random.pick(dependencies[name]) ?? ""}`),
+      ...maybe(0.6, `${name}.needs=${random.pick(dependencies[name] ?? []) ?? ""}`),
       ...maybe(0.25, `${name}.healthy=1`),
       ...maybe(name === "db" ? 0.7 : 0, "db.sticky=1"),
     ]);
@@ -132,7 +135,7 @@ export function generateSteps(seed: number, only?: readonly string[]): readonly 
     .filter(([kind]) => kind === "release" || (only?.includes(kind) ?? random.chance(0.55)));
   const steps = [`deploy ${layout.join(" ")}`, "wait 3"];
   for (let count = random.whole(5, 10); count > 0; count -= 1) {
-    const [, make] = random.chance(0.25) ? kinds[0] : random.pick(kinds);
+    const [, make] = random.chance(0.25) ? present(kinds[0], "a kind of step") : random.pick(kinds);
     steps.push(...make(), `wait ${random.pick([0, 3, 3, 8, 20])}`);
   }
   return steps;

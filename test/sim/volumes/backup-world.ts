@@ -16,6 +16,7 @@ import {
   listRecords,
   putRecord,
 } from "../../../packages/swarmd/src/core/records/records.ts";
+import { present } from "../engine/present.ts";
 import { Random } from "../engine/random.ts";
 import { DataViolation, type Write } from "./data-oracle.ts";
 import { type NodeRequest, RepositoryHost, type RepositoryWorld } from "./repository-host.ts";
@@ -259,7 +260,7 @@ export class BackupWorld extends VolumeWorld implements RepositoryWorld {
   async #recover(names: string): Promise<string> {
     this.swarm.write((tx) => {
       for (const name of splitList(names)) {
-        const [service] = tx.find("service", { by: "name", name });
+        const service = present(tx.find("service", { by: "name", name })[0], name);
         const held = { heldVolumes: listAllVolumes(tx, service), isIncomplete: true };
         const request = { id: name, serviceId: service.id, isRecovery: true };
         putRecord(tx, restoreRecords, name, { ...newRestore, ...held, ...request });

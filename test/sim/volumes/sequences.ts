@@ -34,9 +34,9 @@ export function generateSequence(seed: number): Sequence {
 }
 
 export function createSteps(random: Random): Record<string, () => readonly string[]> {
-  const [service, volume, host] = [services, volumes, hostNames].map(
-    (all) => () => random.pick(all),
-  );
+  const service = () => random.pick(services);
+  const volume = () => random.pick(volumes);
+  const host = () => random.pick(hostNames);
   const maybe = (text: string, chance = 0.5) => (random.chance(chance) ? text : "");
   const source = () => (random.chance(0.15) ? "part-{{.Task.Slot}}" : volume());
   const mount = (name = source(), path = "a") => `--volume ${name}:/${path}${maybe(":ro", 0.2)}`;

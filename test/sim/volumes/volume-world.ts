@@ -125,8 +125,8 @@ export class VolumeWorld extends DeployWorld implements CopyWorld {
       },
     };
     const guard =
-      (handler) =>
-      (...parts) => {
+      (handler: (...parts: readonly unknown[]) => unknown) =>
+      (...parts: readonly unknown[]) => {
         try {
           return handler(...parts);
         } catch (error) {
