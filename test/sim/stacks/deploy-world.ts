@@ -90,6 +90,8 @@ interface Process {
   readonly requests: (() => void)[];
   readonly timers: Map<() => void, number>;
   servedCount: number;
+  /** The requests to nodes that have no response yet. A node may need time to pass. */
+  engineCallCount: number;
   result: Result | undefined;
 }
 
@@ -172,6 +174,14 @@ export class DeployWorld {
     }
   }
 
+  /** Like `advance`, but asynchronous work, such as that of a node's real code, continues after each second. */
+  async wait(spanMs: number): Promise<void> {
+    for (let passed = 0; passed < spanMs; passed += stepMs) {
+      this.advance(stepMs);
+      await new Promise(setImmediate);
+    }
+  }
+
   async run(command: Command): Promise<Result> {
     const [result] = await this.runTogether([command]);
     if (result === undefined) throw new Error("the command has no result");
@@ -188,7 +198,8 @@ export class DeployWorld {
       const live = processes.filter(({ result }) => result === undefined);
       if (live.length === 0) break;
       // A command with no pending request or timer is still loading its modules.
-      if (live.some(({ requests, timers }) => requests.length + timers.size === 0)) continue;
+      if (live.some((it) => it.requests.length + it.timers.size + it.engineCallCount === 0))
+        continue;
       if (live.some(({ servedCount }) => servedCount > 0)) continue;
       const asking = live.filter(({ requests }) => requests.length > 0);
       const next = asking[Math.floor(this.#prng() * asking.length)];
@@ -218,7 +229,13 @@ export class DeployWorld {
   }
 
   #start(command: Command): Process {
-    const process: Process = { requests: [], timers: new Map(), servedCount: 0, result: undefined };
+    const process: Process = {
+      requests: [],
+      timers: new Map(),
+      servedCount: 0,
+      engineCallCount: 0,
+      result: undefined,
+    };
     const writes: string[] = [];
     const startMs = this.swarm.now;
     const end = (run: Pick<Result, "stdout" | "stderr" | "exitCode">): void => {
@@ -248,6 +265,12 @@ export class DeployWorld {
         process.servedCount -= 1;
       }
     };
+    const callEngine: ControlClient["callEngine"] = (...parts) => {
+      process.engineCallCount += 1;
+      return direct.callEngine(...parts).finally(() => {
+        process.engineCallCount -= 1;
+      });
+    };
     const files = Object.entries(command.files ?? {});
     const { checkout } = command;
     const dir = checkout?.dir ?? "/shop";
@@ -267,7 +290,7 @@ export class DeployWorld {
           const { startsAfterMs: delayMs } = command;
           if (delayMs !== undefined)
             await this.#pause(process, delayMs, new AbortController().signal);
-          return { ...direct, call: call as ControlClient["call"] };
+          return { ...direct, call: call as ControlClient["call"], callEngine };
         },
       },
     }).then(end);

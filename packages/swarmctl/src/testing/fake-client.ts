@@ -63,7 +63,10 @@ export interface Handlers extends ControlHandlers {
   ) => AsyncIterable<DeepPartial<SearchLogsResponse>>;
   readonly watch?: (request: WatchRequest) => AsyncIterable<DeepPartial<WatchMessage>>;
   /** Handles a Docker Engine request. `input` is the complete request body. */
-  readonly callEngine?: (call: EngineCall, input: string) => FakeEngineReply;
+  readonly callEngine?: (
+    call: EngineCall,
+    input: string,
+  ) => FakeEngineReply | Promise<FakeEngineReply>;
   /** `data` is decompressed. */
   readonly pushBlob?: (head: PushBlobHead, data: Buffer) => void;
   readonly commitImage?: (request: CommitImageRequest) => void;
@@ -174,7 +177,8 @@ async function answerAsEngine(
 ): Promise<EngineReply> {
   const input: Uint8Array[] = [];
   for await (const bytes of call.input ?? []) input.push(bytes);
-  const { status = 200, headers = {}, body = "" } = answer(call, Buffer.concat(input).toString());
+  const reply = await answer(call, Buffer.concat(input).toString());
+  const { status = 200, headers = {}, body = "" } = reply;
   const isPlain = typeof body === "string" || body instanceof Uint8Array;
   async function* read(): AsyncGenerator<Uint8Array, void, undefined> {
     yield Buffer.from(isPlain ? body : JSON.stringify(body));
