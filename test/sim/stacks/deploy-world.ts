@@ -176,9 +176,10 @@ export class DeployWorld {
 
   /** Like `advance`, but asynchronous work, such as that of a node's real code, continues after each second. */
   async wait(spanMs: number): Promise<void> {
+    await this.swarm.catchUp();
     for (let passed = 0; passed < spanMs; passed += stepMs) {
       this.advance(stepMs);
-      await new Promise(setImmediate);
+      await this.swarm.catchUp();
     }
   }
 
@@ -194,7 +195,7 @@ export class DeployWorld {
     this.#runCount += 1;
     const endMs = this.swarm.now + commandMsMax;
     for (;;) {
-      await new Promise(setImmediate);
+      await this.swarm.catchUp();
       const live = processes.filter(({ result }) => result === undefined);
       if (live.length === 0) break;
       // A command with no pending request or timer is still loading its modules.

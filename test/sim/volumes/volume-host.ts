@@ -71,6 +71,7 @@ export class VolumeHost implements OracleHost {
       if (!this.isKnown) this.earlierIds = this.#listPlacedIds();
       this.isKnown ||= this.#world.swarm.view.get("node", agent.nodeId) !== undefined;
       this.report();
+      return undefined;
     };
     agent.enter = (task, state) => {
       if (state !== "READY" && state !== "RUNNING") return undefined;

@@ -28,6 +28,8 @@ interface HeldTask {
   err?: string;
   /** A real agent names the container, which tells the leader that the task may have run. */
   hasContainer?: boolean;
+  /** Whether `enter` has yet to answer. */
+  isEntering?: boolean;
   /** Whether the leader has acknowledged this state. */
   isReported: boolean;
 }
@@ -37,10 +39,15 @@ const path: readonly TaskState[] = ["ASSIGNED", "ACCEPTED", "PREPARING", "READY"
 export class FakeAgent {
   /** Whether a job's task fails instead of completing. */
   isJobBroken: (task: Task) => boolean = () => false;
-  /** Called before a task enters a state. Returning an error makes the task fail instead. */
-  enter: (task: Task, state: TaskState) => string | undefined = () => undefined;
-  /** Called before each attempt to register. */
-  beforeSession: () => void = () => undefined;
+  /** Called before a task enters a state. Returning an error makes the task fail instead. The task waits for a promise. */
+  enter: (task: Task, state: TaskState) => string | undefined | Promise<string | undefined> = () =>
+    undefined;
+  /** Called before each attempt to register, which waits for a promise. */
+  beforeSession: () => Promise<void> | undefined = () => undefined;
+  /** Whether a promise of `enter` or `beforeSession` has resolved since the swarm last settled. */
+  hasNews = false;
+  /** Whether the status of a running task names its container, which a command needs to run in it. */
+  namesContainers = false;
   /** If undefined, the node keeps its stored description when it registers. */
   description: NodeDescription | undefined;
   readonly nodeId: string;
@@ -131,7 +138,9 @@ export class FakeAgent {
           err,
           appliedBy: "",
           ...(hasContainer === true &&
-            state === "SHUTDOWN" && { container: { containerId: taskId, pid: 0, exitCode: 0 } }),
+            (state === "SHUTDOWN" || this.namesContainers) && {
+              container: { containerId: taskId, pid: 0, exitCode: 0 },
+            }),
         },
       }));
   }
@@ -158,15 +167,32 @@ export class FakeAgent {
   #move(held: HeldTask, chance: number): void {
     const next = this.#nextState(held, chance);
     if (next === undefined) return;
-    const err = this.enter(held.task, next);
+    const answer = this.enter(held.task, next);
+    if (answer instanceof Promise) void this.#finishLater(held, next, answer);
+    else this.#finish(held, next, answer);
+  }
+
+  async #finishLater(
+    held: HeldTask,
+    next: TaskState,
+    answer: Promise<string | undefined>,
+  ): Promise<void> {
+    held.isEntering = true;
+    const err = await answer;
+    held.isEntering = false;
+    this.hasNews = true;
+    if (!isTerminal(held.state)) this.#finish(held, next, err);
+  }
+
+  #finish(held: HeldTask, next: TaskState, err: string | undefined): void {
     const failure = next === "RUNNING" ? "FAILED" : "REJECTED";
     Object.assign(held, err === undefined ? { state: next } : { state: failure, err });
     held.hasContainer ||= held.state === "RUNNING";
     held.isReported = false;
   }
 
-  #nextState({ task, state }: HeldTask, chance: number): TaskState | undefined {
-    if (isTerminal(state)) return undefined;
+  #nextState({ task, state, isEntering }: HeldTask, chance: number): TaskState | undefined {
+    if (isEntering || isTerminal(state)) return undefined;
     if (compareTaskStates(task.desiredState, "COMPLETE") > 0) {
       return this.conduct.isStubborn ? undefined : "SHUTDOWN";
     }

@@ -280,6 +280,16 @@ export class SwarmWorld {
     }
   }
 
+  /** Lets pending promises run, and settles again for as long as they advance an agent. The clock stands still. */
+  async catchUp(): Promise<void> {
+    for (;;) {
+      await new Promise(setImmediate);
+      if (![...this.agents.values()].some(({ hasNews }) => hasNews)) return;
+      for (const agent of this.agents.values()) agent.hasNews = false;
+      this.settle();
+    }
+  }
+
   #enqueue(proposals: readonly Proposal[]): void {
     this.#nextIndex += proposals.length;
     this.#queue.push(...proposals);
@@ -336,10 +346,19 @@ export class SwarmWorld {
 
   /** Opens a session stream, resuming the agent's session if it has one. */
   openSession(agent: FakeAgent): void {
-    agent.beforeSession();
-    const { description, nodeId, sessionId } = agent;
+    const ready = agent.beforeSession();
     const streamId = this.#nextStreamId++;
     agent.sessionStream = streamId;
+    if (ready === undefined) this.#register(agent, streamId);
+    void ready?.then(() => {
+      agent.hasNews = true;
+      if (agent.isCutOff) this.#reconnect(agent);
+      else if (agent.sessionStream === streamId) this.#register(agent, streamId);
+    });
+  }
+
+  #register(agent: FakeAgent, streamId: number): void {
+    const { description, nodeId, sessionId } = agent;
     const input = { streamId, nodeId, sessionId, address: "10.0.0.1", description };
     let effects: readonly DispatcherEffect[] = [];
     this.batch((store) => {
