@@ -7,8 +7,8 @@ import {
   isTaskDirty,
   isUpdateUnderWay,
 } from "../../../packages/spec/src/index.ts";
+import { isPinned } from "../../../packages/spec/src/releases/in-force.ts";
 import type { Allocator } from "../../../packages/swarmd/src/core/allocator/allocator.ts";
-import { isPinned } from "../../../packages/swarmd/src/core/records/in-force.ts";
 import type { ReadView } from "../../../packages/swarmd/src/core/store/types.ts";
 import { Violation } from "../engine/world.ts";
 import type { SimManager } from "../machine/manager.ts";

@@ -1,6 +1,6 @@
 // A deployer needs the exec grant for one-off tasks, and may start only what it could have deployed.
 import type { OneOffRequest } from "@swarmkit/proto/types";
-import { findInForce } from "../records/in-force.ts";
+import { findInForce } from "@swarmkit/spec/in-force";
 import { checkPlacement } from "./confinement.ts";
 import { checkImageUse } from "./image-rules.ts";
 import { findServiceStack, findTaskStack, ownsService } from "./ownership.ts";

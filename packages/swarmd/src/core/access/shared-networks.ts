@@ -1,10 +1,10 @@
 // On a network that stacks share, a deployer's DNS names must not attract requests that are meant for someone else.
 import type { Network, ServiceSpec } from "@swarmkit/proto/types";
 import { wantedNetworks } from "@swarmkit/spec";
+import { inForce } from "@swarmkit/spec/in-force";
 import type { Claim } from "@swarmkit/spec/records";
 import { readPlaceholderName, stackOf } from "@swarmkit/spec/stack";
 import { findClaim } from "../records/claims.ts";
-import { inForce } from "../records/in-force.ts";
 import { needsAdmin, type Place, problem } from "./field-rules.ts";
 import { findServiceStack, isNameOf, listUserStacks } from "./ownership.ts";
 import type { Problems } from "./scope.ts";

@@ -8,11 +8,11 @@ import {
   webName,
 } from "@swarmkit/spec/access";
 import { isIsolated, type Route, routeKey, routesOf, routesPolicy } from "@swarmkit/spec/gateway";
+import { inForce } from "@swarmkit/spec/in-force";
 import type { ClaimKey } from "@swarmkit/spec/records";
 import { stackOf } from "@swarmkit/spec/stack";
 import { findClaim, listClaims } from "../records/claims.ts";
 import { findGateway } from "../records/gateway.ts";
-import { inForce } from "../records/in-force.ts";
 import { listRecords } from "../records/records.ts";
 import { type FieldRule, type Place, problem } from "./field-rules.ts";
 import { adviseGrant, grantIn, type Problems } from "./scope.ts";

@@ -6,7 +6,7 @@ import type {
   Service,
 } from "@swarmkit/proto/types";
 import { isLocal, needsIngress, wantedNetworks } from "@swarmkit/spec";
-import { isSamePort } from "../model/merge-specs.ts";
+import { isSamePort } from "@swarmkit/spec/merge-specs";
 import type { ReadView } from "../store/types.ts";
 import { pickAddress } from "./addresses.ts";
 import { type Allocation, allocated, waitFor } from "./allocation.ts";

@@ -1,8 +1,8 @@
 import type { Endpoint, NetworkAttachment, Service, Task } from "@swarmkit/proto/types";
 import { needsIngress, wantedNetworks } from "@swarmkit/spec";
 import { hasSwarmAddresses } from "@swarmkit/spec/addresses";
+import { resolvePorts } from "@swarmkit/spec/merge-specs";
 import { isEqual } from "../lib/equal.ts";
-import { resolvePorts } from "../model/merge-specs.ts";
 import { pickAddress, placeAt } from "./addresses.ts";
 import { findAllocated, noIngress, type ServiceFacts } from "./allocate-service.ts";
 import { type Allocation, allocated } from "./allocation.ts";

@@ -6,6 +6,7 @@
 // Node.attachments, and Task.networks, Task.endpoint and Task.status (NEW and PENDING only).
 import type { Network, Service, Task } from "@swarmkit/proto/types";
 import { isIngress, isTerminal, isWanted, type Subnet } from "@swarmkit/spec";
+import { inForce } from "@swarmkit/spec/in-force";
 import { addressPoolsOf, hostSubnetsOf, toDefaultPools } from "@swarmkit/spec/overlay";
 import { findCluster } from "@swarmkit/spec/swarm-state";
 import { assert } from "../lib/assert.ts";
@@ -13,7 +14,6 @@ import { isEqual } from "../lib/equal.ts";
 import { type Millis, toTimestamp } from "../lib/time.ts";
 import { overlayNetworkIds } from "../model/overlay-networks.ts";
 import { isPendingNode } from "../model/pending-node.ts";
-import { inForce } from "../records/in-force.ts";
 import { type Component, listInherited, type Term } from "../store/component.ts";
 import type { NodeAddresses } from "../store/node-addresses.ts";
 import type { SteadyServices } from "../store/steady-services.ts";

@@ -4,8 +4,8 @@
 
 import type { Service } from "@swarmkit/proto/types";
 import { autoscaleOf, autoscaleRecords } from "@swarmkit/spec/autoscale";
+import { inForce } from "@swarmkit/spec/in-force";
 import type { Millis } from "../lib/time.ts";
-import { inForce } from "../records/in-force.ts";
 import { listRecords, removeRecord } from "../records/records.ts";
 import type { JobPlanner, JobWorld } from "../store/job-planner.ts";
 import type { Batch, Commit, ReadView, StoreEvent } from "../store/types.ts";

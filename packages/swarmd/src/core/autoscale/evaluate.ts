@@ -10,10 +10,10 @@ import {
   findAutoscaleProblem,
   newAutoscaleRecord,
 } from "@swarmkit/spec/autoscale";
+import { inForce } from "@swarmkit/spec/in-force";
 import { assert } from "../lib/assert.ts";
 import type { Millis } from "../lib/time.ts";
 import { applyHold, findBaseSettings, findHold } from "../records/holds.ts";
-import { inForce } from "../records/in-force.ts";
 import { findRecord, putRecord } from "../records/records.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
 import { observe, type Usage } from "./observe.ts";

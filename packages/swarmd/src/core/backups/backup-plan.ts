@@ -9,6 +9,7 @@ import {
   toDumpPath,
 } from "@swarmkit/spec/backups";
 import { toRequestName } from "@swarmkit/spec/directories";
+import { findVersionFor } from "@swarmkit/spec/in-force";
 import {
   isHeld,
   isLocalVolume,
@@ -29,7 +30,6 @@ import { RestoreHolds } from "../local-data/restore-holds.ts";
 import { VolumeLocator } from "../local-data/volume-locator.ts";
 import { hostOf } from "../model/engine-support.ts";
 import { findDirectoryNode, locateDirectories } from "../records/directories.ts";
-import { findVersionFor } from "../records/in-force.ts";
 import { findRecord } from "../records/records.ts";
 import { keyOfSlot, listSlots } from "../records/slot-data.ts";
 import type { ReadView } from "../store/types.ts";

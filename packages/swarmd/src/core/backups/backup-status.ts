@@ -16,6 +16,7 @@ import {
   statusRecords,
   swarmKey,
 } from "@swarmkit/spec/backups";
+import { inForce } from "@swarmkit/spec/in-force";
 import { readLabel } from "@swarmkit/spec/labels";
 import { isPolicySet, readPolicy } from "@swarmkit/spec/policies";
 import { findNextTime, ownerIdOf } from "@swarmkit/spec/releases";
@@ -27,7 +28,6 @@ import { type Outcome, succeed } from "../lib/outcome.ts";
 import type { Millis } from "../lib/time.ts";
 import { isRecovering } from "../local-data/restore-holds.ts";
 import { isDrill } from "../records/drill.ts";
-import { inForce } from "../records/in-force.ts";
 import { changeRecord, findRecord, listRecords, putRecord } from "../records/records.ts";
 import { findRevisedAt } from "../records/revisions.ts";
 import { listSlots } from "../records/slot-data.ts";

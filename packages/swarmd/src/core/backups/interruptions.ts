@@ -1,8 +1,8 @@
 // Decides when a running job of the repository must stop.
 import { backupTimeoutPolicy, swarmKey, verificationRecords } from "@swarmkit/spec/backups";
+import { inForce } from "@swarmkit/spec/in-force";
 import { readPolicy } from "@swarmkit/spec/policies";
 import type { Millis } from "../lib/time.ts";
-import { inForce } from "../records/in-force.ts";
 import { listRecords } from "../records/records.ts";
 import type { ReadView } from "../store/types.ts";
 import { findStatus } from "./backup-status.ts";

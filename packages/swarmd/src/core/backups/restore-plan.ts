@@ -3,6 +3,7 @@ import type { BackupEntry, BackupFile, Node, Service } from "@swarmkit/proto/typ
 import { meetsConstraints } from "@swarmkit/spec";
 import { type RestoreRecord, resolveDumpCommands, splitCommand } from "@swarmkit/spec/backups";
 import { toVolumeName } from "@swarmkit/spec/directories";
+import { findVersionFor } from "@swarmkit/spec/in-force";
 import {
   type CurrentCopy,
   isHeldBy,
@@ -24,7 +25,6 @@ import {
   findStackHome,
   mountsPath,
 } from "../records/directories.ts";
-import { findVersionFor } from "../records/in-force.ts";
 import { keyOfSlot, listSlots } from "../records/slot-data.ts";
 import { isNodeLost } from "../records/task-liveness.ts";
 import type { ReadView } from "../store/types.ts";

@@ -15,6 +15,7 @@ import {
   restoreRecords,
 } from "@swarmkit/spec/backups";
 import { fileEntry, findHomeOf, toVolumeName } from "@swarmkit/spec/directories";
+import { inForce } from "@swarmkit/spec/in-force";
 import { serviceMarkers } from "@swarmkit/spec/labels";
 import { localVolumesOf, slotOfService } from "@swarmkit/spec/local-data";
 import { mapMembers } from "@swarmkit/spec/pods";
@@ -28,7 +29,6 @@ import { VolumeLocator } from "../local-data/volume-locator.ts";
 import { emptyMeta } from "../model/empty.ts";
 import { listClaims, putClaim, removeClaims } from "../records/claims.ts";
 import { findDirectory, findDirectoryNode } from "../records/directories.ts";
-import { inForce } from "../records/in-force.ts";
 import { checkFirstUse } from "../records/manager-support.ts";
 import { changeRecord, findRecord, putRecord } from "../records/records.ts";
 import { constrain } from "../records/run-spec.ts";

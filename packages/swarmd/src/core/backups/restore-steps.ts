@@ -8,6 +8,7 @@ import {
   restoreRecords,
 } from "@swarmkit/spec/backups";
 import { isOnOwnDisk } from "@swarmkit/spec/directories";
+import { findVersionFor } from "@swarmkit/spec/in-force";
 import {
   chooseCopy,
   isHeldBy,
@@ -33,7 +34,6 @@ import {
   mountsPath,
   recordDirectories,
 } from "../records/directories.ts";
-import { findVersionFor } from "../records/in-force.ts";
 import { changeRecord, findRecord, listRecords } from "../records/records.ts";
 import { toLoaderSpec } from "../records/run-spec.ts";
 import { createJob } from "../records/runs.ts";

@@ -10,13 +10,13 @@ import {
   statusRecords,
   swarmKey,
 } from "@swarmkit/spec/backups";
+import { inForce } from "@swarmkit/spec/in-force";
 import { readPolicy } from "@swarmkit/spec/policies";
 import { stackOf } from "@swarmkit/spec/stack";
 import { toMs } from "@swarmkit/spec/text";
 import type { IdSource } from "../lib/ids.ts";
 import { succeed } from "../lib/outcome.ts";
 import type { Millis } from "../lib/time.ts";
-import { inForce } from "../records/in-force.ts";
 import { changeRecord, listRecords } from "../records/records.ts";
 import type { Batch, ReadView, WriteTransaction } from "../store/types.ts";
 import { type BackupPlan, obstacle, planBackup } from "./backup-plan.ts";

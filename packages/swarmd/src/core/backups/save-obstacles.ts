@@ -2,9 +2,9 @@
 import type { Service } from "@swarmkit/proto/types";
 import { isWanted } from "@swarmkit/spec";
 import { type BackupStatus, statusRecords } from "@swarmkit/spec/backups";
+import { inForce } from "@swarmkit/spec/in-force";
 import type { Refusal } from "../lib/outcome.ts";
 import { VolumeLocator } from "../local-data/volume-locator.ts";
-import { inForce } from "../records/in-force.ts";
 import { listRecords } from "../records/records.ts";
 import type { Batch, ReadView } from "../store/types.ts";
 import { listUnplacedSlots, obstacle, toArchivePath } from "./backup-plan.ts";

@@ -2,6 +2,7 @@
 import type { BackupEntry, RecreateServicesRequest, Service } from "@swarmkit/proto/types";
 import { restoreRecords, swarmKey } from "@swarmkit/spec/backups";
 import { directoryRecords } from "@swarmkit/spec/directories";
+import { findInForce } from "@swarmkit/spec/in-force";
 import { nameSome } from "@swarmkit/spec/parse";
 import type { Claim } from "@swarmkit/spec/records";
 import { ownerIdOf } from "@swarmkit/spec/releases";
@@ -10,7 +11,6 @@ import { serviceName, toMs } from "@swarmkit/spec/text";
 import { isEqual } from "../lib/equal.ts";
 import { type Outcome, refuse, succeed } from "../lib/outcome.ts";
 import { findClaim, findRemovedAt, listClaims } from "../records/claims.ts";
-import { findInForce } from "../records/in-force.ts";
 import { findRecord, listRecords } from "../records/records.ts";
 import { findRevisedAt } from "../records/revisions.ts";
 import type { ReadView } from "../store/types.ts";

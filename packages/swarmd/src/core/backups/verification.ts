@@ -19,12 +19,12 @@ import {
   type Verification,
   verificationRecords,
 } from "@swarmkit/spec/backups";
+import { inForce } from "@swarmkit/spec/in-force";
 import { isPolicySet, readPolicy } from "@swarmkit/spec/policies";
 import { stackOf } from "@swarmkit/spec/stack";
 import { notFound } from "../control/refusals.ts";
 import { type Outcome, refuse, succeed } from "../lib/outcome.ts";
 import type { Millis } from "../lib/time.ts";
-import { inForce } from "../records/in-force.ts";
 import { changeRecord, findRecord, listRecords, putRecord } from "../records/records.ts";
 import type { Batch, ReadView, WriteTransaction } from "../store/types.ts";
 import { obstacle } from "./backup-plan.ts";

@@ -8,6 +8,7 @@ import {
   verifyCommandPolicy,
 } from "@swarmkit/spec/backups";
 import { isDataPath } from "@swarmkit/spec/directories";
+import { findVersionFor } from "@swarmkit/spec/in-force";
 import { otherMarkers, serviceMarkers } from "@swarmkit/spec/labels";
 import { slotOfService } from "@swarmkit/spec/local-data";
 import { listMembers, mapMembers } from "@swarmkit/spec/pods";
@@ -21,7 +22,6 @@ import {
 import { ownerIdOf } from "@swarmkit/spec/releases";
 import { type Outcome, succeed } from "../lib/outcome.ts";
 import { findDirectory } from "../records/directories.ts";
-import { findVersionFor } from "../records/in-force.ts";
 import { toLoaderSpec } from "../records/run-spec.ts";
 import { withNameSuffix } from "../records/runs.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";

@@ -10,13 +10,13 @@ import type {
   Version,
 } from "@swarmkit/proto/types";
 import { publishedPortKey } from "@swarmkit/spec";
+import { inForce } from "@swarmkit/spec/in-force";
+import { resolvePorts } from "@swarmkit/spec/merge-specs";
 import { findHoldReason } from "@swarmkit/spec/releases";
 import { findRefusedField } from "@swarmkit/spec/stack";
 import type { Tables } from "@swarmkit/spec/swarm-state";
 import { type Outcome, refuse, succeed } from "../lib/outcome.ts";
-import { resolvePorts } from "../model/merge-specs.ts";
 import { findHold, findHoldAfterHook, writeHold } from "../records/holds.ts";
-import { inForce } from "../records/in-force.ts";
 import { transactionBytesMax } from "../store/limits.ts";
 import type { ReadView, TableName, WriteResult, WriteTransaction } from "../store/types.ts";
 import { checkValidity } from "./admission.ts";

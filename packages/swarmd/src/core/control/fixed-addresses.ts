@@ -19,11 +19,11 @@ import {
 } from "@swarmkit/spec";
 import { hasSwarmAddresses, isLanNetwork } from "@swarmkit/spec/addresses";
 import { autoscaleOf } from "@swarmkit/spec/autoscale";
+import { listVersions } from "@swarmkit/spec/in-force";
 import { knownAddressesOf } from "@swarmkit/spec/overlay";
 import { isCronJob } from "@swarmkit/spec/releases";
 import { type Refusal, refuse } from "../lib/outcome.ts";
 import { fixedAttachmentsOf, isFixed, reservedAttachmentsOf } from "../model/fixed-addresses.ts";
-import { listVersions } from "../records/in-force.ts";
 import type { ReadView } from "../store/types.ts";
 
 /** `before` is undefined for a new service. */

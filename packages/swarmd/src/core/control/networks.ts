@@ -25,13 +25,13 @@ import {
 } from "@swarmkit/spec";
 import { isLanNetwork } from "@swarmkit/spec/addresses";
 import { attachedContainerId, isContainerAttachment } from "@swarmkit/spec/container-attachment";
+import { inForce } from "@swarmkit/spec/in-force";
 import { usesNetworkPlugin } from "@swarmkit/spec/placement";
 import { type Outcome, type Refusal, refuse, succeed } from "../lib/outcome.ts";
 import { emptyMeta } from "../model/empty.ts";
 import { hostOf } from "../model/engine-support.ts";
 import { hasDriver } from "../model/network-plugins.ts";
 import { shortIdLength } from "../model/task-dns-names.ts";
-import { inForce } from "../records/in-force.ts";
 import { checkFirstUse } from "../records/manager-support.ts";
 import { findIngress } from "../store/find-ingress.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";

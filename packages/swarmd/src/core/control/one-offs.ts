@@ -9,6 +9,7 @@ import type {
   ServiceSpec,
 } from "@swarmkit/proto/types";
 import { checkContainerChange, checkServiceSpec, isGlobal, isWanted } from "@swarmkit/spec";
+import { findInForce } from "@swarmkit/spec/in-force";
 import { serviceMarkers } from "@swarmkit/spec/labels";
 import { listLongRunning, withContainer } from "@swarmkit/spec/pods";
 import { hasFeature, withTaskPolicies } from "@swarmkit/spec/policies";
@@ -16,7 +17,6 @@ import { exclusiveOneOff, leaseRecords } from "@swarmkit/spec/records";
 import { ownerIdOf } from "@swarmkit/spec/releases";
 import { type Outcome, refuse, succeed } from "../lib/outcome.ts";
 import { hostOf } from "../model/engine-support.ts";
-import { findInForce } from "../records/in-force.ts";
 import { listOneOffIds, removeOneOff } from "../records/leases.ts";
 import { toDebugTemplate, toOneOffSpec } from "../records/one-off-spec.ts";
 import { findRecord, putRecord } from "../records/records.ts";

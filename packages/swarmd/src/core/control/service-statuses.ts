@@ -8,8 +8,8 @@ import type {
 import { isGlobal, isOfThisRun } from "@swarmkit/spec";
 import { judgeFitness } from "@swarmkit/spec/fitness";
 import { isAvailable } from "@swarmkit/spec/health";
+import { inForce } from "@swarmkit/spec/in-force";
 import { type Outcome, succeed } from "../lib/outcome.ts";
-import { inForce } from "../records/in-force.ts";
 import type { ReadView } from "../store/types.ts";
 
 /** Counts the tasks of each service. For a removed service, remaining tasks are counted and the desired count is 0. */

@@ -1,6 +1,6 @@
 import type { CountTasksResponse, Service } from "@swarmkit/proto/types";
 import { countOwn, type TaskCounts } from "@swarmkit/spec";
-import { inForce } from "../records/in-force.ts";
+import { inForce } from "@swarmkit/spec/in-force";
 import type { Commit, ReadView, StoreEvent } from "../store/types.ts";
 
 /** Caches task counts per service. A service is recounted only after a change that affects it. */

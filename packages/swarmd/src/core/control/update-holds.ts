@@ -2,6 +2,13 @@
 
 import type { Service, ServiceSpec, TaskSpec } from "@swarmkit/proto/types";
 import { isJob } from "@swarmkit/spec";
+import { inForce } from "@swarmkit/spec/in-force";
+import {
+  addNetworks,
+  networksOf,
+  repeatChanges,
+  withoutExposure,
+} from "@swarmkit/spec/merge-specs";
 import { hasPreDeployHook } from "@swarmkit/spec/pods";
 import { readPolicy } from "@swarmkit/spec/policies";
 import {
@@ -13,10 +20,8 @@ import {
   preDeployPolicy,
 } from "@swarmkit/spec/releases";
 import { type Millis, toTimestamp } from "../lib/time.ts";
-import { addNetworks, networksOf, repeatChanges, withoutExposure } from "../model/merge-specs.ts";
 import { findGatewayNetwork } from "../records/gateway.ts";
 import { applyHold, findBaseSettings, findHold, findHoldAfterHook } from "../records/holds.ts";
-import { inForce } from "../records/in-force.ts";
 import { removeRecord } from "../records/records.ts";
 import type { WriteTransaction } from "../store/types.ts";
 

@@ -12,6 +12,7 @@ import {
   isUpdatePaused,
   isWanted,
 } from "@swarmkit/spec";
+import { findVersionFor } from "@swarmkit/spec/in-force";
 import { taskMarkers } from "@swarmkit/spec/labels";
 import { moveMarkerOf } from "@swarmkit/spec/local-data";
 import { ownerIdOf } from "@swarmkit/spec/releases";
@@ -22,7 +23,6 @@ import { VolumeLocator } from "../local-data/volume-locator.ts";
 import { isFixed } from "../model/fixed-addresses.ts";
 import { hasStarted } from "../model/start-failure.ts";
 import { findHold } from "../records/holds.ts";
-import { findVersionFor } from "../records/in-force.ts";
 import { listRuns } from "../records/runs.ts";
 import { mayRun } from "../records/task-liveness.ts";
 import { selectWithinRules } from "../scheduler/rules/within-rules.ts";

@@ -9,6 +9,7 @@ import type {
   Task,
 } from "@swarmkit/proto/types";
 import { gatewayName } from "@swarmkit/spec/gateway";
+import { inForce } from "@swarmkit/spec/in-force";
 import { encryptsNetworks, withEncryption } from "@swarmkit/spec/overlay";
 import { findCluster } from "@swarmkit/spec/swarm-state";
 import { usesGossip } from "@swarmkit/spec/swarmd-version";
@@ -22,7 +23,6 @@ import {
   toCarriedService,
 } from "../model/overlay-records.ts";
 import { findGatewayNetwork, isIsolatedNetwork } from "../records/gateway.ts";
-import { inForce } from "../records/in-force.ts";
 import type { Commit, ReadView, StoreEvent } from "../store/types.ts";
 import { findTargetPorts, isExposed } from "./target-ports.ts";
 

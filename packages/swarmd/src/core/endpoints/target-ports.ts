@@ -2,10 +2,10 @@
 import type { Service, ServiceSpec, Task } from "@swarmkit/proto/types";
 import { publishedPortKey } from "@swarmkit/spec";
 import { routeKey, routesOf } from "@swarmkit/spec/gateway";
+import { findInForce } from "@swarmkit/spec/in-force";
+import { resolvePorts } from "@swarmkit/spec/merge-specs";
 import { isSameVersion } from "@swarmkit/spec/releases";
 import { isEqual } from "../lib/equal.ts";
-import { resolvePorts } from "../model/merge-specs.ts";
-import { findInForce } from "../records/in-force.ts";
 import type { ReadView } from "../store/types.ts";
 
 export type TargetPorts = Readonly<Record<string, number>>;

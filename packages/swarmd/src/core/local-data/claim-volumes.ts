@@ -1,6 +1,7 @@
 // Decides what a task's assignment to a node means for its volumes.
 import type { Node, Service, Task } from "@swarmkit/proto/types";
 import { isGlobal } from "@swarmkit/spec";
+import { findServiceOf } from "@swarmkit/spec/in-force";
 import { type Labels, taskMarkers } from "@swarmkit/spec/labels";
 import {
   isHeldBy,
@@ -15,7 +16,6 @@ import { placeOn } from "@swarmkit/spec/local-data-operations";
 import { type CopyMarker, type CopyRecord, toMarker } from "@swarmkit/spec/records";
 import { toClaimsLabel } from "../model/volume-claims.ts";
 import { withUse } from "../model/volume-use.ts";
-import { findServiceOf } from "../records/in-force.ts";
 import { findDataNode } from "../records/slot-data.ts";
 import { findCurrent, listCopies } from "./volume-copies.ts";
 import type { Location, VolumeLocator } from "./volume-locator.ts";

@@ -8,6 +8,7 @@ import {
   replicasPerNodeMax,
 } from "@swarmkit/spec/directories";
 import { takesTasks } from "@swarmkit/spec/fitness";
+import { findServiceOf } from "@swarmkit/spec/in-force";
 import {
   formatDoubt,
   isSuperseded,
@@ -30,7 +31,6 @@ import {
   listDirectoryMounts,
   locateDirectories,
 } from "../records/directories.ts";
-import { findServiceOf } from "../records/in-force.ts";
 import { findDataNode, isSticky } from "../records/slot-data.ts";
 import { isNodeInvalid } from "../records/task-liveness.ts";
 import type { ReadView } from "../store/types.ts";

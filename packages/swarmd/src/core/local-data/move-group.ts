@@ -1,6 +1,7 @@
 // Finds everything that must move together: volumes that one service mounts, and services that mount one volume.
 import type { Service, Task } from "@swarmkit/proto/types";
 import { isGlobal } from "@swarmkit/spec";
+import { findServiceOf } from "@swarmkit/spec/in-force";
 import {
   isHeldBy,
   isSpread,
@@ -12,7 +13,6 @@ import {
   withRivals,
 } from "@swarmkit/spec/local-data";
 import { findHolder, type Holder, volumeNamesOf } from "@swarmkit/spec/local-data-operations";
-import { findServiceOf } from "../records/in-force.ts";
 import type { ReadView } from "../store/types.ts";
 import { findCurrent, listCopies } from "./volume-copies.ts";
 import { findMount, type VolumeLocator } from "./volume-locator.ts";

@@ -1,11 +1,11 @@
 // A container can be a sidecar in one version of a stack and a service in another. Services are rolled back and scaled
 // separately, so both could run on the same data.
 import type { Service, ServiceSpec } from "@swarmkit/proto/types";
+import { listVersions } from "@swarmkit/spec/in-force";
 import { listSharedWrites } from "@swarmkit/spec/local-data-operations";
 import { isPod, listWriters, type Writer } from "@swarmkit/spec/pods";
 import { ownerIdOf } from "@swarmkit/spec/releases";
 import { findHold } from "../records/holds.ts";
-import { listVersions } from "../records/in-force.ts";
 import type { ReadView } from "../store/types.ts";
 
 /** Returns why the service must not get `spec`. Two services without sidecars can share anything. */

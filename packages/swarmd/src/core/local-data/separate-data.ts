@@ -2,9 +2,9 @@
 import type { Service, Task } from "@swarmkit/proto/types";
 import { meetsConstraints } from "@swarmkit/spec";
 import { restoreRecords } from "@swarmkit/spec/backups";
+import { listVersions } from "@swarmkit/spec/in-force";
 import { slotOfService, withRivals } from "@swarmkit/spec/local-data";
 import { cacheByIdentity } from "@swarmkit/spec/swarm-state";
-import { listVersions } from "../records/in-force.ts";
 import { listRecords } from "../records/records.ts";
 import { listSlots } from "../records/slot-data.ts";
 import { findMount, type VolumeLocator } from "./volume-locator.ts";

@@ -9,6 +9,7 @@ import {
   isWanted,
   meetsConstraints,
 } from "@swarmkit/spec";
+import { findServiceOf, inForce, listVersions } from "@swarmkit/spec/in-force";
 import {
   type CurrentCopy,
   followData,
@@ -25,7 +26,6 @@ import {
 import type { CopyRecord } from "@swarmkit/spec/records";
 import { ownerIdOf } from "@swarmkit/spec/releases";
 import { cacheByIdentity, groupByEach } from "@swarmkit/spec/swarm-state";
-import { findServiceOf, inForce, listVersions } from "../records/in-force.ts";
 import { findRecord } from "../records/records.ts";
 import { keyOfSlot } from "../records/slot-data.ts";
 import type { ReadView } from "../store/types.ts";

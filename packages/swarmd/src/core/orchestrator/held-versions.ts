@@ -1,8 +1,8 @@
 // While an update is held, only its canaries get the new version. Every other instance is pinned: the update leaves
 // its task alone, and any new task that it needs has the previous spec.
 import type { Service, Task } from "@swarmkit/proto/types";
+import { isPinned } from "@swarmkit/spec/in-force";
 import { findHold } from "../records/holds.ts";
-import { isPinned } from "../records/in-force.ts";
 import type { ReadView } from "../store/types.ts";
 import { isTaskDirtyIn } from "./dirty-slots.ts";
 

@@ -3,9 +3,9 @@
 import type { Node, Service } from "@swarmkit/proto/types";
 import { meetsConstraints } from "@swarmkit/spec";
 import { judgeFitness } from "@swarmkit/spec/fitness";
+import { findVersionFor } from "@swarmkit/spec/in-force";
 import { isEqual } from "../lib/equal.ts";
 import { isPendingNode } from "../model/pending-node.ts";
-import { findVersionFor } from "../records/in-force.ts";
 import type { ReadView } from "../store/types.ts";
 import { availabilityFor } from "./availability.ts";
 import type { Instance } from "./instance.ts";

@@ -2,11 +2,11 @@
 // the latest state, and `carryOut` performs the writes for all modes.
 
 import type { Service, Task } from "@swarmkit/proto/types";
+import { findVersionFor } from "@swarmkit/spec/in-force";
 import { findCluster } from "@swarmkit/spec/swarm-state";
 import type { IdSource } from "../lib/ids.ts";
 import type { Millis } from "../lib/time.ts";
 import { newTask } from "../model/new-task.ts";
-import { findVersionFor } from "../records/in-force.ts";
 import type { Batch, ReadView } from "../store/types.ts";
 import { lacksVersion } from "./held-versions.ts";
 import type { Instance } from "./instance.ts";

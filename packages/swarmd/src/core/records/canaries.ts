@@ -3,28 +3,11 @@ import type { Service, Task } from "@swarmkit/proto/types";
 import { isGlobal, isTaskDirty, isTerminal, isWanted } from "@swarmkit/spec";
 import { isHostFailure, judgeFitness } from "@swarmkit/spec/fitness";
 import { isAvailable } from "@swarmkit/spec/health";
+import { canaryKey, canaryKeys } from "@swarmkit/spec/in-force";
 import type { HoldRecord } from "@swarmkit/spec/releases";
 import type { Millis } from "../lib/time.ts";
 import { creationTime, statusTime } from "../model/task-time.ts";
 import type { ReadView } from "../store/types.ts";
-
-/** Identifies a slot or, for a global service, a node in a hold's list of canaries. */
-export function canaryKey(
-  { spec }: Service,
-  { nodeId, slot }: Pick<Task, "nodeId" | "slot">,
-): string {
-  return isGlobal(spec) ? nodeId : String(slot);
-}
-
-/** The last list that was split. A plan asks about each of up to 100,000 instances in turn. */
-let parsed = { text: "", keys: new Set<string>() };
-
-export function canaryKeys({ canaries }: HoldRecord): ReadonlySet<string> {
-  if (parsed.text !== canaries) {
-    parsed = { text: canaries, keys: new Set(canaries === "" ? [] : canaries.split(",")) };
-  }
-  return parsed.keys;
-}
 
 /** Returns the tasks of the new version in the canary instances, in any state, by instance. */
 export function findCanaryTasks(

@@ -23,11 +23,11 @@ import {
   routeKey,
   routesOf,
 } from "@swarmkit/spec/gateway";
+import { inForce } from "@swarmkit/spec/in-force";
 import { supportsRouteOptions } from "@swarmkit/spec/policies";
 import { parseMessage } from "@swarmkit/spec/records";
 import { compareTimestamps } from "../lib/time.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
-import { inForce } from "./in-force.ts";
 import { findRecord, putRecord } from "./records.ts";
 import { findRouteUsers } from "./route-users.ts";
 

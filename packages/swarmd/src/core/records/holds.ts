@@ -2,6 +2,7 @@
 
 import type { Service, ServiceSpec, UpdateStatus } from "@swarmkit/proto/types";
 import { withLiveReplicas } from "@swarmkit/spec/autoscale";
+import { findInForce } from "@swarmkit/spec/in-force";
 import { type CredentialReach, withCurrentCredentials } from "@swarmkit/spec/pods";
 import { readPolicy } from "@swarmkit/spec/policies";
 import {
@@ -18,7 +19,6 @@ import {
 import { assert } from "../lib/assert.ts";
 import { type Millis, toTimestamp } from "../lib/time.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
-import { findInForce } from "./in-force.ts";
 import { findResource, putRecord, removeRecord } from "./records.ts";
 
 const canaryLabels = new Set(

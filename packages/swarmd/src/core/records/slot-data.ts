@@ -3,6 +3,7 @@
 import type { Service, TaskSpec } from "@swarmkit/proto/types";
 import { isWanted } from "@swarmkit/spec";
 import { backupPolicy } from "@swarmkit/spec/backups";
+import { findVersionFor, inForce, listVersions } from "@swarmkit/spec/in-force";
 import { readLabel } from "@swarmkit/spec/labels";
 import {
   hasStickyVolumes,
@@ -21,7 +22,6 @@ import {
 import { isCronJob, ownerIdOf } from "@swarmkit/spec/releases";
 import { findCluster } from "@swarmkit/spec/swarm-state";
 import type { ReadView, StoreEvent, WriteTransaction } from "../store/types.ts";
-import { findVersionFor, inForce, listVersions } from "./in-force.ts";
 import { findRecord, listRecords, putRecord } from "./records.ts";
 
 export function keyOfSlot({ spec }: Service, slot: number): string {

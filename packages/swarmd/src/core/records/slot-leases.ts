@@ -2,6 +2,7 @@
 import type { Task } from "@swarmkit/proto/types";
 import { isTerminal, isWanted } from "@swarmkit/spec";
 import { isFenced, leaseDurationMs, runMsMax } from "@swarmkit/spec/fencing";
+import { listVersions } from "@swarmkit/spec/in-force";
 import { readLabel, resourceKinds } from "@swarmkit/spec/labels";
 import { fencingGraceMs } from "@swarmkit/spec/pods";
 import { defineRecordKind, type RecordKind } from "@swarmkit/spec/records";
@@ -9,7 +10,6 @@ import { stackOf } from "@swarmkit/spec/stack";
 import type { Millis } from "../lib/time.ts";
 import { newTask } from "../model/new-task.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
-import { listVersions } from "./in-force.ts";
 import { findResource, findResources, listRecords, putRecord } from "./records.ts";
 import { mayRun } from "./task-liveness.ts";
 

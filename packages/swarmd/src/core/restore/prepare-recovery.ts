@@ -13,6 +13,7 @@ import {
   swarmKey,
 } from "@swarmkit/spec/backups";
 import { hostPathOf, isWithin } from "@swarmkit/spec/directories";
+import { findVersionFor, inForce } from "@swarmkit/spec/in-force";
 import { localVolumesOf, nameVolumes, slotOfService } from "@swarmkit/spec/local-data";
 import { nameSome } from "@swarmkit/spec/parse";
 import { isPolicySet } from "@swarmkit/spec/policies";
@@ -30,7 +31,6 @@ import type { ControlContext } from "../control/context.ts";
 import { removeNode } from "../control/node-removal.ts";
 import { newTask } from "../model/new-task.ts";
 import { listDirectoryMounts } from "../records/directories.ts";
-import { findVersionFor, inForce } from "../records/in-force.ts";
 import { findRecord, putRecord } from "../records/records.ts";
 import { changeSnapshot } from "../store/change-snapshot.ts";
 import type { WriteTransaction } from "../store/types.ts";

@@ -1,11 +1,11 @@
 // Holds back the tasks of services whose dependencies are not ready. Only services with held tasks cost anything: their
 // dependencies are indexed, and a change to one triggers a new evaluation.
 import type { Task } from "@swarmkit/proto/types";
+import { findServiceOf, inForce } from "@swarmkit/spec/in-force";
 import { readLabel } from "@swarmkit/spec/labels";
 import { dependenciesLabel, formatAwaited } from "@swarmkit/spec/stack";
 import { addTo, removeFrom } from "../lib/keyed.ts";
 import { earliest, fromTimestamp, type Millis } from "../lib/time.ts";
-import { findServiceOf, inForce } from "../records/in-force.ts";
 import type { Term } from "../store/component.ts";
 import type { Batch, ReadView, StoreEvent } from "../store/types.ts";
 import { describeFailure } from "./decisions.ts";

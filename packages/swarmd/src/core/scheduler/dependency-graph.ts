@@ -1,7 +1,7 @@
 // Finds cycles among the dependencies of services. A graph caches its results, so discard it when a service changes.
 import type { Service } from "@swarmkit/proto/types";
+import { inForce } from "@swarmkit/spec/in-force";
 import { dependenciesOf } from "@swarmkit/spec/stack";
-import { inForce } from "../records/in-force.ts";
 import type { ReadView } from "../store/types.ts";
 
 export class DependencyGraph {

@@ -4,6 +4,7 @@
 import type { Node, Service, Task } from "@swarmkit/proto/types";
 import { compareTaskStates, isTerminal, isWanted } from "@swarmkit/spec";
 import { judgeFitness, takesTasks } from "@swarmkit/spec/fitness";
+import { findServiceOf } from "@swarmkit/spec/in-force";
 import { readLabel, serviceMarkers, taskMarkers } from "@swarmkit/spec/labels";
 import {
   formatAwaitedNode,
@@ -30,7 +31,6 @@ import { type DataHome, findDataHome, listEarlierWriters } from "../local-data/d
 import type { VolumeLocator } from "../local-data/volume-locator.ts";
 import { hostOf } from "../model/engine-support.ts";
 import { failsOver, locateDirectories } from "../records/directories.ts";
-import { findServiceOf } from "../records/in-force.ts";
 import { listRecords } from "../records/records.ts";
 import { findDataNode, findReplaceAfterMs, isSticky } from "../records/slot-data.ts";
 import type { ReadView, StoreEvent } from "../store/types.ts";

@@ -22,6 +22,7 @@ import {
   replicasOf,
 } from "@swarmkit/spec";
 import { isUnhealthy } from "@swarmkit/spec/health";
+import { inForce } from "@swarmkit/spec/in-force";
 import { listContainers } from "@swarmkit/spec/pods";
 import {
   type AwaitedService,
@@ -30,7 +31,6 @@ import {
 } from "@swarmkit/spec/stack";
 import type { Millis } from "../lib/time.ts";
 import { isPendingNode } from "../model/pending-node.ts";
-import { inForce } from "../records/in-force.ts";
 import type { ReadView } from "../store/types.ts";
 import type { DependencyGraph } from "./dependency-graph.ts";
 

@@ -1,4 +1,5 @@
 import type { Task } from "@swarmkit/proto/types";
+import { findServiceOf } from "@swarmkit/spec/in-force";
 import {
   canBinpack,
   defaultStrategyPolicy,
@@ -7,7 +8,6 @@ import {
 } from "@swarmkit/spec/placement";
 import { readPolicy } from "@swarmkit/spec/policies";
 import { findCluster } from "@swarmkit/spec/swarm-state";
-import { findServiceOf } from "../records/in-force.ts";
 import type { ReadView } from "../store/types.ts";
 
 export function findStrategy(

@@ -1,12 +1,12 @@
 // Steers a task that brings volumes to a node toward one where the volumes' other users can follow.
 import type { Task } from "@swarmkit/proto/types";
 import { meetsConstraints } from "@swarmkit/spec";
+import { findServiceOf } from "@swarmkit/spec/in-force";
 import { isSpread, listVolumeMounts, moveMarkerOf } from "@swarmkit/spec/local-data";
 import { findDataHome } from "../local-data/data-home.ts";
 import { findMoveGroup, hasOtherData } from "../local-data/move-group.ts";
 import { listCopies } from "../local-data/volume-copies.ts";
 import type { VolumeLocator } from "../local-data/volume-locator.ts";
-import { findServiceOf } from "../records/in-force.ts";
 import type { Filter } from "./filter.ts";
 import type { NodeInfo } from "./node-info.ts";
 

@@ -4,11 +4,11 @@
 
 import type { Node, Task } from "@swarmkit/proto/types";
 import { compareTaskStates, isOnNode, meetsConstraints } from "@swarmkit/spec";
+import { findServiceOf } from "@swarmkit/spec/in-force";
 import { wireTexts } from "@swarmkit/spec/text";
 import { type Millis, toTimestamp } from "../../lib/time.ts";
 import { compareByCreation } from "../../model/task-time.ts";
 import { isUnsupportedPod } from "../../model/unsupported-pod.ts";
-import { findServiceOf } from "../../records/in-force.ts";
 import type { Component } from "../../store/component.ts";
 import type { Batch, Commit, ReadView } from "../../store/types.ts";
 import { isRelevantChange } from "../node-eligibility.ts";

@@ -2,7 +2,7 @@
 // cover all nodes or a single changed node.
 import type { Node, Service, Task } from "@swarmkit/proto/types";
 import { isJob, isOfThisRun, isWanted } from "@swarmkit/spec";
-import { findVersionFor } from "../../records/in-force.ts";
+import { findVersionFor } from "@swarmkit/spec/in-force";
 import type { ReadView } from "../../store/types.ts";
 import { findInstanceTasks } from "../instance.ts";
 import { planSuperseded } from "../jobs/plan-superseded.ts";

@@ -1,11 +1,11 @@
 // Computes how many more of a replicated service's tasks may be disrupted, from the tasks in the store.
 import type { Service, Task } from "@swarmkit/proto/types";
 import { isUpdateUnderWay, isWanted, replicasOf } from "@swarmkit/spec";
+import { inForce } from "@swarmkit/spec/in-force";
 import { isHeld, isIncoming, moveMarkerOf } from "@swarmkit/spec/local-data";
 import { maxUnavailablePolicy, readPolicy } from "@swarmkit/spec/policies";
 import { earliest, type Millis } from "../../lib/time.ts";
 import { statusTime } from "../../model/task-time.ts";
-import { inForce } from "../../records/in-force.ts";
 import type { ReadView } from "../../store/types.ts";
 import { takesTraffic } from "../task-health.ts";
 import { isPlaced, sharesVolume } from "../update/task-places.ts";

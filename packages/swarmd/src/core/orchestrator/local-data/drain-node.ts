@@ -4,11 +4,11 @@
 import type { Node, Service, Task } from "@swarmkit/proto/types";
 import { isGlobal, isJob, isTerminal, isWanted } from "@swarmkit/spec";
 import { isUnrouted } from "@swarmkit/spec/health";
+import { listVersions } from "@swarmkit/spec/in-force";
 import { drainRecords, isStateful } from "@swarmkit/spec/local-data";
 import { drainDeadlinePolicy, moveVolumesPolicy, readPolicy } from "@swarmkit/spec/policies";
 import { isOneOff } from "@swarmkit/spec/records";
 import { earliest, type Millis } from "../../lib/time.ts";
-import { listVersions } from "../../records/in-force.ts";
 import { findRecord, putRecord, removeRecord } from "../../records/records.ts";
 import type { Batch } from "../../store/types.ts";
 import { availabilityFor } from "../availability.ts";

@@ -2,6 +2,7 @@
 // node's disk and link. A failed move is not repeated until the user removes its record.
 import type { Node, Service, Task } from "@swarmkit/proto/types";
 import { isGlobal, isJob, isWanted } from "@swarmkit/spec";
+import { findVersionFor } from "@swarmkit/spec/in-force";
 import {
   isHeld,
   isHeldBy,
@@ -18,7 +19,6 @@ import { findDataHome } from "../../local-data/data-home.ts";
 import { findMoveGroup, findMoveHolder, type MoveGroup } from "../../local-data/move-group.ts";
 import { listRecordsOn } from "../../local-data/volume-copies.ts";
 import { VolumeLocator } from "../../local-data/volume-locator.ts";
-import { findVersionFor } from "../../records/in-force.ts";
 import { listRecords, putRecord } from "../../records/records.ts";
 import { keyOfSlot } from "../../records/slot-data.ts";
 import type { Batch, ReadView } from "../../store/types.ts";

@@ -2,12 +2,12 @@
 
 import type { Task } from "@swarmkit/proto/types";
 import { isUpdatePaused, isWanted } from "@swarmkit/spec";
+import { findVersionFor } from "@swarmkit/spec/in-force";
 import { drainRecords, isIncoming, moveMarkerOf } from "@swarmkit/spec/local-data";
 import { holderKinds } from "@swarmkit/spec/local-data-operations";
 import { copyRecords } from "@swarmkit/spec/records";
 import { DeadlineQueue } from "../../lib/deadline-queue.ts";
 import type { Millis } from "../../lib/time.ts";
-import { findVersionFor } from "../../records/in-force.ts";
 import { listRecords, removeRecord } from "../../records/records.ts";
 import type { Batch, ReadView, StoreEvent } from "../../store/types.ts";
 import { isTaskDirtyIn } from "../dirty-slots.ts";

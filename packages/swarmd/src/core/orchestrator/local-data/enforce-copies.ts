@@ -1,6 +1,7 @@
 // Applies a change of a volume's current copy to the tasks that are already on nodes.
 import type { Task } from "@swarmkit/proto/types";
 import { isGlobal, isTerminal, isWanted, meetsConstraints } from "@swarmkit/spec";
+import { findServiceOf } from "@swarmkit/spec/in-force";
 import { taskMarkers } from "@swarmkit/spec/labels";
 import {
   type CurrentCopy,
@@ -15,7 +16,6 @@ import type { CopyRecord } from "@swarmkit/spec/records";
 import { type Millis, toTimestamp } from "../../lib/time.ts";
 import { findCurrent, listCopies } from "../../local-data/volume-copies.ts";
 import { findMount, type VolumeLocator } from "../../local-data/volume-locator.ts";
-import { findServiceOf } from "../../records/in-force.ts";
 import { isNodeInvalid } from "../../records/task-liveness.ts";
 import type { Batch, ReadView } from "../../store/types.ts";
 import { isPlaced } from "../update/task-places.ts";

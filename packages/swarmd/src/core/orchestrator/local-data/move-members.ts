@@ -1,10 +1,10 @@
 // The slots that take part in a move: its own, and those that share its volumes.
 import type { Service, Task } from "@swarmkit/proto/types";
 import { isWanted } from "@swarmkit/spec";
+import { findVersionFor } from "@swarmkit/spec/in-force";
 import { listMoveTaskIds, type MoveRecord } from "@swarmkit/spec/local-data";
 import type { Millis } from "../../lib/time.ts";
 import type { VolumeLocator } from "../../local-data/volume-locator.ts";
-import { findVersionFor } from "../../records/in-force.ts";
 import { keyOfSlot } from "../../records/slot-data.ts";
 import type { ReadView, WriteTransaction } from "../../store/types.ts";
 import type { RestartSupervisor } from "../restart/restart-supervisor.ts";

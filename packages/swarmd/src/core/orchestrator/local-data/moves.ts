@@ -2,6 +2,7 @@
 
 import type { Task } from "@swarmkit/proto/types";
 import { statusRecords } from "@swarmkit/spec/backups";
+import { findServiceOf } from "@swarmkit/spec/in-force";
 import {
   isHeld,
   isMoveOver,
@@ -13,7 +14,6 @@ import {
 import { DeadlineQueue } from "../../lib/deadline-queue.ts";
 import { fromTimestamp, type Millis } from "../../lib/time.ts";
 import { VolumeLocator } from "../../local-data/volume-locator.ts";
-import { findServiceOf } from "../../records/in-force.ts";
 import {
   changedKey,
   findRecord,

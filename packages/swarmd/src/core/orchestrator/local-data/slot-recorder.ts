@@ -3,6 +3,7 @@
 import type { Service, ServiceSpec, Task } from "@swarmkit/proto/types";
 import { isGlobal, isTerminal, isWanted } from "@swarmkit/spec";
 import { directoryRecords, findMissingBind } from "@swarmkit/spec/directories";
+import { findVersionFor, listVersions } from "@swarmkit/spec/in-force";
 import {
   isStateful,
   localVolumesOf,
@@ -13,7 +14,6 @@ import {
 import { hasStarted } from "../../model/start-failure.ts";
 import { compareByCreation } from "../../model/task-time.ts";
 import { isLeftOver, listDirectoryMounts, recordDirectories } from "../../records/directories.ts";
-import { findVersionFor, listVersions } from "../../records/in-force.ts";
 import { findRecord, listRecords, putRecord, removeRecord } from "../../records/records.ts";
 import { findDataNode, recordDataNode } from "../../records/slot-data.ts";
 import type { Component } from "../../store/component.ts";

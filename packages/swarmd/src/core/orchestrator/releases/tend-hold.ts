@@ -1,11 +1,12 @@
 // Advances a held update: runs its hook, watches its canaries, and promotes them when they have proved themselves.
 // The updater replaces the canaries' tasks.
 import type { Service } from "@swarmkit/proto/types";
+import { canaryKeys } from "@swarmkit/spec/in-force";
 import { readPolicy } from "@swarmkit/spec/policies";
 import { type HoldRecord, holdRecords, promoteAfterPolicy } from "@swarmkit/spec/releases";
 import type { IdSource } from "../../lib/ids.ts";
 import type { Millis } from "../../lib/time.ts";
-import { canaryKeys, findCrashedCanaries, findHealthySince } from "../../records/canaries.ts";
+import { findCrashedCanaries, findHealthySince } from "../../records/canaries.ts";
 import { findHold, findHoldAfterHook, writeHold } from "../../records/holds.ts";
 import { removeRecord } from "../../records/records.ts";
 import { isRunActive, listRuns, startRun } from "../../records/runs.ts";

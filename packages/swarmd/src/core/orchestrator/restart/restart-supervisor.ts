@@ -14,6 +14,7 @@ import {
 } from "@swarmkit/spec";
 import { hasLeaseExpired, isFenced } from "@swarmkit/spec/fencing";
 import { isHostFailure, judgeFitness } from "@swarmkit/spec/fitness";
+import { findVersionFor } from "@swarmkit/spec/in-force";
 import { isHeld, isIncoming, type MoveMarker, moveMarkerOf } from "@swarmkit/spec/local-data";
 import { backOffOf, withBackOff } from "@swarmkit/spec/releases";
 import { findCluster } from "@swarmkit/spec/swarm-state";
@@ -25,7 +26,6 @@ import { newTask } from "../../model/new-task.ts";
 import { wasRefusedByHost } from "../../model/start-failure.ts";
 import { withFailureOf, withMoveMarker } from "../../model/task-markers.ts";
 import { compareByCreation, creationTime } from "../../model/task-time.ts";
-import { findVersionFor } from "../../records/in-force.ts";
 import { changesReplaceAfter } from "../../records/slot-data.ts";
 import { slotLeases } from "../../records/slot-leases.ts";
 import { isNodeInvalid } from "../../records/task-liveness.ts";

@@ -5,10 +5,10 @@
 import type { Cluster, Service, Task } from "@swarmkit/proto/types";
 import { compareTaskStates, isTerminal, isWanted } from "@swarmkit/spec";
 import { isContainerAttachment } from "@swarmkit/spec/container-attachment";
+import { findServiceOf } from "@swarmkit/spec/in-force";
 import { findCluster } from "@swarmkit/spec/swarm-state";
 import type { Millis } from "../../lib/time.ts";
 import { compareByStatusTime } from "../../model/task-time.ts";
-import { findServiceOf } from "../../records/in-force.ts";
 import { type Component, listInherited, type Term } from "../../store/component.ts";
 import type { Batch, Commit, ReadView } from "../../store/types.ts";
 import { findInstanceTasks, type Instance, instanceKey, instanceOf } from "../instance.ts";

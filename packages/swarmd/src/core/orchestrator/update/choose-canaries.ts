@@ -1,10 +1,10 @@
 import type { Service, Task } from "@swarmkit/proto/types";
 import { isGlobal } from "@swarmkit/spec";
 import { isUnrouted } from "@swarmkit/spec/health";
+import { canaryKey } from "@swarmkit/spec/in-force";
 import { readPolicy } from "@swarmkit/spec/policies";
 import { canaryPolicy } from "@swarmkit/spec/releases";
 import type { Millis } from "../../lib/time.ts";
-import { canaryKey } from "../../records/canaries.ts";
 import { findHold, writeHold } from "../../records/holds.ts";
 import type { Batch } from "../../store/types.ts";
 import { isSlotDirty, isTaskDirtyIn } from "../dirty-slots.ts";

@@ -2,6 +2,7 @@
 // without such services pays one check of an empty map for each group of tasks.
 import type { Node, Service, Task } from "@swarmkit/proto/types";
 import { isOnNode, isWanted } from "@swarmkit/spec";
+import { findServiceOf, inForce } from "@swarmkit/spec/in-force";
 import {
   type AffinityRule,
   affinityPolicy,
@@ -10,7 +11,6 @@ import {
   zoneMaxPolicy,
 } from "@swarmkit/spec/placement";
 import { readPolicy } from "@swarmkit/spec/policies";
-import { findServiceOf, inForce } from "../../records/in-force.ts";
 import type { ReadView } from "../../store/types.ts";
 import type { Filter } from "../filter.ts";
 import { countActive, type RuleFilter } from "./rule-filter.ts";

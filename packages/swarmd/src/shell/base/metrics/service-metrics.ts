@@ -11,10 +11,10 @@ import {
   readBackupRecords,
   swarmKey,
 } from "@swarmkit/spec/backups";
+import { inForce } from "@swarmkit/spec/in-force";
 import { serviceMarkers } from "@swarmkit/spec/labels";
 import { describeCurrent, isCronJob } from "@swarmkit/spec/releases";
 import { Counter, Gauge, type Registry } from "prom-client";
-import { inForce } from "../../../core/records/in-force.ts";
 import { findRecord, findResources } from "../../../core/records/records.ts";
 import type { Commit, ReadView } from "../../../core/store/types.ts";
 

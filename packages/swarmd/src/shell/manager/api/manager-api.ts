@@ -9,11 +9,11 @@ import {
 } from "@swarmkit/proto";
 import type { ResolveImageRequest, Service } from "@swarmkit/proto/types";
 import { isRestoreActive, restoreRecords } from "@swarmkit/spec/backups";
+import { findInForce } from "@swarmkit/spec/in-force";
 import { decide } from "../../../core/access/decide.ts";
 import { unredacted } from "../../../core/access/redaction.ts";
 import type { AuthorizationContext } from "../../../core/ca/authorize.ts";
 import type { Principal } from "../../../core/model/principal.ts";
-import { findInForce } from "../../../core/records/in-force.ts";
 import { findRecord } from "../../../core/records/records.ts";
 import type { ReadView } from "../../../core/store/types.ts";
 import { unwrap } from "../../base/refusal-error.ts";

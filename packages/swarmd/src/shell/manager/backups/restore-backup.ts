@@ -9,6 +9,7 @@ import {
   statusRecords,
   toDumpPath,
 } from "@swarmkit/spec/backups";
+import { inForce } from "@swarmkit/spec/in-force";
 import { slotKey } from "@swarmkit/spec/local-data";
 import { toMarker, toNumberMap } from "@swarmkit/spec/records";
 import { formatRestoreCommand, nodeName } from "@swarmkit/spec/text";
@@ -52,7 +53,6 @@ import {
 } from "../../../core/backups/shared-restore.ts";
 import { refuse, succeed } from "../../../core/lib/outcome.ts";
 import type { Millis } from "../../../core/lib/time.ts";
-import { inForce } from "../../../core/records/in-force.ts";
 import { changeRecord, findRecord } from "../../../core/records/records.ts";
 import type { WriteTransaction } from "../../../core/store/types.ts";
 import { messageOf } from "../../base/message-of.ts";

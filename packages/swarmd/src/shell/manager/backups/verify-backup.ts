@@ -1,6 +1,7 @@
 // Proves that a backup can be restored: loads it into scratch volumes, runs the verify command, and discards the result.
 import type { BackupEntry, Service, Task } from "@swarmkit/proto/types";
 import { splitCommand, swarmKey, verifyCommandPolicy } from "@swarmkit/spec/backups";
+import { inForce } from "@swarmkit/spec/in-force";
 import { readPolicy } from "@swarmkit/spec/policies";
 import { type BackupOutcome, findStatus } from "../../../core/backups/backup-status.ts";
 import { listDistinctFiles, listWarnings } from "../../../core/backups/catalog.ts";
@@ -17,7 +18,6 @@ import {
 import { succeed } from "../../../core/lib/outcome.ts";
 import type { Millis } from "../../../core/lib/time.ts";
 import { scratchPrefix } from "../../../core/local-data/volume-request.ts";
-import { inForce } from "../../../core/records/in-force.ts";
 import { createJob } from "../../../core/records/runs.ts";
 import { pause } from "../../base/pause.ts";
 import { unwrap } from "../../base/refusal-error.ts";

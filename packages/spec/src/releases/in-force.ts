@@ -1,13 +1,14 @@
 // Says which spec is in force. `service.spec` is only the newest one, which a hook or a canary may still be holding.
 // The services that these functions return are for reading, and must never be stored.
+
 import type { Resource, Service, ServiceSpec, Task } from "@swarmkit/proto/types";
-import { isUpdatePaused, isUpdateUnderWay } from "@swarmkit/spec";
-import { withCurrentCredentials } from "@swarmkit/spec/pods";
-import { type HoldRecord, holdRecords, readSpecPayload } from "@swarmkit/spec/releases";
-import { addNetworks, mergeSpecs, networksOf, withNetworks } from "../model/merge-specs.ts";
-import type { ReadView } from "../store/types.ts";
-import { canaryKey, canaryKeys } from "./canaries.ts";
-import { findResource } from "./records.ts";
+import { withCurrentCredentials } from "../pods/updates.ts";
+import { isGlobal } from "../service-mode.ts";
+import { findResource, type SwarmState } from "../swarm-state.ts";
+import { isUpdatePaused, isUpdateUnderWay } from "../update-state.ts";
+import { type HoldRecord, holdRecords } from "./holds.ts";
+import { addNetworks, mergeSpecs, networksOf, withNetworks } from "./merge-specs.ts";
+import { readSpecPayload } from "./versions.ts";
 
 type Place = Pick<Task, "nodeId" | "slot">;
 
@@ -29,7 +30,7 @@ const cache = new WeakMap<Service, { readonly resource: Resource; readonly inFor
  * - During a canary it also has the networks, ports and routes of the new version, and the higher replica count.
  * - After that it has the new settings, and keeps its old networks until the update is complete.
  */
-export function findInForce(view: ReadView, service: Service): InForce {
+export function findInForce(view: SwarmState, service: Service): InForce {
   if (!isUpdateUnderWay(service) && !isUpdatePaused(service))
     return { hold: undefined, whole: service, newest: service, pinned: undefined };
   const resource = findResource(view, holdRecords, service.id);
@@ -42,25 +43,25 @@ export function findInForce(view: ReadView, service: Service): InForce {
 }
 
 /** Returns the service with the settings that apply to it as a whole. */
-export function inForce(view: ReadView, service: Service): Service {
+export function inForce(view: SwarmState, service: Service): Service {
   return findInForce(view, service).whole;
 }
 
 /** Whether a hold keeps the instance on the previous version. */
-export function isPinned(view: ReadView, service: Service, place: Place): boolean {
+export function isPinned(view: SwarmState, service: Service, place: Place): boolean {
   const { hold } = findInForce(view, service);
   return hold !== undefined && !canaryKeys(hold).has(canaryKey(service, place));
 }
 
 /** Returns the service as it applies to one instance, whose next task is created from it. */
-export function findVersionFor(view: ReadView, service: Service, place: Place): Service {
+export function findVersionFor(view: SwarmState, service: Service, place: Place): Service {
   const { newest, pinned } = findInForce(view, service);
   return pinned !== undefined && isPinned(view, service, place) ? pinned : newest;
 }
 
 /** Returns the service of a task or a slot as it applies to that instance, or undefined if it was removed. */
 export function findServiceOf(
-  view: ReadView,
+  view: SwarmState,
   { serviceId, slot, nodeId = "" }: Pick<Task, "serviceId" | "slot"> & Partial<Place>,
 ): Service | undefined {
   const service = view.get("service", serviceId);
@@ -68,7 +69,7 @@ export function findServiceOf(
 }
 
 /** Returns the versions that may have tasks. */
-export function listVersions(view: ReadView, service: Service): readonly Service[] {
+export function listVersions(view: SwarmState, service: Service): readonly Service[] {
   const { hold, newest, pinned } = findInForce(view, service);
   if (pinned === undefined) return [newest];
   return hold?.stage === "hook" ? [pinned] : [pinned, newest];
@@ -82,7 +83,7 @@ function readHold(service: Service, resource: Resource | undefined): HoldRecord 
   return hold?.specIndex === (specVersion?.index ?? 0) ? hold : undefined;
 }
 
-function decide(view: ReadView, service: Service, resource: Resource | undefined): InForce {
+function decide(view: SwarmState, service: Service, resource: Resource | undefined): InForce {
   const { spec, previousSpec: proven = spec } = service;
   const hold = readHold(service, resource);
   const isWaiting = hold !== undefined && hold.stage !== "rollout";
@@ -111,4 +112,22 @@ function decide(view: ReadView, service: Service, resource: Resource | undefined
     specVersion: service.previousSpecVersion,
   };
   return { hold, whole: withSpec(whole), newest: withSpec({ ...spec, replicated }), pinned };
+}
+
+/** Identifies a slot or, for a global service, a node in a hold's list of canaries. */
+export function canaryKey(
+  { spec }: Service,
+  { nodeId, slot }: Pick<Task, "nodeId" | "slot">,
+): string {
+  return isGlobal(spec) ? nodeId : String(slot);
+}
+
+/** The last list that was split. A plan asks about each of up to 100,000 instances in turn. */
+let parsed = { text: "", keys: new Set<string>() };
+
+export function canaryKeys({ canaries }: HoldRecord): ReadonlySet<string> {
+  if (parsed.text !== canaries) {
+    parsed = { text: canaries, keys: new Set(canaries === "" ? [] : canaries.split(",")) };
+  }
+  return parsed.keys;
 }

@@ -1,4 +1,5 @@
 // Combines the settings of two versions of a service, so that the tasks of each keep what they need.
+
 import type {
   Endpoint,
   EndpointSpec,
@@ -6,10 +7,13 @@ import type {
   PortConfig,
   ServiceSpec,
 } from "@swarmkit/proto/types";
-import { needsIngress, publishedPortKey, wantedNetworks } from "@swarmkit/spec";
-import { formatRoute, type Route, routeKey, routesOf, routesPolicy } from "@swarmkit/spec/gateway";
-import { withPolicy } from "@swarmkit/spec/policies";
-import { isEqual } from "../lib/equal.ts";
+import { publishedPortKey } from "../checks/endpoint-spec.ts";
+import { isEqual } from "../equal.ts";
+import { routesOf } from "../gateway/routes.ts";
+import { needsIngress, wantedNetworks } from "../networks.ts";
+import { withPolicy } from "../policies/policy.ts";
+import { formatRoute, type Route, routeKey } from "../policies/routes-type.ts";
+import { routesPolicy } from "../policies/service-policies.ts";
 
 export function networksOf(spec: ServiceSpec): readonly NetworkAttachmentConfig[] {
   return wantedNetworks(spec.task, spec);
