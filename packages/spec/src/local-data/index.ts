@@ -1,6 +1,7 @@
 // Local volumes, their copies and their moves, for the leader, the nodes and the clients alike.
 
 export type { RecordKind } from "../records/record-kind.ts";
+export { repeatableActivationFeature, toKeptName } from "./activation.ts";
 export { chooseCopy, planCopyRecord, versionOf } from "./copy-changes.ts";
 export type { CopyStatus, VolumeInspection } from "./copy-status.ts";
 export {

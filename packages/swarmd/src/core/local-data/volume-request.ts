@@ -1,40 +1,141 @@
 // Requests for a node's local volumes. They travel like requests to its engine, but swarmd serves them itself.
-import { volumeRequestPrefix } from "@swarmkit/spec/local-data";
+import { toRequestName } from "@swarmkit/spec/directories";
+import { type VolumeInspection, volumeRequestPrefix } from "@swarmkit/spec/local-data";
+import type { CopyMarker } from "@swarmkit/spec/records";
+import { toMarker } from "@swarmkit/spec/records";
+import { type Outcome, refuse, succeed } from "../lib/outcome.ts";
+import type { SavedTree, TreeFailure, TreeOrder } from "../model/backup-trees.ts";
 
-/** For each operation, whether it is logged for auditing. */
-const audited = {
-  export: true,
-  import: true,
-  measure: false,
-  stage: false,
-  unstage: false,
-  checkpoint: false,
-  changes: false,
-  invalidate: false,
-  probe: false,
-  send: true,
-  receive: false,
-  progress: false,
-  digest: false,
-  hash: false,
-  verify: false,
-  manifest: false,
-  repair: false,
-  activate: true,
-  inspect: false,
-  freeze: false,
-  handover: true,
-  snapshot: true,
-  save: true,
-  restore: true,
-  unused: false,
-  track: false,
-  scratch: false,
-  inert: false,
-  witness: false,
+/** `key` is that of the content hashes. A file's hash is cached once the file has been unchanged for `settle` ms. */
+const scan = { key: "text", settle: "number", original: "flag?" } as const;
+/** With a `ticket`, the data travels over a direct link to `peer`. The node dials an address, or else listens. */
+const link = { ticket: "text?", peer: "text?", dial: "text?" } as const;
+
+/**
+ * Each request's query parameters, of which those with `?` are optional, and the JSON that it returns. A stream has data
+ * instead, unless it uses a link. The node's handlers describe what the requests do.
+ */
+const requests = {
+  export: {
+    query: { trailer: "text?", strict: "flag?", report: "flag?" },
+    isStream: true,
+    isAudited: true,
+  },
+  import: { query: { replace: "flag?" }, result: "activation", isAudited: true },
+  measure: { result: "size" },
+  stage: { result: "staged" },
+  unstage: {},
+  checkpoint: { result: "checkpoint" },
+  changes: { query: { since: "number" }, isStream: true },
+  invalidate: {},
+  probe: { query: { original: "flag?" }, result: "speed", isStream: true, isLinked: true },
+  send: { query: { final: "flag?" }, isStream: true, isLinked: true, isAudited: true },
+  receive: {
+    query: { nosync: "flag?", idle: "number?", dense: "number?", plain: "flag?" },
+    result: "bytes",
+    isStream: true,
+    isLinked: true,
+  },
+  progress: { result: "bytes" },
+  digest: { result: "digest" },
+  hash: { isScan: true },
+  verify: { isScan: true, result: "digest" },
+  manifest: { isScan: true, isStream: true },
+  repair: { isScan: true },
+  activate: {
+    query: { staging: "text", marker: "marker?" },
+    result: "activation",
+    isAudited: true,
+  },
+  inspect: { query: { outer: "text?", tasks: "flag?" }, result: "inspection" },
+  freeze: { query: { move: "text" } },
+  handover: {
+    query: { move: "text", successor: "text", marker: "marker", basedOn: "text?" },
+    isAudited: true,
+  },
+  snapshot: { query: { also: "list?" }, result: "snapshot", isAudited: true },
+  save: { query: { order: "order" }, result: "tree", isAudited: true },
+  restore: {
+    query: { archive: "flag?", tree: "text?", idShift: "text?", like: "text?", room: "number?" },
+    result: "loaded",
+    isAudited: true,
+  },
+  unused: {},
+  track: {},
+  scratch: { query: { bytes: "number" } },
+  inert: {},
+  witness: { query: { token: "text?" } },
 } as const;
 
-export type VolumeOperation = keyof typeof audited;
+interface ParameterTypes {
+  readonly flag: boolean;
+  readonly text: string;
+  readonly number: number;
+  readonly list: readonly string[];
+  readonly marker: CopyMarker;
+  readonly order: TreeOrder;
+}
+
+interface ResultTypes {
+  /** `keptAs` is the volume with the previous data, if there was any. */
+  readonly activation: { readonly keptAs?: string | undefined };
+  readonly bytes: { readonly bytes: number };
+  /** Unix time by the node's own clock. */
+  readonly checkpoint: { readonly seconds: number };
+  readonly digest: { readonly digest: string };
+  readonly inspection: VolumeInspection;
+  /** Only a tree fails with a result. */
+  readonly loaded: { readonly staging: string } | TreeFailure;
+  readonly size: VolumeSize;
+  readonly snapshot: { readonly stagings: readonly string[] };
+  readonly speed: { readonly bytesPerSecond: number };
+  readonly staged: StagedVolume;
+  readonly tree: SavedTree;
+}
+
+type Requests = typeof requests;
+type Kind = keyof ParameterTypes;
+type Kinds = Readonly<Record<string, Kind | `${Kind}?`>>;
+
+type Query<Given> = {
+  readonly [Name in keyof Given as Given[Name] extends Kind
+    ? Name
+    : never]: ParameterTypes[Given[Name] & Kind];
+} & {
+  readonly [Name in keyof Given as Given[Name] extends Kind ? never : Name]?:
+    | (Given[Name] extends `${infer Optional extends Kind}?` ? ParameterTypes[Optional] : never)
+    | undefined;
+};
+
+export type VolumeOperation = keyof Requests;
+export type StreamOperation = {
+  [Name in VolumeOperation]: Requests[Name] extends { isStream: true } ? Name : never;
+}[VolumeOperation];
+export type LinkQuery = Query<typeof link>;
+export type ScanQuery = Query<typeof scan>;
+
+export type VolumeQuery<Name extends VolumeOperation> = Query<
+  Requests[Name] extends { query: infer Given } ? Given : unknown
+> &
+  (Requests[Name] extends { isLinked: true } ? LinkQuery : unknown) &
+  (Requests[Name] extends { isScan: true } ? ScanQuery : unknown);
+
+export type VolumeResult<Name extends VolumeOperation> = Requests[Name] extends {
+  result: infer Result extends keyof ResultTypes;
+}
+  ? ResultTypes[Result]
+  : unknown;
+
+interface Declaration {
+  readonly query?: Kinds;
+  readonly result?: keyof ResultTypes;
+  readonly isStream?: boolean;
+  readonly isLinked?: boolean;
+  readonly isScan?: boolean;
+  readonly isAudited?: boolean;
+}
+
+const declarations: Readonly<Record<VolumeOperation, Declaration>> = requests;
 
 export interface VolumeAction {
   readonly operation: VolumeOperation;
@@ -63,15 +164,6 @@ export interface StagedVolume {
   readonly hasLinks?: boolean;
 }
 
-export interface LinkSpeed {
-  readonly bytesPerSecond: number;
-}
-
-export interface LinkedPass {
-  /** What the target has read from the link. */
-  readonly bytes: number;
-}
-
 /** Part of the error of a request whose direct link did not open, or broke. */
 export const linkFailure = "the connection between the nodes failed";
 
@@ -86,11 +178,6 @@ export const relayPrefix = "swarmkit-relay.";
 /** Begins the name of the temporary file that shows which nodes share a directory. */
 export const witnessPrefix = ".swarmkit-witness-";
 
-export interface VolumeCheckpoint {
-  /** Unix time by the node's own clock. */
-  readonly seconds: number;
-}
-
 /** The engine's rule for the names of local volumes. */
 const namePattern = "[a-zA-Z0-9][\\w.-]+";
 const pathPattern = new RegExp(`^${volumeRequestPrefix}(${namePattern})/([a-z]+)$`);
@@ -103,7 +190,56 @@ export function isVolumeName(name: string): boolean {
 /** `path` is decoded and has no query. Returns undefined if it is not a valid volume request. */
 export function readVolumeRequest(method: string, path: string): VolumeAction | undefined {
   const [, volume, name = ""] = pathPattern.exec(path) ?? [];
-  if (method !== "POST" || volume === undefined || !Object.hasOwn(audited, name)) return undefined;
+  if (method !== "POST" || volume === undefined || !Object.hasOwn(requests, name)) return undefined;
   const operation = name as VolumeOperation;
-  return { operation, volume, isAudited: audited[operation] };
+  return { operation, volume, isAudited: declarations[operation].isAudited ?? false };
+}
+
+/** `volume` is a volume's name, or a path of the host. */
+export function formatVolumeRequest(
+  volume: string,
+  operation: VolumeOperation,
+  query: object = {},
+): string {
+  const fields = Object.entries(query).flatMap(([name, given]) =>
+    [given].flat().flatMap((value: unknown) => {
+      if (value === undefined || value === false) return [];
+      if (value === true) return name;
+      const text = typeof value === "object" ? JSON.stringify(value) : String(value);
+      return `${name}=${encodeURIComponent(text)}`;
+    }),
+  );
+  const path = `${volumeRequestPrefix}${toRequestName(volume)}/${operation}`;
+  return fields.length > 0 ? `${path}?${fields.join("&")}` : path;
+}
+
+/** Each returns undefined for an invalid value. */
+const readers: {
+  readonly [Name in Kind]: (first: string, all: string[]) => ParameterTypes[Name] | undefined;
+} = {
+  flag: () => true,
+  text: (text) => text,
+  number: (text) => (/^\d+(\.\d+)?$/.test(text) ? Number(text) : undefined),
+  list: (_, all) => all,
+  marker: (text) => toMarker(JSON.parse(text)),
+  order: (text) => JSON.parse(text),
+};
+
+/** `valuesOf` returns the decoded values of a parameter. Unknown parameters are ignored, since a later release may add some. */
+export function readVolumeQuery<Name extends VolumeOperation>(
+  operation: Name,
+  valuesOf: (parameter: string) => string[],
+): Outcome<VolumeQuery<Name>> {
+  const { query, isLinked, isScan } = declarations[operation];
+  const kinds: Kinds = { ...query, ...(isLinked && link), ...(isScan && scan) };
+  const fields: Record<string, unknown> = {};
+  for (const [name, kind] of Object.entries(kinds)) {
+    const values = valuesOf(name);
+    const [first] = values;
+    if (first === undefined && kind.endsWith("?")) continue;
+    if (first !== undefined) fields[name] = readers[kind.replace("?", "") as Kind](first, values);
+    if (fields[name] === undefined)
+      return refuse("invalid-argument", `parameter ${name} is missing or invalid`);
+  }
+  return succeed(fields as VolumeQuery<Name>);
 }

@@ -2,7 +2,6 @@
 import type { Task } from "@swarmkit/proto/types";
 import { isTerminal } from "@swarmkit/spec";
 import { findPresetWarning } from "@swarmkit/spec/backups";
-import type { VolumeInspection } from "@swarmkit/spec/local-data";
 import type { SlotTarget, TargetVolume } from "../../../core/backups/restore-plan.ts";
 import {
   adviseOnLoader,
@@ -10,7 +9,6 @@ import {
   type Loader,
 } from "../../../core/backups/restore-steps.ts";
 import type { Millis } from "../../../core/lib/time.ts";
-import type { VolumeCheckpoint } from "../../../core/local-data/volume-request.ts";
 import { isNodeLost, mayRun } from "../../../core/records/task-liveness.ts";
 import type { ReadView } from "../../../core/store/types.ts";
 import { messageOf } from "../../base/message-of.ts";
@@ -92,7 +90,7 @@ export class BackupLoader {
     const staged = this.staged.get(target.slot) ?? new Map<string, string>();
     const changed: string[] = [];
     for (const [name, volume] of staged) {
-      const call = { volume, operation: "changes", query: `since=${since}` } as const;
+      const call = { volume, operation: "changes", query: { since } } as const;
       let bytes = 0;
       for await (const paths of volumesOn(this.#context, target).stream(call, signal))
         bytes += paths.length;
@@ -114,7 +112,7 @@ export class BackupLoader {
       });
       staged.set(volume, staging);
       const inspect = { volume: staging, operation: "inspect" } as const;
-      if (archive && (await node.ask<VolumeInspection>(inspect, signal)).hasFiles)
+      if (archive && (await node.ask(inspect, signal)).hasFiles)
         this.sizes.set(staging, this.loadedBytes - bytesBefore);
     }
   }
@@ -125,18 +123,18 @@ export class BackupLoader {
     { name: volume, source: like, archive }: TargetVolume,
   ): Promise<string> {
     const { restic, signal } = this.#context;
-    const stage = async (source: Pick<VolumeCall, "body" | "query">): Promise<string> => {
+    const stage = async (
+      source: Pick<VolumeCall<"restore">, "body" | "query">,
+    ): Promise<string> => {
       const call = { volume, operation: "restore", ...source } as const;
-      return (await volumesOn(this.#context, target).ask<{ staging: string }>(call, signal))
-        .staging;
+      const reply = await volumesOn(this.#context, target).ask(call, signal);
+      if ("error" in reply) throw new Error(reply.error);
+      return reply.staging;
     };
-    if (archive === undefined)
-      return await stage({
-        query: like.startsWith("/") ? String(new URLSearchParams({ like })) : "",
-      });
+    if (archive === undefined) return await stage({ query: like.startsWith("/") ? { like } : {} });
     const { idShift, tree } = archive;
     const extract = (data: AsyncIterable<Uint8Array>): Promise<string> =>
-      stage({ query: `archive&${new URLSearchParams({ idShift })}`, body: this.#count(data) });
+      stage({ query: { archive: true, idShift }, body: this.#count(data) });
     if (tree === undefined) return await extract(restic.read(archive));
     const bytesAfter = this.loadedBytes + tree.bytes;
     const staging = await loadTree(this.#context, { tree, idShift, target, volume, extract });
@@ -182,7 +180,7 @@ export class BackupLoader {
     if (volume === undefined) return 0;
     const node = volumesOn(this.#context, target);
     const call = { volume, operation: "checkpoint" } as const;
-    return (await node.ask<VolumeCheckpoint>(call, this.#context.signal)).seconds;
+    return (await node.ask(call, this.#context.signal)).seconds;
   }
 
   /** A failure of restic aborts the restore, so that the node's complaint about its input does not hide the cause. */

@@ -3,7 +3,6 @@
 import type { BackupTree } from "@swarmkit/proto/types";
 import { listTreeReaders } from "../../../core/backups/trees.ts";
 import { relayPrefix, scratchPrefix } from "../../../core/local-data/volume-request.ts";
-import type { TreeFailure } from "../../../core/model/backup-trees.ts";
 import { hostOf } from "../../../core/model/engine-support.ts";
 import { messageOf } from "../../base/message-of.ts";
 import { type JobContext, type NodePlace, removeStaged, volumesOn } from "./job-context.ts";
@@ -17,8 +16,6 @@ interface TreeLoad {
   readonly extract: (archive: AsyncIterable<Uint8Array>) => Promise<string>;
 }
 
-type Reply = { readonly staging: string } | TreeFailure;
-
 /** Returns the staging volume on the target. */
 export async function loadTree(context: JobContext, load: TreeLoad): Promise<string> {
   const { restic, signal, store } = context;
@@ -29,18 +26,22 @@ export async function loadTree(context: JobContext, load: TreeLoad): Promise<str
   for (const reader of listTreeReaders(store.view(), target.nodeId)) {
     const node = volumesOn(context, { nodeId: reader.id, hostname: hostOf(reader) });
     const isTarget = reader.id === target.nodeId;
-    const demand = isTarget ? { idShift } : { room: String(tree.bytes) };
-    const query = String(new URLSearchParams({ tree: tree.snapshotId, ...demand }));
+    const demand = isTarget ? { idShift } : { room: tree.bytes };
+    const query = { tree: tree.snapshotId, ...demand };
     try {
       const call = { volume: isTarget ? volume : relay, operation: "restore", query } as const;
-      const reply = await node.ask<Reply>(call, signal).catch((error: unknown) => {
+      const reply = await node.ask(call, signal).catch((error: unknown) => {
         signal.throwIfAborted();
         if (isTarget) throw error;
         errors.push(messageOf(error));
       });
       if (reply === undefined) continue;
       if ("staging" in reply) {
-        const send = { volume: reply.staging, operation: "export", query: "strict" } as const;
+        const send = {
+          volume: reply.staging,
+          operation: "export",
+          query: { strict: true },
+        } as const;
         return isTarget ? reply.staging : await extract(node.stream(send, signal));
       }
       errors.push(`${hostOf(reader)}: ${reply.error}`);

@@ -235,14 +235,9 @@ export class RestoreRun {
         const sharers = files.filter((it) => it !== archive && it.path === archive?.path);
         for (const { slot } of [target, ...sharers])
           sizes[toArchivePath(slotKey(key, slot), copy.name)] = this.#loader.sizes.get(staging);
-        const query = String(
-          new URLSearchParams({ staging, marker: JSON.stringify(toMarker(copy)) }),
-        );
+        const query = { staging, marker: toMarker(copy) };
         const call = { volume: copy.name, operation: "activate", query } as const;
-        const { keptAs } = await volumesOn(this.#context, target).ask<{ keptAs?: string }>(
-          call,
-          signal,
-        );
+        const { keptAs } = await volumesOn(this.#context, target).ask(call, signal);
         const kept = keptAs === undefined ? "" : `, and its previous data is in volume ${keptAs}`;
         notes.push(`volume ${copy.name} is on ${target.hostname}${kept}`);
       }

@@ -1,7 +1,7 @@
 // Saves one backup, of a service or of the swarm, and then forgets the backups that have expired.
 import { mkdir } from "node:fs/promises";
 import { toRequestName } from "@swarmkit/spec/directories";
-import { slotKey, type VolumeInspection } from "@swarmkit/spec/local-data";
+import { slotKey } from "@swarmkit/spec/local-data";
 import { type SlotSource, toArchivePath } from "../../../core/backups/backup-plan.ts";
 import type { BackupOutcome } from "../../../core/backups/backup-status.ts";
 import {
@@ -28,7 +28,6 @@ import { formatReceipt, orderTree } from "../../../core/backups/trees.ts";
 import { listBlobs } from "../../../core/images/pushed-images.ts";
 import { isEqual } from "../../../core/lib/equal.ts";
 import { succeed } from "../../../core/lib/outcome.ts";
-import type { SavedTree } from "../../../core/model/backup-trees.ts";
 import { changeDirectories } from "../../../core/records/directories.ts";
 import { messageOf } from "../../base/message-of.ts";
 import { imagesFile, type JobContext, removeStaged, stateFile, volumesOn } from "./job-context.ts";
@@ -89,8 +88,8 @@ export class BackupRun {
     const { signal, store } = this.#context;
     const node = volumesOn(this.#context, slot);
     for (const file of slot.files.filter(({ volume }) => isPath({ name: volume }))) {
-      const call = { volume: file.volume, operation: "inspect", query: "tasks" } as const;
-      const { staleTaskIds = [] } = await node.ask<VolumeInspection>(call, signal);
+      const call = { volume: file.volume, operation: "inspect", query: { tasks: true } } as const;
+      const { staleTaskIds = [] } = await node.ask(call, signal);
       const problem = checkStaleMounts(store.view(), file, staleTaskIds);
       if (problem !== undefined) throw new Error(problem);
     }
@@ -155,10 +154,7 @@ export class BackupRun {
     const { exec, files } = slot;
     const node = volumesOn(this.#context, slot);
     for (const path of slot.paths ?? []) {
-      const { pathType } = await node.ask<VolumeInspection>(
-        { volume: path, operation: "inspect" },
-        signal,
-      );
+      const { pathType } = await node.ask({ volume: path, operation: "inspect" }, signal);
       await store.write((tx) =>
         succeed(changeDirectories(tx, path, { isFile: pathType === "file" })),
       );
@@ -173,26 +169,21 @@ export class BackupRun {
     }
     const [volume = "", ...others] = files.map((file) => file.volume);
     const isPaused = this.#job.head.method === "pause";
-    const query = String(
-      new URLSearchParams(others.map((name): [string, string] => ["also", toRequestName(name)])),
-    );
+    const query = { also: others.map(toRequestName) };
     try {
       const { stagings } = isPaused
-        ? await node.ask<{ stagings: readonly string[] }>(
-            { volume, operation: "snapshot", query },
-            signal,
-          )
+        ? await node.ask({ volume, operation: "snapshot", query }, signal)
         : { stagings: [volume, ...others] };
       for (const [index, file] of files.entries()) {
         const call = { volume: stagings[index] ?? "", operation: "inspect" } as const;
-        const inspect = { ...call, query: `outer=${toRequestName(file.volume)}` };
-        const inspection = await node.ask<VolumeInspection>(inspect, signal);
+        const inspect = { ...call, query: { outer: toRequestName(file.volume) } };
+        const inspection = await node.ask(inspect, signal);
         const { hasFiles, idShift = "", nestedPaths = [] } = inspection;
         const problem = checkNested(store.view(), file.volume, nestedPaths);
         if (problem !== undefined) throw new Error(problem);
         if (await this.#saveTree(slot, { ...file, idShift }, catalog)) continue;
         const trailer = new Trailer();
-        const options = `trailer=${trailer.success}${isPaused ? "&strict" : "&report"}`;
+        const options = { trailer: trailer.success, strict: isPaused, report: !isPaused };
         const archive = node.stream({ ...call, operation: "export", query: options }, signal);
         const data = confirm(trailer, archive, slot, (report) => this.#saveWarning(file, report));
         await this.#saveFile({ ...file, idShift }, data, { hasFiles });
@@ -219,9 +210,8 @@ export class BackupRun {
         `all of ${volume} was sent through the leader, which is slower (${cause})`,
       );
     };
-    const query = String(new URLSearchParams({ order: JSON.stringify(order) }));
     const saved = await volumesOn(this.#context, slot)
-      .ask<SavedTree>({ volume, operation: "save", query }, signal)
+      .ask({ volume, operation: "save", query: { order } }, signal)
       .catch((error: unknown) => giveUp(messageOf(error)));
     if (saved?.bytes === undefined) return false;
     // A path or a local address can lead to another repository on each host.

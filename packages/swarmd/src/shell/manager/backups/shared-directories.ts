@@ -57,7 +57,7 @@ export async function selectSharing(
   const [node, token] = [volumesOn(context, first), context.ids()];
   const call = { volume: path, operation: "witness" } as const;
   try {
-    await node.ask({ ...call, query: `token=${token}` }, context.signal);
+    await node.ask({ ...call, query: { token } }, context.signal);
     const witness = `${path}/${witnessPrefix}${token}`;
     const seen = await Promise.all(likely.map((it) => inspectOn(context, it, witness)));
     return likely.filter((_, at) => seen[at]?.pathType === "file");

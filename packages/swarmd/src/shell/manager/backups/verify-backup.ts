@@ -97,7 +97,7 @@ export class VerifyRun {
     const target = { ...planned, volumes };
     const node = volumesOn(this.#context, target);
     const reserve = (bytes: number): Promise<unknown> =>
-      node.ask({ volume: lease, operation: "scratch", query: `bytes=${bytes}` }, limit(signal));
+      node.ask({ volume: lease, operation: "scratch", query: { bytes } }, limit(signal));
     const { sizes } = findStatus(store.view(), this.#job.key);
     await reserve(listFiles(target).reduce((sum, path) => sum + (sizes[path] ?? 0), 0));
     let isOver = false;

@@ -2,14 +2,15 @@
 import { randomBytes } from "node:crypto";
 import type { Millis } from "../../../core/lib/time.ts";
 import {
-  type LinkSpeed,
+  type LinkQuery,
   linkFailure,
   partialTransfer,
+  type VolumeResult,
 } from "../../../core/local-data/volume-request.ts";
 import { systemClock } from "../../base/clock.ts";
 import { messageOf } from "../../base/message-of.ts";
 import { waitAtMost } from "../../base/pause.ts";
-import { type NodeVolumes, readJson, type VolumeCall } from "./node-volumes.ts";
+import { type NodeVolumes, readJson } from "./node-volumes.ts";
 
 /**
  * TCP can put 4 MiB in a router's queue, and Raft's heartbeats wait behind them. Below this rate, that takes over half
@@ -30,7 +31,12 @@ export interface RouteEnd {
 type Side = "source" | "target";
 type Both<T> = Readonly<Record<Side, T>>;
 
-export interface DirectRoute extends LinkSpeed {
+/** Starts one end's request, with the parameters of its link. */
+type LinkedCall = (link: LinkQuery, signal: AbortSignal) => AsyncGenerator<Uint8Array>;
+export type LinkedCalls = Both<LinkedCall>;
+
+export interface DirectRoute {
+  readonly bytesPerSecond: number;
   readonly listener: Side;
 }
 
@@ -39,16 +45,17 @@ export async function findDirectRoute(
   ends: Both<RouteEnd>,
   signal: AbortSignal,
 ): Promise<DirectRoute | undefined> {
-  const calls = {
-    source: { volume: ends.source.volume, operation: "probe", query: "original" },
-    target: { volume: ends.target.volume, operation: "probe" },
-  } as const;
+  const probe =
+    ({ node, volume }: RouteEnd, original: boolean): LinkedCall =>
+    (link, linked) =>
+      node.stream({ volume, operation: "probe", query: { original, ...link } }, linked);
+  const calls = { source: probe(ends.source, true), target: probe(ends.target, false) };
   for (const listener of ["source", "target"] as const) {
     if (ends[listener].address === undefined) continue;
     const late = new AbortController();
     const timer = setTimeout(() => late.abort(), probeTimeoutMs);
     const probing = AbortSignal.any([signal, late.signal]);
-    const speed = await callLinked<LinkSpeed>(ends, listener, calls, probing)
+    const speed = await callLinked<"probe">(ends, listener, calls, probing)
       .catch(() => signal.throwIfAborted())
       .finally(() => clearTimeout(timer));
     if (!speed) continue;
@@ -59,21 +66,18 @@ export async function findDirectRoute(
 }
 
 /** Joins two requests with a new link. The target decides the outcome, and no longer writes once it has. */
-export async function callLinked<T>(
+export async function callLinked<Name extends "probe" | "receive">(
   ends: Both<RouteEnd>,
   listener: Side,
-  calls: Both<VolumeCall>,
+  calls: LinkedCalls,
   outerSignal: AbortSignal,
-): Promise<T> {
+): Promise<VolumeResult<Name>> {
   const over = new AbortController();
   const signal = AbortSignal.any([outerSignal, over.signal]);
   const ticket = randomBytes(16).toString("hex");
   const toStream = (side: Side, peer: RouteEnd): AsyncGenerator<Uint8Array> => {
-    const query = new URLSearchParams(calls[side].query);
-    query.set("ticket", ticket);
-    query.set("peer", peer.node.id);
-    if (side !== listener) query.set("dial", peer.address ?? "");
-    return ends[side].node.stream({ ...calls[side], query: String(query) }, signal);
+    const dial = side === listener ? undefined : (peer.address ?? "");
+    return calls[side]({ ticket, peer: peer.node.id, dial }, signal);
   };
   // A request is sent when its stream is first read.
   const streams = {
@@ -86,7 +90,7 @@ export async function callLinked<T>(
     const sent = readJson(streams.source).catch((error: unknown) => {
       if (!isPartial(error) && !isLinkFailure(error)) sourceError = error;
     });
-    return await readJson<T>(streams.target).catch(async (error: unknown) => {
+    return await readJson<VolumeResult<Name>>(streams.target).catch(async (error: unknown) => {
       await waitAtMost(systemClock, explanationMsMax, sent);
       throw sourceError ?? error;
     });

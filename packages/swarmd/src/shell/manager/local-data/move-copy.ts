@@ -77,7 +77,10 @@ export class MoveCopy {
     const { source, target } = this.#plan;
     const originals = findMarkers(view, source);
     const replaced = findMarkers(view, target);
-    await this.#askSource("freeze", originals, () => ({ move: moveId }));
+    const { signal } = this.#abort;
+    await this.#forEachMarked(originals, (volume) =>
+      this.#source.ask({ volume, operation: "freeze", query: { move: moveId } }, signal),
+    );
     await Promise.all(this.#transfers.map((transfer) => transfer.finish()));
     const kept = await Promise.all(
       this.#transfers.map((transfer, index) => {
@@ -85,32 +88,23 @@ export class MoveCopy {
         return transfer.activate(original && toIncoming(original, moveId));
       }),
     );
-    await this.#askSource("handover", originals, ({ basedOn, ...marker }) => ({
-      move: moveId,
-      successor: target.hostname,
-      marker: JSON.stringify(marker),
-      ...(basedOn !== undefined && { basedOn }),
-    }));
+    await this.#forEachMarked(originals, (volume, { basedOn, ...marker }) => {
+      const query = { move: moveId, successor: target.hostname, marker, basedOn };
+      return this.#source.ask({ volume, operation: "handover", query }, signal);
+    });
     const unique = kept.filter((_, index) => replaced[index]?.state !== "outdated");
     const isName = (name: string | undefined): name is string => Boolean(name);
     return { keptAs: kept.filter(isName), keptOnlyAs: unique.filter(isName) };
   }
 
   /** If either node keeps no markers, the move takes effect only when the mover records it. */
-  async #askSource(
-    operation: "freeze" | "handover",
+  async #forEachMarked(
     originals: readonly (VolumeClaim | undefined)[],
-    toQuery: (original: VolumeClaim) => Record<string, string>,
+    ask: (volume: string, original: VolumeClaim) => Promise<unknown>,
   ): Promise<void> {
     const { source, target } = this.#plan;
     if (!source.keepsMarkers || !target.keepsMarkers) return;
-    const calls = source.volumes.map(async (volume, index) => {
-      const original = originals[index];
-      if (original === undefined) return;
-      const query = String(new URLSearchParams(toQuery(original)));
-      await this.#source.ask({ volume, operation, query }, this.#abort.signal);
-    });
-    await Promise.all(calls);
+    await Promise.all(source.volumes.map((name, at) => originals[at] && ask(name, originals[at])));
   }
 
   cancel(): void {

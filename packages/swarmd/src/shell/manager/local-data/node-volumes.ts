@@ -1,12 +1,16 @@
 // The leader's client for the volume requests that a node serves.
 
 import type { Node } from "@swarmkit/proto/types";
-import { toRequestName } from "@swarmkit/spec/directories";
-import { type VolumeInspection, volumeRequestPrefix } from "@swarmkit/spec/local-data";
 import { hasFeature } from "@swarmkit/spec/policies";
 import type { CopyRecord } from "@swarmkit/spec/records";
 import type { CopyEnd } from "../../../core/local-data/copy-jobs.ts";
-import type { VolumeOperation } from "../../../core/local-data/volume-request.ts";
+import {
+  formatVolumeRequest,
+  type StreamOperation,
+  type VolumeOperation,
+  type VolumeQuery,
+  type VolumeResult,
+} from "../../../core/local-data/volume-request.ts";
 import { hostOf } from "../../../core/model/engine-support.ts";
 import { messageOf } from "../../base/message-of.ts";
 import { readBody } from "../../base/read-body.ts";
@@ -18,12 +22,25 @@ export type CallNode = (
   signal: AbortSignal,
 ) => Promise<EngineReply>;
 
-export interface VolumeCall {
+/** A call needs a query if its operation has a required parameter. */
+export type VolumeCall<Name extends VolumeOperation> = {
   /** A volume's name, or a path of the host. */
   readonly volume: string;
-  readonly operation: VolumeOperation;
-  readonly query?: string;
-  readonly body?: AsyncIterable<Uint8Array>;
+  readonly operation: Name;
+  readonly query?: NoInfer<VolumeQuery<Name>>;
+  readonly body?: AsyncIterable<Uint8Array> | undefined;
+} & NoInfer<object extends VolumeQuery<Name> ? unknown : { readonly query: object }>;
+
+/** Names the node, since either end of a transfer can fail. */
+export class NodeError extends Error {
+  override readonly name = "NodeError";
+  /** The node's HTTP status. Undefined if the node has not answered, or has failed in the middle of a stream. */
+  readonly status: number | undefined;
+
+  constructor(hostname: string, cause: unknown, status: number | undefined) {
+    super(`${hostname}: ${messageOf(cause)}`, { cause });
+    this.status = status;
+  }
 }
 
 /** JSON responses have a few short fields. */
@@ -42,23 +59,39 @@ export class NodeVolumes {
     return this.#end.nodeId;
   }
 
-  async ask<T>(call: VolumeCall, signal: AbortSignal): Promise<T> {
-    return await readJson(this.stream(call, signal));
+  async ask<Name extends Exclude<VolumeOperation, StreamOperation>>(
+    call: VolumeCall<Name>,
+    signal: AbortSignal,
+  ): Promise<VolumeResult<Name>> {
+    return await readJson(this.#send(call, signal));
   }
 
-  /** Errors name the node, since either end of a transfer can fail. */
-  async *stream(call: VolumeCall, signal: AbortSignal): AsyncGenerator<Uint8Array> {
-    const { volume, operation, query, body } = call;
-    const path = `${volumeRequestPrefix}${toRequestName(volume)}/${operation}${query ? `?${query}` : ""}`;
+  /** The request is sent when the stream is first read. */
+  stream<Name extends StreamOperation>(
+    call: VolumeCall<Name>,
+    signal: AbortSignal,
+  ): AsyncGenerator<Uint8Array> {
+    return this.#send(call, signal);
+  }
+
+  async *#send<Name extends VolumeOperation>(
+    { volume, operation, query, body }: VolumeCall<Name>,
+    signal: AbortSignal,
+  ): AsyncGenerator<Uint8Array> {
+    const path = formatVolumeRequest(volume, operation, query);
+    let status: number | undefined;
     try {
       const request = { method: "POST", path, headers: {}, ...(body && { body }) };
       const reply = await this.#call(this.#end.nodeId, request, signal);
-      if (reply.status !== 200) throw new Error((await readJson<Error>(reply.body)).message);
+      if (reply.status !== 200) {
+        status = reply.status;
+        throw new Error((await readJson<Error>(reply.body)).message);
+      }
       yield* reply.body;
       // A canceled response just ends.
       signal.throwIfAborted();
     } catch (error) {
-      throw new Error(`${this.#end.hostname}: ${messageOf(error)}`, { cause: error });
+      throw new NodeError(this.#end.hostname, error, status);
     }
   }
 }
@@ -73,8 +106,7 @@ export async function isModifiedCopy(
   if (state !== "outdated" || presence === "missing" || !hasFeature(node, "volume-markers"))
     return false;
   const volumes = new NodeVolumes(call, { nodeId: node.id, hostname: hostOf(node) });
-  return (await volumes.ask<VolumeInspection>({ volume: name, operation: "inspect" }, signal))
-    .isModified;
+  return (await volumes.ask({ volume: name, operation: "inspect" }, signal)).isModified;
 }
 
 export async function readJson<T>(body: AsyncIterable<Uint8Array>): Promise<T> {

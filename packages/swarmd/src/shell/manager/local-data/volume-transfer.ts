@@ -2,15 +2,9 @@
 import { randomBytes } from "node:crypto";
 import { PassThrough } from "node:stream";
 import { pipeline } from "node:stream/promises";
-import type { CopyMarker } from "@swarmkit/spec/records";
+import { blankMarker, type CopyMarker } from "@swarmkit/spec/records";
 import type { Millis } from "../../../core/lib/time.ts";
-import type {
-  LinkedPass,
-  StagedVolume,
-  VolumeCheckpoint,
-  VolumeOperation,
-  VolumeSize,
-} from "../../../core/local-data/volume-request.ts";
+import type { ScanQuery, VolumeQuery } from "../../../core/local-data/volume-request.ts";
 import type { Logger } from "../../base/log.ts";
 import {
   callLinked,
@@ -18,6 +12,7 @@ import {
   findDirectRoute,
   isLinkFailure,
   isPartial,
+  type LinkedCalls,
   type RouteEnd,
 } from "./direct-route.ts";
 import type { VolumeCall } from "./node-volumes.ts";
@@ -50,6 +45,11 @@ export interface TransferOptions {
   readonly settleMs?: Millis;
 }
 
+interface Scan {
+  readonly volume: string;
+  readonly query: ScanQuery;
+}
+
 export class VolumeTransfer {
   /** The size of the files, including their holes. */
   totalBytes = 0;
@@ -66,8 +66,8 @@ export class VolumeTransfer {
   #isMostlyHoles = false;
   /** To create holes, rsync writes only 1 KiB at a time, so the first pass does without if it can. */
   #isDense = false;
-  /** Without a key, the next pass compares the contents of the files that have changed since then. */
-  #checkpoint: VolumeCheckpoint | undefined;
+  /** Without a key, the next pass compares the contents of the files that have changed since this Unix time. */
+  #checkpoint: number | undefined;
 
   constructor(options: TransferOptions) {
     this.#options = options;
@@ -76,8 +76,8 @@ export class VolumeTransfer {
   /** Returns the disk space that the copy needs. `reservedBytes` is needed by the move's other volumes. */
   async prepare(reservedBytes: number): Promise<number> {
     const { source, target, signal, log } = this.#options;
-    const size = await source.node.ask<VolumeSize>({ ...source, operation: "measure" }, signal);
-    const staged = await target.node.ask<StagedVolume>({ ...target, operation: "stage" }, signal);
+    const size = await source.node.ask({ ...source, operation: "measure" }, signal);
+    const staged = await target.node.ask({ ...target, operation: "stage" }, signal);
     this.#staging = staged.staging;
     this.totalBytes = size.apparentBytes;
     if (size.verifiesContents && staged.verifiesContents)
@@ -111,100 +111,109 @@ export class VolumeTransfer {
     if (this.#staging === "") return 0;
     const { target, signal } = this.#options;
     const call = { volume: this.#staging, operation: "progress" } as const;
-    return (await target.node.ask<{ bytes: number }>(call, signal)).bytes;
+    return (await target.node.ask(call, signal)).bytes;
   }
 
   /** Copies what has changed since the last pass, while the task keeps running. */
   async copy(): Promise<void> {
     if (this.#key === undefined) return await this.#copyByCheckpoint();
     // If every attempt is disturbed, a later pass copies the rest.
-    for (const idleMs of idleLimitsMs) if (await this.#tryRsync("", idleMs)) break;
+    for (const idleMs of idleLimitsMs) if (await this.#tryRsync({}, idleMs)) break;
     this.#hasCopied = true;
     // The nodes cache the hashes, so that `finish` reads only the files that change from now on.
-    await this.#askBoth("hash");
+    const { source, target, signal } = this.#options;
+    await Promise.all([
+      source.node.ask({ ...this.#scanSource(this.#key), operation: "hash" }, signal),
+      target.node.ask({ ...this.#scanTarget(this.#key), operation: "hash" }, signal),
+    ]);
   }
 
   /** Copies the last changes, which requires that no container writes to the volume, and compares both ends. */
   async finish(): Promise<void> {
-    if (this.#key === undefined) {
+    const key = this.#key;
+    if (key === undefined) {
       await this.#invalidate();
     } else {
-      if ((await this.#tryRsync("final", idleLimitsMs[0])) && (await this.#isEqual("verify")))
+      if ((await this.#tryRsync({ final: true }, idleLimitsMs[0])) && (await this.#isEqual()))
         return;
       // rsync skips a file with the right size and mtime, and it never breaks a hard link.
-      await this.#forward(this.#toSource("manifest"), this.#toTarget("repair"));
+      await this.#forward(
+        { ...this.#scanSource(key), operation: "manifest" },
+        { ...this.#scanTarget(key), operation: "repair" },
+      );
     }
-    await this.#rsync("final");
-    if (await this.#isEqual(this.#key === undefined ? "digest" : "verify")) return;
+    await this.#rsync({ final: true });
+    if (await this.#isEqual()) return;
     throw new Error(`the copy of volume ${this.#options.source.volume} differs from the original`);
   }
 
   /** Returns the name under which the target's previous data was kept, if it had any. */
-  async activate(marker: CopyMarker | undefined): Promise<string | undefined> {
+  async activate(marker: CopyMarker = blankMarker): Promise<string | undefined> {
     const { target, signal } = this.#options;
-    const fields = { staging: this.#staging, marker: JSON.stringify(marker ?? {}) };
-    const query = String(new URLSearchParams(fields));
-    const call = { ...target, operation: "activate", query } as const;
-    return (await target.node.ask<{ keptAs?: string }>(call, signal)).keptAs;
+    const query = { staging: this.#staging, marker };
+    return (await target.node.ask({ ...target, operation: "activate", query }, signal)).keptAs;
   }
 
   async #copyByCheckpoint(): Promise<void> {
     const { source, signal } = this.#options;
-    const call = { ...source, operation: "checkpoint" } as const;
-    const next = await source.node.ask<VolumeCheckpoint>(call, signal);
+    const { seconds } = await source.node.ask({ ...source, operation: "checkpoint" }, signal);
     await this.#invalidate();
-    await this.#rsync("");
-    this.#checkpoint = next;
+    await this.#rsync({});
+    this.#checkpoint = seconds;
     this.#hasCopied = true;
   }
 
   async #invalidate(): Promise<void> {
     if (this.#checkpoint === undefined) return;
-    const query = `since=${this.#checkpoint.seconds}`;
-    await this.#forward({ ...this.#toSource("changes"), query }, this.#toTarget("invalidate"));
+    await this.#forward(
+      { ...this.#options.source, operation: "changes", query: { since: this.#checkpoint } },
+      { volume: this.#staging, operation: "invalidate" },
+    );
   }
 
-  async #isEqual(operation: "digest" | "verify"): Promise<boolean> {
-    const [original, copy] = await this.#askBoth<{ digest: string }>(operation);
+  async #isEqual(): Promise<boolean> {
+    const { source, target, signal } = this.#options;
+    const [original, copy] = await (this.#key === undefined
+      ? Promise.all([
+          source.node.ask({ ...source, operation: "digest" }, signal),
+          target.node.ask({ volume: this.#staging, operation: "digest" }, signal),
+        ])
+      : Promise.all([
+          source.node.ask({ ...this.#scanSource(this.#key), operation: "verify" }, signal),
+          target.node.ask({ ...this.#scanTarget(this.#key), operation: "verify" }, signal),
+        ]));
     return original.digest === copy.digest;
   }
 
-  async #askBoth<T>(operation: VolumeOperation): Promise<readonly [T, T]> {
-    const { source, target, signal } = this.#options;
-    return await Promise.all([
-      source.node.ask<T>(this.#toSource(operation), signal),
-      target.node.ask<T>(this.#toTarget(operation), signal),
-    ]);
-  }
-
   /** Streams the source's response to the target. */
-  async #forward(from: VolumeCall, to: VolumeCall): Promise<void> {
+  async #forward<From extends "changes" | "manifest", To extends "invalidate" | "repair">(
+    from: VolumeCall<From>,
+    to: VolumeCall<To>,
+  ): Promise<void> {
     const { source, target, signal } = this.#options;
     const body = new PassThrough();
     await Promise.all([
       pipeline(source.node.stream(from, signal), body),
-      target.node.ask({ ...to, body }, signal),
+      target.node.ask<To>({ ...to, body }, signal),
     ]);
   }
 
-  #toSource(operation: VolumeOperation): VolumeCall {
-    const { source, settleMs = sourceSettleMs } = this.#options;
-    const query = this.#key ? `key=${this.#key}&settle=${settleMs}&original` : "";
-    return { volume: source.volume, operation, query };
+  #scanSource(key: string): Scan {
+    const { source, settleMs: settle = sourceSettleMs } = this.#options;
+    return { volume: source.volume, query: { key, settle, original: true } };
   }
 
-  #toTarget(operation: VolumeOperation): VolumeCall {
-    const query = this.#key ? `key=${this.#key}&settle=${targetSettleMs}` : "";
-    return { volume: this.#staging, operation, query };
+  #scanTarget(key: string): Scan {
+    return { volume: this.#staging, query: { key, settle: targetSettleMs } };
   }
 
   /** Returns false if the pass has to be repeated. The target syncs the files later, while it hashes them. */
-  async #tryRsync(query: string, idleMs: Millis): Promise<boolean> {
+  async #tryRsync(query: VolumeQuery<"send">, idle: Millis): Promise<boolean> {
     try {
       // A huge file that has appeared since the measurement may consist of holes, and would fill the target's disk.
-      const dense = this.#isDense ? `&dense=${this.totalBytes + denseGrowthBytes}` : "";
+      const dense = this.#isDense ? this.totalBytes + denseGrowthBytes : undefined;
       this.#isDense = false;
-      await this.#rsync(query, `nosync&idle=${idleMs}${dense}`);
+      await this.#rsync(query, { nosync: true, idle, dense });
       return true;
     } catch (error) {
       if (isPartial(error)) return false;
@@ -213,21 +222,24 @@ export class VolumeTransfer {
   }
 
   /** The receiver decides the outcome: it fails if the sender stops early, and it checks every file's checksum. */
-  async #rsync(query: string, targetQuery = ""): Promise<void> {
+  async #rsync(
+    query: VolumeQuery<"send">,
+    targetQuery: VolumeQuery<"receive"> = {},
+  ): Promise<void> {
     if (this.#route === undefined) return await this.#relay(query, targetQuery);
-    const { source, signal, log } = this.#options;
+    const { source, target, signal, log } = this.#options;
     const { listener, bytesPerSecond } = this.#route;
-    const isPlain = bytesPerSecond > compressedBytesPerSecondMax && !this.#isMostlyHoles;
-    const calls = {
-      source: { volume: source.volume, operation: "send", query },
-      target: {
-        volume: this.#staging,
-        operation: "receive",
-        query: isPlain ? `${targetQuery}&plain` : targetQuery,
+    const plain = bytesPerSecond > compressedBytesPerSecondMax && !this.#isMostlyHoles;
+    const calls: LinkedCalls = {
+      source: (link, linked) =>
+        source.node.stream({ ...source, operation: "send", query: { ...query, ...link } }, linked),
+      target: (link, linked) => {
+        const call = { volume: this.#staging, query: { ...targetQuery, plain, ...link } };
+        return target.node.stream({ ...call, operation: "receive" }, linked);
       },
-    } as const;
+    };
     try {
-      const { bytes } = await callLinked<LinkedPass>(this.#options, listener, calls, signal);
+      const { bytes } = await callLinked<"receive">(this.#options, listener, calls, signal);
       this.sentBytes += bytes;
     } catch (error) {
       signal.throwIfAborted();
@@ -241,7 +253,7 @@ export class VolumeTransfer {
     }
   }
 
-  async #relay(query: string, targetQuery: string): Promise<void> {
+  async #relay(query: VolumeQuery<"send">, targetQuery: VolumeQuery<"receive">): Promise<void> {
     const { source, target } = this.#options;
     const sent = (bytes: number): void => {
       this.sentBytes += bytes;

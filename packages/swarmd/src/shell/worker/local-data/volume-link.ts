@@ -5,11 +5,7 @@ import type { Readable, Writable } from "node:stream";
 import { finished } from "node:stream/promises";
 import { countBulkData } from "@swarmkit/proto/bulk-data";
 import type { Millis } from "../../../core/lib/time.ts";
-import {
-  type LinkedPass,
-  type LinkSpeed,
-  linkFailure,
-} from "../../../core/local-data/volume-request.ts";
+import { linkFailure, type VolumeResult } from "../../../core/local-data/volume-request.ts";
 import { messageOf } from "../../base/message-of.ts";
 import { ticketCharacters } from "../../grpc/direct-links.ts";
 import type { Confined } from "./confined.ts";
@@ -72,7 +68,7 @@ export function receiveOverLink(
   request: VolumeRequest,
   start: () => Confined,
 ): AsyncIterable<Uint8Array> {
-  return withLink(request, async (link): Promise<LinkedPass> => {
+  return withLink(request, async (link): Promise<VolumeResult<"receive">> => {
     link.setTimeout(silenceMsMax, () => link.destroy(new Error("it has stalled")));
     await splice(link, start()).catch((error: unknown) => {
       throw link.errored ? toLinkError(link.errored) : error;
@@ -93,7 +89,7 @@ async function sendBlocks(link: Socket): Promise<object> {
   return {};
 }
 
-async function timeBlocks(link: Socket): Promise<LinkSpeed> {
+async function timeBlocks(link: Socket): Promise<VolumeResult<"probe">> {
   const chunks: AsyncIterator<Buffer> = link[Symbol.asyncIterator]();
   const rates: number[] = [];
   for (const bytes of probeBlockBytes) {

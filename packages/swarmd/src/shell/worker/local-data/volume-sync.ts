@@ -6,11 +6,7 @@ import { createHash } from "node:crypto";
 import { statfs } from "node:fs/promises";
 import { pipeline } from "node:stream/promises";
 import { toMarker } from "@swarmkit/spec/records";
-import type {
-  StagedVolume,
-  VolumeCheckpoint,
-  VolumeSize,
-} from "../../../core/local-data/volume-request.ts";
+import type { StagedVolume, VolumeSize } from "../../../core/local-data/volume-request.ts";
 import { type Confined, runConfined, startConfined } from "./confined.ts";
 import { markPartial, watchForDeadlock } from "./rsync-failures.ts";
 import { VolumeError } from "./volume-error.ts";
@@ -86,7 +82,7 @@ export async function unstage({ volumes, name, signal }: VolumeRequest): Promise
  */
 export async function checkpoint({ volumes, name, signal }: VolumeRequest): Promise<VolumeReply> {
   const directory = await volumes.locate(name, signal);
-  const time: VolumeCheckpoint = { seconds: Math.floor(Date.now() / 1000) - timeMarginSeconds };
+  const time = { seconds: Math.floor(Date.now() / 1000) - timeMarginSeconds };
   await runConfined({ directory, access: "rw", script: "sync -f .", signal });
   return jsonReply(time);
 }
