@@ -2,7 +2,7 @@
 import type { Task } from "../../packages/proto/gen/types.ts";
 import { moveRecords } from "../../packages/spec/src/local-data/index.ts";
 import { maxUnavailablePolicy } from "../../packages/spec/src/policies/index.ts";
-import { VolumeLocator } from "../../packages/swarmd/src/core/local-data/volume-locator.ts";
+import { copyRecords } from "../../packages/spec/src/records/index.ts";
 import { SlotRecorder } from "../../packages/swarmd/src/core/orchestrator/local-data/slot-recorder.ts";
 import { RestartSupervisor } from "../../packages/swarmd/src/core/orchestrator/restart/restart-supervisor.ts";
 import { noFaults, type PlantedBug, replace } from "./planted-bug.ts";
@@ -26,9 +26,11 @@ export const statefulBugs: readonly PlantedBug[] = [
     seedsMax: 30,
     config: stateful,
     spoil: () => {
+      const { write } = copyRecords;
+      const asRemote: typeof write = (key, copy) => write(key, { ...copy, state: "remote" });
       const undos = [
         replace(SlotRecorder.prototype, "handle", { value: () => undefined }),
-        replace(VolumeLocator.prototype, "locate", { value: () => undefined }),
+        replace(copyRecords, "write", { value: asRemote }),
       ];
       return () => {
         for (const undo of undos) undo();

@@ -9,6 +9,7 @@ import {
 } from "../../../packages/spec/src/backups/index.ts";
 import { readRequestName } from "../../../packages/spec/src/local-data/directories.ts";
 import { slotOfService } from "../../../packages/spec/src/local-data/index.ts";
+import { locateDirectories } from "../../../packages/spec/src/local-data/model.ts";
 import { leaderFeatures } from "../../../packages/spec/src/policies/index.ts";
 import {
   enableBackups,
@@ -29,7 +30,6 @@ import { succeedNodes } from "../../../packages/swarmd/src/core/backups/successo
 import { planVerification } from "../../../packages/swarmd/src/core/backups/verify-loader.ts";
 import { succeed } from "../../../packages/swarmd/src/core/lib/outcome.ts";
 import { witnessPrefix } from "../../../packages/swarmd/src/core/local-data/volume-request.ts";
-import { locateDirectories } from "../../../packages/swarmd/src/core/records/directories.ts";
 import {
   changeRecord,
   findRecord,

@@ -12,6 +12,8 @@ export {
 export {
   type Admission,
   isDisabling,
+  isNodeInvalid,
+  isNodeLost,
   judgeFitness,
   outageMessages,
   takesTasks,

@@ -82,3 +82,16 @@ function contactOf({ status: { message, state } }: Node): Fitness["contact"] {
   if (state === "READY") return message === outageMessages.settling ? "settling" : "connected";
   return message === outageMessages.awaited ? "outage" : "reconnecting";
 }
+
+/** Whether the node is removed or DOWN, so that no more status reports are expected from it. */
+export function isNodeLost(node: Node | undefined): boolean {
+  return judgeFitness(node).contact === "down";
+}
+
+/**
+ * Whether the node's tasks must be moved, because it is removed, DOWN or drained. UNKNOWN and DISCONNECTED nodes may
+ * return soon, so they keep their tasks.
+ */
+export function isNodeInvalid(node: Node | undefined): boolean {
+  return node === undefined || isNodeLost(node) || node.spec.availability === "DRAIN";
+}

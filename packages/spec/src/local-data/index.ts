@@ -52,6 +52,7 @@ export {
   formatAwaitedNode,
   formatDoubt,
   formatUnfitUntil,
+  hasStarted,
   isAwaitingData,
   isAwaitingLostNode,
   isAwaitingNode,

@@ -107,3 +107,9 @@ export function readUnfitWait(
   const [name = "", data] = head.slice(awaitedNodePrefix.length).split(", ");
   return { name, hasData: data !== undefined, isLimited: limit !== "" };
 }
+
+/** A report can skip states, so a task that has exited may never have been seen starting. */
+export function hasStarted(task: Task): boolean {
+  const isStarted = ["STARTING", "RUNNING", "COMPLETE", "FAILED"].includes(task.status.state);
+  return isStarted && moveMarkerOf(task) !== "abandoned";
+}

@@ -2,9 +2,9 @@
 // the nodes' volumes, and revoked grants.
 import type { Resource } from "@swarmkit/proto/types";
 import { loginRuleRecords, readGrant, userRecords } from "@swarmkit/spec/access";
+import { listCopies } from "@swarmkit/spec/data-model";
 import { claimRecords, copyRecords, isObjectKind } from "@swarmkit/spec/records";
 import { stackOf } from "@swarmkit/spec/stack";
-import { listCopies } from "../local-data/volume-copies.ts";
 import {
   claimUses,
   findClaim,

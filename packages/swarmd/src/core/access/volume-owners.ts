@@ -1,10 +1,10 @@
 // Says which stack the data of a local volume belongs to. The record lasts as long as a node has a copy.
 import type { Service } from "@swarmkit/proto/types";
+import { listCopies } from "@swarmkit/spec/data-model";
 import { anonymousVolumeName } from "@swarmkit/spec/local-data";
 import { listAdoptedVolumes } from "@swarmkit/spec/local-data-operations";
 import type { CopyRecord } from "@swarmkit/spec/records";
 import { stackOf } from "@swarmkit/spec/stack";
-import { listCopies } from "../local-data/volume-copies.ts";
 import { listClaims, putClaim, removeClaims } from "../records/claims.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
 import { findOwner, findServiceStack, isNameOf } from "./ownership.ts";

@@ -3,11 +3,12 @@
 import type { Network, NetworkAttachmentConfig, Service, Task } from "@swarmkit/proto/types";
 import { compareTaskStates, isTerminal, isWanted, parseIpv4 } from "@swarmkit/spec";
 import { hasSwarmAddresses } from "@swarmkit/spec/addresses";
+import { isNodeLost } from "@swarmkit/spec/fitness";
 import { otherMarkers, readLabel } from "@swarmkit/spec/labels";
 import { wireTexts } from "@swarmkit/spec/text";
 import { isFixed, isStandby, reservedAttachmentsOf } from "../model/fixed-addresses.ts";
 import { changesReplaceAfter } from "../records/slot-data.ts";
-import { holdsFixedAddress, isNodeLost } from "../records/task-liveness.ts";
+import { holdsFixedAddress } from "../records/task-liveness.ts";
 import type { Batch, Commit, ReadView } from "../store/types.ts";
 import { type Claim, toClaims } from "./claims.ts";
 import { reservationKey, taskKey } from "./keys.ts";

@@ -1,7 +1,6 @@
 import { expect, test } from "vitest";
 import { aService, aTask } from "../../testing/builders.ts";
 import { ComponentHarness } from "../../testing/component-harness.ts";
-import { VolumeLocator } from "../local-data/volume-locator.ts";
 import { listUnplacedSlots } from "./backup-plan.ts";
 
 test.each([
@@ -18,5 +17,5 @@ test.each([
     aTask({ ...replica, id: "a", slot: 1, nodeId: "n", status: { state: "RUNNING" } }),
     aTask({ ...replica, id: "b", slot: 2, nodeId: "", status: { state: "PENDING", err: "full" } }),
   );
-  expect(listUnplacedSlots(new VolumeLocator(harness.view), service)).toEqual(slots);
+  expect(listUnplacedSlots(harness.view, service)).toEqual(slots);
 });

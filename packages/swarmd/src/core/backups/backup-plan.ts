@@ -1,4 +1,5 @@
 // Decides what one backup of a service reads, and on which nodes.
+
 import type { Mount, Node, Service, Task } from "@swarmkit/proto/types";
 import { isWanted } from "@swarmkit/spec";
 import {
@@ -8,6 +9,15 @@ import {
   supportsBackups,
   toDumpPath,
 } from "@swarmkit/spec/backups";
+import {
+  describeDoubt,
+  findDirectoryNode,
+  keyOfSlot,
+  listSlots,
+  locateDirectories,
+  locateVolume,
+  locateVolumes,
+} from "@swarmkit/spec/data-model";
 import { toRequestName } from "@swarmkit/spec/directories";
 import { findVersionFor } from "@swarmkit/spec/in-force";
 import {
@@ -25,13 +35,9 @@ import { nameSome } from "@swarmkit/spec/parse";
 import { listMembers } from "@swarmkit/spec/pods";
 import { readPolicy } from "@swarmkit/spec/policies";
 import { type Outcome, type Refusal, refuse, succeed } from "../lib/outcome.ts";
-import { describeDoubt } from "../local-data/data-home.ts";
 import { RestoreHolds } from "../local-data/restore-holds.ts";
-import { VolumeLocator } from "../local-data/volume-locator.ts";
 import { hostOf } from "../model/engine-support.ts";
-import { findDirectoryNode, locateDirectories } from "../records/directories.ts";
 import { findRecord } from "../records/records.ts";
-import { keyOfSlot, listSlots } from "../records/slot-data.ts";
 import type { ReadView } from "../store/types.ts";
 import type { FileHead } from "./catalog.ts";
 import { checkDataIds, type DataIds, listHandedOver, omitVolumes } from "./data-checks.ts";
@@ -70,16 +76,15 @@ export function planBackup(
     return obstacle(
       "the service has no volume without driver options, and no data directory without another service's inside it; use --backup-command",
     );
-  const locator = new VolumeLocator(view);
   const holds = new RestoreHolds();
   holds.refresh(view);
   const slots: SlotSource[] = [];
-  const unplaced = listUnplacedSlots(locator, service);
+  const unplaced = listUnplacedSlots(view, service);
   for (const slot of listSlots(view, service).filter((it) => !unplaced.includes(it))) {
     const key = slotKey(service.spec.annotations.name, slot);
     const tasks = view.find("task", { by: "slot", serviceId: service.id, slot });
     const hold = holds.explainVolumes(slotOfService(service, slot));
-    const home = hold === undefined ? findDataNode(locator, service, slot) : obstacle(hold);
+    const home = hold === undefined ? findSourceNode(view, service, slot) : obstacle(hold);
     if (!home.ok) return home;
     const task = tasks.find((it) => isWanted(it) && it.status.state === "RUNNING" && !isHeld(it));
     const node = method === "command" ? task && view.get("node", task.nodeId) : home.value;
@@ -109,11 +114,9 @@ export function planBackup(
         : { ...place, files },
     );
   }
-  const allIds = listDataIds(locator, service);
+  const allIds = listDataIds(view, service);
   const unrelated =
-    method === "command"
-      ? listUndumped(view, service)
-      : listHandedOver(locator, previousIds, allIds);
+    method === "command" ? listUndumped(view, service) : listHandedOver(view, previousIds, allIds);
   const dataIds = omitVolumes(allIds, unrelated);
   const loss = checkDataIds(
     service.spec.annotations.name,
@@ -127,8 +130,7 @@ export function planBackup(
 }
 
 /** Returns the replicas without data that the scheduler has found no node for, unless that is true of all. */
-export function listUnplacedSlots(locator: VolumeLocator, service: Service): readonly number[] {
-  const { view } = locator;
+export function listUnplacedSlots(view: ReadView, service: Service): readonly number[] {
   // No record says whether a replica has had data in any other kind of mount.
   if (listUnsaved(view, service).length > 0) return [];
   const slots = listSlots(view, service);
@@ -139,7 +141,7 @@ export function listUnplacedSlots(locator: VolumeLocator, service: Service): rea
       tasks.every(({ nodeId }) => nodeId === "") &&
       tasks.some((task) => isWanted(task) && task.status.err !== "") &&
       findRecord(view, slotRecords, keyOfSlot(service, slot)) === undefined &&
-      locator.locateAll(user).length === 0 &&
+      locateVolumes(view, user).length === 0 &&
       locateDirectories(view, user) === undefined
     );
   });
@@ -152,10 +154,9 @@ function describeUnplaced(service: Service, slots: readonly number[]): string {
   return `the backup omits ${names}, for which there is no node and no data yet`;
 }
 
-function listDataIds(locator: VolumeLocator, service: Service): DataIds {
-  const entries = listSlots(locator.view, service).flatMap((slot) =>
-    locator
-      .locateAll(slotOfService(service, slot))
+function listDataIds(view: ReadView, service: Service): DataIds {
+  const entries = listSlots(view, service).flatMap((slot) =>
+    locateVolumes(view, slotOfService(service, slot))
       .filter(({ mount }) => mount.isWritable)
       .map(({ mount, current }) => [`${mount.name}/${slot}`, current.record.dataId]),
   );
@@ -241,18 +242,13 @@ export function obstacle(message: string): Refusal {
 }
 
 /** Returns undefined if the slot has no data. A task that has started without its data must not be backed up. */
-function findDataNode(
-  locator: VolumeLocator,
-  service: Service,
-  slot: number,
-): Outcome<Node | undefined> {
-  const { view } = locator;
+function findSourceNode(view: ReadView, service: Service, slot: number): Outcome<Node | undefined> {
   const user = slotOfService(findVersionFor(view, service, { slot, nodeId: "" }), slot);
   const mounts = listWrittenVolumes(view, service, slot);
   const nodes = new Set<Node | undefined>();
   if (mounts.some(isPath)) nodes.add(findDirectoryNode(view, user));
   for (const mount of mounts.filter((it) => !isPath(it))) {
-    const location = locator.locate(user, mount);
+    const location = locateVolume(view, user, mount);
     nodes.add(location?.current.record.presence === "reserved" ? undefined : location?.node);
     if (location === undefined) continue;
     const alternatives = [...location.alternatives, ...location.current.rivals];

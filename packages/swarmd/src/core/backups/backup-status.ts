@@ -16,6 +16,7 @@ import {
   statusRecords,
   swarmKey,
 } from "@swarmkit/spec/backups";
+import { listSlots } from "@swarmkit/spec/data-model";
 import { inForce } from "@swarmkit/spec/in-force";
 import { readLabel } from "@swarmkit/spec/labels";
 import { isPolicySet, readPolicy } from "@swarmkit/spec/policies";
@@ -30,7 +31,6 @@ import { isRecovering } from "../local-data/restore-holds.ts";
 import { isDrill } from "../records/drill.ts";
 import { changeRecord, findRecord, listRecords, putRecord } from "../records/records.ts";
 import { findRevisedAt } from "../records/revisions.ts";
-import { listSlots } from "../records/slot-data.ts";
 import type { Batch, ReadView, WriteTransaction } from "../store/types.ts";
 import { listWrittenVolumes, noMethod, obstacle } from "./backup-plan.ts";
 import { checkNoDrill } from "./lineage.ts";

@@ -4,9 +4,9 @@
 import type { BackupEntry } from "@swarmkit/proto/types";
 import { taskName } from "@swarmkit/spec";
 import { backupMayShrinkPolicy, findPresetWarning, presetOfDump } from "@swarmkit/spec/backups";
+import { sharersOf } from "@swarmkit/spec/data-model";
 import { nameSome } from "@swarmkit/spec/parse";
 import { splitMark } from "@swarmkit/spec/pods";
-import { VolumeLocator } from "../local-data/volume-locator.ts";
 import type { ReadView } from "../store/types.ts";
 import type { FileHead } from "./catalog.ts";
 
@@ -61,7 +61,7 @@ export function checkDataIds(
 
 /** Returns the volumes that only other services write to now. They are no loss, unless a new volume may have taken their place. */
 export function listHandedOver(
-  locator: VolumeLocator,
+  view: ReadView,
   previous: DataIds,
   current: DataIds,
 ): readonly string[] {
@@ -69,7 +69,7 @@ export function listHandedOver(
   const now = Object.keys(current).map(volumeOf);
   if (now.some((name) => !before.includes(name))) return [];
   return before.filter(
-    (name) => !now.includes(name) && locator.sharersOf(name).some(({ mount }) => mount.isWritable),
+    (name) => !now.includes(name) && sharersOf(view, name).some(({ mount }) => mount.isWritable),
   );
 }
 
@@ -88,8 +88,7 @@ export function checkNested(
   paths: readonly string[],
 ): string | undefined {
   if (paths.length === 0) return undefined;
-  const chosen = new VolumeLocator(view)
-    .sharersOf(volume)
+  const chosen = sharersOf(view, volume)
     .flatMap(({ service }) => service.spec.task.container?.mounts ?? [])
     .map(({ target }) => splitMark(target)[1].replace(/\/+$/, ""));
   const path = paths.find((it) => !chosen.includes(it));

@@ -1,9 +1,9 @@
 // A recovery restores each service separately, but services can share volumes. These rules span its restores.
 import type { Service } from "@swarmkit/proto/types";
 import { type RestoreRecord, restoreRecords } from "@swarmkit/spec/backups";
+import { listSlots } from "@swarmkit/spec/data-model";
 import { nameSome } from "@swarmkit/spec/parse";
 import { listRecords } from "../records/records.ts";
-import { listSlots } from "../records/slot-data.ts";
 import type { ReadView } from "../store/types.ts";
 import { listWrittenVolumes } from "./backup-plan.ts";
 import type { RestorePlan } from "./restore-plan.ts";

@@ -13,6 +13,7 @@ import {
   presetOfDump,
   restoreRecords,
 } from "@swarmkit/spec/backups";
+import { findCurrent, listCopies } from "@swarmkit/spec/data-model";
 import { nameSome } from "@swarmkit/spec/parse";
 import { describeBackupTime } from "@swarmkit/spec/problems";
 import { isCronJob } from "@swarmkit/spec/releases";
@@ -23,7 +24,6 @@ import type { ControlContext } from "../control/context.ts";
 import { restoreService } from "../control/releases.ts";
 import { isEqual } from "../lib/equal.ts";
 import { type Outcome, type Refusal, succeed } from "../lib/outcome.ts";
-import { findCurrent, listCopies } from "../local-data/volume-copies.ts";
 import { changeRecord, findRecord, listRecords, putRecord } from "../records/records.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
 import { listUnsaved, obstacle } from "./backup-plan.ts";

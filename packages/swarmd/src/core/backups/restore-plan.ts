@@ -1,8 +1,22 @@
 // Decides which file of a backup goes into which volume, and on which node.
+
 import type { BackupEntry, BackupFile, Node, Service } from "@swarmkit/proto/types";
 import { meetsConstraints } from "@swarmkit/spec";
 import { type RestoreRecord, resolveDumpCommands, splitCommand } from "@swarmkit/spec/backups";
+import {
+  findCurrent,
+  findDirectoryNode,
+  findNodeOf,
+  findStackHome,
+  keyOfSlot,
+  type Location,
+  listCopies,
+  listSlots,
+  locateVolumes,
+  sharersOf,
+} from "@swarmkit/spec/data-model";
 import { toVolumeName } from "@swarmkit/spec/directories";
+import { isNodeLost } from "@swarmkit/spec/fitness";
 import { findVersionFor } from "@swarmkit/spec/in-force";
 import {
   type CurrentCopy,
@@ -16,17 +30,9 @@ import { nameSome } from "@swarmkit/spec/parse";
 import { hasFeature } from "@swarmkit/spec/policies";
 import { copyRecords } from "@swarmkit/spec/records";
 import { type Outcome, type Refusal, succeed } from "../lib/outcome.ts";
-import { findCurrent, listCopies, listRecordsOn } from "../local-data/volume-copies.ts";
-import { type Location, VolumeLocator } from "../local-data/volume-locator.ts";
+import { listRecordsOn } from "../local-data/volume-copies.ts";
 import { hostOf } from "../model/engine-support.ts";
-import {
-  findDirectoryNode,
-  findNodeOf,
-  findStackHome,
-  mountsPath,
-} from "../records/directories.ts";
-import { keyOfSlot, listSlots } from "../records/slot-data.ts";
-import { isNodeLost } from "../records/task-liveness.ts";
+import { mountsPath } from "../records/directories.ts";
 import type { ReadView } from "../store/types.ts";
 import { checkNode, isWrittenByMain, listWrittenVolumes, obstacle } from "./backup-plan.ts";
 import { listAllVolumes } from "./restore-requests.ts";
@@ -179,8 +185,7 @@ export function checkStranded(
   unfilled: readonly { readonly name: string }[],
 ): Refusal | undefined {
   if (acceptsGaps(restore)) return undefined;
-  const stranded = new VolumeLocator(view)
-    .locateAll(slotOfService(service, slot))
+  const stranded = locateVolumes(view, slotOfService(service, slot))
     .filter(({ mount, node }) => isNodeLost(node) && unfilled.some((it) => it.name === mount.name))
     .map(({ mount, current }) => `${mount.name} on ${current.record.hostname}`);
   if (stranded.length === 0) return undefined;
@@ -362,7 +367,7 @@ function chooseNode(
 
 /** A service whose node is lost or drained is down already, and must not delay the restore. */
 function checkSharers({ view, service }: Request, slot: number, wanted: Node): Refusal | undefined {
-  const stranded = listStranded(new VolumeLocator(view), service, slot, wanted);
+  const stranded = listStranded(view, service, slot, wanted);
   const running = stranded.find(
     ({ home }) => !isNodeLost(home) && home.spec.availability !== "DRAIN",
   );
@@ -394,16 +399,16 @@ interface Survey {
 }
 
 function survey(view: ReadView, service: Service, slot: number): Survey {
-  const locator = new VolumeLocator(view);
   const names = listWrittenVolumes(view, service, slot).map(({ name }) => name);
   const isWritten = ({ mount }: Location): boolean => names.includes(mount.name);
-  const sharers = names.flatMap((name) => locator.sharersOf(name)).map((it) => it.service);
-  const own = locator.locateAll(
+  const sharers = names.flatMap((name) => sharersOf(view, name)).map((it) => it.service);
+  const own = locateVolumes(
+    view,
     slotOfService(findVersionFor(view, service, { slot, nodeId: "" }), slot),
   );
   const others = sharers
     .filter(({ id }) => id !== service.id)
-    .flatMap((sharer) => locator.locateAll(slotOfService(sharer, 1)));
+    .flatMap((sharer) => locateVolumes(view, slotOfService(sharer, 1)));
   const hasPaths = names.some((name) => isPath({ name }));
   const pathNodes = hasPaths ? [findDirectoryNode(view, slotOfService(service, slot))] : [];
   return {

@@ -1,4 +1,5 @@
 // Handles the requests that start and cancel a restore.
+
 import type {
   CancelRestoreRequest,
   Mount,
@@ -14,6 +15,7 @@ import {
   restoreCommandPolicy,
   restoreRecords,
 } from "@swarmkit/spec/backups";
+import { findDirectory, findDirectoryNode, listCopies, sharersOf } from "@swarmkit/spec/data-model";
 import { fileEntry, findHomeOf, toVolumeName } from "@swarmkit/spec/directories";
 import { inForce } from "@swarmkit/spec/in-force";
 import { serviceMarkers } from "@swarmkit/spec/labels";
@@ -24,11 +26,8 @@ import { stackLabel, stackOf } from "@swarmkit/spec/stack";
 import type { ControlContext } from "../control/context.ts";
 import { notFound } from "../control/refusals.ts";
 import { type Outcome, refuse, succeed } from "../lib/outcome.ts";
-import { listCopies } from "../local-data/volume-copies.ts";
-import { VolumeLocator } from "../local-data/volume-locator.ts";
 import { emptyMeta } from "../model/empty.ts";
 import { listClaims, putClaim, removeClaims } from "../records/claims.ts";
-import { findDirectory, findDirectoryNode } from "../records/directories.ts";
 import { checkFirstUse } from "../records/manager-support.ts";
 import { changeRecord, findRecord, putRecord } from "../records/records.ts";
 import { constrain } from "../records/run-spec.ts";
@@ -209,11 +208,10 @@ function createCopy(
   const copy = { id, meta: emptyMeta, spec, pendingDelete: false, specVersion: { index: 0 } };
   if (tx.find("service", { by: "name", name }).length > 0)
     return refuse("already-exists", `service ${name} already exists`);
-  const locator = new VolumeLocator(tx);
   // Only the volumes of an earlier copy with the same name may be replaced.
   const taken = listAllVolumes(tx, copy).find(
     (volume) =>
-      locator.sharersOf(volume).length > 0 ||
+      sharersOf(tx, volume).length > 0 ||
       listCopies(tx, volume).some(({ writer }) => !writer.startsWith(`${name}.`)),
   );
   if (taken !== undefined)

@@ -7,7 +7,21 @@ import {
   type RestoreRecord,
   restoreRecords,
 } from "@swarmkit/spec/backups";
+import {
+  findCurrent,
+  findDirectory,
+  findMount,
+  isProjectPath,
+  keyOfSlot,
+  type Location,
+  listCopies,
+  locateDirectories,
+  locateVolume,
+  locateVolumes,
+  sharersOf,
+} from "@swarmkit/spec/data-model";
 import { isOnOwnDisk } from "@swarmkit/spec/directories";
+import { isNodeLost } from "@swarmkit/spec/fitness";
 import { findVersionFor } from "@swarmkit/spec/in-force";
 import {
   chooseCopy,
@@ -24,21 +38,13 @@ import type { IdSource } from "../lib/ids.ts";
 import { type Outcome, succeed } from "../lib/outcome.ts";
 import type { Millis } from "../lib/time.ts";
 import { isApartFromRestores } from "../local-data/separate-data.ts";
-import { findCurrent, listCopies, putCopy } from "../local-data/volume-copies.ts";
-import { findMount, type Location, VolumeLocator } from "../local-data/volume-locator.ts";
-import {
-  changeDirectories,
-  findDirectory,
-  isProjectPath,
-  locateDirectories,
-  mountsPath,
-  recordDirectories,
-} from "../records/directories.ts";
+import { putCopy } from "../local-data/volume-copies.ts";
+import { changeDirectories, mountsPath, recordDirectories } from "../records/directories.ts";
 import { changeRecord, findRecord, listRecords } from "../records/records.ts";
 import { toLoaderSpec } from "../records/run-spec.ts";
 import { createJob } from "../records/runs.ts";
-import { keyOfSlot, recordDataNode } from "../records/slot-data.ts";
-import { isNodeLost, mayRun } from "../records/task-liveness.ts";
+import { recordDataNode } from "../records/slot-data.ts";
+import { mayRun } from "../records/task-liveness.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
 import { isWrittenByMain, obstacle } from "./backup-plan.ts";
 import { acceptData } from "./backup-status.ts";
@@ -110,12 +116,10 @@ export function selectLoaded(
   const changed = target.volumes.filter(({ name, source }) =>
     chosen.length > 0 ? chosen.includes(source) : written.includes(name),
   );
-  const located = new VolumeLocator(view)
-    .locateAll(slotOfService(service, target.slot))
-    .filter(
-      ({ mount, node }) =>
-        !isNodeLost(node) && target.volumes.some(({ name }) => name === mount.name),
-    );
+  const located = locateVolumes(view, slotOfService(service, target.slot)).filter(
+    ({ mount, node }) =>
+      !isNodeLost(node) && target.volumes.some(({ name }) => name === mount.name),
+  );
   const kept = located.filter(({ mount }) => !changed.some(({ name }) => name === mount.name));
   const request = { view, service, restore };
   const replacesData =
@@ -145,17 +149,15 @@ export function describeReplacement(
   service: Service,
   plan: RestorePlan,
 ): readonly string[] {
-  const locator = new VolumeLocator(view);
   const isSpared = ({ id: serviceId }: Service, name: string): boolean =>
     view
       .find("task", { by: "service", serviceId })
-      .some((task) => mayRun(view, task) && isApartFromRestores(locator, task, name));
+      .some((task) => mayRun(view, task) && isApartFromRestores(view, task, name));
   const notes = plan.slots.flatMap(({ slot, nodeId, volumes }) =>
-    locateReplaced(locator, service, slot)
+    locateReplaced(view, service, slot)
       .filter(({ mount }) => volumes.some(({ name }) => name === mount.name))
       .flatMap(({ mount: { name }, current }) => [
-        ...locator
-          .sharersOf(name)
+        ...sharersOf(view, name)
           .filter((sharer) => sharer.service.id !== service.id && !isSpared(sharer.service, name))
           .map((sharer) => `${sharer.service.spec.annotations.name} also uses volume ${name}`),
         ...(isHeldBy(current, nodeId) || current.holders.length === 0
@@ -170,7 +172,7 @@ export function describeReplacement(
   const left = plan.slots.flatMap((target) => describeLeftDirectories(view, service, target));
   const stranded = plan.slots.flatMap(({ nodeId, slot }) => {
     const target = view.get("node", nodeId);
-    return target ? listStranded(locator, service, slot, target).map((it) => it.message) : [];
+    return target ? listStranded(view, service, slot, target).map((it) => it.message) : [];
   });
   return [...new Set([...dumps, ...notes, ...left, ...stranded])];
 }
@@ -194,7 +196,7 @@ export function listAbandoned(
   plan: RestorePlan,
 ): readonly CopyRecord[] {
   return plan.slots.flatMap(({ slot, nodeId, volumes }) =>
-    locateReplaced(new VolumeLocator(view), service, slot)
+    locateReplaced(view, service, slot)
       .flatMap(({ current }) => current.holders)
       .filter((copy) => copy.nodeId !== nodeId && volumes.some(({ name }) => name === copy.name)),
   );
@@ -236,14 +238,13 @@ export function holdVolumes(tx: WriteTransaction, key: string, plan: RestorePlan
 /** Returns a task that may still be using one of the volumes. */
 export function findVolumeUser(view: ReadView, plan: RestorePlan): Task | undefined {
   const names = listTargetNames(plan);
-  const locator = new VolumeLocator(view);
   return view
     .find("task", { by: "all" })
     .filter((task) => mayRun(view, task))
     .find((task) =>
       names
         .filter((name) => findMount(task, name) !== undefined || mountsPath(task, name))
-        .some((name) => !isApartFromRestores(locator, task, name)),
+        .some((name) => !isApartFromRestores(view, task, name)),
     );
 }
 
@@ -252,17 +253,13 @@ const restoreUser = "backup restore";
 const unfinishedUser = "unfinished backup restore";
 
 /** An interrupted restore may have left a copy, which must not hide the data that it was meant to replace. */
-function locateReplaced(
-  locator: VolumeLocator,
-  service: Service,
-  slot: number,
-): readonly Location[] {
+function locateReplaced(view: ReadView, service: Service, slot: number): readonly Location[] {
   const user = slotOfService(service, slot);
   const isEarlier = ({ replaces, usedBy, writer }: CopyRecord): boolean =>
     writer !== keyOfSlot(service, slot) || usedBy !== unfinishedUser || replaces !== "";
   return listVolumeMounts(user).flatMap(
     (mount) =>
-      locator.locate(user, mount, listCopies(locator.view, mount.name).filter(isEarlier)) ?? [],
+      locateVolume(view, user, mount, listCopies(view, mount.name).filter(isEarlier)) ?? [],
   );
 }
 
@@ -281,11 +278,10 @@ export function planMarkers(
   plan: RestorePlan,
   ids: IdSource,
 ): ReadonlyMap<SlotTarget, readonly RestoredCopy[]> {
-  const locator = new VolumeLocator(view);
   const planSlot = ({ slot, nodeId, hostname, volumes }: SlotTarget): readonly RestoredCopy[] => {
     const version = findVersionFor(view, service, { slot, nodeId: "" });
     const user = slotOfService(version, slot);
-    const replaced = locateReplaced(locator, version, slot);
+    const replaced = locateReplaced(view, version, slot);
     return volumes.map(({ name }) => {
       const mount = findMount(user, name);
       const copies = listCopies(view, name);

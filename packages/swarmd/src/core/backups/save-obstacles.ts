@@ -4,7 +4,6 @@ import { isWanted } from "@swarmkit/spec";
 import { type BackupStatus, statusRecords } from "@swarmkit/spec/backups";
 import { inForce } from "@swarmkit/spec/in-force";
 import type { Refusal } from "../lib/outcome.ts";
-import { VolumeLocator } from "../local-data/volume-locator.ts";
 import { listRecords } from "../records/records.ts";
 import type { Batch, ReadView } from "../store/types.ts";
 import { listUnplacedSlots, obstacle, toArchivePath } from "./backup-plan.ts";
@@ -24,7 +23,7 @@ export function checkSavable(
     );
   if (status.savedAt > 0 || status.requested > status.served) return undefined;
   // A volume exists before its first task has started.
-  const unplaced = listUnplacedSlots(new VolumeLocator(view), service);
+  const unplaced = listUnplacedSlots(view, service);
   const isStarting = view
     .find("task", { by: "service", serviceId: service.id })
     .filter(({ slot }) => !unplaced.includes(slot))

@@ -2,6 +2,12 @@
 import type { Node, Service } from "@swarmkit/proto/types";
 import { backupMethodPolicy, savesDump } from "@swarmkit/spec/backups";
 import {
+  findDirectory,
+  findDirectoryNode,
+  isProjectPath,
+  listDirectoryMounts,
+} from "@swarmkit/spec/data-model";
+import {
   hostPathOf,
   isDataPath,
   isWithin,
@@ -11,12 +17,6 @@ import {
 import { localVolumesOf, slotOfService } from "@swarmkit/spec/local-data";
 import { hasFeature, isPolicySet } from "@swarmkit/spec/policies";
 import { ownerIdOf } from "@swarmkit/spec/releases";
-import {
-  findDirectory,
-  findDirectoryNode,
-  isProjectPath,
-  listDirectoryMounts,
-} from "../records/directories.ts";
 import type { ReadView } from "../store/types.ts";
 
 /** With its suffix, the name of a staging volume must fit into a file name. */

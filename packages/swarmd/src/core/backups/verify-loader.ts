@@ -7,6 +7,7 @@ import {
   resolveDumpCommands,
   verifyCommandPolicy,
 } from "@swarmkit/spec/backups";
+import { findDirectory } from "@swarmkit/spec/data-model";
 import { isDataPath } from "@swarmkit/spec/directories";
 import { findVersionFor } from "@swarmkit/spec/in-force";
 import { otherMarkers, serviceMarkers } from "@swarmkit/spec/labels";
@@ -21,7 +22,6 @@ import {
 } from "@swarmkit/spec/policies";
 import { ownerIdOf } from "@swarmkit/spec/releases";
 import { type Outcome, succeed } from "../lib/outcome.ts";
-import { findDirectory } from "../records/directories.ts";
 import { toLoaderSpec } from "../records/run-spec.ts";
 import { withNameSuffix } from "../records/runs.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";

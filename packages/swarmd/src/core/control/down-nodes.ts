@@ -2,6 +2,7 @@
 
 import type { Node, Service } from "@swarmkit/proto/types";
 import { isTerminal, isWanted } from "@swarmkit/spec";
+import { findSlotNodeId, isSticky } from "@swarmkit/spec/data-model";
 import { moveMarkerOf, slotRecords } from "@swarmkit/spec/local-data";
 import { readPolicy, removeDownNodesPolicy } from "@swarmkit/spec/policies";
 import { copyRecords } from "@swarmkit/spec/records";
@@ -10,7 +11,6 @@ import type { Millis } from "../lib/time.ts";
 import { listRecordsOn } from "../local-data/volume-copies.ts";
 import { downSince } from "../model/down-since.ts";
 import { machineRecords } from "../records/node-groups.ts";
-import { findDataNode, isSticky } from "../records/slot-data.ts";
 import { replaceAfterMsOf } from "../records/task-liveness.ts";
 import type { ReadView } from "../store/types.ts";
 
@@ -53,7 +53,7 @@ export function hasAwaitedTask(view: ReadView, nodeId: string): boolean {
 export function findStickyUser(view: ReadView, nodeId: string): Service | undefined {
   for (const { serviceId, slot } of listRecordsOn(view, slotRecords, nodeId)) {
     const service = findSticky(view, serviceId);
-    if (service !== undefined && findDataNode(view, service, slot) === nodeId) return service;
+    if (service !== undefined && findSlotNodeId(view, service, slot) === nodeId) return service;
   }
   return undefined;
 }

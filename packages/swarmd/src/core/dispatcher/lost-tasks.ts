@@ -12,16 +12,14 @@ import {
   isUpdatePaused,
   isWanted,
 } from "@swarmkit/spec";
+import { findDataNode } from "@swarmkit/spec/data-model";
 import { findVersionFor } from "@swarmkit/spec/in-force";
 import { taskMarkers } from "@swarmkit/spec/labels";
-import { moveMarkerOf } from "@swarmkit/spec/local-data";
+import { hasStarted, moveMarkerOf } from "@swarmkit/spec/local-data";
 import { ownerIdOf } from "@swarmkit/spec/releases";
 import { isEqual } from "../lib/equal.ts";
-import { findDataHome } from "../local-data/data-home.ts";
 import { RestoreHolds } from "../local-data/restore-holds.ts";
-import { VolumeLocator } from "../local-data/volume-locator.ts";
 import { isFixed } from "../model/fixed-addresses.ts";
-import { hasStarted } from "../model/start-failure.ts";
 import { findHold } from "../records/holds.ts";
 import { listRuns } from "../records/runs.ts";
 import { mayRun } from "../records/task-liveness.ts";
@@ -36,19 +34,16 @@ export function reinstateLostTasks(node: Node, store: Batch): void {
   if (lost.length === 0) return;
   const holds = new RestoreHolds();
   holds.refresh(store);
-  const locator = new VolumeLocator(store);
   const needed = lost.filter(
     (task) =>
-      isNeeded(store, task, node) &&
-      holds.explain(task) === undefined &&
-      !isReplaced(locator, task),
+      isNeeded(store, task, node) && holds.explain(task) === undefined && !isReplaced(store, task),
   );
   const kept = new Set(selectWithinRules(store, node, needed));
   for (const task of lost) {
     const { [taskMarkers.lost]: _, ...labels } = task.annotations.labels;
     const unmarked = { ...task, annotations: { ...task.annotations, labels } };
     // An interrupted update leaves two tasks of one slot, and the first one to be reinstated replaces the other.
-    const isKept = kept.has(task) && !isReplaced(locator, task);
+    const isKept = kept.has(task) && !isReplaced(store, task);
     store.update((transaction) => {
       transaction.update("task", isKept ? reinstate(transaction, unmarked) : unmarked);
     });
@@ -74,9 +69,8 @@ function isFinishedRun(view: ReadView, { id, spec }: Service): boolean {
   return runs.some(({ result, serviceId }) => serviceId === id && result !== "running");
 }
 
-function isReplaced(locator: VolumeLocator, task: Task): boolean {
-  const { view } = locator;
-  const home = findDataHome(locator, task);
+function isReplaced(view: ReadView, task: Task): boolean {
+  const home = findDataNode(view, task);
   if (home !== undefined && home.nodeId !== task.nodeId) return true;
   if (recoverAddresses(view, task) === undefined) return true;
   // A replacement that has a node may have started unseen. That is harmless only if the two share nothing.

@@ -1,6 +1,15 @@
 // Decides what a task's assignment to a node means for its volumes.
+
 import type { Node, Service, Task } from "@swarmkit/proto/types";
 import { isGlobal } from "@swarmkit/spec";
+import type { Location } from "@swarmkit/spec/data-model";
+import {
+  findCurrent,
+  findSlotNodeId,
+  listCopies,
+  locateVolumes,
+  sharersOf,
+} from "@swarmkit/spec/data-model";
 import { findServiceOf } from "@swarmkit/spec/in-force";
 import { type Labels, taskMarkers } from "@swarmkit/spec/labels";
 import {
@@ -16,9 +25,7 @@ import { placeOn } from "@swarmkit/spec/local-data-operations";
 import { type CopyMarker, type CopyRecord, toMarker } from "@swarmkit/spec/records";
 import { toClaimsLabel } from "../model/volume-claims.ts";
 import { withUse } from "../model/volume-use.ts";
-import { findDataNode } from "../records/slot-data.ts";
-import { findCurrent, listCopies } from "./volume-copies.ts";
-import type { Location, VolumeLocator } from "./volume-locator.ts";
+import type { ReadView } from "../store/types.ts";
 
 export interface Claims {
   readonly labels: Labels;
@@ -27,23 +34,22 @@ export interface Claims {
 }
 
 interface Assignment {
-  readonly locator: VolumeLocator;
+  readonly view: ReadView;
   readonly task: Task;
   readonly service: Service;
   readonly node: Node;
 }
 
-export function claimVolumes(locator: VolumeLocator, task: Task, node: Node): Claims {
-  const service = findServiceOf(locator.view, task);
+export function claimVolumes(view: ReadView, task: Task, node: Node): Claims {
+  const service = findServiceOf(view, task);
   if (service === undefined || isGlobal(service.spec)) return { labels: {}, records: [] };
-  const assignment = { locator, task, service, node };
-  const located = locator.locateAll(task);
+  const assignment = { view, task, service, node };
+  const located = locateVolumes(view, task);
   const records = listVolumeMounts(task).flatMap((mount) => {
     const location = located.find((one) => one.mount.name === mount.name);
     return claim(assignment, mount, location) ?? [];
   });
-  const lastNodeId =
-    located.length > 0 ? undefined : findDataNode(locator.view, service, task.slot);
+  const lastNodeId = located.length > 0 ? undefined : findSlotNodeId(view, service, task.slot);
   const [leftOn = lastNodeId === node.id ? undefined : lastNodeId] = located.flatMap(
     (location) => findLeftData(location, node) ?? [],
   );
@@ -53,13 +59,13 @@ export function claimVolumes(locator: VolumeLocator, task: Task, node: Node): Cl
 
 /** Returns undefined if the task reads whatever the node has. */
 function claim(
-  { locator, task, service, node }: Assignment,
+  { view, task, service, node }: Assignment,
   mount: VolumeMount,
   location: Location | undefined,
 ): CopyRecord | undefined {
-  const copies = listCopies(locator.view, mount.name);
+  const copies = listCopies(view, mount.name);
   if (copies.some(({ state }) => state === "remote")) return undefined;
-  const own = findCurrent(locator.view, copies)
+  const own = findCurrent(view, copies)
     .flatMap(withRivals)
     .flatMap(({ holders }) => holders)
     .find(({ nodeId }) => nodeId === node.id);
@@ -80,7 +86,7 @@ function claim(
   }
   if (own !== undefined) return own;
   // The first task decides where a shared volume will be, even if it only reads.
-  const writers = locator.sharersOf(mount.name).filter((sharer) => sharer.mount.isWritable);
+  const writers = sharersOf(view, mount.name).filter((sharer) => sharer.mount.isWritable);
   const isShared = writers.length > 0 && !writers.some((it) => isSpread(it.service.spec, it.mount));
   if (!mount.isWritable && !isShared) return undefined;
   return reserve({ dataId: task.id, isPerNode: !isShared && isSpread(service.spec, mount) });

@@ -1,5 +1,6 @@
 // The leader's side of the two phases of a move that transfer data. The shell and the simulator perform the jobs.
 import type { Node, Task } from "@swarmkit/proto/types";
+import { listCopies } from "@swarmkit/spec/data-model";
 import {
   isTemplated,
   listMoveTaskIds,
@@ -13,7 +14,6 @@ import { hostOf } from "../model/engine-support.ts";
 import { toClaim, type VolumeClaim } from "../model/volume-claims.ts";
 import { findRecord, putRecord } from "../records/records.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
-import { listCopies } from "./volume-copies.ts";
 
 export interface CopyEnd {
   readonly nodeId: string;

@@ -7,6 +7,7 @@ import type {
   Service,
 } from "@swarmkit/proto/types";
 import { isTerminal, isWanted } from "@swarmkit/spec";
+import { findMount, listCopies } from "@swarmkit/spec/data-model";
 import { reportedLabels } from "@swarmkit/spec/labels";
 import { findChooser, isMoveCommitted, versionOf } from "@swarmkit/spec/local-data";
 import {
@@ -25,8 +26,7 @@ import { recordIdentities } from "../records/directories.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
 import { listKeptVolumes } from "./kept-volumes.ts";
 import { canReplace, hasReached } from "./markers.ts";
-import { listCopies, listRecordsOn, putCopy, removeCopy } from "./volume-copies.ts";
-import { findMount } from "./volume-locator.ts";
+import { listRecordsOn, putCopy, removeCopy } from "./volume-copies.ts";
 import { isVolumeName } from "./volume-request.ts";
 
 export const reportedCopiesMax = 5000;

@@ -1,29 +1,28 @@
 // Decides which volumes a node keeps from its own engine's prune: the sticky data that `volume rm` would refuse to remove.
+
 import type { ReportCopiesResponse, Service } from "@swarmkit/proto/types";
+import { isSticky, listCopies, sharersOf } from "@swarmkit/spec/data-model";
 import { directoryRecords, toVolumeName } from "@swarmkit/spec/directories";
+import { isNodeLost } from "@swarmkit/spec/fitness";
 import { readVolumeIndex, VolumeIndex } from "@swarmkit/spec/local-data";
 import { copyLeaseRecords, isSwarmData, replacedName } from "@swarmkit/spec/local-data-operations";
 import { defaultStickyVolumesPolicy, readPolicy } from "@swarmkit/spec/policies";
 import type { CopyRecord } from "@swarmkit/spec/records";
 import { cacheByIdentity, findCluster } from "@swarmkit/spec/swarm-state";
 import { listRecords } from "../records/records.ts";
-import { isSticky } from "../records/slot-data.ts";
-import { isNodeLost } from "../records/task-liveness.ts";
 import type { ReadView } from "../store/types.ts";
-import { listCopies, listRecordsOn } from "./volume-copies.ts";
-import { VolumeLocator } from "./volume-locator.ts";
+import { listRecordsOn } from "./volume-copies.ts";
 
 export function listKeptVolumes(
   view: ReadView,
   reported: readonly CopyRecord[],
 ): Pick<ReportCopiesResponse, "kept" | "released"> {
-  const locator = new VolumeLocator(view);
   const leases = [...listRecords(view, copyLeaseRecords).values()];
   const lists = { kept: [] as string[], released: [] as string[] };
   for (const { name, nodeId } of reported) {
     // Another node on the same engine may just have released the volume for its removal.
     if (leases.some((it) => it.name === name && it.operation === "removal")) continue;
-    const verdict = judge(locator, name, nodeId);
+    const verdict = judge(view, name, nodeId);
     if (verdict !== undefined) lists[verdict].push(name);
   }
   return lists;
@@ -42,12 +41,7 @@ const indexAmong = cacheByIdentity((services: readonly Service[]) => {
 });
 
 /** Returns undefined if the last verdict stands, as it does after the removal of the service. */
-function judge(
-  locator: VolumeLocator,
-  name: string,
-  nodeId: string,
-): "kept" | "released" | undefined {
-  const { view } = locator;
+function judge(view: ReadView, name: string, nodeId: string): "kept" | "released" | undefined {
   const index = replacedName.test(name)
     ? readVolumeIndex(view, name)
     : indexAmong(view.find("service", { by: "all" }))(listCopies(view, name));
@@ -60,7 +54,7 @@ function judge(
   // No prune could reach these files before a restore took them out of their directory.
   const directories = original === name ? [] : listRecordsOn(view, directoryRecords, nodeId);
   if (directories.some(({ path }) => toVolumeName(path) === original)) return "kept";
-  const sharers = locator.sharersOf(original);
+  const sharers = sharersOf(view, original);
   const users = sharers.map(({ service }) => service);
   const writerId = index.find(original, nodeId)?.serviceId ?? "";
   const writer = view.get("service", writerId);

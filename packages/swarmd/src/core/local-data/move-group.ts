@@ -1,6 +1,16 @@
 // Finds everything that must move together: volumes that one service mounts, and services that mount one volume.
+
 import type { Service, Task } from "@swarmkit/proto/types";
 import { isGlobal } from "@swarmkit/spec";
+import {
+  findCurrent,
+  findMount,
+  listCopies,
+  locateVolume,
+  locateVolumes,
+  sharersOf,
+  usersOn,
+} from "@swarmkit/spec/data-model";
 import { findServiceOf } from "@swarmkit/spec/in-force";
 import {
   isHeldBy,
@@ -14,8 +24,6 @@ import {
 } from "@swarmkit/spec/local-data";
 import { findHolder, type Holder, volumeNamesOf } from "@swarmkit/spec/local-data-operations";
 import type { ReadView } from "../store/types.ts";
-import { findCurrent, listCopies } from "./volume-copies.ts";
-import { findMount, type VolumeLocator } from "./volume-locator.ts";
 
 export interface MoveGroup {
   /** Names that depend on the node are still templates. */
@@ -28,31 +36,27 @@ export interface MoveGroup {
   readonly globalWriter: Task | undefined;
 }
 
-export function findMoveGroup(
-  locator: VolumeLocator,
-  first: VolumeUser,
-  sourceId: string,
-): MoveGroup {
-  const volumes = new Set(listMoved(locator, first, sourceId));
+export function findMoveGroup(view: ReadView, first: VolumeUser, sourceId: string): MoveGroup {
+  const volumes = new Set(listMoved(view, first, sourceId));
   const companions = new Set<string>();
   const services = new Set<Service>();
   let globalWriter: Task | undefined;
   // A set's iterator also visits the entries that are added on the way.
   for (const name of volumes) {
-    for (const task of locator.usersOn(sourceId, name)) {
-      const service = findServiceOf(locator.view, task);
+    for (const task of usersOn(view, sourceId, name)) {
+      const service = findServiceOf(view, task);
       const isFirst = task.serviceId === first.serviceId && task.slot === first.slot;
       if (service?.spec.global && findMount(task, name)?.isWritable) globalWriter = task;
       if (service?.spec.replicated === undefined || isFirst) continue;
       services.add(service);
       companions.add(slotKey(service.spec.annotations.name, task.slot));
-      for (const other of listMoved(locator, task, sourceId)) volumes.add(other);
+      for (const other of listMoved(view, task, sourceId)) volumes.add(other);
     }
-    for (const { service, mount } of locator.sharersOf(name)) {
+    for (const { service, mount } of sharersOf(view, name)) {
       if (isGlobal(service.spec) || (mount.isWritable && isSpread(service.spec, mount))) continue;
-      const here = locator
-        .locateAll(slotOfService(service, 1))
-        .filter(({ current }) => isHeldBy(current, sourceId));
+      const here = locateVolumes(view, slotOfService(service, 1)).filter(({ current }) =>
+        isHeldBy(current, sourceId),
+      );
       if (!here.some((location) => location.mount.name === name)) continue;
       services.add(service);
       for (const location of here) volumes.add(location.mount.name);
@@ -86,10 +90,10 @@ export function hasOtherData(view: ReadView, name: string, nodeId: string): bool
     .some((current) => current.record.generation > 0 && isHeldBy(current, nodeId));
 }
 
-function listMoved(locator: VolumeLocator, user: VolumeUser, sourceId: string): readonly string[] {
+function listMoved(view: ReadView, user: VolumeUser, sourceId: string): readonly string[] {
   const mounts = listVolumeMounts(user);
   const moved = mounts.filter((mount) => {
-    const current = locator.locate(user, mount)?.current;
+    const current = locateVolume(view, user, mount)?.current;
     if (current === undefined) return mount.isWritable && user.slot > 0;
     return isHeldBy(current, sourceId) && (mount.isWritable || !current.record.isPerNode);
   });

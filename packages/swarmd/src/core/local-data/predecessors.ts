@@ -2,11 +2,12 @@
 // Managers cannot ensure that for a task that they have rejected or deleted, or whose service was recreated.
 
 import type { Task } from "@swarmkit/proto/types";
-import { isWanted } from "@swarmkit/spec";
-import { localVolumesOf } from "@swarmkit/spec/local-data";
+import { isTerminal, isWanted } from "@swarmkit/spec";
+import { localVolumesOf, moveMarkerOf, type VolumeUser } from "@swarmkit/spec/local-data";
 import { isSameSlot, writesDataOf } from "@swarmkit/spec/local-data-operations";
 import { isPod } from "@swarmkit/spec/pods";
 import { readPolicy, stickyVolumesPolicy } from "@swarmkit/spec/policies";
+import type { ReadView } from "../store/types.ts";
 
 interface LocalTask {
   readonly task: Task;
@@ -30,4 +31,16 @@ export function hasStoppingPredecessor(task: Task, machines: Iterable<LocalTask>
 function maySucceed(task: Task, other: Task): boolean {
   if (task.slot !== 0 && isSameSlot(task, other)) return true;
   return task.serviceId !== other.serviceId && (isPod(task.spec) || isPod(other.spec));
+}
+
+/** Returns the tasks of removed services on the node that may be writing to the user's data. */
+export function listEarlierWriters(
+  view: ReadView,
+  user: VolumeUser,
+  nodeId: string,
+): readonly Task[] {
+  return view
+    .find("task", { by: "node", nodeId })
+    .filter(({ serviceId, status }) => !isTerminal(status.state) && !view.get("service", serviceId))
+    .filter((task) => writesDataOf(task, user) && moveMarkerOf(task) !== "abandoned");
 }

@@ -3,7 +3,9 @@
 
 import type { Node } from "@swarmkit/proto/types";
 import { isGlobal, isJob, isUpdatePaused, isUpdateUnderWay, replicasOf } from "@swarmkit/spec";
+import { findNodeOf, isSticky } from "@swarmkit/spec/data-model";
 import { directoryRecords, findHomeOf, homeRecords, isOnOwnDisk } from "@swarmkit/spec/directories";
+import { isNodeLost } from "@swarmkit/spec/fitness";
 import { nodeMarkers, readLabel } from "@swarmkit/spec/labels";
 import {
   isMoveOver,
@@ -19,11 +21,8 @@ import { findStickyUser, hasAwaitedTask } from "../control/down-nodes.ts";
 import { listRecordsOn } from "../local-data/volume-copies.ts";
 import { hostOf } from "../model/engine-support.ts";
 import { budgetOf, startsFirst } from "../orchestrator/local-data/budget.ts";
-import { findNodeOf } from "../records/directories.ts";
 import { machineRecords } from "../records/node-groups.ts";
 import { findRecord, listRecords } from "../records/records.ts";
-import { isSticky } from "../records/slot-data.ts";
-import { isNodeLost } from "../records/task-liveness.ts";
 import type { ReadView } from "../store/types.ts";
 import { isManager, isReady, type Machine } from "./census.ts";
 import { listLiveTasks } from "./drain-progress.ts";

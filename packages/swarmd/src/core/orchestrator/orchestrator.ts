@@ -11,9 +11,9 @@
 
 import type { Service, Task } from "@swarmkit/proto/types";
 import { isGlobal, isJob, isOfThisRun, isTerminal, isWanted } from "@swarmkit/spec";
+import { isNodeInvalid } from "@swarmkit/spec/fitness";
 import type { IdSource } from "../lib/ids.ts";
 import { earliest, type Millis } from "../lib/time.ts";
-import { isNodeInvalid } from "../records/task-liveness.ts";
 import { type Component, listInherited, type Term } from "../store/component.ts";
 import type { Batch, Commit, StoreEvent } from "../store/types.ts";
 import { isSlotDirty } from "./dirty-slots.ts";

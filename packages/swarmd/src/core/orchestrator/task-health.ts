@@ -2,12 +2,14 @@
 
 import type { Task, TaskState } from "@swarmkit/proto/types";
 import { compareTaskStates, isTerminal, isWanted } from "@swarmkit/spec";
+import { isNodeLost } from "@swarmkit/spec/fitness";
 import { isUnhealthy } from "@swarmkit/spec/health";
-import { isNodeLost, mayRun, replaceAfterMsOf } from "../records/task-liveness.ts";
+import { mayRun, replaceAfterMsOf } from "../records/task-liveness.ts";
 import type { ReadView } from "../store/types.ts";
 import { availabilityFor } from "./availability.ts";
 
-export { isNodeLost, isWrittenOff, mayRun, mustConfirmStop } from "../records/task-liveness.ts";
+export { isNodeLost } from "@swarmkit/spec/fitness";
+export { isWrittenOff, mayRun, mustConfirmStop } from "../records/task-liveness.ts";
 
 /** Whether the task is a job task that has completed. */
 export function isDone(task: Task): boolean {

@@ -1,111 +1,44 @@
-// Keeps tasks with the host directories that they have had.
-import type { Annotations, Message, Mount, Node, Resource, Task } from "@swarmkit/proto/types";
+// Records the host directories that tasks have had, and keeps the tasks with them.
+
+import type { Message, Resource, Task } from "@swarmkit/proto/types";
 import { isWanted, meetsConstraints } from "@swarmkit/spec";
 import { type AdmittedChange, readIntent } from "@swarmkit/spec/admission";
 import {
+  type DirectoryUser,
+  findDirectory,
+  findOwner,
+  findStackHome,
+  isLeftOver,
+  isProjectPath,
+  listDirectoryMounts,
+  listOfStack,
+  toKey,
+  toPathPrefix,
+} from "@swarmkit/spec/data-model";
+import {
   type DirectoryRecord,
-  declinesStickyVolumes,
   directoryRecords,
-  findHomeOf,
   findHost,
-  fitsOnOneNode,
   type HostName,
-  homeRecords,
   hostPathOf,
-  isDataPath,
   isOnOwnDisk,
   reachesPath,
-  type StackHome,
   toHostName,
   withConfirmedCopies,
 } from "@swarmkit/spec/directories";
-import { isFenced } from "@swarmkit/spec/fencing";
 import { taskMarkers } from "@swarmkit/spec/labels";
 import {
+  hasStarted,
   isMoveOver,
-  isWritableBind,
-  listVolumeMounts,
-  localVolumesOf,
   moveRecords,
   slotKey,
   slotOfService,
-  type VolumeUser,
 } from "@swarmkit/spec/local-data";
-import { isScratchPath } from "@swarmkit/spec/local-data-operations";
 import { splitMark } from "@swarmkit/spec/pods";
-import { escapeKey } from "@swarmkit/spec/records";
 import { ownerIdOf } from "@swarmkit/spec/releases";
-import { stackOf } from "@swarmkit/spec/stack";
 import { cacheByIdentity, findResources, keyOf } from "@swarmkit/spec/swarm-state";
-import { hasStarted } from "../model/start-failure.ts";
 import type { ReadView, StoreEvent, WriteTransaction } from "../store/types.ts";
 import { changeRecord, findRecord, listRecords, putRecord } from "./records.ts";
-
-type User = VolumeUser & Partial<Pick<Task, "nodeId">>;
-
-/** A cron run or a hook stands for its owner. */
-function findAnnotations(view: ReadView, { serviceAnnotations: annotations }: User): Annotations {
-  return view.get("service", ownerIdOf({ annotations }) ?? "")?.spec.annotations ?? annotations;
-}
-
-function findOwner(view: ReadView, user: User): Pick<DirectoryRecord, "service" | "stack"> {
-  const annotations = findAnnotations(view, user);
-  return { service: annotations.name, stack: stackOf({ spec: { annotations } }) ?? "" };
-}
-
-export function findStackHome(view: ReadView, user: User): StackHome | undefined {
-  return findHomeOf(view, { annotations: findAnnotations(view, user), task: user.spec });
-}
-
-/** Returns the mounts of the host paths that hold data or the project's files. */
-export function listDirectoryMounts(view: ReadView, user: User): readonly Mount[] {
-  const mounts = user.spec.container?.mounts.filter((it) => isDataPath(hostPathOf(it))) ?? [];
-  return mounts
-    .filter((it) => !isScratchPath(hostPathOf(it)) || isProjectPath(view, user, hostPathOf(it)))
-    .filter((it) => !it.readonly || findStackHome(view, user)?.paths.includes(hostPathOf(it)));
-}
-
-export function isProjectPath(view: ReadView, user: User, path: string): boolean {
-  const home = findRecord(view, homeRecords, findOwner(view, user).stack);
-  return home?.relativePaths.includes(path) === true;
-}
-
-function toPathPrefix(path: string): string {
-  return `${escapeKey(path)}:`;
-}
-
-/** A global task's node stands in for its slot. The tasks of other jobs use the first slot's directories. */
-function toKey(view: ReadView, user: User, path: string): string {
-  const isJob = view.get("service", user.serviceId)?.spec.replicatedJob !== undefined;
-  return `${toPathPrefix(path)}${findOwner(view, user).service}.${isJob ? 1 : user.slot || user.nodeId}`;
-}
-
-function listOfStack(view: ReadView, user: User, path: string): [string, DirectoryRecord][] {
-  const { stack } = findOwner(view, user);
-  const records = [...listRecords(view, directoryRecords, toPathPrefix(path))];
-  return records.filter(([, it]) => it.path === path && it.stack === stack);
-}
-
-/** A renamed service takes over from the removed one, and a new replica follows a project's directory that has moved. */
-export function findDirectory(
-  view: ReadView,
-  user: User,
-  path: string,
-): DirectoryRecord | undefined {
-  const own = findRecord(view, directoryRecords, toKey(view, user, path));
-  const { stack } = findOwner(view, user);
-  if (own !== undefined || user.slot === 0 || stack === "") return own;
-  const all = listOfStack(view, user, path);
-  const written = all.filter(([, it]) => it.isWritable);
-  const left = (written.length > 0 ? written : all).filter(([, it]) => isLeftOver(view, it));
-  const canFollow = fitsOnOneNode(view.get("service", user.serviceId)?.spec ?? {});
-  const moved = written.find(([, it]) => it.formerHostnames.length > 0);
-  const found =
-    left.find(([key]) => key.endsWith(`.${user.slot}`)) ??
-    left.find(() => user.slot === 1) ??
-    (canFollow && isProjectPath(view, user, path) ? moved : undefined);
-  return found?.[1];
-}
 
 const noCopies: ReadonlyMap<string, DirectoryRecord> = new Map();
 
@@ -170,56 +103,18 @@ export function confirmCopies(
     if (!findHost(nodes, it)) putRecord(tx, directoryRecords, key, withConfirmedCopies(it, nodes));
 }
 
-function listProjectPaths(view: ReadView, user: User): readonly string[] {
+function listProjectPaths(view: ReadView, user: DirectoryUser): readonly string[] {
   const paths = user.spec.container?.mounts.map(hostPathOf) ?? [];
   return paths.filter((path) => path !== "" && isProjectPath(view, user, path));
 }
 
-export function isLeftOver(view: ReadView, { service }: DirectoryRecord): boolean {
-  return view.find("service", { by: "name", name: service }).length === 0;
-}
-
-export function findNodeOf(view: ReadView, host: HostName): Node | undefined {
-  return view.get("node", host.nodeId) ?? findHost(view.find("node", { by: "all" }), host);
-}
-
-/** Returns the host on which the task's directories are. */
-export function locateDirectories(view: ReadView, user: User): HostName | undefined {
-  const host =
-    findStackHome(view, user) ??
-    listDirectoryMounts(view, user).flatMap(
-      (it) => findDirectory(view, user, hostPathOf(it)) ?? [],
-    )[0];
-  const node = host && findNodeOf(view, host);
-  return node === undefined ? host : toHostName(node);
-}
-
-/**
- * Whether no node is worth a wait: the task is fenced or declines sticky volumes, and all of its data is known to be on
- * shared storage.
- */
-export function failsOver(view: ReadView, task: Task): boolean {
-  const mayLeave = isFenced(task) || declinesStickyVolumes(task.serviceAnnotations);
-  if (!mayLeave || findStackHome(view, task) !== undefined) return false;
-  if (localVolumesOf(task.spec).length > 0 || listVolumeMounts(task).length > 0) return false;
-  // A templated path has no record.
-  const binds = (task.spec.container?.mounts ?? []).filter(isWritableBind);
-  return [...listDirectoryMounts(view, task), ...binds.filter((it) => !isScratchPath(it.source))]
-    .map((it) => findDirectory(view, task, hostPathOf(it)))
-    .every((it) => it !== undefined && it.identity !== "" && !isOnOwnDisk(it));
-}
-
-export function findDirectoryNode(view: ReadView, user: User): Node | undefined {
-  return view.get("node", locateDirectories(view, user)?.nodeId ?? "");
-}
-
-export function mountsPath({ spec }: User, path: string): boolean {
+export function mountsPath({ spec }: DirectoryUser, path: string): boolean {
   return (spec.container?.mounts ?? []).some((it) =>
     reachesPath(hostPathOf(it), !it.readonly, path),
   );
 }
 
-export function recordDirectories(tx: WriteTransaction, user: User, nodeId: string): void {
+export function recordDirectories(tx: WriteTransaction, user: DirectoryUser, nodeId: string): void {
   const node = tx.get("node", nodeId);
   if (node === undefined) return;
   const isRun = ownerIdOf({ annotations: user.serviceAnnotations }) !== undefined;
@@ -248,7 +143,7 @@ export function recordDirectories(tx: WriteTransaction, user: User, nodeId: stri
 /** A former name or replica that returns must not lead back to the copy that the stack has left. */
 function moveIdleRecords(
   tx: WriteTransaction,
-  user: User,
+  user: DirectoryUser,
   last: DirectoryRecord,
   host: HostName,
 ): void {

@@ -1,5 +1,6 @@
 // Creates and finds the runs of cron jobs and pre-deploy hooks.
 import type { Service, ServiceSpec } from "@swarmkit/proto/types";
+import { findSlotNodeId } from "@swarmkit/spec/data-model";
 import { listVolumeMounts, slotOfService } from "@swarmkit/spec/local-data";
 import { isPod, listMembers } from "@swarmkit/spec/pods";
 import {
@@ -16,7 +17,6 @@ import { emptyMeta } from "../model/empty.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
 import { listRecords, putRecord } from "./records.ts";
 import { toCronSpec, toPreDeploySpec } from "./run-spec.ts";
-import { findDataNode } from "./slot-data.ts";
 import { mayRun } from "./task-liveness.ts";
 
 /** Per owner. Bounds a job that allows overlap and takes longer than its interval. */
@@ -50,7 +50,7 @@ export function findHookNode(view: ReadView, owner: Service): string | undefined
   const [{ spec }] = listMembers(owner.spec.task);
   const hasMarkers = listVolumeMounts({ ...slotOfService(owner, 1), spec }).length > 0;
   const isFree = isPod(owner.spec.task) && spec.container?.mounts.length === 0;
-  return hasMarkers || isFree ? undefined : findDataNode(view, owner, 1);
+  return hasMarkers || isFree ? undefined : findSlotNodeId(view, owner, 1);
 }
 
 export function startRun(tx: WriteTransaction, owner: Service, request: RunRequest): void {

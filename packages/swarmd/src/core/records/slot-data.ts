@@ -1,18 +1,11 @@
-// Finds and records the node on which a replicated service's slot has last run with local data.
+// Records the node on which a replicated service's slot has last run with local data, and says how long it waits for that node.
 
 import type { Service, TaskSpec } from "@swarmkit/proto/types";
-import { isWanted } from "@swarmkit/spec";
 import { backupPolicy } from "@swarmkit/spec/backups";
-import { findVersionFor, inForce, listVersions } from "@swarmkit/spec/in-force";
+import { isSticky, keyOfSlot } from "@swarmkit/spec/data-model";
+import { findVersionFor, inForce } from "@swarmkit/spec/in-force";
 import { readLabel } from "@swarmkit/spec/labels";
-import {
-  hasStickyVolumes,
-  isStateful,
-  localVolumesOf,
-  replaceAfterMs,
-  slotKey,
-  slotRecords,
-} from "@swarmkit/spec/local-data";
+import { isStateful, localVolumesOf, replaceAfterMs, slotRecords } from "@swarmkit/spec/local-data";
 import {
   type Labeled,
   readPolicy,
@@ -20,41 +13,8 @@ import {
   stickyVolumesPolicy,
 } from "@swarmkit/spec/policies";
 import { isCronJob, ownerIdOf } from "@swarmkit/spec/releases";
-import { findCluster } from "@swarmkit/spec/swarm-state";
 import type { ReadView, StoreEvent, WriteTransaction } from "../store/types.ts";
-import { findRecord, listRecords, putRecord } from "./records.ts";
-
-export function keyOfSlot({ spec }: Service, slot: number): string {
-  return slotKey(spec.annotations.name, slot);
-}
-
-/** Returns the slots that have a task or, if none has, those that have had data. */
-export function listSlots(view: ReadView, service: Service): readonly number[] {
-  const tasks = view.find("task", { by: "service", serviceId: service.id }).filter(isWanted);
-  const prefix = `${service.spec.annotations.name}.`;
-  const records = [...listRecords(view, slotRecords, prefix).values()];
-  const known = tasks.length > 0 ? tasks : records.filter((it) => it.serviceId === service.id);
-  const slots = new Set(known.length > 0 ? known.map(({ slot }) => slot) : [1]);
-  return [...slots].sort((left, right) => left - right);
-}
-
-/** Returns undefined if the slot has no data yet, or its record concerns volumes that the service no longer uses. */
-export function findDataNode(view: ReadView, service: Service, slot: number): string | undefined {
-  const { spec } = findVersionFor(view, service, { slot, nodeId: "" });
-  if (!isStateful(spec)) return undefined;
-  const record = findRecord(view, slotRecords, keyOfSlot(service, slot));
-  if (record === undefined) return undefined;
-  if (record.serviceId === service.id && isSticky(view, service)) return record.nodeId;
-  const isUsed = localVolumesOf(spec.task).some((name) => record.volumes.includes(name));
-  return isUsed ? record.nodeId : undefined;
-}
-
-/** Whether a version that may run has sticky volumes, by its own policy or by the swarm's default. */
-export function isSticky(view: ReadView, service: Service): boolean {
-  return listVersions(view, service).some(
-    ({ spec }) => isStateful(spec) && hasStickyVolumes(spec, findCluster(view)?.spec),
-  );
-}
+import { putRecord } from "./records.ts";
 
 export function findReplaceAfterMs(view: ReadView, service: Service): number {
   const owner = view.get("service", ownerIdOf(service.spec) ?? "");

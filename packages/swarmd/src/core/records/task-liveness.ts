@@ -1,28 +1,15 @@
 // Whether a task may still be running. The Control API and the orchestrator must agree on this.
 
-import type { Node, Task } from "@swarmkit/proto/types";
+import type { Task } from "@swarmkit/proto/types";
 import { compareTaskStates, isGlobal, isTerminal } from "@swarmkit/spec";
-import { judgeFitness } from "@swarmkit/spec/fitness";
+import { failsOver } from "@swarmkit/spec/data-model";
+import { isNodeLost } from "@swarmkit/spec/fitness";
 import { moveMarkerOf } from "@swarmkit/spec/local-data";
 import { findRebootWaitMs } from "@swarmkit/spec/local-data-operations";
 import { readPolicy, replaceAfterPolicy } from "@swarmkit/spec/policies";
 import { isFixed } from "../model/fixed-addresses.ts";
 import type { ReadView } from "../store/types.ts";
-import { failsOver } from "./directories.ts";
 import { findReplaceAfterMs } from "./slot-data.ts";
-
-/** Whether the node is removed or DOWN, so that no more status reports are expected from it. */
-export function isNodeLost(node: Node | undefined): boolean {
-  return judgeFitness(node).contact === "down";
-}
-
-/**
- * Whether the node's tasks must be moved, because it is removed, DOWN or drained. UNKNOWN and DISCONNECTED nodes may
- * return soon, so they keep their tasks.
- */
-export function isNodeInvalid(node: Node | undefined): boolean {
-  return node === undefined || isNodeLost(node) || node.spec.availability === "DRAIN";
-}
 
 /** Whether the task's replacement must wait until the task is known to have stopped, even if its node is down. */
 export function mustConfirmStop(view: ReadView, task: Task): boolean {

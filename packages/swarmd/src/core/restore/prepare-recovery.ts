@@ -12,6 +12,7 @@ import {
   restoreRecords,
   swarmKey,
 } from "@swarmkit/spec/backups";
+import { listDirectoryMounts } from "@swarmkit/spec/data-model";
 import { hostPathOf, isWithin } from "@swarmkit/spec/directories";
 import { findVersionFor, inForce } from "@swarmkit/spec/in-force";
 import { localVolumesOf, nameVolumes, slotOfService } from "@swarmkit/spec/local-data";
@@ -30,7 +31,6 @@ import { describeNodes } from "../backups/successors.ts";
 import type { ControlContext } from "../control/context.ts";
 import { removeNode } from "../control/node-removal.ts";
 import { newTask } from "../model/new-task.ts";
-import { listDirectoryMounts } from "../records/directories.ts";
 import { findRecord, putRecord } from "../records/records.ts";
 import { changeSnapshot } from "../store/change-snapshot.ts";
 import type { WriteTransaction } from "../store/types.ts";

@@ -7,8 +7,8 @@ import { formatNoNode } from "@swarmkit/spec/placement";
 import type { Millis } from "../lib/time.ts";
 import { explainFailures, type Filter, judge } from "./filter.ts";
 import { fitFilter, pressureFilter } from "./filters.ts";
-import type { HomeDecision } from "./home-node.ts";
 import type { NodeInfo } from "./node-info.ts";
+import type { NodeDecision } from "./own-node.ts";
 import type { PlacementRules } from "./rules/placement-rules.ts";
 import type { RuleWorld } from "./rules/rule-filters.ts";
 import { findLastPlaced } from "./slot-history.ts";
@@ -38,7 +38,7 @@ export function chooseFollowedNode(
   { node, previous }: FollowedNode,
   filters: readonly Filter[],
   now: Millis,
-): HomeDecision {
+): NodeDecision {
   const isUnsound =
     node.isFaulty(failureKey(task), now) || !fitFilter.passes(node) || !pressureFilter.passes(node);
   if (isUnsound || filters.some((filter) => filter.isStatic && !filter.passes(node)))

@@ -12,7 +12,6 @@ import { isStateful, moveMarkerOf } from "@swarmkit/spec/local-data";
 import { earliest, type Millis } from "../lib/time.ts";
 import { claimVolumes } from "../local-data/claim-volumes.ts";
 import { RestoreHolds } from "../local-data/restore-holds.ts";
-import { VolumeLocator } from "../local-data/volume-locator.ts";
 import { clusterMounts } from "../model/volume-sources.ts";
 import { affectsOutdatedCopies } from "../records/directories.ts";
 import { type Component, listInherited, type Term } from "../store/component.ts";
@@ -20,17 +19,17 @@ import type { NodeAddresses } from "../store/node-addresses.ts";
 import { isMereProgress } from "../store/task-progress.ts";
 import type { Batch, Commit, StoreEvent } from "../store/types.ts";
 import { unlimitedAddresses } from "./address-filter.ts";
+import { AwaitedNodes } from "./awaited-nodes.ts";
 import { CanaryRooms, type Turn } from "./canary-rooms.ts";
-import { avoidClaimedNodes } from "./claimed-node.ts";
 import { assignTask, describeFailure, shutDownTask } from "./decisions.ts";
 import { DependencyGate } from "./dependency-gate.ts";
 import { explainFailures, type Filter, judge } from "./filter.ts";
 import { directoryFilters, filtersFor } from "./filters.ts";
 import { chooseFollowedNode, type FollowedNode, findFollowedNode } from "./followed-node.ts";
-import { affectsHomes, chooseHome, type HomeDecision, mayHaveHome } from "./home-node.ts";
 import { LeavingTasks } from "./leaving-tasks.ts";
 import type { NodeInfo } from "./node-info.ts";
 import { NodeSet } from "./node-set.ts";
+import { affectsOwnNodes, chooseOwnNode, mayHaveOwnNode, type NodeDecision } from "./own-node.ts";
 import { placeGroup } from "./place-group.ts";
 import { Rebalancer, type RebalancerOptions } from "./rebalance/rebalancer.ts";
 import { ReplacedTasks } from "./replaced-tasks.ts";
@@ -66,10 +65,10 @@ export class Scheduler implements Component {
   /** The node ID of each pending task that is tied to a node (global services), by task ID. */
   readonly #preassigned = new Map<string, string>();
   /** Pending tasks that may belong on one node. A task is also in a group while it may go elsewhere. */
-  readonly #homed = new Set<string>();
-  #isHomeDue = false;
+  readonly #bound = new Set<string>();
+  #isBoundDue = false;
   /** Valid for one pass. */
-  #locator: VolumeLocator | undefined;
+  #awaited: AwaitedNodes | undefined;
   readonly #replaced = new ReplacedTasks();
   readonly #rooms = new CanaryRooms();
   readonly #rules = new PlacementRules();
@@ -141,7 +140,7 @@ export class Scheduler implements Component {
   get #hasWork(): boolean {
     if (this.#untriedGroups.size > 0 || this.#untriedPreassigned.size > 0) return true;
     if (this.#areRulesStale || this.#shiftedIds.size > 0) return true;
-    return this.#isHomeDue || this.#nodes.hasChanged || this.#volumes.hasChanged;
+    return this.#isBoundDue || this.#nodes.hasChanged || this.#volumes.hasChanged;
   }
 
   #learn(event: StoreEvent, store: Batch, now: Millis): void {
@@ -168,9 +167,9 @@ export class Scheduler implements Component {
       else this.#volumes.put(volume);
     } else if (event.table === "service" && event.kind === "update") {
       const hasBecomeStateful = isStateful(event.object.spec) && !isStateful(event.old.spec);
-      if (hasBecomeStateful) this.#homeTasksOf(id, store);
+      if (hasBecomeStateful) this.#bindTasksOf(id, store);
     }
-    this.#isHomeDue ||= this.#homed.size > 0 && affectsHomes(event);
+    this.#isBoundDue ||= this.#bound.size > 0 && affectsOwnNodes(event);
   }
 
   #learnRules(event: StoreEvent, store: Batch): void {
@@ -207,9 +206,9 @@ export class Scheduler implements Component {
     return [...own, ...selectFilters(rules, false, findLeavingNodes(task, store))];
   }
 
-  #homeTasksOf(serviceId: string, store: Batch): void {
+  #bindTasksOf(serviceId: string, store: Batch): void {
     for (const { id } of store.find("task", { by: "service", serviceId })) {
-      if (this.#groupOf.has(id)) this.#homed.add(id);
+      if (this.#groupOf.has(id)) this.#bound.add(id);
     }
   }
 
@@ -255,7 +254,7 @@ export class Scheduler implements Component {
       return;
     }
     if (this.#preassigned.has(task.id) || this.#groupOf.has(task.id)) return;
-    if (!this.#homed.has(task.id) && !this.#gate.take(task, store)) this.#enqueue(task, store);
+    if (!this.#bound.has(task.id) && !this.#gate.take(task, store)) this.#enqueue(task, store);
   }
 
   /** Queues the tasks whose dependencies are now ready. Returns true if there were any. */
@@ -272,9 +271,9 @@ export class Scheduler implements Component {
     if (task.nodeId !== "") {
       this.#preassigned.set(task.id, task.nodeId);
       this.#untriedPreassigned.add(task.id);
-    } else if (mayHaveHome(task, store) || this.#findFollowed(task, store) !== undefined) {
-      this.#homed.add(task.id);
-      this.#isHomeDue = true;
+    } else if (mayHaveOwnNode(task, store) || this.#findFollowed(task, store) !== undefined) {
+      this.#bound.add(task.id);
+      this.#isBoundDue = true;
     } else this.#joinGroup(task, store);
   }
 
@@ -300,7 +299,7 @@ export class Scheduler implements Component {
     this.#gate.drop(taskId);
     this.#preassigned.delete(taskId);
     this.#untriedPreassigned.delete(taskId);
-    this.#homed.delete(taskId);
+    this.#bound.delete(taskId);
     this.#leaveGroup(taskId);
   }
 
@@ -323,8 +322,8 @@ export class Scheduler implements Component {
   /** Tries new tasks on all nodes, and blocked tasks on the nodes that have changed. */
   #pass(store: Batch, now: Millis): void {
     this.#passAt = undefined;
-    this.#locator = undefined;
-    const isWaitedFor = this.#groups.size + this.#preassigned.size + this.#homed.size > 0;
+    this.#awaited = undefined;
+    const isWaitedFor = this.#groups.size + this.#preassigned.size + this.#bound.size > 0;
     // Refresh first. A node whose removal is in flight has already had its tasks orphaned, so a new task there would
     // hang.
     if (isWaitedFor) this.#nodes.refresh(store.find("node", { by: "all" }));
@@ -335,10 +334,10 @@ export class Scheduler implements Component {
     if (this.#areRulesStale || this.#shiftedIds.size > 0) {
       for (const taskId of this.#preassigned.keys()) this.#untriedPreassigned.add(taskId);
     }
-    this.#isHomeDue = false;
+    this.#isBoundDue = false;
     const place = (isDue: Turn): void => {
       this.#tryPreassigned(isDue, changed, store, now);
-      this.#tryHomed(isDue, store, now);
+      this.#tryBound(isDue, store, now);
       const groups = [...this.#groups.values()].filter(({ sample }) => isDue(sample));
       for (const group of groups.sort((left, right) => compareWaiting(left.tasks, right.tasks))) {
         const isStale = (group.needsVolumes && volumes.size > 0) || this.#hasStaleRules(group);
@@ -386,11 +385,11 @@ export class Scheduler implements Component {
   }
 
   /** Runs before the groups are placed, so that no task goes elsewhere while its own node can take it. */
-  #tryHomed(isDue: Turn, store: Batch, now: Millis): void {
-    for (const taskId of [...this.#homed]) {
+  #tryBound(isDue: Turn, store: Batch, now: Millis): void {
+    for (const taskId of [...this.#bound]) {
       const task = store.get("task", taskId);
       if (task === undefined || !isDue(task)) continue;
-      const decision = this.#chooseHome(task, store, now);
+      const decision = this.#chooseOwnNode(task, store, now);
       if (decision.kind === "anywhere") {
         if (!this.#groupOf.has(taskId)) this.#joinGroup(task, store);
         continue;
@@ -403,10 +402,10 @@ export class Scheduler implements Component {
     }
   }
 
-  #chooseHome(task: Task, store: Batch, now: Millis): HomeDecision {
+  #chooseOwnNode(task: Task, store: Batch, now: Millis): NodeDecision {
     const filters = this.#filtersForOne(task, store);
-    const context = { failovers: this.#gate.failovers, now };
-    const decision = chooseHome(task, this.#locate(store), this.#nodes, filters, context);
+    const context = { failovers: this.#gate.failovers, now, awaited: this.#findAwaited(store) };
+    const decision = chooseOwnNode(task, store, this.#nodes, filters, context);
     const followed = decision.kind === "anywhere" ? this.#findFollowed(task, store) : undefined;
     return followed === undefined ? decision : chooseFollowedNode(task, followed, filters, now);
   }
@@ -415,9 +414,9 @@ export class Scheduler implements Component {
     return findFollowedNode(task, this.#rules, { view, nodes: this.#nodes });
   }
 
-  #locate(store: Batch): VolumeLocator {
-    this.#locator ??= new VolumeLocator(store);
-    return this.#locator;
+  #findAwaited(store: Batch): AwaitedNodes {
+    this.#awaited ??= new AwaitedNodes(store);
+    return this.#awaited;
   }
 
   #retryGroup(group: TaskGroup, changed: ReadonlySet<string>, store: Batch, now: Millis): void {
@@ -437,19 +436,21 @@ export class Scheduler implements Component {
       return;
     }
     group.setRules(this.#rules.build(sample, { view: store, nodes: this.#nodes }), store);
-    const locator = this.#locate(store);
     const rejected = placeGroup(group, {
       view: store,
       now,
       nodes: [...this.#nodes.values()],
       replaced: this.#replaced.countByNode(sample.serviceId, store),
-      preferred: [...listVolumePreferences(sample, locator), ...avoidClaimedNodes(sample, locator)],
+      preferred: [
+        ...listVolumePreferences(sample, store),
+        ...this.#findAwaited(store).avoid(sample),
+      ],
       assign: (taskId, task, node) => {
         // An earlier assignment of this pass may have put the task's volumes on a node.
-        const home = task && this.#homed.has(taskId) && this.#chooseHome(task, store, now);
-        if (home && home.kind !== "anywhere") {
+        const own = task && this.#bound.has(taskId) && this.#chooseOwnNode(task, store, now);
+        if (own && own.kind !== "anywhere") {
           this.#leaveGroup(taskId);
-          this.#isHomeDue = true;
+          this.#isBoundDue = true;
           return false;
         }
         const isAssigned = task !== undefined && this.#assign(task, node, store, now);
@@ -466,8 +467,8 @@ export class Scheduler implements Component {
   #assign(task: Task, node: NodeInfo, store: Batch, now: Millis): boolean {
     const choice = this.#volumes.choose(clusterMounts(task), node);
     // A move claims the volumes of its tasks when they have arrived.
-    const mayHaveData = this.#homed.has(task.id) && moveMarkerOf(task) !== "planned";
-    const claims = mayHaveData ? claimVolumes(this.#locate(store), task, node.node) : undefined;
+    const mayHaveData = this.#bound.has(task.id) && moveMarkerOf(task) !== "planned";
+    const claims = mayHaveData ? claimVolumes(store, task, node.node) : undefined;
     const assigned =
       choice.ok && assignTask(task, { node, volumes: choice.attachments, claims }, store, now);
     if (!assigned) return false;

@@ -1,9 +1,9 @@
 // Finds where the slot of a waiting task was last placed. A global service's slot is its node.
 import type { Task } from "@swarmkit/proto/types";
 import { compareTaskStates, isTerminal } from "@swarmkit/spec";
+import { failsOver } from "@swarmkit/spec/data-model";
 import { hasLeaseExpired } from "@swarmkit/spec/fencing";
 import { creationTime } from "../model/task-time.ts";
-import { failsOver } from "../records/directories.ts";
 import type { ReadView } from "../store/types.ts";
 
 export type SlotOf = Pick<Task, "serviceId" | "slot" | "nodeId">;

@@ -1,13 +1,14 @@
 // Turns a request into a move: finds its source and what moves along, and creates the new task.
+
 import type { Node } from "@swarmkit/proto/types";
 import { meetsConstraints } from "@swarmkit/spec";
+import { describeDoubt, findDataNode, locateVolumes } from "@swarmkit/spec/data-model";
 import { takesTasks } from "@swarmkit/spec/fitness";
 import { taskMarkers } from "@swarmkit/spec/labels";
 import type { MoveRecord } from "@swarmkit/spec/local-data";
 import { slotOfService } from "@swarmkit/spec/local-data";
 import { describeHolder } from "@swarmkit/spec/local-data-operations";
 import { supportsStateful } from "@swarmkit/spec/policies";
-import { describeDoubt, findDataHome } from "../../local-data/data-home.ts";
 import {
   findMoveGroup,
   findMoveHolder,
@@ -23,14 +24,14 @@ import { checkChoice, chooseTargetCopies } from "./move-records.ts";
 
 /** Returns no changes while the move has to wait. */
 export function beginMove(world: MoveWorld, request: MoveRecord): Partial<MoveRecord> {
-  const { transaction, locator, restarts, service } = world;
+  const { transaction, restarts, service } = world;
   const [{ nodeId: runsOn = "" } = {}] =
     listMembers(transaction, service, request)[0]?.wanted ?? [];
   const { sourceId: dataNodeId = runsOn, doubt } = findSource(world, request);
   // A drain finds its failed moves by their source, and would otherwise request this one forever.
   const sourceId = request.isDrain ? request.sourceId : dataNodeId;
   const user = slotOfService(service, request.slot);
-  const group = request.skipsCopy ? undefined : findMoveGroup(locator, user, sourceId);
+  const group = request.skipsCopy ? undefined : findMoveGroup(transaction, user, sourceId);
   const holder = findMoveHolder(transaction, user, { ...request, sourceId }, group);
   // Backups start on a schedule, which must not decide whether a move succeeds.
   if (holder?.operation === "backup" && request.error === "") return {};
@@ -77,19 +78,19 @@ export function createIncoming(world: MoveWorld, move: MoveRecord, member: Membe
 
 /** If some of the slot's volumes are on the target already, the move brings the others. */
 function findSource(
-  { locator, service }: MoveWorld,
+  { transaction, service }: MoveWorld,
   { slot, sourceId, targetId, skipsCopy }: MoveRecord,
 ): { readonly sourceId?: string | undefined; readonly doubt?: string | undefined } {
   if (slot === 0) return { sourceId };
   const user = slotOfService(service, slot);
-  const located = locator.locateAll(user);
+  const located = locateVolumes(transaction, user);
   const [doubt] = located.flatMap((location) => describeDoubt(location) ?? []);
   if (doubt !== undefined) return skipsCopy ? { sourceId: "" } : { doubt: `it ${doubt}` };
   const nodeIds = new Set(located.map(({ node, current }) => node?.id ?? current.record.nodeId));
   nodeIds.delete(targetId);
   if (nodeIds.size > 1 && !skipsCopy)
     return { doubt: "its volumes are on several nodes; move it to one of those nodes first" };
-  return { sourceId: [...nodeIds][0] ?? findDataHome(locator, user)?.nodeId };
+  return { sourceId: [...nodeIds][0] ?? findDataNode(transaction, user)?.nodeId };
 }
 
 /** A job has no task for the scheduler to place. Returns an empty ID if no node qualifies. */

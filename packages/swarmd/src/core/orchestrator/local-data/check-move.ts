@@ -8,6 +8,13 @@ import {
   meetsConstraints,
   restartCondition,
 } from "@swarmkit/spec";
+import {
+  findMount,
+  findNodeOf,
+  findStackHome,
+  listCopies,
+  usersOn,
+} from "@swarmkit/spec/data-model";
 import { judgeFitness } from "@swarmkit/spec/fitness";
 import {
   hasStickyVolumes,
@@ -24,12 +31,9 @@ import {
   supportsStateful,
 } from "@swarmkit/spec/policies";
 import { isOneOff } from "@swarmkit/spec/records";
-import { listEarlierWriters } from "../../local-data/data-home.ts";
 import { findMoveGroup, hasOtherData } from "../../local-data/move-group.ts";
-import { listCopies } from "../../local-data/volume-copies.ts";
-import { findMount } from "../../local-data/volume-locator.ts";
+import { listEarlierWriters } from "../../local-data/predecessors.ts";
 import { hostOf } from "../../model/engine-support.ts";
-import { findNodeOf, findStackHome } from "../../records/directories.ts";
 import type { ReadView } from "../../store/types.ts";
 import { awaitsUpdate } from "../held-versions.ts";
 import { isNodeLost } from "../task-health.ts";
@@ -170,8 +174,8 @@ function checkAgent(node: Node): string | undefined {
 /** Once the last copy has begun, the index shows the move's own effects, and the nodes do the checking. */
 function checkGroup(world: MoveWorld, move: MoveRecord, target: Node): string | undefined {
   if (move.phase === "syncing" || move.phase === "synced") return undefined;
-  const { transaction: view, locator, service } = world;
-  const group = findMoveGroup(locator, slotOfService(service, move.slot), move.sourceId);
+  const { transaction: view, service } = world;
+  const group = findMoveGroup(view, slotOfService(service, move.slot), move.sourceId);
   const { companions, volumes } = move;
   const joined = group.companions.find((key) => !companions.includes(key));
   if (joined !== undefined) return `${joined} has begun to use its volumes`;
@@ -181,7 +185,7 @@ function checkGroup(world: MoveWorld, move: MoveRecord, target: Node): string | 
     return `global service ${group.globalWriter.serviceAnnotations.name} also writes to its volumes`;
   const host = hostOf(target);
   for (const name of volumes) {
-    const user = locator.usersOn(target.id, name).find((task) => findMount(task, name)?.isWritable);
+    const user = usersOn(view, target.id, name).find((task) => findMount(task, name)?.isWritable);
     if (user !== undefined)
       return `${user.serviceAnnotations.name}.${user.slot} also writes to volume ${name} on ${host}; choose another node`;
     if (hasOtherData(view, name, target.id))

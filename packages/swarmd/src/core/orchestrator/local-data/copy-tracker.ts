@@ -1,5 +1,7 @@
 // Keeps the index of volume copies in step with the tasks, services and nodes. The nodes' reports do the rest.
 // Writes copy records, slot records that it has adopted, and the status and labels of tasks on superseded copies.
+
+import { findCurrent, listCopies } from "@swarmkit/spec/data-model";
 import {
   type CurrentCopy,
   isMoveCommitted,
@@ -10,14 +12,7 @@ import {
 } from "@swarmkit/spec/local-data";
 import { type CopyRecord, copyRecords } from "@swarmkit/spec/records";
 import type { Millis } from "../../lib/time.ts";
-import {
-  findCurrent,
-  listCopies,
-  listRecordsOn,
-  putCopy,
-  removeCopy,
-} from "../../local-data/volume-copies.ts";
-import { VolumeLocator } from "../../local-data/volume-locator.ts";
+import { listRecordsOn, putCopy, removeCopy } from "../../local-data/volume-copies.ts";
 import { listRecords } from "../../records/records.ts";
 import { type Component, listInherited, type Term } from "../../store/component.ts";
 import type { Batch, Commit, ReadView, StoreEvent } from "../../store/types.ts";
@@ -30,10 +25,9 @@ export class CopyTracker implements Component {
   start(store: Batch, now: Millis, term?: Term): void {
     adoptSlots(store);
     for (const task of listInherited(store, term)) followTask(store, task);
-    const locator = new VolumeLocator(store);
     for (const name of pruneAllCopies(store)) {
       recordArrivals(store, name);
-      enforceCopies(store, locator, name, now);
+      enforceCopies(store, name, now);
     }
   }
 
@@ -46,10 +40,9 @@ export class CopyTracker implements Component {
     }
     if (events.some(mayFreeRecords)) pruneAllCopies(store);
     if (names === undefined) return;
-    const locator = new VolumeLocator(store);
     for (const name of names) {
       recordArrivals(store, name);
-      enforceCopies(store, locator, name, now);
+      enforceCopies(store, name, now);
       pruneCopies(store, name);
     }
   }

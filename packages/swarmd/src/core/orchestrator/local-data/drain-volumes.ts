@@ -1,7 +1,9 @@
 // Requests the moves of a drain that takes local volumes along. They run one after the other, because they share the
 // node's disk and link. A failed move is not repeated until the user removes its record.
+
 import type { Node, Service, Task } from "@swarmkit/proto/types";
 import { isGlobal, isJob, isWanted } from "@swarmkit/spec";
+import { findDataNode, keyOfSlot, locateVolumes, sharersOf } from "@swarmkit/spec/data-model";
 import { findVersionFor } from "@swarmkit/spec/in-force";
 import {
   isHeld,
@@ -15,12 +17,9 @@ import {
 } from "@swarmkit/spec/local-data";
 import { copyRecords } from "@swarmkit/spec/records";
 import { isCronJob } from "@swarmkit/spec/releases";
-import { findDataHome } from "../../local-data/data-home.ts";
 import { findMoveGroup, findMoveHolder, type MoveGroup } from "../../local-data/move-group.ts";
 import { listRecordsOn } from "../../local-data/volume-copies.ts";
-import { VolumeLocator } from "../../local-data/volume-locator.ts";
 import { listRecords, putRecord } from "../../records/records.ts";
-import { keyOfSlot } from "../../records/slot-data.ts";
 import type { Batch, ReadView } from "../../store/types.ts";
 import { awaitsUpdate } from "../held-versions.ts";
 
@@ -38,8 +37,7 @@ export interface DrainedData {
 }
 
 export function moveNextVolumes(store: Batch, node: Node): DrainedData {
-  const locator = new VolumeLocator(store);
-  const slots = findSlotsWithData(locator, node);
+  const slots = findSlotsWithData(store, node);
   const moves = listRecords(store, moveRecords);
   const own = [...moves.values()].filter(({ sourceId }) => sourceId === node.id);
   const failed = own.filter(({ isDrain, phase }) => isDrain && phase === "failed");
@@ -52,10 +50,10 @@ export function moveNextVolumes(store: Batch, node: Node): DrainedData {
     // A slot has one record. With its data on two drained nodes, they would overwrite each other's failure forever.
     const source = store.get("node", move.sourceId);
     if (source?.spec.availability !== "DRAIN") return false;
-    return findSlotsWithData(locator, source).map(keyOf).includes(keyOf(it));
+    return findSlotsWithData(store, source).map(keyOf).includes(keyOf(it));
   };
   const groupOf = ({ service, slot }: DataSlot): MoveGroup =>
-    findMoveGroup(locator, slotOfService(service, slot), node.id);
+    findMoveGroup(store, slotOfService(service, slot), node.id);
   const awaited = slots.filter(
     (it) =>
       failed.length === 0 ||
@@ -83,10 +81,9 @@ export function moveNextVolumes(store: Batch, node: Node): DrainedData {
 }
 
 /** Includes the tasks that wait for the node. Jobs come last, because their volumes may move with a replica's. */
-function findSlotsWithData(locator: VolumeLocator, { id: nodeId }: Node): readonly DataSlot[] {
-  const { view } = locator;
+function findSlotsWithData(view: ReadView, { id: nodeId }: Node): readonly DataSlot[] {
   const copies = listRecordsOn(view, copyRecords, nodeId);
-  const sharers = copies.flatMap(({ name }) => locator.sharersOf(name)).map((it) => it.service);
+  const sharers = copies.flatMap(({ name }) => sharersOf(view, name)).map((it) => it.service);
   const recorded = [...listRecordsOn(view, slotRecords, nodeId), ...copies].map(
     (it) => it.serviceId,
   );
@@ -99,8 +96,8 @@ function findSlotsWithData(locator: VolumeLocator, { id: nodeId }: Node): readon
     isWanted(task) &&
     !isHeld(task) &&
     [nodeId, ""].includes(task.nodeId) &&
-    (findDataHome(locator, task)?.nodeId === nodeId ||
-      locator.locateAll(task).some(({ node }) => node?.id === nodeId));
+    (findDataNode(view, task)?.nodeId === nodeId ||
+      locateVolumes(view, task).some(({ node }) => node?.id === nodeId));
   const replicas = services
     .filter((service) => !isJobOwner(service))
     // A move is named after its first slot, and users know a shared volume by its writer.
@@ -115,12 +112,10 @@ function findSlotsWithData(locator: VolumeLocator, { id: nodeId }: Node): readon
     (service) =>
       isJobOwner(service) &&
       !isGlobal(service.spec) &&
-      locator
-        .locateAll(slotOfService(service, 0))
-        .some(
-          ({ current, alternatives }) =>
-            alternatives.length === 0 && !current.record.isPerNode && isHeldBy(current, nodeId),
-        ),
+      locateVolumes(view, slotOfService(service, 0)).some(
+        ({ current, alternatives }) =>
+          alternatives.length === 0 && !current.record.isPerNode && isHeldBy(current, nodeId),
+      ),
   );
   return [...replicas, ...[...new Set(jobs)].map((service) => ({ service, slot: 0 }))];
 }

@@ -1,6 +1,16 @@
 // Applies a change of a volume's current copy to the tasks that are already on nodes.
+
 import type { Task } from "@swarmkit/proto/types";
 import { isGlobal, isTerminal, isWanted, meetsConstraints } from "@swarmkit/spec";
+import {
+  findCurrent,
+  findMount,
+  listCopies,
+  locateVolume,
+  sharersOf,
+  usersOn,
+} from "@swarmkit/spec/data-model";
+import { isNodeInvalid } from "@swarmkit/spec/fitness";
 import { findServiceOf } from "@swarmkit/spec/in-force";
 import { taskMarkers } from "@swarmkit/spec/labels";
 import {
@@ -14,20 +24,12 @@ import {
 } from "@swarmkit/spec/local-data";
 import type { CopyRecord } from "@swarmkit/spec/records";
 import { type Millis, toTimestamp } from "../../lib/time.ts";
-import { findCurrent, listCopies } from "../../local-data/volume-copies.ts";
-import { findMount, type VolumeLocator } from "../../local-data/volume-locator.ts";
-import { isNodeInvalid } from "../../records/task-liveness.ts";
 import type { Batch, ReadView } from "../../store/types.ts";
 import { isPlaced } from "../update/task-places.ts";
 import { mustWrite } from "../writes.ts";
 
 /** Rejects the tasks that use another copy, which the orchestrator then replaces, and updates the warnings of the others. */
-export function enforceCopies(
-  store: Batch,
-  locator: VolumeLocator,
-  name: string,
-  now: Millis,
-): void {
+export function enforceCopies(store: Batch, name: string, now: Millis): void {
   const copies = listCopies(store, name);
   const givenUp = listGivenUp(copies);
   const abandonedOn = copies
@@ -36,8 +38,8 @@ export function enforceCopies(
   const hasConflict =
     givenUp.size > 0 ||
     copies.some(({ divergence, presence }) => divergence > 0 || presence === "missing");
-  for (const task of findUsers(locator, name, hasConflict ? copies : [])) {
-    if (abandonedOn.includes(task.nodeId) || readsWithoutData(locator, task, name)) {
+  for (const task of findUsers(store, name, hasConflict ? copies : [])) {
+    if (abandonedOn.includes(task.nodeId) || readsWithoutData(store, task, name)) {
       const err = `the current copy of volume ${name} is on another node`;
       const rejection = { state: "REJECTED", err, timestamp: toTimestamp(now) } as const;
       const message = "task rejected by volume enforcer";
@@ -47,15 +49,10 @@ export function enforceCopies(
 }
 
 /** Returns the volume's readers, and all users of the given copies. */
-function findUsers(
-  locator: VolumeLocator,
-  name: string,
-  copies: readonly CopyRecord[],
-): readonly Task[] {
-  const { view } = locator;
-  const readers = locator.sharersOf(name).filter(({ mount }) => !mount.isWritable);
+function findUsers(view: ReadView, name: string, copies: readonly CopyRecord[]): readonly Task[] {
+  const readers = sharersOf(view, name).filter(({ mount }) => !mount.isWritable);
   const tasks = [
-    ...copies.flatMap(({ nodeId }) => locator.usersOn(nodeId, name)),
+    ...copies.flatMap(({ nodeId }) => usersOn(view, nodeId, name)),
     ...readers.flatMap(({ service }) =>
       view.find("task", { by: "service", serviceId: service.id }),
     ),
@@ -68,15 +65,15 @@ function findUsers(
 }
 
 /** A reader may have started before the volume had any data. */
-function readsWithoutData(locator: VolumeLocator, task: Task, name: string): boolean {
+function readsWithoutData(view: ReadView, task: Task, name: string): boolean {
   const mount = findMount(task, name);
   if (mount?.isWritable !== false || task.jobIteration !== undefined) return false;
   if (dataLeftOn(task) !== undefined) return false;
-  const { current, node } = locator.locate(task, mount) ?? {};
+  const { current, node } = locateVolume(view, task, mount) ?? {};
   if (current === undefined || node === undefined || isHeldBy(current, task.nodeId)) return false;
   const { generation, isPerNode } = current.record;
   // A task keeps its old constraints if an update has changed nothing else.
-  const spec = findServiceOf(locator.view, task)?.spec.task ?? task.spec;
+  const spec = findServiceOf(view, task)?.spec.task ?? task.spec;
   return generation > 0 && !isPerNode && !isNodeInvalid(node) && meetsConstraints(spec, node);
 }
 

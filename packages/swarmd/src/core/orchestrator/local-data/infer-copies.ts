@@ -1,7 +1,9 @@
 // Derives copy records from tasks and slot records, for the time before a node reports and for nodes that never do.
 import type { Task } from "@swarmkit/proto/types";
 import { isTerminal, isWanted } from "@swarmkit/spec";
+import { findMount, listCopies } from "@swarmkit/spec/data-model";
 import {
+  hasStarted,
   isPerNodeWriter,
   isSuperseded,
   listVolumeMounts,
@@ -13,10 +15,8 @@ import {
 } from "@swarmkit/spec/local-data";
 import { hasFeature } from "@swarmkit/spec/policies";
 import type { CopyMarker, CopyRecord } from "@swarmkit/spec/records";
-import { listCopies, putCopy, removeCopy } from "../../local-data/volume-copies.ts";
-import { findMount } from "../../local-data/volume-locator.ts";
+import { putCopy, removeCopy } from "../../local-data/volume-copies.ts";
 import { emptyAnnotations } from "../../model/empty.ts";
-import { hasStarted } from "../../model/start-failure.ts";
 import { statusTime } from "../../model/task-time.ts";
 import { readClaims } from "../../model/volume-claims.ts";
 import { withUse } from "../../model/volume-use.ts";

@@ -1,17 +1,15 @@
 // The slots that take part in a move: its own, and those that share its volumes.
 import type { Service, Task } from "@swarmkit/proto/types";
 import { isWanted } from "@swarmkit/spec";
+import { keyOfSlot } from "@swarmkit/spec/data-model";
 import { findVersionFor } from "@swarmkit/spec/in-force";
 import { listMoveTaskIds, type MoveRecord } from "@swarmkit/spec/local-data";
 import type { Millis } from "../../lib/time.ts";
-import type { VolumeLocator } from "../../local-data/volume-locator.ts";
-import { keyOfSlot } from "../../records/slot-data.ts";
 import type { ReadView, WriteTransaction } from "../../store/types.ts";
 import type { RestartSupervisor } from "../restart/restart-supervisor.ts";
 
 export interface MoveWorld {
   readonly transaction: WriteTransaction;
-  readonly locator: VolumeLocator;
   readonly restarts: RestartSupervisor;
   /** The service of the move's own slot, in the version that the slot runs. */
   readonly service: Service;

@@ -1,4 +1,13 @@
 // Records in the index what a move has done to the volumes, without waiting for the nodes to report it.
+
+import {
+  findCurrent,
+  listCopies,
+  locateVolume,
+  locateVolumes,
+  sharersOf,
+  usersOn,
+} from "@swarmkit/spec/data-model";
 import {
   chooseCopy,
   isHeldBy,
@@ -12,7 +21,7 @@ import {
 } from "@swarmkit/spec/local-data";
 import { placeOn } from "@swarmkit/spec/local-data-operations";
 import { toMarker } from "@swarmkit/spec/records";
-import { findCurrent, listCopies, putCopy } from "../../local-data/volume-copies.ts";
+import { putCopy } from "../../local-data/volume-copies.ts";
 import { hostOf } from "../../model/engine-support.ts";
 import { listRecords, putRecord } from "../../records/records.ts";
 import { isNodeLost } from "../task-health.ts";
@@ -49,11 +58,11 @@ export function recordMovedCopies({ transaction }: MoveWorld, move: MoveRecord):
 
 /** A move without a copy is the user's choice of the data that the target has, even if it has none. */
 export function chooseTargetCopies(world: MoveWorld, move: MoveRecord): void {
-  const { transaction, locator, service } = world;
+  const { transaction, service } = world;
   const target = transaction.get("node", move.targetId);
   const user = slotOfService(service, move.slot);
   for (const mount of listVolumeMounts(user)) {
-    const location = mount.isWritable ? locator.locate(user, mount) : undefined;
+    const location = mount.isWritable ? locateVolume(transaction, user, mount) : undefined;
     if (location === undefined || target === undefined) continue;
     const copies = listCopies(transaction, mount.name);
     const kept = findCurrent(transaction, copies)
@@ -61,9 +70,9 @@ export function chooseTargetCopies(world: MoveWorld, move: MoveRecord): void {
       .find((current) => isHeldBy(current, target.id));
     // Other replicas keep the copy that they shared with this one.
     const hasOtherReplica = (nodeId: string): boolean =>
-      locator
-        .usersOn(nodeId, mount.name)
-        .some(({ serviceId, slot }) => serviceId === service.id && slot !== move.slot);
+      usersOn(transaction, nodeId, mount.name).some(
+        ({ serviceId, slot }) => serviceId === service.id && slot !== move.slot,
+      );
     const givenUp = [location.current, ...location.alternatives]
       .flatMap(withRivals)
       .filter(({ record }) => record.dataId !== kept?.record.dataId)
@@ -75,8 +84,12 @@ export function chooseTargetCopies(world: MoveWorld, move: MoveRecord): void {
 }
 
 /** Returns why a move without a copy would take data from a task that the user has not named, or leave its own without. */
-export function checkChoice({ locator, service }: MoveWorld, move: MoveRecord): string | undefined {
-  for (const { mount, current, alternatives, node } of locator.locateAll(
+export function checkChoice(
+  { transaction, service }: MoveWorld,
+  move: MoveRecord,
+): string | undefined {
+  for (const { mount, current, alternatives, node } of locateVolumes(
+    transaction,
     slotOfService(service, move.slot),
   )) {
     const versions = [current, ...alternatives].flatMap(withRivals);
@@ -85,12 +98,12 @@ export function checkChoice({ locator, service }: MoveWorld, move: MoveRecord): 
     if (!mount.isWritable && (alternatives.length > 0 || !isHeldBy(current, move.targetId)))
       return `it only reads volume ${mount.name}, whose current copy is not there; omit --no-copy, or ${choose}`;
     if (isNodeLost(node) || versions.some((version) => isHeldBy(version, move.targetId))) continue;
-    const other = locator
-      .sharersOf(mount.name)
-      .find((it) => it.service.id !== service.id && it.service.id === current.record.serviceId);
-    const [user] = locator
-      .usersOn(node?.id ?? "", mount.name)
-      .filter(({ serviceId, slot }) => serviceId !== service.id && slot > 0);
+    const other = sharersOf(transaction, mount.name).find(
+      (it) => it.service.id !== service.id && it.service.id === current.record.serviceId,
+    );
+    const [user] = usersOn(transaction, node?.id ?? "", mount.name).filter(
+      ({ serviceId, slot }) => serviceId !== service.id && slot > 0,
+    );
     const name = other?.service.spec.annotations.name ?? user?.serviceAnnotations.name;
     if (name !== undefined)
       return `service ${name} would lose its data in volume ${mount.name} too; omit --no-copy, or ${choose}`;

@@ -2,12 +2,12 @@
 
 import type { Task } from "@swarmkit/proto/types";
 import { isTerminal, isWanted } from "@swarmkit/spec";
+import { findMount } from "@swarmkit/spec/data-model";
 import { isStateful, type MoveRecord, newMove } from "@swarmkit/spec/local-data";
 import { awaitedServicesOf } from "@swarmkit/spec/stack";
 import type { Millis } from "../../lib/time.ts";
 import { claimVolumes } from "../../local-data/claim-volumes.ts";
 import { putCopy } from "../../local-data/volume-copies.ts";
-import { findMount } from "../../local-data/volume-locator.ts";
 import { hasFailedToStart } from "../../model/start-failure.ts";
 import { withMoveMarker, withTaskLabels } from "../../model/task-markers.ts";
 import { creationTime } from "../../model/task-time.ts";
@@ -60,7 +60,7 @@ export function stepMove(world: MoveWorld, move: MoveRecord): MoveStep {
 }
 
 /** Stops a move's new task, and gives the slot a task on the source again if it has none. */
-export function withdraw(world: Omit<MoveWorld, "locator">, incoming: Task): void {
+export function withdraw(world: MoveWorld, incoming: Task): void {
   const { transaction, restarts, service, now } = world;
   // A task that was never released has not started, so its replacement need not wait for it.
   if (incoming.desiredState === "READY") abandon(transaction, incoming);
@@ -131,14 +131,14 @@ function findSourceUsers({ transaction }: MoveWorld, move: MoveRecord): readonly
 }
 
 function release(world: MoveWorld, move: MoveRecord, members: readonly Member[]): MoveStep {
-  const { transaction, locator } = world;
+  const { transaction } = world;
   if (move.skipsCopy) chooseTargetCopies(world, move);
   else recordMovedCopies(world, move);
   const target = transaction.get("node", move.targetId);
   for (const { service, slot, incoming } of members) {
     if (incoming === undefined || target === undefined) continue;
     recordDataNode(transaction, service, slot, target.id);
-    const { labels, records } = claimVolumes(locator, incoming, target);
+    const { labels, records } = claimVolumes(transaction, incoming, target);
     for (const record of records) putCopy(transaction, record);
     const released = { ...withTaskLabels(incoming, labels), desiredState: "RUNNING" } as const;
     mustWrite(transaction.update("task", released));

@@ -2,6 +2,7 @@
 
 import type { Task } from "@swarmkit/proto/types";
 import { statusRecords } from "@swarmkit/spec/backups";
+import { keyOfSlot } from "@swarmkit/spec/data-model";
 import { findServiceOf } from "@swarmkit/spec/in-force";
 import {
   isHeld,
@@ -13,7 +14,6 @@ import {
 } from "@swarmkit/spec/local-data";
 import { DeadlineQueue } from "../../lib/deadline-queue.ts";
 import { fromTimestamp, type Millis } from "../../lib/time.ts";
-import { VolumeLocator } from "../../local-data/volume-locator.ts";
 import {
   changedKey,
   findRecord,
@@ -22,7 +22,6 @@ import {
   putRecord,
   removeRecord,
 } from "../../records/records.ts";
-import { keyOfSlot } from "../../records/slot-data.ts";
 import type { Batch, StoreEvent, WriteTransaction } from "../../store/types.ts";
 import type { RestartSupervisor } from "../restart/restart-supervisor.ts";
 import { type MoveStep, stepMove, withdraw } from "./move-steps.ts";
@@ -114,10 +113,9 @@ export class Moves {
     this.#active.set(key, [move.serviceId, move.sourceId, ...tasks.map((it) => it.serviceId)]);
     const service = findServiceOf(transaction, move);
     const isValid = service && keyOfSlot(service, move.slot).toLowerCase() === key.toLowerCase();
-    const locator = new VolumeLocator(transaction);
     const phase = move.phase === "starting" ? "done" : "failed";
     const step: MoveStep = isValid
-      ? stepMove({ transaction, locator, restarts: this.#restarts, service, now }, move)
+      ? stepMove({ transaction, restarts: this.#restarts, service, now }, move)
       : { changes: { phase, error: "the service was removed" } };
     if ("changes" in step)
       putRecord(transaction, moveRecords, key, endReturn({ ...move, ...step.changes }));

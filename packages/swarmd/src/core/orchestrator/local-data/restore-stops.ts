@@ -4,7 +4,6 @@ import { compareTaskStates, isWanted } from "@swarmkit/spec";
 import type { Millis } from "../../lib/time.ts";
 import { RestoreHolds } from "../../local-data/restore-holds.ts";
 import { isApartFromRestores } from "../../local-data/separate-data.ts";
-import { VolumeLocator } from "../../local-data/volume-locator.ts";
 import { withMoveMarker } from "../../model/task-markers.ts";
 import type { Batch, ReadView, StoreEvent, WriteTransaction } from "../../store/types.ts";
 import { findInstanceTasks, instanceOf } from "../instance.ts";
@@ -39,11 +38,10 @@ export class RestoreStops {
     if (!this.#isDue) return;
     this.#isDue = false;
     this.#hasSpared = false;
-    const locator = new VolumeLocator(store);
     for (const task of store.find("task", { by: "all" })) {
       const held = this.#listHeld(task);
       if (held.length === 0) continue;
-      if (held.every((name) => isApartFromRestores(locator, task, name))) this.#hasSpared = true;
+      if (held.every((name) => isApartFromRestores(store, task, name))) this.#hasSpared = true;
       else store.update((tx) => this.#replace(tx, task, now));
     }
   }

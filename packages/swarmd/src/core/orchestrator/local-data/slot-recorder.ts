@@ -2,20 +2,21 @@
 // Reads tasks, services and nodes, and writes slot and directory records. During a move, the mover writes the record instead.
 import type { Service, ServiceSpec, Task } from "@swarmkit/proto/types";
 import { isGlobal, isTerminal, isWanted } from "@swarmkit/spec";
+import { findSlotNodeId, isLeftOver, listDirectoryMounts } from "@swarmkit/spec/data-model";
 import { directoryRecords, findMissingBind } from "@swarmkit/spec/directories";
 import { findVersionFor, listVersions } from "@swarmkit/spec/in-force";
 import {
+  hasStarted,
   isStateful,
   localVolumesOf,
   moveMarkerOf,
   slotKey,
   slotRecords,
 } from "@swarmkit/spec/local-data";
-import { hasStarted } from "../../model/start-failure.ts";
 import { compareByCreation } from "../../model/task-time.ts";
-import { isLeftOver, listDirectoryMounts, recordDirectories } from "../../records/directories.ts";
+import { recordDirectories } from "../../records/directories.ts";
 import { findRecord, listRecords, putRecord, removeRecord } from "../../records/records.ts";
-import { findDataNode, recordDataNode } from "../../records/slot-data.ts";
+import { recordDataNode } from "../../records/slot-data.ts";
 import type { Component } from "../../store/component.ts";
 import type { Batch, Commit, StoreEvent } from "../../store/types.ts";
 
@@ -65,7 +66,7 @@ function recordTask(store: Batch, service: Service, task: Task): void {
   if (hasDirectories && (isGlobal(service.spec) || !isOutdated(store, task)))
     store.update((transaction) => recordDirectories(transaction, task, nodeId));
   if (!isStateful(findVersionFor(store, service, task).spec)) return;
-  const known = findDataNode(store, service, slot);
+  const known = findSlotNodeId(store, service, slot);
   const mayOverrule = isWanted(task) && moveMarkerOf(task) !== "planned";
   if (known !== undefined && known !== nodeId && !mayOverrule) return;
   if (!isOutdated(store, task))

@@ -1,10 +1,10 @@
 import type { Service } from "@swarmkit/proto/types";
 import { replicasOf } from "@swarmkit/spec";
+import { isSticky } from "@swarmkit/spec/data-model";
 import { inForce, isPinned } from "@swarmkit/spec/in-force";
 import type { Millis } from "../../lib/time.ts";
 import { listZones } from "../../model/spread-labels.ts";
 import { findHold } from "../../records/holds.ts";
-import { isSticky } from "../../records/slot-data.ts";
 import type { ReadView } from "../../store/types.ts";
 import {
   type Addition,

@@ -13,7 +13,7 @@ import {
   restartDelay,
 } from "@swarmkit/spec";
 import { hasLeaseExpired, isFenced } from "@swarmkit/spec/fencing";
-import { isHostFailure, judgeFitness } from "@swarmkit/spec/fitness";
+import { isHostFailure, isNodeInvalid, judgeFitness } from "@swarmkit/spec/fitness";
 import { findVersionFor } from "@swarmkit/spec/in-force";
 import { isHeld, isIncoming, type MoveMarker, moveMarkerOf } from "@swarmkit/spec/local-data";
 import { backOffOf, withBackOff } from "@swarmkit/spec/releases";
@@ -28,7 +28,6 @@ import { withFailureOf, withMoveMarker } from "../../model/task-markers.ts";
 import { compareByCreation, creationTime } from "../../model/task-time.ts";
 import { changesReplaceAfter } from "../../records/slot-data.ts";
 import { slotLeases } from "../../records/slot-leases.ts";
-import { isNodeInvalid } from "../../records/task-liveness.ts";
 import type { Batch, ReadView, StoreEvent, WriteTransaction } from "../../store/types.ts";
 import { availabilityFor } from "../availability.ts";
 import { isTaskDirtyIn } from "../dirty-slots.ts";

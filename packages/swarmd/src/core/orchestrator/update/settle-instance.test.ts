@@ -1,10 +1,10 @@
 import type { DeepPartial, Task } from "@swarmkit/proto/types";
+import { keyOfSlot } from "@swarmkit/spec/data-model";
 import { moveRecords, newMove } from "@swarmkit/spec/local-data";
 import { expect, test } from "vitest";
 import { aService, aTask } from "../../../testing/builders.ts";
 import { ComponentHarness } from "../../../testing/component-harness.ts";
 import { putRecord } from "../../records/records.ts";
-import { keyOfSlot } from "../../records/slot-data.ts";
 import { settleInstance } from "./settle-instance.ts";
 
 const clean = { specVersion: { index: 2 }, spec: { container: { image: "new:1" } } };

@@ -1,10 +1,10 @@
 import type { Service } from "@swarmkit/proto/types";
 import { isWanted } from "@swarmkit/spec";
+import { keyOfSlot } from "@swarmkit/spec/data-model";
 import { isUnrouted } from "@swarmkit/spec/health";
 import { isHeld, moveRecords } from "@swarmkit/spec/local-data";
 import { compareByCreation } from "../../model/task-time.ts";
 import { findRecord } from "../../records/records.ts";
-import { keyOfSlot } from "../../records/slot-data.ts";
 import type { Batch } from "../../store/types.ts";
 import { isTaskDirtyIn } from "../dirty-slots.ts";
 import { findInstanceTasks, instanceOf } from "../instance.ts";

@@ -2,11 +2,10 @@
 // is not running, so replacing it does not reduce availability.
 import type { Service, Task } from "@swarmkit/proto/types";
 import { compareTaskStates, isTerminal, isWanted, meetsConstraints } from "@swarmkit/spec";
-import { takesTasks } from "@swarmkit/spec/fitness";
+import { isNodeInvalid, takesTasks } from "@swarmkit/spec/fitness";
 import { isHeld, localVolumesOf } from "@swarmkit/spec/local-data";
 import { hostPorts } from "../../model/host-ports.ts";
 import { compareByCreation } from "../../model/task-time.ts";
-import { isNodeInvalid } from "../../records/task-liveness.ts";
 import type { ReadView } from "../../store/types.ts";
 import { NodeAllowance } from "../constraint-enforcer/node-allowance.ts";
 import { findInstanceTasks, instanceOf } from "../instance.ts";

@@ -4,10 +4,10 @@ import type {
   UpdateConfigUpdateOrder,
 } from "@swarmkit/proto/types";
 import { defaultUpdateConfig, fromDuration } from "@swarmkit/spec";
+import { isSticky } from "@swarmkit/spec/data-model";
 import { isPolicySet, stopAfterPolicy } from "@swarmkit/spec/policies";
 import type { Millis } from "../../lib/time.ts";
 import { fixedAttachmentsOf } from "../../model/fixed-addresses.ts";
-import { isSticky } from "../../records/slot-data.ts";
 import { hasLeases } from "../../records/slot-leases.ts";
 import type { ReadView } from "../../store/types.ts";
 

@@ -1,9 +1,9 @@
+import { keyOfSlot } from "@swarmkit/spec/data-model";
 import { moveRecords, newMove } from "@swarmkit/spec/local-data";
 import { expect, test } from "vitest";
 import { aNode, aService, aTask } from "../../../testing/builders.ts";
 import { ComponentHarness } from "../../../testing/component-harness.ts";
 import { putRecord } from "../../records/records.ts";
-import { keyOfSlot } from "../../records/slot-data.ts";
 import { concludeRound } from "./follow-moves.ts";
 
 test.each([

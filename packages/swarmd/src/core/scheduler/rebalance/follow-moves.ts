@@ -1,11 +1,11 @@
 // Requests a round's moves from the mover, and finds out how they have ended.
 import type { Service, Task } from "@swarmkit/proto/types";
 import { isTerminal, isWanted } from "@swarmkit/spec";
+import { keyOfSlot } from "@swarmkit/spec/data-model";
 import { isMoveOver, leaderChangedError, moveRecords, newMove } from "@swarmkit/spec/local-data";
 import { type RebalanceRecord, rebalanceRecords } from "@swarmkit/spec/placement";
 import type { Millis } from "../../lib/time.ts";
 import { findRecord, putRecord } from "../../records/records.ts";
-import { keyOfSlot } from "../../records/slot-data.ts";
 import type { Batch, ReadView } from "../../store/types.ts";
 import type { Move } from "./find-move.ts";
 

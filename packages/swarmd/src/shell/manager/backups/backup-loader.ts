@@ -2,6 +2,7 @@
 import type { Task } from "@swarmkit/proto/types";
 import { isTerminal } from "@swarmkit/spec";
 import { findPresetWarning } from "@swarmkit/spec/backups";
+import { isNodeLost } from "@swarmkit/spec/fitness";
 import type { SlotTarget, TargetVolume } from "../../../core/backups/restore-plan.ts";
 import {
   adviseOnLoader,
@@ -9,7 +10,7 @@ import {
   type Loader,
 } from "../../../core/backups/restore-steps.ts";
 import type { Millis } from "../../../core/lib/time.ts";
-import { isNodeLost, mayRun } from "../../../core/records/task-liveness.ts";
+import { mayRun } from "../../../core/records/task-liveness.ts";
 import type { ReadView } from "../../../core/store/types.ts";
 import { messageOf } from "../../base/message-of.ts";
 import { pause } from "../../base/pause.ts";

@@ -2,11 +2,12 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
+import { listCopies } from "@swarmkit/spec/data-model";
 import { taskMarkers } from "@swarmkit/spec/labels";
 import { planCopyRecord, volumeRequestPrefix } from "@swarmkit/spec/local-data";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { reportCopies } from "../../../core/local-data/copy-reports.ts";
-import { listCopies, putCopy } from "../../../core/local-data/volume-copies.ts";
+import { putCopy } from "../../../core/local-data/volume-copies.ts";
 import { toClaimsLabel } from "../../../core/model/volume-claims.ts";
 import { aNode, aTask } from "../../../testing/builders.ts";
 import { ComponentHarness } from "../../../testing/component-harness.ts";

@@ -3,6 +3,15 @@
 
 import type { Node, Service, Task } from "@swarmkit/proto/types";
 import { compareTaskStates, isTerminal, isWanted } from "@swarmkit/spec";
+import {
+  type DataNode,
+  failsOver,
+  findDataNode,
+  findSlotNodeId,
+  isSticky,
+  locateDirectories,
+  locateVolume,
+} from "@swarmkit/spec/data-model";
 import { judgeFitness, takesTasks } from "@swarmkit/spec/fitness";
 import { findServiceOf } from "@swarmkit/spec/in-force";
 import { readLabel, serviceMarkers, taskMarkers } from "@swarmkit/spec/labels";
@@ -27,14 +36,12 @@ import { hasFeature, moveVolumesPolicy, readPolicy } from "@swarmkit/spec/polici
 import { exclusiveOneOff, writerObstacles } from "@swarmkit/spec/records";
 import { ownerIdOf } from "@swarmkit/spec/releases";
 import type { Millis } from "../lib/time.ts";
-import { type DataHome, findDataHome, listEarlierWriters } from "../local-data/data-home.ts";
-import type { VolumeLocator } from "../local-data/volume-locator.ts";
+import { listEarlierWriters } from "../local-data/predecessors.ts";
 import { hostOf } from "../model/engine-support.ts";
-import { failsOver, locateDirectories } from "../records/directories.ts";
 import { listRecords } from "../records/records.ts";
-import { findDataNode, findReplaceAfterMs, isSticky } from "../records/slot-data.ts";
+import { findReplaceAfterMs } from "../records/slot-data.ts";
 import type { ReadView, StoreEvent } from "../store/types.ts";
-import { findClaimedNode } from "./claimed-node.ts";
+import type { AwaitedNodes } from "./awaited-nodes.ts";
 import { explainFailures, type Filter, judge } from "./filter.ts";
 import type { NodeInfo } from "./node-info.ts";
 import type { NodeSet } from "./node-set.ts";
@@ -42,20 +49,16 @@ import { findSharedNode } from "./shared-place.ts";
 import { findExpiredNodeId } from "./slot-history.ts";
 import { awaitsRepair, findUnfitWait, type WaitContext } from "./unfit-wait.ts";
 
-export type HomeDecision =
+export type NodeDecision =
   | { readonly kind: "assign"; readonly node: NodeInfo }
   /** The reason is empty while the task only waits for its predecessor to stop, or for another replica's assignment. */
   | { readonly kind: "wait"; readonly reason: string; readonly until?: Millis | undefined }
   | { readonly kind: "anywhere" };
 
-interface Home extends DataHome {
-  readonly hasData: boolean;
-}
+const anywhere: NodeDecision = { kind: "anywhere" };
 
-const anywhere: HomeDecision = { kind: "anywhere" };
-
-/** Whether `chooseHome` could ever return anything but `anywhere` for the task, given the service's current spec. */
-export function mayHaveHome(task: Task, view: ReadView): boolean {
+/** Whether `chooseOwnNode` could ever return anything but `anywhere` for the task, given the service's current spec. */
+export function mayHaveOwnNode(task: Task, view: ReadView): boolean {
   const service = findServiceOf(view, task);
   if (service === undefined) return false;
   return (
@@ -68,56 +71,60 @@ export function mayHaveHome(task: Task, view: ReadView): boolean {
   );
 }
 
-/** Leaves out the changes of nodes. Any change of an unassigned task may end its claim on a node. */
-export function affectsHomes(event: StoreEvent): boolean {
+/** Leaves out the changes of nodes. Any change of an unassigned task may end its wait for a node. */
+export function affectsOwnNodes(event: StoreEvent): boolean {
   if (event.table !== "task") return ["service", "resource", "cluster"].includes(event.table);
   const { nodeId, spec } = event.kind === "update" ? event.old : event.object;
   return nodeId === "" && (spec.container?.mounts.length ?? 0) > 0;
 }
 
-export function chooseHome(
+export function chooseOwnNode(
   task: Task,
-  locator: VolumeLocator,
+  view: ReadView,
   nodes: Pick<NodeSet, "get" | "values">,
   filters: readonly Filter[],
-  context: WaitContext,
-): HomeDecision {
-  const { view } = locator;
+  context: WaitContext & { readonly awaited: AwaitedNodes },
+): NodeDecision {
   const service = findServiceOf(view, task);
   if (service === undefined) return anywhere;
-  const importer = findImporter(task, locator);
+  const importer = findImporter(task, view);
   if (importer !== undefined)
     return {
       kind: "wait",
       reason: formatAwaitedNode(hostOf(importer), true, writerObstacles.import),
     };
-  const home = findHome(task, service, locator);
-  if (home?.doubt !== undefined && home.isRequired) return { kind: "wait", reason: home.doubt };
-  const node = home && nodes.get(home.nodeId);
-  const isUnknown = home === undefined || node === undefined || home.doubt !== undefined;
+  const own = findOwnNode(task, service, view);
+  if (own?.doubt !== undefined && own.isRequired) return { kind: "wait", reason: own.doubt };
+  const node = own && nodes.get(own.nodeId);
+  const isUnknown = own === undefined || node === undefined || own.doubt !== undefined;
   // The copy that has been reported first need not be the one for a slot that has never run.
   const isFirst =
-    home?.hasData === true &&
+    own?.hasData === true &&
     isStateful(service.spec) &&
-    findDataNode(view, service, task.slot) === undefined;
-  const isOpen = isFirst || (isUnknown && !home?.isRequired);
+    findSlotNodeId(view, service, task.slot) === undefined;
+  const isOpen = isFirst || (isUnknown && !own?.isRequired);
   const silent = isOpen ? findSilentNode(task, service, view) : undefined;
   if (silent !== undefined)
     return { kind: "wait", reason: formatAwaitedNode(hostOf(silent), false, reconnectingObstacle) };
-  // A task whose own node is usable has a claim itself, and two such tasks could wait for each other.
-  const elsewhere = (): HomeDecision =>
-    node && takesTasks(node.node) ? anywhere : yieldToClaims(task, locator, nodes, filters);
-  if (home === undefined) return findUnfitWait(view, task, undefined, context) ?? elsewhere();
-  const wait = (obstacle: string): HomeDecision => {
-    const name = node === undefined ? home.hostname : hostOf(node.node);
-    return { kind: "wait", reason: formatAwaitedNode(name, home.hasData, obstacle, home.path) };
+  const elsewhere = (): NodeDecision => {
+    // A task whose own node is usable awaits that node itself, and two such tasks could wait for each other.
+    const awaited =
+      node && takesTasks(node.node) ? undefined : context.awaited.find(task, nodes, filters);
+    if (awaited === undefined) return anywhere;
+    const reason = formatAwaitedNode(hostOf(awaited.node.node), false, writerObstacles.claim);
+    return { kind: "wait", reason: awaited.isBrief ? "" : reason };
   };
-  if (node === undefined) return home.isRequired ? wait(lostNodeObstacles.removed) : elsewhere();
-  if (!home.isRequired && leavesHome(task, service, node.node, view)) return anywhere;
-  const user = home.hasData ? describeOtherUser(task, node.id, view) : undefined;
+  if (own === undefined) return findUnfitWait(view, task, undefined, context) ?? elsewhere();
+  const wait = (obstacle: string): NodeDecision => {
+    const name = node === undefined ? own.hostname : hostOf(node.node);
+    return { kind: "wait", reason: formatAwaitedNode(name, own.hasData, obstacle, own.path) };
+  };
+  if (node === undefined) return own.isRequired ? wait(lostNodeObstacles.removed) : elsewhere();
+  if (!own.isRequired && leavesOwnNode(task, service, node.node, view)) return anywhere;
+  const user = own.hasData ? describeOtherUser(task, node.id, view) : undefined;
   const verdict = judge(filters, node);
   if (verdict === undefined) return user === undefined ? { kind: "assign", node } : wait(user);
-  if (home.hasData && !home.isRequired && awaitsRepair(view, task, node.node))
+  if (own.hasData && !own.isRequired && awaitsRepair(view, task, node.node))
     return wait(repairObstacle);
   const obstacle = describeUnavailable(node.node) ?? explainFailures(filters, [verdict]);
   // The predecessor may hold the ports or resources that this task needs.
@@ -129,47 +136,34 @@ export function chooseHome(
   if (isFull && countsEndedTask(node, task, view)) return { kind: "wait", reason: "" };
   const isTransient =
     mayReturn(node.node) || (user !== undefined && node.node.status.state !== "DOWN");
-  if (home.isRequired || isTransient) return wait(obstacle);
-  return findUnfitWait(view, task, home.hasData ? node.node : undefined, context) ?? elsewhere();
-}
-
-function yieldToClaims(
-  task: Task,
-  locator: VolumeLocator,
-  nodes: Pick<NodeSet, "get" | "values">,
-  filters: readonly Filter[],
-): HomeDecision {
-  const claimed = findClaimedNode(task, locator, nodes, filters);
-  if (claimed === undefined) return anywhere;
-  const reason = formatAwaitedNode(hostOf(claimed.node.node), false, writerObstacles.claim);
-  return { kind: "wait", reason: claimed.isBrief ? "" : reason };
+  if (own.isRequired || isTransient) return wait(obstacle);
+  return findUnfitWait(view, task, own.hasData ? node.node : undefined, context) ?? elsewhere();
 }
 
 /** On shared storage, a task prefers its last node, which certainly has the mount, but never waits for it. */
-function leavesHome(task: Task, service: Service, node: Node, view: ReadView): boolean {
+function leavesOwnNode(task: Task, service: Service, node: Node, view: ReadView): boolean {
   if (!failsOver(view, task) || findReplaceAfterMs(view, service) > 0) return false;
   return !takesTasks(node) || findExpiredNodeId(task, view) === node.id;
 }
 
 /** Returns the node that is importing a volume that the task would otherwise find empty. */
-function findImporter(task: Task, locator: VolumeLocator): Node | undefined {
-  for (const { operation, name, nodeId } of listRecords(locator.view, copyLeaseRecords).values()) {
+function findImporter(task: Task, view: ReadView): Node | undefined {
+  for (const { operation, name, nodeId } of listRecords(view, copyLeaseRecords).values()) {
     const mount = listVolumeMounts(task).find((it) => it.name === name);
     if (operation !== "import" || mount === undefined) continue;
-    const home = locator.locate(task, mount)?.node;
-    if (home === undefined || !takesTasks(home)) return locator.view.get("node", nodeId);
+    const own = locateVolume(view, task, mount)?.node;
+    if (own === undefined || !takesTasks(own)) return view.get("node", nodeId);
   }
   return undefined;
 }
 
-function findHome(task: Task, service: Service, locator: VolumeLocator): Home | undefined {
-  const { view } = locator;
+function findOwnNode(task: Task, service: Service, view: ReadView): DataNode | undefined {
   const at = (nodeId: string | undefined, hasData: boolean, isRequired: boolean) =>
     nodeId === undefined ? undefined : { nodeId, hostname: nodeId, hasData, isRequired };
   if (moveMarkerOf(task) === "planned")
     return at(readLabel(task.annotations.labels, taskMarkers.moveTarget), false, true);
-  const home = findDataHome(locator, task);
-  if (home !== undefined) return { hasData: true, ...home };
+  const own = findDataNode(view, task);
+  if (own !== undefined) return own;
   if (!isStateful(service.spec)) return at(findSharedNode(task, view), false, false);
   // A first task may have started and written data without having reported that yet.
   return at(findPredecessor(task, view)?.nodeId, true, isSticky(view, service));

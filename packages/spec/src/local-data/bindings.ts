@@ -1,0 +1,127 @@
+// Says which data a replica has, where that is, and who else uses it. Every rule about data starts from these functions.
+
+import type { Task } from "@swarmkit/proto/types";
+import { isNodeInvalid } from "../fitness/judge-fitness.ts";
+import type { SwarmState } from "../swarm-state.ts";
+import {
+  type Copy,
+  type Data,
+  listMounted,
+  type MountedData,
+  mountsData,
+  overlaps,
+  sharedSite,
+} from "./data.ts";
+import { type DirectoryRecord, hostPathOf } from "./directories.ts";
+import {
+  findDirectory,
+  findStackHome,
+  isOnDiskOf,
+  listDirectoryMounts,
+} from "./directory-locator.ts";
+import { isSystemPath, isTemplated } from "./local-volumes.ts";
+import { type Place, placeAnonymous, placeDirectories, placeSlot, placeVolume } from "./places.ts";
+import { formatDoubt, splitDataDoubt } from "./task-moves.ts";
+import { isMeantToRun, type Location, locateVolumes } from "./volume-locator.ts";
+import type { VolumeUser } from "./volume-mounts.ts";
+
+/** One piece of a replica's data. */
+export interface Binding extends MountedData {
+  /** Undefined if there is no data yet, or if any node will do. */
+  readonly place: Place | undefined;
+  /** What the index says about a volume. Nodes that keep no markers are not in it. */
+  readonly location?: Location | undefined;
+  /** Where the slot has last had a path. */
+  readonly directory?: DirectoryRecord | undefined;
+}
+
+export function bindingsOf(state: SwarmState, user: VolumeUser): readonly Binding[] {
+  const all = listMounted(user);
+  if (all.length === 0) return [];
+  const located = locateVolumes(state, user);
+  const directories = placeDirectories(state, user);
+  const tracked = listDirectoryMounts(state, user).map(hostPathOf);
+  const last = directories?.isRequired ? undefined : placeSlot(state, user);
+  // A host that has rejoined with the slot's volumes has the rest of its data too.
+  const slot = located.length > 0 && !state.get("node", last?.nodeId ?? "") ? undefined : last;
+  return all.map((mounted): Binding => {
+    const { isWritable, kind, name } = mounted;
+    if (kind === "anonymous") return { ...mounted, place: placeAnonymous(state, user) };
+    if (kind === "path") {
+      const isKept =
+        slot?.isRequired && isWritable && name === mounted.source && !isSystemPath(name);
+      const place = isKept ? slot : tracked.includes(name) ? directories : undefined;
+      return { ...mounted, place, directory: findDirectory(state, user, name) };
+    }
+    const location = located.find(({ mount }) => mount.name === name);
+    if (location !== undefined)
+      return { ...mounted, location, place: placeVolume(state, user, location) };
+    // Once the index has one of the slot's volumes, it lacks only new ones, and those that are named after their node.
+    const isUnindexed = isWritable && (located.length === 0 || isTemplated(name));
+    return { ...mounted, place: isUnindexed ? slot : undefined };
+  });
+}
+
+/** Returns the copy that a mount of the data on this node gets. */
+export function copyOn(state: SwarmState, { kind, name }: Data, nodeId: string): Copy {
+  const isShared = kind === "path" && !isOnDiskOf(state, name, nodeId);
+  return { kind, name, site: isShared ? sharedSite : nodeId };
+}
+
+/** Whether a task on this node would use the copy. */
+export function reaches(state: SwarmState, user: VolumeUser, nodeId: string, copy: Copy): boolean {
+  return listMounted(user).some(
+    (it) => mountsData(it, copy) && overlaps(copyOn(state, it, nodeId), copy),
+  );
+}
+
+/** Returns the tasks that are meant to run on the copy. */
+export function usersOf(state: SwarmState, copy: Copy): readonly Task[] {
+  const isLocal = copy.kind !== "path" && copy.site !== sharedSite;
+  return state
+    .find("task", isLocal ? { by: "node", nodeId: copy.site } : { by: "all" })
+    .filter((task) => isMeantToRun(task) && reaches(state, task, task.nodeId, copy));
+}
+
+export interface DataNode extends Place {
+  /** False if only the host's ports bind the task to the node. */
+  readonly hasData: boolean;
+}
+
+/** Returns the one node on which the task belongs, or undefined if it has no data yet. */
+export function findDataNode(state: SwarmState, user: VolumeUser): DataNode | undefined {
+  const bindings = bindingsOf(state, user).filter(({ kind }) => kind !== "anonymous");
+  const all = listDeciding(state, user, bindings);
+  const binding = all.filter(
+    ({ doubt, isRequired, nodeId }) =>
+      isRequired || (doubt === undefined && !isNodeInvalid(state.get("node", nodeId))),
+  );
+  const first = binding.find(({ doubt }) => doubt !== undefined) ?? binding[0] ?? all[0];
+  if (first === undefined) return undefined;
+  const hasData =
+    first.path === undefined || bindings.some((it) => it.place || it.kind === "volume");
+  if (first.doubt !== undefined) return { ...first, hasData };
+  const distant = binding.find(({ nodeId }) => nodeId !== first.nodeId);
+  if (distant === undefined) {
+    const path = all.find((it) => it.path !== undefined)?.path;
+    return { ...first, hasData, path, isRequired: binding.some((it) => it.isRequired) };
+  }
+  const name = bindings.find(({ place }) => place === first)?.name ?? "";
+  const doubt = `it is on ${first.hostname}, ${splitDataDoubt} ${distant.hostname}`;
+  return { ...first, hasData, isRequired: true, doubt: formatDoubt(name, doubt) };
+}
+
+/** A path that the task can do without may be on shared storage, so it decides only if nothing else does. */
+function listDeciding(
+  state: SwarmState,
+  user: VolumeUser,
+  bindings: readonly Binding[],
+): readonly Place[] {
+  const home = findStackHome(state, user) && placeDirectories(state, user);
+  const firm = bindings.flatMap(({ kind, place }) =>
+    place && (kind === "volume" || place.isRequired) ? place : [],
+  );
+  if (firm.length > 0 || home !== undefined) return [...firm, ...(home ? [home] : [])];
+  const fallback = placeSlot(state, user) ?? placeDirectories(state, user);
+  return fallback === undefined ? [] : [fallback];
+}

@@ -1,0 +1,160 @@
+// Reads on which host a task has had its directories.
+
+import type { Annotations, Mount, Node, Resource, Task } from "@swarmkit/proto/types";
+import { isFenced } from "../fencing.ts";
+import { escapeKey } from "../records/record-kind.ts";
+import { ownerIdOf } from "../releases/runs.ts";
+import { stackOf } from "../stack/labels.ts";
+import {
+  cacheByIdentity,
+  findRecord,
+  findResources,
+  listRecords,
+  type SwarmState,
+} from "../swarm-state.ts";
+import {
+  type DirectoryRecord,
+  declinesStickyVolumes,
+  directoryRecords,
+  findHomeOf,
+  findHost,
+  fitsOnOneNode,
+  type HostName,
+  homeRecords,
+  hostPathOf,
+  isDataPath,
+  isOnOwnDisk,
+  type StackHome,
+  toHostName,
+} from "./directories.ts";
+import { isScratchPath, isWritableBind, localVolumesOf } from "./local-volumes.ts";
+import { listVolumeMounts, type VolumeUser } from "./volume-mounts.ts";
+
+export type DirectoryUser = VolumeUser & Partial<Pick<Task, "nodeId">>;
+
+/** A cron run or a hook stands for its owner. */
+function findAnnotations(
+  state: SwarmState,
+  { serviceAnnotations: annotations }: DirectoryUser,
+): Annotations {
+  return state.get("service", ownerIdOf({ annotations }) ?? "")?.spec.annotations ?? annotations;
+}
+
+export function findOwner(
+  state: SwarmState,
+  user: DirectoryUser,
+): Pick<DirectoryRecord, "service" | "stack"> {
+  const annotations = findAnnotations(state, user);
+  return { service: annotations.name, stack: stackOf({ spec: { annotations } }) ?? "" };
+}
+
+export function findStackHome(state: SwarmState, user: DirectoryUser): StackHome | undefined {
+  return findHomeOf(state, { annotations: findAnnotations(state, user), task: user.spec });
+}
+
+/** Returns the mounts of the host paths that hold data or the project's files. */
+export function listDirectoryMounts(state: SwarmState, user: DirectoryUser): readonly Mount[] {
+  const mounts = user.spec.container?.mounts.filter((it) => isDataPath(hostPathOf(it))) ?? [];
+  return mounts
+    .filter((it) => !isScratchPath(hostPathOf(it)) || isProjectPath(state, user, hostPathOf(it)))
+    .filter((it) => !it.readonly || findStackHome(state, user)?.paths.includes(hostPathOf(it)));
+}
+
+export function isProjectPath(state: SwarmState, user: DirectoryUser, path: string): boolean {
+  const home = findRecord(state, homeRecords, findOwner(state, user).stack);
+  return home?.relativePaths.includes(path) === true;
+}
+
+export function toPathPrefix(path: string): string {
+  return `${escapeKey(path)}:`;
+}
+
+/** A global task's node stands in for its slot. The tasks of other jobs use the first slot's directories. */
+export function toKey(state: SwarmState, user: DirectoryUser, path: string): string {
+  const isJob = state.get("service", user.serviceId)?.spec.replicatedJob !== undefined;
+  return `${toPathPrefix(path)}${findOwner(state, user).service}.${isJob ? 1 : user.slot || user.nodeId}`;
+}
+
+export function listOfStack(
+  state: SwarmState,
+  user: DirectoryUser,
+  path: string,
+): [string, DirectoryRecord][] {
+  const { stack } = findOwner(state, user);
+  const records = [...listRecords(state, directoryRecords, toPathPrefix(path))];
+  return records.filter(([, it]) => it.path === path && it.stack === stack);
+}
+
+/** A renamed service takes over from the removed one, and a new replica follows a project's directory that has moved. */
+export function findDirectory(
+  state: SwarmState,
+  user: DirectoryUser,
+  path: string,
+): DirectoryRecord | undefined {
+  const own = findRecord(state, directoryRecords, toKey(state, user, path));
+  const { stack } = findOwner(state, user);
+  if (own !== undefined || user.slot === 0 || stack === "") return own;
+  const all = listOfStack(state, user, path);
+  const written = all.filter(([, it]) => it.isWritable);
+  const left = (written.length > 0 ? written : all).filter(([, it]) => isLeftOver(state, it));
+  const canFollow = fitsOnOneNode(state.get("service", user.serviceId)?.spec ?? {});
+  const moved = written.find(([, it]) => it.formerHostnames.length > 0);
+  const found =
+    left.find(([key]) => key.endsWith(`.${user.slot}`)) ??
+    left.find(() => user.slot === 1) ??
+    (canFollow && isProjectPath(state, user, path) ? moved : undefined);
+  return found?.[1];
+}
+
+export function isLeftOver(state: SwarmState, { service }: DirectoryRecord): boolean {
+  return state.find("service", { by: "name", name: service }).length === 0;
+}
+
+export function findNodeOf(state: SwarmState, host: HostName): Node | undefined {
+  return state.get("node", host.nodeId) ?? findHost(state.find("node", { by: "all" }), host);
+}
+
+/** Returns the host on which the task's directories are. */
+export function locateDirectories(state: SwarmState, user: DirectoryUser): HostName | undefined {
+  const host =
+    findStackHome(state, user) ??
+    listDirectoryMounts(state, user).flatMap(
+      (it) => findDirectory(state, user, hostPathOf(it)) ?? [],
+    )[0];
+  const node = host && findNodeOf(state, host);
+  return node === undefined ? host : toHostName(node);
+}
+
+/**
+ * Whether no node is worth a wait: the task is fenced or declines sticky volumes, and all of its data is known to be on
+ * shared storage.
+ */
+export function failsOver(state: SwarmState, task: Task): boolean {
+  const mayLeave = isFenced(task) || declinesStickyVolumes(task.serviceAnnotations);
+  if (!mayLeave || findStackHome(state, task) !== undefined) return false;
+  if (localVolumesOf(task.spec).length > 0 || listVolumeMounts(task).length > 0) return false;
+  // A templated path has no record.
+  const binds = (task.spec.container?.mounts ?? []).filter(isWritableBind);
+  return [...listDirectoryMounts(state, task), ...binds.filter((it) => !isScratchPath(it.source))]
+    .map((it) => findDirectory(state, task, hostPathOf(it)))
+    .every((it) => it !== undefined && it.identity !== "" && !isOnOwnDisk(it));
+}
+
+export function findDirectoryNode(state: SwarmState, user: DirectoryUser): Node | undefined {
+  return state.get("node", locateDirectories(state, user)?.nodeId ?? "");
+}
+
+/** Whether a node has reported that the path is on its own disk. */
+export function isOnDiskOf(state: SwarmState, path: string, nodeId: string): boolean {
+  return listOwnDisks(findResources(state, directoryRecords, toPathPrefix(path))).has(nodeId);
+}
+
+const listOwnDisks = cacheByIdentity(
+  (resources: readonly Resource[]) =>
+    new Set(
+      resources
+        .map(directoryRecords.read)
+        .filter(isOnOwnDisk)
+        .map(({ nodeId }) => nodeId),
+    ),
+);

@@ -1,0 +1,52 @@
+// The read model of data: which data a replica has, where that is, and whether two copies overlap.
+
+export {
+  type Binding,
+  bindingsOf,
+  copyOn,
+  type DataNode,
+  findDataNode,
+  reaches,
+  usersOf,
+} from "./bindings.ts";
+export {
+  type Copy,
+  type Data,
+  listMounted,
+  type MountedData,
+  mountsData,
+  overlaps,
+  type Site,
+  sharedSite,
+  toData,
+} from "./data.ts";
+export {
+  type DirectoryUser,
+  failsOver,
+  findDirectory,
+  findDirectoryNode,
+  findNodeOf,
+  findOwner,
+  findStackHome,
+  isLeftOver,
+  isProjectPath,
+  listDirectoryMounts,
+  listOfStack,
+  locateDirectories,
+  toKey,
+  toPathPrefix,
+} from "./directory-locator.ts";
+export { describeDoubt, type Place } from "./places.ts";
+export { findSlotNodeId, isSticky, keyOfSlot, listSlots } from "./slot-locator.ts";
+export {
+  findCurrent,
+  findMount,
+  type Location,
+  listCopies,
+  locateVolume,
+  locateVolumes,
+  ownerOf,
+  type Sharer,
+  sharersOf,
+  usersOn,
+} from "./volume-locator.ts";

@@ -1,0 +1,166 @@
+// Decides, for each source of evidence, on which node a task's data is and whether the task must wait for that node.
+
+import type { Node, Service } from "@swarmkit/proto/types";
+import { meetsConstraints } from "../constraint.ts";
+import { isNodeInvalid, takesTasks } from "../fitness/judge-fitness.ts";
+import { isWanted, mayBeRunning } from "../liveness.ts";
+import { nameSome } from "../parse/name-some.ts";
+import { isOneOff } from "../records/one-offs.ts";
+import { findServiceOf } from "../releases/in-force.ts";
+import { isGlobal } from "../service-mode.ts";
+import type { SwarmState } from "../swarm-state.ts";
+import { isTerminal } from "../task-state.ts";
+import { newestFirst } from "../text/time.ts";
+import { isSuperseded } from "./current-copies.ts";
+import {
+  findMissingBind,
+  hostPathOf,
+  isOnOwnDisk,
+  replicasPerNodeMax,
+  toHostName,
+} from "./directories.ts";
+import {
+  findDirectory,
+  findStackHome,
+  isProjectPath,
+  listDirectoryMounts,
+  locateDirectories,
+} from "./directory-locator.ts";
+import { findSlotNodeId, isSticky } from "./slot-locator.ts";
+import { formatDoubt } from "./task-moves.ts";
+import { type Location, ownerOf, sharersOf, usersOn } from "./volume-locator.ts";
+import type { VolumeUser } from "./volume-mounts.ts";
+
+export interface Place {
+  /** The node may have been removed. */
+  readonly nodeId: string;
+  readonly hostname: string;
+  /** If false, the task may start without the data while the node is unavailable. */
+  readonly isRequired: boolean;
+  /** Set if no node can run the task on its data, whatever the state of the nodes. */
+  readonly doubt?: string | undefined;
+  /** The host path that binds the task to the node, if one does. */
+  readonly path?: string | undefined;
+}
+
+export function placeVolume(state: SwarmState, user: VolumeUser, location: Location): Place {
+  const { mount, current, node } = location;
+  const { nodeId, hostname } = current.record;
+  const isRequired = mustWait(state, user, location);
+  const isChoice = location.alternatives.length > 0 && !isRequired;
+  // Of diverged copies, a writer continues with the one that it has used last. Any other sticky user waits for a choice.
+  const owner = ownerOf(state, user);
+  const isWriter = mount.isWritable && (location.isOwn || current.record.serviceId === owner?.id);
+  const awaitsChoice = !isWriter && owner !== undefined && isSticky(state, owner);
+  const alternatives = [...location.alternatives, ...(awaitsChoice ? current.rivals : [])];
+  return {
+    ...(node === undefined ? { nodeId, hostname: hostname || nodeId } : toHostName(node)),
+    isRequired,
+    doubt: isChoice ? undefined : describeDoubt({ ...location, alternatives }),
+  };
+}
+
+/** Returns why the location does not name one node that has the data. */
+export function describeDoubt({ mount, current, alternatives }: Location): string | undefined {
+  const { record, holders } = current;
+  if (alternatives.length > 0) {
+    const hosts = [current, ...alternatives].map((one) => one.record.hostname);
+    return formatDoubt(mount.name, `it has different data on ${nameSome(hosts)}`);
+  }
+  if (holders.length > 0) return undefined;
+  const doubt = isSuperseded(record)
+    ? `its current copy was on ${record.successor}, and no node reports it`
+    : `it has been removed from ${record.hostname}`;
+  return formatDoubt(mount.name, doubt);
+}
+
+/**
+ * Whether the task must wait for the node that has its data. Invariant: a task starts without the data only if nobody has
+ * asked to keep it, and the empty volume does not separate the task from a service whose data it is meant to share.
+ */
+function mustWait(state: SwarmState, user: VolumeUser, location: Location): boolean {
+  if (isOneOff({ annotations: user.serviceAnnotations })) return true;
+  const { mount, current, node } = location;
+  const owner = ownerOf(state, user);
+  const writer = state.get("service", current.record.serviceId);
+  const sharers = current.record.isPerNode ? [] : sharersOf(state, mount.name);
+  const writers = [writer, ...sharers.filter((it) => it.mount.isWritable).map((it) => it.service)];
+  const others = writers.filter((it): it is Service => it !== undefined && it.id !== owner?.id);
+  // Any writer can ask to keep the data.
+  if ([owner, ...others].some((service) => service && isSticky(state, service))) return true;
+  const isReplica = state.get("service", user.serviceId)?.spec.replicated !== undefined;
+  const isHook = !isReplica && (owner?.spec.replicated?.replicas ?? 0) > 0;
+  // Hooks, jobs and readers follow the data of other writers, and never lead them to a new copy.
+  if (!isReplica) return isHook || !mount.isWritable || others.length > 0;
+  if (!mount.isWritable) return others.length > 0;
+  // A writing replica can lead, once no other service can keep running on the old copy.
+  if (node === undefined || isNodeInvalid(node) || current.record.isPerNode) return false;
+  return usersOn(state, node.id, mount.name).some(({ serviceId }) => {
+    const service = state.get("service", serviceId);
+    return serviceId !== user.serviceId && service !== undefined && !isGlobal(service.spec);
+  });
+}
+
+/** All of a task's directories are on one host, which is its stack's home if it uses that. */
+export function placeDirectories(state: SwarmState, user: VolumeUser): Place | undefined {
+  const host = locateDirectories(state, user);
+  if (host === undefined) return undefined;
+  const { hostname, nodeId } = host;
+  const node = state.get("node", nodeId);
+  const home = findStackHome(state, user);
+  const isUnavailable = node !== undefined && !takesTasks(node);
+  const paths = listDirectoryMounts(state, user).map(hostPathOf);
+  // Another node's `./data` is outdated, or has the files of another replica.
+  const hasOwnCopy = paths.some(
+    (it) => isProjectPath(state, user, it) && isOnOwnDisk(findDirectory(state, user, it)),
+  );
+  const isRequired =
+    home !== undefined ||
+    (hasOwnCopy && !(node && isSentAway(state, user, node))) ||
+    (isUnavailable && hasMissedDirectory(state, user));
+  return { nodeId, hostname, isRequired, path: paths[0] ?? home?.directory };
+}
+
+/** Whether the service's own placement asks for another node, so that waiting would never end. */
+function isSentAway(state: SwarmState, { serviceId, slot, spec }: VolumeUser, node: Node): boolean {
+  const others = state
+    .find("task", { by: "node", nodeId: node.id })
+    .filter((it) => it.serviceId === serviceId && it.slot !== slot && isWanted(it));
+  const max = replicasPerNodeMax(state.get("service", serviceId)?.spec ?? {});
+  return others.length >= max || !meetsConstraints(spec, node);
+}
+
+/** Whether the slot's last attempt on a node has shown that its directory is not on shared storage. */
+function hasMissedDirectory(state: SwarmState, { serviceId, slot }: VolumeUser): boolean {
+  const tasks = state.find("task", { by: "slot", serviceId, slot });
+  const last = tasks
+    .filter((it) => isTerminal(it.status.state))
+    .sort((left, right) => newestFirst(right, left))
+    .at(-1);
+  return last !== undefined && findMissingBind(last)?.bindOptions?.createmountpoint === true;
+}
+
+/** Stands in for the data that has no record of its own. */
+export function placeSlot(state: SwarmState, user: VolumeUser): Place | undefined {
+  const service = findServiceOf(state, user);
+  const nodeId = service && findSlotNodeId(state, service, user.slot);
+  if (service === undefined || nodeId === undefined) return undefined;
+  return toPlace(state, nodeId, isSticky(state, service));
+}
+
+/** An anonymous volume exists only with the task that has created it. */
+export function placeAnonymous(
+  state: SwarmState,
+  { serviceId, slot }: VolumeUser,
+): Place | undefined {
+  const task = state.find("task", { by: "slot", serviceId, slot }).find(mayBeRunning);
+  return task && toPlace(state, task.nodeId, false);
+}
+
+function toPlace(state: SwarmState, nodeId: string, isRequired: boolean): Place {
+  return {
+    nodeId,
+    hostname: state.get("node", nodeId)?.description?.hostname || nodeId,
+    isRequired,
+  };
+}

@@ -1,0 +1,44 @@
+// Reads the node on which a replicated service's slot has last run with local data.
+
+import type { Service } from "@swarmkit/proto/types";
+import { isWanted } from "../liveness.ts";
+import { findVersionFor, listVersions } from "../releases/in-force.ts";
+import { findCluster, findRecord, listRecords, type SwarmState } from "../swarm-state.ts";
+import { hasStickyVolumes, isStateful, localVolumesOf } from "./local-volumes.ts";
+import { slotKey, slotRecords } from "./records.ts";
+
+export function keyOfSlot({ spec }: Service, slot: number): string {
+  return slotKey(spec.annotations.name, slot);
+}
+
+/** Returns the slots that have a task or, if none has, those that have had data. */
+export function listSlots(state: SwarmState, service: Service): readonly number[] {
+  const tasks = state.find("task", { by: "service", serviceId: service.id }).filter(isWanted);
+  const prefix = `${service.spec.annotations.name}.`;
+  const records = [...listRecords(state, slotRecords, prefix).values()];
+  const known = tasks.length > 0 ? tasks : records.filter((it) => it.serviceId === service.id);
+  const slots = new Set(known.length > 0 ? known.map(({ slot }) => slot) : [1]);
+  return [...slots].sort((left, right) => left - right);
+}
+
+/** Returns undefined if the slot has no data yet, or its record concerns volumes that the service no longer uses. */
+export function findSlotNodeId(
+  state: SwarmState,
+  service: Service,
+  slot: number,
+): string | undefined {
+  const { spec } = findVersionFor(state, service, { slot, nodeId: "" });
+  if (!isStateful(spec)) return undefined;
+  const record = findRecord(state, slotRecords, keyOfSlot(service, slot));
+  if (record === undefined) return undefined;
+  if (record.serviceId === service.id && isSticky(state, service)) return record.nodeId;
+  const isUsed = localVolumesOf(spec.task).some((name) => record.volumes.includes(name));
+  return isUsed ? record.nodeId : undefined;
+}
+
+/** Whether a version that may run has sticky volumes, by its own policy or by the swarm's default. */
+export function isSticky(state: SwarmState, service: Service): boolean {
+  return listVersions(state, service).some(
+    ({ spec }) => isStateful(spec) && hasStickyVolumes(spec, findCluster(state)?.spec),
+  );
+}

@@ -1,0 +1,275 @@
+// Decides which copy of a local volume a task must use. This is the one rule for replicas, jobs, cron runs and hooks.
+import type { Node, Resource, Service, Task } from "@swarmkit/proto/types";
+import { meetsConstraints } from "../constraint.ts";
+import { isWanted } from "../liveness.ts";
+import { type CopyRecord, copyKeyPrefix, copyRecords } from "../records/volume-copies.ts";
+import { findServiceOf, inForce, listVersions } from "../releases/in-force.ts";
+import { ownerIdOf } from "../releases/runs.ts";
+import { isGlobal } from "../service-mode.ts";
+import {
+  cacheByIdentity,
+  findRecord,
+  findResources,
+  groupByEach,
+  type SwarmState,
+} from "../swarm-state.ts";
+import { isTerminal } from "../task-state.ts";
+import { type CurrentCopy, findCurrentCopies, followData } from "./current-copies.ts";
+import { isTemplated } from "./local-volumes.ts";
+import { slotRecords } from "./records.ts";
+import { keyOfSlot } from "./slot-locator.ts";
+import { isHeld } from "./task-moves.ts";
+import {
+  isPerNodeWriter,
+  isSpread,
+  listVolumeMounts,
+  slotOfService,
+  type VolumeMount,
+  type VolumeUser,
+} from "./volume-mounts.ts";
+
+/** A service that names a volume. The owner of a cron job or a hook stands for its runs. */
+export interface Sharer {
+  readonly service: Service;
+  readonly mount: VolumeMount;
+}
+
+export interface Location {
+  readonly mount: VolumeMount;
+  readonly current: CurrentCopy;
+  /** Undefined if no node of the swarm has the copy. */
+  readonly node: Node | undefined;
+  /** Copies with other data that have an equal right to the name. */
+  readonly alternatives: readonly CurrentCopy[];
+  /** Whether the slot has used this data before. */
+  readonly isOwn: boolean;
+}
+
+interface Request {
+  readonly state: SwarmState;
+  readonly user: VolumeUser;
+  readonly mount: VolumeMount;
+  readonly service: Service;
+  /** The same as `service`, except for a run. */
+  readonly owner: Service;
+}
+
+/** The scheduler reads all records of a name for each task, and a name can have one on every node. */
+const decode = cacheByIdentity(copyRecords.read);
+
+const decodeAll = cacheByIdentity((resources: readonly Resource[]) => resources.map(decode));
+
+export function listCopies(state: SwarmState, name: string): readonly CopyRecord[] {
+  return decodeAll(findResources(state, copyRecords, copyKeyPrefix(name)));
+}
+
+/** Only a missing copy makes the answer depend on the services. */
+const findUnlessMissing = cacheByIdentity((copies: readonly CopyRecord[]) =>
+  copies.some(({ presence }) => presence === "missing")
+    ? undefined
+    : findCurrentCopies(copies, () => false),
+);
+
+export function findCurrent(
+  state: SwarmState,
+  copies: readonly CopyRecord[],
+): readonly CurrentCopy[] {
+  return (
+    findUnlessMissing(copies) ??
+    findCurrentCopies(copies, (id) => state.get("service", id) !== undefined)
+  );
+}
+
+export function sharersOf(state: SwarmState, name: string): readonly Sharer[] {
+  return (indexServices(state.find("service", { by: "all" })).get(name) ?? []).flatMap((newest) => {
+    // The hook of a held version uses that version's volumes.
+    const sharers = [...listVersions(state, newest), newest].flatMap((service) => {
+      const mount = findMount(slotOfService(service, 1), name);
+      return mount === undefined ? [] : { service, mount };
+    });
+    return sharers.slice(0, 1);
+  });
+}
+
+/** Maps each volume to the services that may have a version with it in force. */
+const indexServices = cacheByIdentity((services: readonly Service[]) =>
+  groupByEach(
+    services.filter(({ spec }) => ownerIdOf(spec) === undefined),
+    ({ id, previousSpec, spec }) =>
+      [spec, previousSpec ?? spec]
+        .flatMap((it) => listVolumeMounts(slotOfService({ id, spec: it }, 1)))
+        .map(({ name }) => name),
+  ),
+);
+
+/** A job's task stays wanted after it ends. */
+export function isMeantToRun(task: Task): boolean {
+  const hasEnded = task.jobIteration !== undefined && isTerminal(task.status.state);
+  return task.nodeId !== "" && isWanted(task) && !isHeld(task) && !hasEnded;
+}
+
+/** `usersOf` for a volume, which the model itself needs. */
+export function usersOn(state: SwarmState, nodeId: string, name: string): readonly Task[] {
+  return state
+    .find("task", { by: "node", nodeId })
+    .filter((task) => isMeantToRun(task) && findMount(task, name) !== undefined);
+}
+
+export function ownerOf(
+  state: SwarmState,
+  { serviceAnnotations: annotations, serviceId }: VolumeUser,
+): Service | undefined {
+  const owner = state.get("service", ownerIdOf({ annotations }) ?? "");
+  const service = owner ?? state.get("service", serviceId);
+  return service && inForce(state, service);
+}
+
+/** Omits the volumes that have no data yet, and those for which any node will do. */
+export function locateVolumes(state: SwarmState, user: VolumeUser): readonly Location[] {
+  return listVolumeMounts(user).flatMap((mount) => locateVolume(state, user, mount) ?? []);
+}
+
+export function locateVolume(
+  state: SwarmState,
+  user: VolumeUser,
+  mount: VolumeMount,
+  among?: readonly CopyRecord[],
+): Location | undefined {
+  const [service, owner] = [findServiceOf(state, user), ownerOf(state, user)];
+  if (service === undefined || owner === undefined || isGlobal(service.spec)) return undefined;
+  const copies = among ?? listCopies(state, mount.name);
+  if (copies.length === 0 || copies.some(({ state }) => state === "remote")) return undefined;
+  const request = { state, user, mount, service, owner };
+  const all = withoutIdleReservations(state, findCurrent(state, copies));
+  const last = findLastCopy(request, copies);
+  const own = last && followData(copies, all, last);
+  const [current, ...alternatives] = own ? [own] : findCandidates(request, all);
+  if (current === undefined) return undefined;
+  const node = chooseNode(request, current, last);
+  return { mount, current, alternatives, node, isOwn: own !== undefined };
+}
+
+/** A volume that was reserved for a task that never started yields to data that has arrived since. */
+function withoutIdleReservations(
+  state: SwarmState,
+  all: readonly CurrentCopy[],
+): readonly CurrentCopy[] {
+  const isIdle = ({ record, rivals }: CurrentCopy): boolean =>
+    record.presence === "reserved" &&
+    record.generation === 1 &&
+    !record.isPerNode &&
+    rivals.length === 0 &&
+    usersOn(state, record.nodeId, record.name).length === 0;
+  return all.length < 2 || all.every(isIdle) ? all : all.filter((current) => !isIdle(current));
+}
+
+/** Returns the copy that the slot has last written to. A hook uses the data of its owner's first slot. */
+function findLastCopy(
+  { state, user, mount, service, owner }: Request,
+  copies: readonly CopyRecord[],
+): CopyRecord | undefined {
+  if (owner.spec.replicated === undefined) return undefined;
+  const key = keyOfSlot(owner, owner.id === service.id ? user.slot : 1);
+  const { nodeId = "", volumes = [] } = findRecord(state, slotRecords, key) ?? {};
+  const hasUsed = volumes.some((name) => name === mount.source || isTemplated(name));
+  const recorded = hasUsed ? copies.find((copy) => copy.nodeId === nodeId) : undefined;
+  const written = copies.filter(({ writer }) => writer === key);
+  return recorded ?? written.sort((left, right) => right.usedAt - left.usedAt)[0];
+}
+
+/** Returns the copies for a task that has none of its own. Several mean that it is in doubt. */
+function findCandidates(request: Request, all: readonly CurrentCopy[]): readonly CurrentCopy[] {
+  const { state, user, mount, service, owner } = request;
+  const sharers = sharersOf(state, mount.name);
+  if (sharers.some((one) => isGlobal(one.service.spec) && one.mount.isWritable)) return [];
+  let candidates = all.filter((current) => !isSeparate(request, current));
+  if (isPerNodeWriter(service.spec, mount)) return findInherited(request, candidates);
+  const isOneOfMany = isSpread(service.spec, mount);
+  candidates = candidates.filter(
+    (current) => !current.record.isPerNode || (!isOneOfMany && nodesOf(state, current).length > 0),
+  );
+  const preferences: readonly ((current: CurrentCopy) => boolean)[] = [
+    (current) => nodesOf(state, current).some(({ id }) => hasWriter(state, id, mount.name)),
+    ({ record }) => record.serviceId === owner.id,
+    ({ record }) => state.get("service", record.serviceId) !== undefined,
+    (current) => nodesOf(state, current).some((node) => meetsConstraints(user.spec, node)),
+    // The first replica's copy may date from before its service had others.
+    ({ record }) =>
+      record.writer.endsWith(".1") &&
+      candidates.some((it) => it.record.isPerNode && it.record.serviceId === record.serviceId),
+  ];
+  for (const isPreferred of preferences) {
+    if (candidates.length > 1 && candidates.some(isPreferred))
+      candidates = candidates.filter(isPreferred);
+  }
+  if (candidates.length > 1 && isOneOfMany) return [];
+  // Any of the copies will do if they were meant to differ, or if they were prepared by hand for a reader.
+  const isReader = service.spec.replicated !== undefined && !mount.isWritable;
+  const areEqual = candidates.every(
+    ({ record }) => record.isPerNode || (isReader && record.generation === 0),
+  );
+  return areEqual ? candidates.slice(0, 1) : candidates;
+}
+
+/** A new slot of several takes over from the same slot of a removed service. The first also takes a sole copy that is no other slot's. */
+function findInherited(
+  { state, user, service }: Request,
+  candidates: readonly CurrentCopy[],
+): readonly CurrentCopy[] {
+  const inherited = candidates.find(
+    ({ record }) =>
+      record.writer.endsWith(`.${user.slot}`) &&
+      state.get("service", record.serviceId) === undefined,
+  );
+  if (inherited !== undefined) return [inherited];
+  const isFree = ({ record }: CurrentCopy): boolean =>
+    record.serviceId !== service.id && !(record.isPerNode && record.writer !== "");
+  return user.slot === 1 && candidates.length === 1 ? candidates.filter(isFree) : [];
+}
+
+/** Two services whose constraints keep them apart cannot be meant to share their data. */
+function isSeparate({ state, user, mount, service }: Request, current: CurrentCopy): boolean {
+  const other = state.get("service", current.record.serviceId);
+  if (other === undefined || other.id === service.id) return false;
+  if (service.spec.replicated === undefined || !mount.isWritable) return false;
+  const suitsOther = (node: Node): boolean => meetsConstraints(other.spec.task, node);
+  return (
+    nodesOf(state, current).some(suitsOther) &&
+    !state
+      .find("node", { by: "all" })
+      .some((node) => suitsOther(node) && meetsConstraints(user.spec, node))
+  );
+}
+
+/** A cloned host has the same markers, so a slot leaves a node that still exists only for the same host. */
+function chooseNode(
+  { state, user, mount }: Request,
+  current: CurrentCopy,
+  last: CopyRecord | undefined,
+): Node | undefined {
+  const nodes = nodesOf(state, current);
+  if (nodes.length < 2) return nodes[0];
+  const isUp = ({ status }: Node): boolean => status.state !== "DOWN";
+  const known =
+    nodes.find(({ id }) => id === last?.nodeId) ??
+    nodes.find(({ id }) => hasWriter(state, id, mount.name));
+  if (known === undefined) {
+    const isOpen = (node: Node): boolean => isUp(node) && node.spec.availability === "ACTIVE";
+    return nodes.find((node) => isOpen(node) && meetsConstraints(user.spec, node)) ?? nodes[0];
+  }
+  const hostname = known.description?.hostname;
+  const rejoined = nodes.find((node) => isUp(node) && node.description?.hostname === hostname);
+  return isUp(known) ? known : (rejoined ?? known);
+}
+
+function nodesOf(state: SwarmState, { holders }: CurrentCopy): readonly Node[] {
+  return holders.flatMap(({ nodeId }) => state.get("node", nodeId) ?? []);
+}
+
+function hasWriter(state: SwarmState, nodeId: string, name: string): boolean {
+  return usersOn(state, nodeId, name).some((task) => findMount(task, name)?.isWritable);
+}
+
+export function findMount(user: VolumeUser, name: string): VolumeMount | undefined {
+  return listVolumeMounts(user).find((mount) => mount.name === name);
+}
