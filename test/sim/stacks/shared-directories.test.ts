@@ -322,7 +322,7 @@ test.each([
   hosts.join("node-4", 4);
   hosts.advance(10_000);
   hosts.disks += "x";
-  hosts.swarm.batch((store) => void succeedNodes(store, JSON.stringify(formers)));
+  hosts.swarm.batch((store) => void succeedNodes(store, formers));
   expect(await hosts.restore()).toMatch(expected);
 });
 

@@ -1,6 +1,6 @@
 // The limits and conventions of ApplyChanges.
 import type { ServiceSpec, TaskSpec } from "@swarmkit/proto/types";
-import { findUnawareManagers } from "../policies/mixed-managers.ts";
+import { listFeatures, listReportedManagers } from "../policies/mixed-managers.ts";
 import type { SwarmState } from "../swarm-state.ts";
 
 /** A change may scan every service, and the leader does nothing else during a transaction. */
@@ -11,7 +11,8 @@ export const deploymentsFeature = "deployments";
 
 /** Any manager can become the leader while the old tasks are stopping. */
 export function canReplaceAtomically(state: SwarmState): boolean {
-  return findUnawareManagers(state.find("node", { by: "all" }), deploymentsFeature).length === 0;
+  const managers = listReportedManagers(state.find("node", { by: "all" }));
+  return managers.every((it) => listFeatures(it).includes(deploymentsFeature));
 }
 
 /** Whether both mount a volume or path to which at least one of them writes. */

@@ -3,9 +3,11 @@
 import type { Network, ServiceSpec } from "@swarmkit/proto/types";
 import { loginRuleRecords } from "../access/records.ts";
 import { isLanNetwork } from "../addresses/lan-networks.ts";
+import { meetsConstraints } from "../constraint.ts";
 import { isIsolated } from "../gateway/isolation.ts";
 import { routesOf } from "../gateway/routes.ts";
 import { resourceKinds } from "../labels.ts";
+import { findHomeOf } from "../local-data/directories.ts";
 import { isMoveOver, moveRecords } from "../local-data/records.ts";
 import { usesNetworkPlugin } from "../networks.ts";
 import { isPod } from "../pods/members.ts";
@@ -248,6 +250,14 @@ export const featureTable: Readonly<Record<LeaderFeature, FeatureRow>> = {
         ? ["the swarm"]
         : [],
   },
+  directories: {
+    title: "stack homes",
+    since: "0.5.0",
+    consequence: "tasks with relative bind mounts start on nodes that lack their files",
+    firstUse: "consent",
+    promotion: "consent",
+    findUses: (state) => services((spec) => dependsOnHome(state, spec))(state),
+  },
 };
 
 /** Names the objects that use the feature. Empty if it is not in use. */
@@ -265,6 +275,14 @@ export function findUses(state: SwarmState, feature: LeaderFeature): readonly st
       .flatMap((node) => (sets(policyTables.node, node.spec) ? `node ${nodeName(node)}` : [])),
     ...(featureTable[feature].findUses?.(state) ?? []),
   ];
+}
+
+/** Whether only its stack's home keeps the service on one node. */
+function dependsOnHome(state: SwarmState, spec: ServiceSpec): boolean {
+  if (findHomeOf(state, spec) === undefined) return false;
+  return (
+    state.find("node", { by: "all" }).filter((it) => meetsConstraints(spec.task, it)).length > 1
+  );
 }
 
 function services(uses: (spec: ServiceSpec) => boolean): FindUses {

@@ -37,7 +37,6 @@ export {
 export { isCdiName } from "./devices-type.ts";
 export { isLoopbackAddress, isSamePort } from "./loopback-ports-type.ts";
 export {
-  directoriesFeature,
   findUnawareManagers,
   indexesVolumes,
   listFeatures,

@@ -8,7 +8,6 @@ export const imagesFeature: LeaderFeature = "images";
 export const volumeIndexFeature: LeaderFeature = "volume-index";
 export const backupsFeature: LeaderFeature = "backups";
 export const lanNetworksFeature: LeaderFeature = "lan-networks";
-export const directoriesFeature = "directories";
 const routeOptionsFeature: LeaderFeature = "route-options";
 
 /** Whether the node can enforce the policies as a leader, and copy volumes as an agent. */
@@ -50,15 +49,24 @@ export function listFeatures({ description }: Pick<Node, "description">): readon
   return (readLabel(description?.engine?.labels, reportedLabels.features) ?? "").split(",");
 }
 
-/** Returns the names of the managers that would ignore the policies. A node that has not reported yet is skipped. */
+/**
+ * Returns the names of the managers that lack the feature. A feature that managers must share has a row in
+ * `featureTable`, so this takes no other.
+ */
 export function findUnawareManagers(
   nodes: readonly Node[],
-  feature: string = statefulFeature,
+  feature: LeaderFeature = statefulFeature,
 ): readonly string[] {
+  return listReportedManagers(nodes)
+    .filter((node) => !listFeatures(node).includes(feature))
+    .map(({ description, id }) => description?.hostname || id);
+}
+
+/** Returns the nodes that can become the leader, except those that have not reported their features yet. */
+export function listReportedManagers(nodes: readonly Node[]): readonly Node[] {
   return nodes
     .filter(({ role, spec }) => role === "MANAGER" || spec.desiredRole === "MANAGER")
-    .filter((node) => node.description !== undefined && !listFeatures(node).includes(feature))
-    .map(({ description, id }) => description?.hostname || id);
+    .filter(({ description }) => description !== undefined);
 }
 
 /** A policy, or another setting that the leader must understand. */

@@ -31,6 +31,7 @@ export const leaderFeatures = [
   "backup-presets",
   "login-clients",
   "receiver-options",
+  "directories",
 ] as const;
 
 export type LeaderFeature = (typeof leaderFeatures)[number];

@@ -12,8 +12,9 @@ import {
   type StackHome,
   toHostName,
 } from "@swarmkit/spec/directories";
+import { featureTable, isRefused } from "@swarmkit/spec/features";
 import { formatShellLine, nameSome } from "@swarmkit/spec/parse";
-import { directoriesFeature, findUnawareManagers } from "@swarmkit/spec/policies";
+import { findUnawareManagers } from "@swarmkit/spec/policies";
 import { nodeName } from "../../format/names.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
 import { inspectPath } from "../../operations/local-data/volume-index.ts";
@@ -45,7 +46,8 @@ export async function checkHome(
     byName(ofStack(present.services, stack)),
     relative.map(({ part }) => part),
   );
-  const unaware = findUnawareManagers(present.nodes, directoriesFeature);
+  const unaware = findUnawareManagers(present.nodes, "directories");
+  const needsConsent = isRefused(featureTable.directories.firstUse, present.cluster);
   for (const mount of relative) {
     const { owner, part, place, written } = mount;
     const path = resolveIn(home, mount);
@@ -72,7 +74,7 @@ export async function checkHome(
         remedy: `to keep them, ${mount.isReadOnly ? "" : "add :ro and "}use --upload-binds or set x-upload-binds: true; to mount the node's files instead, write an absolute path`,
       });
     } else if (unaware.length > 0 && eligible.length > 1) {
-      problems[isPlainlyRelative(mount) ? "cannot" : "warn"](place, {
+      problems[needsConsent && isPlainlyRelative(mount) ? "cannot" : "warn"](place, {
         what,
         why: `${eligible.length} nodes can run the service, and manager ${nameSome(unaware)} would not keep it on ${home.hostname}`,
         remedy: `upgrade the managers, or set deploy.placement.constraints: [node.hostname == ${home.hostname}]`,

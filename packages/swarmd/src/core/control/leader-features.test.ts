@@ -1,17 +1,21 @@
 import { getCodec } from "@swarmkit/proto";
 import { readFindings } from "@swarmkit/spec/admission";
+import { homeRecords } from "@swarmkit/spec/directories";
 import { featureTable, judgePromotion } from "@swarmkit/spec/features";
 import { gatewayName } from "@swarmkit/spec/gateway";
 import { joinMembers, mainRole } from "@swarmkit/spec/pods";
 import { leaderFeatures } from "@swarmkit/spec/policies";
+import { stackLabel } from "@swarmkit/spec/stack";
 import { expect, test } from "vitest";
 import { aCluster, aNode, aService } from "../../testing/builders.ts";
 import { ControlCaller } from "../../testing/control-caller.ts";
 import { pinBackup } from "../backups/pins.ts";
 import { recordImage } from "../images/pushed-images.ts";
+import { succeed } from "../lib/outcome.ts";
 import { createNodeGroup } from "../node-groups/requests.ts";
 import { addReceiver } from "../notify/receivers.ts";
 import { newGroup } from "../records/node-groups.ts";
+import { putRecord } from "../records/records.ts";
 import { addLoginRule } from "../users/login-rules.ts";
 import { addUser } from "../users/users.ts";
 import { issueJoinToken } from "./expiring-tokens.ts";
@@ -72,6 +76,14 @@ function push(api) {
     blobs: [{ digest, size: 1 }],
   };
   return api.write((tx) => recordImage(tx, image, 0));
+}
+
+function deployInHome(api) {
+  const home = { nodeId: "home", services: ["db"] };
+  api
+    .add("node", aNode({ id: "home" }))
+    .write((tx) => succeed(putRecord(tx, homeRecords, "shop", home)));
+  return service({ [stackLabel]: "shop" })(api);
 }
 
 function promote(api) {
@@ -151,6 +163,7 @@ const uses = {
     }),
     "the swarm",
   ],
+  directories: [deployInHome, "service db"],
   "gateway-isolation": [isolate, `service ${gatewayName}`],
 };
 
@@ -182,7 +195,9 @@ test.each(leaderFeatures)("%s is judged by its row in both orders", (feature) =>
   for (const isMixed of [false, true]) {
     const managerFirst = aSwarm(feature, isMixed);
     expect(promote(managerFirst)).toEqual(accepted);
-    expect(use(managerFirst)).toEqual(outcomeOf(firstUse, isMixed, ": old;"));
+    // `stack deploy` judges the first use of a home, because its --lenient also gives the consent.
+    const verdict = feature === "directories" ? "warn" : firstUse;
+    expect(use(managerFirst)).toEqual(outcomeOf(verdict, isMixed, ": old;"));
 
     const featureFirst = aSwarm(feature, isMixed);
     expect(use(featureFirst)).toEqual(accepted);

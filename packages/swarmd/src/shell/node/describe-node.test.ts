@@ -1,4 +1,5 @@
 import { getCodec } from "@swarmkit/proto";
+import { featureTable, listFeatures } from "@swarmkit/spec/features";
 import { swarmdVersionOf } from "@swarmkit/spec/swarmd-version";
 import { expect, test } from "vitest";
 import { ManualClock } from "../../testing/manual-clock.ts";
@@ -8,7 +9,7 @@ import { FakeExecutor } from "../worker/executor/fake.ts";
 import { describeNode } from "./describe-node.ts";
 import { parseFlags } from "./flags.ts";
 
-test("a node reports its swarmd version along with the engine's labels", async () => {
+async function describeAlpha() {
   const command = parseFlags(["--hostname", "alpha"]);
   if (command.kind !== "run") throw new Error("no flags");
   const identity = new SwarmAuthority().issue("swarm-worker");
@@ -16,7 +17,19 @@ test("a node reports its swarmd version along with the engine's labels", async (
   const described = await executor.describe();
   const engine = { engineVersion: "26.1.5", labels: { rack: "r1" }, plugins: [] };
   executor.describe = async () => ({ ...described, engine });
-  const description = await describeNode(executor, { identity, flags: command.flags });
+  return await describeNode(executor, { identity, flags: command.flags });
+}
+
+test("a node reports its swarmd version along with the engine's labels", async () => {
+  const description = await describeAlpha();
   expect(description).toMatchObject({ hostname: "alpha", engine: { labels: { rack: "r1" } } });
   expect(swarmdVersionOf(getCodec("Node").create({ description }))).toBe(version);
+});
+
+/** Managers need not share these, because whoever uses one asks first, and can do without it. */
+const negotiated = ["usage", "log-search", "admission", "deployments", "backup-trees"];
+
+test("every feature that managers must share has a row in the feature table", async () => {
+  const reported = listFeatures({ description: await describeAlpha() });
+  expect(reported.toSorted()).toEqual([...Object.keys(featureTable), ...negotiated].sort());
 });

@@ -4,7 +4,7 @@ import { admissionFeature } from "@swarmkit/spec/admission";
 import { deploymentsFeature } from "@swarmkit/spec/deployments";
 import { reportedLabels } from "@swarmkit/spec/labels";
 import { withNodeAddresses } from "@swarmkit/spec/overlay";
-import { directoriesFeature, isCdiName, leaderFeatures } from "@swarmkit/spec/policies";
+import { isCdiName, leaderFeatures } from "@swarmkit/spec/policies";
 import { withSwarmdVersion } from "@swarmkit/spec/swarmd-version";
 import { logSearchFeature } from "../../core/log-search/sources.ts";
 import { backupTreesFeature } from "../../core/model/backup-trees.ts";
@@ -61,7 +61,6 @@ export async function describeNode(
       logSearchFeature,
       admissionFeature,
       deploymentsFeature,
-      directoriesFeature,
       backupTreesFeature,
     ].join(","),
     ...(options.floatingIp && { [reportedLabels.floatingIp]: options.floatingIp }),
