@@ -2,7 +2,7 @@
 // its steps.
 
 import type { Finding, Node, PlannedTask, Service, ServiceSpec } from "@swarmkit/proto/types";
-import { isHeldBy } from "../local-data/current-copies.ts";
+import { isOnNode } from "../local-data/current-copies.ts";
 import { directoryRecords, findHomeOf, hostPathOf, isDataPath } from "../local-data/directories.ts";
 import { describePath } from "../local-data/left-data.ts";
 import { isLocalVolume, isWritableBind, localVolumesOf } from "../local-data/local-volumes.ts";
@@ -149,11 +149,11 @@ function findLeft(service: Service, step: PlannedTask, proposal: Proposal): read
   const volumes = (isDrain(proposal) ? [] : localVolumesOf(task)).flatMap((source) => {
     const name = toVolumeMount(source, true, slotOfService(service, slot))?.name ?? source;
     const copies = listSharedCopies(proposal, name);
-    if (copies.length > 0 && copies.every((copy) => isHeldBy(copy, targetId))) return [];
+    if (copies.length > 0 && copies.every((copy) => isOnNode(copy, targetId))) return [];
     // Only the index knows where the data of a slot without a task is.
     const host =
       action === "START"
-        ? copies.find((copy) => !isHeldBy(copy, targetId))?.record.hostname
+        ? copies.find((copy) => !isOnNode(copy, targetId))?.record.hostname
         : fromNode;
     if (!host || (action !== "WAIT" && movesVolumes(findHost(host, proposal)))) return [];
     return describe(`volume ${name}`, host);

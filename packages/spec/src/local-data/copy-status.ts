@@ -40,8 +40,8 @@ export function judgeCopies(
   copies: readonly CopyRecord[],
   current: readonly CurrentCopy[],
 ): (copy: CopyRecord) => CopyStatus {
-  const byHolder = groupByEach(current, (one) =>
-    withRivals(one).flatMap(({ holders }) => holders.map(({ nodeId }) => nodeId)),
+  const byNode = groupByEach(current, (one) =>
+    withRivals(one).flatMap(({ onNodes }) => onNodes.map(({ nodeId }) => nodeId)),
   );
   const givenUp = listGivenUp(copies);
   const records = current.map(({ record }) => record);
@@ -57,7 +57,7 @@ export function judgeCopies(
   };
   return ({ dataId, nodeId, presence, state }) => {
     if (presence === "missing") return "missing";
-    const data = byHolder.get(nodeId)?.[0];
+    const data = byNode.get(nodeId)?.[0];
     if (data !== undefined) return describeData(data);
     if (state !== "current" && state !== "blank") return state;
     // The node has not learned yet that its copy is superseded.

@@ -7,7 +7,7 @@ export interface CurrentCopy {
   /** Missing or superseded if the copy that holds the data is not known. */
   readonly record: CopyRecord;
   /** Several, the last used first, if a host has rejoined, was cloned, or shares its engine. Empty if no node is known to have the data. */
-  readonly holders: readonly CopyRecord[];
+  readonly onNodes: readonly CopyRecord[];
   /** The copies from which this one has diverged, the most recently used first. */
   readonly rivals: readonly CurrentCopy[];
 }
@@ -78,8 +78,8 @@ export function isMoveCommitted(copies: readonly CopyRecord[], { moveId }: CopyR
   );
 }
 
-export function isHeldBy({ holders }: CurrentCopy, nodeId: string): boolean {
-  return holders.some((holder) => holder.nodeId === nodeId);
+export function isOnNode({ onNodes }: CurrentCopy, nodeId: string): boolean {
+  return onNodes.some((copy) => copy.nodeId === nodeId);
 }
 
 export function withRivals(current: CurrentCopy): readonly CurrentCopy[] {
@@ -95,12 +95,12 @@ function findNewest(
   const isAwaited = ({ presence, serviceId }: CopyRecord): boolean =>
     presence !== "missing" || hasService(serviceId);
   const superseded = newest.find((copy) => isSuperseded(copy) && isAwaited(copy));
-  if (superseded !== undefined) return { record: superseded, holders: [], rivals: [] };
-  const holders = newest
+  if (superseded !== undefined) return { record: superseded, onNodes: [], rivals: [] };
+  const onNodes = newest
     .filter(({ presence }) => presence !== "missing")
     .sort((left, right) => right.usedAt - left.usedAt);
-  const [record] = holders.length > 0 || !newest.every(isAwaited) ? holders : newest;
-  return record && { record, holders, rivals: [] };
+  const [record] = onNodes.length > 0 || !newest.every(isAwaited) ? onNodes : newest;
+  return record && { record, onNodes, rivals: [] };
 }
 
 function originOf({ dataId, divergedFrom }: CopyRecord): string {

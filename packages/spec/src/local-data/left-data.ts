@@ -7,7 +7,7 @@ import { nameSome } from "../parse/name-some.ts";
 import { splitMark } from "../pods/members.ts";
 import type { SwarmState } from "../swarm-state.ts";
 import { nodeName } from "../text/names.ts";
-import { isHeldBy } from "./current-copies.ts";
+import { isOnNode } from "./current-copies.ts";
 import { findHomeOf } from "./directories.ts";
 import {
   isLocalVolume,
@@ -107,7 +107,7 @@ export function findSplitData(state: SwarmState, volume: string, node: Node): re
   const host = nodeName(node);
   const isDistant = (name: string): boolean => {
     const current = readVolumeIndex(state, name).meantBy(name);
-    return name !== volume && current.length > 0 && !current.some((it) => isHeldBy(it, node.id));
+    return name !== volume && current.length > 0 && !current.some((it) => isOnNode(it, node.id));
   };
   // Scaling leaves gaps in the slot numbers, so the writers show which slots use the volume.
   const written = index.copiesOf(volume).map(({ writer }) => writer);

@@ -62,12 +62,12 @@ export function placeVolume(state: SwarmState, user: VolumeUser, location: Locat
 
 /** Returns why the location does not name one node that has the data. */
 export function describeDoubt({ mount, current, alternatives }: Location): string | undefined {
-  const { record, holders } = current;
+  const { record, onNodes } = current;
   if (alternatives.length > 0) {
     const hosts = [current, ...alternatives].map((one) => one.record.hostname);
     return formatDoubt(mount.name, `it has different data on ${nameSome(hosts)}`);
   }
-  if (holders.length > 0) return undefined;
+  if (onNodes.length > 0) return undefined;
   const doubt = isSuperseded(record)
     ? `its current copy was on ${record.successor}, and no node reports it`
     : `it has been removed from ${record.hostname}`;

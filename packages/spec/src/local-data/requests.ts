@@ -8,7 +8,7 @@ import type { RecordKind } from "../records/record-kind.ts";
 import { type CopyRecord, copyKey, copyRecords } from "../records/volume-copies.ts";
 import { findRecord, keyOf, listRecords, type SwarmState } from "../swarm-state.ts";
 import { type CopyPlace, chooseCopy, planCopyRecord, versionOf } from "./copy-changes.ts";
-import { type CurrentCopy, isHeldBy, listGivenUp, withRivals } from "./current-copies.ts";
+import { type CurrentCopy, isOnNode, listGivenUp, withRivals } from "./current-copies.ts";
 import { findHolder, type Holder } from "./holders.ts";
 import { findLeftData, findSplitData, volumeNamesOf } from "./left-data.ts";
 import {
@@ -154,7 +154,7 @@ function choose(request: wire.ChooseCopyRequest, state: SwarmState, freshId: str
   return {
     writes: [writeCopy(record)],
     findings: findSplitData(state, name, node),
-    discardedNodeIds: givenUp.flatMap(({ holders }) => holders.map((it) => it.nodeId)),
+    discardedNodeIds: givenUp.flatMap(({ onNodes }) => onNodes.map((it) => it.nodeId)),
   };
 }
 
@@ -166,13 +166,13 @@ function divide(
 ): { readonly kept: CurrentCopy | undefined; readonly givenUp: readonly CurrentCopy[] } {
   const current = index.currentOf(volume);
   const isHere = (one: CurrentCopy): boolean =>
-    isHeldBy(one, node.id) || one.record.nodeId === node.id;
+    isOnNode(one, node.id) || one.record.nodeId === node.id;
   const hasReplicas =
     current.length > 1 &&
     current.some(({ record }) => record.isPerNode && index.hasService(record.serviceId));
   const concerned = current.filter((one) => !hasReplicas || withRivals(one).some(isHere));
   const all = concerned.flatMap(withRivals);
-  const kept = all.find((one) => isHeldBy(one, node.id));
+  const kept = all.find((one) => isOnNode(one, node.id));
   return { kept, givenUp: all.filter((one) => one !== kept) };
 }
 

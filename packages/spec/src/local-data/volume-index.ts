@@ -71,7 +71,7 @@ export class VolumeIndex {
     if (!isLeftByMove(copy.state) || this.statusOf(copy) !== copy.state) return [];
     return this.currentOf(copy.name.replace(replacedName, ""))
       .flatMap(withRivals)
-      .flatMap(({ holders }) => holders)
+      .flatMap(({ onNodes }) => onNodes)
       .filter(({ dataId }) => dataId === copy.dataId);
   }
 

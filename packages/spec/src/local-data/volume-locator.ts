@@ -262,8 +262,8 @@ function chooseNode(
   return isUp(known) ? known : (rejoined ?? known);
 }
 
-function nodesOf(state: SwarmState, { holders }: CurrentCopy): readonly Node[] {
-  return holders.flatMap(({ nodeId }) => state.get("node", nodeId) ?? []);
+function nodesOf(state: SwarmState, { onNodes }: CurrentCopy): readonly Node[] {
+  return onNodes.flatMap(({ nodeId }) => state.get("node", nodeId) ?? []);
 }
 
 function hasWriter(state: SwarmState, nodeId: string, name: string): boolean {

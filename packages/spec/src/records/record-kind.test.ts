@@ -37,7 +37,7 @@ test("a move in a later release's phase is not over, and such a restore is not r
 
 test("a copy in a later release's state is awaited, but not used", () => {
   const copy = read(copyRecords, { state: "later", dataId: "rows", nodeId: "a" });
-  expect(findCurrentCopies([copy], () => true)).toMatchObject([{ record: copy, holders: [] }]);
+  expect(findCurrentCopies([copy], () => true)).toMatchObject([{ record: copy, onNodes: [] }]);
 });
 
 test.each([

@@ -1,7 +1,7 @@
 // Replaces a running Compose project with its stack, and goes back if the stack does not come up.
 
 import { isWanted, meetsConstraints } from "@swarmkit/spec";
-import { isHeldBy, readVolumeIndex, volumeRequestPrefix } from "@swarmkit/spec/local-data";
+import { isOnNode, readVolumeIndex, volumeRequestPrefix } from "@swarmkit/spec/local-data";
 import {
   type ListedContainer,
   listWrittenData,
@@ -109,7 +109,7 @@ export class Takeover {
     const copies = await readLocalData(this.#context.client, (state) =>
       readVolumeIndex(state, name).meantBy(name),
     );
-    const other = copies.find((copy) => !isHeldBy(copy, node.id));
+    const other = copies.find((copy) => !isOnNode(copy, node.id));
     if (other !== undefined)
       throw new CliError("failed", {
         what: `cannot adopt ${this.#title}`,

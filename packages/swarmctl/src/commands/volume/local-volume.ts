@@ -1,7 +1,7 @@
 // Finds the node of a local volume, and sends volume requests to its swarmd.
 import type { Node } from "@swarmkit/proto/types";
 import {
-  isHeldBy,
+  isOnNode,
   isSuperseded,
   listVolumeOwners,
   volumeRequestPrefix,
@@ -41,7 +41,7 @@ export async function findVolumeNode(
   const swarm = await loadVolumeIndex(context.client);
   const { nodes } = swarm;
   const indexed = findIndexedNode(swarm, volume);
-  if (indexed !== undefined && needsData && swarm.index.meantBy(volume)[0]?.holders.length === 0)
+  if (indexed !== undefined && needsData && swarm.index.meantBy(volume)[0]?.onNodes.length === 0)
     throw cannotChoose("failed", volume, `its data has been removed from ${nodeName(indexed)}`);
   if (indexed !== undefined) return indexed;
   const owners = await readSwarm(context.client, (state) => listVolumeOwners(state, volume));
@@ -57,7 +57,7 @@ function findIndexedNode({ index, nodes }: SwarmVolumes, volume: string): Node |
   const meant = index.meantBy(volume).flatMap(withRivals);
   const [current] = meant;
   if (current === undefined) return undefined;
-  const { record, holders, rivals } = current;
+  const { record, onNodes, rivals } = current;
   if (meant.length > 1) {
     const hosts = nameSome(meant.map((one) => one.record.hostname).sort());
     const why = rivals.length > 0 ? `it has diverged on ${hosts}` : `it exists on ${hosts}`;
@@ -67,7 +67,7 @@ function findIndexedNode({ index, nodes }: SwarmVolumes, volume: string): Node |
     (node) => node.status.state === "READY" && hasFeature(node, "volume-markers"),
   );
   if (record.generation === 0 && !isEveryNodeKnown) return undefined;
-  const holding = [record, ...holders].flatMap((it) => nodes.filter(({ id }) => id === it.nodeId));
+  const holding = [record, ...onNodes].flatMap((it) => nodes.filter(({ id }) => id === it.nodeId));
   const [node] = [...holding.filter(({ status }) => status.state === "READY"), ...holding];
   if (node !== undefined && !isSuperseded(record)) return node;
   const host = record.successor || record.hostname || record.nodeId;
@@ -117,11 +117,11 @@ export async function noteOtherCopy(
   const slots =
     meant.length > 0 ? [] : await readSwarm(client, (it) => listVolumeOwners(it, volume));
   const isHere =
-    meant.some((current) => isHeldBy(current, node.id) && current.rivals.length === 0) ||
+    meant.some((current) => isOnNode(current, node.id) && current.rivals.length === 0) ||
     slots.some(([, slot]) => slot.nodeId === node.id);
   if (isHere || meant.length + slots.length === 0) return;
   const owner = meant[0]?.record.writer || slots[0]?.[0] || `volume ${volume}`;
-  const isDiverged = meant.flatMap(withRivals).some((current) => isHeldBy(current, node.id));
+  const isDiverged = meant.flatMap(withRivals).some((current) => isOnNode(current, node.id));
   tell(
     isDiverged
       ? `Note: volume ${volume} has diverged, and ${nodeName(node)} has only one of its versions\n`

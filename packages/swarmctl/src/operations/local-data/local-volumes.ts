@@ -28,7 +28,7 @@ export async function loadLocalVolumes(
     // What a move has replaced keeps its marker, whose successor has the original name.
     .filter((name) => !name.includes(".replaced-"))
     .flatMap((name) => index.currentOf(name).flatMap(withRivals))
-    .filter(({ record, holders }) => record.generation > 0 && !holders.some(isListed))
+    .filter(({ record, onNodes }) => record.generation > 0 && !onNodes.some(isListed))
     .filter(({ record }) => record.presence !== "reserved" && record.presence !== "chosen")
     .map(({ record }) => `${record.name} (${record.successor || record.hostname})`);
   if (unlisted.length > 0)

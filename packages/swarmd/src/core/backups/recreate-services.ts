@@ -234,7 +234,7 @@ export class Recreation {
 function mayExist(view: ReadView, name: string): boolean {
   return (
     isPath({ name }) ||
-    findCurrent(view, listCopies(view, name)).some((it) => it.holders.length > 0)
+    findCurrent(view, listCopies(view, name)).some((it) => it.onNodes.length > 0)
   );
 }
 

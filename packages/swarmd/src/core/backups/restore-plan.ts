@@ -20,7 +20,7 @@ import { isNodeLost } from "@swarmkit/spec/fitness";
 import { findVersionFor } from "@swarmkit/spec/in-force";
 import {
   type CurrentCopy,
-  isHeldBy,
+  isOnNode,
   slotKey,
   slotOfService,
   type VolumeMount,
@@ -324,7 +324,7 @@ function chooseNode(
   const check = (node: Node): ReturnType<typeof chooseNode> => {
     const hostname = hostOf(node);
     const isHome = homeIds.includes(node.id);
-    const taken = isHome ? undefined : foreign.find((it) => isHeldBy(it, node.id))?.record;
+    const taken = isHome ? undefined : foreign.find((it) => isOnNode(it, node.id))?.record;
     const why =
       (node.spec.availability !== "ACTIVE" && "is drained or paused") ||
       (!meetsConstraints(spec.task, node) && "does not meet the service's constraints") ||

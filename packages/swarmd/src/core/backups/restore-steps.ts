@@ -25,7 +25,7 @@ import { isNodeLost } from "@swarmkit/spec/fitness";
 import { findVersionFor } from "@swarmkit/spec/in-force";
 import {
   chooseCopy,
-  isHeldBy,
+  isOnNode,
   isPerNodeWriter,
   listVolumeMounts,
   slotOfService,
@@ -160,7 +160,7 @@ export function describeReplacement(
         ...sharersOf(view, name)
           .filter((sharer) => sharer.service.id !== service.id && !isSpared(sharer.service, name))
           .map((sharer) => `${sharer.service.spec.annotations.name} also uses volume ${name}`),
-        ...(isHeldBy(current, nodeId) || current.holders.length === 0
+        ...(isOnNode(current, nodeId) || current.onNodes.length === 0
           ? []
           : [`the previous data of volume ${name} stays on ${current.record.hostname}`]),
         ...(volumes.some((it) => it.name === name && it.isUnfilled)
@@ -197,7 +197,7 @@ export function listAbandoned(
 ): readonly CopyRecord[] {
   return plan.slots.flatMap(({ slot, nodeId, volumes }) =>
     locateReplaced(view, service, slot)
-      .flatMap(({ current }) => current.holders)
+      .flatMap(({ current }) => current.onNodes)
       .filter((copy) => copy.nodeId !== nodeId && volumes.some(({ name }) => name === copy.name)),
   );
 }
@@ -296,7 +296,7 @@ export function planMarkers(
         freshId: ids(),
       };
       const copy = chooseCopy(copies, choice);
-      const replaces = current !== undefined && isHeldBy(current, nodeId) ? copy.replaces : "";
+      const replaces = current !== undefined && isOnNode(current, nodeId) ? copy.replaces : "";
       return {
         ...copy,
         replaces,

@@ -13,7 +13,7 @@ import {
 import { findServiceOf } from "@swarmkit/spec/in-force";
 import { type Labels, taskMarkers } from "@swarmkit/spec/labels";
 import {
-  isHeldBy,
+  isOnNode,
   isPerNodeWriter,
   isSpread,
   listVolumeMounts,
@@ -67,13 +67,13 @@ function claim(
   if (copies.some(({ state }) => state === "remote")) return undefined;
   const own = findCurrent(view, copies)
     .flatMap(withRivals)
-    .flatMap(({ holders }) => holders)
+    .flatMap(({ onNodes }) => onNodes)
     .find(({ nodeId }) => nodeId === node.id);
   const reserve = (marker: Partial<CopyMarker>): CopyRecord => {
     const record = planCopyRecord(copies, placeOn(node, mount.name), "reserved", marker);
     return withUse(record, task, mount, 0);
   };
-  const isAway = location !== undefined && !isHeldBy(location.current, node.id);
+  const isAway = location !== undefined && !isOnNode(location.current, node.id);
   if (isAway && !mount.isWritable) return undefined;
   if (isAway && !isPerNodeWriter(service.spec, mount)) {
     const { dataId, divergedFrom, divergence } = location.current.record;
@@ -97,6 +97,6 @@ function findLeftData(
   { current, alternatives, node: holder }: Location,
   node: Node,
 ): string | undefined {
-  if (!isHeldBy(current, node.id)) return holder?.id ?? current.record.nodeId;
+  if (!isOnNode(current, node.id)) return holder?.id ?? current.record.nodeId;
   return [...current.rivals, ...alternatives][0]?.record.nodeId;
 }

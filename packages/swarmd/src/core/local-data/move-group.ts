@@ -13,7 +13,7 @@ import {
 } from "@swarmkit/spec/data-model";
 import { findServiceOf } from "@swarmkit/spec/in-force";
 import {
-  isHeldBy,
+  isOnNode,
   isSpread,
   listVolumeMounts,
   localVolumesOf,
@@ -55,7 +55,7 @@ export function findMoveGroup(view: ReadView, first: VolumeUser, sourceId: strin
     for (const { service, mount } of sharersOf(view, name)) {
       if (isGlobal(service.spec) || (mount.isWritable && isSpread(service.spec, mount))) continue;
       const here = locateVolumes(view, slotOfService(service, 1)).filter(({ current }) =>
-        isHeldBy(current, sourceId),
+        isOnNode(current, sourceId),
       );
       if (!here.some((location) => location.mount.name === name)) continue;
       services.add(service);
@@ -87,7 +87,7 @@ export function findMoveHolder(
 export function hasOtherData(view: ReadView, name: string, nodeId: string): boolean {
   return findCurrent(view, listCopies(view, name))
     .flatMap(withRivals)
-    .some((current) => current.record.generation > 0 && isHeldBy(current, nodeId));
+    .some((current) => current.record.generation > 0 && isOnNode(current, nodeId));
 }
 
 function listMoved(view: ReadView, user: VolumeUser, sourceId: string): readonly string[] {
@@ -95,7 +95,7 @@ function listMoved(view: ReadView, user: VolumeUser, sourceId: string): readonly
   const moved = mounts.filter((mount) => {
     const current = locateVolume(view, user, mount)?.current;
     if (current === undefined) return mount.isWritable && user.slot > 0;
-    return isHeldBy(current, sourceId) && (mount.isWritable || !current.record.isPerNode);
+    return isOnNode(current, sourceId) && (mount.isWritable || !current.record.isPerNode);
   });
   const namedByNode = localVolumesOf(user.spec).filter(
     (source) => !mounts.some((mount) => mount.source === source),

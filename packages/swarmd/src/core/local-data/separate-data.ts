@@ -39,7 +39,7 @@ const copiesOf = cacheByIdentity((view: ReadView) =>
     const copies = listSlots(view, service)
       .flatMap((slot) => locateVolumes(view, slotOfService(service, slot)))
       .flatMap(({ current, alternatives }) => [current, ...alternatives].flatMap(withRivals))
-      .flatMap(({ holders }) => holders);
+      .flatMap(({ onNodes }) => onNodes);
     return new Set(copies.map(({ name, nodeId }) => `${name}/${nodeId}`));
   }),
 );

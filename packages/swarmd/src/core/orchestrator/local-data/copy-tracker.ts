@@ -114,7 +114,7 @@ function isRemembered(view: ReadView, { nodeId, serviceId }: CopyRecord): boolea
 }
 
 function summarize(view: ReadView, copies: readonly CopyRecord[]): string {
-  const describe = ({ record, holders }: CurrentCopy): string =>
-    `${record.dataId}/${record.generation}/${holders.length > 0}`;
+  const describe = ({ record, onNodes }: CurrentCopy): string =>
+    `${record.dataId}/${record.generation}/${onNodes.length > 0}`;
   return findCurrent(view, copies).flatMap(withRivals).map(describe).sort().join();
 }

@@ -7,8 +7,8 @@ import { findDataNode, keyOfSlot, locateVolumes, sharersOf } from "@swarmkit/spe
 import { findVersionFor } from "@swarmkit/spec/in-force";
 import {
   isHeld,
-  isHeldBy,
   isMoveOver,
+  isOnNode,
   localVolumesOf,
   moveRecords,
   newMove,
@@ -114,7 +114,7 @@ function findSlotsWithData(view: ReadView, { id: nodeId }: Node): readonly DataS
       !isGlobal(service.spec) &&
       locateVolumes(view, slotOfService(service, 0)).some(
         ({ current, alternatives }) =>
-          alternatives.length === 0 && !current.record.isPerNode && isHeldBy(current, nodeId),
+          alternatives.length === 0 && !current.record.isPerNode && isOnNode(current, nodeId),
       ),
   );
   return [...replicas, ...[...new Set(jobs)].map((service) => ({ service, slot: 0 }))];

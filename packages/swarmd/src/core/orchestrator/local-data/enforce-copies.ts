@@ -17,7 +17,7 @@ import {
   type CurrentCopy,
   dataLeftOn,
   isHeld,
-  isHeldBy,
+  isOnNode,
   listGivenUp,
   listVolumeMounts,
   withRivals,
@@ -70,7 +70,7 @@ function readsWithoutData(view: ReadView, task: Task, name: string): boolean {
   if (mount?.isWritable !== false || task.jobIteration !== undefined) return false;
   if (dataLeftOn(task) !== undefined) return false;
   const { current, node } = locateVolume(view, task, mount) ?? {};
-  if (current === undefined || node === undefined || isHeldBy(current, task.nodeId)) return false;
+  if (current === undefined || node === undefined || isOnNode(current, task.nodeId)) return false;
   const { generation, isPerNode } = current.record;
   // A task keeps its old constraints if an update has changed nothing else.
   const spec = findServiceOf(view, task)?.spec.task ?? task.spec;
@@ -90,7 +90,7 @@ function reviseWarning(store: Batch, task: Task): void {
 
 function findLeftData(view: ReadView, task: Task, leftOn: string): string | undefined {
   const isOn = (copy: CurrentCopy, nodeId: string): boolean =>
-    copy.record.nodeId === nodeId || isHeldBy(copy, nodeId);
+    copy.record.nodeId === nodeId || isOnNode(copy, nodeId);
   const families = listVolumeMounts(task)
     .flatMap(({ name }) => findCurrent(view, listCopies(view, name)))
     .map(withRivals);

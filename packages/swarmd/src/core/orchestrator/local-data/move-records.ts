@@ -10,7 +10,7 @@ import {
 } from "@swarmkit/spec/data-model";
 import {
   chooseCopy,
-  isHeldBy,
+  isOnNode,
   isTemplated,
   listVolumeMounts,
   type MoveRecord,
@@ -67,7 +67,7 @@ export function chooseTargetCopies(world: MoveWorld, move: MoveRecord): void {
     const copies = listCopies(transaction, mount.name);
     const kept = findCurrent(transaction, copies)
       .flatMap(withRivals)
-      .find((current) => isHeldBy(current, target.id));
+      .find((current) => isOnNode(current, target.id));
     // Other replicas keep the copy that they shared with this one.
     const hasOtherReplica = (nodeId: string): boolean =>
       usersOn(transaction, nodeId, mount.name).some(
@@ -76,7 +76,7 @@ export function chooseTargetCopies(world: MoveWorld, move: MoveRecord): void {
     const givenUp = [location.current, ...location.alternatives]
       .flatMap(withRivals)
       .filter(({ record }) => record.dataId !== kept?.record.dataId)
-      .filter(({ holders }) => !holders.some(({ nodeId }) => hasOtherReplica(nodeId)));
+      .filter(({ onNodes }) => !onNodes.some(({ nodeId }) => hasOtherReplica(nodeId)));
     if (kept !== undefined && givenUp.length === 0) continue;
     const place = placeOn(target, mount.name);
     putCopy(transaction, chooseCopy(copies, { place, kept, givenUp, freshId: move.taskId }));
@@ -95,9 +95,9 @@ export function checkChoice(
     const versions = [current, ...alternatives].flatMap(withRivals);
     const choose = `run 'swarmctl volume choose ${mount.name} --node NODE'`;
     if (current.record.isPerNode) continue;
-    if (!mount.isWritable && (alternatives.length > 0 || !isHeldBy(current, move.targetId)))
+    if (!mount.isWritable && (alternatives.length > 0 || !isOnNode(current, move.targetId)))
       return `it only reads volume ${mount.name}, whose current copy is not there; omit --no-copy, or ${choose}`;
-    if (isNodeLost(node) || versions.some((version) => isHeldBy(version, move.targetId))) continue;
+    if (isNodeLost(node) || versions.some((version) => isOnNode(version, move.targetId))) continue;
     const other = sharersOf(transaction, mount.name).find(
       (it) => it.service.id !== service.id && it.service.id === current.record.serviceId,
     );

@@ -85,8 +85,8 @@ function locateCopies(
   const isGuess = first.every(({ record }) => record.generation === 0);
   if (isGuess && nodes.some((node) => hasEngine(node) && !hasFeature(node, "volume-markers")))
     return undefined;
-  const idsOf = ({ holders }: CurrentCopy): readonly string[] =>
-    holders.map(({ nodeId }) => nodeId).filter((id) => nodes.some((node) => node.id === id));
+  const idsOf = ({ onNodes }: CurrentCopy): readonly string[] =>
+    onNodes.map(({ nodeId }) => nodeId).filter((id) => nodes.some((node) => node.id === id));
   const versions = first.flatMap(withRivals);
   const nodeIds = versions.flatMap(idsOf);
   if (nodeIds.length === 0) {
