@@ -33,6 +33,7 @@ import {
 import { Keepalived } from "../../packages/swarmd/src/shell/node/floating-ip/keepalived.ts";
 import { parseChoice } from "../../packages/swarmd/src/shell/worker/choose-executor.ts";
 import { ImageLedger } from "../../packages/swarmd/src/shell/worker/docker/image-ledger.ts";
+import { hostDisk } from "../../packages/swarmd/src/shell/worker/local-data/host-disk.ts";
 import { readMarker } from "../../packages/swarmd/src/shell/worker/local-data/marker-file.ts";
 import { LogArchive } from "../../packages/swarmd/src/shell/worker/logs/log-archive.ts";
 import {
@@ -51,7 +52,7 @@ export const fileFormats: Readonly<Record<string, FormatCheck>> = {
   "Volume marker": async ({ find }) => {
     for (const path of find("/var/lib/docker/volumes/*/swarmkit-copy.json")) {
       const { version, ...stored } = readJson(path);
-      expect(await readMarker(join(dirname(path), "_data"))).toMatchObject(stored);
+      expect(await readMarker(hostDisk, join(dirname(path), "_data"))).toMatchObject(stored);
     }
   },
   "Log archive": async ({ find, report }) => {

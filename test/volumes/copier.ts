@@ -15,9 +15,8 @@ import {
   NodeVolumes,
 } from "../../packages/swarmd/src/shell/manager/local-data/node-volumes.ts";
 import { VolumeTransfer } from "../../packages/swarmd/src/shell/manager/local-data/volume-transfer.ts";
-import { LocalVolumes } from "../../packages/swarmd/src/shell/worker/local-data/local-volumes.ts";
 import { VolumeConnection } from "../../packages/swarmd/src/shell/worker/local-data/volume-connection.ts";
-import { DirectoryEngine } from "../../packages/swarmd/src/testing/directory-engine.ts";
+import { DirectoryEngine, volumesOf } from "../../packages/swarmd/src/testing/directory-engine.ts";
 import { skip } from "../../scripts/lib/base/skip.ts";
 import { hasProgramsFor } from "../../scripts/lib/debian/test-programs.ts";
 
@@ -68,7 +67,7 @@ export async function prepare(
     const { operation, volume: name } = readVolumeRequest("POST", path) ?? expect.unreachable();
     const isOld = oldNodes.includes(nodeId);
     if (isOld && operationsSince030.includes(operation)) throw new Error("unknown operation");
-    const volumes = new LocalVolumes(engines[nodeId as keyof typeof engines], () => undefined);
+    const volumes = volumesOf(engines[nodeId as keyof typeof engines]);
     const query = new URLSearchParams(search);
     const { links } = nodes[nodeId as keyof typeof nodes];
     if (operation === "receive")

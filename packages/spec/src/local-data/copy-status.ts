@@ -26,6 +26,8 @@ export interface VolumeInspection {
   readonly idShift?: string;
   /** Set if the request names a path of the host. */
   readonly pathType?: "directory" | "file" | "missing";
+  /** For a path of the host: whether it, or else its nearest parent, is on the host's own disk. Earlier releases do not say. */
+  readonly isLocal?: boolean;
   /** Set for a directory of the host, if the node serves `witness` requests. */
   readonly inode?: number;
   /** For a path of the host and the query `tasks`: the tasks that still write to an earlier directory at that path. */

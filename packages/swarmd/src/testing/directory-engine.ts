@@ -2,6 +2,21 @@ import { existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from "node:
 import { join } from "node:path";
 import { makeTempDir } from "../shell/manager/raft/testing/temp-dir.ts";
 import type { EngineVolume, VolumeEngine } from "../shell/worker/executor/volume-engine.ts";
+import { hostDisk } from "../shell/worker/local-data/host-disk.ts";
+import {
+  LocalVolumes,
+  type LocalVolumesOptions,
+} from "../shell/worker/local-data/local-volumes.ts";
+
+/** The volumes of a node that has no manager, and never sweeps. */
+export function volumesOf(
+  engine: VolumeEngine,
+  more: Partial<LocalVolumesOptions> = {},
+): LocalVolumes {
+  const reports = { report: () => Promise.resolve(), changed: () => undefined };
+  const sweep = (): void => undefined;
+  return new LocalVolumes({ engine, disk: hostDisk, reports, tasks: () => [], sweep, ...more });
+}
 
 type Reply<Method extends keyof VolumeEngine> = Promise<Awaited<ReturnType<VolumeEngine[Method]>>>;
 

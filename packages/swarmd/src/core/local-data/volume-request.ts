@@ -1,9 +1,9 @@
 // Requests for a node's local volumes. They travel like requests to its engine, but swarmd serves them itself.
 import { toRequestName } from "@swarmkit/spec/directories";
 import { type VolumeInspection, volumeRequestPrefix } from "@swarmkit/spec/local-data";
-import type { CopyMarker } from "@swarmkit/spec/records";
-import { toMarker } from "@swarmkit/spec/records";
+import { type CopyMarker, toMarker } from "@swarmkit/spec/records";
 import { type Outcome, refuse, succeed } from "../lib/outcome.ts";
+import type { Millis } from "../lib/time.ts";
 import type { SavedTree, TreeFailure, TreeOrder } from "../model/backup-trees.ts";
 
 /** `key` is that of the content hashes. A file's hash is cached once the file has been unchanged for `settle` ms. */
@@ -177,6 +177,14 @@ export const relayPrefix = "swarmkit-relay.";
 
 /** Begins the name of the temporary file that shows which nodes share a directory. */
 export const witnessPrefix = ".swarmkit-witness-";
+
+/** File times come from a coarse clock, and some file systems store whole seconds. */
+const timeMarginSeconds = 2;
+
+/** Returns a time in Unix seconds that is before the ctime of every write from `now` on. */
+export function toCheckpoint(now: Millis): number {
+  return Math.floor(now / 1000) - timeMarginSeconds;
+}
 
 /** The engine's rule for the names of local volumes. */
 const namePattern = "[a-zA-Z0-9][\\w.-]+";

@@ -3,6 +3,7 @@ import type { GenericResource, NodeDescription } from "@swarmkit/proto/types";
 import { admissionFeature } from "@swarmkit/spec/admission";
 import { deploymentsFeature } from "@swarmkit/spec/deployments";
 import { reportedLabels } from "@swarmkit/spec/labels";
+import { repeatableActivationFeature } from "@swarmkit/spec/local-data";
 import { withNodeAddresses } from "@swarmkit/spec/overlay";
 import { isCdiName, leaderFeatures } from "@swarmkit/spec/policies";
 import { withSwarmdVersion } from "@swarmkit/spec/swarmd-version";
@@ -62,6 +63,7 @@ export async function describeNode(
       admissionFeature,
       deploymentsFeature,
       backupTreesFeature,
+      repeatableActivationFeature,
     ].join(","),
     ...(options.floatingIp && { [reportedLabels.floatingIp]: options.floatingIp }),
     ...(flags.listenUsers && { [reportedLabels.listenUsers]: formatHostPort(flags.listenUsers) }),

@@ -17,6 +17,7 @@ import type { OpenRepository } from "../../base/tree-repository.ts";
 import type { DirectLinks } from "../../grpc/direct-links.ts";
 import type { NodeVolumeRequest } from "../../plugins/csi/node-plugins.ts";
 import type { Executor } from "../executor/port.ts";
+import { hostDisk } from "../local-data/host-disk.ts";
 import { createNodeVolumes, type NodeVolumes } from "../local-data/node-volumes.ts";
 import type { LogArchive } from "../logs/log-archive.ts";
 import { searchTarget } from "../logs/search-target.ts";
@@ -191,6 +192,7 @@ export class Agent {
     if (executor.volumeEngine === undefined) return undefined;
     return createNodeVolumes({
       engine: executor.volumeEngine,
+      disk: hostDisk,
       keeper: executor.volumeKeeper,
       names: executor.nameKeeper,
       openRepository: this.#options.openRepository,

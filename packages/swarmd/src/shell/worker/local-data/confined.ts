@@ -9,6 +9,8 @@ import {
 } from "node:child_process";
 import { once } from "node:events";
 import type { Duplex, Readable, Writable } from "node:stream";
+import { pipeline } from "node:stream/promises";
+import { countBulkData } from "@swarmkit/proto/bulk-data";
 import { startAsUsual } from "../../base/priority.ts";
 import { VolumeError } from "./volume-error.ts";
 
@@ -175,6 +177,21 @@ export async function runConfined(options: ConfinedOptions): Promise<string> {
   const chunks = await output.toArray();
   await finished;
   return Buffer.concat(chunks).toString();
+}
+
+/** Streams a program's output, and fails at the end if the program does. */
+export async function* streamOutput(
+  { input, output, finished }: Confined,
+  body?: AsyncIterable<Uint8Array>,
+): AsyncGenerator<Uint8Array> {
+  if (body === undefined) input.end();
+  // The program may exit before it has read everything, and its exit status tells whether that is an error.
+  else pipeline(body, input).catch(() => undefined);
+  for await (const chunk of output) {
+    countBulkData(chunk);
+    yield chunk;
+  }
+  await finished;
 }
 
 function explain(errors: string, status: number | null): string {

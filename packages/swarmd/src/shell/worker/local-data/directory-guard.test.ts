@@ -15,6 +15,7 @@ import { aTask } from "../../../testing/builders.ts";
 import { DirectoryEngine } from "../../../testing/directory-engine.ts";
 import { ManualClock } from "../../../testing/manual-clock.ts";
 import { DirectoryGuard } from "./directory-guard.ts";
+import { hostDisk } from "./host-disk.ts";
 
 const cases = [false, true].flatMap((isOther) => [false, true].map((it) => [isOther, it]));
 
@@ -29,7 +30,8 @@ test.each(cases)(
     const source = `${disk}/data`;
     mkdirSync(source);
     const spec = { container: { mounts: [{ type: "BIND", source, target: "/data" }] } };
-    const boot = () => new DirectoryGuard({ engine, clock: new ManualClock(), changed() {} });
+    const boot = () =>
+      new DirectoryGuard({ engine, disk: hostDisk, clock: new ManualClock(), changed() {} });
     const first = boot();
     const exit = Promise.withResolvers();
     const watched = first.watch(aTask({ spec }), exit.promise);
@@ -60,7 +62,12 @@ test("a file system of an unknown type does not count as shared storage", async 
   // Every Linux host has procfs, which is in neither list of types.
   symlinkSync("/proc/sys/kernel", source);
   const spec = { container: { mounts: [{ type: "BIND", source, target: "/data" }] } };
-  const guard = new DirectoryGuard({ engine, clock: new ManualClock(), changed() {} });
+  const guard = new DirectoryGuard({
+    engine,
+    disk: hostDisk,
+    clock: new ManualClock(),
+    changed() {},
+  });
   await guard.watch(aTask({ spec }), Promise.resolve());
   expect(isOnOwnDisk({ identity: guard.identities[source] })).toBe(true);
 });
@@ -73,7 +80,12 @@ test("an empty directory matches the claim of a release that recorded only its t
   const source = `${disk}/data`;
   symlinkSync(memory, source);
   const spec = { container: { mounts: [{ type: "BIND", source, target: "/data" }] } };
-  const guard = new DirectoryGuard({ engine, clock: new ManualClock(), changed() {} });
+  const guard = new DirectoryGuard({
+    engine,
+    disk: hostDisk,
+    clock: new ManualClock(),
+    changed() {},
+  });
   const admit = (claim) => {
     const labels = { [taskMarkers.directoryClaims]: JSON.stringify({ [source]: claim }) };
     return guard.admit(aTask({ spec, annotations: { labels } }));
@@ -93,7 +105,7 @@ test.each([1, 5])("%i hung shares admit no task, and leave local paths checked",
   // Each probe begins with this call.
   const setup = () => (isHung ? new Promise(() => (hungCount += 1)) : engine.setup());
   const clock = new ManualClock();
-  const guard = new DirectoryGuard({ engine: { setup }, clock, changed() {} });
+  const guard = new DirectoryGuard({ engine: { setup }, disk: hostDisk, clock, changed() {} });
   const admit = (source, claim) => {
     const labels = { [taskMarkers.directoryClaims]: JSON.stringify({ [source]: claim }) };
     const spec = { container: { mounts: [{ type: "BIND", source, target: "/data" }] } };

@@ -1,6 +1,4 @@
 // Keeps a task from starting on an empty directory that is not the one in which its slot has had files.
-import { stat, statfs } from "node:fs/promises";
-import { hostname } from "node:os";
 import type { Task } from "@swarmkit/proto/types";
 import { hostPathOf, isDataPath, localIdentityPrefix } from "@swarmkit/spec/directories";
 import { readLabel, taskMarkers } from "@swarmkit/spec/labels";
@@ -10,30 +8,17 @@ import type { Clock } from "../../base/clock.ts";
 import { pause, waitAtMost } from "../../base/pause.ts";
 import { Semaphore } from "../../base/semaphore.ts";
 import { ExecutorError } from "../executor/port.ts";
-import { seesHostPaths, type VolumeEngine } from "../executor/volume-engine.ts";
+import type { VolumeEngine } from "../executor/volume-engine.ts";
+import type { Disk } from "./disk.ts";
+import { identifyDirectory } from "./host-paths.ts";
 import { hasFiles } from "./marker-file.ts";
 
 const pollMs: Millis = 2000;
 const answerMsMax: Millis = 5000;
-/** ext4, XFS, Btrfs, ZFS, F2FS and overlayfs. Others may renumber their inodes with each mount. */
-const stableInodeTypes = [0xef53, 0x58465342, 0x9123683e, 0x2fc12fc1, 0xf2f52010, 0x794c7630];
-/** Any other file system counts as the host's own, because a wrong guess would start a task without its data. */
-const sharedTypes = Object.values({
-  nfs: 0x6969,
-  cifs: 0xff534d42,
-  smb2: 0xfe534d42,
-  ceph: 0x00c36400,
-  lustre: 0x0bd00bd0,
-  gpfs: 0x47504653,
-  gfs2: 0x01161970,
-  ocfs2: 0x7461636f,
-  "9p": 0x01021997,
-});
-/** Shared as GlusterFS, or local as mergerfs. A task may leave, but not for another host's empty directory. */
-const fuseType = 0x65735546;
 
 interface DirectoryGuardOptions {
   readonly engine: VolumeEngine;
+  readonly disk: Disk;
   readonly clock: Clock;
   readonly changed: () => void;
 }
@@ -97,9 +82,10 @@ export class DirectoryGuard {
   }
 
   async #look(path: string): Promise<string | undefined> {
-    if (!(await seesHostPaths(this.#options.engine))) return undefined;
-    const identity = await identify(path);
-    if (!(await hasFiles(path))) return identity;
+    const { disk, engine } = this.#options;
+    if (!(await disk.seesHostPaths(engine))) return undefined;
+    const identity = await identifyDirectory(disk, path);
+    if (!(await hasFiles(disk, path))) return identity;
     if (this.identities[path] !== identity) {
       this.identities[path] = identity;
       this.#options.changed();
@@ -114,15 +100,4 @@ function readClaims({ annotations }: Task): Readonly<Record<string, string>> {
 
 function listPaths({ spec }: Task): readonly string[] {
   return (spec.container?.mounts ?? []).map(hostPathOf).filter(isDataPath);
-}
-
-/** Device numbers change with a reboot, and hosts that were cloned from one image have the same inodes. */
-async function identify(path: string): Promise<string> {
-  const { type } = await statfs(path);
-  if (sharedTypes.includes(type)) return `type:${type}`;
-  if (type === fuseType) return `fuse:${hostname()}:type:${type}`;
-  const host = `${localIdentityPrefix}${hostname()}`;
-  if (!stableInodeTypes.includes(type)) return `${host}:type:${type}`;
-  const { birthtimeMs, ino } = await stat(path, { bigint: true });
-  return `${host}:${ino}:${birthtimeMs}`;
 }

@@ -11,7 +11,8 @@ import { tmpdir } from "node:os";
 import { isDataPath, toRequestName } from "@swarmkit/spec/directories";
 import { findMountedVolume, listWrittenData } from "@swarmkit/spec/local-data-operations";
 import { beforeEach, expect, test } from "vitest";
-import { copyData, inspectPath, locatePath, resolvePath, setWitness } from "./host-paths.ts";
+import { hostDisk } from "./host-disk.ts";
+import { inspectPath, locatePath, resolvePath } from "./host-paths.ts";
 
 let root = "";
 const at = (name: string) => `${root}/${name}`;
@@ -37,7 +38,7 @@ test.each([
   ["data/in", "disk/inner"],
   ["data/new/file", "disk/new/file"],
 ])("%s resolves to %s", async (path, real) => {
-  expect(await resolvePath(at(path), ["/", at("data"), at(path)])).toBe(at(real));
+  expect(await resolvePath(hostDisk, at(path), ["/", at("data"), at(path)])).toBe(at(real));
 });
 
 test.each([
@@ -47,39 +48,38 @@ test.each([
   ["data/dangling", "does not exist"],
   ["data/loop", "ELOOP"],
 ])("%s is refused", async (path, why) => {
-  await expect(resolvePath(at(path), [at("data"), at(path)])).rejects.toThrow(why);
+  await expect(resolvePath(hostDisk, at(path), [at("data"), at(path)])).rejects.toThrow(why);
 });
 
 test.runIf(process.getuid?.() === 0)(
   "a link that appears after the check is not followed",
   async () => {
     const { signal } = new AbortController();
-    const place = await locatePath(at("disk/inner"));
-    const other = await locatePath(at("private"));
-    await copyData(place, other, signal);
+    const place = await locatePath(hostDisk, at("disk/inner"));
+    const other = await locatePath(hostDisk, at("private"));
+    await hostDisk.copy(place, other, signal);
     rmSync(at("disk/inner"), { recursive: true });
     symlinkSync("../private", at("disk/inner"));
-    await expect(copyData(place, other, signal)).rejects.toThrow("has become a link");
-    await expect(copyData(other, place, signal)).rejects.toThrow("has become a link");
+    await expect(hostDisk.copy(place, other, signal)).rejects.toThrow("has become a link");
+    await expect(hostDisk.copy(other, place, signal)).rejects.toThrow("has become a link");
   },
 );
 
 test.runIf(process.getuid?.() === 0)("a directory has only the latest witness file", async () => {
   const { signal } = new AbortController();
   mkdirSync(at("private/.own"));
-  const place = await locatePath(at("private"));
-  for (const token of ["a", "b"]) await setWitness(place, token, signal);
+  const place = await locatePath(hostDisk, at("private"));
+  for (const token of ["a", "b"]) await hostDisk.setWitness(place.directory, token, signal);
   expect(readdirSync(at("private"))).toEqual([".own", ".swarmkit-witness-b"]);
-  await expect(setWitness(place, "a/b", signal)).rejects.toThrow("token");
-  await setWitness(place, "", signal);
+  await hostDisk.setWitness(place.directory, "", signal);
   expect(readdirSync(at("private"))).toEqual([".own"]);
 });
 
 test("a witness file is not data", async () => {
   writeFileSync(at("private/.swarmkit-witness-a"), "");
-  expect(await inspectPath(at("private"))).toMatchObject({ hasFiles: false });
+  expect(await inspectPath(hostDisk, at("private"))).toMatchObject({ hasFiles: false });
   writeFileSync(at("private/.own"), "");
-  expect(await inspectPath(at("private"))).toMatchObject({ hasFiles: true });
+  expect(await inspectPath(hostDisk, at("private"))).toMatchObject({ hasFiles: true });
 });
 
 test.each([

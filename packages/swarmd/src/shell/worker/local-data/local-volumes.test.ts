@@ -2,10 +2,10 @@ import { writeFileSync } from "node:fs";
 import { findMountedVolume } from "@swarmkit/spec/local-data-operations";
 import { expect, onTestFinished, test } from "vitest";
 import { aTask } from "../../../testing/builders.ts";
-import { DirectoryEngine } from "../../../testing/directory-engine.ts";
+import { DirectoryEngine, volumesOf } from "../../../testing/directory-engine.ts";
 import type { VolumeEngine } from "../executor/volume-engine.ts";
-import { LocalVolumes } from "./local-volumes.ts";
-import { handover } from "./marker-requests.ts";
+import { activate } from "./activation.ts";
+import { markerHandlers } from "./marker-requests.ts";
 
 /** `actual` is the result of inspecting the one container that the engine lists. */
 function checkUnused(actual: { readonly Running: boolean } | undefined): Promise<void> {
@@ -13,7 +13,7 @@ function checkUnused(actual: { readonly Running: boolean } | undefined): Promise
     listContainers: async () => [{ Id: "1", Names: ["/db"], Mounts: [{ Name: "data", RW: true }] }],
     findContainer: async () => actual && { State: actual },
   };
-  return new LocalVolumes(engine as VolumeEngine, () => {}).checkUnused(
+  return volumesOf(engine as VolumeEngine).checkUnused(
     "data",
     "write",
     new AbortController().signal,
@@ -36,7 +36,7 @@ test.each([
     listContainers: async () => [{ Id: "1", Names: ["/db"], State: "running", Labels, Mounts }],
     findContainer: async () => ({ State: { Running: true } }),
   };
-  const volumes = new LocalVolumes(engine as VolumeEngine, () => {});
+  const volumes = volumesOf(engine as VolumeEngine);
   const checked = volumes.checkMovable("data", new AbortController().signal);
   expect(await checked.catch(({ message }) => message)).toBe(refusal);
 });
@@ -54,10 +54,7 @@ test("a move is refused for data in an image's nested volume, but not in one tha
   engine.listContainers = async () => [{ Id: "1", State: "running", Labels, Mounts }];
   const check = (mounts) => {
     const tasks = () => [aTask({ id: "task-1", spec: { container: { mounts } } })];
-    return new LocalVolumes(engine, () => {}, undefined, tasks).checkMovable(
-      "data",
-      new AbortController().signal,
-    );
+    return volumesOf(engine, { tasks }).checkMovable("data", new AbortController().signal);
   };
   await expect(check([])).resolves.toBeUndefined();
   writeFileSync(`${engine.pathOf(Name)}/table`, "rows");
@@ -72,16 +69,16 @@ async function withData() {
   onTestFinished(() => engine.root.remove());
   await engine.createVolume({ Name: "data" });
   writeFileSync(`${engine.pathOf("data")}/old`, "");
-  const volumes = new LocalVolumes(engine, () => {});
+  const volumes = volumesOf(engine);
   const mark = (state) =>
     volumes.markers.change("data", signal, (it) => ({ ...it, generation: 1, state }));
-  const query = new URLSearchParams({ move: "m", marker: JSON.stringify(await mark("current")) });
-  const handOver = () => handover({ volumes, name: "data", query, signal });
+  const query = { move: "m", successor: "", marker: await mark("current") };
+  const handOver = () => markerHandlers.handover({ volumes, name: "data", query, signal });
   const runImport = (meanwhile = async (): Promise<unknown> => undefined) =>
     volumes.withStaging("data", async (staging) => {
       writeFileSync(`${engine.pathOf(staging)}/new`, "");
       await meanwhile();
-      await volumes.activate("data", staging, signal);
+      await activate({ volumes, name: "data", query: { staging }, signal });
     });
   return { engine, volumes, mark, handOver, runImport };
 }
@@ -108,7 +105,7 @@ test("no step of a move overtakes an import", async () => {
   volumes.markers.freeze("data", "m");
   await runImport(async () => {
     await expect(volumes.checkMovable("data", signal)).rejects.toThrow("being imported");
-    await expect(volumes.stage("data", signal)).rejects.toThrow("being imported");
+    await expect(volumes.stage("data", "move", signal)).rejects.toThrow("being imported");
     await expect(handOver()).rejects.toThrow("being imported");
     await volumes.unstage("data");
     await volumes.checkMovable("other", signal);
@@ -136,7 +133,7 @@ test("an import does not bring back a volume that is removed meanwhile", async (
 test("an import's staging volume is safe as soon as the engine has it", async () => {
   const engine = new DirectoryEngine();
   onTestFinished(() => engine.root.remove());
-  const volumes = new LocalVolumes(engine, () => {});
+  const volumes = volumesOf(engine);
   const create = engine.createVolume.bind(engine);
   engine.createVolume = (options) => create(options).then(() => volumes.unstage("data"));
   expect(await volumes.withStaging("data", (it) => engine.findVolume(it))).toBeDefined();

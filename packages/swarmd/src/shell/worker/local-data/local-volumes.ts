@@ -1,16 +1,8 @@
 // The volumes of this node's engine, as directories. Data always arrives in a staging volume, which then takes the
 // place of the real one, so an interrupted transfer never leaves a partial volume.
-import { randomBytes } from "node:crypto";
-import { mkdir, rename, rm, stat } from "node:fs/promises";
 import { dirname, resolve } from "node:path";
-import { setTimeout as sleep } from "node:timers/promises";
 import type { Task } from "@swarmkit/proto/types";
-import {
-  hostPathOf,
-  readRequestName,
-  toRequestName,
-  toVolumeName,
-} from "@swarmkit/spec/directories";
+import { hostPathOf, readRequestName } from "@swarmkit/spec/directories";
 import { otherMarkers, readLabel } from "@swarmkit/spec/labels";
 import { isSuperseded, versionOf } from "@swarmkit/spec/local-data";
 import {
@@ -22,20 +14,11 @@ import {
 import { listMembers } from "@swarmkit/spec/pods";
 import type { CopyMarker } from "@swarmkit/spec/records";
 import { wireTexts } from "@swarmkit/spec/text";
-import { toImported } from "../../../core/local-data/markers.ts";
-import { syncDirectory } from "../../base/atomic-file.ts";
 import { orAborted } from "../../base/or-aborted.ts";
-import type { VolumeEngine } from "../executor/volume-engine.ts";
-import {
-  copyData,
-  type DataPlace,
-  fillPath,
-  inspectPath,
-  locatePath,
-  resolvePath,
-} from "./host-paths.ts";
-import { hasFiles, markerPath, readMarker, writeMarker } from "./marker-file.ts";
-import { listStaleTasks } from "./stale-mounts.ts";
+import type { EngineVolume, VolumeEngine } from "../executor/volume-engine.ts";
+import type { DataPlace, Disk } from "./disk.ts";
+import { locatePath, resolvePath } from "./host-paths.ts";
+import { hasFiles, readMarker, readStep } from "./marker-file.ts";
 import { VolumeError } from "./volume-error.ts";
 import { VolumeMarkers } from "./volume-markers.ts";
 
@@ -53,7 +36,17 @@ const anonymousName = /^swarmkit\.\w{25}\.\w{25}\./;
 /** A pause counts as undone after this many successful passes in a row. */
 const resuming = { passes: 5, delayMs: 1000, timeoutMs: 30_000 } as const;
 
-const noReports: VolumeReports = { report: () => Promise.resolve(), changed: () => undefined };
+/** What a staging volume is kept for. A `job` belongs to the backup repository. */
+export type StagingUse = "move" | "job" | "spent";
+
+export interface LocalVolumesOptions {
+  readonly engine: VolumeEngine;
+  readonly disk: Disk;
+  readonly reports: VolumeReports;
+  readonly tasks: () => readonly Task[];
+  /** Removes a staging volume in the background once its use is over, in case the leader does not. */
+  readonly sweep: (staging: string, use: StagingUse) => void;
+}
 
 interface FoundCopy {
   /** Differs for a volume that has been removed and created again. */
@@ -71,9 +64,13 @@ export class LocalVolumes {
   readonly #tasks: () => readonly Task[];
   /** By staging volume. An older client takes no lease, so only the node knows of its import. */
   readonly #imports = new Map<string, Import>();
-  /** Removes a staging volume in the background, once its move is over, or soon if it is spent. */
-  readonly sweepAfterMove: (staging: string, isSpent?: boolean) => void;
+  readonly #sweep: LocalVolumesOptions["sweep"];
+  /** By staging volume, the last of the activations and removals that run or wait. */
+  readonly #queues = new Map<string, Promise<unknown>>();
 
+  readonly disk: Disk;
+  /** How many bytes each running `receive` has written, by staging volume. */
+  readonly received: Map<string, number> = new Map();
   readonly markers: VolumeMarkers;
   readonly reports: VolumeReports;
   /** Each renewal replaces the object. */
@@ -81,14 +78,10 @@ export class LocalVolumes {
   /** Set while a container may be left paused. Staging volumes stay until then, as the evidence. */
   #resumption: Promise<void> | undefined;
 
-  constructor(
-    engine: VolumeEngine,
-    sweepAfterMove: (staging: string, isSpent?: boolean) => void,
-    reports: VolumeReports = noReports,
-    tasks: () => readonly Task[] = () => [],
-  ) {
-    this.sweepAfterMove = sweepAfterMove;
-    this.markers = new VolumeMarkers(engine);
+  constructor({ engine, disk, reports, tasks, sweep }: LocalVolumesOptions) {
+    this.#sweep = sweep;
+    this.disk = disk;
+    this.markers = new VolumeMarkers(engine, disk);
     this.reports = reports;
     this.#engine = engine;
     this.#tasks = tasks;
@@ -103,14 +96,21 @@ export class LocalVolumes {
       throw new VolumeError(400, `volume ${name} has a driver or driver options`);
     }
     const { Mountpoint: directory } = volume;
-    const parent = await stat(dirname(directory)).catch(() => undefined);
+    const parent = await this.disk.stat(dirname(directory)).catch(() => undefined);
     if (parent === undefined) {
       const remedy = "run swarmd as root, with the engine's data directory at the same path";
       throw new VolumeError(500, `swarmd cannot access ${directory}; ${remedy}`);
     }
-    // The host may have crashed between the two renames of `activate`.
-    await mkdir(directory, { recursive: true });
+    // The host may have crashed between the two renames of an activation.
+    await this.disk.makeDirectory(directory);
     return directory;
+  }
+
+  /** Like `locate`, but creates a missing volume. */
+  async provide(name: string, signal: AbortSignal): Promise<string> {
+    if ((await this.#engine.findVolume(name, signal)) === undefined)
+      await this.#engine.createVolume({ Name: name }, signal);
+    return await this.locate(name, signal);
   }
 
   /** Returns the directory in which the engine creates volumes. */
@@ -123,52 +123,78 @@ export class LocalVolumes {
     const path = readRequestName(name);
     return path === undefined
       ? { directory: await this.locate(name, signal) }
-      : await locatePath(await this.resolvePath(path, signal));
+      : await locatePath(this.disk, await this.resolvePath(path, signal));
   }
 
   /** Stopped containers and tasks count too, because their links remain. */
   async resolvePath(path: string, signal: AbortSignal): Promise<string> {
     const listed = (await this.#engine.listContainers([], signal)).flatMap((it) => it.Mounts ?? []);
     const declared = this.#tasks().flatMap(({ spec }) => spec.container?.mounts ?? []);
-    return await resolvePath(path, [
+    return await resolvePath(this.disk, path, [
       ...listed.filter((it) => it.RW).map((it) => it.Source ?? ""),
       ...declared.filter((it) => !it.readonly).map(hostPathOf),
     ]);
   }
 
   async listStaleTasks(path: string, signal: AbortSignal): Promise<readonly string[]> {
-    return await listStaleTasks(await this.#engine.listContainers([], signal), path);
+    return await this.disk.listStaleTasks(await this.#engine.listContainers([], signal), path);
+  }
+
+  /** Returns the directory of a staging volume, which is missing once it has become a volume's. */
+  async findStaging(name: string, signal: AbortSignal): Promise<string | undefined> {
+    const volume = await this.#engine.findVolume(name, signal);
+    return stagedFor(volume) === undefined ? undefined : volume?.Mountpoint;
   }
 
   /** Returns the directory of a staging volume. No other volume can be written to. */
   async locateStaging(name: string, signal: AbortSignal): Promise<string> {
-    const volume = await this.#engine.findVolume(name, signal);
-    if (readLabel(volume?.Labels ?? undefined, otherMarkers.stagingFor) === undefined) {
+    if ((await this.findStaging(name, signal)) === undefined)
       throw new VolumeError(404, `staging volume ${name} does not exist`);
-    }
     return await this.locate(name, signal);
   }
 
-  /** Creates an empty staging volume, and removes those that interrupted transfers have left. Returns its name. */
-  async stage(name: string, signal: AbortSignal): Promise<string> {
+  /** Creates an empty staging volume, and removes those that interrupted transfers have left. */
+  async stage(
+    name: string,
+    use: StagingUse,
+    signal: AbortSignal,
+  ): Promise<{ readonly staging: string; readonly directory: string }> {
     this.#checkNoImport(name);
     await this.unstage(name, signal);
-    const staging = toStagingName(name);
+    const staging = this.#toStagingName(name);
     await this.#createStaging(name, staging);
-    return staging;
+    this.#sweep(staging, use);
+    return { staging, directory: await this.locate(staging, signal) };
+  }
+
+  /** Serializes the activations and removals of a staging volume. */
+  async lockStaging<T>(staging: string, work: () => Promise<T>): Promise<T> {
+    const turn = (this.#queues.get(staging) ?? Promise.resolve()).then(work, work);
+    this.#queues.set(staging, turn);
+    try {
+      return await turn;
+    } finally {
+      if (this.#queues.get(staging) === turn) this.#queues.delete(staging);
+    }
+  }
+
+  /** Never rejects. The engine keeps a staging volume until the container that has loaded a backup into it is removed. */
+  async discard(staging: string): Promise<void> {
+    await this.#engine.removeVolume(staging).catch(() => undefined);
+    this.#sweep(staging, "spent");
   }
 
   /** Lends an import a staging volume, and leaves the others alone, because they may belong to a restore or a move. */
   async withStaging<T>(name: string, use: (staging: string) => Promise<T>): Promise<T> {
     const before = await this.#findCopy(name);
-    const staging = toStagingName(name);
+    const staging = this.#toStagingName(name);
     // The engine lists the volume before it responds, and `unstage` must already spare it then.
     this.#imports.set(staging, { name, before });
     try {
       await this.#createStaging(name, staging);
       return await use(staging);
     } catch (error) {
-      await this.#engine.removeVolume(staging).catch(() => this.sweepAfterMove(staging, true));
+      await this.discard(staging);
       throw error;
     } finally {
       this.#imports.delete(staging);
@@ -178,8 +204,11 @@ export class LocalVolumes {
   async #findCopy(name: string): Promise<FoundCopy | undefined> {
     const volume = await this.#engine.findVolume(name);
     if (volume === undefined) return undefined;
-    const { ino, birthtimeMs } = await stat(dirname(volume.Mountpoint));
-    return { identity: `${ino} ${birthtimeMs}`, marker: await readMarker(volume.Mountpoint) };
+    const { ino, birthtimeMs } = await this.disk.stat(dirname(volume.Mountpoint));
+    return {
+      identity: `${ino} ${birthtimeMs}`,
+      marker: await readMarker(this.disk, volume.Mountpoint),
+    };
   }
 
   #checkNoImport(name: string): void {
@@ -187,8 +216,11 @@ export class LocalVolumes {
       throw new VolumeError(409, `volume ${name} is being imported`);
   }
 
-  /** Throws if the imported data would land in a copy that has been given up since the import began. */
-  async #checkStillHere({ name, before }: Import): Promise<void> {
+  /** Throws if an import's data would land in a copy that has been given up since the import began. */
+  async checkImport(staging: string): Promise<void> {
+    const running = this.#imports.get(staging);
+    if (running === undefined) return;
+    const { name, before } = running;
     const now = await this.#findCopy(name);
     if (before !== undefined && before.identity !== now?.identity)
       throw new VolumeError(409, `volume ${name} was removed during the import`);
@@ -197,12 +229,19 @@ export class LocalVolumes {
       throw new VolumeError(409, `volume ${name} moved to another node during the import`);
   }
 
+  #toStagingName(name: string): string {
+    return `${name}.incoming-${this.disk.randomHex(4)}`;
+  }
+
   async #createStaging(name: string, staging: string): Promise<void> {
     // The engine would finish a canceled request after the caller has looked for what to remove.
     await this.#engine.createVolume({ Name: staging, Labels: { [otherMarkers.stagingFor]: name } });
   }
 
-  /** Removes the staging volumes of one volume, or of all, except those of running imports. */
+  /**
+   * Removes the staging volumes of one volume, except those of running imports. Without a name, removes those of all
+   * volumes, except the ones that a repeated activation needs.
+   */
   async unstage(name: string | undefined, signal?: AbortSignal): Promise<void> {
     // Listing first fails the request if the engine still hangs.
     const names = await this.#engine.listVolumes(name ?? "", signal);
@@ -210,19 +249,23 @@ export class LocalVolumes {
       await orAborted(this.#resumption, signal ?? AbortSignal.timeout(resuming.timeoutMs));
     for (const staging of names.filter((other) => other.includes(".incoming-"))) {
       const volume = await this.#engine.findVolume(staging, signal);
-      const stagedFor = readLabel(volume?.Labels ?? undefined, otherMarkers.stagingFor);
-      if (stagedFor === undefined || stagedFor !== (name ?? stagedFor)) continue;
+      const owner = stagedFor(volume);
+      if (volume === undefined || owner === undefined || owner !== (name ?? owner)) continue;
       if (this.#imports.has(staging)) continue;
-      await this.#engine.removeVolume(staging, signal);
+      if (name === undefined && (await readStep(this.disk, volume.Mountpoint))) {
+        this.#sweep(staging, "job");
+        continue;
+      }
+      await this.lockStaging(staging, () => this.#engine.removeVolume(staging, signal));
       // The engine keeps it while the container that has loaded a backup exists, which can outlast swarmd.
-      if (await this.#engine.findVolume(staging, signal)) this.sweepAfterMove(staging, true);
+      if (await this.#engine.findVolume(staging, signal)) this.#sweep(staging, "spent");
     }
   }
 
   /** Whether the volume exists and has any files. */
   async hasData(name: string, signal: AbortSignal): Promise<boolean> {
     if ((await this.#engine.findVolume(name, signal)) === undefined) return false;
-    return await hasFiles(await this.locate(name, signal));
+    return await hasFiles(this.disk, await this.locate(name, signal));
   }
 
   /** Returns the containers, in any state, that mount any of the volumes with write access. */
@@ -265,10 +308,10 @@ export class LocalVolumes {
   }
 
   /** Outlasts an engine that hangs, and that may still carry out a pause when it continues. */
-  keepResuming(stopping?: AbortSignal, delayMs: number = resuming.delayMs): void {
+  keepResuming(stopping?: AbortSignal): void {
     const run = async (): Promise<void> => {
       for (let passes = 0; passes < resuming.passes && !stopping?.aborted; ) {
-        await sleep(delayMs, undefined, { ref: false });
+        await this.disk.sleep(resuming.delayMs);
         passes = await this.resumeInterrupted(AbortSignal.timeout(resuming.timeoutMs)).then(
           (hasStaging) => (hasStaging ? passes + 1 : resuming.passes),
           () => 0,
@@ -297,7 +340,7 @@ export class LocalVolumes {
       for (const { Name: name = "", Destination: path } of mounts) {
         if (!anonymousName.test(name) || !roots.some((root) => path.startsWith(root))) continue;
         // A volume with a driver cannot be read, and so may have files.
-        if (await this.locate(name, signal).then(hasFiles, () => true)) paths.push(path);
+        if (await this.hasData(name, signal).catch(() => true)) paths.push(path);
       }
     }
     return paths;
@@ -342,93 +385,6 @@ export class LocalVolumes {
     }
   }
 
-  /**
-   * Gives the volume the staged data, creating it if necessary. Data that it already has is kept in a new volume, whose
-   * name is returned. `incoming` is a move's marker, which is blank if the leader keeps no index.
-   */
-  async activate(
-    name: string,
-    staging: string,
-    signal: AbortSignal,
-    incoming?: CopyMarker,
-  ): Promise<string | undefined> {
-    const path = readRequestName(name);
-    if (path !== undefined) return await this.#activatePath(path, staging, signal);
-    const staged = await this.locateStaging(staging, signal);
-    const kept = await this.markers.exclusively(async () => {
-      const running = this.#imports.get(staging);
-      if (running !== undefined) await this.#checkStillHere(running);
-      if ((await this.#engine.findVolume(name, signal)) === undefined) {
-        await this.#engine.createVolume({ Name: name }, signal);
-      }
-      const directory = await this.locate(name, signal);
-      await this.checkUnused(name, "any", signal);
-      this.markers.cancelFreeze(name);
-      const old = await readMarker(directory);
-      const keptAs = staging.replace(/\.incoming-(?=\w+$)/, ".replaced-");
-      const isKept = await this.#keep(directory, old, keptAs, signal);
-      const marker = incoming ?? toImported(old, randomBytes(12).toString("hex"), Date.now());
-      // A crash must not leave an empty volume that counts as current, nor a move's copy that does.
-      if (incoming?.dataId) await writeMarker(directory, incoming);
-      else await rm(markerPath(directory), { force: true });
-      // Renaming replaces an empty directory atomically.
-      await rename(staged, directory);
-      await syncDirectory(dirname(directory));
-      // Without a marker, the data is still found as that of a volume that no task has used.
-      if (incoming === undefined) await writeMarker(directory, marker).catch(() => undefined);
-      return isKept ? keptAs : undefined;
-    });
-    if (kept !== undefined) await this.reports.replaced?.(name, kept);
-    this.reports.changed();
-    // The data is in place, so nothing below may fail the request. The next transfer removes what remains.
-    await mkdir(staged)
-      .then(() => this.#engine.removeVolume(staging))
-      .catch(() => undefined);
-    // The engine keeps it until the stopped container that has loaded a backup into it is removed.
-    this.sweepAfterMove(staging, true);
-    return kept;
-  }
-
-  async #activatePath(
-    path: string,
-    staging: string,
-    signal: AbortSignal,
-  ): Promise<string | undefined> {
-    const staged = await this.locateStaging(staging, signal);
-    await this.checkUnused(toRequestName(path), "any", signal);
-    let keptAs: string | undefined;
-    const real = await this.resolvePath(path, signal);
-    if ((await inspectPath(real)).hasFiles) {
-      const old = await locatePath(real);
-      keptAs = `${toVolumeName(path)}.replaced-${staging.split("-").at(-1)}`;
-      await this.#engine.createVolume({ Name: keptAs }, signal);
-      await copyData(old, { ...old, directory: await this.locate(keptAs, signal) }, signal);
-    }
-    await fillPath(real, staged, signal);
-    this.reports.changed();
-    this.sweepAfterMove(staging, true);
-    return keptAs;
-  }
-
-  /** Moves the volume's files to a new volume. Returns false if it has none. */
-  async #keep(
-    directory: string,
-    marker: CopyMarker,
-    name: string,
-    signal: AbortSignal,
-  ): Promise<boolean> {
-    if (!(await hasFiles(directory))) return false;
-    await this.#engine.createVolume({ Name: name }, signal);
-    const kept = await this.locate(name, signal);
-    await rename(directory, kept);
-    // The marker's modification time tells whether the copy has been written to since.
-    await (isSuperseded(marker)
-      ? rename(markerPath(directory), markerPath(kept))
-      : rm(markerPath(directory), { force: true }));
-    await syncDirectory(dirname(kept));
-    return true;
-  }
-
   /** The offset of container user IDs on this host, which two nodes must share to exchange files. */
   async idShift(): Promise<string> {
     // With `userns-remap`, the engine names its data directory `UID.GID`.
@@ -436,6 +392,7 @@ export class LocalVolumes {
   }
 }
 
-function toStagingName(name: string): string {
-  return `${name}.incoming-${randomBytes(4).toString("hex")}`;
+/** Returns undefined unless it is a staging volume. */
+function stagedFor(volume: EngineVolume | undefined): string | undefined {
+  return readLabel(volume?.Labels ?? undefined, otherMarkers.stagingFor);
 }

@@ -13,6 +13,7 @@ import { aNode, aTask } from "../../../testing/builders.ts";
 import { ComponentHarness } from "../../../testing/component-harness.ts";
 import { DirectoryEngine } from "../../../testing/directory-engine.ts";
 import { ManualClock } from "../../../testing/manual-clock.ts";
+import { hostDisk } from "./host-disk.ts";
 import { markerPath } from "./marker-file.ts";
 import { createNodeVolumes } from "./node-volumes.ts";
 import { sweepIntervalMs } from "./staging-sweeper.ts";
@@ -41,6 +42,7 @@ async function restart(tasks = []) {
   clock = new ManualClock();
   node = createNodeVolumes({
     engine,
+    disk: hostDisk,
     tasks: () => tasks,
     hostname: () => "one",
     clock,

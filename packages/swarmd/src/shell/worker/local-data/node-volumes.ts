@@ -3,7 +3,7 @@
 import type { Task } from "@swarmkit/proto/types";
 import { isHeld } from "@swarmkit/spec/local-data";
 import type { Millis } from "../../../core/lib/time.ts";
-import { relayPrefix, scratchPrefix } from "../../../core/local-data/volume-request.ts";
+import { scratchPrefix } from "../../../core/local-data/volume-request.ts";
 import type { Clock } from "../../base/clock.ts";
 import type { Logger } from "../../base/log.ts";
 import type { OpenRepository } from "../../base/tree-repository.ts";
@@ -13,18 +13,20 @@ import type { ExchangeTarget } from "../agent/exchange-target.ts";
 import type { NameKeeper, VolumeEngine, VolumeKeeper } from "../executor/volume-engine.ts";
 import { CopyReporter } from "./copy-reporter.ts";
 import { DirectoryGuard } from "./directory-guard.ts";
-import { LocalVolumes } from "./local-volumes.ts";
+import type { Disk } from "./disk.ts";
+import { LocalVolumes, type StagingUse } from "./local-volumes.ts";
 import { sweepAfterMove, sweepAfterWithdrawal } from "./staging-sweeper.ts";
 import { volumeTarget } from "./volume-connection.ts";
 import { isTrackedVolume } from "./volume-markers.ts";
 
-/** A job's volumes move without a held task, so nothing tells this node that such a move has failed. */
-const tasklessMoveMsMax: Millis = 24 * 3_600_000;
+/** Nothing tells this node that a backup or a restore has been abandoned, or a move without a held task. */
+const abandonedMs: Millis = 24 * 3_600_000;
 /** Longer than the leader waits for a renewal. */
 const scratchLeaseMs: Millis = 40_000;
 
 export interface NodeVolumesOptions {
   readonly engine: VolumeEngine;
+  readonly disk: Disk;
   readonly keeper?: VolumeKeeper | undefined;
   readonly names?: NameKeeper | undefined;
   readonly openRepository?: OpenRepository | undefined;
@@ -45,19 +47,25 @@ export interface NodeVolumes {
 }
 
 export function createNodeVolumes(options: NodeVolumesOptions): NodeVolumes {
-  const { engine, keeper, names, tasks, hostname, clock, log, signal } = options;
-  const volumes: LocalVolumes = new LocalVolumes(
+  const { engine, disk, keeper, names, tasks, hostname, clock, log, signal } = options;
+  const volumes: LocalVolumes = new LocalVolumes({
     engine,
-    (staging, isSpent) => sweep(options, volumes, staging, isSpent),
-    {
+    disk,
+    tasks,
+    sweep: (staging, use) => sweep(options, volumes, staging, use),
+    reports: {
       report: () => reporter.report(),
       changed: () => reporter.changed(),
       replaced: async (name, keptAs) => await keeper?.inherit(name, keptAs),
     },
-    tasks,
-  );
+  });
   const { markers } = volumes;
-  const directories = new DirectoryGuard({ engine, clock, changed: () => reporter.changed() });
+  const directories = new DirectoryGuard({
+    engine,
+    disk,
+    clock,
+    changed: () => reporter.changed(),
+  });
   const { identities } = directories;
   const reporter: CopyReporter = new CopyReporter({
     markers,
@@ -112,11 +120,12 @@ function sweep(
   options: NodeVolumesOptions,
   volumes: LocalVolumes,
   staging: string,
-  isSpent = false,
+  use: StagingUse,
 ): void {
   const { engine, tasks, clock, log, signal } = options;
-  const endsWithTask = !staging.startsWith(relayPrefix) && tasks().some(isHeld);
-  const keptUntil = isSpent || endsWithTask ? 0 : clock.now() + tasklessMoveMsMax;
+  const isSpent = use === "spent";
+  const endsWithTask = use === "move" && tasks().some(isHeld);
+  const keptUntil = isSpent || endsWithTask ? 0 : clock.now() + abandonedMs;
   const isLeased = watchLease(volumes, clock, staging);
   const hasHeldTask = (): boolean =>
     staging.startsWith(scratchPrefix)

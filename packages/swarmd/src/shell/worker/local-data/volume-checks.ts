@@ -3,42 +3,39 @@ import { createHash, type Hash } from "node:crypto";
 import { statfs } from "node:fs/promises";
 import { dirname } from "node:path";
 import { drained } from "../../grpc/drained.ts";
-import { runConfined, startConfined } from "./confined.ts";
+import { startConfined } from "./confined.ts";
+import type { Call, Scanner } from "./disk.ts";
+import { finder } from "./find.ts";
 import { readRecords, sortRecords, writeRecords } from "./records.ts";
 import { VolumeError } from "./volume-error.ts";
-import { jsonReply, type VolumeReply, type VolumeRequest } from "./volume-request.ts";
 import { cacheHashes, type ScanOptions, scanVolume } from "./volume-scan.ts";
 
 /** The types of tmpfs and ramfs, on which a write to a mapped page does not update the ctime, even after a sync. */
 const memoryFileSystems: readonly number[] = [0x01021994, 0x858458f6];
 
-/** Hashes files in advance, while the task runs. */
-export async function hash(request: VolumeRequest): Promise<VolumeReply> {
-  const options = await readScanOptions(request);
-  if (!request.query.has("original")) {
-    await Promise.all([cacheHashes(options), sync(options)]);
-  } else if (!memoryFileSystems.includes((await statfs(options.directory)).type)) {
-    // A write to a mapped page updates the ctime only if the page is clean.
-    await sync(options);
-    await cacheHashes(options);
-  }
-  // This is the last request before the task is stopped, and a container may have started during the copy.
-  if (request.query.has("original"))
-    await request.volumes.checkMovable(request.name, request.signal);
-  return jsonReply({});
-}
+export const scanner: Scanner = {
+  async hash(directory, call) {
+    const options = toScanOptions(directory, call);
+    if (!call.query.original) {
+      await Promise.all([cacheHashes(options), finder.sync(directory, call.signal)]);
+    } else if (!memoryFileSystems.includes((await statfs(directory)).type)) {
+      // A write to a mapped page updates the ctime only if the page is clean.
+      await finder.sync(directory, call.signal);
+      await cacheHashes(options);
+    }
+  },
 
-/** Returns the volume's digest. A staging volume is also written to disk. */
-export async function verify(request: VolumeRequest): Promise<VolumeReply> {
-  const options = await readScanOptions(request);
-  const isOriginal = request.query.has("original");
-  const [digest] = await Promise.all([digestOf(options), isOriginal || sync(options)]);
-  return jsonReply({ digest });
-}
+  async verify(directory, call) {
+    const [digest] = await Promise.all([
+      digestOf(toScanOptions(directory, call)),
+      call.query.original || finder.sync(directory, call.signal),
+    ]);
+    return digest;
+  },
 
-async function sync({ directory, signal }: ScanOptions): Promise<void> {
-  await runConfined({ directory, access: "rw", script: "sync -f .", signal });
-}
+  listManifest: (directory, call) => writeRecords(manifestOf(toScanOptions(directory, call))),
+  repair,
+};
 
 /** Covers every entry's path, metadata and contents, and which paths share an inode. */
 async function digestOf(options: ScanOptions): Promise<string> {
@@ -59,27 +56,18 @@ async function digestOf(options: ScanOptions): Promise<string> {
   return sum.toString(16);
 }
 
-/** Lists the inode and the content hash of every path that is not a directory. */
-export async function listManifest(request: VolumeRequest): Promise<VolumeReply> {
-  return writeRecords(manifestOf(await readScanOptions(request)));
-}
-
-/**
- * Takes the original's manifest, and prepares the staging volume so that the next rsync makes it equal. A file with the
- * wrong contents gets a new mtime, and a hard link that the original does not have is removed.
- */
-export async function repair(request: VolumeRequest): Promise<VolumeReply> {
+/** A file with the wrong contents gets a new mtime, and a hard link that the original does not have is removed. */
+async function repair(directory: string, call: Call<"repair">): Promise<void> {
   const over = new AbortController();
-  const signal = AbortSignal.any([request.signal, over.signal]);
-  const options = await readScanOptions({ ...request, signal });
-  const directory = await request.volumes.locateStaging(request.name, signal);
+  const signal = AbortSignal.any([call.signal, over.signal]);
+  const options = toScanOptions(directory, { ...call, signal });
   const sort = (records: AsyncIterable<string>): AsyncIterable<string> =>
     sortRecords(writeRecords(records), dirname(directory), signal);
   const start = (command: string): ReturnType<typeof startConfined> =>
     startConfined({ directory, access: "rw", script: `exec xargs -0 -r ${command} --`, signal });
   try {
     const [touch, remove] = [start("touch -c -h -m"), start("rm")];
-    const manifests = mergeManifests(readRecords(request.body), manifestOf(options));
+    const manifests = mergeManifests(readRecords(call.body), manifestOf(options));
     // Of the links to one inode, those stay that are also linked on the source to the first one.
     let kept: readonly unknown[] = [];
     for await (const record of sort(pairByPath(sort(manifests)))) {
@@ -92,24 +80,15 @@ export async function repair(request: VolumeRequest): Promise<VolumeReply> {
     }
     for (const { input } of [touch, remove]) input.end();
     await Promise.all([touch.finished, remove.finished]);
-    return jsonReply({});
   } finally {
     over.abort();
   }
 }
 
-async function readScanOptions(request: VolumeRequest): Promise<ScanOptions> {
-  const { volumes, name, query, signal } = request;
-  const [key, settleMs] = [query.get("key") ?? "", query.get("settle") ?? ""];
-  if (!/^[0-9a-f]{32}$/.test(key) || !/^\d+$/.test(settleMs)) {
-    throw new VolumeError(
-      400,
-      "key must be 32 hexadecimal digits, and settle a number of milliseconds",
-    );
-  }
-  const directory = await volumes.locate(name, signal);
-  const settledBefore = Date.now() - Number(settleMs);
-  return { directory, key: Buffer.from(key, "hex"), settledBefore, signal };
+function toScanOptions(directory: string, { query, signal }: Call<"hash">): ScanOptions {
+  const { key, settle } = query;
+  if (!/^[0-9a-f]{32}$/.test(key)) throw new VolumeError(400, "key must be 32 hexadecimal digits");
+  return { directory, key: Buffer.from(key, "hex"), settledBefore: Date.now() - settle, signal };
 }
 
 /** No path contains two slashes in a row, so sorting puts the records for one path next to each other. */

@@ -4,8 +4,7 @@ import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import type { VolumeOperation } from "../../../core/local-data/volume-request.ts";
-import { DirectoryEngine } from "../../../testing/directory-engine.ts";
-import { LocalVolumes } from "./local-volumes.ts";
+import { DirectoryEngine, volumesOf } from "../../../testing/directory-engine.ts";
 import { VolumeConnection } from "./volume-connection.ts";
 
 /** Without this privilege, every program of a transfer fails to start, which must be just as harmless. */
@@ -31,7 +30,7 @@ async function create(name: string, file: string) {
 }
 
 function open(operation: VolumeOperation, name: string, query = "") {
-  const volumes = new LocalVolumes(engine, () => undefined);
+  const volumes = volumesOf(engine);
   const { signal } = canceling;
   return new VolumeConnection(operation, {
     volumes,
@@ -77,11 +76,14 @@ test.each<[VolumeOperation, string, string, number]>([
   ["export", "remote", "", 400],
   ["changes", "data", "since=yesterday", 400],
   ["verify", "data", "key=short&settle=0", 400],
+  ["witness", "data", "token=a/b", 400],
+  ["activate", "data", "", 400],
   ["receive", "data", "", 404],
   ["repair", "data", scanQuery, 404],
   ["invalidate", "data", "", 404],
   ["activate", "data", "staging=read", 404],
   ["import", "data", "", 409],
+  ["restore", "data", "archive&idShift=200000.200000", 409],
   ["import", "read", "replace", 409],
   ["stage", "read", "", 409],
   ["send", "written", "final", 409],
@@ -121,6 +123,10 @@ test("an activation loses no data, whichever engine request fails", async () => 
     }
     if (!wasRefused) return expect([status, served > 0]).toEqual([200, true]);
   }
+});
+
+test.each(["idShift=0.0", "idShift=", ""])("a restore with %j goes ahead", async (query) => {
+  expect(await request("restore", "data", query)).toMatchObject({ status: 200 });
 });
 
 test("a new copy removes the partial copies of its own volume only", async () => {

@@ -1,62 +1,40 @@
 // Serves the managers' requests for local volumes. To the agent each looks like a request to the engine.
 
 import { PassThrough, Readable } from "node:stream";
+import { blankMarker } from "@swarmkit/spec/records";
 import { readEngineRequest } from "../../../core/engine-exchange/engine-request.ts";
-import type { VolumeOperation } from "../../../core/local-data/volume-request.ts";
+import { readVolumeQuery, type VolumeOperation } from "../../../core/local-data/volume-request.ts";
 import type { Logger } from "../../base/log.ts";
+import { messageOf } from "../../base/message-of.ts";
 import type { OpenRepository } from "../../base/tree-repository.ts";
 import type { DirectLinks } from "../../grpc/direct-links.ts";
 import { drained } from "../../grpc/drained.ts";
 import type { ExchangeTarget, TargetConnection } from "../agent/exchange-target.ts";
-import { setWitness } from "./host-paths.ts";
+import { activate } from "./activation.ts";
+import { archiveHandlers } from "./archive-requests.ts";
 import type { LocalVolumes } from "./local-volumes.ts";
-import { freeze, handover, inspect, track } from "./marker-requests.ts";
-import { checkInert, renewScratch } from "./scratch-requests.ts";
-import { exportVolume, importVolume, restoreVolume } from "./volume-archives.ts";
-import * as checks from "./volume-checks.ts";
+import { markerHandlers } from "./marker-requests.ts";
+import { moveHandlers } from "./move-requests.ts";
 import { VolumeError } from "./volume-error.ts";
 import { probe } from "./volume-link.ts";
-import { jsonReply, type VolumeReply, type VolumeRequest } from "./volume-request.ts";
+import type { Handlers, VolumeRequest } from "./volume-request.ts";
 import { snapshot } from "./volume-snapshot.ts";
-import * as sync from "./volume-sync.ts";
 import { saveTree } from "./volume-trees.ts";
 
-const handlers: Readonly<
-  Record<VolumeOperation, (request: VolumeRequest) => Promise<VolumeReply>>
-> = {
-  export: exportVolume,
-  import: importVolume,
-  measure: sync.measure,
-  stage: sync.stage,
-  unstage: sync.unstage,
-  checkpoint: sync.checkpoint,
-  changes: sync.listChanges,
-  invalidate: sync.invalidate,
+const handlers: Handlers<VolumeOperation> = {
+  ...archiveHandlers,
+  ...markerHandlers,
+  ...moveHandlers,
+  // A leader that keeps no index sends no marker.
+  activate: ({ query: { staging, marker = blankMarker }, ...request }) =>
+    activate({ ...request, query: { staging, marker } }),
   probe,
-  send: sync.send,
-  receive: sync.receive,
-  progress: sync.progress,
-  digest: sync.digest,
-  hash: checks.hash,
-  verify: checks.verify,
-  manifest: checks.listManifest,
-  repair: checks.repair,
-  activate: sync.activate,
-  inspect,
-  track,
-  freeze,
-  handover,
-  snapshot,
   save: saveTree,
-  restore: restoreVolume,
-  scratch: renewScratch,
-  inert: checkInert,
-  witness: async ({ volumes, name, query, signal }) => {
-    await setWitness(await volumes.locateData(name, signal), query.get("token") ?? "", signal);
-    return jsonReply({});
-  },
-  unused: ({ volumes, name, signal }) =>
-    volumes.checkUnused(name, "any", signal).then(() => jsonReply({})),
+  snapshot,
+};
+
+type ReceivedRequest = Omit<VolumeRequest<VolumeOperation>, "body" | "query"> & {
+  readonly query: URLSearchParams;
 };
 
 type VolumeResponse = Awaited<TargetConnection["response"]>;
@@ -102,20 +80,13 @@ export class VolumeConnection implements TargetConnection {
   readonly #body = new PassThrough();
   readonly #signal: AbortSignal;
 
-  constructor(operation: VolumeOperation, request: Omit<VolumeRequest, "body">) {
+  constructor(operation: VolumeOperation, request: ReceivedRequest) {
     this.#signal = request.signal;
     this.#body.on("error", () => undefined);
     // An interrupted body must not look like a complete one.
     request.signal.addEventListener("abort", () => this.#body.destroy(), { once: true });
-    this.response = handlers[operation]({ ...request, body: this.#body }).then(
-      (reply) => toResponse(200, reply),
-      (error: unknown) => {
-        const message = error instanceof Error ? error.message : String(error);
-        return toResponse(
-          error instanceof VolumeError ? error.status : 500,
-          jsonReply({ message }),
-        );
-      },
+    this.response = serve(operation, request, this.#body).catch((error: unknown) =>
+      toResponse(error instanceof VolumeError ? error.status : 500, { message: messageOf(error) }),
     );
   }
 
@@ -130,6 +101,19 @@ export class VolumeConnection implements TargetConnection {
   }
 }
 
-function toResponse(status: number, reply: VolumeReply): VolumeResponse {
-  return { status, headers: {}, output: Readable.from(reply, { objectMode: false }) };
+async function serve<Name extends VolumeOperation>(
+  operation: Name,
+  request: ReceivedRequest,
+  body: Readable,
+): Promise<VolumeResponse> {
+  const query = readVolumeQuery(operation, (parameter) => request.query.getAll(parameter));
+  if (!query.ok) throw new VolumeError(400, query.message);
+  const reply = await handlers[operation]({ ...request, query: query.value, body });
+  return toResponse(200, reply ?? {});
+}
+
+function toResponse(status: number, reply: object): VolumeResponse {
+  const isStream = (it: object): it is AsyncIterable<unknown> => Symbol.asyncIterator in it;
+  const chunks = isStream(reply) ? reply : [Buffer.from(JSON.stringify(reply))];
+  return { status, headers: {}, output: Readable.from(chunks, { objectMode: false }) };
 }

@@ -9,8 +9,8 @@ import { linkFailure, type VolumeResult } from "../../../core/local-data/volume-
 import { messageOf } from "../../base/message-of.ts";
 import { ticketCharacters } from "../../grpc/direct-links.ts";
 import type { Confined } from "./confined.ts";
+import type { Bytes, Call } from "./disk.ts";
 import { VolumeError } from "./volume-error.ts";
-import { jsonReply, type VolumeReply, type VolumeRequest } from "./volume-request.ts";
 
 /**
  * TCP keepalive finds a partition sooner, but not while data is unacknowledged. This must be shorter than the interval of
@@ -27,29 +27,28 @@ const probeBlockMsMax: Millis = 300;
 /** The fastest of the last blocks counts, because a busy CPU can delay any single one. */
 const probeBlocksJudged = 3;
 
+type LinkedCall = Call<"probe" | "send" | "receive">;
+
 /** The first chunk tells the leader that the peer may connect. The result of `use` follows. */
 async function* withLink(
-  { links, query, signal }: VolumeRequest,
+  { links, query, signal }: LinkedCall,
   use: (link: Socket) => Promise<object>,
 ): AsyncGenerator<Uint8Array> {
-  const [peerId, ticket] = [query.get("peer"), query.get("ticket")];
+  const { peer: peerId, ticket, dial: address } = query;
   if (links === undefined || !peerId || ticket?.length !== ticketCharacters)
     throw new VolumeError(
       400,
       `a link needs a peer and a ticket of ${ticketCharacters} characters`,
     );
-  const opening = links.open({ peerId, ticket, address: query.get("dial") ?? undefined }, signal);
+  const opening = links.open({ peerId, ticket, address }, signal);
   opening.catch(() => undefined);
   yield Buffer.from("\n");
   const link = await opening.catch((error: unknown) => Promise.reject(toLinkError(error)));
-  yield* jsonReply(await use(link).finally(() => link.destroy()));
+  yield Buffer.from(JSON.stringify(await use(link).finally(() => link.destroy())));
 }
 
-export function sendOverLink(
-  request: VolumeRequest,
-  start: () => Confined,
-): AsyncIterable<Uint8Array> {
-  return withLink(request, async (link) => {
+export function sendOverLink(call: LinkedCall, start: () => Confined): Bytes {
+  return withLink(call, async (link) => {
     const sender = start();
     try {
       await splice(link, sender);
@@ -64,11 +63,8 @@ export function sendOverLink(
   });
 }
 
-export function receiveOverLink(
-  request: VolumeRequest,
-  start: () => Confined,
-): AsyncIterable<Uint8Array> {
-  return withLink(request, async (link): Promise<VolumeResult<"receive">> => {
+export function receiveOverLink(call: LinkedCall, start: () => Confined): Bytes {
+  return withLink(call, async (link): Promise<VolumeResult<"receive">> => {
     link.setTimeout(silenceMsMax, () => link.destroy(new Error("it has stalled")));
     await splice(link, start()).catch((error: unknown) => {
       throw link.errored ? toLinkError(link.errored) : error;
@@ -78,8 +74,8 @@ export function receiveOverLink(
 }
 
 /** Measures the link from the original's node to the other one. */
-export async function probe(request: VolumeRequest): Promise<VolumeReply> {
-  return withLink(request, request.query.has("original") ? sendBlocks : timeBlocks);
+export async function probe(call: Call<"probe">): Promise<Bytes> {
+  return withLink(call, call.query.original ? sendBlocks : timeBlocks);
 }
 
 async function sendBlocks(link: Socket): Promise<object> {

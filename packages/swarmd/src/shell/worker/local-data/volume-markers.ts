@@ -14,7 +14,8 @@ import type { Millis } from "../../../core/lib/time.ts";
 import { admitTask } from "../../../core/local-data/markers.ts";
 import { Semaphore } from "../../base/semaphore.ts";
 import { ExecutorError } from "../executor/port.ts";
-import { type EngineVolume, keepsMarkers, type VolumeEngine } from "../executor/volume-engine.ts";
+import type { EngineVolume, VolumeEngine } from "../executor/volume-engine.ts";
+import type { Disk } from "./disk.ts";
 import { hasFiles, readMarker, writeMarker } from "./marker-file.ts";
 
 /** The volumes of one task, and the staging volumes of transfers. */
@@ -26,23 +27,25 @@ export function isTrackedVolume(name: string): boolean {
 
 export class VolumeMarkers {
   readonly #engine: VolumeEngine;
+  readonly #disk: Disk;
   readonly #lock = new Semaphore(1);
   /** By volume, the move that has begun its last copy. The start of a task cancels it, and so does new data. */
   readonly #frozenFor = new Map<string, string>();
 
-  constructor(engine: VolumeEngine) {
+  constructor(engine: VolumeEngine, disk: Disk) {
+    this.#disk = disk;
     this.#engine = engine;
   }
 
   /** Returns undefined if this node keeps no markers. */
   async list(signal: AbortSignal): Promise<readonly VolumeCopy[] | undefined> {
-    if (!(await keepsMarkers(this.#engine))) return undefined;
+    if (!(await this.#disk.keepsMarkers(this.#engine))) return undefined;
     // This waits for every volume plugin, so it must not hold up the starts of tasks.
     const volumes = await this.#engine.inspectVolumes(signal);
     return await this.exclusively(async () => {
       const copies: VolumeCopy[] = [];
       for (const volume of volumes) {
-        const marker = isTrackedVolume(volume.Name) ? await read(volume) : blankMarker;
+        const marker = isTrackedVolume(volume.Name) ? await read(this.#disk, volume) : blankMarker;
         // A used host can have thousands of anonymous volumes. One counts once a task has mounted it by its name.
         if (marker.generation === 0 && anonymousVolumeName.test(volume.Name)) continue;
         if (marker.dataId !== "") copies.push({ name: volume.Name, marker });
@@ -64,7 +67,7 @@ export class VolumeMarkers {
     const missing: string[] = [];
     for (const mount of await this.#listMounts(task)) {
       const volume = await this.#engine.findVolume(mount.name, signal);
-      const marker = await read(volume);
+      const marker = await read(this.#disk, volume);
       admit(marker, task, mount, 0);
       if (marker.state === "blank") blank.push(mount.name);
       if (volume === undefined) missing.push(mount.name);
@@ -73,7 +76,7 @@ export class VolumeMarkers {
     for (const name of blank) {
       // The image's files are not data.
       await this.change(name, signal, async (marker, directory) =>
-        marker.generation === 0 && (await hasFiles(directory))
+        marker.generation === 0 && (await hasFiles(this.#disk, directory))
           ? { ...marker, generation: 1, state: "blank" }
           : marker,
       );
@@ -84,8 +87,9 @@ export class VolumeMarkers {
   async removeIfEmpty(name: string, signal: AbortSignal): Promise<void> {
     await this.exclusively(async () => {
       const volume = await this.#engine.findVolume(name, signal);
-      if (volume === undefined || (await read(volume)).state !== "blank") return;
-      if (!(await hasFiles(volume.Mountpoint))) await this.#engine.removeVolume(name, signal);
+      if (volume === undefined || (await read(this.#disk, volume)).state !== "blank") return;
+      if (!(await hasFiles(this.#disk, volume.Mountpoint)))
+        await this.#engine.removeVolume(name, signal);
     });
   }
 
@@ -126,10 +130,10 @@ export class VolumeMarkers {
   ): Promise<CopyMarker> {
     return this.exclusively(async () => {
       const volume = await this.#engine.findVolume(name, signal);
-      const old = await read(volume);
+      const old = await read(this.#disk, volume);
       const marker = await decide(old, volume?.Mountpoint ?? "");
       if (volume !== undefined && old.state !== "remote" && !isEqual(marker, old))
-        await writeMarker(volume.Mountpoint, marker);
+        await writeMarker(this.#disk, volume.Mountpoint, marker);
       return marker;
     });
   }
@@ -140,7 +144,7 @@ export class VolumeMarkers {
 
   async #listMounts(task: Task): Promise<readonly VolumeMount[]> {
     const mounts = listVolumeMounts(task).filter(({ name }) => isTrackedVolume(name));
-    return mounts.length > 0 && (await keepsMarkers(this.#engine)) ? mounts : [];
+    return mounts.length > 0 && (await this.#disk.keepsMarkers(this.#engine)) ? mounts : [];
   }
 }
 
@@ -150,12 +154,12 @@ function admit(marker: CopyMarker, task: Task, mount: VolumeMount, now: Millis):
   return admitted.value;
 }
 
-async function read(volume: EngineVolume | undefined): Promise<CopyMarker> {
+async function read(disk: Disk, volume: EngineVolume | undefined): Promise<CopyMarker> {
   if (volume === undefined) return blankMarker;
   const { Driver, Mountpoint, Options } = volume;
   if (!isOnDisk(Driver, Options ?? {}))
     return { ...blankMarker, dataId: "remote", state: "remote" };
-  return await readMarker(Mountpoint).catch((error: NodeJS.ErrnoException) => {
+  return await readMarker(disk, Mountpoint).catch((error: NodeJS.ErrnoException) => {
     // The engine has just removed the volume.
     if (error.code === "ENOENT") return blankMarker;
     throw error;

@@ -6,11 +6,10 @@ import { close, closeSync, constants, fstatSync, open, openSync, read } from "no
 import { dirname } from "node:path";
 import { promisify } from "node:util";
 import type { Millis } from "../../../core/lib/time.ts";
-import { startConfined } from "./confined.ts";
+import { startConfined, streamOutput } from "./confined.ts";
 import { HashCache } from "./hash-cache.ts";
 import { sortRecords } from "./records.ts";
 import { VolumeError } from "./volume-error.ts";
-import { streamReply } from "./volume-request.ts";
 
 const readBytes = 2 ** 20;
 /** Covers a file system that stores times in whole seconds. */
@@ -83,7 +82,7 @@ export async function cacheHashes(options: ScanOptions): Promise<void> {
 }
 
 async function* list({ directory, signal }: ScanOptions, script: string): AsyncGenerator<Listed> {
-  const records = streamReply(startConfined({ directory, access: "ro", script, signal }));
+  const records = streamOutput(startConfined({ directory, access: "ro", script, signal }));
   for await (const record of sortRecords(records, dirname(directory), signal)) {
     const match = recordPattern.exec(record);
     if (match === null) throw new VolumeError(500, "find printed an invalid record");

@@ -1,8 +1,8 @@
 import { execFileSync, spawnSync } from "node:child_process";
 import { text } from "node:stream/consumers";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { DirectoryEngine } from "../../../testing/directory-engine.ts";
-import { LocalVolumes } from "./local-volumes.ts";
+import { DirectoryEngine, volumesOf } from "../../../testing/directory-engine.ts";
+import { hostDisk } from "./host-disk.ts";
 import { VolumeConnection } from "./volume-connection.ts";
 
 const canCopy =
@@ -32,13 +32,13 @@ class WritingEngine extends DirectoryEngine {
 }
 
 let engine: WritingEngine;
-let volumes: LocalVolumes;
+let volumes: ReturnType<typeof volumesOf>;
 const runIn = (volume: string, script: string) =>
   execFileSync("sh", ["-ec", script], { cwd: engine.pathOf(volume), encoding: "utf8" });
 
 beforeEach(async () => {
   engine = new WritingEngine();
-  volumes = new LocalVolumes(engine, () => undefined);
+  volumes = volumesOf(engine, { disk: { ...hostDisk, sleep: () => hostDisk.sleep(0) } });
   for (const Name of ["data", "logs"]) {
     await engine.createVolume({ Name });
     runIn(Name, files);
@@ -53,7 +53,6 @@ async function snapshot(abort = new AbortController()) {
     name: "data",
     query: new URLSearchParams("also=logs"),
     signal: abort.signal,
-    retryDelaysMs: [0, 0, 0, 0],
   };
   const { output } = await new VolumeConnection("snapshot", request).response;
   return JSON.parse(await text(output));

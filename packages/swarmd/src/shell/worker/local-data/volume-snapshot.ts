@@ -1,54 +1,26 @@
 // Makes a crash-consistent copy of volumes that are in use. The containers are paused only for the last changes.
-import { statfs } from "node:fs/promises";
-import { buffer } from "node:stream/consumers";
-import { setTimeout as sleep } from "node:timers/promises";
 import { fileEntry } from "@swarmkit/spec/directories";
 import type { ListedContainer } from "@swarmkit/spec/local-data-operations";
 import type { Millis } from "../../../core/lib/time.ts";
-import { isVolumeName } from "../../../core/local-data/volume-request.ts";
+import { isVolumeName, type VolumeResult } from "../../../core/local-data/volume-request.ts";
 import { messageOf } from "../../base/message-of.ts";
-import { runConfined, startConfined } from "./confined.ts";
-import { copyData, type DataPlace } from "./host-paths.ts";
+import type { DataPlace, Disk, SnapshotPass } from "./disk.ts";
 import { VolumeError } from "./volume-error.ts";
-import { jsonReply, type VolumeReply, type VolumeRequest } from "./volume-request.ts";
+import type { VolumeRequest } from "./volume-request.ts";
 
 const pauseMsMax: Millis = 30_000;
 /** For a copy that a container has disturbed. */
-const defaultDelaysMs: readonly Millis[] = [100, 1000, 3000, 10_000];
+const retryDelaysMs: readonly Millis[] = [100, 1000, 3000, 10_000];
 /** The first pass copies everything, and the second what has changed meanwhile. */
 const livePasses = 2;
-/** File times come from a coarse clock, and some file systems store whole seconds. */
-const timeMarginSeconds = 2;
 /** The copy shares its disk with the data that the tasks are writing. */
 const reservedBytes = 256 * 1024 * 1024;
 
-/**
- * rsync skips a file whose size and mtime are unchanged. The script therefore first removes the copies of the files that
- * have a new ctime, or are below a directory that was renamed. It prints the directories' inodes, and reads those of the
- * previous pass. After the sync, even a write to a mapped page updates the ctime. Hard links wait for the last pass,
- * because rsync can deadlock if they change. Status 23 and 24 mean that files changed, which the next pass corrects.
- */
-const passScript = `
-list_directories() { find . -type d -printf '%i %p\\0'; }
-cd /original
-[ "$2" = paused ] || sync -f . || exit
-list_directories 2> /dev/null
-[ -z "$1" ] || {
-  find . -type f -newerct "@$1" -print0
-  { cat; list_directories; } | sort -z -S 50% | uniq -zu | cut -z -d ' ' -f 2- |
-    xargs -0 -r sh -c 'find "$@" -type f -print0' sh
-} 2> /dev/null | (cd /volume && xargs -0 -r rm -f -- 2> /dev/null)
-copy() { rsync --archive --acls --xattrs --sparse --numeric-ids --delete --force --modify-window=-1 "$@" ./ /volume/; }
-if [ "$2" = paused ]; then copy --hard-links; else copy || [ $? = 23 -o $? = 24 ]; fi
-`;
-
-interface Copy {
+interface Snapshot {
   readonly staging: string;
   readonly original: DataPlace;
   readonly directory: string;
-  /** When the previous pass began, in Unix seconds, and the directories that it saw. */
-  since: string;
-  directories: Uint8Array;
+  previous?: SnapshotPass;
 }
 
 /** A container may have written during the last pass. */
@@ -60,47 +32,47 @@ class DisturbedError extends VolumeError {
 }
 
 /** Copies the volume and those in `also` at one moment. Returns the staging volumes, which the leader must remove. */
-export async function snapshot(request: VolumeRequest): Promise<VolumeReply> {
+export async function snapshot(
+  request: VolumeRequest<"snapshot">,
+): Promise<VolumeResult<"snapshot">> {
   // Each attempt has new copies: after a disturbed pass, ctimes no longer show what the old ones lack.
-  for (const delayMs of request.retryDelaysMs ?? defaultDelaysMs) {
+  for (const delayMs of retryDelaysMs) {
     try {
       return await copyVolumes(request);
     } catch (error) {
       if (!(error instanceof DisturbedError)) throw error;
     }
-    await sleep(delayMs, undefined, { signal: request.signal });
+    await request.volumes.disk.sleep(delayMs, request.signal);
   }
   return await copyVolumes(request);
 }
 
-async function copyVolumes(request: VolumeRequest): Promise<VolumeReply> {
+async function copyVolumes(request: VolumeRequest<"snapshot">): Promise<VolumeResult<"snapshot">> {
   const { volumes, name, query, signal } = request;
-  const names = [name, ...query.getAll("also")];
+  const { disk } = volumes;
+  const names = [name, ...(query.also ?? [])];
   if (!names.every(isVolumeName)) throw new VolumeError(400, "invalid volume name");
-  const copies: Copy[] = [];
+  const copies: Snapshot[] = [];
   try {
     for (const volume of names) {
       const original = await volumes.locateData(volume, signal);
-      const staging = await volumes.stage(volume, signal);
-      volumes.sweepAfterMove(staging);
-      const directory = await volumes.locateStaging(staging, signal);
-      const copy = { staging, original, directory, since: "", directories: new Uint8Array() };
+      const copy = { original, ...(await volumes.stage(volume, "job", signal)) };
       copies.push(copy);
-      await checkSpace(copy, signal);
-      for (let pass = 0; pass < livePasses; pass += 1) await runPass(copy, "live", signal);
+      await checkSpace(disk, copy, signal);
+      for (let pass = 0; pass < livePasses; pass += 1) await runPass(disk, copy, false, signal);
     }
     await whilePaused(request, names, async (deadline) => {
-      for (const copy of copies) await runPass(copy, "paused", deadline);
+      for (const copy of copies) await runPass(disk, copy, true, deadline);
     });
   } catch (error) {
     for (const volume of names) await volumes.unstage(volume).catch(() => undefined);
     throw error;
   }
-  return jsonReply({ stagings: copies.map(({ staging }) => staging) });
+  return { stagings: copies.map(({ staging }) => staging) };
 }
 
 async function whilePaused(
-  request: VolumeRequest,
+  request: VolumeRequest<"snapshot">,
   names: readonly string[],
   work: (signal: AbortSignal) => Promise<void>,
 ): Promise<void> {
@@ -125,9 +97,7 @@ async function whilePaused(
       `${why}; use --backup-command, or --backup-method postgres, mariadb or mysql`,
     );
   } finally {
-    await volumes
-      .setPaused(running, false)
-      .catch(() => volumes.keepResuming(undefined, request.retryDelaysMs?.[0]));
+    await volumes.setPaused(running, false).catch(() => volumes.keepResuming());
   }
 }
 
@@ -144,34 +114,25 @@ function mayHaveRun(
   );
 }
 
-async function runPass(copy: Copy, state: "live" | "paused", signal: AbortSignal): Promise<void> {
-  const { directory, original } = copy;
-  if (original.file !== undefined) {
-    if (state === "paused") await copyData(original, { directory, file: fileEntry }, signal);
-    return;
-  }
-  const since = String(Math.floor(Date.now() / 1000) - timeMarginSeconds);
-  const words = [copy.since, state];
-  const options = { directory, original: original.directory, script: passScript, words, signal };
-  const { input, output, finished } = startConfined({ ...options, access: "rw" });
-  input.end(copy.directories);
-  [copy.directories] = await Promise.all([buffer(output), finished]);
-  copy.since = since;
+async function runPass(
+  disk: Disk,
+  copy: Snapshot,
+  isPaused: boolean,
+  signal: AbortSignal,
+): Promise<void> {
+  const { directory, original, previous } = copy;
+  const pass = { from: original.directory, to: directory, isPaused, previous };
+  if (original.file === undefined) copy.previous = await disk.copyPass(pass, signal);
+  else if (isPaused) await disk.copy(original, { directory, file: fileEntry }, signal);
 }
 
-async function checkSpace({ directory, original }: Copy, signal: AbortSignal): Promise<void> {
-  // du fails for files that disappear while it runs.
-  const script = 'du -s -B1 "./$1" 2> /dev/null; true';
-  const words = [original.file ?? ""];
-  const usage = await runConfined({
-    directory: original.directory,
-    access: "ro",
-    script,
-    words,
-    signal,
-  });
-  const neededBytes = Number.parseInt(usage, 10) + reservedBytes;
-  const { bavail, bsize } = await statfs(directory);
+async function checkSpace(
+  disk: Disk,
+  { directory, original }: Snapshot,
+  signal: AbortSignal,
+): Promise<void> {
+  const neededBytes = (await disk.measureUsage(original, signal)) + reservedBytes;
+  const { bavail, bsize } = await disk.statfs(directory);
   if (bavail * bsize >= neededBytes) return;
   const needed = `${Math.ceil(neededBytes / 2 ** 20)} MiB of free disk space`;
   throw new VolumeError(507, `the copy needs ${needed}; free some, or use another backup method`);

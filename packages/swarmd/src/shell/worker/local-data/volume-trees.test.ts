@@ -2,7 +2,6 @@ import { execSync, spawnSync } from "node:child_process";
 import { mkdtempSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { json } from "node:stream/consumers";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { saveTree } from "./volume-trees.ts";
 
@@ -19,10 +18,10 @@ async function saveDuring(change) {
   const reply = await saveTree({
     volumes: { locateData: async () => ({ directory }) },
     openRepository: () => ({ save }),
-    query: new URLSearchParams({ order: '{"bytesMin":1}' }),
+    query: { order: { bytesMin: 1 } },
     signal: new AbortController().signal,
   });
-  return "bytes" in (await json(reply));
+  return "bytes" in reply;
 }
 
 describe.runIf(canConfine)("a tree", () => {

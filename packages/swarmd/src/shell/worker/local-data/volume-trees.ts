@@ -2,11 +2,12 @@
 import { isUtf8 } from "node:buffer";
 import { statfs } from "node:fs/promises";
 import type { Millis } from "../../../core/lib/time.ts";
-import type { SavedTree, TreeOrder } from "../../../core/model/backup-trees.ts";
-import { type ConfinedOptions, runConfined, startConfined } from "./confined.ts";
-import { reportedPathsMax } from "./volume-archives.ts";
+import type { SavedTree } from "../../../core/model/backup-trees.ts";
+import { type ConfinedOptions, runConfined, startConfined, streamOutput } from "./confined.ts";
+import { readRecords } from "./records.ts";
+import { reportedPathsMax } from "./tar.ts";
 import { VolumeError } from "./volume-error.ts";
-import { jsonReply, streamReply, type VolumeReply, type VolumeRequest } from "./volume-request.ts";
+import type { VolumeRequest } from "./volume-request.ts";
 
 const unsuitableChange =
   "a file that changed during the backup is append-only or immutable, or only tar can save it";
@@ -32,12 +33,12 @@ find . \\( -path '${"?".repeat(pathBytesMax)}*' -o -newermt 2262-01-01 \\) -prin
   -printf '%y %n %s %b %l\\0' "$@" 2> /dev/null || [ $? = 1 ]`;
 
 /** The snapshot counts only once the leader has saved its receipt, so declining is safe at any point. */
-export async function saveTree(request: VolumeRequest): Promise<VolumeReply> {
+export async function saveTree(request: VolumeRequest<"save">): Promise<SavedTree> {
   const { volumes, name, query, signal } = request;
-  const order: TreeOrder = JSON.parse(query.get("order") ?? "");
+  const { order } = query;
   const { directory, file } = await volumes.locateData(name, signal);
   const repository = request.openRepository?.(signal);
-  const declined = jsonReply({} satisfies SavedTree);
+  const declined: SavedTree = {};
   if (repository === undefined || file !== undefined) return declined;
   const before = await survey({ directory, access: "ro", signal });
   if (!before.isSuitable || before.bytes < order.bytesMin) return declined;
@@ -54,7 +55,7 @@ export async function saveTree(request: VolumeRequest): Promise<VolumeReply> {
   if (!isSuitable) throw new VolumeError(409, unsuitableChange);
   if (bytes < order.bytesMin) return declined;
   const report = [...moved, ...vanished].join("\n").slice(0, reportCharactersMax);
-  return jsonReply({ bytes, report } satisfies SavedTree);
+  return { bytes, report };
 }
 
 /** A move sets only the change time. */
@@ -98,26 +99,22 @@ interface Survey {
 async function survey(options: Omit<ConfinedOptions, "script">): Promise<Survey> {
   const program = startConfined({ ...options, script: surveyScript });
   const moved: string[] = [];
-  let [bytes, holeBytes, isFaithful, rest] = [0, 0, true, ""];
-  for await (const chunk of streamReply(program)) {
-    const entries = (rest + Buffer.from(chunk).toString("latin1")).split("\0");
-    rest = entries.pop() ?? "";
-    for (const entry of entries) {
-      const [type, links, size, blocks, ...path] = entry.split(" ");
-      if (type === "moved") {
-        if (moved.length < reportedPathsMax) moved.push(`${Buffer.from(path.join(" "), "latin1")}`);
-        continue;
-      }
-      const linkCount = Math.max(1, Number(links));
-      bytes += entryBytes;
-      if (type === "unsuitable") isFaithful = false;
-      else if (type === "f") {
-        bytes += Number(size) / linkCount;
-        holeBytes += Math.max(0, Number(size) - Number(blocks) * 512) / linkCount;
-      } else if (type !== "d") {
-        // restic keeps hard links only between regular files, and 0.14 alters a link's target unless it is UTF-8.
-        isFaithful &&= linkCount === 1 && isUtf8(Buffer.from(entry, "latin1"));
-      }
+  let [bytes, holeBytes, isFaithful] = [0, 0, true];
+  for await (const entry of readRecords(streamOutput(program))) {
+    const [type, links, size, blocks, ...path] = entry.split(" ");
+    if (type === "moved") {
+      if (moved.length < reportedPathsMax) moved.push(`${Buffer.from(path.join(" "), "latin1")}`);
+      continue;
+    }
+    const linkCount = Math.max(1, Number(links));
+    bytes += entryBytes;
+    if (type === "unsuitable") isFaithful = false;
+    else if (type === "f") {
+      bytes += Number(size) / linkCount;
+      holeBytes += Math.max(0, Number(size) - Number(blocks) * 512) / linkCount;
+    } else if (type !== "d") {
+      // restic keeps hard links only between regular files, and 0.14 alters a link's target unless it is UTF-8.
+      isFaithful &&= linkCount === 1 && isUtf8(Buffer.from(entry, "latin1"));
     }
   }
   const isSuitable = isFaithful && holeBytes <= bytes * holeShareMax;

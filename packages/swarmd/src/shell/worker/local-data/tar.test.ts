@@ -4,36 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { buffer } from "node:stream/consumers";
 import { expect, onTestFinished, test } from "vitest";
-import { exportVolume, restoreVolume } from "./volume-archives.ts";
-
-function restore(query: string) {
-  const staged: string[] = [];
-  const volumes = {
-    idShift: async () => "200000.200000",
-    hasData: async () => true,
-    stage: async (name) => `${name}.${staged.push(name)}`,
-    sweepAfterMove: () => {},
-  };
-  return {
-    staged,
-    reply: restoreVolume({ volumes, name: "data", query: new URLSearchParams(query) }),
-  };
-}
-
-test("a backup with other numeric owners is refused before anything is staged", async () => {
-  const { reply, staged } = restore("archive&idShift=0.0");
-  await expect(reply).rejects.toThrow("another userns-remap setting");
-  expect(staged).toEqual([]);
-});
-
-test.each(["idShift=200000.200000", "idShift=", ""])(
-  "a restore with %j goes ahead",
-  async (query) => {
-    const { reply, staged } = restore(query);
-    await reply;
-    expect(staged).toEqual(["data"]);
-  },
-);
+import { archiver } from "./tar.ts";
 
 const canConfine = spawnSync("unshare", ["--mount", "--pid", "--fork", "true"]).status === 0;
 
@@ -48,11 +19,13 @@ test.runIf(canConfine).each([
   onTestFinished(() => rmSync(directory, { recursive: true }));
   const run = (script: string) => execSync(script, { cwd: directory });
   run("mkdir -p a z/inner; touch z/inner/file; head -c 8000000 /dev/urandom > m");
-  const reply = await exportVolume({
-    volumes: { locateData: async () => ({ directory }) },
-    query: new URLSearchParams("trailer=the-trailer&report"),
-    signal: new AbortController().signal,
-  });
+  const reply = archiver.pack(
+    { directory },
+    {
+      query: { trailer: "the-trailer", report: true },
+      signal: new AbortController().signal,
+    },
+  );
   const chunks: Uint8Array[] = [];
   // Backpressure holds tar in the large file.
   for await (const chunk of reply) if (chunks.push(chunk) === 10) run(change);
@@ -69,11 +42,13 @@ test.runIf(canConfine).each([4094, 4095, 4096, 4200])(
     const parent = `./${`${"p".repeat(199)}/`.repeat(20)}`;
     const [file, directory] = ["f", "d"].map((letter) => letter.repeat(bytes - parent.length));
     run(`mkdir -p copy data/${parent}; cd data/${parent}; touch ${file}; mkdir ${directory}`);
-    const reply = await exportVolume({
-      volumes: { locateData: async () => ({ directory: join(root, "data") }) },
-      query: new URLSearchParams("trailer=the-trailer&report"),
-      signal: new AbortController().signal,
-    });
+    const reply = archiver.pack(
+      { directory: join(root, "data") },
+      {
+        query: { trailer: "the-trailer", report: true },
+        signal: new AbortController().signal,
+      },
+    );
     if (bytes >= 4096) return await expect(buffer(reply)).rejects.toThrow("shorten ./ppp");
     run("cd copy; tar --xattrs --acls -xp", await buffer(reply));
     expect(run(`ls copy/${parent}`)).toBe(`${directory}\n${file}\n`);
