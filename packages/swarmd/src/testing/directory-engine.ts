@@ -76,7 +76,7 @@ export class DirectoryEngine implements VolumeEngine {
     this.#admit();
     if (this.mounted.has(name)) return;
     this.#labels.delete(name);
-    rmSync(join(this.root.path, "volumes", name), { recursive: true });
+    rmSync(join(this.root.path, "volumes", name), { recursive: true, force: true });
   }
 
   async listContainers(): Reply<"listContainers"> {

@@ -1,0 +1,64 @@
+// The node's `Disk`, in memory and in virtual time.
+import { hash } from "node:crypto";
+import type { Clock } from "../../../packages/swarmd/src/shell/base/clock.ts";
+import type { Disk } from "../../../packages/swarmd/src/shell/worker/local-data/disk.ts";
+import { fail, type MemoryFiles } from "./memory-files.ts";
+import { createArchiver, createCopier, createFinder } from "./memory-programs.ts";
+
+export interface MemoryHost {
+  readonly hostname: string;
+  readonly clock: Clock;
+  readonly keepsMarkers: boolean;
+  /** The paths that an export reports as renamed or removed, one in each line. */
+  readonly moved: string;
+  /** The tasks whose bind source has been mounted over. */
+  readonly staleTaskIds: readonly string[];
+}
+
+const capacity = { bsize: 4096, blocks: 2 ** 25, files: 2 ** 20 };
+
+export function createMemoryDisk(files: MemoryFiles, host: MemoryHost): Disk {
+  const { clock, hostname } = host;
+  let randomCount = 0;
+  return {
+    ...createFinder(files),
+    ...createArchiver(files, () => host.moved),
+    ...createCopier(files),
+    hostname: () => hostname,
+    now: () => clock.now(),
+    sleep: (durationMs) => new Promise((wake) => clock.setTimer(clock.now() + durationMs, wake)),
+    randomHex: (bytes) => hash("sha256", `${hostname} ${++randomCount}`).slice(0, 2 * bytes),
+    keepsMarkers: async () => host.keepsMarkers,
+    seesHostPaths: async () => host.keepsMarkers,
+    listStaleTasks: async () => host.staleTaskIds,
+    async stat(path) {
+      const { birthtimeMs, changedAt: mtimeMs, content, ino } = files.get(path);
+      return { ino, birthtimeMs, mtimeMs, isDirectory: () => typeof content === "object" };
+    },
+    async statfs(path) {
+      files.get(path);
+      const { isFull, type } = files.fileSystemOf(path);
+      return { ...capacity, type, bavail: isFull ? 0 : capacity.blocks, ffree: capacity.files };
+    },
+    identify: async (path) => `${files.get(path).ino}:${files.get(path).birthtimeMs}`,
+    opendir: async (path) => toEntries([...files.list(path).keys()]),
+    readlink: async (path) => fail("EINVAL", path),
+    realpath: async (path) => files.get(path) && path,
+    async readFileIfAny(path) {
+      const content = files.find(path)?.content;
+      return typeof content === "string" ? Buffer.from(content) : undefined;
+    },
+    async writeFile(path, text) {
+      files.get(path.slice(0, path.lastIndexOf("/")));
+      files.writeFile(path, text);
+    },
+    removeFileIfAny: async (path) => files.remove(path),
+    makeDirectory: async (path) => files.makeDirectory(path),
+    rename: async (from, to) => files.rename(from, to),
+    copyOwner: async () => undefined,
+  };
+}
+
+async function* toEntries(names: readonly string[]): AsyncIterable<{ readonly name: string }> {
+  for (const name of names) yield { name };
+}
