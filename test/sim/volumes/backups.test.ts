@@ -315,7 +315,7 @@ test("a second restore leaves another service's separate volume of the same name
   const world = new BackupWorld(1);
   // The oracle assumes that all users of a name share their data.
   vi.spyOn(world.oracle, "open").mockReturnValue(undefined);
-  world.separateHosts.add("h3");
+  world.restores.separateHosts.add("h3");
   const on = (host) => `--constraint node.hostname==${host} --backup-method live`;
   const steps = [
     [`service create -d --name job --cron @yearly ${on("h1")} --volume data:/a box`, "job run job"],
@@ -359,7 +359,7 @@ test.each([
   async (_, rule, runs) => {
     const world = new BackupWorld(1);
     vi.spyOn(world.oracle, "open").mockReturnValue(undefined);
-    if (runs) world.separateHosts.add("h3");
+    if (runs) world.restores.separateHosts.add("h3");
     const steps = [
       ...saved("db", "--constraint node.hostname==h1 --volume data:/a"),
       `${create} other --sticky-volumes --constraint node.hostname==h3 --volume data:/a box`,

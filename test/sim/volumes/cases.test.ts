@@ -87,7 +87,7 @@ test("a drain moves a volume that only a cron job uses", async () => {
 test("a moved volume is found after a restore even if its original was removed at once", async () => {
   const { world } = await run("save", db, backup, "job run backup");
   // The target's own report of the move is late.
-  Object.defineProperty(world.hosts[2].markers, "isChanged", { get: () => false, set() {} });
+  world.hosts[2].node.tick = () => undefined;
   for (const step of [
     "service move db.1 h3",
     "volume rm --node h1 data logs",
@@ -108,7 +108,7 @@ test("a drain gives up on a slot whose volumes are on two nodes", async () => {
     sticky("web", "logs", "--volume part-1:/e"),
     "service move db.1 h2 -d",
   );
-  expect(world.hosts[0].volumes.has("logs")).toBe(true);
+  expect(world.hosts[0].listVolumes()).toContain("logs");
 });
 
 test.each(["import data /shop/a.tar --replace", "rm --node h2 data --force"])(
@@ -133,7 +133,8 @@ test("the first replica does not take another's copy while its own host is missi
 });
 
 test("a task that never started on its node follows data that is imported elsewhere", async () => {
-  const drained = [sticky("db", "data"), "node drain h1", "wait 20"];
+  const assigned = ["power-off h1", "wait 5", sticky("db", "data")];
+  const drained = [...assigned, "node drain h1", "power-on h1", "wait 20"];
   const { places } = await run(drained, "volume import data /shop/a.tar --node h2");
   expect(places).toEqual(["db.1 h2"]);
 });
@@ -270,7 +271,7 @@ test("a task that fails on the target returns with what it wrote there", async (
 
 test("a sticky task waits for a volume that was deleted on its node", async () => {
   const { world } = await run(db, "service scale db=0");
-  world.hosts[0].remove("data", true);
+  world.hosts[0].remove("data");
   await world.do("service scale -d db=1");
   await world.do("wait 20");
   expect(await world.do("task why db.1")).toContain("it has been removed from h1");

@@ -1,40 +1,49 @@
-// Judges what happens to the contents of local volumes. It imports nothing from the product, and knows only the values
-// that were written, the hosts' power and membership, and the user's explicit choices.
+// Judges what happens to the contents of volumes and directories. It imports nothing from the product, and knows only the
+// values that were written, the hosts' power and membership, and the user's explicit choices.
+import { isHostPath, isPromised } from "./task-mounts.ts";
 
-/** A volume's contents: every value that was written to it, oldest first. */
-export type Contents = Write[];
-
+/** The disks hold only the text of a copy's last write, which stands for that write and all that it follows. */
 export interface Write {
-  readonly id: number;
-  /** The volume's name, with the slot if each replica has its own data. */
-  readonly stream: string;
+  readonly text: string;
+  readonly previous: Write | undefined;
+  stream: string;
   /** False once a later write has followed it, or the user has given it up. */
   isLatest: boolean;
   isGivenUp: boolean;
   /** When it was written or chosen. Older snapshots do not know that. */
   changedAt: number;
   /** The tasks that were already on their nodes when this was imported, so that their start counts as earlier. */
-  readonly concurrentIds: readonly string[];
+  concurrentIds: readonly string[];
 }
 
 export interface OracleHost {
   readonly name: string;
-  readonly volumes: Map<string, Contents>;
   /** When the host was last down, drained or outside the swarm. Infinity while it is. */
   unavailableAt: number;
   /** False from a restore until the host has connected to the restored swarm. */
   isKnown: boolean;
   /** The tasks that were already on their nodes at that moment. */
   earlierIds: readonly string[];
+  /** Returns the last write in a volume or at a path. */
+  read(source: string): Write | undefined;
+  write(source: string, text: string): void;
+  /** The volumes, except staging volumes, and the paths that have been written to. */
+  listSources(): readonly string[];
 }
 
 export interface Access {
   readonly who: string;
   readonly host: OracleHost;
-  readonly volume: string;
+  readonly source: string;
   readonly stream: string;
   readonly isSticky: boolean;
   readonly taskId?: string;
+}
+
+/** An archive's data has taken the place of `replaced`. */
+export interface Arrival extends Pick<Access, "host" | "source" | "stream"> {
+  readonly replaced: Write | undefined;
+  readonly concurrentIds?: readonly string[];
 }
 
 export class DataViolation extends Error {
@@ -46,22 +55,24 @@ export class DataViolation extends Error {
   }
 }
 
+/** All texts have the same length, so neither rsync nor a backup can tell two writes apart by their size. */
+export const writePattern = /write-\d{6}/;
 /** A task can start this long after it was scheduled. */
 const schedulingMs = 90_000;
 
 export class DataOracle {
   readonly #hosts: readonly OracleHost[];
   readonly #now: () => number;
+  readonly #byText = new Map<string, Write>();
   /** Every write that must still be on some disk. */
   readonly #protected = new Set<Write>();
   /** The tasks whose writes count, because the user has not given up their copy. */
   readonly #writers = new Set<Access>();
   /** Choices that take effect when a task starts, as `HOST/STREAM`. */
   readonly #permits = new Set<string>();
-  /** The copies from which a move has taken the data. */
-  readonly #movedAway = new WeakSet<Contents>();
+  /** The copies from which a move has taken the data, as `HOST/VOLUME`. */
+  readonly #movedAway = new Set<string>();
   #restoredTo = Number.POSITIVE_INFINITY;
-  #nextId = 1;
   accessCount = 0;
 
   constructor(hosts: readonly OracleHost[], now: () => number) {
@@ -69,58 +80,100 @@ export class DataOracle {
     this.#now = now;
   }
 
-  /** Rule 1: a task or an export sees the last write. */
+  /** Returns the write that a file, an archive or a dump has. */
+  find(text: string): Write | undefined {
+    return this.#byText.get(writePattern.exec(text)?.[0] ?? "");
+  }
+
+  /** Rule: a task or an export sees the last write. */
   open(access: Access): void {
-    const { who, host, volume, stream, isSticky, taskId = "" } = access;
+    const { host, source, stream, taskId = "" } = access;
     this.accessCount += 1;
-    if (this.#permits.delete(`${host.name}/${stream}`)) this.choose(host, volume, stream);
+    if (this.#permits.delete(`${host.name}/${stream}`)) this.choose(host, source, stream);
     this.#writers.add(access);
-    const contents = host.volumes.get(volume) ?? [];
     const latest = this.latestOf(stream).filter((it) => !it.concurrentIds.includes(taskId));
-    const seen = lastOf(contents, stream);
+    const seen = lastOf(host.read(source), stream);
     if (latest.length === 0 || seen?.isLatest) return;
-    const holdersOf = (write: Write) =>
-      this.#hosts.filter(({ volumes }) => volumes.get(volume)?.includes(write));
+    if (isPromised(source)) this.#checkExcused(access, latest, seen);
+    // The task's data is now whatever it has found.
+    else this.choose(host, source, stream);
+  }
+
+  #checkExcused(access: Access, latest: readonly Write[], seen: Write | undefined): void {
+    const { who, host, source, stream, isSticky, taskId = "" } = access;
+    const hostsOf = (write: Write) =>
+      this.#hosts.filter((other) => historyOf(other.read(source)).includes(write));
     const isAway = (other: OracleHost) => other.unavailableAt > this.#now() - schedulingMs;
-    if (!isSticky && latest.some((write) => holdersOf(write).some(isAway))) return;
-    // Nothing can tell a restored swarm about data on a host that it has never heard from, except the origin of a move.
+    const mayLeave = !isSticky && !isHostPath(source);
+    if (mayLeave && latest.some((write) => hostsOf(write).some(isAway))) return;
+    // Nothing can tell a restored swarm about a directory, which has no marker, or about data on a host that it has never
+    // heard from, except the origin of a move.
     const isHidden = (write: Write) =>
       write.changedAt >= this.#restoredTo &&
-      holdersOf(write).some((it) => !it.isKnown || it.earlierIds.includes(taskId));
-    if (latest.some(isHidden) && !(seen && this.#movedAway.has(contents))) {
+      (isHostPath(source) ||
+        hostsOf(write).some((it) => !it.isKnown || it.earlierIds.includes(taskId)));
+    if (latest.some(isHidden) && !(seen && this.#movedAway.has(`${host.name}/${source}`))) {
       if (seen?.isGivenUp) this.#writers.delete(access);
       return;
     }
-    const places = latest.flatMap(holdersOf).map(({ name }) => name);
+    const places = latest.flatMap(hostsOf).map(({ name }) => name);
     const what = seen === undefined ? "no data" : "outdated data";
     const message = `${who} sees ${what} in ${stream} on ${host.name}; the last write is on ${places.join(", ") || "no host under that name"}`;
     throw new DataViolation("last write", message);
   }
 
   write(access: Access): void {
-    const contents = access.host.volumes.get(access.volume) ?? [];
-    access.host.volumes.set(access.volume, contents);
-    this.#append(contents, access.stream, this.#writers.has(access));
+    const { host, source, stream } = access;
+    const previous = host.read(source);
+    const followed = lastOf(previous, stream);
+    if (followed !== undefined) followed.isLatest = false;
+    const isLatest = this.#writers.has(access);
+    const write = Object.assign(this.create(previous), { stream, isLatest, isGivenUp: !isLatest });
+    this.#protected.add(write);
+    host.write(source, write.text);
   }
 
-  /** Returns the contents of an archive that replaces `old`. */
-  import(stream: string, concurrentIds: readonly string[], old: Contents = []): Contents {
-    const replaced = lastOf(old, stream);
+  /** Returns a write that belongs to no stream yet, as in an archive that has not arrived. */
+  create(previous?: Write): Write {
+    const text = `write-${String(this.#byText.size + 1).padStart(6, "0")}`;
+    const state = { isLatest: false, isGivenUp: false, changedAt: this.#now() };
+    const write = { ...state, text, previous, stream: "", concurrentIds: [] };
+    this.#byText.set(text, write);
+    return write;
+  }
+
+  /** An import or a restore has filled a copy. Call `kept` afterward. */
+  arrive({ host, source, stream, replaced, concurrentIds = [] }: Arrival): void {
+    // Two stacks that write to one directory both lose their data.
+    const lost = isHostPath(source) ? historyOf(replaced) : [lastOf(replaced, stream)];
     // The original of a move shares its last write with the copy, which this leaves alone.
-    if (replaced !== undefined && !this.#movedAway.has(old)) replaced.isLatest = false;
-    const contents: Contents = [];
-    this.#append(contents, stream, true, concurrentIds);
-    return contents;
+    if (!this.#movedAway.has(`${host.name}/${source}`))
+      for (const write of lost) if (write !== undefined) write.isLatest = false;
+    const write = host.read(source);
+    if (write === undefined) return;
+    Object.assign(write, { stream, isLatest: true, changedAt: this.#now(), concurrentIds });
+    this.#protected.add(write);
+  }
+
+  /** Rule: a node keeps the data that it replaces, in the volume that it names. */
+  kept(host: OracleHost, source: string, replaced: Write | undefined, keptAs = ""): void {
+    if (this.#movedAway.delete(`${host.name}/${source}`))
+      this.#movedAway.add(`${host.name}/${keptAs}`);
+    if (replaced !== undefined && (keptAs === "" || host.read(keptAs) !== replaced))
+      throw new DataViolation(
+        "previous data",
+        `${host.name} has not kept ${source} in '${keptAs}'`,
+      );
   }
 
   /** The user has chosen what the host has, even if that is nothing. */
-  choose(host: OracleHost, volume: string, stream: string): void {
+  choose(host: OracleHost, source: string, stream: string): void {
     for (const write of this.latestOf(stream))
       Object.assign(write, { isLatest: false, isGivenUp: true });
     for (const writer of this.#writers) {
       if (writer.stream === stream && writer.host !== host) this.#writers.delete(writer);
     }
-    const chosen = lastOf(host.volumes.get(volume) ?? [], stream);
+    const chosen = lastOf(host.read(source), stream);
     if (chosen !== undefined)
       Object.assign(chosen, { isLatest: true, isGivenUp: false, changedAt: this.#now() });
   }
@@ -130,8 +183,8 @@ export class DataOracle {
     else this.#permits.delete(`${host}/${stream}`);
   }
 
-  moved(original: Contents): void {
-    this.#movedAway.add(original);
+  movedFrom(host: OracleHost, volume: string): void {
+    this.#movedAway.add(`${host.name}/${volume}`);
   }
 
   restored(savedAt: number): void {
@@ -139,49 +192,57 @@ export class DataOracle {
     for (const host of this.#hosts) host.isKnown = false;
   }
 
-  /** Rule 2: only `--force` removes the only copy of any data. */
-  removed(contents: Contents, isForced: boolean): void {
-    const remaining = new Set(this.#hosts.flatMap(({ volumes }) => [...volumes.values()].flat()));
-    for (const write of contents.filter((one) => !remaining.has(one))) {
+  /** Rule: only `--force` removes the only copy of any data. `last` is the last write that the volume had. */
+  removed(host: OracleHost, volume: string, last: Write | undefined, isForced: boolean): void {
+    const gone = `${host.name}/${volume}`;
+    this.#movedAway.delete(gone);
+    const remaining = this.#listStored((copy) => copy !== gone);
+    for (const write of historyOf(last).filter((one) => !remaining.has(one))) {
       if (!isForced) throw new DataViolation("only copy", `a write to ${write.stream} is gone`);
       this.#protected.delete(write);
     }
+    if (!isForced) return;
     // What is left of the data may be an outdated copy, which the user can no longer expect to be used.
-    if (isForced) for (const write of contents) if (!this.#isTail(write)) write.isLatest = false;
+    const usable = this.#listStored((copy) => copy !== gone && !this.#movedAway.has(copy));
+    for (const write of historyOf(last)) if (!usable.has(write)) write.isLatest = false;
+  }
+
+  /** The same rule, for whatever the nodes' own code has removed or overwritten. */
+  checkStored(): void {
+    const stored = this.#listStored(() => true);
+    for (const write of this.#protected)
+      if (!stored.has(write))
+        throw new DataViolation("only copy", `${write.text} to ${write.stream} is on no disk`);
   }
 
   /** Returns one write for each version of the stream's data. */
   latestOf(stream: string): readonly Write[] {
-    return [...this.#protected].filter((write) => write.stream === stream && write.isLatest);
+    return this.listLatest().filter((write) => write.stream === stream);
   }
 
-  #isTail(write: Write): boolean {
-    return this.#hosts.some(({ volumes }) =>
-      [...volumes.values()].some((it) => it.includes(write) && !this.#movedAway.has(it)),
+  listLatest(): readonly Write[] {
+    return [...this.#protected].filter(({ isLatest }) => isLatest);
+  }
+
+  #listStored(counts: (copy: string) => boolean): ReadonlySet<Write> {
+    return new Set(
+      this.#hosts.flatMap((host) =>
+        host
+          .listSources()
+          .filter((source) => counts(`${host.name}/${source}`))
+          .flatMap((source) => historyOf(host.read(source))),
+      ),
     );
-  }
-
-  #append(
-    contents: Contents,
-    stream: string,
-    isLatest: boolean,
-    concurrentIds: readonly string[] = [],
-  ): void {
-    const previous = lastOf(contents, stream);
-    if (previous !== undefined) previous.isLatest = false;
-    const write = {
-      id: this.#nextId++,
-      stream,
-      isLatest,
-      isGivenUp: !isLatest,
-      changedAt: this.#now(),
-      concurrentIds,
-    };
-    contents.push(write);
-    this.#protected.add(write);
   }
 }
 
-function lastOf(contents: Contents, stream: string): Write | undefined {
-  return contents.findLast((write) => write.stream === stream);
+/** Returns the write and all that it follows, newest first. */
+export function historyOf(last: Write | undefined): readonly Write[] {
+  const writes: Write[] = [];
+  for (let write = last; write !== undefined; write = write.previous) writes.push(write);
+  return writes;
+}
+
+export function lastOf(last: Write | undefined, stream: string): Write | undefined {
+  return historyOf(last).find((write) => write.stream === stream);
 }

@@ -35,7 +35,7 @@ test("a drain warns about a task that is waiting for the node's data", async () 
   const { agent, name } = world.hostOf(nodeId);
   await world.do(`node pause ${name}`);
   agent.loseAll(`${hostFailurePrefix}the engine stopped`);
-  world.advance(20_000);
+  await world.wait(20_000);
   expect(await world.do(`node drain ${name} --dry-run`)).toContain(
     `db.1 is waiting for the data in volume data on ${name}`,
   );

@@ -67,12 +67,12 @@ async function createWorld(): Promise<BackupWorld> {
   return world;
 }
 
-async function stall(world: BackupWorld, operation: Operation): Promise<void> {
-  const line = commands[operation];
-  if (operation === "import" || operation === "removal") {
-    const request = { leaseId: "first", name: "data", nodeId: "node-1", operation };
+async function stall(world: BackupWorld, first: Operation): Promise<void> {
+  const line = commands[first];
+  if (first === "import" || first === "removal") {
+    const request = { leaseId: "first", name: "data", nodeId: "node-1", operation: first };
     expect(call(world, "LeaseCopy", request).ok).toBe(true);
-  } else if (operation === "backup" || operation === "restore") {
+  } else if (first === "backup" || first === "restore") {
     await world.do("repository stalled");
     await world.run({ line, isKilled: (writes) => writes.length > 0 });
     await world.do("wait 2");
@@ -95,12 +95,12 @@ function call(world: BackupWorld, name, request) {
 }
 
 /** What the disks and the repository show, whatever the leader's records say. */
-function describeData({ hosts, counts }: BackupWorld) {
-  const filled = hosts.filter(({ volumes }) => volumes.get("data")?.length);
+function describeData({ hosts, counts }: BackupWorld, source = "data") {
+  const filled = hosts.filter((host) => host.read(source));
   return {
     hosts: filled.map(({ name }) => name),
-    volumes: filled.map(({ volumes }) => [...volumes.keys()]),
-    users: hosts.map((host) => host.findUsers("data", "any").map(({ id }) => id)),
+    volumes: filled.map((host) => host.listVolumes()),
+    users: hosts.map((host) => host.findUsers(source, "any").map(({ id }) => id)),
     ...counts,
   };
 }
@@ -130,7 +130,7 @@ describe.each(holders)("during a %s", (first) => {
     if (second === "choice") world.hosts[2].agent.isCutOff = false;
     const before = describeData(world);
     const line = `--timeout 8s ${commands[second]}`;
-    const { exitCode, stderr } = await world.run({ line, files: { "a.tar": "data" } });
+    const { exitCode, stderr } = await world.run({ line });
     expect(describeData(world)).toEqual(before);
     expect(exitCode, stderr).not.toBe(0);
     if (second === "drain" || queued.includes(`${first}, ${second}`))
@@ -247,16 +247,16 @@ test.each(["import", "backup"] as const)("a %s leaves other nodes' copies free",
   const world = await createWorld();
   await stall(world, first);
   const line = "volume import data /shop/a.tar --node h3";
-  expect(await world.run({ line, files: { "a.tar": "data" } })).toMatchObject({ exitCode: 0 });
+  expect(await world.run({ line })).toMatchObject({ exitCode: 0 });
 });
 
 test("a removal is refused while a container writes through a bind mount", async () => {
   const world = await createWorld();
   for (const step of ["service scale db=0", "wait 15"]) await world.do(step);
-  world.hosts[0].boundPaths.push("/docker/volumes/data/_data");
+  world.hosts[0].node.runContainer("binder", "/docker/volumes/data/_data");
   expect(await world.do(commands.removal)).toContain("container binder uses it");
   expect(describeData(world).hosts).toEqual(["h1"]);
-  world.hosts[0].boundPaths.pop();
+  world.hosts[0].node.removeContainer("binder");
   await world.do(commands.removal);
   expect(describeData(world).hosts).toEqual([]);
 });
@@ -297,7 +297,7 @@ test.each([commands.choice, commands["move without a copy"], "backup restore db 
   "'%s' reports a container that stays on the old copy, or that it cannot tell",
   async (line) => {
     const world = await createWorld();
-    world.hosts[0].unmanaged.add("data");
+    world.hosts[0].node.runContainer("compose", "data");
     expect(await world.do(line)).toContain("container compose");
     const silent = await createWorld();
     for (const step of ["power-off h1", "wait 40"]) await silent.do(step);

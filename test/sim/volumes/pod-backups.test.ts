@@ -1,4 +1,4 @@
-// The simulated hosts run neither pods nor dumps, so these tests call the decisions on a simulated swarm's store.
+// The simulated hosts run no pods, so these tests call the decisions on a simulated swarm's store.
 import { expect, test } from "vitest";
 import { getCodec } from "../../../packages/proto/src/index.ts";
 import { reviewChanges } from "../../../packages/spec/src/admission/index.ts";

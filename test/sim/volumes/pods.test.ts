@@ -30,7 +30,7 @@ function start() {
   const run = async (command, services = {}) => {
     const files = { "compose.yaml": JSON.stringify({ services, volumes: { data: {}, own: {} } }) };
     const result = await world.run({ line: `--timeout 120s stack ${command} app`, files });
-    world.advance(20_000);
+    await world.wait(20_000);
     expect(overlaps).toEqual([]);
     const writers = listWriters().map((it) => `${it.task.serviceAnnotations.name} ${it.host.name}`);
     return { ...result, writers };
@@ -41,7 +41,7 @@ function start() {
   };
   const service = async (command, refusal = "") => {
     const { exitCode, stderr } = await world.run({ line: `--timeout 120s service ${command}` });
-    world.advance(20_000);
+    await world.wait(20_000);
     expect([exitCode, overlaps], stderr).toEqual([refusal === "" ? 0 : 1, []]);
     expect(stderr).toContain(refusal);
   };

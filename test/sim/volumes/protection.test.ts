@@ -33,7 +33,7 @@ test.each(
   const output = await run(world, db(`${own} ${backup}`), "wait 20", "status");
   expect(output.includes("stores data in local volume")).toBe(choice === "");
   expect(output.includes("[data-unprotected]")).toBe(choice === "");
-  expect(world.hosts[0].markers.kept.has("data")).toBe(isSticky);
+  expect(world.hosts[0].node.kept.has("data")).toBe(isSticky);
   await run(world, "power-off h1", "wait 400");
   expect(whereRuns(world)).toBe(isSticky ? "" : "h2");
 });
@@ -53,8 +53,6 @@ test.each([
   ["", [], "h2"],
 ])("after a clean shutdown, a task with '%s' and %j runs on '%s'", async (mount, steps, host) => {
   const world = new VolumeWorld(1);
-  // The simulated disks have no directories.
-  if (mount.includes("bind")) for (const { agent } of world.hosts) agent.enter = () => undefined;
   await run(world, `${create} db ${mount} box`, "wait 9", "shut-down h1", "wait 40");
   await run(world, ...steps, "wait 60");
   expect(whereRuns(world), world.log.join("\n")).toBe(host);
@@ -76,7 +74,7 @@ test.each([
   // The advice to remove an outdated copy is not followed.
   for (const line of steps) await (line.includes("move") ? world.run({ line }) : world.do(line));
   await run(world, "wait 9", "prune h1");
-  expect([...host.volumes.keys()].map((name) => name.replace(/-.*/, ""))).toEqual(left);
+  expect(host.listVolumes().map((name) => name.replace(/-.*/, ""))).toEqual(left);
 });
 
 test.each([false, true])("a recreated service warns if its data is lost: %s", async (isLost) => {
@@ -94,7 +92,7 @@ test.each([false, true])("a recreated service warns if its data is lost: %s", as
 test("a task whose volume has disappeared is offered its backup", async () => {
   const world = toBackupSequence(1, []).createWorld(1);
   await run(world, db(schedule), "wait 9", "backup run db", "service scale db=0");
-  world.hosts[0].remove("data", true);
+  world.hosts[0].remove("data");
   await run(world, "wait 9", "service scale -d db=1", "wait 9");
   expect(await world.do("task why db")).toContain("backup restore db");
   expect(await run(world, "backup restore db", "wait 9")).not.toContain("stays on");
@@ -104,9 +102,8 @@ test("a task whose volume has disappeared is offered its backup", async () => {
 test("the first backup after a restore refuses data that has become empty", async () => {
   const world = toBackupSequence(1, []).createWorld(1);
   await run(world, db(schedule), "wait 9", "backup run db", "service scale db=0");
-  const serve = world.serve.bind(world);
-  world.serve = (it) =>
-    it.job.kind === "save" && it.operation === "inspect" ? { hasFiles: false } : serve(it);
+  world.hosts[0].node.after.inspect = ({ query }, result) =>
+    query.outer === undefined ? result : { ...result, hasFiles: false };
   await run(world, "backup restore db", "service scale db=1");
   expect((await world.run({ line: "backup run db" })).stderr).toContain("has become empty");
 });
@@ -116,5 +113,5 @@ test("with sticky volumes as the default, a prune leaves imported data that is o
   await run(world, "volume import data /shop/a.tar --node h1", "wait 9");
   await run(world, "service create -d --name app --volume data:/a:ro box", "wait 9");
   await run(world, "cluster update --sticky-volumes", "service scale app=0", "wait 9", "prune h1");
-  expect([...world.hosts[0].volumes.keys()]).toEqual(["data"]);
+  expect(world.hosts[0].listVolumes()).toEqual(["data"]);
 });

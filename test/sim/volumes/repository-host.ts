@@ -13,7 +13,6 @@ import {
 } from "../../../packages/swarmd/src/core/backups/repository-planner.ts";
 import { LeaderJobs } from "../../../packages/swarmd/src/core/leader/leader-jobs.ts";
 import type { Commit } from "../../../packages/swarmd/src/core/store/types.ts";
-import type { Clock } from "../../../packages/swarmd/src/shell/base/clock.ts";
 import { messageOf } from "../../../packages/swarmd/src/shell/base/message-of.ts";
 import type { JobContext } from "../../../packages/swarmd/src/shell/manager/backups/job-context.ts";
 import type { SnapshotHead } from "../../../packages/swarmd/src/shell/manager/backups/restic.ts";
@@ -22,43 +21,31 @@ import { BackupRun } from "../../../packages/swarmd/src/shell/manager/backups/sa
 import { VerifyRun } from "../../../packages/swarmd/src/shell/manager/backups/verify-backup.ts";
 import type { SwarmWorld } from "../../../packages/swarmd/src/testing/swarm-world.ts";
 import type { Random } from "../engine/random.ts";
+import { LeaderLink, type LinkWorld } from "./leader-link.ts";
 
-export interface NodeRequest {
-  readonly job: RepositoryJob;
-  readonly nodeId: string;
-  readonly volume: string;
-  readonly operation: string;
-  readonly query: URLSearchParams;
-  readonly body: string;
-}
-
-export interface RepositoryWorld {
-  readonly swarm: SwarmWorld;
-  isReachable(nodeId: string): boolean;
-  /** Throws the node's refusal. */
-  serve(request: NodeRequest): string | object;
+export interface RepositoryWorld extends LinkWorld {
   /** Runs the step, and reports its error instead of letting the job take it for a failure of its own. */
   guard(step: () => void): void;
   begun(job: RepositoryJob): void;
-  saved(job: RepositoryJob, archive: string): void;
+  saved(job: RepositoryJob, data: string): void;
+  /** Returns the data that the job reads in place of a file's saved data. */
+  loaded?(job: RepositoryJob, file: BackupFile, data: string): string;
 }
 
 export class RepositoryHost {
   isDown = false;
   isStalled = false;
-  /** While true, each response of a node takes a step, whatever the seed. */
-  delaysResponses = false;
+  /** While true, only the reading of files stalls. */
+  isSlow = false;
+  readonly link: LeaderLink;
   readonly #world: RepositoryWorld;
-  readonly #random: Random;
   readonly #jobs: LeaderJobs<RepositoryJob, RepositoryResult>;
   readonly #snapshots = new Map<string, ResticSnapshot & { readonly data: string }>();
-  readonly #timers = new Map<() => void, number>();
-  #term = new AbortController();
 
   constructor(world: RepositoryWorld, random: Random) {
     const { swarm } = world;
     this.#world = world;
-    this.#random = random;
+    this.link = new LeaderLink(world, () => random.chance(0.35));
     const batch: SwarmWorld["batch"] = (run) => swarm.batch(run);
     this.#jobs = new LeaderJobs(
       { view: () => swarm.view, batch: (run) => batch(run) ?? true },
@@ -76,8 +63,7 @@ export class RepositoryHost {
   }
 
   changeLeader(): void {
-    this.#term.abort(new Error("leadership was lost"));
-    this.#term = new AbortController();
+    this.link.changeLeader();
     this.#jobs.stop();
     this.#jobs.start(this.#world.swarm.now);
   }
@@ -85,9 +71,7 @@ export class RepositoryHost {
   /** The jobs continue when the caller next awaits. */
   step(): void {
     const { swarm } = this.#world;
-    for (const [fire, atMs] of [...this.#timers]) {
-      if (atMs <= swarm.now && this.#timers.delete(fire)) fire();
-    }
+    this.link.step();
     if ((this.#jobs.nextDeadline() ?? Infinity) > swarm.now) return;
     for (const job of this.#jobs.tick(swarm.now)) {
       if (job.kind !== "verify") this.#world.begun(job);
@@ -102,7 +86,7 @@ export class RepositoryHost {
 
   async #perform(job: RepositoryJob): Promise<RepositoryResult> {
     const abort = new AbortController();
-    const context = this.#createContext(job, AbortSignal.any([this.#term.signal, abort.signal]));
+    const context = this.#createContext(job, AbortSignal.any([this.link.term, abort.signal]));
     try {
       if (job.kind === "save") return await new BackupRun(context, job).run();
       if (job.kind === "verify") return await new VerifyRun(context, job, abort).run();
@@ -117,46 +101,18 @@ export class RepositoryHost {
   }
 
   #createContext(job: RepositoryJob, signal: AbortSignal): JobContext {
-    const [world, term] = [this.#world, this.#term.signal];
+    const [world, { term }] = [this.#world, this.link];
     const { swarm } = world;
-    const clock: Clock = {
-      now: () => swarm.now,
-      setTimer: (atMs, fire) => {
-        this.#timers.set(fire, atMs);
-        return () => this.#timers.delete(fire);
-      },
-    };
-    const delay = async (): Promise<void> => {
-      if (this.#random.chance(0.35))
-        await new Promise<void>((resolve) => clock.setTimer(swarm.now + 1, resolve));
-      term.throwIfAborted();
-    };
+    const delay = () => this.link.delay(term);
     const write: JobContext["store"]["write"] = async (change) => {
       await delay();
       const outcome = swarm.write(change);
       world.guard(() => swarm.settle());
       return outcome;
     };
-    const callNode: JobContext["callNode"] = async (nodeId, { path, body }) => {
-      const reach = async (): Promise<void> => {
-        await delay();
-        if (!world.isReachable(nodeId)) throw new Error("the node is not connected");
-      };
-      const url = new URL(path, "http://node");
-      const [volume = "", operation = ""] = url.pathname.split("/").slice(-2);
-      const request = { job, nodeId, volume, operation, query: url.searchParams };
-      const text = await readText(body);
-      await reach();
-      const reply = world.serve({ ...request, body: text });
-      // The response can be lost after the node has acted.
-      if (this.delaysResponses) await new Promise<void>((resolve) => this.#timers.set(resolve, 0));
-      await reach();
-      const sent = typeof reply === "string" ? reply : JSON.stringify(reply);
-      return { status: 200, headers: {}, body: toChunks(sent) };
-    };
     return {
-      callNode,
-      clock,
+      callNode: this.link.connect(),
+      clock: this.link.clock,
       ids: swarm.controlContext().ids,
       restic: this.#createRestic(job, delay),
       saveState: () => toChunks("state"),
@@ -169,8 +125,14 @@ export class RepositoryHost {
     const snapshots = this.#snapshots;
     const reach = async (): Promise<void> => {
       await delay();
-      while (this.isStalled) await new Promise<void>((resolve) => this.#timers.set(resolve, 0));
+      while (this.isStalled) await this.link.nextStep();
       if (this.isDown) throw new Error("the repository is unreachable");
+    };
+    const read = async (file: BackupFile): Promise<string> => {
+      while (this.isSlow) await this.link.nextStep();
+      await reach();
+      const { data } = snapshots.get(file.snapshotId) ?? raise(new Error("no such snapshot"));
+      return this.#world.loaded?.(job, file, data) ?? data;
     };
     return {
       list: () => reach().then(() => this.catalog),
@@ -181,9 +143,8 @@ export class RepositoryHost {
         snapshots.set(id, { ...head, id, data });
         this.#world.guard(() => this.#world.saved(job, data));
       },
-      async *read({ snapshotId }: BackupFile) {
-        await reach();
-        yield* toChunks(snapshots.get(snapshotId)?.data ?? raise(new Error("no such snapshot")));
+      async *read(file: BackupFile) {
+        yield* toChunks(await read(file));
       },
       forget: async (backups: readonly BackupEntry[]) => {
         await reach();

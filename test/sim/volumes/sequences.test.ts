@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { generateSequence, runOrShrink, runSequence } from "./sequences.ts";
-import { hostNames } from "./volume-world.ts";
+import { hostNames } from "./stack-steps.ts";
 
 /** As `FIRST+COUNT`. */
 const { SWARMKIT_TEST_SEEDS: range = "1+12" } = process.env;

@@ -1,8 +1,9 @@
 // Generates random sequences of commands and faults around local volumes, and checks how they end.
 import { Random } from "../engine/random.ts";
 import { DataViolation } from "./data-oracle.ts";
-import { mountsOf, perNodeVolume } from "./volume-host.ts";
-import { hostNames, VolumeWorld } from "./volume-world.ts";
+import { createStacks, hostNames } from "./stack-steps.ts";
+import { isPromised, mountsOf, perNodeVolume, sharePath } from "./task-mounts.ts";
+import { VolumeWorld } from "./volume-world.ts";
 
 export interface Sequence {
   readonly seed: number;
@@ -27,6 +28,12 @@ export function generateSequence(seed: number): Sequence {
     .map(([, make]) => make);
   const steps = random.chance(0.2) ? ["cluster update --sticky-volumes"] : [];
   steps.push(...(kinds[0]?.() ?? []), "wait 3");
+  const stacks =
+    olderHosts.length === 0 && random.chance(0.5) ? createStacks(random, () => "") : [];
+  for (const stack of stacks) {
+    steps.push(stack.deploy(), "wait 3");
+    kinds.push(...Array.from({ length: 3 }, () => () => [stack.change()]));
+  }
   for (let count = random.whole(8, 24); count > 0; count -= 1) {
     steps.push(...random.pick(kinds)(), `wait ${random.pick([0, 1, 2, 3, 5, 8, 20, 40])}`);
   }
@@ -41,7 +48,9 @@ export function createSteps(random: Random): Record<string, () => readonly strin
   const source = () => (random.chance(0.15) ? "part-{{.Task.Slot}}" : volume());
   const mount = (name = source(), path = "a") => `--volume ${name}:/${path}${maybe(":ro", 0.2)}`;
   const sticky = () => maybe("--sticky-volumes", 0.65);
-  const mounts = () => `${mount()} ${maybe(mount(volume(), "b"), 0.25)}`;
+  const others = ["--volume /scratch", "--bind /var/lib/app:/c", `--bind ${sharePath}/files:/c`];
+  const mounts = () =>
+    `${mount()} ${maybe(mount(volume(), "b"), 0.25)} ${maybe(random.pick(others), 0.2)}`;
   const shards = (name: string) =>
     `${create} ${name} --sticky-volumes --replicas 2 --replicas-max-per-node 1 --volume ${perNodeVolume}:/a box`;
   const slot = () => (random.chance(0.15) ? `shards.${random.whole(1, 2)}` : `${service()}.1`);
@@ -86,6 +95,7 @@ export function createSteps(random: Random): Record<string, () => readonly strin
     choose: () => [`volume choose ${volume()} --node ${host()} ${maybe("--force", 0.2)}`],
     power: () => [`${random.chance(0.5) ? "power-off" : "power-on"} ${host()}`],
     health: () => [`${random.chance(0.5) ? "break" : "repair"} ${host()}`],
+    activation: () => [`lose-${random.pick(["request", "response"])} ${host()}`],
     leader: () => ["new-leader"],
     rejoin: () => [`${random.chance(0.3) ? "leave" : "rejoin"} ${host()}`],
     restore: () => [random.chance(0.5) ? "save" : "restore"],
@@ -132,6 +142,7 @@ async function heal(world: VolumeWorld): Promise<void> {
     const node = world.view.get("node", host.agent.nodeId);
     await world.do(`${node === undefined ? "rejoin" : "power-on"} ${host.name}`);
     host.isUnhealthy = false;
+    host.activationFault = undefined;
   }
   // A node that is reconnecting changes, which makes an update of it fail.
   await world.do("wait 20");
@@ -139,17 +150,18 @@ async function heal(world: VolumeWorld): Promise<void> {
     if (world.view.get("node", agent.nodeId)?.spec.availability === "DRAIN")
       await world.do(`node activate ${name}`);
   }
-  // Stands for the report that each node repeats every 30 seconds.
-  for (const host of world.hosts) host.report();
   await world.do("wait 80");
 }
 
 /** Data that has diverged is reported, and a task waits only if there is something for the user to decide. */
 async function checkEnd(world: VolumeWorld): Promise<void> {
+  world.oracle.checkStored();
   const listed = await world.do("volume ls --local --format '{{.Name}} {{.State}}'");
   const isDoubtful = (name: string) =>
     new RegExp(`^${name} (diverged|separate)$`, "m").test(listed);
-  for (const name of volumes.filter((one) => world.oracle.latestOf(one).length > 1)) {
+  for (const name of [...volumes, "staging_own", "prod_own"].filter(
+    (one) => world.oracle.latestOf(one).length > 1,
+  )) {
     if (!isDoubtful(name)) throw new DataViolation("reported", `${name} has several versions`);
   }
   for (const task of world.view.find("task", { by: "task-state", state: "PENDING" })) {
@@ -157,10 +169,11 @@ async function checkEnd(world: VolumeWorld): Promise<void> {
     // BackupWorld checks that a hold is justified.
     if (/^the restore of \S+ is incomplete/.test(task.status.err)) continue;
     const isSimple = mountsOf(task).every(
-      ({ stream, volume }) =>
+      ({ source, stream }) =>
+        isPromised(source) &&
         world.oracle.latestOf(stream).length === 1 &&
-        !volume.endsWith(perNodeVolume) &&
-        !isDoubtful(volume),
+        !source.endsWith(perNodeVolume) &&
+        !isDoubtful(source),
     );
     const hasRemoved = world.log.some((line) => /^\$ (volume rm .*--force|restore)/.test(line));
     if (isSimple && !hasRemoved)

@@ -1,64 +1,72 @@
-// A simulated host with local volumes: its disk, its containers, and the requests that its engine and swarmd answer.
-import type { Task } from "../../../packages/proto/gen/types.ts";
-import type { EngineCall } from "../../../packages/swarmctl/src/client/engine-call.ts";
-import type { FakeEngineReply } from "../../../packages/swarmctl/src/testing/fake-client.ts";
+// A host of the volume sequences: a simulated node, whose tasks write to all of their mounts and tell the oracles.
+import type { Task, TaskState } from "../../../packages/proto/gen/types.ts";
 import type { FakeAgent } from "../../../packages/swarmd/src/testing/fake-agent.ts";
 import type { SwarmWorld } from "../../../packages/swarmd/src/testing/swarm-world.ts";
-import type { Access, Contents, DataOracle, OracleHost } from "./data-oracle.ts";
-import { HostMarkers } from "./host-markers.ts";
-
-/** Each replica has its own data in the volume of this name. All other volumes have one history. */
-export const perNodeVolume = "shard";
+import type { Files, Share } from "../node/memory-files.ts";
+import { SimulatedNode } from "../node/simulated-node.ts";
+import {
+  type Access,
+  type DataOracle,
+  type OracleHost,
+  type Write,
+  writePattern,
+} from "./data-oracle.ts";
+import { singleFile } from "./stack-steps.ts";
+import type { StopOracle } from "./stop-oracle.ts";
+import { isHostPath, isStaging, mountsOf, projectDirs, sharePath } from "./task-mounts.ts";
 
 export interface HostWorld {
   readonly swarm: SwarmWorld;
   readonly oracle: DataOracle;
+  readonly stops: StopOracle;
   /** The command that is running. */
   readonly line: string;
   isSticky(task: Task): boolean;
   noteAvailability(): void;
+  noteDisturbances(): void;
+  /** Runs the step, and reports its error instead of letting the product take it for a failure of its own. */
+  guard(step: () => void): void;
+  activated(activation: Activation): void;
 }
 
-export interface TaskMount extends Pick<Access, "volume" | "stream"> {
-  readonly isWritable: boolean;
-}
-
-export function mountsOf({ spec, slot }: Pick<Task, "spec" | "slot">): readonly TaskMount[] {
-  const named = (spec.container?.mounts ?? []).filter(({ source }) => source !== "");
-  return named.map(({ source, readonly }) => {
-    const volume = source.replace("{{.Task.Slot}}", String(slot));
-    return { volume, stream: streamOf(volume, slot), isWritable: !readonly };
-  });
-}
-
-/** The volumes of a restored copy of a service have a prefix. */
-export function streamOf(volume: string, slot: number): string {
-  return volume.endsWith(perNodeVolume) ? `${volume}.${slot}` : volume;
+/** A node has put a staging volume in the place of a volume or a directory. */
+export interface Activation {
+  readonly host: VolumeHost;
+  readonly source: string;
+  readonly staging: string;
+  /** The slot that the request names as the writer, or 0. */
+  readonly slot: number;
+  readonly replaced: Write | undefined;
+  readonly keptAs: string | undefined;
 }
 
 export class VolumeHost implements OracleHost {
   readonly name: string;
-  readonly volumes = new Map<string, Contents>();
-  /** Undefined if the host runs a release that keeps none. */
-  readonly markers: HostMarkers | undefined;
-  /** The volumes that a container outside the swarm writes to. */
-  readonly unmanaged = new Set<string>();
-  /** The host paths that such a container writes to. */
-  readonly boundPaths: string[] = [];
+  readonly node: SimulatedNode;
   agent!: FakeAgent;
   unavailableAt = Number.NEGATIVE_INFINITY;
   isKnown = true;
   earlierIds: readonly string[] = [];
   /** While true, tasks write to their volumes and then fail their health check. */
   isUnhealthy = false;
+  /** Makes the next activation fail: before the node acts, or when only its response is left. */
+  activationFault: "request" | "response" | undefined;
   readonly #world: HostWorld;
   /** The writable mounts of each container, by task ID. */
   readonly #writers = new Map<string, readonly Access[]>();
+  readonly #writtenPaths = new Set<string>();
+  /** The last write of each source before the request that is replacing it. */
+  readonly #replaced = new Map<string, Write | undefined>();
 
-  constructor(world: HostWorld, name: string, keepsMarkers: boolean) {
+  constructor(world: HostWorld, name: string, share: Share, keepsMarkers: boolean) {
     this.#world = world;
     this.name = name;
-    this.markers = keepsMarkers ? new HostMarkers(name, this.volumes) : undefined;
+    this.node = new SimulatedNode({ hostname: name, now: () => world.swarm.now, keepsMarkers });
+    this.node.mount(sharePath, share);
+    for (const dir of Object.values(projectDirs))
+      this.node.write(`${dir}/${singleFile}`, { "": "unwritten" });
+    this.#watchCommands();
+    this.#watchTransfers();
   }
 
   get isConnected(): boolean {
@@ -66,153 +74,177 @@ export class VolumeHost implements OracleHost {
   }
 
   run(agent: FakeAgent): void {
+    const world = this.#world;
     this.agent = agent;
+    this.node.attach(world.swarm, agent);
+    const { beforeSession, enter } = agent;
+    agent.namesContainers = true;
+    agent.isJobRunning = isLoader;
     agent.beforeSession = () => {
       if (!this.isKnown) this.earlierIds = this.#listPlacedIds();
-      this.isKnown ||= this.#world.swarm.view.get("node", agent.nodeId) !== undefined;
-      this.report();
-      return undefined;
+      this.isKnown ||= world.swarm.view.get("node", agent.nodeId) !== undefined;
+      return beforeSession();
     };
-    agent.enter = (task, state) => {
-      if (state !== "READY" && state !== "RUNNING") return undefined;
-      const refusal = this.markers?.admit(task, state === "RUNNING", this.#world.swarm.now);
-      if (refusal !== undefined) return refusal;
-      for (const { volume } of mountsOf(task))
-        this.volumes.set(volume, this.volumes.get(volume) ?? []);
-      if (state === "READY") return undefined;
-      this.#start(task);
-      return this.isUnhealthy ? "unhealthy container" : undefined;
+    agent.enter = async (task, state) => {
+      const refusal = await enter(task, state);
+      const isLost = agent.tasks.get(task.id)?.state === "FAILED";
+      if (refusal !== undefined || isLost || isLoader(task)) return refusal;
+      world.guard(() => this.#enter(task, state));
+      return state === "RUNNING" && this.isUnhealthy ? "unhealthy container" : undefined;
     };
   }
 
-  report(): void {
-    this.markers?.report(this.#world.swarm, this.agent.nodeId);
+  powerOff(): void {
+    this.agent.isCutOff = true;
+    this.agent.loseAll();
+    this.node.restart();
   }
 
   /** Lets every running task write. */
   work(): void {
-    for (const { id } of this.#listRunning())
+    for (const { id } of this.listRunning())
       for (const access of this.#writers.get(id) ?? []) this.#world.oracle.write(access);
   }
 
-  findUsers(volume: string, access: "write" | "any"): readonly Task[] {
-    return this.#listRunning().filter((task) =>
-      mountsOf(task).some((it) => it.volume === volume && (it.isWritable || access === "any")),
+  read(source: string): Write | undefined {
+    return this.#findLast(this.node.read(source));
+  }
+
+  write(source: string, text: string): void {
+    const files = Object.entries(this.node.read(source) ?? {});
+    const [name = "data"] = files.find(([own, old]) => own === "" || writePattern.test(old)) ?? [];
+    this.node.write(source, { [name]: text });
+    if (isHostPath(source)) this.#writtenPaths.add(source);
+  }
+
+  listSources(): readonly string[] {
+    return [...this.listVolumes(), ...this.#writtenPaths];
+  }
+
+  listVolumes(): readonly string[] {
+    return this.node.listVolumes().filter((name) => !isStaging(name));
+  }
+
+  listRunning(): readonly Task[] {
+    return [...this.agent.tasks.values()].flatMap(({ task, state }) =>
+      state === "RUNNING" ? [task] : [],
     );
   }
 
-  /** Returns the volume that keeps the old contents, if there were any. */
-  replace(
-    volume: string,
-    contents: Contents,
-    move?: Parameters<HostMarkers["replace"]>[3],
-  ): string | undefined {
-    const old = this.volumes.get(volume) ?? [];
-    const keptAs = `${volume}.replaced-${this.#world.swarm.now}`;
-    this.markers?.replace(volume, keptAs, this.#world.swarm.now, move);
-    if (old.length > 0) this.volumes.set(keptAs, old);
-    this.volumes.set(volume, contents);
-    return old.length > 0 ? keptAs : undefined;
+  findUsers(source: string, access: "write" | "any"): readonly Task[] {
+    return this.listRunning().filter((task) =>
+      mountsOf(task).some((it) => it.source === source && (it.isWritable || access === "any")),
+    );
   }
 
-  remove(volume: string, isForced: boolean): void {
-    const contents = this.volumes.get(volume) ?? [];
-    this.volumes.delete(volume);
-    this.markers?.remove(volume);
-    this.#world.oracle.removed(contents, isForced);
+  /** The host's own `docker volume rm`. */
+  remove(volume: string): void {
+    const last = this.read(volume);
+    this.node.remove(volume);
+    this.#world.oracle.removed(this, volume, last, true);
   }
 
   /** The host's own `docker system prune -a --volumes`, some time after its last periodic report. */
-  prune(): void {
+  async prune(): Promise<void> {
     if (!this.isConnected) return;
-    this.report();
-    for (const volume of [...this.volumes.keys()]) {
-      const isUsed = this.markers?.kept.has(volume) || this.findUsers(volume, "any").length > 0;
-      if (!isUsed) this.remove(volume, false);
-    }
+    await this.node.report();
+    for (const [volume, files] of this.node.prune()) this.#removed(volume, files, false);
   }
 
-  answer({ method, path }: EngineCall): FakeEngineReply {
-    const [route = "", query = ""] = decodeURIComponent(path).split("?");
-    const [, volume = "", operation] = /\/volumes\/([^/]+)\/?(.*)/.exec(route) ?? [];
-    const Volumes = [...this.volumes.keys()].map((Name) => ({ Name, Labels: null }));
-    if (route === "/version") return { body: { ApiVersion: "1.41" } };
-    if (route === "/volumes" || route === "/system/df") return { body: { Volumes } };
-    if (route === "/containers/json") return { body: this.#listContainers(query) };
-    if (operation === "inspect") {
-      this.report();
-      this.#world.swarm.settle();
-      return {
-        body: {
-          hasFiles: this.volumes.get(volume)?.length !== 0 && this.volumes.has(volume),
-          isModified: false,
-        },
-      };
-    }
-    if (operation === "import") return this.#import(volume, query === "replace");
-    if (!this.volumes.has(volume)) return { status: 404, body: { message: "no such volume" } };
-    if (method === "DELETE") this.remove(volume, this.#world.line.includes("--force"));
-    // Naming the node is a choice.
-    else if (!this.#world.line.includes("--node"))
-      this.#world.oracle.open({
-        who: "an export",
-        host: this,
-        volume,
-        stream: volume,
-        isSticky: true,
+  #removed(volume: string, files: Files | undefined, isForced: boolean): void {
+    if (!isStaging(volume))
+      this.#world.oracle.removed(this, volume, this.#findLast(files), isForced);
+  }
+
+  #findLast(files: Files | undefined): Write | undefined {
+    return this.#world.oracle.find(Object.values(files ?? {}).join());
+  }
+
+  #watchCommands(): void {
+    const [world, { before, after }] = [this.#world, this.node];
+    this.node.onRemove = (volume, files) =>
+      world.guard(() => this.#removed(volume, files, world.line.includes("--force")));
+    after.export = ({ volume, query }) => {
+      // Only a backup has a trailer. Naming the node is a choice.
+      if (query.trailer !== undefined || world.line.includes("--node")) return;
+      const access = { who: "an export", host: this, source: volume, stream: volume };
+      world.guard(() => world.oracle.open({ ...access, isSticky: true }));
+    };
+    before.import = ({ volume }) => void this.#replaced.set(volume, this.read(volume));
+    after.import = ({ volume: source }, { keptAs }) =>
+      world.guard(() => {
+        const { oracle } = world;
+        const replaced = this.#replaced.get(source);
+        // The scheduler cannot know of a volume's first data before it exists.
+        const concurrentIds = oracle.latestOf(source).length === 0 ? this.#listPlacedIds() : [];
+        oracle.arrive({ host: this, source, stream: source, replaced, concurrentIds });
+        oracle.kept(this, source, replaced, keptAs);
       });
-    return { body: {} };
   }
 
-  #listContainers(query: string): readonly object[] {
-    const users = this.findUsers(/"volume":\["(.+?)"/.exec(query)?.[1] ?? "", "any");
-    const Mounts = [...this.unmanaged].map((Name) => ({ Name, Destination: "/a", RW: true }));
-    const binders = this.boundPaths.map((Source) => ({
-      Id: "binder",
-      Mounts: [{ Source, RW: true }],
-    }));
-    const all = [
-      ...users.map(({ id }) => ({ Id: id })),
-      ...(Mounts.length > 0 ? [{ Id: "compose", Mounts }] : []),
-      ...(query.includes('"volume"') ? [] : binders),
-    ];
-    return all.map((it) => ({ ...it, Names: [`/${it.Id}`], State: "running", Labels: null }));
+  #watchTransfers(): void {
+    const [world, { before, after }] = [this.#world, this.node];
+    before.activate = ({ volume }) => {
+      this.#failActivation("request");
+      this.#replaced.set(volume, this.read(volume));
+    };
+    after.activate = ({ volume: source, query: { marker, staging } }, { keptAs }) => {
+      const slot = Number(/\d+$/.exec(marker?.writer ?? "")?.[0] ?? 0);
+      const replaced = this.#replaced.get(source);
+      if (isHostPath(source)) this.#writtenPaths.add(source);
+      world.guard(() => world.activated({ host: this, source, staging, slot, replaced, keptAs }));
+      this.#failActivation("response");
+    };
+    after.handover = ({ volume }) => world.oracle.movedFrom(this, volume);
   }
 
-  #import(volume: string, replaces: boolean): FakeEngineReply {
-    const old = this.volumes.get(volume);
-    const refuse = (message: string) => ({ status: 409, body: { message } });
-    if (this.findUsers(volume, "any").length > 0) return refuse(`volume ${volume} is in use`);
-    if (old?.length && !replaces) return refuse(`volume ${volume} is not empty`);
-    const { oracle } = this.#world;
-    // The scheduler cannot know of a volume's first data before it exists.
-    const isFirst = oracle.latestOf(volume).length === 0;
-    const contents = oracle.import(volume, isFirst ? this.#listPlacedIds() : [], old);
-    return { body: { keptAs: this.replace(volume, contents) } };
+  #failActivation(fault: typeof this.activationFault): void {
+    if (this.activationFault !== fault) return;
+    this.activationFault = undefined;
+    throw new Error("the connection to the node was lost");
+  }
+
+  #enter(task: Task, state: TaskState): void {
+    const { stops } = this.#world;
+    const service = task.serviceAnnotations.name;
+    if (state === "RUNNING") {
+      stops.disturb(service);
+      for (const mount of mountsOf(task)) stops.uses(service, mount, this.name);
+      this.#start(task);
+    }
+    if (state !== "SHUTDOWN" || !this.#writers.delete(task.id)) return;
+    // A node cannot tell where a directory without files is.
+    const isEmpty = (source: string) => Object.keys(this.node.read(source) ?? {}).length === 0;
+    if (mountsOf(task).some(({ source }) => isHostPath(source) && isEmpty(source))) return;
+    this.#world.noteAvailability();
+    this.#world.noteDisturbances();
+    stops.stopped(service, `${service}.${task.slot} on ${this.name}`);
   }
 
   #start(task: Task): void {
     const { oracle } = this.#world;
     this.#world.noteAvailability();
     const who = `${task.serviceAnnotations.name}.${task.slot}`;
-    const writers = mountsOf(task).flatMap(({ volume, stream, isWritable }) => {
+    const mounts = mountsOf(task);
+    const writers = mounts.flatMap(({ source, stream, isWritable }) => {
       const isSticky = this.#world.isSticky(task);
-      const access = { who, host: this, volume, stream, isSticky, taskId: task.id };
+      const access = { who, host: this, source, stream, isSticky, taskId: task.id };
       oracle.open(access);
       if (isWritable) oracle.write(access);
       return isWritable ? [access] : [];
     });
     this.#writers.set(task.id, writers);
+    for (const { source } of this.node.dataOf(task))
+      if (!mounts.some((it) => it.source === source)) this.node.write(source, { cache: who });
   }
 
   #listPlacedIds(): readonly string[] {
     const tasks = this.#world.swarm.view.find("task", { by: "all" });
     return tasks.filter(({ nodeId }) => nodeId !== "").map(({ id }) => id);
   }
+}
 
-  #listRunning(): readonly Task[] {
-    return [...this.agent.tasks.values()].flatMap(({ task, state }) =>
-      state === "RUNNING" ? [task] : [],
-    );
-  }
+/** A job that runs on staging volumes waits for its commands, and writes nothing by itself. */
+function isLoader(task: Task): boolean {
+  return mountsOf(task).some(({ source }) => isStaging(source));
 }

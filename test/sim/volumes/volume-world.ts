@@ -1,44 +1,65 @@
-// Runs a sequence of swarmctl commands and faults on three hosts with local volumes, under the eyes of the oracle.
-import type { Task } from "../../../packages/proto/gen/types.ts";
-import { moveRecords } from "../../../packages/spec/src/local-data/index.ts";
+// Runs a sequence of swarmctl commands and faults on three hosts with local data, under the eyes of the oracles.
+import { buffer } from "node:stream/consumers";
+import type { StoreSnapshot, Task } from "../../../packages/proto/gen/types.ts";
+import { isRestoreActive, restoreRecords } from "../../../packages/spec/src/backups/index.ts";
+import { isTerminal } from "../../../packages/spec/src/index.ts";
+import { isMoveOver, moveRecords } from "../../../packages/spec/src/local-data/index.ts";
 import { localDataRequests } from "../../../packages/spec/src/local-data/operations.ts";
 import { leaderFeatures } from "../../../packages/spec/src/policies/index.ts";
 import { RpcError } from "../../../packages/swarmctl/src/client/rpc-error.ts";
 import type { Handlers } from "../../../packages/swarmctl/src/testing/fake-client.ts";
 import { succeed } from "../../../packages/swarmd/src/core/lib/outcome.ts";
-import { findCopyJob } from "../../../packages/swarmd/src/core/local-data/copy-jobs.ts";
 import { announceShutdown } from "../../../packages/swarmd/src/core/local-data/copy-reports.ts";
 import { listRecords } from "../../../packages/swarmd/src/core/records/records.ts";
+import type {
+  EngineCall,
+  EngineReply,
+} from "../../../packages/swarmd/src/shell/manager/api/engine-api.ts";
 import { aNode } from "../../../packages/swarmd/src/testing/builders.ts";
+import { present } from "../engine/present.ts";
 import { Random } from "../engine/random.ts";
-import { DeployWorld, type Result } from "../stacks/deploy-world.ts";
-import { type CopyWorld, performCopy } from "./copy-steps.ts";
+import { Share } from "../node/memory-files.ts";
+import { toArchive } from "../node/memory-programs.ts";
+import { type Command, DeployWorld, type Result } from "../stacks/deploy-world.ts";
 import { DataOracle, DataViolation } from "./data-oracle.ts";
-import { mountsOf, VolumeHost } from "./volume-host.ts";
-
-export const hostNames = ["h1", "h2", "h3"];
+import { MoveHost } from "./move-host.ts";
+import { addressOf, hostNames, toDeployment } from "./stack-steps.ts";
+import { StopOracle } from "./stop-oracle.ts";
+import { mountsOf, type TaskMount } from "./task-mounts.ts";
+import { type Activation, type HostWorld, VolumeHost } from "./volume-host.ts";
 
 const stickyLabel = "swarmkit.ts.sticky-volumes";
 const features = { "swarmkit.ts.features": leaderFeatures.join(","), "swarmkit.ts.version": "1" };
 
-export class VolumeWorld extends DeployWorld implements CopyWorld {
+export class VolumeWorld extends DeployWorld implements HostWorld {
   readonly hosts: readonly VolumeHost[];
   readonly oracle: DataOracle;
+  readonly stops = new StopOracle(() => this.swarm.now);
   line = "";
   /** Makes swarmctl write the records itself, as it does for an older leader, and as an older swarmctl does. */
   lacksRequests = false;
   /** What each step has printed. */
   readonly log: string[] = [];
   readonly #random: Random;
-  readonly #copies = new Map<string, Generator<void>>();
-  #saved: { readonly state: unknown; readonly at: number } | undefined;
+  readonly #moves: MoveHost;
+  /** Only the later version can mount a single file of a volume. */
+  readonly #engineVersion: string;
+  #saved: { readonly state: StoreSnapshot; readonly at: number } | undefined;
+  #started: Promise<void> | undefined;
   #joinCount = 0;
+  /** The first error of the simulation, which the product would take for a failure of its own. */
+  #thrown: unknown;
 
   /** `olderHosts` run a release that keeps no markers. */
   constructor(seed: number, olderHosts: readonly string[] = []) {
     super(seed, []);
+    const share = new Share();
     this.#random = new Random(seed, "hosts");
-    this.hosts = hostNames.map((name) => new VolumeHost(this, name, !olderHosts.includes(name)));
+    this.#moves = new MoveHost(this, new Random(seed, "moves"));
+    this.#engineVersion = seed % 2 === 0 ? "28.5" : "20.10";
+    this.hosts = hostNames.map(
+      (name) => new VolumeHost(this, name, share, !olderHosts.includes(name)),
+    );
     this.oracle = new DataOracle(this.hosts, () => this.swarm.now);
     const leader = aNode({
       id: "leader",
@@ -51,7 +72,52 @@ export class VolumeWorld extends DeployWorld implements CopyWorld {
     this.swarm.addAgent("leader");
     for (const host of this.hosts) this.#join(host);
     this.onStep = () => this.#step();
-    this.advance(2000);
+    this.onCommit = (commit) => {
+      this.#moves.handle(commit);
+      for (const event of commit.events)
+        if (event.table === "service") this.stops.disturb(event.object.spec.annotations.name);
+    };
+  }
+
+  /** The hosts connect before the first step. */
+  async #start(): Promise<void> {
+    this.#started ??= this.wait(3000);
+    await this.#started;
+    await this.swarm.catchUp();
+  }
+
+  isReachable(nodeId: string): boolean {
+    return this.hostOf(nodeId)?.isConnected === true;
+  }
+
+  callNode(nodeId: string, call: EngineCall, signal: AbortSignal): Promise<EngineReply> {
+    return present(this.hostOf(nodeId), nodeId).node.call(call, signal);
+  }
+
+  guard(step: () => void): void {
+    try {
+      step();
+    } catch (error) {
+      this.#thrown ??= error;
+    }
+  }
+
+  activated({ host, source, replaced, keptAs }: Activation): void {
+    this.oracle.kept(host, source, replaced, keptAs);
+  }
+
+  /** Every command has the archive /shop/a.tar, with data that no copy has. */
+  override async run(command: Command): Promise<Result> {
+    const files = { "a.tar": toArchive({ data: this.oracle.create().text }), ...command.files };
+    const earlier = this.line;
+    await this.#start();
+    this.line = command.line;
+    this.#disturbNamed();
+    const result = await super.run({ ...command, files });
+    this.#disturbNamed();
+    this.line = earlier;
+    this.#rethrow();
+    return result;
   }
 
   hostOf(nodeId: string): VolumeHost | undefined {
@@ -69,20 +135,25 @@ export class VolumeWorld extends DeployWorld implements CopyWorld {
     return (own ?? inherited) === "true";
   }
 
-  /** Runs a swarmctl command, or one of the events in `#happen`. Returns what was printed. */
+  /** Runs a swarmctl command, a deployment (see `toDeployment`), or one of the events in `happen`. Returns what was printed. */
   async do(step: string): Promise<string> {
     this.log.push(`$ ${step}`);
-    if (this.#happen(step) || this.#namesIdPrefix(step)) return "";
-    const [, slot = "", target = ""] = /^service move (\S+) (\S+) --no-copy/.exec(step) ?? [];
-    const chosen = this.#listWritten(slot);
+    await this.#start();
+    const isEvent = await this.happen(step);
+    this.#rethrow();
+    if (isEvent || this.#namesIdPrefix(step)) return "";
+    const [, slot = "", target = ""] = /^service move (?:-d )?(\S+) (\S+)/.exec(step) ?? [];
+    const written = this.#listWritten(slot);
+    const chosen = step.includes("--no-copy") ? written : [];
     for (const { stream } of chosen) this.oracle.permit(target, stream, true);
     const { exitCode, stdout, stderr } = await this.#command(step);
     if (exitCode === 1) for (const { stream } of chosen) this.oracle.permit(target, stream, false);
     const [, volume = "", name] = /^volume choose (\S+) --node (\S+)/.exec(step) ?? [];
     const host = this.hosts.find((one) => one.name === name || one.name === target);
     if (host !== undefined && exitCode === 0) {
-      for (const it of name === undefined ? chosen : [{ volume, stream: volume }])
-        this.oracle.choose(host, it.volume, it.stream);
+      for (const it of name === undefined ? chosen : [{ source: volume, stream: volume }])
+        this.oracle.choose(host, it.source, it.stream);
+      if (name === undefined && !/ (?:-d|--detach)\b/.test(step)) this.moved(slot, host, written);
     }
     for (const [, advice = ""] of stderr.matchAll(/run 'swarmctl (volume rm [^']+)'/g)) {
       if (advice.includes("--force"))
@@ -92,13 +163,26 @@ export class VolumeWorld extends DeployWorld implements CopyWorld {
     return stdout + stderr;
   }
 
+  /** Rule: after a move has reported success, the slot runs on no other host that the swarm can reach. */
+  protected moved(slot: string, target: VolumeHost, _written: readonly TaskMount[]): void {
+    const isMoved = (task: Task) =>
+      `${task.serviceAnnotations.name}.${task.slot}` === slot && task.desiredState === "RUNNING";
+    const other = this.hosts.find(
+      (it) => it !== target && it.isConnected && it.listRunning().some(isMoved),
+    );
+    if (other !== undefined)
+      throw new DataViolation(
+        "effect",
+        `${slot} has moved to ${target.name}, but runs on ${other.name}`,
+      );
+  }
+
   async #command(line: string): Promise<Result> {
-    this.line = line;
-    this.#thrown = undefined;
+    const command = line.startsWith("deploy ") ? toDeployment(line) : { line };
     const choice = /^volume choose (\S+) --node (\S+)/.exec(line);
     // The tasks follow the choice before the command has returned.
     if (choice) this.oracle.permit(choice[2] ?? "", choice[1] ?? "", true);
-    const result = await this.run({ line: `--timeout 60s ${line}`, files: { "a.tar": "data" } });
+    const result = await this.run({ ...command, line: `--timeout 60s ${command.line}` });
     if (choice) this.oracle.permit(choice[2] ?? "", choice[1] ?? "", false);
     this.log.push(`${result.stdout}${result.stderr}exit ${result.exitCode}`);
     if (
@@ -107,23 +191,15 @@ export class VolumeWorld extends DeployWorld implements CopyWorld {
       result.writes.some((it) => it.endsWith("Resource"))
     )
       throw new Error(`'${line}' has written a record itself`);
-    if (this.#thrown !== undefined) throw this.#thrown;
     this.noteAvailability();
     return result;
   }
 
-  /** An error of the simulation, which the command would report as its own. */
-  #thrown: unknown;
+  #rethrow(): void {
+    if (this.#thrown !== undefined) throw this.#thrown;
+  }
 
   protected override extendHandlers(handlers: Handlers): Handlers {
-    const all: Handlers = {
-      ...handlers,
-      callEngine: (call) => {
-        const host = this.hostOf(call.nodeId);
-        if (!host?.isConnected) throw new RpcError("UNAVAILABLE", "the node is not connected");
-        return host.answer(call);
-      },
-    };
     const guard =
       (handler: (...parts: readonly unknown[]) => unknown) =>
       (...parts: readonly unknown[]) => {
@@ -134,10 +210,19 @@ export class VolumeWorld extends DeployWorld implements CopyWorld {
           throw error;
         }
       };
-    const served = Object.entries(all).filter(
+    const served = Object.entries(handlers).filter(
       ([name]) => !(this.lacksRequests && name in localDataRequests),
     );
-    return Object.fromEntries(served.map(([name, one]) => [name, guard(one)]));
+    return {
+      ...Object.fromEntries(served.map(([name, one]) => [name, guard(one)])),
+      callEngine: async ({ nodeId, method, path, upload }) => {
+        if (!this.isReachable(nodeId))
+          throw new RpcError("UNAVAILABLE", "the node is not connected");
+        const call = { method, path, headers: {}, ...(upload && { body: upload }) };
+        const reply = await this.callNode(nodeId, call, new AbortController().signal);
+        return { status: reply.status, body: await buffer(reply.body) };
+      },
+    };
   }
 
   /** If there is no service `db`, the word can match the ID of another, which the sequence did not mean. */
@@ -148,28 +233,31 @@ export class VolumeWorld extends DeployWorld implements CopyWorld {
     return isNamed && isMissing && services.some(({ id }) => id.startsWith("db"));
   }
 
-  #listWritten(key: string) {
+  #listWritten(key: string): readonly TaskMount[] {
     const [name = "", slot] = key.split(".");
     const [service] = this.view.find("service", { by: "name", name });
-    const mounts = service ? mountsOf({ spec: service.spec.task, slot: Number(slot) }) : [];
-    return mounts.filter(({ isWritable }) => isWritable);
+    if (service === undefined) return [];
+    const { annotations: serviceAnnotations, task: spec } = service.spec;
+    return mountsOf({ serviceAnnotations, spec, slot: Number(slot) }).filter((it) => it.isWritable);
   }
 
   /** Returns false if the step is not an event. */
-  #happen(step: string): boolean {
+  protected async happen(step: string): Promise<boolean> {
     const [event, word = ""] = step.split(" ");
     const host = this.hosts.find(({ name }) => name === word);
-    if (event === "wait") this.advance(Number(word) * 1000);
+    if (event === "wait") await this.wait(Number(word) * 1000);
     else if (event === "older-leader") this.lacksRequests = true;
     else if (event === "new-leader") this.#changeLeader();
     else if (event === "save") this.#saved = { state: this.swarm.save(), at: this.swarm.now };
     else if (event === "restore") this.#restore();
     else if (host === undefined) return false;
-    else if (event === "power-off") Object.assign(host.agent, { isCutOff: true }).loseAll();
+    else if (event === "power-off") host.powerOff();
     else if (event === "shut-down") this.#shutDown(host);
-    else if (event === "prune") host.prune();
+    else if (event === "prune") await host.prune();
     else if (event === "power-on") host.agent.isCutOff = false;
     else if (event === "break" || event === "repair") host.isUnhealthy = event === "break";
+    else if (event === "lose-request") host.activationFault = "request";
+    else if (event === "lose-response") host.activationFault = "response";
     else if (event === "leave") this.#leave(host);
     else if (event === "rejoin") this.#join(host);
     else return false;
@@ -177,45 +265,48 @@ export class VolumeWorld extends DeployWorld implements CopyWorld {
     return true;
   }
 
-  #shutDown({ agent }: VolumeHost): void {
+  #shutDown(host: VolumeHost): void {
+    const { agent } = host;
     agent.description ??= this.view.get("node", agent.nodeId)?.description;
     this.swarm.write((tx) => announceShutdown(tx, agent.nodeId));
-    Object.assign(agent, { isCutOff: true }).loseAll();
+    host.powerOff();
   }
 
   #changeLeader(): void {
-    this.#copies.clear();
     this.swarm.settle();
+    this.#moves.changeLeader();
     this.swarm.changeLeader();
   }
 
   #restore(): void {
     if (this.#saved === undefined) return;
-    this.#copies.clear();
+    this.swarm.settle();
+    this.#moves.changeLeader();
     this.oracle.restored(this.#saved.at);
-    this.swarm.restore(this.#saved.state as never);
+    this.stops.disturbAll();
+    this.swarm.restore(this.#saved.state);
   }
 
   #leave(host: VolumeHost): void {
-    host.agent?.loseAll();
-    if (host.agent) host.agent.isCutOff = true;
+    if (host.agent !== undefined) host.powerOff();
     for (const { id } of this.view.find("node", { by: "name", name: host.name }))
       this.swarm.removeNode(id);
     this.swarm.settle();
   }
 
-  /** The host keeps its volumes, and gets a new node ID. */
+  /** The host keeps its data, and gets a new node ID. */
   #join(host: VolumeHost): void {
     this.#leave(host);
     this.#joinCount += 1;
     const id = `node-${this.#joinCount}`;
     const labels = {
       ...features,
+      ...host.node.engineLabels,
+      "swarmkit.ts.advertise-addr": addressOf(host.name),
       "swarmkit.ts.feature.pods": "true",
-      "swarmkit.ts.feature.volume-markers": String(host.markers !== undefined),
     };
     const plugins = [{ type: "Network", name: "overlay" }];
-    const engine = { engineVersion: "20.10", labels, plugins };
+    const engine = { engineVersion: this.#engineVersion, labels, plugins };
     const description = { hostname: host.name, engine };
     this.swarm.write((tx) =>
       succeed(tx.create("node", aNode({ id, status: { state: "UNKNOWN" }, description }))),
@@ -233,19 +324,43 @@ export class VolumeWorld extends DeployWorld implements CopyWorld {
     }
   }
 
+  #disturbNamed(): void {
+    const services = this.view.find("service", { by: "all" });
+    this.stops.disturbNamed(
+      this.line.split(" "),
+      services.map(({ spec }) => spec.annotations.name),
+    );
+  }
+
+  /** Renews the disturbances that last: the running command, the operations that continue after theirs, and hosts' faults. */
+  noteDisturbances(): void {
+    const { stops, view } = this;
+    this.#disturbNamed();
+    for (const [key, move] of listRecords(view, moveRecords))
+      if (!isMoveOver(move)) stops.disturb(key.replace(/\.\d+$/, ""));
+    for (const [key, restore] of listRecords(view, restoreRecords))
+      if (isRestoreActive(restore) || restore.heldVolumes.length > 0) stops.disturb(key);
+    for (const task of view.find("task", { by: "all" })) {
+      const service = task.serviceAnnotations.name;
+      const host = this.hostOf(task.nodeId);
+      for (const mount of mountsOf(task)) stops.uses(service, mount, host?.name);
+      const isUpdating = view.get("service", task.serviceId)?.updateStatus?.state.endsWith("ING");
+      const isStranded = host?.unavailableAt === Number.POSITIVE_INFINITY;
+      if (isUpdating || (isStranded && !isTerminal(task.status.state))) stops.disturb(service);
+    }
+  }
+
   /** Runs once for each second. */
   #step(): void {
+    this.#rethrow();
     this.noteAvailability();
     for (const host of this.hosts) {
       if (this.#random.chance(0.2)) host.work();
-      if (host.isConnected && host.markers?.isChanged && this.#random.chance(0.6)) host.report();
+      // The node's report of a change can be late.
+      if (this.#random.chance(0.6)) host.node.tick();
     }
-    for (const [key, move] of listRecords(this.view, moveRecords)) {
-      const job = findCopyJob(key, move);
-      const id = `${job?.taskId}/${job?.phase}`;
-      if (job !== undefined && !this.#copies.has(id)) this.#copies.set(id, performCopy(this, job));
-    }
-    for (const steps of this.#copies.values()) if (this.#random.chance(0.7)) steps.next();
+    this.#moves.step();
     this.swarm.settle();
+    this.noteDisturbances();
   }
 }

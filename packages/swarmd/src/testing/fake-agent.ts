@@ -39,6 +39,8 @@ const path: readonly TaskState[] = ["ASSIGNED", "ACCEPTED", "PREPARING", "READY"
 export class FakeAgent {
   /** Whether a job's task fails instead of completing. */
   isJobBroken: (task: Task) => boolean = () => false;
+  /** Whether a job's task keeps running until it is stopped. The others exit at once. */
+  isJobRunning: (task: Task) => boolean = () => false;
   /** Called before a task enters a state. Returning an error makes the task fail instead. The task waits for a promise. */
   enter: (task: Task, state: TaskState) => string | undefined | Promise<string | undefined> = () =>
     undefined;
@@ -203,8 +205,7 @@ export class FakeAgent {
     if (state === "STARTING" && this.conduct.ailing.has(task.serviceAnnotations.name)) {
       return undefined;
     }
-    if (state === "RUNNING" && task.jobIteration === undefined) return undefined;
-    // Job tasks exit immediately.
+    if (state === "RUNNING" && (!task.jobIteration || this.isJobRunning(task))) return undefined;
     if (state === "RUNNING") return this.isJobBroken(task) ? "FAILED" : "COMPLETE";
     return path[path.indexOf(state) + 1] ?? "RUNNING";
   }
