@@ -33,7 +33,7 @@ export function fromArchive(archive: string): Files {
   return files;
 }
 
-export async function readText(chunks: Bytes | undefined): Promise<string> {
+export async function readText(chunks: Bytes | Iterable<Uint8Array> | undefined): Promise<string> {
   const parts: Uint8Array[] = [];
   for await (const chunk of chunks ?? []) parts.push(chunk);
   return Buffer.concat(parts).toString();

@@ -15,6 +15,7 @@ import {
   removeRecord,
 } from "../../../packages/swarmd/src/core/records/records.ts";
 import { listSeeds } from "../../../packages/swarmd/src/testing/seeds.ts";
+import { Share } from "../node/memory-files.ts";
 import { colleague, Hosts, namesake, server, web } from "./directory-hosts.ts";
 import { callAs } from "./user-calls.ts";
 
@@ -43,14 +44,14 @@ volumes: {cache: {}, device: {driver_opts: {type: none, o: bind, device: ./disk}
     const events = [
       () => hosts.ctl("stack rm shop"),
       () => hosts.swarm.changeLeader(),
-      () => [false, true].map((isOn) => hosts.setPower("node-2", isOn)),
+      () => hosts.setPower("node-2", false).then(() => hosts.setPower("node-2", true)),
       // As if an earlier release had deployed the stack.
       () => hosts.swarm.write((tx) => succeed(removeRecord(tx, homeRecords, "shop"))),
     ];
     expect(await hosts.ctl("stack deploy", compose())).toContain("/srv/shop on node-2;");
     for (let step = 0; step < 8; step += 1) {
       await pick(events)();
-      hosts.advance(10_000);
+      await hosts.wait(10_000);
       await hosts.ctl("stack deploy --prune", compose(), pick([server, colleague, namesake]));
       expect([...hosts.seen]).toEqual([`node-2:${path}`]);
       expect(hosts.runningOn).toEqual(["node-2", "node-2", "node-2"]);
@@ -67,7 +68,7 @@ test.each(listSeeds("1+1"))("tasks get the copy that was last in use (seed %i)",
   let current = "node-2";
   await hosts.ctl("stack deploy", web("./data"));
   for (let step = 0; step < 10; step += 1) {
-    hosts.reportFiles(path);
+    await hosts.writeFiles(path);
     const way = pick(["constraint", "constraint", "home", "stay", "stay", "stay"]);
     const target = way === "stay" ? current : pick(nodes);
     if (way === "home" || random() < 0.3) await hosts.ctl("stack rm shop");
@@ -75,11 +76,11 @@ test.each(listSeeds("1+1"))("tasks get the copy that was last in use (seed %i)",
     const deploy = `deploy: {replicas: ${pick([1, 2])}, placement: {constraints: [${constraint}]}}`;
     const compose = web("./data", deploy).replace("web", pick(["web", "app", "site"]));
     const line = `stack deploy --prune${way === "home" ? ` --home ${target}` : ""}`;
-    if (target !== current && hosts.existing.has(`${target}:${path}`))
+    if (target !== current && hosts.listHostsWith(path).includes(target))
       expect(await hosts.ctl(line, compose, server, 1)).toContain(
         `last used in ${path} on ${current}\n`,
       );
-    hosts.existing.add(`${target}:${path}`);
+    hosts.copyTo(target, path);
     hosts.seen.clear();
     await hosts.ctl(
       target === current ? line : `${line} --lenient`,
@@ -95,8 +96,8 @@ test.each(listSeeds("1+1"))("tasks get the copy that was last in use (seed %i)",
 test("neither a rollback nor a new service returns to the home's outdated copy", async () => {
   const hosts = new Hosts();
   await hosts.ctl("stack deploy", web("./data"));
-  hosts.reportFiles("/srv/shop/data");
-  hosts.existing.add("node-3:/srv/shop/data");
+  await hosts.writeFiles("/srv/shop/data");
+  hosts.copyTo("node-3", "/srv/shop/data");
   const moved = web("./data", "deploy: {placement: {constraints: [node.hostname==node-3]}}");
   await hosts.ctl("stack deploy --prune", moved.replace("web", "app"));
   await hosts.ctl("stack rollback shop --to 1");
@@ -104,7 +105,7 @@ test("neither a rollback nor a new service returns to the home's outdated copy",
   const reader = moved.replace("{web", "{proxy: {image: proxy, volumes: ['./data:/a:ro']}, web");
   expect(await hosts.ctl("stack deploy", reader, server, 1)).toContain("outdated copy on node-2");
   await hosts.ctl("stack deploy --prune", moved);
-  hosts.reportFiles("/srv/shop/data");
+  await hosts.writeFiles("/srv/shop/data");
   await hosts.ctl("stack deploy --lenient", moved.replace("node-3", "node-2"));
   for (const line of ["stack rollback shop", "service rollback shop_web"])
     expect(await hosts.ctl(line, "", server, 1)).toContain("has moved to node-2");
@@ -116,7 +117,7 @@ test("replicas with separate copies are reported until they are protected, and s
   const detect = () => detectUnprotectedData({ nodes: [], state: hosts.view } as never);
   const places = () => hosts.tasks.map(({ nodeId, slot }) => `${slot} ${nodeId}`).sort();
   await hosts.ctl("stack deploy", compose("/srv/shop/data"));
-  hosts.reportFiles("/srv/shop/data");
+  await hosts.writeFiles("/srv/shop/data");
   expect(detect()).toHaveLength(1);
   const before = places();
   await hosts.ctl("stack deploy --prune", compose("./data").replace("web", "app"));
@@ -131,7 +132,7 @@ test("a pinned service without mounts does not wait for data", async () => {
     succeed(changeRecord(tx, homeRecords, "shop", { services: ["shop_edge"] })),
   );
   await hosts.ctl("service update --force shop_edge");
-  hosts.setPower("node-2", false);
+  await hosts.setPower("node-2", false);
   const output = await hosts.ctl("task why shop_edge");
   expect(output).toContain("waits for node node-2");
   expect(output).not.toContain("data");
@@ -151,18 +152,19 @@ test.each([false, true])(
   "an absolute path fails over only if it is shared: %s",
   async (isShared) => {
     const hosts = new Hosts();
-    if (isShared) for (const number of [1, 2, 3]) hosts.existing.add(`node-${number}:/mnt/a`);
+    const share = new Share();
+    if (isShared) for (const node of hosts.nodes.values()) node.mount("/mnt/a", share);
     await hosts.ctl("stack deploy", web("plain:/db', '/mnt/a"));
     const [first = ""] = hosts.runningOn;
-    hosts.setPower(first, false);
+    await hosts.setPower(first, false);
     expect(hosts.runningOn).toHaveLength(isShared ? 1 : 0);
     if (isShared) return;
     expect(await hosts.ctl(`task why ${hosts.tasks[0]?.id}`)).toContain(
       `${first}, which has its data in /mnt/a`,
     );
-    hosts.setPower(first, true);
+    await hosts.setPower(first, true);
     expect(hosts.runningOn).toEqual([first]);
-    expect(hosts.existing.size).toBe(1);
+    expect(hosts.listHostsWith("/mnt/a")).toEqual([first]);
   },
 );
 
@@ -170,20 +172,20 @@ test("a directory that has disappeared is not created again", async () => {
   const hosts = new Hosts();
   await hosts.ctl("stack deploy", web("./data"));
   await hosts.ctl("stack rm shop");
-  hosts.existing.clear();
+  hosts.node("node-2").remove("/srv/shop/data");
   await hosts.ctl("stack deploy", web("./data").replace("web", "app"), server, 7);
-  expect(hosts.existing.size).toBe(0);
+  expect(hosts.listHostsWith("/srv/shop/data")).toEqual([]);
 });
 
 test("a host that rejoins is the home again", async () => {
   const hosts = new Hosts();
   await hosts.ctl("stack deploy", web("./data"));
-  hosts.setPower("node-2", false);
+  await hosts.setPower("node-2", false);
   hosts.swarm.removeNode("node-2");
-  hosts.advance(60_000);
+  await hosts.wait(60_000);
   expect(hosts.runningOn).toEqual([]);
   hosts.join("again", 2);
-  hosts.advance(60_000);
+  await hosts.wait(60_000);
   expect(hosts.runningOn).toEqual(["again"]);
 });
 
@@ -266,7 +268,7 @@ test.each(["/tmp/a", "/var/tmp/a", "/var/log/a", "/var/cache/a", "/run/a", "/dev
     const hosts = new Hosts();
     await hosts.ctl("stack deploy", web(path));
     expect(hosts.tasks.map(({ spec }) => writesLocalData(spec))).toEqual([false]);
-    hosts.setPower(hosts.runningOn[0] ?? "", false);
+    await hosts.setPower(hosts.runningOn[0] ?? "", false);
     expect(hosts.runningOn).toHaveLength(1);
   },
 );
@@ -275,7 +277,7 @@ test("a home below /tmp is data", async () => {
   const hosts = new Hosts();
   await hosts.ctl("stack deploy", web("./data"), { ...server, dir: "/tmp/shop" });
   await hosts.ctl("stack rm shop");
-  hosts.existing.clear();
+  hosts.node("node-2").remove("/tmp/shop/data");
   await hosts.ctl("stack deploy", web("./data"), server, 7);
 });
 
@@ -286,15 +288,15 @@ test.each(["activate", "move"])(
     await hosts.ctl("stack deploy", web("/mnt/a"));
     const [first] = hosts.runningOn;
     expect(await hosts.ctl(`node drain ${first}`)).toContain("shop_web.1 needs /mnt/a");
-    hosts.advance(300_000);
+    await hosts.wait(300_000);
     expect(hosts.view.find("task", { by: "all" })).toHaveLength(3);
     expect(hosts.tasks[0]?.status.err).toContain("its data in /mnt/a: it is drained");
     const next = remedy === "activate" ? first : first === "node-1" ? "node-2" : "node-1";
-    hosts.existing.add(`${next}:/mnt/a`);
+    hosts.copyTo(next, "/mnt/a");
     await hosts.ctl(
       remedy === "move" ? `service move shop_web.1 ${next} --no-copy` : `node activate ${first}`,
     );
-    hosts.advance(60_000);
+    await hosts.wait(60_000);
     expect(hosts.runningOn).toEqual([next]);
   },
 );

@@ -1,7 +1,6 @@
 // A backup goes only into the volume or directory that it belongs to, and one that cannot be restored is not `ok`.
 import { expect, test } from "vitest";
 import { newRestore } from "../../../packages/spec/src/backups/index.ts";
-import { leaderFeatures } from "../../../packages/spec/src/policies/index.ts";
 import {
   enableBackups,
   findStatus,
@@ -13,11 +12,6 @@ import { Hosts } from "./directory-hosts.ts";
 const labels = { "swarmkit.ts.backup": "@daily", "swarmkit.ts.backup-method": "live" };
 
 class BackupHosts extends Hosts {
-  override addNode(node) {
-    const features = { "swarmkit.ts.features": leaderFeatures.join() };
-    return super.addNode({ ...node, engineLabels: { ...node.engineLabels, ...features } });
-  }
-
   async mount(volumes: readonly string[], inner = "./elsewhere"): Promise<void> {
     const services = {
       web: { image: "web", volumes, deploy: { labels } },
@@ -99,7 +93,7 @@ test.each(["x", "x y"])(
     expect(hosts.match(sources)).toContain(cause);
     expect(hosts.match(sources, true)).not.toContain("x>");
     await hosts.mount(mounts);
-    hosts.advance(120_000);
+    await hosts.wait(120_000);
     expect(hosts.save().error).toBe("");
     expect(hosts.match(sources)).toContain("/srv/shop/x>/srv/shop/x");
   },

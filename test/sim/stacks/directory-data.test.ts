@@ -10,14 +10,16 @@ import { reportCopies } from "../../../packages/swarmd/src/core/local-data/copy-
 import { changeDirectories } from "../../../packages/swarmd/src/core/records/directories.ts";
 import { findRecord, listRecords } from "../../../packages/swarmd/src/core/records/records.ts";
 import { prepareRecovery } from "../../../packages/swarmd/src/core/restore/prepare-recovery.ts";
+import { Share } from "../node/memory-files.ts";
 import { Hosts, server, web } from "./directory-hosts.ts";
 
 test.each(["web", "renamed"])("%s does not start on an empty mount point", async (name) => {
   const hosts = new Hosts();
   await hosts.ctl("stack deploy", web("./data"));
-  hosts.reportFiles("/srv/shop/data");
+  await hosts.writeFiles("/srv/shop/data");
   await hosts.ctl("stack rm shop");
-  hosts.standIns.add("node-2:/srv/shop/data");
+  hosts.node("node-2").remove("/srv/shop/data");
+  hosts.node("node-2").write("/srv/shop/data", {});
   await hosts.ctl("stack deploy", web("./data").replace("web", name), server, 7);
   expect(await hosts.ctl(`task why shop_${name}`)).toMatch(/any\s+file/);
 });
@@ -25,13 +27,12 @@ test.each(["web", "renamed"])("%s does not start on an empty mount point", async
 test("a slot leaves its files for an empty directory only on request, and they stay known", async () => {
   const hosts = new Hosts();
   await hosts.ctl("stack deploy", web("/mnt/a"));
-  hosts.reportFiles("/mnt/a");
+  await hosts.writeFiles("/mnt/a");
   const [first] = hosts.runningOn;
   const others = ["node-1", "node-2", "node-3"].filter((it) => it !== first);
-  for (const id of others)
-    for (const set of [hosts.existing, hosts.standIns]) set.add(`${id}:/mnt/a`);
+  for (const id of others) hosts.node(id).write("/mnt/a", {});
   await hosts.ctl(`node drain ${first}`);
-  hosts.advance(300_000);
+  await hosts.wait(300_000);
   expect(hosts.tasks[0]?.status.err).toContain("its data in /mnt/a: it is drained");
   await hosts.ctl(`service move shop_web.1 ${others[0]} --no-copy`);
   await hosts.ctl("service update --force shop_web");
@@ -42,14 +43,17 @@ test("a slot leaves its files for an empty directory only on request, and they s
 });
 
 test.each([
-  ["local:1", 2],
-  ["type:26985", 3],
-])("of three upgraded replicas on %s, %i survive a node", async (identity, count) => {
+  ["their own disks", 2],
+  ["a share", 3],
+])("of three upgraded replicas on %s, %i survive a node", async (place, count) => {
   const hosts = new Hosts();
+  const share = new Share();
+  if (place === "a share")
+    for (const node of hosts.nodes.values()) node.mount("/srv/shop/data", share);
   for (const source of ["/srv/shop/data", "./data"])
     await hosts.ctl("stack deploy --lenient", web(source, "deploy: {replicas: 3}"));
-  hosts.reportFiles("/srv/shop/data", identity);
-  hosts.setPower("node-3", false);
+  await hosts.writeFiles("/srv/shop/data");
+  await hosts.setPower("node-3", false);
   expect(hosts.runningOn).toHaveLength(count);
 });
 
@@ -114,7 +118,7 @@ test.each([
     return restoreBackup(request, tx, hosts.swarm.controlContext());
   });
   expect(outcome).toMatchObject({ ok: true });
-  hosts.advance(1000);
+  await hosts.wait(1000);
   const [drill] = hosts.view.find("service", { by: "name", name: "drill" });
   expect(drill?.spec.task.container?.mounts).toMatchObject([mount]);
 });

@@ -1,8 +1,6 @@
-// Three hosts that model only the nodes' rules for bind sources.
+// Three hosts that run the node's real code on their bind sources.
 import { expect } from "vitest";
-import { taskMarkers } from "../../../packages/spec/src/labels.ts";
-import { featureLabel } from "../../../packages/spec/src/policies/node-features.ts";
-import { reportCopies } from "../../../packages/swarmd/src/core/local-data/copy-reports.ts";
+import { SimulatedNode } from "../node/simulated-node.ts";
 import { DeployWorld } from "./deploy-world.ts";
 
 export const server = { dir: "/srv/shop", hostname: "node-2", addresses: ["10.9.0.2"] };
@@ -10,53 +8,58 @@ export const colleague = { dir: "/opt/ci/shop", hostname: "node-3", addresses: [
 export const namesake = { dir: "/Users/me/shop", hostname: "node-3", addresses: ["192.168.1.5"] };
 
 export class Hosts extends DeployWorld {
-  /** The directories that exist, and those on which tasks have started, as `HOST:PATH`. */
-  readonly existing = new Set<string>();
+  /** The directories on which tasks have started, as `HOST:PATH`. */
   readonly seen = new Set<string>();
-  /** The empty ones that have never had a task's files. */
-  readonly standIns = new Set<string>();
+  /** By hostname. */
+  readonly nodes = new Map<string, SimulatedNode>();
 
   constructor(seed = 1) {
     super(seed, []);
+    this.onStep = () => {
+      for (const node of this.nodes.values()) node.tick();
+    };
     for (const number of [1, 2, 3]) this.join(`node-${number}`, number);
     this.advance(10_000);
   }
 
+  /** A host that has been in the swarm before still has its files. */
   join(id: string, number: number): void {
-    const hostname = `node-${number}`;
-    this.addNode({
-      id,
-      hostname,
-      engineLabels: {
-        "swarmkit.ts.advertise-addr": `10.9.0.${number}`,
-        [featureLabel("host-paths")]: "true",
-      },
-    });
-    this.agent(id).enter = ({ annotations, spec }, state) => {
-      for (const { bindOptions, source, volumeOptions } of spec.container?.mounts ?? []) {
-        const path = volumeOptions?.driverConfig?.options["device"] ?? source;
-        const place = `${hostname}:${path}`;
-        if (!path.startsWith("/") || !["READY", "RUNNING"].includes(state)) continue;
-        if (bindOptions?.createmountpoint === false && !this.existing.has(place))
-          return `bind source path does not exist: ${path}`;
-        if (
-          this.standIns.has(place) &&
-          annotations.labels[taskMarkers.directoryClaims]?.includes(path)
-        )
-          return `bind source path is empty: ${path}`;
-        this.existing.add(place);
-        this.seen.add(place);
-      }
-      return undefined;
-    };
+    const node = this.node(`node-${number}`);
+    const engineLabels = { ...node.engineLabels, "swarmkit.ts.advertise-addr": `10.9.0.${number}` };
+    this.addNode({ id, hostname: node.hostname, engineLabels });
+    const agent = this.agent(id);
+    node.attach(this.swarm, agent);
+    const { enter } = agent;
+    agent.enter = (task, state) =>
+      state !== "READY"
+        ? enter(task, state)
+        : node.enter(task, state).then((refusal) => {
+            for (const { source } of refusal === undefined ? node.dataOf(task) : [])
+              if (source.startsWith("/")) this.seen.add(`${node.hostname}:${source}`);
+            return refusal;
+          });
   }
 
-  reportFiles(path: string, identity = "local:1"): void {
-    for (const id of this.runningOn) {
-      const request = { hostname: id, copies: [], directories: { [path]: identity } };
-      this.swarm.write((tx) => reportCopies({ ...request, stacks: [] }, tx, id));
-    }
-    this.swarm.settle();
+  node(hostname: string): SimulatedNode {
+    const node =
+      this.nodes.get(hostname) ?? new SimulatedNode({ hostname, now: () => this.swarm.now });
+    this.nodes.set(hostname, node);
+    return node;
+  }
+
+  /** The user copies files to the host. */
+  copyTo(hostname: string, path: string): void {
+    this.node(hostname).write(path, { file: "copied" });
+  }
+
+  listHostsWith(path: string): readonly string[] {
+    return [...this.nodes].flatMap(([hostname, node]) => (node.read(path) ? hostname : []));
+  }
+
+  /** The running tasks write to the path, and their nodes notice that. */
+  async writeFiles(path: string): Promise<void> {
+    for (const id of this.runningOn) this.node(id).write(path, { file: "written" });
+    await this.wait(4000);
   }
 
   agent(id: string) {
@@ -76,10 +79,11 @@ export class Hosts extends DeployWorld {
       .sort();
   }
 
-  setPower(id: string, isOn: boolean): void {
+  async setPower(id: string, isOn: boolean): Promise<void> {
     if (!isOn) this.agent(id).loseAll();
     this.agent(id).isCutOff = !isOn;
-    this.advance(120_000);
+    if (isOn) this.node(id).restart();
+    await this.wait(120_000);
   }
 
   async ctl(line: string, compose = "", checkout = server, exitCode = 0): Promise<string> {

@@ -9,10 +9,10 @@ const placed = (placement: string, more = "") =>
 /** The data has moved from node-2 to node-3, and the service may run anywhere. */
 async function afterMove(): Promise<Hosts> {
   const hosts = new Hosts();
-  hosts.existing.add("node-3:/srv/shop/data");
+  hosts.copyTo("node-3", "/srv/shop/data");
   for (const placement of ["", "constraints: [node.hostname==node-3]", ""]) {
     await hosts.ctl("stack deploy", placed(placement));
-    hosts.reportFiles("/srv/shop/data");
+    await hosts.writeFiles("/srv/shop/data");
   }
   hosts.seen.clear();
   return hosts;
@@ -24,7 +24,7 @@ test.each(["occupied", "removed"])(
     const hosts = await afterMove();
     const port = "mode=host,published=80,target=80";
     if (state === "removed") {
-      hosts.setPower("node-3", false);
+      await hosts.setPower("node-3", false);
       hosts.swarm.removeNode("node-3");
     } else {
       await hosts.ctl(
@@ -32,7 +32,7 @@ test.each(["occupied", "removed"])(
       );
       await hosts.ctl(`service update -d shop_web --publish-add ${port}`);
     }
-    hosts.advance(120_000);
+    await hosts.wait(120_000);
     expect([...hosts.seen]).toEqual([]);
     expect(await hosts.ctl("task why shop_web")).toMatch(/service move shop_web.1 \w+ --no-copy/);
     await hosts.ctl("service move shop_web.1 node-2 --no-copy");
@@ -54,8 +54,8 @@ test.each([
 test("a new limit spreads replicas that have shared a copy", async () => {
   const hosts = new Hosts();
   await hosts.ctl("stack deploy", placed("", "replicas: 2"));
-  hosts.reportFiles("/srv/shop/data");
-  for (const node of ["node-1", "node-3"]) hosts.existing.add(`${node}:/srv/shop/data`);
+  await hosts.writeFiles("/srv/shop/data");
+  for (const node of ["node-1", "node-3"]) hosts.copyTo(node, "/srv/shop/data");
   await hosts.ctl("stack deploy", placed("max_replicas_per_node: 1", "replicas: 2"));
   // A change of placement alone replaces no task.
   await hosts.ctl("service update --force shop_web");

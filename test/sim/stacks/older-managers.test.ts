@@ -7,15 +7,15 @@ import { Hosts, server, web } from "./directory-hosts.ts";
 const others = leaderFeatures.filter((it) => it !== "directories");
 const pinned = "deploy: {placement: {constraints: [node.hostname == node-2]}}";
 
-function withNode(features: readonly string[]): Hosts {
+async function withNode(features: readonly string[]): Promise<Hosts> {
   const hosts = new Hosts();
   hosts.addNode({ id: "old", engineLabels: { "swarmkit.ts.features": features.join() } });
-  hosts.advance(10_000);
+  await hosts.wait(10_000);
   return hosts;
 }
 
 test("a node without homes is promoted only with consent while a service needs its home", async () => {
-  const hosts = withNode(others);
+  const hosts = await withNode(others);
   await hosts.ctl("stack deploy", web("./data"));
   expect(await hosts.ctl("node promote old", "", server, 1)).toContain(
     "cannot promote old, which does not support stack homes (used by service shop_web)",
@@ -30,13 +30,13 @@ test.each([
   ["is not needed for an absolute path", others, web("/srv/data")],
   ["cannot move a service that only its home can run", others, web("./data", pinned)],
 ])("a node is promoted without a warning if it %s", async (_, features, compose) => {
-  const hosts = withNode(features);
+  const hosts = await withNode(features);
   await hosts.ctl("stack deploy", compose);
   expect(await hosts.ctl("node promote old")).not.toContain("does not support");
 });
 
 test("beside such a manager, a deployment that needs a home needs consent", async () => {
-  const hosts = withNode(others);
+  const hosts = await withNode(others);
   await hosts.ctl("node promote old");
   const risk = "manager old would not keep it on node-2";
   expect(await hosts.ctl("stack deploy", web("./data"), server, 1)).toContain(risk);

@@ -17,7 +17,7 @@ test.each([1, 2, 3, 4])(
     const compose = web("./data", `deploy: {placement: ${placement}}`);
     const label = async (node: string, value: string) => {
       await hosts.ctl(`node update ${node} --label-add db=${value}`);
-      hosts.advance(30_000);
+      await hosts.wait(30_000);
     };
     let current = "node-1";
     hosts.join("node-4", 4);
@@ -25,27 +25,27 @@ test.each([1, 2, 3, 4])(
     // A service on the home's node would stay there.
     await hosts.ctl("stack deploy --home node-2", compose);
     for (let step = 0; step < 6; step += 1) {
-      hosts.reportFiles(path);
+      await hosts.writeFiles(path);
       const target = pick(["node-1", "node-3", "node-4"].filter((it) => it !== current));
-      const isOutdated = hosts.existing.has(`${target}:${path}`);
-      hosts.existing.add(`${target}:${path}`);
+      const isOutdated = hosts.listHostsWith(path).includes(target);
+      hosts.copyTo(target, path);
       await label(target, "yes");
       if (isOutdated && random() < 0.5)
         for (const count of [2, 1]) {
           await hosts.ctl(`service scale -d shop_web=${count}`);
-          hosts.advance(30_000);
+          await hosts.wait(30_000);
           expect(hosts.runningOn).toEqual([current]);
         }
       await label(current, "no");
       if (isOutdated) {
         if (random() < 0.3) hosts.swarm.changeLeader();
-        hosts.advance(30_000);
+        await hosts.wait(30_000);
         expect(hosts.runningOn).toEqual([]);
         expect(await hosts.ctl("task why shop_web")).toContain(`last used on ${current}`);
         await hosts.ctl("stack deploy", compose, server, 1);
         const move = `service move shop_web.1 ${target} --no-copy`;
         await hosts.ctl(pick([move, "stack deploy --lenient"]), compose);
-        hosts.advance(30_000);
+        await hosts.wait(30_000);
       }
       current = target;
       expect(hosts.runningOn).toEqual([current]);
@@ -57,10 +57,10 @@ async function leaveCopy(nodes = ["node-1", "node-3"]): Promise<Hosts> {
   const hosts = new Hosts();
   if (nodes.includes("node-4")) hosts.join("node-4", 4);
   for (const node of nodes) {
-    hosts.existing.add(`${node}:/srv/shop/data`);
+    hosts.copyTo(node, "/srv/shop/data");
     const deploy = `deploy: {placement: {constraints: [node.hostname==${node}]}}`;
     await hosts.ctl("stack deploy", web("./data", deploy));
-    hosts.reportFiles("/srv/shop/data");
+    await hosts.writeFiles("/srv/shop/data");
   }
   return hosts;
 }
@@ -76,7 +76,7 @@ test.each(["mode: global, placement: {", "replicas: 2, placement: {max_replicas_
     const scale = deploy.includes("global") ? "" : " --replicas 2";
     const widen = "--constraint-rm node.hostname==node-3 --constraint-add node.hostname!=node-2";
     await hosts.ctl(`service update -d shop_web ${widen}${scale}`);
-    hosts.advance(30_000);
+    await hosts.wait(30_000);
     expect(hosts.runningOn).toEqual(["node-3"]);
     await hosts.ctl("stack deploy --lenient", compose);
     expect(hosts.runningOn).toEqual(["node-1", "node-3"]);
@@ -89,7 +89,7 @@ test("an earlier swarmctl confirms a copy by accepting the finding", async () =>
   const request = { serviceId: id, serviceVersion: meta.version, spec: previousSpec };
   const intent = { isReviewed: true, acceptedCodes: ["outdated-directory"] };
   await hosts.connect().call("UpdateService", withIntent(request, intent));
-  hosts.advance(30_000);
+  await hosts.wait(30_000);
   expect(hosts.runningOn).toEqual(["node-1"]);
 });
 
@@ -103,10 +103,10 @@ test.each(["./data", "plain"])(
     hosts.agent(node).isCutOff = true;
     await hosts.connect().call("RemoveService", { serviceId: id });
     await hosts.connect().call("RestoreService", { spec });
-    hosts.advance(2000);
+    await hosts.wait(2000);
     expect(hosts.tasks.map(({ status }) => status.state)).toEqual(["PENDING"]);
     hosts.agent(node).isCutOff = false;
-    hosts.advance(30_000);
+    await hosts.wait(30_000);
     expect(hosts.runningOn).toEqual([node]);
   },
 );
@@ -133,13 +133,13 @@ test.each(["replicated", "global"])(
     web: {image: web, volumes: ['./data:/data'], deploy: {${on(node)}}}
     reader: {image: ${image}, volumes: ['./data:/data:ro'], deploy: {mode: ${mode}, ${on("node-1")}}}`;
     await hosts.ctl("stack deploy --home node-2", compose("node-1"));
-    hosts.reportFiles("/srv/shop/data");
-    hosts.existing.add("node-3:/srv/shop/data");
+    await hosts.writeFiles("/srv/shop/data");
+    hosts.copyTo("node-3", "/srv/shop/data");
     await hosts.ctl("stack deploy", compose("node-3"));
     for (const line of ["service update -d --force shop_reader", "stack deploy --lenient"]) {
       await hosts.ctl(line, compose("node-3", "newer"));
-      hosts.setPower("node-1", false);
-      hosts.setPower("node-1", true);
+      await hosts.setPower("node-1", false);
+      await hosts.setPower("node-1", true);
       expect(hosts.runningOn).toEqual(["node-1", "node-3"]);
       expect(listOutdated(hosts)).toEqual(["node-1"]);
     }
@@ -150,16 +150,16 @@ test("a moved home is not left for its old copy when the node loses a label", as
   const hosts = new Hosts();
   const compose = web("./data", "deploy: {placement: {constraints: [node.labels.db==yes]}}");
   for (const node of ["node-2", "node-3"]) {
-    hosts.existing.add(`${node}:/srv/shop/data`);
+    hosts.copyTo(node, "/srv/shop/data");
     await hosts.ctl(`node update ${node} --label-add db=yes`);
     if (node === "node-3") await hosts.ctl("stack rm shop");
     await hosts.ctl(`stack deploy --lenient --home ${node}`, compose);
-    hosts.reportFiles("/srv/shop/data");
+    await hosts.writeFiles("/srv/shop/data");
   }
   await hosts.ctl("node update node-3 --label-rm db");
-  hosts.advance(30_000);
+  await hosts.wait(30_000);
   for (const line of ["stack deploy -d", "stack deploy -d --home node-2"])
     expect(await hosts.ctl(line, compose, server, 1)).toContain("node-2");
-  hosts.advance(30_000);
+  await hosts.wait(30_000);
   expect(hosts.runningOn).toEqual([]);
 });

@@ -7,10 +7,8 @@ import {
   newRestore,
   restoreRecords,
 } from "../../../packages/spec/src/backups/index.ts";
-import { readRequestName } from "../../../packages/spec/src/local-data/directories.ts";
 import { slotOfService } from "../../../packages/spec/src/local-data/index.ts";
 import { locateDirectories } from "../../../packages/spec/src/local-data/model.ts";
-import { leaderFeatures } from "../../../packages/spec/src/policies/index.ts";
 import {
   enableBackups,
   findStatus,
@@ -29,64 +27,43 @@ import {
 import { succeedNodes } from "../../../packages/swarmd/src/core/backups/successors.ts";
 import { planVerification } from "../../../packages/swarmd/src/core/backups/verify-loader.ts";
 import { succeed } from "../../../packages/swarmd/src/core/lib/outcome.ts";
-import { witnessPrefix } from "../../../packages/swarmd/src/core/local-data/volume-request.ts";
 import {
   changeRecord,
   findRecord,
   putRecord,
 } from "../../../packages/swarmd/src/core/records/records.ts";
 import { Random } from "../engine/random.ts";
-import { type NodeRequest, RepositoryHost } from "../volumes/repository-host.ts";
+import { Share } from "../node/memory-files.ts";
+import { RepositoryHost, type RepositoryWorld } from "../volumes/repository-host.ts";
 import { Hosts, web } from "./directory-hosts.ts";
 
 const path = "/mnt/data";
 
-/** All directories have the same inode, as on cloned hosts. */
-class ShareHosts extends Hosts {
+class ShareHosts extends Hosts implements RepositoryWorld {
   readonly repository = new RepositoryHost(this, new Random(1, "repository"));
-  /** One letter for each node, which names the disk that it has at the path. */
-  disks = "";
-  isFull = false;
-  /** The tasks whose directory has been mounted over. */
-  stale = [];
-  readonly files: Record<string, string> = { a: "A", b: "B", c: "C" };
-  readonly witnesses: Record<string, string> = {};
+  /** By their letters. All have the same inode, as on cloned hosts, and only a, b and c have files. */
+  readonly shares = new Map<string, Share>();
   readonly exported: string[] = [];
   /** `DISK=FILES` for each replacement. */
   readonly filled: string[] = [];
 
-  override addNode(node) {
-    const features = { "swarmkit.ts.features": leaderFeatures.join() };
-    return super.addNode({ ...node, engineLabels: { ...node.engineLabels, ...features } });
-  }
-
   isReachable = (id: string) => !this.agent(id).isCutOff;
+  callNode = (id: string, call, signal) => this.node(id).call(call, signal);
   guard = (step: () => void) => step();
   begun = () => undefined;
   saved = () => undefined;
 
-  serve({ body, nodeId, operation, query, volume }: NodeRequest): string | object {
-    const disk = this.disks[Number(nodeId.at(-1)) - 1];
-    const name = readRequestName(volume);
-    if (operation === "inspect" && name === path)
-      return {
-        pathType: "directory",
-        inode: 2,
-        hasFiles: disk in this.files,
-        staleTaskIds: this.stale.filter((it) => it.nodeId === nodeId).map((it) => it.id),
-      };
-    if (operation === "inspect" && name !== undefined)
-      return {
-        pathType: name === `${path}/${witnessPrefix}${this.witnesses[disk]}` ? "file" : "missing",
-      };
-    if (operation === "export") {
-      this.exported.push(disk);
-      return `${this.files[disk]}${query.get("trailer")}`;
+  /** One letter for each node, which names the disk that it has at the path. */
+  mount(disks: string): void {
+    for (const [index, disk] of [...disks].entries()) {
+      const node = this.node(`node-${index + 1}`);
+      const isNew = !this.shares.has(disk);
+      if (isNew) this.shares.set(disk, new Share());
+      node.mount(path, this.shares.get(disk));
+      if (isNew && "abc".includes(disk)) node.write(path, { file: disk.toUpperCase() });
+      node.after.export = () => this.exported.push(disk);
+      node.after.activate = ({ volume }) => this.filled.push(`${disk}=${node.read(volume).file}`);
     }
-    if (operation === "witness" && this.isFull) throw new Error("no space left on device");
-    if (operation === "witness") this.witnesses[disk] = query.get("token") ?? "";
-    if (operation === "activate") this.filled.push(`${disk}=${query.get("staging")}`);
-    return { staging: body, hasFiles: true };
   }
 
   get service() {
@@ -102,7 +79,7 @@ class ShareHosts extends Hosts {
       this.advance(1000);
       this.repository.step();
       this.swarm.settle();
-      await new Promise(setImmediate);
+      await this.swarm.catchUp();
     }
   }
 
@@ -133,7 +110,9 @@ async function backUp(
   disks: string,
   { isSticky = false, isFull = false, placement = {}, replicas = 3 } = {},
 ): Promise<ShareHosts> {
-  const hosts = Object.assign(new ShareHosts(), { disks, isFull });
+  const hosts = new ShareHosts();
+  hosts.mount(disks);
+  for (const share of hosts.shares.values()) share.isFull = isFull;
   hosts.onCommit = (commit) => hosts.repository.handle(commit);
   const labels = {
     "swarmkit.ts.backup": "@daily",
@@ -163,10 +142,10 @@ test.each([
   expect(hosts.exported.toSorted()).toEqual(distinct);
   const backup = hosts.repository.catalog.complete.find((it) => it.service === "shop_web");
   expect(planVerification(hosts.view, hosts.service, backup).value).toHaveLength(distinct.length);
-  hosts.disks = after;
+  hosts.mount(after);
   expect(await hosts.restore()).toBe(expected);
   expect(hosts.runningOn).toEqual(["node-1", "node-2", "node-3"]);
-  expect(Object.values(hosts.witnesses).join("")).toBe("");
+  for (const node of hosts.nodes.values()) expect(Object.keys(node.read(path))).toEqual(["file"]);
 });
 
 test.each([
@@ -176,7 +155,7 @@ test.each([
 ])("only a forced restore splits a share over the disks %s", async (disks, named, expected) => {
   const hosts = await backUp("aaa");
   const before = hosts.tasks;
-  hosts.disks = disks;
+  hosts.mount(disks);
   expect(await hosts.restore()).toMatch(new RegExp(`but ${named} cannot .*; mount the share`));
   expect(hosts.filled).toEqual([]);
   expect(hosts.tasks).toEqual(before);
@@ -189,7 +168,7 @@ test.each([false, true])(
   "all replicas follow a restore to the chosen node (sticky: %s)",
   async (isSticky) => {
     const hosts = await backUp("aaa", { isSticky });
-    hosts.disks = "axa";
+    hosts.mount("axa");
     expect(await hosts.restore({ nodeId: "node-2" })).toBe("x=A");
     expect(hosts.notes).toContain("shop_web.3 moves to node-2, and its directories on node-3 keep");
     expect(hosts.runningOn).toEqual(["node-2", "node-2", "node-2"]);
@@ -230,7 +209,7 @@ test.each([
 test("without evidence, each replica is saved", async () => {
   const hosts = await backUp("aaa", { isFull: true });
   expect(hosts.exported).toHaveLength(3);
-  hosts.isFull = false;
+  hosts.shares.get("a").isFull = false;
   expect(await hosts.restore()).toContain("were saved separately");
   expect(await hosts.restore({ force: true })).toBe("a=A");
   expect(hosts.notes).toContain("only the files of replica 1");
@@ -242,7 +221,7 @@ test.each([
   ["baa", 2, "node-1"],
 ])("a replica's lost disk in %s does not replace the share", async (disks, replicas, lost) => {
   const hosts = await backUp(disks, { isSticky: true, replicas });
-  hosts.setPower(lost, false);
+  await hosts.setPower(lost, false);
   expect(await hosts.restore()).toContain("were saved separately");
   expect(hosts.filled).toEqual([]);
   expect(await hosts.restore({ force: true })).toBe("a=A");
@@ -250,7 +229,7 @@ test.each([
 
 test("a refusal names everything that --force would accept", async () => {
   const hosts = await backUp("aab");
-  hosts.disks = "xaa";
+  hosts.mount("xaa");
   const { backupId } = findStatus(hosts.view, "shop_web");
   expect(await hosts.restore({ backupId })).toContain(`restore shop_web --id ${backupId} --force'`);
   expect(await hosts.restore()).toMatch(
@@ -282,11 +261,10 @@ test.each([
 
 test("a replica whose node was replaced does not join a full node", async () => {
   const hosts = await backUp("aaaa", { isSticky: true, placement: { max_replicas_per_node: 1 } });
-  hosts.setPower("node-3", false);
+  await hosts.setPower("node-3", false);
   await hosts.ctl("node rm --force node-3");
-  hosts.existing.add(`node-4:${path}`);
   hosts.join("node-4", 4);
-  hosts.advance(10_000);
+  await hosts.wait(10_000);
   expect(await hosts.restore()).toBe("a=A");
   expect(hosts.runningOn).toEqual(["node-1", "node-2", "node-4"]);
 });
@@ -305,7 +283,7 @@ test.each([false, true])(
   "a share is restored onto the last host (sticky: %s)",
   async (isSticky) => {
     const hosts = await backUp("aaa", { isSticky });
-    for (const id of ["node-1", "node-3"]) hosts.setPower(id, false);
+    for (const id of ["node-1", "node-3"]) await hosts.setPower(id, false);
     expect(await hosts.restore()).toBe("a=A");
     expect(hosts.runningOn).toEqual(["node-2", "node-2", "node-2"]);
   },
@@ -320,8 +298,8 @@ test.each([
   for (const { id } of formers) hosts.agent(id).isCutOff = true;
   for (const { id } of formers) await hosts.ctl(`node rm --force ${id}`);
   hosts.join("node-4", 4);
-  hosts.advance(10_000);
-  hosts.disks += "x";
+  await hosts.wait(10_000);
+  hosts.mount(`${disks}x`);
   hosts.swarm.batch((store) => void succeedNodes(store, formers));
   expect(await hosts.restore()).toMatch(expected);
 });
@@ -332,7 +310,7 @@ test.each([
   ["abc", "aaa", /^$/],
 ])("backups warn when the disks %s have become %s: %s", async (before, after, expected) => {
   const hosts = await backUp(before);
-  hosts.disks = after;
+  hosts.mount(after);
   for (const _ of ["first", "second"]) {
     hosts.swarm.write((tx) => succeed(requestBackup(tx, "shop_web")));
     await hosts.work();
@@ -345,30 +323,34 @@ test.each([
 
 test.each([1, 2, 3])("a backup fails while replica %i writes under the share", async (slot) => {
   const hosts = await backUp("aaa");
-  hosts.stale = hosts.tasks.filter((it) => it.slot === slot);
+  const stale = hosts.tasks.find((it) => it.slot === slot);
+  hosts.node(stale.nodeId).staleTaskIds = [stale.id];
   hosts.swarm.write((tx) => succeed(requestBackup(tx, "shop_web")));
   await hosts.work();
   const { error } = findStatus(hosts.view, "shop_web");
   expect(error, "the safest remedy comes first").toMatch(/mount it again; .*scale shop_web=0/);
-  expect(error).toContain(`files, which stay on ${hosts.stale[0].nodeId}, into ${path}`);
+  expect(error).toContain(`files, which stay on ${stale.nodeId}, into ${path}`);
   expect(hosts.exported).toEqual(["a"]);
 });
 
 test.each([
-  ["type:1", false, true],
-  ["type:1", true, false],
-  ["local:1", false, false],
-])("with --move-volumes, a replica on %s (sticky: %s) leaves: %s", async (id, isSticky, leaves) => {
-  const hosts = await backUp("aaa", { isSticky });
-  hosts.reportFiles(path, id);
-  await hosts.ctl("node drain --move-volumes node-2");
-  hosts.advance(20_000);
-  expect(hosts.runningOn.filter((it) => it !== "node-2")).toHaveLength(leaves ? 3 : 2);
-});
+  ["a share", false, true],
+  ["a share", true, false],
+  ["its own disk", false, false],
+])(
+  "with --move-volumes, a replica on %s (sticky: %s) leaves: %s",
+  async (place, isSticky, leaves) => {
+    const hosts = await backUp(place === "a share" ? "aaa" : "", { isSticky });
+    await hosts.writeFiles(path);
+    await hosts.ctl("node drain --move-volumes node-2");
+    await hosts.wait(20_000);
+    expect(hosts.runningOn.filter((it) => it !== "node-2")).toHaveLength(leaves ? 3 : 2);
+  },
+);
 
 test.each(["xaa", "axa", "aax"])("the empty mount point in %s is not saved", async (disks) => {
   const hosts = await backUp("aaa");
-  hosts.disks = disks;
+  hosts.mount(disks);
   hosts.swarm.write((tx) => succeed(requestBackup(tx, "shop_web")));
   await hosts.work();
   expect(findStatus(hosts.view, "shop_web").error).toContain("has become empty");
@@ -383,7 +365,7 @@ test.each([
   const hosts = await backUp("aaa");
   const lineage = { ...firstLineage, isDrill: true };
   hosts.swarm.write((tx) => succeed(putRecord(tx, lineageRecords, currentKey, lineage)));
-  hosts.disks = disks;
+  hosts.mount(disks);
   expect(await hosts.restore({ force })).toMatch(expected);
   expect(hosts.filled).toEqual(filled);
 });
@@ -416,7 +398,7 @@ test("a drill is not advised to cancel its restore, which starts its tasks on pr
 test("all replicas of a copy run on the node that has its one volume", async () => {
   const hosts = await backUp("aaa");
   const { backupId } = findStatus(hosts.view, "shop_web");
-  hosts.disks = "123";
+  hosts.mount("123");
   const filled = await hosts.restore({ copyName: "old", backupId });
   const tasks = hosts.tasks.filter((it) => it.serviceAnnotations.name === "old");
   expect(tasks.map(({ nodeId }) => `${nodeId.at(-1)}=A`)).toEqual([filled, filled, filled]);

@@ -116,6 +116,6 @@ export async function runOrShrink(seed: number, given: readonly string[]): Promi
     steps = fewer;
     world = smaller;
   }
-  const head = `seed ${seed} violates the rule '${rule}': ${world.oracle.violations[0].message}`;
+  const head = `seed ${seed} violates the rule '${rule}': ${world.oracle.violations[0]?.message}`;
   throw new Error([head, JSON.stringify(steps), ...world.log].join("\n"));
 }

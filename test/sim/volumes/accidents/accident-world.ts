@@ -1,6 +1,12 @@
 // Performs the steps of a sequence on up to two running swarms, and checks what their users can see. A step that does not
 // apply does nothing, so that any part of a sequence is a sequence.
+import type {
+  RepositoryJob,
+  RepositoryResult,
+} from "../../../../packages/swarmd/src/core/backups/repository-planner.ts";
+import type { ResticCall } from "../../../../packages/swarmd/src/shell/manager/backups/restic-process.ts";
 import { aUser } from "../../../../packages/swarmd/src/testing/access-world.ts";
+import { fromArchive } from "../../node/memory-programs.ts";
 import type { Result } from "../../stacks/deploy-world.ts";
 import {
   type Backup,
@@ -48,7 +54,7 @@ export class AccidentWorld implements Surroundings {
   /** A drill, or a swarm that has returned. */
   #other: Site | undefined;
   #lost: Site | undefined;
-  #kit: object;
+  #kit: Readonly<Record<string, string>> = {};
   #mistake: Mistake | undefined;
   /** By blob, with the days that production has had to find the damage. */
   readonly #damages = new Map<string, { readonly damage: Damage; days: number }>();
@@ -66,7 +72,7 @@ export class AccidentWorld implements Surroundings {
   async start(): Promise<void> {
     const site = this.#production;
     this.oracle.writer = site.name;
-    site.start();
+    await site.start();
     await this.#run(this.#admin, "backup enable /backups");
     this.#kit = (await site.connect().call("GetRecoveryKit", {})).variables;
   }
@@ -75,9 +81,9 @@ export class AccidentWorld implements Surroundings {
   async do(step: string): Promise<void> {
     await this.#pass(60_000);
     this.log.push(`# ${formatTime(this.#nowMs)} ${step}`);
-    const [event, ...words] = step.split(" ");
-    const [first, second] = words;
-    const events = {
+    const [event = "", ...words] = step.split(" ");
+    const [first = "", second = ""] = words;
+    const events: Readonly<Record<string, () => unknown>> = {
       "admin:": () => this.#act(this.#admin, words),
       "deployer:": () => this.#act({ site: this.#production, user: "deployer" }, words),
       "other:": () => this.#other && this.#act({ site: this.#other, user: "admin" }, words),
@@ -87,22 +93,25 @@ export class AccidentWorld implements Surroundings {
       notice: () => this.#notice(),
       damage: () => this.#damage(words),
       repair: () => this.#repair(first),
-      recover: () => this.#recover(first, second && this.#nowMs - Number(second) * hourMs),
+      recover: () =>
+        this.#recover(first, second ? this.#nowMs - Number(second) * hourMs : undefined),
       return: () => this.#return(),
       "end-drill": () => this.#endDrill(),
       outlive: () => this.#outlive(),
     };
+    if (events[event] === undefined) throw new TypeError(`unknown step: ${step}`);
     await events[event]();
   }
 
-  runRestic(site: Site, call): Promise<string> {
+  runRestic(site: Site, call: ResticCall): Promise<string> {
     const findPolicy = (name: string) => (this.#isWaiting ? readPolicy(site, name) : undefined);
     const witness = { name: site.name, nowMs: site.swarm.now, findPolicy };
     return this.#restic.run(call, this.oracle.observe(witness));
   }
 
-  finished(site: Site, job, { backupId, error }): void {
-    if (error) this.log.push(`(${site.name}: ${job.kind} ${job.key ?? ""}: ${error})`);
+  finished(site: Site, job: RepositoryJob, { backupId, error }: RepositoryResult): void {
+    if (error)
+      this.log.push(`(${site.name}: ${job.kind} ${"key" in job ? job.key : ""}: ${error})`);
     if (job.kind !== "verify" || backupId === undefined) return;
     this.oracle.verified(site.name, backupId);
     this.counts.verified += 1;
@@ -138,12 +147,12 @@ export class AccidentWorld implements Surroundings {
   async #pass(spanMs: number): Promise<void> {
     const endMs = this.#nowMs + spanMs;
     for (const site of this.#sites) {
-      const { host, name, swarm } = site;
+      const { node, name, swarm } = site;
       swarm.skip(Math.max(endMs, this.#nowMs) - swarm.now);
-      for (const volume of host.listUsed()) {
-        const [base] = host.read(volume).split("\n");
-        const grown = base.startsWith("new") ? `rows of ${volume}`.padEnd(400, ".") : base;
-        host.write(volume, `${grown}\nwrite ${++this.#writeCount} on ${name}`);
+      for (const volume of site.listUsed()) {
+        const [base = `rows of ${volume}`.padEnd(400, ".")] =
+          node.read(volume)?.["rows"]?.split("\n") ?? [];
+        node.write(volume, { rows: `${base}\nwrite ${++this.#writeCount} on ${name}` });
       }
       await site.work();
     }
@@ -176,7 +185,7 @@ export class AccidentWorld implements Surroundings {
         continue;
       }
       if (site !== this.#production) continue;
-      const ageMs = this.#nowMs - this.#pick(site, "@swarm", "0").timeMs;
+      const ageMs = this.#nowMs - (this.#pick(site, "@swarm", "0")?.timeMs ?? 0);
       oracle.check(ageMs < hourMs, "progress", `${site.name} has missed its hourly backup`);
       // A shorter stride can end before the daily check, and the next one then delays it.
       for (const [blob, found] of strideMs >= dayMs ? this.#damages : []) {
@@ -190,7 +199,7 @@ export class AccidentWorld implements Surroundings {
   }
 
   async #act(actor: Actor, words: readonly string[]): Promise<unknown> {
-    const [verb, stack, first, second] = words;
+    const [verb, stack = "", first = "", second = ""] = words;
     if (words.includes("disable")) this.#disabled.add(actor.site);
     if (verb === "deploy") return this.#deploy(actor, stack, first, second);
     if (verb === "restore") return this.#restoreLatest(actor, stack);
@@ -221,7 +230,7 @@ export class AccidentWorld implements Surroundings {
   /** Whatever a deployer is allowed to do, it ends no promise. */
   async #changeBackup(actor: Actor, verb: string, backup: Backup | undefined): Promise<void> {
     if (backup === undefined) return;
-    const { isExcused } = backup;
+    const { isExcused = false } = backup;
     const isAdmin = actor.user === "admin";
     const isOwn = actor.site.name === backup.site;
     if (verb === "rm" && isAdmin) backup.isExcused = true;
@@ -239,26 +248,30 @@ export class AccidentWorld implements Surroundings {
     if (exitCode === 0) this.#expectData("latest", actor.site, stack, latest);
   }
 
-  #expectData(rule: string, { host, name }: Site, stack: string, backup: Backup | undefined): void {
-    const data = host.read(`${stack}_data`);
+  #expectData(rule: string, site: Site, stack: string, backup: Backup | undefined): void {
+    const data = site.node.read(`${stack}_data`)?.["rows"];
     const wanted = backup ? describe(backup) : "no backup";
-    const what = `${name} has '${data?.split("\n").at(-1)}' instead of ${wanted}`;
-    this.oracle.check(data === backup?.data, rule, what);
-    this.oracle.check(host.listUsed().includes(`${stack}_data`), rule, `${stack}_db does not run`);
+    const what = `${site.name} has '${data?.split("\n").at(-1)}' instead of ${wanted}`;
+    this.oracle.check(
+      backup !== undefined && data === fromArchive(backup.data)["rows"],
+      rule,
+      what,
+    );
+    this.oracle.check(site.listUsed().includes(`${stack}_data`), rule, `${stack}_db does not run`);
   }
 
   async #makeMistake(stack: string, kind: string): Promise<void> {
     await this.#notice();
-    const { host } = this.#production;
+    const { node } = this.#production;
     const volume = `${stack}_data`;
     const backup = this.#pick(this.#production, stack, "0");
-    if (backup === undefined || !host.listUsed().includes(volume)) return;
+    if (backup === undefined || !this.#production.listUsed().includes(volume)) return;
     this.#mistake = { stack, atMs: this.#nowMs, backup };
-    this.#production.advance(1000);
+    await this.#production.wait(1000);
     if (kind !== "delete")
-      return host.write(volume, "junk".padEnd(kind === "shrink" ? 0 : 400, "."));
+      return node.write(volume, { rows: "junk".padEnd(kind === "shrink" ? 0 : 400, ".") });
     await this.#run(this.#admin, `stack rm ${stack}`);
-    host.remove(volume);
+    node.remove(volume);
   }
 
   /** Rule: one command brings back the data of the last backup before the mistake. */
@@ -280,9 +293,11 @@ export class AccidentWorld implements Surroundings {
     this.counts.undone += 1;
   }
 
-  #damage([damage, stack, position, part]: readonly string[]): void {
+  #damage([kind, stack = "", position = "", part]: readonly string[]): void {
+    const damage = kind as Damage;
     const blobs = this.#pick(this.#production, stack, position)?.data.split("\n");
-    const blob = blobs?.at(part === "shared" ? 0 : -1);
+    // The archive's own header comes first.
+    const blob = blobs?.at(part === "shared" ? 1 : -1);
     if (blob === undefined || !this.#restic.damage(blob, damage)) return;
     this.#damages.set(blob, { damage, days: 0 });
   }
@@ -293,7 +308,7 @@ export class AccidentWorld implements Surroundings {
     const { oracle } = this;
     const site = this.#production;
     const { exitCode } = await this.#run(this.#admin, "backup repair");
-    if (site.host.listUsed().includes(`${stack}_data`)) {
+    if (site.listUsed().includes(`${stack}_data`)) {
       await this.#run(this.#admin, `backup run --force ${stack}_db`);
       const latest = this.#pick(site, stack, "0");
       await this.#pass(60_000);
@@ -330,7 +345,7 @@ export class AccidentWorld implements Surroundings {
       ...(atMs && { SWARM_RESTORE_AT: formatTime(atMs) }),
       ...(kind === "drill" && { SWARM_DRILL: "true" }),
     });
-    site.start();
+    await site.start();
     if (kind === "loss") {
       this.#lost = this.#production;
       this.#production = site;
@@ -387,11 +402,16 @@ export class AccidentWorld implements Surroundings {
 
 function readPolicy({ view }: Site, name: string): Policy | undefined {
   const labels = view.find("service", { by: "name", name })[0]?.spec.annotations.labels;
-  return labels && { cron: labels["swarmkit.ts.backup"], keep: labels["swarmkit.ts.backup-keep"] };
+  return (
+    labels && {
+      cron: labels["swarmkit.ts.backup"] ?? "",
+      keep: labels["swarmkit.ts.backup-keep"] ?? "",
+    }
+  );
 }
 
 function readSecret({ view }: Site, stack: string): string {
   const [service] = view.find("service", { by: "name", name: `${stack}_db` });
-  const secret = view.get("secret", service?.spec.task.container.secrets[0].secretId ?? "");
+  const secret = view.get("secret", service?.spec.task.container?.secrets[0]?.secretId ?? "");
   return String(Buffer.from(secret?.spec.data ?? []));
 }

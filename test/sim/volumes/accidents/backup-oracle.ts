@@ -7,14 +7,25 @@ export const dayMs = 24 * hourMs;
 /** How long a mistake may go unnoticed. */
 export const noticeMs = 2 * dayMs;
 
-export const schedules = {
+interface Schedule {
+  readonly cron: string;
+  readonly periodMs: number;
+  readonly offsetMs: number;
+}
+
+export const schedules: Readonly<Record<string, Schedule>> = {
   hourly: { cron: "@hourly", periodMs: hourMs, offsetMs: 0 },
   often: { cron: "0 */6 * * *", periodMs: 6 * hourMs, offsetMs: 0 },
   nightly: { cron: "30 2 * * *", periodMs: dayMs, offsetMs: 2.5 * hourMs },
 };
 
 const monday = Date.UTC(2024, 0, 1);
-const bucketMs = { last: 1, hourly: hourMs, daily: dayMs, weekly: 7 * dayMs };
+const bucketMs: Readonly<Record<string, number>> = {
+  last: 1,
+  hourly: hourMs,
+  daily: dayMs,
+  weekly: 7 * dayMs,
+};
 
 /** The labels of a service. */
 export interface Policy {
@@ -87,6 +98,7 @@ export class BackupOracle {
 
   verified(site: string, backupId: string): void {
     const backup = this.backups.find(({ id }) => id === backupId);
+    if (backup === undefined) throw new TypeError(`backup ${backupId} was never saved`);
     this.check(this.#restic.isReadable(backup.data), "proof", `${describe(backup)} is damaged`);
     this.#lastVerified.set(`${site}/${backup.service}`, backup);
   }
@@ -144,7 +156,8 @@ function findNextRun({ cron }: Policy, afterMs: number): number {
 function findExpiry(policy: Policy, timeMs: number): number {
   const ends = policy.keep.split(",").map((rule) => {
     const [count, period = "last"] = rule.split("=").reverse();
-    const bucketOf = (atMs: number): number => Math.floor((atMs - monday) / bucketMs[period]);
+    const bucketOf = (atMs: number): number =>
+      Math.floor((atMs - monday) / (bucketMs[period] ?? Number.NaN));
     const later = new Set<number>();
     for (let atMs = findNextRun(policy, timeMs); ; atMs = findNextRun(policy, atMs)) {
       later.add(bucketOf(atMs));

@@ -5,6 +5,7 @@ import {
   type ResticCall,
   ResticError,
 } from "../../../../packages/swarmd/src/shell/manager/backups/restic-process.ts";
+import { readText } from "../../node/memory-programs.ts";
 
 export interface Snapshot {
   readonly id: string;
@@ -57,8 +58,9 @@ export class MemoryRestic {
 
   /** Returns false if there is no intact pack with the blob. */
   damage(blob: string, damage: Damage): boolean {
-    if (!this.#isIntact(blob)) return false;
-    this.#index.get(blob).damage = damage;
+    const pack = this.#index.get(blob);
+    if (pack === undefined || pack.damage !== undefined) return false;
+    pack.damage = damage;
     return true;
   }
 
@@ -69,14 +71,14 @@ export class MemoryRestic {
   /** Returns the standard output. */
   async run(call: ResticCall, observer: ResticObserver): Promise<string> {
     const { input, words } = call;
-    const [command, ...operands] = words.filter((word) => !word.startsWith("--"));
+    const [command = "", ...operands] = words.filter((word) => !word.startsWith("--"));
     const parts = words.flatMap((word) => (word.startsWith("--") ? word.split("=") : word));
     const flag = (name: string) => parts.filter((_, index) => parts[index - 1] === name);
     if (command === "version") return "restic 0.18.0";
     if (!words.includes("--no-lock")) observer.wrote(command);
     if (command === "cat") return '{"id": "5e1f"}';
     if (command === "snapshots") return this.#list(flag("--host"));
-    if (command === "dump") return this.#dump(call, operands[0]);
+    if (command === "dump") return this.#dump(call, operands[0] ?? "");
     if (command === "backup") this.#save(flag, await readText(input), observer);
     else if (command === "forget") this.#forget(operands, observer);
     else if (command === "check") this.#check(call, flag("--read-data-subset")[0]);
@@ -98,8 +100,8 @@ export class MemoryRestic {
     const snapshot = {
       id: this.#newId(),
       tree: this.#newId(),
-      time: `${flag("--time")[0].replace(" ", "T")}Z`,
-      hostname: flag("--host")[0],
+      time: `${flag("--time")[0]?.replace(" ", "T")}Z`,
+      hostname: flag("--host")[0] ?? "",
       tags: flag("--tag").flatMap((list) => list.split(",")),
     };
     const blobs = data.split("\n");
@@ -119,14 +121,14 @@ export class MemoryRestic {
 
   /** A pack's first byte decides to which subset it belongs. */
   #check(call: ResticCall, subset = "0/1"): void {
-    const [part, partCount] = subset.split("/").map(Number);
+    const [part = 0, partCount = 1] = subset.split("/").map(Number);
     const lines: string[] = [];
     for (const { id, damage } of this.#index.values()) {
       const isRead = parseInt(id.slice(0, 2), 16) % partCount === part - 1;
       if (damage && (damage !== "changed" || isRead)) lines.push(checkErrors[damage](id));
     }
     for (const { id, tree } of this.#snapshots.values()) {
-      if (this.#blobsOf.get(id).every((blob) => this.#index.has(blob))) continue;
+      if (this.#blobsOf.get(id)?.every((blob) => this.#index.has(blob))) continue;
       lines.push(`error for tree ${tree.slice(0, 8)}:`);
       lines.push(`  tree ${tree}: file "data" blob 5e1f not found in index`);
     }
@@ -169,11 +171,5 @@ export class MemoryRestic {
 
 function fail({ onErrorLine }: ResticCall, lines: readonly string[]): never {
   for (const line of lines) onErrorLine?.(line);
-  throw new ResticError(lines.at(-1));
-}
-
-export async function readText(chunks: AsyncIterable<Uint8Array> | undefined): Promise<string> {
-  let text = "";
-  for await (const chunk of chunks ?? []) text += String(Buffer.from(chunk));
-  return text;
+  throw new ResticError(lines.at(-1) ?? "");
 }

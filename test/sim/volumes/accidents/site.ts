@@ -1,6 +1,5 @@
 // One of the swarms that share a repository. Everything between swarmctl and the restic program is the real code.
 import type { StoreSnapshot } from "../../../../packages/proto/gen/types.ts";
-import { leaderFeatures } from "../../../../packages/spec/src/policies/index.ts";
 import {
   type RepositoryJob,
   RepositoryPlanner,
@@ -9,14 +8,16 @@ import {
 import { LeaderJobs } from "../../../../packages/swarmd/src/core/leader/leader-jobs.ts";
 import { succeed } from "../../../../packages/swarmd/src/core/lib/outcome.ts";
 import { ProblemScan } from "../../../../packages/swarmd/src/core/problems/problem-scan.ts";
+import { silentLogger } from "../../../../packages/swarmd/src/shell/base/log.ts";
 import { fetchSwarm } from "../../../../packages/swarmd/src/shell/manager/backups/fetch-swarm.ts";
+import type { RepositoryServices } from "../../../../packages/swarmd/src/shell/manager/backups/job-context.ts";
 import { RepositoryApi } from "../../../../packages/swarmd/src/shell/manager/backups/repository-api.ts";
 import type { ResticCall } from "../../../../packages/swarmd/src/shell/manager/backups/restic-process.ts";
 import { writeBackup } from "../../../../packages/swarmd/src/shell/manager/snapshots/backup-writer.ts";
 import { aCluster, aNode } from "../../../../packages/swarmd/src/testing/builders.ts";
+import { toBytes } from "../../node/memory-programs.ts";
+import { SimulatedNode } from "../../node/simulated-node.ts";
 import { type Command, DeployWorld, type Result } from "../../stacks/deploy-world.ts";
-import { readText } from "./memory-restic.ts";
-import { SiteHost } from "./site-host.ts";
 
 export interface Surroundings {
   /** For temporary files. */
@@ -32,15 +33,11 @@ const idleMs = 2000;
 /** For a planner that keeps looking for work, as while a node reconnects. */
 const patienceMs = 15_000;
 const busyMsMax = 3_600_000;
-const engineLabels = {
-  "swarmkit.ts.features": leaderFeatures.join(","),
-  "swarmkit.ts.version": "1",
-  "swarmkit.ts.feature.volume-markers": "true",
-};
 
 export class Site extends DeployWorld {
   readonly name: string;
-  host: SiteHost;
+  /** The only node. */
+  readonly node: SimulatedNode;
   /** The leader changes when jobs have started or finished this many further requests. */
   requestsUntilElection = Infinity;
   readonly #around: Surroundings;
@@ -58,24 +55,29 @@ export class Site extends DeployWorld {
     const { swarm } = this;
     this.name = name;
     this.#around = around;
+    this.node = new SimulatedNode({ hostname: name, now: () => swarm.now });
+    this.onStep = () => this.node.tick();
     const services = this.#createServices();
-    this.#api = new RepositoryApi(services, { info: () => undefined, warn: () => undefined });
+    this.#api = new RepositoryApi(services, silentLogger);
     this.apis = { repository: this.#api };
     this.#jobs = new LeaderJobs(services.store, () => new RepositoryPlanner(services));
     this.onCommit = (commit) => this.#jobs.handle(commit, swarm.now);
   }
 
   /** Does what `swarmd --restore KIT` does before it starts. */
-  async fetch(kit: object): Promise<void> {
+  async fetch(kit: Readonly<Record<string, string>>): Promise<void> {
     const { ids, now: nowMs } = this.swarm.controlContext();
     const runRestic = (call: ResticCall) => this.#runRestic(call);
     const given = { cacheDirectory: this.#around.directory, ids, nowMs, runRestic };
     this.swarm.restore((await fetchSwarm(kit, given)).store);
   }
 
-  start(): void {
+  async start(): Promise<void> {
     const { name: id, swarm } = this;
-    const engine = { labels: engineLabels, plugins: [{ type: "Network", name: "overlay" }] };
+    const engine = {
+      labels: this.node.engineLabels,
+      plugins: [{ type: "Network", name: "overlay" }],
+    };
     const node = aNode({
       id,
       role: "MANAGER",
@@ -85,8 +87,8 @@ export class Site extends DeployWorld {
       managerStatus: { leader: true },
     });
     swarm.write((tx) => succeed(tx.create("node", node)));
-    this.host = new SiteHost(swarm, swarm.addAgent(id));
-    this.advance(2000);
+    this.node.attach(swarm, swarm.addAgent(id));
+    await this.wait(2000);
     this.#jobs.start(swarm.now);
   }
 
@@ -115,6 +117,12 @@ export class Site extends DeployWorld {
     if (this.#error !== undefined) throw this.#error;
   }
 
+  /** The volumes of the running tasks. */
+  listUsed(): readonly string[] {
+    const running = this.node.listContainers().filter(({ State }) => State === "running");
+    return running.flatMap(({ Mounts }) => Mounts ?? []).flatMap(({ Name }) => Name ?? []);
+  }
+
   /** What `doctor`, the UIs and the notifications report. */
   listProblems(): readonly string[] {
     const { now, view } = this.swarm;
@@ -127,8 +135,9 @@ export class Site extends DeployWorld {
     const { swarm } = this;
     const startedAt = swarm.now;
     for (let busyAt = swarm.now; swarm.now < startedAt + busyMsMax; swarm.advance(1000)) {
-      this.host.report();
+      this.node.tick();
       swarm.settle();
+      await swarm.catchUp();
       for (const [fire, atMs] of [...this.#timers])
         if (atMs <= swarm.now && this.#timers.delete(fire)) fire();
       const jobs = this.#planAt <= swarm.now ? this.#jobs.tick(swarm.now) : [];
@@ -174,10 +183,18 @@ export class Site extends DeployWorld {
     const output = await this.#request(call.signal, () => this.#around.runRestic(this, call));
     const store = this.#around.states.get(output);
     if (store === undefined) yield Buffer.from(output);
-    else yield* writeBackup({ store, clusterId: aCluster().id, index: 1, term: 1, createdAtMs: 1 });
+    else
+      yield* writeBackup({
+        store,
+        clusterId: aCluster().id,
+        index: 1,
+        term: 1,
+        createdAtMs: 1,
+        unlockKey: undefined,
+      });
   }
 
-  #createServices() {
+  #createServices(): RepositoryServices {
     const { swarm } = this;
     const { directory, states } = this.#around;
     const now = () => swarm.now;
@@ -193,16 +210,12 @@ export class Site extends DeployWorld {
           return outcome;
         },
       },
-      callNode: (_nodeId, { path, body }, signal) =>
-        this.#request(signal, async () => {
-          const reply = this.host.serve(path, await readText(body));
-          const text = typeof reply === "string" ? reply : JSON.stringify(reply);
-          return { status: 200, headers: {}, body: toChunks(text) };
-        }),
+      callNode: (_nodeId, call, signal) =>
+        this.#request(signal, () => this.node.call(call, signal)),
       saveState: () => {
         const key = `state ${states.size}`;
         states.set(key, swarm.save());
-        return toChunks(key);
+        return toBytes(() => key);
       },
       runRestic: (call: ResticCall) => this.#runRestic(call),
       paths: { blobs: directory, restic: directory },
@@ -223,8 +236,4 @@ export class Site extends DeployWorld {
 async function runJobs(): Promise<void> {
   do await new Promise(setImmediate);
   while (process.getActiveResourcesInfo().some((type) => /^(FS|Close)Req/.test(type)));
-}
-
-async function* toChunks(text: string): AsyncGenerator<Uint8Array> {
-  yield Buffer.from(text);
 }

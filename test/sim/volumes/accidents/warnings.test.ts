@@ -27,17 +27,18 @@ async function start({ refusesWarnings = false } = {}) {
     },
   });
   const run = async (line: string, expectedCode = 0): Promise<string> => {
-    site.advance(2000);
+    await site.wait(2000);
     const { exitCode, stderr, stdout } = await site.run({ line: `--timeout 60s ${line}`, user });
     expect(exitCode, stderr).toBe(expectedCode);
     return stdout + stderr;
   };
-  site.start();
+  await site.start();
   await run("backup enable /backups");
   await run(
     "service create --name db --volume data:/data --sticky-volumes --backup-method live db",
   );
-  site.host.moved = "./a\n./b\n";
+  site.node.write("data", { rows: "1" });
+  site.node.moved = "./a\n./b\n";
   return { run, site, tags };
 }
 
@@ -45,7 +46,7 @@ test("the warning stays with its backup until that is removed", async () => {
   const { run, site, tags } = await start();
   expect(await run("backup run db")).toContain(warning);
   const id = (await run("backup ls -q db")).trim();
-  site.host.moved = "";
+  site.node.moved = "";
   await run("backup run db");
   const rows = (await run("backup ls db")).split("\n");
   expect(rows.filter((row) => row.includes("may lack files"))).toEqual([
