@@ -215,6 +215,9 @@ describe.each(cases)(
         const reply = await activate().catch(() => undefined);
         if (node.changesUntilCrash > 0) return await expectOneSwap(reply);
         expect([{}, keptFiles]).toContainEqual(node.read(keptName));
+        const directory = node.ground.engine.pathOf("data");
+        const marker = await readMarker(node.ground.disk, directory).catch(() => blankMarker);
+        if (marker.dataId === restored.dataId) expect(node.read(source)).toEqual(wanted);
         const repeated = await activate().catch((error) => error);
         if (repeated.status !== 404) await expectOneSwap(repeated);
         // The restart has removed a staging volume whose activation had not begun.

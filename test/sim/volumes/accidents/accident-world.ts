@@ -109,11 +109,11 @@ export class AccidentWorld implements Surroundings {
     return this.#restic.run(call, this.oracle.observe(witness));
   }
 
-  finished(site: Site, job: RepositoryJob, { backupId, error }: RepositoryResult): void {
-    if (error)
-      this.log.push(`(${site.name}: ${job.kind} ${"key" in job ? job.key : ""}: ${error})`);
-    if (job.kind !== "verify" || backupId === undefined) return;
-    this.oracle.verified(site.name, backupId);
+  finished(site: Site, job: RepositoryJob, result: RepositoryResult): void {
+    if ("error" in result && result.error)
+      this.log.push(`(${site.name}: ${job.kind} ${"key" in job ? job.key : ""}: ${result.error})`);
+    if (job.kind !== "verify" || !("backupId" in result)) return;
+    this.oracle.verified(site.name, result.backupId);
     this.counts.verified += 1;
   }
 

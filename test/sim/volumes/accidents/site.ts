@@ -218,6 +218,8 @@ export class Site extends DeployWorld {
         return toBytes(() => key);
       },
       runRestic: (call: ResticCall) => this.#runRestic(call),
+      // A site has no pushed images.
+      blobs: {} as RepositoryServices["blobs"],
       paths: { blobs: directory, restic: directory },
       clock: {
         now,

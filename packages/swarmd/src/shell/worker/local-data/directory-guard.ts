@@ -39,17 +39,17 @@ export class DirectoryGuard {
 
   /** Throws an `ExecutorError` if the task must not start. */
   async admit(task: Task): Promise<void> {
-    for (const [path, claim] of Object.entries(readClaims(task))) {
-      const probe = this.#probe(path, claim);
+    for (const [path, expected] of Object.entries(readExpected(task))) {
+      const probe = this.#probe(path, expected);
       await waitAtMost(this.#options.clock, answerMsMax, probe);
       if (this.#probes.get(path) === probe)
         throw new ExecutorError(
           "unavailable",
           `cannot check ${path}: a file system is not responding`,
         );
-      const identity = (await probe) ?? claim;
+      const identity = (await probe) ?? expected;
       // An earlier release has recorded only the type of some file systems, which lasts until the directory has files.
-      if (identity === claim || identity.endsWith(`:${claim}`)) continue;
+      if (identity === expected || identity.endsWith(`:${expected}`)) continue;
       const what = "bind source path is empty, and is not the directory that has had the files";
       throw new ExecutorError("rejected", `${what}: ${path}`);
     }
@@ -61,7 +61,7 @@ export class DirectoryGuard {
     void Promise.allSettled([exit]).then(() => exited.abort());
     for (;;) {
       const isLast = exited.signal.aborted;
-      const probes = listPaths(task).map((path) => this.#probe(path, readClaims(task)[path]));
+      const probes = listPaths(task).map((path) => this.#probe(path, readExpected(task)[path]));
       if (!(await Promise.all(probes)).some(Boolean) || isLast) break;
       await pause(this.#options.clock, pollMs, exited.signal);
     }
@@ -70,11 +70,11 @@ export class DirectoryGuard {
   }
 
   /** Returns the directory's identity if it is empty. A path that cannot be read is left to the engine. */
-  #probe(path: string, claim = ""): Promise<string | undefined> {
+  #probe(path: string, expected = ""): Promise<string | undefined> {
     const look = (): Promise<string | undefined> => this.#threads.run(() => this.#look(path));
     const probe =
       this.#probes.get(path) ??
-      (claim.startsWith(localIdentityPrefix) ? look() : this.#shareThreads.run(look))
+      (expected.startsWith(localIdentityPrefix) ? look() : this.#shareThreads.run(look))
         .catch(() => undefined)
         .finally(() => this.#probes.delete(path));
     this.#probes.set(path, probe);
@@ -94,7 +94,8 @@ export class DirectoryGuard {
   }
 }
 
-function readClaims({ annotations }: Task): Readonly<Record<string, string>> {
+/** By path, the identity of the directory in which the task's slot has had files. */
+function readExpected({ annotations }: Task): Readonly<Record<string, string>> {
   return toStringMap(parseJson(readLabel(annotations.labels, taskMarkers.directoryClaims) ?? "{}"));
 }
 

@@ -2,8 +2,6 @@
 
 import type { Task } from "@swarmkit/proto/types";
 import { isHeld } from "@swarmkit/spec/local-data";
-import type { Millis } from "../../../core/lib/time.ts";
-import { scratchPrefix } from "../../../core/local-data/volume-request.ts";
 import type { Clock } from "../../base/clock.ts";
 import type { Logger } from "../../base/log.ts";
 import type { OpenRepository } from "../../base/tree-repository.ts";
@@ -14,15 +12,10 @@ import type { NameKeeper, VolumeEngine, VolumeKeeper } from "../executor/volume-
 import { CopyReporter } from "./copy-reporter.ts";
 import { DirectoryGuard } from "./directory-guard.ts";
 import type { Disk } from "./disk.ts";
-import { LocalVolumes, type StagingUse } from "./local-volumes.ts";
-import { sweepAfterMove, sweepAfterWithdrawal } from "./staging-sweeper.ts";
+import { LocalVolumes } from "./local-volumes.ts";
+import { sweepAfterWithdrawal, sweepStaging } from "./staging-sweeper.ts";
 import { volumeTarget } from "./volume-connection.ts";
 import { isTrackedVolume } from "./volume-markers.ts";
-
-/** Nothing tells this node that a backup or a restore has been abandoned, or a move without a held task. */
-const abandonedMs: Millis = 24 * 3_600_000;
-/** Longer than the leader waits for a renewal. */
-const scratchLeaseMs: Millis = 40_000;
 
 export interface NodeVolumesOptions {
   readonly engine: VolumeEngine;
@@ -52,7 +45,8 @@ export function createNodeVolumes(options: NodeVolumesOptions): NodeVolumes {
     engine,
     disk,
     tasks,
-    sweep: (staging, use) => sweep(options, volumes, staging, use),
+    sweep: (staging, use) =>
+      void sweepStaging(staging, use, { ...options, findLease: () => volumes.scratchLease }),
     reports: {
       report: () => reporter.report(),
       changed: () => reporter.changed(),
@@ -113,33 +107,5 @@ export function createNodeVolumes(options: NodeVolumesOptions): NodeVolumes {
     changed: (name) => {
       if (name === undefined || isTrackedVolume(name)) reporter.changed();
     },
-  };
-}
-
-function sweep(
-  options: NodeVolumesOptions,
-  volumes: LocalVolumes,
-  staging: string,
-  use: StagingUse,
-): void {
-  const { engine, tasks, clock, log, signal } = options;
-  const isSpent = use === "spent";
-  const endsWithTask = use === "move" && tasks().some(isHeld);
-  const keptUntil = isSpent || endsWithTask ? 0 : clock.now() + abandonedMs;
-  const isLeased = watchLease(volumes, clock, staging);
-  const hasHeldTask = (): boolean =>
-    staging.startsWith(scratchPrefix)
-      ? !isSpent && isLeased()
-      : clock.now() < keptUntil || tasks().some(isHeld);
-  void sweepAfterMove(staging, { engine, hasHeldTask, clock, log, signal });
-}
-
-/** Returns a function that tells whether the leader still renews the lease of a scratch volume. */
-function watchLease(volumes: LocalVolumes, clock: Clock, staging: string): () => boolean {
-  let seen = { lease: volumes.scratchLease, at: clock.now() };
-  return () => {
-    const lease = volumes.scratchLease;
-    if (lease !== seen.lease) seen = { lease, at: clock.now() };
-    return staging.startsWith(`${lease?.name}.`) && clock.now() < seen.at + scratchLeaseMs;
   };
 }
