@@ -8,7 +8,6 @@ import { listUnsaved } from "../../../packages/swarmd/src/core/backups/backup-pl
 import { succeed } from "../../../packages/swarmd/src/core/lib/outcome.ts";
 import { createPrng } from "../../../packages/swarmd/src/core/lib/prng.ts";
 import { findHostData } from "../../../packages/swarmd/src/core/node-groups/protection.ts";
-import { mountsPath } from "../../../packages/swarmd/src/core/records/directories.ts";
 import {
   changeRecord,
   findRecord,

@@ -1,6 +1,8 @@
 // The records of backups and restores. The repository has the backups themselves. Times are Unix milliseconds.
+
 import type { Service } from "@swarmkit/proto/types";
 import { type Labels, resourceKinds } from "../labels.ts";
+import type { Copy } from "../local-data/data.ts";
 import { json, selectLike, toNumberMap, toStringMap } from "../records/json-fields.ts";
 import { defineRecordKind, phaseOf, type RecordKind } from "../records/record-kind.ts";
 
@@ -202,8 +204,10 @@ export interface RestoreRecord {
   readonly batchId: string;
   /** In an unknown phase, the volumes stay held until the user repeats or cancels the restore. */
   readonly phase: (typeof restorePhases)[number] | "unknown";
-  /** The volumes that no task may use. */
+  /** The volumes and paths that the service must not use. */
   readonly heldVolumes: readonly string[];
+  /** Their copies that no other service may use either. A name that has no entry is held on all nodes. */
+  readonly heldCopies: readonly Copy[];
   /** Whether those volumes lack their data, so that they stay held after a failure. */
   readonly isIncomplete: boolean;
   /** The volumes that were gone when the service was recreated. The restore fails if it leaves one without data. */
@@ -234,6 +238,7 @@ export const newRestore: RestoreRecord = {
   batchId: "",
   phase: "waiting",
   heldVolumes: [],
+  heldCopies: [],
   isIncomplete: false,
   lostVolumes: [],
   loaderId: "",
@@ -247,7 +252,11 @@ export const newRestore: RestoreRecord = {
 export const restoreRecords: RecordKind<RestoreRecord> = defineRecordKind<RestoreRecord>(
   resourceKinds.restore,
   "Restores from backups",
-  { ...newRestore, phase: phaseOf(restorePhases) },
+  {
+    ...newRestore,
+    phase: phaseOf(restorePhases),
+    heldCopies: json((list) => selectLike<Copy>(list, { kind: "volume", name: "", site: "" })),
+  },
 );
 
 export function isRestoreActive({ phase }: RestoreRecord): boolean {

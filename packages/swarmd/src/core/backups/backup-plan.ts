@@ -83,7 +83,7 @@ export function planBackup(
   for (const slot of listSlots(view, service).filter((it) => !unplaced.includes(it))) {
     const key = slotKey(service.spec.annotations.name, slot);
     const tasks = view.find("task", { by: "slot", serviceId: service.id, slot });
-    const hold = holds.explainVolumes(slotOfService(service, slot));
+    const hold = holds.explainData(view, slotOfService(service, slot));
     const home = hold === undefined ? findSourceNode(view, service, slot) : obstacle(hold);
     if (!home.ok) return home;
     const task = tasks.find((it) => isWanted(it) && it.status.state === "RUNNING" && !isHeld(it));

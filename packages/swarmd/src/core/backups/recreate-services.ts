@@ -1,4 +1,5 @@
 // Creates the saved services that are missing, in the transaction that holds their volumes and queues their restores.
+
 import type {
   RecreateServicesRequest,
   RecreateServicesResponse,
@@ -24,6 +25,7 @@ import type { ControlContext } from "../control/context.ts";
 import { restoreService } from "../control/releases.ts";
 import { isEqual } from "../lib/equal.ts";
 import { type Outcome, type Refusal, succeed } from "../lib/outcome.ts";
+import { holdUnplaced } from "../local-data/restore-holds.ts";
 import { changeRecord, findRecord, listRecords, putRecord } from "../records/records.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
 import { listUnsaved, obstacle } from "./backup-plan.ts";
@@ -127,7 +129,7 @@ export class Recreation {
     this.#batchId ||= context.ids();
     changeRecord(tx, restoreRecords, name, {
       batchId: this.#batchId,
-      heldVolumes,
+      ...holdUnplaced(tx, service, heldVolumes),
       lostVolumes,
       isIncomplete: true,
       isRecovery,
@@ -222,7 +224,7 @@ export class Recreation {
     const hold = {
       id: context.ids(),
       serviceId: service.id,
-      heldVolumes: lost,
+      ...holdUnplaced(tx, service, lost),
       isIncomplete: true,
     };
     putRecord(tx, restoreRecords, name, { ...newRestore, ...hold, phase: "failed", error });

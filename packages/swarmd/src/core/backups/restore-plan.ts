@@ -11,6 +11,7 @@ import {
   keyOfSlot,
   type Location,
   listCopies,
+  listMounted,
   listSlots,
   locateVolumes,
   sharersOf,
@@ -32,7 +33,6 @@ import { copyRecords } from "@swarmkit/spec/records";
 import { type Outcome, type Refusal, succeed } from "../lib/outcome.ts";
 import { listRecordsOn } from "../local-data/volume-copies.ts";
 import { hostOf } from "../model/engine-support.ts";
-import { mountsPath } from "../records/directories.ts";
 import type { ReadView } from "../store/types.ts";
 import { checkNode, isWrittenByMain, listWrittenVolumes, obstacle } from "./backup-plan.ts";
 import { listAllVolumes } from "./restore-requests.ts";
@@ -208,7 +208,10 @@ function describeUnmatched(
     ...archives
       .filter((file) => !matched.some(({ archive }) => archive === file))
       .map(({ source }) =>
-        restore.volumePrefix !== "" && mountsPath(slotOfService(service, slot), source)
+        restore.volumePrefix !== "" &&
+        listMounted(slotOfService(service, slot)).some(
+          (it) => it.name === source && it.kind === "path",
+        )
           ? `${source} was skipped, so the copy reads the live one; a single file needs Docker Engine 26 on all nodes`
           : (describeEnclosing(view, service, (path) => path === source) ??
             `volume ${source} was skipped: the service does not write to it`),

@@ -26,6 +26,7 @@ import { stackLabel, stackOf } from "@swarmkit/spec/stack";
 import type { ControlContext } from "../control/context.ts";
 import { notFound } from "../control/refusals.ts";
 import { type Outcome, refuse, succeed } from "../lib/outcome.ts";
+import { nothingHeld } from "../local-data/restore-holds.ts";
 import { emptyMeta } from "../model/empty.ts";
 import { listClaims, putClaim, removeClaims } from "../records/claims.ts";
 import { checkFirstUse } from "../records/manager-support.ts";
@@ -85,7 +86,8 @@ export function queueRestore(
     chosenVolumes: volumes,
     isForced: force,
   };
-  const { heldVolumes, isIncomplete, isRecovery, lostVolumes, volumePrefix } = old ?? newRestore;
+  const { heldCopies, heldVolumes, isIncomplete, isRecovery, lostVolumes, volumePrefix } =
+    old ?? newRestore;
   const copy = copyName !== "" && {
     volumePrefix: `${copyName}_`,
     heldVolumes: listAllVolumes(tx, target.value),
@@ -95,6 +97,7 @@ export function queueRestore(
     // The planner may not have removed the job of a canceled restore yet.
     loaderId: found?.loaderId ?? "",
     heldVolumes,
+    heldCopies,
     isIncomplete,
     volumePrefix,
     batchId: isIncomplete && old?.backupId === backupId ? old.batchId : "",
@@ -116,7 +119,7 @@ export function cancelRestore(
     return obstacle(`service ${name} has no unfinished restore`);
   if (restore.phase === "replacing")
     return obstacle(`the volumes of ${name} are being replaced; wait for the restore to finish`);
-  const released = { heldVolumes: [], isIncomplete: false };
+  const released = { ...nothingHeld, isIncomplete: false };
   changeRecord(tx, restoreRecords, name, { ...released, phase: "canceled" });
   return succeed({});
 }

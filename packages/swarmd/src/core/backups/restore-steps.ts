@@ -8,6 +8,8 @@ import {
   restoreRecords,
 } from "@swarmkit/spec/backups";
 import {
+  type Copy,
+  copyOn,
   findCurrent,
   findDirectory,
   findMount,
@@ -19,6 +21,7 @@ import {
   locateVolume,
   locateVolumes,
   sharersOf,
+  toData,
 } from "@swarmkit/spec/data-model";
 import { isOnOwnDisk } from "@swarmkit/spec/directories";
 import { isNodeLost } from "@swarmkit/spec/fitness";
@@ -37,9 +40,9 @@ import type { CopyRecord } from "@swarmkit/spec/records";
 import type { IdSource } from "../lib/ids.ts";
 import { type Outcome, succeed } from "../lib/outcome.ts";
 import type { Millis } from "../lib/time.ts";
-import { isApartFromRestores } from "../local-data/separate-data.ts";
+import { hold, nothingHeld } from "../local-data/restore-holds.ts";
 import { putCopy } from "../local-data/volume-copies.ts";
-import { changeDirectories, mountsPath, recordDirectories } from "../records/directories.ts";
+import { changeDirectories, recordDirectories } from "../records/directories.ts";
 import { changeRecord, findRecord, listRecords } from "../records/records.ts";
 import { toLoaderSpec } from "../records/run-spec.ts";
 import { createJob } from "../records/runs.ts";
@@ -49,12 +52,7 @@ import type { ReadView, WriteTransaction } from "../store/types.ts";
 import { isWrittenByMain, obstacle } from "./backup-plan.ts";
 import { acceptData } from "./backup-status.ts";
 import { findLineage } from "./lineage.ts";
-import {
-  checkStranded,
-  listTargetNames,
-  type RestorePlan,
-  type SlotTarget,
-} from "./restore-plan.ts";
+import { checkStranded, type RestorePlan, type SlotTarget } from "./restore-plan.ts";
 import { withVolumes } from "./restore-requests.ts";
 import { isPath } from "./saved-paths.ts";
 import { listStranded } from "./stranded-services.ts";
@@ -152,7 +150,7 @@ export function describeReplacement(
   const isSpared = ({ id: serviceId }: Service, name: string): boolean =>
     view
       .find("task", { by: "service", serviceId })
-      .some((task) => mayRun(view, task) && isApartFromRestores(view, task, name));
+      .some((task) => mayRun(view, task) && findMount(task, name));
   const notes = plan.slots.flatMap(({ slot, nodeId, volumes }) =>
     locateReplaced(view, service, slot)
       .filter(({ mount }) => volumes.some(({ name }) => name === mount.name))
@@ -228,24 +226,15 @@ export function listGuardedPaths(
     );
 }
 
-/** Makes the swarm stop the volumes' users. */
-export function holdVolumes(tx: WriteTransaction, key: string, plan: RestorePlan): void {
-  const old = findRecord(tx, restoreRecords, key)?.heldVolumes ?? [];
-  const heldVolumes = [...new Set([...old, ...listTargetNames(plan)])];
-  changeRecord(tx, restoreRecords, key, { phase: "replacing", heldVolumes, error: "" });
-}
-
-/** Returns a task that may still be using one of the volumes. */
-export function findVolumeUser(view: ReadView, plan: RestorePlan): Task | undefined {
-  const names = listTargetNames(plan);
-  return view
-    .find("task", { by: "all" })
-    .filter((task) => mayRun(view, task))
-    .find((task) =>
-      names
-        .filter((name) => findMount(task, name) !== undefined || mountsPath(task, name))
-        .some((name) => !isApartFromRestores(view, task, name)),
-    );
+/** Makes the swarm stop the users of the copies. */
+export function holdVolumes(
+  tx: WriteTransaction,
+  service: Service,
+  targets: readonly Copy[],
+): void {
+  const key = service.spec.annotations.name;
+  const held = hold(tx, service, findRecord(tx, restoreRecords, key) ?? nothingHeld, targets);
+  changeRecord(tx, restoreRecords, key, { ...held, phase: "replacing", error: "" });
 }
 
 const restoreUser = "backup restore";
@@ -328,7 +317,8 @@ export function recordRestored(
   if (sharedPaths.length > 0 || volumes.some(isPath))
     recordDirectories(tx, slotOfService(service, slot), nodeId);
   // The backup may be that of an empty directory.
-  for (const { name } of volumes.filter(isPath)) changeDirectories(tx, name, { identity: "" });
+  for (const { name } of volumes.filter(isPath))
+    changeDirectories(tx, copyOn(tx, toData(name), nodeId), { identity: "" });
   const key = service.spec.annotations.name;
   const loaded = new Set(findRecord(tx, restoreRecords, key)?.loadedVolumes ?? []);
   for (const { name, isUnfilled } of volumes) if (!isUnfilled) loaded.add(`${name}/${nodeId}`);
@@ -344,7 +334,7 @@ export function recordRestored(
 export function finishRestore(tx: WriteTransaction, key: string, error: string): void {
   const old = findRecord(tx, restoreRecords, key);
   if (old === undefined) return;
-  const released: Partial<RestoreRecord> = { heldVolumes: [], isIncomplete: false };
+  const released: Partial<RestoreRecord> = { ...nothingHeld, isIncomplete: false };
   const phase = error === "" ? "done" : "failed";
   const staysHeld = error !== "" && old.isIncomplete;
   changeRecord(tx, restoreRecords, key, { phase, error, ...(!staysHeld && released) });

@@ -36,7 +36,9 @@ export function reinstateLostTasks(node: Node, store: Batch): void {
   holds.refresh(store);
   const needed = lost.filter(
     (task) =>
-      isNeeded(store, task, node) && holds.explain(task) === undefined && !isReplaced(store, task),
+      isNeeded(store, task, node) &&
+      holds.explain(store, task) === undefined &&
+      !isReplaced(store, task),
   );
   const kept = new Set(selectWithinRules(store, node, needed));
   for (const task of lost) {

@@ -1,40 +1,51 @@
 // Which tasks must not run because their data is being restored.
 
-import type { Service } from "@swarmkit/proto/types";
+import type { Service, Task } from "@swarmkit/proto/types";
 import {
   currentKey,
   formatVolumeHold,
+  type RestoreRecord,
   recoveryHold,
   recoveryRecords,
   restoreRecords,
 } from "@swarmkit/spec/backups";
-import { listVolumeMounts, type VolumeUser } from "@swarmkit/spec/local-data";
+import {
+  bindingsOf,
+  type Copy,
+  copyOn,
+  findDataNode,
+  listMounted,
+  listSlots,
+  mountsData,
+  ownerOf,
+  reaches,
+  sharedSite,
+  toData,
+} from "@swarmkit/spec/data-model";
+import { slotOfService, type VolumeUser, withRivals } from "@swarmkit/spec/local-data";
 import { stackOf } from "@swarmkit/spec/stack";
 import { isEqual } from "../lib/equal.ts";
-import { mountsPath } from "../records/directories.ts";
 import { findRecord, listRecords } from "../records/records.ts";
+import { mayRun } from "../records/task-liveness.ts";
 import type { ReadView, StoreEvent } from "../store/types.ts";
 
+interface Hold {
+  readonly serviceId: string;
+  readonly copy: Copy;
+  readonly reason: string;
+}
+
 export class RestoreHolds {
-  /** The reason for each held volume. */
-  #byVolume: Readonly<Record<string, string>> = {};
-  #hasVolumes = false;
+  #holds: readonly Hold[] = [];
   #holdsAll = false;
 
   /** Returns true if anything has changed. */
   refresh(view: ReadView): boolean {
-    const before = [this.#byVolume, this.#holdsAll];
-    const entries = [...listRecords(view, restoreRecords)].flatMap(([service, restore]) =>
-      restore.heldVolumes.map((volume) => [
-        `/${volume}`,
-        formatVolumeHold(volume, service, restore.phase === "failed", restore),
-      ]),
-    );
-    this.#byVolume = Object.fromEntries(entries);
-    this.#hasVolumes = entries.length > 0;
+    const before = [this.#holds, this.#holdsAll];
+    this.#holds = [...listRecords(view, restoreRecords)].flatMap(([key, it]) => listHolds(key, it));
     const { phase = "done" } = findRecord(view, recoveryRecords, currentKey) ?? {};
     this.#holdsAll = phase !== "data" && phase !== "done";
-    return !isEqual(before, [this.#byVolume, this.#holdsAll]);
+    return !isEqual(before, [this.#holds, this.#holdsAll]);
   }
 
   observe(event: StoreEvent, view: ReadView): boolean {
@@ -43,24 +54,81 @@ export class RestoreHolds {
   }
 
   /** Returns why the task must not be assigned. */
-  explain(task: VolumeUser): string | undefined {
-    return this.#holdsAll ? recoveryHold : this.explainVolumes(task);
+  explain(view: ReadView, task: Task): string | undefined {
+    return this.#holdsAll ? recoveryHold : this.explainData(view, task, task.nodeId || undefined);
   }
 
-  /** Returns why the task must not use its volumes. */
-  explainVolumes(task: VolumeUser): string | undefined {
-    return this.listHeld(task).map((name) => this.#byVolume[`/${name}`])[0];
+  /** Returns why the task must not use its data on the node, which is by default the one that has the data. */
+  explainData(view: ReadView, user: VolumeUser, nodeId?: string): string | undefined {
+    return findHold(view, this.#holds, user, nodeId)?.reason;
   }
+}
 
-  /** Returns the task's volumes and directories whose names a restore holds. */
-  listHeld(task: VolumeUser): readonly string[] {
-    if (!this.#hasVolumes) return [];
-    const paths = Object.keys(this.#byVolume)
-      .map((key) => key.slice(1))
-      .filter((it) => mountsPath(task, it));
-    const names = [...listVolumeMounts(task).map(({ name }) => name), ...paths];
-    return names.filter((name) => `/${name}` in this.#byVolume);
-  }
+function listHolds(key: string, restore: RestoreRecord): readonly Hold[] {
+  const { heldCopies, heldVolumes, phase, serviceId } = restore;
+  return heldVolumes.flatMap((name) => {
+    const known = heldCopies.filter((it) => it.name === name);
+    const reason = formatVolumeHold(name, key, phase === "failed", restore);
+    const copies = known.length > 0 ? known : [{ ...toData(name), site: sharedSite }];
+    return copies.map((copy) => ({ serviceId, copy, reason }));
+  });
+}
+
+/** The restored service stops on all nodes, because its replicas' data belongs together. */
+function findHold(
+  view: ReadView,
+  holds: readonly Hold[],
+  user: VolumeUser,
+  nodeId?: string,
+): Hold | undefined {
+  const mounted = holds.length === 0 ? [] : listMounted(user);
+  const named = holds.filter(({ copy }) => mounted.some((it) => mountsData(it, copy)));
+  if (named.length === 0) return undefined;
+  const ownerId = ownerOf(view, user)?.id;
+  const site = nodeId ?? findDataNode(view, user)?.nodeId ?? sharedSite;
+  return named.find(
+    ({ copy, serviceId }) => serviceId === ownerId || reaches(view, user, site, copy),
+  );
+}
+
+/** Returns a task that may still be using one of the restore's copies. */
+export function findHeldTask(view: ReadView, restore: RestoreRecord): Task | undefined {
+  const holds = listHolds("", restore);
+  return view
+    .find("task", { by: "all" })
+    .find((task) => findHold(view, holds, task, task.nodeId) && mayRun(view, task));
+}
+
+export type Held = Pick<RestoreRecord, "heldVolumes" | "heldCopies">;
+
+export const nothingHeld: Held = { heldVolumes: [], heldCopies: [] };
+
+/** Adds the targets, and the copies that the service has now, to what a restore holds. */
+export function hold(view: ReadView, service: Service, old: Held, targets: readonly Copy[]): Held {
+  const names = targets.map(({ name }) => name);
+  const present = listSlots(view, service)
+    .flatMap((slot) => bindingsOf(view, slotOfService(service, slot)))
+    .filter(({ name }) => names.includes(name))
+    .flatMap(({ location, place, ...data }) => {
+      const all = location ? [location.current, ...location.alternatives].flatMap(withRivals) : [];
+      const hosts = [...all.flatMap((it) => it.onNodes), ...(place ? [place] : [])];
+      return hosts.map(({ nodeId }) => copyOn(view, data, nodeId));
+    });
+  const copies = [...old.heldCopies, ...targets, ...present];
+  return {
+    heldVolumes: [...new Set([...old.heldVolumes, ...names])],
+    heldCopies: [...new Map(copies.map((it) => [`${it.site} ${it.name}`, it])).values()],
+  };
+}
+
+/** Holds data that has no target yet. No node has the empty ID, so only the present copies and the tasks without data wait. */
+export function holdUnplaced(view: ReadView, service: Service, names: readonly string[]): Held {
+  return hold(
+    view,
+    service,
+    nothingHeld,
+    names.map((name) => ({ ...toData(name), site: "" })),
+  );
 }
 
 /** Cron jobs and backups wait while this is true. */

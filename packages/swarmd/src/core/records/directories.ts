@@ -4,6 +4,8 @@ import type { Message, Resource, Task } from "@swarmkit/proto/types";
 import { isWanted, meetsConstraints } from "@swarmkit/spec";
 import { type AdmittedChange, readIntent } from "@swarmkit/spec/admission";
 import {
+  type Copy,
+  copyOn,
   type DirectoryUser,
   findDirectory,
   findOwner,
@@ -12,6 +14,7 @@ import {
   isProjectPath,
   listDirectoryMounts,
   listOfStack,
+  overlaps,
   toKey,
   toPathPrefix,
 } from "@swarmkit/spec/data-model";
@@ -22,7 +25,6 @@ import {
   type HostName,
   hostPathOf,
   isOnOwnDisk,
-  reachesPath,
   toHostName,
   withConfirmedCopies,
 } from "@swarmkit/spec/directories";
@@ -108,12 +110,6 @@ function listProjectPaths(view: ReadView, user: DirectoryUser): readonly string[
   return paths.filter((path) => path !== "" && isProjectPath(view, user, path));
 }
 
-export function mountsPath({ spec }: DirectoryUser, path: string): boolean {
-  return (spec.container?.mounts ?? []).some((it) =>
-    reachesPath(hostPathOf(it), !it.readonly, path),
-  );
-}
-
 export function recordDirectories(tx: WriteTransaction, user: DirectoryUser, nodeId: string): void {
   const node = tx.get("node", nodeId);
   if (node === undefined) return;
@@ -190,16 +186,6 @@ export function recordIdentities(
   return changes.length > 0;
 }
 
-/** Changes the records of all slots that have had the path. */
-export function changeDirectories(
-  tx: WriteTransaction,
-  path: string,
-  changes: Partial<DirectoryRecord>,
-): void {
-  for (const key of listRecords(tx, directoryRecords, toPathPrefix(path)).keys())
-    changeRecord(tx, directoryRecords, key, changes);
-}
-
 /** A slot that is new to a path joins its stack's other users: those on its node, or else those of its home. */
 function findExpected(view: ReadView, task: Task, path: string): DirectoryRecord | undefined {
   const own = findDirectory(view, task, path);
@@ -234,4 +220,15 @@ export function guardDirectories(view: ReadView, task: Task): Task {
 function movesWithoutData(view: ReadView, { serviceAnnotations, slot }: Task): boolean {
   const move = findRecord(view, moveRecords, slotKey(serviceAnnotations.name, slot));
   return move !== undefined && !isMoveOver(move) && move.skipsCopy && !move.isDrain;
+}
+
+/** Changes the records of all slots that may have this copy of the path. */
+export function changeDirectories(
+  tx: WriteTransaction,
+  copy: Copy,
+  changes: Partial<DirectoryRecord>,
+): void {
+  const records = [...listRecords(tx, directoryRecords, toPathPrefix(copy.name))];
+  for (const [key] of records.filter(([, it]) => overlaps(copy, copyOn(tx, copy, it.nodeId))))
+    changeRecord(tx, directoryRecords, key, changes);
 }

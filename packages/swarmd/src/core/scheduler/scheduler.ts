@@ -8,6 +8,7 @@
 
 import type { Task } from "@swarmkit/proto/types";
 import { compareTaskStates, isTerminal, isWanted } from "@swarmkit/spec";
+import { sharedSite } from "@swarmkit/spec/data-model";
 import { isStateful, moveMarkerOf } from "@swarmkit/spec/local-data";
 import { earliest, type Millis } from "../lib/time.ts";
 import { claimVolumes } from "../local-data/claim-volumes.ts";
@@ -247,7 +248,7 @@ export class Scheduler implements Component {
       if (task.desiredState === "SHUTDOWN") shutDownTask(task, store, now);
       return;
     }
-    const hold = this.#holds.explain(task) ?? this.#leaving.explain(task, store);
+    const hold = this.#holds.explain(store, task) ?? this.#leaving.explain(task, store);
     if (hold !== undefined) {
       this.#dropWaiting(task.id);
       describeFailure(task.id, hold, store, now);
@@ -406,6 +407,10 @@ export class Scheduler implements Component {
     const filters = this.#filtersForOne(task, store);
     const context = { failovers: this.#gate.failovers, now, awaited: this.#findAwaited(store) };
     const decision = chooseOwnNode(task, store, this.#nodes, filters, context);
+    // A task whose own copy is not being restored must not go to one that is.
+    const site = decision.kind === "assign" ? decision.node.id : sharedSite;
+    const hold = decision.kind === "wait" ? undefined : this.#holds.explainData(store, task, site);
+    if (hold !== undefined) return { kind: "wait", reason: hold };
     const followed = decision.kind === "anywhere" ? this.#findFollowed(task, store) : undefined;
     return followed === undefined ? decision : chooseFollowedNode(task, followed, filters, now);
   }

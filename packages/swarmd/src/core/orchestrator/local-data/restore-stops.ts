@@ -1,9 +1,8 @@
-// Replaces the tasks that use a volume which a restore holds. The scheduler keeps the replacements waiting.
+// Replaces the tasks that use a copy which a restore holds. The scheduler keeps the replacements waiting.
 import type { Task } from "@swarmkit/proto/types";
 import { compareTaskStates, isWanted } from "@swarmkit/spec";
 import type { Millis } from "../../lib/time.ts";
 import { RestoreHolds } from "../../local-data/restore-holds.ts";
-import { isApartFromRestores } from "../../local-data/separate-data.ts";
 import { withMoveMarker } from "../../model/task-markers.ts";
 import type { Batch, ReadView, StoreEvent, WriteTransaction } from "../../store/types.ts";
 import { findInstanceTasks, instanceOf } from "../instance.ts";
@@ -15,8 +14,6 @@ export class RestoreStops {
   readonly #restarts: RestartSupervisor;
   readonly #holds = new RestoreHolds();
   #isDue = false;
-  /** Whether the last pass has left a task running on its separate copy of a held volume. */
-  #hasSpared = false;
 
   constructor(restarts: RestartSupervisor) {
     this.#restarts = restarts;
@@ -29,26 +26,19 @@ export class RestoreStops {
   observe(event: StoreEvent, view: ReadView): void {
     if (this.#holds.observe(event, view)) this.#isDue = true;
     // The scheduler may have assigned a task before it saw the hold.
-    if (event.table === "task" && this.#listHeld(event.object).length > 0) this.#isDue = true;
-    // Constraints and labels decide whether its node stays out of the restore's reach.
-    if (this.#hasSpared && ["service", "node"].includes(event.table)) this.#isDue = true;
+    if (event.table === "task" && this.#isHeld(view, event.object)) this.#isDue = true;
   }
 
   run(store: Batch, now: Millis): void {
     if (!this.#isDue) return;
     this.#isDue = false;
-    this.#hasSpared = false;
-    for (const task of store.find("task", { by: "all" })) {
-      const held = this.#listHeld(task);
-      if (held.length === 0) continue;
-      if (held.every((name) => isApartFromRestores(store, task, name))) this.#hasSpared = true;
-      else store.update((tx) => this.#replace(tx, task, now));
-    }
+    for (const task of store.find("task", { by: "all" }))
+      if (this.#isHeld(store, task)) store.update((tx) => this.#replace(tx, task, now));
   }
 
-  #listHeld(task: Task): readonly string[] {
+  #isHeld(view: ReadView, task: Task): boolean {
     const isOnNode = compareTaskStates(task.status.state, "ASSIGNED") >= 0 && !isDone(task);
-    return isOnNode ? this.#holds.listHeld(task) : [];
+    return isOnNode && this.#holds.explainData(view, task, task.nodeId) !== undefined;
   }
 
   #replace(tx: WriteTransaction, task: Task, now: Millis): void {

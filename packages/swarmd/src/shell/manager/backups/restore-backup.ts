@@ -1,5 +1,6 @@
 // Restores one service. The data is first loaded into staging volumes while the service keeps running, so a failure up to
 // that point changes nothing. Then the volumes' users are stopped, and the staging volumes replace the real ones.
+
 import type { BackupEntry, Service } from "@swarmkit/proto/types";
 import { taskName } from "@swarmkit/spec";
 import {
@@ -9,6 +10,7 @@ import {
   statusRecords,
   toDumpPath,
 } from "@swarmkit/spec/backups";
+import { copyOn, toData } from "@swarmkit/spec/data-model";
 import { inForce } from "@swarmkit/spec/in-force";
 import { slotKey } from "@swarmkit/spec/local-data";
 import { toMarker, toNumberMap } from "@swarmkit/spec/records";
@@ -32,7 +34,6 @@ import {
 } from "../../../core/backups/restore-plan.ts";
 import {
   describeReplacement,
-  findVolumeUser,
   holdVolumes,
   listAbandoned,
   listGuardedPaths,
@@ -53,6 +54,7 @@ import {
 } from "../../../core/backups/shared-restore.ts";
 import { refuse, succeed } from "../../../core/lib/outcome.ts";
 import type { Millis } from "../../../core/lib/time.ts";
+import { findHeldTask } from "../../../core/local-data/restore-holds.ts";
 import { changeRecord, findRecord } from "../../../core/records/records.ts";
 import type { WriteTransaction } from "../../../core/store/types.ts";
 import { messageOf } from "../../base/message-of.ts";
@@ -196,11 +198,14 @@ export class RestoreRun {
     const { key } = this.#job;
     const plan = omitSuperseded(loaded, await this.#findNewerCopies(loaded));
     const abandoned = await this.#write((tx, service) => {
-      holdVolumes(tx, key, loaded);
+      const targets = loaded.slots.flatMap(({ nodeId, volumes }) =>
+        volumes.map(({ name }) => copyOn(tx, toData(name), nodeId)),
+      );
+      holdVolumes(tx, service, targets);
       return listAbandoned(tx, service, plan);
     });
     await waitWhile(this.#context, (view) => {
-      const user = findVolumeUser(view, plan);
+      const user = findHeldTask(view, findRecord(view, restoreRecords, key) ?? this.#job.restore);
       return user && `task ${taskName(user)} has not stopped`;
     });
     // Fails, before anything is replaced, if a container that the swarm does not manage uses a volume.

@@ -1,5 +1,7 @@
 // Saves one backup, of a service or of the swarm, and then forgets the backups that have expired.
+
 import { mkdir } from "node:fs/promises";
+import { copyOn, toData } from "@swarmkit/spec/data-model";
 import { toRequestName } from "@swarmkit/spec/directories";
 import { slotKey } from "@swarmkit/spec/local-data";
 import { type SlotSource, toArchivePath } from "../../../core/backups/backup-plan.ts";
@@ -156,7 +158,11 @@ export class BackupRun {
     for (const path of slot.paths ?? []) {
       const { pathType } = await node.ask({ volume: path, operation: "inspect" }, signal);
       await store.write((tx) =>
-        succeed(changeDirectories(tx, path, { isFile: pathType === "file" })),
+        succeed(
+          changeDirectories(tx, copyOn(tx, toData(path), slot.nodeId), {
+            isFile: pathType === "file",
+          }),
+        ),
       );
     }
     if (exec !== undefined) {
