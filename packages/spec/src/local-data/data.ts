@@ -1,6 +1,7 @@
 // Identifies data. A name alone does not: each node has its own volumes, and may or may not have its own directories.
+
 import type { Mount } from "@swarmkit/proto/types";
-import { hostPathOf, isWithin, reachesPath } from "./directories.ts";
+import { hostPathOf, isDataPath, isWithin, reachesPath } from "./directories.ts";
 import { isLocalVolume, localVolumesOf } from "./local-volumes.ts";
 import { slotKey } from "./records.ts";
 import {
@@ -80,4 +81,12 @@ function toOtherData(user: VolumeUser, mount: Mount): Data | undefined {
     kind: "anonymous",
     name: `${slotKey(user.serviceAnnotations.name, user.slot)}:${target}`,
   };
+}
+
+/** Returns the mounts whose contents a later task needs: named volumes, and the paths to which the task writes data. */
+export function listData(user: VolumeUser): readonly MountedData[] {
+  return listMounted(user).filter(
+    ({ isWritable, kind, name }) =>
+      kind === "volume" || (kind === "path" && isWritable && isDataPath(name)),
+  );
 }

@@ -1,11 +1,14 @@
-// Answers which operation holds a volume. Holders are derived from the operations' own records, so none can outlive its
+// Answers which operation holds a copy. Holders are derived from the operations' own records, so none can outlive its
 // operation. Every operation asks in the transaction that makes it a holder.
+
 import { isRestoreActive, restoreRecords, statusRecords } from "../backups/records.ts";
 import { judgeFitness } from "../fitness/index.ts";
 import { listRecords, type SwarmState } from "../swarm-state.ts";
-import { copyLeaseRecords, isMoveOver, moveRecords, slotRecords, splitList } from "./records.ts";
+import { copyOn } from "./bindings.ts";
+import { type Copy, listData, overlaps, sharedSite, toData } from "./data.ts";
+import { copyLeaseRecords, isMoveOver, moveRecords, splitList } from "./records.ts";
+import { listSlotRecords } from "./slot-locator.ts";
 import { slotOfService, stagingName } from "./volume-mounts.ts";
-import { listWrittenNames } from "./writers.ts";
 
 const activities = {
   move: "moved with",
@@ -23,9 +26,10 @@ export const holderKinds: readonly { readonly kind: string; readonly namePrefix:
   copyLeaseRecords,
 ];
 
-interface Claim {
+interface Operation {
   /** A choice takes one transaction, so it never holds anything. */
   readonly operation: keyof typeof activities | "choice";
+  /** The names of volumes, and paths. */
   readonly volumes: readonly string[];
   /** The nodes whose copies it concerns, or a move's source. Empty or absent for all nodes. */
   readonly nodeIds?: readonly string[];
@@ -34,9 +38,11 @@ interface Claim {
   /** A move's target, once it is known. */
   readonly targetId?: string;
   readonly skipsCopy?: boolean;
+  /** Set for a backup that has begun. */
+  readonly isReading?: boolean;
 }
 
-interface Hold extends Claim {
+interface Hold extends Operation {
   readonly operation: keyof typeof activities;
   /** Names the operation, if its key does not. */
   readonly name?: string;
@@ -50,12 +56,18 @@ export interface Holder {
   readonly remedy: string;
 }
 
-/** Returns an operation that the claim must not run beside. A staging volume belongs to the holder of its volume. */
-export function findHolder(state: SwarmState, claim: Claim): Holder | undefined {
-  for (const hold of claim.volumes.length === 0 ? [] : listHolds(state)) {
-    const { operation, volumes, key, name = key } = hold;
-    const volume = claim.volumes.find((it) => volumes.includes(it.replace(stagingName, "")));
-    if (volume === undefined || !excludes(hold, claim)) continue;
+/** Returns an operation that `next` must not run beside. A staging volume belongs to the holder of its volume. */
+export function findHolder(state: SwarmState, next: Operation): Holder | undefined {
+  for (const hold of next.volumes.length === 0 ? [] : listHolds(state)) {
+    if (!excludes(hold, next)) continue;
+    const { operation, key, name = key } = hold;
+    const held = hold.volumes.flatMap((it) => listCopies(state, it, hold, next));
+    const volume = next.volumes.find((it) =>
+      listCopies(state, it.replace(stagingName, ""), next, hold).some((copy) =>
+        held.some((other) => overlaps(copy, other)),
+      ),
+    );
+    if (volume === undefined) continue;
     const status = `is being ${activities[operation]} ${name}`;
     const cancel = operation === "backup" ? `, or run 'swarmctl backup run ${key} --cancel'` : "";
     return { operation, volume, status, remedy: `wait for the ${operation} to finish${cancel}` };
@@ -67,23 +79,40 @@ export function describeHolder({ volume, status, remedy }: Holder): string {
   return `volume ${volume} ${status}; ${remedy}`;
 }
 
-function excludes(hold: Hold, claim: Claim): boolean {
-  const operations = [hold.operation, claim.operation];
-  if (hold.operation === claim.operation && hold.key === claim.key) return false;
+/** Whether the two operations must not work on one copy. */
+function excludes(hold: Hold, next: Operation): boolean {
+  const operations = [hold.operation, next.operation];
+  if (hold.operation === next.operation && hold.key === next.key) return false;
   if (operations.every((it) => it === "removal")) return false;
   // The repository's jobs wait for each other in one queue.
   if (operations.every((it) => it === "backup" || it === "restore")) return false;
   // A backup only reads, so it must not delay a failover, which leaves the files alone.
-  if (hold.operation === "backup" && (claim.operation === "choice" || claim.skipsCopy))
-    return false;
-  const held = listNodes(hold, claim);
-  const claimed = hold.operation === "backup" ? (claim.nodeIds ?? []) : listNodes(claim, hold);
-  return held.length === 0 || claimed.length === 0 || claimed.some((id) => held.includes(id));
+  return hold.operation !== "backup" || !(next.operation === "choice" || next.skipsCopy);
 }
 
-/** Returns the nodes on which an operation can collide with `other`. Empty for all nodes. */
-function listNodes({ operation, nodeIds = [], targetId }: Claim, other: Claim): readonly string[] {
-  if (operation !== "move" || other.operation === "move") return nodeIds;
+/** Returns the copies of the data on which an operation can collide with `other`. */
+function listCopies(
+  state: SwarmState,
+  name: string,
+  own: Operation,
+  other: Operation,
+): readonly Copy[] {
+  const data = toData(name);
+  // A restore is the only operation that changes a directory.
+  if (data.kind === "path" && ![own.operation, other.operation].includes("restore")) return [];
+  const nodeIds = listNodes(own, other);
+  return nodeIds.length === 0
+    ? [{ ...data, site: sharedSite }]
+    : nodeIds.map((id) => copyOn(state, data, id));
+}
+
+/** Empty for all nodes. */
+function listNodes(
+  { operation, nodeIds = [], targetId }: Operation,
+  other: Operation,
+): readonly string[] {
+  // A running backup reads only the source, and has finished before the move changes any other copy.
+  if (operation !== "move" || other.operation === "move" || other.isReading) return nodeIds;
   return other.operation === "removal" && targetId ? [...nodeIds, targetId] : [];
 }
 
@@ -105,23 +134,32 @@ export function* listHolds(state: SwarmState): Generator<Hold> {
   }
   for (const [key, { isRunning, isCanceled, serviceId }] of listRecords(state, statusRecords)) {
     if (!isRunning || isCanceled) continue;
-    const homes = [...listRecords(state, slotRecords, `${key}.`).values()].map((it) => it.nodeId);
+    const sources = listSlotRecords(state, key).map((it) => it.nodeId);
     const nodeIds = state
       .find("node", { by: "all" })
       .filter((node) => judgeFitness(node).contact !== "down" && !judgeFitness(node).isDisabled)
       .map(({ id }) => id)
-      .filter((id) => homes.length === 0 || homes.includes(id));
+      .filter((id) => sources.length === 0 || sources.includes(id));
     if (nodeIds.length > 0)
-      yield { operation: "backup", key, volumes: listWritten(state, serviceId), nodeIds };
+      yield {
+        operation: "backup",
+        key,
+        volumes: listWritten(state, serviceId),
+        nodeIds,
+        isReading: true,
+      };
   }
 }
 
-/** Returns the volumes of one slot, or of all that have a task or data. */
+/** Returns the data of one slot, or of all that have a task or data. */
 function listWritten(state: SwarmState, serviceId: string, slot?: number): readonly string[] {
   const service = state.get("service", serviceId);
   if (service === undefined) return [];
-  if (slot !== undefined) return listWrittenNames(slotOfService(service, slot));
-  const recorded = listRecords(state, slotRecords, `${service.spec.annotations.name}.`).values();
-  const users = [{ slot: 1 }, ...recorded, ...state.find("task", { by: "service", serviceId })];
-  return users.flatMap((user) => listWrittenNames(slotOfService(service, user.slot)));
+  const recorded = listSlotRecords(state, service.spec.annotations.name);
+  const users =
+    slot === undefined
+      ? [{ slot: 1 }, ...recorded, ...state.find("task", { by: "service", serviceId })]
+      : [{ slot }];
+  const mounted = users.flatMap((user) => listData(slotOfService(service, user.slot)));
+  return [...new Set(mounted.filter((it) => it.isWritable).map(({ name }) => name))];
 }

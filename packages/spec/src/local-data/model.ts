@@ -12,6 +12,7 @@ export {
 export {
   type Copy,
   type Data,
+  listData,
   listMounted,
   type MountedData,
   mountsData,

@@ -1,5 +1,6 @@
 // Decides the requests of the LocalData service. The leader applies a decision in the transaction that made it. Under an
 // older leader, swarmctl runs the same functions and writes the records itself.
+
 import type * as wire from "@swarmkit/proto/types";
 import { meetsConstraints } from "../constraint.ts";
 import { isWanted } from "../liveness.ts";
@@ -9,8 +10,9 @@ import { type CopyRecord, copyKey, copyRecords } from "../records/volume-copies.
 import { findRecord, keyOf, listRecords, type SwarmState } from "../swarm-state.ts";
 import { type CopyPlace, chooseCopy, planCopyRecord, versionOf } from "./copy-changes.ts";
 import { type CurrentCopy, isOnNode, listGivenUp, withRivals } from "./current-copies.ts";
+import { listData } from "./data.ts";
 import { findHolder, type Holder } from "./holders.ts";
-import { findLeftData, findSplitData, volumeNamesOf } from "./left-data.ts";
+import { findLeftData, findSplitData } from "./left-data.ts";
 import {
   copyLeaseRecords,
   isMoveOver,
@@ -76,7 +78,7 @@ function moveTask(request: wire.MoveTaskRequest, state: SwarmState): Decision {
   const key = slotKey(task.serviceAnnotations.name, slot);
   const denial = checkReplaceable(key, findRecord(state, moveRecords, key));
   if (denial !== undefined) return denial;
-  const volumes = volumeNamesOf(task);
+  const volumes = listData(task).map(({ name }) => name);
   const nodeIds = [task.nodeId];
   const holder = findHolder(state, { operation: "move", volumes, nodeIds, targetId, skipsCopy });
   const findings = skipsCopy ? [] : [...findLeftData(state, task)];

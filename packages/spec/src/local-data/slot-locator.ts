@@ -5,17 +5,21 @@ import { isWanted } from "../liveness.ts";
 import { findVersionFor, listVersions } from "../releases/in-force.ts";
 import { findCluster, findRecord, listRecords, type SwarmState } from "../swarm-state.ts";
 import { hasStickyVolumes, isStateful, localVolumesOf } from "./local-volumes.ts";
-import { slotKey, slotRecords } from "./records.ts";
+import { type SlotRecord, slotKey, slotRecords } from "./records.ts";
 
 export function keyOfSlot({ spec }: Service, slot: number): string {
   return slotKey(spec.annotations.name, slot);
 }
 
+/** Includes the slots of a removed service of this name. */
+export function listSlotRecords(state: SwarmState, serviceName: string): readonly SlotRecord[] {
+  return [...listRecords(state, slotRecords, `${serviceName}.`).values()];
+}
+
 /** Returns the slots that have a task or, if none has, those that have had data. */
 export function listSlots(state: SwarmState, service: Service): readonly number[] {
   const tasks = state.find("task", { by: "service", serviceId: service.id }).filter(isWanted);
-  const prefix = `${service.spec.annotations.name}.`;
-  const records = [...listRecords(state, slotRecords, prefix).values()];
+  const records = listSlotRecords(state, service.spec.annotations.name);
   const known = tasks.length > 0 ? tasks : records.filter((it) => it.serviceId === service.id);
   const slots = new Set(known.length > 0 ? known.map(({ slot }) => slot) : [1]);
   return [...slots].sort((left, right) => left - right);

@@ -6,6 +6,7 @@ import {
   findCurrent,
   findMount,
   listCopies,
+  listData,
   locateVolume,
   locateVolumes,
   sharersOf,
@@ -22,7 +23,7 @@ import {
   type VolumeUser,
   withRivals,
 } from "@swarmkit/spec/local-data";
-import { findHolder, type Holder, volumeNamesOf } from "@swarmkit/spec/local-data-operations";
+import { findHolder, type Holder } from "@swarmkit/spec/local-data-operations";
 import type { ReadView } from "../store/types.ts";
 
 export interface MoveGroup {
@@ -78,7 +79,7 @@ export function findMoveHolder(
   group: MoveGroup | undefined,
 ): Holder | undefined {
   const key = slotKey(user.serviceAnnotations.name, user.slot);
-  const volumes = [...volumeNamesOf(user), ...(group?.volumes ?? [])];
+  const volumes = [...listData(user).map(({ name }) => name), ...(group?.volumes ?? [])];
   const move = { key, volumes, nodeIds: [sourceId], targetId, skipsCopy: group === undefined };
   return findHolder(view, { operation: "move", ...move });
 }

@@ -10,9 +10,9 @@ import {
   statusRecords,
   toDumpPath,
 } from "@swarmkit/spec/backups";
-import { copyOn, toData } from "@swarmkit/spec/data-model";
-import { inForce } from "@swarmkit/spec/in-force";
-import { slotKey } from "@swarmkit/spec/local-data";
+import { copyOn, listData, toData } from "@swarmkit/spec/data-model";
+import { findVersionFor, inForce } from "@swarmkit/spec/in-force";
+import { slotKey, slotOfService } from "@swarmkit/spec/local-data";
 import { toMarker, toNumberMap } from "@swarmkit/spec/records";
 import { formatRestoreCommand, nodeName } from "@swarmkit/spec/text";
 import { toArchivePath } from "../../../core/backups/backup-plan.ts";
@@ -222,6 +222,15 @@ export class RestoreRun {
         .catch((error) => this.#notes.push(`${risk} on ${messageOf(error)}`));
     }
     const markers = await this.#write((tx, service) => {
+      for (const { slot, volumes } of plan.slots) {
+        const mounted = listData(
+          slotOfService(findVersionFor(tx, service, { slot, nodeId: "" }), slot),
+        );
+        const dropped = volumes.find(
+          ({ name }) => !mounted.some((it) => it.name === name && it.isWritable),
+        );
+        if (dropped) throw new Error(`the service no longer writes to volume ${dropped.name}`);
+      }
       changeRecord(tx, restoreRecords, key, { isIncomplete: true });
       this.#notes.push(...plan.notes, ...describeReplacement(tx, service, plan));
       return planMarkers(tx, service, plan, ids);
