@@ -1,5 +1,7 @@
 // Directories of a host that tasks mount. They belong to the user, so unlike volumes they carry no markers.
+
 import type { DeepPartial, Mount, Node, ServiceSpec, Task } from "@swarmkit/proto/types";
+import { hashId } from "../fnv.ts";
 import { readLabel, resourceKinds } from "../labels.ts";
 import { readPolicy } from "../policies/policy.ts";
 import { stickyVolumesPolicy } from "../policies/service-policies.ts";
@@ -226,6 +228,14 @@ export function findMissingBind({ spec, status }: Task): Mount | undefined {
 /** Names a volume that has a copy of the path's files. A volume's own name is returned unchanged. */
 export function toVolumeName(source: string): string {
   return source.startsWith("/") ? `bind${source.replace(/[^a-zA-Z0-9.]/g, "-")}` : source;
+}
+
+/** Like `toVolumeName`, but no two of `sources` get the same name. */
+export function toDistinctName(source: string, sources: readonly string[]): string {
+  const name = toVolumeName(source);
+  const collides =
+    name !== source && sources.some((it) => it !== source && toVolumeName(it) === name);
+  return collides ? `${name}-${hashId(toRequestName(source)).toString(36)}` : name;
 }
 
 const directoryPrefix = "swarmkit.path.";

@@ -16,7 +16,7 @@ import {
   locateVolumes,
   sharersOf,
 } from "@swarmkit/spec/data-model";
-import { toVolumeName } from "@swarmkit/spec/directories";
+import { toDistinctName } from "@swarmkit/spec/directories";
 import { isNodeLost } from "@swarmkit/spec/fitness";
 import { findVersionFor } from "@swarmkit/spec/in-force";
 import {
@@ -262,7 +262,11 @@ function matchVolumes(
   const volumes: TargetVolume[] = [];
   const skipped: string[] = [];
   for (const archive of files) {
-    const sources = [restore.volumePrefix + toVolumeName(archive.source), archive.source];
+    const copyName = toDistinctName(
+      archive.source,
+      files.map(({ source }) => source),
+    );
+    const sources = [restore.volumePrefix + copyName, archive.source];
     const named = mounts.find(({ source }) => sources.includes(source));
     // A service that was renamed with its stack has renamed volumes too. A source that it still mounts has not been renamed.
     const isMounted = service.spec.task.container?.mounts.some(

@@ -16,7 +16,7 @@ import {
   restoreRecords,
 } from "@swarmkit/spec/backups";
 import { findDirectory, findDirectoryNode, listCopies, sharersOf } from "@swarmkit/spec/data-model";
-import { fileEntry, findHomeOf, toVolumeName } from "@swarmkit/spec/directories";
+import { fileEntry, findHomeOf, toDistinctName } from "@swarmkit/spec/directories";
 import { inForce } from "@swarmkit/spec/in-force";
 import { serviceMarkers } from "@swarmkit/spec/labels";
 import { localVolumesOf, slotOfService } from "@swarmkit/spec/local-data";
@@ -175,10 +175,11 @@ function withOwnData(view: ReadView, original: Service, name: string): ServiceSp
     .find("node", { by: "all" })
     .some((it) => Number.parseInt(it.description?.engine?.engineVersion ?? "", 10) < 26);
   const copied = saved.filter((it) => !(lacksSubpaths && files.includes(it)));
+  const sources = listWrittenVolumes(view, original, 1).map(({ source }) => source);
   const rename = (source: string): string =>
     isPath({ name: source }) && !copied.includes(source)
       ? source
-      : `${name}_${toVolumeName(source)}`;
+      : `${name}_${toDistinctName(source, sources)}`;
   const spec = withVolumes(original.spec, rename, files);
   const node = findHomeOf(view, spec) && findDirectoryNode(view, user);
   return node === undefined ? spec : { ...spec, task: constrain(spec.task, `node.id==${node.id}`) };
