@@ -113,6 +113,12 @@ export function listRecords<T>(
   return new Map(resources.map((resource) => [keyOf(kind, resource), kind.read(resource)]));
 }
 
+/** Returns the records of a kind that has a `nodeId` field. */
+export function listRecordsOn<T>(view: SwarmState, kind: RecordKind<T>, nodeId: string): T[] {
+  const resources = view.find("resource", { by: "node", nodeId });
+  return resources.filter((resource) => resource.kind === kind.kind).map(kind.read);
+}
+
 export function keyOf<T>({ namePrefix }: RecordKind<T>, { annotations }: Resource): string {
   return annotations.name.slice(namePrefix.length);
 }
@@ -153,7 +159,6 @@ export function toSwarmState(
   const indexes = new Map<string, Index>();
   const find = (table: TableName, query: AnyQuery): readonly Stored[] => {
     const [wanted, keyFor] = toLookup(query);
-
     const name = `${table} ${query.by}`;
     const objects: readonly Stored[] = lists[table] ?? [];
     const index =
@@ -169,8 +174,12 @@ export function toSwarmState(
 }
 
 const sortKeys = cacheByIdentity((index: Index) => [...index.keys()].sort());
+/** A repeated query returns the same list, as it does in a manager's store, so that `cacheByIdentity` works on it. */
+const listsOf = cacheByIdentity((_: Index) => new Map<string, readonly Stored[]>());
 
 function findByPrefix(index: Index, prefix: string): readonly Stored[] {
+  const known = listsOf(index).get(prefix);
+  if (known !== undefined) return known;
   const keys = sortKeys(index);
   let [start, end] = [0, keys.length];
   while (start < end) {
@@ -180,7 +189,9 @@ function findByPrefix(index: Index, prefix: string): readonly Stored[] {
   }
   while (keys[end]?.startsWith(prefix)) end += 1;
   const found = keys.slice(start, end).flatMap((key) => index.get(key) ?? []);
-  return found.sort((left, right) => compareText(left.id, right.id));
+  found.sort((left, right) => compareText(left.id, right.id));
+  listsOf(index).set(prefix, found);
+  return found;
 }
 
 function toLookup(query: AnyQuery): readonly [wanted: string, keyFor: (object: never) => string] {

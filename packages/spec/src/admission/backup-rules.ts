@@ -6,7 +6,7 @@ import { hiddenPasswordRemedy, hiddenPasswordVariables } from "../backups/preset
 import { lacksRestoreCommand } from "../backups/problems.ts";
 import { currentKey, repositoryRecords, statusRecords } from "../backups/records.ts";
 import { localVolumesOf } from "../local-data/local-volumes.ts";
-import { readVolumeIndex } from "../local-data/volume-index.ts";
+import { currentOf } from "../local-data/volume-index.ts";
 import { listVolumeMounts, slotOfService } from "../local-data/volume-mounts.ts";
 import { listMembers } from "../pods/members.ts";
 import { backupPolicy, findPreset } from "../policies/backup-policies.ts";
@@ -99,7 +99,7 @@ export function findEmptyStart(
         (it) => it.name === volume,
       );
     if (!uses(after) || (before && uses(before.spec))) return [];
-    return readVolumeIndex(state, volume).currentOf(volume).length === 0 ? volume : [];
+    return currentOf(state, volume).length === 0 ? volume : [];
   });
   return [...new Set(lost)].map((volume) => ({
     reason: `${name} will start with an empty volume ${volume}: no node has its data, but backup ${backup.backupId} does`,

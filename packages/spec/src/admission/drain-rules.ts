@@ -4,13 +4,8 @@ import type { Node, Task } from "@swarmkit/proto/types";
 import { isEqual } from "../equal.ts";
 import { takesTasks } from "../fitness/judge-fitness.ts";
 import { isWanted } from "../liveness.ts";
-import {
-  declinesStickyVolumes,
-  directoryRecords,
-  findHomeOf,
-  listWrittenPaths,
-} from "../local-data/directories.ts";
-import { describeUncopied, listSharedSources, volumeNamesOf } from "../local-data/left-data.ts";
+import { declinesStickyVolumes, findHomeOf, listWrittenPaths } from "../local-data/directories.ts";
+import { describeUncopied, listSharedSources } from "../local-data/left-data.ts";
 import {
   hasStickyVolumes,
   isScratchPath,
@@ -18,18 +13,19 @@ import {
   localVolumesOf,
   nameVolumes,
 } from "../local-data/local-volumes.ts";
-import { slotRecords } from "../local-data/records.ts";
+import { listDataOn } from "../local-data/node-data.ts";
+import { keyOfSlot } from "../local-data/slot-locator.ts";
 import { readUnfitWait } from "../local-data/task-moves.ts";
-import { readVolumeIndex } from "../local-data/volume-index.ts";
+import { statusOf } from "../local-data/volume-index.ts";
 import { listVolumeMounts, slotOfService } from "../local-data/volume-mounts.ts";
 import { nameSome } from "../parse/name-some.ts";
 import { isCronJob } from "../policies/cron-policies.ts";
 import { moveVolumesPolicy, nodePolicies } from "../policies/node-policies.ts";
 import { readPolicy } from "../policies/policy.ts";
 import { placeName } from "../problems/task-phase.ts";
-import { type CopyRecord, copyRecords } from "../records/volume-copies.ts";
+import type { CopyRecord } from "../records/volume-copies.ts";
 import { isGlobal, isJob } from "../service-mode.ts";
-import { findCluster, listRecords, type SwarmState } from "../swarm-state.ts";
+import { findCluster, type SwarmState } from "../swarm-state.ts";
 import { nodeName } from "../text/names.ts";
 import type { Objection, Objections, Proposal, ProposedNode } from "./proposal.ts";
 
@@ -62,8 +58,7 @@ export function findLeftByRemoval(node: Node, proposal: Proposal): Objections {
 }
 
 function findLeftPaths(node: Node, { state }: Proposal): Objection | undefined {
-  const records = [...listRecords(state, directoryRecords).values()];
-  const paths = new Set(records.filter((it) => it.nodeId === node.id).map((it) => it.path));
+  const paths = new Set(listDataOn(state, node.id).directories.map((it) => it.path));
   if (paths.size === 0) return undefined;
   return {
     reason: `${nodeName(node)} still has directories that services have used (${nameSome([...paths])})`,
@@ -124,13 +119,12 @@ function findUnmoved(node: Node, tasks: readonly Task[], proposal: Proposal): re
   const { state } = proposal;
   const replicas = tasks.filter(({ slot }) => slot > 0);
   const moved = replicas.flatMap(({ spec }) => localVolumesOf(spec));
-  const idle = [...listRecords(state, slotRecords)].flatMap(
-    ([key, { nodeId, serviceId, slot }]) => {
-      const count = state.get("service", serviceId)?.spec.replicated?.replicas ?? Infinity;
-      if (nodeId !== node.id || slot <= count) return [];
-      return replicas.some((task) => task.serviceId === serviceId && task.slot === slot) ? [] : key;
-    },
-  );
+  const idle = listDataOn(state, node.id).slots.flatMap(({ serviceId, slot }) => {
+    const service = state.get("service", serviceId);
+    if (service === undefined || slot <= (service.spec.replicated?.replicas ?? Infinity)) return [];
+    const hasTask = replicas.some((task) => task.serviceId === serviceId && task.slot === slot);
+    return hasTask ? [] : keyOfSlot(service, slot);
+  });
   return [
     ...replicas.flatMap((task) => {
       const spec = state.get("service", task.serviceId)?.spec;
@@ -140,7 +134,7 @@ function findUnmoved(node: Node, tasks: readonly Task[], proposal: Proposal): re
       if (stop !== undefined) return stop.reason;
       if (home !== undefined)
         return `${placeName(task, false)} needs directory ${home.directory} on ${nodeName(node)}, so it cannot be moved`;
-      const shared = listSharedSources(task, readVolumeIndex(state, ...volumeNamesOf(task)));
+      const shared = listSharedSources(state, task);
       return describeUncopied(task, [...moved, ...shared]) ?? [];
     }),
     ...idle.map((key) => `${key} has been scaled down, so its volumes stay on ${nodeName(node)}`),
@@ -174,11 +168,5 @@ function findUnclaimed(
 }
 
 function listData({ id }: Node, state: SwarmState): readonly CopyRecord[] {
-  const copies = state
-    .find("resource", { by: "node", nodeId: id })
-    .filter(({ kind }) => kind === copyRecords.kind);
-  const index = readVolumeIndex(state, ...copies.map((it) => copyRecords.read(it).name));
-  return index.all.filter(
-    (copy) => copy.nodeId === id && !dispensable.includes(index.statusOf(copy)),
-  );
+  return listDataOn(state, id).volumes.filter((it) => !dispensable.includes(statusOf(state, it)));
 }

@@ -5,7 +5,7 @@ import type { Node, Service, ServiceSpec } from "@swarmkit/proto/types";
 import { meetsConstraints } from "../constraint.ts";
 import { isWanted } from "../liveness.ts";
 import { localVolumesOf } from "../local-data/local-volumes.ts";
-import { readVolumeIndex } from "../local-data/volume-index.ts";
+import { meantBy } from "../local-data/volume-index.ts";
 import { isSpread } from "../local-data/volume-mounts.ts";
 import { isPod } from "../pods/members.ts";
 import { listWriters, type Writer } from "../pods/writers.ts";
@@ -144,9 +144,7 @@ function locate(
   services: readonly Service[],
 ): readonly Node[] {
   const users = services.filter(({ spec }) => localVolumesOf(spec.task).includes(volume));
-  const copies = readVolumeIndex(state, volume)
-    .meantBy(volume)
-    .map(({ record }) => record);
+  const copies = meantBy(state, volume).map(({ record }) => record);
   const places =
     copies.length > 0
       ? copies

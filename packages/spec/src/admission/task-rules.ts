@@ -6,7 +6,7 @@ import { isOnNode } from "../local-data/current-copies.ts";
 import { directoryRecords, findHomeOf, hostPathOf, isDataPath } from "../local-data/directories.ts";
 import { describePath } from "../local-data/left-data.ts";
 import { isLocalVolume, isWritableBind, localVolumesOf } from "../local-data/local-volumes.ts";
-import { readVolumeIndex } from "../local-data/volume-index.ts";
+import { meantBy } from "../local-data/volume-index.ts";
 import { slotOfService, toVolumeMount } from "../local-data/volume-mounts.ts";
 import { formatShellLine } from "../parse/index.ts";
 import { nameSome } from "../parse/name-some.ts";
@@ -84,7 +84,7 @@ export function findReplacedDirectories(
     const copy = `unless ${to} already has them, stop the service and copy them there`;
     if (to !== "") return { reason, remedy: copy + hint };
     if (!isLocalVolume(next)) return { reason };
-    if (readVolumeIndex(state, next.source).meantBy(next.source).length > 0) return [];
+    if (meantBy(state, next.source).length > 0) return [];
     const pack = formatShellLine(["sudo", "tar", "-cf", "-", "-C", path, "."]);
     return {
       reason: `${reason}, and volume ${next.source} starts empty`,
@@ -131,9 +131,7 @@ export function findLeftByPlan({ service, steps }: PlannedService, proposal: Pro
 }
 
 const listSharedCopies = cachePerProposal(({ state }, name: string) =>
-  readVolumeIndex(state, name)
-    .meantBy(name)
-    .filter(({ record }) => !record.isPerNode),
+  meantBy(state, name).filter(({ record }) => !record.isPerNode),
 );
 
 /** Describes the data that is not on the node of a replica's new task. */

@@ -169,14 +169,17 @@ export function usesHome(
   );
 }
 
+export function findHome(state: SwarmState, stack: string | undefined): StackHome | undefined {
+  return stack ? findRecord(state, homeRecords, stack) : undefined;
+}
+
 /** Returns the home of the service's stack, if the service must run there. */
 export function findHomeOf(
   state: SwarmState,
   spec: Pick<ServiceSpec, "annotations" | "task">,
 ): StackHome | undefined {
   const mounts = spec.task.container?.mounts ?? [];
-  const stack = stackOf({ spec });
-  const home = stack ? findRecord(state, homeRecords, stack) : undefined;
+  const home = findHome(state, stackOf({ spec }));
   const { name } = spec.annotations;
   if (home === undefined || home.exempt.includes(name)) return undefined;
   return home.services.includes(name) || usesHome(home, mounts) ? home : undefined;
@@ -197,7 +200,7 @@ export function maySwitchCopies(state: SwarmState, spec: ServiceSpec): boolean {
   const { labels, name } = spec.annotations;
   if (!spec.replicated?.replicas || hasStickyVolumes(spec) || findHomeOf(state, spec)) return false;
   if (readLabel(labels, stickyVolumesPolicy.label)) return false;
-  const home = findRecord(state, homeRecords, stackOf({ spec }) ?? "");
+  const home = findHome(state, stackOf({ spec }));
   return listWrittenPaths(spec.task).some((path) => {
     const records = listRecords(state, directoryRecords, `${escapeKey(path)}:${name}.`);
     const hosts = [...records.values()].filter(isOnOwnDisk).map(({ nodeId }) => nodeId);

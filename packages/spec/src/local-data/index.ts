@@ -7,7 +7,6 @@ export type { CopyStatus, VolumeInspection } from "./copy-status.ts";
 export {
   type CurrentCopy,
   findChooser,
-  findCurrentCopies,
   followData,
   isMoveCommitted,
   isOnNode,
@@ -69,7 +68,6 @@ export {
   splitDataDoubt,
   unfitObstacle,
 } from "./task-moves.ts";
-export { findVolumeLoss, listVolumeOwners, readVolumeIndex, VolumeIndex } from "./volume-index.ts";
 export {
   anonymousVolumeName,
   isPerNodeWriter,

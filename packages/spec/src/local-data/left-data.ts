@@ -16,7 +16,7 @@ import {
   readOnlyVolumesOf,
 } from "./local-volumes.ts";
 import { slotKey } from "./records.ts";
-import { readVolumeIndex, type VolumeIndex } from "./volume-index.ts";
+import { findCopy, listCopies, meantBy } from "./volume-index.ts";
 import { listVolumeMounts, slotOfService, type VolumeUser } from "./volume-mounts.ts";
 
 export function toWarning(code: string, subject: string, reason: string, remedy = ""): Finding {
@@ -47,7 +47,7 @@ function listNeighbors(state: SwarmState, { id, nodeId, spec }: Task): readonly 
 
 export function findLeftData(state: SwarmState, first: Task): readonly Finding[] {
   const reasons = listMovingTasks(state, first).flatMap((task) => {
-    const shared = listSharedSources(task, readVolumeIndex(state, ...volumeNamesOf(task)));
+    const shared = listSharedSources(state, task);
     // A task that has a home can move only to it.
     const home = findHomeOf(state, { annotations: task.serviceAnnotations, task: task.spec });
     return [
@@ -60,9 +60,9 @@ export function findLeftData(state: SwarmState, first: Task): readonly Finding[]
 }
 
 /** Returns the volumes of a task that have one current copy, which a move takes along even if the task only reads it. */
-export function listSharedSources(task: Task, index: VolumeIndex): readonly string[] {
+export function listSharedSources(state: SwarmState, task: Task): readonly string[] {
   return listVolumeMounts(task)
-    .filter(({ name }) => index.meantBy(name).some(({ record }) => !record.isPerNode))
+    .filter(({ name }) => meantBy(state, name).some(({ record }) => !record.isPerNode))
     .map(({ source }) => source);
 }
 
@@ -103,22 +103,22 @@ function describeMount(mount: Mount): string | undefined {
 
 /** A task's volumes are chosen one at a time, so a choice that separates them cannot be refused. */
 export function findSplitData(state: SwarmState, volume: string, node: Node): readonly Finding[] {
-  const index = readVolumeIndex(state, volume);
   const host = nodeName(node);
   const isDistant = (name: string): boolean => {
-    const current = readVolumeIndex(state, name).meantBy(name);
+    const current = meantBy(state, name);
     return name !== volume && current.length > 0 && !current.some((it) => isOnNode(it, node.id));
   };
   // Scaling leaves gaps in the slot numbers, so the writers show which slots use the volume.
-  const written = index.copiesOf(volume).map(({ writer }) => writer);
+  const written = listCopies(state, volume).map(({ writer }) => writer);
   return state
     .find("service", { by: "all" })
     .filter(({ spec }) => spec.replicated !== undefined)
     .flatMap((service) => {
       const prefix = `${service.spec.annotations.name}.`;
       const key =
-        [index.find(volume, node.id)?.writer, ...written].find((it) => it?.startsWith(prefix)) ??
-        `${prefix}1`;
+        [findCopy(state, volume, node.id)?.writer, ...written].find((it) =>
+          it?.startsWith(prefix),
+        ) ?? `${prefix}1`;
       const user = slotOfService(service, Number(key.slice(prefix.length)));
       const names = volumeNamesOf(user);
       const distant = names.includes(volume) ? names.filter(isDistant) : [];

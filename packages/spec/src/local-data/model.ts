@@ -37,13 +37,25 @@ export {
   toKey,
   toPathPrefix,
 } from "./directory-locator.ts";
+export { listDataOn } from "./node-data.ts";
 export { describeDoubt, type Place } from "./places.ts";
 export { findSlotNodeId, isSticky, keyOfSlot, listSlots } from "./slot-locator.ts";
 export {
+  currentOf,
+  currentOn,
+  findCopy,
   findCurrent,
+  findLoss,
+  findVolumeLoss,
+  listCopies,
+  listVolumeOwners,
+  meantBy,
+  statusOf,
+  successorsOf,
+} from "./volume-index.ts";
+export {
   findMount,
   type Location,
-  listCopies,
   locateVolume,
   locateVolumes,
   ownerOf,

@@ -23,7 +23,7 @@ import {
   slotRecords,
   splitList,
 } from "./records.ts";
-import { listVolumeOwners, readVolumeIndex, type VolumeIndex } from "./volume-index.ts";
+import { currentOf, findCopy, listCopies, listVolumeOwners } from "./volume-index.ts";
 
 /** A transaction has room for 200 changes. */
 const writesMax = 190;
@@ -134,16 +134,15 @@ function choose(request: wire.ChooseCopyRequest, state: SwarmState, freshId: str
   if (node === undefined) return denyUnknown("node", nodeId);
   const holder = findHolder(state, { operation: "choice", volumes: [name] });
   if (holder !== undefined) return denyHeld(holder);
-  const index = readVolumeIndex(state, name);
-  const copies = index.copiesOf(name);
+  const copies = listCopies(state, name);
   if (copies.length === 0)
     return deny("copy-unknown", name, "the swarm knows no copy of that volume", "check the name");
-  const { presence = "missing" } = index.find(name, nodeId) ?? {};
+  const { presence = "missing" } = findCopy(state, name, nodeId) ?? {};
   if (!force && (contents === "" ? presence === "missing" : contents !== "files")) {
     const remedy = "check the node, or add --force to start empty";
     return deny("copy-empty", name, "the node has no data in it", remedy);
   }
-  const { kept, givenUp } = divide(index, name, node);
+  const { kept, givenUp } = divide(state, name, node);
   const excluded = givenUp
     .flatMap(({ record }) => state.get("service", record.serviceId) ?? [])
     .find(({ spec }) => !meetsConstraints(spec.task, node));
@@ -162,16 +161,16 @@ function choose(request: wire.ChooseCopyRequest, state: SwarmState, freshId: str
 
 /** A choice leaves the copies of an existing service's other replicas alone. */
 function divide(
-  index: VolumeIndex,
+  state: SwarmState,
   volume: string,
   node: wire.Node,
 ): { readonly kept: CurrentCopy | undefined; readonly givenUp: readonly CurrentCopy[] } {
-  const current = index.currentOf(volume);
+  const current = currentOf(state, volume);
   const isHere = (one: CurrentCopy): boolean =>
     isOnNode(one, node.id) || one.record.nodeId === node.id;
   const hasReplicas =
     current.length > 1 &&
-    current.some(({ record }) => record.isPerNode && index.hasService(record.serviceId));
+    current.some(({ record }) => record.isPerNode && state.get("service", record.serviceId));
   const concerned = current.filter((one) => !hasReplicas || withRivals(one).some(isHere));
   const all = concerned.flatMap(withRivals);
   const kept = all.find((one) => isOnNode(one, node.id));
@@ -208,8 +207,7 @@ function releaseCopy(
   const { leaseId, name, nodeId, completed } = request;
   const writes = [write(copyLeaseRecords, leaseId, undefined)];
   const node = state.get("node", nodeId);
-  const index = readVolumeIndex(state, name);
-  const old = index.find(name, nodeId);
+  const old = findCopy(state, name, nodeId);
   if (completed === "removal") {
     // No service waits for data that the user has removed, or returns to its node when it is created again.
     if (old !== undefined) writes.push(writeCopy({ ...old, presence: "missing", serviceId: "" }));
@@ -220,7 +218,7 @@ function releaseCopy(
   const isKnown =
     old?.state === "current" &&
     old.presence !== "missing" &&
-    !listGivenUp(index.all).has(old.dataId);
+    !listGivenUp(listCopies(state, name)).has(old.dataId);
   // A node that keeps markers reports the imported data by itself.
   if (completed === "import" && node && !hasFeature(node, "volume-markers") && !isKnown) {
     const marker = { dataId, usedBy: "volume import" };

@@ -1,9 +1,15 @@
-// A view of the copy records, which also answers what the removal of a copy would lose.
-import type { Service } from "@swarmkit/proto/types";
-import { type CopyRecord, copyKeyPrefix, copyRecords } from "../records/volume-copies.ts";
-import { cacheByIdentity, listRecords, type SwarmState } from "../swarm-state.ts";
+// Reads the index of volume copies, and answers what the removal of a copy would lose.
+import type { Resource } from "@swarmkit/proto/types";
+import { type CopyRecord, copyKey, copyKeyPrefix, copyRecords } from "../records/volume-copies.ts";
+import {
+  cacheByIdentity,
+  findResource,
+  findResources,
+  listRecords,
+  type SwarmState,
+} from "../swarm-state.ts";
 import { type CopyStatus, judgeCopies, type VolumeInspection } from "./copy-status.ts";
-import { type CurrentCopy, findCurrentCopies, withRivals } from "./current-copies.ts";
+import { type CurrentCopy, findCurrentCopies, isOnNode, withRivals } from "./current-copies.ts";
 import { type SlotRecord, slotRecords } from "./records.ts";
 import { stagingName } from "./volume-mounts.ts";
 
@@ -18,110 +24,117 @@ interface Evidence extends Partial<VolumeInspection> {
   readonly owner?: string | undefined;
 }
 
-const groupByNode = cacheByIdentity((copies: readonly CopyRecord[]) =>
-  Map.groupBy(copies, ({ nodeId }) => nodeId),
+/** The scheduler reads all records of a name for each task, and a name can have one on every node. */
+const decode = cacheByIdentity(copyRecords.read);
+const decodeAll = cacheByIdentity((resources: readonly Resource[]) => resources.map(decode));
+
+/** Without a name, lists the copies of all volumes. */
+export function listCopies(state: SwarmState, name?: string): readonly CopyRecord[] {
+  return decodeAll(
+    findResources(state, copyRecords, name === undefined ? "" : copyKeyPrefix(name)),
+  );
+}
+
+export function findCopy(state: SwarmState, name: string, nodeId: string): CopyRecord | undefined {
+  const resource = findResource(state, copyRecords, copyKey({ name, nodeId }));
+  return resource && decode(resource);
+}
+
+/** The current copies depend only on the records, and on which of the missing copies' services exist. */
+const cacheOf = cacheByIdentity((copies: readonly CopyRecord[]) => ({
+  serviceIds: [...new Set(copies.flatMap((it) => (it.presence === "missing" ? it.serviceId : [])))],
+  byExisting: new Map<string, readonly CurrentCopy[]>(),
+}));
+
+export function findCurrent(
+  state: SwarmState,
+  copies: readonly CopyRecord[],
+): readonly CurrentCopy[] {
+  const { byExisting, serviceIds } = cacheOf(copies);
+  const existing = serviceIds.filter((id) => state.get("service", id));
+  const current =
+    byExisting.get(existing.join()) ?? findCurrentCopies(copies, (id) => existing.includes(id));
+  byExisting.set(existing.join(), current);
+  return current;
+}
+
+export function currentOf(state: SwarmState, name: string): readonly CurrentCopy[] {
+  return findCurrent(state, listCopies(state, name));
+}
+
+/** Returns the current or diverged data that the node has under the name. */
+export function currentOn(
+  state: SwarmState,
+  name: string,
+  nodeId: string,
+): CurrentCopy | undefined {
+  return currentOf(state, name)
+    .flatMap(withRivals)
+    .find((it) => isOnNode(it, nodeId));
+}
+
+/** Returns the data that the name most plainly means: that of an existing service, if any has some. */
+export function meantBy(state: SwarmState, name: string): readonly CurrentCopy[] {
+  const all = currentOf(state, name);
+  const used = all.filter(({ record }) => state.get("service", record.serviceId));
+  return used.length > 0 ? used : all;
+}
+
+const judge = cacheByIdentity((copies: readonly CopyRecord[]) =>
+  cacheByIdentity((current: readonly CurrentCopy[]) => judgeCopies(copies, current)),
 );
 
-export class VolumeIndex {
-  readonly all: readonly CopyRecord[];
-  readonly #byName: ReadonlyMap<string, readonly CopyRecord[]>;
-  readonly #serviceIds: ReadonlySet<string>;
-  readonly #findCurrent = cacheByIdentity((copies: readonly CopyRecord[]) =>
-    findCurrentCopies(copies, (id) => this.hasService(id)),
-  );
-  readonly #judge = cacheByIdentity((copies: readonly CopyRecord[]) =>
-    judgeCopies(copies, this.#findCurrent(copies)),
-  );
+export function statusOf(state: SwarmState, copy: CopyRecord): CopyStatus {
+  const copies = listCopies(state, copy.name);
+  return judge(copies)(findCurrent(state, copies))(copy);
+}
 
-  constructor(copies: readonly CopyRecord[], services: readonly Pick<Service, "id">[]) {
-    this.all = copies;
-    this.#byName = Map.groupBy(copies, ({ name }) => name);
-    this.#serviceIds = new Set(services.map(({ id }) => id));
-  }
+/** Returns the other copies that have all of this one's data. Only a move proves that. */
+export function successorsOf(state: SwarmState, copy: CopyRecord): readonly CopyRecord[] {
+  if (!isLeftByMove(copy.state) || statusOf(state, copy) !== copy.state) return [];
+  return currentOf(state, copy.name.replace(replacedName, ""))
+    .flatMap(withRivals)
+    .flatMap(({ onNodes }) => onNodes)
+    .filter(({ dataId }) => dataId === copy.dataId);
+}
 
-  hasService(id: string): boolean {
-    return this.#serviceIds.has(id);
+/** Returns why removing the copy would lose data. A discarded copy counts, as the only way back from a wrong choice. */
+export function findLoss(
+  state: SwarmState,
+  copy: CopyRecord,
+  { isUp, hasFiles = true, isModified, owner }: Evidence,
+): string | undefined {
+  const status = statusOf(state, copy);
+  if (status === "missing" || status === "remote") return undefined;
+  if (isLeftByMove(status)) {
+    // No move has ended its use, so nothing proves that the current copy has all of its writes.
+    if (copy.state === "current") return "it may have writes that the current copy lacks";
+    if (isModified) return "it has been written to since its data was moved";
+    if (successorsOf(state, copy).some(({ nodeId }) => isUp(nodeId))) return undefined;
+    return "no node that is up has the current copy of its data";
   }
-
-  copiesOf(name: string): readonly CopyRecord[] {
-    return this.#byName.get(name) ?? [];
-  }
-
-  find(name: string, nodeId: string): CopyRecord | undefined {
-    return groupByNode(this.copiesOf(name)).get(nodeId)?.[0];
-  }
-
-  currentOf(name: string): readonly CurrentCopy[] {
-    return this.#findCurrent(this.copiesOf(name));
-  }
-
-  /** Returns the data that the name most plainly means: that of an existing service, if any has some. */
-  meantBy(name: string): readonly CurrentCopy[] {
-    const all = this.currentOf(name);
-    const used = all.filter(({ record }) => this.hasService(record.serviceId));
-    return used.length > 0 ? used : all;
-  }
-
-  statusOf(copy: CopyRecord): CopyStatus {
-    return this.#judge(this.copiesOf(copy.name))(copy);
-  }
-
-  /** Returns the other copies that have all of this one's data. Only a move proves that. */
-  successorsOf(copy: CopyRecord): readonly CopyRecord[] {
-    if (!isLeftByMove(copy.state) || this.statusOf(copy) !== copy.state) return [];
-    return this.currentOf(copy.name.replace(replacedName, ""))
-      .flatMap(withRivals)
-      .flatMap(({ onNodes }) => onNodes)
-      .filter(({ dataId }) => dataId === copy.dataId);
-  }
-
-  /** Returns why removing the copy would lose data. A discarded copy counts, as the only way back from a wrong choice. */
-  findLoss(
-    copy: CopyRecord,
-    { isUp, hasFiles = true, isModified, owner }: Evidence,
-  ): string | undefined {
-    const status = this.statusOf(copy);
-    if (status === "missing" || status === "remote") return undefined;
-    if (isLeftByMove(status)) {
-      // No move has ended its use, as with a volume that was copied to another host by hand.
-      if (copy.state === "current") return "it may have writes that the current copy lacks";
-      if (isModified) return "it has been written to since its data was moved";
-      if (this.successorsOf(copy).some(({ nodeId }) => isUp(nodeId))) return undefined;
-      return "no node that is up has the current copy of its data";
-    }
-    const writer = (this.hasService(copy.serviceId) && copy.writer) || owner;
-    if (writer && status !== "discarded") return `it holds the current data of ${writer}`;
-    return hasFiles ? onlyCopy : undefined;
-  }
+  const writer = (state.get("service", copy.serviceId) && copy.writer) || owner;
+  if (writer && status !== "discarded") return `it holds the current data of ${writer}`;
+  return hasFiles ? onlyCopy : undefined;
 }
 
 function isLeftByMove(status: string): boolean {
   return status === "outdated" || status === "incoming";
 }
 
-/** Returns the part of the index that concerns these volumes. */
-export function readVolumeIndex(state: SwarmState, ...names: readonly string[]): VolumeIndex {
-  const copies = [...new Set(names.flatMap((it) => [it, it.replace(replacedName, "")]))].flatMap(
-    (name) => [...listRecords(state, copyRecords, copyKeyPrefix(name)).values()],
-  );
-  const services = copies.flatMap(({ serviceId }) => state.get("service", serviceId) ?? []);
-  return new VolumeIndex(copies, services);
-}
-
-/** Extends `VolumeIndex.findLoss` to the volumes that the index lacks. */
+/** Extends `findLoss` to the volumes that the index lacks. */
 export function findVolumeLoss(
   state: SwarmState,
   { name, nodeId }: Pick<CopyRecord, "name" | "nodeId">,
   evidence: Evidence,
 ): string | undefined {
   if (stagingName.test(name)) return undefined;
-  const index = readVolumeIndex(state, name);
-  const copy = index.find(name, nodeId);
+  const copy = findCopy(state, name, nodeId);
   const [owner] =
     listVolumeOwners(state, name).find(
       ([, it]) => it.nodeId === nodeId && state.get("service", it.serviceId),
     ) ?? [];
-  if (copy !== undefined) return index.findLoss(copy, { ...evidence, owner });
+  if (copy !== undefined) return findLoss(state, copy, { ...evidence, owner });
   if (owner !== undefined) return `it holds the current data of ${owner}`;
   return evidence.hasFiles ? onlyCopy : undefined;
 }

@@ -1,24 +1,20 @@
 // Decides which copy of a local volume a task must use. This is the one rule for replicas, jobs, cron runs and hooks.
-import type { Node, Resource, Service, Task } from "@swarmkit/proto/types";
+
+import type { Node, Service, Task } from "@swarmkit/proto/types";
 import { meetsConstraints } from "../constraint.ts";
 import { isWanted } from "../liveness.ts";
-import { type CopyRecord, copyKeyPrefix, copyRecords } from "../records/volume-copies.ts";
+import type { CopyRecord } from "../records/volume-copies.ts";
 import { findServiceOf, inForce, listVersions } from "../releases/in-force.ts";
 import { ownerIdOf } from "../releases/runs.ts";
 import { isGlobal } from "../service-mode.ts";
-import {
-  cacheByIdentity,
-  findRecord,
-  findResources,
-  groupByEach,
-  type SwarmState,
-} from "../swarm-state.ts";
+import { cacheByIdentity, findRecord, groupByEach, type SwarmState } from "../swarm-state.ts";
 import { isTerminal } from "../task-state.ts";
-import { type CurrentCopy, findCurrentCopies, followData } from "./current-copies.ts";
+import { type CurrentCopy, followData } from "./current-copies.ts";
 import { isTemplated } from "./local-volumes.ts";
 import { slotRecords } from "./records.ts";
 import { keyOfSlot } from "./slot-locator.ts";
 import { isHeld } from "./task-moves.ts";
+import { findCurrent, listCopies } from "./volume-index.ts";
 import {
   isPerNodeWriter,
   isSpread,
@@ -52,32 +48,6 @@ interface Request {
   readonly service: Service;
   /** The same as `service`, except for a run. */
   readonly owner: Service;
-}
-
-/** The scheduler reads all records of a name for each task, and a name can have one on every node. */
-const decode = cacheByIdentity(copyRecords.read);
-
-const decodeAll = cacheByIdentity((resources: readonly Resource[]) => resources.map(decode));
-
-export function listCopies(state: SwarmState, name: string): readonly CopyRecord[] {
-  return decodeAll(findResources(state, copyRecords, copyKeyPrefix(name)));
-}
-
-/** Only a missing copy makes the answer depend on the services. */
-const findUnlessMissing = cacheByIdentity((copies: readonly CopyRecord[]) =>
-  copies.some(({ presence }) => presence === "missing")
-    ? undefined
-    : findCurrentCopies(copies, () => false),
-);
-
-export function findCurrent(
-  state: SwarmState,
-  copies: readonly CopyRecord[],
-): readonly CurrentCopy[] {
-  return (
-    findUnlessMissing(copies) ??
-    findCurrentCopies(copies, (id) => state.get("service", id) !== undefined)
-  );
 }
 
 export function sharersOf(state: SwarmState, name: string): readonly Sharer[] {

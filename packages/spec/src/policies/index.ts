@@ -38,7 +38,7 @@ export { isCdiName } from "./devices-type.ts";
 export { isLoopbackAddress, isSamePort } from "./loopback-ports-type.ts";
 export {
   findUnawareManagers,
-  indexesVolumes,
+  hasVolumeIndex,
   listFeatures,
   pullsFirst,
   storesImages,

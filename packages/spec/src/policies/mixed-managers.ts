@@ -30,6 +30,11 @@ export function indexesVolumes(node: Node): boolean {
   return listFeatures(node).includes(volumeIndexFeature);
 }
 
+/** An older leader ignores the nodes' reports, so any copy records are outdated. */
+export function hasVolumeIndex(nodes: readonly Node[]): boolean {
+  return nodes.some((node) => node.managerStatus?.leader && indexesVolumes(node));
+}
+
 /** Whether the node, as a manager or with a proxy, serves routes that have options. */
 export function supportsRouteOptions(node: Node): boolean {
   return listFeatures(node).includes(routeOptionsFeature);

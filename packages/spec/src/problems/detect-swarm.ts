@@ -1,4 +1,5 @@
 // The problems of backups, volumes, zones, node groups and certificates.
+
 import type { Node, Service, ServiceSpec } from "@swarmkit/proto/types";
 import {
   comparedServicesMax,
@@ -20,23 +21,17 @@ import { describeGap, featureTable } from "../features/index.ts";
 import { isWanted } from "../index.ts";
 import { readLabel } from "../labels.ts";
 import { findHomeOf, maySwitchCopies } from "../local-data/directories.ts";
-import {
-  backupKey,
-  backupRecords,
-  dataLeftOn,
-  VolumeIndex,
-  withRivals,
-} from "../local-data/index.ts";
+import { backupKey, backupRecords, dataLeftOn, withRivals } from "../local-data/index.ts";
 import { hasStickyVolumes, isStateful } from "../local-data/local-volumes.ts";
+import { currentOf, listCopies } from "../local-data/volume-index.ts";
 import {
   backupIntervalPolicy,
   findUnawareManagers,
-  indexesVolumes,
   leaderFeatures,
   readPolicy,
 } from "../policies/index.ts";
-import { copyRecords } from "../records/index.ts";
-import { findCluster, findRecord, findResources, listRecords } from "../swarm-state.ts";
+import { indexesVolumes } from "../policies/mixed-managers.ts";
+import { findCluster, findRecord, findResources } from "../swarm-state.ts";
 import { nameSome } from "../text/names.ts";
 import { formatSpan } from "../text/time.ts";
 import { describeProblems } from "./explain-certificates.ts";
@@ -94,10 +89,8 @@ export function detectMissedSnapshot(facts: SwarmFacts): Verdicts<"snapshot-miss
 export function detectDivergedVolumes({ nodes, state }: SwarmFacts): Verdicts<"volume-diverged"> {
   // An older leader ignores the nodes' reports, so any records are outdated.
   if (nodes.some((node) => node.managerStatus?.leader && !indexesVolumes(node))) return [];
-  const copies = [...listRecords(state, copyRecords).values()];
-  const index = new VolumeIndex(copies, state.find("service", { by: "all" }));
-  return [...new Set(copies.map(({ name }) => name))].flatMap((name) => {
-    const current = index.currentOf(name).find(({ rivals }) => rivals.length > 0);
+  return [...new Set(listCopies(state).map(({ name }) => name))].flatMap((name) => {
+    const current = currentOf(state, name).find(({ rivals }) => rivals.length > 0);
     if (current === undefined) return [];
     const hosts = nameSome(withRivals(current).map(({ record }) => record.hostname));
     const found = warning(

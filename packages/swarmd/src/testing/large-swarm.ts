@@ -1,5 +1,6 @@
 // Builds swarms of any size directly in a store, and the operations whose cost must not grow faster than their input.
 // Tests count their steps, and the `growth` benchmark measures their duration.
+
 import { getCodec } from "@swarmkit/proto";
 import type {
   DeepPartial,
@@ -8,19 +9,20 @@ import type {
   ServiceSpec,
 } from "@swarmkit/proto/types";
 import { reviewChanges, toIntent } from "@swarmkit/spec/admission";
-import { findVolumeLoss, slotRecords, VolumeIndex } from "@swarmkit/spec/local-data";
+import { findVolumeLoss, listCopies, listDataOn, statusOf } from "@swarmkit/spec/data-model";
+import { slotRecords } from "@swarmkit/spec/local-data";
 import { findProblems, toSwarmFacts } from "@swarmkit/spec/problems";
-import { blankMarker, copyRecords, toMarker } from "@swarmkit/spec/records";
+import { blankMarker, toMarker } from "@swarmkit/spec/records";
 import { stackLabel } from "@swarmkit/spec/stack";
 import { type SwarmState, toSwarmState } from "@swarmkit/spec/swarm-state";
 import { createIdSource } from "../core/lib/ids.ts";
 import type { Outcome } from "../core/lib/outcome.ts";
 import { createPrng } from "../core/lib/prng.ts";
 import { reportCopies } from "../core/local-data/copy-reports.ts";
-import { listRecordsOn, putCopy } from "../core/local-data/volume-copies.ts";
+import { putCopy } from "../core/local-data/volume-copies.ts";
 import { computePlan } from "../core/plan/plan-request.ts";
 import { Planner } from "../core/plan/planner.ts";
-import { listRecords, putRecord } from "../core/records/records.ts";
+import { putRecord } from "../core/records/records.ts";
 import { MemoryStore, type StoreFork } from "../core/store/memory-store.ts";
 import type { WriteTransaction } from "../core/store/types.ts";
 import { aCluster, aNode, aService, aTask, testEpoch } from "./builders.ts";
@@ -161,7 +163,6 @@ export function listOperations(nodeCount: number): Readonly<Record<string, () =>
   const drain = getCodec("PlannedChange").create({
     updateNode: { nodeId: "node-0", spec: { availability: "DRAIN" } },
   });
-  const copies = [...listRecords(view, copyRecords).values()];
   const list = (state: SwarmState): unknown =>
     findProblems(toSwarmFacts({ state, nodes, nowMs: testEpoch }));
   return {
@@ -181,8 +182,8 @@ export function listOperations(nodeCount: number): Readonly<Record<string, () =>
         }),
       ),
     "status of every copy": () => {
-      const index = new VolumeIndex(copies, services);
-      return copies.map((copy) => index.statusOf(copy));
+      const state = toSwarmState({ resource: resources, service: services });
+      return listCopies(state).map((copy) => statusOf(state, copy));
     },
     "check before a volume's removal": () =>
       findVolumeLoss(view, { name: "data-s0", nodeId: "node-0" }, { isUp: () => true }),
@@ -191,7 +192,7 @@ export function listOperations(nodeCount: number): Readonly<Record<string, () =>
 }
 
 function repeatReport(store: MemoryStore, nodeId: string): unknown {
-  const copies = listRecordsOn(store.view(), copyRecords, nodeId).map((it) => ({
+  const copies = listDataOn(store.view(), nodeId).volumes.map((it) => ({
     name: it.name,
     marker: toMarker(it),
   }));

@@ -1,6 +1,7 @@
 import { findRecord } from "@swarmkit/proto/records";
 import type { Task } from "@swarmkit/proto/types";
 import { isWanted } from "@swarmkit/spec";
+import { currentOf, findDataNode } from "@swarmkit/spec/data-model";
 import {
   isMoveOver,
   listVolumeMounts,
@@ -21,7 +22,7 @@ import { type AnyCommand, defineCommand } from "../../operations/command/define-
 import { findNode, findService } from "../../operations/find-object.ts";
 import { toNodeNames } from "../../operations/load-names.ts";
 import { checkMovingContainers } from "../../operations/local-data/check-image-volumes.ts";
-import { requestLocalData } from "../../operations/local-data/requests.ts";
+import { readLocalData, requestLocalData } from "../../operations/local-data/requests.ts";
 import { inspectCopy, loadVolumeIndex } from "../../operations/local-data/volume-index.ts";
 import { poll } from "../../operations/poll.ts";
 import { printFindings } from "../../operations/print-findings.ts";
@@ -63,7 +64,7 @@ export const serviceMove: AnyCommand = defineCommand<Flags>({
     }
     const skipsCopy = flags.noCopy === true;
     const moving = skipsCopy
-      ? [await placeAtData(context, task, key)]
+      ? [await placeAtData(context, task)]
       : await readSwarm(client, (it) => listMovingTasks(it, task));
     printFindings(context, await checkMovingContainers(context, moving, { skipsCopy }));
     const request = { serviceId: task.serviceId, slot: task.slot, nodeId: target.id, skipsCopy };
@@ -114,20 +115,11 @@ async function findSlot(
   });
 }
 
-/** A task that waits for its data's node, as when the engine there has stopped, has no node of its own. */
-async function placeAtData({ client }: CommandContext, task: Task, key: string): Promise<Task> {
+/** A task that waits for its data's node has no node of its own. */
+async function placeAtData({ client }: CommandContext, task: Task): Promise<Task> {
   if (task.nodeId !== "") return task;
-  const { index } = await loadVolumeIndex(client);
-  const copies = listVolumeMounts(task).flatMap(({ name }) => index.currentOf(name));
-  // A shared volume, or that of a renamed service, has another writer. Another replica's copy is not this task's data.
-  const usable = copies.filter(
-    ({ record: { isPerNode, serviceId, writer } }) =>
-      writer === "" ||
-      writer.endsWith(`.${task.slot}`) ||
-      !(isPerNode || serviceId === task.serviceId),
-  );
-  const copy = usable.find(({ record }) => record.writer === key) ?? usable[0];
-  return { ...task, nodeId: copy?.record.nodeId ?? "" };
+  const place = await readLocalData(client, (state) => findDataNode(state, task));
+  return { ...task, nodeId: place?.nodeId ?? "" };
 }
 
 interface Awaited {
@@ -192,9 +184,9 @@ async function locateData(
   const away = isReturn ? move.sourceId : move.targetId;
   const names = move.volumes;
   if (names.length === 0 && !isReturn) return kept;
-  const { index } = await loadVolumeIndex(client);
+  const index = await loadVolumeIndex(client);
   const hasMoved = names
-    .flatMap((name) => index.currentOf(name))
+    .flatMap((name) => currentOf(index, name))
     .some(({ record }) => (record.moveId === move.taskId) !== isReturn);
   const node = nodeNames.get(away) ?? away;
   if (hasMoved || names.length === 0) return `its data is on ${node} now, and the task runs there`;

@@ -1,7 +1,8 @@
 // Replaces a running Compose project with its stack, and goes back if the stack does not come up.
 
 import { isWanted, meetsConstraints } from "@swarmkit/spec";
-import { isOnNode, readVolumeIndex, volumeRequestPrefix } from "@swarmkit/spec/local-data";
+import { meantBy } from "@swarmkit/spec/data-model";
+import { isOnNode, volumeRequestPrefix } from "@swarmkit/spec/local-data";
 import {
   type ListedContainer,
   listWrittenData,
@@ -106,9 +107,7 @@ export class Takeover {
     const { node } = this.#adoption;
     const path = `${volumeRequestPrefix}${name}/track`;
     await askEngine(this.#context, { nodeId: node.id, method: "POST", path });
-    const copies = await readLocalData(this.#context.client, (state) =>
-      readVolumeIndex(state, name).meantBy(name),
-    );
+    const copies = await readLocalData(this.#context.client, (state) => meantBy(state, name));
     const other = copies.find((copy) => !isOnNode(copy, node.id));
     if (other !== undefined)
       throw new CliError("failed", {

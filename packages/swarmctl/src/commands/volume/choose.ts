@@ -5,13 +5,14 @@ import {
   taskIdOfContainer,
   toWarning,
 } from "@swarmkit/spec/local-data-operations";
+import { hasVolumeIndex } from "@swarmkit/spec/policies";
 import { CliError, usageError } from "../../base/errors.ts";
 import { nameSome, nodeName } from "../../format/names.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
 import { type AnyCommand, defineCommand } from "../../operations/command/define-command.ts";
 import { listRunningContainers } from "../../operations/local-data/image-volumes.ts";
 import { requestLocalData } from "../../operations/local-data/requests.ts";
-import { hasVolumeIndex, inspectCopy } from "../../operations/local-data/volume-index.ts";
+import { inspectCopy } from "../../operations/local-data/volume-index.ts";
 import { printFindings } from "../../operations/print-findings.ts";
 import { findVolumeNode, nodeFlag } from "./local-volume.ts";
 

@@ -1,5 +1,6 @@
 import { getCodec } from "@swarmkit/proto";
-import { listVolumeOwners, slotRecords } from "@swarmkit/spec/local-data";
+import { listVolumeOwners } from "@swarmkit/spec/data-model";
+import { slotRecords } from "@swarmkit/spec/local-data";
 import { toSwarmState } from "@swarmkit/spec/swarm-state";
 import { describe, expect, test } from "vitest";
 import { aNode, aService, aTask, statefulEngine } from "../../testing/builders.ts";

@@ -1,13 +1,10 @@
 // Finds the node of a local volume, and sends volume requests to its swarmd.
+
 import type { Node } from "@swarmkit/proto/types";
-import {
-  isOnNode,
-  isSuperseded,
-  listVolumeOwners,
-  volumeRequestPrefix,
-  withRivals,
-} from "@swarmkit/spec/local-data";
+import { listVolumeOwners, meantBy } from "@swarmkit/spec/data-model";
+import { isOnNode, isSuperseded, volumeRequestPrefix, withRivals } from "@swarmkit/spec/local-data";
 import { hasFeature, supportsStateful } from "@swarmkit/spec/policies";
+import type { SwarmState } from "@swarmkit/spec/swarm-state";
 import { swarmdVersionOf } from "@swarmkit/spec/swarmd-version";
 import { wireTexts } from "@swarmkit/spec/text";
 import { CliError, usageError } from "../../base/errors.ts";
@@ -19,7 +16,7 @@ import { askEngine, toRefusal } from "../../operations/ask-engine.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
 import type { ValueFlag } from "../../operations/command/define-command.ts";
 import { findNode } from "../../operations/find-object.ts";
-import { loadVolumeIndex, type SwarmVolumes } from "../../operations/local-data/volume-index.ts";
+import { loadVolumeIndex } from "../../operations/local-data/volume-index.ts";
 import { askNodes, findAbsentNodes } from "../../operations/node/engine-nodes.ts";
 
 export function nodeFlag(summary: string): ValueFlag<string> {
@@ -38,10 +35,10 @@ export async function findVolumeNode(
     throw usageError(`invalid volume name ${volume}`, "Docker does not allow it", remedy);
   }
   if (wanted !== undefined) return await findNode(context, wanted);
-  const swarm = await loadVolumeIndex(context.client);
-  const { nodes } = swarm;
-  const indexed = findIndexedNode(swarm, volume);
-  if (indexed !== undefined && needsData && swarm.index.meantBy(volume)[0]?.onNodes.length === 0)
+  const index = await loadVolumeIndex(context.client);
+  const nodes = index.find("node", { by: "all" });
+  const indexed = findIndexedNode(index, nodes, volume);
+  if (indexed !== undefined && needsData && meantBy(index, volume)[0]?.onNodes.length === 0)
     throw cannotChoose("failed", volume, `its data has been removed from ${nodeName(indexed)}`);
   if (indexed !== undefined) return indexed;
   const owners = await readSwarm(context.client, (state) => listVolumeOwners(state, volume));
@@ -53,8 +50,12 @@ export async function findVolumeNode(
 }
 
 /** Returns undefined if the index does not know enough, as with nodes that keep no markers. */
-function findIndexedNode({ index, nodes }: SwarmVolumes, volume: string): Node | undefined {
-  const meant = index.meantBy(volume).flatMap(withRivals);
+function findIndexedNode(
+  index: SwarmState,
+  nodes: readonly Node[],
+  volume: string,
+): Node | undefined {
+  const meant = meantBy(index, volume).flatMap(withRivals);
   const [current] = meant;
   if (current === undefined) return undefined;
   const { record, onNodes, rivals } = current;
@@ -112,8 +113,8 @@ export async function noteOtherCopy(
   volume: string,
   node: Node,
 ): Promise<void> {
-  const { index } = await loadVolumeIndex(client);
-  const meant = index.meantBy(volume);
+  const index = await loadVolumeIndex(client);
+  const meant = meantBy(index, volume);
   const slots =
     meant.length > 0 ? [] : await readSwarm(client, (it) => listVolumeOwners(it, volume));
   const isHere =

@@ -1,6 +1,6 @@
 import type { Node } from "@swarmkit/proto/types";
 import { isTerminal } from "@swarmkit/spec";
-import { findVolumeLoss } from "@swarmkit/spec/local-data";
+import { findCopy, findVolumeLoss, successorsOf } from "@swarmkit/spec/data-model";
 import {
   containerName,
   findBindWriters,
@@ -8,6 +8,7 @@ import {
   taskIdOfContainer,
 } from "@swarmkit/spec/local-data-operations";
 import { formatShellLine } from "@swarmkit/spec/parse";
+import { hasVolumeIndex } from "@swarmkit/spec/policies";
 import { CliError } from "../../base/errors.ts";
 import { nodeName } from "../../format/names.ts";
 import { askEngine } from "../../operations/ask-engine.ts";
@@ -112,16 +113,20 @@ async function askForLoss(
   name: string,
 ): Promise<string | undefined> {
   const inspection = await inspectCopy(client, node, name);
-  const { index, isIndexed, nodes } = await loadVolumeIndex(client);
-  const copy = index.find(name, node.id);
+  const index = await loadVolumeIndex(client);
+  const nodes = index.find("node", { by: "all" });
+  const copy = findCopy(index, name, node.id);
   const upIds = new Set<string>();
-  for (const { name: volume, nodeId } of copy ? index.successorsOf(copy) : []) {
+  for (const { name: volume, nodeId } of copy ? successorsOf(index, copy) : []) {
     const other = nodes.find(({ id, status }) => id === nodeId && status.state !== "DOWN");
     if (other === undefined) continue;
     const [answer] = await Promise.allSettled([inspectCopy(client, other, volume)]);
     if (answer.status === "fulfilled") upIds.add(nodeId);
   }
-  const evidence = { ...(isIndexed && inspection), isUp: (id: string) => upIds.has(id) };
+  const evidence = {
+    ...(hasVolumeIndex(nodes) && inspection),
+    isUp: (id: string) => upIds.has(id),
+  };
   return await readLocalData(client, (it) =>
     findVolumeLoss(it, { name, nodeId: node.id }, evidence),
   );

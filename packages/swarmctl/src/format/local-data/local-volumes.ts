@@ -1,8 +1,11 @@
 // The local volumes of nodes, as reported by their engines.
+
 import { compareText } from "@swarmkit/spec";
+import { findCopy, statusOf } from "@swarmkit/spec/data-model";
 import { otherMarkers } from "@swarmkit/spec/labels";
-import type { CopyStatus, VolumeIndex } from "@swarmkit/spec/local-data";
+import type { CopyStatus } from "@swarmkit/spec/local-data";
 import { containerName } from "@swarmkit/spec/local-data-operations";
+import type { SwarmState } from "@swarmkit/spec/swarm-state";
 import { formatBytes } from "../quantity.ts";
 import type { Rows } from "../rows/row.ts";
 import type { Table } from "../table.ts";
@@ -42,7 +45,7 @@ export function toLocalVolumes(
   node: Pick<LocalVolume, "node" | "nodeId">,
   volumes: readonly EngineVolume[],
   running: readonly EngineContainer[],
-  index: VolumeIndex,
+  index: SwarmState,
 ): readonly LocalVolume[] {
   return volumes
     .toSorted((left, right) => compareText(left.Name, right.Name))
@@ -60,15 +63,15 @@ export function toLocalVolumes(
 }
 
 function describeCopy(
-  index: VolumeIndex,
+  index: SwarmState,
   name: string,
   nodeId: string,
 ): Pick<LocalVolume, "state" | "usedBy" | "usedAt"> {
-  const copy = index.find(name, nodeId);
+  const copy = findCopy(index, name, nodeId);
   if (copy === undefined || copy.presence === "missing")
     return { state: "", usedBy: "", usedAt: 0 };
   const { usedAt, usedBy, writer } = copy;
-  return { state: index.statusOf(copy), usedBy: usedBy || writer, usedAt };
+  return { state: statusOf(index, copy), usedBy: usedBy || writer, usedAt };
 }
 
 /** Returns a text such as `2 hours ago by db.1`. */

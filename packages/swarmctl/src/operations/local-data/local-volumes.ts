@@ -1,6 +1,8 @@
 import type { Node } from "@swarmkit/proto/types";
-import { type VolumeIndex, withRivals } from "@swarmkit/spec/local-data";
+import { currentOf, listCopies } from "@swarmkit/spec/data-model";
+import { withRivals } from "@swarmkit/spec/local-data";
 import type { CopyRecord } from "@swarmkit/spec/records";
+import type { SwarmState } from "@swarmkit/spec/swarm-state";
 import {
   type EngineContainer,
   type EngineVolume,
@@ -19,15 +21,15 @@ export async function loadLocalVolumes(
   wanted?: string,
 ): Promise<readonly LocalVolume[]> {
   const names = wanted === undefined ? [] : [wanted];
-  const { index } = await loadVolumeIndex(context.client);
+  const index = await loadVolumeIndex(context.client);
   const all = (await askNodes(context, names, (node) => readVolumes(context, node, index))).flat();
   if (wanted !== undefined) return all;
   const isListed = ({ name, nodeId }: CopyRecord): boolean =>
     all.some((volume) => volume.name === name && volume.nodeId === nodeId);
-  const unlisted = [...new Set(index.all.map(({ name }) => name))]
+  const unlisted = [...new Set(listCopies(index).map(({ name }) => name))]
     // What a move has replaced keeps its marker, whose successor has the original name.
     .filter((name) => !name.includes(".replaced-"))
-    .flatMap((name) => index.currentOf(name).flatMap(withRivals))
+    .flatMap((name) => currentOf(index, name).flatMap(withRivals))
     .filter(({ record, onNodes }) => record.generation > 0 && !onNodes.some(isListed))
     .filter(({ record }) => record.presence !== "reserved" && record.presence !== "chosen")
     .map(({ record }) => `${record.name} (${record.successor || record.hostname})`);
@@ -41,7 +43,7 @@ export async function loadLocalVolumes(
 async function readVolumes(
   context: CommandContext,
   node: Node,
-  index: VolumeIndex,
+  index: SwarmState,
 ): Promise<readonly LocalVolume[]> {
   const [listed, usage, running] = await Promise.all([
     askEngine(context, { nodeId: node.id, method: "GET", path: "/volumes" }),

@@ -1,4 +1,5 @@
 // Sends LocalData requests to the leader, or decides them here if the leader is too old to.
+
 import { randomUUID } from "node:crypto";
 import { putRecord, removeRecord } from "@swarmkit/proto/records";
 import type { Finding, LocalDataResponse, MessageTypes } from "@swarmkit/proto/types";
@@ -9,6 +10,7 @@ import {
   type LocalDataRpc,
   localDataRequests,
 } from "@swarmkit/spec/local-data-operations";
+import { hasVolumeIndex } from "@swarmkit/spec/policies";
 import { copyRecords } from "@swarmkit/spec/records";
 import { findResource, type SwarmState } from "@swarmkit/spec/swarm-state";
 import { CliError, type ErrorKind } from "../../base/errors.ts";
@@ -17,7 +19,6 @@ import { readSwarm } from "../../client/load-state.ts";
 import { hasStatus, isOutOfSequence, isUnknownCall, RpcError } from "../../client/rpc-error.ts";
 import { changeNewest } from "../change-newest.ts";
 import type { CommandContext } from "../command/context.ts";
-import { hasVolumeIndex } from "./volume-index.ts";
 
 const kinds: Readonly<Record<string, ErrorKind>> = {
   "already-exists": "conflict",

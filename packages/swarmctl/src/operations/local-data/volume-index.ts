@@ -1,36 +1,27 @@
 import { json } from "node:stream/consumers";
 import { listRecords } from "@swarmkit/proto/records";
-import type { Node, Service } from "@swarmkit/proto/types";
+import type { Node } from "@swarmkit/proto/types";
 import { toRequestName } from "@swarmkit/spec/directories";
-import { VolumeIndex, type VolumeInspection, volumeRequestPrefix } from "@swarmkit/spec/local-data";
-import { hasFeature, indexesVolumes } from "@swarmkit/spec/policies";
+import { type VolumeInspection, volumeRequestPrefix } from "@swarmkit/spec/local-data";
+import { hasFeature, hasVolumeIndex } from "@swarmkit/spec/policies";
 import { copyRecords } from "@swarmkit/spec/records";
+import { type SwarmState, toSwarmState } from "@swarmkit/spec/swarm-state";
 import type { ControlClient } from "../../client/control-client.ts";
 import { toRefusal } from "../ask-engine.ts";
 import type { CommandContext } from "../command/context.ts";
 
-export interface SwarmVolumes {
-  /** Empty if the leader keeps no index. */
-  readonly index: VolumeIndex;
-  readonly isIndexed: boolean;
-  readonly nodes: readonly Node[];
-  readonly services: readonly Service[];
-}
-
-/** An older leader ignores the nodes' reports, so any records are outdated. */
-export function hasVolumeIndex(nodes: readonly Node[]): boolean {
-  return nodes.some((node) => node.managerStatus?.leader && indexesVolumes(node));
-}
-
-export async function loadVolumeIndex(client: ControlClient): Promise<SwarmVolumes> {
+/** Loads the records of all volumes. There are none if the leader keeps no index. */
+export async function loadVolumeIndex(client: ControlClient): Promise<SwarmState> {
   const [{ nodes }, { services }] = await Promise.all([
     client.call("ListNodes", {}),
     client.call("ListServices", {}),
   ]);
-  const isIndexed = hasVolumeIndex(nodes);
-  const stored = isIndexed ? await listRecords(client, copyRecords) : [];
-  const copies = stored.map(({ record }) => record);
-  return { index: new VolumeIndex(copies, services), isIndexed, nodes, services };
+  const stored = hasVolumeIndex(nodes) ? await listRecords(client, copyRecords) : [];
+  return toSwarmState({
+    node: nodes,
+    service: services,
+    resource: stored.map((it) => it.resource),
+  });
 }
 
 /** Also makes the node report its volumes. Returns undefined if it keeps no markers. */

@@ -1,8 +1,9 @@
 // Waits until drained nodes have no tasks and their volumes have moved, and shows what the drain is waiting for.
 
 import { listRecords, type Stored } from "@swarmkit/proto/records";
-import type { Node, Task } from "@swarmkit/proto/types";
+import type { Node } from "@swarmkit/proto/types";
 import { isWanted } from "@swarmkit/spec";
+import { keyOfSlot, listDataOn } from "@swarmkit/spec/data-model";
 import { isGatewayTask } from "@swarmkit/spec/gateway";
 import {
   drainRecords,
@@ -11,17 +12,17 @@ import {
   type MoveRecord,
   moveRecords,
   readOnlyVolumesOf,
-  slotRecords,
 } from "@swarmkit/spec/local-data";
 import { formatShellLine } from "@swarmkit/spec/parse";
-import { moveVolumesPolicy, readPolicy } from "@swarmkit/spec/policies";
+import { hasVolumeIndex, moveVolumesPolicy, readPolicy } from "@swarmkit/spec/policies";
+import type { SwarmState } from "@swarmkit/spec/swarm-state";
 import { CliError } from "../../base/errors.ts";
+import { readSwarm } from "../../client/load-state.ts";
 import { describeWait, isOccupying } from "../../format/drain.ts";
 import { describeMove, describeOldCopies } from "../../format/local-data/moves.ts";
 import { nodeName } from "../../format/names.ts";
 import type { CommandContext } from "../command/context.ts";
 import { toNodeNames } from "../load-names.ts";
-import { hasVolumeIndex } from "../local-data/volume-index.ts";
 import { type PollResult, poll } from "../poll.ts";
 import type { ProgressLine } from "../progress-output.ts";
 
@@ -113,7 +114,10 @@ async function findUnmoved(
   nodes: readonly Node[],
   all: readonly Node[],
 ): Promise<readonly string[]> {
-  if (!hasVolumeIndex(all)) return await findRecordedSlots(context, nodes);
+  if (!hasVolumeIndex(all))
+    return await readSwarm(context.client, (state) =>
+      nodes.flatMap((it) => listRecordedSlots(state, it)),
+    );
   const drains = await listRecords(context.client, drainRecords);
   return nodes.flatMap((node) => {
     const record = drains.find(({ key }) => key === node.id)?.record;
@@ -122,26 +126,12 @@ async function findUnmoved(
 }
 
 /** An older leader does not list the slots. */
-async function findRecordedSlots(
-  { client }: CommandContext,
-  nodes: readonly Node[],
-): Promise<readonly string[]> {
-  const slots = (await listRecords(client, slotRecords)).filter(({ record }) =>
-    nodes.some(({ id }) => id === record.nodeId),
-  );
-  if (slots.length === 0) return [];
-  const serviceIds = [...new Set(slots.map(({ record }) => record.serviceId))];
-  const [{ tasks }, { services }] = await Promise.all([
-    client.call("ListTasks", { filters: { serviceIds } }),
-    client.call("ListServices", { filters: { idPrefixes: serviceIds } }),
-  ]);
-  return slots
-    .filter(({ record: { serviceId, slot } }) => {
-      const isOfSlot = (task: Task): boolean => task.serviceId === serviceId && task.slot === slot;
-      const hasTask = tasks.some((task) => isOfSlot(task) && isWanted(task));
-      return hasTask && services.some(({ id, spec }) => id === serviceId && isStateful(spec));
-    })
-    .map(({ key }) => key);
+function listRecordedSlots(state: SwarmState, node: Node): readonly string[] {
+  return listDataOn(state, node.id).slots.flatMap(({ serviceId, slot }) => {
+    const service = state.get("service", serviceId);
+    const hasTask = state.find("task", { by: "slot", serviceId, slot }).some(isWanted);
+    return service && isStateful(service.spec) && hasTask ? keyOfSlot(service, slot) : [];
+  });
 }
 
 async function describeTasks(

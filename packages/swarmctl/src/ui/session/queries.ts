@@ -4,6 +4,7 @@ import { findRecord, listRecords } from "@swarmkit/proto/records";
 import type { Config, Network, Secret } from "@swarmkit/proto/types";
 import { isUpdatePaused } from "@swarmkit/spec";
 import { autoscaleRecords, describeLastScaling } from "@swarmkit/spec/autoscale";
+import { listCopies } from "@swarmkit/spec/data-model";
 import { routeKey } from "@swarmkit/spec/gateway";
 import { describeProblems, nameTask } from "@swarmkit/spec/problems";
 import { claimRecords } from "@swarmkit/spec/records";
@@ -304,8 +305,8 @@ async function listVolumes(
 
 /** A deployer may not ask the engines, which know the sizes and the users, but sees its part of the managers' index. */
 async function listIndexedVolumes({ client }: CommandContext): Promise<readonly LocalVolume[]> {
-  const { index } = await loadVolumeIndex(client);
-  return index.all
+  const index = await loadVolumeIndex(client);
+  return listCopies(index)
     .filter(({ presence }) => presence === "reported" || presence === "assumed")
     .flatMap(({ hostname: node, name, nodeId }) =>
       toLocalVolumes({ node, nodeId }, [{ Name: name, Labels: null }], [], index),

@@ -61,7 +61,7 @@ export class ClaimKeeper implements Component {
       const names = store.find(kind, { by: "all" }).map(({ spec }) => spec.annotations.name);
       for (const name of names.sort()) store.update((tx) => followObject(tx, kind, name));
     }
-    const volumes = [...listRecords(store, copyRecords).values()].map(({ name }) => name);
+    const volumes = listCopies(store).map(({ name }) => name);
     for (const name of new Set(volumes)) store.update((tx) => recordVolume(tx, name));
   }
 

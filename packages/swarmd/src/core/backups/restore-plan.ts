@@ -30,8 +30,8 @@ import { describeHolder, findHolder } from "@swarmkit/spec/local-data-operations
 import { nameSome } from "@swarmkit/spec/parse";
 import { hasFeature } from "@swarmkit/spec/policies";
 import { copyRecords } from "@swarmkit/spec/records";
+import { listRecordsOn } from "@swarmkit/spec/swarm-state";
 import { type Outcome, type Refusal, succeed } from "../lib/outcome.ts";
-import { listRecordsOn } from "../local-data/volume-copies.ts";
 import { hostOf } from "../model/engine-support.ts";
 import type { ReadView } from "../store/types.ts";
 import { checkNode, isWrittenByMain, listWrittenVolumes, obstacle } from "./backup-plan.ts";

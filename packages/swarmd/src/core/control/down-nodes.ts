@@ -2,13 +2,11 @@
 
 import type { Node, Service } from "@swarmkit/proto/types";
 import { isTerminal, isWanted } from "@swarmkit/spec";
-import { findSlotNodeId, isSticky } from "@swarmkit/spec/data-model";
-import { moveMarkerOf, slotRecords } from "@swarmkit/spec/local-data";
+import { findSlotNodeId, isSticky, listDataOn } from "@swarmkit/spec/data-model";
+import { moveMarkerOf } from "@swarmkit/spec/local-data";
 import { readPolicy, removeDownNodesPolicy } from "@swarmkit/spec/policies";
-import { copyRecords } from "@swarmkit/spec/records";
-import { findCluster } from "@swarmkit/spec/swarm-state";
+import { findCluster, listRecordsOn } from "@swarmkit/spec/swarm-state";
 import type { Millis } from "../lib/time.ts";
-import { listRecordsOn } from "../local-data/volume-copies.ts";
 import { downSince } from "../model/down-since.ts";
 import { machineRecords } from "../records/node-groups.ts";
 import { replaceAfterMsOf } from "../records/task-liveness.ts";
@@ -28,7 +26,7 @@ function isAwaited(view: ReadView, { id: nodeId }: Node): boolean {
   return (
     hasAwaitedTask(view, nodeId) ||
     findStickyUser(view, nodeId) !== undefined ||
-    listRecordsOn(view, copyRecords, nodeId).some(
+    listDataOn(view, nodeId).volumes.some(
       ({ state, presence, serviceId }) =>
         state === "current" && presence !== "missing" && findSticky(view, serviceId) !== undefined,
     ) ||
@@ -51,7 +49,7 @@ export function hasAwaitedTask(view: ReadView, nodeId: string): boolean {
 
 /** Returns a service with sticky volumes that has a slot's data on the node. */
 export function findStickyUser(view: ReadView, nodeId: string): Service | undefined {
-  for (const { serviceId, slot } of listRecordsOn(view, slotRecords, nodeId)) {
+  for (const { serviceId, slot } of listDataOn(view, nodeId).slots) {
     const service = findSticky(view, serviceId);
     if (service !== undefined && findSlotNodeId(view, service, slot) === nodeId) return service;
   }

@@ -4,7 +4,8 @@ import type { Node, Service, Task } from "@swarmkit/proto/types";
 import { isGlobal } from "@swarmkit/spec";
 import type { Location } from "@swarmkit/spec/data-model";
 import {
-  findCurrent,
+  currentOn,
+  findCopy,
   findSlotNodeId,
   listCopies,
   locateVolumes,
@@ -19,7 +20,6 @@ import {
   listVolumeMounts,
   planCopyRecord,
   type VolumeMount,
-  withRivals,
 } from "@swarmkit/spec/local-data";
 import { placeOn } from "@swarmkit/spec/local-data-operations";
 import { type CopyMarker, type CopyRecord, toMarker } from "@swarmkit/spec/records";
@@ -65,10 +65,7 @@ function claim(
 ): CopyRecord | undefined {
   const copies = listCopies(view, mount.name);
   if (copies.some(({ state }) => state === "remote")) return undefined;
-  const own = findCurrent(view, copies)
-    .flatMap(withRivals)
-    .flatMap(({ onNodes }) => onNodes)
-    .find(({ nodeId }) => nodeId === node.id);
+  const own = currentOn(view, mount.name, node.id) && findCopy(view, mount.name, node.id);
   const reserve = (marker: Partial<CopyMarker>): CopyRecord => {
     const record = planCopyRecord(copies, placeOn(node, mount.name), "reserved", marker);
     return withUse(record, task, mount, 0);

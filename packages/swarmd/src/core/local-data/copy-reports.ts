@@ -1,4 +1,5 @@
 // Corrects the index with a node's report of its volumes, and tells the node which markers to change.
+
 import type {
   AnnounceShutdownResponse,
   MarkerChange,
@@ -19,14 +20,14 @@ import {
   toMarker,
 } from "@swarmkit/spec/records";
 import { stackLabel } from "@swarmkit/spec/stack";
-import { cacheByIdentity } from "@swarmkit/spec/swarm-state";
+import { cacheByIdentity, listRecordsOn } from "@swarmkit/spec/swarm-state";
 import { isEqual } from "../lib/equal.ts";
 import { type Outcome, refuse, succeed } from "../lib/outcome.ts";
 import { recordIdentities } from "../records/directories.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
 import { listKeptVolumes } from "./kept-volumes.ts";
 import { canReplace, hasReached } from "./markers.ts";
-import { listRecordsOn, putCopy, removeCopy } from "./volume-copies.ts";
+import { putCopy, removeCopy } from "./volume-copies.ts";
 import { isVolumeName } from "./volume-request.ts";
 
 export const reportedCopiesMax = 5000;

@@ -1,17 +1,15 @@
 // Decides which volumes a node keeps from its own engine's prune: the sticky data that `volume rm` would refuse to remove.
 
-import type { ReportCopiesResponse, Service } from "@swarmkit/proto/types";
-import { isSticky, listCopies, sharersOf } from "@swarmkit/spec/data-model";
-import { directoryRecords, toVolumeName } from "@swarmkit/spec/directories";
+import type { ReportCopiesResponse } from "@swarmkit/proto/types";
+import { findCopy, findLoss, isSticky, listDataOn, sharersOf } from "@swarmkit/spec/data-model";
+import { toVolumeName } from "@swarmkit/spec/directories";
 import { isNodeLost } from "@swarmkit/spec/fitness";
-import { readVolumeIndex, VolumeIndex } from "@swarmkit/spec/local-data";
 import { copyLeaseRecords, isSwarmData, replacedName } from "@swarmkit/spec/local-data-operations";
 import { defaultStickyVolumesPolicy, readPolicy } from "@swarmkit/spec/policies";
 import type { CopyRecord } from "@swarmkit/spec/records";
-import { cacheByIdentity, findCluster } from "@swarmkit/spec/swarm-state";
+import { findCluster } from "@swarmkit/spec/swarm-state";
 import { listRecords } from "../records/records.ts";
 import type { ReadView } from "../store/types.ts";
-import { listRecordsOn } from "./volume-copies.ts";
 
 export function listKeptVolumes(
   view: ReadView,
@@ -28,35 +26,20 @@ export function listKeptVolumes(
   return lists;
 }
 
-/** Every node repeats its report, and all of them can have a volume of the same name. */
-const indexAmong = cacheByIdentity((services: readonly Service[]) => {
-  const byId = new Map(services.map((service) => [service.id, service]));
-  return cacheByIdentity(
-    (copies: readonly CopyRecord[]) =>
-      new VolumeIndex(
-        copies,
-        copies.flatMap(({ serviceId }) => byId.get(serviceId) ?? []),
-      ),
-  );
-});
-
 /** Returns undefined if the last verdict stands, as it does after the removal of the service. */
 function judge(view: ReadView, name: string, nodeId: string): "kept" | "released" | undefined {
-  const index = replacedName.test(name)
-    ? readVolumeIndex(view, name)
-    : indexAmong(view.find("service", { by: "all" }))(listCopies(view, name));
-  const copy = index.find(name, nodeId);
+  const copy = findCopy(view, name, nodeId);
   if (copy === undefined) return undefined;
   const isUp = (id: string): boolean => !isNodeLost(view.get("node", id));
   // An incoming copy becomes the current one without any event on its node.
-  if (copy.state !== "incoming" && index.findLoss(copy, { isUp }) === undefined) return "released";
+  if (copy.state !== "incoming" && findLoss(view, copy, { isUp }) === undefined) return "released";
   const original = name.replace(replacedName, "");
   // No prune could reach these files before a restore took them out of their directory.
-  const directories = original === name ? [] : listRecordsOn(view, directoryRecords, nodeId);
+  const directories = original === name ? [] : listDataOn(view, nodeId).directories;
   if (directories.some(({ path }) => toVolumeName(path) === original)) return "kept";
   const sharers = sharersOf(view, original);
   const users = sharers.map(({ service }) => service);
-  const writerId = index.find(original, nodeId)?.serviceId ?? "";
+  const writerId = findCopy(view, original, nodeId)?.serviceId ?? "";
   const writer = view.get("service", writerId);
   if ([writer, ...users].some((it) => it && isSticky(view, it))) return "kept";
   if (sharers.some(({ mount, service }) => mount.isWritable && service.id === writerId))

@@ -3,15 +3,15 @@
 import type { Service, Task } from "@swarmkit/proto/types";
 import { isGlobal } from "@swarmkit/spec";
 import {
-  findCurrent,
+  currentOn,
   findMount,
-  listCopies,
   listData,
   locateVolume,
   locateVolumes,
   sharersOf,
   usersOn,
 } from "@swarmkit/spec/data-model";
+
 import { findServiceOf } from "@swarmkit/spec/in-force";
 import {
   isOnNode,
@@ -21,7 +21,6 @@ import {
   slotKey,
   slotOfService,
   type VolumeUser,
-  withRivals,
 } from "@swarmkit/spec/local-data";
 import { findHolder, type Holder } from "@swarmkit/spec/local-data-operations";
 import type { ReadView } from "../store/types.ts";
@@ -86,9 +85,7 @@ export function findMoveHolder(
 
 /** Whether the node's copy of the volume has data that the swarm knows, and that a move must therefore not replace. */
 export function hasOtherData(view: ReadView, name: string, nodeId: string): boolean {
-  return findCurrent(view, listCopies(view, name))
-    .flatMap(withRivals)
-    .some((current) => current.record.generation > 0 && isOnNode(current, nodeId));
+  return (currentOn(view, name, nodeId)?.record.generation ?? 0) > 0;
 }
 
 function listMoved(view: ReadView, user: VolumeUser, sourceId: string): readonly string[] {

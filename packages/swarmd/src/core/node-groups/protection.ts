@@ -3,26 +3,20 @@
 
 import type { Node } from "@swarmkit/proto/types";
 import { isGlobal, isJob, isUpdatePaused, isUpdateUnderWay, replicasOf } from "@swarmkit/spec";
-import { findNodeOf, isSticky } from "@swarmkit/spec/data-model";
-import { directoryRecords, findHomeOf, homeRecords, isOnOwnDisk } from "@swarmkit/spec/directories";
+import { findLoss, findNodeOf, isSticky, listDataOn } from "@swarmkit/spec/data-model";
+import { findHome, findHomeOf, isOnOwnDisk } from "@swarmkit/spec/directories";
 import { isNodeLost } from "@swarmkit/spec/fitness";
 import { nodeMarkers, readLabel } from "@swarmkit/spec/labels";
-import {
-  isMoveOver,
-  isWritableBind,
-  moveRecords,
-  readVolumeIndex,
-  slotRecords,
-} from "@swarmkit/spec/local-data";
+import { isMoveOver, isWritableBind, moveRecords } from "@swarmkit/spec/local-data";
 import { copyLeaseRecords } from "@swarmkit/spec/local-data-operations";
-import { containerRecords, copyRecords, escapeKey, locationRecords } from "@swarmkit/spec/records";
+import { containerRecords, escapeKey, locationRecords } from "@swarmkit/spec/records";
+import { listRecordsOn } from "@swarmkit/spec/swarm-state";
 import { swarmdVersionOf } from "@swarmkit/spec/swarmd-version";
 import { findStickyUser, hasAwaitedTask } from "../control/down-nodes.ts";
-import { listRecordsOn } from "../local-data/volume-copies.ts";
 import { hostOf } from "../model/engine-support.ts";
 import { budgetOf, startsFirst } from "../orchestrator/local-data/budget.ts";
 import { machineRecords } from "../records/node-groups.ts";
-import { findRecord, listRecords } from "../records/records.ts";
+import { listRecords } from "../records/records.ts";
 import type { ReadView } from "../store/types.ts";
 import { isManager, isReady, type Machine } from "./census.ts";
 import { listLiveTasks } from "./drain-progress.ts";
@@ -74,9 +68,7 @@ export class Protection {
     const moveAway = `run 'swarmctl node drain --move-volumes ${nodeId}' to move the data of running services`;
     // `VolumeReports` asks the node whether its outdated copies have been written to.
     const isUp = (id: string): boolean => id !== nodeId && !isNodeLost(view.get("node", id));
-    const copy = listRecordsOn(view, copyRecords, nodeId).find((it) =>
-      readVolumeIndex(view, it.name).findLoss(it, { isUp }),
-    );
+    const copy = listDataOn(view, nodeId).volumes.find((it) => findLoss(view, it, { isUp }));
     if (copy !== undefined)
       return `has the data of volume ${copy.name}; ${moveAway}, and export and remove any volume that stays (see 'swarmctl volume ls --local')`;
     const service = findStickyUser(view, nodeId);
@@ -98,7 +90,7 @@ export class Protection {
     const view = this.#view;
     if (hasAwaitedTask(view, node.id)) return "has a task that waits for it to return";
     // The node may have failed before it could report what a standalone container wrote.
-    const reported = listRecordsOn(view, copyRecords, node.id).map(({ name }) => escapeKey(name));
+    const reported = listDataOn(view, node.id).volumes.map(({ name }) => escapeKey(name));
     for (const [key, { nodes }] of listRecords(view, locationRecords))
       if (nodes.includes(node.id) && !reported.includes(key))
         return `may have the data of volume ${key.replaceAll("^", "")}`;
@@ -120,7 +112,8 @@ function explainKeepLabel({ id, spec }: Node): string | undefined {
 
 /** Describes a host directory in which a project or a service with sticky volumes keeps data on the node. */
 export function findHostData(view: ReadView, nodeId: string): string | undefined {
-  for (const record of listRecordsOn(view, directoryRecords, nodeId)) {
+  const { directories, slots } = listDataOn(view, nodeId);
+  for (const record of directories) {
     const { isWritable, path, service: name, stack } = record;
     const [service] = view.find("service", { by: "name", name });
     const home = service && findHomeOf(view, service.spec);
@@ -128,11 +121,11 @@ export function findHostData(view: ReadView, nodeId: string): string | undefined
     // Records outlive their services, so without this exception the label could never be removed.
     if (!service?.spec.replicated && view.get("node", nodeId)?.spec.availability === "DRAIN")
       continue;
-    const isRelative = findRecord(view, homeRecords, stack)?.relativePaths.includes(path);
+    const isRelative = findHome(view, stack)?.relativePaths.includes(path);
     if (isRelative && isWritable && isOnOwnDisk(record))
       return `${name} has files in ${path}, so first move or remove that service and drain the node`;
   }
-  for (const { serviceId } of listRecordsOn(view, slotRecords, nodeId)) {
+  for (const { serviceId } of slots) {
     const service = view.get("service", serviceId);
     const bind = service?.spec.task.container?.mounts.find(isWritableBind);
     if (service && bind && isSticky(view, service))

@@ -8,13 +8,7 @@ import {
   meetsConstraints,
   restartCondition,
 } from "@swarmkit/spec";
-import {
-  findMount,
-  findNodeOf,
-  findStackHome,
-  listCopies,
-  usersOn,
-} from "@swarmkit/spec/data-model";
+import { findCopy, findMount, findNodeOf, findStackHome, usersOn } from "@swarmkit/spec/data-model";
 import { judgeFitness } from "@swarmkit/spec/fitness";
 import {
   hasStickyVolumes,
@@ -199,6 +193,6 @@ function checkGroup(world: MoveWorld, move: MoveRecord, target: Node): string | 
 }
 
 function describeOtherData(view: ReadView, name: string, node: Node): string {
-  const { writer, usedBy } = listCopies(view, name).find(({ nodeId }) => nodeId === node.id) ?? {};
+  const { writer, usedBy } = findCopy(view, name, node.id) ?? {};
   return `volume ${name} on ${hostOf(node)} has the only copy of other data, from ${writer || usedBy || "an unknown user"}`;
 }

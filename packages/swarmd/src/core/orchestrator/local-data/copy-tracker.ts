@@ -11,9 +11,9 @@ import {
   withRivals,
 } from "@swarmkit/spec/local-data";
 import { type CopyRecord, copyRecords } from "@swarmkit/spec/records";
+import { listRecordsOn } from "@swarmkit/spec/swarm-state";
 import type { Millis } from "../../lib/time.ts";
-import { listRecordsOn, putCopy, removeCopy } from "../../local-data/volume-copies.ts";
-import { listRecords } from "../../records/records.ts";
+import { putCopy, removeCopy } from "../../local-data/volume-copies.ts";
 import { type Component, listInherited, type Term } from "../../store/component.ts";
 import type { Batch, Commit, ReadView, StoreEvent } from "../../store/types.ts";
 import { enforceCopies } from "./enforce-copies.ts";
@@ -84,7 +84,7 @@ const lostCopiesMax = 10_000;
 
 /** Returns the names of all volumes. */
 function pruneAllCopies(store: Batch): ReadonlySet<string> {
-  const all = [...listRecords(store, copyRecords).values()];
+  const all = listCopies(store);
   const gone = all.filter((copy) => isGone(store, copy));
   for (const name of new Set(gone.map((copy) => copy.name))) pruneCopies(store, name);
   const surplus = gone.sort((left, right) => right.usedAt - left.usedAt).slice(lostCopiesMax);

@@ -3,7 +3,13 @@
 
 import type { Node, Service, Task } from "@swarmkit/proto/types";
 import { isGlobal, isJob, isWanted } from "@swarmkit/spec";
-import { findDataNode, keyOfSlot, locateVolumes, sharersOf } from "@swarmkit/spec/data-model";
+import {
+  findDataNode,
+  keyOfSlot,
+  listDataOn,
+  locateVolumes,
+  sharersOf,
+} from "@swarmkit/spec/data-model";
 import { findVersionFor } from "@swarmkit/spec/in-force";
 import {
   isHeld,
@@ -13,12 +19,9 @@ import {
   moveRecords,
   newMove,
   slotOfService,
-  slotRecords,
 } from "@swarmkit/spec/local-data";
-import { copyRecords } from "@swarmkit/spec/records";
 import { isCronJob } from "@swarmkit/spec/releases";
 import { findMoveGroup, findMoveHolder, type MoveGroup } from "../../local-data/move-group.ts";
-import { listRecordsOn } from "../../local-data/volume-copies.ts";
 import { listRecords, putRecord } from "../../records/records.ts";
 import type { Batch, ReadView } from "../../store/types.ts";
 import { awaitsUpdate } from "../held-versions.ts";
@@ -82,11 +85,9 @@ export function moveNextVolumes(store: Batch, node: Node): DrainedData {
 
 /** Includes the tasks that wait for the node. Jobs come last, because their volumes may move with a replica's. */
 function findSlotsWithData(view: ReadView, { id: nodeId }: Node): readonly DataSlot[] {
-  const copies = listRecordsOn(view, copyRecords, nodeId);
-  const sharers = copies.flatMap(({ name }) => sharersOf(view, name)).map((it) => it.service);
-  const recorded = [...listRecordsOn(view, slotRecords, nodeId), ...copies].map(
-    (it) => it.serviceId,
-  );
+  const { slots, volumes } = listDataOn(view, nodeId);
+  const sharers = volumes.flatMap(({ name }) => sharersOf(view, name)).map((it) => it.service);
+  const recorded = [...slots, ...volumes].map((it) => it.serviceId);
   const services = [...new Set([...recorded, ...sharers.map(({ id }) => id)])]
     .flatMap((id) => view.get("service", id) ?? [])
     .filter(({ spec }) => !isGlobal(spec));

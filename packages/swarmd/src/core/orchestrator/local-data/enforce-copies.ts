@@ -3,7 +3,7 @@
 import type { Task } from "@swarmkit/proto/types";
 import { isGlobal, isTerminal, isWanted, meetsConstraints } from "@swarmkit/spec";
 import {
-  findCurrent,
+  currentOf,
   findMount,
   listCopies,
   locateVolume,
@@ -92,7 +92,7 @@ function findLeftData(view: ReadView, task: Task, leftOn: string): string | unde
   const isOn = (copy: CurrentCopy, nodeId: string): boolean =>
     copy.record.nodeId === nodeId || isOnNode(copy, nodeId);
   const families = listVolumeMounts(task)
-    .flatMap(({ name }) => findCurrent(view, listCopies(view, name)))
+    .flatMap(({ name }) => currentOf(view, name))
     .map(withRivals);
   const isLocal = leftOn === task.nodeId;
   if (!isLocal && families.flat().some((copy) => isOn(copy, leftOn))) return leftOn;

@@ -1,7 +1,8 @@
 // Derives copy records from tasks and slot records, for the time before a node reports and for nodes that never do.
+
 import type { Task } from "@swarmkit/proto/types";
 import { isTerminal, isWanted } from "@swarmkit/spec";
-import { findMount, listCopies } from "@swarmkit/spec/data-model";
+import { findCopy, findMount, listCopies } from "@swarmkit/spec/data-model";
 import {
   hasStarted,
   isPerNodeWriter,
@@ -45,7 +46,7 @@ export function followTask(store: Batch, task: Task): void {
   if (!isReplicaOrJob || task.nodeId === "" || !(isStarted || isTerminal(task.status.state)))
     return;
   for (const mount of listVolumeMounts(task)) {
-    const old = listCopies(store, mount.name).find(({ nodeId }) => nodeId === task.nodeId);
+    const old = findCopy(store, mount.name, task.nodeId);
     const used = isStarted ? findUsedCopy(store, task, mount, old) : undefined;
     if (used !== undefined) {
       const copy = withUse(used, task, mount, statusTime(task));

@@ -1,7 +1,8 @@
 // Records in the index what a move has done to the volumes, without waiting for the nodes to report it.
 
 import {
-  findCurrent,
+  currentOn,
+  findCopy,
   listCopies,
   locateVolume,
   locateVolumes,
@@ -33,9 +34,7 @@ export function recordMovedCopies({ transaction }: MoveWorld, move: MoveRecord):
   const names = move.volumes.filter((name) => !isTemplated(name));
   for (const name of names) {
     const copies = listCopies(transaction, name);
-    const [original, copy] = [sourceId, targetId].map((id) =>
-      copies.find((it) => it.nodeId === id),
-    );
+    const [original, copy] = [sourceId, targetId].map((id) => findCopy(transaction, name, id));
     if (original === undefined || source === undefined || target === undefined) continue;
     const moved = { ...toMarker(original), moveId, generation: Math.max(1, original.generation) };
     const marker = { ...moved, generation: moved.generation + 1, state: "current" } as const;
@@ -65,9 +64,7 @@ export function chooseTargetCopies(world: MoveWorld, move: MoveRecord): void {
     const location = mount.isWritable ? locateVolume(transaction, user, mount) : undefined;
     if (location === undefined || target === undefined) continue;
     const copies = listCopies(transaction, mount.name);
-    const kept = findCurrent(transaction, copies)
-      .flatMap(withRivals)
-      .find((current) => isOnNode(current, target.id));
+    const kept = currentOn(transaction, mount.name, target.id);
     // Other replicas keep the copy that they shared with this one.
     const hasOtherReplica = (nodeId: string): boolean =>
       usersOn(transaction, nodeId, mount.name).some(

@@ -2,6 +2,7 @@
 
 import { randomBytes } from "node:crypto";
 import type { Node } from "@swarmkit/proto/types";
+import { listCopies as listIndexedCopies } from "@swarmkit/spec/data-model";
 import { parseJson, readVolumeSpec, toDockerVolume } from "@swarmkit/spec/docker";
 import { findBindWriters } from "@swarmkit/spec/local-data-operations";
 import { writeJson } from "@swarmkit/spec/template";
@@ -95,7 +96,7 @@ async function listCopies(
   const down = (await engines.nodes()).filter(isEngineDown);
   const silent = [...problems.map(({ node }) => node), ...down];
   if (silent.length > 0 && [...filters.keys()].every((key) => ["name", "driver"].includes(key))) {
-    for (const { name, nodeId, presence } of (await loadIndex(engines)).all) {
+    for (const { name, nodeId, presence } of listIndexedCopies(await loadIndex(engines))) {
       const node = silent.find(({ id }) => id === nodeId);
       const value = { Name: name, Driver: "local", Scope: "local", Mountpoint: "" };
       const isMatch = matchesPart(filters, "name", name) && matches(filters, "driver", "local");
@@ -195,12 +196,12 @@ async function inspectVolume(engines: Engines): Promise<Answer> {
 /** A volume that is recorded on an unavailable node is listed, so it must not be reported as missing. */
 async function findAbsentCopy(engines: Engines, name: string): Promise<NodeProblem | undefined> {
   const down = (await engines.nodes()).filter(isEngineDown);
-  const copies = down.length === 0 ? [] : (await loadIndex(engines, name)).all;
-  const holder =
+  const copies = down.length === 0 ? [] : listIndexedCopies(await loadIndex(engines, name));
+  const absent =
     (await findDataNodes(engines, name)).find((it) => !hasEngine(it)) ??
     down.find(({ id }) => copies.some((it) => it.nodeId === id && it.presence !== "missing"));
   const why = `it has the data of volume ${name}, but is unavailable`;
-  return holder && new NodeProblem(holder, new ApiProblem(503, why));
+  return absent && new NodeProblem(absent, new ApiProblem(503, why));
 }
 
 /** `doubt` is the error of an engine that may have a local volume of this name. */

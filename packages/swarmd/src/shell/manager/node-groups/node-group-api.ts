@@ -1,10 +1,10 @@
 // The I/O of node groups: provider calls, dry runs, and requests for volume reports.
+
 import type { CreateNodeGroupRequest } from "@swarmkit/proto/types";
-import { copyRecords } from "@swarmkit/spec/records";
+import { listDataOn } from "@swarmkit/spec/data-model";
 import type { IdSource } from "../../../core/lib/ids.ts";
 import { type Outcome, refuse } from "../../../core/lib/outcome.ts";
 import type { Millis } from "../../../core/lib/time.ts";
-import { listRecordsOn } from "../../../core/local-data/volume-copies.ts";
 import { hostOf, proxiesEngine } from "../../../core/model/engine-support.ts";
 import { planCapacity } from "../../../core/node-groups/capacity-plan.ts";
 import type {
@@ -104,7 +104,7 @@ export class NodeGroupApi {
       reportCall,
       signal,
     );
-    for (const copy of listRecordsOn(store.view(), copyRecords, node.id)) {
+    for (const copy of listDataOn(store.view(), node.id).volumes) {
       if (await isModifiedCopy(callNode, node, copy, signal)) return { names: [copy.name] };
     }
     return {};

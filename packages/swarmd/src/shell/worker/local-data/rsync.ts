@@ -1,4 +1,5 @@
 // Copies data with rsync, within the host or to another node. The leader relays or links the two nodes' streams.
+
 import { buffer } from "node:stream/consumers";
 import { toCheckpoint, type VolumeQuery } from "../../../core/local-data/volume-request.ts";
 import { type Confined, runConfined, startConfined, streamOutput } from "./confined.ts";

@@ -9,7 +9,7 @@ import { belongsToService, forwardTo, inspectContainer, pathOf } from "../inspec
 import { awaitNames, detach, listAttachments } from "./attachments.ts";
 import { ensureAttachments, inspectFully } from "./container-networks.ts";
 import { confirmRecord, createRecord, removeRecord } from "./container-records.ts";
-import { claimCopies } from "./volume-copies.ts";
+import { recordUse } from "./volume-copies.ts";
 
 export async function startContainer(
   engines: Engines,
@@ -18,7 +18,7 @@ export async function startContainer(
 ): Promise<Answer> {
   const info = await inspectFully(engines, place);
   const container = { node: place.node, containerId: info.Id };
-  if (!belongsToService(info)) await claimCopies(engines, place.node, info);
+  if (!belongsToService(info)) await recordUse(engines, place.node, info);
   const isAttachable = knowsStandalone(place.node) && !belongsToService(info);
   const taskIds = isAttachable ? await ensureAttachments(engines, container, info, "start") : [];
   const answer = await forwardTo(engines, place, action);

@@ -1,4 +1,5 @@
 // Reads and updates the index of volume copies for standalone containers, which the scheduler and the agent never see.
+
 import { randomUUID } from "node:crypto";
 import { posix } from "node:path";
 import {
@@ -9,15 +10,15 @@ import {
   updateRecord,
 } from "@swarmkit/proto/records";
 import type { Node, Resource } from "@swarmkit/proto/types";
+import { findCopy, findLoss, listCopies, statusOf } from "@swarmkit/spec/data-model";
 import {
   anonymousVolumeName,
   listVolumeMounts,
   planCopyRecord,
   slotOfService,
-  VolumeIndex,
 } from "@swarmkit/spec/local-data";
 import { isSwarmData } from "@swarmkit/spec/local-data-operations";
-import { indexesVolumes } from "@swarmkit/spec/policies";
+import { hasVolumeIndex } from "@swarmkit/spec/policies";
 import {
   type CopyRecord,
   copyKey,
@@ -25,6 +26,7 @@ import {
   copyRecords,
   toMarker,
 } from "@swarmkit/spec/records";
+import { findResource, type SwarmState, toSwarmState } from "@swarmkit/spec/swarm-state";
 import { fromTimestamp } from "../../../../core/lib/time.ts";
 import { hasEngine, hostOf } from "../../../../core/model/engine-support.ts";
 import { RefusalError } from "../../../base/refusal-error.ts";
@@ -46,12 +48,12 @@ interface ContainerMount {
 }
 
 /** Loads the records of one volume, or of all. Empty under an older leader, whose records would be outdated. */
-export async function loadIndex(engines: Engines, name?: string): Promise<VolumeIndex> {
+export async function loadIndex(engines: Engines, name?: string): Promise<SwarmState> {
   const { swarm } = engines;
   const keyPrefix = name === undefined ? "" : copyKeyPrefix(name);
-  const copies = (await listRecords(swarm, copyRecords, { keyPrefix })).map(({ record }) => record);
-  if (copies.length === 0 || !(await isIndexed(engines))) return new VolumeIndex([], []);
-  return new VolumeIndex(copies, (await swarm.call("ListServices")).services);
+  const resource = (await listRecords(swarm, copyRecords, { keyPrefix })).map((it) => it.resource);
+  if (resource.length === 0 || !hasVolumeIndex(await engines.nodes())) return toSwarmState({});
+  return toSwarmState({ resource, service: (await swarm.call("ListServices")).services });
 }
 
 /**
@@ -63,21 +65,20 @@ export async function findServiceData(
   { name, node }: { readonly name?: string; readonly node: Node | undefined },
 ): Promise<readonly CopyRecord[]> {
   const index = await loadIndex(engines);
-  const copies = index.all.filter(
-    (it) => it.name === (name ?? it.name) && it.nodeId === (node?.id ?? it.nodeId),
-  );
+  const copies = listCopies(index, name).filter((it) => it.nodeId === (node?.id ?? it.nodeId));
   if (copies.length === 0) return [];
   // A service that has not written to a volume yet may be waiting to use imported data.
-  const mounted = (await engines.swarm.call("ListServices")).services
+  const mounted = index
+    .find("service", { by: "all" })
     .flatMap((service) => listVolumeMounts(slotOfService(service, 1)))
     .map((mount) => mount.name);
-  const isClaimed = (copy: CopyRecord): boolean => isSwarmData(copy) || mounted.includes(copy.name);
+  const isNeeded = (copy: CopyRecord): boolean => isSwarmData(copy) || mounted.includes(copy.name);
   const upIds = (await engines.nodes()).filter(hasEngine).map(({ id }) => id);
   const isUp = (nodeId: string): boolean => upIds.includes(nodeId);
   const unique: CopyRecord[] = [];
-  for (const copy of copies.filter(isClaimed)) {
+  for (const copy of copies.filter(isNeeded)) {
     const evidence = { isUp, isModified: await isModified(engines, copy) };
-    if (index.findLoss(copy, evidence) !== undefined) unique.push(copy);
+    if (findLoss(index, copy, evidence) !== undefined) unique.push(copy);
   }
   return unique;
 }
@@ -90,7 +91,7 @@ export async function withRemovalLease<T>(
   remove: (renew?: () => Promise<unknown>) => Promise<T>,
 ): Promise<T> {
   // An anonymous volume exists on one node only, so it needs no record unless a service mounts it by name.
-  if (anonymousVolumeName.test(name) && (await loadIndex(engines, name)).all.length === 0)
+  if (anonymousVolumeName.test(name) && listCopies(await loadIndex(engines, name)).length === 0)
     return await remove();
   const { swarm } = engines;
   const lease = { leaseId: randomUUID(), name, nodeId: node?.id ?? "" };
@@ -132,11 +133,11 @@ export async function checkCopies(
     const target = toPrefix(Destination);
     if (!target.startsWith(wanted) && !wanted.startsWith(target)) continue;
     const index = await loadIndex(engines, name);
-    const copy = index.find(name, node.id);
-    const status = copy && index.statusOf(copy);
+    const copy = findCopy(index, name, node.id);
+    const status = copy && statusOf(index, copy);
     if (status !== "outdated" && status !== "discarded") continue;
-    const stored = await findRecord(engines.swarm, copyRecords, copyKey({ name, nodeId: node.id }));
-    const changedAt = stored?.resource.meta.updatedAt;
+    const changedAt = findResource(index, copyRecords, copyKey({ name, nodeId: node.id }))?.meta
+      .updatedAt;
     // A later container is here because of a constraint, and its creation has warned about that.
     if (Date.parse(info.Created) >= (changedAt ? fromTimestamp(changedAt) : 0)) continue;
     const what = `volume ${name} on ${hostOf(node)} is ${status}, and its current copy is elsewhere`;
@@ -148,24 +149,24 @@ export async function checkCopies(
 }
 
 /** Records that the container is about to use its node's copies. Throws as `checkCopies` does. */
-export async function claimCopies(
+export async function recordUse(
   engines: Engines,
   node: Node,
   info: ContainerMounts,
 ): Promise<void> {
   const mounts = listTracked(info);
-  if (mounts.length === 0 || !(await isIndexed(engines))) return;
+  if (mounts.length === 0 || !hasVolumeIndex(await engines.nodes())) return;
   await checkCopies(engines, node, info);
   for (const { Name: name = "", RW: isWritable } of mounts) {
     const place = { name, nodeId: node.id, hostname: hostOf(node) };
     const stored = await findRecord(engines.swarm, copyRecords, copyKey(place));
     const index = await loadIndex(engines, name);
-    const old = index.find(name, node.id);
-    const status = old && index.statusOf(old);
+    const old = findCopy(index, name, node.id);
+    const status = old && statusOf(index, old);
     const isStale = status === "outdated" || status === "discarded";
     const isCurrent = old?.state === "current" && old.presence !== "missing" && !isStale;
     if (status === "remote" || status === "incoming" || !(isCurrent || isWritable)) continue;
-    const record = planCopyRecord(index.copiesOf(name), place, "assumed", {
+    const record = planCopyRecord(listCopies(index, name), place, "assumed", {
       ...(isCurrent
         ? { ...toMarker(old), generation: old.generation + 1 }
         : { dataId: randomUUID() }),
@@ -217,8 +218,4 @@ async function store(
       return false;
     throw error;
   }
-}
-
-async function isIndexed(engines: Engines): Promise<boolean> {
-  return (await engines.nodes()).some((node) => node.managerStatus?.leader && indexesVolumes(node));
 }

@@ -11,15 +11,16 @@ import {
   updateRecord,
 } from "@swarmkit/proto/records";
 import type { Node } from "@swarmkit/proto/types";
+import { currentOf, findCopy, listCopies, meantBy } from "@swarmkit/spec/data-model";
 import {
   anonymousVolumeName,
   type CurrentCopy,
   followData,
-  type VolumeIndex,
   withRivals,
 } from "@swarmkit/spec/local-data";
 import { hasFeature } from "@swarmkit/spec/policies";
 import { escapeKey, locationRecords } from "@swarmkit/spec/records";
+import type { SwarmState } from "@swarmkit/spec/swarm-state";
 import type { Located } from "../../../../core/docker-api/choose-node.ts";
 import {
   boundPath,
@@ -67,17 +68,17 @@ async function locateVolume(engines: Engines, name: string): Promise<Located | u
 
 /** A service's data comes first, then that of containers, wherever it has moved. Undefined if the index cannot tell. */
 function locateCopies(
-  index: VolumeIndex,
+  index: SwarmState,
   name: string,
   recordedIds: readonly string[],
   nodes: readonly Node[],
 ): Located | undefined {
-  const [copies, all] = [index.copiesOf(name), index.currentOf(name)];
+  const [copies, all] = [listCopies(index, name), currentOf(index, name)];
   const followed = recordedIds.flatMap((nodeId) => {
-    const copy = index.find(name, nodeId);
+    const copy = findCopy(index, name, nodeId);
     return (copy && followData(copies, all, copy)) ?? [];
   });
-  const ofServices = index.meantBy(name).filter(({ record }) => record.serviceId !== "");
+  const ofServices = meantBy(index, name).filter(({ record }) => record.serviceId !== "");
   const first = [ofServices, followed.slice(0, 1), recordedIds.length > 0 ? [] : all].find(
     (candidates) => candidates.length > 0,
   );
