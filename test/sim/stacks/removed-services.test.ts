@@ -47,12 +47,12 @@ class Shop {
     onTestFinished(remove);
     this.#around = { directory, states: new Map(), runRestic, finished: ignore };
     this.site = new Site("host", seed, this.#around);
-    this.site.start();
   }
 
   /** Returns a swarm whose stack has the key `one` and a backup of the data `rows`. */
   static async start(more = {}, seed = 1): Promise<Shop> {
     const shop = new Shop(seed);
+    await shop.site.start();
     await shop.ctl("backup enable /backups");
     await shop.deploy("one", more);
     await shop.save("rows");
@@ -79,7 +79,7 @@ class Shop {
   }
 
   async save(data: string): Promise<void> {
-    this.site.host.write("shop_data", data);
+    this.site.write("shop_data", data);
     await this.ctl("backup run --force shop_db");
   }
 
@@ -89,7 +89,7 @@ class Shop {
     const site = new Site("new", 99, this.#around);
     site.swarm.skip(this.site.swarm.now + 1000 - site.swarm.now);
     await site.fetch(variables);
-    site.start();
+    await site.start();
     this.site = site;
   }
 
@@ -99,7 +99,7 @@ class Shop {
 
   async destroy(): Promise<void> {
     await this.ctl("stack rm shop");
-    for (const volume of ["shop_data", "shop_cache"]) this.site.host.remove(volume);
+    for (const volume of ["shop_data", "shop_cache"]) this.site.node.remove(volume);
   }
 
   async pass(spanMs: number): Promise<void> {
@@ -117,13 +117,13 @@ class Shop {
 
   /** The data in use, and the keys of the two services. */
   get state(): string {
-    const { host, view } = this.site;
+    const { view } = this.site;
     const keys = ["shop_db", "shop_web"]
       .flatMap((name) => view.find("service", { by: "name", name }))
       .map(({ spec }) => view.get("secret", spec.task.container.secrets[0].secretId))
       .map(({ spec }) => Buffer.from(spec.data));
     return [
-      host.listUsed().includes("shop_data") ? host.read("shop_data") : "stopped",
+      this.site.listUsed().includes("shop_data") ? this.site.read("shop_data") : "stopped",
       ...keys,
     ].join(" ");
   }
@@ -156,7 +156,7 @@ test.each(listSeeds("1+1"))(
       const [error] = /Error.*/.exec(await shop.ctl(line, "any")) ?? [];
       if (error !== undefined) expect(error).toContain("has no service to recreate");
       expect(shop.state).toBe(moment.saved);
-      shop.site.host.write("shop_data", "newer");
+      shop.site.write("shop_data", "newer");
       await shop.ctl(line, moment.flag ? 0 : 1);
       expect(shop.state).toBe(moment.flag ? moment.saved : moment.saved.replace(/\w+/, "newer"));
     }
@@ -182,13 +182,13 @@ test("a removal long ago takes few reads, and the stack can be deployed and remo
 
 test("newer data is replaced only after a warning, and the advice of 'stack rm' keeps it", async () => {
   const shop = await Shop.start();
-  shop.site.host.write("shop_data", "newer");
+  shop.site.write("shop_data", "newer");
   const [, advice] = /'swarmctl (.*)'/.exec(await shop.ctl("stack rm shop"));
   expect(await shop.ctl("backup restore shop", 1, { answer: false })).toContain(
     "may have newer data",
   );
   await shop.ctl("backup restore shop_db --as copy");
-  expect(shop.site.host.read("copy_shop_data")).toBe("rows");
+  expect(shop.site.read("copy_shop_data")).toBe("rows");
   expect(shop.list()).toEqual([]);
   await shop.ctl(advice);
   expect(shop.state).toBe("newer one one");
@@ -238,12 +238,12 @@ test("nothing runs again, or without its data", async () => {
   expect(await shop.ctl("backup restore shop", 1)).toMatch(
     /shop_seed: not recreated.*shop_old was removed/s,
   );
-  shop.site.advance(70_000);
+  await shop.site.wait(70_000);
   expect(shop.list()).toEqual(["shop_cache", "shop_db", "shop_mail", "shop_web"]);
-  expect(shop.site.host.listUsed()).toEqual([]);
+  expect(shop.site.listUsed()).toEqual([]);
   shop.onRestic = () => undefined;
   expect(await shop.ctl("backup restore shop", 1)).toContain("shop_cache no longer exists");
-  expect(shop.site.host.listUsed()).toEqual(["shop_data"]);
+  expect(shop.site.listUsed()).toEqual(["shop_data"]);
   await shop.ctl("backup restore shop --cancel");
   expect(await shop.ctl("backup restore shop --cancel", 1)).toContain("no unfinished restore");
   expect(shop.list().join()).toMatch(/shop_mail[^,]/);
@@ -277,6 +277,7 @@ test("a local time that selects another backup than UTC would must be confirmed"
 
 test("a service that is removed during its first backup comes back", async () => {
   const shop = new Shop();
+  await shop.site.start();
   await shop.ctl("backup enable /backups");
   const { swarm } = shop.site;
   shop.onRestic = (words) => {
@@ -337,7 +338,7 @@ test.each(["shop_db", "shop_web"])("the rest of a stack comes back after %s", as
 
 test("--keep-data does not join a running restore, and its advice keeps the data", async () => {
   const shop = await Shop.start();
-  shop.site.host.write("shop_data", "newer");
+  shop.site.write("shop_data", "newer");
   await shop.ctl("stack rm shop");
   const { work } = shop.site;
   shop.site.work = async () => undefined;
@@ -346,7 +347,7 @@ test("--keep-data does not join a running restore, and its advice keeps the data
   await shop.ctl(advice);
   shop.site.work = work;
   await shop.pass(10_000);
-  shop.site.advance(10_000);
+  await shop.site.wait(10_000);
   expect(shop.state).toBe("newer one one");
 });
 
@@ -382,7 +383,7 @@ test.each([
   shop.onRestic = () => undefined;
   await shop.ctl("backup run");
   await shop.ctl("stack rm shop");
-  shop.site.host.remove(lost);
+  shop.site.node.remove(lost);
   for (const name of ["shop", "shop_db"]) {
     await shop.ctl(`backup restore ${name}`, Number(state === "stopped"));
     expect(shop.state).toBe(`${state} one one`);
@@ -404,17 +405,16 @@ test("a service without a backup method has no lasting failure", async () => {
 
 test("repeating a restore that has partly failed leaves the restored services alone", async () => {
   const shop = await Shop.start({ cache: { ...db, volumes: ["cache:/data"] } });
-  const { host } = shop.site;
-  host.write("shop_cache", "saved");
+  shop.site.write("shop_cache", "saved");
   await shop.ctl("backup run --force shop_cache");
   const line = `backup restore shop --at ${new Date(shop.site.swarm.now + 1000).toISOString()}`;
   shop.onRestic = (words) =>
     words.join().includes("cache.tar") && Promise.reject(new Error("no connection"));
   await shop.ctl(line, 1);
   shop.onRestic = () => undefined;
-  for (const volume of ["shop_data", "shop_cache"]) host.write(volume, "later");
+  for (const volume of ["shop_data", "shop_cache"]) shop.site.write(volume, "later");
   await shop.ctl(line);
-  expect([host.read("shop_data"), host.read("shop_cache")]).toEqual(["later", "saved"]);
+  expect([shop.site.read("shop_data"), shop.site.read("shop_cache")]).toEqual(["later", "saved"]);
 });
 
 test.each([
@@ -486,9 +486,9 @@ test.each(["shop_db", "shop_cache"].flatMap((name) => [true, false].map((it) => 
   "a shared volume gets the newest backup, that of %s (volumes lost: %s)",
   async (name, isLost) => {
     const shop = await Shop.start({ cache: { ...db, volumes: ["data:/data", "cache:/cache"] } });
-    shop.site.host.write("shop_data", "newest");
+    shop.site.write("shop_data", "newest");
     await shop.ctl(`backup run --force ${name}`);
-    shop.site.host.write("shop_data", "unsaved");
+    shop.site.write("shop_data", "unsaved");
     await (isLost ? shop.destroy() : shop.ctl("stack rm shop"));
     // A wholly superseded backup is not read, so its loss does no harm.
     if (name === "shop_cache") expect(shop.restic.damage("rows", "missing")).toBe(true);

@@ -147,12 +147,11 @@ export class AccidentWorld implements Surroundings {
   async #pass(spanMs: number): Promise<void> {
     const endMs = this.#nowMs + spanMs;
     for (const site of this.#sites) {
-      const { node, name, swarm } = site;
+      const { name, swarm } = site;
       swarm.skip(Math.max(endMs, this.#nowMs) - swarm.now);
       for (const volume of site.listUsed()) {
-        const [base = `rows of ${volume}`.padEnd(400, ".")] =
-          node.read(volume)?.["rows"]?.split("\n") ?? [];
-        node.write(volume, { rows: `${base}\nwrite ${++this.#writeCount} on ${name}` });
+        const [base = `rows of ${volume}`.padEnd(400, ".")] = site.read(volume)?.split("\n") ?? [];
+        site.write(volume, `${base}\nwrite ${++this.#writeCount} on ${name}`);
       }
       await site.work();
     }
@@ -249,7 +248,7 @@ export class AccidentWorld implements Surroundings {
   }
 
   #expectData(rule: string, site: Site, stack: string, backup: Backup | undefined): void {
-    const data = site.node.read(`${stack}_data`)?.["rows"];
+    const data = site.read(`${stack}_data`);
     const wanted = backup ? describe(backup) : "no backup";
     const what = `${site.name} has '${data?.split("\n").at(-1)}' instead of ${wanted}`;
     this.oracle.check(

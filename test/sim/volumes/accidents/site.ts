@@ -117,6 +117,15 @@ export class Site extends DeployWorld {
     if (this.#error !== undefined) throw this.#error;
   }
 
+  /** A site's volumes have one file. */
+  read(volume: string): string | undefined {
+    return this.node.read(volume)?.["rows"];
+  }
+
+  write(volume: string, rows: string): void {
+    this.node.write(volume, { rows });
+  }
+
   /** The volumes of the running tasks. */
   listUsed(): readonly string[] {
     const running = this.node.listContainers().filter(({ State }) => State === "running");
