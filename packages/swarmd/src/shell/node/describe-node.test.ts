@@ -27,7 +27,14 @@ test("a node reports its swarmd version along with the engine's labels", async (
 });
 
 /** Managers need not share these, because whoever uses one asks first, and can do without it. */
-const negotiated = ["usage", "log-search", "admission", "deployments", "backup-trees"];
+const negotiated = [
+  "usage",
+  "log-search",
+  "admission",
+  "deployments",
+  "backup-trees",
+  "repeatable-activation",
+];
 
 test("every feature that managers must share has a row in the feature table", async () => {
   const reported = listFeatures({ description: await describeAlpha() });
