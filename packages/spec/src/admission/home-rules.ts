@@ -2,19 +2,17 @@
 
 import type { ServiceSpec } from "@swarmkit/proto/types";
 import {
-  type DirectoryRecord,
-  directoryRecords,
+  findHome,
   findHomeOf,
-  homeRecords,
   hostPathOf,
   type StackHome,
   toHostName,
 } from "../local-data/directories.ts";
+import { listDirectories } from "../local-data/directory-locator.ts";
+import { findOutdatedHosts } from "../local-data/old-copies.ts";
 import { splitMark } from "../pods/members.ts";
-import { escapeKey } from "../records/record-kind.ts";
 import { ownerIdOf } from "../releases/runs.ts";
 import { stackOf } from "../stack/labels.ts";
-import { findRecord, listRecords } from "../swarm-state.ts";
 import {
   cachePerProposal,
   type Objections,
@@ -35,12 +33,10 @@ export function findSwappedDirectories(change: ProposedService, proposal: Propos
   const stack = stackOf({ spec: after });
   const old = listWritten(before?.spec);
   const added = listWritten(after).filter(({ path }) => !old.some((it) => it.path === path));
-  const home = stack && added.length > 0 && findRecord(state, homeRecords, stack);
+  const home = added.length > 0 && findHome(state, stack);
   if (!home) return undefined;
   // The records stand in for a service that has been removed or renamed.
-  const had = before
-    ? old
-    : [...listRecords(state, directoryRecords).values()].filter((it) => it.stack === stack);
+  const had = before ? old : listDirectories(state).filter((it) => it.stack === stack);
   return added.flatMap(({ path, target }) => {
     const isKnown = isReturn || home.paths.includes(path) || had.some((it) => it.path === path);
     const twin = had.find((it) => it.target === target && isTwin(home, it.path, path));
@@ -61,30 +57,32 @@ export function findOutdatedDirectory(change: ProposedService, proposal: Proposa
   const outdated = !ownerIdOf(after) && findOutdatedCopy(after, proposal);
   if (!outdated || (before && findOutdatedCopy(before.spec, proposal))) return undefined;
   return {
-    reason: `service ${name} would mount an outdated copy of ${outdated.path}, whose data has moved to ${outdated.hostname}`,
-    remedy: `let it run on ${outdated.hostname}, or copy the files and run 'swarmctl stack deploy --lenient' with a current swarmctl`,
+    reason: `service ${name} would mount an outdated copy of ${outdated.path}, whose data has moved to ${outdated.successor}`,
+    remedy: `let it run on ${outdated.successor}, or copy the files and run 'swarmctl stack deploy --lenient' with a current swarmctl`,
   };
 }
 
 const locateDirectory = cachePerProposal(({ state }, path: string, stack: string) => {
-  const all = listRecords(state, directoryRecords, `${escapeKey(path)}:`);
-  const records = [...all.values()].filter((it) => it.stack === stack && it.isWritable);
+  const written = listDirectories(state, path).filter((it) => it.stack === stack && it.isWritable);
   return {
-    currentHosts: new Set(records.map(({ hostname }) => hostname)),
-    moves: records.filter((it) => it.formerHostnames.length > 0),
+    currentHosts: new Set(written.map(({ hostname }) => hostname)),
+    outdatedHosts: findOutdatedHosts(state, path, stack),
   };
 });
 
-/** Returns a project's directory of which the service can reach a former copy, but no current one. */
-function findOutdatedCopy(spec: ServiceSpec, proposal: Proposal): DirectoryRecord | undefined {
+/** Returns a project's directory of which the service can reach an outdated copy, but no current one. */
+function findOutdatedCopy(
+  spec: ServiceSpec,
+  proposal: Proposal,
+): { readonly path: string; readonly successor: string } | undefined {
   const stack = stackOf({ spec }) ?? "";
-  for (const { path } of listWritten(spec)) {
-    if (!findRecord(proposal.state, homeRecords, stack)?.relativePaths.includes(path)) continue;
+  for (const path of listPaths(spec)) {
+    if (!findHome(proposal.state, stack)?.relativePaths.includes(path)) continue;
     const hosts = [...proposal.eligibleNodes(spec)].map((it) => toHostName(it).hostname);
-    const { currentHosts, moves } = locateDirectory(proposal, path, stack);
+    const { currentHosts, outdatedHosts } = locateDirectory(proposal, path, stack);
     if (hosts.some((host) => currentHosts.has(host))) continue;
-    const moved = moves.find((it) => it.formerHostnames.some((host) => hosts.includes(host)));
-    if (moved) return moved;
+    const [successor] = hosts.flatMap((host) => outdatedHosts.get(host) ?? []);
+    if (successor !== undefined) return { path, successor };
   }
   return undefined;
 }

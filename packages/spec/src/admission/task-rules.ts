@@ -3,7 +3,8 @@
 
 import type { Finding, Node, PlannedTask, Service, ServiceSpec } from "@swarmkit/proto/types";
 import { isOnNode } from "../local-data/current-copies.ts";
-import { directoryRecords, findHomeOf, hostPathOf, isDataPath } from "../local-data/directories.ts";
+import { findHomeOf, hostPathOf, isDataPath } from "../local-data/directories.ts";
+import { listDirectories } from "../local-data/directory-locator.ts";
 import { describePath } from "../local-data/left-data.ts";
 import { isLocalVolume, isWritableBind, localVolumesOf } from "../local-data/local-volumes.ts";
 import { meantBy } from "../local-data/volume-index.ts";
@@ -13,10 +14,8 @@ import { nameSome } from "../parse/name-some.ts";
 import { splitMark } from "../pods/members.ts";
 import { moveVolumesPolicy } from "../policies/node-policies.ts";
 import { readPolicy } from "../policies/policy.ts";
-import { escapeKey } from "../records/record-kind.ts";
 import { isSameVersion } from "../releases/versions.ts";
 import { isJob } from "../service-mode.ts";
-import { findResources } from "../swarm-state.ts";
 import { serviceName } from "../text/names.ts";
 import {
   cachePerProposal,
@@ -72,7 +71,7 @@ export function findReplacedDirectories(
     const to = hostPathOf(next);
     const home = findHomeOf(state, after);
     if (home?.movedPaths.get(path) === to) return [];
-    if (findResources(state, directoryRecords, `${escapeKey(to)}:`).length > 0)
+    if (listDirectories(state, to).length > 0)
       return {
         reason,
         remedy: `${to} already has data, so compare the two before you copy anything`,

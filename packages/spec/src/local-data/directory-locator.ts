@@ -16,11 +16,11 @@ import {
   type DirectoryRecord,
   declinesStickyVolumes,
   directoryRecords,
+  findHome,
   findHomeOf,
   findHost,
   fitsOnOneNode,
   type HostName,
-  homeRecords,
   hostPathOf,
   isDataPath,
   isOnOwnDisk,
@@ -61,7 +61,7 @@ export function listDirectoryMounts(state: SwarmState, user: DirectoryUser): rea
 }
 
 export function isProjectPath(state: SwarmState, user: DirectoryUser, path: string): boolean {
-  const home = findRecord(state, homeRecords, findOwner(state, user).stack);
+  const home = findHome(state, findOwner(state, user).stack);
   return home?.relativePaths.includes(path) === true;
 }
 
@@ -73,6 +73,27 @@ export function toPathPrefix(path: string): string {
 export function toKey(state: SwarmState, user: DirectoryUser, path: string): string {
   const isJob = state.get("service", user.serviceId)?.spec.replicatedJob !== undefined;
   return `${toPathPrefix(path)}${findOwner(state, user).service}.${isJob ? 1 : user.slot || user.nodeId}`;
+}
+
+/** Returns the records of all slots that have had the path. Without one, returns those of every path. */
+export function listDirectories(state: SwarmState, path?: string): readonly DirectoryRecord[] {
+  const records = listRecords(
+    state,
+    directoryRecords,
+    path === undefined ? "" : toPathPrefix(path),
+  );
+  return [...records.values()].filter((it) => it.path === (path ?? it.path));
+}
+
+/** Returns one record for each host and path that a task has written to, including the copies that the data has left. */
+export function listDirectoryCopies(state: SwarmState): readonly DirectoryRecord[] {
+  const written = listDirectories(state).filter((it) => it.isWritable);
+  const left = written.flatMap((it) =>
+    it.formerHostnames.map((hostname) => ({ ...it, hostname, nodeId: hostname })),
+  );
+  return [
+    ...new Map([...left, ...written].map((it) => [`${it.hostname}:${it.path}`, it])).values(),
+  ];
 }
 
 export function listOfStack(

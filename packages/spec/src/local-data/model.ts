@@ -31,6 +31,8 @@ export {
   findStackHome,
   isLeftOver,
   isProjectPath,
+  listDirectories,
+  listDirectoryCopies,
   listDirectoryMounts,
   listOfStack,
   locateDirectories,
@@ -38,8 +40,10 @@ export {
   toPathPrefix,
 } from "./directory-locator.ts";
 export { listDataOn } from "./node-data.ts";
+export { findOutdatedHosts, listOldCopies, type OldCopy } from "./old-copies.ts";
 export { describeDoubt, type Place } from "./places.ts";
 export { findSlotNodeId, isSticky, keyOfSlot, listSlots } from "./slot-locator.ts";
+export { listLastWrites, listStackData, type StackData } from "./stack-data.ts";
 export {
   currentOf,
   currentOn,

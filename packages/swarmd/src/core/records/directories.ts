@@ -14,7 +14,10 @@ import {
   isProjectPath,
   listDirectoryMounts,
   listOfStack,
+  listOldCopies,
+  type OldCopy,
   overlaps,
+  toData,
   toKey,
   toPathPrefix,
 } from "@swarmkit/spec/data-model";
@@ -42,30 +45,18 @@ import { cacheByIdentity, findResources, keyOf } from "@swarmkit/spec/swarm-stat
 import type { ReadView, StoreEvent, WriteTransaction } from "../store/types.ts";
 import { changeRecord, findRecord, listRecords, putRecord } from "./records.ts";
 
-const noCopies: ReadonlyMap<string, DirectoryRecord> = new Map();
-
-/** Maps each host whose copy of a project's directory is outdated for the task to the record that says so. */
-export function findOutdatedCopies(
-  view: ReadView,
-  task: Task,
-): ReadonlyMap<string, DirectoryRecord> {
-  if (!task.spec.container?.mounts.length) return noCopies;
-  const outdated = new Map<string, DirectoryRecord>();
+/** Returns one outdated directory of the project for each host on which the task must therefore not start. */
+export function listOutdatedDirectories(view: ReadView, task: Task): readonly OldCopy[] {
   const paths = listProjectPaths(view, task).filter((it) => hasMoved(view, it));
   // Only a deployment chooses the home, and it has checked that copy.
-  if (paths.length === 0 || findStackHome(view, task) || movesWithoutData(view, task))
-    return outdated;
-  for (const path of paths) {
-    const own = findDirectory(view, task, path);
-    const written = listOfStack(view, task, path).flatMap(([, it]) => (it.isWritable ? it : []));
+  if (paths.length === 0 || findStackHome(view, task) || movesWithoutData(view, task)) return [];
+  const outdated = paths.flatMap((path) => {
     const readOn = listReaderHosts(view, task, path);
-    // A copy that another slot still has is outdated only for the slots that have left it.
-    for (const record of written)
-      for (const host of record.formerHostnames.filter((it) => !readOn.includes(it)))
-        if (own?.formerHostnames.includes(host) || written.every((it) => it.hostname !== host))
-          outdated.set(host, record);
-  }
-  return outdated;
+    return listOldCopies(view, toData(path), task).filter(
+      (it) => it.reason === "outdated" && !readOn.includes(it.hostname),
+    );
+  });
+  return [...new Map(outdated.map((it) => [it.hostname, it])).values()];
 }
 
 /** A reader cannot make the copies diverge, so it may stay where it has run. Failed starts can fill its history. */

@@ -13,7 +13,7 @@ import { diagnoses } from "@swarmkit/spec/placement";
 import { supportsStateful } from "@swarmkit/spec/policies";
 import { hostPorts } from "../model/host-ports.ts";
 import { clusterMounts } from "../model/volume-sources.ts";
-import { findOutdatedCopies } from "../records/directories.ts";
+import { listOutdatedDirectories } from "../records/directories.ts";
 import type { NodeAddresses } from "../store/node-addresses.ts";
 import type { ReadView } from "../store/types.ts";
 import { addressFilter } from "./address-filter.ts";
@@ -84,11 +84,11 @@ export const pressureFilter: Filter = {
 
 /** These depend on records, so they are rebuilt for each attempt. */
 export function directoryFilters(task: Task, view: ReadView): readonly Filter[] {
-  return [...findOutdatedCopies(view, task)].map(([host, { hostname, path }]) => ({
+  return listOutdatedDirectories(view, task).map(({ hostname, name, successor }) => ({
     isStatic: true,
-    passes: ({ node }) => toHostName(node).hostname !== host,
+    passes: ({ node }) => toHostName(node).hostname !== hostname,
     reason: "outdated-directory",
-    diagnose: () => `at ${host}:${path}, whose data was last used on ${hostname}`,
+    diagnose: () => `at ${hostname}:${name}, whose data was last used on ${successor}`,
   }));
 }
 
