@@ -36,35 +36,45 @@ export function listRelativeMounts(
   stack: Stack,
 ): readonly RelativeMount[] {
   const roots = findLocalRoots(context, files);
-  const findRoot = (written: string): keyof Roots | undefined => {
-    const isBelow = (name: string): boolean =>
-      files.pathVariables.has(name) &&
-      `${written}/`.startsWith(`${context.environment[name] || "-"}/`);
-    if (written.startsWith("~")) return "userDirectory";
-    if (!written.startsWith("/") || isBelow("PWD")) return "directory";
-    return isBelow("HOME") ? "userDirectory" : undefined;
-  };
-  return stack.services.flatMap((owner) =>
-    listParts(owner).flatMap(({ service: part }) =>
-      [...part.bindSources, ...listDevices(stack, part)].flatMap((bind) => {
-        const root = findRoot(bind.written);
-        if (root === undefined) return [];
-        return {
-          ...bind,
-          owner,
-          part,
-          root,
-          tail: posix.relative(toPosix(roots[root]), toPosix(bind.path)),
-        };
-      }),
-    ),
-  );
+  const mounts: RelativeMount[] = [];
+  for (const owner of stack.services) {
+    for (const { service: part } of listParts(owner)) {
+      for (const bind of [...part.bindSources, ...listDevices(stack, part)]) {
+        const root = findRoot(context, files, bind.written);
+        if (root === undefined) continue;
+        const tail = posix.relative(toPosix(roots[root]), toPosix(bind.path));
+        mounts.push({ ...bind, owner, part, root, tail });
+      }
+    }
+  }
+  return mounts;
 }
 
+/**
+ * Returns the directory that a path depends on, or undefined for an absolute path. `written` has its variables replaced,
+ * so a path below `$PWD` or `$HOME` counts as relative if the files use that variable in a path.
+ */
+function findRoot(
+  { environment }: CommandContext,
+  { pathVariables }: StackFiles,
+  written: string,
+): keyof Roots | undefined {
+  const startsWithVariable = (name: string): boolean => {
+    const value = environment[name];
+    if (!value || !pathVariables.has(name)) return false;
+    return written === value || written.startsWith(`${value}/`);
+  };
+  if (written.startsWith("~")) return "userDirectory";
+  if (!written.startsWith("/") || startsWithVariable("PWD")) return "directory";
+  return startsWithVariable("HOME") ? "userDirectory" : undefined;
+}
+
+/** Turns a Windows path into one that `posix.relative` can compare. */
 function toPosix(path: string): string {
   return path.startsWith("/") ? path : `/${path.replaceAll("\\", "/")}`;
 }
 
+/** Returns the volumes that bind a path with `o: bind`, in the form of bind mounts. */
 function listDevices({ declaredVolumes }: Stack, part: StackService): readonly BindSource[] {
   return mountsOf(part).flatMap((mount) => {
     const { place, writtenDevice: written } =
@@ -80,13 +90,16 @@ function listDevices({ declaredVolumes }: Stack, part: StackService): readonly B
   });
 }
 
+/** Returns the mount's path in a home. */
 export function resolveIn(roots: Roots, { path, root, tail }: RelativeMount): string {
+  // A root that is unset, or a Windows path, means nothing on a node.
   if (!roots[root].startsWith("/")) return path;
   const resolved = posix.resolve(roots[root], tail);
   // Another spelling of the same path would replace the tasks.
   return path.endsWith("/") && resolved !== "/" ? `${resolved}/` : resolved;
 }
 
+/** Returns the service with the paths that its relative mounts have in a home. */
 export function relocate(
   owner: StackService,
   relative: readonly RelativeMount[],
@@ -105,6 +118,7 @@ export function relocate(
   return joinParts(parts);
 }
 
+/** The inverse of `hostPathOf`. */
 export function withHostPath(mount: Mount, path: string): Mount {
   const { volumeOptions } = mount;
   if (volumeOptions?.driverConfig === undefined) return { ...mount, source: path };
