@@ -1,10 +1,8 @@
 // Plans the return of a stack to a revision from its history, and has the manager validate every step.
 
-import { findRecord } from "@swarmkit/proto/records";
 import type { DeepPartial, PlannedChange, Service, ServiceSpec } from "@swarmkit/proto/types";
 import { isJob, modeOf } from "@swarmkit/spec";
 import { findHandovers } from "@swarmkit/spec/admission";
-import { homeRecords } from "@swarmkit/spec/directories";
 import { listCredentialSources, withCurrentCredentials } from "@swarmkit/spec/pods";
 import { dependenciesOf, placeholderId, restartsLabel } from "@swarmkit/spec/stack";
 import { CliError } from "../../base/errors.ts";
@@ -13,6 +11,7 @@ import type { CommandContext } from "../../operations/command/context.ts";
 import { findChanges } from "../../operations/diff/find-changes.ts";
 import { toRestoredSpec } from "../../operations/history/restored-spec.ts";
 import { printFindings } from "../../operations/print-findings.ts";
+import { loadHome } from "../home/home-records.ts";
 import { competes, givesUpClaim, withoutContested } from "../plan/claims.ts";
 import type { Line } from "../plan/format-plan.ts";
 import { sortByDependencies } from "../plan/service-order.ts";
@@ -84,8 +83,8 @@ export async function planRollback(
       remedy: `choose another revision, or deploy the earlier files; after a fix, run 'swarmctl stack rollback ${stack} --to ${number}'`,
     });
   if (recorded === undefined) throw refuse(["that revision was too large to keep"]);
-  const home = await findRecord(context.client, homeRecords, stack);
-  const specs = recorded.map((spec) => followHome(spec, home?.record));
+  const home = await loadHome(context, stack);
+  const specs = recorded.map((spec) => followHome(spec, home));
   const services = byName(ofStack(present.services, stack));
   const handovers = findHandovers([...services.values()], specs);
   const givers = [...new Set(handovers.map(({ from }) => from))];

@@ -1,13 +1,14 @@
 // Reports, before any change, the files and the data that a stack's tasks would not find.
+
 import { posix } from "node:path";
-import type { Node } from "@swarmkit/proto/types";
+import type { Node, Task } from "@swarmkit/proto/types";
 import { isWanted } from "@swarmkit/spec";
 import type { Problems } from "@swarmkit/spec/compose";
+import { findOutdatedHosts } from "@swarmkit/spec/data-model";
 import {
   findHost,
   fitsOnOneNode,
   hostPathOf,
-  isOnOwnDisk,
   replicasPerNodeMax,
   type StackHome,
   toHostName,
@@ -21,11 +22,10 @@ import { inspectPath } from "../../operations/local-data/volume-index.ts";
 import { wasUploaded } from "../load/upload-binds.ts";
 import { unfoldPresent } from "../plan/pod-parts.ts";
 import { byName, ofStack } from "../present.ts";
-import { type HomeFacts, isEligible, listLastWrites } from "./choose-home.ts";
+import { findLastWrites, type HomeFacts, isEligible } from "./choose-home.ts";
 import { type RelativeMount, resolveIn } from "./relative-mounts.ts";
 
 interface HomeChange {
-  readonly stack: string;
   readonly before: StackHome;
   readonly home: StackHome;
   /** Set by --home and --adopt. */
@@ -40,8 +40,8 @@ export async function checkHome(
   problems: Problems,
 ): Promise<readonly Destination[]> {
   const doubtful: Destination[] = [];
-  const { home, isForced, stack } = change;
-  const { present, relative } = facts;
+  const { home, isForced } = change;
+  const { present, relative, stack } = facts;
   const deployed = unfoldPresent(
     byName(ofStack(present.services, stack)),
     relative.map(({ part }) => part),
@@ -101,40 +101,41 @@ export interface Destination {
   readonly nodes: readonly Node[];
 }
 
-/** Reports an earlier copy than the one last used at `from`, if any. Returns the hosts to confirm: none for a warning. */
+/**
+ * Reports a node with files of its own that could get the service instead of the node on which it last used `from`.
+ * Returns the hosts to confirm, of which a warning has none.
+ */
 function checkCopy(
   { mount, nodes, path }: Destination,
   from: string,
   facts: HomeFacts,
   problems: Problems,
 ): readonly string[] | undefined {
-  const { present, records, uses } = facts;
-  const own = listLastWrites(facts, mount.owner.name, from);
-  const last = own.length > 0 ? own : uses.filter((it) => it.path === from && it.isWritable);
-  const holders = present.nodes.filter(({ id }) => last.some((it) => it.nodeId === id));
-  const reached = holders.filter((it) => from === path && nodes.includes(it));
-  const copies = records.flatMap((it) =>
-    it.path === path && it.isWritable
-      ? [...it.formerHostnames, ...(isOnOwnDisk(it) ? [it.hostname] : [])]
-      : [],
-  );
-  const [target] = nodes.map((it) => toHostName(it).hostname).filter((it) => copies.includes(it));
-  const [holder] = holders.map((it) => toHostName(it).hostname);
-  if (target === undefined || holder === undefined) return undefined;
+  const { data, present, stack, state } = facts;
+  const own = findLastWrites(facts, mount.owner.name, from);
+  const last = own.length > 0 ? own : data.filter((it) => it.name === from && it.isWritable);
+  const lastNodes = present.nodes.filter(({ id }) => last.some((it) => it.nodeId === id));
+  const reached = lastNodes.filter((it) => from === path && nodes.includes(it));
+  const outdated = findOutdatedHosts(state, path, stack);
+  const hasFiles = (node: Node): boolean =>
+    outdated.has(toHostName(node).hostname) ||
+    data.some((it) => it.name === path && it.nodeId === node.id && it.isOnOwnDisk);
+  const [target] = nodes.filter(hasFiles).map((it) => toHostName(it).hostname);
+  const [source] = lastNodes.map((it) => toHostName(it).hostname);
+  if (target === undefined || source === undefined) return undefined;
   const isCommon = ({ id }: Node): boolean =>
     own.every(({ service }) => own.some((it) => it.service === service && it.nodeId === id));
   if (reached.length === 1 || reached.some(isCommon)) return undefined;
   const isUnchanged = present.tasks
     .filter((it) => isWanted(it) && it.serviceAnnotations.name === mount.owner.name)
-    .filter(({ nodeId }) => nodes.some(({ id }) => id === nodeId))
-    .some(({ spec }) => spec.container?.mounts.some((it) => hostPathOf(it) === path));
+    .some((task) => nodes.some(({ id }) => id === task.nodeId) && mountsPath(task, path));
   problems[isUnchanged ? "warn" : "cannot"](mount.place, {
     what: `${nameMount(mount)} may get an outdated copy on ${target}`,
-    why: `the files were last used in ${from} on ${nameSome(holders.map(nodeName))}`,
+    why: `the files were last used in ${from} on ${nameSome(lastNodes.map(nodeName))}`,
     remedy:
       reached.length > 1
         ? "choose a copy with deploy.placement.constraints: [node.hostname == NODE]"
-        : `keep the service there, with the constraint node.hostname == ${holder} and without --home, or copy them from ${holder} while nothing writes to them: ${formatCopy(from, target, path)}; --lenient then uses the files that are on ${target}`,
+        : `keep the service there, with the constraint node.hostname == ${source} and without --home, or copy them from ${source} while nothing writes to them: ${formatCopy(from, target, path)}; --lenient then uses the files that are on ${target}`,
   });
   return isUnchanged ? [] : [target];
 }
@@ -142,22 +143,24 @@ function checkCopy(
 /** Returns the hosts with outdated copies, if the service needs so many nodes that a task would wait for one of them. */
 function checkSpread(
   { mount, nodes, path }: Destination,
-  { records, uses }: HomeFacts,
+  { data, stack, state }: HomeFacts,
   problems: Problems,
 ): readonly string[] | undefined {
   const { name, spec } = mount.owner;
-  const written = records.filter((it) => it.path === path && it.isWritable);
-  const used = uses.filter((it) => it.path === path && (it.isWritable || it.service === name));
+  const successors = findOutdatedHosts(state, path, stack);
+  // A reader may stay on the copy that it has.
   const outdated = nodes
-    .filter(({ id }) => used.every(({ nodeId }) => nodeId !== id))
+    .filter(
+      ({ id }) => !data.some((it) => it.name === path && it.service === name && it.nodeId === id),
+    )
     .map((it) => toHostName(it).hostname)
-    .filter((host) => written.some((it) => it.formerHostnames.includes(host)));
+    .filter((host) => successors.has(host));
   if (outdated.length === 0 || fitsOnOneNode(spec)) return undefined;
   const room = (nodes.length - outdated.length) * replicasPerNodeMax(spec);
   if (spec.replicated && (spec.replicated.replicas ?? 1) <= room) return undefined;
   problems.cannot(mount.place, {
     what: `${nameMount(mount)} may get an outdated copy on ${outdated.join(", ")}`,
-    why: `the files were last used in ${path} on ${nameSome([...new Set(written.map((it) => it.hostname))])}`,
+    why: `the files were last used in ${path} on ${nameSome([...new Set(successors.values())])}`,
     remedy: "run the service on other nodes, or replace the outdated files and add --lenient",
   });
   return outdated;
@@ -169,14 +172,14 @@ async function checkFiles(
   facts: HomeFacts,
   problems: Problems,
 ): Promise<void> {
-  const { records, self, uses } = facts;
-  const had = uses.filter((it) => it.path === path);
+  const { data, self, stack, state } = facts;
+  const had = data.filter((it) => it.name === path);
   const hasIt = (node: Node): boolean => had.some(({ nodeId }) => nodeId === node.id);
-  const holder = findHolder(facts, mount, path);
-  const leavesData = holder !== undefined && !nodes.some(hasIt);
+  const last = findLastNode(facts, mount, path);
+  const leavesData = last !== undefined && !nodes.some(hasIt);
   // Replicas follow data that has moved, and this host's files may be the outdated ones.
-  const hasMoved = records.some((it) => it.path === path && it.formerHostnames.length > 0);
-  if (hasMoved && holder && !leavesData && fitsOnOneNode(mount.owner.spec)) return;
+  const hasMoved = findOutdatedHosts(state, path, stack).size > 0;
+  if (hasMoved && last && !leavesData && fitsOnOneNode(mount.owner.spec)) return;
   const isSource = (node: Node): boolean => !leavesData && node === self && path === mount.path;
   const others = nodes.filter((node) => !hasIt(node) && !isSource(node));
   if (others.length === 0) return;
@@ -198,7 +201,7 @@ async function checkFiles(
   const isFatal = isCertain && lacking.length === nodes.length && isPlainlyRelative(mount);
   problems[isFatal ? "cannot" : "warn"](mount.place, {
     what: `${nameMount(mount)} ${isCertain ? "has no files" : "may be missing"} on ${nameSome(lacking.map(nodeName))}`,
-    why: `the service mounts ${path} there, and the files are on ${leavesData ? nodeName(holder) : "this host"}`,
+    why: `the service mounts ${path} there, and the files are on ${leavesData ? nodeName(last) : "this host"}`,
     remedy: `${hint}${offerUpload(mount)}copy them while nothing writes to them: ${copy}${isFatal ? "; --lenient deploys without them" : ""}`,
   });
 }
@@ -220,21 +223,21 @@ function formatCopy(from: string, host: string, to: string): string {
 /** The user copies the files to a new home, once no task writes to them. Returns whether the mount's data moves. */
 async function checkMove(
   context: CommandContext,
-  { stack, before, home }: HomeChange,
+  { before, home }: HomeChange,
   mount: RelativeMount,
   facts: HomeFacts,
   problems: Problems,
 ): Promise<boolean> {
-  const { present, uses } = facts;
+  const { data, present, stack } = facts;
   if (mount.isReadOnly || home.exempt.includes(mount.owner.name)) return false;
   const from = resolveIn(before, mount);
   const to = resolveIn(home, mount);
   const isLeft = (nodeId: string | undefined): boolean => from !== to || nodeId !== home.nodeId;
   const isWritten = present.tasks
     .filter((it) => isWanted(it) && it.status.state === "RUNNING" && isLeft(it.nodeId))
-    .some(({ spec }) => spec.container?.mounts.some((it) => hostPathOf(it) === from));
+    .some((task) => mountsPath(task, from));
   const what = `${nameMount(mount)} cannot move to ${to} on ${home.hostname}`;
-  const source = findHolder(facts, mount, from) ?? findHost(present.nodes, before);
+  const source = findLastNode(facts, mount, from) ?? findHost(present.nodes, before);
   const origin = source ? nodeName(source) : before.hostname;
   const copy = `copy the files from ${origin}: ${formatCopy(from, home.hostname, to)}`;
   if (isWritten) {
@@ -242,7 +245,7 @@ async function checkMove(
     problems.refuse(mount.place, { what, why: `a task is writing to ${from}`, remedy });
     return true;
   }
-  if (!isLeft(source?.id) || !uses.some(({ path }) => path === from)) return false;
+  if (!isLeft(source?.id) || !data.some(({ name }) => name === from)) return false;
   const target = findHost(present.nodes, home);
   if (target && checkCopy({ mount, path: to, nodes: [target] }, from, facts, problems)) return true;
   const found = target && (await inspectPath(context, target, to));
@@ -262,9 +265,13 @@ async function checkMove(
   return true;
 }
 
-function findHolder(facts: HomeFacts, { owner }: RelativeMount, path: string): Node | undefined {
-  const [last] = listLastWrites(facts, owner.name, path);
+function findLastNode(facts: HomeFacts, { owner }: RelativeMount, path: string): Node | undefined {
+  const [last] = findLastWrites(facts, owner.name, path);
   return facts.present.nodes.find(({ id }) => id === last?.nodeId);
+}
+
+function mountsPath({ spec }: Task, path: string): boolean {
+  return spec.container?.mounts.some((it) => hostPathOf(it) === path) === true;
 }
 
 function nameMount({ part, written }: RelativeMount): string {

@@ -1,9 +1,6 @@
-// Gives a stack with relative bind mounts its home: one node and one directory, whichever checkout deploys it.
-import { isDeepStrictEqual } from "node:util";
-import { findRecord, listRecords, putRecord } from "@swarmkit/proto/records";
 import type { Problems, Stack, StackService } from "@swarmkit/spec/compose";
+import { listStackData } from "@swarmkit/spec/data-model";
 import {
-  directoryRecords,
   findHost,
   fitsOnOneNode,
   homeRecords,
@@ -11,29 +8,26 @@ import {
   type StackHome,
   toHostName,
   usesHome,
-  withConfirmedCopies,
 } from "@swarmkit/spec/directories";
 import { isLocalVolume } from "@swarmkit/spec/local-data";
 import { nameSome } from "@swarmkit/spec/parse";
 import { stackOf } from "@swarmkit/spec/stack";
-import { CliError } from "../../base/errors.ts";
 import { ignoring } from "../../client/rpc-error.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
 import { findNode } from "../../operations/find-object.ts";
 import type { StackFiles } from "../load/load-files.ts";
 import { loadPresent, nameOf, ofStack } from "../present.ts";
-import { checkHome, type Destination } from "./check-home.ts";
+import { checkHome } from "./check-home.ts";
 import {
   chooseNode,
+  findLastWrites,
   findSelf,
   type HomeFacts,
   inferRoot,
   isEligible,
   isSettled,
-  listLastWrites,
-  listUses,
-  loadVolumeUses,
 } from "./choose-home.ts";
+import { confirmCopies, loadHome, loadStackState, replaceHome } from "./home-records.ts";
 import {
   findLocalRoots,
   listRelativeMounts,
@@ -77,25 +71,18 @@ export async function placeStack(
   options: HomeOptions,
   problems: Problems,
 ): Promise<PlacedStack> {
-  const { client } = context;
   const homeless = { stack, home: {}, note: "", recordHome: () => Promise.resolve() };
   const relative = listRelativeMounts(context, options.files, stack);
-  const stored = await findRecord(client, homeRecords, stack.name).catch(ignoring("UNIMPLEMENTED"));
+  const stored = await loadHome(context, stack.name);
   if (relative.length === 0 && stored === undefined && options.adopted === undefined)
     return homeless;
   const present = await loadPresent(context, stack.name);
-  const listed = await listRecords(client, directoryRecords, {
-    fields: { stack: stack.name },
-  }).catch(ignoring("UNIMPLEMENTED"));
-  const records = listed?.map(({ record }) => record) ?? [];
-  const uses = [
-    ...listUses(stack.name, present, records),
-    ...(await loadVolumeUses(context, stack.name, present)),
-  ];
+  const state = await loadStackState(context, stack.name, present);
+  const data = listStackData(state, stack.name);
   const local = findLocalRoots(context, options.files);
   const self = await findSelf(context, present.nodes);
-  const facts = { present, relative, uses, records, local, self };
-  const old = stored && isSettled(stored.record, uses) ? stored.record : undefined;
+  const facts = { stack: stack.name, present, state, relative, data, local, self };
+  const old = stored && isSettled(stored, data) ? stored : undefined;
   const forced = options.adopted ?? (await findRequested(context, options.requested));
   const before = old ?? proposeHome(facts);
   const node = findHost(present.nodes, { ...before, ...forced });
@@ -108,17 +95,17 @@ export async function placeStack(
   };
   const services = stack.services.map((service) => relocate(service, relative, place));
   // --home overrules where data is, except for the volumes of a service that only reads the project's files.
-  const staying = uses
-    .filter(({ path }) => !options.adopted && !path.startsWith("/"))
+  const staying = data
+    .filter(({ kind }) => !options.adopted && kind === "volume")
     .filter(({ service }) => relative.every((it) => it.isReadOnly || it.owner.name !== service));
   const movedPaths = listMovedPaths(before, place, facts);
   const home = bindServices(
     { ...place, movedPaths },
     services,
-    forced ? { ...facts, uses: staying } : facts,
+    forced ? { ...facts, data: staying } : facts,
   );
-  const change = { stack: stack.name, before, home, isForced: forced !== undefined };
-  await checkTwin(context, stack.name, home, facts, problems);
+  const change = { before, home, isForced: forced !== undefined };
+  await checkTwin(context, home, facts, problems);
   const doubtful = await checkHome(context, change, facts, problems);
   const isHere = facts.self === node && home.directory === local.directory;
   const isNews = !isHere || old === undefined || forced !== undefined;
@@ -128,8 +115,9 @@ export async function placeStack(
     note: isNews ? describeHome(home, services, relative.length > 0, isHere) : "",
     confirmsCopies: doubtful.length > 0,
     recordHome: async () => {
-      if (listed === undefined) return;
-      const written = replaceHome(context, stack.name, stored?.record, home);
+      const written = replaceHome(context, stack.name, stored, home).catch(
+        ignoring("UNIMPLEMENTED"),
+      );
       // A deployer can change neither the home nor the services that mount it, but may deploy the others.
       await (forced ? written : written.catch(ignoring("PERMISSION_DENIED")));
       if (options.isLenient)
@@ -160,10 +148,9 @@ function describeHome(
 
 /** The stack's name defaults to the directory's, so a forgotten name would start the whole project a second time. */
 async function checkTwin(
-  { client }: CommandContext,
-  stack: string,
+  context: CommandContext,
   home: StackHome,
-  { present, relative }: HomeFacts,
+  { present, relative, stack }: HomeFacts,
   problems: Problems,
 ): Promise<void> {
   if (ofStack(present.services, stack).length > 0) return;
@@ -173,45 +160,12 @@ async function checkTwin(
       .filter((it) => nameOf(it) === `${stackOf(it)}${mount.owner.name.slice(stack.length)}`)
       .find((it) => mountsOf(it).some((other) => !other.readonly && hostPathOf(other) === path));
     if (twin === undefined) continue;
-    const theirs = await findRecord(client, homeRecords, stackOf(twin) ?? "").catch(
-      ignoring("UNIMPLEMENTED"),
-    );
-    if (theirs?.record.nodeId === home.nodeId)
+    if ((await loadHome(context, stackOf(twin) ?? ""))?.nodeId === home.nodeId)
       problems.cannot(mount.place, {
         what: `this project already runs as stack ${stackOf(twin)}`,
         why: `service ${nameOf(twin)} writes to ${path}`,
         remedy: `run 'swarmctl stack deploy ${stackOf(twin)}', or add --lenient if both stacks may write there`,
       });
-  }
-}
-
-async function replaceHome(
-  { client }: CommandContext,
-  stack: string,
-  expected: StackHome | undefined,
-  home: StackHome,
-): Promise<void> {
-  const stored = await findRecord(client, homeRecords, stack);
-  if (isDeepStrictEqual(stored?.record, home)) return;
-  if (!isDeepStrictEqual(stored?.record, expected))
-    throw new CliError("conflict", {
-      what: `stack ${stack} was not deployed`,
-      why: "another deployment has changed its home",
-      remedy: "deploy again",
-    });
-  await putRecord(client, homeRecords, stack, home, stored?.resource);
-}
-
-/** An unchanged service is not sent to the leader, which would otherwise record this. */
-async function confirmCopies(
-  { client }: CommandContext,
-  stack: string,
-  copies: readonly Destination[],
-): Promise<void> {
-  for (const { nodes, path } of copies) {
-    const listed = await listRecords(client, directoryRecords, { fields: { path, stack } });
-    for (const { key, record, resource } of listed)
-      await putRecord(client, directoryRecords, key, withConfirmedCopies(record, nodes), resource);
   }
 }
 
@@ -246,13 +200,13 @@ function proposeHome(facts: HomeFacts): StackHome {
 function listMovedPaths(
   before: StackHome,
   home: StackHome,
-  { relative, uses }: HomeFacts,
+  { relative, data }: HomeFacts,
 ): StackHome["movedPaths"] {
   const moves = new Map(relative.map((it) => [resolveIn(before, it), resolveIn(home, it)]));
   const current = [...moves.values()];
   const earlier = [...before.movedPaths].map(([from, to]) => [from, moves.get(to) ?? to] as const);
   const used = [...moves].filter(
-    ([from]) => before.paths.includes(from) || uses.some(({ path }) => path === from),
+    ([from]) => before.paths.includes(from) || data.some(({ name }) => name === from),
   );
   return new Map([...earlier, ...used].filter(([from]) => !current.includes(from)));
 }
@@ -309,7 +263,7 @@ function usesHostPorts({ spec: { endpoint, task } }: StackService): boolean {
 
 /** False if the file asks for other nodes, or if the service already has its data on one. */
 function canBind(home: StackHome, service: StackService, facts: HomeFacts): boolean {
-  const { present, uses } = facts;
+  const { data, present } = facts;
   if (!fitsOnOneNode(service.spec)) return false;
   const node = findHost(present.nodes, home);
   // Constraints that no node meets yet say nothing against the home.
@@ -317,12 +271,12 @@ function canBind(home: StackHome, service: StackService, facts: HomeFacts): bool
   if (node !== undefined && eligible.length > 0 && !eligible.includes(node)) return false;
   const inherited = mountsOf(service)
     .filter((it) => !it.readonly)
-    .flatMap((it) => listLastWrites(facts, service.name, hostPathOf(it)));
-  const own = [...uses.filter((it) => it.service === service.name), ...inherited];
+    .flatMap((it) => findLastWrites(facts, service.name, hostPathOf(it)));
+  const own = [...data.filter((it) => it.service === service.name), ...inherited];
   const wasExempt = own.some((it) => home.exempt.includes(it.service));
-  if (!wasExempt && own.some(({ path }) => home.paths.includes(path))) return true;
+  if (!wasExempt && own.some(({ name }) => home.paths.includes(name))) return true;
   const sources = mountsOf(service).map((mount) => hostPathOf(mount) || mount.source);
   return own.every(
-    ({ nodeId, path }) => !sources.includes(path) || ["", home.nodeId].includes(nodeId),
+    ({ name, nodeId }) => !sources.includes(name) || ["", home.nodeId].includes(nodeId),
   );
 }
