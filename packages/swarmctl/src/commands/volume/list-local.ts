@@ -1,12 +1,11 @@
-// `volume ls --local`, which asks each node's engine.
-
-import { listRecords } from "@swarmkit/proto/records";
-import { directoryRecords, findHost, hostPathOf } from "@swarmkit/spec/directories";
+import { listDirectoryCopies } from "@swarmkit/spec/data-model";
+import { findHost, hostPathOf } from "@swarmkit/spec/directories";
 import { stackLabel } from "@swarmkit/spec/stack";
 import { usageError } from "../../base/errors.ts";
 import { filterObjects } from "../../cli/filters/filter-key.ts";
 import { commonKeys } from "../../cli/filters/keys/common.ts";
 import { type ListFlags, showsTable, writeList } from "../../cli/print/output-flags.ts";
+import { readSwarm } from "../../client/load-state.ts";
 import { ignoring } from "../../client/rpc-error.ts";
 import {
   type LocalVolume,
@@ -53,22 +52,14 @@ async function loadDirectories(
   wanted: string | undefined,
 ): Promise<readonly LocalVolume[]> {
   const { client } = context;
-  const filter = { fields: { isWritable: true } };
-  const stored = await listRecords(client, directoryRecords, filter).catch(
-    ignoring("UNIMPLEMENTED"),
-  );
-  if (!stored?.length) return [];
+  const directories = await readSwarm(client, listDirectoryCopies).catch(ignoring("UNIMPLEMENTED"));
+  if (!directories?.length) return [];
   const { nodes } = await client.call("ListNodes", {});
   const { tasks } = await client.call("ListTasks", {
     filters: { desiredStates: ["READY", "RUNNING"] },
   });
   const only = wanted === undefined ? undefined : await findNode(context, wanted);
-  const records = stored.map(({ record }) => record);
-  const left = records.flatMap((it) =>
-    it.formerHostnames.map((hostname) => ({ ...it, hostname, nodeId: hostname })),
-  );
-  const unique = new Map([...left, ...records].map((it) => [`${it.hostname}:${it.path}`, it]));
-  const rows = [...unique.values()].map(async (record): Promise<LocalVolume[]> => {
+  const rows = directories.map(async (record): Promise<LocalVolume[]> => {
     const { hostname, path, service, stack } = record;
     const node = findHost(nodes, record);
     const nodeId = node?.id ?? record.nodeId;
