@@ -134,9 +134,9 @@ test("the first replica does not take another's copy while its own host is missi
 
 test("a task that never started on its node follows data that is imported elsewhere", async () => {
   const assigned = ["power-off h1", "wait 5", sticky("db", "data")];
-  const drained = [...assigned, "node drain h1", "power-on h1", "wait 20"];
-  const { places } = await run(drained, "volume import data /shop/a.tar --node h2");
-  expect(places).toEqual(["db.1 h2"]);
+  const drained = [...assigned, "node drain h1", "wait 20"];
+  const { places } = await run(drained, "volume import data /shop/a.tar --node h3");
+  expect(places).toEqual(["db.1 h3"]);
 });
 
 test("a move during a failed hook takes the volumes of the version that runs", async () => {
