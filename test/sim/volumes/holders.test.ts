@@ -1,4 +1,4 @@
-// Starts every ordered pair of operations on one volume. The first is stalled, and the second must not get past it.
+// Starts every ordered pair of operations on one volume, and on a directory. The first is stalled, and the second must not get past it.
 import { describe, expect, test } from "vitest";
 import { getCodec } from "../../../packages/proto/src/index.ts";
 import {
@@ -58,12 +58,16 @@ const queued = [
 ];
 const compatible = ["backup, move without a copy", "backup, choice", "removal, removal"];
 
+const directory = "/var/lib/app";
+
 /** Service db runs on h1, and has a backup. */
-async function createWorld(): Promise<BackupWorld> {
+async function createWorld(mounts = "--volume data:/a"): Promise<BackupWorld> {
   const world = new BackupWorld(1);
-  await world.do(`${create} db --sticky-volumes --backup-method live --volume data:/a box`);
+  await world.do(`${create} db --sticky-volumes --backup-method live ${mounts} box`);
   for (const step of ["wait 3", "backup run db", "wait 10"]) await world.do(step);
   expect(describeData(world).hosts).toEqual(["h1"]);
+  // A task can move to another node that has files at the path.
+  if (mounts.includes(directory)) world.hosts[1].node.write(directory, { other: "file" });
   return world;
 }
 
@@ -95,12 +99,15 @@ function call(world: BackupWorld, name, request) {
 }
 
 /** What the disks and the repository show, whatever the leader's records say. */
-function describeData({ hosts, counts }: BackupWorld, source = "data") {
-  const filled = hosts.filter((host) => host.read(source));
+function describeData({ hosts, counts }: BackupWorld) {
+  const sources = ["data", directory];
+  const filled = hosts.filter((host) => sources.some((it) => host.read(it)));
   return {
     hosts: filled.map(({ name }) => name),
     volumes: filled.map((host) => host.listVolumes()),
-    users: hosts.map((host) => host.findUsers(source, "any").map(({ id }) => id)),
+    users: hosts.map((host) =>
+      sources.flatMap((it) => host.findUsers(it, "any")).map(({ id }) => id),
+    ),
     ...counts,
   };
 }
@@ -121,18 +128,56 @@ function decideChoice({ view }: BackupWorld) {
   return localDataRequests.ChooseCopy(request, view, "fresh").writes[0];
 }
 
+/** Returns what the second operation has printed. */
+async function expectStopped(first: Operation, second: Operation, mounts?: string) {
+  const world = await createWorld(mounts);
+  await stall(world, first);
+  // The stalled target must answer the question that precedes a choice.
+  if (second === "choice") world.hosts[2].agent.isCutOff = false;
+  const before = describeData(world);
+  const result = await world.run({ line: `--timeout 8s ${commands[second]}` });
+  expect(describeData(world)).toEqual(before);
+  expect(result.exitCode, result.stderr).not.toBe(0);
+  return result;
+}
+
+/** The operations that name a volume get a service that has one beside its directory. */
+function toDirectoryMounts(...operations: readonly Operation[]): string {
+  const needsVolume = operations.some((it) => commands[it].startsWith("volume"));
+  return `--bind ${directory}:/b ${needsVolume ? "--volume data:/a" : ""}`;
+}
+
+describe.each(holders)("with a directory, during a %s", (first) => {
+  const copies = (it: Operation) => it === "move" || it === "drain";
+  // Of a move and a backup, neither changes the directory.
+  const passing = [...compatible, "move without a copy, backup"];
+  const excluded = Object.keys(commands).filter((it) => !passing.includes(`${first}, ${it}`));
+  if (copies(first))
+    test.each(["", "--volume data:/a"])("nothing is held, because it fails: %j", async (volume) => {
+      const world = await createWorld(`--bind ${directory}:/b ${volume}`);
+      await stall(world, first);
+      await world.do("wait 2");
+      expect(findRecord(world.view, moveRecords, "db.1")).toMatchObject({
+        phase: "failed",
+        error: expect.stringContaining("cannot be copied"),
+      });
+    });
+  else
+    test.each(excluded as Operation[])("a %s waits or is refused", async (second) => {
+      const { exitCode, stderr } = await expectStopped(
+        first,
+        second,
+        toDirectoryMounts(first, second),
+      );
+      if (queued.includes(`${first}, ${second}`)) expect(exitCode, stderr).toBe(9);
+      else if (!copies(second)) expect(stderr).toMatch(holderNames[first]);
+    });
+});
+
 describe.each(holders)("during a %s", (first) => {
   const excluded = Object.keys(commands).filter((it) => !compatible.includes(`${first}, ${it}`));
   test.each(excluded as Operation[])("a %s waits or is refused", async (second) => {
-    const world = await createWorld();
-    await stall(world, first);
-    // The stalled target must answer the question that precedes a choice.
-    if (second === "choice") world.hosts[2].agent.isCutOff = false;
-    const before = describeData(world);
-    const line = `--timeout 8s ${commands[second]}`;
-    const { exitCode, stderr } = await world.run({ line });
-    expect(describeData(world)).toEqual(before);
-    expect(exitCode, stderr).not.toBe(0);
+    const { exitCode, stderr } = await expectStopped(first, second);
     if (second === "drain" || queued.includes(`${first}, ${second}`))
       expect(exitCode, stderr).toBe(9);
     else expect(stderr).toMatch(holderNames[first]);
