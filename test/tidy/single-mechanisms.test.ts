@@ -24,6 +24,20 @@ test("every resource kind has one record definition", () => {
   expect(defined.toSorted()).toEqual(Object.keys(resourceKinds).toSorted());
 });
 
+const comparison =
+  /\boperation\s*[!=]==?\s*["'`]|\bswitch \([\w.]*\boperation\)|\.includes\([\w.]*\boperation\)/;
+
+test("no simulation answers a node's requests in place of the node's own code", () => {
+  const files = readFiles(/^test\/sim\/.*\.ts$/);
+  expect(files.length).toBeGreaterThan(100);
+  expect(files.filter(({ text }) => comparison.test(text)).map(({ path }) => path)).toEqual([]);
+});
+
+test.each(['it.operation === "inspect"', "switch (operation) {", '["export"].includes(operation)'])(
+  "a stand-in for a node's request is detected: %s",
+  (text) => expect(text).toMatch(comparison),
+);
+
 test("one loop in swarmctl opens watches", () => {
   // A scope only passes the call on.
   expect(findFiles(/(?<!=> )\bclient\.watch\(/)).toEqual([
