@@ -8,13 +8,14 @@ import { splitMark } from "../pods/members.ts";
 import type { SwarmState } from "../swarm-state.ts";
 import { nodeName } from "../text/names.ts";
 import { isOnNode } from "./current-copies.ts";
-import { findHomeOf } from "./directories.ts";
+import { findStackHome } from "./directory-locator.ts";
 import {
   isLocalVolume,
   isWritableBind,
   localVolumesOf,
   readOnlyVolumesOf,
 } from "./local-volumes.ts";
+import type { MoveGroup } from "./move-group.ts";
 import { slotKey } from "./records.ts";
 import { findCopy, listCopies, meantBy } from "./volume-index.ts";
 import { listVolumeMounts, slotOfService, type VolumeUser } from "./volume-mounts.ts";
@@ -27,33 +28,20 @@ export function volumeNamesOf(user: VolumeUser): readonly string[] {
   return listVolumeMounts(user).map(({ name }) => name);
 }
 
-/** Returns the task and the replicas that move with it, because they share volumes directly or through each other. */
-export function listMovingTasks(state: SwarmState, task: Task): readonly Task[] {
-  const replicas = listNeighbors(state, task).filter(
-    (it) => it.slot > 0 && it.jobIteration === undefined,
-  );
-  const moving = new Set([task]);
-  for (const one of moving) {
-    for (const other of replicas)
-      if (volumeNamesOf(other).some((name) => volumeNamesOf(one).includes(name))) moving.add(other);
-  }
-  return [...moving];
-}
-
-function listNeighbors(state: SwarmState, { id, nodeId, spec }: Task): readonly Task[] {
-  if (!spec.container?.mounts.length) return [];
-  return state.find("task", { by: "node", nodeId }).filter((it) => isWanted(it) && it.id !== id);
-}
-
-export function findLeftData(state: SwarmState, first: Task): readonly Finding[] {
-  const reasons = listMovingTasks(state, first).flatMap((task) => {
-    const shared = listSharedSources(state, task);
+/** Warns of the data that a task and the rest of its move group leave on their node. */
+export function findUnmovedData(
+  state: SwarmState,
+  first: Task,
+  group: MoveGroup,
+): readonly Finding[] {
+  const neighbors = state.find("task", { by: "node", nodeId: first.nodeId }).filter(isWanted);
+  const reasons = [first, ...group.tasks].flatMap((task) => {
     // A task that has a home can move only to it.
-    const home = findHomeOf(state, { annotations: task.serviceAnnotations, task: task.spec });
-    return [
-      describeUncopied(task, [...shared, ...(home?.paths ?? [])]) ?? [],
-      describeReaders(task, listNeighbors(state, task)),
+    const provided = [
+      ...listSharedSources(state, task),
+      ...(findStackHome(state, task)?.paths ?? []),
     ];
+    return [describeUncopied(task, provided) ?? [], describeReaders(task, neighbors)];
   });
   const { name } = first.serviceAnnotations;
   return [...new Set(reasons.flat())].map((reason) => toWarning("data-not-moved", name, reason));

@@ -10,9 +10,9 @@ import { type CopyRecord, copyKey, copyRecords } from "../records/volume-copies.
 import { findRecord, keyOf, listRecords, type SwarmState } from "../swarm-state.ts";
 import { type CopyPlace, chooseCopy, planCopyRecord, versionOf } from "./copy-changes.ts";
 import { type CurrentCopy, isOnNode, listGivenUp, withRivals } from "./current-copies.ts";
-import { listData } from "./data.ts";
 import { findHolder, type Holder } from "./holders.ts";
-import { findLeftData, findSplitData } from "./left-data.ts";
+import { findSplitData, findUnmovedData } from "./left-data.ts";
+import { findMoveGroup, findMoveHolder } from "./move-group.ts";
 import {
   copyLeaseRecords,
   isMoveOver,
@@ -78,10 +78,9 @@ function moveTask(request: wire.MoveTaskRequest, state: SwarmState): Decision {
   const key = slotKey(task.serviceAnnotations.name, slot);
   const denial = checkReplaceable(key, findRecord(state, moveRecords, key));
   if (denial !== undefined) return denial;
-  const volumes = listData(task).map(({ name }) => name);
-  const nodeIds = [task.nodeId];
-  const holder = findHolder(state, { operation: "move", volumes, nodeIds, targetId, skipsCopy });
-  const findings = skipsCopy ? [] : [...findLeftData(state, task)];
+  const group = skipsCopy ? undefined : findMoveGroup(state, task, task.nodeId);
+  const holder = findMoveHolder(state, task, { sourceId: task.nodeId, targetId }, group);
+  const findings = group === undefined ? [] : [...findUnmovedData(state, task, group)];
   if (holder !== undefined) {
     const held = denyHeld(holder, `volume ${holder.volume}`);
     if (holder.operation !== "backup") return held;

@@ -10,11 +10,10 @@ import {
   newMove,
   slotKey,
 } from "@swarmkit/spec/local-data";
-import { listMovingTasks } from "@swarmkit/spec/local-data-operations";
+import { findMoveGroup } from "@swarmkit/spec/local-data-operations";
 import { findUnawareManagers } from "@swarmkit/spec/policies";
 import { CliError, usageError } from "../../base/errors.ts";
 import { type WaitFlags, waitFlags } from "../../cli/flags/wait-flags.ts";
-import { readSwarm } from "../../client/load-state.ts";
 import { describeMove, describeOldCopies } from "../../format/local-data/moves.ts";
 import { type NamesById, nameSome } from "../../format/names.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
@@ -65,7 +64,10 @@ export const serviceMove: AnyCommand = defineCommand<Flags>({
     const skipsCopy = flags.noCopy === true;
     const moving = skipsCopy
       ? [await placeAtData(context, task)]
-      : await readSwarm(client, (it) => listMovingTasks(it, task));
+      : [
+          task,
+          ...(await readLocalData(client, (it) => findMoveGroup(it, task, task.nodeId).tasks)),
+        ];
     printFindings(context, await checkMovingContainers(context, moving, { skipsCopy }));
     const request = { serviceId: task.serviceId, slot: task.slot, nodeId: target.id, skipsCopy };
     const { findings } = await requestLocalData(client, "MoveTask", request, `cannot move ${key}`);

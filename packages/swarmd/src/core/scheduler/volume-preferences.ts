@@ -5,7 +5,7 @@ import { meetsConstraints } from "@swarmkit/spec";
 import { findDataNode, listCopies, sharersOf } from "@swarmkit/spec/data-model";
 import { findServiceOf } from "@swarmkit/spec/in-force";
 import { isSpread, listVolumeMounts, moveMarkerOf } from "@swarmkit/spec/local-data";
-import { findMoveGroup, hasOtherData } from "../local-data/move-group.ts";
+import { findMoveGroup, hasOtherData } from "@swarmkit/spec/local-data-operations";
 import type { ReadView } from "../store/types.ts";
 import type { Filter } from "./filter.ts";
 import type { NodeInfo } from "./node-info.ts";

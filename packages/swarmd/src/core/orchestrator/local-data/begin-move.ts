@@ -7,14 +7,14 @@ import { takesTasks } from "@swarmkit/spec/fitness";
 import { taskMarkers } from "@swarmkit/spec/labels";
 import type { MoveRecord } from "@swarmkit/spec/local-data";
 import { slotOfService } from "@swarmkit/spec/local-data";
-import { describeHolder } from "@swarmkit/spec/local-data-operations";
-import { supportsStateful } from "@swarmkit/spec/policies";
 import {
+  describeHolder,
   findMoveGroup,
   findMoveHolder,
   hasOtherData,
   type MoveGroup,
-} from "../../local-data/move-group.ts";
+} from "@swarmkit/spec/local-data-operations";
+import { supportsStateful } from "@swarmkit/spec/policies";
 import { hostOf } from "../../model/engine-support.ts";
 import { withMoveMarker, withTaskLabels } from "../../model/task-markers.ts";
 import { createTask } from "../writes.ts";

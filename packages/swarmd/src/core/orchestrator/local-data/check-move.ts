@@ -18,6 +18,7 @@ import {
   nameVolumes,
   slotOfService,
 } from "@swarmkit/spec/local-data";
+import { findMoveGroup, hasOtherData } from "@swarmkit/spec/local-data-operations";
 import {
   findUnawareManagers,
   moveVolumesPolicy,
@@ -25,7 +26,6 @@ import {
   supportsStateful,
 } from "@swarmkit/spec/policies";
 import { isOneOff } from "@swarmkit/spec/records";
-import { findMoveGroup, hasOtherData } from "../../local-data/move-group.ts";
 import { listEarlierWriters } from "../../local-data/predecessors.ts";
 import { hostOf } from "../../model/engine-support.ts";
 import type { ReadView } from "../../store/types.ts";

@@ -20,8 +20,12 @@ import {
   newMove,
   slotOfService,
 } from "@swarmkit/spec/local-data";
+import {
+  findMoveGroup,
+  findMoveHolder,
+  type MoveGroup,
+} from "@swarmkit/spec/local-data-operations";
 import { isCronJob } from "@swarmkit/spec/releases";
-import { findMoveGroup, findMoveHolder, type MoveGroup } from "../../local-data/move-group.ts";
 import { listRecords, putRecord } from "../../records/records.ts";
 import type { Batch, ReadView } from "../../store/types.ts";
 import { awaitsUpdate } from "../held-versions.ts";

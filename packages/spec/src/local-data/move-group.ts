@@ -1,60 +1,50 @@
 // Finds everything that must move together: volumes that one service mounts, and services that mount one volume.
 
 import type { Service, Task } from "@swarmkit/proto/types";
-import { isGlobal } from "@swarmkit/spec";
-import {
-  currentOn,
-  findMount,
-  listData,
-  locateVolume,
-  locateVolumes,
-  sharersOf,
-  usersOn,
-} from "@swarmkit/spec/data-model";
-
-import { findServiceOf } from "@swarmkit/spec/in-force";
-import {
-  isOnNode,
-  isSpread,
-  listVolumeMounts,
-  localVolumesOf,
-  slotKey,
-  slotOfService,
-  type VolumeUser,
-} from "@swarmkit/spec/local-data";
-import { findHolder, type Holder } from "@swarmkit/spec/local-data-operations";
-import type { ReadView } from "../store/types.ts";
+import { findServiceOf } from "../releases/in-force.ts";
+import { isGlobal } from "../service-mode.ts";
+import type { SwarmState } from "../swarm-state.ts";
+import { isOnNode } from "./current-copies.ts";
+import { listData } from "./data.ts";
+import { findHolder, type Holder } from "./holders.ts";
+import { localVolumesOf } from "./local-volumes.ts";
+import { slotKey } from "./records.ts";
+import { currentOn } from "./volume-index.ts";
+import { findMount, locateVolume, locateVolumes, sharersOf, usersOn } from "./volume-locator.ts";
+import { isSpread, listVolumeMounts, slotOfService, type VolumeUser } from "./volume-mounts.ts";
 
 export interface MoveGroup {
   /** Names that depend on the node are still templates. */
   readonly volumes: readonly string[];
   /** The keys of the other slots that run on the volumes. */
   readonly companions: readonly string[];
+  /** The tasks of those slots. */
+  readonly tasks: readonly Task[];
   /** The services that will use the volumes on the target, whether or not they have tasks now. */
   readonly services: readonly Service[];
   /** A task that writes to one of the volumes and is tied to the source. */
   readonly globalWriter: Task | undefined;
 }
 
-export function findMoveGroup(view: ReadView, first: VolumeUser, sourceId: string): MoveGroup {
-  const volumes = new Set(listMoved(view, first, sourceId));
-  const companions = new Set<string>();
+export function findMoveGroup(state: SwarmState, first: VolumeUser, sourceId: string): MoveGroup {
+  const volumes = new Set(listMoved(state, first, sourceId));
+  const companions = new Map<string, Task>();
   const services = new Set<Service>();
   let globalWriter: Task | undefined;
   // A set's iterator also visits the entries that are added on the way.
   for (const name of volumes) {
-    for (const task of usersOn(view, sourceId, name)) {
-      const service = findServiceOf(view, task);
+    for (const task of usersOn(state, sourceId, name)) {
+      const service = findServiceOf(state, task);
       const isFirst = task.serviceId === first.serviceId && task.slot === first.slot;
       if (service?.spec.global && findMount(task, name)?.isWritable) globalWriter = task;
       if (service?.spec.replicated === undefined || isFirst) continue;
       services.add(service);
-      companions.add(slotKey(service.spec.annotations.name, task.slot));
-      for (const other of listMoved(view, task, sourceId)) volumes.add(other);
+      companions.set(slotKey(service.spec.annotations.name, task.slot), task);
+      for (const other of listMoved(state, task, sourceId)) volumes.add(other);
     }
-    for (const { service, mount } of sharersOf(view, name)) {
+    for (const { service, mount } of sharersOf(state, name)) {
       if (isGlobal(service.spec) || (mount.isWritable && isSpread(service.spec, mount))) continue;
-      const here = locateVolumes(view, slotOfService(service, 1)).filter(({ current }) =>
+      const here = locateVolumes(state, slotOfService(service, 1)).filter(({ current }) =>
         isOnNode(current, sourceId),
       );
       if (!here.some((location) => location.mount.name === name)) continue;
@@ -64,7 +54,8 @@ export function findMoveGroup(view: ReadView, first: VolumeUser, sourceId: strin
   }
   return {
     volumes: [...volumes],
-    companions: [...companions].sort(),
+    companions: [...companions.keys()].sort(),
+    tasks: [...companions.values()],
     services: [...services],
     globalWriter,
   };
@@ -72,7 +63,7 @@ export function findMoveGroup(view: ReadView, first: VolumeUser, sourceId: strin
 
 /** Returns the operation that keeps the slot's move from beginning. A move without a copy has no group. */
 export function findMoveHolder(
-  view: ReadView,
+  state: SwarmState,
   user: VolumeUser,
   { sourceId, targetId = "" }: { readonly sourceId: string; readonly targetId?: string },
   group: MoveGroup | undefined,
@@ -80,18 +71,18 @@ export function findMoveHolder(
   const key = slotKey(user.serviceAnnotations.name, user.slot);
   const volumes = [...listData(user).map(({ name }) => name), ...(group?.volumes ?? [])];
   const move = { key, volumes, nodeIds: [sourceId], targetId, skipsCopy: group === undefined };
-  return findHolder(view, { operation: "move", ...move });
+  return findHolder(state, { operation: "move", ...move });
 }
 
 /** Whether the node's copy of the volume has data that the swarm knows, and that a move must therefore not replace. */
-export function hasOtherData(view: ReadView, name: string, nodeId: string): boolean {
-  return (currentOn(view, name, nodeId)?.record.generation ?? 0) > 0;
+export function hasOtherData(state: SwarmState, name: string, nodeId: string): boolean {
+  return (currentOn(state, name, nodeId)?.record.generation ?? 0) > 0;
 }
 
-function listMoved(view: ReadView, user: VolumeUser, sourceId: string): readonly string[] {
+function listMoved(state: SwarmState, user: VolumeUser, sourceId: string): readonly string[] {
   const mounts = listVolumeMounts(user);
   const moved = mounts.filter((mount) => {
-    const current = locateVolume(view, user, mount)?.current;
+    const current = locateVolume(state, user, mount)?.current;
     if (current === undefined) return mount.isWritable && user.slot > 0;
     return isOnNode(current, sourceId) && (mount.isWritable || !current.record.isPerNode);
   });
