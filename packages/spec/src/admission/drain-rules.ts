@@ -53,26 +53,21 @@ export function findLeftByDrain(
   ];
 }
 
-export function findLeftByRemoval(node: Node, proposal: Proposal): Objections {
-  return [findLeftVolumes(node, proposal) ?? [], findLeftPaths(node, proposal) ?? []].flat();
-}
-
-function findLeftPaths(node: Node, { state }: Proposal): Objection | undefined {
-  const paths = new Set(listDataOn(state, node.id).directories.map((it) => it.path));
-  if (paths.size === 0) return undefined;
-  return {
-    reason: `${nodeName(node)} still has directories that services have used (${nameSome([...paths])})`,
-    remedy: "to get them back, join that host again under the same hostname",
-  };
-}
-
-function findLeftVolumes(node: Node, { state }: Proposal): Objection | undefined {
-  const names = listData(node, state).map(({ name }) => name);
-  if (names.length === 0) return undefined;
-  return {
-    reason: `${nodeName(node)} still has local volumes (${nameSome(names)}); services start elsewhere without that data unless they have --sticky-volumes`,
-    remedy: "to get it back, join that host again and follow 'swarmctl task why SERVICE'",
-  };
+export function findLeftByRemoval(node: Node, { state }: Proposal): Objections {
+  const volumes = listNeededVolumes(node, state).map(({ name }) => name);
+  const paths = [...new Set(listDataOn(state, node.id).directories.map(({ path }) => path))];
+  const found: Objection[] = [];
+  if (volumes.length > 0)
+    found.push({
+      reason: `${nodeName(node)} still has local volumes (${nameSome(volumes)}); services start elsewhere without that data unless they have --sticky-volumes`,
+      remedy: "to get it back, join that host again and follow 'swarmctl task why SERVICE'",
+    });
+  if (paths.length > 0)
+    found.push({
+      reason: `${nodeName(node)} still has directories that services have used (${nameSome(paths)})`,
+      remedy: "to get them back, join that host again under the same hostname",
+    });
+  return found;
 }
 
 function findSeparated(task: Task, node: Node, state: SwarmState): Objection | undefined {
@@ -138,12 +133,12 @@ function findUnmoved(node: Node, tasks: readonly Task[], proposal: Proposal): re
       return describeUncopied(task, [...moved, ...shared]) ?? [];
     }),
     ...idle.map((key) => `${key} has been scaled down, so its volumes stay on ${nodeName(node)}`),
-    ...findUnclaimed(node, tasks, proposal, idle),
+    ...findUnmovedVolumes(node, tasks, proposal, idle),
   ];
 }
 
 /** Describes the data that no replica and no job takes along. `reported` are the slots that have their own finding. */
-function findUnclaimed(
+function findUnmovedVolumes(
   node: Node,
   tasks: readonly Task[],
   { state }: Proposal,
@@ -157,7 +152,7 @@ function findUnclaimed(
       .map((service) => slotOfService(service, 1)),
   ];
   const moved = new Set(users.flatMap(listVolumeMounts).map(({ name }) => name));
-  const names = listData(node, state)
+  const names = listNeededVolumes(node, state)
     .filter((copy) => !moved.has(copy.name) && !reported.includes(copy.writer))
     .map(({ name }) => name);
   const global = tasks.filter(({ slot }) => slot === 0).flatMap(({ spec }) => localVolumesOf(spec));
@@ -167,6 +162,6 @@ function findUnclaimed(
   );
 }
 
-function listData({ id }: Node, state: SwarmState): readonly CopyRecord[] {
+function listNeededVolumes({ id }: Node, state: SwarmState): readonly CopyRecord[] {
   return listDataOn(state, id).volumes.filter((it) => !dispensable.includes(statusOf(state, it)));
 }

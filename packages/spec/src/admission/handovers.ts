@@ -84,8 +84,8 @@ function findStranded({ from, remainder }: Handover, proposal: Proposal): Reason
   if (remainder === undefined) return undefined;
   for (const mount of volumeMountsOf(remainder)) {
     if (isSpread(remainder, mount) || mount.isPerSlot) continue;
-    const homes = locate(mount.name, proposal, [from]);
-    const obstacle = checkConstraints(remainder, mount.name, homes);
+    const dataNodes = locate(mount.name, proposal, [from]);
+    const obstacle = checkConstraints(remainder, mount.name, dataNodes);
     if (obstacle !== undefined) return obstacle;
   }
   return undefined;
@@ -95,14 +95,14 @@ function findStranded({ from, remainder }: Handover, proposal: Proposal): Reason
 function checkConstraints(
   spec: ServiceSpec,
   volume: string,
-  homes: readonly Node[],
+  dataNodes: readonly Node[],
 ): Reason | undefined {
-  const [home] = homes;
+  const [dataNode] = dataNodes;
   const { name } = spec.annotations;
-  if (home === undefined || homes.some((node) => meetsConstraints(spec.task, node)))
+  if (dataNode === undefined || dataNodes.some((node) => meetsConstraints(spec.task, node)))
     return undefined;
   return {
-    why: `volume ${volume} is on ${nodeName(home)}, where ${name} cannot run`,
+    why: `volume ${volume} is on ${nodeName(dataNode)}, where ${name} cannot run`,
     remedy: `deploy ${name} without its constraint, run 'swarmctl service move ${name} NODE', and then add the constraint`,
   };
 }
@@ -120,15 +120,15 @@ function findObstacle({ from, source, to }: Handover, proposal: Proposal): Reaso
     const why = `several tasks of ${name} would write to volume ${source} or to an empty one`;
     return { why, remedy: "run one replica" };
   }
-  const homes = locate(mount.name, proposal, [from]);
-  const [home] = homes;
-  if (home === undefined) return undefined;
-  const where = `volume ${source} is on ${nodeName(home)}`;
+  const dataNodes = locate(mount.name, proposal, [from]);
+  const [dataNode] = dataNodes;
+  if (dataNode === undefined) return undefined;
+  const where = `volume ${source} is on ${nodeName(dataNode)}`;
   const distant = volumeMountsOf(to)
     .filter(({ isWritable }) => isWritable)
     .map((it) => locate(it.name, proposal, groupByVolume(proposal).get(it.name) ?? []))
-    .find((nodes) => nodes.length > 0 && !nodes.some((node) => homes.includes(node)))?.[0];
-  if (distant === undefined) return checkConstraints(to, source, homes);
+    .find((nodes) => nodes.length > 0 && !nodes.some((node) => dataNodes.includes(node)))?.[0];
+  if (distant === undefined) return checkConstraints(to, source, dataNodes);
   const remedy = adviseMove(from, proposal.state.find("node", { by: "all" }));
   return { why: `${where}, but ${name} also needs data on ${nodeName(distant)}`, remedy };
 }

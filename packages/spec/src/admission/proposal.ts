@@ -238,9 +238,9 @@ export class Proposal {
     if (createNetwork?.spec) this.networks.push(createNetwork.spec);
     if (createConfig?.spec) this.createdFiles.config.push(createConfig.spec);
     if (createSecret?.spec) this.createdFiles.secret.push(createSecret.spec);
-    const holder =
+    const grantee =
       change.addUser ?? change.updateUser ?? (change.addLoginRule ?? change.updateLoginRule)?.rule;
-    if (holder?.grant) this.grants.set(holder.name, holder.grant);
+    if (grantee?.grant) this.grants.set(grantee.name, grantee.grant);
   }
 }
 

@@ -150,7 +150,7 @@ function findSplit(
   if (!areApart(spec, other, proposal)) return undefined;
   return {
     reason: `${what}: a local volume is on one node, and no node meets the constraints of both`,
-    // Two databases that are kept apart must not be brought together.
+    // The remedy must not bring two rival writers onto one copy.
     remedy: explainRivalry(spec, other)
       ? "give them the same constraints only if their program allows two writers, which a database does not"
       : `give them the same constraints, or ${networkStorage}`,

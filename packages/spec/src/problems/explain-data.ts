@@ -46,7 +46,7 @@ export function explainAwaitedNode(task: Task, siblings: readonly Task[] = []): 
         "check that the node can reach a manager; if it goes down, only a service with --sticky-volumes keeps waiting",
     };
   if (err.endsWith(movingObstacle)) return { why, remedy: "wait for the move to finish" };
-  if (err.endsWith(writerObstacles.claim))
+  if (err.endsWith(writerObstacles.awaited))
     return { why, remedy: "resolve what that replica is waiting for, or add a node" };
   if (Object.values(writerObstacles).some((obstacle) => err.endsWith(obstacle)))
     return { why, remedy: "wait for it to exit" };

@@ -23,7 +23,7 @@ import { findPredecessor, hostPorts, type Predecessor } from "./predecessor.ts";
 import type { Reason } from "./reason.ts";
 
 /** The nodes that a pending task could run on. */
-interface Home {
+interface Reach {
   /** The nodes that meet the task's constraints. If one of them holds its data, only that node. */
   readonly nodes: readonly Node[];
   readonly data: LocalData | undefined;
@@ -34,7 +34,7 @@ interface Home {
 interface Situation {
   readonly task: Task;
   readonly nodes: readonly Node[];
-  readonly home: Home;
+  readonly reach: Reach;
   readonly reason: WaitReason;
   /** The command that updates the service. */
   readonly update: string;
@@ -51,7 +51,7 @@ interface Refinement {
 const refinements: Readonly<Partial<Record<ReasonCode, Refinement>>> = {
   unavailable: {
     detail: ({ nodes }) => describeUnavailable(nodes),
-    remedy: ({ home }) => adviseOnUnavailable(home),
+    remedy: ({ reach }) => adviseOnUnavailable(reach),
   },
   resources: {
     detail: ({ task }) => `the task reserves ${describeReservations(task)}`,
@@ -60,8 +60,8 @@ const refinements: Readonly<Partial<Record<ReasonCode, Refinement>>> = {
   constraints: {
     detail: ({ task }) =>
       `the task requires ${(task.spec.placement?.constraints ?? []).join(" and ")}`,
-    remedy: ({ home, task, update }) =>
-      adviseOnFeatures(task.spec, home.candidates) ?? adviseOnConstraints(update, task, home),
+    remedy: ({ reach, task, update }) =>
+      adviseOnFeatures(task.spec, reach.candidates) ?? adviseOnConstraints(update, task, reach),
   },
   platform: {
     detail: ({ task }) => {
@@ -93,14 +93,14 @@ export function explainPlacement(
   const eligible = nodes.filter((node) => meetsConstraints(task.spec, node));
   const withData = eligible.filter((node) => node === data?.node);
   const candidates = nodes.filter((node) => meetsOwnConstraints(task.spec, node));
-  const home = { candidates, data, nodes: withData.length > 0 ? withData : eligible };
+  const reach = { candidates, data, nodes: withData.length > 0 ? withData : eligible };
   const reasons = parseReasons(task.status.err).toSorted(
-    (left, right) => rank(left, home) - rank(right, home),
+    (left, right) => rank(left, reach) - rank(right, reach),
   );
   return reasons.map((reason) => {
     const predecessor = findPredecessor(task, places, reason);
     if (predecessor !== undefined) return explainPredecessor(predecessor, update);
-    const situation = { task, nodes, home, reason, update };
+    const situation = { task, nodes, reach, reason, update };
     const refinement = reason.code && refinements[reason.code];
     const detail = refinement?.detail?.(situation) ?? "";
     // The detail repeats these diagnoses with node names.
@@ -118,7 +118,7 @@ export function explainPlacement(
  * The scheduler sorts its reasons by node count. Reasons that affect the task's eligible nodes are more useful, so they
  * go first.
  */
-function rank({ code }: WaitReason, { nodes }: Home): number {
+function rank({ code }: WaitReason, { nodes }: Reach): number {
   if (code === "constraints") return nodes.length > 0 ? 2 : 0;
   if (code === "unavailable") return nodes.some(isUnavailable) ? -1 : 1;
   return 0;
@@ -128,7 +128,7 @@ function isUnavailable(node: Node): boolean {
   return !takesTasks(node);
 }
 
-function adviseOnUnavailable({ nodes }: Home): string | undefined {
+function adviseOnUnavailable({ nodes }: Reach): string | undefined {
   const [only, ...others] = nodes.filter(isUnavailable);
   if (only === undefined || others.length > 0) return undefined;
   const name = nodeName(only);
@@ -180,7 +180,7 @@ function adviseOnResources({ reason, task, update }: Situation): string {
 function adviseOnConstraints(
   update: string,
   { spec }: Task,
-  { data, nodes }: Home,
+  { data, nodes }: Reach,
 ): string | undefined {
   const constraints = spec.placement?.constraints ?? [];
   const labels = constraints.flatMap((constraint) => {

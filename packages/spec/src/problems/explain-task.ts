@@ -122,7 +122,7 @@ export function explainState(task: Task, facts: TaskFacts): TaskExplanation {
   if (isAwaitingNode(task))
     return explain("is waiting for its node", [
       explainAwaitedNode(task, facts.siblings),
-      ...explainUnfitHome(task, facts),
+      ...explainUnfitDataNode(task, facts),
       ...past,
     ]);
   if (status.state === "PENDING" && status.err !== "") {
@@ -173,7 +173,7 @@ function explainAssigned(
   return [`is ${status.state} ${place}`, [...known, ...start]];
 }
 
-function explainUnfitHome(task: Task, { nodes }: TaskFacts): readonly Reason[] {
+function explainUnfitDataNode(task: Task, { nodes }: TaskFacts): readonly Reason[] {
   const wait = readUnfitWait(task);
   return listFaults(wait && nodes.find(({ description }) => description?.hostname === wait.name));
 }

@@ -6,7 +6,7 @@ import type { ReasonCode, WaitReason } from "../placement/index.ts";
 import { toMs } from "../text/time.ts";
 
 /** A limited resource that a task needs on its node. */
-interface Claim {
+interface Need {
   /** The scheduler's reason when the resource is taken. */
   readonly code: ReasonCode;
   /** Its name in messages, such as `its port`. */
@@ -15,7 +15,7 @@ interface Claim {
   frees(older: Task, newer: Task): boolean;
 }
 
-const claims: readonly Claim[] = [
+const needs: readonly Need[] = [
   {
     code: "host-port",
     what: "its port",
@@ -66,17 +66,17 @@ export function findPredecessor(
   reason: WaitReason,
   isInTheWay: (older: Task, newer: Task) => boolean = isAlive,
 ): Predecessor | undefined {
-  const claim = claims.find(({ code }) => code === reason.code);
-  if (claim === undefined) return undefined;
+  const need = needs.find(({ code }) => code === reason.code);
+  if (need === undefined) return undefined;
   const older = places.find(
     (other) =>
       other.id !== task.id &&
       other.nodeId !== "" &&
       toMs(other.meta.createdAt) < toMs(task.meta.createdAt) &&
       isInTheWay(other, task) &&
-      claim.frees(other, task),
+      need.frees(other, task),
   );
-  return older && { task: older, what: claim.what, isStopping: !isWanted(older) };
+  return older && { task: older, what: need.what, isStopping: !isWanted(older) };
 }
 
 function isAlive({ status }: Task): boolean {

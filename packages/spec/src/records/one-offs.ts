@@ -32,5 +32,5 @@ export const writerObstacles = {
   replica: "a task of the service is still using its volumes",
   import: "a command is importing one of its volumes",
   removal: "a command is removing one of its volumes",
-  claim: "another replica has its data there, and has not started yet",
+  awaited: "another replica has its data there, and has not started yet",
 } as const;

@@ -68,8 +68,8 @@ function findIndexedNode(
     (node) => node.status.state === "READY" && hasFeature(node, "volume-markers"),
   );
   if (record.generation === 0 && !isEveryNodeKnown) return undefined;
-  const holding = [record, ...onNodes].flatMap((it) => nodes.filter(({ id }) => id === it.nodeId));
-  const [node] = [...holding.filter(({ status }) => status.state === "READY"), ...holding];
+  const known = [record, ...onNodes].flatMap((it) => nodes.filter(({ id }) => id === it.nodeId));
+  const [node] = [...known.filter(({ status }) => status.state === "READY"), ...known];
   if (node !== undefined && !isSuperseded(record)) return node;
   const host = record.successor || record.hostname || record.nodeId;
   throw cannotChoose("failed", volume, `its current copy was on ${host}, and no node reports it`);

@@ -51,19 +51,19 @@ function listAnonymous({ containers }: Adoption, { services }: Stack): readonly 
   });
 }
 
-/** The claims outlive `stack rm`, but an older leader does not write them. */
+/** The ownership records outlive `stack rm`, but an older leader does not write them. */
 async function loadAdopted(
   { client }: CommandContext,
   stack: string,
 ): Promise<Record<"idle" | "mounted", readonly AdoptedVolume[]>> {
-  const [{ services }, claims = []] = await Promise.all([
+  const [{ services }, owned = []] = await Promise.all([
     client.call("ListServices", { filters: { labels: { [stackLabel]: stack } } }),
     listRecords(client, claimRecords, { keyPrefix: "", fields: { kind: "volume", stack } }).catch(
       ignoring("UNIMPLEMENTED"),
     ),
   ]);
   const mounted = services.flatMap(({ spec }) => listAdoptedVolumes(spec));
-  const idle = claims.filter(
+  const idle = owned.filter(
     ({ record }) => record.path && !mounted.some(({ name }) => name === record.name),
   );
   return { mounted, idle: idle.map(({ record }) => record) };

@@ -57,7 +57,7 @@ export async function findSelf(
   return nodes.length === 1 ? nodes[0] : matches.find(({ role }) => role === "MANAGER");
 }
 
-/** A home that no service uses and that has never had data, as after a failed first deployment, is chosen again. */
+/** A home is kept once a service uses it or it has had data. Until then, each deployment chooses it again. */
 export function isSettled(home: StackHome, data: readonly StackData[]): boolean {
   const paths = [...home.paths, ...home.relativePaths];
   return home.services.length > 0 || data.some(({ name }) => paths.includes(name));

@@ -146,7 +146,7 @@ function describeHome(
   return `Relative bind mounts refer to ${where}${users}\n`;
 }
 
-/** The stack's name defaults to the directory's, so a forgotten name would start the whole project a second time. */
+/** One project directory runs as one stack. That is easy to get wrong, because the name defaults to the directory's. */
 async function checkTwin(
   context: CommandContext,
   home: StackHome,
@@ -244,7 +244,7 @@ function bindServices(
   };
   const absent = home.exempt.filter((name) => !services.some((it) => it.name === name));
   const free = services.filter((it) => !bound.has(it) && usesHome(next, mountsOf(it)));
-  // A rollback or another client can rename an exempt service, which must not bring it back to the home's copy.
+  // A path that only exempt services write to leaves the home, so that it binds no service there, under any name.
   const written = free
     .flatMap(mountsOf)
     .filter((it) => !it.readonly)

@@ -51,7 +51,7 @@ export function claimVolumes(view: ReadView, task: Task, node: Node): Claims {
   });
   const lastNodeId = located.length > 0 ? undefined : findSlotNodeId(view, service, task.slot);
   const [leftOn = lastNodeId === node.id ? undefined : lastNodeId] = located.flatMap(
-    (location) => findLeftData(location, node) ?? [],
+    (location) => findUnseenDataNode(location, node) ?? [],
   );
   const left = leftOn === undefined ? {} : { [taskMarkers.dataLeftOn]: leftOn };
   return { labels: { ...toClaimsLabel(records), ...left }, records };
@@ -90,10 +90,10 @@ function claim(
 }
 
 /** Returns a node that has data which the task will not see. */
-function findLeftData(
-  { current, alternatives, node: holder }: Location,
+function findUnseenDataNode(
+  { current, alternatives, node: dataNode }: Location,
   node: Node,
 ): string | undefined {
-  if (!isOnNode(current, node.id)) return holder?.id ?? current.record.nodeId;
+  if (!isOnNode(current, node.id)) return dataNode?.id ?? current.record.nodeId;
   return [...current.rivals, ...alternatives][0]?.record.nodeId;
 }

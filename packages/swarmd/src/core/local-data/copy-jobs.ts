@@ -1,6 +1,7 @@
 // The leader's side of the two phases of a move that transfer data. The shell and the simulator perform the jobs.
+
 import type { Node, Task } from "@swarmkit/proto/types";
-import { listCopies } from "@swarmkit/spec/data-model";
+import { findCopy } from "@swarmkit/spec/data-model";
 import {
   isTemplated,
   listMoveTaskIds,
@@ -57,7 +58,7 @@ export function planCopy(view: ReadView, move: MoveRecord): CopyPlan | undefined
 /** Returns what the index knows about each of one end's volumes. */
 export function findMarkers(view: ReadView, end: CopyEnd): readonly (VolumeClaim | undefined)[] {
   return end.volumes.map((name) => {
-    const record = listCopies(view, name).find(({ nodeId }) => nodeId === end.nodeId);
+    const record = findCopy(view, name, end.nodeId);
     return record && { ...toMarker(record), basedOn: toClaim(record).basedOn };
   });
 }

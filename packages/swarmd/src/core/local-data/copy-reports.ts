@@ -157,7 +157,7 @@ const listChosen = cacheByIdentity((copies: readonly CopyRecord[]) =>
   copies.filter(({ presence }) => presence === "chosen"),
 );
 
-/** A host can rejoin before it has written the marker of a choice, and its copy would then pass for an outdated one. */
+/** A choice belongs to the host, so one that the host has not written yet passes to its new node ID. */
 function inheritChoice(view: ReadView, copy: CopyRecord): CopyRecord | undefined {
   const former = listChosen(listCopies(view, copy.name)).find(
     (it) =>

@@ -18,7 +18,7 @@ export function listKeptVolumes(
   const leases = [...listRecords(view, copyLeaseRecords).values()];
   const lists = { kept: [] as string[], released: [] as string[] };
   for (const { name, nodeId } of reported) {
-    // Another node on the same engine may just have released the volume for its removal.
+    // A volume that is being removed gets no verdict on any node, because several nodes can share one engine.
     if (leases.some((it) => it.name === name && it.operation === "removal")) continue;
     const verdict = judge(view, name, nodeId);
     if (verdict !== undefined) lists[verdict].push(name);
@@ -34,7 +34,7 @@ function judge(view: ReadView, name: string, nodeId: string): "kept" | "released
   // An incoming copy becomes the current one without any event on its node.
   if (copy.state !== "incoming" && findLoss(view, copy, { isUp }) === undefined) return "released";
   const original = name.replace(replacedName, "");
-  // No prune could reach these files before a restore took them out of their directory.
+  // The files that a restore has taken out of a directory stay as safe from a prune as they were there.
   const directories = original === name ? [] : listDataOn(view, nodeId).directories;
   if (directories.some(({ path }) => toVolumeName(path) === original)) return "kept";
   const sharers = sharersOf(view, original);
@@ -46,7 +46,7 @@ function judge(view: ReadView, name: string, nodeId: string): "kept" | "released
     return "released";
   const cluster = findCluster(view);
   const isDefault = cluster !== undefined && readPolicy(defaultStickyVolumesPolicy, cluster.spec);
-  // A reader's use hides that the data was imported.
+  // A volume that a service reads is the swarm's data too. Its marker no longer says who wrote it.
   const isRead = sharers.some(({ mount }) => !mount.isWritable);
   return isDefault && (isRead || isSwarmData(copy)) ? "kept" : undefined;
 }

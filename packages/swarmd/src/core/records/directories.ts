@@ -59,7 +59,7 @@ export function listOutdatedDirectories(view: ReadView, task: Task): readonly Ol
   return [...new Map(outdated.map((it) => [it.hostname, it])).values()];
 }
 
-/** A reader cannot make the copies diverge, so it may stay where it has run. Failed starts can fill its history. */
+/** A reader cannot make the copies diverge, so it may stay on any host that its task history shows, even with a rejection. */
 function listReaderHosts(view: ReadView, task: Task, path: string): readonly string[] {
   const isReader = ({ spec }: Task): boolean => {
     const mounts = spec.container?.mounts.filter((it) => hostPathOf(it) === path) ?? [];
@@ -127,7 +127,7 @@ export function recordDirectories(tx: WriteTransaction, user: DirectoryUser, nod
   }
 }
 
-/** A former name or replica that returns must not lead back to the copy that the stack has left. */
+/** The records of removed services and replicas follow a project's path, so that every name leads to the copy last in use. */
 function moveIdleRecords(
   tx: WriteTransaction,
   user: DirectoryUser,

@@ -111,7 +111,7 @@ export function chooseOwnNode(
     const awaited =
       node && takesTasks(node.node) ? undefined : context.awaited.find(task, nodes, filters);
     if (awaited === undefined) return anywhere;
-    const reason = formatAwaitedNode(hostOf(awaited.node.node), false, writerObstacles.claim);
+    const reason = formatAwaitedNode(hostOf(awaited.node.node), false, writerObstacles.awaited);
     return { kind: "wait", reason: awaited.isBrief ? "" : reason };
   };
   if (own === undefined) return findUnfitWait(view, task, undefined, context) ?? elsewhere();

@@ -28,7 +28,7 @@ export function beginMove(world: MoveWorld, request: MoveRecord): Partial<MoveRe
   const [{ nodeId: runsOn = "" } = {}] =
     listMembers(transaction, service, request)[0]?.wanted ?? [];
   const { sourceId: dataNodeId = runsOn, doubt } = findSource(world, request);
-  // A drain finds its failed moves by their source, and would otherwise request this one forever.
+  // A drain's move keeps the drained node as its source, because the drain recognizes its failed moves by that.
   const sourceId = request.isDrain ? request.sourceId : dataNodeId;
   const user = slotOfService(service, request.slot);
   const group = request.skipsCopy ? undefined : findMoveGroup(transaction, user, sourceId);
@@ -45,7 +45,7 @@ export function beginMove(world: MoveWorld, request: MoveRecord): Partial<MoveRe
     chooseTargetCopies(world, { ...request, taskId: restarts.newTaskId() });
     return { phase: "done", sourceId };
   }
-  // The task has left since the drain asked. A move without volumes could take it away from those on its new node.
+  // A drain's move is complete once neither the task nor any of its volumes is on the source.
   if (request.isDrain && ![sourceId, ""].includes(runsOn) && group?.volumes.length === 0)
     return { phase: "done", sourceId, targetId: runsOn };
   const targetId = group && request.slot === 0 ? chooseTarget(world, group) : request.targetId;

@@ -154,7 +154,7 @@ function checkSource(
   if (source === undefined) return `the node with its volumes was removed; ${noCopyAdvice}`;
   if (isNodeLost(source)) return `${hostOf(source)} has its volumes and is down; ${noCopyAdvice}`;
   const writers = listEarlierWriters(view, slotOfService(service, move.slot), source.id);
-  // The move waits for a one-off task as for any job, even once its client has removed it.
+  // A one-off task only delays the move, as any job does, whether or not its service still exists.
   if (writers.some(({ serviceAnnotations: annotations }) => !isOneOff({ annotations })))
     return "a task of a removed service is still stopping on its volumes";
   return checkAgent(source);

@@ -54,7 +54,7 @@ export class CopyTracker implements Component {
   }
 }
 
-/** The original's marker, which commits a move, can be overwritten long before the target reports again. */
+/** A committed move's target becomes current at once, because the original's marker, its only proof, can be overwritten. */
 function recordArrivals(store: Batch, name: string): void {
   const copies = listCopies(store, name);
   for (const copy of copies) {

@@ -54,7 +54,7 @@ export function moveNextVolumes(store: Batch, node: Node): DrainedData {
     const move = moves.get(keyOf(it));
     if (!move?.isDrain || move.phase !== "failed") return false;
     if (move.sourceId === node.id) return true;
-    // A slot has one record. With its data on two drained nodes, they would overwrite each other's failure forever.
+    // A slot has one move record, so its failure counts for every drained node that has some of the slot's data.
     const source = store.get("node", move.sourceId);
     if (source?.spec.availability !== "DRAIN") return false;
     return findSlotsWithData(store, source).map(keyOf).includes(keyOf(it));

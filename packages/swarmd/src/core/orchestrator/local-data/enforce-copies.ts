@@ -64,7 +64,7 @@ function findUsers(view: ReadView, name: string, copies: readonly CopyRecord[]):
   });
 }
 
-/** A reader may have started before the volume had any data. */
+/** A reader follows its volume's data to any usable node that its constraints allow. */
 function readsWithoutData(view: ReadView, task: Task, name: string): boolean {
   const mount = findMount(task, name);
   if (mount?.isWritable !== false || task.jobIteration !== undefined) return false;
@@ -72,7 +72,7 @@ function readsWithoutData(view: ReadView, task: Task, name: string): boolean {
   const { current, node } = locateVolume(view, task, mount) ?? {};
   if (current === undefined || node === undefined || isOnNode(current, task.nodeId)) return false;
   const { generation, isPerNode } = current.record;
-  // A task keeps its old constraints if an update has changed nothing else.
+  // The service's constraints count, because an update of the placement alone replaces no task.
   const spec = findServiceOf(view, task)?.spec.task ?? task.spec;
   return generation > 0 && !isPerNode && !isNodeInvalid(node) && meetsConstraints(spec, node);
 }
@@ -81,14 +81,15 @@ function readsWithoutData(view: ReadView, task: Task, name: string): boolean {
 function reviseWarning(store: Batch, task: Task): void {
   const leftOn = dataLeftOn(task);
   if (leftOn === undefined) return;
-  const nodeId = findLeftData(store, task, leftOn);
+  const nodeId = followLeftData(store, task, leftOn);
   if (nodeId === leftOn) return;
   const { [taskMarkers.dataLeftOn]: _, ...others } = task.annotations.labels;
   const labels = nodeId === undefined ? others : { ...others, [taskMarkers.dataLeftOn]: nodeId };
   update(store, { ...task, annotations: { ...task.annotations, labels } });
 }
 
-function findLeftData(view: ReadView, task: Task, leftOn: string): string | undefined {
+/** Returns the node that now has the data which the task has left on `leftOn`. */
+function followLeftData(view: ReadView, task: Task, leftOn: string): string | undefined {
   const isOn = (copy: CurrentCopy, nodeId: string): boolean =>
     copy.record.nodeId === nodeId || isOnNode(copy, nodeId);
   const families = listVolumeMounts(task)

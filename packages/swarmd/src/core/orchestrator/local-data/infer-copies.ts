@@ -97,7 +97,7 @@ function assumeCopy(
   marker: Partial<CopyMarker>,
 ): CopyRecord | undefined {
   const copies = listCopies(view, mount.name);
-  const old = copies.find((copy) => copy.nodeId === nodeId);
+  const old = findCopy(view, mount.name, nodeId);
   if (old !== undefined && old.generation > 0 && !isSuperseded(old)) return undefined;
   const service = view.get("service", serviceId);
   const hostname = view.get("node", nodeId)?.description?.hostname ?? old?.hostname ?? "";

@@ -84,7 +84,7 @@ function isOutdated(store: Batch, task: Task): boolean {
     .some((other) => compareByCreation(other, task) > 0);
 }
 
-/** A service can be removed while a slot's first task is starting, and be created again before that is reported. */
+/** A removed service's task that may have started gives its slot a record, so that a recreated service finds the data. */
 function recordLeftover(store: Batch, task: Task): void {
   const { jobIteration, nodeId, serviceAnnotations, serviceId, slot, spec, status } = task;
   const volumes = localVolumesOf(spec);
