@@ -2,6 +2,7 @@
 import { expect, test } from "vitest";
 import { homeRecords } from "../../../packages/spec/src/local-data/directories.ts";
 import { writesLocalData } from "../../../packages/spec/src/local-data/local-volumes.ts";
+import { reaches } from "../../../packages/spec/src/local-data/model.ts";
 import { backupMethodPolicy } from "../../../packages/spec/src/policies/backup-policies.ts";
 import { detectUnprotectedData } from "../../../packages/spec/src/problems/detect-swarm.ts";
 import { listUnsaved } from "../../../packages/swarmd/src/core/backups/backup-plan.ts";
@@ -316,7 +317,9 @@ test("a backup omits another service's directory and an adopted share", async ()
     .find("service", { by: "all" })
     .flatMap((it) => listUnsaved(hosts.view, it));
   expect(omitted.sort()).toEqual(["/mnt/nas", "/srv/shop"]);
-  const held = hosts.tasks.filter((it) => mountsPath(it, "/srv/shop/pgdata"));
+  const held = hosts.tasks.filter((it) =>
+    reaches(hosts.view, it, it.nodeId, { kind: "path", name: "/srv/shop/pgdata", site: it.nodeId }),
+  );
   expect(held.map((it) => it.serviceAnnotations.name).sort()).toEqual(["shop_db", "shop_web"]);
 });
 

@@ -27,7 +27,7 @@ class BackupHosts extends Hosts {
     const request = { view: this.view, service, restore: { ...newRestore, isForced } };
     const plan = planRestore(request, { method: "live", files });
     if (!plan.ok) return plan.message;
-    return plan.value.slots[0].volumes.map((it) => `${it.archive.source}>${it.name}`).join(" ");
+    return plan.value.loads[0].fills.map((it) => `${it.archive.source}>${it.name}`).join(" ");
   }
 
   /** Lets the backups that are due succeed, and returns the service's status. */

@@ -114,7 +114,11 @@ test.each([
       if (description) tx.update("node", { ...node, description: { ...description, engine } });
     }
     putKit(tx, { RESTIC_REPOSITORY: "/r", RESTIC_PASSWORD: "p" }, 1);
-    changeDirectories(tx, "/srv/shop/one.db", { isFile: true });
+    changeDirectories(
+      tx,
+      { kind: "path", name: "/srv/shop/one.db", site: "node-2" },
+      { isFile: true },
+    );
     return restoreBackup(request, tx, hosts.swarm.controlContext());
   });
   expect(outcome).toMatchObject({ ok: true });

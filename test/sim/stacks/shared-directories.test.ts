@@ -7,23 +7,12 @@ import {
   newRestore,
   restoreRecords,
 } from "../../../packages/spec/src/backups/index.ts";
-import { slotOfService } from "../../../packages/spec/src/local-data/index.ts";
-import { locateDirectories } from "../../../packages/spec/src/local-data/model.ts";
 import {
-  enableBackups,
   findStatus,
   requestBackup,
 } from "../../../packages/swarmd/src/core/backups/backup-status.ts";
 import { planLoad } from "../../../packages/swarmd/src/core/backups/restore-plan.ts";
-import {
-  cancelRestore,
-  restoreBackup,
-} from "../../../packages/swarmd/src/core/backups/restore-requests.ts";
-import { recordRestored } from "../../../packages/swarmd/src/core/backups/restore-steps.ts";
-import {
-  omitUnloadedPaths,
-  sortByPrecedence,
-} from "../../../packages/swarmd/src/core/backups/shared-restore.ts";
+import { cancelRestore } from "../../../packages/swarmd/src/core/backups/restore-requests.ts";
 import { succeedNodes } from "../../../packages/swarmd/src/core/backups/successors.ts";
 import { planVerification } from "../../../packages/swarmd/src/core/backups/verify-loader.ts";
 import { succeed } from "../../../packages/swarmd/src/core/lib/outcome.ts";
@@ -32,26 +21,18 @@ import {
   findRecord,
   putRecord,
 } from "../../../packages/swarmd/src/core/records/records.ts";
-import { Random } from "../engine/random.ts";
 import { Share } from "../node/memory-files.ts";
-import { RepositoryHost, type RepositoryWorld } from "../volumes/repository-host.ts";
-import { Hosts, web } from "./directory-hosts.ts";
+import { BackupHosts, backupLabels } from "./backup-hosts.ts";
+import { web } from "./directory-hosts.ts";
 
 const path = "/mnt/data";
 
-class ShareHosts extends Hosts implements RepositoryWorld {
-  readonly repository = new RepositoryHost(this, new Random(1, "repository"));
+class ShareHosts extends BackupHosts {
   /** By their letters. All have the same inode, as on cloned hosts, and only a, b and c have files. */
   readonly shares = new Map<string, Share>();
   readonly exported: string[] = [];
   /** `DISK=FILES` for each replacement. */
   readonly filled: string[] = [];
-
-  isReachable = (id: string) => !this.agent(id).isCutOff;
-  callNode = (id: string, call, signal) => this.node(id).call(call, signal);
-  guard = (step: () => void) => step();
-  begun = () => undefined;
-  saved = () => undefined;
 
   /** One letter for each node, which names the disk that it has at the path. */
   mount(disks: string): void {
@@ -74,34 +55,11 @@ class ShareHosts extends Hosts implements RepositoryWorld {
     return findRecord(this.view, restoreRecords, "shop_web").notes;
   }
 
-  async work(): Promise<void> {
-    for (let left = 60; left > 0; left -= 1) {
-      this.advance(1000);
-      this.repository.step();
-      this.swarm.settle();
-      await this.swarm.catchUp();
-    }
-  }
-
   /** Returns the error, or else the replacements. */
   async restore(options = {}, fields = {}): Promise<string> {
-    const blank = {
-      backupId: "",
-      nodeId: "",
-      command: "",
-      copyName: "",
-      volumes: [],
-      force: false,
-    };
-    const request = { ...blank, serviceId: this.service.id, ...options };
-    const key = request.copyName || "shop_web";
-    this.swarm.write((tx) => {
-      const outcome = restoreBackup(request, tx, this.swarm.controlContext());
-      changeRecord(tx, restoreRecords, key, fields);
-      return outcome;
-    });
+    this.requestRestore("shop_web", options, fields);
     await this.work();
-    const { error } = findRecord(this.view, restoreRecords, key);
+    const { error } = this.restoreOf(options.copyName || "shop_web");
     return error || this.filled.toSorted().join(" ");
   }
 }
@@ -113,7 +71,6 @@ async function backUp(
   const hosts = new ShareHosts();
   hosts.mount(disks);
   for (const share of hosts.shares.values()) share.isFull = isFull;
-  hosts.onCommit = (commit) => hosts.repository.handle(commit);
   const labels = {
     "swarmkit.ts.backup": "@daily",
     "swarmkit.ts.backup-method": "live",
@@ -124,8 +81,7 @@ async function backUp(
     web(path, `deploy: ${JSON.stringify({ replicas, labels, placement })}`),
   );
   expect(hosts.runningOn).toEqual(["node-1", "node-2", "node-3"].slice(0, replicas));
-  hosts.swarm.write((tx) => enableBackups(tx, { RESTIC_REPOSITORY: "/r" }, hosts.swarm.now));
-  await hosts.work();
+  await hosts.enableBackups();
   expect(findStatus(hosts.view, "shop_web").error).toBe("");
   return hosts;
 }
@@ -175,35 +131,33 @@ test.each([false, true])(
   },
 );
 
-test.each([
-  ["archives", "live", [path], "node-2"],
-  ["a dump that fills the directory", "command", [path], "node-2"],
-  ["a dump that leaves the directory alone", "command", [], "node-1"],
-])("replicas of one node stay together in a restore of %s", async (_, method, filled, expected) => {
+test("replicas of one node stay together, and their directory is filled once", async () => {
   const hosts = new ShareHosts();
+  hosts.mount("axy");
   const others = ["node-2", "node-3"];
-  const labels = { "swarmkit.ts.backup": "@daily", "swarmkit.ts.backup-method": "live" };
-  const deploy = `deploy: ${JSON.stringify({ replicas: 3, labels })}`;
   for (const id of others) await hosts.ctl(`node pause ${id}`);
-  await hosts.ctl("stack deploy", web(path, deploy));
+  await hosts.ctl(
+    "stack deploy",
+    web(path, `deploy: ${JSON.stringify({ replicas: 3, labels: backupLabels })}`),
+  );
   for (const id of others) await hosts.ctl(`node activate ${id}`);
+  await hosts.enableBackups();
   const { service, view } = hosts;
-  const slots = [1, 2, 3];
-  const files = slots.map((slot) => ({ slot, source: path, hostname: "node-1", path: `${slot}` }));
-  const restore = { ...newRestore, nodeId: "node-2", command: "load" };
-  const plan = planLoad({ view, service, restore }, { method, files }).value;
-  expect(plan.slots.filter((it) => it.load || it.volumes.length > 0)).toHaveLength(1);
-  expect(sortByPrecedence(plan.slots.toReversed(), { files })[0].volumes).toHaveLength(1);
-  const loaded = plan.slots.map((it) => ({
-    ...it,
-    volumes: it.volumes.filter(({ name }) => filled.includes(name)),
+  const files = [1, 2, 3].map((slot) => ({
+    slot,
+    source: path,
+    hostname: "node-1",
+    path: `${slot}`,
   }));
-  for (const target of omitUnloadedPaths(loaded))
-    hosts.swarm.write((tx) => succeed(recordRestored(tx, service, target, [])));
-  hosts.swarm.settle();
-  expect(
-    slots.map((slot) => locateDirectories(hosts.view, slotOfService(service, slot)).hostname),
-  ).toEqual([expected, expected, expected]);
+  const restore = { ...newRestore, nodeId: "node-2", command: "load" };
+  for (const method of ["live", "command"]) {
+    const { loads } = planLoad({ view, service, restore }, { method, files }).value;
+    expect(
+      loads.map(({ fills }) => fills.map(({ users }) => users.map(({ slot }) => slot))),
+    ).toEqual([[[1, 2, 3]]]);
+  }
+  expect(await hosts.restore({ nodeId: "node-2" })).toBe("x=A");
+  expect(hosts.runningOn).toEqual(["node-2", "node-2", "node-2"]);
 });
 
 test("without evidence, each replica is saved", async () => {

@@ -356,7 +356,7 @@ test.each(["node.hostname!=h3", "node.hostname!=h2"])(
   async (rule) => {
     const world = new BackupWorld(1);
     vi.spyOn(world.oracle, "open").mockReturnValue(undefined);
-    if (runs) world.restores.separateHosts.add("h3");
+    world.restores.separateHosts.add("h3");
     const steps = [
       ...saved("db", "--constraint node.hostname==h1 --volume data:/a"),
       `${create} other --sticky-volumes --constraint node.hostname==h3 --volume data:/a box`,

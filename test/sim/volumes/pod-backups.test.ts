@@ -6,11 +6,10 @@ import { newRestore, restoreRecords } from "../../../packages/spec/src/backups/i
 import { convertText } from "../../../packages/spec/src/compose/testing/convert-text.ts";
 import { toSwarmState } from "../../../packages/spec/src/swarm-state.ts";
 import { planBackup } from "../../../packages/swarmd/src/core/backups/backup-plan.ts";
+import { selectLoaded } from "../../../packages/swarmd/src/core/backups/restore-dumps.ts";
+import { describeReplacement } from "../../../packages/swarmd/src/core/backups/restore-notes.ts";
 import { planRestore } from "../../../packages/swarmd/src/core/backups/restore-plan.ts";
-import {
-  describeReplacement,
-  selectLoaded,
-} from "../../../packages/swarmd/src/core/backups/restore-steps.ts";
+import { toStep } from "../../../packages/swarmd/src/core/backups/restore-steps.ts";
 import { succeed } from "../../../packages/swarmd/src/core/lib/outcome.ts";
 import { putRecord } from "../../../packages/swarmd/src/core/records/records.ts";
 import { toLoaderSpec } from "../../../packages/swarmd/src/core/records/run-spec.ts";
@@ -60,16 +59,18 @@ test.each(["power-off h1", "leave h1"])(
       world.swarm.write((tx) => succeed(putRecord(tx, restoreRecords, "app_a", restore)));
       world.swarm.settle();
       const { view } = world;
-      const plan = unwrap(planRestore({ view, service, restore }, dump));
-      const slots = plan.slots.map((it) => unwrap(selectLoaded(view, service, it, written)));
-      return describeReplacement(view, service, { ...plan, slots }).join("\n");
+      const request = { view, service, restore };
+      const [target] = unwrap(planRestore(request, dump)).loads;
+      const staged = target.fills.map((it) => ({ ...it, isUnfilled: !written.includes(it.name) }));
+      const steps = unwrap(selectLoaded(request, target, staged)).map((it) =>
+        toStep(view, "app_a", target, it),
+      );
+      return describeReplacement({ ...request, restore: { ...restore, steps } }).join("\n");
     };
     for (const service of [plain, pod]) {
       expect(() => load(service, {})).toThrow(/lacks volume app_b on h1.*--force/);
       for (const consent of [{ isForced: true }, { isRecovery: true }])
-        expect(load(service, consent)).toMatch(
-          /whatever it lacks.* is removed.*\n(.*\n)*.*app_b starts empty.*export app_b --node h1/,
-        );
+        expect(load(service, consent)).toMatch(/app_b starts empty.*export app_b --node h1/);
     }
     // A sidecar's volume is known before anything is loaded.
     expect(() => load(pod, {}, [])).toThrow("lacks volume app_b");
@@ -125,7 +126,7 @@ test("only a preset loads its dump without a health check", async () => {
   const backup = { ...dump, files: [{ ...dump.files[0], path: "/app_a.1.postgres.sql" }] };
   const checks = ["", "load"].map((command) => {
     const request = { view: world.view, service: pod, restore: { ...newRestore, command } };
-    const [target] = unwrap(planRestore(request, backup)).slots;
+    const [target] = unwrap(planRestore(request, backup)).loads;
     return toLoaderSpec(pod, "loader", target).task.container.healthcheck?.test;
   });
   expect(checks).toEqual([["NONE"], undefined]);

@@ -183,7 +183,10 @@ export class RestoreOracle {
    */
   #checkNotes(key: string, { record, swaps }: Restore): void {
     for (const swap of swaps.values()) {
-      const { host, source, stream, replaced } = swap;
+      const { host, source, stream } = swap;
+      // The repetition of a failed restore replaces only what that one has put there.
+      const { replaced } =
+        this.#unfinished.get(key)?.find((it) => it.host === host && it.source === source) ?? swap;
       const start = `volume ${source} is on ${host.name}`;
       const note = record.notes.split("\n").find((line) => line.startsWith(start));
       if (swap.isReported || (note === undefined && record.phase !== "done")) continue;

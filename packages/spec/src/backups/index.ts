@@ -29,12 +29,10 @@ export { formatVolumeHold, offerCancel, readRestoreHold, recoveryHold } from "./
 export { listChangedPasswords } from "./passwords.ts";
 export { findPresetWarning } from "./preset-scripts.ts";
 export {
-  type BackupProblem,
   backupRecordKinds,
   describeTakeOver,
   findBackupProblems,
   formatBackupTime,
-  lacksRestoreCommand,
   readBackupRecords,
 } from "./problems.ts";
 export {
@@ -72,6 +70,7 @@ export {
   resticDownloadAdvice,
   selectCredentials,
 } from "./recovery-kit.ts";
+export type { KeptData, RestoreStep, SlotHost } from "./restore-steps.ts";
 export {
   describeVerificationChange,
   digestRecipe,

@@ -5,6 +5,13 @@ import { type Labels, resourceKinds } from "../labels.ts";
 import type { Copy } from "../local-data/data.ts";
 import { json, selectLike, toNumberMap, toStringMap } from "../records/json-fields.ts";
 import { defineRecordKind, phaseOf, type RecordKind } from "../records/record-kind.ts";
+import {
+  copiesCodec,
+  type KeptData,
+  keptCodec,
+  type RestoreStep,
+  stepsCodec,
+} from "./restore-steps.ts";
 
 /** The key of the only record of its kind. */
 export const currentKey = "current";
@@ -212,6 +219,9 @@ export interface RestoreRecord {
   readonly isIncomplete: boolean;
   /** The volumes that were gone when the service was recreated. The restore fails if it leaves one without data. */
   readonly lostVolumes: readonly string[];
+  /** The plan of the phase `replacing`. A leader of 0.5.0 neither follows nor removes it. */
+  readonly steps: readonly RestoreStep[];
+  readonly kept: readonly KeptData[];
   /** The job that is running the restore command. */
   readonly loaderId: string;
   readonly loadedBytes: number;
@@ -241,6 +251,8 @@ export const newRestore: RestoreRecord = {
   heldCopies: [],
   isIncomplete: false,
   lostVolumes: [],
+  steps: [],
+  kept: [],
   loaderId: "",
   loadedBytes: 0,
   loadedVolumes: [],
@@ -255,7 +267,9 @@ export const restoreRecords: RecordKind<RestoreRecord> = defineRecordKind<Restor
   {
     ...newRestore,
     phase: phaseOf(restorePhases),
-    heldCopies: json((list) => selectLike<Copy>(list, { kind: "volume", name: "", site: "" })),
+    heldCopies: copiesCodec,
+    steps: stepsCodec,
+    kept: keptCodec,
   },
 );
 

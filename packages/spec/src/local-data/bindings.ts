@@ -1,6 +1,6 @@
 // Says which data a replica has, where that is, and who else uses it. Every rule about data starts from these functions.
 
-import type { Task } from "@swarmkit/proto/types";
+import type { Node, Task } from "@swarmkit/proto/types";
 import { isNodeInvalid } from "../fitness/judge-fitness.ts";
 import type { SwarmState } from "../swarm-state.ts";
 import {
@@ -29,6 +29,8 @@ import type { VolumeUser } from "./volume-mounts.ts";
 export interface Binding extends MountedData {
   /** Undefined if there is no data yet, or if any node will do. */
   readonly place: Place | undefined;
+  /** Set only if a node of the swarm is known to have this very data. */
+  readonly node?: Node | undefined;
   /** What the index says about a volume. Nodes that keep no markers are not in it. */
   readonly location?: Location | undefined;
   /** Where the slot has last had a path. */
@@ -51,11 +53,19 @@ export function bindingsOf(state: SwarmState, user: VolumeUser): readonly Bindin
       const isKept =
         slot?.isRequired && isWritable && name === mounted.source && !isSystemPath(name);
       const place = isKept ? slot : tracked.includes(name) ? directories : undefined;
-      return { ...mounted, place, directory: findDirectory(state, user, name) };
+      const node = tracked.includes(name)
+        ? state.get("node", directories?.nodeId ?? "")
+        : undefined;
+      return { ...mounted, place, node, directory: findDirectory(state, user, name) };
     }
     const location = located.find(({ mount }) => mount.name === name);
     if (location !== undefined)
-      return { ...mounted, location, place: placeVolume(state, user, location) };
+      return {
+        ...mounted,
+        location,
+        node: location.node,
+        place: placeVolume(state, user, location),
+      };
     // Once the index has one of the slot's volumes, it lacks only new ones, and those that are named after their node.
     const isUnindexed = isWritable && (located.length === 0 || isTemplated(name));
     return { ...mounted, place: isUnindexed ? slot : undefined };

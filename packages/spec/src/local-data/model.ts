@@ -42,7 +42,7 @@ export {
 export { listDataOn } from "./node-data.ts";
 export { findOutdatedHosts, listOldCopies, type OldCopy } from "./old-copies.ts";
 export { describeDoubt, type Place } from "./places.ts";
-export { findSlotNodeId, isSticky, keyOfSlot, listSlots } from "./slot-locator.ts";
+export { findSlotNodeId, isSticky, keyOfSlot, listSlotRecords, listSlots } from "./slot-locator.ts";
 export { listLastWrites, listStackData, type StackData } from "./stack-data.ts";
 export {
   currentOf,

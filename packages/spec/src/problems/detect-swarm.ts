@@ -9,13 +9,12 @@ import {
   volumeMountsOf,
 } from "../admission/volume-rules.ts";
 import {
-  type BackupProblem,
   backupRecordKinds,
   findBackupProblems,
-  lacksRestoreCommand,
   readBackupRecords,
   swarmKey,
 } from "../backups/index.ts";
+import { type BackupProblem, lacksRestoreCommand } from "../backups/problems.ts";
 import { NodeSelector } from "../constraint.ts";
 import { describeGap, featureTable } from "../features/index.ts";
 import { isWanted } from "../index.ts";

@@ -10,12 +10,13 @@ import {
   toDumpPath,
 } from "@swarmkit/spec/backups";
 import {
+  type Binding,
+  bindingsOf,
   describeDoubt,
-  findDirectoryNode,
+  findDataNode,
   keyOfSlot,
+  listSlotRecords,
   listSlots,
-  locateDirectories,
-  locateVolume,
   locateVolumes,
 } from "@swarmkit/spec/data-model";
 import { toRequestName } from "@swarmkit/spec/directories";
@@ -27,8 +28,6 @@ import {
   listVolumeMounts,
   slotKey,
   slotOfService,
-  slotRecords,
-  type VolumeMount,
 } from "@swarmkit/spec/local-data";
 import { describeHolder, findHolder } from "@swarmkit/spec/local-data-operations";
 import { nameSome } from "@swarmkit/spec/parse";
@@ -37,11 +36,10 @@ import { readPolicy } from "@swarmkit/spec/policies";
 import { type Outcome, type Refusal, refuse, succeed } from "../lib/outcome.ts";
 import { RestoreHolds } from "../local-data/restore-holds.ts";
 import { hostOf } from "../model/engine-support.ts";
-import { findRecord } from "../records/records.ts";
 import type { ReadView } from "../store/types.ts";
 import type { FileHead } from "./catalog.ts";
 import { checkDataIds, type DataIds, listHandedOver, omitVolumes } from "./data-checks.ts";
-import { isPath, listSavedPaths } from "./saved-paths.ts";
+import { listSavedPaths } from "./saved-paths.ts";
 
 export interface SlotSource {
   readonly nodeId: string;
@@ -72,7 +70,7 @@ export function planBackup(
   const words = resolveDumpCommands(service.spec).dump;
   const method = words.length > 0 ? "command" : readPolicy(backupMethodPolicy, service.spec);
   if (method !== "command" && method !== "live" && method !== "pause") return obstacle(noMethod);
-  if (method !== "command" && listWrittenVolumes(view, service, 1).length === 0)
+  if (method !== "command" && listSavedData(view, service, 1).length === 0)
     return obstacle(
       "the service has no volume without driver options, and no data directory without another service's inside it; use --backup-command",
     );
@@ -84,10 +82,11 @@ export function planBackup(
     const key = slotKey(service.spec.annotations.name, slot);
     const tasks = view.find("task", { by: "slot", serviceId: service.id, slot });
     const hold = holds.explainData(view, slotOfService(service, slot));
-    const home = hold === undefined ? findSourceNode(view, service, slot) : obstacle(hold);
-    if (!home.ok) return home;
+    const saved = listSavedData(view, service, slot);
+    const source = hold === undefined ? findSourceNode(view, saved) : obstacle(hold);
+    if (!source.ok) return source;
     const task = tasks.find((it) => isWanted(it) && it.status.state === "RUNNING" && !isHeld(it));
-    const node = method === "command" ? task && view.get("node", task.nodeId) : home.value;
+    const node = method === "command" ? task && view.get("node", task.nodeId) : source.value;
     if (node === undefined)
       return obstacle(`${key} has no ${method === "command" ? "running task" : "data yet"}`);
     const unusable = checkNode(node);
@@ -98,7 +97,7 @@ export function planBackup(
       paths: listSavedPaths(view, service, slot),
     };
     const file = { slot, hostname: place.hostname, source: "", volume: "" };
-    const files = listWrittenVolumes(view, service, slot).map(({ name, source }) => ({
+    const files = saved.map(({ name, source }) => ({
       ...file,
       path: toArchivePath(key, name),
       source,
@@ -140,9 +139,8 @@ export function listUnplacedSlots(view: ReadView, service: Service): readonly nu
     return (
       tasks.every(({ nodeId }) => nodeId === "") &&
       tasks.some((task) => isWanted(task) && task.status.err !== "") &&
-      findRecord(view, slotRecords, keyOfSlot(service, slot)) === undefined &&
-      locateVolumes(view, user).length === 0 &&
-      locateDirectories(view, user) === undefined
+      !listSlotRecords(view, service.spec.annotations.name).some((it) => it.slot === slot) &&
+      findDataNode(view, user) === undefined
     );
   });
   return unplaced.length === slots.length ? [] : unplaced;
@@ -165,7 +163,7 @@ function listDataIds(view: ReadView, service: Service): DataIds {
 
 /** Returns the sidecars' volumes, unless the main container has none and so may be dumping a sidecar's data. */
 function listUndumped(view: ReadView, service: Service): readonly string[] {
-  const all = listSlots(view, service).flatMap((slot) => listWrittenVolumes(view, service, slot));
+  const all = listSlots(view, service).flatMap((slot) => listSavedData(view, service, slot));
   const others = all.filter(({ source }) => !isWrittenByMain(service, source));
   return others.length === all.length ? [] : others.map(({ name }) => name);
 }
@@ -175,7 +173,7 @@ function describeOmissions(view: ReadView, service: Service, method: BackupPlan[
     const omitted = listUnsaved(view, service);
     return omitted.length === 0 ? "" : `the backup omits ${nameSome(omitted)}`;
   }
-  const names = listWrittenVolumes(view, service, 1).map(({ source }) => source);
+  const names = listSavedData(view, service, 1).map(({ source }) => source);
   const ofSidecars = [...names, ...listOtherMounts(service)].filter(
     (it) => !isWrittenByMain(service, it),
   );
@@ -190,21 +188,15 @@ export function isWrittenByMain({ spec }: Service, source: string): boolean {
   return (main.spec.container?.mounts ?? []).some((it) => it.source === source && !it.readonly);
 }
 
-export function listWrittenVolumes(
-  view: ReadView,
-  service: Service,
-  slot: number,
-): readonly VolumeMount[] {
+/** Returns the data that archives save and that restores replace. */
+export function listSavedData(view: ReadView, service: Service, slot: number): readonly Binding[] {
   const version = findVersionFor(view, service, { slot, nodeId: "" });
   const others = listOtherMounts(version);
-  const volumes = listVolumeMounts(slotOfService(version, slot)).filter(
-    ({ isWritable, source }) => isWritable && !others.includes(source),
-  );
   const paths = listSavedPaths(view, version, slot);
-  return [
-    ...volumes,
-    ...paths.map((name) => ({ name, source: name, isWritable: true, isPerSlot: false })),
-  ];
+  return bindingsOf(view, slotOfService(version, slot)).filter(
+    ({ isWritable, kind, name, source }) =>
+      kind === "volume" ? isWritable && !others.includes(source) : paths.includes(name),
+  );
 }
 
 export function listUnsaved(view: ReadView, service: Service): readonly string[] {
@@ -242,23 +234,23 @@ export function obstacle(message: string): Refusal {
 }
 
 /** Returns undefined if the slot has no data. A task that has started without its data must not be backed up. */
-function findSourceNode(view: ReadView, service: Service, slot: number): Outcome<Node | undefined> {
-  const user = slotOfService(findVersionFor(view, service, { slot, nodeId: "" }), slot);
-  const mounts = listWrittenVolumes(view, service, slot);
-  const nodes = new Set<Node | undefined>();
-  if (mounts.some(isPath)) nodes.add(findDirectoryNode(view, user));
-  for (const mount of mounts.filter((it) => !isPath(it))) {
-    const location = locateVolume(view, user, mount);
-    nodes.add(location?.current.record.presence === "reserved" ? undefined : location?.node);
+function findSourceNode(view: ReadView, saved: readonly Binding[]): Outcome<Node | undefined> {
+  for (const { location, name, node } of saved) {
     if (location === undefined) continue;
     const alternatives = [...location.alternatives, ...location.current.rivals];
     const doubt = describeDoubt({ ...location, alternatives });
     if (doubt !== undefined) return obstacle(`${doubt}; see 'swarmctl volume ls --local'`);
-    const { hostname } = location.current.record;
-    if (location.node === undefined)
-      return obstacle(`volume ${mount.name} is on ${hostname}, which has left the swarm`);
+    if (node === undefined)
+      return obstacle(
+        `volume ${name} is on ${location.current.record.hostname}, which has left the swarm`,
+      );
   }
-  const volumes = mounts.map(({ name }) => name);
+  const nodes = new Set(
+    saved.map(({ location, node }) =>
+      location?.current.record.presence === "reserved" ? undefined : node,
+    ),
+  );
+  const volumes = saved.map(({ name }) => name);
   const nodeIds = [...nodes].flatMap((node) => node?.id ?? []);
   const holder = findHolder(view, { operation: "backup", volumes, nodeIds });
   if (holder !== undefined) return obstacle(describeHolder(holder));

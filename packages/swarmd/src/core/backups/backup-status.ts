@@ -32,7 +32,7 @@ import { isDrill } from "../records/drill.ts";
 import { changeRecord, findRecord, listRecords, putRecord } from "../records/records.ts";
 import { findRevisedAt } from "../records/revisions.ts";
 import type { Batch, ReadView, WriteTransaction } from "../store/types.ts";
-import { listWrittenVolumes, noMethod, obstacle } from "./backup-plan.ts";
+import { listSavedData, noMethod, obstacle } from "./backup-plan.ts";
 import { checkNoDrill } from "./lineage.ts";
 import { findKit, findRepository, putKit } from "./repository.ts";
 import { formatRule } from "./retention.ts";
@@ -280,7 +280,7 @@ export function backUpRestored(
   for (const [key, { serviceId }] of listRecords(tx, statusRecords)) {
     const stored = tx.get("service", serviceId);
     if (stored === undefined || !hasBackupMethod(inForce(tx, stored).spec)) continue;
-    const volumes = listSlots(tx, stored).flatMap((slot) => listWrittenVolumes(tx, stored, slot));
+    const volumes = listSlots(tx, stored).flatMap((slot) => listSavedData(tx, stored, slot));
     if (volumes.some(({ name }) => restored.includes(name)))
       changeRecord(tx, statusRecords, key, due);
   }

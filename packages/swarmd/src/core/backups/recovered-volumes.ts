@@ -5,8 +5,7 @@ import { listSlots } from "@swarmkit/spec/data-model";
 import { nameSome } from "@swarmkit/spec/parse";
 import { listRecords } from "../records/records.ts";
 import type { ReadView } from "../store/types.ts";
-import { listWrittenVolumes } from "./backup-plan.ts";
-import type { RestorePlan } from "./restore-plan.ts";
+import { listSavedData } from "./backup-plan.ts";
 
 /** A volume or directory on a node, which already has the data of another service's newer backup. */
 export interface NewerCopy {
@@ -26,19 +25,6 @@ export function listNewerCopies(view: ReadView, serviceId: string): readonly New
     );
 }
 
-export function omitSuperseded(plan: RestorePlan, newer: readonly NewerCopy[]): RestorePlan {
-  const notes = new Set(plan.notes);
-  const slots = plan.slots.map((target) => ({
-    ...target,
-    volumes: target.volumes.filter(({ name }) => {
-      const copy = newer.find((it) => it.name === name && it.nodeId === target.nodeId);
-      if (copy !== undefined) notes.add(`volume ${name} has the newer backup of ${copy.service}`);
-      return copy === undefined;
-    }),
-  }));
-  return { slots, notes: [...notes] };
-}
-
 function parseLoaded(entry: string): Omit<NewerCopy, "service"> {
   const at = entry.lastIndexOf("/");
   return { name: entry.slice(0, at), nodeId: entry.slice(at + 1) };
@@ -54,7 +40,7 @@ export function describeMissing(view: ReadView, service: Service): string | unde
     ...others.flatMap(([, it]) => it.heldVolumes),
   ];
   const missing = listSlots(view, service)
-    .flatMap((slot) => listWrittenVolumes(view, service, slot).map(({ name }) => name))
+    .flatMap((slot) => listSavedData(view, service, slot).map(({ name }) => name))
     .filter(
       (name) => !covered.includes(name) && (own.isRecovery || own.lostVolumes.includes(name)),
     );

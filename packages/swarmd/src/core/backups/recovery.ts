@@ -11,7 +11,8 @@ import { type Outcome, succeed } from "../lib/outcome.ts";
 import { changeRecord, findRecord, listRecords, removeRecord } from "../records/records.ts";
 import type { WriteTransaction } from "../store/types.ts";
 import { obstacle } from "./backup-plan.ts";
-import { finishRestore, removeLoader } from "./restore-steps.ts";
+import { removeLoader } from "./restore-dumps.ts";
+import { finishRestore } from "./restore-steps.ts";
 import { describeSuspension } from "./save-job.ts";
 
 /** A restore that was under way in a snapshot may have finished since, and repeating it would discard newer data. */

@@ -14,7 +14,7 @@ import {
   presetOfDump,
   restoreRecords,
 } from "@swarmkit/spec/backups";
-import { findCurrent, listCopies } from "@swarmkit/spec/data-model";
+import { findCurrent, listCopies, toData } from "@swarmkit/spec/data-model";
 import { nameSome } from "@swarmkit/spec/parse";
 import { describeBackupTime } from "@swarmkit/spec/problems";
 import { isCronJob } from "@swarmkit/spec/releases";
@@ -32,7 +32,6 @@ import { listUnsaved, obstacle } from "./backup-plan.ts";
 import { findCheck } from "./check-job.ts";
 import { listAllVolumes, queueRestore } from "./restore-requests.ts";
 import { rebindSpec, recreateRecords } from "./saved-objects.ts";
-import { isPath } from "./saved-paths.ts";
 import type { SavedService } from "./saved-services.ts";
 
 export interface Member extends SavedService {
@@ -235,7 +234,7 @@ export class Recreation {
 /** Only its node knows whether a directory exists, and it refuses to start a task on an empty stand-in. */
 function mayExist(view: ReadView, name: string): boolean {
   return (
-    isPath({ name }) ||
+    toData(name).kind === "path" ||
     findCurrent(view, listCopies(view, name)).some((it) => it.onNodes.length > 0)
   );
 }

@@ -36,7 +36,8 @@ import {
 } from "./backup-status.ts";
 import { beginCheck, type CheckJob, finishCheck } from "./check-job.ts";
 import { findKit, hasBackupRecords } from "./repository.ts";
-import { finishRestore, removeLoader } from "./restore-steps.ts";
+import { removeLoader } from "./restore-dumps.ts";
+import { finishRestore } from "./restore-steps.ts";
 import { beginSave, finishSave, recheckMs, type SaveJob } from "./save-job.ts";
 import { reportDropped } from "./save-obstacles.ts";
 import { succeedNodes } from "./successors.ts";

@@ -12,10 +12,11 @@ import { checkServiceSpec } from "@swarmkit/spec";
 import {
   isRestoreActive,
   newRestore,
+  type RestoreRecord,
   restoreCommandPolicy,
   restoreRecords,
 } from "@swarmkit/spec/backups";
-import { findDirectory, findDirectoryNode, listCopies, sharersOf } from "@swarmkit/spec/data-model";
+import { findDirectoryNode, listCopies, sharersOf, toData } from "@swarmkit/spec/data-model";
 import { fileEntry, findHomeOf, toDistinctName } from "@swarmkit/spec/directories";
 import { inForce } from "@swarmkit/spec/in-force";
 import { serviceMarkers } from "@swarmkit/spec/labels";
@@ -33,9 +34,9 @@ import { checkFirstUse } from "../records/manager-support.ts";
 import { changeRecord, findRecord, putRecord } from "../records/records.ts";
 import { constrain } from "../records/run-spec.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
-import { isPlainVolume, listWrittenVolumes, obstacle } from "./backup-plan.ts";
+import { isPlainVolume, listSavedData, obstacle } from "./backup-plan.ts";
 import { findKit } from "./repository.ts";
-import { describeEnclosing, isPath, listSavedPaths } from "./saved-paths.ts";
+import { describeEnclosing, listSavedPaths } from "./saved-paths.ts";
 
 export function restoreBackup(
   request: RestoreBackupRequest,
@@ -61,7 +62,7 @@ export function queueRestore(
   const parsed = restoreCommandPolicy.type.parse(command);
   if (!parsed.ok)
     return refuse("invalid-argument", `invalid restore command: ${parsed.why}; ${parsed.remedy}`);
-  if (stored.spec.replicated === undefined || listWrittenVolumes(tx, stored, 1).length === 0)
+  if (stored.spec.replicated === undefined || listSavedData(tx, stored, 1).length === 0)
     return obstacle(
       describeEnclosing(tx, stored) ??
         "only a replicated service with a named local volume can be restored, or one with a bind mount and a backup method; load any other dump with 'restic dump' and 'swarmctl task exec'",
@@ -70,7 +71,7 @@ export function queueRestore(
     copyName === "" ? succeed(stored) : createCopy(tx, inForce(tx, stored), copyName, ids());
   if (!target.ok) return target;
   const { name } = target.value.spec.annotations;
-  const sources = listWrittenVolumes(tx, target.value, 1).map(({ source }) => source);
+  const sources = listSavedData(tx, target.value, 1).map(({ source }) => source);
   const unknown = volumes.find((volume) => !sources.includes(volume));
   if (unknown !== undefined) return obstacle(`service ${name} does not write to volume ${unknown}`);
   const found = findRecord(tx, restoreRecords, name);
@@ -86,7 +87,7 @@ export function queueRestore(
     chosenVolumes: volumes,
     isForced: force,
   };
-  const { heldCopies, heldVolumes, isIncomplete, isRecovery, lostVolumes, volumePrefix } =
+  const { heldCopies, heldVolumes, isIncomplete, isRecovery, kept, lostVolumes, volumePrefix } =
     old ?? newRestore;
   const copy = copyName !== "" && {
     volumePrefix: `${copyName}_`,
@@ -97,7 +98,9 @@ export function queueRestore(
     // The planner may not have removed the job of a canceled restore yet.
     loaderId: found?.loaderId ?? "",
     heldVolumes,
-    heldCopies,
+    // A leader of 0.5.0 leaves these behind when it ends a restore.
+    heldCopies: isIncomplete ? heldCopies : [],
+    kept: isIncomplete ? kept : [],
     isIncomplete,
     volumePrefix,
     batchId: isIncomplete && old?.backupId === backupId ? old.batchId : "",
@@ -119,8 +122,8 @@ export function cancelRestore(
     return obstacle(`service ${name} has no unfinished restore`);
   if (restore.phase === "replacing")
     return obstacle(`the volumes of ${name} are being replaced; wait for the restore to finish`);
-  const released = { ...nothingHeld, isIncomplete: false };
-  changeRecord(tx, restoreRecords, name, { ...released, phase: "canceled" });
+  const notes = restore.phase === "failed" ? restore.notes : "";
+  changeRecord(tx, restoreRecords, name, { ...released, phase: "canceled", notes });
   return succeed({});
 }
 
@@ -132,7 +135,7 @@ export function listAllVolumes(view: ReadView, service: Service): readonly strin
     ...Array.from({ length: count }, (_, index) => index + 1),
     ...tasks.map((it) => it.slot),
   ];
-  const mounts = slots.flatMap((slot) => listWrittenVolumes(view, service, slot));
+  const mounts = slots.flatMap((slot) => listSavedData(view, service, slot));
   return [...new Set(mounts.map(({ name }) => name))];
 }
 
@@ -165,19 +168,26 @@ export function withVolumes(
   return { ...spec, task: { ...spec.task, container: container && { ...container, mounts } } };
 }
 
+/** Returns the saved paths that are single files. */
+export function listFiles(view: ReadView, service: Service, slot: number): readonly string[] {
+  return listSavedData(view, service, slot).flatMap(({ directory, name }) =>
+    directory?.isFile ? name : [],
+  );
+}
+
 /** A saved path becomes a volume. The copy reads the stack's other files where they are. */
 function withOwnData(view: ReadView, original: Service, name: string): ServiceSpec {
   const user = slotOfService(original, 1);
   const saved = listSavedPaths(view, original, 1);
-  const files = saved.filter((it) => findDirectory(view, user, it)?.isFile);
+  const files = listFiles(view, original, 1);
   // Only a subpath mounts one file of a volume, and the copy may run on any node.
   const lacksSubpaths = view
     .find("node", { by: "all" })
     .some((it) => Number.parseInt(it.description?.engine?.engineVersion ?? "", 10) < 26);
   const copied = saved.filter((it) => !(lacksSubpaths && files.includes(it)));
-  const sources = listWrittenVolumes(view, original, 1).map(({ source }) => source);
+  const sources = listSavedData(view, original, 1).map(({ source }) => source);
   const rename = (source: string): string =>
-    isPath({ name: source }) && !copied.includes(source)
+    toData(source).kind === "path" && !copied.includes(source)
       ? source
       : `${name}_${toDistinctName(source, sources)}`;
   const spec = withVolumes(original.spec, rename, files);
@@ -229,3 +239,10 @@ function createCopy(
     putClaim(tx, { kind: "service", name, stack, creator: tx.author, objectId: id, isLent: true });
   return succeed(copy);
 }
+
+/** A recovery reports missing volumes at its end, and a drill has no data to lose. */
+export function acceptsGaps({ isForced, isRecovery, volumePrefix }: RestoreRecord): boolean {
+  return isForced || isRecovery || volumePrefix !== "";
+}
+
+export const released: Partial<RestoreRecord> = { ...nothingHeld, isIncomplete: false, kept: [] };

@@ -1,4 +1,4 @@
-// The bind mounts that backups save. Plans treat each as a volume whose name is its path.
+// The bind mounts that backups save.
 import type { Node, Service } from "@swarmkit/proto/types";
 import { backupMethodPolicy, savesDump } from "@swarmkit/spec/backups";
 import {
@@ -21,10 +21,6 @@ import type { ReadView } from "../store/types.ts";
 
 /** With its suffix, the name of a staging volume must fit into a file name. */
 const nameCharactersMax = 230;
-
-export function isPath({ name }: { readonly name: string }): boolean {
-  return name.startsWith("/");
-}
 
 export function listSavedPaths(view: ReadView, service: Service, slot: number): readonly string[] {
   return listDataPaths(view, service, slot).filter((it) => !findInner(view, service, slot, it));

@@ -1,12 +1,23 @@
 // A restore fills each directory once. These rules apply when the hosts share their directories differently from the
 // time of the backup.
-import type { BackupEntry } from "@swarmkit/proto/types";
-import { isEqual } from "../lib/equal.ts";
-import { loadsSameArchives, type SlotTarget } from "./restore-plan.ts";
-import { isPath } from "./saved-paths.ts";
 
-/** Maps each slot that fills its directories to the other slots that have the same ones. */
-export type Sharers = ReadonlyMap<SlotTarget, readonly SlotTarget[]>;
+import type { BackupEntry } from "@swarmkit/proto/types";
+import { restoreRecords, type SlotHost } from "@swarmkit/spec/backups";
+import { isProjectPath } from "@swarmkit/spec/data-model";
+import { isOnOwnDisk } from "@swarmkit/spec/directories";
+import { slotOfService } from "@swarmkit/spec/local-data";
+import { listRecords } from "@swarmkit/spec/swarm-state";
+import { listSavedData } from "./backup-plan.ts";
+import { findLineage } from "./lineage.ts";
+import { type Fill, hasSameArchive, type Load, type RestoreRequest } from "./restore-plan.ts";
+
+/** A directory that gets an archive, as one node sees it. */
+export interface Directory extends SlotHost {
+  readonly fill: Fill;
+}
+
+/** Maps each directory that is filled to the others that are the same one. */
+export type Sharers = ReadonlyMap<Directory, readonly Directory[]>;
 
 export interface SharingConflict {
   readonly what: string;
@@ -15,37 +26,38 @@ export interface SharingConflict {
   readonly result: string;
 }
 
-/** Returns the names of the data that both slots load from archives, if they are the same. */
-export function listCommonNames(first: SlotTarget, other: SlotTarget): readonly string[] {
-  const namesOf = ({ volumes }: SlotTarget): readonly string[] =>
-    volumes.map(({ name }) => name).sort();
-  return first.load === undefined && isEqual(namesOf(first), namesOf(other)) ? namesOf(first) : [];
-}
-
-/** The first slot of a directory fills it. That should be the one whose archive was saved from the share. */
-export function sortByPrecedence(
-  slots: readonly SlotTarget[],
+/** Of equal directories the first is filled. That should be the one whose archive was saved from the share. */
+export function listDirectories(
+  loads: readonly Load[],
   { files }: BackupEntry,
-): readonly SlotTarget[] {
-  const countSharers = ({ volumes }: SlotTarget): number =>
-    files.filter(({ path }) => path === volumes.find(isPath)?.archive?.path).length;
-  const hasStayed = ({ hostname, volumes }: SlotTarget): number =>
-    Number(volumes.find(isPath)?.archive?.hostname === hostname);
-  // A slot that only follows another must not be recorded before its data is there.
-  const fills = ({ volumes }: SlotTarget): number => Number(volumes.length > 0);
-  return slots.toSorted(
-    (a, b) =>
-      fills(b) - fills(a) || countSharers(b) - countSharers(a) || hasStayed(b) - hasStayed(a),
-  );
+): readonly Directory[] {
+  const countSharers = ({ fill }: Directory): number =>
+    files.filter(({ path }) => path === fill.archive?.path).length;
+  const hasStayed = ({ fill, hostname }: Directory): number =>
+    Number(fill.archive?.hostname === hostname);
+  return loads
+    .flatMap(({ fills, hostname, nodeId, slot }) =>
+      fills.map((fill) => ({ slot, nodeId, hostname, fill })),
+    )
+    .filter(({ fill }) => fill.kind === "path" && fill.archive !== undefined)
+    .sort((a, b) => countSharers(b) - countSharers(a) || hasStayed(b) - hasStayed(a));
 }
 
-/** A dump may leave a directory alone, and no slot must then follow it to a node that lacks its files. */
-export function omitUnloadedPaths(loaded: readonly SlotTarget[]): readonly SlotTarget[] {
-  return loaded.map((target) => {
-    const volumes = loaded.flatMap((it) => (it.nodeId === target.nodeId ? it.volumes : []));
-    const sharedPaths = target.sharedPaths.filter((path) => volumes.some((it) => it.name === path));
-    return { ...target, sharedPaths };
-  });
+/** Makes the slots of equal directories follow the first. */
+export function mergeSharers(loads: readonly Load[], groups: Sharers): readonly Load[] {
+  const followers = new Map(
+    [...groups].map(([{ fill }, others]) => [fill, others.map((it) => it.fill)]),
+  );
+  const merged = new Set([...followers.values()].flat());
+  return loads.map((load) => ({
+    ...load,
+    fills: load.fills
+      .filter((fill) => !merged.has(fill))
+      .map((fill) => ({
+        ...fill,
+        users: [fill, ...(followers.get(fill) ?? [])].flatMap((it) => it.users),
+      })),
+  }));
 }
 
 /** Returns all conflicts at once, because one `--force` accepts them all. */
@@ -58,32 +70,29 @@ export function listSharingConflicts(
 
 /** A host that has lost the share would get its own copy, and its replicas would serve other files from then on. */
 function listSplits(groups: Sharers, isDrill: boolean): readonly SharingConflict[] {
-  const hostsOf = (first: SlotTarget): readonly string[] =>
+  const hostsOf = (first: Directory): readonly string[] =>
     [first, ...(groups.get(first) ?? [])].map(({ hostname }) => hostname);
   // The largest group most likely has the share.
-  const left = new Set([...groups.keys()].sort((a, b) => hostsOf(b).length - hostsOf(a).length));
-  const conflicts: SharingConflict[] = [];
-  for (const first of left) {
-    left.delete(first);
-    const apart = [...left].filter((other) => loadsSameArchives(first, other));
-    if (apart.length === 0 || !first.volumes.every(isPath)) continue;
-    for (const other of apart) left.delete(other);
-    conflicts.push({
-      what: `${namePaths(first)} was saved as one directory, but ${apart.flatMap(hostsOf).join(", ")} cannot be shown to share it with ${hostsOf(first).join(", ")}`,
-      remedy: `mount ${isDrill ? "a share other than production's" : "the share"} on each host and check that the directory exists and is writable`,
-      result: "separate copies",
-    });
-  }
-  return conflicts;
+  const bySize = [...groups.keys()].sort((a, b) => hostsOf(b).length - hostsOf(a).length);
+  return [...Map.groupBy(bySize, ({ fill }) => fill.archive?.path).values()].flatMap(
+    ([first, ...apart]) => {
+      if (first === undefined || apart.length === 0) return [];
+      return {
+        what: `${first.fill.name} was saved as one directory, but ${apart.flatMap(hostsOf).join(", ")} cannot be shown to share it with ${hostsOf(first).join(", ")}`,
+        remedy: `mount ${isDrill ? "a share other than production's" : "the share"} on each host and check that the directory exists and is writable`,
+        result: "separate copies",
+      };
+    },
+  );
 }
 
 /** A directory can hold only one archive, as when a replica moves from its own disk to a host with the share. */
 function listMerges(groups: Sharers): readonly SharingConflict[] {
   return [...groups].flatMap(([first, sharers]) =>
     sharers
-      .filter((other) => !loadsSameArchives(first, other))
+      .filter((other) => !hasSameArchive(first.fill, other.fill))
       .map((other) => ({
-        what: `replicas ${first.slot} and ${other.slot} were saved separately, but ${first.hostname} and ${other.hostname} share ${namePaths(first)}`,
+        what: `replicas ${first.slot} and ${other.slot} were saved separately, but ${first.hostname} and ${other.hostname} share ${first.fill.name}`,
         remedy:
           "choose a backup in which they shared it with --id, or provide a node without that share",
         result: `only the files of replica ${first.slot} there`,
@@ -101,6 +110,19 @@ export function describeSharingRefusal(
   return `${list("what")}; ${list("remedy")}, or run '${forced}' to accept ${list("result")}`;
 }
 
-function namePaths({ volumes }: SlotTarget): string {
-  return volumes.map(({ name }) => name).join(", ");
+/** Returns the directories in which a drill must not replace any files, because its host may have mounted production's share. */
+export function listGuardedPaths(
+  { view, service, restore }: RestoreRequest,
+  { fills, nodeId, slot }: Load,
+): readonly string[] {
+  if (!findLineage(view).isDrill || restore.isForced) return [];
+  const loaded = [...listRecords(view, restoreRecords).values()].flatMap((it) => it.loadedVolumes);
+  return listSavedData(view, service, slot)
+    .filter(({ kind, name }) => kind === "path" && fills.some((it) => it.name === name))
+    .filter(
+      ({ directory, name }) =>
+        !(isOnOwnDisk(directory) && isProjectPath(view, slotOfService(service, slot), name)),
+    )
+    .map(({ name }) => name)
+    .filter((path) => !loaded.includes(`${path}/${nodeId}`));
 }

@@ -7,11 +7,9 @@ import {
   resolveDumpCommands,
   verifyCommandPolicy,
 } from "@swarmkit/spec/backups";
-import { findDirectory } from "@swarmkit/spec/data-model";
 import { isDataPath } from "@swarmkit/spec/directories";
 import { findVersionFor } from "@swarmkit/spec/in-force";
 import { otherMarkers, serviceMarkers } from "@swarmkit/spec/labels";
-import { slotOfService } from "@swarmkit/spec/local-data";
 import { listMembers, mapMembers } from "@swarmkit/spec/pods";
 import {
   isPolicySet,
@@ -25,10 +23,10 @@ import { type Outcome, succeed } from "../lib/outcome.ts";
 import { toLoaderSpec } from "../records/run-spec.ts";
 import { withNameSuffix } from "../records/runs.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
-import { listWrittenVolumes, obstacle } from "./backup-plan.ts";
-import { loadsSameArchives, planLoad, type SlotTarget } from "./restore-plan.ts";
-import { withVolumes } from "./restore-requests.ts";
-import type { Loader } from "./restore-steps.ts";
+import { listSavedData, obstacle } from "./backup-plan.ts";
+import type { Loader } from "./restore-dumps.ts";
+import { hasSameArchive, type Load, planLoad } from "./restore-plan.ts";
+import { listFiles, withVolumes } from "./restore-requests.ts";
 import { describeEnclosing } from "./saved-paths.ts";
 
 /** The other policies give access to the host, and a user's labels can attract a proxy's traffic. */
@@ -54,8 +52,8 @@ export function planVerification(
   view: ReadView,
   service: Service,
   backup: BackupEntry,
-): Outcome<readonly SlotTarget[]> {
-  if (listWrittenVolumes(view, service, 1).length === 0 && !isRehearsable(service, backup))
+): Outcome<readonly Load[]> {
+  if (listSavedData(view, service, 1).length === 0 && !isRehearsable(service, backup))
     return obstacle(
       describeEnclosing(view, service) ?? "the service has no volume to restore into",
     );
@@ -64,13 +62,14 @@ export function planVerification(
     return obstacle("nothing says how to load the dump; set --restore-command");
   const plan = planLoad({ view, service, restore: newRestore }, backup);
   if (!plan.ok) return obstacle(`a restore would be refused (${plan.message})`);
-  const slots = plan.value.slots
-    .filter(({ load, volumes }) => load !== undefined || volumes.length > 0)
-    .filter((target, at, all) => !all.slice(0, at).some((it) => loadsSameArchives(it, target)));
-  const old = slots.find(
+  const loads = plan.value.loads.filter(({ dump, fills }, at, all) => {
+    const earlier = all.slice(0, at).flatMap((it) => it.fills);
+    return dump || fills.some((fill) => !earlier.some((it) => hasSameArchive(it, fill)));
+  });
+  const old = loads.find(
     ({ nodeId }) => !listFeatures(view.get("node", nodeId) ?? {}).includes("backup-history"),
   );
-  return old ? obstacle(`node ${old.hostname} runs an older swarmd; upgrade it`) : succeed(slots);
+  return old ? obstacle(`node ${old.hostname} runs an older swarmd; upgrade it`) : succeed(loads);
 }
 
 /** A client of a database elsewhere needs no volume. Only its verify command can then show that anything was loaded. */
@@ -80,26 +79,24 @@ function isRehearsable({ spec }: Service, { files, method }: BackupEntry): boole
 }
 
 /** Returns the bind mounts that the job may need. A check of files must not find live data that the backup lacks. */
-export function listWantedPaths({ spec }: Service, target: SlotTarget): readonly string[] {
+export function listWantedPaths({ spec }: Service, target: Load): readonly string[] {
   return (spec.task.container?.mounts ?? [])
-    .filter((it) => it.type === "BIND" && (it.readonly || target.load !== undefined))
+    .filter((it) => it.type === "BIND" && (it.readonly || target.dump !== undefined))
     .map(({ source }) => source)
-    .filter((path) => isDataPath(path) && !target.volumes.some(({ source }) => source === path));
+    .filter((path) => isDataPath(path) && !target.fills.some(({ source }) => source === path));
 }
 
 /** `inertPaths` have no socket, pipe or device, which a read-only mount would not protect. */
 export function toVerifierSpec(
   view: ReadView,
   service: Service,
-  target: SlotTarget,
+  target: Load,
   { id, staged, inertPaths }: Loader & { readonly inertPaths: readonly string[] },
 ): ServiceSpec {
   const version = findVersionFor(view, service, { slot: target.slot, nodeId: "" });
   const rename = (source: string): string =>
-    staged.get(target.volumes.find((it) => it.source === source)?.name ?? "") ?? source;
-  const files = target.volumes
-    .map(({ source }) => source)
-    .filter((path) => findDirectory(view, slotOfService(version, target.slot), path)?.isFile);
+    staged.find((it) => it.source === source)?.staging ?? source;
+  const files = listFiles(view, version, target.slot);
   const owner = { ...version, spec: withVolumes(version.spec, rename, files) };
   const job = toLoaderSpec(owner, withNameSuffix(service, toSuffix(id)), target);
   const labels = { [serviceMarkers.runOf]: service.id, [networkModePolicy.label]: "none" };
@@ -107,10 +104,10 @@ export function toVerifierSpec(
   const isSafe = ({ source, type, volumeOptions }: Mount): boolean =>
     type === "BIND"
       ? inertPaths.includes(source) || /^\/etc\/(group|localtime|passwd)$/.test(source)
-      : [...staged.values()].includes(source) ||
+      : staged.some(({ staging }) => staging === source) ||
         (source === "" && volumeOptions?.driverConfig === undefined);
   const task = mapMembers(spec.task, (member) => isolate(member.spec, isSafe));
-  if (target.load !== undefined) return { ...spec, task };
+  if (target.dump !== undefined) return { ...spec, task };
   // The service's program could create what the archive lacks, and often needs a network to start.
   const [{ spec: main }] = listMembers(task);
   return {

@@ -99,6 +99,10 @@ export function findHeldTask(view: ReadView, restore: RestoreRecord): Task | und
     .find((task) => findHold(view, holds, task, task.nodeId) && mayRun(view, task));
 }
 
+export function isHeldFor(view: ReadView, restore: RestoreRecord, user: VolumeUser): boolean {
+  return findHold(view, listHolds("", restore), user) !== undefined;
+}
+
 export type Held = Pick<RestoreRecord, "heldVolumes" | "heldCopies">;
 
 export const nothingHeld: Held = { heldVolumes: [], heldCopies: [] };

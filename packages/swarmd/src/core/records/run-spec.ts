@@ -96,11 +96,11 @@ export function toLoaderSpec(
   {
     slot,
     nodeId,
-    load,
+    dump,
   }: {
     readonly slot: number;
     readonly nodeId: string;
-    readonly load?: { readonly words: readonly string[] } | undefined;
+    readonly dump: { readonly words: readonly string[] } | undefined;
   },
 ): ServiceSpec {
   const members = listMembers(owner.spec.task);
@@ -109,7 +109,7 @@ export function toLoaderSpec(
   const container = task.container && {
     ...expandInMounts(task.container, "Task.Slot", String(slot)),
     // A preset waits for the server itself, and a health check may need the data that it has yet to load.
-    ...(load && isPresetRestore(load.words) && { healthcheck: noHealthCheck }),
+    ...(dump && isPresetRestore(dump.words) && { healthcheck: noHealthCheck }),
   };
   // The slot's task may still hold the reservations.
   const resources = task.resources && { ...task.resources, reservations: undefined };

@@ -16,7 +16,7 @@ test("a load fails once its reader has stopped reading, but not while it is slow
   };
   const restic = { read: () => Array(10).fill(Buffer.from("data")) };
   const loader = new BackupLoader({ callNode, clock, restic, signal }, abort, {});
-  const loaded = loader.load({ volumes: [{ name: "data", source: "data", archive: {} }] });
+  const loaded = loader.load({ fills: [{ name: "data", source: "data", archive: {} }] });
   const reader = await called.promise;
   for (const _ of [1, 2, 3]) {
     await reader.next();

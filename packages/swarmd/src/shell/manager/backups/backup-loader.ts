@@ -1,14 +1,16 @@
 // Loads a backup into staging volumes, for a restore or a verification. The service keeps running.
+
 import type { Task } from "@swarmkit/proto/types";
 import { isTerminal } from "@swarmkit/spec";
 import { findPresetWarning } from "@swarmkit/spec/backups";
 import { isNodeLost } from "@swarmkit/spec/fitness";
-import type { SlotTarget, TargetVolume } from "../../../core/backups/restore-plan.ts";
 import {
   adviseOnLoader,
   findLoaderTask,
   type Loader,
-} from "../../../core/backups/restore-steps.ts";
+  type StagedFill,
+} from "../../../core/backups/restore-dumps.ts";
+import type { Fill, Load } from "../../../core/backups/restore-plan.ts";
 import type { Millis } from "../../../core/lib/time.ts";
 import { mayRun } from "../../../core/records/task-liveness.ts";
 import type { ReadView } from "../../../core/store/types.ts";
@@ -17,6 +19,7 @@ import { pause } from "../../base/pause.ts";
 import type { VolumeCall } from "../local-data/node-volumes.ts";
 import { type JobContext, volumesOn } from "./job-context.ts";
 import { loadTree } from "./load-tree.ts";
+import { inspectOn } from "./shared-directories.ts";
 import { TaskCommand } from "./task-command.ts";
 
 /** A database stops reading a dump while it builds an index. */
@@ -32,7 +35,7 @@ const loadDelaysMs: readonly Millis[] = [10_000, 30_000, 90_000];
 
 /** Creates and removes the job that runs on the staging volumes. */
 interface LoaderOwner {
-  start(target: SlotTarget, loader: Loader): Promise<void>;
+  start(target: Load, loader: Loader): Promise<void>;
   stop(): Promise<void>;
   /** Runs while the task has the loaded dump. */
   check?(task: Task): Promise<void>;
@@ -41,10 +44,6 @@ interface LoaderOwner {
 }
 
 export class BackupLoader {
-  /** The staging volumes of each slot, by the volumes that they will replace. */
-  readonly staged: Map<number, Map<string, string>> = new Map();
-  /** By staging volume, the size of its archive, unless that has no files. By path, the size of a dump. */
-  readonly sizes: Map<string, number> = new Map();
   loadedBytes = 0;
   readonly #context: JobContext;
   readonly #abort: AbortController;
@@ -56,26 +55,25 @@ export class BackupLoader {
     this.#owner = owner;
   }
 
-  /** Returns the names of the volumes that have received data. */
-  async load(target: SlotTarget): Promise<readonly string[]> {
-    if (target.load === undefined)
-      return await this.#stage(target).then(() => target.volumes.map(({ name }) => name));
+  async load(target: Load): Promise<readonly StagedFill[]> {
+    if (target.dump === undefined) return await this.#stage(target);
     let lastError = "";
     for (const delayMs of loadDelaysMs) {
-      await this.#stage(target);
-      const { error, since } = await this.#runLoader(target, target.load, delayMs);
-      if (error === undefined) return await this.#listChanged(target, since);
+      const staged = await this.#stage(target);
+      const bytesBefore = this.loadedBytes;
+      const { error, since } = await this.#runLoader(target, target.dump, staged, delayMs);
+      if (error === undefined)
+        return await this.#findChanges(target, staged, since, this.loadedBytes - bytesBefore);
       await this.#owner.attemptFailed?.(error);
       lastError = error;
     }
     throw new Error(lastError);
   }
 
-  /** Resolves when a task is running on the slot's staging volumes. */
-  async startTask(target: SlotTarget): Promise<Task> {
+  /** Resolves when a task is running on the staging volumes. */
+  async startTask(target: Load, staged: readonly StagedFill[]): Promise<Task> {
     const { clock, ids, store } = this.#context;
     const id = ids();
-    const staged = this.staged.get(target.slot) ?? new Map();
     await this.#owner.start(target, { id, staged, now: clock.now() });
     const findTask = (): Task | undefined => findLoaderTask(store.view(), id);
     await waitWhile(
@@ -86,43 +84,40 @@ export class BackupLoader {
     return findTask() as Task;
   }
 
-  async #listChanged(target: SlotTarget, since: number): Promise<readonly string[]> {
-    const { signal } = this.#context;
-    const staged = this.staged.get(target.slot) ?? new Map<string, string>();
-    const changed: string[] = [];
-    for (const [name, volume] of staged) {
-      const call = { volume, operation: "changes", query: { since } } as const;
-      let bytes = 0;
-      for await (const paths of volumesOn(this.#context, target).stream(call, signal))
-        bytes += paths.length;
-      if (bytes > 0) changed.push(name);
+  async #findChanges(
+    target: Load,
+    staged: readonly StagedFill[],
+    since: number,
+    bytes: number,
+  ): Promise<readonly StagedFill[]> {
+    const loaded: StagedFill[] = [];
+    for (const fill of staged) {
+      const call = { volume: fill.staging, operation: "changes", query: { since } } as const;
+      let isUnfilled = true;
+      for await (const paths of volumesOn(this.#context, target).stream(call, this.#context.signal))
+        isUnfilled &&= paths.length === 0;
+      loaded.push({ ...fill, bytes, isUnfilled });
     }
-    return changed;
+    return loaded;
   }
 
-  async #stage(target: SlotTarget): Promise<void> {
+  async #stage(target: Load): Promise<readonly StagedFill[]> {
     const { signal } = this.#context;
-    const node = volumesOn(this.#context, target);
-    const staged = new Map<string, string>();
-    this.staged.set(target.slot, staged);
-    for (const wanted of target.volumes) {
-      const { name: volume, archive } = wanted;
+    const staged: StagedFill[] = [];
+    for (const fill of target.fills) {
       const bytesBefore = this.loadedBytes;
-      const staging = await this.#fill(target, wanted).catch((error) => {
+      const staging = await this.#fill(target, fill).catch((error) => {
         throw signal.aborted ? signal.reason : error;
       });
-      staged.set(volume, staging);
-      const inspect = { volume: staging, operation: "inspect" } as const;
-      if (archive && (await node.ask(inspect, signal)).hasFiles)
-        this.sizes.set(staging, this.loadedBytes - bytesBefore);
+      const hasFiles = fill.archive && (await inspectOn(this.#context, target, staging)).hasFiles;
+      const bytes = hasFiles ? this.loadedBytes - bytesBefore : undefined;
+      staged.push({ ...fill, staging, bytes, isUnfilled: false });
     }
+    return staged;
   }
 
   /** Returns the new staging volume. */
-  async #fill(
-    target: SlotTarget,
-    { name: volume, source: like, archive }: TargetVolume,
-  ): Promise<string> {
+  async #fill(target: Load, { kind, name: volume, source: like, archive }: Fill): Promise<string> {
     const { restic, signal } = this.#context;
     const stage = async (
       source: Pick<VolumeCall<"restore">, "body" | "query">,
@@ -132,7 +127,7 @@ export class BackupLoader {
       if ("error" in reply) throw new Error(reply.error);
       return reply.staging;
     };
-    if (archive === undefined) return await stage({ query: like.startsWith("/") ? { like } : {} });
+    if (archive === undefined) return await stage({ query: kind === "path" ? { like } : {} });
     const { idShift, tree } = archive;
     const extract = (data: AsyncIterable<Uint8Array>): Promise<string> =>
       stage({ query: { archive: true, idShift }, body: this.#count(data) });
@@ -145,22 +140,21 @@ export class BackupLoader {
 
   /** Returns the command's error, and when it began by the node's clock. Other failures are thrown, because another attempt would not help. */
   async #runLoader(
-    target: SlotTarget,
-    { dump, words }: NonNullable<SlotTarget["load"]>,
+    target: Load,
+    { file, words }: NonNullable<Load["dump"]>,
+    staged: readonly StagedFill[],
     delayMs: Millis,
   ): Promise<{ readonly error: string | undefined; readonly since: number }> {
     const { callNode, clock, restic, signal, store } = this.#context;
-    const task = await this.startTask(target);
+    const task = await this.startTask(target, staged);
     await pause(clock, delayMs, signal);
     await waitWhile(this.#context, (view) => describeStart(view, target, task.serviceId));
-    const since = await this.#checkpoint(target);
+    const since = await this.#checkpoint(target, staged[0]?.staging);
     const command = new TaskCommand({ callNode, task, words, signal, view: () => store.view() });
-    const bytesBefore = this.loadedBytes;
     const error = await command
-      .load(this.#count(restic.read(dump)))
+      .load(this.#count(restic.read(file)))
       .then(() => undefined, messageOf);
     signal.throwIfAborted();
-    this.sizes.set(dump.path, this.loadedBytes - bytesBefore);
     const warning = findPresetWarning(command.errorOutput);
     if (error === undefined && warning !== "") this.#owner.warn?.(warning);
     // A program that keeps its data in memory saves it when it stops, so it must not have crashed.
@@ -176,8 +170,7 @@ export class BackupLoader {
     return { error, since };
   }
 
-  async #checkpoint(target: SlotTarget): Promise<number> {
-    const [volume] = this.staged.get(target.slot)?.values() ?? [];
+  async #checkpoint(target: Load, volume: string | undefined): Promise<number> {
     if (volume === undefined) return 0;
     const node = volumesOn(this.#context, target);
     const call = { volume, operation: "checkpoint" } as const;
@@ -228,10 +221,10 @@ export async function waitWhile(
 }
 
 /** Returns undefined if the loader is running, and throws if it never will. */
-function describeStart(view: ReadView, target: SlotTarget, loaderId: string): string | undefined {
+function describeStart(view: ReadView, target: Load, loaderId: string): string | undefined {
   const task = findLoaderTask(view, loaderId);
   const { state = "NEW", err = "" } = task?.status ?? {};
-  const volumes = target.load === undefined ? "the restored volumes" : "empty volumes";
+  const volumes = target.dump === undefined ? "the restored volumes" : "empty volumes";
   if (isTerminal(state))
     throw new Error(
       `the service does not start on ${volumes}: ${err || state}${adviseOnLoader(task)}`,

@@ -1,56 +1,52 @@
 // Restores one service. The data is first loaded into staging volumes while the service keeps running, so a failure up to
-// that point changes nothing. Then the volumes' users are stopped, and the staging volumes replace the real ones.
+// that point changes nothing. Then the leader stores a plan and performs its steps, which a new leader continues.
 
-import type { BackupEntry, Service } from "@swarmkit/proto/types";
+import type { BackupEntry } from "@swarmkit/proto/types";
 import { taskName } from "@swarmkit/spec";
 import {
+  describeDumpRestore,
   isRestoreActive,
+  type KeptData,
   type RestoreRecord,
+  type RestoreStep,
   restoreRecords,
-  statusRecords,
-  toDumpPath,
 } from "@swarmkit/spec/backups";
-import { copyOn, listData, toData } from "@swarmkit/spec/data-model";
-import { findVersionFor, inForce } from "@swarmkit/spec/in-force";
-import { slotKey, slotOfService } from "@swarmkit/spec/local-data";
-import { toMarker, toNumberMap } from "@swarmkit/spec/records";
-import { formatRestoreCommand, nodeName } from "@swarmkit/spec/text";
-import { toArchivePath } from "../../../core/backups/backup-plan.ts";
+import type { Data } from "@swarmkit/spec/data-model";
+import { type HostName, toHostName } from "@swarmkit/spec/directories";
+import { inForce } from "@swarmkit/spec/in-force";
+import { formatRestoreCommand } from "@swarmkit/spec/text";
 import { listWarnings } from "../../../core/backups/catalog.ts";
 import { findCheck } from "../../../core/backups/check-job.ts";
 import { findLineage, listHistory } from "../../../core/backups/lineage.ts";
-import {
-  describeMissing,
-  listNewerCopies,
-  type NewerCopy,
-  omitSuperseded,
-} from "../../../core/backups/recovered-volumes.ts";
+import { listNewerCopies } from "../../../core/backups/recovered-volumes.ts";
 import type { RestoreJob } from "../../../core/backups/repository-planner.ts";
+import { removeLoader, selectLoaded, startLoader } from "../../../core/backups/restore-dumps.ts";
+import { describeReplacement } from "../../../core/backups/restore-notes.ts";
 import {
   describeLease,
+  type Load,
   planRestore,
-  type RestorePlan,
-  type SlotTarget,
+  type RestoreRequest,
 } from "../../../core/backups/restore-plan.ts";
 import {
-  describeReplacement,
-  holdVolumes,
-  listAbandoned,
-  listGuardedPaths,
-  planMarkers,
-  recordRestored,
-  removeLoader,
-  selectLoaded,
-  startLoader,
+  abandonSteps,
+  addNotes,
+  beginLoad,
+  checkMounts,
+  checkResult,
+  findNextAction,
+  recordSwap,
+  settleKept,
+  storeSteps,
+  toStep,
 } from "../../../core/backups/restore-steps.ts";
-import { isPath } from "../../../core/backups/saved-paths.ts";
+import { locateReplaced, prepareSteps } from "../../../core/backups/restored-copies.ts";
 import {
   describeSharingRefusal,
-  listCommonNames,
+  listDirectories,
+  listGuardedPaths,
   listSharingConflicts,
-  omitUnloadedPaths,
-  type Sharers,
-  sortByPrecedence,
+  mergeSharers,
 } from "../../../core/backups/shared-restore.ts";
 import { refuse, succeed } from "../../../core/lib/outcome.ts";
 import type { Millis } from "../../../core/lib/time.ts";
@@ -60,6 +56,7 @@ import type { WriteTransaction } from "../../../core/store/types.ts";
 import { messageOf } from "../../base/message-of.ts";
 import { pause } from "../../base/pause.ts";
 import { unwrap } from "../../base/refusal-error.ts";
+import { NodeError } from "../local-data/node-volumes.ts";
 import { BackupLoader, waitWhile } from "./backup-loader.ts";
 import { type JobContext, removeStaged, volumesOn } from "./job-context.ts";
 import { groupSharers, inspectOn, selectSharing } from "./shared-directories.ts";
@@ -73,54 +70,69 @@ export class RestoreRun {
   readonly #job: RestoreJob;
   readonly #abort: AbortController;
   readonly #loader: BackupLoader;
+  /** For the plan that is being loaded. */
   readonly #notes: string[] = [];
+  /** The data that may have a staging volume. */
+  readonly #staged: (HostName & Pick<Data, "name">)[];
+  #hasLoaded = false;
 
   /** Aborting `abort` aborts the context's signal. */
   constructor(context: JobContext, job: RestoreJob, abort: AbortController) {
     this.#context = context;
     this.#job = job;
     this.#abort = abort;
+    this.#staged = [...job.restore.steps];
     this.#loader = new BackupLoader(context, abort, {
-      start: (target, loader) =>
-        this.#write((tx, service) => startLoader(tx, service, target, loader)),
+      start: (load, loader) =>
+        this.#write((tx, { service }) => startLoader(tx, service, load, loader)),
       stop: () => this.#write((tx) => removeLoader(tx, job.key)),
       warn: (warning) => this.#notes.push(warning),
-      attemptFailed: (error) => this.#change({ error }),
+      attemptFailed: (error) => this.#change(() => ({ error })),
     });
+    this.#loader.loadedBytes = job.restore.loadedBytes;
   }
 
   async run(): Promise<void> {
-    const { key, restore } = this.#job;
-    const begun: SlotTarget[] = [];
     void this.#reportProgress();
     try {
-      await this.#change({ phase: "loading", loadedBytes: 0, notes: "" });
-      const backup = await this.#findBackup();
-      this.#notes.push(...listWarnings(backup));
-      await waitWhile(this.#context, (view) => describeLease(view, restore));
-      const plan = await this.#write((tx, service) => {
-        changeRecord(tx, restoreRecords, key, { savedAt: backup.timeMs });
-        return planRestore({ view: tx, service, restore }, backup);
-      }).then(unwrap);
-      for (const target of plan.slots) await this.#protectProduction(target);
-      const ordered = sortByPrecedence(plan.slots, backup);
-      const groups = await groupSharers(this.#context, ordered, listCommonNames);
-      this.#checkSharing(groups);
-      const slots: SlotTarget[] = [];
-      for (const [target, sharers] of groups) {
-        begun.push(target);
-        slots.push(await this.#load(target), ...sharers);
-      }
-      await this.#replace({ ...plan, slots: omitUnloadedPaths(slots) }, backup);
-      const missing = await this.#write(describeMissing);
-      if (missing !== undefined) throw new Error(missing);
-    } finally {
-      for (const target of begun)
-        await removeStaged(
-          volumesOn(this.#context, target),
-          target.volumes.map(({ name }) => name),
+      for (let isResuming = true; ; isResuming = false) {
+        const action = await this.#write((tx, { restore }) =>
+          findNextAction(tx, restore, isResuming),
         );
+        // A plan has no steps if newer backups have filled all of its copies.
+        if (action.kind === "finish" || (action.kind === "load" && this.#hasLoaded)) break;
+        if (action.kind === "load") await this.#load();
+        if (action.kind === "prepare") await this.#prepare();
+        if (action.kind === "swap") await this.#swap(action.step);
+      }
+      const refusal = await this.#write(checkResult);
+      if (refusal !== undefined) throw new Error(refusal.message);
+    } finally {
+      await this.#removeStaged();
     }
+  }
+
+  async #load(): Promise<void> {
+    this.#hasLoaded = true;
+    this.#loader.loadedBytes = 0;
+    await this.#change((_, { restore }) => beginLoad(restore));
+    const backup = await this.#findBackup();
+    await waitWhile(this.#context, (view) => describeLease(view, this.#job.restore));
+    await this.#change(() => ({ savedAt: backup.timeMs }));
+    const plan = unwrap(await this.#write((_, request) => planRestore(request, backup)));
+    this.#notes.push(...listWarnings(backup), ...plan.notes);
+    for (const load of plan.loads) await this.#protectProduction(load);
+    const loaded: RestoreStep[] = [];
+    for (const load of await this.#mergeSharers(plan.loads, backup))
+      loaded.push(...(await this.#stage(load)));
+    const superseded = await this.#findSuperseded(loaded);
+    const steps = loaded.filter((it) => !superseded.includes(it));
+    const kept = await this.#settleKept();
+    await this.#change((tx, request) => ({
+      ...storeSteps(tx, request, steps, superseded),
+      kept,
+      notes: addNotes(request.restore, this.#notes),
+    }));
   }
 
   async #findBackup(): Promise<BackupEntry> {
@@ -145,122 +157,139 @@ export class RestoreRun {
     return [formatRestoreCommand(key, restore), ...flags.filter(Boolean)].join(" ");
   }
 
-  async #protectProduction(target: SlotTarget): Promise<void> {
-    const { restore } = this.#job;
-    const view = this.#context.store.view();
-    const service = view.get("service", restore.serviceId);
-    for (const path of service ? listGuardedPaths(view, inForce(view, service), target) : [])
-      if ((await inspectOn(this.#context, target, path)).hasFiles)
+  async #protectProduction(load: Load): Promise<void> {
+    for (const path of await this.#write((_, request) => listGuardedPaths(request, load)))
+      if ((await inspectOn(this.#context, load, path)).hasFiles)
         throw new Error(
-          `this is a drill, and ${path} on ${target.hostname} has files that may be production's; unmount the share and repeat the recovery; if the files can be replaced, run '${this.#forcedCommand}'`,
+          `this is a drill, and ${path} on ${load.hostname} has files that may be production's; unmount the share and repeat the recovery; if the files can be replaced, run '${this.#forcedCommand}'`,
         );
   }
 
-  #checkSharing(groups: Sharers): void {
+  async #mergeSharers(loads: readonly Load[], backup: BackupEntry): Promise<readonly Load[]> {
+    const groups = await groupSharers(
+      this.#context,
+      listDirectories(loads, backup),
+      (first, other) => (first.fill.name === other.fill.name ? [first.fill.name] : []),
+    );
     const conflicts = listSharingConflicts(groups, findLineage(this.#context.store.view()).isDrill);
     if (conflicts.length > 0 && !this.#job.restore.isForced)
       throw new Error(describeSharingRefusal(this.#forcedCommand, conflicts));
     for (const { what, result } of conflicts)
       this.#notes.push(`${what}, so the restore has left ${result}`);
+    return mergeSharers(loads, groups);
   }
 
-  /** Adds the plan's nodes that have those copies through a share. */
-  async #findNewerCopies({ slots }: RestorePlan): Promise<readonly NewerCopy[]> {
-    const view = this.#context.store.view();
-    const loaded = listNewerCopies(view, this.#job.restore.serviceId);
-    const copies = [...loaded];
-    for (const copy of loaded.filter(isPath)) {
-      const node = view.get("node", copy.nodeId);
-      if (node?.status.state !== "READY") continue;
-      const others = slots.filter(
-        ({ nodeId, volumes }) =>
-          volumes.some(({ name }) => name === copy.name) &&
-          !copies.some((it) => it.name === copy.name && it.nodeId === nodeId),
-      );
-      const place = { nodeId: node.id, hostname: nodeName(node) };
-      for (const { nodeId } of await selectSharing(this.#context, copy.name, place, others))
-        copies.push({ ...copy, nodeId });
+  /** Returns a step for each copy that is to be replaced. */
+  async #stage(load: Load): Promise<readonly RestoreStep[]> {
+    this.#staged.push(...load.fills.map(({ name }) => ({ ...load, name })));
+    let staged = await this.#loader.load(load);
+    if (load.dump !== undefined) {
+      const unfilled = staged
+        .filter((it) => it.isUnfilled)
+        .map(({ name }) => `volume ${name} is not in the backup`);
+      this.#notes.push(...unfilled, describeDumpRestore(load.dump.file.path));
+      staged = unwrap(await this.#write((_, request) => selectLoaded(request, load, staged)));
     }
-    return copies;
+    const steps: RestoreStep[] = [];
+    for (const fill of staged) {
+      const { isLocal } = await inspectOn(this.#context, load, fill.name);
+      steps.push(toStep(this.#context.store.view(), this.#job.key, load, fill, isLocal));
+    }
+    return steps;
   }
 
-  /** Returns the target with the volumes that are to be replaced. */
-  async #load(target: SlotTarget): Promise<SlotTarget> {
-    const changed = await this.#loader.load(target);
-    if (target.load === undefined) return target;
-    for (const { name } of target.volumes)
-      if (!changed.includes(name)) this.#notes.push(`volume ${name} is not in the backup`);
-    return unwrap(await this.#write((tx, service) => selectLoaded(tx, service, target, changed)));
+  /** Returns the steps whose copy has another service's newer backup, on their node or through a share. */
+  async #findSuperseded(steps: readonly RestoreStep[]): Promise<readonly RestoreStep[]> {
+    const view = this.#context.store.view();
+    const superseded = new Set<RestoreStep>();
+    for (const { name, nodeId, service } of listNewerCopies(view, this.#job.restore.serviceId)) {
+      const node = view.get("node", nodeId);
+      const named = steps.filter((it) => it.name === name && !superseded.has(it));
+      const distant = named.filter((it) => it.kind === "path" && it.nodeId !== nodeId);
+      const sharing =
+        node?.status.state === "READY"
+          ? await selectSharing(this.#context, name, toHostName(node), distant)
+          : [];
+      for (const step of named.filter((it) => it.nodeId === nodeId || sharing.includes(it))) {
+        superseded.add(step);
+        this.#notes.push(`volume ${name} has the newer backup of ${service}`);
+      }
+    }
+    return [...superseded];
   }
 
-  async #replace(loaded: RestorePlan, { files }: BackupEntry): Promise<void> {
-    const { ids, signal } = this.#context;
-    const { key } = this.#job;
-    const plan = omitSuperseded(loaded, await this.#findNewerCopies(loaded));
-    const abandoned = await this.#write((tx, service) => {
-      const targets = loaded.slots.flatMap(({ nodeId, volumes }) =>
-        volumes.map(({ name }) => copyOn(tx, toData(name), nodeId)),
+  /** Asks the nodes about the swaps of earlier attempts that have had no answer. */
+  async #settleKept(): Promise<readonly KeptData[]> {
+    const settled: KeptData[] = [];
+    for (const kept of await this.#write((_, { restore }) => restore.kept)) {
+      const call = { volume: kept.keptAs, operation: "inspect" } as const;
+      const isOpen = !kept.isCertain && kept.keptAs !== "";
+      const found =
+        isOpen &&
+        (await volumesOn(this.#context, kept)
+          .ask(call, this.#limit())
+          .catch(() => undefined));
+      settled.push(
+        ...(found ? settleKept(this.#context.store.view(), kept, found.hasFiles) : [kept]),
       );
-      holdVolumes(tx, service, targets);
-      return listAbandoned(tx, service, plan);
-    });
+    }
+    return settled;
+  }
+
+  async #prepare(): Promise<void> {
+    const { ids, signal, store } = this.#context;
+    const { restore, service } = await this.#write((_, request) => request);
     await waitWhile(this.#context, (view) => {
-      const user = findHeldTask(view, findRecord(view, restoreRecords, key) ?? this.#job.restore);
+      const user = findHeldTask(view, restore);
       return user && `task ${taskName(user)} has not stopped`;
     });
-    // Fails, before anything is replaced, if a container that the swarm does not manage uses a volume.
-    for (const target of plan.slots) {
-      for (const { name: volume } of target.volumes)
-        await volumesOn(this.#context, target).ask({ volume, operation: "unused" }, signal);
+    const risks: string[] = [];
+    for (const step of restore.steps) {
+      const call = { volume: step.name, operation: "unused" } as const;
+      // Fails, before anything is replaced, if a container that the swarm does not manage uses the copy.
+      await volumesOn(this.#context, step).ask(call, signal);
+      // Such a container on another node keeps its files, but its writes no longer reach the service.
+      const replaced = locateReplaced(store.view(), service, step)?.current.onNodes ?? [];
+      const risk = `a container may keep using the previous data of volume ${step.name}`;
+      for (const copy of replaced.filter(({ nodeId }) => nodeId !== step.nodeId))
+        await volumesOn(this.#context, copy)
+          .ask(call, this.#limit())
+          .catch((error) => risks.push(`${risk} on ${messageOf(error)}`));
     }
-    // Such a container on another node keeps its files, but its writes no longer reach the service.
-    for (const copy of abandoned) {
-      const risk = `a container may keep using the previous data of volume ${copy.name}`;
-      const limited = AbortSignal.any([signal, AbortSignal.timeout(answerMsMax)]);
-      await volumesOn(this.#context, copy)
-        .ask({ volume: copy.name, operation: "unused" }, limited)
-        .catch((error) => this.#notes.push(`${risk} on ${messageOf(error)}`));
-    }
-    const markers = await this.#write((tx, service) => {
-      for (const { slot, volumes } of plan.slots) {
-        const mounted = listData(
-          slotOfService(findVersionFor(tx, service, { slot, nodeId: "" }), slot),
-        );
-        const dropped = volumes.find(
-          ({ name }) => !mounted.some((it) => it.name === name && it.isWritable),
-        );
-        if (dropped) throw new Error(`the service no longer writes to volume ${dropped.name}`);
-      }
-      changeRecord(tx, restoreRecords, key, { isIncomplete: true });
-      this.#notes.push(...plan.notes, ...describeReplacement(tx, service, plan));
-      return planMarkers(tx, service, plan, ids);
+    const refusal = await this.#write((tx, request) => {
+      const dropped = checkMounts(request);
+      const notes = addNotes(request.restore, [...risks, ...describeReplacement(request)]);
+      if (dropped === undefined)
+        changeRecord(tx, restoreRecords, this.#job.key, { ...prepareSteps(request, ids), notes });
+      return dropped;
     });
-    const notes = this.#notes;
-    // The next backup is compared with what has been restored.
-    const sizes: Record<string, number | undefined> = {};
-    for (const [target, copies] of markers) {
-      sizes[toDumpPath(slotKey(key, target.slot))] =
-        target.load && this.#loader.sizes.get(target.load.dump.path);
-      for (const copy of copies) {
-        const staging = this.#loader.staged.get(target.slot)?.get(copy.name);
-        // An earlier slot has filled the directory that this one shares.
-        if (staging === undefined) continue;
-        const { archive } = target.volumes.find(({ name }) => name === copy.name) ?? {};
-        const sharers = files.filter((it) => it !== archive && it.path === archive?.path);
-        for (const { slot } of [target, ...sharers])
-          sizes[toArchivePath(slotKey(key, slot), copy.name)] = this.#loader.sizes.get(staging);
-        const query = { staging, marker: toMarker(copy) };
-        const call = { volume: copy.name, operation: "activate", query } as const;
-        const { keptAs } = await volumesOn(this.#context, target).ask(call, signal);
-        const kept = keptAs === undefined ? "" : `, and its previous data is in volume ${keptAs}`;
-        notes.push(`volume ${copy.name} is on ${target.hostname}${kept}`);
-      }
-      await this.#write((tx, service) => {
-        recordRestored(tx, service, target, copies);
-        changeRecord(tx, statusRecords, key, { sizes: toNumberMap(sizes) });
-        changeRecord(tx, restoreRecords, key, { notes: notes.join("\n") });
+    if (refusal !== undefined) throw new Error(refusal.message);
+  }
+
+  async #swap(step: RestoreStep): Promise<void> {
+    const { marker, name: volume, staging } = step;
+    const call = { volume, operation: "activate", query: { staging, marker } } as const;
+    const answer = await volumesOn(this.#context, step)
+      .ask(call, this.#context.signal)
+      .catch((error: unknown) => {
+        // A node removes its staging volumes when it restarts. Only those of an earlier leader are loaded again.
+        if (this.#hasLoaded || !(error instanceof NodeError && error.status === 404)) throw error;
       });
-    }
+    await this.#change((tx, request) =>
+      answer ? recordSwap(tx, request, answer.keptAs ?? "") : abandonSteps(request.restore),
+    );
+  }
+
+  /** The next leader needs the staging volumes, so only a manager that still leads removes them. */
+  async #removeStaged(): Promise<void> {
+    const { signal, store } = this.#context;
+    if (signal.aborted && signal.reason !== this.#abort.signal.reason) return;
+    if (!(await store.write(() => succeed(undefined))).ok) return;
+    for (const it of this.#staged) await removeStaged(volumesOn(this.#context, it), [it.name]);
+  }
+
+  #limit(): AbortSignal {
+    return AbortSignal.any([this.#context.signal, AbortSignal.timeout(answerMsMax)]);
   }
 
   /** Also notices that the restore has been canceled. */
@@ -268,27 +297,31 @@ export class RestoreRun {
     const { clock, signal } = this.#context;
     while (!signal.aborted) {
       await pause(clock, progressIntervalMs, signal);
-      await this.#change({ loadedBytes: this.#loader.loadedBytes }).catch((error) =>
+      await this.#change(() => ({ loadedBytes: this.#loader.loadedBytes })).catch((error) =>
         this.#abort.abort(error),
       );
     }
   }
 
-  async #change(changes: Partial<RestoreRecord>): Promise<void> {
-    await this.#write((tx) => changeRecord(tx, restoreRecords, this.#job.key, changes));
+  async #change(
+    decide: (tx: WriteTransaction, request: RestoreRequest) => Partial<RestoreRecord>,
+  ): Promise<void> {
+    await this.#write((tx, request) =>
+      changeRecord(tx, restoreRecords, this.#job.key, decide(tx, request)),
+    );
   }
 
   /** Resolves when the change is committed. Throws if the restore has been canceled or its service removed. */
-  async #write<T>(change: (tx: WriteTransaction, service: Service) => T): Promise<T> {
+  async #write<T>(change: (tx: WriteTransaction, request: RestoreRequest) => T): Promise<T> {
     const { signal, store } = this.#context;
-    const { key, restore } = this.#job;
+    const { id, serviceId } = this.#job.restore;
     signal.throwIfAborted();
     const outcome = await store.write((tx) => {
-      const record = findRecord(tx, restoreRecords, key);
-      const service = tx.get("service", restore.serviceId);
-      if (record?.id !== restore.id || !isRestoreActive(record) || service === undefined)
+      const restore = findRecord(tx, restoreRecords, this.#job.key);
+      const service = tx.get("service", serviceId);
+      if (restore?.id !== id || !isRestoreActive(restore) || service === undefined)
         return refuse("aborted", "the restore was canceled");
-      return succeed(change(tx, inForce(tx, service)));
+      return succeed(change(tx, { view: tx, service: inForce(tx, service), restore }));
     });
     return unwrap(outcome);
   }

@@ -25,7 +25,6 @@ import {
 import { checkWriter, listHistory, recordWriter } from "../../../core/backups/lineage.ts";
 import { describeRuleLimit, isRepetition } from "../../../core/backups/retention.ts";
 import type { SaveJob } from "../../../core/backups/save-job.ts";
-import { isPath } from "../../../core/backups/saved-paths.ts";
 import { formatReceipt, orderTree } from "../../../core/backups/trees.ts";
 import { listBlobs } from "../../../core/images/pushed-images.ts";
 import { isEqual } from "../../../core/lib/equal.ts";
@@ -89,7 +88,7 @@ export class BackupRun {
   async #checkMounts(slot: SlotSource): Promise<void> {
     const { signal, store } = this.#context;
     const node = volumesOn(this.#context, slot);
-    for (const file of slot.files.filter(({ volume }) => isPath({ name: volume }))) {
+    for (const file of slot.files.filter(({ volume }) => slot.paths?.includes(volume))) {
       const call = { volume: file.volume, operation: "inspect", query: { tasks: true } } as const;
       const { staleTaskIds = [] } = await node.ask(call, signal);
       const problem = checkStaleMounts(store.view(), file, staleTaskIds);

@@ -1,7 +1,7 @@
 // Finds the slots whose bind mounts are the same directories. A wrong match would lose a replica's files, and cloned hosts
 // have equal inodes, times and mount sources, so the only evidence is that one node sees a file that the other has just created.
+import { toData } from "@swarmkit/spec/data-model";
 import type { VolumeInspection } from "@swarmkit/spec/local-data";
-import { isPath } from "../../../core/backups/saved-paths.ts";
 import { witnessPrefix } from "../../../core/local-data/volume-request.ts";
 import { cleanUpTimeoutMs, type JobContext, type NodePlace, volumesOn } from "./job-context.ts";
 
@@ -20,7 +20,7 @@ export async function groupSharers<Slot extends NodePlace>(
     left.delete(first);
     let sharers = [...left].filter((other) => {
       const names = listCommon(first, other);
-      return names.length > 0 && names.every((name) => isPath({ name }));
+      return names.length > 0 && names.every((name) => toData(name).kind === "path");
     });
     for (const path of new Set(sharers.flatMap((other) => listCommon(first, other)))) {
       const distant = sharers.filter((it) => it.nodeId !== first.nodeId);

@@ -6,8 +6,8 @@ import { readPolicy } from "@swarmkit/spec/policies";
 import { type BackupOutcome, findStatus } from "../../../core/backups/backup-status.ts";
 import { listDistinctFiles, listWarnings } from "../../../core/backups/catalog.ts";
 import { listHistory } from "../../../core/backups/lineage.ts";
-import type { SlotTarget } from "../../../core/backups/restore-plan.ts";
-import { findLoaderTask, type Loader } from "../../../core/backups/restore-steps.ts";
+import { findLoaderTask, type Loader } from "../../../core/backups/restore-dumps.ts";
+import type { Load } from "../../../core/backups/restore-plan.ts";
 import { isOwnBackup, type VerifyJob } from "../../../core/backups/verification.ts";
 import {
   listWantedPaths,
@@ -89,12 +89,12 @@ export class VerifyRun {
     );
   }
 
-  async #verifySlot(planned: SlotTarget): Promise<void> {
+  async #verifySlot(planned: Load): Promise<void> {
     const { clock, ids, signal, store } = this.#context;
     // Staging under a volume's own name would remove the staging volumes of its move or backup.
     const lease = scratchPrefix + ids();
-    const volumes = planned.volumes.map((it, index) => ({ ...it, name: `${lease}.${index}` }));
-    const target = { ...planned, volumes };
+    const volumes = planned.fills.map((it, index) => ({ ...it, name: `${lease}.${index}` }));
+    const target = { ...planned, fills: volumes };
     const node = volumesOn(this.#context, target);
     const reserve = (bytes: number): Promise<unknown> =>
       node.ask({ volume: lease, operation: "scratch", query: { bytes } }, limit(signal));
@@ -107,11 +107,11 @@ export class VerifyRun {
     };
     renew().catch((error) => isOver || this.#abort.abort(error));
     try {
-      const filled = await this.#loader.load(target);
-      if (filled.length === 0 && volumes.length > 0)
+      const staged = await this.#loader.load(target);
+      if (staged.length > 0 && staged.every((it) => it.isUnfilled))
         throw new Error("the restore command has not changed any volume");
-      if (target.load === undefined && this.#words.length > 0)
-        await this.#check(await this.#loader.startTask(target));
+      if (target.dump === undefined && this.#words.length > 0)
+        await this.#check(await this.#loader.startTask(target, staged));
     } catch (error) {
       throw signal.aborted ? signal.reason : error;
     } finally {
@@ -125,7 +125,7 @@ export class VerifyRun {
     }
   }
 
-  async #start(target: SlotTarget, loader: Loader): Promise<void> {
+  async #start(target: Load, loader: Loader): Promise<void> {
     const { signal, store } = this.#context;
     const inertPaths: string[] = [];
     for (const volume of listWantedPaths(this.#service, target))
@@ -162,8 +162,8 @@ export class VerifyRun {
   }
 }
 
-function listFiles({ load, volumes }: SlotTarget): readonly string[] {
-  return load ? [load.dump.path] : volumes.flatMap(({ archive }) => archive?.path ?? []);
+function listFiles({ dump, fills }: Load): readonly string[] {
+  return dump ? [dump.file.path] : fills.flatMap(({ archive }) => archive?.path ?? []);
 }
 
 function limit(...signals: readonly AbortSignal[]): AbortSignal {

@@ -1,0 +1,71 @@
+// The part of a restore's record that lets any leader continue it. docs/inside/backups.md has the rules.
+
+import type { Copy } from "../local-data/data.ts";
+import type { HostName } from "../local-data/directories.ts";
+import { json, selectLike, toNumberMap } from "../records/json-fields.ts";
+import type { FieldCodec } from "../records/record-kind.ts";
+import { blankMarker, type CopyMarker, toMarker } from "../records/volume-copies.ts";
+
+export interface SlotHost extends HostName {
+  readonly slot: number;
+}
+
+const stepStates = ["staged", "ready", "swapped"] as const;
+
+/** Replaces one copy with a staging volume on the node. */
+export interface RestoreStep extends Copy, HostName {
+  /** `ready` once no task uses the copy, and the node may have been asked to swap it. */
+  readonly state: (typeof stepStates)[number];
+  readonly staging: string;
+  /** The slots that follow the copy. The data is that of the first. */
+  readonly users: readonly SlotHost[];
+  /** Set if a dump has been loaded without filling the staging volume. */
+  readonly isUnfilled: boolean;
+  /** What the next backup is compared with, by the path of its file. */
+  readonly sizes: Readonly<Record<string, number>>;
+  /** Blank until the step is ready. */
+  readonly marker: CopyMarker;
+  /** The marker's `replaces` once the slot has been recorded. */
+  readonly givenUpIds: string;
+}
+
+/** Says where a copy's data from before the restore is. It outlasts the attempts that fail. */
+export interface KeptData extends HostName {
+  readonly name: string;
+  /** A volume on the node. Empty if the copy had no files. */
+  readonly keptAs: string;
+  /** False if no node has confirmed the swap. */
+  readonly isCertain: boolean;
+}
+
+const blankHost: HostName = { nodeId: "", hostname: "" };
+const blankCopy: Copy = { kind: "volume", name: "", site: "" };
+const blankStep: RestoreStep = {
+  ...blankCopy,
+  ...blankHost,
+  state: "staged",
+  staging: "",
+  users: [],
+  isUnfilled: false,
+  sizes: {},
+  marker: blankMarker,
+  givenUpIds: "",
+};
+
+export const copiesCodec: FieldCodec<readonly Copy[]> = json((list) => selectLike(list, blankCopy));
+
+export const keptCodec: FieldCodec<readonly KeptData[]> = json((list) =>
+  selectLike<KeptData>(list, { ...blankHost, name: "", keptAs: "", isCertain: false }),
+);
+
+/** A part of a plan is no plan, so one step that cannot be read makes the leader plan again. */
+export const stepsCodec: FieldCodec<readonly RestoreStep[]> = json((list) => {
+  const steps = selectLike(list, blankStep).filter(({ state }) => stepStates.includes(state));
+  if (!Array.isArray(list) || steps.length < list.length) return [];
+  return steps.map((step) => ({
+    ...step,
+    users: selectLike<SlotHost>(step.users, { ...blankHost, slot: 0 }),
+    sizes: toNumberMap(step.sizes),
+    marker: toMarker({ ...step.marker }),
+  }));
+});

@@ -1,0 +1,75 @@
+// Tells the user what a restore has replaced, where the previous data is, and who else is affected.
+
+import type { Service } from "@swarmkit/proto/types";
+import type { KeptData, RestoreRecord, SlotHost } from "@swarmkit/spec/backups";
+import { keyOfSlot, sharersOf } from "@swarmkit/spec/data-model";
+import { isOnNode, slotOfService, toKeptName } from "@swarmkit/spec/local-data";
+import { formatShellLine } from "@swarmkit/spec/parse";
+import { isHeldFor } from "../local-data/restore-holds.ts";
+import type { ReadView } from "../store/types.ts";
+import { listSavedData } from "./backup-plan.ts";
+import { listStranded } from "./restore-nodes.ts";
+import type { RestoreRequest } from "./restore-plan.ts";
+import { locateReplaced } from "./restored-copies.ts";
+
+/** Says for each copy where its previous data is. */
+export function describeKept({ kept, loadedVolumes, steps }: RestoreRecord): readonly string[] {
+  return kept.flatMap(({ hostname, isCertain, keptAs, name, nodeId }, at) => {
+    const isThisCopy = (it: Pick<KeptData, "name" | "nodeId">): boolean =>
+      it.name === name && ["", nodeId].includes(it.nodeId);
+    const isRestored = loadedVolumes.includes(`${name}/${nodeId}`) || steps.some(isThisCopy);
+    if (nodeId === "" || (isRestored && !isCertain)) return [];
+    if (!isCertain)
+      return `volume ${name} may have been replaced on ${hostname}; if volume ${keptAs} has files, they are its previous data`;
+    const subject = `volume ${name} ${isRestored ? "is" : "was replaced"} on ${hostname}`;
+    if (kept.slice(0, at).some(isThisCopy))
+      return `${subject}; an interrupted attempt may have replaced it before, so check all volumes named ${toKeptName(name, "*")} for its previous data`;
+    return keptAs === "" ? subject : `${subject}, and its previous data is in volume ${keptAs}`;
+  });
+}
+
+/** Returns who else is affected by the steps, and the nodes on which replaced data stays. */
+export function describeReplacement({ view, service, restore }: RestoreRequest): readonly string[] {
+  const notes = restore.steps.flatMap((step) => {
+    const { name, nodeId, users } = step;
+    const { current } = locateReplaced(view, service, step) ?? {};
+    const sharers = sharersOf(view, name)
+      .map((sharer) => sharer.service)
+      .filter(
+        (it) => current && it.id !== service.id && isHeldFor(view, restore, slotOfService(it, 1)),
+      );
+    const target = view.get("node", nodeId);
+    const stays = current && current.onNodes.length > 0 && !isOnNode(current, nodeId);
+    return [
+      ...sharers.map(({ spec }) => `${spec.annotations.name} also uses volume ${name}`),
+      stays && `the previous data of volume ${name} stays on ${current.record.hostname}`,
+      current && step.isUnfilled && describeEmptied(name, current.record.hostname),
+      ...users.map(
+        (user) => step.kind === "path" && describeLeftDirectory(view, service, user, name),
+      ),
+      ...users
+        .flatMap(({ slot }) => (target ? listStranded(view, service, slot, target) : []))
+        .map((it) => it.message),
+    ];
+  });
+  return [...new Set(notes.flatMap((it) => it || []))];
+}
+
+function describeLeftDirectory(
+  view: ReadView,
+  service: Service,
+  { hostname, slot }: SlotHost,
+  path: string,
+): string | undefined {
+  const left =
+    listSavedData(view, service, slot).find(({ name }) => name === path)?.place?.hostname ??
+    hostname;
+  if (left === hostname) return undefined;
+  return `${keyOfSlot(service, slot)} moves to ${hostname}, and its directories on ${left} keep their previous files unless the two hosts share them`;
+}
+
+function describeEmptied(name: string, host: string): string {
+  const save = `'swarmctl volume export ${name} --node ${formatShellLine([host])} --output FILE'`;
+  const load = `'swarmctl volume import ${name} FILE --replace'`;
+  return `volume ${name} starts empty; to get its data back when ${host} returns, run ${save}, stop the volume's users, and run ${load}`;
+}

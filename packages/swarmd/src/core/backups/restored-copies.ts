@@ -1,0 +1,107 @@
+// Makes a restored copy the current one: in the marker that its node gets, and then in the leader's records.
+
+import type { Service } from "@swarmkit/proto/types";
+import type { RestoreRecord, RestoreStep } from "@swarmkit/spec/backups";
+import {
+  findCurrent,
+  findMount,
+  keyOfSlot,
+  type Location,
+  listCopies,
+  locateVolume,
+} from "@swarmkit/spec/data-model";
+import { findVersionFor } from "@swarmkit/spec/in-force";
+import {
+  chooseCopy,
+  isOnNode,
+  isPerNodeWriter,
+  planCopyRecord,
+  slotOfService,
+  withRivals,
+} from "@swarmkit/spec/local-data";
+import { type CopyRecord, toMarker } from "@swarmkit/spec/records";
+import type { IdSource } from "../lib/ids.ts";
+import { putCopy } from "../local-data/volume-copies.ts";
+import { changeDirectories, recordDirectories } from "../records/directories.ts";
+import { recordDataNode } from "../records/slot-data.ts";
+import type { ReadView, WriteTransaction } from "../store/types.ts";
+import type { RestoreRequest } from "./restore-plan.ts";
+
+const restoreUser = "backup restore";
+
+/** Marks a restored copy until the data that it replaces on another node has been given up. */
+const unfinishedUser = "unfinished backup restore";
+
+/** Returns the volume that the step replaces. A copy that an interrupted attempt has left must not hide it. */
+export function locateReplaced(
+  view: ReadView,
+  service: Service,
+  { name, users }: RestoreStep,
+): Location | undefined {
+  const slot = users[0]?.slot ?? 1;
+  const user = slotOfService(findVersionFor(view, service, { slot, nodeId: "" }), slot);
+  const isEarlier = ({ replaces, usedBy, writer }: CopyRecord): boolean =>
+    writer !== keyOfSlot(service, slot) || usedBy !== unfinishedUser || replaces !== "";
+  const mount = findMount(user, name);
+  return mount && locateVolume(view, user, mount, listCopies(view, name).filter(isEarlier));
+}
+
+/**
+ * Makes the steps ready. A marker gives up data that is current on another node only once its slot has been recorded: if the
+ * target goes down and the user cancels, the service continues with that data, which the target must not discard later.
+ */
+export function prepareSteps(
+  { view, service, restore }: RestoreRequest,
+  ids: IdSource,
+): Partial<RestoreRecord> {
+  const steps = restore.steps.map((step): RestoreStep => {
+    const { name, nodeId, users } = step;
+    const slot = users[0]?.slot ?? 1;
+    const version = findVersionFor(view, service, { slot, nodeId: "" });
+    const mount = findMount(slotOfService(version, slot), name);
+    const copies = listCopies(view, name);
+    const writer = keyOfSlot(service, slot);
+    const { current, alternatives = [] } = locateReplaced(view, service, step) ?? {};
+    const own = findCurrent(view, copies).filter(({ record }) => record.writer === writer);
+    const givenUp = [current ?? [], alternatives, own].flat().flatMap(withRivals);
+    const copy = chooseCopy(copies, { place: step, kept: undefined, givenUp, freshId: ids() });
+    const replaces = current !== undefined && isOnNode(current, nodeId) ? copy.replaces : "";
+    const marker = toMarker({
+      ...copy,
+      replaces,
+      isPerNode: mount !== undefined && isPerNodeWriter(version.spec, mount),
+      writer,
+      serviceId: service.id,
+      usedBy: replaces === copy.replaces ? restoreUser : unfinishedUser,
+    });
+    return { ...step, state: "ready", marker, givenUpIds: copy.replaces };
+  });
+  return { steps, isIncomplete: true };
+}
+
+/** The node may have reported the copy already. */
+export function recordCopy(tx: WriteTransaction, service: Service, step: RestoreStep): void {
+  const { givenUpIds: replaces, kind, marker, name } = step;
+  recordUsers(tx, service, step);
+  // The backup may be that of an empty directory.
+  if (kind === "path") {
+    changeDirectories(tx, step, { identity: "" });
+    return;
+  }
+  const copies = listCopies(tx, name);
+  const final = { ...marker, replaces, generation: marker.generation + 1, usedBy: restoreUser };
+  if (replaces !== marker.replaces) putCopy(tx, planCopyRecord(copies, step, "chosen", final));
+  else if (!copies.some(({ dataId }) => dataId === marker.dataId))
+    putCopy(tx, planCopyRecord(copies, step, "chosen", marker));
+}
+
+export function recordUsers(
+  tx: WriteTransaction,
+  service: Service,
+  { kind, users }: RestoreStep,
+): void {
+  for (const { nodeId, slot } of users) {
+    recordDataNode(tx, service, slot, nodeId);
+    if (kind === "path") recordDirectories(tx, slotOfService(service, slot), nodeId);
+  }
+}
