@@ -1,7 +1,7 @@
 // Replaces a running Compose project with its stack, and goes back if the stack does not come up.
 
 import { isWanted, meetsConstraints } from "@swarmkit/spec";
-import { meantBy } from "@swarmkit/spec/data-model";
+import { meantBy, toData } from "@swarmkit/spec/data-model";
 import { isOnNode, volumeRequestPrefix } from "@swarmkit/spec/local-data";
 import {
   type ListedContainer,
@@ -99,7 +99,7 @@ export class Takeover {
       if (image) await this.#request("pull", this.#context, { image, ...pullOptions });
     }
     for (const source of new Set(containers.flatMap((it) => [...listWrittenData(it).values()])))
-      if (!source.startsWith("/")) await this.#trackVolume(source);
+      if (toData(source).kind === "volume") await this.#trackVolume(source);
   }
 
   /** The scheduler follows the index, which must therefore lead to this node and to no other. */

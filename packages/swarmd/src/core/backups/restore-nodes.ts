@@ -11,6 +11,7 @@ import {
   findStackHome,
   keyOfSlot,
   listCopies,
+  listDataOn,
   listSlots,
   sharersOf,
 } from "@swarmkit/spec/data-model";
@@ -20,8 +21,6 @@ import { findVersionFor } from "@swarmkit/spec/in-force";
 import { type CurrentCopy, isOnNode, slotOfService } from "@swarmkit/spec/local-data";
 import { nameSome } from "@swarmkit/spec/parse";
 import { hasFeature } from "@swarmkit/spec/policies";
-import { copyRecords } from "@swarmkit/spec/records";
-import { listRecordsOn } from "@swarmkit/spec/swarm-state";
 import { type Outcome, type Refusal, succeed } from "../lib/outcome.ts";
 import { hostOf } from "../model/engine-support.ts";
 import type { ReadView } from "../store/types.ts";
@@ -92,7 +91,7 @@ export class NodeChoice {
       listMissing(node).length,
       ties.sharers.filter((it) => !meetsConstraints(it.spec.task, node)).length,
       this.#countOthers(slot, node.id),
-      listRecordsOn(view, copyRecords, node.id).length,
+      listDataOn(view, node.id).volumes.length,
     ];
     const nodes = view.find("node", { by: "all" });
     const [best] = nodes

@@ -1,7 +1,7 @@
 // Finds a service or a stack in the backups of the swarm, and pairs each backup of data with the spec that wrote it.
 import type { BackupEntry, RecreateServicesRequest, Service } from "@swarmkit/proto/types";
 import { restoreRecords, swarmKey } from "@swarmkit/spec/backups";
-import { directoryRecords } from "@swarmkit/spec/directories";
+import { listDirectories } from "@swarmkit/spec/data-model";
 import { findInForce } from "@swarmkit/spec/in-force";
 import { nameSome } from "@swarmkit/spec/parse";
 import type { Claim } from "@swarmkit/spec/records";
@@ -11,7 +11,7 @@ import { serviceName, toMs } from "@swarmkit/spec/text";
 import { isEqual } from "../lib/equal.ts";
 import { type Outcome, refuse, succeed } from "../lib/outcome.ts";
 import { findClaim, findRemovedAt, listClaims } from "../records/claims.ts";
-import { findRecord, listRecords } from "../records/records.ts";
+import { findRecord } from "../records/records.ts";
 import { findRevisedAt } from "../records/revisions.ts";
 import type { ReadView } from "../store/types.ts";
 import { obstacle } from "./backup-plan.ts";
@@ -273,7 +273,7 @@ function* findDataIds(
     const state = yield source;
     const { backupId, dataIds } = findStatus(state, data.service);
     if (backupId !== data.id) continue;
-    const directories = [...listRecords(state, directoryRecords).values()]
+    const directories = listDirectories(state)
       .filter((it) => it.service === data.service && !it.isFile && it.identity !== "")
       .map((it) => it.identity);
     return [...Object.values(dataIds), ...directories];
