@@ -49,7 +49,6 @@ export {
 export {
   dataLeftOn,
   formatAwaitedNode,
-  formatDoubt,
   formatUnfitUntil,
   hasStarted,
   isAwaitingData,

@@ -22,6 +22,7 @@ import {
 } from "@swarmkit/spec/local-data";
 import { placeOn } from "@swarmkit/spec/local-data-operations";
 import { toMarker } from "@swarmkit/spec/records";
+import { toIncoming } from "../../local-data/markers.ts";
 import { putCopy } from "../../local-data/volume-copies.ts";
 import { hostOf } from "../../model/engine-support.ts";
 import { listRecords, putRecord } from "../../records/records.ts";
@@ -37,9 +38,8 @@ export function recordMovedCopies({ transaction }: MoveWorld, move: MoveRecord):
     const [original, copy] = [sourceId, targetId].map((id) => findCopy(transaction, name, id));
     if (original === undefined || source === undefined || target === undefined) continue;
     const moved = { ...toMarker(original), moveId, generation: Math.max(1, original.generation) };
-    const marker = { ...moved, generation: moved.generation + 1, state: "current" } as const;
     if (copy?.moveId !== moveId) {
-      const arrived = { ...marker, successor: "" };
+      const arrived = { ...toIncoming(original, moveId), state: "current" } as const;
       putCopy(transaction, planCopyRecord(copies, placeOn(target, name), "assumed", arrived));
     }
     if (original.moveId !== moveId) {
