@@ -52,7 +52,7 @@ async function run(line: string, setup: Setup = {}) {
     : own;
   const container = setup.isSidecar ? { Id: "c2", Names: ["/db.1.taskdb1.side"] } : { Id: "c1" };
   const service = aService("db", {
-    spec: { annotations: { name: "db" }, task, replicated: { replicas: 1 } },
+    spec: { annotations: { name: "db" }, task, replicated: { replicas: setup.writer ? 2 : 1 } },
   });
   const status = { state: "RUNNING", container: { containerId: "c1" } } as const;
   const description = { hostname: "a", engine: statefulEngine() };
