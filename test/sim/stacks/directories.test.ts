@@ -5,7 +5,7 @@ import { writesLocalData } from "../../../packages/spec/src/local-data/local-vol
 import { reaches } from "../../../packages/spec/src/local-data/model.ts";
 import { backupMethodPolicy } from "../../../packages/spec/src/policies/backup-policies.ts";
 import { detectUnprotectedData } from "../../../packages/spec/src/problems/detect-swarm.ts";
-import { listUnsaved } from "../../../packages/swarmd/src/core/backups/backup-plan.ts";
+import { listUnsaved } from "../../../packages/swarmd/src/core/backups/saved-data.ts";
 import { succeed } from "../../../packages/swarmd/src/core/lib/outcome.ts";
 import { createPrng } from "../../../packages/swarmd/src/core/lib/prng.ts";
 import { findHostData } from "../../../packages/swarmd/src/core/node-groups/protection.ts";

@@ -12,12 +12,12 @@ export interface SlotHost extends HostName {
 
 const stepStates = ["staged", "ready", "swapped"] as const;
 
-/** Replaces one copy with a staging volume on the node. */
-export interface RestoreStep extends Copy, HostName {
+/** Replaces one copy with a staging volume on the node, which has the data of `slot`. */
+export interface RestoreStep extends Copy, SlotHost {
   /** `ready` once no task uses the copy, and the node may have been asked to swap it. */
   readonly state: (typeof stepStates)[number];
   readonly staging: string;
-  /** The slots that follow the copy. The data is that of the first. */
+  /** The slots that follow the copy. */
   readonly users: readonly SlotHost[];
   /** Set if a dump has been loaded without filling the staging volume. */
   readonly isUnfilled: boolean;
@@ -43,6 +43,7 @@ const blankCopy: Copy = { kind: "volume", name: "", site: "" };
 const blankStep: RestoreStep = {
   ...blankCopy,
   ...blankHost,
+  slot: 0,
   state: "staged",
   staging: "",
   users: [],

@@ -1,28 +1,20 @@
-// Says which data a replica has, where that is, and who else uses it. Every rule about data starts from these functions.
+// Says which data a replica has, and where that is. Every rule about data starts from these functions.
 
-import type { Node, Task } from "@swarmkit/proto/types";
+import type { Node } from "@swarmkit/proto/types";
 import { isNodeInvalid } from "../fitness/judge-fitness.ts";
 import type { SwarmState } from "../swarm-state.ts";
-import {
-  type Copy,
-  type Data,
-  listMounted,
-  type MountedData,
-  mountsData,
-  overlaps,
-  sharedSite,
-} from "./data.ts";
+import { listMounted, type MountedData } from "./data.ts";
 import { type DirectoryRecord, hostPathOf } from "./directories.ts";
 import {
   findDirectory,
   findStackHome,
-  isOnDiskOf,
+  isProjectPath,
   listDirectoryMounts,
 } from "./directory-locator.ts";
 import { isSystemPath, isTemplated } from "./local-volumes.ts";
 import { type Place, placeAnonymous, placeDirectories, placeSlot, placeVolume } from "./places.ts";
 import { formatDoubt, splitDataDoubt } from "./task-moves.ts";
-import { isMeantToRun, type Location, locateVolumes } from "./volume-locator.ts";
+import { type Location, locateVolumes } from "./volume-locator.ts";
 import type { VolumeUser } from "./volume-mounts.ts";
 
 /** One piece of a replica's data. */
@@ -35,6 +27,8 @@ export interface Binding extends MountedData {
   readonly location?: Location | undefined;
   /** Where the slot has last had a path. */
   readonly directory?: DirectoryRecord | undefined;
+  /** Whether the path is relative in the stack's Compose file. */
+  readonly isProject?: boolean;
 }
 
 export function bindingsOf(state: SwarmState, user: VolumeUser): readonly Binding[] {
@@ -56,7 +50,13 @@ export function bindingsOf(state: SwarmState, user: VolumeUser): readonly Bindin
       const node = tracked.includes(name)
         ? state.get("node", directories?.nodeId ?? "")
         : undefined;
-      return { ...mounted, place, node, directory: findDirectory(state, user, name) };
+      return {
+        ...mounted,
+        place,
+        node,
+        directory: findDirectory(state, user, name),
+        isProject: isProjectPath(state, user, name),
+      };
     }
     const location = located.find(({ mount }) => mount.name === name);
     if (location !== undefined)
@@ -70,27 +70,6 @@ export function bindingsOf(state: SwarmState, user: VolumeUser): readonly Bindin
     const isUnindexed = isWritable && (located.length === 0 || isTemplated(name));
     return { ...mounted, place: isUnindexed ? slot : undefined };
   });
-}
-
-/** Returns the copy that a mount of the data on this node gets. */
-export function copyOn(state: SwarmState, { kind, name }: Data, nodeId: string): Copy {
-  const isShared = kind === "path" && !isOnDiskOf(state, name, nodeId);
-  return { kind, name, site: isShared ? sharedSite : nodeId };
-}
-
-/** Whether a task on this node would use the copy. */
-export function reaches(state: SwarmState, user: VolumeUser, nodeId: string, copy: Copy): boolean {
-  return listMounted(user).some(
-    (it) => mountsData(it, copy) && overlaps(copyOn(state, it, nodeId), copy),
-  );
-}
-
-/** Returns the tasks that are meant to run on the copy. */
-export function usersOf(state: SwarmState, copy: Copy): readonly Task[] {
-  const isLocal = copy.kind !== "path" && copy.site !== sharedSite;
-  return state
-    .find("task", isLocal ? { by: "node", nodeId: copy.site } : { by: "all" })
-    .filter((task) => isMeantToRun(task) && reaches(state, task, task.nodeId, copy));
 }
 
 export interface DataNode extends Place {

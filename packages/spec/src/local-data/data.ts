@@ -36,6 +36,10 @@ export function toData(name: string): Data {
   return { kind: name.startsWith("/") ? "path" : "volume", name };
 }
 
+export function volumeOn(name: string, nodeId: string): Copy {
+  return { kind: "volume", name, site: nodeId };
+}
+
 /** Whether a change to one copy can change the other. A directory includes the paths inside it. */
 export function overlaps(one: Copy, other: Copy): boolean {
   const sites = [one.site, other.site];

@@ -4,7 +4,7 @@
 import { isRestoreActive, restoreRecords, statusRecords } from "../backups/records.ts";
 import { judgeFitness } from "../fitness/index.ts";
 import { listRecords, type SwarmState } from "../swarm-state.ts";
-import { copyOn } from "./bindings.ts";
+import { copyOn } from "./copy-users.ts";
 import { type Copy, listData, overlaps, sharedSite, toData } from "./data.ts";
 import { copyLeaseRecords, isMoveOver, moveRecords, splitList } from "./records.ts";
 import { listSlotRecords } from "./slot-locator.ts";

@@ -3,12 +3,10 @@
 export {
   type Binding,
   bindingsOf,
-  copyOn,
   type DataNode,
   findDataNode,
-  reaches,
-  usersOf,
 } from "./bindings.ts";
+export { copyOn, reaches, usersOf } from "./copy-users.ts";
 export {
   type Copy,
   type Data,
@@ -20,6 +18,7 @@ export {
   type Site,
   sharedSite,
   toData,
+  volumeOn,
 } from "./data.ts";
 export {
   type DirectoryUser,
@@ -39,10 +38,18 @@ export {
   toKey,
   toPathPrefix,
 } from "./directory-locator.ts";
+export { isScratchPath } from "./local-volumes.ts";
 export { listDataOn } from "./node-data.ts";
 export { findOutdatedHosts, listOldCopies, type OldCopy } from "./old-copies.ts";
 export { describeDoubt, type Place } from "./places.ts";
-export { findSlotNodeId, isSticky, keyOfSlot, listSlotRecords, listSlots } from "./slot-locator.ts";
+export {
+  findSlotNodeId,
+  isSticky,
+  keyOfSlot,
+  listSlotRecords,
+  listSlots,
+  userOfSlot,
+} from "./slot-locator.ts";
 export { listLastWrites, listStackData, type StackData } from "./stack-data.ts";
 export {
   currentOf,
@@ -65,5 +72,4 @@ export {
   ownerOf,
   type Sharer,
   sharersOf,
-  usersOn,
 } from "./volume-locator.ts";

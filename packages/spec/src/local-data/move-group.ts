@@ -4,13 +4,14 @@ import type { Service, Task } from "@swarmkit/proto/types";
 import { findServiceOf } from "../releases/in-force.ts";
 import { isGlobal } from "../service-mode.ts";
 import type { SwarmState } from "../swarm-state.ts";
+import { usersOf } from "./copy-users.ts";
 import { isOnNode } from "./current-copies.ts";
-import { listData } from "./data.ts";
+import { listData, volumeOn } from "./data.ts";
 import { findHolder, type Holder } from "./holders.ts";
 import { localVolumesOf } from "./local-volumes.ts";
 import { slotKey } from "./records.ts";
 import { currentOn } from "./volume-index.ts";
-import { findMount, locateVolume, locateVolumes, sharersOf, usersOn } from "./volume-locator.ts";
+import { findMount, locateVolume, locateVolumes, sharersOf } from "./volume-locator.ts";
 import { isSpread, listVolumeMounts, slotOfService, type VolumeUser } from "./volume-mounts.ts";
 
 export interface MoveGroup {
@@ -33,7 +34,7 @@ export function findMoveGroup(state: SwarmState, first: VolumeUser, sourceId: st
   let globalWriter: Task | undefined;
   // A set's iterator also visits the entries that are added on the way.
   for (const name of volumes) {
-    for (const task of usersOn(state, sourceId, name)) {
+    for (const task of usersOf(state, volumeOn(name, sourceId))) {
       const service = findServiceOf(state, task);
       const isFirst = task.serviceId === first.serviceId && task.slot === first.slot;
       if (service?.spec.global && findMount(task, name)?.isWritable) globalWriter = task;

@@ -11,7 +11,9 @@ import { isGlobal } from "../service-mode.ts";
 import type { SwarmState } from "../swarm-state.ts";
 import { isTerminal } from "../task-state.ts";
 import { newestFirst } from "../text/time.ts";
+import { usersOf } from "./copy-users.ts";
 import { isSuperseded } from "./current-copies.ts";
+import { volumeOn } from "./data.ts";
 import {
   findMissingBind,
   hostPathOf,
@@ -28,7 +30,7 @@ import {
 } from "./directory-locator.ts";
 import { findSlotNodeId, isSticky } from "./slot-locator.ts";
 import { formatDoubt } from "./task-moves.ts";
-import { type Location, ownerOf, sharersOf, usersOn } from "./volume-locator.ts";
+import { type Location, ownerOf, sharersOf } from "./volume-locator.ts";
 import type { VolumeUser } from "./volume-mounts.ts";
 
 export interface Place {
@@ -95,7 +97,7 @@ function mustWait(state: SwarmState, user: VolumeUser, location: Location): bool
   if (!mount.isWritable) return others.length > 0;
   // A writing replica can lead, once no other service can keep running on the old copy.
   if (node === undefined || isNodeInvalid(node) || current.record.isPerNode) return false;
-  return usersOn(state, node.id, mount.name).some(({ serviceId }) => {
+  return usersOf(state, volumeOn(mount.name, node.id)).some(({ serviceId }) => {
     const service = state.get("service", serviceId);
     return serviceId !== user.serviceId && service !== undefined && !isGlobal(service.spec);
   });

@@ -6,6 +6,7 @@ import { findVersionFor, listVersions } from "../releases/in-force.ts";
 import { findCluster, findRecord, listRecords, type SwarmState } from "../swarm-state.ts";
 import { hasStickyVolumes, isStateful, localVolumesOf } from "./local-volumes.ts";
 import { type SlotRecord, slotKey, slotRecords } from "./records.ts";
+import { slotOfService, type VolumeUser } from "./volume-mounts.ts";
 
 export function keyOfSlot({ spec }: Service, slot: number): string {
   return slotKey(spec.annotations.name, slot);
@@ -45,4 +46,9 @@ export function isSticky(state: SwarmState, service: Service): boolean {
   return listVersions(state, service).some(
     ({ spec }) => isStateful(spec) && hasStickyVolumes(spec, findCluster(state)?.spec),
   );
+}
+
+/** Returns the slot with the version that it runs. */
+export function userOfSlot(state: SwarmState, service: Service, slot: number): VolumeUser {
+  return slotOfService(findVersionFor(state, service, { slot, nodeId: "" }), slot);
 }

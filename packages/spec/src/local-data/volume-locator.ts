@@ -1,19 +1,18 @@
 // Decides which copy of a local volume a task must use. This is the one rule for replicas, jobs, cron runs and hooks.
 
-import type { Node, Service, Task } from "@swarmkit/proto/types";
+import type { Node, Service } from "@swarmkit/proto/types";
 import { meetsConstraints } from "../constraint.ts";
-import { isWanted } from "../liveness.ts";
 import type { CopyRecord } from "../records/volume-copies.ts";
 import { findServiceOf, inForce, listVersions } from "../releases/in-force.ts";
 import { ownerIdOf } from "../releases/runs.ts";
 import { isGlobal } from "../service-mode.ts";
 import { cacheByIdentity, findRecord, groupByEach, type SwarmState } from "../swarm-state.ts";
-import { isTerminal } from "../task-state.ts";
+import { usersOf } from "./copy-users.ts";
 import { type CurrentCopy, followData } from "./current-copies.ts";
+import { volumeOn } from "./data.ts";
 import { isTemplated } from "./local-volumes.ts";
 import { slotRecords } from "./records.ts";
 import { keyOfSlot } from "./slot-locator.ts";
-import { isHeld } from "./task-moves.ts";
 import { findCurrent, listCopies } from "./volume-index.ts";
 import {
   isPerNodeWriter,
@@ -72,19 +71,6 @@ const indexServices = cacheByIdentity((services: readonly Service[]) =>
   ),
 );
 
-/** A job's task stays wanted after it ends. */
-export function isMeantToRun(task: Task): boolean {
-  const hasEnded = task.jobIteration !== undefined && isTerminal(task.status.state);
-  return task.nodeId !== "" && isWanted(task) && !isHeld(task) && !hasEnded;
-}
-
-/** `usersOf` for a volume, which the model itself needs. */
-export function usersOn(state: SwarmState, nodeId: string, name: string): readonly Task[] {
-  return state
-    .find("task", { by: "node", nodeId })
-    .filter((task) => isMeantToRun(task) && findMount(task, name) !== undefined);
-}
-
 export function ownerOf(
   state: SwarmState,
   { serviceAnnotations: annotations, serviceId }: VolumeUser,
@@ -129,7 +115,7 @@ function withoutIdleReservations(
     record.generation === 1 &&
     !record.isPerNode &&
     rivals.length === 0 &&
-    usersOn(state, record.nodeId, record.name).length === 0;
+    usersOf(state, volumeOn(record.name, record.nodeId)).length === 0;
   return all.length < 2 || all.every(isIdle) ? all : all.filter((current) => !isIdle(current));
 }
 
@@ -237,7 +223,7 @@ function nodesOf(state: SwarmState, { onNodes }: CurrentCopy): readonly Node[] {
 }
 
 function hasWriter(state: SwarmState, nodeId: string, name: string): boolean {
-  return usersOn(state, nodeId, name).some((task) => findMount(task, name)?.isWritable);
+  return usersOf(state, volumeOn(name, nodeId)).some((task) => findMount(task, name)?.isWritable);
 }
 
 export function findMount(user: VolumeUser, name: string): VolumeMount | undefined {

@@ -1,6 +1,6 @@
 // Decides what one backup of a service reads, and on which nodes.
 
-import type { Mount, Node, Service, Task } from "@swarmkit/proto/types";
+import type { Node, Service, Task } from "@swarmkit/proto/types";
 import { isWanted } from "@swarmkit/spec";
 import {
   backupMethodPolicy,
@@ -17,21 +17,11 @@ import {
   keyOfSlot,
   listSlotRecords,
   listSlots,
-  locateVolumes,
 } from "@swarmkit/spec/data-model";
 import { toRequestName } from "@swarmkit/spec/directories";
-import { findVersionFor } from "@swarmkit/spec/in-force";
-import {
-  isHeld,
-  isLocalVolume,
-  isWritableBind,
-  listVolumeMounts,
-  slotKey,
-  slotOfService,
-} from "@swarmkit/spec/local-data";
+import { isHeld, slotKey, slotOfService } from "@swarmkit/spec/local-data";
 import { describeHolder, findHolder } from "@swarmkit/spec/local-data-operations";
 import { nameSome } from "@swarmkit/spec/parse";
-import { listMembers } from "@swarmkit/spec/pods";
 import { readPolicy } from "@swarmkit/spec/policies";
 import { type Outcome, type Refusal, refuse, succeed } from "../lib/outcome.ts";
 import { RestoreHolds } from "../local-data/restore-holds.ts";
@@ -39,7 +29,13 @@ import { hostOf } from "../model/engine-support.ts";
 import type { ReadView } from "../store/types.ts";
 import type { FileHead } from "./catalog.ts";
 import { checkDataIds, type DataIds, listHandedOver, omitVolumes } from "./data-checks.ts";
-import { listSavedPaths } from "./saved-paths.ts";
+import {
+  isWrittenByMain,
+  listOtherMounts,
+  listSavedData,
+  listSavedPaths,
+  listUnsaved,
+} from "./saved-data.ts";
 
 export interface SlotSource {
   readonly nodeId: string;
@@ -154,9 +150,9 @@ function describeUnplaced(service: Service, slots: readonly number[]): string {
 
 function listDataIds(view: ReadView, service: Service): DataIds {
   const entries = listSlots(view, service).flatMap((slot) =>
-    locateVolumes(view, slotOfService(service, slot))
-      .filter(({ mount }) => mount.isWritable)
-      .map(({ mount, current }) => [`${mount.name}/${slot}`, current.record.dataId]),
+    bindingsOf(view, slotOfService(service, slot)).flatMap(({ isWritable, location, name }) =>
+      isWritable && location ? [[`${name}/${slot}`, location.current.record.dataId]] : [],
+    ),
   );
   return Object.fromEntries(entries);
 }
@@ -180,46 +176,6 @@ function describeOmissions(view: ReadView, service: Service, method: BackupPlan[
   const omitted = new Set([...ofSidecars, ...(names.length < 2 ? [] : names)]);
   if (omitted.size === 0) return "";
   return `only the command's output is saved, not the files in ${nameSome([...omitted])}; back up other data through another service`;
-}
-
-/** A dump is taken from the main container, and is loaded without the sidecars. */
-export function isWrittenByMain({ spec }: Service, source: string): boolean {
-  const [main] = listMembers(spec.task);
-  return (main.spec.container?.mounts ?? []).some((it) => it.source === source && !it.readonly);
-}
-
-/** Returns the data that archives save and that restores replace. */
-export function listSavedData(view: ReadView, service: Service, slot: number): readonly Binding[] {
-  const version = findVersionFor(view, service, { slot, nodeId: "" });
-  const others = listOtherMounts(version);
-  const paths = listSavedPaths(view, version, slot);
-  return bindingsOf(view, slotOfService(version, slot)).filter(
-    ({ isWritable, kind, name, source }) =>
-      kind === "volume" ? isWritable && !others.includes(source) : paths.includes(name),
-  );
-}
-
-export function listUnsaved(view: ReadView, service: Service): readonly string[] {
-  const saved = listSavedPaths(view, service, 1);
-  return listOtherMounts(service).filter((source) => !saved.includes(source));
-}
-
-/** Returns the sources of the writable mounts that are not plain volumes. */
-function listOtherMounts(service: Pick<Service, "id" | "spec">): readonly string[] {
-  const tracked = listVolumeMounts(slotOfService(service, 1)).map(({ source }) => source);
-  const sources = (service.spec.task.container?.mounts ?? [])
-    .filter((mount) => (mount.type === "BIND" ? isWritableBind(mount) : !mount.readonly))
-    .filter(
-      (mount) => mount.source !== "" && !(isPlainVolume(mount) && tracked.includes(mount.source)),
-    )
-    .map(({ source }) => source);
-  return [...new Set(sources)];
-}
-
-/** The engine mounts a volume with driver options only while a container uses it. */
-export function isPlainVolume(mount: Mount): boolean {
-  const { options = {} } = mount.volumeOptions?.driverConfig ?? {};
-  return isLocalVolume(mount) && Object.keys(options).length === 0;
 }
 
 export function checkNode(node: Node): Refusal | undefined {

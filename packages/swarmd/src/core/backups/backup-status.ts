@@ -32,10 +32,11 @@ import { isDrill } from "../records/drill.ts";
 import { changeRecord, findRecord, listRecords, putRecord } from "../records/records.ts";
 import { findRevisedAt } from "../records/revisions.ts";
 import type { Batch, ReadView, WriteTransaction } from "../store/types.ts";
-import { listSavedData, noMethod, obstacle } from "./backup-plan.ts";
+import { noMethod, obstacle } from "./backup-plan.ts";
 import { checkNoDrill } from "./lineage.ts";
 import { findKit, findRepository, putKit } from "./repository.ts";
 import { formatRule } from "./retention.ts";
+import { listSavedData } from "./saved-data.ts";
 
 /** Keeps all backups that an earlier service of the same name has left. */
 const unknownRule = "unknown";

@@ -5,7 +5,7 @@ import { listSlots } from "@swarmkit/spec/data-model";
 import { nameSome } from "@swarmkit/spec/parse";
 import { listRecords } from "../records/records.ts";
 import type { ReadView } from "../store/types.ts";
-import { listSavedData } from "./backup-plan.ts";
+import { listSavedData } from "./saved-data.ts";
 
 /** A volume or directory on a node, which already has the data of another service's newer backup. */
 export interface NewerCopy {

@@ -28,9 +28,10 @@ import { type Outcome, type Refusal, succeed } from "../lib/outcome.ts";
 import { holdUnplaced } from "../local-data/restore-holds.ts";
 import { changeRecord, findRecord, listRecords, putRecord } from "../records/records.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
-import { listUnsaved, obstacle } from "./backup-plan.ts";
+import { obstacle } from "./backup-plan.ts";
 import { findCheck } from "./check-job.ts";
 import { listAllVolumes, queueRestore } from "./restore-requests.ts";
+import { listUnsaved } from "./saved-data.ts";
 import { rebindSpec, recreateRecords } from "./saved-objects.ts";
 import type { SavedService } from "./saved-services.ts";
 

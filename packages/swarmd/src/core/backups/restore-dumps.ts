@@ -13,9 +13,10 @@ import { changeRecord } from "../records/records.ts";
 import { toLoaderSpec } from "../records/run-spec.ts";
 import { createJob } from "../records/runs.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
-import { isWrittenByMain, listSavedData, obstacle } from "./backup-plan.ts";
+import { obstacle } from "./backup-plan.ts";
 import type { Fill, Load, RestoreRequest } from "./restore-plan.ts";
 import { acceptsGaps, withVolumes } from "./restore-requests.ts";
+import { isWrittenByMain, listSavedData } from "./saved-data.ts";
 
 /** A copy's data in its staging volume. */
 export interface StagedFill extends Fill {

@@ -14,6 +14,7 @@ import {
   listDataOn,
   listSlots,
   sharersOf,
+  userOfSlot,
 } from "@swarmkit/spec/data-model";
 import { type HostName, toHostName } from "@swarmkit/spec/directories";
 import { isNodeInvalid, isNodeLost } from "@swarmkit/spec/fitness";
@@ -24,9 +25,9 @@ import { hasFeature } from "@swarmkit/spec/policies";
 import { type Outcome, type Refusal, succeed } from "../lib/outcome.ts";
 import { hostOf } from "../model/engine-support.ts";
 import type { ReadView } from "../store/types.ts";
-import { checkNode, listSavedData, obstacle } from "./backup-plan.ts";
+import { checkNode, obstacle } from "./backup-plan.ts";
 import type { RestoreRequest } from "./restore-plan.ts";
-import { listSavedPaths } from "./saved-paths.ts";
+import { listSavedData, listSavedPaths } from "./saved-data.ts";
 
 /** What ties a slot to nodes. */
 interface Survey {
@@ -114,7 +115,7 @@ export class NodeChoice {
     taken: readonly string[],
   ): Refusal | undefined {
     const { view, service } = this.#request;
-    const user = slotOfService(findVersionFor(view, service, { slot, nodeId: "" }), slot);
+    const user = userOfSlot(view, service, slot);
     const isNew = !present.includes(node);
     const other = isNew && foreign.find((it) => isOnNode(it, node.id))?.record;
     const home = findStackHome(view, user);
@@ -151,7 +152,7 @@ function survey({ view, service }: RestoreRequest, slot: number): Survey {
   const names = saved.map(({ name }) => name);
   const sharers = names.flatMap((name) => sharersOf(view, name)).map((it) => it.service);
   const users = [
-    slotOfService(findVersionFor(view, service, { slot, nodeId: "" }), slot),
+    userOfSlot(view, service, slot),
     ...sharers.filter(({ id }) => id !== service.id).map((sharer) => slotOfService(sharer, 1)),
   ];
   return {

@@ -7,10 +7,10 @@ import { isOnNode, slotOfService, toKeptName } from "@swarmkit/spec/local-data";
 import { formatShellLine } from "@swarmkit/spec/parse";
 import { isHeldFor } from "../local-data/restore-holds.ts";
 import type { ReadView } from "../store/types.ts";
-import { listSavedData } from "./backup-plan.ts";
 import { listStranded } from "./restore-nodes.ts";
 import type { RestoreRequest } from "./restore-plan.ts";
 import { locateReplaced } from "./restored-copies.ts";
+import { listSavedData } from "./saved-data.ts";
 
 /** Says for each copy where its previous data is. */
 export function describeKept({ kept, loadedVolumes, steps }: RestoreRecord): readonly string[] {

@@ -17,11 +17,11 @@ import { type Outcome, succeed } from "../lib/outcome.ts";
 
 import { hostOf } from "../model/engine-support.ts";
 import type { ReadView } from "../store/types.ts";
-import { listSavedData, obstacle } from "./backup-plan.ts";
+import { obstacle } from "./backup-plan.ts";
 import { matchDump } from "./restore-dumps.ts";
 import { NodeChoice } from "./restore-nodes.ts";
 import { acceptsGaps, listAllVolumes } from "./restore-requests.ts";
-import { describeEnclosing } from "./saved-paths.ts";
+import { describeEnclosing, listSavedData } from "./saved-data.ts";
 
 /** One copy, and the data that it gets. */
 export interface Fill extends Data {

@@ -34,9 +34,9 @@ import { checkFirstUse } from "../records/manager-support.ts";
 import { changeRecord, findRecord, putRecord } from "../records/records.ts";
 import { constrain } from "../records/run-spec.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
-import { isPlainVolume, listSavedData, obstacle } from "./backup-plan.ts";
+import { obstacle } from "./backup-plan.ts";
 import { findKit } from "./repository.ts";
-import { describeEnclosing, listSavedPaths } from "./saved-paths.ts";
+import { describeEnclosing, isPlainVolume, listSavedData, listSavedPaths } from "./saved-data.ts";
 
 export function restoreBackup(
   request: RestoreBackupRequest,

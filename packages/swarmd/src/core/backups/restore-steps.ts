@@ -9,16 +9,10 @@ import {
   statusRecords,
   toDumpPath,
 } from "@swarmkit/spec/backups";
-import { copyOn, listData, sharedSite, toData } from "@swarmkit/spec/data-model";
+import { copyOn, listData, sharedSite, toData, userOfSlot } from "@swarmkit/spec/data-model";
 import type { HostName } from "@swarmkit/spec/directories";
 import { listFeatures } from "@swarmkit/spec/features";
-import { findVersionFor } from "@swarmkit/spec/in-force";
-import {
-  repeatableActivationFeature,
-  slotKey,
-  slotOfService,
-  toKeptName,
-} from "@swarmkit/spec/local-data";
+import { repeatableActivationFeature, slotKey, toKeptName } from "@swarmkit/spec/local-data";
 import { blankMarker } from "@swarmkit/spec/records";
 import { findRecord } from "@swarmkit/spec/swarm-state";
 import { assert } from "../lib/assert.ts";
@@ -104,8 +98,12 @@ function addKept(
   return isKnown ? kept : [...kept, { name, nodeId, hostname, keptAs, isCertain }];
 }
 
-/** Decides on a swap without an answer. A node of 0.5.0 fills a directory's kept volume bit by bit, so files there prove nothing. */
+/**
+ * A swap without an answer has happened if its kept volume has files, and the user may have removed that of any other.
+ * A node of 0.5.0 fills a directory's kept volume bit by bit, so files there prove nothing.
+ */
 export function settleKept(view: ReadView, kept: KeptData, hasFiles: boolean): readonly KeptData[] {
+  if (kept.isCertain) return [hasFiles ? kept : { ...kept, keptAs: "" }];
   const isCertain = canRepeatSwaps(view, kept) || toData(kept.name).kind === "volume";
   return hasFiles ? [{ ...kept, isCertain }] : [];
 }
@@ -119,15 +117,27 @@ export function toStep(
   isLocal: boolean | undefined,
 ): RestoreStep {
   const { bytes, isUnfilled, kind, name, staging, users } = fill;
-  const { hostname, nodeId } = load;
+  const { hostname, nodeId, slot } = load;
   const site =
     isLocal === undefined ? copyOn(view, fill, nodeId).site : isLocal ? nodeId : sharedSite;
   const paths = load.dump
-    ? [toDumpPath(slotKey(key, load.slot))]
-    : users.map(({ slot }) => toArchivePath(slotKey(key, slot), name));
+    ? [toDumpPath(slotKey(key, slot))]
+    : users.map((it) => toArchivePath(slotKey(key, it.slot), name));
   const sizes = bytes === undefined ? {} : Object.fromEntries(paths.map((path) => [path, bytes]));
   const unprepared = { state: "staged", marker: blankMarker, givenUpIds: "" } as const;
-  return { ...unprepared, kind, name, site, nodeId, hostname, staging, users, isUnfilled, sizes };
+  return {
+    ...unprepared,
+    kind,
+    name,
+    site,
+    slot,
+    nodeId,
+    hostname,
+    staging,
+    users,
+    isUnfilled,
+    sizes,
+  };
 }
 
 /** Stores the plan, and makes the swarm stop the users of its copies. The `superseded` copies have their data already. */
@@ -145,19 +155,14 @@ export function storeSteps(
 
 /** Returns an error if an update has taken some of the restored data away from the service. */
 export function checkMounts({ view, service, restore }: RestoreRequest): Refusal | undefined {
+  const writes = (slot: number, name: string): boolean =>
+    listData(userOfSlot(view, service, slot)).some((it) => it.name === name && it.isWritable);
   const dropped = restore.steps.find(({ name, users }) =>
-    users.some(({ slot }) => {
-      const version = findVersionFor(view, service, { slot, nodeId: "" });
-      return !listData(slotOfService(version, slot)).some(
-        (it) => it.name === name && it.isWritable,
-      );
-    }),
+    users.some(({ slot }) => !writes(slot, name)),
   );
-  return (
-    dropped &&
-    obstacle(
-      `an update has taken volume ${dropped.name} from the service during the restore; check its mounts, and restore it again`,
-    )
+  if (dropped === undefined) return undefined;
+  return obstacle(
+    `an update has taken volume ${dropped.name} from the service during the restore; check its mounts, and restore it again`,
   );
 }
 
@@ -172,7 +177,7 @@ export function recordSwap(
   assert(step !== undefined, "a restore has no step to record");
   const steps = restore.steps.with(at, { ...step, state: "swapped" });
   const kept = addKept(restore.kept, step, keptAs, true);
-  const ofSlot = steps.filter(({ users }) => users[0]?.slot === step.users[0]?.slot);
+  const ofSlot = steps.filter(({ slot }) => slot === step.slot);
   if (ofSlot.some(({ state }) => state !== "swapped")) return { steps, kept };
   for (const it of ofSlot) recordCopy(tx, service, it);
   const key = service.spec.annotations.name;

@@ -9,6 +9,7 @@ import {
   type Location,
   listCopies,
   locateVolume,
+  userOfSlot,
 } from "@swarmkit/spec/data-model";
 import { findVersionFor } from "@swarmkit/spec/in-force";
 import {
@@ -36,10 +37,9 @@ const unfinishedUser = "unfinished backup restore";
 export function locateReplaced(
   view: ReadView,
   service: Service,
-  { name, users }: RestoreStep,
+  { name, slot }: RestoreStep,
 ): Location | undefined {
-  const slot = users[0]?.slot ?? 1;
-  const user = slotOfService(findVersionFor(view, service, { slot, nodeId: "" }), slot);
+  const user = userOfSlot(view, service, slot);
   const isEarlier = ({ replaces, usedBy, writer }: CopyRecord): boolean =>
     writer !== keyOfSlot(service, slot) || usedBy !== unfinishedUser || replaces !== "";
   const mount = findMount(user, name);
@@ -55,8 +55,7 @@ export function prepareSteps(
   ids: IdSource,
 ): Partial<RestoreRecord> {
   const steps = restore.steps.map((step): RestoreStep => {
-    const { name, nodeId, users } = step;
-    const slot = users[0]?.slot ?? 1;
+    const { name, nodeId, slot } = step;
     const version = findVersionFor(view, service, { slot, nodeId: "" });
     const mount = findMount(slotOfService(version, slot), name);
     const copies = listCopies(view, name);

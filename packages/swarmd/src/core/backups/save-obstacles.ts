@@ -8,7 +8,7 @@ import { listRecords } from "../records/records.ts";
 import type { Batch, ReadView } from "../store/types.ts";
 import { listUnplacedSlots, obstacle, toArchivePath } from "./backup-plan.ts";
 import { requestBackup } from "./backup-status.ts";
-import { describeEnclosing } from "./saved-paths.ts";
+import { describeEnclosing } from "./saved-data.ts";
 
 export function checkSavable(
   view: ReadView,

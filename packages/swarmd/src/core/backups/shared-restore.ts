@@ -3,13 +3,11 @@
 
 import type { BackupEntry } from "@swarmkit/proto/types";
 import { restoreRecords, type SlotHost } from "@swarmkit/spec/backups";
-import { isProjectPath } from "@swarmkit/spec/data-model";
 import { isOnOwnDisk } from "@swarmkit/spec/directories";
-import { slotOfService } from "@swarmkit/spec/local-data";
 import { listRecords } from "@swarmkit/spec/swarm-state";
-import { listSavedData } from "./backup-plan.ts";
 import { findLineage } from "./lineage.ts";
 import { type Fill, hasSameArchive, type Load, type RestoreRequest } from "./restore-plan.ts";
+import { listSavedData } from "./saved-data.ts";
 
 /** A directory that gets an archive, as one node sees it. */
 export interface Directory extends SlotHost {
@@ -119,10 +117,7 @@ export function listGuardedPaths(
   const loaded = [...listRecords(view, restoreRecords).values()].flatMap((it) => it.loadedVolumes);
   return listSavedData(view, service, slot)
     .filter(({ kind, name }) => kind === "path" && fills.some((it) => it.name === name))
-    .filter(
-      ({ directory, name }) =>
-        !(isOnOwnDisk(directory) && isProjectPath(view, slotOfService(service, slot), name)),
-    )
+    .filter(({ directory, isProject }) => !(isProject && isOnOwnDisk(directory)))
     .map(({ name }) => name)
     .filter((path) => !loaded.includes(`${path}/${nodeId}`));
 }

@@ -31,7 +31,7 @@ import { obstacle } from "./backup-plan.ts";
 import { type BackupOutcome, findStatus } from "./backup-status.ts";
 import { checkWriter } from "./lineage.ts";
 import { findKit, findRepository } from "./repository.ts";
-import { listSavedPaths } from "./saved-paths.ts";
+import { listSavedPaths } from "./saved-data.ts";
 
 const hourMs: Millis = 3_600_000;
 const dayMs: Millis = 24 * hourMs;

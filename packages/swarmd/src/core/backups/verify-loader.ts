@@ -23,11 +23,11 @@ import { type Outcome, succeed } from "../lib/outcome.ts";
 import { toLoaderSpec } from "../records/run-spec.ts";
 import { withNameSuffix } from "../records/runs.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
-import { listSavedData, obstacle } from "./backup-plan.ts";
+import { obstacle } from "./backup-plan.ts";
 import type { Loader } from "./restore-dumps.ts";
 import { hasSameArchive, type Load, planLoad } from "./restore-plan.ts";
 import { listFiles, withVolumes } from "./restore-requests.ts";
-import { describeEnclosing } from "./saved-paths.ts";
+import { describeEnclosing, listSavedData } from "./saved-data.ts";
 
 /** The other policies give access to the host, and a user's labels can attract a proxy's traffic. */
 const keptLabels = [otherMarkers.signatures, pullPolicy.label, usernsPolicy.label];

@@ -8,7 +8,14 @@ import {
   meetsConstraints,
   restartCondition,
 } from "@swarmkit/spec";
-import { findCopy, findMount, findNodeOf, findStackHome, usersOn } from "@swarmkit/spec/data-model";
+import {
+  findCopy,
+  findMount,
+  findNodeOf,
+  findStackHome,
+  usersOf,
+  volumeOn,
+} from "@swarmkit/spec/data-model";
 import { judgeFitness } from "@swarmkit/spec/fitness";
 import {
   hasStickyVolumes,
@@ -179,7 +186,9 @@ function checkGroup(world: MoveWorld, move: MoveRecord, target: Node): string | 
     return `global service ${group.globalWriter.serviceAnnotations.name} also writes to its volumes`;
   const host = hostOf(target);
   for (const name of volumes) {
-    const user = usersOn(view, target.id, name).find((task) => findMount(task, name)?.isWritable);
+    const user = usersOf(view, volumeOn(name, target.id)).find(
+      (task) => findMount(task, name)?.isWritable,
+    );
     if (user !== undefined)
       return `${user.serviceAnnotations.name}.${user.slot} also writes to volume ${name} on ${host}; choose another node`;
     if (hasOtherData(view, name, target.id))

@@ -8,7 +8,8 @@ import {
   listCopies,
   locateVolume,
   sharersOf,
-  usersOn,
+  usersOf,
+  volumeOn,
 } from "@swarmkit/spec/data-model";
 import { isNodeInvalid } from "@swarmkit/spec/fitness";
 import { findServiceOf } from "@swarmkit/spec/in-force";
@@ -52,7 +53,7 @@ export function enforceCopies(store: Batch, name: string, now: Millis): void {
 function findUsers(view: ReadView, name: string, copies: readonly CopyRecord[]): readonly Task[] {
   const readers = sharersOf(view, name).filter(({ mount }) => !mount.isWritable);
   const tasks = [
-    ...copies.flatMap(({ nodeId }) => usersOn(view, nodeId, name)),
+    ...copies.flatMap(({ nodeId }) => usersOf(view, volumeOn(name, nodeId))),
     ...readers.flatMap(({ service }) =>
       view.find("task", { by: "service", serviceId: service.id }),
     ),

@@ -7,7 +7,8 @@ import {
   locateVolume,
   locateVolumes,
   sharersOf,
-  usersOn,
+  usersOf,
+  volumeOn,
 } from "@swarmkit/spec/data-model";
 import {
   chooseCopy,
@@ -67,7 +68,7 @@ export function chooseTargetCopies(world: MoveWorld, move: MoveRecord): void {
     const kept = currentOn(transaction, mount.name, target.id);
     // Other replicas keep the copy that they shared with this one.
     const hasOtherReplica = (nodeId: string): boolean =>
-      usersOn(transaction, nodeId, mount.name).some(
+      usersOf(transaction, volumeOn(mount.name, nodeId)).some(
         ({ serviceId, slot }) => serviceId === service.id && slot !== move.slot,
       );
     const givenUp = [location.current, ...location.alternatives]
@@ -98,7 +99,7 @@ export function checkChoice(
     const other = sharersOf(transaction, mount.name).find(
       (it) => it.service.id !== service.id && it.service.id === current.record.serviceId,
     );
-    const [user] = usersOn(transaction, node?.id ?? "", mount.name).filter(
+    const [user] = usersOf(transaction, volumeOn(mount.name, node?.id ?? "")).filter(
       ({ serviceId, slot }) => serviceId !== service.id && slot > 0,
     );
     const name = other?.service.spec.annotations.name ?? user?.serviceAnnotations.name;

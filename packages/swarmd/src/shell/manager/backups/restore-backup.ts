@@ -99,9 +99,8 @@ export class RestoreRun {
         const action = await this.#write((tx, { restore }) =>
           findNextAction(tx, restore, isResuming),
         );
-        // A plan has no steps if newer backups have filled all of its copies.
-        if (action.kind === "finish" || (action.kind === "load" && this.#hasLoaded)) break;
-        if (action.kind === "load") await this.#load();
+        if (action.kind === "finish") break;
+        if (action.kind === "load" && (await this.#load()) === 0) break;
         if (action.kind === "prepare") await this.#prepare();
         if (action.kind === "swap") await this.#swap(action.step);
       }
@@ -112,7 +111,9 @@ export class RestoreRun {
     }
   }
 
-  async #load(): Promise<void> {
+  /** Returns the number of steps, which is 0 if newer backups have filled all of the copies. */
+  async #load(): Promise<number> {
+    if (this.#hasLoaded) throw new Error("the restore has lost its plan; repeat it");
     this.#hasLoaded = true;
     this.#loader.loadedBytes = 0;
     await this.#change((_, { restore }) => beginLoad(restore));
@@ -133,6 +134,7 @@ export class RestoreRun {
       kept,
       notes: addNotes(request.restore, this.#notes),
     }));
+    return steps.length;
   }
 
   async #findBackup(): Promise<BackupEntry> {
@@ -218,14 +220,13 @@ export class RestoreRun {
     return [...superseded];
   }
 
-  /** Asks the nodes about the swaps of earlier attempts that have had no answer. */
+  /** Asks the nodes what earlier attempts have kept. */
   async #settleKept(): Promise<readonly KeptData[]> {
     const settled: KeptData[] = [];
     for (const kept of await this.#write((_, { restore }) => restore.kept)) {
       const call = { volume: kept.keptAs, operation: "inspect" } as const;
-      const isOpen = !kept.isCertain && kept.keptAs !== "";
       const found =
-        isOpen &&
+        kept.keptAs !== "" &&
         (await volumesOn(this.#context, kept)
           .ask(call, this.#limit())
           .catch(() => undefined));
