@@ -70,6 +70,8 @@ export class DataOracle {
   readonly #writers = new Set<Access>();
   /** Choices that take effect when a task starts, as `HOST/STREAM`. */
   readonly #permits = new Set<string>();
+  /** The slots whose next task may lack a stream's data, as `SLOT/STREAM`. */
+  readonly #excused = new Set<string>();
   /** The copies from which a move has taken the data, as `HOST/VOLUME`. */
   readonly #movedAway = new Set<string>();
   #restoredTo = Number.POSITIVE_INFINITY;
@@ -93,7 +95,8 @@ export class DataOracle {
     this.#writers.add(access);
     const latest = this.latestOf(stream).filter((it) => !it.concurrentIds.includes(taskId));
     const seen = lastOf(host.read(source), stream);
-    if (latest.length === 0 || seen?.isLatest) return;
+    const isExcused = this.#excused.delete(`${access.who}/${stream}`);
+    if (latest.length === 0 || seen?.isLatest || isExcused) return;
     if (isPromised(source)) this.#checkExcused(access, latest, seen);
     // The task's data is now whatever it has found.
     else this.choose(host, source, stream);
@@ -181,6 +184,10 @@ export class DataOracle {
   permit(host: string, stream: string, isPermitted: boolean): void {
     if (isPermitted) this.#permits.add(`${host}/${stream}`);
     else this.#permits.delete(`${host}/${stream}`);
+  }
+
+  excuse(who: string, stream: string): void {
+    this.#excused.add(`${who}/${stream}`);
   }
 
   movedFrom(host: OracleHost, volume: string): void {

@@ -83,6 +83,9 @@ export class VolumeHost implements OracleHost {
     agent.beforeSession = () => {
       if (!this.isKnown) this.earlierIds = this.#listPlacedIds();
       this.isKnown ||= world.swarm.view.get("node", agent.nodeId) !== undefined;
+      // The users of the volumes may follow them to a host that has returned.
+      if (this.unavailableAt === Number.POSITIVE_INFINITY)
+        world.stops.disturbNamed(this.listVolumes(), []);
       return beforeSession();
     };
     agent.enter = async (task, state) => {

@@ -25,7 +25,7 @@ import { DataOracle, DataViolation } from "./data-oracle.ts";
 import { MoveHost } from "./move-host.ts";
 import { addressOf, hostNames, toDeployment } from "./stack-steps.ts";
 import { StopOracle } from "./stop-oracle.ts";
-import { mountsOf, type TaskMount } from "./task-mounts.ts";
+import { isHostPath, mountsOf, placeOf, type TaskMount } from "./task-mounts.ts";
 import { type Activation, type HostWorld, VolumeHost } from "./volume-host.ts";
 
 const stickyLabel = "swarmkit.ts.sticky-volumes";
@@ -142,25 +142,50 @@ export class VolumeWorld extends DeployWorld implements HostWorld {
     const isEvent = await this.happen(step);
     this.#rethrow();
     if (isEvent || this.#namesIdPrefix(step)) return "";
-    const [, slot = "", target = ""] = /^service move (?:-d )?(\S+) (\S+)/.exec(step) ?? [];
-    const written = this.#listWritten(slot);
-    const chosen = step.includes("--no-copy") ? written : [];
-    for (const { stream } of chosen) this.oracle.permit(target, stream, true);
-    const { exitCode, stdout, stderr } = await this.#command(step);
-    if (exitCode === 1) for (const { stream } of chosen) this.oracle.permit(target, stream, false);
+    const { exitCode, stdout, stderr } = await (step.startsWith("service move")
+      ? this.#move(step)
+      : this.#command(step));
     const [, volume = "", name] = /^volume choose (\S+) --node (\S+)/.exec(step) ?? [];
-    const host = this.hosts.find((one) => one.name === name || one.name === target);
-    if (host !== undefined && exitCode === 0) {
-      for (const it of name === undefined ? chosen : [{ source: volume, stream: volume }])
-        this.oracle.choose(host, it.source, it.stream);
-      if (name === undefined && !/ (?:-d|--detach)\b/.test(step)) this.moved(slot, host, written);
-    }
+    const host = this.hosts.find((one) => one.name === name);
+    if (host !== undefined && exitCode === 0) this.oracle.choose(host, volume, volume);
+    // The user has been told that the move does not wait for a volume's first data.
+    for (const [, who = "", stream = ""] of stderr.matchAll(
+      /(\S+) moves without the data in read-only volume ([\w-]+)/g,
+    ))
+      if (this.oracle.latestOf(stream).length === 0) this.oracle.excuse(who, stream);
     for (const [, advice = ""] of stderr.matchAll(/run 'swarmctl (volume rm [^']+)'/g)) {
       if (advice.includes("--force"))
         throw new DataViolation("only copy", `harmful advice: ${advice}`);
       if (this.#random.chance(0.5)) await this.do(advice);
     }
     return stdout + stderr;
+  }
+
+  /** Rule: a move that leaves a directory behind says so, unless the user has asked for that. */
+  async #move(step: string): Promise<Result> {
+    const [, slot = "", target = ""] = /^service move (?:-d )?(\S+) (\S+)/.exec(step) ?? [];
+    const host = this.hosts.find(({ name }) => name === target);
+    const written = this.#listWritten(slot);
+    const skipsCopy = step.includes("--no-copy");
+    const left = written.filter(({ source }) => skipsCopy || isHostPath(source));
+    for (const { stream } of left) this.oracle.permit(target, stream, true);
+    const result = await this.#command(step);
+    const { exitCode, stderr } = result;
+    // After a timeout, the move continues.
+    if (exitCode !== 0 && exitCode !== 9)
+      for (const { stream } of left) this.oracle.permit(target, stream, false);
+    if (exitCode !== 0 || host === undefined || / (?:-d|--detach)\b/.test(step)) return result;
+    if (skipsCopy) for (const { source, stream } of left) this.oracle.choose(host, source, stream);
+    const isBehind = ({ source }: TaskMount) => placeOf(target, source).startsWith(target);
+    if (
+      !skipsCopy &&
+      left.some(isBehind) &&
+      stderr.includes("is moving") &&
+      !stderr.includes("moves without")
+    )
+      throw new DataViolation("effect", `${slot} has left a directory behind without a warning`);
+    this.moved(slot, host, written);
+    return result;
   }
 
   /** Rule: after a move has reported success, the slot runs on no other host that the swarm can reach. */
