@@ -14,6 +14,7 @@ import type { VolumeWorld } from "./volume-world.ts";
 interface Swap extends Pick<Activation, "host" | "source" | "replaced"> {
   readonly stream: string;
   readonly restored: Write | undefined;
+  readonly powerOffCount: number;
   isReported: boolean;
 }
 
@@ -22,7 +23,7 @@ interface Restore {
   /** By place. */
   readonly swaps: Map<string, Swap>;
   /** The sources that the service has had while its data was being replaced. */
-  readonly mounted: Set<string>;
+  readonly mounted: string[];
   /** By stream, where a move has put the data while the restore was running. */
   readonly movedTo: Map<string, string>;
 }
@@ -78,14 +79,18 @@ export class RestoreOracle {
     const [restored, place] = [host.read(source), placeOf(host.name, source)];
     const { movedTo, swaps } = this.#restores.get(id) ?? fail("restore", `${key} has no restore`);
     if (swaps.has(place) && restored === replaced) return;
-    if (swaps.has(place)) fail("one swap", `${source} on ${host.name} is replaced again`);
+    // A host that has restarted may no longer know of the first swap. The previous data is still what that one has kept.
+    const first = swaps.get(place);
+    if (first !== undefined && first.powerOffCount === first.host.powerOffCount)
+      fail("one swap", `${source} on ${host.name} is replaced again`);
     const origin = this.#origins.get(restored);
     if (restored !== undefined && !isRecovery && origin?.backupId !== backupId)
       fail("restore", `${source} gets other data than that of its backup`);
     const serviceAnnotations = view.get("service", serviceId)?.spec.annotations;
     const slot = activation.slot || Number(/\d+$/.exec(origin?.saved.stream ?? "")?.[0] ?? 1);
     const stream = serviceAnnotations ? streamOf(source, { serviceAnnotations, slot }) : source;
-    const swap = { host, source, stream, replaced, restored, isReported: false };
+    const { powerOffCount } = host;
+    const swap = { host, source, stream, replaced, restored, powerOffCount, isReported: false };
     const [user] = this.#listUsingHosts(source, swap);
     if (user !== undefined) fail("hold", `${source} is replaced while ${user.name} uses it`);
     const target = movedTo.get(stream) ?? host.name;
@@ -112,21 +117,26 @@ export class RestoreOracle {
   observe(): void {
     const records = listRecords(this.#world.view, restoreRecords);
     for (const [key, record] of records) {
-      const fresh = { record, swaps: new Map(), mounted: new Set<string>(), movedTo: new Map() };
-      const restore = this.#restores.get(record.id) ?? fresh;
+      const fresh = { record, swaps: new Map(), mounted: [], movedTo: new Map() };
+      const restore: Restore = this.#restores.get(record.id) ?? fresh;
       const { phase: before } = restore.record;
       this.#restores.set(record.id, Object.assign(restore, { record }));
       if (phaseOrder.indexOf(record.phase) < phaseOrder.indexOf(before))
         fail("phase", `the restore of ${key} goes back from ${before} to ${record.phase}`);
-      if (record.phase === "replacing") this.#noteMounts(restore);
+      if (record.phase === "replacing")
+        restore.mounted.push(...this.#listMounted(record.serviceId));
       this.#checkNotes(key, restore);
       if (record.phase === "done" && before !== "done") this.#checkMounted(key, restore);
     }
-    for (const key of this.#unfinished.keys()) {
-      const { phase, serviceId = "" } = records.get(key) ?? {};
+    for (const [key, swaps] of this.#unfinished) {
+      const { heldVolumes = [], phase, serviceId = "" } = records.get(key) ?? {};
       if (phase === "done") this.doneCount += 1;
+      const mounted = this.#listMounted(serviceId);
+      // An update that takes the data from the service gives the restore up too.
+      const isDropped = phase === "failed" && swaps.some(({ source }) => !isAmong(source, mounted));
       if (phase === "done" || phase === "canceled" || !this.#world.view.get("service", serviceId))
         this.#unfinished.delete(key);
+      else if (isDropped && heldVolumes.length === 0) this.#unfinished.delete(key);
     }
   }
 
@@ -165,15 +175,15 @@ export class RestoreOracle {
     }
   }
 
-  #noteMounts({ mounted, record }: Restore): void {
-    const { spec } = this.#world.view.get("service", record.serviceId) ?? {};
-    for (const { source } of spec?.task.container?.mounts ?? []) mounted.add(source);
+  #listMounted(serviceId: string): readonly string[] {
+    const { spec } = this.#world.view.get("service", serviceId) ?? {};
+    return (spec?.task.container?.mounts ?? []).flatMap((it) => (it.readonly ? [] : it.source));
   }
 
   /** Rule: a restore that reports success has replaced data that the service mounts. */
   #checkMounted(key: string, { mounted, swaps }: Restore): void {
     for (const { source } of swaps.values())
-      if (!mounted.has(source) && !mounted.has(source.replace(/\d+$/, "{{.Task.Slot}}")))
+      if (!isAmong(source, mounted))
         fail("effect", `the restore of ${key} is done, but the service does not mount ${source}`);
   }
 
@@ -211,6 +221,10 @@ export class RestoreOracle {
     };
     return this.#world.hosts.filter((host) => host.isConnected && uses(host));
   }
+}
+
+function isAmong(source: string, mounted: readonly string[]): boolean {
+  return mounted.includes(source) || mounted.includes(source.replace(/\d+$/, "{{.Task.Slot}}"));
 }
 
 function fail(rule: string, message: string): never {

@@ -46,6 +46,7 @@ export class VolumeHost implements OracleHost {
   agent!: FakeAgent;
   unavailableAt = Number.NEGATIVE_INFINITY;
   isKnown = true;
+  powerOffCount = 0;
   earlierIds: readonly string[] = [];
   /** While true, tasks write to their volumes and then fail their health check. */
   isUnhealthy = false;
@@ -98,6 +99,7 @@ export class VolumeHost implements OracleHost {
   }
 
   powerOff(): void {
+    this.powerOffCount += 1;
     this.agent.isCutOff = true;
     this.agent.loseAll();
     this.node.restart();
