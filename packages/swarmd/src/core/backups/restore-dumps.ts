@@ -14,18 +14,9 @@ import { toLoaderSpec } from "../records/run-spec.ts";
 import { createJob } from "../records/runs.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
 import { obstacle } from "./backup-plan.ts";
-import type { Fill, Load, RestoreRequest } from "./restore-plan.ts";
 import { acceptsGaps, withVolumes } from "./restore-requests.ts";
+import type { Fill, Load, RestoreRequest, StagedFill } from "./restore-types.ts";
 import { isWrittenByMain, listSavedData } from "./saved-data.ts";
-
-/** A copy's data in its staging volume. */
-export interface StagedFill extends Fill {
-  readonly staging: string;
-  /** The size of the dump, or of an archive that has files. */
-  readonly bytes: number | undefined;
-  /** Set if a dump has been loaded without changing the staging volume. */
-  readonly isUnfilled: boolean;
-}
 
 export interface Loader {
   readonly id: string;

@@ -26,7 +26,7 @@ import { type Outcome, type Refusal, succeed } from "../lib/outcome.ts";
 import { hostOf } from "../model/engine-support.ts";
 import type { ReadView } from "../store/types.ts";
 import { checkNode, obstacle } from "./backup-plan.ts";
-import type { RestoreRequest } from "./restore-plan.ts";
+import type { RestoreRequest } from "./restore-types.ts";
 import { listSavedData, listSavedPaths } from "./saved-data.ts";
 
 /** What ties a slot to nodes. */

@@ -8,7 +8,7 @@ import { formatShellLine } from "@swarmkit/spec/parse";
 import { isHeldFor } from "../local-data/restore-holds.ts";
 import type { ReadView } from "../store/types.ts";
 import { listStranded } from "./restore-nodes.ts";
-import type { RestoreRequest } from "./restore-plan.ts";
+import type { RestoreRequest } from "./restore-types.ts";
 import { locateReplaced } from "./restored-copies.ts";
 import { listSavedData } from "./saved-data.ts";
 

@@ -1,54 +1,30 @@
 // Decides which file of a backup goes into which copy.
 
-import type { BackupEntry, BackupFile, Service } from "@swarmkit/proto/types";
+import type { BackupEntry, BackupFile } from "@swarmkit/proto/types";
 import {
   type RestoreRecord,
   resolveDumpCommands,
   type SlotHost,
   splitCommand,
 } from "@swarmkit/spec/backups";
-import { type Binding, type Data, listMounted, listSlots } from "@swarmkit/spec/data-model";
+import { type Binding, listMounted, listSlots } from "@swarmkit/spec/data-model";
 import { toDistinctName } from "@swarmkit/spec/directories";
 import { slotKey, slotOfService } from "@swarmkit/spec/local-data";
 import { describeHolder, findHolder } from "@swarmkit/spec/local-data-operations";
 import { nameSome } from "@swarmkit/spec/parse";
-
 import { type Outcome, succeed } from "../lib/outcome.ts";
-
 import { hostOf } from "../model/engine-support.ts";
 import type { ReadView } from "../store/types.ts";
 import { obstacle } from "./backup-plan.ts";
 import { matchDump } from "./restore-dumps.ts";
 import { NodeChoice } from "./restore-nodes.ts";
 import { acceptsGaps, listAllVolumes } from "./restore-requests.ts";
+import type { Fill, Load, RestoreRequest } from "./restore-types.ts";
 import { describeEnclosing, listSavedData } from "./saved-data.ts";
-
-/** One copy, and the data that it gets. */
-export interface Fill extends Data {
-  /** The name in the spec. */
-  readonly source: string;
-  /** Undefined if the restore command fills it. */
-  readonly archive: BackupFile | undefined;
-  /** The slots that follow the copy, beginning with that of its load. */
-  readonly users: readonly SlotHost[];
-}
-
-/** The copies that get one replica's data. */
-export interface Load extends SlotHost {
-  /** Omits the copies that another load fills. */
-  readonly fills: readonly Fill[];
-  readonly dump: { readonly file: BackupFile; readonly words: readonly string[] } | undefined;
-}
 
 export interface RestorePlan {
   readonly loads: readonly Load[];
   readonly notes: readonly string[];
-}
-
-export interface RestoreRequest {
-  readonly view: ReadView;
-  readonly service: Service;
-  readonly restore: RestoreRecord;
 }
 
 /** A replica in the backup, and the slot that gets its data. */

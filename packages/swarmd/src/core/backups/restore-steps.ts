@@ -23,10 +23,9 @@ import type { ReadView, WriteTransaction } from "../store/types.ts";
 import { obstacle, toArchivePath } from "./backup-plan.ts";
 import { acceptData } from "./backup-status.ts";
 import { describeMissing } from "./recovered-volumes.ts";
-import type { StagedFill } from "./restore-dumps.ts";
 import { describeKept } from "./restore-notes.ts";
-import type { Load, RestoreRequest } from "./restore-plan.ts";
 import { released } from "./restore-requests.ts";
+import type { Load, RestoreRequest, StagedFill } from "./restore-types.ts";
 import { recordCopy, recordUsers } from "./restored-copies.ts";
 
 export type RestoreAction =

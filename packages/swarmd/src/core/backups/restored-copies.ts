@@ -26,7 +26,7 @@ import { putCopy } from "../local-data/volume-copies.ts";
 import { changeDirectories, recordDirectories } from "../records/directories.ts";
 import { recordDataNode } from "../records/slot-data.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
-import type { RestoreRequest } from "./restore-plan.ts";
+import type { RestoreRequest } from "./restore-types.ts";
 
 const restoreUser = "backup restore";
 

@@ -6,7 +6,8 @@ import { restoreRecords, type SlotHost } from "@swarmkit/spec/backups";
 import { isOnOwnDisk } from "@swarmkit/spec/directories";
 import { listRecords } from "@swarmkit/spec/swarm-state";
 import { findLineage } from "./lineage.ts";
-import { type Fill, hasSameArchive, type Load, type RestoreRequest } from "./restore-plan.ts";
+import { hasSameArchive } from "./restore-plan.ts";
+import type { Fill, Load, RestoreRequest } from "./restore-types.ts";
 import { listSavedData } from "./saved-data.ts";
 
 /** A directory that gets an archive, as one node sees it. */
@@ -25,7 +26,7 @@ export interface SharingConflict {
 }
 
 /** Of equal directories the first is filled. That should be the one whose archive was saved from the share. */
-export function listDirectories(
+export function listArchivedPaths(
   loads: readonly Load[],
   { files }: BackupEntry,
 ): readonly Directory[] {

@@ -25,8 +25,9 @@ import { withNameSuffix } from "../records/runs.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
 import { obstacle } from "./backup-plan.ts";
 import type { Loader } from "./restore-dumps.ts";
-import { hasSameArchive, type Load, planLoad } from "./restore-plan.ts";
+import { hasSameArchive, planLoad } from "./restore-plan.ts";
 import { listFiles, withVolumes } from "./restore-requests.ts";
+import type { Load } from "./restore-types.ts";
 import { describeEnclosing, listSavedData } from "./saved-data.ts";
 
 /** The other policies give access to the host, and a user's labels can attract a proxy's traffic. */

@@ -8,9 +8,8 @@ import {
   adviseOnLoader,
   findLoaderTask,
   type Loader,
-  type StagedFill,
 } from "../../../core/backups/restore-dumps.ts";
-import type { Fill, Load } from "../../../core/backups/restore-plan.ts";
+import type { Fill, Load, StagedFill } from "../../../core/backups/restore-types.ts";
 import type { Millis } from "../../../core/lib/time.ts";
 import { mayRun } from "../../../core/records/task-liveness.ts";
 import type { ReadView } from "../../../core/store/types.ts";

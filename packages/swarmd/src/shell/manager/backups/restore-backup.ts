@@ -22,12 +22,7 @@ import { listNewerCopies } from "../../../core/backups/recovered-volumes.ts";
 import type { RestoreJob } from "../../../core/backups/repository-planner.ts";
 import { removeLoader, selectLoaded, startLoader } from "../../../core/backups/restore-dumps.ts";
 import { describeReplacement } from "../../../core/backups/restore-notes.ts";
-import {
-  describeLease,
-  type Load,
-  planRestore,
-  type RestoreRequest,
-} from "../../../core/backups/restore-plan.ts";
+import { describeLease, planRestore } from "../../../core/backups/restore-plan.ts";
 import {
   abandonSteps,
   addNotes,
@@ -40,10 +35,11 @@ import {
   storeSteps,
   toStep,
 } from "../../../core/backups/restore-steps.ts";
+import type { Load, RestoreRequest } from "../../../core/backups/restore-types.ts";
 import { locateReplaced, prepareSteps } from "../../../core/backups/restored-copies.ts";
 import {
   describeSharingRefusal,
-  listDirectories,
+  listArchivedPaths,
   listGuardedPaths,
   listSharingConflicts,
   mergeSharers,
@@ -170,7 +166,7 @@ export class RestoreRun {
   async #mergeSharers(loads: readonly Load[], backup: BackupEntry): Promise<readonly Load[]> {
     const groups = await groupSharers(
       this.#context,
-      listDirectories(loads, backup),
+      listArchivedPaths(loads, backup),
       (first, other) => (first.fill.name === other.fill.name ? [first.fill.name] : []),
     );
     const conflicts = listSharingConflicts(groups, findLineage(this.#context.store.view()).isDrill);

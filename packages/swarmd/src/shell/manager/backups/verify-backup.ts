@@ -7,7 +7,7 @@ import { type BackupOutcome, findStatus } from "../../../core/backups/backup-sta
 import { listDistinctFiles, listWarnings } from "../../../core/backups/catalog.ts";
 import { listHistory } from "../../../core/backups/lineage.ts";
 import { findLoaderTask, type Loader } from "../../../core/backups/restore-dumps.ts";
-import type { Load } from "../../../core/backups/restore-plan.ts";
+import type { Load } from "../../../core/backups/restore-types.ts";
 import { isOwnBackup, type VerifyJob } from "../../../core/backups/verification.ts";
 import {
   listWantedPaths,
