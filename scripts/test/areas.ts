@@ -91,7 +91,7 @@ export const areas: Readonly<Record<string, Area>> = {
     swarmctl("commands/volume operations/local-data"),
   ),
   backups: area(
-    "backup* retention",
+    "backup* restore-releases retention",
     core("backups restore"),
     shell("manager/backups worker/local-data"),
     spec("backups"),

@@ -53,6 +53,7 @@ export const slowTests: readonly string[] = [
   "test/sim/stacks/release-model.test.ts",
   "test/sim/stacks/release-order.test.ts",
   "test/sim/stacks/repeated-removals.test.ts",
+  "test/sim/stacks/restore-releases.test.ts",
   "test/sim/stacks/route-options.test.ts",
   "test/sim/stacks/stack-model.test.ts",
   "test/sim/stacks/kill-model.test.ts",

@@ -3,7 +3,7 @@
 import { cpSync, existsSync, globSync, mkdirSync, mkdtempSync, renameSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join, resolve } from "node:path";
-import { run, runOrThrow, say } from "../base/run.ts";
+import { type RunOptions, run, runOrThrow, say } from "../base/run.ts";
 import { skip } from "../base/skip.ts";
 import { findKept } from "../debian/debian-packages.ts";
 
@@ -53,6 +53,23 @@ export async function buildInstallTree(commit: string = previousCommit): Promise
   return tree;
 }
 
+/** Checks the commit out with its dependencies, unless it is cached, so that a simulation can import its modules. */
+export async function checkOutRelease(commit: string): Promise<string> {
+  const directory = findKept("release-sources", [commit]);
+  await buildInto(directory, (staged) => checkOut(commit, staged));
+  return directory;
+}
+
+async function checkOut(commit: string, sources: string): Promise<void> {
+  await runOrThrow("git", ["clone", "--quiet", "--shared", "--no-checkout", ".", sources]);
+  await runOrThrow("git", ["checkout", "--quiet", commit], optionsIn(sources));
+  await runOrThrow(pnpm, ["install", "--frozen-lockfile", "--prefer-offline"], optionsIn(sources));
+}
+
+function optionsIn(cwd: string): RunOptions {
+  return { cwd, environment: { ...process.env, CI: "true" }, timeoutMs: buildTimeoutMs };
+}
+
 async function buildInto(
   directory: string,
   build: (staged: string) => Promise<void>,
@@ -80,15 +97,12 @@ async function runScriptOf(
   say(`Building commit ${commit} ...`);
   const sources = mkdtempSync(join(tmpdir(), "swarmkit-release-"));
   try {
-    await runOrThrow("git", ["clone", "--quiet", "--shared", "--no-checkout", ".", sources]);
-    const options = {
-      cwd: sources,
-      environment: { ...process.env, CI: "true" },
-      timeoutMs: buildTimeoutMs,
-    };
-    await runOrThrow("git", ["checkout", "--quiet", commit], options);
-    await runOrThrow(pnpm, ["install", "--frozen-lockfile", "--prefer-offline"], options);
-    await runOrThrow(process.execPath, ["--conditions=@swarmkit/source", ...script], options);
+    await checkOut(commit, sources);
+    await runOrThrow(
+      process.execPath,
+      ["--conditions=@swarmkit/source", ...script],
+      optionsIn(sources),
+    );
     collect?.(sources);
   } finally {
     rmSync(sources, { recursive: true, force: true });

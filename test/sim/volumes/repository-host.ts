@@ -37,6 +37,8 @@ export class RepositoryHost {
   isStalled = false;
   /** While true, only the reading of files stalls. */
   isSlow = false;
+  /** The code of the next leader, which may be that of an earlier release. */
+  release = { RepositoryPlanner, RestoreRun };
   readonly link: LeaderLink;
   readonly #world: RepositoryWorld;
   readonly #jobs: LeaderJobs<RepositoryJob, RepositoryResult>;
@@ -49,7 +51,11 @@ export class RepositoryHost {
     const batch: SwarmWorld["batch"] = (run) => swarm.batch(run);
     this.#jobs = new LeaderJobs(
       { view: () => swarm.view, batch: (run) => batch(run) ?? true },
-      () => new RepositoryPlanner({ ids: swarm.controlContext().ids, wallNow: () => swarm.now }),
+      () =>
+        new this.release.RepositoryPlanner({
+          ids: swarm.controlContext().ids,
+          wallNow: () => swarm.now,
+        }),
     );
     this.#jobs.start(swarm.now);
   }
@@ -90,7 +96,7 @@ export class RepositoryHost {
     try {
       if (job.kind === "save") return await new BackupRun(context, job).run();
       if (job.kind === "verify") return await new VerifyRun(context, job, abort).run();
-      if (job.kind === "restore") await new RestoreRun(context, job, abort).run();
+      if (job.kind === "restore") await new this.release.RestoreRun(context, job, abort).run();
       return { error: "" };
     } catch (error) {
       if (error instanceof TypeError) this.#world.guard(() => raise(error));
