@@ -1,5 +1,5 @@
 // A habitual `docker compose up` would start a stack's database a second time. No API can veto that, but Compose starts
-// nothing if it cannot create a container. Sleeping containers therefore hold its names while the stack exists.
+// nothing if it cannot create a container. Sleeping containers therefore occupy its names while the stack exists.
 import { mkdir } from "node:fs/promises";
 import { dirname } from "node:path";
 import { backOffDelayMs } from "@swarmkit/spec";
@@ -123,9 +123,9 @@ export class ReservedNames implements NameKeeper {
   }
 
   async listUnreserved(stack: string): Promise<readonly string[]> {
-    const held = (await this.#listHolders()).filter(isActive).map(containerName);
+    const reserved = (await this.#listReservations()).filter(isActive).map(containerName);
     const names = [...this.#names.keys()];
-    return names.filter((it) => this.#names.get(it) === stack && !held.includes(it));
+    return names.filter((it) => this.#names.get(it) === stack && !reserved.includes(it));
   }
 
   /** Called when a task or a reservation may have started or stopped. */
@@ -147,7 +147,7 @@ export class ReservedNames implements NameKeeper {
   remove(): Promise<void> {
     this.#nodeId = undefined;
     return this.#exclusively(async () => {
-      await this.#release(await this.#listHolders());
+      await this.#release(await this.#listReservations());
       for (const stack of this.stacks) await this.#unblock(stack);
     });
   }
@@ -174,16 +174,16 @@ export class ReservedNames implements NameKeeper {
     this.#examinedIds = new Set(complete.map(({ Id }) => Id));
     // The tasks of a removed stack write until they have stopped.
     const active = new Set(tasks.filter(isActive).map(({ Labels }) => Labels[stackLabel]));
-    const holders = await this.#listHolders();
-    for (const holder of holders) {
-      const name = containerName(holder);
+    const reservations = await this.#listReservations();
+    for (const reservation of reservations) {
+      const name = containerName(reservation);
       if (name.endsWith(releasedSuffix)) {
         this.#names.delete(name.slice(0, -releasedSuffix.length));
         await this.#save();
-        await this.#release([holder]);
+        await this.#release([reservation]);
       } else {
         // The state directory may be newer than the containers.
-        await this.#record(holder.Labels[otherMarkers.reservedBy] ?? "", [name]);
+        await this.#record(reservation.Labels[otherMarkers.reservedBy] ?? "", [name]);
       }
     }
     const isNeeded = (stack: string): boolean | undefined =>
@@ -193,10 +193,10 @@ export class ReservedNames implements NameKeeper {
       if (isNeeded(stack) === false && !this.#unblocked.has(stack))
         await this.#unblock(stack).catch((error: unknown) => errors.push(error));
     for (const [name, stack] of this.#names) {
-      const holder = holders.find((it) => containerName(it) === name);
-      if (!isNeeded(stack) || (holder && isActive(holder))) continue;
+      const reservation = reservations.find((it) => containerName(it) === name);
+      if (!isNeeded(stack) || (reservation && isActive(reservation))) continue;
       try {
-        const id = holder?.Id ?? (await this.#create(name, stack, nodeId));
+        const id = reservation?.Id ?? (await this.#create(name, stack, nodeId));
         if (id !== undefined) await engine.startContainer(id, signal);
       } catch (error) {
         errors.push(error);
@@ -257,20 +257,20 @@ export class ReservedNames implements NameKeeper {
   }
 
   async #unblock(stack: string): Promise<void> {
-    const holders = await this.#listHolders();
-    const own = holders.filter(({ Labels }) => Labels[otherMarkers.reservedBy] === stack);
+    const reservations = await this.#listReservations();
+    const own = reservations.filter(({ Labels }) => Labels[otherMarkers.reservedBy] === stack);
     if (own.length > 0) await this.#release(own);
     await setBlocked(this.#options.engine, stack, false);
     this.#unblocked.add(stack);
   }
 
-  async #release(holders: readonly ContainerInfo[]): Promise<void> {
+  async #release(reservations: readonly ContainerInfo[]): Promise<void> {
     const { engine, signal } = this.#options;
-    for (const { Id } of holders) await engine.removeContainer(Id, signal);
+    for (const { Id } of reservations) await engine.removeContainer(Id, signal);
     await engine.removeImage(image);
   }
 
-  #listHolders(): Promise<readonly ContainerInfo[]> {
+  #listReservations(): Promise<readonly ContainerInfo[]> {
     const { engine, signal } = this.#options;
     return engine.listContainers([otherMarkers.volumeKeeper, otherMarkers.reservedBy], signal);
   }
