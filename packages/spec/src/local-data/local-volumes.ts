@@ -10,6 +10,20 @@ import { replaceAfterPolicy, stickyVolumesPolicy } from "../policies/service-pol
 /** The path of the requests that swarmd serves for its node's volumes. A volume's name and an operation follow. */
 export const volumeRequestPrefix = "/swarmd/volumes/";
 
+/** `volume` is a volume's name, or the name that stands for a path. swarmd declares the operations and their parameters. */
+export function formatVolumeRequest(volume: string, operation: string, query: object = {}): string {
+  const fields = Object.entries(query).flatMap(([name, given]) =>
+    [given].flat().flatMap((value: unknown) => {
+      if (value === undefined || value === false) return [];
+      if (value === true) return name;
+      const text = typeof value === "object" ? JSON.stringify(value) : String(value);
+      return `${name}=${encodeURIComponent(text)}`;
+    }),
+  );
+  const path = `${volumeRequestPrefix}${volume}/${operation}`;
+  return fields.length > 0 ? `${path}?${fields.join("&")}` : path;
+}
+
 const notOnDisk = /^(nfs|cifs|smb|ceph|gluster|tmpfs|fuse)/;
 /** A volume that is named after its task is never used by the task's replacement. */
 const perTaskTemplate = /\.Task\.(ID|Name)\b/;

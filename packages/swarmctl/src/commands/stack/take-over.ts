@@ -2,8 +2,9 @@
 
 import { isWanted, meetsConstraints } from "@swarmkit/spec";
 import { meantBy, toData } from "@swarmkit/spec/data-model";
-import { isOnNode, volumeRequestPrefix } from "@swarmkit/spec/local-data";
+import { isOnNode } from "@swarmkit/spec/local-data";
 import {
+  formatVolumeRequest,
   type ListedContainer,
   listWrittenData,
   type ProjectOperation,
@@ -105,7 +106,7 @@ export class Takeover {
   /** The scheduler follows the index, which must therefore lead to this node and to no other. */
   async #trackVolume(name: string): Promise<void> {
     const { node } = this.#adoption;
-    const path = `${volumeRequestPrefix}${name}/track`;
+    const path = formatVolumeRequest(name, "track");
     await askEngine(this.#context, { nodeId: node.id, method: "POST", path });
     const copies = await readLocalData(this.#context.client, (state) => meantBy(state, name));
     const other = copies.find((copy) => !isOnNode(copy, node.id));

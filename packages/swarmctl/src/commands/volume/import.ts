@@ -31,8 +31,7 @@ export const volumeImport: AnyCommand = defineCommand<Flags>({
       // The node may not know yet that its copy was given up, and the imported data would share that fate.
       await inspectCopy(context.client, node, volume).catch(() => undefined);
       const upload = await files.readArchive(path);
-      const query = flags.replace === true ? "?replace" : "";
-      const call = { node, volume, operation: "import", query, upload } as const;
+      const call = { node, volume, operation: "import", replace: flags.replace, upload } as const;
       const result = await json((await callVolume(context, call, cancel)).body);
       // Lets the next command find the volume. The data is in place even if this fails.
       await inspectCopy(context.client, node, volume).catch(() => undefined);

@@ -2,7 +2,8 @@
 
 import type { Node } from "@swarmkit/proto/types";
 import { listVolumeOwners, meantBy } from "@swarmkit/spec/data-model";
-import { isOnNode, isSuperseded, volumeRequestPrefix, withRivals } from "@swarmkit/spec/local-data";
+import { isOnNode, isSuperseded, withRivals } from "@swarmkit/spec/local-data";
+import { formatVolumeRequest } from "@swarmkit/spec/local-data-operations";
 import { hasFeature, supportsStateful } from "@swarmkit/spec/policies";
 import type { SwarmState } from "@swarmkit/spec/swarm-state";
 import { swarmdVersionOf } from "@swarmkit/spec/swarmd-version";
@@ -134,13 +135,13 @@ interface VolumeCall {
   readonly node: Node;
   readonly volume: string;
   readonly operation: "export" | "import";
-  readonly query?: string;
+  readonly replace?: boolean | undefined;
   readonly upload?: AsyncIterable<Uint8Array>;
 }
 
 export async function callVolume(
   { client }: CommandContext,
-  { node, volume, operation, query = "", upload }: VolumeCall,
+  { node, volume, operation, replace, upload }: VolumeCall,
   cancel?: AbortSignal,
 ): Promise<EngineReply> {
   const what = `cannot ${operation} volume ${volume} on ${nodeName(node)}`;
@@ -148,7 +149,7 @@ export async function callVolume(
     const why = "the node runs Docker's agent or an older swarmd";
     throw new CliError("failed", { what, why, remedy: "run a current swarmd on it" });
   }
-  const path = `${volumeRequestPrefix}${volume}/${operation}${query}`;
+  const path = formatVolumeRequest(volume, operation, { replace });
   const call = { nodeId: node.id, method: "POST", path, isTransfer: true } as const;
   const reply = await client.callEngine({ ...call, ...(upload && { upload }) }, cancel);
   if (reply.status === 200) return reply;

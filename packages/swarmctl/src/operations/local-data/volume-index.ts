@@ -2,7 +2,8 @@ import { json } from "node:stream/consumers";
 import { listRecords } from "@swarmkit/proto/records";
 import type { Node } from "@swarmkit/proto/types";
 import { toRequestName } from "@swarmkit/spec/directories";
-import { type VolumeInspection, volumeRequestPrefix } from "@swarmkit/spec/local-data";
+import type { VolumeInspection } from "@swarmkit/spec/local-data";
+import { formatVolumeRequest } from "@swarmkit/spec/local-data-operations";
 import { hasFeature, hasVolumeIndex } from "@swarmkit/spec/policies";
 import { copyRecords } from "@swarmkit/spec/records";
 import { type SwarmState, toSwarmState } from "@swarmkit/spec/swarm-state";
@@ -31,7 +32,7 @@ export async function inspectCopy(
   volume: string,
 ): Promise<VolumeInspection | undefined> {
   if (!hasFeature(node, "volume-markers")) return undefined;
-  const path = `${volumeRequestPrefix}${volume}/inspect`;
+  const path = formatVolumeRequest(volume, "inspect");
   const reply = await client.callEngine({
     nodeId: node.id,
     method: "POST",

@@ -1,5 +1,4 @@
 // Requests for a node's local volumes. They travel like requests to its engine, but swarmd serves them itself.
-import { toRequestName } from "@swarmkit/spec/directories";
 import { type VolumeInspection, volumeRequestPrefix } from "@swarmkit/spec/local-data";
 import { type CopyMarker, toMarker } from "@swarmkit/spec/records";
 import { type Outcome, refuse, succeed } from "../lib/outcome.ts";
@@ -11,53 +10,44 @@ const scan = { key: "text", settle: "number", original: "flag?" } as const;
 /** With a `ticket`, the data travels over a direct link to `peer`. The node dials an address, or else listens. */
 const link = { ticket: "text?", peer: "text?", dial: "text?" } as const;
 
-/**
- * Each request's query parameters, of which those with `?` are optional, and the JSON that it returns. A stream has data
- * instead, unless it uses a link. The node's handlers describe what the requests do.
- */
+/** Each request's query parameters, of which those with `?` are optional. The node's handlers describe what the requests do. */
 const requests = {
   export: {
     query: { trailer: "text?", strict: "flag?", report: "flag?" },
     isStream: true,
     isAudited: true,
   },
-  import: { query: { replace: "flag?" }, result: "activation", isAudited: true },
-  measure: { result: "size" },
-  stage: { result: "staged" },
+  import: { query: { replace: "flag?" }, isAudited: true },
+  measure: {},
+  stage: {},
   unstage: {},
-  checkpoint: { result: "checkpoint" },
+  checkpoint: {},
   changes: { query: { since: "number" }, isStream: true },
   invalidate: {},
-  probe: { query: { original: "flag?" }, result: "speed", isStream: true, isLinked: true },
+  probe: { query: { original: "flag?" }, isStream: true, isLinked: true },
   send: { query: { final: "flag?" }, isStream: true, isLinked: true, isAudited: true },
   receive: {
     query: { nosync: "flag?", idle: "number?", dense: "number?", plain: "flag?" },
-    result: "bytes",
     isStream: true,
     isLinked: true,
   },
-  progress: { result: "bytes" },
-  digest: { result: "digest" },
+  progress: {},
+  digest: {},
   hash: { isScan: true },
-  verify: { isScan: true, result: "digest" },
+  verify: { isScan: true },
   manifest: { isScan: true, isStream: true },
   repair: { isScan: true },
-  activate: {
-    query: { staging: "text", marker: "marker?" },
-    result: "activation",
-    isAudited: true,
-  },
-  inspect: { query: { outer: "text?", tasks: "flag?" }, result: "inspection" },
+  activate: { query: { staging: "text", marker: "marker?" }, isAudited: true },
+  inspect: { query: { outer: "text?", tasks: "flag?" } },
   freeze: { query: { move: "text" } },
   handover: {
     query: { move: "text", successor: "text", marker: "marker", basedOn: "text?" },
     isAudited: true,
   },
-  snapshot: { query: { also: "list?" }, result: "snapshot", isAudited: true },
-  save: { query: { order: "order" }, result: "tree", isAudited: true },
+  snapshot: { query: { also: "list?" }, isAudited: true },
+  save: { query: { order: "order" }, isAudited: true },
   restore: {
     query: { archive: "flag?", tree: "text?", idShift: "text?", like: "text?", room: "number?" },
-    result: "loaded",
     isAudited: true,
   },
   unused: {},
@@ -76,21 +66,25 @@ interface ParameterTypes {
   readonly order: TreeOrder;
 }
 
-interface ResultTypes {
+/** The JSON that the requests return. A stream has data instead, unless it uses a link. */
+interface Results {
   /** `keptAs` is the volume with the previous data, if there was any. */
-  readonly activation: { readonly keptAs?: string | undefined };
-  readonly bytes: { readonly bytes: number };
+  readonly activate: { readonly keptAs?: string | undefined };
+  readonly import: Results["activate"];
+  readonly measure: NodeTraits & VolumeSize;
+  readonly stage: NodeTraits & { readonly staging: string; readonly freeBytes: number };
   /** Unix time by the node's own clock. */
   readonly checkpoint: { readonly seconds: number };
+  readonly probe: { readonly bytesPerSecond: number };
+  readonly receive: { readonly bytes: number };
+  readonly progress: { readonly bytes: number };
   readonly digest: { readonly digest: string };
-  readonly inspection: VolumeInspection;
-  /** Only a tree fails with a result. */
-  readonly loaded: { readonly staging: string } | TreeFailure;
-  readonly size: VolumeSize;
+  readonly verify: { readonly digest: string };
+  readonly inspect: VolumeInspection;
   readonly snapshot: { readonly stagings: readonly string[] };
-  readonly speed: { readonly bytesPerSecond: number };
-  readonly staged: StagedVolume;
-  readonly tree: SavedTree;
+  readonly save: SavedTree;
+  /** Only a tree fails with a result. */
+  readonly restore: { readonly staging: string } | TreeFailure;
 }
 
 type Requests = typeof requests;
@@ -111,24 +105,20 @@ export type VolumeOperation = keyof Requests;
 export type StreamOperation = {
   [Name in VolumeOperation]: Requests[Name] extends { isStream: true } ? Name : never;
 }[VolumeOperation];
-export type LinkQuery = Query<typeof link>;
 export type ScanQuery = Query<typeof scan>;
 
 export type VolumeQuery<Name extends VolumeOperation> = Query<
   Requests[Name] extends { query: infer Given } ? Given : unknown
 > &
-  (Requests[Name] extends { isLinked: true } ? LinkQuery : unknown) &
+  (Requests[Name] extends { isLinked: true } ? Query<typeof link> : unknown) &
   (Requests[Name] extends { isScan: true } ? ScanQuery : unknown);
 
-export type VolumeResult<Name extends VolumeOperation> = Requests[Name] extends {
-  result: infer Result extends keyof ResultTypes;
-}
-  ? ResultTypes[Result]
+export type VolumeResult<Name extends VolumeOperation> = Name extends keyof Results
+  ? Results[Name]
   : unknown;
 
 interface Declaration {
   readonly query?: Kinds;
-  readonly result?: keyof ResultTypes;
   readonly isStream?: boolean;
   readonly isLinked?: boolean;
   readonly isScan?: boolean;
@@ -149,18 +139,14 @@ export interface VolumeSize {
   readonly apparentBytes: number;
   /** Whether no file has holes. Earlier releases do not say. */
   readonly isDense?: boolean;
+}
+
+/** What the leader must know about both ends of a move. */
+interface NodeTraits {
   readonly idShift: string;
   /** Whether the node serves `hash`, `verify`, `manifest` and `repair`. Version 0.3.0 does not. */
   readonly verifiesContents?: boolean;
   /** Whether the node serves `probe`, and can send and receive over a direct link. */
-  readonly hasLinks?: boolean;
-}
-
-export interface StagedVolume {
-  readonly staging: string;
-  readonly freeBytes: number;
-  readonly idShift: string;
-  readonly verifiesContents?: boolean;
   readonly hasLinks?: boolean;
 }
 
@@ -201,24 +187,6 @@ export function readVolumeRequest(method: string, path: string): VolumeAction | 
   if (method !== "POST" || volume === undefined || !Object.hasOwn(requests, name)) return undefined;
   const operation = name as VolumeOperation;
   return { operation, volume, isAudited: declarations[operation].isAudited ?? false };
-}
-
-/** `volume` is a volume's name, or a path of the host. */
-export function formatVolumeRequest(
-  volume: string,
-  operation: VolumeOperation,
-  query: object = {},
-): string {
-  const fields = Object.entries(query).flatMap(([name, given]) =>
-    [given].flat().flatMap((value: unknown) => {
-      if (value === undefined || value === false) return [];
-      if (value === true) return name;
-      const text = typeof value === "object" ? JSON.stringify(value) : String(value);
-      return `${name}=${encodeURIComponent(text)}`;
-    }),
-  );
-  const path = `${volumeRequestPrefix}${toRequestName(volume)}/${operation}`;
-  return fields.length > 0 ? `${path}?${fields.join("&")}` : path;
 }
 
 /** Each returns undefined for an invalid value. */

@@ -2,7 +2,6 @@
 import { randomBytes } from "node:crypto";
 import type { Millis } from "../../../core/lib/time.ts";
 import {
-  type LinkQuery,
   linkFailure,
   partialTransfer,
   type VolumeResult,
@@ -10,7 +9,7 @@ import {
 import { systemClock } from "../../base/clock.ts";
 import { messageOf } from "../../base/message-of.ts";
 import { waitAtMost } from "../../base/pause.ts";
-import { type NodeVolumes, readJson } from "./node-volumes.ts";
+import { type NodeVolumes, readJson, type VolumeCall } from "./node-volumes.ts";
 
 /**
  * TCP can put 4 MiB in a router's queue, and Raft's heartbeats wait behind them. Below this rate, that takes over half
@@ -31,9 +30,11 @@ export interface RouteEnd {
 type Side = "source" | "target";
 type Both<T> = Readonly<Record<Side, T>>;
 
-/** Starts one end's request, with the parameters of its link. */
-type LinkedCall = (link: LinkQuery, signal: AbortSignal) => AsyncGenerator<Uint8Array>;
-export type LinkedCalls = Both<LinkedCall>;
+/** The two requests that exchange data, without the parameters of a link. */
+export interface CallPair<Name extends "probe" | "receive"> {
+  readonly source: VolumeCall<"probe" | "send">;
+  readonly target: VolumeCall<"probe" | "receive"> & { readonly operation: Name };
+}
 
 export interface DirectRoute {
   readonly bytesPerSecond: number;
@@ -45,17 +46,16 @@ export async function findDirectRoute(
   ends: Both<RouteEnd>,
   signal: AbortSignal,
 ): Promise<DirectRoute | undefined> {
-  const probe =
-    ({ node, volume }: RouteEnd, original: boolean): LinkedCall =>
-    (link, linked) =>
-      node.stream({ volume, operation: "probe", query: { original, ...link } }, linked);
-  const calls = { source: probe(ends.source, true), target: probe(ends.target, false) };
+  const calls: CallPair<"probe"> = {
+    source: { volume: ends.source.volume, operation: "probe", query: { original: true } },
+    target: { volume: ends.target.volume, operation: "probe" },
+  };
   for (const listener of ["source", "target"] as const) {
     if (ends[listener].address === undefined) continue;
     const late = new AbortController();
     const timer = setTimeout(() => late.abort(), probeTimeoutMs);
     const probing = AbortSignal.any([signal, late.signal]);
-    const speed = await callLinked<"probe">(ends, listener, calls, probing)
+    const speed = await callLinked(ends, listener, calls, probing)
       .catch(() => signal.throwIfAborted())
       .finally(() => clearTimeout(timer));
     if (!speed) continue;
@@ -69,7 +69,7 @@ export async function findDirectRoute(
 export async function callLinked<Name extends "probe" | "receive">(
   ends: Both<RouteEnd>,
   listener: Side,
-  calls: LinkedCalls,
+  calls: CallPair<Name>,
   outerSignal: AbortSignal,
 ): Promise<VolumeResult<Name>> {
   const over = new AbortController();
@@ -77,7 +77,9 @@ export async function callLinked<Name extends "probe" | "receive">(
   const ticket = randomBytes(16).toString("hex");
   const toStream = (side: Side, peer: RouteEnd): AsyncGenerator<Uint8Array> => {
     const dial = side === listener ? undefined : (peer.address ?? "");
-    return calls[side]({ ticket, peer: peer.node.id, dial }, signal);
+    const call: VolumeCall<"probe" | "send" | "receive"> = calls[side];
+    const query = { ...call.query, ticket, peer: peer.node.id, dial };
+    return ends[side].node.stream({ ...call, query }, signal);
   };
   // A request is sent when its stream is first read.
   const streams = {

@@ -1,14 +1,15 @@
 // Copies all volumes of one move.
 
 import type { MoveRecord } from "@swarmkit/spec/local-data";
+import { sum } from "@swarmkit/spec/text";
 import { type CopyEnd, type CopyPlan, findMarkers } from "../../../core/local-data/copy-jobs.ts";
 import { toIncoming } from "../../../core/local-data/markers.ts";
 import type { ClusterMember } from "../../../core/model/cluster-member.ts";
-import type { VolumeClaim } from "../../../core/model/volume-claims.ts";
 import type { ReadView } from "../../../core/store/types.ts";
 import type { Logger } from "../../base/log.ts";
+import type { RouteEnd } from "./direct-route.ts";
 import { type CallNode, NodeVolumes } from "./node-volumes.ts";
-import { type TransferEnd, VolumeTransfer } from "./volume-transfer.ts";
+import { VolumeTransfer } from "./volume-transfer.ts";
 
 /** Passes while the task runs. Each one shortens the next, unless the task writes faster than the link can carry. */
 const livePassesMax = 4;
@@ -31,9 +32,8 @@ export class MoveCopy {
   readonly #source: NodeVolumes;
 
   constructor({ callNode: call, managers, log }: MoveCopyOptions, { source, target }: CopyPlan) {
-    const toEnd = (end: CopyEnd, index: number): TransferEnd => ({
+    const toEnd = (end: CopyEnd, index: number): RouteEnd => ({
       node: new NodeVolumes(call, end),
-      hostname: end.hostname,
       address: managers().find(({ nodeId }) => nodeId === end.nodeId)?.addr,
       volume: end.volumes[index] ?? "",
     });
@@ -54,7 +54,7 @@ export class MoveCopy {
   async copy(): Promise<undefined> {
     let reservedBytes = 0;
     for (const transfer of this.#transfers) reservedBytes += await transfer.prepare(reservedBytes);
-    const countSent = (): number => sum(this.#transfers.map(({ sentBytes }) => sentBytes));
+    const countSent = (): number => sum(this.#transfers, ({ sentBytes }) => sentBytes);
     for (let pass = 1; pass <= livePassesMax; pass += 1) {
       const before = countSent();
       for (const transfer of this.#transfers) await transfer.copy();
@@ -65,8 +65,8 @@ export class MoveCopy {
 
   async findProgress(): Promise<{ readonly copiedBytes: number; readonly totalBytes: number }> {
     const copied = await Promise.all(this.#transfers.map((transfer) => transfer.findCopiedBytes()));
-    const totals = this.#transfers.map(({ totalBytes }) => totalBytes);
-    return { copiedBytes: sum(copied), totalBytes: sum(totals) };
+    const totalBytes = sum(this.#transfers, (transfer) => transfer.totalBytes);
+    return { copiedBytes: sum(copied, (bytes) => bytes), totalBytes };
   }
 
   /**
@@ -78,8 +78,15 @@ export class MoveCopy {
     const originals = findMarkers(view, source);
     const replaced = findMarkers(view, target);
     const { signal } = this.#abort;
-    await this.#forEachMarked(originals, (volume) =>
-      this.#source.ask({ volume, operation: "freeze", query: { move: moveId } }, signal),
+    // If either node keeps no markers, the move takes effect only when the mover records it.
+    const marked = source.volumes.flatMap((volume, index) => {
+      const original = originals[index];
+      return source.keepsMarkers && target.keepsMarkers && original ? { volume, original } : [];
+    });
+    await Promise.all(
+      marked.map(({ volume }) =>
+        this.#source.ask({ volume, operation: "freeze", query: { move: moveId } }, signal),
+      ),
     );
     await Promise.all(this.#transfers.map((transfer) => transfer.finish()));
     const kept = await Promise.all(
@@ -88,23 +95,15 @@ export class MoveCopy {
         return transfer.activate(original && toIncoming(original, moveId));
       }),
     );
-    await this.#forEachMarked(originals, (volume, { basedOn, ...marker }) => {
-      const query = { move: moveId, successor: target.hostname, marker, basedOn };
-      return this.#source.ask({ volume, operation: "handover", query }, signal);
-    });
+    await Promise.all(
+      marked.map(({ volume, original: { basedOn, ...marker } }) => {
+        const query = { move: moveId, successor: target.hostname, marker, basedOn };
+        return this.#source.ask({ volume, operation: "handover", query }, signal);
+      }),
+    );
     const unique = kept.filter((_, index) => replaced[index]?.state !== "outdated");
     const isName = (name: string | undefined): name is string => Boolean(name);
     return { keptAs: kept.filter(isName), keptOnlyAs: unique.filter(isName) };
-  }
-
-  /** If either node keeps no markers, the move takes effect only when the mover records it. */
-  async #forEachMarked(
-    originals: readonly (VolumeClaim | undefined)[],
-    ask: (volume: string, original: VolumeClaim) => Promise<unknown>,
-  ): Promise<void> {
-    const { source, target } = this.#plan;
-    if (!source.keepsMarkers || !target.keepsMarkers) return;
-    await Promise.all(source.volumes.map((name, at) => originals[at] && ask(name, originals[at])));
   }
 
   cancel(): void {
@@ -117,8 +116,4 @@ export async function removePartialCopies(call: CallNode, target: CopyEnd): Prom
   const node = new NodeVolumes(call, target);
   const signal = AbortSignal.timeout(cleanUpTimeoutMs);
   for (const volume of target.volumes) await node.ask({ volume, operation: "unstage" }, signal);
-}
-
-function sum(numbers: readonly number[]): number {
-  return numbers.reduce((total, number) => total + number, 0);
 }

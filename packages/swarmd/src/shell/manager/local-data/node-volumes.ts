@@ -1,15 +1,16 @@
 // The leader's client for the volume requests that a node serves.
 
 import type { Node } from "@swarmkit/proto/types";
+import { toRequestName } from "@swarmkit/spec/directories";
+import { formatVolumeRequest } from "@swarmkit/spec/local-data-operations";
 import { hasFeature } from "@swarmkit/spec/policies";
 import type { CopyRecord } from "@swarmkit/spec/records";
 import type { CopyEnd } from "../../../core/local-data/copy-jobs.ts";
-import {
-  formatVolumeRequest,
-  type StreamOperation,
-  type VolumeOperation,
-  type VolumeQuery,
-  type VolumeResult,
+import type {
+  StreamOperation,
+  VolumeOperation,
+  VolumeQuery,
+  VolumeResult,
 } from "../../../core/local-data/volume-request.ts";
 import { hostOf } from "../../../core/model/engine-support.ts";
 import { messageOf } from "../../base/message-of.ts";
@@ -47,16 +48,14 @@ export class NodeError extends Error {
 const responseBytesMax = 64 * 1024;
 
 export class NodeVolumes {
+  readonly id: string;
+  readonly hostname: string;
   readonly #call: CallNode;
-  readonly #end: Pick<CopyEnd, "hostname" | "nodeId">;
 
-  constructor(call: CallNode, end: Pick<CopyEnd, "hostname" | "nodeId">) {
+  constructor(call: CallNode, { hostname, nodeId }: Pick<CopyEnd, "hostname" | "nodeId">) {
+    this.id = nodeId;
+    this.hostname = hostname;
     this.#call = call;
-    this.#end = end;
-  }
-
-  get id(): string {
-    return this.#end.nodeId;
   }
 
   async ask<Name extends Exclude<VolumeOperation, StreamOperation>>(
@@ -78,11 +77,11 @@ export class NodeVolumes {
     { volume, operation, query, body }: VolumeCall<Name>,
     signal: AbortSignal,
   ): AsyncGenerator<Uint8Array> {
-    const path = formatVolumeRequest(volume, operation, query);
+    const path = formatVolumeRequest(toRequestName(volume), operation, query);
     let status: number | undefined;
     try {
       const request = { method: "POST", path, headers: {}, ...(body && { body }) };
-      const reply = await this.#call(this.#end.nodeId, request, signal);
+      const reply = await this.#call(this.id, request, signal);
       if (reply.status !== 200) {
         status = reply.status;
         throw new Error((await readJson<Error>(reply.body)).message);
@@ -91,7 +90,7 @@ export class NodeVolumes {
       // A canceled response just ends.
       signal.throwIfAborted();
     } catch (error) {
-      throw new NodeError(this.#end.hostname, error, status);
+      throw new NodeError(this.hostname, error, status);
     }
   }
 }

@@ -7,12 +7,12 @@ import type { Millis } from "../../../core/lib/time.ts";
 import type { ScanQuery, VolumeQuery } from "../../../core/local-data/volume-request.ts";
 import type { Logger } from "../../base/log.ts";
 import {
+  type CallPair,
   callLinked,
   type DirectRoute,
   findDirectRoute,
   isLinkFailure,
   isPartial,
-  type LinkedCalls,
   type RouteEnd,
 } from "./direct-route.ts";
 import type { VolumeCall } from "./node-volumes.ts";
@@ -32,13 +32,9 @@ const linkedBytesMin = 16 * 2 ** 20;
 const compressedBytesPerSecondMax = 125e6;
 const denseGrowthBytes = 64 * 2 ** 20;
 
-export interface TransferEnd extends RouteEnd {
-  readonly hostname: string;
-}
-
 export interface TransferOptions {
-  readonly source: TransferEnd;
-  readonly target: TransferEnd;
+  readonly source: RouteEnd;
+  readonly target: RouteEnd;
   readonly signal: AbortSignal;
   readonly log: Logger;
   /** How long a file on the source must have been unchanged before its hash is cached. */
@@ -84,7 +80,7 @@ export class VolumeTransfer {
       this.#key = randomBytes(16).toString("hex");
     if (size.idShift !== staged.idShift) {
       throw new Error(
-        `${source.hostname} and ${target.hostname} differ in their userns-remap setting`,
+        `${source.node.hostname} and ${target.node.hostname} differ in their userns-remap setting`,
       );
     }
     const neededBytes = reservedBytes + size.bytes;
@@ -93,7 +89,7 @@ export class VolumeTransfer {
         Math.ceil(bytes / 2 ** 20),
       );
       throw new Error(
-        `${target.hostname} has ${free} MiB of free disk space and needs ${needed} MiB`,
+        `${target.node.hostname} has ${free} MiB of free disk space and needs ${needed} MiB`,
       );
     }
     this.#isMostlyHoles = size.apparentBytes > 2 * size.bytes;
@@ -226,20 +222,17 @@ export class VolumeTransfer {
     query: VolumeQuery<"send">,
     targetQuery: VolumeQuery<"receive"> = {},
   ): Promise<void> {
-    if (this.#route === undefined) return await this.#relay(query, targetQuery);
-    const { source, target, signal, log } = this.#options;
+    const { source, signal, log } = this.#options;
+    const calls: CallPair<"receive"> = {
+      source: { volume: source.volume, operation: "send", query },
+      target: { volume: this.#staging, operation: "receive", query: targetQuery },
+    };
+    if (this.#route === undefined) return await this.#relay(calls);
     const { listener, bytesPerSecond } = this.#route;
     const plain = bytesPerSecond > compressedBytesPerSecondMax && !this.#isMostlyHoles;
-    const calls: LinkedCalls = {
-      source: (link, linked) =>
-        source.node.stream({ ...source, operation: "send", query: { ...query, ...link } }, linked),
-      target: (link, linked) => {
-        const call = { volume: this.#staging, query: { ...targetQuery, plain, ...link } };
-        return target.node.stream({ ...call, operation: "receive" }, linked);
-      },
-    };
+    const target = { ...calls.target, query: { ...targetQuery, plain } };
     try {
-      const { bytes } = await callLinked<"receive">(this.#options, listener, calls, signal);
+      const { bytes } = await callLinked(this.#options, listener, { ...calls, target }, signal);
       this.sentBytes += bytes;
     } catch (error) {
       signal.throwIfAborted();
@@ -249,11 +242,11 @@ export class VolumeTransfer {
         error: String(error),
       });
       this.#route = undefined;
-      await this.#relay(query, targetQuery);
+      await this.#relay(calls);
     }
   }
 
-  async #relay(query: VolumeQuery<"send">, targetQuery: VolumeQuery<"receive">): Promise<void> {
+  async #relay(calls: CallPair<"receive">): Promise<void> {
     const { source, target } = this.#options;
     const sent = (bytes: number): void => {
       this.sentBytes += bytes;
@@ -264,8 +257,7 @@ export class VolumeTransfer {
     let sourceError: unknown;
     async function* data(): AsyncGenerator<Uint8Array> {
       try {
-        const call = { ...source, operation: "send", query, body: replies } as const;
-        for await (const chunk of source.node.stream(call, signal)) {
+        for await (const chunk of source.node.stream({ ...calls.source, body: replies }, signal)) {
           sent(chunk.length);
           yield chunk;
         }
@@ -274,13 +266,8 @@ export class VolumeTransfer {
       }
     }
     try {
-      const call = {
-        volume: this.#staging,
-        operation: "receive",
-        query: targetQuery,
-        body: data(),
-      } as const;
-      await pipeline(target.node.stream(call, signal), replies, { end: false });
+      const received = target.node.stream({ ...calls.target, body: data() }, signal);
+      await pipeline(received, replies, { end: false });
     } catch (error) {
       throw sourceError === undefined || isPartial(sourceError) ? error : sourceError;
     } finally {

@@ -7,6 +7,7 @@ import type { CopyMarker } from "@swarmkit/spec/records";
 import { toImported } from "../../../core/local-data/markers.ts";
 import type { VolumeResult } from "../../../core/local-data/volume-request.ts";
 import { inspectPath, locatePath, planFill } from "./host-paths.ts";
+import type { VolumeRequest } from "./local-volumes.ts";
 import {
   hasFiles,
   markerPath,
@@ -16,7 +17,6 @@ import {
   writeMarker,
 } from "./marker-file.ts";
 import { VolumeError } from "./volume-error.ts";
-import type { VolumeRequest } from "./volume-request.ts";
 
 /** An import has no marker. That of a move is blank if the leader keeps no index. */
 type Activation = Pick<VolumeRequest<"activate">, "volumes" | "name" | "query" | "signal">;
@@ -58,11 +58,7 @@ export function activate(request: Activation): Promise<VolumeResult<"activate">>
 
 /** Whether the volume's marker proves the swap. A path has no marker. */
 async function hasArrived({ volumes, name, query, signal }: Activation): Promise<boolean> {
-  const { dataId, generation, moveId, state } = await volumes.markers.change(
-    name,
-    signal,
-    (it) => it,
-  );
+  const { dataId, generation, moveId, state } = (await volumes.markers.find(name, signal)).marker;
   const { marker } = query;
   if (!marker?.dataId || marker.dataId !== dataId) return false;
   if (marker.generation !== generation || marker.moveId !== moveId) return false;

@@ -9,6 +9,7 @@ import {
 } from "node:child_process";
 import { once } from "node:events";
 import type { Duplex, Readable, Writable } from "node:stream";
+import { text } from "node:stream/consumers";
 import { pipeline } from "node:stream/promises";
 import { countBulkData } from "@swarmkit/proto/bulk-data";
 import { startAsUsual } from "../../base/priority.ts";
@@ -135,8 +136,8 @@ export function startProgram(command: readonly string[], options: ProgramOptions
   signal.addEventListener("abort", kill, { once: true });
   if (signal.aborted) kill();
   let errors = "";
-  stderr.setEncoding("utf8").on("data", (text: string) => {
-    errors = (errors + text).slice(0, errorCharactersMax);
+  stderr.setEncoding("utf8").on("data", (chunk: string) => {
+    errors = (errors + chunk).slice(0, errorCharactersMax);
   });
   // The exit status tells why the script stopped reading.
   input.on("error", () => undefined);
@@ -172,11 +173,7 @@ function spawnTied(
 
 /** Runs a script that needs no input, and returns its short output. */
 export async function runConfined(options: ConfinedOptions): Promise<string> {
-  const { input, output, finished } = startConfined(options);
-  input.end();
-  const chunks = await output.toArray();
-  await finished;
-  return Buffer.concat(chunks).toString();
+  return await text(streamOutput(startConfined(options)));
 }
 
 /** Streams a program's output, and fails at the end if the program does. */

@@ -7,6 +7,7 @@ import type {
 import type { Millis } from "../../../core/lib/time.ts";
 import { reportedCopiesMax } from "../../../core/local-data/copy-reports.ts";
 import type { CancelTimer, Clock } from "../../base/clock.ts";
+import { fieldOf } from "../../base/json-fields.ts";
 import type { Logger } from "../../base/log.ts";
 import { messageOf } from "../../base/message-of.ts";
 import { waitAtMost } from "../../base/pause.ts";
@@ -177,6 +178,6 @@ export class CopyReporter {
 
 /** Docker Engine managers and older managers keep no index. */
 function unlessOld(error: unknown): undefined {
-  if (error instanceof Error && "code" in error && error.code === "unimplemented") return undefined;
+  if (fieldOf(error, "code") === "unimplemented") return undefined;
   throw error;
 }

@@ -26,9 +26,7 @@ export interface Call<Name extends VolumeOperation> {
   readonly links?: DirectLinks | undefined;
 }
 
-export interface Disk extends Host, Files, Finder, Archiver, Copier, Scanner {}
-
-export interface Host {
+export interface Disk extends Files, Finder, Archiver, Copier, Scanner {
   hostname(): string;
   /** Unix time by the clock that sets the times of files. */
   now(): Millis;
@@ -68,10 +66,7 @@ export interface Files {
 export interface Finder {
   sync(directory: string, signal: AbortSignal): Promise<void>;
   /** Fails if the host cannot copy volumes. */
-  measure(
-    directory: string,
-    signal: AbortSignal,
-  ): Promise<Pick<VolumeSize, "bytes" | "apparentBytes" | "isDense">>;
+  measure(directory: string, signal: AbortSignal): Promise<VolumeSize>;
   /** Returns the disk usage in bytes. */
   measureUsage(place: DataPlace, signal: AbortSignal): Promise<number>;
   isChangedSince(directory: string, time: Millis, signal: AbortSignal): Promise<boolean>;

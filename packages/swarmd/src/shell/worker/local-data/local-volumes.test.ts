@@ -5,7 +5,7 @@ import { aTask } from "../../../testing/builders.ts";
 import { DirectoryEngine, volumesOf } from "../../../testing/directory-engine.ts";
 import type { VolumeEngine } from "../executor/volume-engine.ts";
 import { activate } from "./activation.ts";
-import { markerHandlers } from "./marker-requests.ts";
+import { handlers } from "./volume-handlers.ts";
 
 /** `actual` is the result of inspecting the one container that the engine lists. */
 function checkUnused(actual: { readonly Running: boolean } | undefined): Promise<void> {
@@ -73,7 +73,7 @@ async function withData() {
   const mark = (state) =>
     volumes.markers.change("data", signal, (it) => ({ ...it, generation: 1, state }));
   const query = { move: "m", successor: "", marker: await mark("current") };
-  const handOver = () => markerHandlers.handover({ volumes, name: "data", query, signal });
+  const handOver = () => handlers.handover({ volumes, name: "data", query, signal });
   const runImport = (meanwhile = async (): Promise<unknown> => undefined) =>
     volumes.withStaging("data", async (staging) => {
       writeFileSync(`${engine.pathOf(staging)}/new`, "");

@@ -14,13 +14,22 @@ import {
 import { listMembers } from "@swarmkit/spec/pods";
 import type { CopyMarker } from "@swarmkit/spec/records";
 import { wireTexts } from "@swarmkit/spec/text";
+import type { VolumeOperation } from "../../../core/local-data/volume-request.ts";
 import { orAborted } from "../../base/or-aborted.ts";
+import type { OpenRepository } from "../../base/tree-repository.ts";
 import type { EngineVolume, VolumeEngine } from "../executor/volume-engine.ts";
-import type { DataPlace, Disk } from "./disk.ts";
+import type { Call, DataPlace, Disk } from "./disk.ts";
 import { locatePath, resolvePath } from "./host-paths.ts";
 import { hasFiles, readMarker, readStep } from "./marker-file.ts";
 import { VolumeError } from "./volume-error.ts";
 import { VolumeMarkers } from "./volume-markers.ts";
+
+export interface VolumeRequest<Name extends VolumeOperation> extends Call<Name> {
+  readonly volumes: LocalVolumes;
+  /** A volume's name, or the name that stands for a path of the host. */
+  readonly name: string;
+  readonly openRepository?: OpenRepository | undefined;
+}
 
 /** Tells the managers about the markers, at once or soon. */
 export interface VolumeReports {
@@ -204,11 +213,8 @@ export class LocalVolumes {
   async #findCopy(name: string): Promise<FoundCopy | undefined> {
     const volume = await this.#engine.findVolume(name);
     if (volume === undefined) return undefined;
-    const { ino, birthtimeMs } = await this.disk.stat(dirname(volume.Mountpoint));
-    return {
-      identity: `${ino} ${birthtimeMs}`,
-      marker: await readMarker(this.disk, volume.Mountpoint),
-    };
+    const identity = await this.disk.identify(dirname(volume.Mountpoint));
+    return { identity, marker: await readMarker(this.disk, volume.Mountpoint) };
   }
 
   #checkNoImport(name: string): void {
@@ -268,13 +274,14 @@ export class LocalVolumes {
     return await hasFiles(this.disk, await this.locate(name, signal));
   }
 
-  /** Returns the containers, in any state, that mount any of the volumes with write access. */
-  async listAllWriters(
+  /** Returns the containers, in any state, that mount any of the volumes. */
+  async listUsers(
     names: readonly string[],
+    access: "write" | "any",
     signal: AbortSignal,
   ): Promise<readonly ListedContainer[]> {
     const containers = await this.#engine.listContainers([], signal);
-    return containers.filter((it) => findMountedVolume(it, names, "write"));
+    return containers.filter((it) => findMountedVolume(it, names, access));
   }
 
   /** Returns the running and paused containers that can write to any of the volumes. */
@@ -282,7 +289,7 @@ export class LocalVolumes {
     names: readonly string[],
     signal: AbortSignal,
   ): Promise<readonly ListedContainer[]> {
-    const writers = await this.listAllWriters(names, signal);
+    const writers = await this.listUsers(names, "write", signal);
     return writers.filter(({ State }) => State === "running" || State === "paused");
   }
 
@@ -299,11 +306,9 @@ export class LocalVolumes {
       (name) => /^(.*)\.incoming-[0-9a-f]{8}$/.exec(name)?.[1] ?? [],
     );
     if (staged.length === 0) return false;
-    const writers = await this.listWriters(staged, signal);
-    await this.setPaused(
-      writers.filter(({ State }) => State === "paused"),
-      false,
-    );
+    const writers = await this.listUsers(staged, "write", signal);
+    const paused = writers.filter(({ State }) => State === "paused");
+    await this.setPaused(paused, false);
     return true;
   }
 
@@ -325,10 +330,7 @@ export class LocalVolumes {
   /** Throws if a running container has the volume mounted. For a move's source, an import is a writer too. */
   async checkUnused(name: string, access: "write" | "any", signal: AbortSignal): Promise<void> {
     if (access === "write") this.#checkNoImport(name);
-    const users = (await this.#engine.listContainers([], signal)).filter((it) =>
-      findMountedVolume(it, [name], access),
-    );
-    await this.#checkStopped(name, users, signal);
+    await this.#checkStopped(name, await this.listUsers([name], access, signal), signal);
   }
 
   /** Returns the container paths with data that seems to be in the volume, but is in an anonymous one inside it. */

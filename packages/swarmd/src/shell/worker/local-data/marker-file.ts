@@ -4,6 +4,7 @@ import { createHash } from "node:crypto";
 import { dirname, join } from "node:path";
 import { blankMarker, type CopyMarker, copyStates, toMarker } from "@swarmkit/spec/records";
 import { witnessPrefix } from "../../../core/local-data/volume-request.ts";
+import { parseObject } from "../../base/json-fields.ts";
 import type { Disk } from "./disk.ts";
 
 const formatVersion = 1;
@@ -28,8 +29,9 @@ export async function readStep(disk: Disk, directory: string): Promise<Step | un
 
 /** A volume without a valid marker gets an identity that stays the same for as long as it exists. */
 export async function readMarker(disk: Disk, directory: string): Promise<CopyMarker> {
-  const marker = parse(await disk.readFileIfAny(markerPath(directory)));
-  if (marker !== undefined) return marker;
+  const bytes = await disk.readFileIfAny(markerPath(directory));
+  const marker = toMarker(parseObject(Buffer.from(bytes ?? [])) ?? blankMarker);
+  if (marker.dataId !== "" && copyStates.includes(marker.state)) return marker;
   const { ino, birthtimeMs } = await disk.stat(dirname(directory));
   const hash = createHash("sha256").update(`${disk.hostname()} ${ino} ${birthtimeMs}`);
   const state = (await hasFiles(disk, directory)) ? "current" : "blank";
@@ -49,14 +51,4 @@ export async function hasFiles(disk: Disk, directory: string): Promise<boolean> 
   // The witness file of an interrupted job must not make an empty mount point pass for data.
   for await (const { name } of entries) if (!name.startsWith(witnessPrefix)) return true;
   return false;
-}
-
-function parse(bytes: Uint8Array | undefined): CopyMarker | undefined {
-  if (bytes === undefined) return undefined;
-  try {
-    const marker = toMarker(JSON.parse(Buffer.from(bytes).toString()));
-    return marker.dataId !== "" && copyStates.includes(marker.state) ? marker : undefined;
-  } catch {
-    return undefined;
-  }
 }

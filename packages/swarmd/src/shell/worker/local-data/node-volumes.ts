@@ -40,11 +40,9 @@ export interface NodeVolumes {
 }
 
 export function createNodeVolumes(options: NodeVolumesOptions): NodeVolumes {
-  const { engine, disk, keeper, names, tasks, hostname, clock, log, signal } = options;
+  const { keeper, clock, signal } = options;
   const volumes: LocalVolumes = new LocalVolumes({
-    engine,
-    disk,
-    tasks,
+    ...options,
     sweep: (staging, use) =>
       void sweepStaging(staging, use, { ...options, findLease: () => volumes.scratchLease }),
     reports: {
@@ -54,27 +52,13 @@ export function createNodeVolumes(options: NodeVolumesOptions): NodeVolumes {
     },
   });
   const { markers } = volumes;
-  const directories = new DirectoryGuard({
-    engine,
-    disk,
-    clock,
-    changed: () => reporter.changed(),
-  });
+  const directories = new DirectoryGuard({ ...options, changed: () => reporter.changed() });
   const { identities } = directories;
-  const reporter: CopyReporter = new CopyReporter({
-    markers,
-    identities,
-    keeper,
-    names,
-    hostname,
-    clock,
-    log,
-    signal,
-  });
+  const reporter: CopyReporter = new CopyReporter({ ...options, markers, identities });
   /** The held tasks for which the engine has created volumes, until they start. */
   const unstarted = new Set<string>();
   return {
-    target: volumeTarget(volumes, log, signal, options.openRepository, options.links),
+    target: volumeTarget(volumes, options),
     reporter,
     guard: {
       prepare: (task, callSignal, create, remove) =>
@@ -82,18 +66,15 @@ export function createNodeVolumes(options: NodeVolumesOptions): NodeVolumes {
           await directories.admit(task);
           if (missing.length === 0 || !isHeld(task)) return create();
           unstarted.add(task.id);
-          // A refused move cancels `create`, but the engine still finishes it.
-          void sweepAfterWithdrawal(missing, {
-            findTask: () => tasks().find(({ id }) => id === task.id),
+          const cleanUp = async (): Promise<void> => {
             // The container of a task that has started has its logs.
-            removeContainer: async () => {
-              if (unstarted.has(task.id)) await remove(signal);
-            },
-            removeIfEmpty: (name) => markers.removeIfEmpty(name, signal),
-            clock,
-            log,
-            signal,
-          }).finally(() => unstarted.delete(task.id));
+            if (unstarted.has(task.id)) await remove(signal);
+            for (const name of missing) await markers.removeIfEmpty(name, signal);
+          };
+          // The engine finishes `create` even if it is canceled, so the sweep begins first.
+          void sweepAfterWithdrawal(task.id, missing, cleanUp, options).finally(() =>
+            unstarted.delete(task.id),
+          );
           return create();
         }),
       // The engine's mount event then triggers the report.

@@ -59,29 +59,22 @@ export async function sweepStaging(
   }
 }
 
-export interface WithdrawalOptions extends Pick<StagingSweeperOptions, "clock" | "log" | "signal"> {
-  /** Returns undefined once the task is no longer assigned to this node. */
-  readonly findTask: () => Task | undefined;
-  readonly removeContainer: () => Promise<void>;
-  readonly removeIfEmpty: (volume: string) => Promise<void>;
-}
-
 /** Removes the volumes that the engine created for a held task's container, if the move fails before the task starts. */
 export async function sweepAfterWithdrawal(
+  taskId: string,
   volumes: readonly string[],
-  options: WithdrawalOptions,
+  cleanUp: () => Promise<void>,
+  { tasks, clock, log, signal }: Omit<StagingSweeperOptions, "findLease">,
 ): Promise<void> {
-  const { findTask, removeContainer, removeIfEmpty, clock, log, signal } = options;
   let task: Task | undefined;
   do {
     await pause(clock, sweepIntervalMs, signal);
     if (signal.aborted) return;
-    task = findTask();
+    task = tasks().find(({ id }) => id === taskId);
   } while (task !== undefined && isHeld(task));
   if (task?.desiredState === "RUNNING") return;
   try {
-    await removeContainer();
-    for (const volume of volumes) await removeIfEmpty(volume);
+    await cleanUp();
   } catch (error) {
     log.warn("cannot remove the empty volumes of a failed move", { volumes, error: String(error) });
   }

@@ -1,37 +1,15 @@
 // Serves the managers' requests for local volumes. To the agent each looks like a request to the engine.
 
 import { PassThrough, Readable } from "node:stream";
-import { blankMarker } from "@swarmkit/spec/records";
 import { readEngineRequest } from "../../../core/engine-exchange/engine-request.ts";
 import { readVolumeQuery, type VolumeOperation } from "../../../core/local-data/volume-request.ts";
 import type { Logger } from "../../base/log.ts";
 import { messageOf } from "../../base/message-of.ts";
-import type { OpenRepository } from "../../base/tree-repository.ts";
-import type { DirectLinks } from "../../grpc/direct-links.ts";
 import { drained } from "../../grpc/drained.ts";
 import type { ExchangeTarget, TargetConnection } from "../agent/exchange-target.ts";
-import { activate } from "./activation.ts";
-import { archiveHandlers } from "./archive-requests.ts";
-import type { LocalVolumes } from "./local-volumes.ts";
-import { markerHandlers } from "./marker-requests.ts";
-import { moveHandlers } from "./move-requests.ts";
+import type { LocalVolumes, VolumeRequest } from "./local-volumes.ts";
 import { VolumeError } from "./volume-error.ts";
-import { probe } from "./volume-link.ts";
-import type { Handlers, VolumeRequest } from "./volume-request.ts";
-import { snapshot } from "./volume-snapshot.ts";
-import { saveTree } from "./volume-trees.ts";
-
-const handlers: Handlers<VolumeOperation> = {
-  ...archiveHandlers,
-  ...markerHandlers,
-  ...moveHandlers,
-  // A leader that keeps no index sends no marker.
-  activate: ({ query: { staging, marker = blankMarker }, ...request }) =>
-    activate({ ...request, query: { staging, marker } }),
-  probe,
-  save: saveTree,
-  snapshot,
-};
+import { handlers } from "./volume-handlers.ts";
 
 type ReceivedRequest = Omit<VolumeRequest<VolumeOperation>, "body" | "query"> & {
   readonly query: URLSearchParams;
@@ -39,13 +17,12 @@ type ReceivedRequest = Omit<VolumeRequest<VolumeOperation>, "body" | "query"> & 
 
 type VolumeResponse = Awaited<TargetConnection["response"]>;
 
-export function volumeTarget(
-  volumes: LocalVolumes,
-  log: Logger,
-  stopping: AbortSignal,
-  openRepository?: OpenRepository,
-  links?: DirectLinks,
-): ExchangeTarget {
+interface TargetOptions extends Pick<ReceivedRequest, "links" | "openRepository" | "signal"> {
+  readonly log: Logger;
+}
+
+export function volumeTarget(volumes: LocalVolumes, options: TargetOptions): ExchangeTarget {
+  const { links, log, openRepository, signal: stopping } = options;
   // A paused container must not wait for a manager.
   const resumed = volumes.resumeInterrupted(stopping).catch(() => volumes.keepResuming(stopping));
   return {
@@ -63,14 +40,8 @@ export function volumeTarget(
       if (!action.ok || action.value.volumeOperation === undefined) return undefined;
       const { path, target: name, volumeOperation } = action.value;
       const query = new URLSearchParams(path.split("?")[1]);
-      return new VolumeConnection(volumeOperation, {
-        volumes,
-        name,
-        query,
-        signal,
-        openRepository,
-        links,
-      });
+      const request = { volumes, name, query, signal, openRepository, links };
+      return new VolumeConnection(volumeOperation, request);
     },
   };
 }

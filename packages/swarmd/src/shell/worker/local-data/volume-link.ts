@@ -113,23 +113,23 @@ function splice(link: Socket, program: Confined): Promise<void> {
 
 /** Unlike `pipe`, collects chunks into large writes. TLS delivers only 16 KiB at a time, and rsync 32 KiB. */
 function pump(from: Readable, to: Writable): void {
-  let heldBytes = 0;
+  let batchedBytes = 0;
   let timer: NodeJS.Timeout | undefined;
   const flush = (): void => {
     clearTimeout(timer);
-    heldBytes = 0;
+    batchedBytes = 0;
     to.uncork();
   };
   from.on("data", (chunk: Buffer) => {
     countBulkData(chunk);
     if (!to.writable) return;
-    if (heldBytes === 0) {
+    if (batchedBytes === 0) {
       to.cork();
       timer = setTimeout(flush, batch.delayMs);
     }
     to.write(chunk);
-    heldBytes += chunk.length;
-    if (heldBytes < batch.bytesMin || heldBytes >= batch.bytesMax) flush();
+    batchedBytes += chunk.length;
+    if (batchedBytes < batch.bytesMin || batchedBytes >= batch.bytesMax) flush();
     if (to.writableLength >= queuedBytesMax) from.pause();
   });
   for (const event of ["drain", "close"]) to.on(event, () => from.resume());

@@ -122,6 +122,14 @@ export class VolumeMarkers {
     return this.#frozenFor.get(name) === moveId && this.#frozenFor.delete(name);
   }
 
+  /** Waits for the changes in progress. A volume that does not exist has a blank marker, and no directory. */
+  find(name: string, signal: AbortSignal): Promise<{ marker: CopyMarker; directory: string }> {
+    return this.exclusively(async () => {
+      const volume = await this.#engine.findVolume(name, signal);
+      return { marker: await read(this.#disk, volume), directory: volume?.Mountpoint ?? "" };
+    });
+  }
+
   /** Stores and returns what `decide` makes of the marker. A volume that does not exist has a blank one. */
   change(
     name: string,

@@ -5,8 +5,8 @@ import type { Millis } from "../../../core/lib/time.ts";
 import { isVolumeName, type VolumeResult } from "../../../core/local-data/volume-request.ts";
 import { messageOf } from "../../base/message-of.ts";
 import type { DataPlace, Disk, SnapshotPass } from "./disk.ts";
+import type { VolumeRequest } from "./local-volumes.ts";
 import { VolumeError } from "./volume-error.ts";
-import type { VolumeRequest } from "./volume-request.ts";
 
 const pauseMsMax: Millis = 30_000;
 /** For a copy that a container has disturbed. */
@@ -77,17 +77,17 @@ async function whilePaused(
   work: (signal: AbortSignal) => Promise<void>,
 ): Promise<void> {
   const { volumes, signal } = request;
-  const writers = await volumes.listWriters(names, signal);
-  const running = writers.filter(({ State }) => State === "running");
+  const listWriters = () => volumes.listUsers(names, "write", signal);
+  const running = (await listWriters()).filter(({ State }) => State === "running");
   const timeout = AbortSignal.timeout(pauseMsMax);
   try {
     // A container that has exited cannot be paused, and need not be.
     const refusal = await volumes.setPaused(running, true).then(() => undefined, messageOf);
-    const before = await volumes.listAllWriters(names, signal);
+    const before = await listWriters();
     if (before.some(({ State }) => State === "running")) throw new DisturbedError(refusal);
     // A disturbance can also be why the work has failed.
     const [copied] = await Promise.allSettled([work(AbortSignal.any([signal, timeout]))]);
-    if (mayHaveRun(before, await volumes.listAllWriters(names, signal))) throw new DisturbedError();
+    if (mayHaveRun(before, await listWriters())) throw new DisturbedError();
     if (copied.status === "rejected") throw copied.reason;
   } catch (error) {
     if (!timeout.aborted) throw error;

@@ -4,10 +4,10 @@ import { statfs } from "node:fs/promises";
 import type { Millis } from "../../../core/lib/time.ts";
 import type { SavedTree } from "../../../core/model/backup-trees.ts";
 import { type ConfinedOptions, runConfined, startConfined, streamOutput } from "./confined.ts";
+import type { VolumeRequest } from "./local-volumes.ts";
 import { readRecords } from "./records.ts";
 import { reportedPathsMax } from "./tar.ts";
 import { VolumeError } from "./volume-error.ts";
-import type { VolumeRequest } from "./volume-request.ts";
 
 const unsuitableChange =
   "a file that changed during the backup is append-only or immutable, or only tar can save it";
