@@ -7,7 +7,6 @@ import {
   backupRecordKinds,
   findBackupProblems,
   type KitVariables,
-  readBackupRecords,
 } from "../../../packages/spec/src/backups/index.ts";
 import { type Run, runSwarmctl } from "../../../packages/swarmctl/src/testing/run-swarmctl.ts";
 import { listing, smallBackups } from "../../../packages/swarmctl/src/testing/small-backups.ts";
@@ -97,9 +96,7 @@ export class RepositoryLab {
   }
 
   get problems(): readonly string[] {
-    return findBackupProblems(readBackupRecords(this.#resources), this.#wallNow).map(
-      ({ code }) => code,
-    );
+    return findBackupProblems(this.#harness.view, this.#wallNow).map(({ code }) => code);
   }
 
   /** Returns the backup's ID. */

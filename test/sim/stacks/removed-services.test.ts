@@ -1,6 +1,6 @@
 // Brings back removed services with the real command, leader and jobs, on a repository in memory.
 import { expect, onTestFinished, test, vi } from "vitest";
-import { findBackupProblems, readBackupRecords } from "../../../packages/spec/src/backups/index.ts";
+import { findBackupProblems } from "../../../packages/spec/src/backups/index.ts";
 import {
   findStatus,
   requestBackup,
@@ -444,8 +444,7 @@ test.each([
     command === "backup" && Promise.reject(new Error(`restic: ${error}`));
   expect(await shop.ctl("backup recover", exitCode)).toContain(`no backups: restic: ${error}`);
   expect(shop.state).toBe("rows one one");
-  const records = readBackupRecords(shop.site.view.find("resource", { by: "all" }));
-  expect(JSON.stringify(findBackupProblems(records, 0))).toContain("saves no backups");
+  expect(JSON.stringify(findBackupProblems(shop.site.view, 0))).toContain("saves no backups");
   shop.onRestic = () => undefined;
   expect(await shop.ctl("backup recover")).toContain("has taken the repository over");
 });

@@ -11,7 +11,7 @@ import { isPolicySet, type Labeled, readPolicy } from "../policies/policy.ts";
 import { presetScripts } from "./preset-scripts.ts";
 
 /** The arguments of each command. Empty if the command is not set. */
-export interface DumpCommands {
+interface DumpCommands {
   readonly dump: readonly string[];
   readonly restore: readonly string[];
 }

@@ -33,7 +33,6 @@ export {
   describeTakeOver,
   findBackupProblems,
   formatBackupTime,
-  readBackupRecords,
 } from "./problems.ts";
 export {
   type BackupStatus,

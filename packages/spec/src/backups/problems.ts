@@ -1,15 +1,18 @@
 // Turns the records of backups into the problems that need an operator.
-import type { Resource, ServiceSpec } from "@swarmkit/proto/types";
+
+import type { ServiceSpec } from "@swarmkit/proto/types";
 import { formatTime } from "../docker/time.ts";
 import { localVolumesOf } from "../local-data/local-volumes.ts";
 import { backupCommandPolicy, restoreCommandPolicy } from "../policies/backup-policies.ts";
 import { isPolicySet } from "../policies/policy.ts";
 import type { RecordKind } from "../records/record-kind.ts";
+import { findRecord, listRecords, type SwarmState } from "../swarm-state.ts";
 import { formatRestoreCommand } from "../text/restore-command.ts";
 import { type CheckRecord, checkRecords } from "./checks.ts";
 import { offerCancel } from "./holds.ts";
 import {
   type BackupStatus,
+  currentKey,
   hasLostSchedule,
   overdueMs,
   type RecoveryRecord,
@@ -21,19 +24,10 @@ import {
   statusRecords,
   swarmKey,
 } from "./records.ts";
-import { type Verification, verificationRecords } from "./verification.ts";
+import { verificationRecords } from "./verification.ts";
 
 const toleratedCheckFailures = 2;
-
-export interface BackupRecords {
-  readonly isEnabled: boolean;
-  readonly repository?: RepositoryRecord | undefined;
-  readonly checks?: ReadonlyMap<string, CheckRecord>;
-  readonly statuses: ReadonlyMap<string, BackupStatus>;
-  readonly verifications?: ReadonlyMap<string, Verification>;
-  readonly restores: ReadonlyMap<string, RestoreRecord>;
-  readonly recovery: RecoveryRecord | undefined;
-}
+const swarm = { name: swarmKey, serviceId: "" };
 
 export interface BackupProblem {
   /** A name has at most one problem of each code. A backup that is both overdue and failing is `backup-overdue`. */
@@ -67,40 +61,23 @@ export const backupRecordKinds: readonly Pick<RecordKind<unknown>, "kind" | "nam
   verificationRecords,
 ];
 
-/** Ignores resources of other kinds. */
-export function readBackupRecords(resources: readonly Resource[]): BackupRecords {
-  const read = <T>(records: RecordKind<T>): ReadonlyMap<string, T> =>
-    new Map(
-      resources
-        .filter(({ kind }) => kind === records.kind)
-        .map((it) => [it.annotations.name.slice(records.namePrefix.length), records.read(it)]),
-    );
-  return {
-    isEnabled: read(repositoryRecords).size > 0,
-    repository: [...read(repositoryRecords).values()][0],
-    checks: read(checkRecords),
-    statuses: read(statusRecords),
-    verifications: read(verificationRecords),
-    restores: read(restoreRecords),
-    recovery: [...read(recoveryRecords).values()][0],
-  };
-}
-
-export function findBackupProblems(
-  { checks, isEnabled, recovery, repository, restores, statuses, verifications }: BackupRecords,
-  nowMs: number,
-): readonly BackupProblem[] {
+export function findBackupProblems(state: SwarmState, nowMs: number): readonly BackupProblem[] {
+  const repository = findRecord(state, repositoryRecords, currentKey);
+  const recovery = findRecord(state, recoveryRecords, currentKey);
+  const check = repository && findRecord(state, checkRecords, repository.id);
+  const isEnabled = repository !== undefined;
   // Either cause stops all backups, and is reported once.
   const canSave = (recovery?.phase ?? "done") === "done" && !repository?.supersededAt;
-  const expected = canSave ? [...statuses] : [];
-  const check = repository && checks?.get(repository.id);
+  const expected = canSave ? [...listRecords(state, statusRecords)] : [];
   return [
     ...(check === undefined ? [] : checkIntegrity(check)),
     ...(repository === undefined ? [] : checkUse(repository)),
     ...(recovery === undefined ? [] : checkRecovery(recovery)),
-    ...[...restores].flatMap(([name, restore]) => checkRestore(name, restore)),
+    ...[...listRecords(state, restoreRecords)].flatMap(([name, restore]) =>
+      checkRestore(name, restore),
+    ),
     ...expected.flatMap(([name, status]) => checkStatus(name, status, isEnabled, nowMs)),
-    ...expected.flatMap(([name]) => checkVerification(name, verifications?.get(name))),
+    ...expected.flatMap(([name]) => checkVerification(state, name)),
     ...(isEnabled ? expected.flatMap(([name, status]) => checkSchedule(name, status)) : []),
   ];
 }
@@ -131,7 +108,6 @@ function checkUse({
   expiryFailures,
   supersededAt,
 }: RepositoryRecord): readonly BackupProblem[] {
-  const swarm = { name: swarmKey, serviceId: "" };
   if (supersededAt > 0) {
     const what = "the swarm has stopped all backups";
     return [{ ...swarm, code: "backup-superseded", what, ...describeTakeOver(supersededAt) }];
@@ -175,7 +151,6 @@ function checkStatus(
 }
 
 function checkIntegrity({ damage, error, failures }: CheckRecord): readonly BackupProblem[] {
-  const swarm = { name: swarmKey, serviceId: "" };
   if (damage !== "") {
     const what = "the backup repository is damaged";
     const remedy = "run 'swarmctl backup repair'";
@@ -196,10 +171,8 @@ function checkSchedule(name: string, status: BackupStatus): readonly BackupProbl
   return [{ code: "backup-unscheduled", name, serviceId, what, why, remedy }];
 }
 
-function checkVerification(
-  name: string,
-  record: Verification | undefined,
-): readonly BackupProblem[] {
+function checkVerification(state: SwarmState, name: string): readonly BackupProblem[] {
+  const record = findRecord(state, verificationRecords, name);
   if (!record?.error) return [];
   const { error: why, serviceId } = record;
   const what = `the backup of ${name === swarmKey ? "the swarm" : name} could not be verified`;
@@ -220,7 +193,6 @@ function checkRestore(name: string, restore: RestoreRecord): readonly BackupProb
 }
 
 function checkRecovery({ imagesError, phase }: RecoveryRecord): readonly BackupProblem[] {
-  const swarm = { name: swarmKey, serviceId: "" };
   const recover = "run 'swarmctl backup recover'";
   if (phase !== "done") {
     const what = "the recovery of the swarm is unfinished";

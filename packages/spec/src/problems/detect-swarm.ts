@@ -8,12 +8,7 @@ import {
   unprotectedRisk,
   volumeMountsOf,
 } from "../admission/volume-rules.ts";
-import {
-  backupRecordKinds,
-  findBackupProblems,
-  readBackupRecords,
-  swarmKey,
-} from "../backups/index.ts";
+import { findBackupProblems, swarmKey } from "../backups/index.ts";
 import { type BackupProblem, lacksRestoreCommand } from "../backups/problems.ts";
 import { NodeSelector } from "../constraint.ts";
 import { describeGap, featureTable } from "../features/index.ts";
@@ -30,7 +25,7 @@ import {
   readPolicy,
 } from "../policies/index.ts";
 import { indexesVolumes } from "../policies/mixed-managers.ts";
-import { findCluster, findRecord, findResources } from "../swarm-state.ts";
+import { findCluster, findRecord } from "../swarm-state.ts";
 import { nameSome } from "../text/names.ts";
 import { formatSpan } from "../text/time.ts";
 import { describeProblems } from "./explain-certificates.ts";
@@ -42,8 +37,7 @@ import type { SwarmFacts } from "./swarm-facts.ts";
 const zoneLabels = ["zone", "availability_zone", "topology.kubernetes.io/zone", "datacenter"];
 
 export function detectBackups({ nowMs, state }: SwarmFacts): Verdicts<BackupProblem["code"]> {
-  const resources = backupRecordKinds.flatMap((kind) => findResources(state, kind));
-  const problems = findBackupProblems(readBackupRecords(resources), nowMs);
+  const problems = findBackupProblems(state, nowMs);
   return problems.map(({ code, name, remedy, serviceId, what, why }) => ({
     ...warning(code, "backup", name, what.replace(/^the /, "The "), { why, remedy }),
     // A failed backup becomes overdue, which is still the same problem.

@@ -5,17 +5,18 @@ import type { Service } from "@swarmkit/proto/types";
 import { countOwn, isJob, isTerminal, isWanted } from "@swarmkit/spec";
 import { autoscaleRecords, isAutoscaleProblem } from "@swarmkit/spec/autoscale";
 import {
-  backupRecordKinds,
+  currentKey,
   findBackupProblems,
   isInherited,
-  readBackupRecords,
+  repositoryRecords,
+  statusRecords,
   swarmKey,
 } from "@swarmkit/spec/backups";
 import { inForce } from "@swarmkit/spec/in-force";
 import { serviceMarkers } from "@swarmkit/spec/labels";
 import { describeCurrent, isCronJob } from "@swarmkit/spec/releases";
 import { Counter, Gauge, type Registry } from "prom-client";
-import { findRecord, findResources } from "../../../core/records/records.ts";
+import { findRecord, listRecords } from "../../../core/records/records.ts";
 import type { Commit, ReadView } from "../../../core/store/types.ts";
 
 const exportedServicesMax = 2000;
@@ -108,16 +109,14 @@ export class ServiceMetrics {
   }
 
   #showBackups(view: ReadView): void {
-    const records = readBackupRecords(
-      backupRecordKinds.flatMap((kind) => findResources(view, kind)),
-    );
-    const problems = findBackupProblems(records, Date.now());
+    const isEnabled = findRecord(view, repositoryRecords, currentKey) !== undefined;
+    const problems = findBackupProblems(view, Date.now());
     const failing = new Set(
       problems.filter(({ code }) => code.startsWith("backup-")).map(({ name }) => name),
     );
-    for (const [service, { savedAt, serviceId }] of records.statuses) {
+    for (const [service, { savedAt, serviceId }] of listRecords(view, statusRecords)) {
       // The exit counters have exactly the services that are within the limit.
-      if (service === swarmKey ? !records.isEnabled : !this.#exitCounts.has(serviceId)) continue;
+      if (service === swarmKey ? !isEnabled : !this.#exitCounts.has(serviceId)) continue;
       const isOwn = !isInherited(savedAt, view.get("service", serviceId), Date.now());
       this.#gauges.backupTime.set({ service }, isOwn ? savedAt / 1000 : 0);
       this.#gauges.backupFailing.set({ service }, Number(failing.has(service)));

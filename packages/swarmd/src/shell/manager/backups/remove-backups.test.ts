@@ -1,4 +1,4 @@
-import { findBackupProblems, readBackupRecords } from "@swarmkit/spec/backups";
+import { findBackupProblems } from "@swarmkit/spec/backups";
 import { expect, test } from "vitest";
 import { enableBackups, findStatus } from "../../../core/backups/backup-status.ts";
 import { ControlCaller } from "../../../testing/control-caller.ts";
@@ -16,8 +16,7 @@ function aRepository() {
   return {
     catalog,
     status: () => findStatus(api.store.view(), "@swarm"),
-    problems: () =>
-      findBackupProblems(readBackupRecords(api.store.view().find("resource", { by: "all" })), 0),
+    problems: () => findBackupProblems(api.store.view(), 0),
     expire: ({ deletes, kit = {} }) => {
       const forget = async (backups) => {
         if (deletes)
