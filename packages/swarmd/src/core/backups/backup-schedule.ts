@@ -56,7 +56,7 @@ export class BackupSchedule implements JobPlanner<BackupJob, BackupResult> {
     const intervalMs = readPolicy(backupIntervalPolicy, spec);
     if (!Number.isFinite(intervalMs)) return [];
     const directory = readPolicy(backupDirectoryPolicy, spec);
-    // Another copy of the swarm may use the same directory, and its files have the same names.
+    // A swarm that was recovered from this one may use the same directory, and its files have the same names.
     if (isRecovering(store) || (directory !== "" && checkWriter(store) !== undefined))
       this.#notBefore = now + retryDelayMs;
     const { savedAt } = findLatest(store);

@@ -1,12 +1,17 @@
 // Keeps each service's backup status: when its next backup is due, and how the last one went.
-import type { RunBackupRequest, RunBackupResponse, ServiceSpec } from "@swarmkit/proto/types";
+
+import type {
+  RunBackupRequest,
+  RunBackupResponse,
+  Service,
+  ServiceSpec,
+} from "@swarmkit/proto/types";
 import { backOffDelayMs } from "@swarmkit/spec";
 import {
   type BackupStatus,
   backupCommandPolicy,
   backupMethodPolicy,
   backupPolicy,
-  backupRetentionPolicy,
   currentKey,
   type KitVariables,
   newBackupStatus,
@@ -27,15 +32,14 @@ import { type ControlContext, isByDeployer } from "../control/context.ts";
 import { notFound } from "../control/refusals.ts";
 import { type Outcome, succeed } from "../lib/outcome.ts";
 import type { Millis } from "../lib/time.ts";
-import { isRecovering } from "../local-data/restore-holds.ts";
 import { isDrill } from "../records/drill.ts";
 import { changeRecord, findRecord, listRecords, putRecord } from "../records/records.ts";
 import { findRevisedAt } from "../records/revisions.ts";
 import type { Batch, ReadView, WriteTransaction } from "../store/types.ts";
 import { noMethod, obstacle } from "./backup-plan.ts";
 import { checkNoDrill } from "./lineage.ts";
-import { findKit, findRepository, putKit } from "./repository.ts";
-import { formatRule } from "./retention.ts";
+import { checkEnabled, checkNoRecovery, findRepository, putKit } from "./repository.ts";
+import { ruleOf } from "./retention.ts";
 import { listSavedData } from "./saved-data.ts";
 
 /** Keeps all backups that an earlier service of the same name has left. */
@@ -154,14 +158,6 @@ export function isOnSchedule({ nextAt, schedule }: BackupStatus, wallNow: Millis
   return (findNextTime({ expression: schedule, zone: "UTC" }, nextAt - 1) ?? Infinity) <= wallNow;
 }
 
-/** The swarm's own backups have no spec. */
-export function ruleOf(schedule: string, spec?: ServiceSpec): string {
-  return formatRule(
-    schedule,
-    spec ? readPolicy(backupRetentionPolicy, spec) : backupRetentionPolicy.default,
-  );
-}
-
 export function enableBackups(
   tx: WriteTransaction,
   kit: KitVariables,
@@ -191,11 +187,8 @@ export function runBackup(
   const key = serviceId === "" ? swarmKey : service?.spec.annotations.name;
   if (key === undefined) return notFound("service", serviceId);
   if (cancel) return cancelBackup(tx, key);
-  const kit = findKit(tx);
-  const refusal = kit.ok ? checkNoDrill(tx) : kit;
+  const refusal = checkEnabled(tx) ?? checkNoDrill(tx) ?? checkNoRecovery(tx);
   if (refusal !== undefined) return refusal;
-  if (isRecovering(tx))
-    return obstacle("the swarm is being recovered; run 'swarmctl backup recover' first");
   if (service && !hasBackupMethod(inForce(tx, service).spec)) return obstacle(noMethod);
   const ticket = requestBackup(tx, key, force);
   if (isByDeployer(context)) changeRecord(tx, statusRecords, key, { deployersTicket: ticket });
@@ -295,4 +288,10 @@ export function planNext({ schedule }: BackupStatus, wallNow: Millis): Partial<B
 
 export function findStatus(view: ReadView, key: string): BackupStatus {
   return findRecord(view, statusRecords, key) ?? newBackupStatus;
+}
+
+/** Returns the service that has the status, with the settings in force. */
+export function findServiceOf(view: ReadView, key: string): Service | undefined {
+  const stored = view.get("service", findStatus(view, key).serviceId);
+  return stored && inForce(view, stored);
 }

@@ -33,26 +33,27 @@ export interface Catalog {
 }
 
 export function toTags(backup: BackupHead, file: FileHead, fileCount: number): readonly string[] {
-  const { id, service, method, epoch, lineage, generation, rule, isUnscheduled, sizes } = backup;
-  const { path, slot, source, hostname, idShift: shift = "" } = file;
-  const fields = { service, stack: backup.stack, backup: id, method, epoch, files: fileCount };
-  const origin = {
-    slot,
-    source,
-    node: hostname,
-    shift,
+  const tags = {
+    service: backup.service,
+    stack: backup.stack,
+    backup: backup.id,
+    method: backup.method,
+    epoch: backup.epoch,
+    files: fileCount,
+    file: file.path.slice(1),
+    slot: file.slot,
+    source: file.source,
+    node: file.hostname,
+    shift: file.idShift,
     tree: file.tree?.bytes,
     sharers: file.sharers?.join("+"),
+    lineage: backup.lineage,
+    generation: backup.generation,
+    rule: backup.rule,
+    unscheduled: backup.isUnscheduled,
+    sizes: backup.sizes?.join("+"),
   };
-  const history = {
-    lineage,
-    generation,
-    rule,
-    unscheduled: isUnscheduled,
-    sizes: sizes?.join("+"),
-  };
-  const entries = Object.entries({ ...fields, file: path.slice(1), ...origin, ...history });
-  return entries
+  return Object.entries(tags)
     .filter(([, value]) => value)
     .map(([key, value]) => `${key}=${encode(String(value))}`);
 }

@@ -1,4 +1,5 @@
 // Schedules the checks of the repository, and leads a repair through its phases.
+
 import type { CheckBackupsRequest } from "@swarmkit/proto/types";
 import { backOffDelayMs } from "@swarmkit/spec";
 import {
@@ -13,13 +14,12 @@ import {
 } from "@swarmkit/spec/backups";
 import { type Outcome, succeed } from "../lib/outcome.ts";
 import type { Millis } from "../lib/time.ts";
-import { isRecovering } from "../local-data/restore-holds.ts";
 import { changeRecord, findRecord, listRecords, putRecord } from "../records/records.ts";
 import type { Batch, ReadView, WriteTransaction } from "../store/types.ts";
 import { obstacle } from "./backup-plan.ts";
 import { requestBackup } from "./backup-status.ts";
 import { checkWriter } from "./lineage.ts";
-import { findKit, findRepository } from "./repository.ts";
+import { checkEnabled, checkNoRecovery, findKit, findRepository } from "./repository.ts";
 
 const intervalMs: Millis = 24 * 3_600_000;
 const retryDelays = { firstMs: 15 * 60_000, maxMs: 4 * 3_600_000 };
@@ -55,11 +55,8 @@ export function checkBackups(
   const { lostIds, phase } = findCheck(tx);
   if (cancel && phase === "idle") return obstacle("no check or repair is running");
   if (cancel) return changeCheck(tx, { phase: "idle", error: "it was canceled", nextAt: 0 });
-  const kit = findKit(tx);
-  const refusal = kit.ok ? checkWriter(tx) : kit;
+  const refusal = checkEnabled(tx) ?? checkWriter(tx) ?? checkNoRecovery(tx);
   if (refusal !== undefined) return refusal;
-  if (isRecovering(tx))
-    return obstacle("the swarm is being recovered; run 'swarmctl backup recover' first");
   const check = readData ? "read" : "check";
   // The work in progress includes what is requested.
   if (checkPhases.indexOf(phase) >= checkPhases.indexOf(repair ? "repair" : check))

@@ -14,7 +14,7 @@ import { changeRecord, listRecords, removeRecord } from "../records/records.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
 import { findStatus, requestBackup } from "./backup-status.ts";
 import type { Catalog } from "./catalog.ts";
-import { findLineage, listHistory, listUnmarkedDrills } from "./lineage.ts";
+import { findLineage, listHistory, omitUnmarkedDrills } from "./lineage.ts";
 import { listProtectedIds } from "./pins.ts";
 import { findRepository } from "./repository.ts";
 import { selectExpired } from "./retention.ts";
@@ -31,13 +31,10 @@ export function beginExpiry(
   now: Millis,
 ): readonly BackupEntry[] {
   const statuses = listRecords(tx, statusRecords);
-  const drills = new Set(listUnmarkedDrills(catalog));
-  const complete = catalog.complete
-    .filter((it) => !drills.has(it))
-    .map((it) => ({
-      ...it,
-      rule: it.rule || (statuses.get(it.service)?.firstRule ?? ""),
-    }));
+  const complete = omitUnmarkedDrills(catalog).map((it) => ({
+    ...it,
+    rule: it.rule || (statuses.get(it.service)?.firstRule ?? ""),
+  }));
   const request = { lineage: findLineage(tx).id, now, protectedIds: listProtectedIds(tx) };
   const expired = selectExpired({ ...catalog, complete }, request).slice(0, expiredMax);
   changeRecord(tx, repositoryRecords, currentKey, { expiredIds: expired.map(({ id }) => id) });

@@ -1,11 +1,11 @@
 // Decides when a running job of the repository must stop.
+
 import { backupTimeoutPolicy, swarmKey, verificationRecords } from "@swarmkit/spec/backups";
-import { inForce } from "@swarmkit/spec/in-force";
 import { readPolicy } from "@swarmkit/spec/policies";
 import type { Millis } from "../lib/time.ts";
 import { listRecords } from "../records/records.ts";
 import type { ReadView } from "../store/types.ts";
-import { findStatus } from "./backup-status.ts";
+import { findServiceOf, findStatus } from "./backup-status.ts";
 import { isReplaced } from "./check-job.ts";
 import { checkNoRestore } from "./repository.ts";
 import type { Interruption, RepositoryJob } from "./repository-planner.ts";
@@ -27,8 +27,8 @@ export function findInterruption(
   if (job.kind === "restore" || job.kind === "images") return undefined;
   if (job.kind === "check" && isReplaced(view, job))
     return { error: "the check was canceled", isPostponed: true };
-  const error = job.kind === "save" ? checkSave(view, job.key, elapsedMs) : undefined;
-  if (error !== undefined) return { error };
+  const failure = job.kind === "save" ? checkSave(view, job.key, elapsedMs) : undefined;
+  if (failure !== undefined) return failure;
   if (checkNoRestore(view) !== undefined) return postponed;
   return job.kind === "verify" ? checkVerification(view, job, elapsedMs) : undefined;
 }
@@ -48,26 +48,26 @@ function checkVerification(
     return postponed;
   // Loading a dump takes much longer than saving it.
   const limitMs = Math.max(findTimeout(view, key), estimateLimit(view, key));
-  const error = checkLimit("verification", elapsedMs, limitMs);
-  return error === undefined ? undefined : { error };
+  return checkLimit("verification", elapsedMs, limitMs);
 }
 
-function checkSave(view: ReadView, key: string, elapsedMs: Millis): string | undefined {
-  if (findStatus(view, key).isCanceled) return "the backup was canceled";
+function checkSave(view: ReadView, key: string, elapsedMs: Millis): Interruption | undefined {
+  if (findStatus(view, key).isCanceled) return { error: "the backup was canceled" };
   const limitMs = findTimeout(view, key) || estimateLimit(view, key);
   // The swarm's backup has no policy, and includes the prune. restic's own limits apply to it.
   return key === swarmKey ? undefined : checkLimit("backup", elapsedMs, limitMs);
 }
 
-function checkLimit(what: string, elapsedMs: Millis, limitMs: Millis): string | undefined {
+function checkLimit(what: string, elapsedMs: Millis, limitMs: Millis): Interruption | undefined {
   if (elapsedMs < limitMs) return undefined;
-  return `the ${what} did not finish within ${backupTimeoutPolicy.type.format(limitMs)}; if it needs longer, raise --backup-timeout`;
+  const error = `the ${what} did not finish within ${backupTimeoutPolicy.type.format(limitMs)}; if it needs longer, raise --backup-timeout`;
+  return { error };
 }
 
 /** Returns 0 if the service sets none. */
 function findTimeout(view: ReadView, key: string): Millis {
-  const service = view.get("service", findStatus(view, key).serviceId);
-  return service === undefined ? 0 : readPolicy(backupTimeoutPolicy, inForce(view, service).spec);
+  const service = findServiceOf(view, key);
+  return service === undefined ? 0 : readPolicy(backupTimeoutPolicy, service.spec);
 }
 
 function estimateLimit(view: ReadView, key: string): Millis {

@@ -1,5 +1,6 @@
 // A recovered swarm has the ID and the repository of its original, which may still be running. So each recovery starts a
-// lineage of backups, and only the lineage with the highest generation writes. Its backups are its claim.
+// lineage of backups, and only the lineage with the highest generation writes. Its backups show that to the others.
+
 import type { BackupEntry } from "@swarmkit/proto/types";
 import { compareText } from "@swarmkit/spec";
 import {
@@ -12,15 +13,16 @@ import {
   repositoryRecords,
   swarmKey,
 } from "@swarmkit/spec/backups";
-import { type Refusal, refuse } from "../lib/outcome.ts";
+import type { Refusal } from "../lib/outcome.ts";
 import type { Millis } from "../lib/time.ts";
 import { isDrill } from "../records/drill.ts";
 import { changeRecord, findRecord, putRecord } from "../records/records.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
+import { obstacle } from "./backup-plan.ts";
 import type { Catalog } from "./catalog.ts";
 import { findRepository } from "./repository.ts";
 
-type Claim = Pick<BackupEntry, "generation" | "lineage">;
+type Writer = Pick<BackupEntry, "generation" | "lineage">;
 
 export function findLineage(view: ReadView): LineageRecord {
   return findRecord(view, lineageRecords, currentKey) ?? firstLineage;
@@ -29,22 +31,18 @@ export function findLineage(view: ReadView): LineageRecord {
 /** Returns this swarm's backups, after those that its ancestors had saved when it was recovered from them. */
 export function listHistory(view: ReadView, catalog: Catalog): readonly BackupEntry[] {
   const { ancestors, id } = findLineage(view);
-  const rivals = new Set([...listUnmarkedRivals(view, catalog), ...listUnmarkedDrills(catalog)]);
+  const rivals = new Set(listUnmarkedRivals(view, catalog));
+  const backups = omitUnmarkedDrills(catalog).filter((it) => !rivals.has(it));
   return [...ancestors, id].flatMap((line) => {
     const [lineage, until = Infinity] = line.split(":");
-    return catalog.complete.filter(
-      (it) => it.lineage === lineage && it.timeMs <= Number(until) && !rivals.has(it),
-    );
+    return backups.filter((it) => it.lineage === lineage && it.timeMs <= Number(until));
   });
 }
 
 export function checkNoDrill(view: ReadView): Refusal | undefined {
   if (!isDrill(view)) return undefined;
   const remedy = "use the production swarm, or recover on empty hosts without --drill";
-  return refuse(
-    "failed-precondition",
-    `this swarm is a drill, so it never changes a repository; ${remedy}`,
-  );
+  return obstacle(`this swarm is a drill, so it never changes a repository; ${remedy}`);
 }
 
 /** Without a catalog, this relies on what the latest backup has found. */
@@ -54,15 +52,15 @@ export function checkWriter(view: ReadView, catalog?: Catalog): Refusal | undefi
     : findRepository(view).supersededAt;
   if (isDrill(view) || supersededAt === 0) return checkNoDrill(view);
   const { why, remedy } = describeTakeOver(supersededAt);
-  return refuse("failed-precondition", `${why}; ${remedy}`);
+  return obstacle(`${why}; ${remedy}`);
 }
 
 export function recordWriter(tx: WriteTransaction, catalog: Catalog): void {
   changeRecord(tx, repositoryRecords, currentKey, { supersededAt: findSupersededAt(tx, catalog) });
 }
 
-/** The claim takes effect with the next backup. */
-export function claimRepository(tx: WriteTransaction, catalog: Catalog, newId: string): void {
+/** The take-over takes effect with the next backup. */
+export function takeOverRepository(tx: WriteTransaction, catalog: Catalog, newId: string): void {
   const [rival] = listUnmarkedRivals(tx, catalog);
   if (rival !== undefined) forkLineage(tx, { id: newId }, rival.timeMs - 1);
   const highest = catalog.complete.reduce((most, it) => Math.max(most, it.generation), 0);
@@ -83,8 +81,7 @@ export function forkLineage(
 
 /** Returns the last backup of the swarm up to a time, by the most recent writer that has one. */
 export function findWritersState(catalog: Catalog, until: Millis): BackupEntry | undefined {
-  const drills = new Set(listUnmarkedDrills(catalog));
-  const complete = catalog.complete.filter((it) => !drills.has(it));
+  const complete = omitUnmarkedDrills(catalog);
   const usable = complete.filter(({ service, timeMs }) => service === swarmKey && timeMs <= until);
   const lineages = new Set(usable.map(({ lineage }) => lineage));
   const [writer] = complete.filter(({ lineage }) => lineages.has(lineage)).sort(byPrecedence);
@@ -99,7 +96,7 @@ function findSupersededAt(view: ReadView, catalog: Catalog): Millis {
 }
 
 /** Two recoveries at once get the same generation. */
-function byPrecedence(left: Claim, right: Claim): number {
+function byPrecedence(left: Writer, right: Writer): number {
   return right.generation - left.generation || compareText(right.lineage, left.lineage);
 }
 
@@ -111,10 +108,10 @@ function listUnmarkedRivals(view: ReadView, { complete }: Catalog): readonly Bac
   return complete.filter((it) => it.lineage === "" && it.epoch < epoch && it.timeMs > epoch);
 }
 
-/** The backups of a swarm that 0.4.0 has recovered from an upgraded one, which has kept writing. */
-export function listUnmarkedDrills({ complete }: Catalog): readonly BackupEntry[] {
+/** Omits the backups of a swarm that 0.4.0 has recovered from an upgraded one, which has kept writing. */
+export function omitUnmarkedDrills({ complete }: Catalog): readonly BackupEntry[] {
   const last = complete.findLast(({ lineage, rule }) => lineage === "" && rule !== "");
-  return complete.filter(
-    ({ epoch, rule }) => last && rule === "" && last.epoch < epoch && epoch < last.timeMs,
-  );
+  const isOfDrill = ({ epoch, rule }: BackupEntry): boolean =>
+    last !== undefined && rule === "" && last.epoch < epoch && epoch < last.timeMs;
+  return complete.filter((it) => !isOfDrill(it));
 }

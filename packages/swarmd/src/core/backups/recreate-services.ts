@@ -14,7 +14,7 @@ import {
   presetOfDump,
   restoreRecords,
 } from "@swarmkit/spec/backups";
-import { findCurrent, listCopies, toData } from "@swarmkit/spec/data-model";
+import { currentOf, toData } from "@swarmkit/spec/data-model";
 import { nameSome } from "@swarmkit/spec/parse";
 import { describeBackupTime } from "@swarmkit/spec/problems";
 import { isCronJob } from "@swarmkit/spec/releases";
@@ -234,10 +234,7 @@ export class Recreation {
 
 /** Only its node knows whether a directory exists, and it refuses to start a task on an empty stand-in. */
 function mayExist(view: ReadView, name: string): boolean {
-  return (
-    toData(name).kind === "path" ||
-    findCurrent(view, listCopies(view, name)).some((it) => it.onNodes.length > 0)
-  );
+  return toData(name).kind === "path" || currentOf(view, name).some((it) => it.onNodes.length > 0);
 }
 
 /** Compose files often define one-off work as an ordinary service. */

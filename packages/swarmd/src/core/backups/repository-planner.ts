@@ -23,7 +23,13 @@ import { earliest, type Millis } from "../lib/time.ts";
 import { isRecovering } from "../local-data/restore-holds.ts";
 import { isPendingNode } from "../model/pending-node.ts";
 import { isDrill } from "../records/drill.ts";
-import { changeRecord, findRecord, listRecords, removeRecord } from "../records/records.ts";
+import {
+  changeRecord,
+  findRecord,
+  findResources,
+  listRecords,
+  removeRecord,
+} from "../records/records.ts";
 import type { JobPlanner, JobWorld } from "../store/job-planner.ts";
 import type { Batch, Commit, ReadView, StoreEvent } from "../store/types.ts";
 import {
@@ -35,11 +41,10 @@ import {
   syncStatuses,
 } from "./backup-status.ts";
 import { beginCheck, type CheckJob, finishCheck } from "./check-job.ts";
-import { findKit, hasBackupRecords } from "./repository.ts";
+import { findKit } from "./repository.ts";
 import { removeLoader } from "./restore-dumps.ts";
 import { finishRestore } from "./restore-steps.ts";
-import { beginSave, finishSave, recheckMs, type SaveJob } from "./save-job.ts";
-import { reportDropped } from "./save-obstacles.ts";
+import { beginSave, finishSave, recheckMs, reportDropped, type SaveJob } from "./save-job.ts";
 import { succeedNodes } from "./successors.ts";
 import {
   beginVerification,
@@ -69,7 +74,7 @@ export interface Interruption {
   readonly isPostponed?: true;
 }
 
-export interface ImagesJob {
+interface ImagesJob {
   readonly kind: "images";
   readonly kit: KitVariables;
   readonly backupId: string;
@@ -79,7 +84,7 @@ export type RepositoryJob = CheckJob | SaveJob | VerifyJob | RestoreJob | Images
 /** The other jobs have only an error, which is empty after a success. */
 export type RepositoryResult = Interruption | BackupOutcome;
 
-export interface RepositoryPlannerOptions {
+interface RepositoryPlannerOptions {
   readonly ids: IdSource;
   readonly wallNow: () => Millis;
 }
@@ -104,8 +109,8 @@ export class RepositoryPlanner implements JobPlanner<RepositoryJob, RepositoryRe
   }
 
   start({ now, store }: JobWorld): readonly RepositoryJob[] {
-    this.#isUsed =
-      hasBackupRecords(store) || store.find("service", { by: "all" }).some(isScheduled);
+    const hasRecords = backupRecordKinds.some((kind) => findResources(store, kind).length > 0);
+    this.#isUsed = hasRecords || store.find("service", { by: "all" }).some(isScheduled);
     if (this.#isUsed) this.#planAt = now;
     return [];
   }

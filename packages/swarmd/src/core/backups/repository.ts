@@ -1,4 +1,5 @@
 // The repository's settings in the store.
+
 import type { RecoveryKit } from "@swarmkit/proto/types";
 import {
   currentKey,
@@ -10,23 +11,18 @@ import {
   redactLocation,
   repositoryRecords,
   restoreRecords,
-  statusRecords,
 } from "@swarmkit/spec/backups";
-import { type Outcome, type Refusal, refuse, succeed } from "../lib/outcome.ts";
+import { type Outcome, type Refusal, succeed } from "../lib/outcome.ts";
 import type { Millis } from "../lib/time.ts";
+import { isRecovering } from "../local-data/restore-holds.ts";
 import {
   putInternalSecret,
   readInternalSecret,
   removeInternalSecret,
 } from "../records/internal-secrets.ts";
-import {
-  findRecord,
-  findResources,
-  listRecords,
-  putRecord,
-  removeRecord,
-} from "../records/records.ts";
+import { findRecord, listRecords, putRecord, removeRecord } from "../records/records.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
+import { obstacle } from "./backup-plan.ts";
 
 const kitSecret = "backup/kit";
 /** Stored before a repository is initialized with it, and never removed, so that no failure can lose it. */
@@ -37,8 +33,12 @@ const laterPasswordsSecret = "backup/later-passwords";
 export function findKit(view: ReadView): Outcome<KitVariables> {
   const text = readInternalSecret(view, kitSecret);
   if (text !== undefined) return succeed(JSON.parse(text));
-  const remedy = "run 'swarmctl backup enable LOCATION'";
-  return refuse("failed-precondition", `backups are not enabled; ${remedy}`);
+  return obstacle("backups are not enabled; run 'swarmctl backup enable LOCATION'");
+}
+
+export function checkEnabled(view: ReadView): Refusal | undefined {
+  const kit = findKit(view);
+  return kit.ok ? undefined : kit;
 }
 
 export function getRecoveryKit(_request: object, view: ReadView): Outcome<RecoveryKit> {
@@ -114,12 +114,10 @@ export function checkNoRestore(view: ReadView): Refusal | undefined {
   const [name] = [...listRecords(view, restoreRecords)].find(([, it]) => isRestoreActive(it)) ?? [];
   if (name === undefined) return undefined;
   const remedy = `wait, or run 'swarmctl backup restore ${name} --cancel'`;
-  return refuse("failed-precondition", `service ${name} is being restored; ${remedy}`);
+  return obstacle(`service ${name} is being restored; ${remedy}`);
 }
 
-/** Whether the feature has ever been used. Until then, it needs no timer. */
-export function hasBackupRecords(view: ReadView): boolean {
-  return [repositoryRecords, restoreRecords, statusRecords].some(
-    (kind) => findResources(view, kind).length > 0,
-  );
+export function checkNoRecovery(view: ReadView): Refusal | undefined {
+  if (!isRecovering(view)) return undefined;
+  return obstacle("the swarm is being recovered; run 'swarmctl backup recover' first");
 }

@@ -1,12 +1,8 @@
 // Selects the backups to forget. The periods are those of `restic forget`, but the newest backup is not assumed to be the
 // best: most restores follow a mistake, and whoever made it can also start backups and change the rule.
-import type { BackupEntry } from "@swarmkit/proto/types";
-import {
-  backupRetentionPolicy,
-  type Retention,
-  type RetentionPeriod,
-  swarmKey,
-} from "@swarmkit/spec/backups";
+import type { BackupEntry, ServiceSpec } from "@swarmkit/proto/types";
+import { backupRetentionPolicy, type RetentionPeriod, swarmKey } from "@swarmkit/spec/backups";
+import { readPolicy } from "@swarmkit/spec/policies";
 import { estimateGapHours, findNextTime, formatRunTime } from "@swarmkit/spec/releases";
 import type { Millis } from "../lib/time.ts";
 import type { BackupHead, Catalog } from "./catalog.ts";
@@ -38,7 +34,7 @@ const bucketOf: Readonly<Record<RetentionPeriod, (backup: BackupEntry) => number
   yearly: ({ timeMs }) => formatRunTime(timeMs).slice(0, "YYYY".length),
 };
 
-export interface RetentionRequest {
+interface RetentionRequest {
   readonly lineage: string;
   readonly now: Millis;
   readonly protectedIds: readonly string[];
@@ -65,7 +61,9 @@ export function isRepetition({ complete }: Catalog, head: BackupHead): boolean {
   return (findNextTime({ expression, zone: "UTC" }, previous.timeMs) ?? 0) > head.timeMs;
 }
 
-export function formatRule(schedule: string, retention: Retention): string {
+/** The swarm's own backups have no spec. */
+export function ruleOf(schedule: string, spec?: ServiceSpec): string {
+  const retention = spec ? readPolicy(backupRetentionPolicy, spec) : backupRetentionPolicy.default;
   return `${schedule}|${backupRetentionPolicy.type.format(retention)}`;
 }
 

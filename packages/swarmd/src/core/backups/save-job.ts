@@ -1,6 +1,7 @@
 // Begins and finishes the job that saves one backup.
 
 import type { Service } from "@swarmkit/proto/types";
+import { isWanted } from "@swarmkit/spec";
 import {
   type BackupStatus,
   backupMayShrinkPolicy,
@@ -10,28 +11,35 @@ import {
   statusRecords,
   swarmKey,
 } from "@swarmkit/spec/backups";
-import { inForce } from "@swarmkit/spec/in-force";
 import { readPolicy } from "@swarmkit/spec/policies";
 import { stackOf } from "@swarmkit/spec/stack";
 import { toMs } from "@swarmkit/spec/text";
 import type { IdSource } from "../lib/ids.ts";
+import type { Refusal } from "../lib/outcome.ts";
 import { succeed } from "../lib/outcome.ts";
 import type { Millis } from "../lib/time.ts";
 import { changeRecord, listRecords } from "../records/records.ts";
 import type { Batch, ReadView, WriteTransaction } from "../store/types.ts";
-import { type BackupPlan, obstacle, planBackup } from "./backup-plan.ts";
+import {
+  type BackupPlan,
+  listUnplacedSlots,
+  obstacle,
+  planBackup,
+  toArchivePath,
+} from "./backup-plan.ts";
 import {
   type BackupOutcome,
+  findServiceOf,
   findStatus,
   isOnSchedule,
   recordOutcome,
-  ruleOf,
+  requestBackup,
 } from "./backup-status.ts";
 import type { BackupHead } from "./catalog.ts";
 import { findLineage } from "./lineage.ts";
 import { findKit, findRepository } from "./repository.ts";
-import { deployerMark } from "./retention.ts";
-import { checkSavable } from "./save-obstacles.ts";
+import { deployerMark, ruleOf } from "./retention.ts";
+import { describeEnclosing } from "./saved-data.ts";
 
 export const recheckMs: Millis = 2000;
 /** A scheduled backup waits this long for a task that is starting or a volume that is moving, before it fails. */
@@ -68,8 +76,7 @@ export function beginSave(
   const kit = findKit(store);
   if (!kit.ok) return fail(kit.message);
   if (status.needsForce && !status.isForced) return fail(describeSuspension(key));
-  const stored = store.get("service", status.serviceId);
-  const service = stored && inForce(store, stored);
+  const service = findServiceOf(store, key);
   const previous = status.isForced ? { dataIds: {}, sizes: {} } : status;
   const noService =
     key === swarmKey ? succeed(undefined) : obstacle("the service has been removed");
@@ -82,7 +89,7 @@ export function beginSave(
   }
   // A new service may be removed before the backup of the swarm that follows its own, and no other has its secrets.
   const swarm = findStatus(store, swarmKey);
-  const createdAt = toMs(stored?.meta.createdAt);
+  const createdAt = toMs(service?.meta.createdAt);
   if (swarm.plannedAt < createdAt && createdAt <= wallNow && swarm.error === "")
     return beginSave(store, swarmKey, swarm, { ids, wallNow });
   store.update((tx) => changeRecord(tx, statusRecords, key, { isRunning: true }));
@@ -150,4 +157,44 @@ export function finishSave(
 export function describeSuspension(key: string): string {
   const why = "the swarm was restored from a snapshot file, so the repository may have newer data";
   return `${why}; once all hosts have rejoined and you have checked the data and the pins, run 'swarmctl backup run --force ${key}'`;
+}
+
+/** Recognizes a backup that would succeed without the data that the user expects in it. */
+function checkSavable(view: ReadView, service: Service, status: BackupStatus): Refusal | undefined {
+  const { name } = service.spec.annotations;
+  const dropped = status.isForced ? undefined : describeDropped(view, service, status);
+  if (dropped !== undefined)
+    return obstacle(
+      `${dropped}, or save only the other data with 'swarmctl backup run --force ${name}'`,
+    );
+  if (status.savedAt > 0 || status.requested > status.served) return undefined;
+  // A volume exists before its first task has started.
+  const unplaced = listUnplacedSlots(view, service);
+  const isStarting = view
+    .find("task", { by: "service", serviceId: service.id })
+    .filter(({ slot }) => !unplaced.includes(slot))
+    .some((task) => isWanted(task) && task.status.state !== "RUNNING");
+  return isStarting
+    ? obstacle(`the first backup waits until the tasks of ${name} are running`)
+    : undefined;
+}
+
+/** Requests the backups that will fail for a dropped directory, so that they are not `ok` until their next scheduled time. */
+export function reportDropped(store: Batch): void {
+  for (const [key, status] of listRecords(store, statusRecords)) {
+    const service = findServiceOf(store, key);
+    if (service === undefined || status.error !== "" || status.requested > status.served) continue;
+    if (describeDropped(store, service, status) !== undefined)
+      store.update((tx) => void requestBackup(tx, key));
+  }
+}
+
+function describeDropped(
+  view: ReadView,
+  service: Service,
+  { sizes }: BackupStatus,
+): string | undefined {
+  return describeEnclosing(view, service, (path) =>
+    Object.keys(sizes).some((file) => file.endsWith(toArchivePath("", path).slice(1))),
+  );
 }

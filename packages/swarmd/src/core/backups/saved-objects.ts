@@ -20,7 +20,7 @@ import type { ReadView, Tables, WriteTransaction } from "../store/types.ts";
 import { obstacle } from "./backup-plan.ts";
 import type { SavedService } from "./saved-services.ts";
 
-export interface SavedObject {
+interface SavedObject {
   readonly kind: ObjectKind;
   readonly object: Tables[ObjectKind];
   readonly user: SavedService;
@@ -114,13 +114,13 @@ export function listPushedDigests({ service }: SavedService): readonly string[] 
 
 /** A record that exists is newer, so an image's name stays with a later push. */
 export function recreateRecords(tx: WriteTransaction, saved: SavedService): void {
-  const copy = <T>(kind: RecordKind<T>, isNeeded: (record: T, key: string) => boolean): void => {
+  const revive = <T>(kind: RecordKind<T>, isNeeded: (record: T, key: string) => boolean): void => {
     for (const [key, record] of listRecords(saved.state, kind))
       if (isNeeded(record, key) && !findRecord(tx, kind, key)) putRecord(tx, kind, key, record);
   };
   const digests = listPushedDigests(saved);
-  copy(imageRecords, (_, digest) => digests.includes(digest));
-  copy(tagRecords, ({ digest }) => digests.includes(digest));
-  copy(homeRecords, (_, stack) => stack === stackOf(saved.service));
-  copy(directoryRecords, ({ service }) => service === serviceName(saved.service));
+  revive(imageRecords, (_, digest) => digests.includes(digest));
+  revive(tagRecords, ({ digest }) => digests.includes(digest));
+  revive(homeRecords, (_, stack) => stack === stackOf(saved.service));
+  revive(directoryRecords, ({ service }) => service === serviceName(saved.service));
 }

@@ -29,7 +29,7 @@ export interface SavedService {
   readonly data?: BackupEntry | undefined;
 }
 
-export interface SavedServices {
+interface SavedServices {
   readonly members: readonly SavedService[];
   readonly warnings: readonly string[];
 }

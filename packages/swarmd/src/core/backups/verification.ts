@@ -1,4 +1,5 @@
 // Keeps each service's verification record: when a test restore is due, and how the last one went.
+
 import type {
   BackupEntry,
   Service,
@@ -19,7 +20,6 @@ import {
   type Verification,
   verificationRecords,
 } from "@swarmkit/spec/backups";
-import { inForce } from "@swarmkit/spec/in-force";
 import { isPolicySet, readPolicy } from "@swarmkit/spec/policies";
 import { stackOf } from "@swarmkit/spec/stack";
 import { notFound } from "../control/refusals.ts";
@@ -28,7 +28,7 @@ import type { Millis } from "../lib/time.ts";
 import { changeRecord, findRecord, listRecords, putRecord } from "../records/records.ts";
 import type { Batch, ReadView, WriteTransaction } from "../store/types.ts";
 import { obstacle } from "./backup-plan.ts";
-import { type BackupOutcome, findStatus } from "./backup-status.ts";
+import { type BackupOutcome, findServiceOf, findStatus } from "./backup-status.ts";
 import { checkWriter } from "./lineage.ts";
 import { findKit, findRepository } from "./repository.ts";
 import { listSavedPaths } from "./saved-data.ts";
@@ -79,9 +79,8 @@ export function verifyBackup(
 export function findInterval(view: ReadView, key: string): Millis {
   if (!findKit(view).ok || checkWriter(view) !== undefined) return Infinity;
   if (key === swarmKey) return backupVerifyPolicy.default;
-  const service = view.get("service", findStatus(view, key).serviceId);
-  if (service === undefined) return Infinity;
-  const { spec } = inForce(view, service);
+  const spec = findServiceOf(view, key)?.spec;
+  if (spec === undefined) return Infinity;
   const canLoad = isPolicySet(backupMethodPolicy, spec) || isPolicySet(restoreCommandPolicy, spec);
   return canLoad ? readPolicy(backupVerifyPolicy, spec) : Infinity;
 }
@@ -91,8 +90,7 @@ export function syncVerifications(store: Batch, wallNow: Millis): void {
   const isBusy = [...listRecords(store, verificationRecords).values()].some((it) => it.isRunning);
   let delayMs = 0;
   for (const [key, { repositoryId, savedAt, serviceId }] of listRecords(store, statusRecords)) {
-    const stored = store.get("service", serviceId);
-    const service = stored && inForce(store, stored);
+    const service = findServiceOf(store, key);
     let record = findVerification(store, key);
     const digest = service
       ? digestRecipe(service.spec, listSavedPaths(store, service, 1))

@@ -22,7 +22,7 @@ import { ownerIdOf } from "@swarmkit/spec/releases";
 import { findCluster } from "@swarmkit/spec/swarm-state";
 import { findStatus } from "../backups/backup-status.ts";
 import { listVanished, recordRemoval } from "../backups/expiry.ts";
-import { claimRepository, forkLineage } from "../backups/lineage.ts";
+import { forkLineage, takeOverRepository } from "../backups/lineage.ts";
 import { describeFallback, describeUnused, type RecoveryPoint } from "../backups/recovery-point.ts";
 import { ensureDefaults, putKit } from "../backups/repository.ts";
 import { listAllVolumes } from "../backups/restore-requests.ts";
@@ -37,7 +37,7 @@ import type { WriteTransaction } from "../store/types.ts";
 import { describeRestoredAccess } from "../users/restore.ts";
 import { restoreRecordsAfter } from "./record-fates.ts";
 
-export interface RecoveryContext
+interface RecoveryContext
   extends Pick<ControlContext, "findCertificateExpiry" | "ids" | "now">,
     RecoveryPoint {
   readonly kit: KitVariables;
@@ -67,7 +67,7 @@ export function prepareRecovery(snapshot: StoreSnapshot, context: RecoveryContex
     putKit(tx, { ...defaults, ...kit }, Math.floor(now));
     const id = ids().slice(0, 12);
     forkLineage(tx, { id, isDrill: drill === "true", recoveryPoint }, until);
-    claimRepository(tx, catalog, id);
+    takeOverRepository(tx, catalog, id);
     const vanished = listVanished(tx, catalog);
     const notes = [
       ...disableAutolock(tx),

@@ -144,12 +144,12 @@ export class BackupLoader {
     staged: readonly StagedFill[],
     delayMs: Millis,
   ): Promise<{ readonly error: string | undefined; readonly since: number }> {
-    const { callNode, clock, restic, signal, store } = this.#context;
+    const { clock, restic, signal, store } = this.#context;
     const task = await this.startTask(target, staged);
     await pause(clock, delayMs, signal);
     await waitWhile(this.#context, (view) => describeStart(view, target, task.serviceId));
     const since = await this.#checkpoint(target, staged[0]?.staging);
-    const command = new TaskCommand({ callNode, task, words, signal, view: () => store.view() });
+    const command = new TaskCommand(this.#context, task, words);
     const error = await command
       .load(this.#count(restic.read(file)))
       .then(() => undefined, messageOf);

@@ -14,8 +14,8 @@ import { findCheck } from "../../../core/backups/check-job.ts";
 import {
   checkNoDrill,
   checkWriter,
-  claimRepository,
   listHistory,
+  takeOverRepository,
 } from "../../../core/backups/lineage.ts";
 import { checkRemovable, isPinned, pinBackup } from "../../../core/backups/pins.ts";
 import { findKit } from "../../../core/backups/repository.ts";
@@ -54,10 +54,7 @@ export async function servePin(
   { backupId, unpin }: PinBackupRequest,
   { author, catalog, store }: CatalogContext,
 ): Promise<object> {
-  const backup = findBackup(
-    { ...catalog, complete: [...catalog.complete, ...(unpin ? catalog.incomplete : [])] },
-    backupId,
-  );
+  const backup = findBackup([...catalog.complete, ...(unpin ? catalog.incomplete : [])], backupId);
   const outcome = await store.write<unknown>((tx) => {
     if (unpin) return succeed(removeRecord(tx, pinRecords, backupId));
     return checkWriter(tx, catalog) ?? pinBackup(tx, backup);
@@ -77,14 +74,11 @@ export async function serveRemoval(
       "failed-precondition",
       "the repository is append-only; use restic with credentials that may delete",
     );
-  const backups = [...new Set(backupIds)].map((id) => findBackup(catalog, id));
+  const backups = [...new Set(backupIds)].map((id) => findBackup(catalog.complete, id));
   const refusal =
     checkWriter(view, catalog) ?? backupIds.map((id) => checkRemovable(view, id)).find(Boolean);
-  await removeBackups(
-    context,
-    unwrap(refusal ?? succeed(backups)),
-    `by ${author || "an administrator"}`,
-  );
+  if (refusal !== undefined) throw new RefusalError(refusal.code, refusal.message);
+  await removeBackups(context, backups, `by ${author || "an administrator"}`);
   return {};
 }
 
@@ -95,14 +89,14 @@ export async function serveTakeOver(
   const outcome = await store.write((tx) => {
     const refusal = checkNoDrill(tx) ?? checkFirstUse(tx, "backup-history");
     if (refusal !== undefined) return refusal;
-    claimRepository(tx, catalog, ids().slice(0, 12));
+    takeOverRepository(tx, catalog, ids().slice(0, 12));
     return succeed({ ticket: resumeBackups(tx) });
   }, author);
   return unwrap(outcome);
 }
 
-function findBackup({ complete }: Catalog, id: string): BackupEntry {
-  const backup = complete.find((it) => it.id === id);
+function findBackup(backups: readonly BackupEntry[], id: string): BackupEntry {
+  const backup = backups.find((it) => it.id === id);
   if (backup !== undefined) return backup;
   throw new RefusalError("not-found", `backup ${id} not found; run 'swarmctl backup ls --all'`);
 }

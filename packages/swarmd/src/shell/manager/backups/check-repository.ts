@@ -13,9 +13,7 @@ import { type CheckJob, changeCheck, findCheck } from "../../../core/backups/che
 import { listVanished, recordRemoval } from "../../../core/backups/expiry.ts";
 import { checkWriter } from "../../../core/backups/lineage.ts";
 import { checkRemovable } from "../../../core/backups/pins.ts";
-import { succeed } from "../../../core/lib/outcome.ts";
-import { unwrap } from "../../base/refusal-error.ts";
-import { imagesFile, type JobContext } from "./job-context.ts";
+import { commit, imagesFile, type JobContext } from "./job-context.ts";
 import { removeBackups } from "./remove-backups.ts";
 import type { Damage } from "./restic-damage.ts";
 import { ResticRepair } from "./restic-repair.ts";
@@ -46,12 +44,7 @@ export class CheckRun {
     const vanished = listVanished(this.#context.store.view(), catalog);
     if (phase === "repair") {
       await this.#repair();
-      unwrap(
-        await this.#context.store.write((tx) =>
-          succeed(recordRemoval(tx, vanished, catalog, "missing")),
-        ),
-      );
-      return;
+      return await commit(this.#context, (tx) => recordRemoval(tx, vanished, catalog, "missing"));
     }
     if (phase === "confirm") return await this.#confirm();
     if (vanished.length > 0) {
@@ -187,9 +180,7 @@ export class CheckRun {
   }
 
   async #record(changes: Partial<CheckRecord>): Promise<void> {
-    unwrap(
-      await this.#context.store.write((tx) => changeCheck(tx, changes, this.#job.repositoryId)),
-    );
+    await commit(this.#context, (tx) => changeCheck(tx, changes, this.#job.repositoryId));
   }
 }
 

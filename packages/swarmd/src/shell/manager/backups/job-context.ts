@@ -1,5 +1,8 @@
 import type { IdSource } from "../../../core/lib/ids.ts";
+import { succeed } from "../../../core/lib/outcome.ts";
+import type { WriteTransaction } from "../../../core/store/types.ts";
 import type { Clock } from "../../base/clock.ts";
+import { unwrap } from "../../base/refusal-error.ts";
 import type { BlobFiles } from "../images/blob-files.ts";
 import type { BlobKeeper } from "../images/blob-keeper.ts";
 import { type CallNode, NodeVolumes } from "../local-data/node-volumes.ts";
@@ -48,4 +51,12 @@ export async function removeStaged(node: NodeVolumes, volumes: readonly string[]
   const signal = AbortSignal.timeout(cleanUpTimeoutMs);
   for (const volume of volumes)
     await node.ask({ volume, operation: "unstage" }, signal).catch(() => undefined);
+}
+
+/** Throws if the change is not committed. */
+export async function commit<T>(
+  { store }: RepositoryServices,
+  change: (tx: WriteTransaction) => T,
+): Promise<T> {
+  return unwrap(await store.write((tx) => succeed(change(tx))));
 }

@@ -6,15 +6,15 @@ import { beginExpiry, recordExpiry, recordRemoval } from "../../../core/backups/
 import type { SaveJob } from "../../../core/backups/save-job.ts";
 import { succeed } from "../../../core/lib/outcome.ts";
 import { messageOf } from "../../base/message-of.ts";
-import { unwrap } from "../../base/refusal-error.ts";
-import type { JobContext } from "./job-context.ts";
+import { commit, type JobContext } from "./job-context.ts";
 
 /** Throws unless all of them are gone. Before 0.19, restic succeeds even if it could remove nothing. */
 export async function removeBackups(
-  { restic, store }: Pick<JobContext, "restic" | "store">,
+  context: JobContext,
   backups: readonly BackupEntry[],
   reason: string,
 ): Promise<void> {
+  const { restic } = context;
   if (backups.length === 0) return;
   const cause = await restic
     .forget(backups)
@@ -22,7 +22,7 @@ export async function removeBackups(
   const catalog = await restic.list();
   const leftIds = new Set([...catalog.complete, ...catalog.incomplete].map(({ id }) => id));
   const removed = backups.filter(({ id }) => !leftIds.has(id));
-  unwrap(await store.write((tx) => succeed(recordRemoval(tx, removed, catalog, reason))));
+  await commit(context, (tx) => recordRemoval(tx, removed, catalog, reason));
   if (removed.length < backups.length) throw new Error(cause);
 }
 
@@ -35,9 +35,7 @@ export async function expireBackups(
   const { restic, signal, store } = context;
   if (isAppendOnly(kit)) return "";
   try {
-    const expired = unwrap(
-      await store.write((tx) => succeed(beginExpiry(tx, catalog, head.timeMs))),
-    );
+    const expired = await commit(context, (tx) => beginExpiry(tx, catalog, head.timeMs));
     await removeBackups(context, expired, "expired");
     if (!prunes) return "";
     await restic.prune();

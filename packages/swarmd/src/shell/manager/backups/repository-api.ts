@@ -61,10 +61,8 @@ export class RepositoryApi {
     const checked = checkVariables(variables);
     if (!checked.ok)
       throw new RefusalError("invalid-argument", `${checked.why}; ${checked.remedy}`);
-    const [location = "", fresh] = [
-      variables["RESTIC_REPOSITORY"],
-      randomBytes(24).toString("hex"),
-    ];
+    const location = variables["RESTIC_REPOSITORY"] ?? "";
+    const fresh = randomBytes(24).toString("hex");
     const given = await store.write((tx) => {
       const defaults = ensureDefaults(tx, location, fresh);
       const kit = { ...defaults, ...variables, SWARM_ID: findCluster(tx)?.id ?? "" };

@@ -11,6 +11,7 @@ const repairRetryMs = 15_000;
 /** Limits the disk space for restic's copies of damaged packs. */
 const packsPerRunMax = 50;
 const packBytesMax = 2 ** 32;
+const foundSnapshot = /(?<="snapshot":")\w+(?=")/g;
 
 interface Index {
   readonly packs: readonly { readonly id: string; readonly blobs: readonly { id: string }[] }[];
@@ -37,10 +38,7 @@ export class ResticRepair {
   async findSnapshots(prefixes: readonly string[]): Promise<readonly string[]> {
     if (prefixes.length === 0) return [];
     // Only the cache can still tell what a damaged snapshot was.
-    const listed = await this.#restic.run({
-      words: ["snapshots", "--json", "--no-lock"],
-      idleMs: silentMs,
-    });
+    const listed = await this.#read(["snapshots", "--json"]);
     const snapshots: readonly { id: string; tree: string; tags?: string[] }[] =
       JSON.parse(listed) ?? [];
     const hasTrees = snapshots.some(({ tags }) => tags?.includes(treeTag));
@@ -52,21 +50,10 @@ export class ResticRepair {
 
   /** restic reports damage for the directory that has it, which is the root in all snapshots but trees. */
   async #findOwners(prefixes: readonly string[]): Promise<ReadonlySet<string>> {
-    const left = prefixes.map((id) => (id.length < 64 ? id.slice(0, 8) : id));
-    const owners = new Set<string>();
-    const suspects = new Set<string>();
-    while (left.length > 0) {
-      const words = [
-        "find",
-        "--json",
-        `--tag=${treeTag}`,
-        "--tree",
-        ...left.splice(0, argumentsMax),
-      ];
-      const found = await this.#read(words);
-      for (const [, id = ""] of found.matchAll(/"snapshot":"(\w+)"/g)) owners.add(id);
-      for (const [, id = ""] of found.matchAll(/belongs to snapshot (\w+)/g)) suspects.add(id);
-    }
+    const ids = prefixes.map((id) => (id.length < 64 ? id.slice(0, 8) : id));
+    const found = await this.#find([`--tag=${treeTag}`, "--tree"], ids);
+    const owners = new Set(found.match(foundSnapshot));
+    const suspects = new Set(found.match(/(?<=belongs to snapshot )\w+/g));
     // restic does not compare the ID of a directory that it cannot load, which a failed request can cause too.
     for (const id of suspects)
       if (!owners.has(id) && !(await this.#isReadable(["ls", id]))) owners.add(id);
@@ -105,16 +92,9 @@ export class ResticRepair {
       for (const pack of index.packs)
         if (packs.has(pack.id)) blobs.push(...pack.blobs.map((blob) => blob.id));
     }
-    const users = new Set(await this.findSnapshots(blobs));
-    while (blobs.length > 0) {
-      const found = await this.#read([
-        "find",
-        "--json",
-        "--blob",
-        ...blobs.splice(0, argumentsMax),
-      ]);
-      for (const [, id = ""] of found.matchAll(/"snapshot":"(\w+)"/g)) users.add(id);
-    }
+    const roots = await this.findSnapshots(blobs);
+    const found = await this.#find(["--blob"], blobs);
+    const users = new Set([...roots, ...(found.match(foundSnapshot) ?? [])]);
     for (const id of users) if (await this.#isReadable(["dump", id, "/"], packs)) return id;
     return undefined;
   }
@@ -157,6 +137,14 @@ export class ResticRepair {
       if (damage.isIndexWrong || (isComplete && damage.evidence !== "")) return damage;
       throw isComplete ? new Error(`restic: ${this.#restic.mask(damage.otherError)}`) : error;
     }
+  }
+
+  async #find(flags: readonly string[], ids: readonly string[]): Promise<string> {
+    const left = [...ids];
+    const outputs: string[] = [];
+    while (left.length > 0)
+      outputs.push(await this.#read(["find", "--json", ...flags, ...left.splice(0, argumentsMax)]));
+    return outputs.join("\n");
   }
 
   #read(words: readonly string[]): Promise<string> {

@@ -120,20 +120,12 @@ export class Restic {
     await this.run({ words, input, idleMs: streamIdleMs }, { unlocks });
   }
 
-  /** `rereads` ignores the previous snapshot, since restic fails if that one lacks data. */
   async saveDirectory(
     head: SnapshotHead,
     directory: string,
-    exclude: string,
-    { rereads }: { readonly rereads?: boolean } = {},
+    flags: readonly string[],
   ): Promise<void> {
-    const words = [
-      ...this.toBackup(head),
-      ...(rereads ? ["--force"] : []),
-      "--exclude",
-      exclude,
-      ".",
-    ];
+    const words = [...this.toBackup(head), ...flags, "."];
     await this.run({ words, directory, idleMs: silentMs }, { unlocks: true });
   }
 

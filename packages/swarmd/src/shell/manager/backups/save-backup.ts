@@ -151,21 +151,18 @@ export class BackupRun {
   }
 
   async #saveSlot(slot: SlotSource, catalog: Catalog): Promise<void> {
-    const { callNode, signal, store } = this.#context;
+    const { signal, store } = this.#context;
     const { exec, files } = slot;
     const node = volumesOn(this.#context, slot);
     for (const path of slot.paths ?? []) {
       const { pathType } = await node.ask({ volume: path, operation: "inspect" }, signal);
+      const changes = { isFile: pathType === "file" };
       await store.write((tx) =>
-        succeed(
-          changeDirectories(tx, copyOn(tx, toData(path), slot.nodeId), {
-            isFile: pathType === "file",
-          }),
-        ),
+        succeed(changeDirectories(tx, copyOn(tx, toData(path), slot.nodeId), changes)),
       );
     }
     if (exec !== undefined) {
-      const command = new TaskCommand({ ...exec, callNode, signal, view: () => store.view() });
+      const command = new TaskCommand(this.#context, exec.task, exec.words);
       for (const file of files) {
         await this.#saveFile(file, command.dump(), { command });
         this.#warnings.add(describeErrorOutput(file.path, command.errorOutput));
@@ -269,11 +266,7 @@ export class BackupRun {
 
   #describe(file: FileHead): SnapshotHead {
     const { head } = this.#job;
-    return {
-      timeMs: head.timeMs,
-      lineage: head.lineage,
-      tags: toTags(head, file, this.#fileCount),
-    };
+    return { ...head, tags: toTags(head, file, this.#fileCount) };
   }
 }
 
@@ -281,12 +274,14 @@ export class BackupRun {
 export async function saveImages(
   { paths, restic }: JobContext,
   head: BackupHead,
-  options: { readonly rereads: boolean },
+  { rereads }: { readonly rereads: boolean },
 ): Promise<void> {
   const tags = toTags(head, { slot: 0, source: "", hostname: "", path: imagesFile }, 2);
   // restic refuses to save nothing, which is all there is if every blob has been lost.
   await mkdir(`${paths.blobs}/.keep`, { recursive: true, mode: 0o700 });
-  await restic.saveDirectory({ ...head, tags }, paths.blobs, "*.partial", options);
+  // restic fails if the previous snapshot lacks data, unless it is forced to read every file.
+  const flags = [...(rereads ? ["--force"] : []), "--exclude", "*.partial"];
+  await restic.saveDirectory({ ...head, tags }, paths.blobs, flags);
 }
 
 async function* confirm(

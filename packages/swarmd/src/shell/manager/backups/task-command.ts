@@ -1,11 +1,11 @@
 // Runs backup and restore commands in a task's container, through its node's engine.
+
 import { splitFrames } from "@swarmkit/proto/engine-frames";
 import type { Task } from "@swarmkit/proto/types";
 import { maskOutput } from "../../../core/control/mask-output.ts";
-import type { ReadView } from "../../../core/store/types.ts";
 import { readBody } from "../../base/read-body.ts";
 import type { EngineReply } from "../api/engine-api.ts";
-import type { CallNode } from "../local-data/node-volumes.ts";
+import type { JobContext } from "./job-context.ts";
 import { Trailer } from "./trailer.ts";
 
 const responseBytesMax = 1024 * 1024;
@@ -18,30 +18,26 @@ const shownCharactersMax = 500;
  */
 const dumpScript = `token=$1; shift; "$@" < /dev/null; printf '%s%03d' "$token" $?; read -r line`;
 
-export interface TaskCommandOptions {
-  readonly callNode: CallNode;
-  readonly view: () => ReadView;
-  readonly task: Task;
-  readonly words: readonly string[];
-  readonly signal: AbortSignal;
-}
-
 /** One execution of a command. */
 export class TaskCommand {
-  readonly #options: TaskCommandOptions;
+  readonly #context: JobContext;
+  readonly #task: Task;
+  readonly #words: readonly string[];
   readonly #over = new AbortController();
   readonly #signal: AbortSignal;
   #errors = "";
 
-  constructor(options: TaskCommandOptions) {
-    this.#options = options;
-    this.#signal = AbortSignal.any([options.signal, this.#over.signal]);
+  constructor(context: JobContext, task: Task, words: readonly string[]) {
+    this.#context = context;
+    this.#task = task;
+    this.#words = words;
+    this.#signal = AbortSignal.any([context.signal, this.#over.signal]);
   }
 
   /** Yields the command's output, and throws at its end unless it is complete. */
   async *dump(): AsyncGenerator<Uint8Array, void, undefined> {
     const trailer = new Trailer();
-    const words = ["sh", "-c", dumpScript, "sh", trailer.token, ...this.#options.words];
+    const words = ["sh", "-c", dumpScript, "sh", trailer.token, ...this.#words];
     const closed = Promise.withResolvers<IteratorResult<Uint8Array>>();
     const input = { [Symbol.asyncIterator]: () => ({ next: () => closed.promise }) };
     const closeInput = (): void => closed.resolve({ done: true, value: undefined });
@@ -72,7 +68,7 @@ export class TaskCommand {
       }
     }
     try {
-      const id = await this.#create(this.#options.words);
+      const id = await this.#create(this.#words);
       for await (const _ of this.#start(id, send()));
       const { ExitCode: status } = await this.#ask<{ ExitCode: number | null }>(`/exec/${id}/json`);
       if (status === 126 || status === 127)
@@ -87,7 +83,7 @@ export class TaskCommand {
   }
 
   async #create(words: readonly string[]): Promise<string> {
-    const { containerId } = this.#options.task.status.container ?? {};
+    const { containerId } = this.#task.status.container ?? {};
     const content = { AttachStdin: true, AttachStdout: true, AttachStderr: true, Cmd: words };
     return (await this.#ask<{ Id: string }>(`/containers/${containerId}/exec`, content)).Id;
   }
@@ -112,7 +108,6 @@ export class TaskCommand {
     content?: object,
     input?: AsyncIterable<Uint8Array>,
   ): Promise<EngineReply> {
-    const { callNode, task } = this.#options;
     const json = Buffer.from(content === undefined ? "" : JSON.stringify(content));
     async function* send(): AsyncGenerator<Uint8Array> {
       yield json;
@@ -125,15 +120,15 @@ export class TaskCommand {
       upgrade,
     };
     const call = { method: content === undefined ? "GET" : "POST", path, headers, body: send() };
-    const reply = await callNode(task.nodeId, call, this.#signal);
+    const reply = await this.#context.callNode(this.#task.nodeId, call, this.#signal);
     if (reply.status < 400) return reply;
     throw new Error(JSON.parse(String(await readBody(reply.body, responseBytesMax))).message);
   }
 
   /** The end of the error output. It is omitted if the task's secrets are not known, because it could contain them. */
   get errorOutput(): string {
-    const { task, view } = this.#options;
-    const masked = maskOutput({ taskId: task.id, text: this.#errors }, view());
+    const view = this.#context.store.view();
+    const masked = maskOutput({ taskId: this.#task.id, text: this.#errors }, view);
     const lines = (masked.ok ? masked.value.text : "").split("\n").map((line) => line.trim());
     return lines.filter(Boolean).slice(-3).join(" ").slice(0, shownCharactersMax);
   }

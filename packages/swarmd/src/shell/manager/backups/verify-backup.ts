@@ -15,14 +15,13 @@ import {
   removeVerifiers,
   toVerifierSpec,
 } from "../../../core/backups/verify-loader.ts";
-import { succeed } from "../../../core/lib/outcome.ts";
 import type { Millis } from "../../../core/lib/time.ts";
 import { scratchPrefix } from "../../../core/local-data/volume-request.ts";
 import { createJob } from "../../../core/records/runs.ts";
 import { pause } from "../../base/pause.ts";
 import { unwrap } from "../../base/refusal-error.ts";
 import { BackupLoader } from "./backup-loader.ts";
-import { imagesFile, type JobContext, removeStaged, volumesOn } from "./job-context.ts";
+import { commit, imagesFile, type JobContext, removeStaged, volumesOn } from "./job-context.ts";
 import { verifyImages } from "./restore-images.ts";
 import { TaskCommand } from "./task-command.ts";
 
@@ -42,7 +41,7 @@ export class VerifyRun {
     this.#abort = abort;
     this.#loader = new BackupLoader(context, abort, {
       start: (target, loader) => this.#start(target, loader),
-      stop: () => this.#stop(),
+      stop: () => commit(context, removeVerifiers),
       check: (task) => this.#check(task),
     });
   }
@@ -117,7 +116,7 @@ export class VerifyRun {
     } finally {
       isOver = true;
       // The planner and the node remove whatever this leaves.
-      await Promise.allSettled([this.#kill(), this.#stop()]);
+      await Promise.allSettled([this.#kill(), commit(this.#context, removeVerifiers)]);
       await removeStaged(
         node,
         volumes.map(({ name }) => name),
@@ -138,17 +137,12 @@ export class VerifyRun {
     signal.throwIfAborted();
     const spec = toVerifierSpec(store.view(), this.#service, target, { ...loader, inertPaths });
     this.#loaderId = loader.id;
-    unwrap(await store.write((tx) => succeed(createJob(tx, loader.id, spec, loader.now))));
+    await commit(this.#context, (tx) => createJob(tx, loader.id, spec, loader.now));
   }
 
   async #check(task: Task): Promise<void> {
-    const { callNode, signal, store } = this.#context;
-    const options = { callNode, task, words: this.#words, signal, view: () => store.view() };
-    if (options.words.length > 0) await new TaskCommand(options).load([], "verify");
-  }
-
-  async #stop(): Promise<void> {
-    unwrap(await this.#context.store.write((tx) => succeed(removeVerifiers(tx))));
+    const words = this.#words;
+    if (words.length > 0) await new TaskCommand(this.#context, task, words).load([], "verify");
   }
 
   /** A container could fill the disk during its stop grace period. */
