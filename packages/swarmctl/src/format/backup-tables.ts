@@ -1,8 +1,10 @@
 // Formats the output of the `backup` commands.
+
 import type { BackupEntry } from "@swarmkit/proto/types";
 import {
   type BackupStatus,
   type CheckRecord,
+  formatBackupTime,
   hasLostSchedule,
   isRestoreActive,
   newBackupStatus,
@@ -148,21 +150,17 @@ export const checkActivities = {
   confirm: "Saving the live data, and checking the repository again",
 } as const;
 
-export function markDamaged(status: ListedStatus): ListedStatus {
-  return status.state === "ok" ? { ...status, state: "repository damaged" } : status;
-}
-
-export function formatCheck(
+export function describeCheck(
   { checkedAt, damage, error, phase }: CheckRecord,
   nowMs: number,
-): string {
+): readonly string[] {
   const lines = [
     damage && `The repository is damaged: ${damage}; run 'swarmctl backup repair'`,
     error && `The last check or repair failed: ${error}`,
     phase === "idle" ? "" : checkActivities[phase],
     checkedAt === 0 ? "" : `Last checked: ${formatAge(checkedAt, nowMs)}`,
   ];
-  return lines.map((line) => line && `${toPrintable(line)}\n`).join("");
+  return lines.filter(Boolean).map((line) => toPrintable(line));
 }
 
 export function describeRestore(
@@ -186,5 +184,5 @@ function formatAge(timeMs: number, nowMs: number): string {
 }
 
 function formatTime(timeMs: number): string {
-  return timeMs === 0 ? "" : `${new Date(timeMs).toISOString().slice(0, 19)}Z`;
+  return timeMs === 0 ? "" : formatBackupTime(timeMs);
 }

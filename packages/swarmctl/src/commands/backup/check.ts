@@ -1,6 +1,5 @@
 import { dataPartCount } from "@swarmkit/spec/backups";
-import { CliError } from "../../base/errors.ts";
-import { awaitCheck, failIfDamaged } from "../../operations/backups/await-check.ts";
+import { awaitCheck, failIfDamaged } from "../../operations/backups/await-jobs.ts";
 import { type AnyCommand, defineCommand } from "../../operations/command/define-command.ts";
 
 interface Flags {
@@ -20,15 +19,7 @@ export const backupCheck: AnyCommand = defineCommand<Flags>({
     const { cancel = false, "read-data": readData = false } = flags;
     await context.client.call("CheckBackups", { cancel, readData });
     if (cancel || flags.detach === true) return;
-    const check = await awaitCheck(context, "the check");
-    const remedy = "fix the cause, then run the command again";
-    if (check.error !== "")
-      throw new CliError("failed", {
-        what: "cannot check the repository",
-        why: check.error,
-        remedy,
-      });
-    failIfDamaged(check);
+    failIfDamaged(await awaitCheck(context, "the check", "cannot check the repository"));
     const data = readData
       ? "the data"
       : `1/${dataPartCount} of the data; --read-data reads all of it`;

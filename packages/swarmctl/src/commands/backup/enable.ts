@@ -1,16 +1,14 @@
-import { findRecord } from "@swarmkit/proto/records";
 import {
   backupMethodPolicy,
   backupPolicy,
   checkVariables,
   redactLocation,
   selectCredentials,
-  statusRecords,
   swarmKey,
 } from "@swarmkit/spec/backups";
 import { usageError } from "../../base/errors.ts";
 import { textFlag } from "../../cli/flags/flag-records.ts";
-import { awaitBackup } from "../../operations/backups/await-backup.ts";
+import { awaitBackup, readBackupStatus } from "../../operations/backups/await-jobs.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
 import { type AnyCommand, defineCommand } from "../../operations/command/define-command.ts";
 import { readPem } from "../../operations/gateway/read-pem.ts";
@@ -54,8 +52,8 @@ export const backupEnable: AnyCommand = defineCommand<Flags>({
     if (flags.sshKey && !location.startsWith("sftp:"))
       throw usageError(what, "--ssh-key applies only to sftp: locations", "remove the flag");
     await saveKit(context, flags, () => client.call("EnableBackups", { variables }));
-    const swarm = await findRecord(client, statusRecords, swarmKey);
-    if (swarm?.record.savedAt)
+    const swarm = await readBackupStatus(context, swarmKey);
+    if (swarm.savedAt > 0)
       context.tell(
         "Note: earlier kits can decrypt new backups too, unless both the location and $RESTIC_PASSWORD are new\n",
       );
@@ -65,7 +63,7 @@ export const backupEnable: AnyCommand = defineCommand<Flags>({
       );
     if ("AWS_SESSION_TOKEN" in variables)
       context.tell("Warning: backups and the kit stop working when AWS_SESSION_TOKEN expires\n");
-    await awaitBackup(context, swarmKey, swarm?.record.requested ?? 0);
+    await awaitBackup(context, swarmKey, swarm.requested);
     context.tell(
       `Next step: set the labels ${backupPolicy.label} and ${backupMethodPolicy.label} in your Compose file, and deploy it.\n` +
         "For a service outside a stack: swarmctl service update SERVICE --backup @daily --backup-method pause\n",

@@ -14,7 +14,6 @@ import {
   recoveryRecords,
   repositoryRecords,
   restoreRecords,
-  statusRecords,
   swarmKey,
 } from "@swarmkit/spec/backups";
 import { findMissingBind } from "@swarmkit/spec/directories";
@@ -32,7 +31,7 @@ import { describeRestore, formatNotes } from "../../format/backup-tables.ts";
 import { describeSkip } from "../../format/jobs.ts";
 import { serviceName } from "../../format/names.ts";
 import { toPrintable } from "../../format/printable.ts";
-import { awaitBackup } from "../../operations/backups/await-backup.ts";
+import { awaitBackup, readBackupStatus } from "../../operations/backups/await-jobs.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
 import { type AnyCommand, defineCommand } from "../../operations/command/define-command.ts";
 import { poll } from "../../operations/poll.ts";
@@ -89,7 +88,6 @@ export const backupRecover: AnyCommand = defineCommand<RecoveryFlags>({
     ];
     write(formatNotes("Note", notes.join("\n")));
     const roleProblems = await reportRole(context, lineage);
-    const causes = stopped.length > 0 ? await listCauses(context) : undefined;
     const problems = [
       ...roleProblems,
       ...(swarm.fallback === "" || at !== ""
@@ -102,13 +100,9 @@ export const backupRecover: AnyCommand = defineCommand<RecoveryFlags>({
         ({ key, record }) =>
           `${key}: ${record.error}${lineage.isDrill ? "" : `; ${offerCancel(key)}`}`,
       ),
-      ...stopped
-        .filter((name) => !failed.some(({ key }) => key === name))
-        .map(
-          (name) =>
-            causes?.get(name) ??
-            `${name} is not running; run 'swarmctl service ps ${name}' for the cause`,
-        ),
+      ...[...stopped].flatMap(([name, cause]) =>
+        failed.some(({ key }) => key === name) ? [] : cause,
+      ),
     ];
     if (problems.length === 0) return;
     for (const problem of problems) write(`Not restored: ${toPrintable(problem)}\n`);
@@ -119,12 +113,6 @@ export const backupRecover: AnyCommand = defineCommand<RecoveryFlags>({
     });
   },
 });
-
-/** By service, the known reasons why it would not start in a recovered swarm. */
-async function listCauses(context: CommandContext): Promise<ReadonlyMap<string, string>> {
-  const web = `${webName} needs a manager at one of the earlier addresses; run 'swarmctl web enable' to give it the new ones`;
-  return new Map([[webName, web], ...(await describeMissingPaths(context))]);
-}
 
 /** The options take effect when the first manager starts, so a repeated command cannot change them. */
 function checkIntent(lineage: LineageRecord, at: string, isDrill: boolean): void {
@@ -153,14 +141,14 @@ async function reportRole(
   if (id === "") return report("if this is a drill, run 'swarmctl backup disable' now");
   if (!(await findRecord(client, repositoryRecords, currentKey)))
     return report("this swarm saves no backups, because they are disabled", "Warning");
-  const { record } = (await findRecord(client, statusRecords, swarmKey)) ?? {};
+  const record = await readBackupStatus(context, swarmKey);
   try {
     // The user may have fixed the cause since the last attempt.
-    const retry = record?.error ? await client.call("RunBackup", {}) : undefined;
-    if (record?.isOutdated || record?.error)
+    const retry = record.error ? await client.call("RunBackup", {}) : undefined;
+    if (record.isOutdated || record.error)
       await awaitBackup(context, swarmKey, retry?.ticket ?? record.requested);
   } catch (error) {
-    const why = (await findRecord(client, statusRecords, swarmKey))?.record.error;
+    const why = (await readBackupStatus(context, swarmKey)).error;
     if (!(error instanceof CliError) || !why || error.parts.why !== why) throw error;
     const what = `this swarm has not taken the repository over, and saves no backups: ${why}`;
     if (!deniedWrite.test(why))
@@ -215,8 +203,11 @@ function awaitData(context: CommandContext): Promise<Recovery> {
   });
 }
 
-/** Returns the services that lack tasks. Some may depend on one whose restore has failed, so the wait is shorter then. */
-function awaitTasks(context: CommandContext, isHurried: boolean): Promise<readonly string[]> {
+/** Says why each service lacks tasks. Some may depend on one whose restore has failed, so the wait is shorter then. */
+function awaitTasks(
+  context: CommandContext,
+  isHurried: boolean,
+): Promise<ReadonlyMap<string, string>> {
   const { client, now } = context;
   let mostRunning = 0;
   let changedAt = now();
@@ -237,21 +228,22 @@ function awaitTasks(context: CommandContext, isHurried: boolean): Promise<readon
       .filter(({ id }) => lacking.includes(id))
       .map(serviceName)
       .sort();
-    if (names.length === 0) return { result: names };
+    if (names.length === 0) return { result: new Map() };
     const known = await listCauses(context);
     const causes = names.flatMap((name) => known.get(name) ?? []);
     // The web UI does start if a manager has kept its address.
     const isStuck = isHurried || (causes.length === names.length && !names.includes(webName));
-    if (now() - changedAt > startMsMax / (isStuck ? 6 : 1)) return { result: names };
+    const explain = (name: string): string =>
+      known.get(name) ?? `${name} is not running; run 'swarmctl service ps ${name}' for the cause`;
+    if (now() - changedAt > startMsMax / (isStuck ? 6 : 1))
+      return { result: new Map(names.map((name) => [name, explain(name)])) };
     const texts = [`waiting for ${nameSome(names)} to start`, ...causes];
     return { lines: texts.map((text) => ({ text: toPrintable(text) })) };
   });
 }
 
-/** By service, the host path for which a task has last been rejected. */
-async function describeMissingPaths({
-  client,
-}: CommandContext): Promise<ReadonlyMap<string, string>> {
+/** By service, the known reasons why it would not start in a recovered swarm. */
+async function listCauses({ client }: CommandContext): Promise<ReadonlyMap<string, string>> {
   const { tasks } = await client.call("ListTasks", {});
   const missing = new Map<string, string>();
   for (const task of tasks.toSorted(
@@ -263,5 +255,6 @@ async function describeMissingPaths({
     if (path !== undefined) missing.set(name, `${name} lacks the files of ${path}; ${remedy}`);
     else if (task.status.state === "FAILED") missing.delete(name);
   }
-  return missing;
+  const web = `${webName} needs a manager at one of the earlier addresses; run 'swarmctl web enable' to give it the new ones`;
+  return new Map([[webName, web], ...missing]);
 }

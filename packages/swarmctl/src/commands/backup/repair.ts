@@ -3,7 +3,7 @@ import { type CheckRecord, statusRecords, swarmKey } from "@swarmkit/spec/backup
 import { CliError } from "../../base/errors.ts";
 import { toListedBackup } from "../../format/backup-tables.ts";
 import { toPrintable } from "../../format/printable.ts";
-import { awaitCheck, failIfDamaged } from "../../operations/backups/await-check.ts";
+import { awaitCheck, failIfDamaged } from "../../operations/backups/await-jobs.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
 import { type AnyCommand, defineCommand } from "../../operations/command/define-command.ts";
 
@@ -26,10 +26,9 @@ export const backupRepair: AnyCommand = defineCommand<Flags>({
     const { client, tell } = context;
     await client.call("CheckBackups", { repair: true, force: flags.force ?? false });
     if (flags.detach === true) return;
-    const check = await awaitCheck(context, "the repair");
-    const fail = (why: string, remedy: string) =>
-      new CliError("failed", { what: "the repair is incomplete", why, remedy });
-    if (check.error !== "") throw fail(check.error, "fix the cause, then run the command again");
+    const what = "the repair is incomplete";
+    const check = await awaitCheck(context, "the repair", what);
+    const fail = (why: string, remedy: string) => new CliError("failed", { what, why, remedy });
     await writeFates(context, check);
     const unsaved = (await listRecords(client, statusRecords)).filter(
       ({ key, record }) =>

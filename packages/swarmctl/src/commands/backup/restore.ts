@@ -25,8 +25,9 @@ import { toPrintable } from "../../format/printable.ts";
 import { toMs } from "../../format/time.ts";
 import {
   awaitBackupOfRestored,
+  awaitJob,
   describeRunningJob,
-} from "../../operations/backups/await-backup.ts";
+} from "../../operations/backups/await-jobs.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
 import {
   type AnyCommand,
@@ -34,7 +35,6 @@ import {
   type FlagValues,
 } from "../../operations/command/define-command.ts";
 import { findNode, findService } from "../../operations/find-object.ts";
-import { poll } from "../../operations/poll.ts";
 import { awaitServices } from "../../operations/service/await-service.ts";
 
 interface Flags {
@@ -398,26 +398,20 @@ async function chooseBackup(
 }
 
 function awaitRestore(context: CommandContext, name: string, id: string): Promise<RestoreRecord> {
-  const options = { operation: "the restore", isQuiet: false, statusCommand: "backup status" };
-  return poll(context, options, async () => {
+  return awaitJob(context, "the restore", async () => {
     const { record } = (await findRecord(context.client, restoreRecords, name)) ?? {};
-    if (record?.id === id) {
-      if (!isRestoreActive(record)) return { result: record };
-      const wait =
-        record.phase === "waiting" ? await describeRunningJob(context, `restore of ${name}`) : [];
-      return { lines: [describeRestore(name, record), ...wait] };
+    if (record?.id !== id) {
+      const why = "the service was removed, or another restore has begun";
+      throw cannotRestore(name, why, "run 'swarmctl backup status'");
     }
-    const why = "the service was removed, or another restore has begun";
-    throw new CliError("failed", {
-      what: `cannot restore ${name}`,
-      why,
-      remedy: "run 'swarmctl backup status'",
-    });
+    if (!isRestoreActive(record)) return { result: record };
+    const wait =
+      record.phase === "waiting" ? await describeRunningJob(context, `restore of ${name}`) : [];
+    return { lines: [describeRestore(name, record), ...wait] };
   });
 }
 
 function toFailure(name: string, restore: RestoreRecord): CliError {
-  const what = `cannot restore ${name}`;
   if (restore.phase === "unknown")
     return new CliError("failed", {
       what: `cannot follow the restore of ${name}`,
@@ -425,16 +419,13 @@ function toFailure(name: string, restore: RestoreRecord): CliError {
       remedy: "upgrade swarmctl, and run 'swarmctl backup status'",
     });
   if (restore.phase === "canceled")
-    return new CliError("failed", {
-      what,
-      why: "the restore was canceled",
-      remedy: "check the service's data",
-    });
-  return new CliError("failed", {
-    what,
-    why: restore.error,
-    remedy: restore.isIncomplete
-      ? `the service stays stopped; fix the cause, then run '${formatRestoreCommand(name, restore)}'; ${offerCancel(name)}`
-      : "its data is unchanged; fix the cause, then run the command again",
-  });
+    return cannotRestore(name, "the restore was canceled", "check the service's data");
+  const remedy = restore.isIncomplete
+    ? `the service stays stopped; fix the cause, then run '${formatRestoreCommand(name, restore)}'; ${offerCancel(name)}`
+    : "its data is unchanged; fix the cause, then run the command again";
+  return cannotRestore(name, restore.error, remedy);
+}
+
+function cannotRestore(name: string, why: string, remedy: string): CliError {
+  return new CliError("failed", { what: `cannot restore ${name}`, why, remedy });
 }

@@ -1,8 +1,7 @@
 import { findRecord } from "@swarmkit/proto/records";
 import { statusRecords, swarmKey } from "@swarmkit/spec/backups";
 import { serviceName } from "../../format/names.ts";
-import { awaitBackup } from "../../operations/backups/await-backup.ts";
-import { failIfDamaged, readCheck } from "../../operations/backups/await-check.ts";
+import { awaitBackup, failIfDamaged, readCheck } from "../../operations/backups/await-jobs.ts";
 import { type AnyCommand, defineCommand } from "../../operations/command/define-command.ts";
 import { findService } from "../../operations/find-object.ts";
 

@@ -1,6 +1,6 @@
 import { swarmKey } from "@swarmkit/spec/backups";
 import { CliError } from "../../base/errors.ts";
-import { awaitBackup } from "../../operations/backups/await-backup.ts";
+import { awaitBackup } from "../../operations/backups/await-jobs.ts";
 import { type AnyCommand, defineCommand } from "../../operations/command/define-command.ts";
 
 const consequence =

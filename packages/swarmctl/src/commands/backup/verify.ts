@@ -4,9 +4,9 @@ import { CliError } from "../../base/errors.ts";
 import { textFlag } from "../../cli/flags/flag-records.ts";
 import { serviceName } from "../../format/names.ts";
 import { toPrintable } from "../../format/printable.ts";
+import { awaitJob } from "../../operations/backups/await-jobs.ts";
 import { type AnyCommand, defineCommand } from "../../operations/command/define-command.ts";
 import { findService } from "../../operations/find-object.ts";
-import { poll } from "../../operations/poll.ts";
 
 interface Flags {
   readonly id: string;
@@ -31,12 +31,7 @@ export const backupVerify: AnyCommand = defineCommand<Flags>({
     const { ticket } = await client.call("VerifyBackup", request);
     if (cancel) return tell("Stopping the verification\n");
     if (flags.detach === true) return;
-    const options = {
-      operation: "the verification",
-      isQuiet: false,
-      statusCommand: "backup status",
-    };
-    const result = await poll(context, options, async () => {
+    const result = await awaitJob(context, "the verification", async () => {
       const { record = newVerification } =
         (await findRecord(client, verificationRecords, key)) ?? {};
       if (record.ticket !== ticket || !record.isRequested) return { result: record };

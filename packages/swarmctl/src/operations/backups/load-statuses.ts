@@ -1,7 +1,9 @@
 // The state of each service's backups.
-import { findRecord, listRecords } from "@swarmkit/proto/records";
+
+import { findRecord, listRecords, type Stored } from "@swarmkit/proto/records";
 import type { Service } from "@swarmkit/proto/types";
 import {
+  type BackupStatus,
   currentKey,
   isInherited,
   lineageRecords,
@@ -15,15 +17,11 @@ import { localVolumesOf } from "@swarmkit/spec/local-data";
 import { claimRecords } from "@swarmkit/spec/records";
 import { ownerIdOf } from "@swarmkit/spec/releases";
 import { stackOf } from "@swarmkit/spec/stack";
-import {
-  formatCheck,
-  type ListedStatus,
-  markDamaged,
-  toListedStatus,
-} from "../../format/backup-tables.ts";
+import { describeCheck, type ListedStatus, toListedStatus } from "../../format/backup-tables.ts";
+import { serviceName } from "../../format/names.ts";
 import { hasUserRole } from "../caller-rights.ts";
 import type { CommandContext } from "../command/context.ts";
-import { readCheck } from "./await-check.ts";
+import { readCheck } from "./await-jobs.ts";
 
 export interface BackupStatuses {
   readonly statuses: readonly ListedStatus[];
@@ -47,7 +45,7 @@ export async function loadBackupStatuses(context: CommandContext): Promise<Backu
       const isKnown = statuses.some(({ record }) => record.serviceId === id);
       return isKnown || (localVolumesOf(spec.task).length > 0 && ownerIdOf(spec) === undefined);
     })
-    .map(({ spec }) => spec.annotations.name);
+    .map(serviceName);
   const showsSwarm = repository && !(await hasUserRole(context, "deployer"));
   const check = await readCheck(context);
   const listed = [...(showsSwarm ? [swarmKey] : []), ...names.sort()].map((name) => {
@@ -63,26 +61,23 @@ export async function loadBackupStatuses(context: CommandContext): Promise<Backu
     const restore = restores.find(({ key }) => key === name)?.record;
     return toListedStatus(name, nowMs, status, restore, verification);
   });
-  const objects = listed
-    .map((it) =>
-      it.state === "ok" && repository?.record.supersededAt ? { ...it, state: "superseded" } : it,
-    )
-    .map((it) => (check?.damage ? markDamaged(it) : it));
+  // These conditions of the repository make every backup doubtful.
+  const best = repository?.record.supersededAt
+    ? "superseded"
+    : check?.damage
+      ? "repository damaged"
+      : "ok";
+  const objects = listed.map((it) => (it.state === "ok" ? { ...it, state: best } : it));
   const loadNotes = async (): Promise<readonly string[]> => {
-    const saved = statuses.filter(({ key, record }) => key !== swarmKey && record.savedAt > 0);
     const isDrill = (await findRecord(client, lineageRecords, currentKey))?.record.isDrill;
     return [
       ...objects.flatMap(({ name, messages }) => messages.map((it) => `${name}: ${it}`)),
       ...verifications.flatMap(({ key, record }) =>
         record.isRunning ? `${key}: a verification is running` : [],
       ),
-      ...(await describeRemoved(
-        context,
-        saved.map(({ key }) => key),
-        services,
-      )),
+      ...(await describeRemoved(context, statuses, services)),
       ...(isDrill ? ["This swarm is a drill, and saves no backups"] : []),
-      ...(check ? formatCheck(check, nowMs).split("\n").filter(Boolean) : []),
+      ...(check ? describeCheck(check, nowMs) : []),
     ];
   };
   return { statuses: objects, location: repository?.record.location, loadNotes };
@@ -90,15 +85,16 @@ export async function loadBackupStatuses(context: CommandContext): Promise<Backu
 
 async function describeRemoved(
   { client }: CommandContext,
-  saved: readonly string[],
+  statuses: readonly Stored<BackupStatus>[],
   services: readonly Service[],
 ): Promise<readonly string[]> {
-  const removed = saved.filter(
-    (name) => !services.some(({ spec }) => spec.annotations.name === name),
+  const present = [swarmKey, ...services.map(serviceName)];
+  const removed = statuses.filter(
+    ({ key, record }) => record.savedAt > 0 && !present.includes(key),
   );
   if (removed.length === 0) return [];
   const claims = await listRecords(client, claimRecords, { fields: { kind: "service" } });
-  return removed.map((name) => {
+  return removed.map(({ key: name }) => {
     const stack = claims.find(({ record }) => record.name === name)?.record.stack;
     const advice =
       stack && !services.some((it) => stackOf(it) === stack)

@@ -1,18 +1,32 @@
+// Waits for the leader's jobs in the backup repository.
 import { findRecord, listRecords } from "@swarmkit/proto/records";
 import {
   type BackupStatus,
+  type CheckRecord,
+  checkRecords,
+  currentKey,
   newBackupStatus,
+  newCheck,
+  repositoryRecords,
   restoreRecords,
   statusRecords,
   swarmKey,
 } from "@swarmkit/spec/backups";
 import { CliError } from "../../base/errors.ts";
+import { checkActivities } from "../../format/backup-tables.ts";
 import { toPrintable } from "../../format/printable.ts";
 import { formatBytes } from "../../format/quantity.ts";
 import type { CommandContext } from "../command/context.ts";
-import { poll } from "../poll.ts";
+import { type PollResult, poll } from "../poll.ts";
 import type { ProgressLine } from "../progress-output.ts";
-import { readCheck } from "./await-check.ts";
+
+export function awaitJob<T>(
+  context: CommandContext,
+  operation: string,
+  check: () => Promise<PollResult<T>>,
+): Promise<T> {
+  return poll(context, { operation, isQuiet: false, statusCommand: "backup status" }, check);
+}
 
 /** Resolves when the requested backup has succeeded. Throws CliError otherwise. */
 export async function awaitBackup(
@@ -21,10 +35,8 @@ export async function awaitBackup(
   ticket: number,
 ): Promise<BackupStatus> {
   const name = key === swarmKey ? "the swarm" : key;
-  const options = { operation: "the backup", isQuiet: false, statusCommand: "backup status" };
-  const status = await poll(context, options, async () => {
-    const { record = newBackupStatus } =
-      (await findRecord(context.client, statusRecords, key)) ?? {};
+  const status = await awaitJob(context, "the backup", async () => {
+    const record = await readBackupStatus(context, key);
     if (record.served >= ticket) return { result: record };
     const wait = record.isRunning ? [] : await describeRunningJob(context, `backup of ${key}`);
     return { lines: [{ text: `Backing up ${name}` }, ...wait] };
@@ -40,10 +52,8 @@ export async function awaitBackup(
 
 /** Waits for the first attempt to back up restored data. The restore has succeeded either way. */
 export async function awaitBackupOfRestored(context: CommandContext, key: string): Promise<void> {
-  const options = { operation: "the backup", isQuiet: false, statusCommand: "backup status" };
-  const { isOutdated } = await poll(context, options, async () => {
-    const { record = newBackupStatus } =
-      (await findRecord(context.client, statusRecords, key)) ?? {};
+  const { isOutdated } = await awaitJob(context, "the backup", async () => {
+    const record = await readBackupStatus(context, key);
     const isDue = record.isOutdated && record.failures === 0 && record.nextAt === record.plannedAt;
     return isDue ? { lines: [{ text: `Backing up ${key}` }] } : { result: record };
   });
@@ -51,6 +61,13 @@ export async function awaitBackupOfRestored(context: CommandContext, key: string
     context.tell(
       `Warning: the restored data has no backup yet, so a recovery would undo the restore; run 'swarmctl backup run ${key}'\n`,
     );
+}
+
+export async function readBackupStatus(
+  { client }: CommandContext,
+  key: string,
+): Promise<BackupStatus> {
+  return (await findRecord(client, statusRecords, key))?.record ?? newBackupStatus;
 }
 
 /** The leader runs one job at a time. It may have begun the caller's `own` since the caller has looked. */
@@ -70,4 +87,35 @@ export async function describeRunningJob(
   ]
     .filter((job) => job !== own)
     .map((job) => ({ text: `Waiting for the ${job}` }));
+}
+
+/** Returns undefined if backups are disabled, or the leader does not check them. */
+export async function readCheck({
+  client,
+}: Pick<CommandContext, "client">): Promise<CheckRecord | undefined> {
+  const repository = await findRecord(client, repositoryRecords, currentKey);
+  return repository && (await findRecord(client, checkRecords, repository.record.id))?.record;
+}
+
+/** Throws `what` if the check or repair was not completed. */
+export async function awaitCheck(
+  context: CommandContext,
+  operation: string,
+  what: string,
+): Promise<CheckRecord> {
+  const result = await awaitJob(context, operation, async () => {
+    const check = (await readCheck(context)) ?? { ...newCheck, error: "backups were disabled" };
+    return check.phase === "idle"
+      ? { result: check }
+      : { lines: [{ text: checkActivities[check.phase] }] };
+  });
+  if (result.error === "") return result;
+  const remedy = "fix the cause, then run the command again";
+  throw new CliError("failed", { what, why: result.error, remedy });
+}
+
+export function failIfDamaged({ damage }: CheckRecord = newCheck): void {
+  if (damage === "") return;
+  const what = "the repository is damaged, so even new backups may be unreadable";
+  throw new CliError("failed", { what, why: damage, remedy: "run 'swarmctl backup repair'" });
 }
