@@ -87,6 +87,26 @@ test.each(kinds)(
   },
 );
 
+test.each([
+  ["a single file", "/srv/app.db", { "": "text" }, ""],
+  ["an empty directory", "/srv/empty", {}, ""],
+  ["a directory that is only read", "/srv/static", { file: "text" }, ":ro"],
+])("a restore leaves %s on another host's own disk alone", async (_, path, files, mode) => {
+  const hosts = new BackupHosts();
+  hosts.node("node-2").write(path, "" in files ? files : { file: "text" });
+  hosts.node("node-3").write(path, files);
+  await hosts.ctl("stack deploy staging", compose([`${path}:/data`], "node-2", backupLabels));
+  await hosts.ctl("stack deploy prod", compose([`${path}:/data${mode}`], "node-3"));
+  await hosts.enableBackups();
+  const { id } = findTask(hosts, "prod_db");
+  hosts.requestRestore("staging_db");
+  await hosts.work();
+  expect([hosts.restoreOf("staging_db").phase, findTask(hosts, "prod_db").id]).toEqual([
+    "done",
+    id,
+  ]);
+});
+
 test("restoring a directory on a share stops its users on all hosts", async () => {
   const hosts = await deployTwo("/mnt/data", "/mnt/data", new Share());
   let running = ["never swapped"];

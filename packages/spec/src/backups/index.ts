@@ -69,7 +69,7 @@ export {
   resticDownloadAdvice,
   selectCredentials,
 } from "./recovery-kit.ts";
-export type { KeptData, RestoreStep, SlotHost } from "./restore-steps.ts";
+export type { HeldCopy, KeptData, RestoreStep, SlotHost } from "./restore-steps.ts";
 export {
   describeVerificationChange,
   digestRecipe,

@@ -2,11 +2,11 @@
 
 import type { Service } from "@swarmkit/proto/types";
 import { type Labels, resourceKinds } from "../labels.ts";
-import type { Copy } from "../local-data/data.ts";
 import { json, selectLike, toNumberMap, toStringMap } from "../records/json-fields.ts";
 import { defineRecordKind, phaseOf, type RecordKind } from "../records/record-kind.ts";
 import {
   copiesCodec,
+  type HeldCopy,
   type KeptData,
   keptCodec,
   type RestoreStep,
@@ -214,7 +214,7 @@ export interface RestoreRecord {
   /** The volumes and paths that the service must not use. */
   readonly heldVolumes: readonly string[];
   /** Their copies that no other service may use either. A name that has no entry is held on all nodes. */
-  readonly heldCopies: readonly Copy[];
+  readonly heldCopies: readonly HeldCopy[];
   /** Whether those volumes lack their data, so that they stay held after a failure. */
   readonly isIncomplete: boolean;
   /** The volumes that were gone when the service was recreated. The restore fails if it leaves one without data. */

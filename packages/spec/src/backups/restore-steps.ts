@@ -10,6 +10,13 @@ export interface SlotHost extends HostName {
   readonly slot: number;
 }
 
+export interface HeldCopy extends Copy {
+  /** Identifies the site after its host has rejoined under a new node ID. */
+  readonly hostname: string;
+  /** The nodes that have said that they have this path on their own disks. */
+  readonly apartIds: readonly string[];
+}
+
 const stepStates = ["staged", "ready", "swapped"] as const;
 
 /** Replaces one copy with a staging volume on the node, which has the data of `slot`. */
@@ -53,7 +60,11 @@ const blankStep: RestoreStep = {
   givenUpIds: "",
 };
 
-export const copiesCodec: FieldCodec<readonly Copy[]> = json((list) => selectLike(list, blankCopy));
+export const copiesCodec: FieldCodec<readonly HeldCopy[]> = json((list) =>
+  selectLike<HeldCopy>(list, { ...blankCopy, hostname: "", apartIds: [] }).filter((it) =>
+    Array.isArray(it.apartIds),
+  ),
+);
 
 export const keptCodec: FieldCodec<readonly KeptData[]> = json((list) =>
   selectLike<KeptData>(list, { ...blankHost, name: "", keptAs: "", isCertain: false }),

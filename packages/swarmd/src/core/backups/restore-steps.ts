@@ -2,6 +2,7 @@
 // Phases and steps only move forward, and a copy's previous data is what its first swap has kept.
 
 import {
+  type HeldCopy,
   type KeptData,
   type RestoreRecord,
   type RestoreStep,
@@ -11,6 +12,7 @@ import {
 } from "@swarmkit/spec/backups";
 import { copyOn, listData, sharedSite, toData, userOfSlot } from "@swarmkit/spec/data-model";
 import type { HostName } from "@swarmkit/spec/directories";
+import { findHost, toHostName } from "@swarmkit/spec/directories";
 import { listFeatures } from "@swarmkit/spec/features";
 import { repeatableActivationFeature, slotKey, toKeptName } from "@swarmkit/spec/local-data";
 import { blankMarker } from "@swarmkit/spec/records";
@@ -27,6 +29,12 @@ import { describeKept } from "./restore-notes.ts";
 import { released } from "./restore-requests.ts";
 import type { Load, RestoreRequest, StagedFill } from "./restore-types.ts";
 import { recordCopy, recordUsers } from "./restored-copies.ts";
+
+interface Plan {
+  readonly steps: readonly RestoreStep[];
+  readonly superseded: readonly RestoreStep[];
+  readonly targets: readonly HeldCopy[];
+}
 
 export type RestoreAction =
   | { readonly kind: "load" | "prepare" | "finish" }
@@ -97,6 +105,13 @@ function addKept(
   return isKnown ? kept : [...kept, { name, nodeId, hostname, keptAs, isCertain }];
 }
 
+/** Returns the node that can show a kept volume: its own, or else the one as which its host may have rejoined. */
+export function findKeeper(view: ReadView, { hostname, nodeId }: KeptData): HostName | undefined {
+  const nodes = view.find("node", { by: "all" }).filter(({ status }) => status.state === "READY");
+  const node = findHost(nodes, { hostname, nodeId });
+  return node && toHostName(node);
+}
+
 /**
  * A swap without an answer has happened if its kept volume has files, and the user may have removed that of any other.
  * A node of 0.5.0 fills a directory's kept volume bit by bit, so files there prove nothing.
@@ -139,14 +154,12 @@ export function toStep(
   };
 }
 
-/** Stores the plan, and makes the swarm stop the users of its copies. The `superseded` copies have their data already. */
+/** Stores the plan, and makes the swarm stop the users of the `targets`. The `superseded` copies have their data already. */
 export function storeSteps(
   tx: WriteTransaction,
   { service, restore }: RestoreRequest,
-  steps: readonly RestoreStep[],
-  superseded: readonly RestoreStep[],
+  { steps, superseded, targets }: Plan,
 ): Partial<RestoreRecord> {
-  const targets = [...steps, ...superseded].map(({ kind, name, site }) => ({ kind, name, site }));
   const held = hold(tx, service, restore, targets);
   for (const step of superseded) recordUsers(tx, service, step);
   return { ...held, steps, phase: "replacing", error: "" };

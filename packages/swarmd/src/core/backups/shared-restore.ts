@@ -2,7 +2,7 @@
 // time of the backup.
 
 import type { BackupEntry } from "@swarmkit/proto/types";
-import { restoreRecords, type SlotHost } from "@swarmkit/spec/backups";
+import { restoreRecords } from "@swarmkit/spec/backups";
 import { isOnOwnDisk } from "@swarmkit/spec/directories";
 import { listRecords } from "@swarmkit/spec/swarm-state";
 import { findLineage } from "./lineage.ts";
@@ -10,8 +10,8 @@ import { hasSameArchive } from "./restore-plan.ts";
 import type { Fill, Load, RestoreRequest } from "./restore-types.ts";
 import { listSavedData } from "./saved-data.ts";
 
-/** A directory that gets an archive, as one node sees it. */
-export interface Directory extends SlotHost {
+/** A directory to fill, as one node sees it. */
+export interface Directory extends Load {
   readonly fill: Fill;
 }
 
@@ -23,10 +23,12 @@ export interface SharingConflict {
   readonly remedy: string;
   /** What a forced restore leaves. */
   readonly result: string;
+  /** False if the hosts may share the directory just as they did. */
+  readonly isCertain: boolean;
 }
 
 /** Of equal directories the first is filled. That should be the one whose archive was saved from the share. */
-export function listArchivedPaths(
+export function listFilledPaths(
   loads: readonly Load[],
   { files }: BackupEntry,
 ): readonly Directory[] {
@@ -35,10 +37,8 @@ export function listArchivedPaths(
   const hasStayed = ({ fill, hostname }: Directory): number =>
     Number(fill.archive?.hostname === hostname);
   return loads
-    .flatMap(({ fills, hostname, nodeId, slot }) =>
-      fills.map((fill) => ({ slot, nodeId, hostname, fill })),
-    )
-    .filter(({ fill }) => fill.kind === "path" && fill.archive !== undefined)
+    .flatMap((load) => load.fills.map((fill) => ({ ...load, fill })))
+    .filter(({ fill }) => fill.kind === "path")
     .sort((a, b) => countSharers(b) - countSharers(a) || hasStayed(b) - hasStayed(a));
 }
 
@@ -48,7 +48,9 @@ export function mergeSharers(loads: readonly Load[], groups: Sharers): readonly 
     [...groups].map(([{ fill }, others]) => [fill, others.map((it) => it.fill)]),
   );
   const merged = new Set([...followers.values()].flat());
-  return loads.map((load) => ({
+  // Without a staging volume of its own, a dump would be loaded into another replica's data.
+  const needed = loads.filter(({ fills }) => fills.some((it) => !merged.has(it)));
+  return needed.map((load) => ({
     ...load,
     fills: load.fills
       .filter((fill) => !merged.has(fill))
@@ -75,11 +77,12 @@ function listSplits(groups: Sharers, isDrill: boolean): readonly SharingConflict
   const bySize = [...groups.keys()].sort((a, b) => hostsOf(b).length - hostsOf(a).length);
   return [...Map.groupBy(bySize, ({ fill }) => fill.archive?.path).values()].flatMap(
     ([first, ...apart]) => {
-      if (first === undefined || apart.length === 0) return [];
+      if (first === undefined || apart.length === 0 || first.fill.archive === undefined) return [];
       return {
         what: `${first.fill.name} was saved as one directory, but ${apart.flatMap(hostsOf).join(", ")} cannot be shown to share it with ${hostsOf(first).join(", ")}`,
         remedy: `mount ${isDrill ? "a share other than production's" : "the share"} on each host and check that the directory exists and is writable`,
         result: "separate copies",
+        isCertain: true,
       };
     },
   );
@@ -87,6 +90,7 @@ function listSplits(groups: Sharers, isDrill: boolean): readonly SharingConflict
 
 /** A directory can hold only one archive, as when a replica moves from its own disk to a host with the share. */
 function listMerges(groups: Sharers): readonly SharingConflict[] {
+  const merged = [...groups.values()].flat().map(({ fill }) => fill);
   return [...groups].flatMap(([first, sharers]) =>
     sharers
       .filter((other) => !hasSameArchive(first.fill, other.fill))
@@ -95,6 +99,8 @@ function listMerges(groups: Sharers): readonly SharingConflict[] {
         remedy:
           "choose a backup in which they shared it with --id, or provide a node without that share",
         result: `only the files of replica ${first.slot} there`,
+        // A backup records that replicas share their data only if they share all of it, and it is not a dump.
+        isCertain: other.dump === undefined && other.fills.every((it) => merged.includes(it)),
       })),
   );
 }

@@ -4,6 +4,7 @@ import type { Service, Task } from "@swarmkit/proto/types";
 import {
   currentKey,
   formatVolumeHold,
+  type HeldCopy,
   type RestoreRecord,
   recoveryHold,
   recoveryRecords,
@@ -31,7 +32,7 @@ import type { ReadView, StoreEvent } from "../store/types.ts";
 
 interface Hold {
   readonly serviceId: string;
-  readonly copy: Copy;
+  readonly copy: HeldCopy;
   readonly reason: string;
 }
 
@@ -69,7 +70,7 @@ function listHolds(key: string, restore: RestoreRecord): readonly Hold[] {
   return heldVolumes.flatMap((name) => {
     const known = heldCopies.filter((it) => it.name === name);
     const reason = formatVolumeHold(name, key, phase === "failed", restore);
-    const copies = known.length > 0 ? known : [{ ...toData(name), site: sharedSite }];
+    const copies = known.length > 0 ? known : [toHeld({ ...toData(name), site: sharedSite })];
     return copies.map((copy) => ({ serviceId, copy, reason }));
   });
 }
@@ -86,9 +87,11 @@ function findHold(
   if (named.length === 0) return undefined;
   const ownerId = ownerOf(view, user)?.id;
   const site = nodeId ?? findDataNode(view, user)?.nodeId ?? sharedSite;
-  return named.find(
-    ({ copy, serviceId }) => serviceId === ownerId || reaches(view, user, site, copy),
-  );
+  const hostname = view.get("node", site)?.description?.hostname;
+  return named.find(({ copy, serviceId }) => {
+    if (serviceId === ownerId || copy.hostname === hostname) return true;
+    return !copy.apartIds.includes(site) && reaches(view, user, site, copy);
+  });
 }
 
 /** Returns a task that may still be using one of the restore's copies. */
@@ -107,18 +110,35 @@ export type Held = Pick<RestoreRecord, "heldVolumes" | "heldCopies">;
 
 export const nothingHeld: Held = { heldVolumes: [], heldCopies: [] };
 
-/** Adds the targets, and the copies that the service has now, to what a restore holds. */
-export function hold(view: ReadView, service: Service, old: Held, targets: readonly Copy[]): Held {
+export function toHeld(
+  { kind, name, site }: Copy,
+  hostname = "",
+  apartIds: readonly string[] = [],
+): HeldCopy {
+  return { kind, name, site, hostname, apartIds };
+}
+
+/** Adds the targets, and the copies that the service has on other hosts, to what a restore holds. */
+export function hold(
+  view: ReadView,
+  service: Service,
+  old: Held,
+  targets: readonly HeldCopy[],
+): Held {
   const names = targets.map(({ name }) => name);
   const present = listSlots(view, service)
     .flatMap((slot) => bindingsOf(view, slotOfService(service, slot)))
     .filter(({ name }) => names.includes(name))
     .flatMap(({ location, place, ...data }) => {
       const all = location ? [location.current, ...location.alternatives].flatMap(withRivals) : [];
-      const hosts = [...all.flatMap((it) => it.onNodes), ...(place ? [place] : [])];
-      return hosts.map(({ nodeId }) => copyOn(view, data, nodeId));
+      return [...all.flatMap((it) => it.onNodes), ...(place ? [place] : [])]
+        .filter(
+          ({ hostname }) =>
+            !targets.some((it) => it.name === data.name && it.hostname === hostname),
+        )
+        .map(({ hostname, nodeId }) => toHeld(copyOn(view, data, nodeId), hostname));
     });
-  const copies = [...old.heldCopies, ...targets, ...present];
+  const copies = [...old.heldCopies, ...present, ...targets];
   return {
     heldVolumes: [...new Set([...old.heldVolumes, ...names])],
     heldCopies: [...new Map(copies.map((it) => [`${it.site} ${it.name}`, it])).values()],
@@ -127,12 +147,8 @@ export function hold(view: ReadView, service: Service, old: Held, targets: reado
 
 /** Holds data that has no target yet. No node has the empty ID, so only the present copies and the tasks without data wait. */
 export function holdUnplaced(view: ReadView, service: Service, names: readonly string[]): Held {
-  return hold(
-    view,
-    service,
-    nothingHeld,
-    names.map((name) => ({ ...toData(name), site: "" })),
-  );
+  const targets = names.map((name) => toHeld({ ...toData(name), site: "" }));
+  return hold(view, service, nothingHeld, targets);
 }
 
 /** Cron jobs and backups wait while this is true. */

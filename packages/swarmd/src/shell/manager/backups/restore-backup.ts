@@ -5,6 +5,7 @@ import type { BackupEntry } from "@swarmkit/proto/types";
 import { taskName } from "@swarmkit/spec";
 import {
   describeDumpRestore,
+  type HeldCopy,
   isRestoreActive,
   type KeptData,
   type RestoreRecord,
@@ -12,8 +13,10 @@ import {
   restoreRecords,
 } from "@swarmkit/spec/backups";
 import type { Data } from "@swarmkit/spec/data-model";
+import { sharedSite, usersOf } from "@swarmkit/spec/data-model";
 import { type HostName, toHostName } from "@swarmkit/spec/directories";
 import { inForce } from "@swarmkit/spec/in-force";
+import type { VolumeInspection } from "@swarmkit/spec/local-data";
 import { formatRestoreCommand } from "@swarmkit/spec/text";
 import { listWarnings } from "../../../core/backups/catalog.ts";
 import { findCheck } from "../../../core/backups/check-job.ts";
@@ -29,6 +32,7 @@ import {
   beginLoad,
   checkMounts,
   checkResult,
+  findKeeper,
   findNextAction,
   recordSwap,
   settleKept,
@@ -39,14 +43,14 @@ import type { Load, RestoreRequest } from "../../../core/backups/restore-types.t
 import { locateReplaced, prepareSteps } from "../../../core/backups/restored-copies.ts";
 import {
   describeSharingRefusal,
-  listArchivedPaths,
+  listFilledPaths,
   listGuardedPaths,
   listSharingConflicts,
   mergeSharers,
 } from "../../../core/backups/shared-restore.ts";
 import { refuse, succeed } from "../../../core/lib/outcome.ts";
 import type { Millis } from "../../../core/lib/time.ts";
-import { findHeldTask } from "../../../core/local-data/restore-holds.ts";
+import { findHeldTask, toHeld } from "../../../core/local-data/restore-holds.ts";
 import { changeRecord, findRecord } from "../../../core/records/records.ts";
 import type { WriteTransaction } from "../../../core/store/types.ts";
 import { messageOf } from "../../base/message-of.ts";
@@ -124,9 +128,10 @@ export class RestoreRun {
       loaded.push(...(await this.#stage(load)));
     const superseded = await this.#findSuperseded(loaded);
     const steps = loaded.filter((it) => !superseded.includes(it));
+    const targets = await Promise.all(loaded.map((it) => this.#toHeld(it)));
     const kept = await this.#settleKept();
     await this.#change((tx, request) => ({
-      ...storeSteps(tx, request, steps, superseded),
+      ...storeSteps(tx, request, { steps, superseded, targets }),
       kept,
       notes: addNotes(request.restore, this.#notes),
     }));
@@ -166,12 +171,13 @@ export class RestoreRun {
   async #mergeSharers(loads: readonly Load[], backup: BackupEntry): Promise<readonly Load[]> {
     const groups = await groupSharers(
       this.#context,
-      listArchivedPaths(loads, backup),
+      listFilledPaths(loads, backup),
       (first, other) => (first.fill.name === other.fill.name ? [first.fill.name] : []),
     );
     const conflicts = listSharingConflicts(groups, findLineage(this.#context.store.view()).isDrill);
-    if (conflicts.length > 0 && !this.#job.restore.isForced)
-      throw new Error(describeSharingRefusal(this.#forcedCommand, conflicts));
+    const certain = conflicts.filter((it) => it.isCertain);
+    if (certain.length > 0 && !this.#job.restore.isForced)
+      throw new Error(describeSharingRefusal(this.#forcedCommand, certain));
     for (const { what, result } of conflicts)
       this.#notes.push(`${what}, so the restore has left ${result}`);
     return mergeSharers(loads, groups);
@@ -216,21 +222,34 @@ export class RestoreRun {
     return [...superseded];
   }
 
-  /** Asks the nodes what earlier attempts have kept. */
+  /** The records know only the directories to which tasks have written files, so the nodes of other users are asked. */
+  async #toHeld(step: RestoreStep): Promise<HeldCopy> {
+    const view = this.#context.store.view();
+    const users = step.site === sharedSite ? [] : usersOf(view, step);
+    const apartIds: string[] = [];
+    for (const nodeId of new Set(users.map((it) => it.nodeId).filter((it) => it !== step.nodeId)))
+      if ((await this.#tryInspect({ nodeId, hostname: nodeId }, step.name))?.isLocal)
+        apartIds.push(nodeId);
+    return toHeld(step, step.hostname, apartIds);
+  }
+
+  /** Asks the nodes what earlier attempts have kept. Another host of the same name has no such volume, which proves nothing. */
   async #settleKept(): Promise<readonly KeptData[]> {
     const settled: KeptData[] = [];
     for (const kept of await this.#write((_, { restore }) => restore.kept)) {
-      const call = { volume: kept.keptAs, operation: "inspect" } as const;
-      const found =
-        kept.keptAs !== "" &&
-        (await volumesOn(this.#context, kept)
-          .ask(call, this.#limit())
-          .catch(() => undefined));
-      settled.push(
-        ...(found ? settleKept(this.#context.store.view(), kept, found.hasFiles) : [kept]),
-      );
+      const view = this.#context.store.view();
+      const host = kept.keptAs === "" ? undefined : findKeeper(view, kept);
+      const found = host && (await this.#tryInspect(host, kept.keptAs));
+      const isProof = found !== undefined && (found.hasFiles || host?.nodeId === kept.nodeId);
+      settled.push(...(isProof ? settleKept(view, { ...kept, ...host }, found.hasFiles) : [kept]));
     }
     return settled;
+  }
+
+  #tryInspect(host: HostName, volume: string): Promise<VolumeInspection | undefined> {
+    return volumesOn(this.#context, host)
+      .ask({ volume, operation: "inspect" }, this.#limit())
+      .catch(() => undefined);
   }
 
   async #prepare(): Promise<void> {

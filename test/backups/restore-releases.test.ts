@@ -1,7 +1,7 @@
 // Leaders of this release and of 0.5.0, with its real planner and restore job, complete each other's restores.
 import { expect, test } from "vitest";
-import { checkOutRelease, hasReleaseFor } from "../../../scripts/lib/swarm/previous-release.ts";
-import { InterruptedRestore, sources } from "./interrupted-restore.ts";
+import { checkOutRelease, hasReleaseFor } from "../../scripts/lib/swarm/previous-release.ts";
+import { InterruptedRestore, sources } from "../sim/stacks/interrupted-restore.ts";
 
 const commit = "871faf7f";
 const hasRelease = await hasReleaseFor("restores with a leader of 0.5.0", commit);
