@@ -31,7 +31,7 @@ const mounts = [
 test.each([
   ["a dump", { words: ["load"] }, 2],
   ["an archive", undefined, 1],
-])("no container that verifies %s can reach the host or live data", (_, load, memberCount) => {
+])("no container that verifies %s can reach the host or live data", (_, dump, memberCount) => {
   const capabilityAdd = ["CAP_CHOWN", "CAP_SYS_ADMIN", "ALL"];
   const container = { mounts, capabilityAdd, labels: { ...access, "traefik.enable": "true" } };
   const annotations = { name: "db", labels: access };
@@ -44,8 +44,8 @@ test.each([
   const service = { ...plain, spec: { ...plain.spec, task } };
   const harness = new ComponentHarness([]);
   harness.create("service", service);
-  const target = { slot: 1, nodeId: "node", volumes: [{ name: "scratch", source: "data" }], load };
-  const loader = { id: "job", staged: new Map([["scratch", staging]]), inertPaths: ["/srv/conf"] };
+  const target = { slot: 1, nodeId: "node", fills: [{ name: "scratch", source: "data" }], dump };
+  const loader = { id: "job", staged: [{ source: "data", staging }], inertPaths: ["/srv/conf"] };
   const job = toVerifierSpec(harness.view, service, target, loader);
   expect(listMembers(job.task)).toHaveLength(memberCount);
   for (const { spec } of listMembers(job.task)) {
@@ -93,7 +93,7 @@ test.each([
     const plan = planVerification(harness.view, service, { method, files: [{ slot: 1, path }] });
     expect(plan).toMatchObject(
       isVerified
-        ? { value: [{ volumes: [], load: { words: ["load"] } }] }
+        ? { value: [{ fills: [], dump: { words: ["load"] } }] }
         : { message: "the service has no volume to restore into" },
     );
   },
