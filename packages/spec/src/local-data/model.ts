@@ -70,6 +70,5 @@ export {
   locateVolume,
   locateVolumes,
   ownerOf,
-  type Sharer,
   sharersOf,
 } from "./volume-locator.ts";

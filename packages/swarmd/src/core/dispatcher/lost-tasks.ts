@@ -72,14 +72,14 @@ function isFinishedRun(view: ReadView, { id, spec }: Service): boolean {
 }
 
 function isReplaced(view: ReadView, task: Task): boolean {
-  const home = findDataNode(view, task);
-  if (home !== undefined && home.nodeId !== task.nodeId) return true;
+  const data = findDataNode(view, task);
+  if (data !== undefined && data.nodeId !== task.nodeId) return true;
   if (recoverAddresses(view, task) === undefined) return true;
   // A replacement that has a node may have started unseen. That is harmless only if the two share nothing.
   const mayOverlap =
     task.status.state === "RUNNING" &&
     task.jobIteration === undefined &&
-    home === undefined &&
+    data === undefined &&
     task.volumes.length === 0;
   return findSiblings(view, task).some((other) => {
     if (other.jobIteration !== undefined && other.status.state === "COMPLETE") return true;
