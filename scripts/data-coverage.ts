@@ -102,5 +102,5 @@ const lines = globSync("packages/{spec,swarmd}/src/**/*.ts")
   .filter(isMeasured)
   .sort()
   .flatMap((path) => describeFile(path, sequences, others));
-for (const line of lines) say(line);
+for (const line of lines) process.stdout.write(`${line}\n`);
 say(`${lines.length} branches are not reached by the sequences of the seeds ${values.seeds}`);

@@ -65,7 +65,7 @@ function createBackupSteps(
   const maybe = (text: string, chance: number) => (random.chance(chance) ? text : "");
   const [service, host] = [() => random.pick(names), () => random.pick(hostNames)];
   const restore = (name = service()) =>
-    `backup restore ${name} ${maybe(`--node ${host()}`, 0.35)} ${maybe(`--from ${service()}`, 0.1)}`;
+    `backup restore ${name} ${maybe(`--node ${host()}`, 0.35)} ${maybe(`--from ${service()}`, 0.1)} ${maybe("--force", 0.15)}`;
   const change = (name: string) =>
     random.pick([
       `service move -d ${name}.1 ${host()}`,
@@ -92,6 +92,13 @@ function createBackupSteps(
     fault(name),
     ...(random.chance(0.25) ? [`wait ${random.whole(0, 3)}`, fault(name)] : []),
   ];
+  const interruptBackup = (name = service()) => [
+    "repository stalled",
+    `backup run -d ${name}`,
+    "wait 2",
+    random.pick([change(name), `backup run ${name} --cancel`, `${restore()} -d`, "new-leader"]),
+    "repository up",
+  ];
   // The repository holds the restore back after it has made its plan.
   const interruptLoading = (name = service()) => [
     "repository slow",
@@ -104,6 +111,16 @@ function createBackupSteps(
   return [
     () => [`backup run ${service()} ${maybe("-d", 0.6)} ${maybe("--force", 0.2)}`],
     () => [restore()],
+    () => [restore()],
+    () => [
+      random.pick([
+        "status",
+        "backup status",
+        `task why ${service()}`,
+        `backup verify ${service()}`,
+      ]),
+    ],
+    () => interruptBackup(),
     () => [`power-off ${host()}`, "wait 40", restore()],
     () => [...(random.chance(0.5) ? ["service rm drill"] : []), `${restore()} --as drill`],
     () => [`backup restore ${service()} --cancel`],

@@ -40,11 +40,17 @@ export function generateSequence(seed: number): Sequence {
   return { seed, steps, olderHosts };
 }
 
+function createWords(random: Random) {
+  return {
+    service: () => random.pick(services),
+    volume: () => random.pick(volumes),
+    host: () => random.pick(hostNames),
+    maybe: (text: string, chance = 0.5) => (random.chance(chance) ? text : ""),
+  };
+}
+
 export function createSteps(random: Random): Record<string, () => readonly string[]> {
-  const service = () => random.pick(services);
-  const volume = () => random.pick(volumes);
-  const host = () => random.pick(hostNames);
-  const maybe = (text: string, chance = 0.5) => (random.chance(chance) ? text : "");
+  const { host, maybe, service, volume } = createWords(random);
   const source = () => (random.chance(0.15) ? "part-{{.Task.Slot}}" : volume());
   const mount = (name = source(), path = "a") => `--volume ${name}:/${path}${maybe(":ro", 0.2)}`;
   const sticky = () => maybe("--sticky-volumes", 0.65);
@@ -54,9 +60,25 @@ export function createSteps(random: Random): Record<string, () => readonly strin
   const shards = (name: string) =>
     `${create} ${name} --sticky-volumes --replicas 2 --replicas-max-per-node 1 --volume ${perNodeVolume}:/a box`;
   const slot = () => (random.chance(0.15) ? `shards.${random.whole(1, 2)}` : `${service()}.1`);
+  const disturbMove = (name = service(), target = host()) => [
+    `service move -d ${name}.1 ${target}`,
+    `wait ${random.whole(0, 4)}`,
+    random.pick([
+      `service scale -d ${name}=0`,
+      `service update -d ${name} --force`,
+      `service rm ${name}`,
+      `service move ${name}.1 ${host()}`,
+      `${create} ${service()} ${sticky()} ${mount()} box`,
+      `${random.pick(["power-off", "leave", "break"])} ${random.pick([target, host()])}`,
+      `volume rm --node ${host()} ${volume()}`,
+      `node drain ${host()} --move-volumes`,
+      "new-leader",
+    ]),
+  ];
   return {
     create: () => [`${create} ${service()} ${sticky()} ${mounts()} box`],
     move: () => [`service move ${slot()} ${host()} ${maybe("-d")}`],
+    disturbMove: () => disturbMove(),
     rename: () => {
       const settings = `${sticky()} ${mount()} box`;
       return [
@@ -73,6 +95,9 @@ export function createSteps(random: Random): Record<string, () => readonly strin
     ],
     recreate: () => ["service rm shards", shards("shards")],
     update: () => [`service update -d ${service()} ${random.chance(0.4) ? "--force" : mounts()}`],
+    order: () => [
+      `service update -d ${service()} --update-order start-first --max-unavailable ${random.pick(["1", "50%"])}`,
+    ],
     rollback: () => [`service rollback -d ${service()}`],
     hook: () => [`service update -d ${service()} --pre-deploy migrate --force`],
     cron: () => [
@@ -80,6 +105,14 @@ export function createSteps(random: Random): Record<string, () => readonly strin
       "job run -d backup",
     ],
     abandon: () => [`service move ${slot()} ${host()} --no-copy`],
+    ...createOtherSteps(random),
+  };
+}
+
+/** Steps that change volumes, hosts or the swarm. */
+function createOtherSteps(random: Random): Record<string, () => readonly string[]> {
+  const { host, maybe, service, volume } = createWords(random);
+  return {
     drain: () => [
       random.chance(0.6)
         ? `node drain ${host()} ${maybe("--move-volumes", 0.7)}`
@@ -94,6 +127,16 @@ export function createSteps(random: Random): Record<string, () => readonly strin
     ],
     choose: () => [`volume choose ${volume()} --node ${host()} ${maybe("--force", 0.2)}`],
     power: () => [`${random.chance(0.5) ? "power-off" : "power-on"} ${host()}`],
+    reboot: () => [`shut-down ${host()}`],
+    erase: () => [`erase ${host()} ${volume()}`],
+    look: () => [
+      random.pick([
+        "status",
+        `task why ${service()}`,
+        "volume ls --local",
+        `node drain ${host()} --dry-run`,
+      ]),
+    ],
     health: () => [`${random.chance(0.5) ? "break" : "repair"} ${host()}`],
     activation: () => [`lose-${random.pick(["request", "response"])} ${host()}`],
     leader: () => ["new-leader"],
@@ -175,7 +218,9 @@ async function checkEnd(world: VolumeWorld): Promise<void> {
         !source.endsWith(perNodeVolume) &&
         !isDoubtful(source),
     );
-    const hasRemoved = world.log.some((line) => /^\$ (volume rm .*--force|restore)/.test(line));
+    const hasRemoved = world.log.some((line) =>
+      /^\$ (volume rm .*--force|restore|erase)/.test(line),
+    );
     if (isSimple && !hasRemoved)
       throw new DataViolation("progress", `${task.serviceAnnotations.name} ${task.status.err}`);
   }

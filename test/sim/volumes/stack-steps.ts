@@ -111,7 +111,13 @@ export class RandomStack {
     const allows = (it: string) => !(it.startsWith("data") && this.#options.includes("pinned"));
     const sources = new Set(this.#sources.map((it) => (allows(it) ? it : "own")));
     const mounts = [...sources].map((source, index) => `${source}:/${"abc"[index]}`);
-    const extras = ["/scratch", "./config:/config:ro", "/var/lib/app:/app:ro", "data:/data:ro"];
+    const extras = [
+      "/scratch",
+      ".:/project:ro",
+      "./config:/config:ro",
+      "/var/lib/app:/app:ro",
+      "data:/data:ro",
+    ];
     const more =
       !this.#isPair && this.#random.chance(0.3) ? this.#random.pick(extras.filter(allows)) : "";
     return `deploy ${this.name} ${this.#options.join(" ")} ${mounts.join(" ")} ${more}`;

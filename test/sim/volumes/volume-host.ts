@@ -1,5 +1,6 @@
 // A host of the volume sequences: a simulated node, whose tasks write to all of their mounts and tell the oracles.
 import type { Task, TaskState } from "../../../packages/proto/gen/types.ts";
+import type { ListedContainer } from "../../../packages/spec/src/local-data/writers.ts";
 import type { FakeAgent } from "../../../packages/swarmd/src/testing/fake-agent.ts";
 import type { SwarmWorld } from "../../../packages/swarmd/src/testing/swarm-world.ts";
 import type { Files, Share } from "../node/memory-files.ts";
@@ -142,8 +143,10 @@ export class VolumeHost implements OracleHost {
     );
   }
 
-  /** The host's own `docker volume rm`. */
+  /** The host's own `docker volume rm`, which spares a volume that a container has. */
   remove(volume: string): void {
+    const isUsed = ({ Mounts }: ListedContainer) => Mounts?.some(({ Name }) => Name === volume);
+    if (!this.listVolumes().includes(volume) || this.node.listContainers().some(isUsed)) return;
     const last = this.read(volume);
     this.node.remove(volume);
     this.#world.oracle.removed(this, volume, last, true);

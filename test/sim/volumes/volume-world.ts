@@ -268,7 +268,7 @@ export class VolumeWorld extends DeployWorld implements HostWorld {
 
   /** Returns false if the step is not an event. */
   protected async happen(step: string): Promise<boolean> {
-    const [event, word = ""] = step.split(" ");
+    const [event, word = "", volume = ""] = step.split(" ");
     const host = this.hosts.find(({ name }) => name === word);
     if (event === "wait") await this.wait(Number(word) * 1000);
     else if (event === "older-leader") this.lacksRequests = true;
@@ -279,6 +279,7 @@ export class VolumeWorld extends DeployWorld implements HostWorld {
     else if (event === "power-off") host.powerOff();
     else if (event === "shut-down") this.#shutDown(host);
     else if (event === "prune") await host.prune();
+    else if (event === "erase") host.remove(volume);
     else if (event === "power-on") host.agent.isCutOff = false;
     else if (event === "break" || event === "repair") host.isUnhealthy = event === "break";
     else if (event === "lose-request") host.activationFault = "request";
