@@ -41,6 +41,8 @@ export class BackupWorld extends VolumeWorld implements RepositoryWorld {
   readonly #stagedBy = new Map<string, RestoreJob>();
   /** The writes that were the latest when the running backup began. */
   #current: readonly Write[] = [];
+  /** By restore, the hosts that were available when it began. */
+  readonly #openHosts = new Map<string, readonly VolumeHost[]>();
   #job: RepositoryJob | undefined;
   /** The data that the running backup is saving. */
   #reading: { readonly host: VolumeHost; readonly source: string } | undefined;
@@ -120,6 +122,8 @@ export class BackupWorld extends VolumeWorld implements RepositoryWorld {
     this.#current = this.oracle.listLatest();
     this.#reading = undefined;
     this.#begunAt = this.swarm.now;
+    if (job.kind === "restore" && !this.#openHosts.has(job.restore.id))
+      this.#openHosts.set(job.restore.id, this.hosts.filter(isOpen));
   }
 
   /** Rule: a backup has data that was current at some time while it ran. */
@@ -186,9 +190,10 @@ export class BackupWorld extends VolumeWorld implements RepositoryWorld {
     const isHeld = [...listRecords(this.view, restoreRecords).values()].some(
       ({ heldVolumes }) => heldVolumes.length > 0,
     );
-    const isHealthy = this.hosts.every(
-      (host) => !printed.includes(`is on ${host.name}`) || host.isConnected,
-    );
+    const wasOpen = (host: VolumeHost) => this.#openHosts.get(restore?.id ?? "")?.includes(host);
+    const isHealthy = this.hosts
+      .filter(({ name: hostname }) => printed.includes(`is on ${hostname}`))
+      .every((host) => host.isConnected && (isOpen(host) || !wasOpen(host)));
     if (restore?.phase !== "done" || isHeld || !isHealthy) return;
     await this.wait(5000);
     this.restores.checkStarted(restore);
@@ -226,4 +231,8 @@ export class BackupWorld extends VolumeWorld implements RepositoryWorld {
       await this.wait(1000);
     link.delaysResponses = false;
   }
+}
+
+function isOpen({ unavailableAt }: VolumeHost): boolean {
+  return unavailableAt !== Number.POSITIVE_INFINITY;
 }

@@ -2,7 +2,7 @@
 import { Random } from "../engine/random.ts";
 import { DataViolation } from "./data-oracle.ts";
 import { createStacks, hostNames } from "./stack-steps.ts";
-import { isPromised, mountsOf, perNodeVolume, sharePath } from "./task-mounts.ts";
+import { isPerSlot, isPromised, mountsOf, perNodeVolume, sharePath } from "./task-mounts.ts";
 import { VolumeWorld } from "./volume-world.ts";
 
 export interface Sequence {
@@ -19,10 +19,10 @@ export const create = "service create -d --restart-delay 1s --name";
 
 export function generateSequence(seed: number): Sequence {
   const random = new Random(seed, "steps");
-  // Older nodes cannot be recognized after a restore or a rejoin.
+  // Older nodes cannot be recognized after a restore or a rejoin, and do not report a volume that is gone.
   const olderHosts = random.chance(0.15) ? hostNames.filter(() => random.chance(0.5)) : [];
   const kinds = Object.entries(createSteps(random))
-    .filter(([kind]) => olderHosts.length === 0 || !["restore", "rejoin"].includes(kind))
+    .filter(([kind]) => olderHosts.length === 0 || !["restore", "rejoin", "erase"].includes(kind))
     // Leaving out some kinds makes the combinations of the others frequent.
     .filter(([kind]) => ["create", "move"].includes(kind) || random.chance(0.55))
     .map(([, make]) => make);
@@ -215,7 +215,7 @@ async function checkEnd(world: VolumeWorld): Promise<void> {
       ({ source, stream }) =>
         isPromised(source) &&
         world.oracle.latestOf(stream).length === 1 &&
-        !source.endsWith(perNodeVolume) &&
+        !isPerSlot(source) &&
         !isDoubtful(source),
     );
     const hasRemoved = world.log.some((line) =>

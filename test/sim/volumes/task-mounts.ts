@@ -33,7 +33,14 @@ export function streamOf(
 ): string {
   const owner = serviceAnnotations.labels["com.docker.stack.namespace"] ?? serviceAnnotations.name;
   const name = isHostPath(source) ? `${owner}:${source}` : source;
-  return source.endsWith(perNodeVolume) ? `${name}.${slot}` : name;
+  return isPerSlot(source) ? `${name}.${slot}` : name;
+}
+
+/** The restored copy of a service has volumes in place of a share, so each replica has its own. */
+export function isPerSlot(source: string): boolean {
+  return (
+    source.endsWith(perNodeVolume) || source.includes(`_bind${sharePath.replaceAll("/", "-")}`)
+  );
 }
 
 export function isHostPath(source: string): boolean {

@@ -221,9 +221,6 @@ export class VolumeHost implements OracleHost {
       this.#start(task);
     }
     if (state !== "SHUTDOWN" || !this.#writers.delete(task.id)) return;
-    // A node cannot tell where a directory without files is.
-    const isEmpty = (source: string) => Object.keys(this.node.read(source) ?? {}).length === 0;
-    if (mountsOf(task).some(({ source }) => isHostPath(source) && isEmpty(source))) return;
     this.#world.noteAvailability();
     this.#world.noteDisturbances();
     stops.stopped(service, `${service}.${task.slot} on ${this.name}`);
