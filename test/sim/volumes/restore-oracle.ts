@@ -1,4 +1,5 @@
 // Judges restores by what the nodes have swapped, and by what the restores tell the user: their phases, notes and holds.
+import type { Task } from "../../../packages/proto/gen/types.ts";
 import {
   isRestoreActive,
   type RestoreRecord,
@@ -197,14 +198,18 @@ export class RestoreOracle {
       // The repetition of a failed restore replaces only what that one has put there.
       const { replaced } =
         this.#unfinished.get(key)?.find((it) => it.host === host && it.source === source) ?? swap;
-      const start = `volume ${source} is on ${host.name}`;
-      const note = record.notes.split("\n").find((line) => line.startsWith(start));
-      if (swap.isReported || (note === undefined && record.phase !== "done")) continue;
+      const notes = record.notes.split("\n").filter((line) => line.startsWith(`volume ${source} `));
+      const note = notes.findLast((line) => line.includes(` on ${host.name}`)) ?? "";
+      const isInPlace = note.includes(` is on ${host.name}`);
+      if (swap.isReported || (!isInPlace && record.phase !== "done")) continue;
       swap.isReported = true;
-      const [, keptAs] = /its previous data is in volume (\S+)/.exec(note ?? "") ?? [];
+      // The restore can only guess at a swap on a host that has not answered since.
+      const [, keptAs] = /(?:its previous data is in|; if) volume (\S+)/.exec(note) ?? [];
       if ((keptAs && host.read(keptAs)) !== replaced && replaced !== undefined)
         fail("previous data", `the restore of ${key} says '${note}', which is not where it is`);
-      this.#world.oracle.choose(host, source, stream);
+      if (isInPlace) this.#world.oracle.choose(host, source, stream);
+      else if (![...swaps.values()].some((it) => it !== swap && it.stream === stream))
+        fail("effect", `the restore of ${key} is done, but does not report ${source}`);
     }
   }
 
@@ -217,7 +222,9 @@ export class RestoreOracle {
       const users = host.findUsers(source, "any");
       if (!isHostPath(source)) return users.length > 0 && !this.separateHosts.has(host.name);
       const isSame = swap && placeOf(host.name, source) === placeOf(swap.host.name, source);
-      return users.some((task) => isSame || streamOf(source, task) === swap?.stream);
+      const meansSame = (task: Task) =>
+        isPromised(source) && streamOf(source, task) === swap?.stream;
+      return users.some((task) => isSame || meansSame(task));
     };
     return this.#world.hosts.filter((host) => host.isConnected && uses(host));
   }
