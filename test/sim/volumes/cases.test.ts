@@ -179,6 +179,15 @@ test("a reader that has started first follows the writer", async () => {
   expect(places).toEqual(["db.1 h3", "web.1 h3"]);
 });
 
+test("a reader on a lost node does not follow the writer without its own volume", async () => {
+  const reader = sticky("db", "logs", "--volume data:/r:ro");
+  const { output } = await run(
+    // The task starts before the leader notices that the host is unreachable.
+    ["power-off h1", reader, "wait 20", sticky("web", "data"), "wait 5", "service ps db"],
+  );
+  expect(output).toMatch(/db\.1 +RUNNING +ASSIGNED .* h1/);
+});
+
 test("a rollback returns to the node of the earlier volume", async () => {
   const update = "service update db --volume logs:/d";
   const { places } = await run(db, update, "service move db.1 h2", "service rollback db");

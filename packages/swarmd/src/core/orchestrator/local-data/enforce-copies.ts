@@ -26,6 +26,7 @@ import {
 import type { CopyRecord } from "@swarmkit/spec/records";
 import { type Millis, toTimestamp } from "../../lib/time.ts";
 import type { Batch, ReadView } from "../../store/types.ts";
+import { isNodeLost } from "../task-health.ts";
 import { isPlaced } from "../update/task-places.ts";
 import { mustWrite } from "../writes.ts";
 
@@ -70,6 +71,9 @@ function readsWithoutData(view: ReadView, task: Task, name: string): boolean {
   const mount = findMount(task, name);
   if (mount?.isWritable !== false || task.jobIteration !== undefined) return false;
   if (dataLeftOn(task) !== undefined) return false;
+  // A rejection frees the volumes that the task has reserved, but on a lost node it may have written to them unseen.
+  const writes = listVolumeMounts(task).some(({ isWritable }) => isWritable);
+  if (writes && isNodeLost(view.get("node", task.nodeId))) return false;
   const { current, node } = locateVolume(view, task, mount) ?? {};
   if (current === undefined || node === undefined || isOnNode(current, task.nodeId)) return false;
   const { generation, isPerNode } = current.record;
