@@ -39,7 +39,11 @@ export function generateBackupSequence(seed: number): Sequence {
   const own = createBackupSteps(random, names, stacks);
   const kinds: readonly (MakeSteps | undefined)[] = [
     ...Object.values(others).filter(() => random.chance(stacks.length > 0 ? 0.25 : 0.45)),
-    ...stacks.flatMap((stack) => [() => [stack.change()], () => [stack.change()]]),
+    ...stacks.flatMap((stack) => [
+      () => [stack.change()],
+      () => [stack.change()],
+      () => stack.abandon(),
+    ]),
     others["create"],
   ];
   const first = random.pick([others["recreate"], others["create"], others["create"], createParts]);
@@ -73,6 +77,8 @@ function createBackupSteps(
       `service update -d ${name} --volume spare-${name}-{{.Task.Slot}}:/a`,
       stacks.find((it) => it.service === name)?.change() ?? `service update -d ${name} --force`,
     ]);
+  const abandon = (name: string) =>
+    stacks.find((it) => it.service === name)?.abandon() ?? [fault(name)];
   const fault = (name: string) =>
     random.pick([
       "new-leader",
@@ -104,7 +110,7 @@ function createBackupSteps(
     "repository slow",
     `${restore(name)} -d`,
     "wait 8",
-    random.chance(0.6) ? change(name) : fault(name),
+    ...random.pick([[change(name)], [change(name)], [fault(name)], abandon(name)]),
     "repository up",
     "wait 20",
   ];

@@ -75,6 +75,8 @@ export class DataOracle {
   /** The copies from which a move has taken the data, as `HOST/VOLUME`. */
   readonly #movedAway = new Set<string>();
   #restoredTo = Number.POSITIVE_INFINITY;
+  /** The latest choice for each source. */
+  readonly choices = new Map<string, { readonly host: OracleHost; readonly at: number }>();
   accessCount = 0;
 
   constructor(hosts: readonly OracleHost[], now: () => number) {
@@ -96,10 +98,10 @@ export class DataOracle {
     const latest = this.latestOf(stream).filter((it) => !it.concurrentIds.includes(taskId));
     const seen = lastOf(host.read(source), stream);
     const isExcused = this.#excused.delete(`${access.who}/${stream}`);
-    if (latest.length === 0 || seen?.isLatest || isExcused) return;
-    if (isPromised(source)) this.#checkExcused(access, latest, seen);
+    if (latest.length === 0 || seen?.isLatest) return;
+    if (isPromised(source) && !isExcused) this.#checkExcused(access, latest, seen);
     // The task's data is now whatever it has found.
-    else this.choose(host, source, stream);
+    else if (isHostPath(source)) this.choose(host, source, stream);
   }
 
   #checkExcused(access: Access, latest: readonly Write[], seen: Write | undefined): void {
@@ -171,6 +173,7 @@ export class DataOracle {
 
   /** The user has chosen what the host has, even if that is nothing. */
   choose(host: OracleHost, source: string, stream: string): void {
+    this.choices.set(source, { host, at: this.#now() });
     for (const write of this.latestOf(stream))
       Object.assign(write, { isLatest: false, isGivenUp: true });
     for (const writer of this.#writers) {

@@ -52,6 +52,8 @@ export class RestoreOracle {
   readonly #origins = new Map<Write | undefined, Origin>();
   /** By service, the swaps of its restores since the last one that has succeeded or was given up. */
   readonly #unfinished = new Map<string, readonly Swap[]>();
+  /** By volume or path. */
+  #heldSince = new Map<string, number>();
   /** Since when a volume has been both held and in use, by `HOST/VOLUME`. */
   #usedSince = new Map<string, number>();
 
@@ -129,6 +131,9 @@ export class RestoreOracle {
       this.#checkNotes(key, restore);
       if (record.phase === "done" && before !== "done") this.#checkMounted(key, restore);
     }
+    const held = [...records.values()].flatMap(({ heldVolumes }) => heldVolumes);
+    const { now } = this.#world.swarm;
+    this.#heldSince = new Map(held.map((name) => [name, this.#heldSince.get(name) ?? now]));
     for (const [key, swaps] of this.#unfinished) {
       const { heldVolumes = [], phase, serviceId = "" } = records.get(key) ?? {};
       if (phase === "done") this.doneCount += 1;
@@ -153,8 +158,7 @@ export class RestoreOracle {
         )
           fail("hold", `${swap.source} is free, but the restore is ${phase}`);
     }
-    const held = [...restores.values()].flatMap(({ heldVolumes }) => heldVolumes);
-    const used = held.flatMap((source) =>
+    const used = [...this.#heldSince.keys()].flatMap((source) =>
       this.#listUsingHosts(source).map(({ name }) => `${name}/${source}`),
     );
     const { now } = this.#world.swarm;
@@ -213,6 +217,14 @@ export class RestoreOracle {
     }
   }
 
+  /** Whether the host's volume is not a held one: it is separate, or the user has chosen it since the hold began. */
+  #isApart(host: VolumeHost, volume: string, swap?: Swap): boolean {
+    const choice = this.#world.oracle.choices.get(volume);
+    const isChosen =
+      choice?.host === host && choice.at >= (this.#heldSince.get(volume) ?? Infinity);
+    return this.separateHosts.has(host.name) || (isChosen && swap?.host !== host);
+  }
+
   /**
    * Nothing can stop the tasks of a host that is cut off. A directory's users are known only after its swap: the tasks that
    * reach the same files, and those that mean the same data.
@@ -220,7 +232,7 @@ export class RestoreOracle {
   #listUsingHosts(source: string, swap?: Swap): readonly VolumeHost[] {
     const uses = (host: VolumeHost): boolean => {
       const users = host.findUsers(source, "any");
-      if (!isHostPath(source)) return users.length > 0 && !this.separateHosts.has(host.name);
+      if (!isHostPath(source)) return users.length > 0 && !this.#isApart(host, source, swap);
       const isSame = swap && placeOf(host.name, source) === placeOf(swap.host.name, source);
       const meansSame = (task: Task) =>
         isPromised(source) && streamOf(source, task) === swap?.stream;

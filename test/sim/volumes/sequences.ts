@@ -32,7 +32,7 @@ export function generateSequence(seed: number): Sequence {
     olderHosts.length === 0 && random.chance(0.5) ? createStacks(random, () => "") : [];
   for (const stack of stacks) {
     steps.push(stack.deploy(), "wait 3");
-    kinds.push(...Array.from({ length: 3 }, () => () => [stack.change()]));
+    kinds.push(() => stack.abandon(), ...Array.from({ length: 3 }, () => () => [stack.change()]));
   }
   for (let count = random.whole(8, 24); count > 0; count -= 1) {
     steps.push(...random.pick(kinds)(), `wait ${random.pick([0, 1, 2, 3, 5, 8, 20, 40])}`);

@@ -1,4 +1,5 @@
 // Stacks with every kind of mount: the step that deploys one, and random steps around them.
+import { posix } from "node:path";
 import type { Random } from "../engine/random.ts";
 import type { Command } from "../stacks/deploy-world.ts";
 import { perNodeVolume, projectDirs, sharePath } from "./task-mounts.ts";
@@ -123,6 +124,17 @@ export class RandomStack {
     return `deploy ${this.name} ${this.#options.join(" ")} ${mounts.join(" ")} ${more}`;
   }
 
+  /** Moves the first replica without a copy, to a host on which the user has created its directories. */
+  abandon(): readonly string[] {
+    const host = this.#random.pick(hostNames);
+    const dir = this.#options.includes("on-share") ? projectDirs.shared : projectDirs.local;
+    const paths = this.#sources.filter((it) => it.includes("/") && !it.endsWith(singleFile));
+    return [
+      ...paths.map((path) => `provide ${host} ${posix.resolve(dir, path)}`),
+      `service move ${this.service}.1 ${host} --no-copy`,
+    ];
+  }
+
   /** Returns a command that changes the service or its place. */
   change(): string {
     const random = this.#random;
@@ -147,7 +159,9 @@ export class RandomStack {
   }
 
   #pickSources(): readonly string[] {
-    const all = this.#isPair ? pairSources : singleSources;
+    const kinds = this.#isPair ? pairSources : singleSources;
+    // Absolute paths are saved only if the service has no other data.
+    const all = this.#random.chance(0.2) ? kinds.filter((it) => it.startsWith("/")) : kinds;
     const count = this.#random.pick([1, 1, 2, 3]);
     const picked = new Set(Array.from({ length: count }, () => this.#random.pick(all)));
     // A database needs a directory.

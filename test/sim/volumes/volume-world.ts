@@ -148,11 +148,8 @@ export class VolumeWorld extends DeployWorld implements HostWorld {
     const [, volume = "", name] = /^volume choose (\S+) --node (\S+)/.exec(step) ?? [];
     const host = this.hosts.find((one) => one.name === name);
     if (host !== undefined && exitCode === 0) this.oracle.choose(host, volume, volume);
-    // The user has been told that the move does not wait for a volume's first data.
-    for (const [, who = "", stream = ""] of stderr.matchAll(
-      /(\S+) moves without the data in read-only volume ([\w-]+)/g,
-    ))
-      if (this.oracle.latestOf(stream).length === 0) this.oracle.excuse(who, stream);
+    // A command that has waited for its move is over, and so is the excuse.
+    if (/ -d\b|^node drain/.test(step) && !step.includes("--dry-run")) this.#noteLeftData(stderr);
     for (const [, advice = ""] of stderr.matchAll(/run 'swarmctl (volume rm [^']+)'/g)) {
       if (advice.includes("--force"))
         throw new DataViolation("only copy", `harmful advice: ${advice}`);
@@ -161,11 +158,25 @@ export class VolumeWorld extends DeployWorld implements HostWorld {
     return stdout + stderr;
   }
 
+  /** The user has been told that a move leaves a directory behind, or does not wait for a read-only volume's first data. */
+  #noteLeftData(warnings: string): void {
+    for (const [, slot = "", list = ""] of warnings.matchAll(
+      /(\S+) moves without the data in (.*)/g,
+    )) {
+      const left = list.split(", ");
+      for (const { source, stream } of this.#listMounts(slot)) {
+        const isUnwritten =
+          left.includes(`read-only volume ${source}`) && this.oracle.latestOf(stream).length === 0;
+        if (isUnwritten || left.includes(`bind mount ${source}`)) this.oracle.excuse(slot, stream);
+      }
+    }
+  }
+
   /** Rule: a move that leaves a directory behind says so, unless the user has asked for that. */
   async #move(step: string): Promise<Result> {
     const [, slot = "", target = ""] = /^service move (?:-d )?(\S+) (\S+)/.exec(step) ?? [];
     const host = this.hosts.find(({ name }) => name === target);
-    const written = this.#listWritten(slot);
+    const written = this.#listMounts(slot).filter(({ isWritable }) => isWritable);
     const skipsCopy = step.includes("--no-copy");
     const left = written.filter(({ source }) => skipsCopy || isHostPath(source));
     for (const { stream } of left) this.oracle.permit(target, stream, true);
@@ -258,17 +269,17 @@ export class VolumeWorld extends DeployWorld implements HostWorld {
     return isNamed && isMissing && services.some(({ id }) => id.startsWith("db"));
   }
 
-  #listWritten(key: string): readonly TaskMount[] {
+  #listMounts(key: string): readonly TaskMount[] {
     const [name = "", slot] = key.split(".");
     const [service] = this.view.find("service", { by: "name", name });
     if (service === undefined) return [];
     const { annotations: serviceAnnotations, task: spec } = service.spec;
-    return mountsOf({ serviceAnnotations, spec, slot: Number(slot) }).filter((it) => it.isWritable);
+    return mountsOf({ serviceAnnotations, spec, slot: Number(slot) });
   }
 
   /** Returns false if the step is not an event. */
   protected async happen(step: string): Promise<boolean> {
-    const [event, word = "", volume = ""] = step.split(" ");
+    const [event, word = "", source = ""] = step.split(" ");
     const host = this.hosts.find(({ name }) => name === word);
     if (event === "wait") await this.wait(Number(word) * 1000);
     else if (event === "older-leader") this.lacksRequests = true;
@@ -279,7 +290,8 @@ export class VolumeWorld extends DeployWorld implements HostWorld {
     else if (event === "power-off") host.powerOff();
     else if (event === "shut-down") this.#shutDown(host);
     else if (event === "prune") await host.prune();
-    else if (event === "erase") host.remove(volume);
+    else if (event === "erase") host.remove(source);
+    else if (event === "provide") host.node.write(source, { readme: "no data" });
     else if (event === "power-on") host.agent.isCutOff = false;
     else if (event === "break" || event === "repair") host.isUnhealthy = event === "break";
     else if (event === "lose-request") host.activationFault = "request";
