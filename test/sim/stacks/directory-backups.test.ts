@@ -113,3 +113,12 @@ test("the first backup waits for a running task", async () => {
   report("RUNNING");
   expect(hosts.save()).toMatchObject({ error: "", bytes: 1 });
 });
+
+test("a dump is not restored once the service has nothing to load it into", async () => {
+  const hosts = new BackupHosts();
+  await hosts.ctl("service create -d --name shop_web web");
+  const [service] = hosts.view.find("service", { by: "name", name: "shop_web" });
+  const request = { view: hosts.view, service, restore: { ...newRestore, command: "load" } };
+  const plan = planRestore(request, { method: "command", files: [{ slot: 1, path: "/dump" }] });
+  expect(plan.message).toBe("the service has no volume to restore into");
+});

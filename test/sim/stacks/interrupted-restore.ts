@@ -95,13 +95,20 @@ export class InterruptedRestore extends BackupHosts {
     expect(this.runningOn).toEqual(["node-2"]);
   }
 
-  /** Every volume that the notes name as the previous data has it. Returns the sources for which they name one. */
-  expectNotesTrue(): readonly (string | undefined)[] {
-    const line = /^volume (\S+) is on node-2, and its previous data is in volume (\S+)$/gm;
-    const named = [...this.notes.matchAll(line)];
-    for (const [, source, keptAs = ""] of named)
-      expect(this.host.read(keptAs)).toEqual({ file: `later ${source}` });
-    return named.map(([, source]) => source);
+  /** The notes lead to each source's previous data. Returns the sources for which they name only one candidate. */
+  expectNotesTrue(): readonly string[] {
+    return sources.filter((source) => {
+      const note = this.notes
+        .split("\n")
+        .find((it) => it.startsWith(`volume ${source} is on node-2`));
+      const [, how, names = ""] =
+        /its previous data is in (volume|the first .*:) (.*)/.exec(note ?? "") ?? [];
+      const first =
+        names.split(", ").find((it) => it.endsWith("-*") || this.host.read(it)?.["file"]) ?? "";
+      if (!first.endsWith("-*"))
+        expect(this.host.read(first), note).toEqual({ file: `later ${source}` });
+      return how === "volume";
+    });
   }
 
   #pass(): boolean {

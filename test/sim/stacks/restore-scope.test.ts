@@ -162,7 +162,7 @@ test.each([
   expect(hosts.restoreOf("shop_db")).toMatchObject({
     phase: "failed",
     error: expect.stringContaining(`an update has taken volume ${volume}`),
-    heldVolumes: [],
+    isIncomplete: phase === "replacing",
   });
   expect(swapCount).toBe(phase === "loading" ? 0 : 1);
 });

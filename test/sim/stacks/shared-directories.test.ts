@@ -357,3 +357,34 @@ test("all replicas of a copy run on the node that has its one volume", async () 
   const tasks = hosts.tasks.filter((it) => it.serviceAnnotations.name === "old");
   expect(tasks.map(({ nodeId }) => `${nodeId.at(-1)}=A`)).toEqual([filled, filled, filled]);
 });
+
+test.each([1, 2, 3])(
+  "a container on node-%i that writes to the share stops its restore",
+  async (number) => {
+    const hosts = await backUp("aaa");
+    hosts.node(`node-${number}`).runContainer("writer", path);
+    expect(await hosts.restore()).toMatch(new RegExp(`^node-${number}: .*writer`));
+    expect(hosts.filled).toEqual([]);
+  },
+);
+
+test("a share counts as loaded on the nodes of all its replicas", async () => {
+  const hosts = await backUp("aaa");
+  await hosts.restore();
+  expect(hosts.restoreOf("shop_web").loadedVolumes.toSorted()).toEqual(
+    [1, 2, 3].map((it) => `${path}/node-${it}`),
+  );
+});
+
+test("a share that is restored again on another node names what the first attempt has kept", async () => {
+  const hosts = await backUp("aaa");
+  const node = hosts.node("node-1");
+  node.after.activate = () => Promise.reject(new Error("the connection is lost"));
+  await hosts.restore();
+  await hosts.setPower("node-1", false);
+  expect(await hosts.restore()).toBe("a=A");
+  const kept = node.listVolumes().find((it) => it.includes(".replaced-"));
+  expect(hosts.notes).toContain(
+    `before you remove any: ${kept} on node-1, bind-mnt-data.replaced-`,
+  );
+});

@@ -201,15 +201,22 @@ export class RestoreOracle {
       const { host, source, stream } = swap;
       // The repetition of a failed restore replaces only what that one has put there.
       const { replaced } =
-        this.#unfinished.get(key)?.find((it) => it.host === host && it.source === source) ?? swap;
+        this.#unfinished
+          .get(key)
+          ?.find((it) => placeOf(it.host.name, it.source) === placeOf(host.name, source)) ?? swap;
       const notes = record.notes.split("\n").filter((line) => line.startsWith(`volume ${source} `));
       const note = notes.findLast((line) => line.includes(` on ${host.name}`)) ?? "";
       const isInPlace = note.includes(` is on ${host.name}`);
       if (swap.isReported || (!isInPlace && record.phase !== "done")) continue;
       swap.isReported = true;
-      // The restore can only guess at a swap on a host that has not answered since.
-      const [, keptAs] = /(?:its previous data is in|; if) volume (\S+)/.exec(note) ?? [];
-      if ((keptAs && host.read(keptAs)) !== replaced && replaced !== undefined)
+      const [, list = ""] =
+        /its previous data is in (?:volume|the first .*:) (.*)/.exec(note) ?? [];
+      const noteHost = / on (\w+)/.exec(note)?.[1];
+      const named = list.split(", ").map((it) => {
+        const [volume = "", hostname = noteHost] = it.split(" on ");
+        return volume && this.#world.hosts.find(({ name }) => name === hostname)?.read(volume);
+      });
+      if (named.find(Boolean) !== replaced && replaced !== undefined)
         fail("previous data", `the restore of ${key} says '${note}', which is not where it is`);
       if (isInPlace) this.#world.oracle.choose(host, source, stream);
       else if (![...swaps.values()].some((it) => it !== swap && it.stream === stream))

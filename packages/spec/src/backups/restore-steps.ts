@@ -36,9 +36,8 @@ export interface RestoreStep extends Copy, SlotHost {
   readonly givenUpIds: string;
 }
 
-/** Says where a copy's data from before the restore is. It outlasts the attempts that fail. */
-export interface KeptData extends HostName {
-  readonly name: string;
+/** Says where one swap has put a copy's data. It outlasts the attempts that fail. */
+export interface KeptData extends Copy, HostName {
   /** A volume on the node. Empty if the copy had no files. */
   readonly keptAs: string;
   /** False if no node has confirmed the swap. */
@@ -67,11 +66,11 @@ export const copiesCodec: FieldCodec<readonly HeldCopy[]> = json((list) =>
 );
 
 export const keptCodec: FieldCodec<readonly KeptData[]> = json((list) =>
-  selectLike<KeptData>(list, { ...blankHost, name: "", keptAs: "", isCertain: false }),
+  selectLike<KeptData>(list, { ...blankCopy, ...blankHost, keptAs: "", isCertain: false }),
 );
 
 /** A part of a plan is no plan, so one step that cannot be read makes the leader plan again. */
-export const stepsCodec: FieldCodec<readonly RestoreStep[]> = json((list) => {
+function readSteps(list: unknown): readonly RestoreStep[] {
   const steps = selectLike(list, blankStep).filter(({ state }) => stepStates.includes(state));
   if (!Array.isArray(list) || steps.length < list.length) return [];
   return steps.map((step) => ({
@@ -80,4 +79,13 @@ export const stepsCodec: FieldCodec<readonly RestoreStep[]> = json((list) => {
     sizes: toNumberMap(step.sizes),
     marker: toMarker({ ...step.marker }),
   }));
-});
+}
+
+/** A marker's empty fields are left out, because the whole record must fit into one transaction. */
+export const stepsCodec: FieldCodec<readonly RestoreStep[]> = {
+  parse: json(readSteps).parse,
+  format: (steps) =>
+    JSON.stringify(steps, (key, value) =>
+      key === "marker" ? Object.fromEntries(Object.entries(value).filter(([, it]) => it)) : value,
+    ),
+};

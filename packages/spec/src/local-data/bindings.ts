@@ -81,19 +81,19 @@ export interface DataNode extends Place {
 export function findDataNode(state: SwarmState, user: VolumeUser): DataNode | undefined {
   const bindings = bindingsOf(state, user).filter(({ kind }) => kind !== "anonymous");
   const all = listDeciding(state, user, bindings);
-  const binding = all.filter(
+  const deciding = all.filter(
     ({ doubt, isRequired, nodeId }) =>
       isRequired || (doubt === undefined && !isNodeInvalid(state.get("node", nodeId))),
   );
-  const first = binding.find(({ doubt }) => doubt !== undefined) ?? binding[0] ?? all[0];
+  const first = deciding.find(({ doubt }) => doubt !== undefined) ?? deciding[0] ?? all[0];
   if (first === undefined) return undefined;
   const hasData =
     first.path === undefined || bindings.some((it) => it.place || it.kind === "volume");
   if (first.doubt !== undefined) return { ...first, hasData };
-  const distant = binding.find(({ nodeId }) => nodeId !== first.nodeId);
+  const distant = deciding.find(({ nodeId }) => nodeId !== first.nodeId);
   if (distant === undefined) {
     const path = all.find((it) => it.path !== undefined)?.path;
-    return { ...first, hasData, path, isRequired: binding.some((it) => it.isRequired) };
+    return { ...first, hasData, path, isRequired: deciding.some((it) => it.isRequired) };
   }
   const name = bindings.find(({ place }) => place === first)?.name ?? "";
   const doubt = `it is on ${first.hostname}, ${splitDataDoubt} ${distant.hostname}`;

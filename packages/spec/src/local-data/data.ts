@@ -19,11 +19,14 @@ export interface Data {
   readonly name: string;
 }
 
-/** The ID of the only node that can reach a copy, or `sharedSite`. */
+/** The ID of the only node that can reach a copy, or one of the following. */
 export type Site = string;
 
 /** Any node may reach the copy: it is on a share, or nothing shows that it is not. */
 export const sharedSite: Site = "*";
+
+/** The copy is yet to be created, so it overlaps only those that could be anywhere. */
+export const noSite: Site = "";
 
 export interface Copy extends Data {
   readonly site: Site;

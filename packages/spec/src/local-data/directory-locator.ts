@@ -40,7 +40,7 @@ function findAnnotations(
   return state.get("service", ownerIdOf({ annotations }) ?? "")?.spec.annotations ?? annotations;
 }
 
-export function findOwner(
+export function findServiceAndStack(
   state: SwarmState,
   user: DirectoryUser,
 ): Pick<DirectoryRecord, "service" | "stack"> {
@@ -61,7 +61,7 @@ export function listDirectoryMounts(state: SwarmState, user: DirectoryUser): rea
 }
 
 export function isProjectPath(state: SwarmState, user: DirectoryUser, path: string): boolean {
-  const home = findHome(state, findOwner(state, user).stack);
+  const home = findHome(state, findServiceAndStack(state, user).stack);
   return home?.relativePaths.includes(path) === true;
 }
 
@@ -72,7 +72,7 @@ export function toPathPrefix(path: string): string {
 /** A global task's node stands in for its slot. The tasks of other jobs use the first slot's directories. */
 export function toKey(state: SwarmState, user: DirectoryUser, path: string): string {
   const isJob = state.get("service", user.serviceId)?.spec.replicatedJob !== undefined;
-  return `${toPathPrefix(path)}${findOwner(state, user).service}.${isJob ? 1 : user.slot || user.nodeId}`;
+  return `${toPathPrefix(path)}${findServiceAndStack(state, user).service}.${isJob ? 1 : user.slot || user.nodeId}`;
 }
 
 /** Returns the records of all slots that have had the path. Without one, returns those of every path. */
@@ -101,7 +101,7 @@ export function listOfStack(
   user: DirectoryUser,
   path: string,
 ): [string, DirectoryRecord][] {
-  const { stack } = findOwner(state, user);
+  const { stack } = findServiceAndStack(state, user);
   const records = [...listRecords(state, directoryRecords, toPathPrefix(path))];
   return records.filter(([, it]) => it.path === path && it.stack === stack);
 }
@@ -113,7 +113,7 @@ export function findDirectory(
   path: string,
 ): DirectoryRecord | undefined {
   const own = findRecord(state, directoryRecords, toKey(state, user, path));
-  const { stack } = findOwner(state, user);
+  const { stack } = findServiceAndStack(state, user);
   if (own !== undefined || user.slot === 0 || stack === "") return own;
   const all = listOfStack(state, user, path);
   const written = all.filter(([, it]) => it.isWritable);

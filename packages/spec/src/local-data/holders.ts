@@ -61,9 +61,9 @@ export function findHolder(state: SwarmState, next: Operation): Holder | undefin
   for (const hold of next.volumes.length === 0 ? [] : listHolds(state)) {
     if (!excludes(hold, next)) continue;
     const { operation, key, name = key } = hold;
-    const held = hold.volumes.flatMap((it) => listCopies(state, it, hold, next));
+    const held = hold.volumes.flatMap((it) => listContested(state, it, hold, next));
     const volume = next.volumes.find((it) =>
-      listCopies(state, it.replace(stagingName, ""), next, hold).some((copy) =>
+      listContested(state, it.replace(stagingName, ""), next, hold).some((copy) =>
         held.some((other) => overlaps(copy, other)),
       ),
     );
@@ -91,7 +91,7 @@ function excludes(hold: Hold, next: Operation): boolean {
 }
 
 /** Returns the copies of the data on which an operation can collide with `other`. */
-function listCopies(
+function listContested(
   state: SwarmState,
   name: string,
   own: Operation,

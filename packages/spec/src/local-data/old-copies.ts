@@ -8,7 +8,7 @@ import { type DirectoryRecord, type HostName, toVolumeName } from "./directories
 import {
   type DirectoryUser,
   findDirectory,
-  findOwner,
+  findServiceAndStack,
   listDirectories,
 } from "./directory-locator.ts";
 import { listCopies, statusOf } from "./volume-index.ts";
@@ -56,7 +56,7 @@ function listOldDirectories(
   const hosts = findOutdatedHosts(
     state,
     name,
-    findOwner(state, user).stack,
+    findServiceAndStack(state, user).stack,
     findDirectory(state, user, name),
   );
   return [...hosts].map(([hostname, successor]) => ({

@@ -291,7 +291,7 @@ export function findStatus(view: ReadView, key: string): BackupStatus {
 }
 
 /** Returns the service that has the status, with the settings in force. */
-export function findServiceOf(view: ReadView, key: string): Service | undefined {
+export function findServiceOfKey(view: ReadView, key: string): Service | undefined {
   const stored = view.get("service", findStatus(view, key).serviceId);
   return stored && inForce(view, stored);
 }

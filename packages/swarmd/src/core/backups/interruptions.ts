@@ -5,7 +5,7 @@ import { readPolicy } from "@swarmkit/spec/policies";
 import type { Millis } from "../lib/time.ts";
 import { listRecords } from "../records/records.ts";
 import type { ReadView } from "../store/types.ts";
-import { findServiceOf, findStatus } from "./backup-status.ts";
+import { findServiceOfKey, findStatus } from "./backup-status.ts";
 import { isReplaced } from "./check-job.ts";
 import { checkNoRestore } from "./repository.ts";
 import type { Interruption, RepositoryJob } from "./repository-planner.ts";
@@ -66,7 +66,7 @@ function checkLimit(what: string, elapsedMs: Millis, limitMs: Millis): Interrupt
 
 /** Returns 0 if the service sets none. */
 function findTimeout(view: ReadView, key: string): Millis {
-  const service = findServiceOf(view, key);
+  const service = findServiceOfKey(view, key);
   return service === undefined ? 0 : readPolicy(backupTimeoutPolicy, service.spec);
 }
 

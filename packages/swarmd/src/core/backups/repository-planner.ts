@@ -1,5 +1,5 @@
 // Decides what the leader does with the backup repository, one job at a time: restores first, then the backup that has
-// waited longest. A new leader repeats the job that its predecessor had begun. It has no deadline until backups are used.
+// waited longest. A new leader takes up the job that its predecessor had begun. It has no deadline until backups are used.
 // One verification runs beside that job, so that it cannot delay a backup.
 import type { Node, Service } from "@swarmkit/proto/types";
 import {
@@ -225,14 +225,14 @@ export class RepositoryPlanner implements JobPlanner<RepositoryJob, RepositoryRe
   }
 }
 
-/** Dumps come first, because loading one can empty a volume that another service's backup has. */
+/** A restore that has stopped its service comes first. Dumps follow, because loading one can empty a volume that another backup has. */
 function findNextRestore(view: ReadView): readonly [string, RestoreRecord] | undefined {
   const active = [...listRecords(view, restoreRecords)].filter(([, it]) => isRestoreActive(it));
   const isDump = ([, { serviceId }]: readonly [string, RestoreRecord]): boolean => {
     const spec = view.get("service", serviceId)?.spec;
     return spec !== undefined && savesDump(spec);
   };
-  return active.find(isDump) ?? active[0];
+  return active.find(([, { phase }]) => phase === "replacing") ?? active.find(isDump) ?? active[0];
 }
 
 /** Removes what finished or interrupted jobs have left, and the restores of removed services. */

@@ -1,9 +1,10 @@
 // Tells the user what a restore has replaced, where the previous data is, and who else is affected.
 
 import type { Service } from "@swarmkit/proto/types";
-import type { KeptData, RestoreRecord, SlotHost } from "@swarmkit/spec/backups";
-import { keyOfSlot, sharersOf } from "@swarmkit/spec/data-model";
-import { isOnNode, slotOfService, toKeptName } from "@swarmkit/spec/local-data";
+import type { RestoreRecord, SlotHost } from "@swarmkit/spec/backups";
+import { type Copy, keyOfSlot, overlaps, sharersOf } from "@swarmkit/spec/data-model";
+import type { HostName } from "@swarmkit/spec/directories";
+import { isOnNode, slotOfService } from "@swarmkit/spec/local-data";
 import { formatShellLine } from "@swarmkit/spec/parse";
 import { isHeldFor } from "../local-data/restore-holds.ts";
 import type { ReadView } from "../store/types.ts";
@@ -12,19 +13,30 @@ import type { RestoreRequest } from "./restore-types.ts";
 import { locateReplaced } from "./restored-copies.ts";
 import { listSavedData } from "./saved-data.ts";
 
-/** Says for each copy where its previous data is. */
+/** Says for each copy where its previous data is. Its files may have changed between attempts, so every kept volume is named. */
 export function describeKept({ kept, loadedVolumes, steps }: RestoreRecord): readonly string[] {
-  return kept.flatMap(({ hostname, isCertain, keptAs, name, nodeId }, at) => {
-    const isThisCopy = (it: Pick<KeptData, "name" | "nodeId">): boolean =>
-      it.name === name && ["", nodeId].includes(it.nodeId);
-    const isRestored = loadedVolumes.includes(`${name}/${nodeId}`) || steps.some(isThisCopy);
-    if (nodeId === "" || (isRestored && !isCertain)) return [];
-    if (!isCertain)
-      return `volume ${name} may have been replaced on ${hostname}; if volume ${keptAs} has files, they are its previous data`;
-    const subject = `volume ${name} ${isRestored ? "is" : "was replaced"} on ${hostname}`;
-    if (kept.slice(0, at).some(isThisCopy))
-      return `${subject}; an interrupted attempt may have replaced it before, so check all volumes named ${toKeptName(name, "*")} for its previous data`;
-    return keptAs === "" ? subject : `${subject}, and its previous data is in volume ${keptAs}`;
+  const isSameCopy = (one: Copy & HostName, other: Copy & HostName): boolean =>
+    one.name === other.name && (overlaps(one, other) || one.hostname === other.hostname);
+  return kept.flatMap((last) => {
+    const swaps = kept.filter((it) => isSameCopy(it, last));
+    if (last !== swaps.at(-1) || last.nodeId === "") return [];
+    const { hostname, isCertain, name, nodeId } = last;
+    const isRestored =
+      loadedVolumes.includes(`${name}/${nodeId}`) || steps.some((it) => isSameCopy(it, last));
+    const verb = !isCertain ? "may have been replaced" : isRestored ? "is" : "was replaced";
+    const subject = `volume ${name} ${verb} on ${hostname}`;
+    const [first, ...later] = swaps.map((it) =>
+      it.keptAs === "" || ["", hostname].includes(it.hostname)
+        ? it.keptAs
+        : `${it.keptAs} on ${it.hostname}`,
+    );
+    const others = later.filter(Boolean);
+    if (!swaps[0]?.isCertain)
+      return `${subject}; an attempt was interrupted, so its previous data is in the first of these volumes that has files, but check all before you remove any: ${[first, ...others].join(", ")}`;
+    return [
+      first ? `${subject}, and its previous data is in volume ${first}` : subject,
+      ...others.map((it) => `volume ${it} has whatever a later attempt found in ${name}`),
+    ];
   });
 }
 

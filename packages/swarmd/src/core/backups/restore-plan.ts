@@ -154,14 +154,24 @@ function toLoads(
   return loads.sort((left, right) => left.slot - right.slot);
 }
 
-/** Also ensures that no other operation holds any of the data. */
+/** Each takes up to 1 KiB of the restore's record, which must fit into one transaction. */
+const copiesMax = 1500;
+
+/** Also ensures that the plan can be stored, and that no other operation holds any of the data. */
 export function planRestore(request: RestoreRequest, backup: BackupEntry): Outcome<RestorePlan> {
   const plan = planLoad(request, backup);
-  const fills = plan.ok ? plan.value.loads.flatMap((it) => it.fills) : [];
-  const holder = findHolder(request.view, {
-    operation: "restore",
-    volumes: fills.map(({ name }) => name),
-  });
+  if (!plan.ok) return plan;
+  const volumes = plan.value.loads.flatMap(({ fills }) => fills.map(({ name }) => name));
+  if (volumes.length === 0)
+    return obstacle(
+      describeEnclosing(request.view, request.service) ??
+        "the service has no volume to restore into",
+    );
+  if (volumes.length > copiesMax)
+    return obstacle(
+      `a restore can replace ${copiesMax} volumes, and the service has ${volumes.length}; scale it down first`,
+    );
+  const holder = findHolder(request.view, { operation: "restore", volumes: [...new Set(volumes)] });
   return holder === undefined ? plan : obstacle(describeHolder(holder));
 }
 

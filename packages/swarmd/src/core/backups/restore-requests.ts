@@ -11,16 +11,25 @@ import type {
 import { checkServiceSpec } from "@swarmkit/spec";
 import {
   isRestoreActive,
+  type KeptData,
   newRestore,
   type RestoreRecord,
   restoreCommandPolicy,
   restoreRecords,
 } from "@swarmkit/spec/backups";
-import { findDirectoryNode, listCopies, sharersOf, toData } from "@swarmkit/spec/data-model";
+import {
+  findDirectoryNode,
+  listCopies,
+  listData,
+  sharedSite,
+  sharersOf,
+  toData,
+  userOfSlot,
+} from "@swarmkit/spec/data-model";
 import { fileEntry, findHomeOf, toDistinctName } from "@swarmkit/spec/directories";
 import { inForce } from "@swarmkit/spec/in-force";
 import { serviceMarkers } from "@swarmkit/spec/labels";
-import { localVolumesOf, slotOfService } from "@swarmkit/spec/local-data";
+import { localVolumesOf, slotOfService, toKeptName } from "@swarmkit/spec/local-data";
 import { mapMembers } from "@swarmkit/spec/pods";
 import { containerPolicies, stickyVolumesPolicy } from "@swarmkit/spec/policies";
 import { stackLabel, stackOf } from "@swarmkit/spec/stack";
@@ -87,7 +96,7 @@ export function queueRestore(
     chosenVolumes: volumes,
     isForced: force,
   };
-  const { heldCopies, heldVolumes, isIncomplete, isRecovery, kept, lostVolumes, volumePrefix } =
+  const { heldCopies, heldVolumes, isIncomplete, isRecovery, lostVolumes, volumePrefix } =
     old ?? newRestore;
   const copy = copyName !== "" && {
     volumePrefix: `${copyName}_`,
@@ -100,7 +109,7 @@ export function queueRestore(
     heldVolumes,
     // A leader of 0.5.0 leaves these behind when it ends a restore.
     heldCopies: isIncomplete ? heldCopies : [],
-    kept: isIncomplete ? kept : [],
+    kept: old?.isIncomplete ? inheritKept(old) : [],
     isIncomplete,
     volumePrefix,
     batchId: isIncomplete && old?.backupId === backupId ? old.batchId : "",
@@ -127,6 +136,23 @@ export function cancelRestore(
   return succeed({});
 }
 
+/** A recovery, a drill and a recreation are incomplete from the start. Any other restore has become so by a swap. */
+function inheritKept(old: RestoreRecord): readonly KeptData[] {
+  const hasSwapped = !old.isRecovery && old.volumePrefix === "" && old.batchId === "";
+  return hasSwapped && old.kept.length === 0 ? listUnrecordedSwaps(old) : old.kept;
+}
+
+/** A leader of 0.5.0 records no swaps, so an incomplete restore of its may have replaced any of the data that it holds. */
+export function listUnrecordedSwaps({
+  heldVolumes,
+  isIncomplete,
+  savedAt,
+}: RestoreRecord): readonly KeptData[] {
+  const anywhere = { site: sharedSite, nodeId: "", hostname: "", isCertain: false };
+  const names = isIncomplete && savedAt > 0 ? heldVolumes : [];
+  return names.map((name) => ({ ...toData(name), ...anywhere, keptAs: toKeptName(name, "*") }));
+}
+
 /** Includes the volumes of the slots that have no task yet. */
 export function listAllVolumes(view: ReadView, service: Service): readonly string[] {
   const tasks = view.find("task", { by: "service", serviceId: service.id });
@@ -135,8 +161,15 @@ export function listAllVolumes(view: ReadView, service: Service): readonly strin
     ...Array.from({ length: count }, (_, index) => index + 1),
     ...tasks.map((it) => it.slot),
   ];
-  const mounts = slots.flatMap((slot) => listSavedData(view, service, slot));
-  return [...new Set(mounts.map(({ name }) => name))];
+  // Locating a name takes longer the more replicas use it, so one slot stands for all with the same names.
+  const namesOf = (slot: number): string =>
+    listData(userOfSlot(view, service, slot))
+      .map(({ name }) => name)
+      .join();
+  const saved = [...Map.groupBy(slots, namesOf).values()].flatMap(([slot = 1]) =>
+    listSavedData(view, service, slot),
+  );
+  return [...new Set(saved.map(({ name }) => name))];
 }
 
 /** Gives the service other volumes, and takes away its write access to any other data. `files` are the paths of single files. */

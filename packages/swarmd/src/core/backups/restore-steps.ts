@@ -1,5 +1,5 @@
 // Decides the next step of a restore from its record, and records each result. The shell moves the data in between.
-// Phases and steps only move forward, and a copy's previous data is what its first swap has kept.
+// Phases and steps only move forward, and the record forgets no volume that a swap has kept.
 
 import {
   type HeldCopy,
@@ -10,9 +10,8 @@ import {
   statusRecords,
   toDumpPath,
 } from "@swarmkit/spec/backups";
-import { copyOn, listData, sharedSite, toData, userOfSlot } from "@swarmkit/spec/data-model";
+import { copyOn, listData, sharedSite, userOfSlot } from "@swarmkit/spec/data-model";
 import type { HostName } from "@swarmkit/spec/directories";
-import { findHost, toHostName } from "@swarmkit/spec/directories";
 import { listFeatures } from "@swarmkit/spec/features";
 import { repeatableActivationFeature, slotKey, toKeptName } from "@swarmkit/spec/local-data";
 import { blankMarker } from "@swarmkit/spec/records";
@@ -26,7 +25,7 @@ import { obstacle, toArchivePath } from "./backup-plan.ts";
 import { acceptData } from "./backup-status.ts";
 import { describeMissing } from "./recovered-volumes.ts";
 import { describeKept } from "./restore-notes.ts";
-import { released } from "./restore-requests.ts";
+import { listUnrecordedSwaps, released } from "./restore-requests.ts";
 import type { Load, RestoreRequest, StagedFill } from "./restore-types.ts";
 import { recordCopy, recordUsers } from "./restored-copies.ts";
 
@@ -70,16 +69,14 @@ function canRepeatSwaps(view: ReadView, { nodeId }: HostName): boolean {
   return listFeatures(view.get("node", nodeId) ?? {}).includes(repeatableActivationFeature);
 }
 
-/** A leader of 0.5.0 records no swaps, so it may have replaced any of the data that it holds. */
 export function beginLoad(restore: RestoreRecord): Partial<RestoreRecord> {
-  const { heldVolumes, isIncomplete, phase } = restore;
+  const { phase } = restore;
   const unrecorded =
-    isIncomplete && phase !== "waiting" && !isOwnRecord(restore) ? heldVolumes : [];
-  const unknown = { nodeId: "", hostname: "", keptAs: "", isCertain: false };
+    phase === "waiting" || isOwnRecord(restore) ? [] : listUnrecordedSwaps(restore);
   return {
     phase: phase === "waiting" ? "loading" : phase,
     steps: [],
-    kept: [...abandonSteps(restore).kept, ...unrecorded.map((name) => ({ ...unknown, name }))],
+    kept: [...abandonSteps(restore).kept, ...unrecorded],
     loadedBytes: 0,
     notes: ownerNote,
   };
@@ -92,34 +89,15 @@ export function abandonSteps({
 }: RestoreRecord): Pick<RestoreRecord, "steps" | "kept"> {
   const step = steps.find(({ state }) => state === "ready");
   if (step === undefined) return { steps: [], kept };
-  return { steps: [], kept: addKept(kept, step, toKeptName(step.name, step.staging), false) };
+  return { steps: [], kept: [...kept, toKept(step, toKeptName(step.name, step.staging), false)] };
 }
 
-function addKept(
-  kept: readonly KeptData[],
-  { hostname, name, nodeId }: RestoreStep,
+function toKept(
+  { hostname, kind, name, nodeId, site }: RestoreStep,
   keptAs: string,
   isCertain: boolean,
-): readonly KeptData[] {
-  const isKnown = kept.some((it) => it.isCertain && it.name === name && it.nodeId === nodeId);
-  return isKnown ? kept : [...kept, { name, nodeId, hostname, keptAs, isCertain }];
-}
-
-/** Returns the node that can show a kept volume: its own, or else the one as which its host may have rejoined. */
-export function findKeeper(view: ReadView, { hostname, nodeId }: KeptData): HostName | undefined {
-  const nodes = view.find("node", { by: "all" }).filter(({ status }) => status.state === "READY");
-  const node = findHost(nodes, { hostname, nodeId });
-  return node && toHostName(node);
-}
-
-/**
- * A swap without an answer has happened if its kept volume has files, and the user may have removed that of any other.
- * A node of 0.5.0 fills a directory's kept volume bit by bit, so files there prove nothing.
- */
-export function settleKept(view: ReadView, kept: KeptData, hasFiles: boolean): readonly KeptData[] {
-  if (kept.isCertain) return [hasFiles ? kept : { ...kept, keptAs: "" }];
-  const isCertain = canRepeatSwaps(view, kept) || toData(kept.name).kind === "volume";
-  return hasFiles ? [{ ...kept, isCertain }] : [];
+): KeptData {
+  return { kind, name, site, nodeId, hostname, keptAs, isCertain };
 }
 
 /** `isLocal` is the node's word on whether a path is on its own disk. */
@@ -188,7 +166,7 @@ export function recordSwap(
   const step = restore.steps[at];
   assert(step !== undefined, "a restore has no step to record");
   const steps = restore.steps.with(at, { ...step, state: "swapped" });
-  const kept = addKept(restore.kept, step, keptAs, true);
+  const kept = [...restore.kept, toKept(step, keptAs, true)];
   const ofSlot = steps.filter(({ slot }) => slot === step.slot);
   if (ofSlot.some(({ state }) => state !== "swapped")) return { steps, kept };
   for (const it of ofSlot) recordCopy(tx, service, it);
@@ -202,19 +180,14 @@ export function recordSwap(
   changeRecord(tx, statusRecords, key, { sizes: Object.fromEntries(sizes) });
   const loaded = ofSlot
     .filter((it) => !it.isUnfilled)
-    .map(({ name, nodeId }) => `${name}/${nodeId}`);
+    .flatMap(({ name, users }) => users.map(({ nodeId }) => `${name}/${nodeId}`));
   return { steps, kept, loadedVolumes: [...new Set([...restore.loadedVolumes, ...loaded])] };
 }
 
-/** Returns why a restore whose steps are done has failed. It keeps its hold only if data is missing. */
-export function checkResult(tx: WriteTransaction, request: RestoreRequest): Refusal | undefined {
-  const { service } = request;
-  const missing = describeMissing(tx, service);
-  if (missing !== undefined) return obstacle(missing);
-  const dropped = checkMounts(request);
-  if (dropped)
-    changeRecord(tx, restoreRecords, service.spec.annotations.name, { isIncomplete: false });
-  return dropped;
+/** Returns why a restore whose steps are done has failed. */
+export function checkResult(request: RestoreRequest): Refusal | undefined {
+  const missing = describeMissing(request.view, request.service);
+  return missing === undefined ? checkMounts(request) : obstacle(missing);
 }
 
 /** After a failure, the data stays held unless it is still the service's own. */

@@ -82,7 +82,7 @@ export function prepareSteps(
 export function recordCopy(tx: WriteTransaction, service: Service, step: RestoreStep): void {
   const { givenUpIds: replaces, kind, marker, name } = step;
   recordUsers(tx, service, step);
-  // The backup may be that of an empty directory.
+  // An identity promises that the directory has files, which only its node can confirm.
   if (kind === "path") {
     changeDirectories(tx, step, { identity: "" });
     return;

@@ -29,7 +29,7 @@ import {
 } from "./backup-plan.ts";
 import {
   type BackupOutcome,
-  findServiceOf,
+  findServiceOfKey,
   findStatus,
   isOnSchedule,
   recordOutcome,
@@ -76,7 +76,7 @@ export function beginSave(
   const kit = findKit(store);
   if (!kit.ok) return fail(kit.message);
   if (status.needsForce && !status.isForced) return fail(describeSuspension(key));
-  const service = findServiceOf(store, key);
+  const service = findServiceOfKey(store, key);
   const previous = status.isForced ? { dataIds: {}, sizes: {} } : status;
   const noService =
     key === swarmKey ? succeed(undefined) : obstacle("the service has been removed");
@@ -182,7 +182,7 @@ function checkSavable(view: ReadView, service: Service, status: BackupStatus): R
 /** Requests the backups that will fail for a dropped directory, so that they are not `ok` until their next scheduled time. */
 export function reportDropped(store: Batch): void {
   for (const [key, status] of listRecords(store, statusRecords)) {
-    const service = findServiceOf(store, key);
+    const service = findServiceOfKey(store, key);
     if (service === undefined || status.error !== "" || status.requested > status.served) continue;
     if (describeDropped(store, service, status) !== undefined)
       store.update((tx) => void requestBackup(tx, key));

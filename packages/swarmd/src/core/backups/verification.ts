@@ -28,7 +28,7 @@ import type { Millis } from "../lib/time.ts";
 import { changeRecord, findRecord, listRecords, putRecord } from "../records/records.ts";
 import type { Batch, ReadView, WriteTransaction } from "../store/types.ts";
 import { obstacle } from "./backup-plan.ts";
-import { type BackupOutcome, findServiceOf, findStatus } from "./backup-status.ts";
+import { type BackupOutcome, findServiceOfKey, findStatus } from "./backup-status.ts";
 import { checkWriter } from "./lineage.ts";
 import { findKit, findRepository } from "./repository.ts";
 import { listSavedPaths } from "./saved-data.ts";
@@ -79,7 +79,7 @@ export function verifyBackup(
 export function findInterval(view: ReadView, key: string): Millis {
   if (!findKit(view).ok || checkWriter(view) !== undefined) return Infinity;
   if (key === swarmKey) return backupVerifyPolicy.default;
-  const spec = findServiceOf(view, key)?.spec;
+  const spec = findServiceOfKey(view, key)?.spec;
   if (spec === undefined) return Infinity;
   const canLoad = isPolicySet(backupMethodPolicy, spec) || isPolicySet(restoreCommandPolicy, spec);
   return canLoad ? readPolicy(backupVerifyPolicy, spec) : Infinity;
@@ -90,7 +90,7 @@ export function syncVerifications(store: Batch, wallNow: Millis): void {
   const isBusy = [...listRecords(store, verificationRecords).values()].some((it) => it.isRunning);
   let delayMs = 0;
   for (const [key, { repositoryId, savedAt, serviceId }] of listRecords(store, statusRecords)) {
-    const service = findServiceOf(store, key);
+    const service = findServiceOfKey(store, key);
     let record = findVerification(store, key);
     const digest = service
       ? digestRecipe(service.spec, listSavedPaths(store, service, 1))

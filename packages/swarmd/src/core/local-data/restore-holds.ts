@@ -14,12 +14,14 @@ import {
   bindingsOf,
   type Copy,
   copyOn,
+  type Data,
   findDataNode,
   listMounted,
   listSlots,
   mountsData,
+  noSite,
+  overlaps,
   ownerOf,
-  reaches,
   sharedSite,
   toData,
 } from "@swarmkit/spec/data-model";
@@ -30,14 +32,15 @@ import { findRecord, listRecords } from "../records/records.ts";
 import { mayRun } from "../records/task-liveness.ts";
 import type { ReadView, StoreEvent } from "../store/types.ts";
 
-interface Hold {
+/** One volume name or path that a restore holds. */
+interface HeldData extends Data {
   readonly serviceId: string;
-  readonly copy: HeldCopy;
+  readonly copies: readonly HeldCopy[];
   readonly reason: string;
 }
 
 export class RestoreHolds {
-  #holds: readonly Hold[] = [];
+  #holds: readonly HeldData[] = [];
   #holdsAll = false;
 
   /** Returns true if anything has changed. */
@@ -65,32 +68,37 @@ export class RestoreHolds {
   }
 }
 
-function listHolds(key: string, restore: RestoreRecord): readonly Hold[] {
+function listHolds(key: string, restore: RestoreRecord): readonly HeldData[] {
   const { heldCopies, heldVolumes, phase, serviceId } = restore;
-  return heldVolumes.flatMap((name) => {
-    const known = heldCopies.filter((it) => it.name === name);
-    const reason = formatVolumeHold(name, key, phase === "failed", restore);
-    const copies = known.length > 0 ? known : [toHeld({ ...toData(name), site: sharedSite })];
-    return copies.map((copy) => ({ serviceId, copy, reason }));
-  });
+  const byName = Map.groupBy(heldCopies, ({ name }) => name);
+  return heldVolumes.map((name) => ({
+    ...toData(name),
+    serviceId,
+    copies: byName.get(name) ?? [toHeld({ ...toData(name), site: sharedSite })],
+    reason: formatVolumeHold(name, key, phase === "failed", restore),
+  }));
 }
 
 /** The restored service stops on all nodes, because its replicas' data belongs together. */
 function findHold(
   view: ReadView,
-  holds: readonly Hold[],
+  holds: readonly HeldData[],
   user: VolumeUser,
   nodeId?: string,
-): Hold | undefined {
+): HeldData | undefined {
   const mounted = holds.length === 0 ? [] : listMounted(user);
-  const named = holds.filter(({ copy }) => mounted.some((it) => mountsData(it, copy)));
-  if (named.length === 0) return undefined;
-  const ownerId = ownerOf(view, user)?.id;
-  const site = nodeId ?? findDataNode(view, user)?.nodeId ?? sharedSite;
-  const hostname = view.get("node", site)?.description?.hostname;
-  return named.find(({ copy, serviceId }) => {
-    if (serviceId === ownerId || copy.hostname === hostname) return true;
-    return !copy.apartIds.includes(site) && reaches(view, user, site, copy);
+  return holds.find((held) => {
+    const used = mounted.filter((it) => mountsData(it, held));
+    if (used.length === 0) return false;
+    if (ownerOf(view, user)?.id === held.serviceId) return true;
+    const site = nodeId ?? findDataNode(view, user)?.nodeId ?? sharedSite;
+    const hostname = view.get("node", site)?.description?.hostname;
+    const own = used.map((it) => copyOn(view, it, site));
+    return held.copies.some(
+      (copy) =>
+        copy.hostname === hostname ||
+        (!copy.apartIds.includes(site) && own.some((it) => overlaps(it, copy))),
+    );
   });
 }
 
@@ -99,7 +107,7 @@ export function findHeldTask(view: ReadView, restore: RestoreRecord): Task | und
   const holds = listHolds("", restore);
   return view
     .find("task", { by: "all" })
-    .find((task) => findHold(view, holds, task, task.nodeId) && mayRun(view, task));
+    .find((task) => mayRun(view, task) && findHold(view, holds, task, task.nodeId));
 }
 
 export function isHeldFor(view: ReadView, restore: RestoreRecord, user: VolumeUser): boolean {
@@ -145,9 +153,9 @@ export function hold(
   };
 }
 
-/** Holds data that has no target yet. No node has the empty ID, so only the present copies and the tasks without data wait. */
+/** Holds data that has no target yet. Only the present copies and the tasks without data wait. */
 export function holdUnplaced(view: ReadView, service: Service, names: readonly string[]): Held {
-  const targets = names.map((name) => toHeld({ ...toData(name), site: "" }));
+  const targets = names.map((name) => toHeld({ ...toData(name), site: noSite }));
   return hold(view, service, nothingHeld, targets);
 }
 

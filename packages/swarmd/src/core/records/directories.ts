@@ -8,7 +8,7 @@ import {
   copyOn,
   type DirectoryUser,
   findDirectory,
-  findOwner,
+  findServiceAndStack,
   findStackHome,
   isLeftOver,
   isProjectPath,
@@ -119,7 +119,7 @@ export function recordDirectories(tx: WriteTransaction, user: DirectoryUser, nod
       ...old,
       ...describeMove(last, toHostName(node)),
       ...toHostName(node),
-      ...findOwner(tx, user),
+      ...findServiceAndStack(tx, user),
       path,
       target: splitMark(mount.target)[1],
       isWritable: !mount.readonly || old?.isWritable === true,
@@ -137,7 +137,7 @@ function moveIdleRecords(
   if (!isProjectPath(tx, user, last.path)) return;
   const tasks = tx.find("task", { by: "service", serviceId: user.serviceId }).filter(isWanted);
   const active = new Set(tasks.map((it) => toKey(tx, it, last.path)));
-  const { service } = findOwner(tx, user);
+  const { service } = findServiceAndStack(tx, user);
   for (const [key, it] of listOfStack(tx, user, last.path)) {
     const isIdle = it.service === service ? !active.has(key) : isLeftOver(tx, it);
     if (isIdle && it.nodeId === last.nodeId)

@@ -7,7 +7,6 @@ import {
   describeDumpRestore,
   type HeldCopy,
   isRestoreActive,
-  type KeptData,
   type RestoreRecord,
   type RestoreStep,
   restoreRecords,
@@ -16,7 +15,6 @@ import type { Data } from "@swarmkit/spec/data-model";
 import { sharedSite, usersOf } from "@swarmkit/spec/data-model";
 import { type HostName, toHostName } from "@swarmkit/spec/directories";
 import { inForce } from "@swarmkit/spec/in-force";
-import type { VolumeInspection } from "@swarmkit/spec/local-data";
 import { formatRestoreCommand } from "@swarmkit/spec/text";
 import { listWarnings } from "../../../core/backups/catalog.ts";
 import { findCheck } from "../../../core/backups/check-job.ts";
@@ -32,10 +30,8 @@ import {
   beginLoad,
   checkMounts,
   checkResult,
-  findKeeper,
   findNextAction,
   recordSwap,
-  settleKept,
   storeSteps,
   toStep,
 } from "../../../core/backups/restore-steps.ts";
@@ -104,7 +100,7 @@ export class RestoreRun {
         if (action.kind === "prepare") await this.#prepare();
         if (action.kind === "swap") await this.#swap(action.step);
       }
-      const refusal = await this.#write(checkResult);
+      const refusal = await this.#write((_, request) => checkResult(request));
       if (refusal !== undefined) throw new Error(refusal.message);
     } finally {
       await this.#removeStaged();
@@ -128,11 +124,9 @@ export class RestoreRun {
       loaded.push(...(await this.#stage(load)));
     const superseded = await this.#findSuperseded(loaded);
     const steps = loaded.filter((it) => !superseded.includes(it));
-    const targets = await Promise.all(loaded.map((it) => this.#toHeld(it)));
-    const kept = await this.#settleKept();
+    const targets = await this.#toHeld(loaded);
     await this.#change((tx, request) => ({
       ...storeSteps(tx, request, { steps, superseded, targets }),
-      kept,
       notes: addNotes(request.restore, this.#notes),
     }));
     return steps.length;
@@ -222,34 +216,28 @@ export class RestoreRun {
     return [...superseded];
   }
 
-  /** The records know only the directories to which tasks have written files, so the nodes of other users are asked. */
-  async #toHeld(step: RestoreStep): Promise<HeldCopy> {
+  /** Only a path's node can say that it is local before a task has written files to it, so its other users' nodes are asked. */
+  async #toHeld(steps: readonly RestoreStep[]): Promise<readonly HeldCopy[]> {
     const view = this.#context.store.view();
-    const users = step.site === sharedSite ? [] : usersOf(view, step);
-    const apartIds: string[] = [];
-    for (const nodeId of new Set(users.map((it) => it.nodeId).filter((it) => it !== step.nodeId)))
-      if ((await this.#tryInspect({ nodeId, hostname: nodeId }, step.name))?.isLocal)
-        apartIds.push(nodeId);
-    return toHeld(step, step.hostname, apartIds);
-  }
-
-  /** Asks the nodes what earlier attempts have kept. Another host of the same name has no such volume, which proves nothing. */
-  async #settleKept(): Promise<readonly KeptData[]> {
-    const settled: KeptData[] = [];
-    for (const kept of await this.#write((_, { restore }) => restore.kept)) {
-      const view = this.#context.store.view();
-      const host = kept.keptAs === "" ? undefined : findKeeper(view, kept);
-      const found = host && (await this.#tryInspect(host, kept.keptAs));
-      const isProof = found !== undefined && (found.hasFiles || host?.nodeId === kept.nodeId);
-      settled.push(...(isProof ? settleKept(view, { ...kept, ...host }, found.hasFiles) : [kept]));
+    const apart = new Map<string, readonly string[]>();
+    for (const step of steps) {
+      if (step.kind !== "path" || step.site === sharedSite || apart.has(step.name)) continue;
+      const users = usersOf(view, step).filter(
+        (it) => it.serviceId !== this.#job.restore.serviceId,
+      );
+      const answers = [...new Set(users.map((it) => it.nodeId))].map((nodeId) =>
+        volumesOn(this.#context, { nodeId, hostname: nodeId })
+          .ask({ volume: step.name, operation: "inspect" }, this.#limit())
+          .then(
+            ({ isLocal }) => (isLocal ? [nodeId] : []),
+            () => [],
+          ),
+      );
+      apart.set(step.name, (await Promise.all(answers)).flat());
     }
-    return settled;
-  }
-
-  #tryInspect(host: HostName, volume: string): Promise<VolumeInspection | undefined> {
-    return volumesOn(this.#context, host)
-      .ask({ volume, operation: "inspect" }, this.#limit())
-      .catch(() => undefined);
+    return steps.map((it) =>
+      toHeld(it, it.hostname, it.site === sharedSite ? [] : apart.get(it.name)),
+    );
   }
 
   async #prepare(): Promise<void> {
@@ -263,7 +251,8 @@ export class RestoreRun {
     for (const step of restore.steps) {
       const call = { volume: step.name, operation: "unused" } as const;
       // Fails, before anything is replaced, if a container that the swarm does not manage uses the copy.
-      await volumesOn(this.#context, step).ask(call, signal);
+      for (const host of new Map(step.users.map((it) => [it.nodeId, it])).values())
+        await volumesOn(this.#context, host).ask(call, signal);
       // Such a container on another node keeps its files, but its writes no longer reach the service.
       const replaced = locateReplaced(store.view(), service, step)?.current.onNodes ?? [];
       const risk = `a container may keep using the previous data of volume ${step.name}`;
