@@ -387,3 +387,9 @@ test("a restore stops the user of a volume that belongs to a replica which is sc
   await world.do("wait 10");
   expect(await world.do("backup restore db")).toContain("other also uses volume part-2");
 });
+
+test("an earlier rollback does not fail a restore", async () => {
+  const rolledBack = ["service update db --env A=1", "service rollback db", "wait 20"];
+  const log = await run([...db, ...rolledBack, "backup restore db"]);
+  expect(log.slice(log.indexOf("$ backup restore"))).toMatch(/1\/1 tasks running\n[^$]*exit 0/);
+});

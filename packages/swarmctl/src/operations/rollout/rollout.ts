@@ -51,7 +51,9 @@ export class Rollout {
     const { service, tasks } = view;
     this.#noteStarts(tasks, nowMs);
     const { state, message = "" } = service?.updateStatus ?? {};
-    if (state?.startsWith("ROLLBACK") === true && !this.#options.isRollback) {
+    // Only an update can fail by being rolled back.
+    const isUpdate = !this.#options.isRollback && this.#options.isScaling !== true;
+    if (state?.startsWith("ROLLBACK") === true && isUpdate) {
       this.#rolledBackWhy ??= explain(view, message);
     }
     const instances = service && countInstances(view, service);
