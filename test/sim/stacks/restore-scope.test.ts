@@ -12,11 +12,16 @@ function compose(volumes: readonly string[], host = "", labels = {}): string {
 }
 
 /** Deploys `staging` on node-2 and `prod` on node-3, each with its own files under one name. */
-async function deployTwo(written: string, source: string, share?: Share): Promise<BackupHosts> {
+async function deployTwo(
+  written: string,
+  source: string,
+  share?: Share,
+  prodLabels = {},
+): Promise<BackupHosts> {
   const hosts = new BackupHosts();
   for (const [stack, hostname, labels] of [
     ["staging", "node-2", backupLabels],
-    ["prod", "node-3", {}],
+    ["prod", "node-3", prodLabels],
   ]) {
     if (share) hosts.node(hostname).mount(source, share);
     const checkout = { ...server, hostname, addresses: [`10.9.0.${hostname.at(-1)}`] };
@@ -84,6 +89,19 @@ test.each(kinds)(
     await hosts.setPower("node-3", false);
     expect(hosts.runningOn).toEqual([]);
     expect(hosts.seen.has(`node-2:${source}`)).toBe(source !== "data");
+  },
+);
+
+test.each(kinds)(
+  "restoring %s does not back up its namesake, whose latest backup must stay",
+  async (written, source) => {
+    const hosts = await deployTwo(written, source, undefined, backupLabels);
+    const listBackups = () =>
+      ["staging_db", "prod_db"].map((it) => findStatus(hosts.view, it).backupId);
+    const [staging, prod] = listBackups();
+    hosts.requestRestore("staging_db");
+    await hosts.work();
+    expect(listBackups()).toEqual([expect.not.stringMatching(staging), prod]);
   },
 );
 

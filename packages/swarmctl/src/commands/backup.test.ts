@@ -35,6 +35,24 @@ const cases: Readonly<Record<string, readonly [Handlers, ...string[]]>> = {
     "backup restore web --at 2h --detach",
     "backup restore web --cancel",
   ],
+  "A leader of 0.5.0 has finished the restore": [
+    smallBackups(
+      aRestore("web", {
+        kept: [
+          {
+            kind: "volume",
+            name: "data",
+            site: "a",
+            nodeId: "a",
+            hostname: "manager-1",
+            keptAs: "data.replaced-1",
+            isCertain: true,
+          },
+        ],
+      }),
+    ),
+    "backup restore web",
+  ],
   "The request is invalid": [
     smallBackups(),
     "backup enable backups",

@@ -268,7 +268,8 @@ async function awaitRestored(
   for (const [name, id] of restores) {
     const restore = await awaitRestore(context, name, id);
     context.tell(formatNotes(name, restore.notes));
-    if (restore.phase !== "done") errors.push(toFailure(name, restore));
+    if (restore.phase === "done") warnOfKeptData(context, name, restore);
+    else errors.push(toFailure(name, restore));
     ids.add(restore.serviceId);
   }
   if (errors.length > 0) throw errors.length > 1 ? new AggregateError(errors) : errors[0];
@@ -280,6 +281,14 @@ async function awaitRestored(
     ...services.filter(({ id }) => otherIds.includes(id)).map(serviceName),
   ]))
     context.write(`${name}\n`);
+}
+
+/** A leader of 0.5.0 repeats the swaps of its predecessor, and neither reports nor removes their record. */
+function warnOfKeptData(context: CommandContext, name: string, { kept }: RestoreRecord): void {
+  for (const it of kept.filter(({ hostname, keptAs }) => hostname !== "" && keptAs !== ""))
+    context.tell(
+      `Warning: ${name}: the leader has changed, so the previous data of ${it.name} is in volume ${it.keptAs} on ${it.hostname} instead, if that has files\n`,
+    );
 }
 
 /** `backup ls` prints UTC, so a time that was copied from there without its Z means another moment. */

@@ -21,7 +21,7 @@ import {
   statusRecords,
   swarmKey,
 } from "@swarmkit/spec/backups";
-import { listSlots } from "@swarmkit/spec/data-model";
+import { listSlots, userOfSlot } from "@swarmkit/spec/data-model";
 import { inForce } from "@swarmkit/spec/in-force";
 import { readLabel } from "@swarmkit/spec/labels";
 import { isPolicySet, readPolicy } from "@swarmkit/spec/policies";
@@ -32,6 +32,7 @@ import { type ControlContext, isByDeployer } from "../control/context.ts";
 import { notFound } from "../control/refusals.ts";
 import { type Outcome, succeed } from "../lib/outcome.ts";
 import type { Millis } from "../lib/time.ts";
+import { isHeldFor } from "../local-data/restore-holds.ts";
 import { isDrill } from "../records/drill.ts";
 import { changeRecord, findRecord, listRecords, putRecord } from "../records/records.ts";
 import { findRevisedAt } from "../records/revisions.ts";
@@ -269,14 +270,14 @@ export function backUpRestored(
   wallNow: Millis,
 ): void {
   if (restore.isRecovery && restore.backupId === "") return;
-  const restored = restore.heldVolumes;
   const due = { isOutdated: true, nextAt: wallNow, plannedAt: wallNow, retryAt: 0, failures: 0 };
   for (const [key, { serviceId }] of listRecords(tx, statusRecords)) {
     const stored = tx.get("service", serviceId);
     if (stored === undefined || !hasBackupMethod(inForce(tx, stored).spec)) continue;
-    const volumes = listSlots(tx, stored).flatMap((slot) => listSavedData(tx, stored, slot));
-    if (volumes.some(({ name }) => restored.includes(name)))
-      changeRecord(tx, statusRecords, key, due);
+    const savesRestored = (slot: number): boolean =>
+      isHeldFor(tx, restore, userOfSlot(tx, stored, slot)) &&
+      listSavedData(tx, stored, slot).some(({ name }) => restore.heldVolumes.includes(name));
+    if (listSlots(tx, stored).some(savesRestored)) changeRecord(tx, statusRecords, key, due);
   }
 }
 
