@@ -68,8 +68,8 @@ export class DataOracle {
   readonly #protected = new Set<Write>();
   /** The tasks whose writes count, because the user has not given up their copy. */
   readonly #writers = new Set<Access>();
-  /** Choices that take effect when a task starts, as `HOST/STREAM`. */
-  readonly #permits = new Set<string>();
+  /** The number of choices that take effect when a task starts, by `HOST/STREAM`. */
+  readonly #permits = new Map<string, number>();
   /** The slots whose next task may lack a stream's data, as `SLOT/STREAM`. */
   readonly #excused = new Set<string>();
   /** The copies from which a move has taken the data, as `HOST/VOLUME`. */
@@ -185,8 +185,10 @@ export class DataOracle {
   }
 
   permit(host: string, stream: string, isPermitted: boolean): void {
-    if (isPermitted) this.#permits.add(`${host}/${stream}`);
-    else this.#permits.delete(`${host}/${stream}`);
+    const key = `${host}/${stream}`;
+    const count = (this.#permits.get(key) ?? 0) + (isPermitted ? 1 : -1);
+    if (count > 0) this.#permits.set(key, count);
+    else this.#permits.delete(key);
   }
 
   excuse(who: string, stream: string): void {
