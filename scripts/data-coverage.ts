@@ -4,6 +4,7 @@ import { randomInt } from "node:crypto";
 import { globSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, relative } from "node:path";
+import { pathToFileURL } from "node:url";
 import { parseArgs } from "node:util";
 import { startVitest } from "vitest/node";
 import { say } from "./lib/base/run.ts";
@@ -54,7 +55,7 @@ async function measure(
 function listRuns(all: readonly TestCoverage[], path: string, length: number): readonly Run[] {
   return all.flatMap(({ scripts, testPath }) =>
     scripts
-      .filter(({ url }) => url.endsWith(`/${path}`))
+      .filter(({ url }) => url === pathToFileURL(path).href)
       .map(({ functions }) => ({
         test: relative(".", testPath),
         reached: markReached(length, functions),
