@@ -37,7 +37,8 @@ export function generateSequence(seed: number): Sequence {
   for (let count = random.whole(8, 24); count > 0; count -= 1) {
     steps.push(...random.pick(kinds)(), `wait ${random.pick([0, 1, 2, 3, 5, 8, 20, 40])}`);
   }
-  return { seed, steps, olderHosts };
+  const mayLeave = (step: string) => olderHosts.length === 0 || !step.startsWith("leave");
+  return { seed, steps: steps.filter(mayLeave), olderHosts };
 }
 
 function createWords(random: Random) {
