@@ -30,6 +30,8 @@ export function createMemoryDisk(files: MemoryFiles, host: MemoryHost): Disk {
     randomHex: (bytes) => hash("sha256", `${hostname} ${++randomCount}`).slice(0, 2 * bytes),
     keepsMarkers: async () => host.keepsMarkers,
     seesHostPaths: async () => host.keepsMarkers,
+    // This disk has no links.
+    listAliasUsers: () => [],
     listStaleTasks: async () => host.staleTaskIds,
     async stat(path) {
       const { birthtimeMs, changedAt: mtimeMs, content, ino } = files.get(path);

@@ -331,6 +331,11 @@ export class LocalVolumes {
   async checkUnused(name: string, access: "write" | "any", signal: AbortSignal): Promise<void> {
     if (access === "write") this.#checkNoImport(name);
     await this.#checkStopped(name, await this.listUsers([name], access, signal), signal);
+    const path = readRequestName(name);
+    if (path === undefined || access === "write") return;
+    const real = await this.resolvePath(path, signal);
+    const containers = await this.#engine.listContainers([], signal);
+    await this.#checkStopped(name, this.disk.listAliasUsers(containers, real), signal);
   }
 
   /** Returns the container paths with data that seems to be in the volume, but is in an anonymous one inside it. */

@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { mkdirSync, mkdtempSync, realpathSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { expect, onTestFinished, test } from "vitest";
-import { isStale } from "./stale-mounts.ts";
+import { isStale, locateInMounts } from "./stale-mounts.ts";
 
 test.runIf(process.getuid?.() === 0).each([
   ["directory", (path: string) => mkdirSync(path), true],
@@ -24,4 +24,19 @@ test.runIf(process.getuid?.() === 0).each([
   create(source);
   expect(await isStale(child.pid, source, target)).toBe(expected);
   expect(await isStale(child.pid, source, root)).toBe(false);
+});
+
+test.each([
+  ["/etc/hosts", "8:1", "/etc/hosts"],
+  ["/data", "8:17", "/srv/my app/data"],
+  ["/data/inner/file", "0:52", "/file"],
+  ["/database", "8:1", "/database"],
+])("%s is on device %s at %s", (path, device, inner) => {
+  const mountinfo = [
+    "20 1 8:1 / / rw - ext4 /dev/sda1 rw",
+    "21 20 8:2 /hidden /data rw - ext4 /dev/sda2 rw",
+    "22 21 8:17 /srv/my\\040app/data /data rw - ext4 /dev/sdb1 rw",
+    "23 22 0:52 / /data/inner rw - nfs4 nas:/export rw",
+  ].join("\n");
+  expect(locateInMounts(`${mountinfo}\n`, path)).toEqual({ device, path: inner });
 });

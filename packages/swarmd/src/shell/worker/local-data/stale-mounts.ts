@@ -1,5 +1,9 @@
-// A container keeps the directory that it has mounted, even if the host replaces it or mounts a share over it.
+// Finds what containers have really mounted, which the engine does not say. A source can be a link, and a container keeps
+// its directory even if the host replaces it or mounts a share over it.
+
 import { stat } from "node:fs/promises";
+import { join, relative } from "node:path";
+import { isDataPath, isWithin } from "@swarmkit/spec/directories";
 import { type ListedContainer, taskIdOfContainer } from "@swarmkit/spec/local-data-operations";
 import { locateOldest } from "../docker/locate-process.ts";
 import { readProcessFile } from "../executor/host-process.ts";
@@ -38,4 +42,39 @@ export async function isStale(pid: number, source: string, target: string): Prom
   );
   // Editors replace single files all the time, and the host's version is then the one to save.
   return current !== undefined && mounted?.isDirectory() === true && current.ino !== mounted.ino;
+}
+
+/** Returns the containers that use the real path under any name. Mount tables answer that even while a share hangs. */
+export function listAliasUsers(
+  containers: readonly ListedContainer[],
+  real: string,
+): readonly ListedContainer[] {
+  const wanted = locateInMounts(readProcessFile(process.pid, "mountinfo"), real);
+  return containers.filter(({ Id, Mounts, State }) => {
+    const binds = (Mounts ?? []).filter(({ Name, Source = "" }) => !Name && isDataPath(Source));
+    const main = State === "running" && binds.length > 0 ? locateOldest(Id) : undefined;
+    const table = typeof main === "object" ? readProcessFile(main.pid, "mountinfo") : "";
+    return binds.some(({ Destination, RW }) => {
+      const mounted = locateInMounts(table, Destination);
+      if (wanted === undefined || mounted?.device !== wanted.device) return false;
+      return isWithin(mounted.path, wanted.path) || (RW && isWithin(wanted.path, mounted.path));
+    });
+  });
+}
+
+/** Returns the file system that has the path, and the path from its root. Of two mounts on one point, the last hides the first. */
+export function locateInMounts(
+  mountinfo: string,
+  path: string,
+): { readonly device: string; readonly path: string } | undefined {
+  const unescapePath = (text: string): string =>
+    text.replace(/\\(\d{3})/g, (_, code) => String.fromCharCode(Number.parseInt(code, 8)));
+  const [mount] = mountinfo
+    .split("\n")
+    .map((line) => line.split(" ").map(unescapePath))
+    .map(([, , device = "", root = "", point = ""]) => ({ device, root, point }))
+    .filter(({ point }) => point !== "" && isWithin(path, point))
+    .reverse()
+    .sort((left, right) => right.point.length - left.point.length);
+  return mount && { device: mount.device, path: join(mount.root, relative(mount.point, path)) };
 }
