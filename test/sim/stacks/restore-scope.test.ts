@@ -125,6 +125,16 @@ test.each([
   ]);
 });
 
+test("a service that can run only on another host does not keep a directory out of its backup", async () => {
+  const hosts = await deployTwo("./data", "/srv/shop/data");
+  await hosts.ctl(
+    "service create -d --name inner --mode global --constraint node.hostname==node-1 --bind /srv/shop/data/inner:/a web",
+  );
+  hosts.requestRestore("staging_db");
+  await hosts.work();
+  expect(hosts.restoreOf("staging_db")).toMatchObject({ phase: "done", error: "" });
+});
+
 test("restoring a directory on a share stops its users on all hosts", async () => {
   const hosts = await deployTwo("/mnt/data", "/mnt/data", new Share());
   let running = ["never swapped"];

@@ -1,6 +1,7 @@
 // Selects the data of a replica that archives save and that restores replace.
 
 import type { Mount, Service } from "@swarmkit/proto/types";
+import { meetsConstraints } from "@swarmkit/spec";
 import { backupMethodPolicy, savesDump } from "@swarmkit/spec/backups";
 import {
   type Binding,
@@ -101,7 +102,9 @@ function findInner(
     if (other.id === id || ownerIdOf(other.spec) === id) continue;
     const user = slotOfService(other, 1);
     const inner = listData(user).find(isInner);
-    if (inner && (!node || (findDirectoryNode(view, user) ?? node).id === node.id))
+    if (inner === undefined) continue;
+    const last = findDirectoryNode(view, user);
+    if (!node || (last ? last.id === node.id : meetsConstraints(user.spec, node)))
       return inner.name;
   }
   return undefined;
