@@ -70,6 +70,7 @@ export {
   selectCredentials,
 } from "./recovery-kit.ts";
 export type { HeldCopy, KeptData, RestoreStep, SlotHost } from "./restore-steps.ts";
+export { listPossiblyKept, toKept } from "./restore-steps.ts";
 export {
   describeVerificationChange,
   digestRecipe,

@@ -1,5 +1,6 @@
 // The part of a restore's record that lets any leader continue it. docs/inside/backups.md has the rules.
 
+import { toKeptName } from "../local-data/activation.ts";
 import type { Copy } from "../local-data/data.ts";
 import type { HostName } from "../local-data/directories.ts";
 import { json, selectLike, toNumberMap } from "../records/json-fields.ts";
@@ -89,3 +90,20 @@ export const stepsCodec: FieldCodec<readonly RestoreStep[]> = {
       key === "marker" ? Object.fromEntries(Object.entries(value).filter(([, it]) => it)) : value,
     ),
 };
+
+export function toKept(
+  { hostname, kind, name, nodeId, site }: RestoreStep,
+  keptAs: string,
+  isCertain: boolean,
+): KeptData {
+  return { kind, name, site, nodeId, hostname, keptAs, isCertain };
+}
+
+/** Adds the plan's next swap, which is the only one that can have happened without an answer. */
+export function listPossiblyKept(
+  kept: readonly KeptData[],
+  steps: readonly RestoreStep[],
+): readonly KeptData[] {
+  const step = steps.find(({ state }) => state === "ready");
+  return step ? [...kept, toKept(step, toKeptName(step.name, step.staging), false)] : kept;
+}

@@ -3,6 +3,7 @@ import type { BackupEntry, Service } from "@swarmkit/proto/types";
 import {
   currentKey,
   isRestoreActive,
+  listPossiblyKept,
   offerCancel,
   type RestoreRecord,
   repositoryRecords,
@@ -284,8 +285,14 @@ async function awaitRestored(
 }
 
 /** A leader of 0.5.0 repeats the swaps of its predecessor, and neither reports nor removes their record. */
-function warnOfKeptData(context: CommandContext, name: string, { kept }: RestoreRecord): void {
-  for (const it of kept.filter(({ hostname, keptAs }) => hostname !== "" && keptAs !== ""))
+function warnOfKeptData(
+  context: CommandContext,
+  name: string,
+  { kept, steps }: RestoreRecord,
+): void {
+  for (const it of listPossiblyKept(kept, steps).filter(
+    ({ hostname, keptAs }) => hostname && keptAs,
+  ))
     context.tell(
       `Warning: ${name}: the leader has changed, so the previous data of ${it.name} is in volume ${it.keptAs} on ${it.hostname} instead, if that has files\n`,
     );

@@ -3,17 +3,18 @@
 
 import {
   type HeldCopy,
-  type KeptData,
+  listPossiblyKept,
   type RestoreRecord,
   type RestoreStep,
   restoreRecords,
   statusRecords,
   toDumpPath,
+  toKept,
 } from "@swarmkit/spec/backups";
 import { copyOn, listData, sharedSite, userOfSlot } from "@swarmkit/spec/data-model";
 import type { HostName } from "@swarmkit/spec/directories";
 import { listFeatures } from "@swarmkit/spec/features";
-import { repeatableActivationFeature, slotKey, toKeptName } from "@swarmkit/spec/local-data";
+import { repeatableActivationFeature, slotKey } from "@swarmkit/spec/local-data";
 import { blankMarker } from "@swarmkit/spec/records";
 import { findRecord } from "@swarmkit/spec/swarm-state";
 import { assert } from "../lib/assert.ts";
@@ -76,28 +77,14 @@ export function beginLoad(restore: RestoreRecord): Partial<RestoreRecord> {
   return {
     phase: phase === "waiting" ? "loading" : phase,
     steps: [],
-    kept: [...abandonSteps(restore).kept, ...unrecorded],
+    kept: [...listPossiblyKept(restore.kept, restore.steps), ...unrecorded],
     loadedBytes: 0,
     notes: ownerNote,
   };
 }
 
-/** Gives up the plan. Only its next swap can have happened without an answer. */
-export function abandonSteps({
-  kept,
-  steps,
-}: RestoreRecord): Pick<RestoreRecord, "steps" | "kept"> {
-  const step = steps.find(({ state }) => state === "ready");
-  if (step === undefined) return { steps: [], kept };
-  return { steps: [], kept: [...kept, toKept(step, toKeptName(step.name, step.staging), false)] };
-}
-
-function toKept(
-  { hostname, kind, name, nodeId, site }: RestoreStep,
-  keptAs: string,
-  isCertain: boolean,
-): KeptData {
-  return { kind, name, site, nodeId, hostname, keptAs, isCertain };
+export function abandonSteps({ kept, steps }: RestoreRecord): Partial<RestoreRecord> {
+  return { steps: [], kept: listPossiblyKept(kept, steps) };
 }
 
 /** `isLocal` is the node's word on whether a path is on its own disk. */
