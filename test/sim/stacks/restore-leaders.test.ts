@@ -4,6 +4,7 @@ import { restoreRecords } from "../../../packages/spec/src/backups/index.ts";
 import { repeatableActivationFeature } from "../../../packages/spec/src/local-data/index.ts";
 import { succeed } from "../../../packages/swarmd/src/core/lib/outcome.ts";
 import { changeRecord } from "../../../packages/swarmd/src/core/records/records.ts";
+import { server } from "./directory-hosts.ts";
 import { InterruptedRestore, sources } from "./interrupted-restore.ts";
 
 /** The agent of release 0.5.0 cannot repeat an activation. */
@@ -125,4 +126,13 @@ test("a new leader finishes the restore that has stopped its service before it l
     "done",
     "waiting",
   ]);
+});
+
+test("a stack with a half-restored service is removed only after the user has given the restore up", async () => {
+  const hosts = await failAtSwap("before", 2);
+  await hosts.ctl("service create -d --name shop_aux --label com.docker.stack.namespace=shop web");
+  expect(await hosts.ctl("stack rm -y shop", "", server, 1)).toContain("restore shop_db --cancel");
+  expect(hosts.view.find("service", { by: "all" })).toHaveLength(2);
+  await hosts.ctl("backup restore shop_db --cancel");
+  await hosts.ctl("stack rm -y shop");
 });

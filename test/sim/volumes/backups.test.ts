@@ -103,7 +103,6 @@ test.each(["", "--replicas-max-per-node 1"])("restored replicas are spread: %j",
   expect(log).toMatch(/volume part-1 is on h3.*volume part-2 is on h2/s);
 });
 
-const activated = [...db, "backup restore db --node h3 -d", "await activation"];
 const unanswered = [...db, "backup restore db --node h3 -d", "await unanswered activation"];
 const list = "volume ls --local --format '{{.Name}} {{.Node}} {{.State}}'";
 
@@ -118,15 +117,10 @@ test.each(["backup restore db --cancel", "backup restore db"])(
   },
 );
 
-test("a service that is removed in mid-restore keeps both copies unless the new one was recorded", async () => {
-  const outcomes = new Set<string | undefined>();
-  // The seed decides how far the restore gets.
-  for (let seed = 1; seed <= 12; seed += 1) {
-    const sequence = toBackupSequence(seed, [...activated, "service rm db", "wait 20", list]);
-    const { counts, log } = (await runSequence(sequence)) as BackupWorld;
-    if (counts.restored === 0) outcomes.add(/data h1 (\w+)/.exec(log.join("\n"))?.[1]);
-  }
-  expect(outcomes).toEqual(new Set(["separate", "discarded"]));
+test("a service is not removed in the middle of its restore", async () => {
+  const log = await run([...unanswered, "service rm db", "wait 20", "service rm db", list]);
+  expect(log).toMatch(/only a part of the data of db.*wait for the restore.*exit [1-9].*exit 0/s);
+  expect(log).toContain("data h1 discarded");
 });
 
 test("a restore gives up the copy that an interrupted one has left", async () => {

@@ -4,7 +4,12 @@ import type { Service, ServiceSpec } from "@swarmkit/proto/types";
 import { savesDump } from "../backups/dump-commands.ts";
 import { hiddenPasswordRemedy, hiddenPasswordVariables } from "../backups/preset-scripts.ts";
 import { lacksRestoreCommand } from "../backups/problems.ts";
-import { currentKey, repositoryRecords, statusRecords } from "../backups/records.ts";
+import {
+  currentKey,
+  repositoryRecords,
+  restoreRecords,
+  statusRecords,
+} from "../backups/records.ts";
 import { localVolumesOf } from "../local-data/local-volumes.ts";
 import { currentOf } from "../local-data/volume-index.ts";
 import { listVolumeMounts, slotOfService } from "../local-data/volume-mounts.ts";
@@ -12,6 +17,7 @@ import { listMembers } from "../pods/members.ts";
 import { backupPolicy, findPreset } from "../policies/backup-policies.ts";
 import { isPolicySet, showPolicy } from "../policies/policy.ts";
 import { findRecord, findResource } from "../swarm-state.ts";
+import { formatRestoreCommand } from "../text/restore-command.ts";
 import type { Objection, Objections, Proposal, ProposedService } from "./proposal.ts";
 
 export function findUnusableBackups(
@@ -119,4 +125,19 @@ function listSaved(spec: ServiceSpec): readonly string[] {
   if (!isScheduled(spec)) return [];
   const [main] = listMembers(spec.task);
   return localVolumesOf(savesDump(spec) ? main.spec : spec.task);
+}
+
+/** A restore's hold and its record of the previous data end with the service. A drill has no data to lose. */
+export function findUnfinishedRestore({ id, spec }: Service, { state }: Proposal): Objections {
+  const { name } = spec.annotations;
+  const restore = findRecord(state, restoreRecords, name);
+  if (restore?.serviceId !== id || !restore.isIncomplete || restore.volumePrefix !== "")
+    return undefined;
+  const reason = `a restore has replaced only a part of the data of ${name}`;
+  if (restore.phase === "replacing") return { reason, remedy: "wait for the restore to finish" };
+  if (restore.kept.length === 0) return undefined;
+  return {
+    reason,
+    remedy: `finish it with '${formatRestoreCommand(name, restore)}', or accept that data with 'swarmctl backup restore ${name} --cancel'`,
+  };
 }

@@ -4,6 +4,7 @@ import type { NetworkSpec, Node, Service, UserGrant } from "@swarmkit/proto/type
 import {
   findDroppedBackups,
   findEmptyStart,
+  findUnfinishedRestore,
   findUnsavedVolumes,
   findUnusableBackups,
 } from "./backup-rules.ts";
@@ -107,6 +108,11 @@ export const admissionRules: Readonly<Record<string, AdmissionRule>> = {
     refuses: "always",
     service: findUnsupportedService,
     node: findUnsupportedNode,
+  },
+  "unfinished-restore": {
+    summary: "A service is removed while a restore has replaced only a part of its data",
+    refuses: "always",
+    removedService: findUnfinishedRestore,
   },
   "swapped-directory": {
     summary:

@@ -1,4 +1,6 @@
 import { confirmRemoval, type YesFlag, yesFlag } from "../../cli/flags/yes-flag.ts";
+import { ignoring } from "../../client/rpc-error.ts";
+import { throwFirstError } from "../../operations/admission.ts";
 import { adviseRestore } from "../../operations/backups/advise-restore.ts";
 import { checkStackVisible } from "../../operations/caller-rights.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
@@ -32,7 +34,7 @@ export const stackRemove: AnyCommand = defineCommand<Flags>({
     const present = await loadPresent(context);
     const parts = await findParts(context, [...new Set(names)], present);
     const removals = [...parts.values()].flat();
-    await checkRights(context, removals);
+    await checkRemovals(context, removals);
     if (removals.length > 0 && flags.yes !== true) await confirmRemoval(context, names);
     await removeStacks(context, parts, flags.detach !== true);
     if (flags.detach !== true)
@@ -82,16 +84,17 @@ async function removeStacks(
   for (const lease of leases) await lease.forget();
 }
 
-/** A user who may not remove every service must not lose the stack's history or its other services. */
-async function checkRights(
-  { client, findPlace }: CommandContext,
+/** A stack with a service that cannot be removed must not lose its history or its other services. */
+async function checkRemovals(
+  { client }: CommandContext,
   removals: readonly Removal[],
 ): Promise<void> {
-  if (findPlace().address === undefined) return;
   const services = removals.filter(({ kind }) => kind === "service");
-  await client.call("CheckChanges", {
-    changes: services.map(({ id }) => ({ removeService: { serviceId: id } })),
-  });
+  const changes = services.map(({ id }) => ({ removeService: { serviceId: id } }));
+  const checked = await client
+    .call("CheckChanges", { changes })
+    .catch(ignoring("UNIMPLEMENTED", "RESOURCE_EXHAUSTED"));
+  throwFirstError(checked?.findings ?? []);
 }
 
 type Found = Described & { readonly id: string };
