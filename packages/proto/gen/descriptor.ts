@@ -2085,7 +2085,8 @@ export const messages: Readonly<Record<string, string>> = {
 1 hostname string
 2 copies VolumeCopy repeated
 3 directories string map
-4 stacks string repeated`,
+4 stacks string repeated
+5 local_paths bool map`,
   ReportCopiesResponse: `swarmkit.extension.v1.ReportCopiesResponse
 1 changes MarkerChange repeated
 2 is_incomplete bool

@@ -4226,6 +4226,8 @@ export interface ReportCopiesRequest extends Message {
   readonly directories: Readonly<Record<string, string>>;
   /** The stacks that have replaced a Compose project on this node. */
   readonly stacks: readonly string[];
+  /** By host path, whether it is on the node's own disk. Unlike an identity, this is also known of a file or an empty directory. */
+  readonly localPaths: Readonly<Record<string, boolean>>;
 }
 
 /** The node must report again if there are changes, or if the response is incomplete. */

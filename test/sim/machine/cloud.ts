@@ -84,7 +84,11 @@ export class Cloud {
   report(tx: WriteTransaction, nodeId: string): Outcome<unknown> {
     const marker = { ...blankMarker, dataId: nodeId, generation: 1, state: "current" };
     const copies = this.#check.withData.has(nodeId) ? [{ name: `data-${nodeId}`, marker }] : [];
-    return reportCopies({ hostname: nodeId, copies, directories: {}, stacks: [] }, tx, nodeId);
+    return reportCopies(
+      { hostname: nodeId, copies, directories: {}, localPaths: {}, stacks: [] },
+      tx,
+      nodeId,
+    );
   }
 
   #boot(name: string, token: string): void {

@@ -85,6 +85,8 @@ export interface DirectoryRecord extends HostName {
   readonly isFile: boolean;
   /** Tells the directory from another one at its path. Empty until the node has seen files in it. */
   readonly identity: string;
+  /** The host that has last reported the path on its own disk, with or without files. */
+  readonly localOn: string;
   /** The hosts on whose own disks the slot has left files. */
   readonly formerHostnames: readonly string[];
 }
@@ -105,6 +107,7 @@ export const directoryRecords: RecordKind<DirectoryRecord> = defineRecordKind<Di
     isWritable: false,
     isFile: false,
     identity: "",
+    localOn: "",
     formerHostnames: [],
   },
 );

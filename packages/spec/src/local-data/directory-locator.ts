@@ -175,7 +175,7 @@ const listOwnDisks = cacheByIdentity(
     new Set(
       resources
         .map(directoryRecords.read)
-        .filter(isOnOwnDisk)
+        .filter((it) => isOnOwnDisk(it) || it.localOn === it.hostname)
         .map(({ nodeId }) => nodeId),
     ),
 );

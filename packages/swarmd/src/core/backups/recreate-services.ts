@@ -14,7 +14,14 @@ import {
   presetOfDump,
   restoreRecords,
 } from "@swarmkit/spec/backups";
-import { currentOf, toData } from "@swarmkit/spec/data-model";
+import {
+  type Copy,
+  copyOn,
+  currentOf,
+  overlaps,
+  sharedSite,
+  toData,
+} from "@swarmkit/spec/data-model";
 import { nameSome } from "@swarmkit/spec/parse";
 import { describeBackupTime } from "@swarmkit/spec/problems";
 import { isCronJob } from "@swarmkit/spec/releases";
@@ -30,8 +37,8 @@ import { changeRecord, findRecord, listRecords, putRecord } from "../records/rec
 import type { ReadView, WriteTransaction } from "../store/types.ts";
 import { obstacle } from "./backup-plan.ts";
 import { findCheck } from "./check-job.ts";
-import { listAllVolumes, queueRestore } from "./restore-requests.ts";
-import { listUnsaved } from "./saved-data.ts";
+import { listAllSlots, listAllVolumes, queueRestore } from "./restore-requests.ts";
+import { listSavedData, listUnsaved } from "./saved-data.ts";
 import { rebindSpec, recreateRecords } from "./saved-objects.ts";
 import type { SavedService } from "./saved-services.ts";
 
@@ -191,12 +198,16 @@ export class Recreation {
 
   #checkSharers({ data }: Member, service: Service): Refusal | undefined {
     if (data === undefined || this.#request.force) return undefined;
-    const volumes = listAllVolumes(this.#tx, service);
+    const own = listSavedCopies(this.#tx, service);
     const known = [...this.#restoring, ...[...this.#created.values()].map(serviceName)];
     const sharer = this.#tx
       .find("service", { by: "all" })
       .filter((it) => !known.includes(serviceName(it)))
-      .find((it) => listAllVolumes(this.#tx, it).some((name) => volumes.includes(name)));
+      .find((it) =>
+        listSavedCopies(this.#tx, it).some((copy) =>
+          own.some((other) => copy.name === other.name && overlaps(copy, other)),
+        ),
+      );
     if (sharer === undefined) return undefined;
     return obstacle(
       `service ${serviceName(sharer)} writes to the data of ${data.service}; if it has replaced ${data.service}, run 'swarmctl backup restore ${serviceName(sharer)} --from ${data.service} --id ${data.id}'; only if both can safely write at once, add --keep-data to share the present data, or --force to replace it for both`,
@@ -235,6 +246,13 @@ export class Recreation {
 /** Only its node knows whether a directory exists, and it refuses to start a task on an empty stand-in. */
 function mayExist(view: ReadView, name: string): boolean {
   return toData(name).kind === "path" || currentOf(view, name).some((it) => it.onNodes.length > 0);
+}
+
+/** Data that has no place yet may go to any node. */
+function listSavedCopies(view: ReadView, service: Service): readonly Copy[] {
+  return listAllSlots(view, service)
+    .flatMap((slot) => listSavedData(view, service, slot))
+    .map((it) => copyOn(view, it, it.place?.nodeId ?? sharedSite));
 }
 
 /** Compose files often define one-off work as an ordinary service. */

@@ -153,14 +153,16 @@ export function listUnrecordedSwaps({
   return names.map((name) => ({ ...toData(name), ...anywhere, keptAs: toKeptName(name, "*") }));
 }
 
-/** Includes the volumes of the slots that have no task yet. */
-export function listAllVolumes(view: ReadView, service: Service): readonly string[] {
+/** Includes the slots that have no task yet. */
+export function listAllSlots(view: ReadView, service: Service): readonly number[] {
   const tasks = view.find("task", { by: "service", serviceId: service.id });
   const count = Math.max(1, service.spec.replicated?.replicas ?? 0);
-  const slots = [
-    ...Array.from({ length: count }, (_, index) => index + 1),
-    ...tasks.map((it) => it.slot),
-  ];
+  const numbered = Array.from({ length: count }, (_, index) => index + 1);
+  return [...new Set([...numbered, ...tasks.map((it) => it.slot)])];
+}
+
+export function listAllVolumes(view: ReadView, service: Service): readonly string[] {
+  const slots = listAllSlots(view, service);
   // Locating a name takes longer the more replicas use it, so one slot stands for all with the same names.
   const namesOf = (slot: number): string =>
     listData(userOfSlot(view, service, slot))

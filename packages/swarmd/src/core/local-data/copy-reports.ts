@@ -23,7 +23,7 @@ import { stackLabel } from "@swarmkit/spec/stack";
 import { cacheByIdentity, listRecordsOn } from "@swarmkit/spec/swarm-state";
 import { isEqual } from "../lib/equal.ts";
 import { type Outcome, refuse, succeed } from "../lib/outcome.ts";
-import { recordIdentities } from "../records/directories.ts";
+import { recordReportedPaths } from "../records/directories.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
 import { listKeptVolumes } from "./kept-volumes.ts";
 import { canReplace, hasReached } from "./markers.ts";
@@ -36,7 +36,7 @@ const copyCharactersMax = 4096;
 const changedCopiesMax = 90;
 
 export function reportCopies(
-  { copies, directories, hostname, stacks }: ReportCopiesRequest,
+  { copies, directories, localPaths, hostname, stacks }: ReportCopiesRequest,
   transaction: WriteTransaction,
   nodeId: string,
 ): Outcome<ReportCopiesResponse> {
@@ -51,7 +51,7 @@ export function reportCopies(
     return refuse("invalid-argument", "the report has too many volumes, or an invalid one");
   if (Object.values(directories).some((it) => it.length > copyCharactersMax))
     return refuse("invalid-argument", "the report has an invalid directory");
-  if (recordIdentities(transaction, nodeId, directories, changedCopiesMax))
+  if (recordReportedPaths(transaction, nodeId, { directories, localPaths }, changedCopiesMax))
     return succeed({ changes: [], isIncomplete: true, kept: [], released: [], stacks: {} });
   const known = new Map(listRecordsOn(transaction, copyRecords, nodeId).map((it) => [it.name, it]));
   const actual = new Map<string, CopyRecord>(reported.map((copy) => [copy.name, copy]));

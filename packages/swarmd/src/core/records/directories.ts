@@ -1,6 +1,6 @@
 // Records the host directories that tasks have had, and keeps the tasks with them.
 
-import type { Message, Resource, Task } from "@swarmkit/proto/types";
+import type { Message, ReportCopiesRequest, Resource, Task } from "@swarmkit/proto/types";
 import { isWanted, meetsConstraints } from "@swarmkit/spec";
 import { type AdmittedChange, readIntent } from "@swarmkit/spec/admission";
 import {
@@ -116,6 +116,7 @@ export function recordDirectories(tx: WriteTransaction, user: DirectoryUser, nod
       moveIdleRecords(tx, user, last, toHostName(node));
     putRecord(tx, directoryRecords, key, {
       isFile: false,
+      localOn: "",
       ...old,
       ...describeMove(last, toHostName(node)),
       ...toHostName(node),
@@ -161,19 +162,26 @@ const groupByNode = cacheByIdentity((resources: readonly Resource[]) =>
 );
 
 /** Stores a node's report, up to `countMax` changes. Returns whether there were any. */
-export function recordIdentities(
+export function recordReportedPaths(
   tx: WriteTransaction,
   nodeId: string,
-  identities: Readonly<Record<string, string>>,
+  { directories, localPaths }: Pick<ReportCopiesRequest, "directories" | "localPaths">,
   countMax: number,
 ): boolean {
-  const changes = Object.entries(identities).flatMap(([path, identity]) =>
-    (groupByNode(findResources(tx, directoryRecords, toPathPrefix(path))).get(nodeId) ?? [])
-      .filter((it) => directoryRecords.read(it).identity !== identity)
-      .map((it) => ({ key: keyOf(directoryRecords, it), identity })),
-  );
-  for (const { key, identity } of changes.slice(0, countMax))
-    changeRecord(tx, directoryRecords, key, { identity });
+  const changes = Object.keys({ ...directories, ...localPaths }).flatMap((path) => {
+    const resources = groupByNode(findResources(tx, directoryRecords, toPathPrefix(path))).get(
+      nodeId,
+    );
+    return (resources ?? []).flatMap((resource) => {
+      const old = directoryRecords.read(resource);
+      const identity = directories[path] ?? old.identity;
+      const localOn = localPaths[path] ? old.hostname : "";
+      if (identity === old.identity && localOn === old.localOn) return [];
+      return { key: keyOf(directoryRecords, resource), identity, localOn };
+    });
+  });
+  for (const { key, ...reported } of changes.slice(0, countMax))
+    changeRecord(tx, directoryRecords, key, reported);
   return changes.length > 0;
 }
 

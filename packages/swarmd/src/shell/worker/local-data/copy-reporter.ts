@@ -37,6 +37,7 @@ export interface CopyReporterOptions {
   readonly markers: Pick<VolumeMarkers, "list" | "apply">;
   /** Those of the host directories, by path. */
   readonly identities: Readonly<Record<string, string>>;
+  readonly localPaths: Readonly<Record<string, boolean>>;
   readonly keeper?: Pick<VolumeKeeper, "update"> | undefined;
   readonly names?: NameKeeper | undefined;
   readonly hostname: () => string;
@@ -140,13 +141,13 @@ export class CopyReporter {
   }
 
   async #report(): Promise<void> {
-    const { markers, identities, hostname, names, signal } = this.#options;
+    const { markers, identities, localPaths, hostname, names, signal } = this.#options;
     for (let round = 0; round < roundsMax; round += 1) {
       const index = this.#index;
       const all = await markers.list(signal);
       if (all === undefined) return;
       const stacks = names?.stacks ?? [];
-      const count = all.length + stacks.length + Object.keys(identities).length;
+      const count = all.length + stacks.length + Object.keys(localPaths).length;
       if (count === 0 && this.#reportedCount === 0) return;
       // Most nodes have no volumes, and must not slow down the registrations after a failover.
       if (all.length === 0 && this.#isRegistering) return this.changed(retryDelayMs);
@@ -154,7 +155,7 @@ export class CopyReporter {
       const copies = all
         .toSorted((left, right) => (right.marker?.usedAt ?? 0) - (left.marker?.usedAt ?? 0))
         .slice(0, reportedCopiesMax);
-      const request = { hostname: hostname(), copies, directories: identities, stacks };
+      const request = { hostname: hostname(), copies, directories: identities, localPaths, stacks };
       const response = await index.reportCopies(request).catch(unlessOld);
       if (response === undefined) return;
       for (const change of response.changes) await markers.apply(change, signal);

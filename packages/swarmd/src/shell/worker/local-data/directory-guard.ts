@@ -26,6 +26,8 @@ interface DirectoryGuardOptions {
 export class DirectoryGuard {
   /** By path, the identity of the directory that has last had files. */
   readonly identities: Record<string, string> = {};
+  /** By path, whether it is on the host's own disk. */
+  readonly localPaths: Record<string, boolean> = {};
   readonly #options: DirectoryGuardOptions;
   /** A probe that hangs keeps one of libuv's four threads, so each path has at most one. */
   readonly #probes = new Map<string, Promise<string | undefined>>();
@@ -66,7 +68,7 @@ export class DirectoryGuard {
       await pause(this.#options.clock, pollMs, exited.signal);
     }
     // The slot's record may be newer than the last report.
-    if (listPaths(task).some((path) => path in this.identities)) this.#options.changed();
+    if (listPaths(task).some((path) => path in this.localPaths)) this.#options.changed();
   }
 
   /** Returns the directory's identity if it is empty. A path that cannot be read is left to the engine. */
@@ -85,6 +87,11 @@ export class DirectoryGuard {
     const { disk, engine } = this.#options;
     if (!(await disk.seesHostPaths(engine))) return undefined;
     const identity = await identifyDirectory(disk, path);
+    const isLocal = identity.startsWith(localIdentityPrefix);
+    if (this.localPaths[path] !== isLocal) {
+      this.localPaths[path] = isLocal;
+      this.#options.changed();
+    }
     if (!(await hasFiles(disk, path))) return identity;
     if (this.identities[path] !== identity) {
       this.identities[path] = identity;

@@ -53,8 +53,8 @@ export function createNodeVolumes(options: NodeVolumesOptions): NodeVolumes {
   });
   const { markers } = volumes;
   const directories = new DirectoryGuard({ ...options, changed: () => reporter.changed() });
-  const { identities } = directories;
-  const reporter: CopyReporter = new CopyReporter({ ...options, markers, identities });
+  const { identities, localPaths } = directories;
+  const reporter: CopyReporter = new CopyReporter({ ...options, markers, identities, localPaths });
   /** The held tasks for which the engine has created volumes, until they start. */
   const unstarted = new Set<string>();
   return {
