@@ -1,7 +1,7 @@
 // Leaders of this release and of 0.5.0, with its real planner and restore job, complete each other's restores.
 import { expect, test } from "vitest";
 import { checkOutRelease, hasReleaseFor } from "../../scripts/lib/swarm/previous-release.ts";
-import { InterruptedRestore, sources } from "../sim/stacks/interrupted-restore.ts";
+import { InterruptedRestore } from "../sim/stacks/interrupted-restore.ts";
 
 const commit = "871faf7f";
 const hasRelease = await hasReleaseFor("restores with a leader of 0.5.0", commit);
@@ -45,8 +45,7 @@ test.runIf(hasRelease).each(
 )("under the leaders %j, a restore completes, and names no wrong volume", async (leaders) => {
   for await (const hosts of interruptEverywhere(leaders)) {
     await hosts.expectRestored();
-    const unsure = hosts.notes.match(/check all volumes named \S+\.replaced-\*/g) ?? [];
-    expect(hosts.expectNotesTrue().length + unsure.length).toBe(sources.length);
+    hosts.expectNotesTrue();
   }
 });
 

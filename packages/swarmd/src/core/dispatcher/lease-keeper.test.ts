@@ -217,7 +217,13 @@ test.each([[[]], [[{ type: "BIND", source: "/mnt/nas", target: "/d" } as const]]
   (mounts) => {
     const { world, leader } = deploy(toSpec(fenced, { task: { container: { mounts } } }));
     for (let count = 0; count < 5; count += 1) {
-      world.harness.change((tx) => changeDirectories(tx, "/mnt/nas", { identity: "shared" }));
+      world.harness.change((tx) =>
+        changeDirectories(
+          tx,
+          { kind: "path", name: "/mnt/nas", site: sharedSite },
+          { identity: "shared" },
+        ),
+      );
       const before = listStarted(world);
       leader.advance(waitMs);
       expect(listStarted(world)).not.toEqual(before);
@@ -234,7 +240,9 @@ describe.each([
   function start(): ReturnType<typeof deploy> {
     const mounts = [{ type: "BIND", source, target: "/d" } as const];
     const deployed = deploy(toSpec(fenced, { task: { container: { mounts } } }));
-    deployed.world.harness.change((tx) => changeDirectories(tx, source, { identity }));
+    deployed.world.harness.change((tx) =>
+      changeDirectories(tx, { kind: "path", name: source, site: sharedSite }, { identity }),
+    );
     return deployed;
   }
 
