@@ -1,5 +1,7 @@
 // The simulator checks leases under faults. These tests cover the exact times, and the changes that it does not make.
+
 import type { DeepPartial, ServiceSpec } from "@swarmkit/proto/types";
+import { sharedSite } from "@swarmkit/spec/data-model";
 import { localIdentityPrefix } from "@swarmkit/spec/directories";
 import { reportedLabels } from "@swarmkit/spec/labels";
 import { joinService, mainRole } from "@swarmkit/spec/pods";
