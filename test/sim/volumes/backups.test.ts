@@ -387,3 +387,18 @@ test("an earlier rollback does not fail a restore", async () => {
   const log = await run([...db, ...rolledBack, "backup restore db"]);
   expect(log.slice(log.indexOf("$ backup restore"))).toMatch(/1\/1 tasks running\n[^$]*exit 0/);
 });
+
+test("a host that returns before a restored task has started does not get it back", async () => {
+  // The new node rejects the task, because it lacks the directory that the backup omits.
+  const deploy = "deploy shop h3 live pair /var/lib/shard:/a ./shard:/b";
+  const lost = [deploy, "wait 20", "backup run shop_db", "power-off h1", "wait 20"];
+  const restore = ["backup restore shop_db -d", "wait 40", "power-on h1", "wait 20"];
+  const log = await run([
+    ...lost,
+    ...restore,
+    "provide h3 /var/lib/shard",
+    "wait 60",
+    "service ps shop_db",
+  ]);
+  expect(log).toMatch(/shop_db\.1 +RUNNING +RUNNING .* h3/);
+});

@@ -2,7 +2,12 @@
 // Reads tasks, services and nodes, and writes slot and directory records. During a move, the mover writes the record instead.
 import type { Service, ServiceSpec, Task } from "@swarmkit/proto/types";
 import { isGlobal, isTerminal, isWanted } from "@swarmkit/spec";
-import { findSlotNodeId, isLeftOver, listDirectoryMounts } from "@swarmkit/spec/data-model";
+import {
+  bindingsOf,
+  findSlotNodeId,
+  isLeftOver,
+  listDirectoryMounts,
+} from "@swarmkit/spec/data-model";
 import { directoryRecords, findMissingBind } from "@swarmkit/spec/directories";
 import { findVersionFor, listVersions } from "@swarmkit/spec/in-force";
 import {
@@ -63,7 +68,10 @@ function recordService(store: Batch, service: Service): void {
 function recordTask(store: Batch, service: Service, task: Task): void {
   const { nodeId, slot } = task;
   const hasDirectories = listDirectoryMounts(store, task).length > 0 && !findMissingBind(task);
-  if (hasDirectories && (isGlobal(service.spec) || !isOutdated(store, task)))
+  if (
+    hasDirectories &&
+    (isGlobal(service.spec) || !(isOutdated(store, task) || isLeftBehind(store, task)))
+  )
     store.update((transaction) => recordDirectories(transaction, task, nodeId));
   if (!isStateful(findVersionFor(store, service, task).spec)) return;
   const known = findSlotNodeId(store, service, slot);
@@ -75,6 +83,14 @@ function recordTask(store: Batch, service: Service, task: Task): void {
 
 function hasMounts({ task }: ServiceSpec): boolean {
   return Boolean(task.container?.mounts.length);
+}
+
+/** A restore moves a slot's directories before a task has started on them, and a late report of the old task must not undo that. */
+function isLeftBehind(store: Batch, task: Task): boolean {
+  if (isWanted(task)) return false;
+  return bindingsOf(store, task).some(
+    ({ directory }) => directory?.isWritable && directory.nodeId !== task.nodeId,
+  );
 }
 
 function isOutdated(store: Batch, task: Task): boolean {
