@@ -98,7 +98,11 @@ const { values, positionals } = parseArgs({
 });
 const sequences = await measure([volumeSequencesTest, backupSequencesTest], values.seeds);
 const patterns = positionals.map((it) => (it.endsWith(".ts") ? it : join(it, "**/*.test.ts")));
-const others = patterns.length === 0 ? [] : await measure(patterns);
+// Counting steps stops V8's precise coverage, after which a function that has run once counts as fully reached.
+const files = globSync(patterns).filter(
+  (it) => !readFileSync(it, "utf8").includes("count-steps.ts"),
+);
+const others = files.length === 0 ? [] : await measure(files);
 const lines = globSync("packages/{spec,swarmd}/src/**/*.ts")
   .filter(isMeasured)
   .sort()
