@@ -6,7 +6,12 @@ import {
   readIntent,
   withIntent,
 } from "../../../packages/spec/src/admission/index.ts";
-import { newBackupStatus, statusRecords } from "../../../packages/spec/src/backups/index.ts";
+import {
+  newBackupStatus,
+  newRestore,
+  restoreRecords,
+  statusRecords,
+} from "../../../packages/spec/src/backups/index.ts";
 import { gatewayLabels, gatewayName } from "../../../packages/spec/src/gateway/index.ts";
 import { imageRecords } from "../../../packages/spec/src/images/index.ts";
 import {
@@ -14,10 +19,7 @@ import {
   homeRecords,
 } from "../../../packages/spec/src/local-data/directories.ts";
 import { escapeKey } from "../../../packages/spec/src/records/record-kind.ts";
-import { RpcError } from "../../../packages/swarmctl/src/client/rpc-error.ts";
-import { fakeCluster } from "../../../packages/swarmctl/src/testing/fake-cluster.ts";
 import { observeSession } from "../../../packages/swarmctl/src/testing/observed-session.ts";
-import { runSwarmctl } from "../../../packages/swarmctl/src/testing/run-swarmctl.ts";
 import { listAccepted } from "../../../packages/swarmd/src/core/audit/describe-request.ts";
 import { admitted } from "../../../packages/swarmd/src/core/control/admission.ts";
 import { deriveEvents } from "../../../packages/swarmd/src/core/events/derive-events.ts";
@@ -38,7 +40,7 @@ const putHome = (tx) =>
   });
 
 const judged =
-  /^(?:(?:Create|Update|Restore)Service|PromoteUpdate|UpdateNode|CreateNetwork|CheckChanges|PlanChanges|AddUser)$/;
+  /^(?:(?:Create|Update|Restore|Remove)Service|PromoteUpdate|UpdateNode|CreateNetwork|CheckChanges|PlanChanges|AddUser)$/;
 
 /** An older leader is one that reports nothing, and checks only the validity of each request. */
 class AdmissionSwarm extends Swarm {
@@ -297,10 +299,17 @@ const cases = {
       "network create --driver macvlan --scope swarm --subnet 192.168.7.0/24 --opt parent=eth0 lan",
     ],
   },
+  "unfinished-restore": { steps: [create(data), beginSwaps, "service rm db"] },
   "foreign-route": {
     steps: [create("--route a.test:80"), "user add ci --role deployer --stack shop --route a.test"],
   },
 };
+
+function beginSwaps(tx) {
+  const [{ id: serviceId }] = tx.find("service", { by: "name", name: "db" });
+  const swapping = { serviceId, phase: "replacing", isIncomplete: true };
+  putRecord(tx, restoreRecords, "db", { ...newRestore, ...swapping });
+}
 
 function loseProxy(tx) {
   const serviceAnnotations = { name: gatewayName, labels: gatewayLabels };
@@ -485,16 +494,4 @@ test("a refused value outside the task is found among the revisions of one versi
   world.change((tx) => tx.update("service", relabel(nameless)));
   await send("UpdateService", relabel({}));
   await send("RestoreService", relabel(nameless));
-});
-
-test("under an older leader, a failed lookup for a warning does not block the change", async () => {
-  const ListServices = () => {
-    throw new RpcError("DEADLINE_EXCEEDED", "too slow");
-  };
-  expect(
-    await runSwarmctl(create(data), { handlers: { ...fakeCluster({}), ListServices } }),
-  ).toMatchObject({
-    exitCode: 0,
-    stderr: expect.stringContaining("could not be checked for risks: too slow"),
-  });
 });

@@ -134,15 +134,11 @@ export class RestoreOracle {
     const held = [...records.values()].flatMap(({ heldVolumes }) => heldVolumes);
     const { now } = this.#world.swarm;
     this.#heldSince = new Map(held.map((name) => [name, this.#heldSince.get(name) ?? now]));
-    for (const [key, swaps] of this.#unfinished) {
-      const { heldVolumes = [], phase, serviceId = "" } = records.get(key) ?? {};
+    for (const key of this.#unfinished.keys()) {
+      const { phase, serviceId = "" } = records.get(key) ?? {};
       if (phase === "done") this.doneCount += 1;
-      const mounted = this.#listMounted(serviceId);
-      // An update that takes the data from the service gives the restore up too.
-      const isDropped = phase === "failed" && swaps.some(({ source }) => !isAmong(source, mounted));
       if (phase === "done" || phase === "canceled" || !this.#world.view.get("service", serviceId))
         this.#unfinished.delete(key);
-      else if (isDropped && heldVolumes.length === 0) this.#unfinished.delete(key);
     }
   }
 
