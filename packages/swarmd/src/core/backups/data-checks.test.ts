@@ -1,5 +1,7 @@
 import { expect, test } from "vitest";
-import { checkSize } from "./data-checks.ts";
+import { aService } from "../../testing/builders.ts";
+import { ControlCaller } from "../../testing/control-caller.ts";
+import { checkNested, checkSize, describeErrorOutput } from "./data-checks.ts";
 
 const dumps = ["/db.1.dump", "/db.1.postgres.sql", "/db.1.mysql.sql"];
 
@@ -15,4 +17,29 @@ test.each(dumps)("%s is compared with its slot's previous dump, and shows its er
 test("the advice for a shrunken dump suspects the command first", () => {
   const problem = checkSize("db", { path: "/db.1.dump", bytes: 20 }, { "/db.1.dump": 1000 }, "");
   expect(problem).toMatch(/command may have failed.*only if.*--force/);
+});
+
+test.each([
+  [["/data/cache"], undefined],
+  [
+    ["/data/cache", "/data/db"],
+    expect.stringContaining("the data in /data/db is not in volume data"),
+  ],
+])("of the anonymous volumes at %j, only one that no spec mounts is an error", (paths, error) => {
+  const mounts = [
+    { type: "VOLUME", source: "data", target: "/data" },
+    { type: "VOLUME", target: "/data/cache/" },
+  ];
+  const service = aService({ spec: { task: { container: { mounts } } } });
+  const view = new ControlCaller().add("service", service).store.view();
+  expect(checkNested(view, "data", paths)).toEqual(error);
+});
+
+test.each([
+  ["/db.1.dump", "", ""],
+  ["/db.1.dump", "notice", expect.stringContaining("wrote error output: notice")],
+  ["/db.1.postgres.sql", "notice", ""],
+  ["/db.1.postgres.sql", "notice [preset] a role was skipped", "a role was skipped"],
+])("the warning for %s with the error output '%s'", (path, output, warning) => {
+  expect(describeErrorOutput(path, output)).toEqual(warning);
 });

@@ -1,7 +1,7 @@
 import { estimateGapHours, findNextTime } from "@swarmkit/spec/releases";
 import { expect, test } from "vitest";
 import { createPrng } from "../lib/prng.ts";
-import { describeRuleLimit, isRepetition, selectExpired } from "./retention.ts";
+import { describeRuleLimit, isRepetition, selectExpired, selectNewest } from "./retention.ts";
 
 const hour = 3_600_000;
 const start = Date.parse("2027-01-04T00:00Z");
@@ -137,4 +137,15 @@ test.each([31, 32, 33, 34])("with %i rules, backups either expire or cause a war
   );
   const warning = describeRuleLimit({ complete: backups.slice(0, -1) }, backups.at(-1));
   expect(warning === "").toBe(expire(backups).length > 0);
+});
+
+test("a year is represented by its last backup", () => {
+  const times = [
+    "2025-12-31T23:59Z",
+    "2026-01-01T00:00Z",
+    "2026-12-31T23:59Z",
+    "2027-01-01T00:00Z",
+  ];
+  const backups = times.map((id) => ({ id, timeMs: Date.parse(id) }));
+  expect(selectNewest(backups, "yearly")).toEqual([backups[3], backups[2], backups[0]]);
 });

@@ -1,0 +1,49 @@
+import { expect, test } from "vitest";
+import { aNode, aService, aTask } from "../../testing/builders.ts";
+import { ComponentHarness } from "../../testing/component-harness.ts";
+import { succeedNodes } from "./successors.ts";
+
+function recover(harness, labels = {}) {
+  let notes = [];
+  harness.batch((store) => {
+    notes = succeedNodes(store, [{ id: "lost", hostname: "old", labels }]);
+  });
+  harness.settle();
+  return notes;
+}
+
+test.each([
+  ["node.id == lost", "node.id == successor"],
+  ["Node.Hostname!=OLD ", "Node.Hostname!=new"],
+  ["node.hostname==lost", undefined],
+  ["node.labels.host==old", undefined],
+])("a recovery rewrites the constraint '%s' to %s", (constraint, rewritten) => {
+  const harness = new ComponentHarness([]);
+  const task = { placement: { constraints: [constraint, "node.role==worker"] } };
+  const { spec } = aService({ spec: { task } });
+  harness.create("node", aNode({ id: "successor", description: { hostname: "new" } }));
+  harness.create("service", aService({ spec, previousSpec: spec }));
+  harness.create("task", aTask({ spec: task }));
+  expect(recover(harness).slice(1)).toEqual(
+    rewritten ? [`web now has the constraint ${rewritten}; update your files`] : [],
+  );
+  const service = harness.get("service", "service-1");
+  for (const it of [
+    service.spec.task,
+    service.previousSpec.task,
+    harness.get("task", "task-1").spec,
+  ])
+    expect(it.placement.constraints).toEqual([rewritten ?? constraint, "node.role==worker"]);
+  expect(recover(harness)).toEqual(["new takes the place of old, with its labels"]);
+});
+
+test.each([
+  [{}, []],
+  [{ disk: "hdd" }, [expect.stringContaining("but not disk=ssd, as it has disk=hdd; add a host")]],
+])("a host of the same name with the labels %o gets the others", (labels, notes) => {
+  const harness = new ComponentHarness([]);
+  harness.create("node", aNode({ id: "old", spec: { annotations: { labels } } }));
+  const former = { disk: "ssd", zone: "a" };
+  expect(recover(harness, former)).toEqual(notes);
+  expect(harness.get("node", "old").spec.annotations.labels).toEqual({ ...former, ...labels });
+});
