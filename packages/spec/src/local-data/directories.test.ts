@@ -19,7 +19,10 @@ test.each([
 test("a directory has one copy on each host that has written to it", () => {
   const slotOn = (slot, hostname, fields) =>
     aRecord(directoryRecords, `/srv:db.${slot}`, {
-      ...{ path: "/srv", isWritable: true, hostname, nodeId: `id of ${hostname}` },
+      path: "/srv",
+      isWritable: true,
+      hostname,
+      nodeId: `id of ${hostname}`,
       ...fields,
     });
   const resource = [

@@ -4,7 +4,13 @@ import { ComponentHarness } from "../../testing/component-harness.ts";
 import { chooseRecoveryPoint, describeUnused } from "./recovery-point.ts";
 
 const aBackup = (id, timeMs, parts = {}) => ({
-  ...{ id, timeMs, service: "@swarm", lineage: "", generation: 0, rule: "", epoch: 0 },
+  id,
+  timeMs,
+  service: "@swarm",
+  lineage: "",
+  generation: 0,
+  rule: "",
+  epoch: 0,
   ...parts,
 });
 const complete = [aBackup("s1", 10), aBackup("s2", 20), aBackup("w1", 30, { service: "web" })];

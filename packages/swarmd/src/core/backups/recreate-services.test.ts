@@ -1,6 +1,9 @@
 import { getCodec } from "@swarmkit/proto";
+import { restoreRecords } from "@swarmkit/spec/backups";
 import { expect, test } from "vitest";
+import { aCluster, aService, aTask } from "../../testing/builders.ts";
 import { ControlCaller } from "../../testing/control-caller.ts";
+import { findRecord } from "../records/records.ts";
 import { Recreation } from "./recreate-services.ts";
 
 const withPassword = (password: string) =>
@@ -29,4 +32,35 @@ test.each([
     expect(warnings).toEqual(warns ? [expect.stringContaining("POSTGRES_PASSWORD of db")] : []);
     expect(warnings.join()).not.toContain("hunter");
   });
+});
+
+/** Recreates `web`, whose volume is lost and has no backup. */
+function recreateUnsaved(force, ...tasks) {
+  const api = new ControlCaller().add("cluster", aCluster());
+  const container = { image: "web", mounts: [{ type: "VOLUME", source: "data", target: "/data" }] };
+  const member = {
+    service: aService({ spec: { task: { container } } }),
+    state: new ControlCaller().add("task", ...tasks).store.view(),
+    source: { timeMs: api.context.now },
+    context: api.context,
+  };
+  const request = getCodec("RecreateServicesRequest").create({ name: "web", force });
+  const { value } = api.write((tx) => new Recreation(request, tx).run([member]));
+  return { ...value, held: findRecord(api.store.view(), restoreRecords, "web")?.heldVolumes };
+}
+
+test.each([
+  [false, { held: ["data"], restoring: ["web"] }],
+  [true, { held: undefined, warnings: [expect.stringContaining("web starts empty: volume data")] }],
+])("a service starts without its lost volume only by force (%s)", (force, expected) => {
+  expect(recreateUnsaved(force)).toMatchObject({ created: ["web"], ...expected });
+});
+
+test.each([
+  ["SHUTDOWN", "COMPLETE", []],
+  ["SHUTDOWN", "FAILED", ["web"]],
+  ["RUNNING", "COMPLETE", ["web"]],
+])("a service whose task was %s and %s is recreated as %j", (desiredState, state, created) => {
+  const task = aTask({ desiredState, status: { state } });
+  expect(recreateUnsaved(false, task).created).toEqual(created);
 });
