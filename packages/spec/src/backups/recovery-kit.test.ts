@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { selectCredentials } from "./recovery-kit.ts";
+import { checkVariables, selectCredentials } from "./recovery-kit.ts";
 
 const environment = {
   RESTIC_PASSWORD: "password",
@@ -21,4 +21,18 @@ test.each([
     RESTIC_PASSWORD: "password",
     ...own,
   });
+});
+
+test.each([
+  [{ SWARM_DRILL: "true" }, undefined],
+  [{ SWARM_DRILL: "yes" }, "variable SWARM_DRILL is invalid"],
+  [{ B2_ACCOUNT_ID: "account" }, "variable B2_ACCOUNT_ID does not apply to this location"],
+  [{ SWARM_ID: "a\nb" }, "variable SWARM_ID has a line break or a control character"],
+  [{ SWARM_CA_CERT: "x".repeat(2 ** 18) }, "the credentials are too large"],
+  [
+    { RESTIC_REPOSITORY: "s3:example.com/bucket", AWS_ACCESS_KEY_ID: "id" },
+    "it has no credentials",
+  ],
+])("a kit's variables are checked (%#)", (variables, why) => {
+  expect(checkVariables({ RESTIC_REPOSITORY: "/backups", ...variables }).why).toBe(why);
 });

@@ -2,9 +2,9 @@ import { expect, test } from "vitest";
 import { aCopy, aDatabase, aNode, aRecord } from "../records/testing/objects.ts";
 import { toSwarmState } from "../swarm-state.ts";
 import { moveRecords } from "./records.ts";
-import { localDataRequests } from "./requests.ts";
+import { checkRecordedRequest, localDataRequests } from "./requests.ts";
 
-const { CancelMove, ChooseCopy, ClearMoves } = localDataRequests;
+const { CancelMove, ChooseCopy, ClearMoves, LeaseCopy } = localDataRequests;
 const swarmWith = (...resource) =>
   toSwarmState({ resource, service: [aDatabase()], node: ["a", "b", "c"].map((id) => aNode(id)) });
 const cancel = (move, serviceId = "db") =>
@@ -69,3 +69,37 @@ test("a replica whose copy is missing starts empty without affecting the others"
     writes: [{ record: { nodeId: "a", dataId: "fresh", replaces: "lost" } }],
   });
 });
+
+test("a copy cannot be chosen on a node that its service's constraints exclude", () => {
+  const service = [aDatabase(["node.id==b"])];
+  const resource = [aCopy("b", { serviceId: "db" })];
+  const state = toSwarmState({ resource, service, node: [aNode("a"), aNode("b")] });
+  const request = { name: "data", nodeId: "a", contents: "files", force: true };
+  expect(ChooseCopy(request, state, "fresh").finding.code).toBe("copy-unusable");
+});
+
+test.each([
+  [{}, undefined],
+  [{ leaseId: "a/b" }, "invalid-argument"],
+  [{ name: "" }, "invalid-argument"],
+  [{ operation: "move" }, "invalid-argument"],
+  [{ nodeId: "gone" }, "not-found"],
+])("the refusal of a lease with %o is: %s", (fields, status) => {
+  const request = { leaseId: "lease", name: "data", nodeId: "a", operation: "import", ...fields };
+  expect(LeaseCopy(request, swarmWith(), "").status).toBe(status);
+});
+
+test.each([
+  ["copying", { phase: "copying", error: "canceled" }, undefined],
+  ["syncing", { phase: "syncing", error: "canceled" }, "move-not-cancelable"],
+  ["copying", { phase: "requested" }, "volume-held"],
+  ["copying", { phase: "copied" }, undefined],
+])(
+  "an older client changes a move that is %s to %o, which is refused as %s",
+  (phase, next, code) => {
+    const state = swarmWith(aRecord(moveRecords, "db.1", { phase }));
+    expect(checkRecordedRequest(state, aRecord(moveRecords, "db.1", next))?.finding.code).toBe(
+      code,
+    );
+  },
+);

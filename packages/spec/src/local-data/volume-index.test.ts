@@ -14,6 +14,9 @@ test.each([
   ["a slot's unindexed volume", [slotWith("data")], {}, "it holds the current data of db.1"],
   ["a removed service's empty volume", [slotWith("data", "gone")], {}, undefined],
   ["an unknown volume with files", [], { hasFiles: true }, "it holds the only copy of its data"],
+  ["a missing copy", [aCopy("a", { presence: "missing" })], {}, undefined],
+  ["a remote volume", [aCopy("a", { state: "remote" })], {}, undefined],
+  ["an unused copy without files", [aCopy("a")], { hasFiles: false }, undefined],
   ["a copy that a move has left", [left, moved], {}, undefined],
   [
     "such a copy after a write",

@@ -34,3 +34,39 @@ test.each([
   const locations = locateVolumes(state, slotOfService(service, 1));
   expect(locations.map(({ node }) => node?.id)).toEqual([expected]);
 });
+
+const ofSlot = (slot) => ({
+  dataId: `${slot}`,
+  isPerNode: true,
+  serviceId: "gone",
+  writer: `old.${slot}`,
+});
+
+test.each([
+  [1, ["a"]],
+  [2, ["b"]],
+  [3, []],
+])("slot %i of several takes over a removed service's copy on %j", (slot, nodeIds) => {
+  const single = aDatabase();
+  const service = { ...single, spec: { ...single.spec, replicated: { replicas: 3 } } };
+  const resource = [aCopy("a", ofSlot(1)), aCopy("b", ofSlot(2))];
+  const state = toSwarmState({ resource, service: [service], node: [aNode("a"), aNode("b")] });
+  const locations = locateVolumes(state, slotOfService(service, slot));
+  expect(locations.map(({ node }) => node?.id)).toEqual(nodeIds);
+});
+
+test.each([
+  [false, []],
+  [true, ["a"]],
+])("next to a global service (read-only: %s), a new slot is bound to %j", (readonly, nodeIds) => {
+  const service = aDatabase();
+  const task = { container: { mounts: [{ type: "VOLUME", source: "data", readonly }] } };
+  const global = getCodec("Service").create({ id: "agent", spec: { global: {}, task } });
+  const state = toSwarmState({
+    resource: [aCopy("a")],
+    service: [service, global],
+    node: [aNode("a")],
+  });
+  const locations = locateVolumes(state, slotOfService(service, 1));
+  expect(locations.map(({ node }) => node?.id)).toEqual(nodeIds);
+});

@@ -1,6 +1,10 @@
+import { getCodec } from "@swarmkit/proto";
 import { newRestore } from "@swarmkit/spec/backups";
 import { expect, test } from "vitest";
-import { listUnrecordedSwaps } from "./restore-requests.ts";
+import { aService } from "../../testing/builders.ts";
+import { ControlCaller } from "../../testing/control-caller.ts";
+import { putKit } from "./repository.ts";
+import { listUnrecordedSwaps, restoreBackup } from "./restore-requests.ts";
 
 test.each([
   [{ isIncomplete: true, savedAt: 1 }, ["data", "/srv"]],
@@ -9,4 +13,25 @@ test.each([
 ])("a restore without recorded swaps and with %o may have replaced %j", (fields, names) => {
   const swaps = listUnrecordedSwaps({ ...newRestore, heldVolumes: ["data", "/srv"], ...fields });
   expect(swaps).toMatchObject(names.map((name) => ({ name, isCertain: false, nodeId: "" })));
+});
+
+test.each([
+  [{ volumes: ["data"] }, undefined],
+  [{ volumes: ["data", "logs"] }, "service web does not write to volume logs"],
+  [{ nodeId: "gone" }, "node gone not found"],
+  [{ command: "load 'unclosed" }, "invalid restore command"],
+  [{ serviceId: "stateless" }, "only a replicated service with a named local volume"],
+  [{ isEnabled: false }, "backups are not enabled"],
+])("the refusal of a restore with %o is: %s", ({ isEnabled = true, ...init }, message) => {
+  const container = { mounts: [{ type: "VOLUME", source: "data", target: "/data" }] };
+  const stateless = aService({ id: "stateless", spec: { annotations: { name: "proxy" } } });
+  const api = new ControlCaller().add(
+    "service",
+    aService({ spec: { task: { container } } }),
+    stateless,
+  );
+  if (isEnabled) api.change((tx) => putKit(tx, { RESTIC_REPOSITORY: "/backups" }, 1));
+  const request = getCodec("RestoreBackupRequest").create({ serviceId: "service-1", ...init });
+  const outcome = api.write((tx) => restoreBackup(request, tx, api.context));
+  expect(outcome.message).toEqual(message && expect.stringContaining(message));
 });
