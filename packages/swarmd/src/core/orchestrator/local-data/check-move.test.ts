@@ -77,3 +77,13 @@ test("a global service's task does not move", () => {
   world.requestMove("node-1");
   expectAborted(world, "only a replicated service's tasks can move");
 });
+
+test.each([
+  ["the slot has no task", (world) => world.updateSpec(() => ({ replicated: { replicas: 0 } }))],
+  ["the node with its volumes was removed", (world) => world.harness.remove("node", "node-1")],
+])("nothing is copied if %s", (error, prepare) => {
+  const world = aDatabase();
+  prepare(world);
+  world.requestMove("node-2");
+  expect(world.move()).toMatchObject({ phase: "failed", error: expect.stringContaining(error) });
+});

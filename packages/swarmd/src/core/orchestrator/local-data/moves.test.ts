@@ -234,3 +234,30 @@ describe("the users of one volume", () => {
     expect(world.live()).toEqual([...onTarget, "2 node-2 RUNNING/RUNNING"]);
   });
 });
+
+test("a slot stays with its data if the target goes down after the handover", () => {
+  const world = aDatabase();
+  world.requestMove("node-2");
+  world.finishCopy();
+  world.workers.conductOf = ({ nodeId }) => (nodeId === "node-2" ? "never-starts" : "runs");
+  world.finishCopy();
+  world.setNode("node-2", { state: "DOWN" });
+  world.harness.advance(60_000);
+  expect(world.move()).toMatchObject({
+    phase: "done",
+    error: expect.stringContaining("before the task was running there"),
+  });
+  expect(world.live().filter((line) => line.includes("node-1"))).toEqual([]);
+});
+
+test.each([
+  ["its copy fails", "no space", "failed too: no space"],
+  ["the task fails on the source too", undefined, "the task did not start on the target"],
+])("a move turns back only once, even if %s", (_, copyError, error) => {
+  const world = aDatabase();
+  world.workers.conductOf = () => "fails";
+  world.requestMove("node-2");
+  for (let copies = 0; copies < 3; copies += 1) world.finishCopy();
+  world.finishCopy(copyError);
+  expect(world.move()).toMatchObject({ phase: "failed", error: expect.stringContaining(error) });
+});
