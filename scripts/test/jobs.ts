@@ -40,7 +40,7 @@ export const swarmsPerCore = 1.5;
 
 const seedJobCount = 4;
 const seedsPerJob = 250;
-const volumeSequenceCount = 500;
+const volumeJobCount = 2;
 const backupSequenceCount = 200;
 
 export function describeJob({ name, variant }: Job): string {
@@ -57,15 +57,17 @@ export function listGateJobs(): readonly Job[] {
 /** Each version of the code has its own simulator seeds, so that the project keeps exploring new runs. */
 export function listFullJobs(codeHash: string): readonly Job[] {
   const firstSeed = Number.parseInt(codeHash.slice(0, 7), 16);
-  const seeds = Array.from({ length: seedJobCount }, (_, index): Job => {
-    const range = `${firstSeed + index * seedsPerJob}+${seedsPerJob}`;
-    const job = toSeedsJob(`seeds ${index + 1}/${seedJobCount}`, seedsTest, range);
-    return { ...job, isExtraSample: index > 0 };
-  });
-  seeds.push(
-    toSeedsJob("volume sequences", volumeSequencesTest, `${firstSeed}+${volumeSequenceCount}`),
+  const split = (name: string, file: string, jobCount: number): readonly Job[] =>
+    Array.from({ length: jobCount }, (_, index) => {
+      const range = `${firstSeed + index * seedsPerJob}+${seedsPerJob}`;
+      const job = toSeedsJob(`${name} ${index + 1}/${jobCount}`, file, range);
+      return { ...job, isExtraSample: index > 0 };
+    });
+  const seeds = [
+    ...split("seeds", seedsTest, seedJobCount),
+    ...split("volume sequences", volumeSequencesTest, volumeJobCount),
     toSeedsJob("backup sequences", backupSequencesTest, `${firstSeed}+${backupSequenceCount}`),
-  );
+  ];
   for (const [file, range] of Object.entries(fullSeedRanges))
     seeds.push({ ...toSeedsJob(file, file, range), isExtraSample: true });
   const swarms = listSwarmTests().map(toSwarmJob);
