@@ -95,11 +95,18 @@ export function chooseNode(
   roots: Roots,
 ): Node | undefined {
   const paths = relative.map((mount) => resolveIn(roots, mount));
+  // A reader would never see the files of a writer that cannot run in the home.
+  const sharedWrites = relative.filter(
+    ({ isReadOnly, owner }, at) =>
+      !isReadOnly &&
+      relative.some((it, other) => it.owner.name !== owner.name && paths[other] === paths[at]),
+  );
   const rank = (node: Node): readonly number[] => {
     const here = data.filter(({ nodeId }) => nodeId === node.id);
     return [
       here.some(({ isWritable, name }) => isWritable && paths.includes(name)),
       here.some(({ name }) => paths.includes(name)),
+      sharedWrites.every(({ owner }) => isEligible(owner, node)),
       takesTasks(node),
       relative.some(({ owner }) => isEligible(owner, node)),
       node === self,
