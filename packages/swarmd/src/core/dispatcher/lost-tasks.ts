@@ -3,6 +3,7 @@
 // While the node is down, the store looks as it does in SwarmKit: its tasks are shut down and have replacements. The node
 // has no session, so it has heard nothing of that. The shutdowns are revoked before it is marked READY, and therefore
 // before it gets its assignments, so no agent sees a desired state move backward.
+
 import type { Node, Service, Task } from "@swarmkit/proto/types";
 import {
   isGlobal,
@@ -12,10 +13,10 @@ import {
   isUpdatePaused,
   isWanted,
 } from "@swarmkit/spec";
-import { findDataNode } from "@swarmkit/spec/data-model";
+import { type Binding, bindingsOf, findDataNode } from "@swarmkit/spec/data-model";
 import { findVersionFor } from "@swarmkit/spec/in-force";
 import { taskMarkers } from "@swarmkit/spec/labels";
-import { hasStarted, moveMarkerOf } from "@swarmkit/spec/local-data";
+import { hasStarted, isOnNode, moveMarkerOf } from "@swarmkit/spec/local-data";
 import { ownerIdOf } from "@swarmkit/spec/releases";
 import { isEqual } from "../lib/equal.ts";
 import { RestoreHolds } from "../local-data/restore-holds.ts";
@@ -74,6 +75,10 @@ function isFinishedRun(view: ReadView, { id, spec }: Service): boolean {
 function isReplaced(view: ReadView, task: Task): boolean {
   const data = findDataNode(view, task);
   if (data !== undefined && data.nodeId !== task.nodeId) return true;
+  // Its other data can tie the slot to this node, but the task has no claim for a volume whose current copy has left.
+  const hasLeft = ({ isWritable, location }: Binding): boolean =>
+    isWritable && location !== undefined && !isOnNode(location.current, task.nodeId);
+  if (bindingsOf(view, task).some(hasLeft)) return true;
   if (recoverAddresses(view, task) === undefined) return true;
   // A replacement that has a node may have started unseen. That is harmless only if the two share nothing.
   const mayOverlap =
