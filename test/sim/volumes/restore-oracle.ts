@@ -84,7 +84,9 @@ export class RestoreOracle {
     if (swaps.has(place) && restored === replaced) return;
     // A host that has restarted may no longer know of the first swap. The previous data is still what that one has kept.
     const first = swaps.get(place);
-    if (first !== undefined && first.powerOffCount === first.host.powerOffCount)
+    // A host that restarts loses its staging volumes, and a new leader then loads the whole backup again.
+    const powerOffCount = this.#world.hosts.reduce((sum, it) => sum + it.powerOffCount, 0);
+    if (first !== undefined && first.powerOffCount === powerOffCount)
       fail("one swap", `${source} on ${host.name} is replaced again`);
     const origin = this.#origins.get(restored);
     if (restored !== undefined && !isRecovery && origin?.backupId !== backupId)
@@ -92,7 +94,6 @@ export class RestoreOracle {
     const serviceAnnotations = view.get("service", serviceId)?.spec.annotations;
     const slot = activation.slot || Number(/\d+$/.exec(origin?.saved.stream ?? "")?.[0] ?? 1);
     const stream = serviceAnnotations ? streamOf(source, { serviceAnnotations, slot }) : source;
-    const { powerOffCount } = host;
     const swap = { host, source, stream, replaced, restored, powerOffCount, isReported: false };
     const [user] = this.#listUsingHosts(source, swap);
     if (user !== undefined) fail("hold", `${source} is replaced while ${user.name} uses it`);

@@ -36,6 +36,8 @@ interface Survey {
   readonly sharers: readonly Service[];
   /** The other volumes that the users of the slot's volumes need on the same node. */
   readonly tied: readonly Binding[];
+  /** A directory that is not restored, and without which the slot does not start. Undefined if its node is lost. */
+  readonly anchor: Binding | undefined;
   /** The copies under the same names that other slots have written. */
   readonly foreign: readonly CurrentCopy[];
 }
@@ -110,7 +112,7 @@ export class NodeChoice {
 
   #check(
     slot: number,
-    { foreign, present }: Survey,
+    { anchor, foreign, present }: Survey,
     node: Node,
     taken: readonly string[],
   ): Refusal | undefined {
@@ -128,6 +130,7 @@ export class NodeChoice {
       (home &&
         findNodeOf(view, home)?.id !== node.id &&
         "does not have the stack's directory (see 'swarmctl stack deploy --home')") ||
+      (anchor && anchor.node !== node && `lacks ${anchor.name}, which is not in the backup`) ||
       (!hasFeature(node, "host-paths") &&
         listSavedPaths(view, service, slot).length > 0 &&
         "cannot restore bind mounts");
@@ -158,6 +161,10 @@ function survey({ view, service }: RestoreRequest, slot: number): Survey {
   return {
     present: saved.filter((it) => it.location ?? it.node).map(({ node }) => node),
     sharers,
+    anchor: bindingsOf(view, userOfSlot(view, service, slot)).find(
+      ({ name, node, place }) =>
+        place?.isRequired && place.path !== undefined && !names.includes(name) && !isNodeLost(node),
+    ),
     tied: users
       .flatMap((user) => bindingsOf(view, user))
       .filter(({ location }) => location !== undefined && !location.current.record.isPerNode)
