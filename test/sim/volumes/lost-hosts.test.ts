@@ -1,4 +1,4 @@
-// Sequences in which a host is away at the wrong moment. The worlds' oracles judge every step.
+// Sequences in which a host is away at the wrong moment, or has only a part of the data. The worlds' oracles judge every step.
 import { expect, test } from "vitest";
 import { toBackupSequence } from "./backup-sequences.ts";
 import { runSequence } from "./sequences.ts";
@@ -29,4 +29,15 @@ test("a dump is not restored away from a directory that its replica needs", asyn
   expect(log.join("\n")).toMatch(
     /h3 lacks \/srv\/shop\/shard, which is not in.*its data is unchanged/s,
   );
+});
+
+test("a stack's home is where the writer of a shared path has its other data", async () => {
+  const steps = [
+    "deploy prod h2 reader /var/lib/app:/a",
+    "wait 5",
+    "deploy prod h2 reader ./data:/a /var/lib/app:/b",
+    "wait 20",
+  ];
+  const { log } = await runSequence({ seed: 1, steps });
+  expect(log.join("\n")).toMatch(/that node runs db, web/);
 });

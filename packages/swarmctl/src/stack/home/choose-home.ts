@@ -7,12 +7,13 @@ import { meetsConstraints } from "@swarmkit/spec";
 import type { StackService } from "@swarmkit/spec/compose";
 import { listLastWrites, type StackData } from "@swarmkit/spec/data-model";
 import type { StackHome } from "@swarmkit/spec/directories";
+import { hostPathOf } from "@swarmkit/spec/directories";
 import { takesTasks } from "@swarmkit/spec/fitness";
 import { advertisedAddressOf, privateAddressOf } from "@swarmkit/spec/overlay";
 import type { SwarmState } from "@swarmkit/spec/swarm-state";
 import type { CommandContext } from "../../operations/command/context.ts";
 import type { Present } from "../present.ts";
-import { type RelativeMount, type Roots, resolveIn } from "./relative-mounts.ts";
+import { mountsOf, type RelativeMount, type Roots, resolveIn } from "./relative-mounts.ts";
 
 export interface HomeFacts {
   readonly stack: string;
@@ -101,12 +102,19 @@ export function chooseNode(
       !isReadOnly &&
       relative.some((it, other) => it.owner.name !== owner.name && paths[other] === paths[at]),
   );
+  const hasDataElsewhere = (owner: StackService, { id }: Node): boolean => {
+    const sources = mountsOf(owner).map((mount) => hostPathOf(mount) || mount.source);
+    return data.some(
+      (it) =>
+        it.service === owner.name && sources.includes(it.name) && !["", id].includes(it.nodeId),
+    );
+  };
   const rank = (node: Node): readonly number[] => {
     const here = data.filter(({ nodeId }) => nodeId === node.id);
     return [
       here.some(({ isWritable, name }) => isWritable && paths.includes(name)),
       here.some(({ name }) => paths.includes(name)),
-      sharedWrites.every(({ owner }) => isEligible(owner, node)),
+      sharedWrites.every(({ owner }) => isEligible(owner, node) && !hasDataElsewhere(owner, node)),
       takesTasks(node),
       relative.some(({ owner }) => isEligible(owner, node)),
       node === self,
