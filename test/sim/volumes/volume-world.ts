@@ -127,9 +127,12 @@ export class VolumeWorld extends DeployWorld implements HostWorld {
   isSticky({ serviceId, jobIteration }: Task): boolean {
     const [cluster] = this.view.find("cluster", { by: "all" });
     const own = this.view.get("service", serviceId)?.spec.annotations.labels[stickyLabel];
+    // The swarm's default applies to the services that write to a named volume.
     const writes = this.view
       .get("service", serviceId)
-      ?.spec.task.container?.mounts.some((it) => !it.readonly);
+      ?.spec.task.container?.mounts.some(
+        (it) => it.type === "VOLUME" && it.source !== "" && !it.readonly,
+      );
     const inherited =
       writes && jobIteration === undefined && cluster?.spec.annotations.labels[stickyLabel];
     return (own ?? inherited) === "true";
