@@ -11,6 +11,7 @@ test("a transfer fails without a crash while the process has no free descriptor"
     const { message } = await runConfined(options).catch((error) => error);
     for (const file of files) closeSync(file);
     process.stdout.write(message);`;
-  const words = ["-c", 'ulimit -n 64; exec "$@"', "sh", process.execPath, "-e", program];
+  const node = [process.execPath, "--conditions=@swarmkit/source"];
+  const words = ["-c", 'ulimit -n 64; exec "$@"', "sh", ...node, "-e", program];
   expect(execFileSync("sh", words, { encoding: "utf8" })).toContain("too many open files");
 });
