@@ -125,7 +125,17 @@ function correct(
     if (old.presence === "reserved") return hasLiveUser(view, old) ? old : truth;
     if (old.presence === "chosen" || copy !== undefined) return old;
   }
+  if (old.presence === "chosen" && truth !== undefined && isImportedSince(truth, old)) {
+    const { replaces } = old;
+    return { ...truth, replaces, generation: 2, presence: "chosen", basedOn: versionOf(truth) };
+  }
   return truth ?? { ...old, presence: "missing", basedOn: "" };
+}
+
+/** An import gives a chosen copy new data before the node has written the choice. What the user has given up stays given up. */
+function isImportedSince(copy: CopyRecord, choice: CopyRecord): boolean {
+  const isNew = copy.state === "current" && copy.generation === 1 && copy.dataId !== choice.dataId;
+  return isNew && copy.usedBy === "volume import";
 }
 
 function hasLiveUser(view: ReadView, { name, nodeId }: CopyRecord): boolean {
