@@ -7,6 +7,7 @@ import { listMounted, type MountedData } from "./data.ts";
 import { type DirectoryRecord, hostPathOf } from "./directories.ts";
 import {
   findDirectory,
+  findNodeOf,
   findStackHome,
   isProjectPath,
   listDirectoryMounts,
@@ -47,16 +48,11 @@ export function bindingsOf(state: SwarmState, user: VolumeUser): readonly Bindin
       const isKept =
         slot?.isRequired && isWritable && name === mounted.source && !isSystemPath(name);
       const place = isKept ? slot : tracked.includes(name) ? directories : undefined;
-      const node = tracked.includes(name)
-        ? state.get("node", directories?.nodeId ?? "")
-        : undefined;
-      return {
-        ...mounted,
-        place,
-        node,
-        directory: findDirectory(state, user, name),
-        isProject: isProjectPath(state, user, name),
-      };
+      const directory = findDirectory(state, user, name);
+      // A path that the slot has not mounted for a while can be on another host than its others.
+      const host = findStackHome(state, user) ?? directory ?? directories;
+      const node = host && tracked.includes(name) ? findNodeOf(state, host) : undefined;
+      return { ...mounted, place, node, directory, isProject: isProjectPath(state, user, name) };
     }
     const location = located.find(({ mount }) => mount.name === name);
     if (location !== undefined)

@@ -210,6 +210,8 @@ function findSourceNode(view: ReadView, saved: readonly Binding[]): Outcome<Node
   const nodeIds = [...nodes].flatMap((node) => node?.id ?? []);
   const holder = findHolder(view, { operation: "backup", volumes, nodeIds });
   if (holder !== undefined) return obstacle(describeHolder(holder));
+  const hosts = [...nodes].flatMap((node) => (node ? hostOf(node) : []));
+  if (hosts.length > 1) return obstacle(`the data of one replica is on ${nameSome(hosts)}`);
   return succeed(nodes.size === 1 ? [...nodes][0] : undefined);
 }
 
