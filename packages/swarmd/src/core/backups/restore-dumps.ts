@@ -5,6 +5,7 @@ import { restoreRecords } from "@swarmkit/spec/backups";
 import type { Binding } from "@swarmkit/spec/data-model";
 import { isNodeLost } from "@swarmkit/spec/fitness";
 import { findVersionFor } from "@swarmkit/spec/in-force";
+import { slotOfService, toVolumeMount } from "@swarmkit/spec/local-data";
 import { isPod } from "@swarmkit/spec/pods";
 import { findRecord } from "@swarmkit/spec/swarm-state";
 import { type Outcome, type Refusal, succeed } from "../lib/outcome.ts";
@@ -75,8 +76,11 @@ export function startLoader(
 ): void {
   const version = findVersionFor(tx, service, { slot: load.slot, nodeId: "" });
   const loaded = staged.filter(({ source }) => isWrittenByMain(version, source));
-  const rename = (source: string): string =>
-    loaded.find((it) => it.source === source)?.staging ?? source;
+  // A template and a plain name can mean the same volume.
+  const rename = (source: string): string => {
+    const name = toVolumeMount(source, true, slotOfService(version, load.slot))?.name;
+    return loaded.find((it) => it.source === source || it.name === name)?.staging ?? source;
+  };
   const owner = { ...version, spec: withVolumes(version.spec, rename) };
   const { name } = service.spec.annotations;
   createJob(tx, id, toLoaderSpec(owner, `${name.slice(0, 29)}-restore-${id}`, load), now);
