@@ -1,7 +1,7 @@
 // Sequences in which a host is away at the wrong moment, or has only a part of the data. The worlds' oracles judge every step.
 import { expect, test } from "vitest";
 import { toBackupSequence } from "./backup-sequences.ts";
-import { runSequence } from "./sequences.ts";
+import { create, runSequence } from "./sequences.ts";
 
 test("a stack's home is where the writer of a shared path can run, even while that host is down", async () => {
   const steps = ["shut-down h1", "wait 20", "deploy prod h1 pinned reader ./data:/a"];
@@ -40,4 +40,36 @@ test("a stack's home is where the writer of a shared path has its other data", a
   ];
   const { log } = await runSequence({ seed: 1, steps });
   expect(log.join("\n")).toMatch(/that node runs db, web/);
+});
+
+test("a choice outlasts an import that the chosen node finishes before it has written that choice", async () => {
+  const steps = [
+    `${create} app --sticky-volumes --volume data:/a --volume logs:/b box`,
+    ...["wait 3", "shut-down h1", "volume choose logs --node h3 --force"],
+    ...["volume import logs /shop/a.tar --node h3", "power-on h1", "wait 20", "volume ls --local"],
+  ];
+  const { log } = await runSequence({ seed: 920_477, steps });
+  expect(log.join("\n")).toMatch(/logs +h1 +discarded/);
+});
+
+test("a backup reads a directory where it was last used, though the replica's other one is elsewhere", async () => {
+  const deploy = "deploy prod h3 live pair /var/lib/shard:/a ./shard:/b";
+  const steps = [
+    ...["deploy staging h2 live pair sticky /var/lib/shard:/a /mnt/share/files:/b", "wait 5"],
+    ...[deploy, "backup run prod_db", "service update -d prod_db --volume spare-{{.Task.Slot}}:/a"],
+    ...["power-off h3", "wait 40", "backup restore prod_db", deploy],
+    ...["power-on h3", "wait 20", "backup run prod_db --force"],
+  ];
+  const { log } = await runSequence(toBackupSequence(920_083, steps));
+  expect(log.join("\n")).toMatch(/Saved prod_db.*Saved prod_db/s);
+});
+
+test("a dump is loaded into the staging volume under both spellings of a volume", async () => {
+  const mounts = "--volume part-{{.Task.Slot}}:/a --volume part-1:/b";
+  const steps = [
+    `${create} app ${mounts} --backup-command dump --restore-command load box`,
+    ...["wait 3", "backup run app", "lose-response h1", "backup restore app", "backup restore app"],
+  ];
+  const { log } = await runSequence(toBackupSequence(1, steps));
+  expect(log.join("\n")).toMatch(/app: volume part-1 is on h1.*1\/1 tasks running/s);
 });

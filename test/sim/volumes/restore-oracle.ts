@@ -17,6 +17,8 @@ interface Swap extends Pick<Activation, "host" | "source" | "replaced"> {
   readonly restored: Write | undefined;
   readonly powerOffCount: number;
   isReported: boolean;
+  /** Set once another restore has replaced the same files. */
+  isSuperseded?: true;
 }
 
 interface Restore {
@@ -107,6 +109,10 @@ export class RestoreOracle {
     if (isInPlace) oracle.choose(host, source, stream);
     log.push(`(${host.name} has replaced ${source})`);
     if (isRecovery) log.push(`(${source} has the backup of ${key})`);
+    for (const other of this.#restores.values()) {
+      const earlier = other.swaps.get(place);
+      if (earlier !== undefined) earlier.isSuperseded = true;
+    }
     swaps.set(place, swap);
     this.swapCount += 1;
     this.#unfinished.set(key, [...(this.#unfinished.get(key) ?? []), swap]);
@@ -170,7 +176,7 @@ export class RestoreOracle {
     for (const host of this.#world.hosts) {
       const tasks = host.listRunning().filter((task) => task.serviceId === serviceId);
       for (const { source, stream } of tasks.flatMap(mountsOf)) {
-        const { restored } = swaps.find((it) => it.stream === stream) ?? {};
+        const { restored } = swaps.find((it) => it.stream === stream && !it.isSuperseded) ?? {};
         if (restored && !isPromised(source) && !historyOf(host.read(source)).includes(restored))
           fail("effect", `${stream} on ${host.name} lacks the restored data`);
       }
