@@ -78,9 +78,9 @@ export function redactLocation(location: string): string {
 }
 
 export function formatKit(variables: KitVariables): string {
-  const lines = Object.keys(variables)
-    .sort()
-    .map((name) => `export ${name}=${formatShellLine([variables[name] ?? ""])}\n`);
+  const lines = Object.entries(variables)
+    .map(([name, value]) => `export ${name}=${formatShellLine([value])}\n`)
+    .sort();
   return `# SwarmKit recovery kit. Anyone who has this file can read all backups, including the swarm's secrets.
 # Without it, nobody can. Keep it outside the swarm, for example in a password manager.
 #

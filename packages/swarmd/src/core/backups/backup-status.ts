@@ -38,6 +38,7 @@ import { changeRecord, findRecord, listRecords, putRecord } from "../records/rec
 import { findRevisedAt } from "../records/revisions.ts";
 import type { Batch, ReadView, WriteTransaction } from "../store/types.ts";
 import { noMethod, obstacle } from "./backup-plan.ts";
+import { volumeOf } from "./data-checks.ts";
 import { checkNoDrill } from "./lineage.ts";
 import { checkEnabled, checkNoRecovery, findRepository, putKit } from "./repository.ts";
 import { ruleOf } from "./retention.ts";
@@ -254,7 +255,7 @@ export function acceptData(
   volumes: readonly string[],
 ): void {
   for (const [key, { dataIds }] of listRecords(tx, statusRecords)) {
-    const saved = Object.keys(dataIds).map((it) => it.slice(0, it.lastIndexOf("/")));
+    const saved = Object.keys(dataIds).map(volumeOf);
     if (key === service || volumes.some((name) => saved.includes(name)))
       changeRecord(tx, statusRecords, key, { sizes: {}, dataIds: {}, needsForce: false });
   }

@@ -3,7 +3,8 @@
 import type { BackupEntry, BackupFile } from "@swarmkit/proto/types";
 import type { Millis } from "../lib/time.ts";
 
-export const treeTag = "format=tree";
+const treeFormat = "tree";
+export const treeTag: string = `format=${treeFormat}`;
 
 export interface ResticSnapshot {
   readonly id: string;
@@ -138,8 +139,8 @@ function withSharers({ tag }: Part, file: BackupFile): readonly BackupFile[] {
   return [file, ...sharers.map((slot) => ({ ...file, slot: Number(slot) }))];
 }
 
-function isTree({ snapshot }: Part): boolean {
-  return snapshot.tags?.includes(treeTag) ?? false;
+function isTree({ tag }: Part): boolean {
+  return tag("format") === treeFormat;
 }
 
 /** Whether the snapshot belongs to one of the backup's files, instead of counting as one. */

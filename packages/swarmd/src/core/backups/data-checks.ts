@@ -77,8 +77,8 @@ export function omitVolumes(ids: DataIds, names: readonly string[]): DataIds {
   return Object.fromEntries(Object.entries(ids).filter(([key]) => !names.includes(volumeOf(key))));
 }
 
-function volumeOf(key: string): string {
-  return key.split("/")[0] ?? "";
+export function volumeOf(key: string): string {
+  return key.slice(0, key.lastIndexOf("/"));
 }
 
 /** `paths` have anonymous volumes inside the volume. One that a spec mounts is the user's own choice. */
