@@ -1,12 +1,16 @@
 // A backup goes only into the volume or directory that it belongs to, and one that cannot be restored is not `ok`.
+
 import { expect, test } from "vitest";
 import { newRestore } from "../../../packages/spec/src/backups/index.ts";
 import {
   enableBackups,
   findStatus,
 } from "../../../packages/swarmd/src/core/backups/backup-status.ts";
+import { forkLineage } from "../../../packages/swarmd/src/core/backups/lineage.ts";
 import { RepositoryPlanner } from "../../../packages/swarmd/src/core/backups/repository-planner.ts";
 import { planRestore } from "../../../packages/swarmd/src/core/backups/restore-plan.ts";
+import { listGuardedPaths } from "../../../packages/swarmd/src/core/backups/shared-restore.ts";
+import { succeed } from "../../../packages/swarmd/src/core/lib/outcome.ts";
 import { Hosts } from "./directory-hosts.ts";
 
 const labels = { "swarmkit.ts.backup": "@daily", "swarmkit.ts.backup-method": "live" };
@@ -121,4 +125,19 @@ test("a dump is not restored once the service has nothing to load it into", asyn
   const request = { view: hosts.view, service, restore: { ...newRestore, command: "load" } };
   const plan = planRestore(request, { method: "command", files: [{ slot: 1, path: "/dump" }] });
   expect(plan.message).toBe("the service has no volume to restore into");
+});
+
+test("a drill guards a stack's directory until it is known to be on the host's own disk", async () => {
+  const hosts = new BackupHosts();
+  await hosts.mount(["./x:/x"]);
+  hosts.swarm.write((tx) => succeed(forkLineage(tx, { isDrill: true }, 0)));
+  const listGuarded = () => {
+    const [service] = hosts.view.find("service", { by: "name", name: "shop_web" });
+    const load = { slot: 1, nodeId: "node-2", fills: [{ name: "/srv/shop/x" }] };
+    return listGuardedPaths({ view: hosts.view, service, restore: newRestore }, load);
+  };
+  await hosts.wait(1000);
+  expect(listGuarded()).toEqual(["/srv/shop/x"]);
+  await hosts.writeFiles("/srv/shop/x");
+  expect(listGuarded()).toEqual([]);
 });

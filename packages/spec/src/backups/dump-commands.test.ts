@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { convertText } from "../compose/testing/convert-text.ts";
 import { backupPresets, findPreset } from "../policies/backup-policies.ts";
-import { resolveDumpCommands, toDumpPath } from "./dump-commands.ts";
+import { describeDumpRestore, resolveDumpCommands, toDumpPath } from "./dump-commands.ts";
 
 const withMethod = (method: string) => ({
   annotations: {
@@ -28,3 +28,10 @@ test.each([...backupPresets, "pause"])(
     expect(JSON.stringify(result).includes("only to a main container")).toBe(method !== "pause");
   },
 );
+
+test.each([
+  [undefined, "the dump replaces the whole volume"],
+  ["postgres", "accounts get the passwords in the service's variables"],
+])("the restore of a dump with the preset %s says that %s", (preset, note) => {
+  expect(describeDumpRestore(toDumpPath("db.1", preset))).toContain(note);
+});

@@ -25,6 +25,7 @@ test.each([
 
 test.each([
   [{ SWARM_DRILL: "true" }, undefined],
+  [{ RESTIC_REPOSITORY: undefined }, "the location is not a restic repository"],
   [{ SWARM_DRILL: "yes" }, "variable SWARM_DRILL is invalid"],
   [{ B2_ACCOUNT_ID: "account" }, "variable B2_ACCOUNT_ID does not apply to this location"],
   [{ SWARM_ID: "a\nb" }, "variable SWARM_ID has a line break or a control character"],

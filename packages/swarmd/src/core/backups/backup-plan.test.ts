@@ -1,7 +1,10 @@
+import { reportedLabels } from "@swarmkit/spec/labels";
 import { expect, test } from "vitest";
 import { aService, aTask } from "../../testing/builders.ts";
 import { ComponentHarness } from "../../testing/component-harness.ts";
-import { listUnplacedSlots } from "./backup-plan.ts";
+import { StatefulWorld } from "../../testing/stateful-world.ts";
+import { withSidecar } from "../../testing/with-sidecar.ts";
+import { listUnplacedSlots, planBackup } from "./backup-plan.ts";
 
 test.each([
   ["VOLUME", [2]],
@@ -19,3 +22,41 @@ test.each([
   );
   expect(listUnplacedSlots(harness.view, service)).toEqual(slots);
 });
+
+test.each([
+  [false, {}, "the service has no volume without driver options"],
+  [true, { [reportedLabels.features]: "" }, "node node-1 runs Docker's agent or an older swarmd"],
+])("with a volume (%s) and the engine labels %o, %s", (hasVolume, labels, message) => {
+  const world = new StatefulWorld(1);
+  world.deploy(1, { hasVolume, policies: { "backup-method": "live" } });
+  world.describe("node-1", labels);
+  const plan = planBackup(world.harness.view, world.harness.get("service", "service-1"));
+  expect(plan.message).toContain(message);
+});
+
+test("a service whose replicas all wait for a node has no backup, rather than an empty one", () => {
+  const world = new StatefulWorld(1);
+  const task = { placement: { constraints: ["node.hostname==absent"] } };
+  world.deploy(2, { hasVolume: true, policies: { "backup-method": "live" }, task });
+  const plan = planBackup(world.harness.view, world.harness.get("service", "service-1"));
+  expect(plan.message).toBe("web.1 has no data yet");
+});
+
+test.each([
+  [["logs"], undefined],
+  [["data", "logs"], expect.stringContaining("volume logs was created again")],
+])(
+  "if a sidecar has %j, its new volume stops a dump only if the main container has none",
+  (ofSidecar, message) => {
+    const world = new StatefulWorld(1);
+    const mounts = ["data", "logs"].map((source) => ({
+      type: "VOLUME",
+      source,
+      target: `/${source}`,
+    }));
+    world.deploy(1, { policies: { "backup-command": "dump" }, task: { container: { mounts } } });
+    const { view } = world.harness;
+    const pod = withSidecar(view.get("service", "service-1"), ofSidecar);
+    expect(planBackup(view, pod, { "logs/1": "earlier" }).message).toEqual(message);
+  },
+);

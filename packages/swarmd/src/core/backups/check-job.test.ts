@@ -1,18 +1,35 @@
 // Random outages, failures and requests, checked against the rules of the schedule.
+import {
+  currentKey,
+  findBackupProblems,
+  newBackupStatus,
+  newRecovery,
+  newVerification,
+  recoveryRecords,
+  repositoryRecords,
+  statusRecords,
+  verificationRecords,
+} from "@swarmkit/spec/backups";
 import { expect, test } from "vitest";
 import { ComponentHarness } from "../../testing/component-harness.ts";
+import { ControlCaller } from "../../testing/control-caller.ts";
 import { createPrng } from "../lib/prng.ts";
+import { changeRecord, putRecord } from "../records/records.ts";
 import { findStatus, recordOutcome } from "./backup-status.ts";
 import {
   beginCheck,
   type CheckJob,
+  changeCheck,
   checkBackups,
+  damageWarning,
   findCheck,
   finishCheck,
+  recheckDamage,
   recordReadFailure,
 } from "./check-job.ts";
 import { findInterruption } from "./interruptions.ts";
 import { putKit } from "./repository.ts";
+import { findVerification } from "./verification.ts";
 
 const hourMs = 3_600_000;
 
@@ -82,4 +99,91 @@ test("a failed read starts a check, and proven damage outlasts it", () => {
   harness.change((tx) => recordReadFailure(tx, "r", "bad blob"));
   harness.change((tx) => finishCheck(tx, job, "", 1));
   expect(findCheck(harness.view).damage).toBe("bad blob");
+});
+
+test("a request that cannot be served is refused, and leaves the phase as it is", () => {
+  const api = new ControlCaller();
+  const request = (flags: object) => api.write((tx) => checkBackups(flags, tx)).message;
+  expect(request({})).toContain("backups are not enabled");
+  api.change((tx) => putKit(tx, { RESTIC_REPOSITORY: "/r" }, 1, "r"));
+  expect(request({ cancel: true })).toBe("no check or repair is running");
+  expect(request({ repair: true, force: false })).toBeUndefined();
+  expect(request({ repair: true, force: true })).toContain("a repair is running");
+  api.change((tx) => putRecord(tx, recoveryRecords, currentKey, newRecovery));
+  expect(request({})).toContain("the swarm is being recovered");
+  expect(findCheck(api.store.view())).toMatchObject({ phase: "repair", isForced: false });
+});
+
+test("a requested repair ends when another swarm has taken the repository over", () => {
+  const { harness, begin, request } = setUp();
+  request({ repair: true });
+  harness.change((tx) => changeRecord(tx, repositoryRecords, currentKey, { supersededAt: 1 }));
+  expect(begin(1)).toBeUndefined();
+  expect(findCheck(harness.view)).toMatchObject({
+    phase: "idle",
+    error: expect.stringContaining("has taken the repository over"),
+  });
+});
+
+test("only the third failed check in a row is a problem", () => {
+  const { harness, begin, request } = setUp();
+  const problems = ["down", "down", "down", ""].map((error) => {
+    request({});
+    const job = begin(1);
+    harness.change((tx) => finishCheck(tx, job, error, 1));
+    return findBackupProblems(harness.view, 1);
+  });
+  expect(problems).toMatchObject([[], [], [{ code: "backup-check-failed", why: "down" }], []]);
+});
+
+test.each([
+  [{ serviceId: "db", schedule: "@daily" }, 1],
+  [{ serviceId: "db", backupId: "manual" }, 1],
+  [{ serviceId: "db" }, 0],
+  [{ serviceId: "", backupId: "removed" }, 0],
+])("a repair asks a service with %o for %i backups", (status, requested) => {
+  const { harness, begin, request } = setUp();
+  harness.change((tx) => putRecord(tx, statusRecords, "db", { ...newBackupStatus, ...status }));
+  request({ repair: true });
+  const job = begin(1);
+  harness.change((tx) => finishCheck(tx, job, "", 1));
+  expect(findStatus(harness.view, "db").requested).toBe(requested);
+});
+
+test("damage that is gone loses its warnings, and failed verifications are repeated", () => {
+  const { harness, begin } = setUp();
+  harness.change((tx) => {
+    changeCheck(tx, { phase: "read", damage: "bad blob" });
+    putRecord(tx, statusRecords, "db", { ...newBackupStatus, warning: `other; ${damageWarning}` });
+    for (const [failures, key] of ["web", "db"].entries())
+      putRecord(tx, verificationRecords, key, { ...newVerification, failures, nextAt: hourMs });
+  });
+  const job = begin(1);
+  harness.change((tx) => {
+    changeCheck(tx, { damage: "" });
+    finishCheck(tx, job, "", 2);
+  });
+  expect(findStatus(harness.view, "db").warning).toBe("other");
+  expect(["web", "db"].map((key) => findVerification(harness.view, key).nextAt)).toEqual([
+    hourMs,
+    2,
+  ]);
+});
+
+test.each([
+  ["bad blob", { phase: "read", lostIds: [] }],
+  ["", { phase: "idle" }],
+])("a restored state with the damage %j continues with %o", (damage, check) => {
+  const { harness } = setUp();
+  harness.change((tx) => changeCheck(tx, { damage, lostIds: damage ? ["b1"] : [] }));
+  harness.change(recheckDamage);
+  expect(findCheck(harness.view)).toMatchObject({ damage, ...check });
+});
+
+test("a failed read does not replace the damage that is known", () => {
+  const { harness, begin } = setUp();
+  for (const damage of ["bad blob", "bad tree", ""])
+    harness.change((tx) => recordReadFailure(tx, "r", damage));
+  expect(findCheck(harness.view).damage).toBe("bad blob");
+  expect(begin(1)).toBeUndefined();
 });

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
-import { aService } from "../../testing/builders.ts";
+import { aService, aTask } from "../../testing/builders.ts";
 import { ControlCaller } from "../../testing/control-caller.ts";
-import { checkNested, checkSize, describeErrorOutput } from "./data-checks.ts";
+import { checkNested, checkSize, checkStaleMounts, describeErrorOutput } from "./data-checks.ts";
 
 const dumps = ["/db.1.dump", "/db.1.postgres.sql", "/db.1.mysql.sql"];
 
@@ -42,4 +42,11 @@ test.each([
   ["/db.1.postgres.sql", "notice [preset] a role was skipped", "a role was skipped"],
 ])("the warning for %s with the error output '%s'", (path, output, warning) => {
   expect(describeErrorOutput(path, output)).toEqual(warning);
+});
+
+test("a stale mount stops a backup only while its task exists", () => {
+  const view = new ControlCaller().add("task", aTask()).store.view();
+  const check = (...ids) => checkStaleMounts(view, { hostname: "h1", source: "/srv/db" }, ids);
+  expect(check("removed")).toBeUndefined();
+  expect(check("removed", "task-1")).toContain("still writes to the directory that was at /srv/db");
 });

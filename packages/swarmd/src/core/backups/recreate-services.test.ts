@@ -1,10 +1,12 @@
 import { getCodec } from "@swarmkit/proto";
-import { restoreRecords } from "@swarmkit/spec/backups";
+import { newRestore, restoreRecords } from "@swarmkit/spec/backups";
+import { stackLabel } from "@swarmkit/spec/stack";
 import { expect, test } from "vitest";
 import { aCluster, aService, aTask } from "../../testing/builders.ts";
 import { ControlCaller } from "../../testing/control-caller.ts";
-import { findRecord } from "../records/records.ts";
+import { findRecord, putRecord } from "../records/records.ts";
 import { Recreation } from "./recreate-services.ts";
+import { putKit } from "./repository.ts";
 
 const withPassword = (password: string) =>
   getCodec("Service").create({
@@ -34,26 +36,44 @@ test.each([
   });
 });
 
-/** Recreates `web`, whose volume is lost and has no backup. */
-function recreateUnsaved(force, ...tasks) {
+/** Recreates `web`, whose volume is lost. `data` is its backup. */
+function recreateLost({ force = false, tasks = [], mode = {}, data = undefined }) {
   const api = new ControlCaller().add("cluster", aCluster());
+  api.change((tx) => putKit(tx, { RESTIC_REPOSITORY: "/backups" }, 1));
   const container = { image: "web", mounts: [{ type: "VOLUME", source: "data", target: "/data" }] };
   const member = {
-    service: aService({ spec: { task: { container } } }),
+    service: aService({ spec: { ...mode, task: { container } } }),
+    data,
     state: new ControlCaller().add("task", ...tasks).store.view(),
     source: { timeMs: api.context.now },
     context: api.context,
   };
   const request = getCodec("RecreateServicesRequest").create({ name: "web", force });
   const { value } = api.write((tx) => new Recreation(request, tx).run([member]));
-  return { ...value, held: findRecord(api.store.view(), restoreRecords, "web")?.heldVolumes };
+  const restore = findRecord(api.store.view(), restoreRecords, "web");
+  return { ...value, held: restore?.heldVolumes, required: restore?.lostVolumes };
 }
 
 test.each([
   [false, { held: ["data"], restoring: ["web"] }],
   [true, { held: undefined, warnings: [expect.stringContaining("web starts empty: volume data")] }],
 ])("a service starts without its lost volume only by force (%s)", (force, expected) => {
-  expect(recreateUnsaved(force)).toMatchObject({ created: ["web"], ...expected });
+  expect(recreateLost({ force })).toMatchObject({ created: ["web"], ...expected });
+});
+
+test("a global service, which cannot be restored, starts without its lost volume", () => {
+  expect(recreateLost({ mode: { global: {} } })).toMatchObject({
+    held: undefined,
+    warnings: [expect.stringContaining("web starts empty: volume data")],
+  });
+});
+
+test.each([
+  [false, ["data"]],
+  [true, []],
+])("with force (%s), the restore of a recreated service must fill %j", (force, required) => {
+  const data = getCodec("BackupEntry").create({ id: "first", service: "web" });
+  expect(recreateLost({ force, data })).toMatchObject({ held: ["data"], required });
 });
 
 test.each([
@@ -62,5 +82,54 @@ test.each([
   ["RUNNING", "COMPLETE", ["web"]],
 ])("a service whose task was %s and %s is recreated as %j", (desiredState, state, created) => {
   const task = aTask({ desiredState, status: { state } });
-  expect(recreateUnsaved(false, task).created).toEqual(created);
+  expect(recreateLost({ tasks: [task] }).created).toEqual(created);
+});
+
+/** Repeats the restore of the stack `shop`, whose service exists and has an earlier restore. */
+function repeat(fields, earlier, data) {
+  const container = { mounts: [{ type: "VOLUME", source: "data", target: "/data" }] };
+  const annotations = { name: "shop_db", labels: { [stackLabel]: "shop" } };
+  const service = aService({ spec: { annotations, task: { container } } });
+  const api = new ControlCaller().add("service", service);
+  api.change((tx) => {
+    putKit(tx, { RESTIC_REPOSITORY: "/backups" }, 1);
+    putRecord(tx, restoreRecords, "shop_db", { ...newRestore, serviceId: service.id, ...earlier });
+  });
+  const member = { service, state: api.store.view(), context: api.context, data };
+  const request = getCodec("RecreateServicesRequest").create({ name: "shop", ...fields });
+  const outcome = api.write((tx) => new Recreation(request, tx).run([member]));
+  return { ...outcome, restore: findRecord(api.store.view(), restoreRecords, "shop_db") };
+}
+
+const latest = getCodec("BackupEntry").create({ id: "latest", service: "shop_db", timeMs: 1000 });
+
+test.each([
+  [{ copyName: "drill" }, "done", "--as needs one service that has a backup"],
+  [{ keepsData: true }, "replacing", "a restore is already replacing the data of shop_db"],
+  [{ keepsData: true }, "loading", "run 'swarmctl backup restore shop --stack --cancel'"],
+  [
+    { keepsData: true, name: "shop_db" },
+    "loading",
+    "run 'swarmctl backup restore shop_db --cancel'",
+  ],
+  [{ backupId: "latest" }, "loading", "service shop_db is already being restored"],
+])("the refusal of %o after a restore that is %s is: %s", (fields, phase, message) => {
+  expect(repeat(fields, { phase }, latest)).toMatchObject({
+    message: expect.stringContaining(message),
+    restore: { phase, backupId: "" },
+  });
+});
+
+test("a restore that failed before it had found its backup is repeated with the same one", () => {
+  const failed = { phase: "failed", isIncomplete: true, backupId: "first" };
+  expect(repeat({}, failed, latest)).toMatchObject({
+    value: { notes: ["shop_db: restoring backup first again"] },
+    restore: { phase: "waiting", backupId: "first" },
+  });
+});
+
+test("a service that has no backup at the chosen time keeps its data", () => {
+  expect(repeat({ untilMs: 1 }, { phase: "done", backupId: "first" }, undefined)).toMatchObject({
+    value: { restoring: [], notes: ["shop_db: exists, and keeps its spec and data"] },
+  });
 });

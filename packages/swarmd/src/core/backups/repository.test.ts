@@ -2,7 +2,14 @@ import { newRestore, restoreRecords } from "@swarmkit/spec/backups";
 import { expect, test } from "vitest";
 import { ControlCaller } from "../../testing/control-caller.ts";
 import { putRecord } from "../records/records.ts";
-import { disableBackups, ensureDefaults, findKit, listPasswords, putKit } from "./repository.ts";
+import {
+  disableBackups,
+  ensureDefaults,
+  findKit,
+  getRecoveryKit,
+  listPasswords,
+  putKit,
+} from "./repository.ts";
 
 function enabled(variables = {}) {
   const api = new ControlCaller();
@@ -34,3 +41,10 @@ test.each([
     expect(listPasswords(api.store.view())).toEqual(["generated", "chosen"]);
   },
 );
+
+test("there is a recovery kit only while backups are enabled", () => {
+  const api = enabled();
+  expect(getRecoveryKit({}, api.store.view()).value.variables.RESTIC_PASSWORD).toBe("generated");
+  api.write((tx) => disableBackups({}, tx));
+  expect(getRecoveryKit({}, api.store.view()).message).toContain("backups are not enabled");
+});

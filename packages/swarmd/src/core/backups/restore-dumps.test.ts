@@ -1,7 +1,10 @@
 import { newRestore } from "@swarmkit/spec/backups";
 import { expect, test } from "vitest";
-import { StatefulWorld } from "../../testing/stateful-world.ts";
-import { selectLoaded } from "./restore-dumps.ts";
+import { aService, aTask } from "../../testing/builders.ts";
+import { ControlCaller } from "../../testing/control-caller.ts";
+import { StatefulWorld, toPolicyLabels } from "../../testing/stateful-world.ts";
+import { withSidecar } from "../../testing/with-sidecar.ts";
+import { adviseOnLoader, matchDump, selectLoaded } from "./restore-dumps.ts";
 
 const names = ["data", "logs"];
 
@@ -30,3 +33,53 @@ test.each([
     expect(selectLoaded(request, { slot: 1, nodeId: "node-1" }, staged)).toMatchObject(outcome);
   },
 );
+
+const paths = ["/srv/data", "/srv/logs"];
+
+function aRequest(sources: readonly string[], restore: object, ofSidecar?: readonly string[]) {
+  const mounts = sources.map((source, at) => ({
+    type: source.startsWith("/") ? "BIND" : "VOLUME",
+    source,
+    target: `/${at}`,
+  }));
+  const annotations = { name: "db", labels: toPolicyLabels({ "backup-command": "dump" }) };
+  const plain = aService({ spec: { annotations, task: { container: { mounts } } } });
+  const service = ofSidecar ? withSidecar(plain, ofSidecar) : plain;
+  const view = new ControlCaller().add("service", service).store.view();
+  return { view, service, restore: { ...newRestore, ...restore } };
+}
+
+test.each([
+  [["logs"], ["data"], undefined],
+  [["logs"], ["logs"], "only a sidecar writes to volume logs"],
+  [names, [], "only a sidecar writes to volume data"],
+])(
+  "if a sidecar has %j and %j is chosen, the refusal of a dump is: %s",
+  (ofSidecar, chosenVolumes, message) => {
+    const outcome = matchDump(aRequest(names, { chosenVolumes }, ofSidecar), 1);
+    expect(outcome.message).toEqual(message && expect.stringContaining(message));
+  },
+);
+
+test.each([
+  [[], paths],
+  [["/srv/logs"], ["/srv/logs"]],
+])("if %j is chosen, a dump is loaded into the directories %j", (chosenVolumes, loaded) => {
+  const { value } = matchDump(aRequest(paths, { chosenVolumes }), 1);
+  expect(value.map(({ name }) => name)).toEqual(loaded);
+});
+
+test.each([
+  [false, { message: expect.stringContaining("add --volume for each one") }],
+  [true, { value: paths.map((name) => ({ name })) }],
+])("a load replaces several directories unasked only in a recovery (%s)", (isRecovery, outcome) => {
+  const staged = paths.map((name) => ({ name, source: name, isUnfilled: false }));
+  const request = aRequest(paths, { isRecovery });
+  expect(selectLoaded(request, { slot: 1, nodeId: "node-1" }, staged)).toMatchObject(outcome);
+});
+
+test("only the loader of a pod gets advice on pre_start steps", () => {
+  const { task } = withSidecar(aService(), []).spec;
+  expect(adviseOnLoader(aTask({ spec: task }))).toContain("pre_start steps run without");
+  expect(adviseOnLoader(aTask())).toBe("");
+});

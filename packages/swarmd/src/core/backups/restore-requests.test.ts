@@ -3,6 +3,7 @@ import { newRestore } from "@swarmkit/spec/backups";
 import { expect, test } from "vitest";
 import { aService } from "../../testing/builders.ts";
 import { ControlCaller } from "../../testing/control-caller.ts";
+import { toPolicyLabels } from "../../testing/stateful-world.ts";
 import { putKit } from "./repository.ts";
 import { listUnrecordedSwaps, restoreBackup } from "./restore-requests.ts";
 
@@ -18,6 +19,7 @@ test.each([
 test.each([
   [{ volumes: ["data"] }, undefined],
   [{ volumes: ["data", "logs"] }, "service web does not write to volume logs"],
+  [{ copyName: "not valid" }, "name must be valid as a DNS name"],
   [{ nodeId: "gone" }, "node gone not found"],
   [{ command: "load 'unclosed" }, "invalid restore command"],
   [{ serviceId: "stateless" }, "only a replicated service with a named local volume"],
@@ -34,4 +36,18 @@ test.each([
   const request = getCodec("RestoreBackupRequest").create({ serviceId: "service-1", ...init });
   const outcome = api.write((tx) => restoreBackup(request, tx, api.context));
   expect(outcome.message).toEqual(message && expect.stringContaining(message));
+});
+
+test("the refusal of a restore names the path that another service has inside the only directory", () => {
+  const [db, inner] = ["/srv/db", "/srv/db/logs"].map((source, at) => {
+    const annotations = { name: `s${at}`, labels: toPolicyLabels({ "backup-method": "live" }) };
+    const container = { mounts: [{ type: "BIND", source, target: "/data" }] };
+    return aService({ id: annotations.name, spec: { annotations, task: { container } } });
+  });
+  const api = new ControlCaller().add("service", db, inner);
+  api.change((tx) => putKit(tx, { RESTIC_REPOSITORY: "/backups" }, 1));
+  const request = getCodec("RestoreBackupRequest").create({ serviceId: db.id });
+  expect(api.write((tx) => restoreBackup(request, tx, api.context)).message).toContain(
+    "another service writes to /srv/db/logs inside it",
+  );
 });

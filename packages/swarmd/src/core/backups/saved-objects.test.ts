@@ -1,9 +1,11 @@
 import { getCodec } from "@swarmkit/proto";
 import { directoryRecords, homeRecords } from "@swarmkit/spec/directories";
+import { imageRecords, tagRecords } from "@swarmkit/spec/images";
 import { stackLabel } from "@swarmkit/spec/stack";
 import { expect, test } from "vitest";
 import { aService } from "../../testing/builders.ts";
 import { ControlCaller } from "../../testing/control-caller.ts";
+import { listClaims, putClaim } from "../records/claims.ts";
 import { listRecords, putRecord } from "../records/records.ts";
 import { listObjects, rebindSpec, recreateObject, recreateRecords } from "./saved-objects.ts";
 
@@ -67,4 +69,53 @@ test("a service gets back its own records, unless newer ones exist", () => {
     [...listRecords(now.store.view(), kind)].map(([key, it]) => `${key} ${it.hostname}`).sort();
   expect(list(homeRecords)).toEqual(["shop old"]);
   expect(list(directoryRecords)).toEqual(["web.1 old", "web.2 new"]);
+});
+
+test("a service gets back the records of its own pushed image", () => {
+  const [before, now] = [new ControlCaller(), new ControlCaller()];
+  const [own, other] = ["a", "b"].map((digit) => `sha256:${digit.repeat(64)}`);
+  before.change((tx) => {
+    for (const [name, digest] of Object.entries({ own, other })) {
+      put(tx, imageRecords, digest, { name });
+      put(tx, tagRecords, name, { name, digest });
+    }
+  });
+  const container = { image: `swarm.localhost/web:1@${own}` };
+  const service = aService({ spec: { task: { container } } });
+  now.change((tx) => recreateRecords(tx, { service, state: before.store.view() }));
+  for (const kind of [imageRecords, tagRecords])
+    expect([...listRecords(now.store.view(), kind).values()]).toMatchObject([{ name: "own" }]);
+});
+
+test("a config that was lent to several stacks is lent again only to the restored one", () => {
+  const [before, now] = [
+    new ControlCaller().add("config", aConfig("saved", "old")),
+    new ControlCaller(),
+  ];
+  before.change((tx) => {
+    for (const stack of ["shop", "blog"])
+      putClaim(tx, { kind: "config", name: "settings", stack, objectId: "saved", isLent: true });
+  });
+  const annotations = { name: "web", labels: { [stackLabel]: "shop" } };
+  const task = { container: { configs: [{ configId: "saved" }] } };
+  const [object] = listObjects({
+    service: aService({ spec: { annotations, task } }),
+    state: before.store.view(),
+  });
+  now.write((tx) => recreateObject(object, tx, now.context));
+  expect(listClaims(now.store.view(), "config")).toMatchObject([
+    { stack: "shop", objectId: "id-1", isLent: true },
+  ]);
+});
+
+test("networks in the deprecated field of a spec are found again by their names", () => {
+  const [state, view] = ["saved", "present"].map((id) => {
+    const network = getCodec("Network").create({ id, spec: { annotations: { name: "back" } } });
+    return new ControlCaller().add("network", network).store.view();
+  });
+  const service = aService({ spec: { networks: [{ target: "saved" }, { target: "lost" }] } });
+  expect(rebindSpec(view, { service, state }).networks).toMatchObject([
+    { target: "present" },
+    { target: "lost" },
+  ]);
 });

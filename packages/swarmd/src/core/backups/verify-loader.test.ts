@@ -5,7 +5,7 @@ import { stackLabel } from "@swarmkit/spec/stack";
 import { expect, test } from "vitest";
 import { aNode, aService } from "../../testing/builders.ts";
 import { ComponentHarness } from "../../testing/component-harness.ts";
-import { toPolicyLabels } from "../../testing/stateful-world.ts";
+import { StatefulWorld, toPolicyLabels } from "../../testing/stateful-world.ts";
 import { createJob } from "../records/runs.ts";
 import { isOwnBackup } from "./verification.ts";
 import { planVerification, removeVerifiers, toVerifierSpec } from "./verify-loader.ts";
@@ -98,3 +98,24 @@ test.each([
     );
   },
 );
+
+test.each([
+  [{}, "nothing says how to load the dump; set --restore-command"],
+  [{ "restore-command": "load" }, "node node-1 runs an older swarmd; upgrade it"],
+])("on a node that cannot verify, the refusal of a dump with %o is: %s", (policies, message) => {
+  const world = new StatefulWorld(1);
+  world.deploy(1, { hasVolume: true, policies });
+  const features = leaderFeatures.filter((it) => it !== "backup-history");
+  world.describe("node-1", { [reportedLabels.features]: features.join() });
+  const { view } = world.harness;
+  const backup = { method: "command", files: [{ slot: 1, path: "/web.1.dump" }] };
+  expect(planVerification(view, view.get("service", "service-1"), backup).message).toBe(message);
+});
+
+test("a backup of a service outside any stack belongs to a later one that is outside too", () => {
+  const service = aService({ meta: { createdAt: { seconds: 5 } } });
+  expect(["", "shop"].map((stack) => isOwnBackup(service, { stack, timeMs: 0 }))).toEqual([
+    true,
+    false,
+  ]);
+});
