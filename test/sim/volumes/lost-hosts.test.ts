@@ -73,3 +73,15 @@ test("a dump is loaded into the staging volume under both spellings of a volume"
   const { log } = await runSequence(toBackupSequence(1, steps));
   expect(log.join("\n")).toMatch(/app: volume part-1 is on h1.*1\/1 tasks running/s);
 });
+
+test("a replica stays with its own directory when it mounts a share that it once had elsewhere", async () => {
+  const deploy = (mounts) => `deploy staging h2 pair sticky ${mounts}`;
+  const steps = [
+    ...[`${create} web --sticky-volumes --volume logs:/a:ro --volume part-1:/b box`, "wait 3"],
+    ...[deploy("/mnt/share/files:/a"), "wait 3", "stack rm staging", "power-off h3", "wait 20"],
+    ...[deploy("./shard:/a"), deploy("/mnt/share/files:/a /var/lib/shard:/b ./shard:/c")],
+    ...["provide h3 /srv/shop/shard", "power-on h3", "wait 20", "service ps staging_db"],
+  ];
+  const { log } = await runSequence({ seed: 930_179, steps });
+  expect(log.at(log.indexOf("$ service ps staging_db") + 1)).not.toMatch(/RUNNING.* h3/);
+});

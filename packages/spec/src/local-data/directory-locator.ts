@@ -137,13 +137,21 @@ export function findNodeOf(state: SwarmState, host: HostName): Node | undefined 
 
 /** Returns the host on which the task's directories are. */
 export function locateDirectories(state: SwarmState, user: DirectoryUser): HostName | undefined {
-  const host =
-    findStackHome(state, user) ??
-    listDirectoryMounts(state, user).flatMap(
-      (it) => findDirectory(state, user, hostPathOf(it)) ?? [],
-    )[0];
+  const host = findStackHome(state, user) ?? findDecidingDirectory(state, user);
   const node = host && findNodeOf(state, host);
   return node === undefined ? host : toHostName(node);
+}
+
+/** Paths that were mounted at different times can be on different hosts. The one that only its own host has decides. */
+function findDecidingDirectory(
+  state: SwarmState,
+  user: DirectoryUser,
+): DirectoryRecord | undefined {
+  const all = listDirectoryMounts(state, user).flatMap(
+    (it) => findDirectory(state, user, hostPathOf(it)) ?? [],
+  );
+  const local = all.filter(isOnOwnDisk);
+  return local.find(({ path }) => isProjectPath(state, user, path)) ?? local[0] ?? all[0];
 }
 
 /**
