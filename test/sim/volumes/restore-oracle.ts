@@ -173,7 +173,8 @@ export class RestoreOracle {
   /** Rule: the tasks that start right after a restore have its data, even at an absolute path. */
   checkStarted({ id, serviceId }: RestoreRecord): void {
     const swaps = [...(this.#restores.get(id)?.swaps.values() ?? [])];
-    for (const host of this.#world.hosts) {
+    // A host that is cut off can still have a task from before the restore.
+    for (const host of this.#world.hosts.filter(({ isConnected }) => isConnected)) {
       const tasks = host.listRunning().filter((task) => task.serviceId === serviceId);
       for (const { source, stream } of tasks.flatMap(mountsOf)) {
         const { restored } = swaps.find((it) => it.stream === stream && !it.isSuperseded) ?? {};
