@@ -31,13 +31,14 @@ import { LeavingTasks } from "./leaving-tasks.ts";
 import type { NodeInfo } from "./node-info.ts";
 import { NodeSet } from "./node-set.ts";
 import { affectsOwnNodes, chooseOwnNode, mayHaveOwnNode, type NodeDecision } from "./own-node.ts";
+import { PendingGroups } from "./pending-groups.ts";
 import { placeGroup } from "./place-group.ts";
 import { Rebalancer, type RebalancerOptions } from "./rebalance/rebalancer.ts";
 import { ReplacedTasks } from "./replaced-tasks.ts";
 import { findLeavingNodes, PlacementRules, selectFilters } from "./rules/placement-rules.ts";
 import { findSharedNode } from "./shared-place.ts";
 import { countFailure } from "./task-failures.ts";
-import { groupKey, TaskGroup, uniqueKey } from "./task-group.ts";
+import { groupKey, type TaskGroup, uniqueKey } from "./task-group.ts";
 import { listVolumePreferences } from "./volume-preferences.ts";
 import { VolumeSet } from "./volume-set.ts";
 import { withdrawVolume } from "./volume-writes.ts";
@@ -59,10 +60,7 @@ export class Scheduler implements Component {
   readonly #gate = new DependencyGate();
   readonly #holds = new RestoreHolds();
   readonly #leaving = new LeavingTasks();
-  /** Groups of pending tasks that can go to any node. */
-  readonly #groups = new Map<string, TaskGroup>();
-  /** The group key of each task in `#groups`. */
-  readonly #groupOf = new Map<string, string>();
+  readonly #groups = new PendingGroups();
   /** The node ID of each pending task that is tied to a node (global services), by task ID. */
   readonly #preassigned = new Map<string, string>();
   /** Pending tasks that may belong on one node. A task is also in a group while it may go elsewhere. */
@@ -78,13 +76,9 @@ export class Scheduler implements Component {
   /** Set when a moved directory's record has changed, or a service or node in a swarm with rules. Any verdict may then differ. */
   #areRulesStale = false;
   readonly #rebalancer: Rebalancer;
-  /** The entries of `#groups` and `#preassigned` that have not been tried since they were added. */
-  readonly #untriedGroups = new Set<string>();
+  /** The entries of `#preassigned` that have not been tried since they were added. */
   readonly #untriedPreassigned = new Set<string>();
-  /** Groups whose tasks do not have the latest explanation in their status. */
-  readonly #unexplained = new Set<string>();
   #passAt: Millis | undefined;
-  #explainAt: Millis | undefined;
   readonly #addresses: NodeAddresses;
 
   constructor(addresses: NodeAddresses = unlimitedAddresses, options: RebalancerOptions = {}) {
@@ -107,20 +101,21 @@ export class Scheduler implements Component {
   }
 
   handle(commit: Commit, store: Batch, now: Millis): void {
-    const waitingBefore = this.#groupOf.size;
+    const waitingBefore = this.#groups.taskCount;
     for (const event of commit.events) this.#learn(event, store, now);
     if (this.#addresses.takeFreed()) this.#nodes.markAllChanged();
     this.#letIn(store, now);
     this.#rooms.review(store, this.#nodes);
     if (!this.#hasWork) return;
-    if (this.#groupOf.size - waitingBefore < massTasksMin) this.#pass(store, now);
+    if (this.#groups.taskCount - waitingBefore < massTasksMin) this.#pass(store, now);
     else this.#passAt = earliest([this.#passAt, now + massWaitMs]);
   }
 
   tick(store: Batch, now: Millis): void {
     const isPassDue = this.#passAt !== undefined && now >= this.#passAt;
     if (this.#letIn(store, now) || isPassDue) this.#pass(store, now);
-    if (this.#explainAt !== undefined && now >= this.#explainAt) this.#explainGroups(store, now);
+    const { explainAt } = this.#groups;
+    if (explainAt !== undefined && now >= explainAt) this.#groups.explain(store, now);
     this.#rebalancer.tick(store, now, {
       nodes: this.#nodes,
       rules: this.#rules,
@@ -132,14 +127,14 @@ export class Scheduler implements Component {
   nextDeadline(): Millis | undefined {
     return earliest([
       this.#passAt,
-      this.#explainAt,
+      this.#groups.explainAt,
       this.#gate.nextDeadline(),
       this.#rebalancer.nextDeadline(),
     ]);
   }
 
   get #hasWork(): boolean {
-    if (this.#untriedGroups.size > 0 || this.#untriedPreassigned.size > 0) return true;
+    if (this.#groups.hasUntried || this.#untriedPreassigned.size > 0) return true;
     if (this.#areRulesStale || this.#shiftedIds.size > 0) return true;
     return this.#isBoundDue || this.#nodes.hasChanged || this.#volumes.hasChanged;
   }
@@ -182,11 +177,11 @@ export class Scheduler implements Component {
     if (event.table === "task" && !isMereProgress(event))
       this.#shiftedIds.add(event.object.serviceId);
     this.#areRulesStale ||= event.table === "service" || event.table === "node";
-    if (event.table !== "service" || !this.#rules.has(id) || this.#groupOf.size === 0) return;
+    if (event.table !== "service" || !this.#rules.has(id) || this.#groups.taskCount === 0) return;
     // The service may just have got rules, and its replacements then need groups of their own.
     for (const task of store.find("task", { by: "service", serviceId: id })) {
-      if (this.#groupOf.get(task.id) === groupKey(task) && this.#isUnique(task, store)) {
-        this.#leaveGroup(task.id);
+      if (this.#groups.keyOf(task.id) === groupKey(task) && this.#isUnique(task, store)) {
+        this.#groups.leave(task.id);
         this.#joinGroup(task, store);
       }
     }
@@ -209,7 +204,7 @@ export class Scheduler implements Component {
 
   #bindTasksOf(serviceId: string, store: Batch): void {
     for (const { id } of store.find("task", { by: "service", serviceId })) {
-      if (this.#groupOf.has(id)) this.#bound.add(id);
+      if (this.#groups.has(id)) this.#bound.add(id);
     }
   }
 
@@ -254,7 +249,7 @@ export class Scheduler implements Component {
       describeFailure(task.id, hold, store, now);
       return;
     }
-    if (this.#preassigned.has(task.id) || this.#groupOf.has(task.id)) return;
+    if (this.#preassigned.has(task.id) || this.#groups.has(task.id)) return;
     if (!this.#bound.has(task.id) && !this.#gate.take(task, store)) this.#enqueue(task, store);
   }
 
@@ -280,13 +275,7 @@ export class Scheduler implements Component {
 
   #joinGroup(task: Task, store: Batch): void {
     const key = this.#isUnique(task, store) ? uniqueKey(task) : groupKey(task);
-    const group =
-      this.#groups.get(key) ??
-      new TaskGroup(key, task, filtersFor(task, this.#volumes, this.#addresses));
-    this.#groups.set(key, group);
-    group.add(task);
-    this.#groupOf.set(task.id, key);
-    this.#untriedGroups.add(key);
+    this.#groups.join(task, key, () => filtersFor(task, this.#volumes, this.#addresses));
   }
 
   #dropTask(taskId: string): NodeInfo | undefined {
@@ -301,30 +290,14 @@ export class Scheduler implements Component {
     this.#preassigned.delete(taskId);
     this.#untriedPreassigned.delete(taskId);
     this.#bound.delete(taskId);
-    this.#leaveGroup(taskId);
-  }
-
-  #leaveGroup(taskId: string): void {
-    const key = this.#groupOf.get(taskId);
-    if (key === undefined) return;
-    this.#groupOf.delete(taskId);
-    const group = this.#groups.get(key);
-    group?.tasks.delete(taskId);
-    if (group?.tasks.size === 0) this.#dropGroup(group);
-  }
-
-  #dropGroup(group: TaskGroup): void {
-    for (const taskId of group.tasks.ids()) this.#groupOf.delete(taskId);
-    this.#groups.delete(group.key);
-    this.#untriedGroups.delete(group.key);
-    this.#unexplained.delete(group.key);
+    this.#groups.leave(taskId);
   }
 
   /** Tries new tasks on all nodes, and blocked tasks on the nodes that have changed. */
   #pass(store: Batch, now: Millis): void {
     this.#passAt = undefined;
     this.#awaited = undefined;
-    const isWaitedFor = this.#groups.size + this.#preassigned.size + this.#bound.size > 0;
+    const isWaitedFor = this.#groups.taskCount + this.#preassigned.size + this.#bound.size > 0;
     // Refresh first. A node whose removal is in flight has already had its tasks orphaned, so a new task there would
     // hang.
     if (isWaitedFor) this.#nodes.refresh(store.find("node", { by: "all" }));
@@ -339,7 +312,7 @@ export class Scheduler implements Component {
     const place = (isDue: Turn): void => {
       this.#tryPreassigned(isDue, changed, store, now);
       this.#tryBound(isDue, store, now);
-      const groups = [...this.#groups.values()].filter(({ sample }) => isDue(sample));
+      const groups = this.#groups.list().filter(({ sample }) => isDue(sample));
       for (const group of groups.sort((left, right) => compareWaiting(left.tasks, right.tasks))) {
         const isStale = (group.needsVolumes && volumes.size > 0) || this.#hasStaleRules(group);
         if (group.isBlocked && !isStale) this.#retryGroup(group, changed, store, now);
@@ -347,13 +320,13 @@ export class Scheduler implements Component {
       }
     };
     this.#rooms.placeInTurns(store, this.#nodes, place);
-    this.#untriedGroups.clear();
+    this.#groups.markAllTried();
     // The commits of this pass's assignments mark their services again.
     this.#shiftedIds.clear();
     this.#areRulesStale = false;
     // Withdraw volumes last, so that a volume stays published if its next user is on the same node.
     for (const volumeId of volumes) withdrawVolume(volumeId, this.#volumes, store);
-    this.#explainGroups(store, now);
+    this.#groups.explain(store, now);
   }
 
   #hasStaleRules({ rules: { countedIds } }: TaskGroup): boolean {
@@ -392,10 +365,10 @@ export class Scheduler implements Component {
       if (task === undefined || !isDue(task)) continue;
       const decision = this.#chooseOwnNode(task, store, now);
       if (decision.kind === "anywhere") {
-        if (!this.#groupOf.has(taskId)) this.#joinGroup(task, store);
+        if (!this.#groups.has(taskId)) this.#joinGroup(task, store);
         continue;
       }
-      this.#leaveGroup(taskId);
+      this.#groups.leave(taskId);
       if (decision.kind === "wait") {
         describeFailure(taskId, decision.reason, store, now);
         this.#passAt = earliest([this.#passAt, decision.until]);
@@ -431,13 +404,13 @@ export class Scheduler implements Component {
       return;
     }
     const isStale = changed.size > 0 && group.refreshExplanation();
-    if (isStale || this.#untriedGroups.has(group.key)) this.#unexplained.add(group.key);
+    if (isStale || this.#groups.isUntried(group)) this.#groups.markUnexplained(group);
   }
 
   #placeGroup(group: TaskGroup, store: Batch, now: Millis): void {
     const { sample } = group;
     if (sample.serviceId !== "" && store.get("service", sample.serviceId) === undefined) {
-      this.#dropGroup(group);
+      this.#groups.drop(group);
       return;
     }
     group.setRules(this.#rules.build(sample, { view: store, nodes: this.#nodes }), store);
@@ -454,7 +427,7 @@ export class Scheduler implements Component {
         // An earlier assignment of this pass may have put the task's volumes on a node.
         const own = task && this.#bound.has(taskId) && this.#chooseOwnNode(task, store, now);
         if (own && own.kind !== "anywhere") {
-          this.#leaveGroup(taskId);
+          this.#groups.leave(taskId);
           this.#isBoundDue = true;
           return false;
         }
@@ -465,7 +438,7 @@ export class Scheduler implements Component {
     });
     if (group.tasks.size === 0) return;
     group.block(rejected);
-    this.#unexplained.add(group.key);
+    this.#groups.markUnexplained(group);
   }
 
   /** Writes the assignment and updates the totals immediately. Returns false if the write was not applied. */
@@ -482,22 +455,5 @@ export class Scheduler implements Component {
     if (!this.#rules.isEmpty) this.#shiftedIds.add(task.serviceId);
     this.#addresses.attach(assigned, store);
     return true;
-  }
-
-  /** Writes the reason to the tasks of each blocked group whose explanation is due. */
-  #explainGroups(store: Batch, now: Millis): void {
-    this.#explainAt = undefined;
-    for (const key of [...this.#unexplained]) {
-      const group = this.#groups.get(key);
-      if (group?.isBlocked === true && now < group.explainAt) {
-        this.#explainAt = Math.min(this.#explainAt ?? group.explainAt, group.explainAt);
-        continue;
-      }
-      this.#unexplained.delete(key);
-      if (group?.isBlocked !== true) continue;
-      group.markExplained(now);
-      for (const taskId of group.tasks.ids())
-        describeFailure(taskId, group.explanation, store, now);
-    }
   }
 }
