@@ -1,6 +1,6 @@
 // Requests for a node's local volumes. They travel like requests to its engine, but swarmd serves them itself.
 import { type VolumeInspection, volumeRequestPrefix } from "@swarmkit/spec/local-data";
-import { type CopyMarker, toMarker } from "@swarmkit/spec/records";
+import { type CopyMarker, parseJson, toMarker } from "@swarmkit/spec/records";
 import { type Outcome, refuse, succeed } from "../lib/outcome.ts";
 import type { Millis } from "../lib/time.ts";
 import type { SavedTree, TreeFailure, TreeOrder } from "../model/backup-trees.ts";
@@ -197,9 +197,17 @@ const readers: {
   text: (text) => text,
   number: (text) => (/^\d+(\.\d+)?$/.test(text) ? Number(text) : undefined),
   list: (_, all) => all,
-  marker: (text) => toMarker(JSON.parse(text)),
-  order: (text) => JSON.parse(text),
+  marker: (text) => {
+    const fields = parseObject(text);
+    return fields && toMarker(fields);
+  },
+  order: (text) => parseObject(text) as TreeOrder | undefined,
 };
+
+function parseObject(text: string): object | undefined {
+  const value = parseJson(text);
+  return typeof value === "object" && value !== null ? value : undefined;
+}
 
 /** `valuesOf` returns the decoded values of a parameter. Unknown parameters are ignored, since a later release may add some. */
 export function readVolumeQuery<Name extends VolumeOperation>(
