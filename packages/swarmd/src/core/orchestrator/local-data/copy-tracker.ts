@@ -40,10 +40,11 @@ export class CopyTracker implements Component {
     }
     if (events.some(mayFreeRecords)) pruneAllCopies(store);
     if (names === undefined) return;
+    const isRemembered = findRemembered(store);
     for (const name of names) {
       recordArrivals(store, name);
       enforceCopies(store, name, now);
-      pruneCopies(store, name);
+      pruneCopies(store, name, isRemembered);
     }
   }
 
@@ -86,15 +87,20 @@ const lostCopiesMax = 10_000;
 function pruneAllCopies(store: Batch): ReadonlySet<string> {
   const all = listCopies(store);
   const gone = all.filter((copy) => isGone(store, copy));
-  for (const name of new Set(gone.map((copy) => copy.name))) pruneCopies(store, name);
+  const isRemembered = findRemembered(store);
+  for (const name of new Set(gone.map((copy) => copy.name))) pruneCopies(store, name, isRemembered);
   const surplus = gone.sort((left, right) => right.usedAt - left.usedAt).slice(lostCopiesMax);
   for (const copy of surplus) store.update((transaction) => removeCopy(transaction, copy));
   return new Set(all.map(({ name }) => name));
 }
 
-function pruneCopies(store: Batch, name: string): void {
+function pruneCopies(
+  store: Batch,
+  name: string,
+  isRemembered: (copy: CopyRecord) => boolean,
+): void {
   let copies = listCopies(store, name);
-  for (const copy of copies.filter((one) => isGone(store, one) && !isRemembered(store, one))) {
+  for (const copy of copies.filter((one) => isGone(store, one) && !isRemembered(one))) {
     const rest = copies.filter((other) => other !== copy);
     const isIncidental = copy.generation === 0 || (copy.isPerNode && copy.writer === "");
     const isLast = !rest.some(({ dataId }) => dataId === copy.dataId) && copy.replaces === "";
@@ -108,9 +114,19 @@ function isGone(view: ReadView, { nodeId, presence }: CopyRecord): boolean {
   return presence === "missing" || view.get("node", nodeId) === undefined;
 }
 
-/** A slot finds its data through the record of the node on which it has last run. */
-function isRemembered(view: ReadView, { nodeId, serviceId }: CopyRecord): boolean {
-  return listRecordsOn(view, slotRecords, nodeId).some((slot) => slot.serviceId === serviceId);
+/**
+ * A slot finds its data through the record of the node on which it has last run. Each node's records are listed only once,
+ * because that also visits all of its copies.
+ */
+function findRemembered(view: ReadView): (copy: CopyRecord) => boolean {
+  const byNode = new Map<string, ReadonlySet<string>>();
+  return ({ nodeId, serviceId }) => {
+    const serviceIds =
+      byNode.get(nodeId) ??
+      new Set(listRecordsOn(view, slotRecords, nodeId).map((slot) => slot.serviceId));
+    byNode.set(nodeId, serviceIds);
+    return serviceIds.has(serviceId);
+  };
 }
 
 function summarize(view: ReadView, copies: readonly CopyRecord[]): string {
