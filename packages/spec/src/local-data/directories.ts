@@ -212,7 +212,7 @@ export function maySwitchCopies(state: SwarmState, spec: ServiceSpec): boolean {
 }
 
 export function toHostName({ description, id }: Node): HostName {
-  return { nodeId: id, hostname: description?.hostname ?? id };
+  return { nodeId: id, hostname: description?.hostname || id };
 }
 
 /** A namesake counts only once the node has been removed, because two hosts can have one name. */

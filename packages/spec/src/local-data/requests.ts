@@ -10,6 +10,7 @@ import { type CopyRecord, copyKey, copyRecords } from "../records/volume-copies.
 import { findRecord, keyOf, listRecords, type SwarmState } from "../swarm-state.ts";
 import { type CopyPlace, chooseCopy, planCopyRecord, versionOf } from "./copy-changes.ts";
 import { type CurrentCopy, isOnNode, listGivenUp, withRivals } from "./current-copies.ts";
+import { toHostName } from "./directories.ts";
 import { findHolder, type Holder } from "./holders.ts";
 import { findSplitData, findUnmovedData } from "./left-data.ts";
 import { findMoveGroup, findMoveHolder } from "./move-group.ts";
@@ -253,8 +254,8 @@ export function checkRecordedRequest(
   return deny("copies-changed", copy.name, "the volume's copies have changed", remedy);
 }
 
-export function placeOn({ description, id }: wire.Node, name: string): CopyPlace {
-  return { name, nodeId: id, hostname: description?.hostname || id };
+export function placeOn(node: wire.Node, name: string): CopyPlace {
+  return { name, ...toHostName(node) };
 }
 
 function write<T extends object>(
