@@ -53,3 +53,8 @@ test.each([
   const owners = listVolumeOwners(swarmWith(slotWith(source)), volume);
   expect(owners.map(([key]) => key)).toEqual(owns ? ["db.1"] : []);
 });
+
+test("removing a staging volume loses nothing, even if it has files", () => {
+  const place = { name: "data.incoming-0123abcd", nodeId: "a" };
+  expect(findVolumeLoss(swarmWith(), place, { isUp: () => true, hasFiles: true })).toBeUndefined();
+});

@@ -70,3 +70,15 @@ test.each([
   const locations = locateVolumes(state, slotOfService(service, 1));
   expect(locations.map(({ node }) => node?.id)).toEqual(nodeIds);
 });
+
+test.each([
+  [1, [1]],
+  [2, []],
+])("among unrelated copies, a job with %i completions has %j alternatives", (total, counts) => {
+  const spec = { task: aDatabase().spec.task, replicatedJob: { totalCompletions: total } };
+  const job = getCodec("Service").create({ id: "job", spec });
+  const resource = ["a", "b"].map((id) => aCopy(id, { dataId: id }));
+  const state = toSwarmState({ resource, service: [job], node: [aNode("a"), aNode("b")] });
+  const locations = locateVolumes(state, slotOfService(job, 0));
+  expect(locations.map(({ alternatives }) => alternatives.length)).toEqual(counts);
+});

@@ -7,6 +7,7 @@ import { planCopy } from "./copy-jobs.ts";
 test.each([
   ["data", "data", "data"],
   ["data-{{.Node.Hostname}}", "data-a", "data-b"],
+  ["data-{{.Unknown}}", "data-{{.Unknown}}", "data-{{.Unknown}}"],
 ])("a move copies the volume %s from %s to %s", (source, from, to) => {
   const harness = new ComponentHarness([]);
   const mounts = [{ type: "VOLUME", source, target: "/data" }];

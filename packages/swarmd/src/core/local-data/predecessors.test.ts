@@ -28,3 +28,12 @@ test.each([
     false,
   ]);
 });
+
+test.each([
+  [1, true],
+  [2, false],
+])("a stopping task of slot 1 delays the start of slot %i: %s", (slot, waits) => {
+  const old = { ...aWriter("db", "data", false), slot: 1, desiredState: "SHUTDOWN" };
+  const task = { ...aWriter("db", "data", false), slot };
+  expect(hasStoppingPredecessor(task, [{ isRemoving: false, task: old }])).toBe(waits);
+});

@@ -1,5 +1,9 @@
+import { unhealthyMessage } from "@swarmkit/spec/health";
+import { moveRecords, newMove } from "@swarmkit/spec/local-data";
 import { expect, test } from "vitest";
-import { StatefulWorld } from "../../../testing/stateful-world.ts";
+import { StatefulWorld, toPolicyLabels } from "../../../testing/stateful-world.ts";
+import { findRecord, putRecord } from "../../records/records.ts";
+import { moveNextVolumes } from "./drain-volumes.ts";
 
 const second = 1000;
 const minute = 60 * second;
@@ -132,4 +136,41 @@ test("a replacement waits for the whole of a long stop grace period", () => {
   expect(world.live()).toEqual(["1 node-1 SHUTDOWN/RUNNING", "1 node-1 READY/READY"]);
   world.harness.advance(20 * second);
   expect(world.live().at(-1)).toBe("1 node-1 RUNNING/RUNNING");
+});
+
+test("a drain stops an unrouted task although that has used up the budget", () => {
+  const world = new StatefulWorld(2);
+  const policies = { "health-action": "unroute" };
+  world.deploy(2, { policies, task: { container: { labels: toPolicyLabels(policies) } } });
+  const [{ id, status }] = world.tasks();
+  world.harness.patch("task", id, { status: { ...status, message: unhealthyMessage } });
+  world.drain("node-1");
+  expect(world.live()).toEqual(["1 node-2 RUNNING/RUNNING", "2 node-2 RUNNING/RUNNING"]);
+});
+
+test("the end of a drain withdraws an outdated task's replacement if the update is paused", () => {
+  const world = new StatefulWorld(1);
+  world.deploy(1, startFirst);
+  world.drain("node-1");
+  const [old] = world.tasks();
+  world.harness.patch("service", "service-1", { updateStatus: { state: "PAUSED", message: "" } });
+  const spec = { ...old.spec, forceUpdate: 9 };
+  world.harness.patch("task", old.id, { spec, specVersion: undefined });
+  world.setNode("node-1", { availability: "PAUSE" });
+  world.harness.advance(second);
+  expect(world.wanted().map(({ id }) => id)).toEqual([old.id]);
+});
+
+test("a failed move from a node that is no longer drained does not hold up another drain", () => {
+  const world = new StatefulWorld(2);
+  world.deploy(1, { hasVolume: true });
+  const failed = { ...newMove, sourceId: "node-2", isDrain: true, phase: "failed" } as const;
+  world.harness.batch((store) => {
+    store.update((tx) => putRecord(tx, moveRecords, "web.1", failed));
+    moveNextVolumes(store, world.harness.get("node", "node-1"));
+  });
+  expect(findRecord(world.harness.latest, moveRecords, "web.1")).toMatchObject({
+    phase: "requested",
+    sourceId: "node-1",
+  });
 });

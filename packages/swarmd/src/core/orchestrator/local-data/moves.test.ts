@@ -1,7 +1,10 @@
+import { listCopies } from "@swarmkit/spec/data-model";
 import { moveRecords, newMove } from "@swarmkit/spec/local-data";
 import { describe, expect, test } from "vitest";
 import { StatefulWorld, toPolicyLabels } from "../../../testing/stateful-world.ts";
-import { putRecord, removeRecord } from "../../records/records.ts";
+import { removeCopy } from "../../local-data/volume-copies.ts";
+import { findRecord, putRecord, removeRecord } from "../../records/records.ts";
+import { nodeStatusWaitMs } from "../../scheduler/dependency-gate.ts";
 
 const onSource = ["1 node-1 RUNNING/RUNNING"];
 const onTarget = ["1 node-2 RUNNING/RUNNING"];
@@ -260,4 +263,53 @@ test.each([
   for (let copies = 0; copies < 3; copies += 1) world.finishCopy();
   world.finishCopy(copyError);
   expect(world.move()).toMatchObject({ phase: "failed", error: expect.stringContaining(error) });
+});
+
+describe("a job that writes to a volume", () => {
+  const container = { mounts: [{ type: "VOLUME", source: "data-1", target: "/data" }] } as const;
+  const job = { replicatedJob: { maxConcurrent: 1, totalCompletions: 1 }, task: { container } };
+
+  test("finishes before the volume's last copy begins", () => {
+    const world = aDatabase();
+    world.createService({ id: "job", spec: { annotations: { name: "job" }, ...job } });
+    world.requestMove("node-2");
+    world.finishCopy();
+    world.harness.advance(60_000);
+    expect([world.move()?.phase, world.live()[0]]).toEqual(["copied", ...onSource]);
+    world.report(world.tasks("job")[0]?.id ?? "", "COMPLETE");
+    expect(world.move()?.phase).toBe("syncing");
+  });
+
+  test("fails a drain's move if no other node can run it", () => {
+    const world = new StatefulWorld(1);
+    world.workers.conductOf = () => "completes";
+    world.createService({ spec: job });
+    world.drain("node-1", { "drain-move-volumes": "true" });
+    expect(findRecord(world.harness.view, moveRecords, "web.0")).toMatchObject({
+      phase: "failed",
+      error: "no other node can run the job",
+    });
+  });
+});
+
+test("a move waits for a dependency whose status a new leader does not trust yet", () => {
+  const world = new StatefulWorld(2);
+  world.createService({ id: "db", spec: { annotations: { name: "db" } } });
+  world.deploy(1, { policies: { "depends-on": "db=started" } });
+  world.harness.advance(60_000);
+  world.changeLeader();
+  world.requestMove("node-1");
+  expect(world.move()).toMatchObject({ phase: "placing" });
+  world.harness.advance(nodeStatusWaitMs);
+  expect([world.move()?.phase, world.live()]).toEqual(["done", ["1 node-1 RUNNING/RUNNING"]]);
+});
+
+test("a move of a volume that the index lacks binds the slot to the target", () => {
+  const world = aDatabase();
+  world.requestMove("node-2");
+  world.finishCopy();
+  world.harness.change((tx) => removeCopy(tx, listCopies(tx)[0]));
+  world.finishCopy();
+  world.force();
+  expect([world.move()?.phase, world.live()]).toEqual(["done", onTarget]);
 });

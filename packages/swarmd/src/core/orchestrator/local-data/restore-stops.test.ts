@@ -69,3 +69,15 @@ test("a drain moves a slot once its restore has finished", () => {
   enter("done");
   expect(world.move()).toMatchObject({ phase: "copying" });
 });
+
+test("a slot that has two tasks when a hold begins gets one replacement", () => {
+  const world = new StatefulWorld(1);
+  world.deploy(1, { task: { container }, update: { order: "START_FIRST" } });
+  world.workers.conductOf = () => "never-starts";
+  world.force();
+  expect(world.live()).toEqual(["1 node-1 RUNNING/RUNNING", "1 node-1 RUNNING/READY"]);
+  world.harness.change((tx) =>
+    putRecord(tx, restoreRecords, "db", { ...newRestore, heldVolumes: ["data"] }),
+  );
+  expect(world.live()).toEqual(["1 - RUNNING/PENDING"]);
+});
