@@ -258,6 +258,13 @@ export const featureTable: Readonly<Record<LeaderFeature, FeatureRow>> = {
     promotion: "consent",
     findUses: (state) => services((spec) => dependsOnHome(state, spec))(state),
   },
+  "safe-defaults": {
+    title: "safe defaults",
+    since: "0.6.0",
+    consequence: "tasks start without their data, and risky changes are accepted",
+    firstUse: "consent",
+    promotion: "consent",
+  },
 };
 
 /** Names the objects that use the feature. Empty if it is not in use. */

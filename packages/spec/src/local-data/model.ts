@@ -43,6 +43,7 @@ export { isScratchPath } from "./local-volumes.ts";
 export { listDataOn } from "./node-data.ts";
 export { findOutdatedHosts, listOldCopies, type OldCopy } from "./old-copies.ts";
 export { describeDoubt, type Place } from "./places.ts";
+export { protectsData, roleOf } from "./protection.ts";
 export {
   findSlotNodeId,
   isSticky,

@@ -3,6 +3,7 @@
 import { accept, refuse } from "../parse/parsed.ts";
 import { formatIpv4, parseIpv4 } from "../subnet.ts";
 import { addressPoolPolicy, subnetSizePolicy } from "./address-pool-policies.ts";
+import { defaultsPolicy } from "./defaults.ts";
 import { logPolicies } from "./log-policies.ts";
 import { defaultStrategyPolicy } from "./placement-policies.ts";
 import { definePolicy, type Policy, type PolicyType } from "./policy.ts";
@@ -162,6 +163,7 @@ export const clusterPolicies: readonly Policy[] = [
   backupDirectoryPolicy,
   backupIntervalPolicy,
   backupKeepPolicy,
+  defaultsPolicy,
   defaultStickyVolumesPolicy,
   defaultStrategyPolicy,
   encryptNetworksPolicy,

@@ -32,6 +32,7 @@ export const leaderFeatures = [
   "login-clients",
   "receiver-options",
   "directories",
+  "safe-defaults",
 ] as const;
 
 export type LeaderFeature = (typeof leaderFeatures)[number];

@@ -6,6 +6,7 @@ import { autoscalePolicy } from "./autoscale-policy.ts";
 import { backupPolicies } from "./backup-policies.ts";
 import { containerPolicies } from "./container-policies.ts";
 import { cronPolicies } from "./cron-policies.ts";
+import { dataPolicies } from "./data-policies.ts";
 import { type Dependencies, dependenciesType } from "./dependencies-type.ts";
 import { placementPolicies } from "./placement-policies.ts";
 import { definePolicy, type Policy, type PolicyType } from "./policy.ts";
@@ -97,6 +98,7 @@ export const servicePolicies: readonly Policy[] = [
   routesPolicy,
   stickyPolicy,
   stickyVolumesPolicy,
+  ...dataPolicies,
   ...placementPolicies,
   ...releasePolicies,
   ...cronPolicies,

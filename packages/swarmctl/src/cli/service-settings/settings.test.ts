@@ -123,6 +123,7 @@ const samples: Readonly<Record<string, string>> = {
   healthRestartAfter: "5m",
   stopAfter: "20s",
   networkMode: "none",
+  mountRole: "/cache=scratch",
   pid: "host",
   pull: "always",
   userns: "host",

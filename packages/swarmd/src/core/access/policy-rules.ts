@@ -26,7 +26,7 @@ type Entry = readonly [label: string, rule: FieldRule<string>];
 /** These affect only the service itself. `stack-claims.ts` checks the routes and the ports. */
 const harmless: readonly string[] = [
   ...["auto-rebalance", "autoscale", "depends-on", "max-unavailable", "replace-after", "routes"],
-  ...["sticky", "sticky-volumes", "strategy", "zone-max"],
+  ...["mounts", "protect-data", "sticky", "sticky-volumes", "strategy", "zone-max"],
   ...["pin", "pre-deploy", "pre-deploy-timeout", "restart-max-delay"],
   ...["update-canary", "update-canary-weight", "update-promote-after"],
   ...[

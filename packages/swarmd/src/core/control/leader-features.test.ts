@@ -164,6 +164,7 @@ const uses = {
     "the swarm",
   ],
   directories: [deployInHome, "service db"],
+  "safe-defaults": [swarm(label("defaults", "safe")), "the swarm"],
   "gateway-isolation": [isolate, `service ${gatewayName}`],
 };
 

@@ -1,0 +1,68 @@
+// The swarm's `defaults` setting selects a column in one table of default values. No other code reads it.
+
+import type { ClusterSpec } from "@swarmkit/proto/types";
+import { readLabel } from "../labels.ts";
+import { protectDataPolicy } from "./data-policies.ts";
+import { definePolicy, type Labeled, type Policy, readPolicy } from "./policy.ts";
+import { choiceType } from "./types.ts";
+
+export type Defaults = "safe" | "docker";
+
+export const defaultsPolicy: Policy<Defaults> = definePolicy<Defaults>({
+  name: "defaults",
+  title: "Defaults",
+  summary: "the values of the settings that a service does not state (default docker)",
+  type: choiceType(["safe", "docker"]),
+  default: "docker",
+  // An explicit `docker` is the user's choice, whereas a missing label means that nobody has chosen yet.
+  overridesSwarm: true,
+  leaderFeature: "safe-defaults",
+});
+
+/** A service policy whose default differs. Under `docker`, the default is the policy's own. */
+export interface DefaultsRow<T = unknown> {
+  readonly policy: Policy<T>;
+  readonly safe: T;
+  /** What each column means for a service, for the manual and for the command that switches. */
+  readonly effects: readonly Readonly<Record<Defaults, string>>[];
+}
+
+export const protectDataRow: DefaultsRow<boolean> = {
+  policy: protectDataPolicy,
+  safe: true,
+  effects: [
+    {
+      safe: "A replica waits for the node that has its data",
+      docker: "A replica without sticky volumes starts on another node, without its data",
+    },
+    {
+      safe: "Anonymous volumes and an image's VOLUME stay with their replica",
+      docker: "Anonymous volumes start empty with every task",
+    },
+    {
+      safe: "A service starts on the node that has files at its absolute paths",
+      docker: "A new service starts on any node, which creates the missing paths",
+    },
+    {
+      safe: "A change that takes data away or adds a writer needs your consent",
+      docker: "Such a change proceeds with a warning, unless it would destroy data",
+    },
+    {
+      safe: "A backup saves every writable mount",
+      docker: "A backup omits anonymous volumes, and absolute paths beside other data",
+    },
+  ],
+};
+
+export const defaultsTable: readonly DefaultsRow[] = [protectDataRow];
+
+/** Returns what the spec states, or else the swarm's default. */
+export function readSetting<T>(
+  { policy, safe }: DefaultsRow<T>,
+  spec: Labeled,
+  cluster: ClusterSpec | undefined,
+): T {
+  const isStated = Boolean(readLabel(spec.annotations.labels, policy.label));
+  const isSafe = cluster !== undefined && readPolicy(defaultsPolicy, cluster) === "safe";
+  return isSafe && !isStated ? safe : readPolicy(policy, spec);
+}
