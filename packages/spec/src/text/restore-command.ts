@@ -14,3 +14,8 @@ export function formatRestoreCommand(
   const volumes = chosenVolumes.flatMap((name) => ["--volume", name]);
   return `swarmctl backup restore ${formatShellLine([service, ...node, ...volumes])}`;
 }
+
+/** Returns the command that puts an old copy back. `name` is a volume's, or a path of the host. */
+export function formatRevertCommand(name: string, hostname: string): string {
+  return `swarmctl volume revert ${formatShellLine([name, "--node", hostname])}`;
+}
