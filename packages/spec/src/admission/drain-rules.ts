@@ -9,12 +9,11 @@ import { describeUncopied, listSharedSources } from "../local-data/left-data.ts"
 import {
   hasStickyVolumes,
   isScratchPath,
-  isStateful,
   localVolumesOf,
   nameVolumes,
 } from "../local-data/local-volumes.ts";
 import { listDataOn } from "../local-data/node-data.ts";
-import { keyOfSlot } from "../local-data/slot-locator.ts";
+import { keyOfSlot, tracksSlots } from "../local-data/slot-locator.ts";
 import { readUnfitWait } from "../local-data/task-moves.ts";
 import { statusOf } from "../local-data/volume-index.ts";
 import { listVolumeMounts, slotOfService } from "../local-data/volume-mounts.ts";
@@ -83,7 +82,7 @@ function findSeparated(task: Task, node: Node, state: SwarmState): Objection | u
   const need =
     paths.length > 0 &&
     `${name} needs ${nameSome(paths)}, so it stops until ${nodeName(node)} is active again, unless its next node has those files too`;
-  if (!isStateful(spec)) return need ? { reason: need } : undefined;
+  if (!tracksSlots(state, spec)) return need ? { reason: need } : undefined;
   const remedy = "use --move-volumes to move the data with it";
   if (hasStickyVolumes(spec, findCluster(state)?.spec))
     return {
@@ -125,7 +124,7 @@ function findUnmoved(node: Node, tasks: readonly Task[], proposal: Proposal): re
       const spec = state.get("service", task.serviceId)?.spec;
       const home = spec && findHomeOf(state, spec);
       // Without a volume to move, a task is treated as in any other drain.
-      const stop = spec && !isStateful(spec) ? findSeparated(task, node, state) : undefined;
+      const stop = spec && !tracksSlots(state, spec) ? findSeparated(task, node, state) : undefined;
       if (stop !== undefined) return stop.reason;
       if (home !== undefined)
         return `${placeName(task, false)} needs directory ${home.directory} on ${nodeName(node)}, so it cannot be moved`;

@@ -2,6 +2,8 @@
 
 import type { Node } from "@swarmkit/proto/types";
 import { isNodeInvalid } from "../fitness/judge-fitness.ts";
+import type { MountRole } from "../policies/data-policies.ts";
+import { isUnusedCopy } from "../records/volume-copies.ts";
 import type { SwarmState } from "../swarm-state.ts";
 import { listMounted, type MountedData } from "./data.ts";
 import { type DirectoryRecord, hostPathOf } from "./directories.ts";
@@ -14,6 +16,7 @@ import {
 } from "./directory-locator.ts";
 import { isSystemPath, isTemplated } from "./local-volumes.ts";
 import { type Place, placeAnonymous, placeDirectories, placeSlot, placeVolume } from "./places.ts";
+import { findRole, listMountsOf } from "./roles.ts";
 import { formatDoubt, splitDataDoubt } from "./task-moves.ts";
 import { type Location, locateVolumes } from "./volume-locator.ts";
 import type { VolumeUser } from "./volume-mounts.ts";
@@ -30,9 +33,29 @@ export interface Binding extends MountedData {
   readonly directory?: DirectoryRecord | undefined;
   /** Whether the path is relative in the stack's Compose file. */
   readonly isProject?: boolean;
+  /** The paths in the containers. */
+  readonly targets: readonly string[];
+  /** Undefined for ordinary data. The host's own files and its temporary directories are scratch space without a mark. */
+  readonly role: MountRole | undefined;
+  /** Whether its node has reported that it has never had files. Without a report, it counts as used. */
+  readonly isUnused: boolean;
 }
 
+type Located = Omit<Binding, "isUnused" | "role" | "targets">;
+
+/** The roles are those of the user's labels or, for a task, whose labels are never updated, those of its service. */
 export function bindingsOf(state: SwarmState, user: VolumeUser): readonly Binding[] {
+  return locateAll(state, user).map((it) => ({
+    ...it,
+    targets: listMountsOf(user, it).map(({ target }) => target),
+    role: findRole(state, user, it),
+    isUnused: it.location
+      ? isUnusedCopy(it.location.current.record)
+      : it.directory?.isUnused === true,
+  }));
+}
+
+function locateAll(state: SwarmState, user: VolumeUser): readonly Located[] {
   const all = listMounted(user);
   if (all.length === 0) return [];
   const located = locateVolumes(state, user);
@@ -41,7 +64,7 @@ export function bindingsOf(state: SwarmState, user: VolumeUser): readonly Bindin
   const last = directories?.isRequired ? undefined : placeSlot(state, user);
   // A host that has rejoined with the slot's volumes has the rest of its data too.
   const slot = located.length > 0 && !state.get("node", last?.nodeId ?? "") ? undefined : last;
-  return all.map((mounted): Binding => {
+  return all.map((mounted): Located => {
     const { isWritable, kind, name } = mounted;
     if (kind === "anonymous") return { ...mounted, place: placeAnonymous(state, user) };
     if (kind === "path") {

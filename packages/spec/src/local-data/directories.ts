@@ -12,7 +12,7 @@ import {
   type RecordKind,
 } from "../records/record-kind.ts";
 import { stackOf } from "../stack/labels.ts";
-import { findRecord, listRecords, type SwarmState } from "../swarm-state.ts";
+import { findCluster, findRecord, listRecords, type SwarmState } from "../swarm-state.ts";
 import { hasStickyVolumes, isSystemPath, isTemplated } from "./local-volumes.ts";
 
 /** Identifies a host even after it has rejoined under a new node ID. */
@@ -87,6 +87,8 @@ export interface DirectoryRecord extends HostName {
   readonly identity: string;
   /** The host that has last reported the path on its own disk, with or without files. */
   readonly localOn: string;
+  /** Set while the node reports that the directory has never had files. */
+  readonly isUnused?: boolean;
   /** The hosts on whose own disks the slot has left files. */
   readonly formerHostnames: readonly string[];
 }
@@ -108,6 +110,7 @@ export const directoryRecords: RecordKind<DirectoryRecord> = defineRecordKind<Di
     isFile: false,
     identity: "",
     localOn: "",
+    isUnused: false,
     formerHostnames: [],
   },
 );
@@ -201,7 +204,12 @@ export function fitsOnOneNode(spec: DeepPartial<ServiceSpec>): boolean {
 /** Whether replicas have separate copies of a path, nothing keeps each with its own, and the user has not accepted that. */
 export function maySwitchCopies(state: SwarmState, spec: ServiceSpec): boolean {
   const { labels, name } = spec.annotations;
-  if (!spec.replicated?.replicas || hasStickyVolumes(spec) || findHomeOf(state, spec)) return false;
+  if (
+    !spec.replicated?.replicas ||
+    hasStickyVolumes(spec, findCluster(state)?.spec) ||
+    findHomeOf(state, spec)
+  )
+    return false;
   if (readLabel(labels, stickyVolumesPolicy.label)) return false;
   const home = findHome(state, stackOf({ spec }));
   return listWrittenPaths(spec.task).some((path) => {

@@ -4,8 +4,10 @@ import { readLabel } from "../labels.ts";
 import { nameSome } from "../parse/name-some.ts";
 import { backupPolicy } from "../policies/backup-policies.ts";
 import { defaultStickyVolumesPolicy } from "../policies/cluster-policies.ts";
+import { protectDataRow, readSetting } from "../policies/defaults.ts";
 import { isPolicySet, readPolicy } from "../policies/policy.ts";
 import { replaceAfterPolicy, stickyVolumesPolicy } from "../policies/service-policies.ts";
+import { roleOf } from "./protection.ts";
 
 /** The path of the requests that swarmd serves for its node's volumes. A volume's name and an operation follow. */
 export const volumeRequestPrefix = "/swarmd/volumes/";
@@ -61,10 +63,11 @@ export function isWritableBind({ readonly: isReadOnly, source, type }: Mount): b
 /** Returns the names of the local volumes that a task writes to and that its replacement needs. */
 export function localVolumesOf({ container }: Pick<TaskSpec, "container">): readonly string[] {
   if (container === undefined || container.mounts.length === 0) return [];
-  const mounts = container.mounts.filter(
-    (mount) => isLocalVolume(mount) && !mount.readonly && !perTaskTemplate.test(mount.source),
-  );
-  return [...new Set(mounts.map(({ source }) => source))];
+  return [...new Set(container.mounts.filter(isWrittenVolume).map(({ source }) => source))];
+}
+
+function isWrittenVolume(mount: Mount): boolean {
+  return isLocalVolume(mount) && !mount.readonly && !perTaskTemplate.test(mount.source);
 }
 
 export function readOnlyVolumesOf({ container }: Pick<TaskSpec, "container">): readonly string[] {
@@ -79,25 +82,36 @@ export function isTemplated(name: string): boolean {
   return name.includes("{{");
 }
 
-export function writesLocalData(task: Pick<TaskSpec, "container">): boolean {
-  const binds = (task.container?.mounts ?? []).filter(isWritableBind);
-  return localVolumesOf(task).length > 0 || binds.some(({ source }) => !isScratchPath(source));
+function isLocalData(mount: Mount): boolean {
+  return isWritableBind(mount) ? !isScratchPath(mount.source) : isWrittenVolume(mount);
 }
 
-/** The service's own policy decides, then its backup schedule, and then the swarm's default. */
+export function writesLocalData({ container }: Pick<TaskSpec, "container">): boolean {
+  return container?.mounts.some(isLocalData) === true;
+}
+
+/** Returns the mounts through which the service writes data on its host, without its scratch space. */
+export function listDataMounts(spec: Pick<ServiceSpec, "annotations" | "task">): readonly Mount[] {
+  const mounts = spec.task.container?.mounts ?? [];
+  return mounts.filter((it) => isLocalData(it) && roleOf(spec, it) !== "scratch");
+}
+
+/** The service's own policy decides, then the protection of its data, its backup schedule, and the swarm's default. */
 export function hasStickyVolumes(spec: ServiceSpec, cluster?: ClusterSpec): boolean {
   if (spec.replicated === undefined) return false;
   if (readLabel(spec.annotations.labels, stickyVolumesPolicy.label))
     return readPolicy(stickyVolumesPolicy, spec);
-  if (writesLocalData(spec.task) && isPolicySet(backupPolicy, spec)) return true;
+  const mounts = listDataMounts(spec);
+  if (mounts.length === 0) return false;
+  if (readSetting(protectDataRow, spec, cluster) || isPolicySet(backupPolicy, spec)) return true;
   if (cluster === undefined) return false;
-  return localVolumesOf(spec.task).length > 0 && readPolicy(defaultStickyVolumesPolicy, cluster);
+  return mounts.some(isLocalVolume) && readPolicy(defaultStickyVolumesPolicy, cluster);
 }
 
 /** Whether the leader tracks the node of each slot. */
-export function isStateful(spec: ServiceSpec): boolean {
+export function isStateful(spec: ServiceSpec, cluster?: ClusterSpec): boolean {
   if (spec.replicated === undefined) return false;
-  return localVolumesOf(spec.task).length > 0 || hasStickyVolumes(spec);
+  return localVolumesOf(spec.task).length > 0 || hasStickyVolumes(spec, cluster);
 }
 
 /** How long a task keeps its slot after its node has gone down. Infinity if only removing the node frees the slot. */

@@ -50,6 +50,7 @@ export {
   keyOfSlot,
   listSlotRecords,
   listSlots,
+  tracksSlots,
   userOfSlot,
 } from "./slot-locator.ts";
 export { listLastWrites, listStackData, type StackData } from "./stack-data.ts";

@@ -1,6 +1,6 @@
 // Reads the node on which a replicated service's slot has last run with local data.
 
-import type { Service } from "@swarmkit/proto/types";
+import type { Service, ServiceSpec } from "@swarmkit/proto/types";
 import { isWanted } from "../liveness.ts";
 import { findVersionFor, listVersions } from "../releases/in-force.ts";
 import { findCluster, findRecord, listRecords, type SwarmState } from "../swarm-state.ts";
@@ -26,6 +26,11 @@ export function listSlots(state: SwarmState, service: Service): readonly number[
   return [...slots].sort((left, right) => left - right);
 }
 
+/** Whether the leader records the node of each of the service's slots. */
+export function tracksSlots(state: SwarmState, spec: ServiceSpec): boolean {
+  return isStateful(spec, findCluster(state)?.spec);
+}
+
 /** Returns undefined if the slot has no data yet, or its record concerns volumes that the service no longer uses. */
 export function findSlotNodeId(
   state: SwarmState,
@@ -33,7 +38,7 @@ export function findSlotNodeId(
   slot: number,
 ): string | undefined {
   const { spec } = findVersionFor(state, service, { slot, nodeId: "" });
-  if (!isStateful(spec)) return undefined;
+  if (!tracksSlots(state, spec)) return undefined;
   const record = findRecord(state, slotRecords, keyOfSlot(service, slot));
   if (record === undefined) return undefined;
   if (record.serviceId === service.id && isSticky(state, service)) return record.nodeId;
@@ -43,8 +48,8 @@ export function findSlotNodeId(
 
 /** Whether a version that may run has sticky volumes, by its own policy or by the swarm's default. */
 export function isSticky(state: SwarmState, service: Service): boolean {
-  return listVersions(state, service).some(
-    ({ spec }) => isStateful(spec) && hasStickyVolumes(spec, findCluster(state)?.spec),
+  return listVersions(state, service).some(({ spec }) =>
+    hasStickyVolumes(spec, findCluster(state)?.spec),
   );
 }
 

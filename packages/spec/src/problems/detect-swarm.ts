@@ -16,7 +16,7 @@ import { isWanted } from "../index.ts";
 import { readLabel } from "../labels.ts";
 import { findHomeOf, maySwitchCopies } from "../local-data/directories.ts";
 import { backupKey, backupRecords, dataLeftOn, withRivals } from "../local-data/index.ts";
-import { hasStickyVolumes, isStateful } from "../local-data/local-volumes.ts";
+import { hasStickyVolumes } from "../local-data/local-volumes.ts";
 import { currentOf, listCopies } from "../local-data/volume-index.ts";
 import {
   backupIntervalPolicy,
@@ -148,7 +148,7 @@ export function detectSecondWriters({ state }: SwarmFacts): Verdicts<"second-wri
       .flatMap(({ nodeId }) => nodeId || []);
   const uses = state
     .find("service", { by: "all" })
-    .filter(({ spec }) => isStateful(spec) && hasStickyVolumes(spec, cluster))
+    .filter(({ spec }) => hasStickyVolumes(spec, cluster))
     .flatMap(({ spec }) => volumeMountsOf(spec).map(({ name }) => ({ name, spec })));
   return [...Map.groupBy(uses, ({ name }) => name)].flatMap(([name, users]) => {
     const specs = [...new Set(users.map(({ spec }) => spec))].slice(0, comparedServicesMax);

@@ -65,6 +65,8 @@ export interface CopyRecord extends CopyMarker {
   readonly presence: CopyPresence;
   /** Until the node reports this marker, the version of the one that it replaces. */
   readonly basedOn: string;
+  /** Set while the node reports that the copy has never had files. */
+  readonly isUnused?: boolean;
 }
 
 export const blankMarker: CopyMarker = {
@@ -96,6 +98,7 @@ export const copyRecords: RecordKind<CopyRecord> = defineRecordKind<CopyRecord>(
     // A reported record requests no change from its node.
     presence: oneOf(copyPresences, { unknown: "reported" }),
     basedOn: "",
+    isUnused: false,
   },
 );
 
@@ -114,4 +117,9 @@ export function toMarker(fields: object): CopyMarker {
     return [key, typeof value === typeof initial ? value : initial];
   });
   return Object.fromEntries(entries);
+}
+
+/** A record that is ahead of its node says nothing about the files. */
+export function isUnusedCopy({ isUnused, presence }: CopyRecord): boolean {
+  return isUnused === true && presence === "reported";
 }

@@ -3,12 +3,11 @@
 import { listRecords, type Stored } from "@swarmkit/proto/records";
 import type { Node } from "@swarmkit/proto/types";
 import { isWanted } from "@swarmkit/spec";
-import { keyOfSlot, listDataOn } from "@swarmkit/spec/data-model";
+import { keyOfSlot, listDataOn, tracksSlots } from "@swarmkit/spec/data-model";
 import { isGatewayTask } from "@swarmkit/spec/gateway";
 import {
   drainRecords,
   isMoveOver,
-  isStateful,
   type MoveRecord,
   moveRecords,
   readOnlyVolumesOf,
@@ -130,7 +129,7 @@ function listRecordedSlots(state: SwarmState, node: Node): readonly string[] {
   return listDataOn(state, node.id).slots.flatMap(({ serviceId, slot }) => {
     const service = state.get("service", serviceId);
     const hasTask = state.find("task", { by: "slot", serviceId, slot }).some(isWanted);
-    return service && isStateful(service.spec) && hasTask ? keyOfSlot(service, slot) : [];
+    return service && tracksSlots(state, service.spec) && hasTask ? keyOfSlot(service, slot) : [];
   });
 }
 

@@ -2,12 +2,15 @@
 
 import type { Service, TaskSpec } from "@swarmkit/proto/types";
 import { backupPolicy } from "@swarmkit/spec/backups";
-import { isSticky, keyOfSlot } from "@swarmkit/spec/data-model";
+import { isSticky, keyOfSlot, tracksSlots } from "@swarmkit/spec/data-model";
+import { mountRolesPolicy, protectDataPolicy } from "@swarmkit/spec/data-policies";
+import { defaultsPolicy } from "@swarmkit/spec/defaults";
 import { findVersionFor, inForce } from "@swarmkit/spec/in-force";
 import { readLabel } from "@swarmkit/spec/labels";
-import { isStateful, localVolumesOf, replaceAfterMs, slotRecords } from "@swarmkit/spec/local-data";
+import { localVolumesOf, replaceAfterMs, slotRecords } from "@swarmkit/spec/local-data";
 import {
   type Labeled,
+  type Policy,
   readPolicy,
   replaceAfterPolicy,
   stickyVolumesPolicy,
@@ -40,8 +43,17 @@ export function changesReplaceAfter(event: StoreEvent): boolean {
   return differ(event.old.spec, event.object.spec);
 }
 
+const waitPolicies: readonly Policy[] = [
+  backupPolicy,
+  defaultsPolicy,
+  mountRolesPolicy,
+  protectDataPolicy,
+  replaceAfterPolicy,
+  stickyVolumesPolicy,
+];
+
 function differ({ annotations: before }: Labeled, { annotations: after }: Labeled): boolean {
-  return [stickyVolumesPolicy, backupPolicy, replaceAfterPolicy].some(
+  return waitPolicies.some(
     ({ label }) => readLabel(before.labels, label) !== readLabel(after.labels, label),
   );
 }
@@ -54,7 +66,7 @@ export function recordDataNode(
   ran?: TaskSpec,
 ): void {
   const { spec } = findVersionFor(transaction, service, { slot, nodeId });
-  if (!isStateful(spec)) return;
+  if (!tracksSlots(transaction, spec)) return;
   const volumes = localVolumesOf(ran ?? spec.task);
   const record = { serviceId: service.id, slot, nodeId, volumes, isIndexed: true };
   putRecord(transaction, slotRecords, keyOfSlot(service, slot), record);

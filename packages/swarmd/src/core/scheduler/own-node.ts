@@ -11,6 +11,7 @@ import {
   isSticky,
   locateDirectories,
   locateVolume,
+  tracksSlots,
 } from "@swarmkit/spec/data-model";
 import { judgeFitness, takesTasks } from "@swarmkit/spec/fitness";
 import { findServiceOf } from "@swarmkit/spec/in-force";
@@ -19,7 +20,6 @@ import {
   formatAwaitedNode,
   isMoveOver,
   isPerNodeWriter,
-  isStateful,
   listVolumeMounts,
   lostNodeObstacles,
   moveMarkerOf,
@@ -62,7 +62,7 @@ export function mayHaveOwnNode(task: Task, view: ReadView): boolean {
   const service = findServiceOf(view, task);
   if (service === undefined) return false;
   return (
-    isStateful(service.spec) ||
+    tracksSlots(view, service.spec) ||
     listVolumeMounts(task).length > 0 ||
     locateDirectories(view, task) !== undefined ||
     findReplaceAfterMs(view, service) > 0 ||
@@ -100,7 +100,7 @@ export function chooseOwnNode(
   // The copy that has been reported first need not be the one for a slot that has never run.
   const isFirst =
     own?.hasData === true &&
-    isStateful(service.spec) &&
+    tracksSlots(view, service.spec) &&
     findSlotNodeId(view, service, task.slot) === undefined;
   const isOpen = isFirst || (isUnknown && !own?.isRequired);
   const silent = isOpen ? findSilentNode(task, service, view) : undefined;
@@ -164,7 +164,7 @@ function findOwnNode(task: Task, service: Service, view: ReadView): DataNode | u
     return at(readLabel(task.annotations.labels, taskMarkers.moveTarget), false, true);
   const own = findDataNode(view, task);
   if (own !== undefined) return own;
-  if (!isStateful(service.spec)) return at(findSharedNode(task, view), false, false);
+  if (!tracksSlots(view, service.spec)) return at(findSharedNode(task, view), false, false);
   // A first task may have started and written data without having reported that yet.
   return at(findPredecessor(task, view)?.nodeId, true, isSticky(view, service));
 }

@@ -8,8 +8,8 @@
 
 import type { Task } from "@swarmkit/proto/types";
 import { compareTaskStates, isTerminal, isWanted } from "@swarmkit/spec";
-import { sharedSite } from "@swarmkit/spec/data-model";
-import { isStateful, moveMarkerOf } from "@swarmkit/spec/local-data";
+import { sharedSite, tracksSlots } from "@swarmkit/spec/data-model";
+import { moveMarkerOf } from "@swarmkit/spec/local-data";
 import { earliest, type Millis } from "../lib/time.ts";
 import { claimVolumes } from "../local-data/claim-volumes.ts";
 import { RestoreHolds } from "../local-data/restore-holds.ts";
@@ -162,7 +162,8 @@ export class Scheduler implements Component {
       if (volume === undefined) this.#volumes.delete(id);
       else this.#volumes.put(volume);
     } else if (event.table === "service" && event.kind === "update") {
-      const hasBecomeStateful = isStateful(event.object.spec) && !isStateful(event.old.spec);
+      const hasBecomeStateful =
+        tracksSlots(store, event.object.spec) && !tracksSlots(store, event.old.spec);
       if (hasBecomeStateful) this.#bindTasksOf(id, store);
     }
     this.#isBoundDue ||= this.#bound.size > 0 && affectsOwnNodes(event);

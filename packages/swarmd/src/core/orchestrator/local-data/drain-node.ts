@@ -3,9 +3,10 @@
 
 import type { Node, Service, Task } from "@swarmkit/proto/types";
 import { isGlobal, isJob, isTerminal, isWanted } from "@swarmkit/spec";
+import { tracksSlots } from "@swarmkit/spec/data-model";
 import { isUnrouted } from "@swarmkit/spec/health";
 import { listVersions } from "@swarmkit/spec/in-force";
-import { drainRecords, isStateful } from "@swarmkit/spec/local-data";
+import { drainRecords } from "@swarmkit/spec/local-data";
 import { drainDeadlinePolicy, moveVolumesPolicy, readPolicy } from "@swarmkit/spec/policies";
 import { isOneOff } from "@swarmkit/spec/records";
 import { earliest, type Millis } from "../../lib/time.ts";
@@ -64,7 +65,7 @@ export function drainNode(pass: DrainPass): DrainWait {
     if (
       !isUrgent &&
       movesVolumes &&
-      listVersions(store, service).some(({ spec }) => isStateful(spec))
+      listVersions(store, service).some(({ spec }) => tracksSlots(store, spec))
     )
       return undefined;
     if (isUrgent || isOverdue || hasOnlyGlobal)

@@ -2,8 +2,8 @@
 
 import type { Task } from "@swarmkit/proto/types";
 import { isTerminal, isWanted } from "@swarmkit/spec";
-import { findMount } from "@swarmkit/spec/data-model";
-import { isStateful, type MoveRecord, newMove } from "@swarmkit/spec/local-data";
+import { findMount, tracksSlots } from "@swarmkit/spec/data-model";
+import { type MoveRecord, newMove } from "@swarmkit/spec/local-data";
 import { awaitedServicesOf } from "@swarmkit/spec/stack";
 import type { Millis } from "../../lib/time.ts";
 import { claimVolumes } from "../../local-data/claim-volumes.ts";
@@ -101,7 +101,7 @@ function stopSource(world: MoveWorld, move: MoveRecord, members: readonly Member
   for (const { service, others } of members) {
     const serving = others.find((task) => takesTraffic(transaction, task));
     if (serving === undefined) continue;
-    const hasData = copiesVolumes(move) || isStateful(service.spec);
+    const hasData = copiesVolumes(move) || tracksSlots(transaction, service.spec);
     const isStartFirst = !hasData && startsFirst(transaction, service, serving);
     const { starts, stops, changesAt } = findHeadroom(transaction, service, now);
     if ((isStartFirst ? starts : stops) <= 0) return { waitsUntil: changesAt };

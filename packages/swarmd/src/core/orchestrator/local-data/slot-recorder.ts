@@ -1,5 +1,6 @@
 // Records on which node each slot of a stateful service has written its data, so that the scheduler can return to it.
 // Reads tasks, services and nodes, and writes slot and directory records. During a move, the mover writes the record instead.
+
 import type { Service, ServiceSpec, Task } from "@swarmkit/proto/types";
 import { isGlobal, isTerminal, isWanted } from "@swarmkit/spec";
 import {
@@ -7,6 +8,7 @@ import {
   findSlotNodeId,
   isLeftOver,
   listDirectoryMounts,
+  tracksSlots,
 } from "@swarmkit/spec/data-model";
 import { directoryRecords, findMissingBind } from "@swarmkit/spec/directories";
 import { findVersionFor, listVersions } from "@swarmkit/spec/in-force";
@@ -21,7 +23,7 @@ import {
 import { compareByCreation } from "../../model/task-time.ts";
 import { recordDirectories } from "../../records/directories.ts";
 import { findRecord, listRecords, putRecord, removeRecord } from "../../records/records.ts";
-import { recordDataNode } from "../../records/slot-data.ts";
+import { changesReplaceAfter, recordDataNode } from "../../records/slot-data.ts";
 import type { Component } from "../../store/component.ts";
 import type { Batch, Commit, StoreEvent } from "../../store/types.ts";
 
@@ -44,8 +46,9 @@ export class SlotRecorder implements Component {
         else if (hasStarted(event.object)) recordTask(store, service, event.object);
       } else if (event.table === "service" && event.kind === "update") {
         const service = store.get("service", event.object.id);
-        if (service !== undefined && !isStateful(event.old.spec)) recordService(store, service);
-      }
+        if (service !== undefined && !tracksSlots(store, event.old.spec))
+          recordService(store, service);
+      } else if (event.table === "cluster" && changesReplaceAfter(event)) this.start(store);
     }
     if (events.some(mayFreeRecords)) removeUnused(store);
   }
@@ -58,7 +61,7 @@ export class SlotRecorder implements Component {
 }
 
 function recordService(store: Batch, service: Service): void {
-  const mayHaveData = ({ spec }: Service): boolean => isStateful(spec) || hasMounts(spec);
+  const mayHaveData = ({ spec }: Service): boolean => tracksSlots(store, spec) || hasMounts(spec);
   if (!listVersions(store, service).some(mayHaveData)) return;
   for (const task of store.find("task", { by: "service", serviceId: service.id })) {
     if (hasStarted(task)) recordTask(store, service, task);
@@ -73,7 +76,7 @@ function recordTask(store: Batch, service: Service, task: Task): void {
     (isGlobal(service.spec) || !(isOutdated(store, task) || isLeftBehind(store, task)))
   )
     store.update((transaction) => recordDirectories(transaction, task, nodeId));
-  if (!isStateful(findVersionFor(store, service, task).spec)) return;
+  if (!tracksSlots(store, findVersionFor(store, service, task).spec)) return;
   const known = findSlotNodeId(store, service, slot);
   const mayOverrule = isWanted(task) && moveMarkerOf(task) !== "planned";
   if (known !== undefined && known !== nodeId && !mayOverrule) return;
