@@ -581,7 +581,8 @@ export const messages: Readonly<Record<string, string>> = {
 4 is_rollback bool
 5 orphans string repeated
 6 is_atomic bool
-7 home string map`,
+7 home string map
+8 accepted_risks string repeated`,
   CheckBackupsRequest: `swarmkit.extension.v1.CheckBackupsRequest
 1 read_data bool
 2 repair bool
@@ -1023,7 +1024,8 @@ export const messages: Readonly<Record<string, string>> = {
 2 severity string
 3 subject string
 4 reason string
-5 remedy string`,
+5 remedy string
+6 risk string oneof=consent`,
   FloatingIpPlan: `swarmkit.extension.v1.FloatingIpPlan
 1 address string
 2 peers string repeated

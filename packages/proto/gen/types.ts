@@ -939,6 +939,8 @@ export interface ChangeIntent extends Message {
   readonly isAtomic: boolean;
   /** For a dry run: the labels of the home record that the client will write before it deploys the stack. */
   readonly home: Readonly<Record<string, string>>;
+  /** The names of the risks that the user accepts. They are audited. */
+  readonly acceptedRisks: readonly string[];
 }
 
 /** Says how thorough the check is. */
@@ -1899,6 +1901,11 @@ export interface Finding extends Message {
   readonly reason: string;
   /** What the user can do. May be empty. */
   readonly remedy: string;
+  /**
+   * Set if the finding is a risk to data that the user must accept: the name under which to do so.
+   * At most one of `consent` is set.
+   */
+  readonly risk?: string | undefined;
 }
 
 /** The same for all nodes. */

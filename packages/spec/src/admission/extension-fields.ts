@@ -10,6 +10,7 @@ export const admissionFeature = "admission";
 export function toIntent(parts: Partial<ChangeIntent>): ChangeIntent {
   return {
     acceptedCodes: [],
+    acceptedRisks: [],
     isReviewed: false,
     stack: "",
     isRollback: false,

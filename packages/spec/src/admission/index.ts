@@ -18,6 +18,7 @@ export {
 } from "./proposal.ts";
 export { explainLostImage, restoresPushedImage } from "./release-rules.ts";
 export { type ReviewFinding, reviewChanges, reviewInSteps } from "./review.ts";
+export { adviseAcceptance, nameRisk } from "./risks.ts";
 export { findDownProxies } from "./route-rules.ts";
 export { admissionRules } from "./rule-table.ts";
 export { checkLeaderNeeds, checkServiceSettings } from "./setting-rules.ts";

@@ -79,6 +79,7 @@ async function runCommand(
         nowMs: world.now(),
         timeoutMs: globals.timeout,
         resolvesNames: globals.noResolve !== true,
+        acceptedRisks: globals.acceptRisk,
       },
       input,
     );

@@ -45,6 +45,8 @@ export function confine(
     outputs: { stdout: raw, stderr: raw },
     widthMax: Infinity,
     resolvesNames: true,
+    acceptedRisks: parent.acceptedRisks,
+    onRisk: parent.onRisk,
     terminal: undefined,
     confirm: undefined,
     showTop: undefined,

@@ -30,4 +30,8 @@ export interface CommandContext
   readonly timeoutMs: number | undefined;
   /** False to show IDs instead of names. */
   readonly resolvesNames: boolean;
+  /** The values of --accept-risk. */
+  readonly acceptedRisks?: readonly string[] | undefined;
+  /** Set by a user interface that asks for consent with the plan. Receives the name of each risk in that plan. */
+  readonly onRisk?: ((name: string) => void) | undefined;
 }

@@ -1,5 +1,6 @@
 // The flags that every command accepts.
 import { accept, parseDuration, refuse } from "@swarmkit/spec/parse";
+import { noComma } from "../../base/parse/commas.ts";
 import { parseSocketPath } from "../../base/parse/socket-path.ts";
 import { parseName } from "../../base/parse/text.ts";
 import { type ManagerPlace, parseManagerPlace } from "../../client/ssh/manager-place.ts";
@@ -11,6 +12,7 @@ export interface GlobalFlags {
   readonly host: ManagerPlace;
   readonly context: string;
   readonly noResolve: boolean;
+  readonly acceptRisk: readonly string[];
   readonly debug: boolean;
   readonly timeout: number;
 }
@@ -53,6 +55,13 @@ export const globalFlags: FlagRecords<GlobalFlags> = {
         ? accept(timeoutMs)
         : refuse("it is out of range", "use at least 1ms and less than 27h");
     },
+  },
+  acceptRisk: {
+    kind: "list",
+    placeholder: "name",
+    summary: "accept a risk to data, by the name that the refusal gives",
+    commas: noComma,
+    parse: (names) => accept(names),
   },
   debug: { kind: "switch", short: "D", summary: "show debug details for errors" },
 };
