@@ -1,11 +1,12 @@
 // Runs a sequence of swarmctl commands and faults on three hosts with local data, under the eyes of the oracles.
 import { buffer } from "node:stream/consumers";
-import type { StoreSnapshot, Task } from "../../../packages/proto/gen/types.ts";
+import type { Resource, StoreSnapshot, Task } from "../../../packages/proto/gen/types.ts";
 import { isRestoreActive, restoreRecords } from "../../../packages/spec/src/backups/index.ts";
 import { isTerminal } from "../../../packages/spec/src/index.ts";
 import { isMoveOver, moveRecords } from "../../../packages/spec/src/local-data/index.ts";
 import { localDataRequests } from "../../../packages/spec/src/local-data/operations.ts";
 import { leaderFeatures } from "../../../packages/spec/src/policies/index.ts";
+import { copyRecords } from "../../../packages/spec/src/records/index.ts";
 import { RpcError } from "../../../packages/swarmctl/src/client/rpc-error.ts";
 import type { Handlers } from "../../../packages/swarmctl/src/testing/fake-client.ts";
 import { succeed } from "../../../packages/swarmd/src/core/lib/outcome.ts";
@@ -74,9 +75,20 @@ export class VolumeWorld extends DeployWorld implements HostWorld {
     this.onStep = () => this.#step();
     this.onCommit = (commit) => {
       this.#moves.handle(commit);
-      for (const event of commit.events)
+      for (const event of commit.events) {
         if (event.table === "service") this.stops.disturb(event.object.spec.annotations.name);
+        if (event.table === "resource" && event.kind !== "remove") this.#noteChoice(event.object);
+      }
     };
+  }
+
+  /** A choice gives up the other copies once it is stored, so tasks on any host can act on it before the command returns. */
+  #noteChoice(resource: Resource): void {
+    if (resource.kind !== copyRecords.kind) return;
+    const { hostname, name, presence } = copyRecords.read(resource);
+    const host = this.hosts.find((it) => it.name === hostname);
+    const isAsked = this.line.includes(`volume choose ${name} --node ${hostname}`);
+    if (host && isAsked && presence === "chosen") this.oracle.choose(host, name, name);
   }
 
   /** The hosts connect before the first step. */
@@ -218,11 +230,7 @@ export class VolumeWorld extends DeployWorld implements HostWorld {
 
   async #command(line: string): Promise<Result> {
     const command = line.startsWith("deploy ") ? toDeployment(line) : { line };
-    const choice = /^volume choose (\S+) --node (\S+)/.exec(line);
-    // The tasks follow the choice before the command has returned.
-    if (choice) this.oracle.permit(choice[2] ?? "", choice[1] ?? "", true);
     const result = await this.run({ ...command, line: `--timeout 60s ${command.line}` });
-    if (choice) this.oracle.permit(choice[2] ?? "", choice[1] ?? "", false);
     this.log.push(`${result.stdout}${result.stderr}exit ${result.exitCode}`);
     if (
       !this.lacksRequests &&
