@@ -1,6 +1,6 @@
 // Writes the generated files: packages/proto/gen from the .proto files, docs/reference/cli from the command
-// definitions, docs/reference/problems from the detectors and the admission rules, and docs/reference/compose-keys.md
-// from the Compose loader and converter.
+// definitions, docs/reference/problems from the detectors and the admission rules, docs/reference/compose-keys.md
+// from the Compose loader and converter, and docs/reference/defaults.md from the table of defaults.
 // With --check, it writes nothing and exits with 1 if a generated file is out of date.
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
@@ -32,7 +32,12 @@ update("docs/reference/problems", {
   "rules.md": makeRuleReference(),
 });
 const { makeComposeKeyReference } = await import("./generate/compose-keys.ts");
-update("docs/reference", { "compose-keys.md": makeComposeKeyReference() }, { keepsOthers: true });
+const { makeDefaultsReference } = await import("./generate/defaults.ts");
+update(
+  "docs/reference",
+  { "compose-keys.md": makeComposeKeyReference(), "defaults.md": makeDefaultsReference() },
+  { keepsOthers: true },
+);
 
 /** Writes these files, and by default removes the directory's other files. With --check, it only reports the differences. */
 function update(

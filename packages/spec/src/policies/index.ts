@@ -34,6 +34,7 @@ export {
   usernsPolicy,
   utsPolicy,
 } from "./container-policies.ts";
+export { type Defaults, defaultsPolicy, defaultsTable } from "./defaults.ts";
 export { isCdiName } from "./devices-type.ts";
 export { isLoopbackAddress, isSamePort } from "./loopback-ports-type.ts";
 export {

@@ -132,7 +132,7 @@ export function detectUnprotectedData({ nodes, state }: SwarmFacts): Verdicts<"d
     warning("data-unprotected", "swarm", "sticky-volumes", title, {
       why: unprotectedRisk,
       remedy:
-        "run 'swarmctl cluster update --sticky-volumes' to make tasks wait for their data, or accept the risk with --sticky-volumes=false; 'service update' has the same flag",
+        "run 'swarmctl cluster update --defaults safe' to make tasks wait for their data, or accept the risk with --sticky-volumes=false, which 'service update' has too",
     }),
   ];
 }

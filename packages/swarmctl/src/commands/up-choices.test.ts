@@ -1,4 +1,4 @@
-// Tests what `up` decides and announces about sticky volumes, access and firewalls, on in-memory hosts.
+// Tests what `up` decides and announces about defaults, access and firewalls, on in-memory hosts.
 import { expect, test } from "vitest";
 import { aNode } from "../testing/builders.ts";
 import { FakeSwarmHosts } from "../testing/fake-swarm-hosts.ts";
@@ -22,38 +22,58 @@ async function up(swarm: FakeSwarmHosts, flags = "", answer?: boolean): Promise<
   return stderr;
 }
 
-const choices = [undefined, true, false];
-const situations = choices.flatMap((answer) =>
-  choices.flatMap((stored) => choices.map((flag) => ({ answer, stored, flag }))),
+const written = ({ scripts }: FakeSwarmHosts): string =>
+  scripts.flatMap((it) => /cluster update default (\S+)/.exec(it)?.[1] ?? []).join(" ");
+const [safe, docker] = ["--defaults=safe", "--defaults=docker"];
+const [sticky, loose] = ["--sticky-volumes=true", "--sticky-volumes=false"];
+const warning = "Warning: if a node fails";
+
+// An answer of undefined means that there is no terminal.
+test.each([
+  [0, 1, "", "", false, safe, "the new swarm gets safe defaults"],
+  [0, 1, "", "", undefined, "", ""],
+  [0, 2, "", "", undefined, "", warning],
+  [0, 2, "", safe, undefined, safe, ""],
+  [0, 2, "", docker, true, docker, ""],
+  [0, 2, "", sticky, undefined, sticky, ""],
+  [0, 2, "", sticky, true, `${safe} ${sticky}`, "the new swarm gets safe defaults"],
+  [0, 2, "", loose, true, loose, ""],
+  [0, 2, "", "--dry-run", true, "", "the new swarm gets safe defaults"],
+  [1, 1, "", "", true, "", ""],
+  [1, 1, "", safe, undefined, safe, "With safe defaults instead of docker"],
+  [1, 1, "", `${safe} --dry-run`, undefined, "", "With safe defaults instead of docker"],
+  [1, 1, "defaults=safe", safe, true, "", ""],
+  [1, 1, "defaults=safe", loose, true, loose, "--sticky-volumes=false has no effect"],
+  [1, 1, "sticky-volumes=true", sticky, true, "", ""],
+  [1, 2, "", "", true, safe, "With safe defaults instead of docker"],
+  [1, 2, "", "", false, docker, "With safe defaults instead of docker"],
+  [1, 2, "", "", undefined, "", warning],
+  [1, 2, "defaults=docker", "", true, "", ""],
+  [1, 2, "sticky-volumes=true", "", true, "", ""],
+  [2, 3, "", "", true, "", ""],
+])(
+  "from %i to %i nodes, with the label %j, the flags %j and the answer %s, up sets %j",
+  async (before, after, label, flags, answer, expected, text) => {
+    const swarm = someHosts(new FakeSwarmHosts(1, after - 1), before);
+    swarm.features = "safe-defaults";
+    const [name, value = ""] = label.split("=");
+    if (label !== "") swarm.clusterLabels = { [`swarmkit.ts.${name}`]: value };
+    const stderr = await up(swarm, `--managers 1 ${flags}`, answer);
+    expect(written(swarm)).toBe(expected);
+    if (text === "") expect(stderr).not.toMatch(/defaults|sticky/);
+    else expect(stderr).toContain(text);
+  },
 );
 
 test.each([
-  [0, 1],
-  [0, 2],
-  [1, 1],
-  [1, 2],
-  [2, 3],
+  [0, sticky, "the installed release has no safe defaults"],
+  [1, "", "run 'swarmctl cluster update --sticky-volumes'"],
 ])(
-  "from %i to %i nodes, sticky volumes follow the flag, an earlier choice, or the answer",
-  async (before, after) => {
-    for (const { answer, flag, stored } of situations.filter(
-      (it) => before > 0 || it.stored === undefined,
-    )) {
-      const swarm = someHosts(new FakeSwarmHosts(1, after - 1), before);
-      if (stored !== undefined) swarm.clusterLabels = { "swarmkit.ts.sticky-volumes": `${stored}` };
-      const stderr = await up(
-        swarm,
-        `--managers 1 ${flag === undefined ? "" : `--sticky-volumes=${flag}`}`,
-        answer,
-      );
-      const written = /--sticky-volumes=(\w+)/.exec(swarm.scripts.join())?.[1];
-      const isOffered = before < 2 && after > before;
-      const expected = flag ?? stored ?? (isOffered ? answer : undefined);
-      expect(written ?? `${stored}`).toBe(`${expected}`);
-      expect(stderr.includes("Warning: if a node fails")).toBe(
-        isOffered && after > 1 && expected === undefined,
-      );
-    }
+  "an earlier release with %i nodes is not given safe defaults",
+  async (before, expected, text) => {
+    const swarm = someHosts(new FakeSwarmHosts(1, 1), before);
+    expect(await up(swarm, "--managers 1", true)).toContain(text);
+    expect(written(swarm)).toBe(expected);
   },
 );
 

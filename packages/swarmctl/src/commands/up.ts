@@ -1,3 +1,5 @@
+import type { Node } from "@swarmkit/proto/types";
+import type { Defaults } from "@swarmkit/spec/policies";
 import { CliError, usageError } from "../base/errors.ts";
 import { noComma } from "../base/parse/commas.ts";
 import { parseName, parseTexts } from "../base/parse/text.ts";
@@ -7,7 +9,7 @@ import { textFlag } from "../cli/flags/flag-records.ts";
 import { type RecoveryFlags, recoveryFlags, toRecoveryPoint } from "../cli/flags/recovery-flags.ts";
 import { checkOverlay } from "../hosts/execute/check-overlay.ts";
 import { checkResults } from "../hosts/execute/check-results.ts";
-import { chooseStickyVolumes } from "../hosts/execute/choose-sticky-volumes.ts";
+import { applyDefaults, chooseDefaults } from "../hosts/execute/choose-defaults.ts";
 import { HostRunner } from "../hosts/execute/host-runner.ts";
 import { type InventoryFlag, inventoryFlag, loadHosts } from "../hosts/execute/load-hosts.ts";
 import { checkRestoredNetworks } from "../hosts/execute/network-checks.ts";
@@ -39,6 +41,7 @@ interface Flags extends RecoveryFlags, InventoryFlag {
   readonly defaultAddrPoolMaskLength: string;
   readonly newSwarm: boolean;
   readonly restore: string;
+  readonly defaults: Defaults;
   readonly stickyVolumes: boolean;
   readonly upgrade: boolean;
   readonly dryRun: boolean;
@@ -105,9 +108,13 @@ export const upCommand: AnyCommand = defineCommand<Flags>({
       summary: "rebuild a lost swarm and its data on these hosts, from its recovery kit",
       parse: parseName,
     },
+    defaults: choiceFlag<Defaults>(
+      "safe keeps each replica with its data (default for a new swarm on a terminal)",
+      { safe: "safe", docker: "docker" },
+    ),
     stickyVolumes: {
       kind: "switch",
-      summary: "keep tasks on the node that has their volumes (default: ask on a terminal)",
+      summary: "with docker defaults, keep tasks on the node that has their volumes",
     },
     upgrade: {
       kind: "switch",
@@ -140,8 +147,9 @@ export const upCommand: AnyCommand = defineCommand<Flags>({
     });
     const { plan, releases } = prepared;
     if (flags.local === true) refuseImplicitJoin(plan);
-    if (flags.dryRun === true) context.write(formatPlan(plan, context.widthMax, releases));
-    else await carryOut(context, runner, prepared, flags);
+    if (flags.dryRun !== true) return await carryOut(context, runner, prepared, flags);
+    await chooseDefaults(context, prepared, flags, false);
+    context.write(formatPlan(plan, context.widthMax, releases));
   },
 });
 
@@ -163,8 +171,10 @@ async function carryOut(
 ): Promise<void> {
   const { plan, releases, swarm } = prepared;
   context.tell(formatSettingChanges(plan));
-  const stickyVolumes = await chooseStickyVolumes(context, prepared, flags.stickyVolumes);
-  const run = new UpRun(runner, { ...prepared, stickyVolumes });
+  const choice = await chooseDefaults(context, prepared, flags, true);
+  const isChosen = choice.defaults !== undefined || choice.stickyVolumes !== undefined;
+  const configure = (nodes: readonly Node[]) => applyDefaults(context, { nodes, swarm }, choice);
+  const run = new UpRun(runner, { ...prepared, configure: isChosen ? configure : undefined });
   const unrestored = await run.run();
   const own = plan.hosts.find(({ host, role }) => role === "manager" && isLocal(host.wanted))?.host
     .wanted;

@@ -1,7 +1,12 @@
 import type { Cluster } from "@swarmkit/proto/types";
 import { expiryGraceOf, toDuration } from "@swarmkit/spec";
 import { formatDuration } from "@swarmkit/spec/parse";
-import { clusterPolicies, expiryGracePolicy } from "@swarmkit/spec/policies";
+import {
+  clusterPolicies,
+  defaultsPolicy,
+  expiryGracePolicy,
+  readPolicy,
+} from "@swarmkit/spec/policies";
 import { type Detail, detail, formatDetails, heading, under } from "./details.ts";
 import { logDriverDetails } from "./inspect-container.ts";
 import { policyDetails } from "./policy-details.ts";
@@ -22,8 +27,10 @@ export interface RootProgress {
 /** Maximum number of waiting nodes to name. */
 const namesMax = 10;
 
-/** The expiry grace period is always shown, with the CA settings. */
-const otherPolicies = clusterPolicies.filter((policy) => policy !== expiryGracePolicy);
+/** The defaults and the expiry grace period are shown even if they are not set. */
+const otherPolicies = clusterPolicies.filter(
+  (it) => it !== defaultsPolicy && it !== expiryGracePolicy,
+);
 
 /** Formats `cluster inspect`. It includes the join tokens, which are what users usually look for. */
 export function formatCluster(cluster: Cluster, progress?: RootProgress): string {
@@ -32,6 +39,7 @@ export function formatCluster(cluster: Cluster, progress?: RootProgress): string
   return formatDetails([
     ...detail(0, "ID", id),
     ...detail(0, "Name", spec.annotations.name),
+    ...detail(0, defaultsPolicy.title, readPolicy(defaultsPolicy, spec)),
     heading(0, "Orchestration settings"),
     ...detail(1, "Task history entries", String(spec.orchestration.taskHistoryRetentionLimit)),
     ...(heartbeatPeriod === undefined

@@ -3,6 +3,7 @@
 
 import type { Network, Task } from "@swarmkit/proto/types";
 import { gatewayName } from "@swarmkit/spec/gateway";
+import { reportedLabels } from "@swarmkit/spec/labels";
 import { swarmdVersionLabel } from "@swarmkit/spec/swarmd-version";
 import type { SshAnswer } from "../client/ssh/run-script.ts";
 import { factMark } from "../hosts/facts/facts-script.ts";
@@ -79,6 +80,8 @@ export class FakeSwarmHosts {
   tasks: readonly Task[] = [];
   networks: readonly Network[] = [];
   clusterLabels: Readonly<Record<string, string>> = {};
+  /** The features that every node reports, separated by commas. */
+  features = "";
   gatewayLabels: Readonly<Record<string, string>> | undefined;
   canListNodes: () => boolean = () => true;
   readonly access: HostAccess = {
@@ -154,7 +157,10 @@ export class FakeSwarmHosts {
       status: { state, addr: address },
       description: {
         hostname: name,
-        engine: { plugins: [], labels: { [swarmdVersionLabel]: version } },
+        engine: {
+          plugins: [],
+          labels: { [swarmdVersionLabel]: version, [reportedLabels.features]: this.features },
+        },
       },
       ...(role === "manager" && {
         managerStatus: {

@@ -8,13 +8,20 @@ import type {
   Duration,
 } from "@swarmkit/proto/types";
 import { floatingIpPolicy } from "@swarmkit/spec/floating-ip";
-import { clusterPolicies } from "@swarmkit/spec/policies";
+import {
+  clusterPolicies,
+  defaultStickyVolumesPolicy,
+  defaultsPolicy,
+  readPolicy,
+} from "@swarmkit/spec/policies";
 import { CliError, usageError } from "../../base/errors.ts";
 import { parseChoice } from "../../base/parse/choice.ts";
 import { countFlag, durationFlag, textFlag } from "../../cli/flags/flag-records.ts";
 import { keyValueFlag } from "../../cli/flags/key-value-flag.ts";
 import { readPolicyFiles } from "../../cli/flags/policy-files.ts";
 import { applyPolicyFlags, policyFlags } from "../../cli/flags/policy-flags.ts";
+import { readSwarm } from "../../client/load-state.ts";
+import { describeOverride, describeSwitch } from "../../format/defaults.ts";
 import { formatManagerLock } from "../../format/unlock-key.ts";
 import { changeCluster } from "../../operations/change-cluster.ts";
 import {
@@ -44,6 +51,7 @@ interface SpecFlags {
 interface Flags extends SpecFlags, AuthorityFlags {
   readonly rotateJoinToken: "worker" | "manager";
   readonly rotateUnlockKey: boolean;
+  readonly dryRun: boolean;
 }
 
 const specFlags: FlagRecords<SpecFlags> = {
@@ -81,6 +89,9 @@ const specFlags: FlagRecords<SpecFlags> = {
 
 export const clusterUpdate: AnyCommand = defineCommand<Flags>({
   summary: "Update the swarm's settings",
+  examples: [
+    ["See what safe defaults would change", "swarmctl cluster update --defaults safe --dry-run"],
+  ],
   moreArguments: [{ name: "cluster", completes: "cluster" }],
   flags: {
     ...specFlags,
@@ -94,10 +105,18 @@ export const clusterUpdate: AnyCommand = defineCommand<Flags>({
       parse: parseChoice({ worker: "worker", manager: "manager" }),
     },
     rotateUnlockKey: { kind: "switch", summary: "rotate the managers' unlock key" },
+    dryRun: { kind: "switch", summary: "show what --defaults would change, and change nothing" },
   },
   async run(context, { more: [wanted], flags }) {
     const cluster = await findCluster(context, wanted);
     const values = await readPolicyFiles(context, clusterPolicies, flags);
+    const setsDefaults = values[defaultsPolicy.flag] !== undefined;
+    if (flags.dryRun === true && !setsDefaults)
+      throw usageError(
+        "--dry-run cannot be used",
+        "it applies only to --defaults",
+        "add that flag",
+      );
     const changeCa = await readAuthorityFlags(flags, context);
     const change = (old: ClusterSpec): ClusterSpec => {
       const changed = applyPolicyFlags(applyFlags(old, flags), clusterPolicies, values);
@@ -112,8 +131,14 @@ export const clusterUpdate: AnyCommand = defineCommand<Flags>({
     const { autoLockManagers } = spec.encryptionConfig;
     const isRotation = Object.values(rotation).includes(true);
     const setsAddress = values[floatingIpPolicy.flag] !== undefined;
+    if (setsDefaults || values[defaultStickyVolumesPolicy.flag] !== undefined)
+      context.tell(describeOverride(spec));
     if (!isRotation && !setsAddress && isSame(spec, cluster.spec)) throw noChanges(cluster);
+    const defaults = readPolicy(defaultsPolicy, spec);
+    const effects = await readSwarm(context.client, (it) => describeSwitch(it, cluster, defaults));
+    if (flags.dryRun === true) return context.write(effects);
     const updated = await changeCluster(context, cluster, { change, rotation });
+    context.tell(effects);
     context.write(`${updated.id}\n`);
     const { rotateJoinToken: role } = flags;
     if (role !== undefined) await writeJoinToken(context, updated, role);

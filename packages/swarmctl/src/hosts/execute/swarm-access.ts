@@ -1,7 +1,7 @@
 // How `up` talks to the swarm: through a manager among its hosts, or through the manager of the current context.
 import type { Cluster, ClusterSpec, Network, Node, Service, Task } from "@swarmkit/proto/types";
 import { gatewayName, isGateway } from "@swarmkit/spec/gateway";
-import { defaultStickyVolumesPolicy, withPolicy } from "@swarmkit/spec/policies";
+import { type Policy, withPolicy } from "@swarmkit/spec/policies";
 import { CliError } from "../../base/errors.ts";
 import { describeRpcError, RpcError } from "../../client/rpc-error.ts";
 import { changeCluster } from "../../operations/change-cluster.ts";
@@ -17,8 +17,8 @@ import {
   type NodeChange,
   networksStep,
   nodesStep,
+  policyStep,
   servicesStep,
-  stickyVolumesStep,
   tokenStep,
 } from "../up/steps.ts";
 import { readNodes, readObjects } from "../up/swarm-node.ts";
@@ -39,7 +39,7 @@ export interface SwarmAccess {
   loadServices(): Promise<readonly Service[]>;
   loadNetworks(): Promise<readonly Network[]>;
   loadToken(role: Role): Promise<string>;
-  setStickyVolumes(isOn: boolean): Promise<void>;
+  setPolicy<T>(policy: Policy<T>, value: T): Promise<void>;
   changeNodes(changes: readonly NodeChange[]): Promise<void>;
 }
 
@@ -102,8 +102,8 @@ export class ManagerHosts implements SwarmAccess {
     return readObjects(await this.#runner.run(this.#current, "check", networksStep));
   }
 
-  async setStickyVolumes(isOn: boolean): Promise<void> {
-    await this.#runner.run(this.#current, "set sticky volumes", stickyVolumesStep(isOn));
+  async setPolicy<T>(policy: Policy<T>, value: T): Promise<void> {
+    await this.#runner.run(this.#current, `set --${policy.name}`, policyStep(policy, value));
   }
 
   async loadToken(role: Role): Promise<string> {
@@ -159,10 +159,9 @@ export class ContextManager implements SwarmAccess {
     return (await toHostError(call)).tasks;
   }
 
-  async setStickyVolumes(isOn: boolean): Promise<void> {
+  async setPolicy<T>(policy: Policy<T>, value: T): Promise<void> {
     const cluster = await toHostError(findCluster(this.#context, undefined));
-    const change = (spec: ClusterSpec): ClusterSpec =>
-      withPolicy(spec, defaultStickyVolumesPolicy, isOn);
+    const change = (spec: ClusterSpec): ClusterSpec => withPolicy(spec, policy, value);
     await toHostError(changeCluster(this.#context, cluster, { change }));
   }
 

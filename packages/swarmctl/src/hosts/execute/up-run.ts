@@ -43,8 +43,8 @@ export interface UpRunOptions {
   /** The package of each host that gets new files. */
   readonly packages: ReadonlyMap<HostPlan, Release>;
   readonly swarm: SwarmAccess;
-  /** The new default for sticky volumes, if any. */
-  readonly stickyVolumes?: boolean | undefined;
+  /** Changes the swarm's settings before hosts join, so that no task can leave its data in between. */
+  readonly configure?: ((nodes: readonly Node[]) => Promise<void>) | undefined;
 }
 
 export class UpRun {
@@ -188,13 +188,13 @@ export class UpRun {
 
   /** The first new host joins alone, as a canary. The rest join in parallel and are monitored together. */
   async #addHosts(): Promise<void> {
-    const { plan, swarm } = this.#options;
+    const { configure, plan, swarm } = this.#options;
     const initializers = plan.hosts.filter(({ membership }) => membership === "init");
     const pools = plan.kit === undefined ? formatPoolSettings(plan.pools) : "";
     await this.#restarts.inGroups([initializers], (host) =>
       this.#start(host, { level: "manager", settles: true }, pools),
     );
-    await this.#setStickyVolumes();
+    if (configure !== undefined) await this.#withNodes(configure);
     const joining = plan.hosts.filter(({ membership }) => membership === "join");
     if (joining.length === 0) return;
     await this.#withNodes(async (nodes) => {
@@ -213,18 +213,6 @@ export class UpRun {
       if (rest.length > 0 && !this.#runner.hasFailed)
         await this.#runner.pause(settleSeconds * 1000);
     });
-  }
-
-  /** Runs before hosts join, so that no task can leave its data in between. */
-  async #setStickyVolumes(): Promise<void> {
-    const { stickyVolumes, swarm } = this.#options;
-    if (stickyVolumes === undefined) return;
-    await this.#withNodes(() =>
-      swarm.setStickyVolumes(stickyVolumes).catch((error: unknown) => {
-        // Earlier releases cannot record a refusal, which is their default anyway.
-        if (stickyVolumes || !(error instanceof HostError)) throw error;
-      }),
-    );
   }
 
   /** For a host in the plan, uses the plan's address, which the inventory may have set. */

@@ -3,6 +3,7 @@
 
 import { gatewayName } from "@swarmkit/spec/gateway";
 import { formatShellLine } from "@swarmkit/spec/parse";
+import type { Policy } from "@swarmkit/spec/policies";
 import type { Release } from "../../operations/command/host-access.ts";
 import { systemPath } from "../facts/installation-script.ts";
 import type { Role } from "./desired-host.ts";
@@ -116,8 +117,10 @@ export const gatewayStep: Step = {
 
 export const markLocalStep: Step = { script: `${beginScript}: >${localMark}\n` };
 
-export function stickyVolumesStep(isOn: boolean): Step {
-  return { script: `${beginScript}swarmctl cluster update default --sticky-volumes=${isOn}\n` };
+/** For a policy whose flag has the policy's name. */
+export function policyStep<T>({ name, type }: Policy<T>, value: T): Step {
+  const flag = formatShellLine([`--${name}=${type.format(value)}`]);
+  return { script: `${beginScript}swarmctl cluster update default ${flag}\n` };
 }
 
 export interface NodeChange {

@@ -1,0 +1,74 @@
+// Describes what a change of the swarm's defaults means for its services.
+
+import type { Cluster, ClusterSpec, Service } from "@swarmkit/proto/types";
+import { isJob } from "@swarmkit/spec";
+import { isSticky, protectsData, roleOf } from "@swarmkit/spec/data-model";
+import {
+  type Defaults,
+  defaultStickyVolumesPolicy,
+  defaultsPolicy,
+  defaultsTable,
+  readPolicy,
+  showPolicy,
+  withPolicy,
+} from "@swarmkit/spec/policies";
+import { ownerIdOf } from "@swarmkit/spec/releases";
+import { type SwarmState, toSwarmState } from "@swarmkit/spec/swarm-state";
+import { serviceName } from "./names.ts";
+import { toPrintable } from "./printable.ts";
+
+/** Empty if the swarm has these defaults already. */
+export function describeSwitch(state: SwarmState, cluster: Cluster, defaults: Defaults): string {
+  const present = readPolicy(defaultsPolicy, cluster.spec);
+  if (present === defaults) return "";
+  const switched = { ...cluster, spec: withPolicy(cluster.spec, defaultsPolicy, defaults) };
+  const [before, after] = [withCluster(state, cluster), withCluster(state, switched)];
+  const services = state.find("service", { by: "all" }).filter(({ spec }) => !ownerIdOf(spec));
+  const waiting = services.filter((it) => isSticky(before, it) !== isSticky(after, it));
+  const anonymous = services
+    .filter(({ spec }) => protectsData(after, spec) && !protectsData(before, spec))
+    .filter(hasAnonymousVolume);
+  const placement =
+    defaults === "safe"
+      ? "Services that will wait for the node with their data, instead of failing over"
+      : "Services that will fail over to another node, without their data";
+  return [
+    `With ${defaults} defaults instead of ${present}:\n`,
+    ...defaultsTable.flatMap(({ effects }) => effects.map((it) => `  ${it[defaults]}\n`)),
+    listServices(placement, waiting),
+    waiting.length > 0 && defaults === "safe"
+      ? "To let one of them fail over, mark its mounts with --mount-role PATH=shared or PATH=scratch.\n"
+      : "",
+    listServices("Services whose anonymous volumes will be kept", anonymous),
+    "The switch restarts no task.\n",
+  ].join("");
+}
+
+/** Returns a warning if the swarm's defaults override its older setting for sticky volumes. */
+export function describeOverride(spec: ClusterSpec): string {
+  const isOff = showPolicy(defaultStickyVolumesPolicy, spec) === "false";
+  if (!isOff || readPolicy(defaultsPolicy, spec) !== "safe") return "";
+  return "Warning: the swarm's --sticky-volumes=false has no effect with safe defaults; to let a service start without its data, run 'swarmctl service update SERVICE --sticky-volumes=false'\n";
+}
+
+/** An image's VOLUME is known only on the nodes. */
+function hasAnonymousVolume({ spec }: Service): boolean {
+  const mounts = isJob(spec) ? [] : (spec.task.container?.mounts ?? []);
+  return mounts.some(
+    (it) =>
+      it.type === "VOLUME" && it.source === "" && !it.readonly && roleOf(spec, it) !== "scratch",
+  );
+}
+
+function listServices(title: string, services: readonly Service[]): string {
+  if (services.length === 0) return "";
+  return `${title}: ${toPrintable(services.map(serviceName).sort().join(", "))}\n`;
+}
+
+function withCluster(state: SwarmState, cluster: Cluster): SwarmState {
+  const own = toSwarmState({ cluster: [cluster] });
+  return {
+    get: (table, id) => (table === "cluster" ? own : state).get(table, id),
+    find: (table, query) => (table === "cluster" ? own : state).find(table, query),
+  };
+}
