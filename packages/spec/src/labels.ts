@@ -81,6 +81,8 @@ export const taskMarkers = {
   move: "swarmkit.ts.move",
   moveTarget: "swarmkit.ts.move-target",
   awaitsVolumes: "swarmkit.ts.awaits-volumes",
+  /** The node must keep the task's anonymous volumes for its slot. The value is the service's mount roles. */
+  keepsVolumes: "swarmkit.ts.keeps-volumes",
   dataLeftOn: "swarmkit.ts.data-left-on",
   volumeClaims: "swarmkit.ts.volume-claims",
   /** Only in assignments: by host path, the identity of the directory in which the slot has had files, as JSON. */
@@ -91,6 +93,14 @@ export const taskMarkers = {
   failedOn: "swarmkit.ts.failed-on",
   crashes: "swarmkit.ts.crashes",
   backOff: "swarmkit.ts.back-off-ms",
+} as const;
+
+/** Labels that the leader writes on a service's volume mounts. Engines copy them to the volume. */
+export const mountMarkers = {
+  /** On an anonymous volume that stays with its replica: `spec` if the user's spec has it, or else `image`. */
+  anonymous: "swarmkit.ts.anonymous",
+  /** The source of the anonymous volume whose files a named volume gets before its first use. */
+  takesOver: "swarmkit.ts.takes-over",
 } as const;
 
 /** Labels, options and attributes of other objects. */

@@ -1,6 +1,7 @@
 import type { Node, Service, Task, TaskSpec } from "@swarmkit/proto/types";
 import { meetsConstraints } from "./constraint.ts";
 import { isEqual } from "./equal.ts";
+import { ignoreKeptMounts } from "./local-data/kept-mounts.ts";
 import { compareTaskStates } from "./task-state.ts";
 
 /**
@@ -13,8 +14,7 @@ export function isTaskDirty(service: Service, task: Task, node: Node | undefined
   if (task.endpoint !== undefined && !isEqual(service.spec.endpoint, task.endpoint.spec)) {
     return true;
   }
-  let wanted: TaskSpec = service.spec.task;
-  let actual: TaskSpec = task.spec;
+  let [wanted, actual] = ignoreKeptMounts(service.spec.task, task.spec);
   // Ignore placement changes if the task's current node still satisfies the constraints.
   if (node !== undefined && meetsConstraints(service.spec.task, node)) {
     wanted = { ...wanted, placement: undefined };

@@ -22,6 +22,7 @@ import type {
 } from "@swarmkit/proto/types";
 import type { SpecRefusal } from "../checks/refusal.ts";
 import { NodeSelector } from "../constraint.ts";
+import { withKeptMounts } from "../local-data/anonymous-volumes.ts";
 import { findHomeOf, homeRecords } from "../local-data/directories.ts";
 import { isPending } from "../problems/membership.ts";
 import { stackOf } from "../stack/labels.ts";
@@ -212,8 +213,9 @@ export class Proposal {
     toSpec: (old?: Service) => ServiceSpec | undefined,
   ): void {
     const stored = id === "" ? undefined : this.state.get("service", id);
-    const after = toSpec(stored);
-    if (after === undefined || (id !== "" && stored === undefined)) return;
+    const given = toSpec(stored);
+    if (given === undefined || (id !== "" && stored === undefined)) return;
+    const after = withKeptMounts(this.state, given);
     const { name } = after.annotations;
     const replaced = this.removedServices.get(name);
     const displaced = stored === undefined ? this.#displaced.splice(0) : [];

@@ -8,6 +8,7 @@ import type {
   SecretReference,
 } from "@swarmkit/proto/types";
 import { isIpAddress } from "../ip-address.ts";
+import { toWrittenMounts } from "../local-data/kept-mounts.ts";
 import type { TemplateFields, TemplateValue } from "../template/template-values.ts";
 import { parseTmpfsOptions } from "../tmpfs-options.ts";
 import { toDriver } from "./common.ts";
@@ -40,7 +41,7 @@ export function toContainerSpec(spec: ContainerSpec): TemplateFields {
     TTY: spec.tty,
     OpenStdin: spec.openStdin,
     ReadOnly: spec.readOnly,
-    Mounts: spec.mounts.map(toMount),
+    Mounts: toWrittenMounts(spec.mounts).map(toMount),
     StopGracePeriod: optionalDuration(spec.stopGracePeriod),
     Healthcheck: ifSet(spec.healthcheck, toHealthcheck),
     Hosts: spec.hosts,

@@ -1,5 +1,5 @@
 // The Compose projects that run on a node's engine outside the swarm, and the requests with which a stack takes one over.
-import type { ServiceSpec } from "@swarmkit/proto/types";
+import type { Mount, ServiceSpec } from "@swarmkit/proto/types";
 import { listWriters } from "../pods/writers.ts";
 import { stackLabel } from "../stack/labels.ts";
 import { anonymousVolumeName } from "./volume-mounts.ts";
@@ -41,13 +41,14 @@ export interface AdoptedVolume {
   readonly path: string;
 }
 
-/** Omits a volume that the files name as an external one, whose mount has no labels. */
+/** False for a volume that the files name as an external one, whose mount has no labels. */
+export function isAdoptedMount({ source, volumeOptions }: Mount): boolean {
+  return anonymousVolumeName.test(source) && Boolean(volumeOptions?.labels[stackLabel]);
+}
+
 export function listAdoptedVolumes(spec: ServiceSpec): readonly AdoptedVolume[] {
   return listWriters(spec)
-    .filter(
-      ({ mount }) =>
-        anonymousVolumeName.test(mount.source) && mount.volumeOptions?.labels[stackLabel],
-    )
+    .filter(({ mount }) => isAdoptedMount(mount))
     .map(({ mount, name }) => ({ name: mount.source, service: name, path: mount.target }));
 }
 

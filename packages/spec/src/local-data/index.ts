@@ -15,6 +15,23 @@ export {
   withRivals,
 } from "./current-copies.ts";
 export {
+  addKeptMounts,
+  hasMarkedMounts,
+  isKeptMount,
+  keptOriginOf,
+  listKeptPaths,
+  pathKeyOf,
+  serviceOfKeptVolume,
+  takenOverBy,
+  toAnonymousMount,
+  toKeptSource,
+  toPlainMount,
+  toWrittenMounts,
+  toWrittenSpec,
+  withMounts,
+} from "./kept-mounts.ts";
+export {
+  hasDriverSettings,
   hasStickyVolumes,
   isLocalVolume,
   isOnDisk,

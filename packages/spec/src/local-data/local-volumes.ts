@@ -40,6 +40,11 @@ export function isOnDisk(driver: string, options: Readonly<Record<string, string
   return ["", "local"].includes(driver) && !notOnDisk.test(options["type"] ?? "");
 }
 
+export function hasDriverSettings({ volumeOptions }: Mount): boolean {
+  const { name = "", options = {} } = volumeOptions?.driverConfig ?? {};
+  return !["", "local"].includes(name) || Object.keys(options).length > 0;
+}
+
 const systemPaths: readonly RegExp[] = [
   /^\/(etc|tmp|usr|var|var\/log)?\/?$|\.sock$/,
   /^\/(dev|lib|proc|run(?!\/media\/)|sys|var\/run|var\/lib\/docker(?!\/volumes\/.))(\/|$)/,

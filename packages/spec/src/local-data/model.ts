@@ -1,6 +1,12 @@
 // The read model of data: which data a replica has, where that is, and whether two copies overlap.
 
 export {
+  canKeepVolumes,
+  findTakeoverObstacle,
+  keepsAnonymousVolumes,
+  withKeptMounts,
+} from "./anonymous-volumes.ts";
+export {
   type Binding,
   bindingsOf,
   type DataNode,

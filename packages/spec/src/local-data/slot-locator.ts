@@ -4,6 +4,7 @@ import type { Service, ServiceSpec } from "@swarmkit/proto/types";
 import { isWanted } from "../liveness.ts";
 import { findVersionFor, listVersions } from "../releases/in-force.ts";
 import { findCluster, findRecord, listRecords, type SwarmState } from "../swarm-state.ts";
+import { takenOverBy } from "./kept-mounts.ts";
 import { hasStickyVolumes, isStateful, localVolumesOf } from "./local-volumes.ts";
 import { type SlotRecord, slotKey, slotRecords } from "./records.ts";
 import { slotOfService, type VolumeUser } from "./volume-mounts.ts";
@@ -42,7 +43,10 @@ export function findSlotNodeId(
   const record = findRecord(state, slotRecords, keyOfSlot(service, slot));
   if (record === undefined) return undefined;
   if (record.serviceId === service.id && isSticky(state, service)) return record.nodeId;
-  const isUsed = localVolumesOf(spec.task).some((name) => record.volumes.includes(name));
+  const inherited = spec.task.container?.mounts.flatMap((it) => takenOverBy(it) ?? []) ?? [];
+  const isUsed = [...localVolumesOf(spec.task), ...inherited].some((name) =>
+    record.volumes.includes(name),
+  );
   return isUsed ? record.nodeId : undefined;
 }
 

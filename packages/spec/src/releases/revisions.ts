@@ -4,6 +4,7 @@
 import type { Any, Resource, Service, ServiceSpec } from "@swarmkit/proto/types";
 import { rootAuthor } from "../access/grant.ts";
 import { resourceKinds, serviceMarkers } from "../labels.ts";
+import { toWrittenSpec } from "../local-data/kept-mounts.ts";
 import { canaryWeightPolicy } from "../policies/release-policies.ts";
 import { defineRecordKind, type RecordKind } from "../records/record-kind.ts";
 import { findHoldReason, hasCanaries } from "./holds.ts";
@@ -132,7 +133,7 @@ export function withoutCredentials(spec: ServiceSpec): ServiceSpec {
   return { ...spec, task: { ...spec.task, container: { ...container, pullOptions: undefined } } };
 }
 
-/** Equal for two specs of the same revision. Scaling, the canaries' weight and new registry credentials make no revision. */
+/** Equal for two specs of the same revision. Scaling, the canaries' weight, kept mounts and new registry credentials make no revision. */
 export function digestRevision(spec: ServiceSpec): string {
   const {
     [serviceMarkers.restartDependents]: _marker,
@@ -141,7 +142,7 @@ export function digestRevision(spec: ServiceSpec): string {
   } = spec.annotations.labels;
   const annotations = { ...spec.annotations, labels };
   const text = JSON.stringify(
-    { ...withoutCredentials(spec), annotations, replicated: undefined },
+    { ...withoutCredentials(toWrittenSpec(spec)), annotations, replicated: undefined },
     sortKeys,
   );
   // Two FNV-1a hashes with different multipliers.

@@ -1,7 +1,9 @@
 // A version is what a service's tasks run. The rest of a spec configures the service as a whole.
+
 import { getCodec } from "@swarmkit/proto";
 import type { Any, ServiceSpec, TaskSpec } from "@swarmkit/proto/types";
 import { isEqual } from "../equal.ts";
+import { ignoreKeptMounts } from "../local-data/kept-mounts.ts";
 
 const specType = "docker.swarmkit.v1.ServiceSpec";
 
@@ -12,7 +14,7 @@ export function isSameVersion(left: TaskSpec, right: TaskSpec): boolean {
     container: task.container && { ...task.container, pullOptions: undefined },
     placement: undefined,
   });
-  return left === right || isEqual(versionOf(left), versionOf(right));
+  return left === right || isEqual(...ignoreKeptMounts(versionOf(left), versionOf(right)));
 }
 
 /** Keeps the settings of the service as a whole, including its networks, for the record of a hold. */

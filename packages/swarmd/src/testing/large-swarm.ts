@@ -132,6 +132,7 @@ function buildStatefulSwarm(nodeCount: number): MemoryStore {
           slot: 1,
           nodeId,
           volumes: [name],
+          keptPaths: [],
           isIndexed: true,
         });
       }

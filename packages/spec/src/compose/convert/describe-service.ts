@@ -12,6 +12,7 @@ import type {
 import { dependenciesLabel, dependenciesOf } from "../../dependencies.ts";
 import { routesOf } from "../../gateway/routes.ts";
 import { isIpv6 } from "../../ipv6.ts";
+import { toWrittenMounts } from "../../local-data/kept-mounts.ts";
 import { formatDuration } from "../../parse/index.ts";
 import { omitDerivedConstraints, omitDerivedLabels } from "../../policies/task-policies.ts";
 import { isJob } from "../../service-mode.ts";
@@ -115,7 +116,7 @@ function describeContainer(container: ContainerSpec, used: UsedParts): ComposeSe
     dns: dnsConfig?.nameservers ?? [],
     dns_search: dnsConfig?.search ?? [],
     dns_opt: dnsConfig?.options ?? [],
-    ...describeMounts(container.mounts, used),
+    ...describeMounts(toWrittenMounts(container.mounts), used),
     secrets: container.secrets.map(({ secretName, file }) => ({
       source: used.useSecret(secretName),
       ...describeFile(file),

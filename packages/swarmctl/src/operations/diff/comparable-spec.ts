@@ -6,6 +6,7 @@ import type { ContainerSpec, Mount, ServiceSpec, TaskSpec } from "@swarmkit/prot
 import { insertDefaults } from "@swarmkit/spec";
 import { routesOf } from "@swarmkit/spec/gateway";
 import { otherMarkers, serviceMarkers } from "@swarmkit/spec/labels";
+import { toWrittenMounts } from "@swarmkit/spec/local-data";
 import { isPod, splitService } from "@swarmkit/spec/pods";
 import { noProcessesConstraint } from "@swarmkit/spec/policies";
 import { restartsLabel } from "@swarmkit/spec/stack";
@@ -49,7 +50,7 @@ function tidyContainer(container: ContainerSpec): ContainerSpec {
   const { pullOptions, ...rest } = container;
   // The manager adds the signatures.
   const { [otherMarkers.signatures]: _, ...labels } = container.labels;
-  return { ...rest, labels, mounts: container.mounts.map(tidyMount) };
+  return { ...rest, labels, mounts: toWrittenMounts(container.mounts).map(tidyMount) };
 }
 
 /** Equivalent members can have different encodings. */

@@ -1,6 +1,8 @@
 // The mounts that a deployer may use. Engines know a local volume only by its name, so a stack must own its data.
+
 import type { Driver, Mount, MountVolumeOptions, Service } from "@swarmkit/proto/types";
-import { anonymousVolumeName } from "@swarmkit/spec/local-data";
+import { mountMarkers } from "@swarmkit/spec/labels";
+import { anonymousVolumeName, hasDriverSettings } from "@swarmkit/spec/local-data";
 import { copyRecords, escapeKey, locationRecords } from "@swarmkit/spec/records";
 import { stackOf } from "@swarmkit/spec/stack";
 import { listRecords } from "../records/records.ts";
@@ -49,7 +51,8 @@ const mountFields = fields<Mount>({
   volumeOptions: fields<MountVolumeOptions>({
     nocopy: allowed,
     subpath: allowed,
-    labels: labels(new Map()),
+    // The leader derives the names behind these markers again.
+    labels: labels(new Map(Object.values(mountMarkers).map((label) => [label, allowed]))),
     driverConfig: fields<Driver>({
       name: oneOf(["", "local"], "a volume driver"),
       options: adminOnly("a driver option, which can mount a host directory,"),
@@ -122,11 +125,6 @@ function hasOtherClaim({ spec }: Service, pattern: NamePattern, { stack, view }:
     );
     return hasDriverSettings(mount) || (!isOwned && findServiceStack(view, spec) !== stack);
   });
-}
-
-export function hasDriverSettings({ volumeOptions }: Mount): boolean {
-  const { name = "", options = {} } = volumeOptions?.driverConfig ?? {};
-  return !["", "local"].includes(name) || Object.keys(options).length > 0;
 }
 
 /** Data outlives its service. */

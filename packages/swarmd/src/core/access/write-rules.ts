@@ -8,6 +8,7 @@ import type {
   UpdateServiceRequest,
 } from "@swarmkit/proto/types";
 import { readIntent } from "@swarmkit/spec/admission";
+import { hasDriverSettings } from "@swarmkit/spec/local-data";
 import { stackOf } from "@swarmkit/spec/stack";
 import { type Outcome, succeed } from "../lib/outcome.ts";
 import type { Principal, UserPrincipal } from "../model/principal.ts";
@@ -38,7 +39,6 @@ import {
   checkTaskAccess,
   describeForeign,
 } from "./service-rules.ts";
-import { hasDriverSettings } from "./volume-rules.ts";
 
 interface ServiceWrite {
   /** Empty or absent for a new service. */

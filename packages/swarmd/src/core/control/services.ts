@@ -17,6 +17,7 @@ import type {
 import { insertDefaults, isJob, modeOf, runtimeName } from "@swarmkit/spec";
 import { readIntent } from "@swarmkit/spec/admission";
 import { withLiveReplicas } from "@swarmkit/spec/autoscale";
+import { withKeptMounts } from "@swarmkit/spec/data-model";
 import { withTaskPolicies } from "@swarmkit/spec/policies";
 import { isOneOff } from "@swarmkit/spec/records";
 import { ownerIdOf } from "@swarmkit/spec/releases";
@@ -90,7 +91,7 @@ export function createService(
   const service: Service = {
     id: context.ids(),
     meta: emptyMeta,
-    spec: withRoutes(withTaskPolicies(withLiveReplicas(signed.value, undefined)), undefined, tx),
+    spec: toStoredSpec(withLiveReplicas(signed.value, undefined), undefined, tx),
     pendingDelete: false,
     specVersion: { index: 0 },
     jobStatus: isJob(spec) ? startJob(undefined, context) : undefined,
@@ -140,7 +141,7 @@ export function updateService(
     : replaceSpec(
         service,
         {
-          spec: withRoutes(withTaskPolicies(signed.value), service.spec, tx),
+          spec: toStoredSpec(signed.value, service.spec, tx),
           specVersion: context.specVersion ?? serviceVersion,
         },
         moment,
@@ -159,6 +160,15 @@ export function updateService(
   recordService(tx, service.spec, held.spec, isByDeployer(context) ? "kept" : "released");
   confirmDeployed(tx, service.spec, spec, request, now);
   return toOutcome(updated, () => ({ service: tx.get("service", serviceId) }));
+}
+
+/** Adds what the leader derives from the spec. */
+function toStoredSpec(
+  spec: ServiceSpec,
+  before: ServiceSpec | undefined,
+  view: ReadView,
+): ServiceSpec {
+  return withKeptMounts(view, withRoutes(withTaskPolicies(spec), before, view));
 }
 
 /** Checks the service as it is stored, with the networks and secrets that the leader has added. */

@@ -2,6 +2,7 @@
 
 import type { Service, ServiceSpec, UpdateStatus } from "@swarmkit/proto/types";
 import { withLiveReplicas } from "@swarmkit/spec/autoscale";
+import { withKeptMounts } from "@swarmkit/spec/data-model";
 import { findInForce } from "@swarmkit/spec/in-force";
 import { type CredentialReach, withCurrentCredentials } from "@swarmkit/spec/pods";
 import { readPolicy } from "@swarmkit/spec/policies";
@@ -47,7 +48,7 @@ export function findRollbackSpec(
   if (service.previousSpec === undefined) return undefined;
   const { spec } = service;
   const base = findBaseSettings(view, service);
-  const earlier = withCurrentCredentials(service.previousSpec, [spec], reach);
+  const earlier = withKeptMounts(view, withCurrentCredentials(service.previousSpec, [spec], reach));
   const previousSpec =
     base === undefined
       ? withLiveReplicas(earlier, spec)

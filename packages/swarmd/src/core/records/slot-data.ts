@@ -7,7 +7,12 @@ import { mountRolesPolicy, protectDataPolicy } from "@swarmkit/spec/data-policie
 import { defaultsPolicy } from "@swarmkit/spec/defaults";
 import { findVersionFor, inForce } from "@swarmkit/spec/in-force";
 import { readLabel } from "@swarmkit/spec/labels";
-import { localVolumesOf, replaceAfterMs, slotRecords } from "@swarmkit/spec/local-data";
+import {
+  listKeptPaths,
+  localVolumesOf,
+  replaceAfterMs,
+  slotRecords,
+} from "@swarmkit/spec/local-data";
 import {
   type Labeled,
   type Policy,
@@ -68,6 +73,7 @@ export function recordDataNode(
   const { spec } = findVersionFor(transaction, service, { slot, nodeId });
   if (!tracksSlots(transaction, spec)) return;
   const volumes = localVolumesOf(ran ?? spec.task);
-  const record = { serviceId: service.id, slot, nodeId, volumes, isIndexed: true };
+  const keptPaths = listKeptPaths(ran ?? spec.task);
+  const record = { serviceId: service.id, slot, nodeId, volumes, keptPaths, isIndexed: true };
   putRecord(transaction, slotRecords, keyOfSlot(service, slot), record);
 }

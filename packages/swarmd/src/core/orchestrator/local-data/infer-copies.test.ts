@@ -16,7 +16,7 @@ test.each([
   harness.create("node", aNode());
   harness.create("service", aService());
   const volumes = ["data", "{{.Service.Name}}-{{.Task.Slot}}"];
-  const slot = { serviceId, slot: 2, nodeId: "node-1", volumes, isIndexed };
+  const slot = { serviceId, slot: 2, nodeId: "node-1", volumes, keptPaths: [], isIndexed };
   harness.change((tx) => putRecord(tx, slotRecords, "web.2", slot));
   harness.batch(adoptSlots);
   harness.settle();
@@ -47,7 +47,14 @@ test.each([
 
 test("a slot's copy on a removed node keeps its host's name", () => {
   const harness = withCopy("reported", 0);
-  const slot = { serviceId: "db", slot: 1, nodeId: "node-1", volumes: ["data"], isIndexed: false };
+  const slot = {
+    serviceId: "db",
+    slot: 1,
+    nodeId: "node-1",
+    volumes: ["data"],
+    keptPaths: [],
+    isIndexed: false,
+  };
   harness.change((tx) => putRecord(tx, slotRecords, "db.1", slot));
   harness.batch(adoptSlots);
   expect(listCopies(harness.latest)).toMatchObject([{ hostname: "alpha", writer: "db.1" }]);

@@ -15,6 +15,7 @@ import { findVersionFor, listVersions } from "@swarmkit/spec/in-force";
 import {
   hasStarted,
   isStateful,
+  listKeptPaths,
   localVolumesOf,
   moveMarkerOf,
   slotKey,
@@ -119,7 +120,14 @@ function recordLeftover(store: Batch, task: Task): void {
   const key = slotKey(serviceAnnotations.name, slot);
   if (!mayHaveData || findRecord(store, slotRecords, key) !== undefined) return;
   store.update((transaction) =>
-    putRecord(transaction, slotRecords, key, { serviceId, slot, nodeId, volumes, isIndexed: true }),
+    putRecord(transaction, slotRecords, key, {
+      serviceId,
+      slot,
+      nodeId,
+      volumes,
+      keptPaths: listKeptPaths(spec),
+      isIndexed: true,
+    }),
   );
 }
 

@@ -1,0 +1,158 @@
+// Decides which anonymous volumes a service keeps, and which named volumes start with the files of one.
+
+import type { Mount, Node, ServiceSpec } from "@swarmkit/proto/types";
+import { isEqual } from "../equal.ts";
+import { mountMarkers } from "../labels.ts";
+import { isWanted } from "../liveness.ts";
+import { hasPreDeployHook } from "../pods/steps.ts";
+import { isCronJob } from "../policies/cron-policies.ts";
+import { listFeatures } from "../policies/mixed-managers.ts";
+import { hasFeature } from "../policies/node-features.ts";
+import { ownerIdOf } from "../releases/runs.ts";
+import { isGlobal, isJob } from "../service-mode.ts";
+import { findCluster, type SwarmState } from "../swarm-state.ts";
+import { nodeName } from "../text/names.ts";
+import { isAdoptedMount } from "./compose-projects.ts";
+import {
+  addKeptMounts,
+  isKeptMount,
+  keptOriginOf,
+  pathKeyOf,
+  takenOverBy,
+  toAnonymousMount,
+  toKeptMount,
+  toKeptSource,
+  toWrittenMounts,
+  withMountLabels,
+  withMounts,
+} from "./kept-mounts.ts";
+import { hasDriverSettings, hasStickyVolumes, isLocalVolume } from "./local-volumes.ts";
+import { protectsData } from "./protection.ts";
+import { listSlotRecords } from "./slot-locator.ts";
+import { listCopies } from "./volume-index.ts";
+import { listVolumeMounts, slotOfService, toVolumeMount } from "./volume-mounts.ts";
+
+/** Whether the service's new anonymous volumes stay with their replica. Those that it already keeps always do. */
+export function keepsAnonymousVolumes(state: SwarmState, spec: ServiceSpec): boolean {
+  return hasReplicas(spec) && protectsData(state, spec);
+}
+
+/** Whether the node can keep the volumes of a running task, and fill a named volume from a kept one. */
+export function canKeepVolumes(node: Node): boolean {
+  return listFeatures(node).includes("safe-defaults") && hasFeature(node, "volume-markers");
+}
+
+/**
+ * Returns the spec as the leader stores it, or the same object if it has nothing to keep. The markers in `spec` only say
+ * which paths are kept: every name is derived again, so a marker leads to no other service's data.
+ */
+export function withKeptMounts(state: SwarmState, spec: ServiceSpec): ServiceSpec {
+  const given = spec.task.container?.mounts ?? [];
+  const earlier = listEarlierMounts(state, spec);
+  if (given.length === 0 && earlier.length === 0) return spec;
+  const kept = [...earlier, ...given].filter(isKeptMount);
+  const written = toWrittenMounts(given).map((it) => withTakeover(state, spec, it, earlier));
+  const plain = { ...spec, task: withMounts(spec.task, written) };
+  const imagePaths = kept.filter((it) => keptOriginOf(it) === "image").map(keyOf);
+  const isChosen = (mount: Mount): boolean =>
+    kept.some((it) => keyOf(it) === keyOf(mount)) || protectsData(state, spec);
+  const task = hasReplicas(spec) ? addKeptMounts(plain, imagePaths, isChosen) : plain.task;
+  return isEqual(task.container?.mounts, given) ? spec : { ...spec, task };
+}
+
+/**
+ * Returns why the named volume of `mount` cannot start with the files of the anonymous volume whose path it takes.
+ * `others` are the specs of the swarm's services, with those of the same deployment.
+ */
+export function findTakeoverObstacle(
+  state: SwarmState,
+  spec: ServiceSpec,
+  mount: Mount,
+  others: readonly ServiceSpec[] = state.find("service", { by: "all" }).map((it) => it.spec),
+): string | undefined {
+  const { name } = spec.annotations;
+  const volume = toVolumeMount(mount.source, true, slotOfService({ id: "", spec }, 1));
+  if (!isLocalVolume(mount) || mount.readonly || volume === undefined || !isWhole(mount))
+    return "only a whole, writable local volume without driver options can get the files";
+  if (isGlobal(spec) && volume.isPerSlot) return "a global service has no slots";
+  if ((spec.replicated?.replicas ?? 1) > 1 && !volume.isPerSlot)
+    return "each replica has its own files, so the volume's name must contain {{.Task.Slot}}";
+  if (hasCopies(state, spec, mount)) return `volume ${mount.source} already has data`;
+  const sharer = others.find(
+    (other) =>
+      other.annotations.name !== name &&
+      listVolumeMounts(slotOfService({ id: "", spec: other }, 1)).some(
+        (it) => it.name === volume.name,
+      ),
+  );
+  if (sharer !== undefined)
+    return `service ${sharer.annotations.name} also mounts volume ${volume.name}, and could start on it first`;
+  if (hasPreDeployHook(spec)) return "the pre-deploy hook would start on the empty volume";
+  const isInTurn = isGlobal(spec)
+    ? spec.update?.order !== "START_FIRST"
+    : hasStickyVolumes(spec, findCluster(state)?.spec);
+  if (!isInTurn) return "the new task need not wait for the old one, or start on its node";
+  const unable = listNodes(state, spec).find((node) => !canKeepVolumes(node));
+  return unable && `node ${nodeName(unable)} cannot copy the files`;
+}
+
+/** Marks a named volume that takes the path of an anonymous one. The mark stays, because a replica may start much later. */
+function withTakeover(
+  state: SwarmState,
+  spec: ServiceSpec,
+  mount: Mount,
+  earlier: readonly Mount[],
+): Mount {
+  const old = earlier.find((it) => keyOf(it) === keyOf(mount));
+  if (old === undefined || mount.type !== "VOLUME" || mount.source === "") return mount;
+  const pending = takenOverBy(old);
+  const mark = (source: string): Mount =>
+    withMountLabels(mount, { [mountMarkers.takesOver]: source });
+  if (old.source === mount.source) return pending === undefined ? mount : mark(pending);
+  const isAnonymous = (isKeptMount(old) || isAdoptedMount(old)) && isWhole(old);
+  const source = isAnonymous ? old.source : pending;
+  if (source === undefined || (!isAnonymous && hasCopies(state, spec, old))) return mount;
+  return findTakeoverObstacle(state, spec, mount) === undefined ? mark(source) : mount;
+}
+
+/** Returns the stored service's mounts, or the kept ones of a removed service of this name. */
+function listEarlierMounts(state: SwarmState, spec: ServiceSpec): readonly Mount[] {
+  const { name } = spec.annotations;
+  if (!hasReplicas(spec)) return [];
+  const [stored] = state.find("service", { by: "name", name });
+  if (stored !== undefined) return stored.spec.task.container?.mounts ?? [];
+  return listSlotRecords(state, name)
+    .flatMap(({ keptPaths }) => keptPaths.map(decodeURIComponent))
+    .map((path) => toKeptMount(toAnonymousMount(path), toKeptSource(name, path, true), "image"));
+}
+
+function hasReplicas(spec: ServiceSpec): boolean {
+  const isRun = isJob(spec) || isCronJob(spec) || ownerIdOf(spec) !== undefined;
+  return spec.task.container !== undefined && !isRun;
+}
+
+function isWhole(mount: Mount): boolean {
+  return !hasDriverSettings(mount) && !mount.volumeOptions?.subpath;
+}
+
+function hasCopies(state: SwarmState, spec: ServiceSpec, { source }: Mount): boolean {
+  const slots = listSlotRecords(state, spec.annotations.name).map(({ slot }) => slot);
+  return [1, ...slots].some((slot) => {
+    const volume = toVolumeMount(source, true, slotOfService({ id: "", spec }, slot));
+    return listCopies(state, volume?.name ?? source).some(({ presence }) => presence !== "missing");
+  });
+}
+
+/** Returns the nodes that may have the service's data. */
+function listNodes(state: SwarmState, { annotations: { name } }: ServiceSpec): readonly Node[] {
+  const tasks = state
+    .find("service", { by: "name", name })
+    .flatMap(({ id }) => state.find("task", { by: "service", serviceId: id }).filter(isWanted));
+  return [...listSlotRecords(state, name), ...tasks].flatMap(
+    ({ nodeId }) => state.get("node", nodeId) ?? [],
+  );
+}
+
+function keyOf({ target }: Mount): string {
+  return pathKeyOf(target);
+}
