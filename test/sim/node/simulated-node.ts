@@ -222,6 +222,11 @@ export class SimulatedNode implements MemoryHost {
     else this.#engine.delete(source);
   }
 
+  /** Renames a path of the host, which keeps its identity. */
+  rename(from: string, to: string): void {
+    this.#files.rename(from, to);
+  }
+
   listVolumes(): readonly string[] {
     return [...this.#engine.volumes.keys()];
   }

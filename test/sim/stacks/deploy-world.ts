@@ -65,6 +65,7 @@ export interface Command {
   readonly startsAfterMs?: number;
   /** The response to confirmation prompts. */
   readonly answer?: boolean;
+  readonly onQuestion?: (question: string) => void;
   /** The credentials stored by `docker login`, by registry. */
   readonly logins?: Readonly<Record<string, string>>;
 }
@@ -278,8 +279,13 @@ export class DeployWorld {
     void runSwarmctl(command.line, {
       files: new Map(files.map(([name, text]) => [`${dir}/${name}`, Buffer.from(text)])),
       logins: command.logins ?? {},
-      ...(command.answer !== undefined && { answer: command.answer }),
       world: {
+        ...(command.answer !== undefined && {
+          confirm: async (question) => {
+            command.onQuestion?.(question);
+            return command.answer === true;
+          },
+        }),
         ...(checkout && {
           dir,
           environment: { PWD: dir, HOME: `/users/${checkout.hostname}` },

@@ -99,6 +99,15 @@ export class VolumeHost implements OracleHost {
     };
   }
 
+  /** Hides the host from the world's oracles, and stops its tasks from writing. */
+  unwatch(): void {
+    const { after, before } = this.node;
+    for (const hooks of [before, after])
+      for (const name of Object.keys(hooks)) Reflect.deleteProperty(hooks, name);
+    this.node.onRemove = () => undefined;
+    this.node.attach(this.#world.swarm, this.agent);
+  }
+
   powerOff(): void {
     this.powerOffCount += 1;
     this.agent.isCutOff = true;

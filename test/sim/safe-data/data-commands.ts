@@ -1,0 +1,174 @@
+// The commands that save, replace and put back data, with the rules for their results.
+import { toArchive } from "../node/memory-programs.ts";
+import { keyOf, overlaps, type Sight, Violation } from "./replica-oracle.ts";
+import type { ReplicaWorld } from "./replica-world.ts";
+import type { Manner, User } from "./user.ts";
+
+interface Backup {
+  readonly id: string;
+  readonly service: string;
+  /** The container paths of the service's data, whether or not a replica was running. */
+  readonly paths: readonly string[];
+  readonly sights: readonly Sight[];
+}
+
+interface OldCopy {
+  readonly Name: string;
+  readonly Node: string;
+}
+
+export class DataCommands {
+  readonly counts = { saved: 0, restored: 0, reverted: 0 };
+  readonly #world: ReplicaWorld;
+  readonly #user: User;
+  readonly #backups: Backup[] = [];
+  /** Whether nothing outside the swarm's control gives a command a reason to fail. */
+  readonly #isCalm: () => boolean;
+
+  constructor(world: ReplicaWorld, user: User, isCalm: () => boolean) {
+    this.#world = world;
+    this.#user = user;
+    this.#isCalm = isCalm;
+  }
+
+  /** Rule: a backup that succeeds has all that the replicas can write to. */
+  async backUp(service: string): Promise<void> {
+    const { archives, replicas, repository } = this.#world;
+    const wasSettled = this.#isSettled(service);
+    const sights = wasSettled ? this.#listWritable(service) : [];
+    const earlier = archives.length;
+    const { exitCode } = await this.#user.run(`backup run ${service}`);
+    if (exitCode === 9) await this.#user.run(`backup run ${service} --cancel`);
+    if (exitCode !== 0 || !replicas.isProtecting) return;
+    const saved = archives.slice(earlier).flatMap((it) => (it.service === service ? it.data : []));
+    const missed = sights.filter(({ writes }) => writes.some((it) => !saved.join().includes(it)));
+    if (missed.length > 0)
+      throw new Violation("backup", `it succeeds without ${missed.map(describe).join(", ")}`);
+    const known = new Set(this.#backups.map(({ id }) => id));
+    const own = repository.catalog.complete.filter((it) => it.service === service);
+    const id = own.findLast((it) => !known.has(it.id))?.id;
+    const mounts = this.#world.findService(service)?.spec.task.container?.mounts ?? [];
+    const paths = [...mounts.map(({ target }) => target), ...sights.map(({ path }) => path)];
+    if (id !== undefined) this.#backups.push({ id, service, paths, sights });
+    this.counts.saved += 1;
+  }
+
+  /** Rules: a backup stays restorable while the service has its mounts, and the replicas then see all of it. */
+  async restore(service: string, which: string, manner: Manner): Promise<void> {
+    const world = this.#world;
+    const backup = this.#backups
+      .filter((it) => it.service === service)
+      .at(which === "first" ? 0 : -1);
+    if (backup === undefined || world.findService(service) === undefined) return;
+    const isMounted = (saved: Sight) =>
+      this.#listWritable(service).some(
+        (it) => keyOf(it) === keyOf(saved) && it.source === saved.source,
+      );
+    const isDue =
+      this.#isCalm() &&
+      this.#isSettled(service) &&
+      backup.sights.length > 0 &&
+      backup.sights.every(isMounted);
+    const line = `backup restore ${service} --id ${backup.id}`;
+    let reply = await this.#user.run(line, manner);
+    const isForced = reply.exitCode !== 0 && manner === "accept" && reply.text.includes("--force");
+    if (isForced) reply = await this.#user.run(`${line} --force`, manner);
+    const isSaved = ({ path, source }: Sight) =>
+      backup.paths.includes(path) || backup.sights.some((it) => overlaps(it.source, source));
+    world.replicas.giveUp((it) => it.service === service && (isForced || isSaved(it)));
+    if (reply.exitCode !== 0) {
+      await this.#user.run(`backup restore ${service} --cancel`);
+      if (isDue && manner === "accept")
+        throw new Violation("restorable", `the backup of ${service} cannot be restored`);
+      return;
+    }
+    await this.#awaitTasks();
+    const now = this.#listWritable(service);
+    const missed = backup.sights.filter((saved) => {
+      const own = now.filter(({ replica }) => replica === saved.replica);
+      const seen = own.flatMap(({ writes }) => writes);
+      return (
+        own.some(({ path }) => path === saved.path) && saved.writes.some((it) => !seen.includes(it))
+      );
+    });
+    if (missed.length > 0)
+      throw new Violation("restore", `it succeeds without ${missed.map(describe).join(", ")}`);
+    this.counts.restored += 1;
+  }
+
+  /** Rule: the users of a volume see what an import has put there. */
+  async import(volume: string, manner: Manner): Promise<void> {
+    const write = this.#world.disks.create();
+    const files = { "a.tar": toArchive({ [write]: write }) };
+    const line = `volume import ${volume} /srv/shop/a.tar --replace`;
+    const { exitCode } = await this.#user.run(line, manner, files);
+    if (exitCode === 0) this.#world.replicas.replace(volume, write);
+  }
+
+  /** Rule: whatever was displaced is listed as an old copy, unless a service still has it. Then puts the last one back. */
+  async undo(): Promise<void> {
+    const { disks, replicas } = this.#world;
+    if (replicas.displaced.length === 0 || !this.#isCalm()) return;
+    const { stdout } = await this.#user.run("volume ls --old --format '{{.Name}} {{.Node}}'");
+    const copies = [...stdout.matchAll(/^(\S+) (\S+)$/gm)].map(([, Name = "", Node = ""]) => ({
+      Name,
+      Node,
+    }));
+    const inUse = new Set(replicas.sights.flatMap(({ writes }) => writes));
+    let last: readonly [Sight, OldCopy] | undefined;
+    for (const sight of replicas.displaced) {
+      const writes = sight.writes.filter((it) => replicas.isKept(it) && !inUse.has(it));
+      const has = ({ Name, Node }: OldCopy, write: string) =>
+        disks.read(Node, Name).includes(write);
+      const unlisted = writes.filter((write) => !copies.some((it) => has(it, write)));
+      if (unlisted.length > 0)
+        throw new Violation(
+          "listed",
+          `no old copy has ${describe({ ...sight, writes: unlisted })}`,
+        );
+      const copy = copies.find((it) => writes.every((write) => has(it, write)));
+      if (writes.length > 0 && copy !== undefined) last = [{ ...sight, writes }, copy];
+    }
+    if (last !== undefined) await this.#revert(...last);
+  }
+
+  /** Rule: one command gives a replica that still has the path its displaced data. */
+  async #revert(displaced: Sight, { Name, Node }: OldCopy): Promise<void> {
+    const { replicas } = this.#world;
+    const { service, serviceId } = displaced;
+    const isThere = (it: Sight) => keyOf(it) === keyOf(displaced) && it.serviceId === serviceId;
+    if (!this.#isSettled(service) || !this.#listWritable(service).some(isThere)) return;
+    const { exitCode, stdout } = await this.#user.run(
+      `volume revert ${Name} --node ${Node}`,
+      "accept",
+    );
+    if (exitCode !== 0) throw new Violation("undo", `${describe(displaced)} cannot be put back`);
+    replicas.giveUp((it) => overlaps(it.location, stdout.trim()) || isThere(it));
+    await this.#awaitTasks();
+    const seen = new Set(replicas.sights.flatMap(({ writes }) => writes));
+    if (displaced.writes.some((it) => !seen.has(it)))
+      throw new Violation("undo", `no replica sees ${describe(displaced)} again`);
+    this.counts.reverted += 1;
+  }
+
+  async #awaitTasks(): Promise<void> {
+    await this.#world.wait(8000);
+    this.#world.judge();
+  }
+
+  #isSettled(name: string): boolean {
+    const service = this.#world.findService(name);
+    return service !== undefined && this.#world.isSettled(service);
+  }
+
+  #listWritable(service: string): readonly Sight[] {
+    const { replicas } = this.#world;
+    return replicas.sights.filter(
+      (it) => it.service === service && it.isWritable && replicas.isRunning(it.replica),
+    );
+  }
+}
+
+function describe(sight: Sight): string {
+  return `${sight.writes.join(" ")} of ${keyOf(sight)} (${sight.source || "anonymous"})`;
+}

@@ -1,0 +1,49 @@
+// The simulated hosts' disks, as the oracle sees them.
+import type { SimulatedNode } from "../node/simulated-node.ts";
+import { isStaging, placeOf, sharePath } from "../volumes/task-mounts.ts";
+import type { Disks } from "./replica-oracle.ts";
+
+/** All host paths of the sequences are below these. */
+const roots = ["/srv", sharePath];
+
+export class HostDisks implements Disks {
+  readonly hosts: readonly string[];
+  readonly placeOf = placeOf;
+  readonly #nodes: ReadonlyMap<string, SimulatedNode>;
+  #writeCount = 0;
+
+  constructor(nodes: readonly SimulatedNode[]) {
+    this.hosts = nodes.map(({ hostname }) => hostname);
+    this.#nodes = new Map(nodes.map((node) => [node.hostname, node]));
+  }
+
+  read(host: string, source: string): readonly string[] {
+    return Object.values(this.#nodes.get(host)?.read(source) ?? {}).filter(isWrite);
+  }
+
+  write(host: string, source: string): string {
+    const write = this.create();
+    this.#nodes.get(host)?.write(source, { [write]: write });
+    return write;
+  }
+
+  /** Returns a write that is on no disk yet. */
+  create(): string {
+    this.#writeCount += 1;
+    return `w${String(this.#writeCount).padStart(4, "0")}`;
+  }
+
+  listStored(): ReadonlySet<string> {
+    return new Set(
+      [...this.#nodes].flatMap(([host, node]) =>
+        [...node.listVolumes().filter((it) => !isStaging(it)), ...roots].flatMap((source) =>
+          this.read(host, source),
+        ),
+      ),
+    );
+  }
+}
+
+function isWrite(text: string): boolean {
+  return /^w\d{4}$/.test(text);
+}

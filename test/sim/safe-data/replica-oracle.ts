@@ -1,0 +1,306 @@
+// Judges what replicas see. It imports nothing from the product, and knows only the files that each replica has written or
+// read at each container path, and what the user has consented to. Each write is a file with a name of its own.
+
+export interface Disks {
+  readonly hosts: readonly string[];
+  /** Returns the writes in a volume, or at or below a path. */
+  read(host: string, source: string): readonly string[];
+  /** Adds a new write, and returns it. */
+  write(host: string, source: string): string;
+  /** Equal names mean the same files. */
+  placeOf(host: string, source: string): string;
+  listStored(): ReadonlySet<string>;
+}
+
+export interface Mounted {
+  /** The path in the container. */
+  readonly path: string;
+  /** The volume or host path as the user has named it, or "" for an anonymous volume. */
+  readonly source: string;
+  /** Where the container's files are. It follows a directory that is renamed. */
+  location: string;
+  readonly isWritable: boolean;
+}
+
+export interface Container {
+  readonly service: string;
+  /** Differs once the service has been removed and created again. */
+  readonly serviceId: string;
+  readonly replica: string;
+  readonly host: string;
+  /** Whether the user has chosen the host with a constraint. */
+  readonly isPinned: boolean;
+  readonly mounts: readonly Mounted[];
+}
+
+/** What a replica has last seen at one of its paths. */
+export interface Sight extends Omit<Container, "mounts">, Readonly<Mounted> {
+  readonly writes: readonly string[];
+}
+
+/** Something that is a violation unless the user has consented. */
+interface Doubt {
+  readonly rule: "sight" | "same data" | "one writer";
+  /** Any of these consents suffices. */
+  readonly keys: readonly string[];
+  readonly message: string;
+  readonly displaced?: Sight;
+}
+
+export type RoleOf = (service: string, path: string) => string | undefined;
+
+export class Violation extends Error {
+  readonly rule: string;
+
+  constructor(rule: string, message: string) {
+    super(`${rule}: ${message}`);
+    this.rule = rule;
+  }
+}
+
+export const slotsMax = 3;
+
+export class ReplicaOracle {
+  /** The writes that replicas have lost with consent, oldest first. */
+  readonly displaced: Sight[] = [];
+  readonly #disks: Disks;
+  readonly #roleOf: RoleOf;
+  readonly #running = new Set<Container>();
+  /** By `REPLICA:PATH`. */
+  readonly #sights = new Map<string, Sight>();
+  /** The last container of each replica. */
+  readonly #latest = new Map<string, Container>();
+  /** `REPLICA:PATH` may lose its data, and `SERVICE` or `SERVICE SOURCE` may have further writers. */
+  readonly #consents = new Set<string>();
+  /** The writes that must stay on some disk. */
+  readonly #kept = new Set<string>();
+  readonly #doubts: Doubt[] = [];
+  #isProtecting = false;
+
+  constructor(disks: Disks, roleOf: RoleOf) {
+    this.#disks = disks;
+    this.#roleOf = roleOf;
+  }
+
+  get sights(): readonly Sight[] {
+    return [...this.#sights.values()];
+  }
+
+  get isProtecting(): boolean {
+    return this.#isProtecting;
+  }
+
+  isRunning(replica: string): boolean {
+    const latest = this.#latest.get(replica);
+    return latest !== undefined && this.#running.has(latest);
+  }
+
+  /** The rules apply from now on, to the data that the running replicas have, and with the writers that it has. */
+  protect(): void {
+    if (this.#isProtecting) return;
+    for (const [key, { replica }] of this.#sights)
+      if (!this.isRunning(replica)) this.#sights.delete(key);
+    this.#isProtecting = true;
+    this.settleWriters();
+  }
+
+  start(container: Container): void {
+    const { replica, serviceId } = container;
+    const isFirst = this.#latest.get(replica)?.serviceId !== serviceId;
+    this.#latest.set(replica, container);
+    for (const [key, sight] of this.#sights) {
+      if (sight.replica !== replica) continue;
+      const mount = container.mounts.find(({ path }) => path === sight.path);
+      if (mount?.source === sight.source) continue;
+      // The user is free to choose the mounts of a new service, and the read-only ones of any.
+      const isFree = sight.serviceId !== serviceId || !sight.isWritable;
+      if (!isFree && mount !== undefined) continue;
+      if (!isFree) this.#compare(sight, [], "has no mount");
+      this.#sights.delete(key);
+    }
+    for (const mount of this.#listData(container)) {
+      if (this.#sights.get(keyOf({ replica, ...mount }))?.source !== mount.source)
+        this.#checkJoined(container, mount, isFirst);
+      this.#checkWriters(container, mount);
+    }
+    this.#running.add(container);
+    this.#look(container);
+  }
+
+  stop(container: Container): void {
+    this.#running.delete(container);
+  }
+
+  /** Lets the container write to the paths that `wants` selects. */
+  write(container: Container, wants: (path: string) => boolean): void {
+    for (const { isWritable, location, path } of container.mounts)
+      if (isWritable && wants(path)) this.#disks.write(container.host, location);
+    this.#look(container);
+  }
+
+  /** The host has renamed a directory, which the running containers keep. */
+  renamed(host: string, from: string, to: string): void {
+    for (const container of this.#running)
+      for (const mount of container.host === host ? container.mounts : [])
+        if (isBelow(mount.location, from)) mount.location = to + mount.location.slice(from.length);
+  }
+
+  acceptWriters(service: string): void {
+    this.#consents.add(service);
+  }
+
+  acceptLoss(service: string, path: string): void {
+    for (let slot = 1; slot <= slotsMax; slot += 1)
+      this.#consents.add(keyOf({ replica: `${service}.${slot}`, path }));
+  }
+
+  /** The user has asked to replace or leave the selected data, which concerns all of its users. */
+  giveUp(selects: (sight: Sight) => boolean): void {
+    const chosen = this.sights.filter(selects);
+    for (const sight of this.sights)
+      if (chosen.some((it) => it === sight || overlaps(it.source, sight.source)))
+        this.#consents.add(keyOf(sight));
+  }
+
+  /** The user has replaced the files of a volume with one write, which its users must see from now on. */
+  replace(source: string, write: string): void {
+    for (const [key, sight] of this.#sights) {
+      if (sight.source !== source) continue;
+      if (sight.isWritable && this.#isProtecting) this.displaced.push(sight);
+      this.#sights.set(key, { ...sight, writes: [write] });
+    }
+  }
+
+  /** A consent is for one change. It ends when the replica runs as its service now specifies. */
+  settle(replica: string): void {
+    for (const key of this.#consents) if (key.startsWith(`${replica}:`)) this.#consents.delete(key);
+  }
+
+  /** Once all replicas have settled, only the further writers that exist remain accepted. */
+  settleWriters(): void {
+    for (const key of this.#consents) if (!/^\S+\.\d+:/.test(key)) this.#consents.delete(key);
+    for (const container of this.#running)
+      for (const mount of container.mounts)
+        if (this.#listOtherWriters(container, mount).length > 0)
+          this.#consents.add(this.#writerKey(container, mount));
+  }
+
+  /** Call it after each step, since the user's answer is known only when the command has ended. */
+  judge(): void {
+    for (const container of this.#running) this.#look(container);
+    const doubts = this.#doubts.splice(0);
+    const open = doubts.filter(({ keys }) => !keys.some((key) => this.#consents.has(key)));
+    for (const doubt of doubts)
+      if (doubt.displaced && !open.includes(doubt)) this.displaced.push(doubt.displaced);
+    const stored = this.#disks.listStored();
+    const gone = [...this.#kept].filter((write) => !stored.has(write));
+    for (const write of gone) this.#kept.delete(write);
+    if (open[0] !== undefined)
+      throw new Violation(open[0].rule, open.map(({ message }) => message).join("; "));
+    if (gone.length > 0) throw new Violation("kept", `${gone.join(", ")} is on no disk`);
+  }
+
+  isKept(write: string): boolean {
+    return this.#kept.has(write);
+  }
+
+  #listData({ mounts, service }: Container): readonly Mounted[] {
+    return mounts.filter(({ path }) => this.#roleOf(service, path) !== "scratch");
+  }
+
+  /** Rule: a replica sees whatever it has seen before. */
+  #look(container: Container): void {
+    if (this.#latest.get(container.replica) !== container) return;
+    const { mounts, ...owner } = container;
+    for (const mount of mounts) {
+      const writes = this.#disks.read(owner.host, mount.location);
+      const sight = { ...owner, ...mount, writes };
+      const before = this.#sights.get(keyOf(sight));
+      if (before !== undefined) this.#compare(before, writes, `has ${describe(sight)}`);
+      if (this.#roleOf(owner.service, mount.path) === "scratch") {
+        this.#sights.delete(keyOf(sight));
+        for (const write of writes) this.#kept.delete(write);
+        continue;
+      }
+      this.#sights.set(keyOf(sight), sight);
+      if (this.#isProtecting && mount.isWritable) for (const write of writes) this.#kept.add(write);
+    }
+  }
+
+  #compare(before: Sight, writes: readonly string[], now: string): void {
+    const lost = before.writes.filter((write) => !writes.includes(write));
+    if (lost.length === 0) return;
+    if (this.#roleOf(before.service, before.path) === "scratch") {
+      for (const write of lost) this.#kept.delete(write);
+      return;
+    }
+    const message = `${keyOf(before)} had ${lost.join(", ")} in ${describe(before)}, and now ${now}`;
+    const displaced = before.isWritable ? { displaced: { ...before, writes: lost } } : {};
+    this.#doubt({ rule: "sight", keys: [keyOf(before)], message, ...displaced });
+  }
+
+  /** Rule: a name or a path means the data that its other users have, or else the files that a host has there. */
+  #checkJoined(container: Container, { location, path, source }: Mounted, isFirst: boolean): void {
+    const { host, isPinned, replica } = container;
+    if (source === "" || isPinned) return;
+    const seen = this.#disks.read(host, location);
+    const used = this.sights
+      .filter((it) => it.source === source && it.replica !== replica && this.isRunning(it.replica))
+      .map(({ writes }) => writes);
+    const found = isFirst && source.startsWith("/") ? this.#disks.hosts : [];
+    const versions = (
+      used.length > 0 ? used : found.map((it) => this.#disks.read(it, source))
+    ).filter((writes) => writes.length > 0);
+    if (versions.length === 0 || versions.flat().some((write) => seen.includes(write))) return;
+    const whose = used.length > 0 ? "its other users have" : "another host has";
+    const message = `${replica}:${path} starts on ${host} without the files that ${whose} in ${source}`;
+    this.#doubt({ rule: "same data", keys: [keyOf({ replica, path })], message });
+  }
+
+  /** Rule: data has one writer. */
+  #checkWriters(container: Container, mount: Mounted): void {
+    const own = [container, mount] as const;
+    for (const other of this.#listOtherWriters(container, mount)) {
+      for (const [one, its] of [own, other])
+        if (this.#roleOf(one.service, its.path) !== undefined)
+          this.#consents.add(this.#writerKey(one, its));
+      const keys = [own, other].flatMap(([one, its]) => [one.service, this.#writerKey(one, its)]);
+      const message = `${container.replica} and ${other[0].replica} both write to ${mount.location}`;
+      this.#doubt({ rule: "one writer", keys, message });
+    }
+  }
+
+  #listOtherWriters(container: Container, mount: Mounted): (readonly [Container, Mounted])[] {
+    const place = this.#disks.placeOf(container.host, mount.location);
+    const others = [...this.#running].filter((it) => it !== container && mount.isWritable);
+    return others.flatMap((other) =>
+      other.mounts
+        .filter((it) => it.isWritable && this.#disks.placeOf(other.host, it.location) === place)
+        .map((it) => [other, it] as const),
+    );
+  }
+
+  #writerKey({ service }: Container, { source }: Mounted): string {
+    return `${service} ${source}`;
+  }
+
+  #doubt(doubt: Doubt): void {
+    if (this.#isProtecting) this.#doubts.push(doubt);
+  }
+}
+
+export function keyOf({ replica, path }: Pick<Sight, "path" | "replica">): string {
+  return `${replica}:${path}`;
+}
+
+export function overlaps(one: string, other: string): boolean {
+  return one !== "" && other !== "" && (isBelow(one, other) || isBelow(other, one));
+}
+
+function isBelow(path: string, parent: string): boolean {
+  return `${path}/`.startsWith(`${parent}/`);
+}
+
+function describe({ host, source }: Sight): string {
+  return `${source || "an anonymous volume"} on ${host}`;
+}

@@ -1,0 +1,156 @@
+// The hosts of the volume sequences and a backup repository, with containers that tell the replica oracle what they see.
+import type { Service, Task } from "../../../packages/proto/gen/types.ts";
+import type { Handlers } from "../../../packages/swarmctl/src/testing/fake-client.ts";
+import { enableBackups } from "../../../packages/swarmd/src/core/backups/backup-status.ts";
+import type { RepositoryJob } from "../../../packages/swarmd/src/core/backups/repository-planner.ts";
+import { Random } from "../engine/random.ts";
+import { RepositoryHost, type RepositoryWorld } from "../volumes/repository-host.ts";
+import { isStaging } from "../volumes/task-mounts.ts";
+import type { VolumeHost } from "../volumes/volume-host.ts";
+import { VolumeWorld } from "../volumes/volume-world.ts";
+import { isNamedByUser, rolesLabel } from "./changes.ts";
+import { HostDisks } from "./host-disks.ts";
+import { type Container, ReplicaOracle } from "./replica-oracle.ts";
+
+/** Containers write here only when a step says so, and to their other paths all the time. */
+const quietPath = "/c";
+
+export class ReplicaWorld extends VolumeWorld implements RepositoryWorld {
+  readonly disks = new HostDisks(this.hosts.map(({ node }) => node));
+  readonly replicas = new ReplicaOracle(this.disks, (service, path) => this.roleOf(service, path));
+  readonly repository: RepositoryHost;
+  /** Every archive that the repository has received. */
+  readonly archives: { readonly service: string; readonly data: string }[] = [];
+  startCount = 0;
+  /** By task ID. */
+  readonly #containers = new Map<string, Container>();
+
+  constructor(seed: number) {
+    super(seed);
+    this.repository = new RepositoryHost(this, new Random(seed, "repository"));
+    const { onCommit, onStep } = this;
+    this.onCommit = (commit) => {
+      onCommit(commit);
+      this.repository.handle(commit);
+    };
+    this.onStep = () => {
+      onStep();
+      this.repository.step();
+      this.swarm.settle();
+    };
+    for (const host of this.hosts) this.#watch(host);
+    this.swarm.write((tx) => enableBackups(tx, { RESTIC_REPOSITORY: "/backups" }, this.swarm.now));
+  }
+
+  get services(): readonly Service[] {
+    return this.view.find("service", { by: "all" });
+  }
+
+  findService(name: string): Service | undefined {
+    return this.view.find("service", { by: "name", name })[0];
+  }
+
+  roleOf(service: string, path: string): string | undefined {
+    const marks = this.findService(service)?.spec.annotations.labels[rolesLabel] ?? "";
+    return marks.startsWith(`${path}=`) ? marks.slice(path.length + 1) : undefined;
+  }
+
+  /** Lets every running container write. */
+  work(isEverywhere: boolean): void {
+    this.#noteExits();
+    for (const container of this.#containers.values())
+      this.replicas.write(container, (path) => isEverywhere || path !== quietPath);
+  }
+
+  /** Throws a violation, or else ends the consents to the changes that are complete. */
+  judge(): void {
+    this.#noteExits();
+    this.replicas.judge();
+    for (const service of this.services)
+      for (const task of this.#listSettled(service)) this.replicas.settle(replicaOf(task));
+    const isComplete = (it: Service) => this.isSettled(it) && it.spec.replicated?.replicas !== 0;
+    if (this.services.every(isComplete)) this.replicas.settleWriters();
+  }
+
+  isSettled(service: Service): boolean {
+    return this.#listSettled(service).length === service.spec.replicated?.replicas;
+  }
+
+  begun(): void {}
+
+  saved(job: RepositoryJob, data: string): void {
+    if (job.kind === "save") this.archives.push({ service: job.key, data });
+  }
+
+  /** The stop oracle does not watch these hosts. */
+  override noteDisturbances(): void {}
+
+  protected override async happen(step: string): Promise<boolean> {
+    const isEvent = await super.happen(step);
+    if (step === "new-leader") this.repository.changeLeader();
+    return isEvent;
+  }
+
+  protected override extendHandlers(handlers: Handlers): Handlers {
+    return super.extendHandlers({
+      ...handlers,
+      ListBackups: ({ service }) => ({
+        backups: this.repository.catalog.complete.filter(
+          (it) => service === "" || it.service === service,
+        ),
+      }),
+    });
+  }
+
+  /** Returns the running tasks, unless the service is being updated. */
+  #listSettled({ id: serviceId, updateStatus }: Service): readonly Task[] {
+    if (updateStatus !== undefined && !updateStatus.state.endsWith("COMPLETED")) return [];
+    return this.view
+      .find("task", { by: "service", serviceId })
+      .filter((it) => it.desiredState === "RUNNING" && this.#containers.has(it.id));
+  }
+
+  #watch(host: VolumeHost): void {
+    host.unwatch();
+    const { enter } = host.agent;
+    host.agent.enter = async (task, state) => {
+      const refusal = await enter(task, state);
+      const isLost = host.agent.tasks.get(task.id)?.state === "FAILED";
+      if (state === "RUNNING" && refusal === undefined && !isLost)
+        this.guard(() => this.#start(host, task));
+      return refusal;
+    };
+  }
+
+  #start({ name: host, node }: VolumeHost, task: Task): void {
+    const mounts = node.dataOf(task).map(({ isWritable, source, target: path }) => ({
+      path,
+      source: isNamedByUser(source) ? source : "",
+      location: source,
+      isWritable,
+    }));
+    if (mounts.some(({ location }) => isStaging(location))) return;
+    const { serviceAnnotations, serviceId, spec } = task;
+    const isPinned = (spec.placement?.constraints.length ?? 0) > 0;
+    const owner = { service: serviceAnnotations.name, serviceId, replica: replicaOf(task) };
+    const container = { ...owner, host, isPinned, mounts };
+    this.#noteExits();
+    this.#containers.set(task.id, container);
+    this.startCount += 1;
+    this.replicas.start(container);
+    this.replicas.write(container, (path) => path !== quietPath);
+  }
+
+  #noteExits(): void {
+    for (const [id, container] of this.#containers) {
+      const states = this.hosts.map(({ agent }) => agent.tasks.get(id)?.state);
+      if (states.includes("RUNNING") || states.includes("STARTING")) continue;
+      this.#containers.delete(id);
+      this.replicas.stop(container);
+    }
+  }
+}
+
+function replicaOf({ serviceAnnotations, slot }: Task): string {
+  return `${serviceAnnotations.name}.${slot}`;
+}

@@ -1,0 +1,227 @@
+// Performs the steps of a sequence. A step is one of these, or an event of VolumeWorld such as `wait 5` or `power-off h1`:
+//
+// - `file|flags MANNER SERVICE CHANGE...` and `grpc|docker SERVICE CHANGE...` change a service; see changes.ts and user.ts.
+//   In place of a change, `rollback` returns to the previous spec, and in the file `remove` and `rename=NAME` work too.
+// - `ctl MANNER COMMAND...` runs any other command, and `deploy MANNER` deploys the file again.
+// - `backup SERVICE`, `restore MANNER SERVICE first|last`, `import MANNER VOLUME` and `undo`.
+// - `safe` switches the defaults, `crash SERVICE` ends its containers, and `write` lets all containers write everywhere.
+// - `files HOST PATH` puts files on a host. `exchange PATH` puts another directory in its place, until `return`.
+import type { Service } from "../../../packages/proto/gen/types.ts";
+import { readChange, resolveSource, stack, toCommand } from "./changes.ts";
+import { DataCommands } from "./data-commands.ts";
+import { overlaps, Violation } from "./replica-oracle.ts";
+import { ReplicaWorld } from "./replica-world.ts";
+import { listFlags, type Manner, User } from "./user.ts";
+
+export class Scenario {
+  readonly world: ReplicaWorld;
+  readonly #user: User;
+  readonly #data: DataCommands;
+  /** The directories that have been exchanged. */
+  readonly #exchanged: { readonly host: string; readonly path: string }[] = [];
+  #returnCount = 0;
+
+  constructor(seed: number) {
+    this.world = new ReplicaWorld(seed);
+    this.#user = new User(this.world);
+    this.#data = new DataCommands(this.world, this.#user, () => this.#isCalm());
+  }
+
+  get counts() {
+    return { started: this.world.startCount, ...this.#user.counts, ...this.#data.counts };
+  }
+
+  async do(step: string): Promise<void> {
+    const [kind = "", ...words] = step.split(" ").filter(Boolean);
+    const perform = this.#steps[kind];
+    if (perform === undefined) await this.world.do(step);
+    else {
+      this.world.log.push(`$ ${step}`);
+      this.world.work(kind === "write");
+      await perform(words);
+      // A consent must outlast the moment in which the leader has yet to act on its change.
+      await this.world.wait(2000);
+    }
+    this.world.judge();
+  }
+
+  /** Ends all faults. Rule: a replica then runs, unless its data is on several hosts or a constraint excludes it. */
+  async finish(): Promise<void> {
+    const { world } = this;
+    await this.do("return");
+    for (const { agent, name } of world.hosts)
+      if (agent.isCutOff) await this.do(`power-on ${name}`);
+    await this.do("wait 10");
+    for (const { agent, name } of world.hosts)
+      if (world.view.get("node", agent.nodeId)?.spec.availability !== "ACTIVE")
+        await this.do(`ctl script node activate ${name}`);
+    const findStuck = () =>
+      world.services.find((it) => !this.#isRunning(it) && this.#hasOneHost(it));
+    for (let left = 30; left > 0 && findStuck() !== undefined; left -= 1) await this.do("wait 10");
+    const stuck = findStuck()?.spec.annotations.name;
+    if (stuck !== undefined && world.replicas.isProtecting) {
+      await this.#user.run(`task why ${stuck}`);
+      throw new Violation("progress", `${stuck} does not run`);
+    }
+    await this.do("undo");
+  }
+
+  readonly #steps: Readonly<Record<string, (words: readonly string[]) => unknown>> = {
+    file: ([manner, name = "", ...words]) => this.#editFile(manner as Manner, name, words),
+    flags: ([manner, name = "", ...words]) => this.#useFlags(manner as Manner, name, words),
+    grpc: (words) => this.#request("grpc", words),
+    docker: (words) => this.#request("docker", words),
+    deploy: ([manner]) => this.#user.deploy(this.#user.project, manner as Manner),
+    ctl: ([manner, ...words]) => this.#runCommand(manner as Manner, words.join(" ")),
+    backup: ([name = ""]) => this.#data.backUp(fullName(name)),
+    restore: ([manner, name = "", which = ""]) =>
+      this.#data.restore(fullName(name), which, manner as Manner),
+    import: ([manner, name = ""]) => this.#data.import(resolveSource(name), manner as Manner),
+    undo: () => this.#data.undo(),
+    safe: () => this.#switchDefaults(),
+    crash: ([name = ""]) => this.#crash(fullName(name)),
+    write: () => undefined,
+    files: ([host = "", path = ""]) => this.#provide(host, resolveSource(path)),
+    exchange: ([path = ""]) => this.#exchange(resolveSource(path)),
+    return: () => this.#return(),
+  };
+
+  async #editFile(manner: Manner, name: string, words: readonly string[]): Promise<void> {
+    if (words[0] === "rollback")
+      return await this.#runCommand(manner, `stack rollback -d ${stack}`);
+    const { [name]: earlier, ...others } = this.#user.project;
+    const { rename = name, ...change } = readChange(words);
+    const own = words[0] === "remove" ? {} : { [rename]: { ...earlier, ...change } };
+    await this.#user.deploy({ ...others, ...own }, manner);
+  }
+
+  /** Rule: a change that leaves the mounts, the placement and the writers alone needs no consent. */
+  async #useFlags(manner: Manner, short: string, words: readonly string[]): Promise<void> {
+    const name = fullName(short);
+    const spec = this.world.findService(name)?.spec;
+    // Only the file creates the stack's services.
+    if (spec === undefined && (name !== short || words[0] === "rollback")) return;
+    const line =
+      words[0] === "rollback"
+        ? `service rollback -d ${name}`
+        : toCommand(name, readChange(words), spec);
+    const { isAsked, text } = await this.#user.run(line, manner);
+    const isHarmless = spec !== undefined && /^(version=\d+|replicas=0)$/.test(words.join(" "));
+    if (isHarmless && this.world.replicas.isProtecting && (isAsked || listFlags(text).length > 0))
+      throw new Violation("needless", `'${line}' needs consent`);
+  }
+
+  #request(api: string, [name = "", ...words]: readonly string[]): Promise<void> {
+    return this.#user.request(
+      api,
+      fullName(name),
+      words[0] === "rollback" ? "rollback" : readChange(words),
+    );
+  }
+
+  async #runCommand(manner: Manner, line: string): Promise<void> {
+    const { exitCode } = await this.#user.run(line, manner);
+    const [, replica] = /^service move (\S+) .*--no-copy/.exec(line) ?? [];
+    // After a timeout, the move continues.
+    if (exitCode === 0 || exitCode === 9)
+      this.world.replicas.giveUp((it) => it.replica === replica);
+  }
+
+  /** Rule: the switch restarts nothing. */
+  async #switchDefaults(): Promise<void> {
+    const { world } = this;
+    const isSettled = world.services.every((it) => world.isSettled(it));
+    const before = world.startCount;
+    const { exitCode } = await this.#user.run("cluster update --defaults safe", "yes");
+    if (exitCode !== 0) throw new Violation("switch", "it fails");
+    world.replicas.protect();
+    await world.wait(5000);
+    if (isSettled && world.startCount > before) throw new Violation("switch", "it restarts a task");
+  }
+
+  #crash(service: string): void {
+    for (const host of this.world.hosts)
+      for (const { id, serviceAnnotations } of host.listRunning())
+        if (serviceAnnotations.name === service) host.agent.exit(id, "FAILED");
+  }
+
+  /** Files that appear under a mount are not the swarm's concern. */
+  #provide(host: string, path: string): void {
+    const { disks, replicas } = this.world;
+    if (!replicas.sights.some(({ source }) => overlaps(source, path))) disks.write(host, path);
+  }
+
+  /** As after a new clone of a project, or with a disk that is not mounted. */
+  async #exchange(path: string): Promise<void> {
+    // A node needs a moment to notice a directory's first files.
+    await this.world.wait(4000);
+    if (this.#exchanged.length > 0) return;
+    for (const { name: host, node } of this.world.hosts) {
+      if (this.world.disks.read(host, path).length === 0) continue;
+      this.#rename(host, path, `${path}.away`);
+      node.write(path, { ".gitkeep": "none" });
+      this.#exchanged.push({ host, path });
+    }
+  }
+
+  #return(): void {
+    for (const { host, path } of this.#exchanged.splice(0)) {
+      this.#returnCount += 1;
+      this.#rename(host, path, `${path}.other${this.#returnCount}`);
+      this.#rename(host, `${path}.away`, path);
+    }
+  }
+
+  #rename(host: string, from: string, to: string): void {
+    this.world.hosts.find(({ name }) => name === host)?.node.rename(from, to);
+    this.world.replicas.renamed(host, from, to);
+  }
+
+  #isCalm(): boolean {
+    const isOpen = (id: string) => this.world.view.get("node", id)?.spec.availability === "ACTIVE";
+    return (
+      this.#exchanged.length === 0 &&
+      this.world.hosts.every((it) => it.isConnected && isOpen(it.agent.nodeId))
+    );
+  }
+
+  #isRunning({ id, spec }: Service): boolean {
+    const tasks = this.world.hosts.flatMap((host) => host.listRunning());
+    return (
+      tasks.filter(({ serviceId }) => serviceId === id).length >= (spec.replicated?.replicas ?? 0)
+    );
+  }
+
+  /** Whether the constraints and the local data of the service, and of those that share data with it, name at most one host. */
+  #hasOneHost(service: Service): boolean {
+    const { disks, replicas, services } = this.world;
+    const sourcesOf = ({ spec }: Service) =>
+      (spec.task.container?.mounts ?? []).map(({ source }) =>
+        source.replace("{{.Task.Slot}}", "1"),
+      );
+    const group = new Set([service]);
+    for (const one of group)
+      for (const other of services)
+        if (sourcesOf(one).some((own) => sourcesOf(other).some((it) => overlaps(own, it))))
+          group.add(other);
+    const hosts = [...group].flatMap((one) => [
+      ...(one.spec.task.placement?.constraints ?? []).map((it) => it.slice(-2)),
+      ...replicas.sights
+        .filter(({ service: name }) => name === one.spec.annotations.name)
+        .map(({ host }) => host),
+      ...sourcesOf(one).flatMap((source) =>
+        disks.hosts.filter(
+          (it) => disks.placeOf(it, source).startsWith(it) && disks.read(it, source).length > 0,
+        ),
+      ),
+      // Relative paths are on the host of the checkout.
+      ...sourcesOf(one).flatMap((it) => (it.startsWith(resolveSource(".")) ? "h1" : [])),
+    ]);
+    return new Set(hosts).size <= 1;
+  }
+}
+
+/** `solo` belongs to no stack. */
+export function fullName(service: string): string {
+  return service === "solo" ? service : `${stack}_${service}`;
+}

@@ -1,0 +1,148 @@
+// The user of the sequences, who reads what a command prints, and consents or not.
+import type { ServiceSpec } from "../../../packages/proto/gen/types.ts";
+import { getCodec } from "../../../packages/proto/src/index.ts";
+import {
+  parseJson,
+  readServiceSpec,
+  toDockerService,
+} from "../../../packages/spec/src/docker/index.ts";
+import { writeJson } from "../../../packages/spec/src/template/index.ts";
+import { RpcError } from "../../../packages/swarmctl/src/client/rpc-error.ts";
+import type { Command } from "../stacks/deploy-world.ts";
+import { addressOf } from "../volumes/stack-steps.ts";
+import { projectDirs } from "../volumes/task-mounts.ts";
+import { type Change, editSpec, stack, toComposeFile } from "./changes.ts";
+import { Violation } from "./replica-oracle.ts";
+import type { ReplicaWorld } from "./replica-world.ts";
+
+/** `script` has no terminal, and `accept` then repeats the command with the flags that it prints. The others are answers. */
+export const manners = ["script", "accept", "yes", "no"] as const;
+export type Manner = (typeof manners)[number];
+
+export interface Reply {
+  readonly exitCode: number | undefined;
+  readonly stdout: string;
+  /** Both outputs, and the questions. */
+  readonly text: string;
+  readonly isAsked: boolean;
+}
+
+const checkout = { dir: projectDirs.local, hostname: "h1", addresses: [addressOf("h1")] };
+const apiVersion = 47;
+
+export class User {
+  readonly counts = { accepted: 0, refused: 0 };
+  readonly #world: ReplicaWorld;
+  /** The Compose file that was last deployed. */
+  #project: Readonly<Record<string, Change>> = {};
+
+  constructor(world: ReplicaWorld) {
+    this.#world = world;
+  }
+
+  get project(): Readonly<Record<string, Change>> {
+    return this.#project;
+  }
+
+  async deploy(project: Readonly<Record<string, Change>>, manner: Manner): Promise<void> {
+    if (Object.keys(project).length === 0) return;
+    const line = `stack deploy -d --prune --resolve-image never ${stack}`;
+    const files = { "compose.yaml": toComposeFile(project) };
+    const { exitCode } = await this.run(line, manner, files);
+    if (exitCode === 0) this.#project = project;
+  }
+
+  /** Rules: a refusal changes nothing, and the flags that it prints overcome it. */
+  async run(line: string, manner: Manner = "script", files: Command["files"] = {}): Promise<Reply> {
+    const before = this.#describeServices();
+    const answer = { yes: true, no: false, script: undefined, accept: undefined }[manner];
+    const reply = await this.#type({ line, files, ...(answer !== undefined && { answer }) });
+    if (reply.isAsked && answer === true) this.#accept(reply.text);
+    const flags = listFlags(reply.text);
+    const isRefused = reply.isAsked ? !answer : reply.exitCode !== 0 && flags.length > 0;
+    if (!isRefused) return reply;
+    this.#noteRefusal(before, line);
+    if (reply.exitCode === 0)
+      throw new Violation("refusal", `'${line}' is declined, but exits with 0`);
+    if (manner !== "accept") return reply;
+    const repeated = await this.#type({ line: `${line} ${flags.join(" ")}`, files });
+    // A command that waits can still fail later, for example because a host is down.
+    const isAccepted = / -d /.test(line)
+      ? repeated.exitCode === 0
+      : listFlags(repeated.text).length === 0;
+    if (!isAccepted)
+      throw new Violation("remedy", `'${line}' fails with the flags that it has printed`);
+    this.#accept(flags.join(" "));
+    return repeated;
+  }
+
+  /** Updates a service as a client that states no intent, and so accepts no risk. */
+  async request(api: string, name: string, change: Change | "rollback"): Promise<void> {
+    const service = this.#world.findService(name);
+    if (service === undefined) return;
+    const before = this.#describeServices();
+    const edit = (spec: ServiceSpec) => (change === "rollback" ? spec : editSpec(spec, change));
+    const shown = () => throughDocker(service.spec);
+    const spec = api === "grpc" ? edit(service.spec) : throughDocker(edit(shown()), service.spec);
+    const rollback = change === "rollback" ? "PREVIOUS" : "NONE";
+    const request = {
+      serviceId: service.id,
+      serviceVersion: service.meta.version,
+      spec,
+      rollback,
+    } as const;
+    try {
+      await this.#world.connect().call("UpdateService", request);
+    } catch (error) {
+      if (!(error instanceof RpcError)) throw error;
+      this.#world.log.push(error.message);
+      this.#noteRefusal(before, `the request for ${name}`);
+    }
+  }
+
+  async #type(command: Command): Promise<Reply> {
+    const questions: string[] = [];
+    const { exitCode, stdout, stderr } = await this.#world.run({
+      ...command,
+      line: `--timeout 40s ${command.line}`,
+      checkout,
+      onQuestion: (question) => questions.push(`${question}\n`),
+    });
+    const text = stdout + stderr + questions.join("");
+    this.#world.log.push(`> ${command.line.trim()}\n${text}exit ${exitCode}`);
+    if (/unknown (option|command)/.test(stderr)) throw new Error(stderr);
+    return { exitCode, stdout, text, isAsked: questions.length > 0 };
+  }
+
+  /** The user accepts only the risks that the text names. */
+  #accept(text: string): void {
+    for (const [, kind, service = "", path = ""] of text.matchAll(/\b(\w+):(\w+):(\/\w+)/g)) {
+      if (kind === "share") this.#world.replicas.acceptWriters(service);
+      else this.#world.replicas.acceptLoss(service, path);
+      this.counts.accepted += 1;
+    }
+  }
+
+  #noteRefusal(before: string, what: string): void {
+    this.counts.refused += 1;
+    if (this.#describeServices() !== before)
+      throw new Violation("refusal", `${what} is refused, but has changed a service`);
+  }
+
+  #describeServices(): string {
+    return JSON.stringify(this.#world.services.map(({ id, spec }) => [id, spec]));
+  }
+}
+
+export function listFlags(text: string): readonly string[] {
+  return [...new Set(text.match(/--accept-risk [\w:/.-]*\w/g))];
+}
+
+/** Converts a spec to the Docker API's JSON, and reads that as the API does. */
+function throughDocker(spec: ServiceSpec, stored?: ServiceSpec): ServiceSpec {
+  const { Spec } = JSON.parse(writeJson(toDockerService(getCodec("Service").create({ spec }))));
+  const json = parseJson(JSON.stringify(Spec));
+  const read = json.ok ? readServiceSpec(json.value, { apiVersion, stored }) : json;
+  if (!read.ok) throw new Error(read.message);
+  return getCodec("ServiceSpec").create(read.value);
+}
