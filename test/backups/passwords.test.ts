@@ -65,3 +65,10 @@ test("a wrong password is neither replaced nor remembered", async () => {
   await expect(enable("/a", "mistyped")).rejects.toThrow("no key found");
   expect(await enable("/b")).toBe(generated);
 });
+
+test("a repository that no password opens is taken for another swarm's", async () => {
+  const { enable } = open();
+  await enable("/a", "first");
+  await enable("/b", "second");
+  await expect(enable("/a")).rejects.toThrow(/another swarm .*no key found.*up --local --restore/);
+});

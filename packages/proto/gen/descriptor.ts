@@ -469,7 +469,8 @@ export const messages: Readonly<Record<string, string>> = {
 12 is_foreign bool
 13 is_pinned bool
 14 is_lost bool
-15 stack string`,
+15 stack string
+16 other_swarm_id string`,
   BackupFile: `swarmkit.extension.v1.BackupFile
 1 snapshot_id string
 2 path string
@@ -920,7 +921,8 @@ export const messages: Readonly<Record<string, string>> = {
 1 seconds int64
 2 nanos int32`,
   EnableBackupsRequest: `swarmkit.extension.v1.EnableBackupsRequest
-1 variables string map`,
+1 variables string map
+2 shares_repository bool`,
   EncryptionConfig: `docker.swarmkit.v1.EncryptionConfig
 1 auto_lock_managers bool`,
   EncryptionKey: `docker.swarmkit.v1.EncryptionKey

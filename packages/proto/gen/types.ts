@@ -709,6 +709,8 @@ export interface BackupEntry extends Message {
   readonly isLost: boolean;
   /** The service's stack at the time. Empty if it had none, or if it was not recorded. */
   readonly stack: string;
+  /** The ID of the swarm that wrote the backup, unless that is this swarm. Such a backup is foreign. */
+  readonly otherSwarmId: string;
 }
 
 /** One restic snapshot of a backup. */
@@ -1659,6 +1661,8 @@ export interface Duration extends Message {
 export interface EnableBackupsRequest extends Message {
   /** The environment for restic. Without RESTIC_PASSWORD, the swarm's own password is used. */
   readonly variables: Readonly<Record<string, string>>;
+  /** Accepts a repository that has the backups of other swarms. */
+  readonly sharesRepository: boolean;
 }
 
 /** The settings for encrypting manager data at rest. */

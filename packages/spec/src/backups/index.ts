@@ -60,6 +60,7 @@ export {
   swarmKey,
 } from "./records.ts";
 export {
+  adviseRecovery,
   checkVariables,
   formatKit,
   isAppendOnly,

@@ -115,3 +115,10 @@ function findBackend(location: string): RegExp | undefined {
     ? credentials[scheme]
     : undefined;
 }
+
+/** `isAlone` means that this swarm has one node. */
+export function adviseRecovery(kit: string, isAlone: boolean): string {
+  const hosts = isAlone ? "--local" : "HOST...";
+  const restore = `swarmctl up ${hosts} --restore ${formatShellLine([kit])}`;
+  return `if that swarm is lost, recover it in place of this one, whose services are removed: run 'swarmctl down ${hosts}' and '${restore}'`;
+}

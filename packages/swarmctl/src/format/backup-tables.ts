@@ -44,6 +44,7 @@ export function toListedBackup(backup: BackupEntry): ListedBackup {
     pinned: backup.isPinned,
     lost: backup.isLost,
     foreign: backup.isForeign,
+    [`swarm ${backup.otherSwarmId}`]: backup.otherSwarmId !== "",
     "may lack files": files.some(({ warning }) => warning !== undefined),
   };
   const notes = Object.entries(marks).flatMap(([note, applies]) => (applies ? note : []));

@@ -18,6 +18,7 @@ interface Flags extends KitFlags {
   readonly sshKey: string;
   readonly caCert: string;
   readonly appendOnly: boolean;
+  readonly shareRepository: boolean;
 }
 
 export const backupEnable: AnyCommand = defineCommand<Flags>({
@@ -35,6 +36,10 @@ export const backupEnable: AnyCommand = defineCommand<Flags>({
       kind: "switch",
       summary: "never remove backups, for a repository that refuses deletions",
     },
+    shareRepository: {
+      kind: "switch",
+      summary: "use a repository that has the backups of another swarm",
+    },
     sshKey: textFlag("file", "private key for an sftp: location, without a passphrase"),
     caCert: textFlag("file", "CA certificate of a server that the managers do not trust"),
   },
@@ -51,7 +56,8 @@ export const backupEnable: AnyCommand = defineCommand<Flags>({
     if (!checked.ok) throw usageError(what, checked.why, checked.remedy);
     if (flags.sshKey && !location.startsWith("sftp:"))
       throw usageError(what, "--ssh-key applies only to sftp: locations", "remove the flag");
-    await saveKit(context, flags, () => client.call("EnableBackups", { variables }));
+    const request = { variables, sharesRepository: flags.shareRepository === true };
+    await saveKit(context, flags, () => client.call("EnableBackups", request));
     const swarm = await readBackupStatus(context, swarmKey);
     if (swarm.savedAt > 0)
       context.tell(

@@ -17,7 +17,8 @@ export const backupLs: AnyCommand = defineCommand<ListFlags & { readonly all: bo
     all: {
       kind: "switch",
       short: "a",
-      summary: "include the backups that are not part of this swarm's history",
+      summary:
+        "include the backups that are not part of this swarm's history, and those of other swarms",
     },
   },
   async run(context, { more: [service = ""], flags }) {
@@ -30,7 +31,9 @@ export const backupLs: AnyCommand = defineCommand<ListFlags & { readonly all: bo
     if (granted?.every((stack) => !service.startsWith(`${stack}_`)))
       throw outsideStacks(`cannot list the backups of ${service}`, granted);
     if (service && backups.length === 0 && showsTable(flags))
-      context.tell("No service of that name has backups. 'swarmctl backup ls' lists them all.\n");
+      context.tell(
+        "No service of that name has backups. 'swarmctl backup ls --all' lists them all.\n",
+      );
     const objects = filterObjects(keys, flags.filter, backups.map(toListedBackup));
     const makeTable = () => toBackupTable(objects, context.nowMs);
     await writeList(context, flags, { objects, makeTable });

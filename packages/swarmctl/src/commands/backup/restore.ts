@@ -29,6 +29,7 @@ import {
   awaitJob,
   describeRunningJob,
 } from "../../operations/backups/await-jobs.ts";
+import { checkPredecessor } from "../../operations/backups/check-predecessor.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
 import {
   type AnyCommand,
@@ -389,13 +390,16 @@ function findRepeated(
 }
 
 async function chooseBackup(
-  { client, nowMs }: CommandContext,
+  context: CommandContext,
   service: string,
   { at, from, id }: FlagValues<Flags>,
   volumes: readonly string[] = [],
 ): Promise<BackupEntry> {
+  const { client, nowMs } = context;
   const what = `cannot restore a backup${service && ` of ${service}`}`;
-  const { backups } = await client.call("ListBackups", { service, all: id !== undefined });
+  const { backups: all } = await client.call("ListBackups", { service, all: true });
+  if (id === undefined) await checkPredecessor(context, service, all);
+  const backups = all.filter(({ isForeign }) => id !== undefined || !isForeign);
   const untilMs = at === undefined ? Infinity : toMs(toTimestamp(at, nowMs));
   const eligible = backups.filter((it) => (id === undefined ? it.timeMs <= untilMs : it.id === id));
   // After a volume has left the other service, its later backups have unrelated data, which would pass for a renamed volume.

@@ -192,7 +192,7 @@ export const readRules: RpcRules = {
     viewer: everything,
     deployer: {
       show: ({ backups }, scope) => ({
-        backups: backups.filter(({ service }) => ownsServiceName(scope, service)),
+        backups: backups.filter((it) => !it.otherSwarmId && ownsServiceName(scope, it.service)),
       }),
     },
   },

@@ -44,6 +44,7 @@ test("a backup is read back with any names, and is complete only if it has all o
         isForeign: false,
         isLost: false,
         isPinned: false,
+        otherSwarmId: "",
       };
       const all = Array.from({ length: 1 + below(3) }, (_, slot) => ({
         snapshotId: `${timeMs}-${slot}`,

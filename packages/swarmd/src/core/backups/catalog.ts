@@ -14,7 +14,7 @@ export interface ResticSnapshot {
 
 export type BackupHead = Omit<
   BackupEntry,
-  "bytes" | "files" | "isForeign" | "isLost" | "isPinned"
+  "bytes" | "files" | "isForeign" | "isLost" | "isPinned" | "otherSwarmId"
 > & {
   /** `ID:BYTES` of earlier backups. restic takes the tags before the data, so a backup cannot state its own size. */
   readonly sizes?: readonly string[];
@@ -29,6 +29,8 @@ export interface Catalog {
   /** Oldest first. */
   readonly complete: readonly BackupEntry[];
   readonly incomplete: readonly BackupEntry[];
+  /** The complete backups of other swarms, oldest first. */
+  readonly others?: readonly BackupEntry[];
   /** The snapshots that restic has skipped. Their services and times are unknown. */
   readonly unreadableIds?: readonly string[];
 }
@@ -181,6 +183,7 @@ function toEntry({ snapshot, tag }: Part, bytes: number): Omit<BackupEntry, "fil
     isForeign: false,
     isLost: false,
     isPinned: false,
+    otherSwarmId: "",
   };
 }
 

@@ -20,6 +20,7 @@ import type { Catalog } from "./catalog.ts";
 import { listWarnings } from "./catalog.ts";
 import { findCheck } from "./check-job.ts";
 import { listHistory } from "./lineage.ts";
+import { listRestorable } from "./other-swarms.ts";
 
 export interface SavedService {
   readonly service: Service;
@@ -122,12 +123,15 @@ export function* findSavedServices(
   return succeed({ members, warnings });
 }
 
-/** Only an ID can select the backups of another lineage. */
+/** Only an ID can select the backups of another lineage or swarm. */
 function listHistoryOf(view: ReadView, catalog: Catalog, backupId: string): readonly BackupEntry[] {
   const history = listHistory(view, catalog);
-  const chosen = catalog.complete.find(({ id }) => id === backupId);
+  const all = listRestorable(catalog);
+  const chosen = all.find(({ id }) => id === backupId);
   if (chosen === undefined || history.includes(chosen)) return history;
-  return catalog.complete.filter(({ lineage }) => lineage === chosen.lineage);
+  return all.filter(
+    (it) => it.lineage === chosen.lineage && it.otherSwarmId === chosen.otherSwarmId,
+  );
 }
 
 /** The last backup that has any of a stack may have services that left earlier, and lack some that were removed with the others. */

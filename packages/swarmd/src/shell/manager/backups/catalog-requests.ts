@@ -17,6 +17,7 @@ import {
   listHistory,
   takeOverRepository,
 } from "../../../core/backups/lineage.ts";
+import { listRestorable } from "../../../core/backups/other-swarms.ts";
 import { checkRemovable, isPinned, pinBackup } from "../../../core/backups/pins.ts";
 import { findKit } from "../../../core/backups/repository.ts";
 import { succeed } from "../../../core/lib/outcome.ts";
@@ -39,7 +40,7 @@ export function serveList(
   const view = store.view();
   const { lostIds } = findCheck(view);
   const history = new Set(listHistory(view, catalog));
-  const backups = (all ? catalog.complete : [...history])
+  const backups = (all ? listRestorable(catalog) : [...history])
     .filter((it) => service === "" || it.service === service)
     .map((it) => ({
       ...it,
@@ -54,7 +55,10 @@ export async function servePin(
   { backupId, unpin }: PinBackupRequest,
   { author, catalog, store }: CatalogContext,
 ): Promise<object> {
-  const backup = findBackup([...catalog.complete, ...(unpin ? catalog.incomplete : [])], backupId);
+  const backup = findBackup(
+    [...listRestorable(catalog), ...(unpin ? catalog.incomplete : [])],
+    backupId,
+  );
   const outcome = await store.write<unknown>((tx) => {
     if (unpin) return succeed(removeRecord(tx, pinRecords, backupId));
     return checkWriter(tx, catalog) ?? pinBackup(tx, backup);
@@ -74,7 +78,7 @@ export async function serveRemoval(
       "failed-precondition",
       "the repository is append-only; use restic with credentials that may delete",
     );
-  const backups = [...new Set(backupIds)].map((id) => findBackup(catalog.complete, id));
+  const backups = [...new Set(backupIds)].map((id) => findBackup(listRestorable(catalog), id));
   const refusal =
     checkWriter(view, catalog) ?? backupIds.map((id) => checkRemovable(view, id)).find(Boolean);
   if (refusal !== undefined) throw new RefusalError(refusal.code, refusal.message);
@@ -97,6 +101,11 @@ export async function serveTakeOver(
 
 function findBackup(backups: readonly BackupEntry[], id: string): BackupEntry {
   const backup = backups.find((it) => it.id === id);
+  if (backup?.otherSwarmId)
+    throw new RefusalError(
+      "failed-precondition",
+      `backup ${id} belongs to swarm ${backup.otherSwarmId}; only that swarm can pin or remove it`,
+    );
   if (backup !== undefined) return backup;
   throw new RefusalError("not-found", `backup ${id} not found; run 'swarmctl backup ls --all'`);
 }

@@ -2,12 +2,18 @@
 import { randomBytes } from "node:crypto";
 import { join, resolve } from "node:path";
 import type { EnableBackupsRequest, RecoveryKit } from "@swarmkit/proto/types";
-import { checkVariables, type KitVariables, swarmKey } from "@swarmkit/spec/backups";
+import {
+  checkVariables,
+  type KitVariables,
+  redactLocation,
+  swarmKey,
+} from "@swarmkit/spec/backups";
 import { findCluster } from "@swarmkit/spec/swarm-state";
 import { enableBackups } from "../../../core/backups/backup-status.ts";
 import { recordReadFailure } from "../../../core/backups/check-job.ts";
 import { findInterruption } from "../../../core/backups/interruptions.ts";
 import { checkNoDrill } from "../../../core/backups/lineage.ts";
+import { checkUnshared, explainLocked } from "../../../core/backups/other-swarms.ts";
 import {
   checkNoRestore,
   ensureDefaults,
@@ -53,7 +59,7 @@ export class RepositoryApi {
   }
 
   async enable(
-    { variables }: EnableBackupsRequest,
+    { sharesRepository, variables }: EnableBackupsRequest,
     signal: AbortSignal,
     author: string,
   ): Promise<RecoveryKit> {
@@ -69,15 +75,31 @@ export class RepositoryApi {
       return checkFirstUse(tx, "backups") ?? checkNoDrill(tx) ?? checkNoRestore(tx) ?? succeed(kit);
     }, author);
     const wanted: KitVariables = unwrap(given);
-    const prepare = (kit: KitVariables) => this.#serve(kit, signal, (restic) => restic.prepare());
-    const { kit, id } = await prepare(wanted).catch((error: unknown) => {
-      // The generated password still opens the repositories that have it, since the user may have no copy of it.
-      const [generated = ""] = listPasswords(store.view());
-      const isUntried =
-        !("RESTIC_PASSWORD" in variables) && generated !== wanted["RESTIC_PASSWORD"];
-      if (!isUntried || !isWrongPassword(error)) throw error;
-      return prepare({ ...wanted, RESTIC_PASSWORD: generated });
-    });
+    const prepare = (kit: KitVariables) =>
+      this.#serve(kit, signal, async (restic) => {
+        const prepared = await restic.prepare();
+        const isKnown = sharesRepository || prepared.id === findRepository(store.view()).id;
+        const refusal = isKnown ? undefined : checkUnshared(store.view(), await restic.list());
+        if (refusal !== undefined) throw new RefusalError(refusal.code, refusal.message);
+        return prepared;
+      });
+    const { kit, id } = await prepare(wanted)
+      .catch((error: unknown) => {
+        // The generated password still opens the repositories that have it, since the user may have no copy of it.
+        const [generated = ""] = listPasswords(store.view());
+        const isUntried =
+          !("RESTIC_PASSWORD" in variables) && generated !== wanted["RESTIC_PASSWORD"];
+        if (!isUntried || !isWrongPassword(error)) throw error;
+        return prepare({ ...wanted, RESTIC_PASSWORD: generated });
+      })
+      .catch((error: unknown) => {
+        const isOwn = findRepository(store.view()).location === redactLocation(location);
+        if (isOwn || !isWrongPassword(error)) throw error;
+        throw new RefusalError(
+          "failed-precondition",
+          explainLocked(store.view(), messageOf(error)),
+        );
+      });
     unwrap(await store.write((tx) => enableBackups(tx, kit, wallNow(), id), author));
     return { variables: kit };
   }

@@ -10,8 +10,8 @@ import {
   type Catalog,
   listSnapshotIds,
   type ResticSnapshot,
-  readCatalog,
 } from "../../../core/backups/catalog.ts";
+import { readCatalogOf, recoveredSuffix } from "../../../core/backups/other-swarms.ts";
 import type { Millis } from "../../../core/lib/time.ts";
 import { messageOf } from "../../base/message-of.ts";
 import { readBody } from "../../base/read-body.ts";
@@ -88,14 +88,16 @@ export class Restic {
   }
 
   async list(): Promise<Catalog> {
-    const words = ["snapshots", "--json", "--no-lock", this.#toHost(false), this.#toHost(true)];
+    const words = ["snapshots", "--json", "--no-lock"];
     const unreadableIds: string[] = [];
     const onErrorLine = (line: string): unknown =>
       unreadableIds.push(...(/(?<=(?:could not|failed to) load snapshot )\w+/.exec(line) ?? []));
-    const listed: readonly (ResticSnapshot & { readonly time: string })[] =
-      JSON.parse(await this.run({ words, idleMs: listMs, onErrorLine })) ?? [];
-    const catalog = readCatalog(listed.map((it) => ({ ...it, timeMs: Date.parse(it.time) })));
-    return { ...catalog, unreadableIds };
+    const listed: readonly (ResticSnapshot & {
+      readonly time: string;
+      readonly hostname: string;
+    })[] = JSON.parse(await this.run({ words, idleMs: listMs, onErrorLine })) ?? [];
+    const snapshots = listed.map((it) => ({ ...it, timeMs: Date.parse(it.time) }));
+    return { ...readCatalogOf(this.#kit["SWARM_ID"] ?? "", snapshots), unreadableIds };
   }
 
   /** Removes the locks of processes that have died. Those from other hosts expire after 30 minutes. */
@@ -165,7 +167,7 @@ export class Restic {
 
   /** A lost swarm may return with a release that would expire every backup under the swarm's plain ID. */
   #toHost(isRecovered: boolean): string {
-    return `--host=${this.#kit["SWARM_ID"] ?? ""}${isRecovered ? ".recovered" : ""}`;
+    return `--host=${this.#kit["SWARM_ID"] ?? ""}${isRecovered ? recoveredSuffix : ""}`;
   }
 
   toBackup({ lineage, timeMs, tags }: SnapshotHead): readonly string[] {

@@ -19,6 +19,7 @@ import { formatRestoreCommand } from "@swarmkit/spec/text";
 import { listWarnings } from "../../../core/backups/catalog.ts";
 import { findCheck } from "../../../core/backups/check-job.ts";
 import { findLineage, listHistory } from "../../../core/backups/lineage.ts";
+import { listRestorable } from "../../../core/backups/other-swarms.ts";
 import { listNewerCopies } from "../../../core/backups/recovered-volumes.ts";
 import type { RestoreJob } from "../../../core/backups/repository-planner.ts";
 import { removeLoader, selectLoaded, startLoader } from "../../../core/backups/restore-dumps.ts";
@@ -137,7 +138,7 @@ export class RestoreRun {
     const catalog = await this.#context.restic.list();
     const { backupId } = restore;
     const backup = backupId
-      ? catalog.complete.find(({ id }) => id === backupId)
+      ? listRestorable(catalog).find(({ id }) => id === backupId)
       : listHistory(this.#context.store.view(), catalog).findLast(({ service }) => service === key);
     if (backup !== undefined && findCheck(this.#context.store.view()).lostIds.includes(backup.id))
       throw new Error(

@@ -1,0 +1,99 @@
+// A server is lost, or loses only its swarm, and its owner sets it up again.
+import { expect, onTestFinished, test } from "vitest";
+import { formatKit } from "../../../../packages/spec/src/backups/index.ts";
+import { succeed } from "../../../../packages/swarmd/src/core/lib/outcome.ts";
+import { makeTempDir } from "../../../../packages/swarmd/src/shell/manager/raft/testing/temp-dir.ts";
+import { aUser } from "../../../../packages/swarmd/src/testing/access-world.ts";
+import { aCluster } from "../../../../packages/swarmd/src/testing/builders.ts";
+import type { Command } from "../../stacks/deploy-world.ts";
+import { MemoryRestic } from "./memory-restic.ts";
+import { Site, type Surroundings } from "./site.ts";
+
+const user = aUser({ role: "admin", stacks: [] });
+const createDb = "service create --name db --volume data:/data --backup-method live db";
+
+async function run(site: Site, line: string, expectedCode = 0, more: Partial<Command> = {}) {
+  await site.wait(2000);
+  const result = await site.run({ line: `--timeout 60s ${line}`, user, ...more });
+  expect(result.exitCode, result.stdout + result.stderr).toBe(expectedCode);
+  return result.stdout + result.stderr;
+}
+
+/** Returns a swarm whose service `db` has a backup, and a function that creates the next server. */
+async function start() {
+  const dir = makeTempDir();
+  onTestFinished(() => dir.remove());
+  const restic = new MemoryRestic();
+  const ignore = () => undefined;
+  const around: Surroundings = {
+    directory: dir.path,
+    states: new Map(),
+    finished: ignore,
+    runRestic: (_, call) => restic.run(call, { wrote: ignore, saved: ignore, forgot: ignore }),
+  };
+  const lost = new Site("host", 1, around);
+  await lost.start();
+  await run(lost, "backup enable /backups");
+  await run(lost, createDb);
+  lost.write("data", "saved");
+  await run(lost, "backup run db");
+  const { variables: kit } = await lost.connect().call("GetRecoveryKit", {});
+  const next = (): Site => {
+    const site = new Site("host", 3, around);
+    site.swarm.skip(lost.swarm.now + 60_000 - site.swarm.now);
+    return site;
+  };
+  return { kit, lost, next };
+}
+
+async function startReplacement() {
+  const { kit, lost, next } = await start();
+  const site = next();
+  site.swarm.write((tx) => {
+    tx.remove("cluster", aCluster().id);
+    return succeed(tx.create("cluster", aCluster({ id: "cluster-2" })));
+  });
+  await site.start();
+  return { id: (await run(lost, "backup ls -q db")).trim(), kit, lost, site };
+}
+
+test("a new swarm is offered the recovery before it writes to the repository or the kit", async () => {
+  const { kit, lost, site } = await startReplacement();
+  const before = await run(lost, "backup ls --all -q");
+  const recovery = "run 'swarmctl down --local' and 'swarmctl up --local --restore";
+  const refused = await run(site, "backup enable /backups --force", 1);
+  expect(refused).toContain("the backups of another swarm (swarm cluster-1, with db, last on");
+  expect(refused).toContain(recovery);
+  const files = { "kit.txt": formatKit(kit) };
+  const kept = await run(site, "backup enable /backups -o /shop/kit.txt", 5, { files });
+  expect(kept).toContain(`${recovery} /shop/kit.txt'`);
+  expect(kept).not.toContain("--force");
+  expect(await run(lost, "backup ls --all -q")).toBe(before);
+});
+
+test("in a shared repository, the first restore must choose between the two swarms", async () => {
+  const { id, lost, site } = await startReplacement();
+  await run(site, createDb);
+  site.write("data", "empty");
+  await run(site, "backup enable /backups --share-repository");
+  await run(site, "backup enable /backups");
+  await run(site, "backup run db");
+  expect(await run(site, "backup ls db")).not.toContain(id);
+  expect(await run(site, "backup ls --all db")).toMatch(
+    RegExp(`${id} .* foreign, swarm cluster-1`),
+  );
+  expect(await run(site, `backup rm --force ${id}`, 1)).toContain("belongs to swarm cluster-1");
+  expect(await run(site, "backup restore db", 1)).toContain(`add --id ${id} for that swarm's`);
+  await run(site, `backup restore db --id ${id}`);
+  expect(site.read("data")).toBe("saved");
+  await run(site, "backup restore db");
+  expect(site.read("data")).toBe("saved");
+  await run(lost, "backup restore db");
+});
+
+test("an ID brings back a service that only the other swarm has had", async () => {
+  const { id, site } = await startReplacement();
+  await run(site, "backup enable /backups --share-repository");
+  await run(site, `backup restore db --id ${id}`);
+  expect([site.read("data"), site.listUsed()]).toEqual(["saved", ["data"]]);
+});
