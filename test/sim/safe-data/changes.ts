@@ -3,10 +3,12 @@
 // - `/a=SOURCE` or `/a=SOURCE:ro` mounts one of `sources` at a container path, and `/a=none` removes the mount.
 // - `replicas=2`, `image=store`, `host=h1` (a constraint) or `host=any`, and `order=start-first`.
 // - `roles=/a=shared` or `roles=none` marks the mounts.
+// - `method=live`, `pause` or `dump` is the backup method of a new service.
 // - `version=2` changes a variable, which replaces the tasks.
 import { posix } from "node:path";
 import type { ServiceSpec } from "../../../packages/proto/gen/types.ts";
 import { getCodec } from "../../../packages/proto/src/index.ts";
+import { methodLabels } from "../volumes/stack-steps.ts";
 import { projectDirs, sharePath } from "../volumes/task-mounts.ts";
 
 export const stack = "shop";
@@ -59,7 +61,7 @@ export function toComposeFile(project: Readonly<Record<string, Change>>): string
     const { image = "box", order, replicas = "1", roles = "none", version = "1" } = all;
     const deploy = {
       labels: {
-        "swarmkit.ts.backup-method": "live",
+        ...methodLabels[all["method"] ?? "live"],
         ...(roles !== "none" && { [rolesLabel]: roles }),
       },
       placement: { constraints: toConstraints(all) },
@@ -104,7 +106,9 @@ export function toCommand(name: string, change: Change, spec: ServiceSpec | unde
   ].filter(Boolean);
   if (spec)
     return `service update -d ${name} ${flags.join(" ")} ${image ? `--image ${image}` : ""}`;
-  return `service create -d --name ${name} --restart-delay 1s --backup-method live ${flags.join(" ")} ${image ?? "box"}`;
+  const labels = Object.entries(methodLabels[change["method"] ?? "live"] ?? {});
+  flags.push(...labels.map(([key, value]) => `-l ${key}=${value}`));
+  return `service create -d --name ${name} --restart-delay 1s ${flags.join(" ")} ${image ?? "box"}`;
 }
 
 /** What a client does that reads a spec, edits it and sends it back. */

@@ -3,8 +3,14 @@ import type { Service, Task } from "../../../packages/proto/gen/types.ts";
 import type { Handlers } from "../../../packages/swarmctl/src/testing/fake-client.ts";
 import { enableBackups } from "../../../packages/swarmd/src/core/backups/backup-status.ts";
 import type { RepositoryJob } from "../../../packages/swarmd/src/core/backups/repository-planner.ts";
+import type {
+  EngineCall,
+  EngineReply,
+} from "../../../packages/swarmd/src/shell/manager/api/engine-api.ts";
+import { present } from "../engine/present.ts";
 import { Random } from "../engine/random.ts";
 import { RepositoryHost, type RepositoryWorld } from "../volumes/repository-host.ts";
+import { TaskCommands } from "../volumes/task-commands.ts";
 import { isStaging } from "../volumes/task-mounts.ts";
 import type { VolumeHost } from "../volumes/volume-host.ts";
 import { VolumeWorld } from "../volumes/volume-world.ts";
@@ -14,6 +20,8 @@ import { type Container, ReplicaOracle } from "./replica-oracle.ts";
 
 /** Containers write here only when a step says so, and to their other paths all the time. */
 const quietPath = "/c";
+/** A dump has the files at this path, and fails unless they are data. */
+const databasePath = "/a";
 
 export class ReplicaWorld extends VolumeWorld implements RepositoryWorld {
   readonly disks = new HostDisks(this.hosts.map(({ node }) => node));
@@ -22,6 +30,23 @@ export class ReplicaWorld extends VolumeWorld implements RepositoryWorld {
   /** Every archive that the repository has received. */
   readonly archives: { readonly service: string; readonly data: string }[] = [];
   startCount = 0;
+  readonly #commands = new TaskCommands({
+    dump: (host, task) => {
+      const source = this.#findDatabase(host, task);
+      return source && `dump ${this.disks.read(host.name, source).join(" ")}`;
+    },
+    load: (host, task, input) => {
+      const source = this.#findDatabase(host, task);
+      const files = Object.fromEntries(
+        input
+          .trim()
+          .split(" ")
+          .map((it) => [it, it]),
+      );
+      if (source !== undefined) host.node.write(source, files);
+      return source !== undefined;
+    },
+  });
   /** By task ID. */
   readonly #containers = new Map<string, Container>();
 
@@ -76,6 +101,11 @@ export class ReplicaWorld extends VolumeWorld implements RepositoryWorld {
     return this.#listSettled(service).length === service.spec.replicated?.replicas;
   }
 
+  override callNode(nodeId: string, call: EngineCall, signal: AbortSignal): Promise<EngineReply> {
+    const host = present(this.hostOf(nodeId), nodeId);
+    return this.#commands.serve(host, call) ?? super.callNode(nodeId, call, signal);
+  }
+
   begun(): void {}
 
   saved(job: RepositoryJob, data: string): void {
@@ -108,6 +138,11 @@ export class ReplicaWorld extends VolumeWorld implements RepositoryWorld {
     return this.view
       .find("task", { by: "service", serviceId })
       .filter((it) => it.desiredState === "RUNNING" && this.#containers.has(it.id));
+  }
+
+  #findDatabase({ node }: VolumeHost, task: Task): string | undefined {
+    if (this.roleOf(task.serviceAnnotations.name, databasePath) === "scratch") return undefined;
+    return node.dataOf(task).find((it) => it.target === databasePath && it.isWritable)?.source;
   }
 
   #watch(host: VolumeHost): void {

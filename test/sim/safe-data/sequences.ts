@@ -78,6 +78,7 @@ class Words {
       this.mount(service, "/a"),
       maybe(0.4, () => this.mount(service, this.#random.pick(["/b", "/c"]))),
       maybe(0.2, () => "image=store"),
+      maybe(0.35, () => `method=${this.#random.pick(["dump", "dump", "pause"])}`),
       maybe(0.15, () => this.role()),
       maybe(0.1, () => "replicas=2"),
       maybe(0.15, () => `host=${this.host()}`),

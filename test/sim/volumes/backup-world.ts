@@ -26,7 +26,7 @@ import { Random } from "../engine/random.ts";
 import { DataViolation, type Write } from "./data-oracle.ts";
 import { RepositoryHost, type RepositoryWorld } from "./repository-host.ts";
 import { RestoreOracle } from "./restore-oracle.ts";
-import { TaskCommands } from "./task-commands.ts";
+import { createValueDatabase, TaskCommands } from "./task-commands.ts";
 import { isPromised, mountsOf, placeOf, type TaskMount } from "./task-mounts.ts";
 import type { Activation, VolumeHost } from "./volume-host.ts";
 import { VolumeWorld } from "./volume-world.ts";
@@ -34,9 +34,11 @@ import { VolumeWorld } from "./volume-world.ts";
 export class BackupWorld extends VolumeWorld implements RepositoryWorld {
   readonly restores = new RestoreOracle(this);
   readonly #repository: RepositoryHost;
-  readonly #commands = new TaskCommands((host, source) => {
-    this.#reading = { host, source };
-  });
+  readonly #commands = new TaskCommands(
+    createValueDatabase((host, source) => {
+      this.#reading = { host, source };
+    }),
+  );
   /** The restore that has filled each staging volume. */
   readonly #stagedBy = new Map<string, RestoreJob>();
   /** The writes that were the latest when the running backup began. */

@@ -1,5 +1,5 @@
-// The commands that run in the simulated containers, as the engine's exec routes serve them. Each container runs a database
-// that keeps one value: `dump` prints it with its mount's target, and `load` stores it there.
+// The commands that run in the simulated containers, as the engine's exec routes serve them. Each container runs a database,
+// whose commands are `dump` and `load`.
 import { text as readText } from "node:stream/consumers";
 import type { Task } from "../../../packages/proto/gen/types.ts";
 import type {
@@ -15,12 +15,19 @@ interface Execution {
   exitCode: number | null;
 }
 
+export interface Database {
+  /** Returns undefined if the command fails. */
+  dump(host: VolumeHost, task: Task): string | undefined;
+  /** Returns whether the command succeeds. */
+  load(host: VolumeHost, task: Task, input: string): boolean;
+}
+
 export class TaskCommands {
   readonly #executions: Execution[] = [];
-  readonly #onDump: (host: VolumeHost, source: string) => void;
+  readonly #database: Database;
 
-  constructor(onDump: (host: VolumeHost, source: string) => void) {
-    this.#onDump = onDump;
+  constructor(database: Database) {
+    this.#database = database;
   }
 
   /** Returns undefined for any other route. */
@@ -47,22 +54,32 @@ export class TaskCommands {
     const isDump = words.at(-1) === "dump";
     const input = isDump ? "" : await readInput(call);
     if (!host.listRunning().some(({ id }) => id === task.id)) return notRunning();
-    const mounts = listDatabaseMounts(task);
     if (isDump) {
-      const [{ source = "", target = "" } = {}] = mounts;
-      this.#onDump(host, source);
+      const output = this.#database.dump(host, task);
       // The leader's shell script appends its token, which precedes the command, and the exit status.
-      return toReply(
-        101,
-        toFrame(`${target}=${host.read(source)?.text ?? ""}\n${words.at(-2)}000`),
-      );
+      const status = output === undefined ? "001" : "000";
+      return toReply(101, toFrame(`${output ?? ""}\n${words.at(-2)}${status}`));
     }
-    const [, target, value = ""] = /(\/\w+)=(.*)/.exec(input) ?? [];
-    const mount = mounts.find((it) => it.target === target);
-    if (mount !== undefined) host.write(mount.source, value);
-    execution.exitCode = mount === undefined ? 1 : 0;
+    execution.exitCode = this.#database.load(host, task, input) ? 0 : 1;
     return toReply(101, "");
   }
+}
+
+/** Keeps one value, and dumps it with its mount's target. */
+export function createValueDatabase(onDump: (host: VolumeHost, source: string) => void): Database {
+  return {
+    dump(host, task) {
+      const [{ source = "", target = "" } = {}] = listDatabaseMounts(task);
+      onDump(host, source);
+      return `${target}=${host.read(source)?.text ?? ""}`;
+    },
+    load(host, task, input) {
+      const [, target, value = ""] = /(\/\w+)=(.*)/.exec(input) ?? [];
+      const mount = listDatabaseMounts(task).find((it) => it.target === target);
+      if (mount !== undefined) host.write(mount.source, value);
+      return mount !== undefined;
+    },
+  };
 }
 
 /** The database prefers a volume to a directory. */
