@@ -479,7 +479,8 @@ export const messages: Readonly<Record<string, string>> = {
 5 hostname string
 6 id_shift string
 7 tree BackupTree
-8 warning BackupWarning`,
+8 warning BackupWarning
+9 target string`,
   BackupTree: `swarmkit.extension.v1.BackupTree
 1 snapshot_id string
 2 bytes uint64`,
@@ -2141,7 +2142,8 @@ export const messages: Readonly<Record<string, string>> = {
 4 command string
 5 copy_name string
 6 volumes string repeated
-7 force bool`,
+7 force bool
+8 accepted_risks string repeated`,
   RestoreBackupResponse: `swarmkit.extension.v1.RestoreBackupResponse
 1 restore_id string`,
   RestoreServiceRequest: `swarmkit.extension.v1.RestoreServiceRequest

@@ -728,6 +728,8 @@ export interface BackupFile extends Message {
   readonly tree?: BackupTree | undefined;
   /** Set if the backup may lack some of the volume's files. */
   readonly warning?: BackupWarning | undefined;
+  /** The path in the container. Empty for a command's output, and if it was not recorded. */
+  readonly target: string;
 }
 
 /** A volume's files, for `restic restore`. */
@@ -4355,6 +4357,8 @@ export interface RestoreBackupRequest extends Message {
   readonly volumes: readonly string[];
   /** Accepts a backup that lacks some volumes. With a command's output, those on a lost node start empty. */
   readonly force: boolean;
+  /** The names of the risks to which the user has consented. */
+  readonly acceptedRisks: readonly string[];
 }
 
 /** Identifies the queued restore. */

@@ -90,6 +90,7 @@ export class BackupHosts extends Hosts implements RepositoryWorld {
       copyName: "",
       volumes: [],
       force: false,
+      acceptedRisks: [],
     };
     const request = { ...blank, serviceId: this.findService(name).id, ...options };
     this.swarm.write((tx) => {

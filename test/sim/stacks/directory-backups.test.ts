@@ -69,13 +69,13 @@ test.each([
     /^.old.y>.srv.shop.y old_a>shop_a .old.x>.srv.shop.x$/,
   ],
   ["a:/a", "shop_a shop_b", /^shop_a>shop_a$/],
-  ["a:/a", "old_a old_b", /does not write to$/],
-  ["a:/a b:/b", "old_a", /does not write to$/],
+  ["a:/a", "old_a old_b", /does not write to; mount it again/],
+  ["a:/a b:/b", "old_a", /does not write to; mount it again/],
   ["a:/a b:/b", "shop_a old_b", /lacks shop_b; add --force/],
-  ["a:/a:ro b:/b", "shop_a", /does not write to$/],
-  ["./x:/x:ro b:/b", "/srv/shop/x", /does not write to$/],
-  ["/mnt/x:/x b:/b", "/mnt/x", /does not write to$/],
-  ["./one/x:/x ./two/x:/y", "/old/x", /does not write to$/],
+  ["a:/a:ro b:/b", "shop_a", /does not write to; mount it again/],
+  ["./x:/x:ro b:/b", "/srv/shop/x", /does not write to; mount it again/],
+  ["/mnt/x:/x b:/b", "/mnt/x", /^.mnt.x>.mnt.x$/],
+  ["./one/x:/x ./two/x:/y", "/old/x", /does not write to; mount it again/],
 ])("with the mounts %s, the archives %s give %s", async (mounts, sources, expected) => {
   const hosts = new BackupHosts();
   await hosts.mount(mounts.split(" "));

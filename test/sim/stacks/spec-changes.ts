@@ -104,6 +104,7 @@ export const policyChanges: Record<string, Change> = {
   "cron-zone": { rejected: "Europe/Berlin" },
   backup: { rejected: "@daily" },
   "backup-command": "dump",
+  "backup-exclude": "/media",
   "backup-keep": "1",
   "backup-may-shrink": "true",
   "backup-method": "pause",

@@ -248,7 +248,7 @@ test("a volume that no service has taken over counts as lost", async () => {
 });
 
 test("a volume that may have been renamed is skipped only with --force", async () => {
-  const added = "service update db --mount-add source=typo,target=/b";
+  const added = "service update db --mount-add source=typo,target=/c";
   const log = await run([...parted, added, "backup restore db", "backup restore db --force"]);
   expect(log).toMatch(/lacks typo; add --force.*has replaced data/s);
 });

@@ -1,6 +1,7 @@
 // Backups to a restic repository, for the leader and the clients alike.
 export {
   backupCommandPolicy,
+  backupExcludePolicy,
   backupMayShrinkPolicy,
   backupMethodPolicy,
   backupPolicy,
@@ -16,6 +17,7 @@ export {
 export { supportsBackups } from "../policies/mixed-managers.ts";
 export { describeCheckChange, describeRestoreChange, describeStatusChange } from "./changes.ts";
 export { type CheckRecord, checkPhases, checkRecords, dataPartCount, newCheck } from "./checks.ts";
+export { isExcluded, listWritableMounts, nameMount, toContainerPath } from "./data-mounts.ts";
 export {
   describeDumpRestore,
   isPresetRestore,
@@ -42,6 +44,7 @@ export {
   hasLostSchedule,
   isInherited,
   isRestoreActive,
+  isRestoreWatched,
   type LineageRecord,
   lineageRecords,
   newBackupStatus,

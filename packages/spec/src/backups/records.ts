@@ -122,6 +122,8 @@ export interface BackupStatus {
   readonly bytes: number;
   /** The size of each of its files, with 0 for an empty volume. */
   readonly sizes: Readonly<Record<string, number>>;
+  /** The host paths of which it has archives. */
+  readonly savedPaths: readonly string[];
   /** The data ID of each volume that it was made of, by `VOLUME/SLOT`. */
   readonly dataIds: Readonly<Record<string, string>>;
   /** The repository to which the latest backup and `nextAt` refer. */
@@ -159,6 +161,7 @@ export const newBackupStatus: BackupStatus = {
   savedAt: 0,
   bytes: 0,
   sizes: {},
+  savedPaths: [],
   dataIds: {},
   repositoryId: "",
   warning: "",
@@ -204,6 +207,9 @@ export interface RestoreRecord {
   readonly chosenVolumes: readonly string[];
   /** Whether the user has accepted that the backup lacks some volumes. */
   readonly isForced: boolean;
+  /** The risks that the user has accepted, and those for which the restore has failed. */
+  readonly acceptedRisks: readonly string[];
+  readonly openRisks: readonly string[];
   /** Precedes the names that the volumes have in the backup. */
   readonly volumePrefix: string;
   readonly isRecovery: boolean;
@@ -229,6 +235,8 @@ export interface RestoreRecord {
   readonly loadedVolumes: readonly string[];
   /** The time of the backup, once it has been found. */
   readonly savedAt: number;
+  /** When all data was in place and the service could start again, or 0. */
+  readonly releasedAt: number;
   /** Lines that say where the data went, and where the replaced data is. */
   readonly notes: string;
   /** Why the restore, or its previous attempt to load, has failed. */
@@ -243,6 +251,8 @@ export const newRestore: RestoreRecord = {
   command: "",
   chosenVolumes: [],
   isForced: false,
+  acceptedRisks: [],
+  openRisks: [],
   volumePrefix: "",
   isRecovery: false,
   batchId: "",
@@ -257,6 +267,7 @@ export const newRestore: RestoreRecord = {
   loadedBytes: 0,
   loadedVolumes: [],
   savedAt: 0,
+  releasedAt: 0,
   notes: "",
   error: "",
 };
@@ -273,8 +284,22 @@ export const restoreRecords: RecordKind<RestoreRecord> = defineRecordKind<Restor
   },
 );
 
-export function isRestoreActive({ phase }: RestoreRecord): boolean {
-  return phase === "waiting" || phase === "loading" || phase === "replacing";
+/** Whether the restore may still change data. */
+export function isRestoreActive(restore: RestoreRecord): boolean {
+  const { phase } = restore;
+  return (
+    phase === "waiting" ||
+    phase === "loading" ||
+    (phase === "replacing" && !isRestoreWatched(restore))
+  );
+}
+
+/**
+ * Whether the data is in place, and the result depends on the service staying up. The phase is still `replacing`, so that
+ * older clients keep waiting. A leader of 0.5.0 would load the backup again, and then holds the volumes.
+ */
+export function isRestoreWatched({ heldVolumes, phase, releasedAt }: RestoreRecord): boolean {
+  return phase === "replacing" && releasedAt > 0 && heldVolumes.length === 0;
 }
 
 const recoveryPhases = ["joining", "placing", "images", "data", "done"] as const;

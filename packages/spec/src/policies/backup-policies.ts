@@ -1,6 +1,8 @@
 // The policies that say when and how a service's data is backed up, and how it is loaded again.
+
 import { accept, refuse } from "../parse/parsed.ts";
 import { expressionType, noSchedule } from "./cron-policies.ts";
+import { normalizeTarget } from "./data-policies.ts";
 import {
   definePolicy,
   isPolicySet,
@@ -10,7 +12,7 @@ import {
   readPolicy,
 } from "./policy.ts";
 import { commandType } from "./release-policies.ts";
-import { booleanType, choiceType, durationOrNever, parseCount } from "./types.ts";
+import { booleanType, choiceType, durationOrNever, listType, parseCount } from "./types.ts";
 
 const periods = ["last", "hourly", "daily", "weekly", "monthly", "yearly"] as const;
 const keptMax = 10_000;
@@ -83,6 +85,22 @@ export function findPreset(spec: Labeled): BackupPreset | undefined {
   return backupPresets.find((preset) => preset === readPolicy(backupMethodPolicy, spec));
 }
 
+export const backupExcludePolicy: Policy<readonly string[]> = definePolicy<readonly string[]>({
+  name: "backup-exclude",
+  title: "Backup Exclusions",
+  summary: "leave the mount at this container path out of backups",
+  type: listType(
+    "path",
+    (text) =>
+      text.startsWith("/")
+        ? accept(normalizeTarget(text))
+        : refuse(`${text} is not an absolute path`, "use a container path, as in /media"),
+    (path) => path,
+  ),
+  default: [],
+  modes: ["replicated"],
+});
+
 export const backupRetentionPolicy: Policy<Retention> = definePolicy<Retention>({
   name: "backup-keep",
   title: "Backup Retention",
@@ -149,6 +167,7 @@ export const backupPolicies: readonly Policy[] = [
   backupPolicy,
   backupCommandPolicy,
   backupMethodPolicy,
+  backupExcludePolicy,
   backupRetentionPolicy,
   backupMayShrinkPolicy,
   restoreCommandPolicy,

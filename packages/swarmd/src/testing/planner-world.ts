@@ -104,7 +104,7 @@ export class PlannerWorld {
   restore(serviceId: string): void {
     const request = { serviceId, backupId: "", nodeId: "", command: "", copyName: "", volumes: [] };
     this.harness.change((tx) =>
-      restoreBackup({ ...request, force: false }, tx, { ids: this.#ids }),
+      restoreBackup({ ...request, force: false, acceptedRisks: [] }, tx, { ids: this.#ids }),
     );
   }
 

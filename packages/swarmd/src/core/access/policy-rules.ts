@@ -39,7 +39,7 @@ const harmless: readonly string[] = [
     "cron-zone",
   ],
   ...["backup", "backup-command", "backup-keep", "backup-may-shrink", "backup-method"],
-  ...["backup-verify", "restore-command", "verify-command"],
+  ...["backup-exclude", "backup-verify", "restore-command", "verify-command"],
 ];
 
 function byValue<T>({ label, type }: Policy<T>, rule: FieldRule<T>): Entry {

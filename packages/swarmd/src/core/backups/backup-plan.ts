@@ -5,8 +5,12 @@ import { isWanted } from "@swarmkit/spec";
 import {
   backupMethodPolicy,
   findPreset,
+  isExcluded,
+  listWritableMounts,
+  nameMount,
   resolveDumpCommands,
   supportsBackups,
+  toContainerPath,
   toDumpPath,
 } from "@swarmkit/spec/backups";
 import {
@@ -17,9 +21,10 @@ import {
   keyOfSlot,
   listSlotRecords,
   listSlots,
+  protectsData,
 } from "@swarmkit/spec/data-model";
 import { toRequestName } from "@swarmkit/spec/directories";
-import { isHeld, slotKey, slotOfService } from "@swarmkit/spec/local-data";
+import { isHeld, slotOfService } from "@swarmkit/spec/local-data";
 import { describeHolder, findHolder } from "@swarmkit/spec/local-data-operations";
 import { nameSome } from "@swarmkit/spec/parse";
 import { readPolicy } from "@swarmkit/spec/policies";
@@ -28,22 +33,26 @@ import { RestoreHolds } from "../local-data/restore-holds.ts";
 import { hostOf } from "../model/engine-support.ts";
 import type { ReadView } from "../store/types.ts";
 import type { FileHead } from "./catalog.ts";
+import { describeTaskVolume, describeUnmountedServer, isRequired } from "./completeness.ts";
 import { checkDataIds, type DataIds, listHandedOver, omitVolumes } from "./data-checks.ts";
-import {
-  isWrittenByMain,
-  listOtherMounts,
-  listSavedData,
-  listSavedPaths,
-  listUnsaved,
-} from "./saved-data.ts";
+import { isWrittenByMain, listDumped } from "./dump-mounts.ts";
+import { listOmissions, listSavedData, wasArchived } from "./saved-data.ts";
 
 export interface SlotSource {
   readonly nodeId: string;
   readonly hostname: string;
-  /** Set for the command method, which has one file without a volume. */
-  readonly exec?: { readonly task: Task; readonly words: readonly string[] };
+  readonly slot: number;
+  /** Undefined if none is running. */
+  readonly task: Task | undefined;
+  /** Set for the command method. */
+  readonly dump?: {
+    readonly task: Task;
+    readonly words: readonly string[];
+    readonly file: FileHead;
+  };
   /** The bind mounts that a restore would replace. */
-  readonly paths?: readonly string[];
+  readonly paths: readonly string[];
+  /** The archives. */
   readonly files: readonly (FileHead & { readonly volume: string })[];
 }
 
@@ -75,43 +84,16 @@ export function planBackup(
   const slots: SlotSource[] = [];
   const unplaced = listUnplacedSlots(view, service);
   for (const slot of listSlots(view, service).filter((it) => !unplaced.includes(it))) {
-    const key = slotKey(service.spec.annotations.name, slot);
-    const tasks = view.find("task", { by: "slot", serviceId: service.id, slot });
     const hold = holds.explainData(view, slotOfService(service, slot));
-    const saved = listSavedData(view, service, slot);
-    const source = hold === undefined ? findSourceNode(view, saved) : obstacle(hold);
+    const source = hold === undefined ? planSlot(view, service, slot, words) : obstacle(hold);
     if (!source.ok) return source;
-    const task = tasks.find((it) => isWanted(it) && it.status.state === "RUNNING" && !isHeld(it));
-    const node = method === "command" ? task && view.get("node", task.nodeId) : source.value;
-    if (node === undefined)
-      return obstacle(`${key} has no ${method === "command" ? "running task" : "data yet"}`);
-    const unusable = checkNode(node);
-    if (unusable !== undefined) return unusable;
-    const place = {
-      nodeId: node.id,
-      hostname: hostOf(node),
-      paths: listSavedPaths(view, service, slot),
-    };
-    const file = { slot, hostname: place.hostname, source: "", volume: "" };
-    const files = saved.map(({ name, source }) => ({
-      ...file,
-      path: toArchivePath(key, name),
-      source,
-      volume: name,
-    }));
-    slots.push(
-      method === "command" && task !== undefined
-        ? {
-            ...place,
-            exec: { task, words },
-            files: [{ ...file, path: toDumpPath(key, findPreset(service.spec)) }],
-          }
-        : { ...place, files },
-    );
+    slots.push(source.value);
   }
   const allIds = listDataIds(view, service);
-  const unrelated =
-    method === "command" ? listUndumped(view, service) : listHandedOver(view, previousIds, allIds);
+  const unrelated = [
+    ...listUnrelated(view, service, slots),
+    ...(method === "command" ? [] : listHandedOver(view, previousIds, allIds)),
+  ];
   const dataIds = omitVolumes(allIds, unrelated);
   const loss = checkDataIds(
     service.spec.annotations.name,
@@ -120,14 +102,67 @@ export function planBackup(
     listSlots(view, service),
   );
   if (loss !== undefined) return obstacle(loss);
-  const warnings = [describeOmissions(view, service, method), describeUnplaced(service, unplaced)];
+  const warnings = [
+    describeUnmountedServer(view, service),
+    describeOmissions(view, service, method),
+    describeUnplaced(service, unplaced),
+  ];
   return succeed({ method, slots, dataIds, warning: warnings.filter(Boolean).join("; ") });
+}
+
+/** `words` are the backup command, if there is one. */
+function planSlot(
+  view: ReadView,
+  service: Service,
+  slot: number,
+  words: readonly string[],
+): Outcome<SlotSource> {
+  const isDump = words.length > 0;
+  const key = keyOfSlot(service, slot);
+  const saved = listSavedData(view, service, slot);
+  const source = findSourceNode(view, saved);
+  if (!source.ok) return source;
+  const task = view
+    .find("task", { by: "slot", serviceId: service.id, slot })
+    .find((it) => isWanted(it) && it.status.state === "RUNNING" && !isHeld(it));
+  const anonymous = listWritableMounts({
+    ...service.spec,
+    task: task?.spec ?? service.spec.task,
+  }).find((it) => it.source === "" && isRequired(view, service, it.target));
+  if (task && anonymous) return obstacle(describeTaskVolume(service, task, anonymous.target));
+  const node = isDump ? task && view.get("node", task.nodeId) : source.value;
+  if (node === undefined) return obstacle(`${key} has no ${isDump ? "running task" : "data yet"}`);
+  const head = { slot, hostname: hostOf(node) };
+  const files = (isDump ? listBesideDump(view, service, saved) : saved).map((it) => ({
+    ...head,
+    path: toArchivePath(key, it.name),
+    source: it.source,
+    target: toContainerPath(it.targets[0] ?? ""),
+    volume: it.name,
+  }));
+  const file = { ...head, source: "", path: toDumpPath(key, findPreset(service.spec)) };
+  const paths = saved.flatMap(({ kind, name }) => (kind === "path" ? name : []));
+  const dump = isDump && task && { dump: { task, words, file } };
+  return checkNode(node) ?? succeed({ ...head, nodeId: node.id, task, paths, files, ...dump });
+}
+
+function listBesideDump(
+  view: ReadView,
+  service: Service,
+  saved: readonly Binding[],
+): readonly Binding[] {
+  const dumped = listDumped(service, saved);
+  return saved.filter(
+    (it) =>
+      !dumped.includes(it) &&
+      (protectsData(view, service.spec) || wasArchived(view, service, it.name)),
+  );
 }
 
 /** Returns the replicas without data that the scheduler has found no node for, unless that is true of all. */
 export function listUnplacedSlots(view: ReadView, service: Service): readonly number[] {
   // No record says whether a replica has had data in any other kind of mount.
-  if (listUnsaved(view, service).length > 0) return [];
+  if (listOmissions(view, service).some(({ source }) => source !== "")) return [];
   const slots = listSlots(view, service);
   const unplaced = slots.filter((slot) => {
     const tasks = view.find("task", { by: "slot", serviceId: service.id, slot });
@@ -157,25 +192,41 @@ function listDataIds(view: ReadView, service: Service): DataIds {
   return Object.fromEntries(entries);
 }
 
-/** Returns the sidecars' volumes, unless the main container has none and so may be dumping a sidecar's data. */
-function listUndumped(view: ReadView, service: Service): readonly string[] {
-  const all = listSlots(view, service).flatMap((slot) => listSavedData(view, service, slot));
-  const others = all.filter(({ source }) => !isWrittenByMain(service, source));
-  return others.length === all.length ? [] : others.map(({ name }) => name);
+/**
+ * Returns the volumes whose loss says nothing about the backup: scratch space, the excluded ones, and those of sidecars that
+ * have no archive. A main container without any data may be dumping a sidecar's.
+ */
+function listUnrelated(
+  view: ReadView,
+  service: Service,
+  sources: readonly SlotSource[],
+): readonly string[] {
+  const slots = listSlots(view, service);
+  const mounted = slots.flatMap((slot) => bindingsOf(view, slotOfService(service, slot)));
+  const isUnwanted = ({ role, targets }: Binding): boolean =>
+    role === "scratch" || targets.every((it) => isExcluded(service.spec, it));
+  const saved = slots.flatMap((slot) => listSavedData(view, service, slot));
+  const archived = new Set(sources.flatMap(({ files }) => files.map(({ volume }) => volume)));
+  const ofSidecars = saved.filter((it) => !isWrittenByMain(service, it.source));
+  const undumped =
+    ofSidecars.length === saved.length ? [] : ofSidecars.filter(({ name }) => !archived.has(name));
+  return [...mounted.filter(isUnwanted), ...undumped].map(({ name }) => name);
 }
 
 function describeOmissions(view: ReadView, service: Service, method: BackupPlan["method"]): string {
-  if (method !== "command") {
-    const omitted = listUnsaved(view, service);
-    return omitted.length === 0 ? "" : `the backup omits ${nameSome(omitted)}`;
-  }
-  const names = listSavedData(view, service, 1).map(({ source }) => source);
-  const ofSidecars = [...names, ...listOtherMounts(service)].filter(
-    (it) => !isWrittenByMain(service, it),
-  );
-  const omitted = new Set([...ofSidecars, ...(names.length < 2 ? [] : names)]);
-  if (omitted.size === 0) return "";
-  return `only the command's output is saved, not the files in ${nameSome([...omitted])}; back up other data through another service`;
+  const omitted = listOmissions(view, service).filter((it) => !isExcluded(service.spec, it.target));
+  const saved = method === "command" ? listSavedData(view, service, 1) : [];
+  const covered = [...listDumped(service, saved), ...listBesideDump(view, service, saved)];
+  const names = [
+    ...new Set([
+      ...saved.filter((it) => !covered.includes(it)).map(({ source }) => source),
+      ...omitted.map(nameMount),
+    ]),
+  ];
+  if (names.length === 0) return "";
+  return method === "command"
+    ? `only the command's output is saved, not the files in ${nameSome(names)}; set --protect-data to save them too`
+    : `the backup omits ${nameSome(names)}`;
 }
 
 export function checkNode(node: Node): Refusal | undefined {

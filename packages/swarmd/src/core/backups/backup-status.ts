@@ -1,16 +1,9 @@
 // Keeps each service's backup status: when its next backup is due, and how the last one went.
 
-import type {
-  RunBackupRequest,
-  RunBackupResponse,
-  Service,
-  ServiceSpec,
-} from "@swarmkit/proto/types";
+import type { RunBackupRequest, RunBackupResponse, Service } from "@swarmkit/proto/types";
 import { backOffDelayMs } from "@swarmkit/spec";
 import {
   type BackupStatus,
-  backupCommandPolicy,
-  backupMethodPolicy,
   backupPolicy,
   currentKey,
   type KitVariables,
@@ -42,7 +35,7 @@ import { volumeOf } from "./data-checks.ts";
 import { checkNoDrill } from "./lineage.ts";
 import { checkEnabled, checkNoRecovery, findRepository, putKit } from "./repository.ts";
 import { ruleOf } from "./retention.ts";
-import { listSavedData } from "./saved-data.ts";
+import { hasBackupMethod, listSavedData } from "./saved-data.ts";
 
 /** Keeps all backups that an earlier service of the same name has left. */
 const unknownRule = "unknown";
@@ -71,7 +64,7 @@ export function syncStatuses(store: Batch, wallNow: Millis): void {
     const { labels, name } = spec.annotations;
     const hasLabel = readLabel(labels, backupPolicy.label) !== undefined;
     if (!hasLabel && !stored.has(name)) continue;
-    if (!hasBackupMethod(spec)) withoutMethod.add(name);
+    if (!hasBackupMethod({ spec })) withoutMethod.add(name);
     const schedule = isPolicySet(backupPolicy, spec) ? readPolicy(backupPolicy, spec) : "";
     // Only a replicated service can have the label.
     const isChosen = hasLabel || spec.replicated === undefined;
@@ -145,10 +138,6 @@ function planAfterChanges(
   return Math.min(nextAt, Math.floor(dueAt));
 }
 
-function hasBackupMethod(spec: ServiceSpec): boolean {
-  return isPolicySet(backupCommandPolicy, spec) || isPolicySet(backupMethodPolicy, spec);
-}
-
 export function dueAtOf({ nextAt, requested, retryAt, served }: BackupStatus): Millis {
   if (requested > served) return 0;
   return nextAt === 0 ? Infinity : Math.max(nextAt, retryAt);
@@ -191,7 +180,7 @@ export function runBackup(
   if (cancel) return cancelBackup(tx, key);
   const refusal = checkEnabled(tx) ?? checkNoDrill(tx) ?? checkNoRecovery(tx);
   if (refusal !== undefined) return refusal;
-  if (service && !hasBackupMethod(inForce(tx, service).spec)) return obstacle(noMethod);
+  if (service && !hasBackupMethod(inForce(tx, service))) return obstacle(noMethod);
   const ticket = requestBackup(tx, key, force);
   if (isByDeployer(context)) changeRecord(tx, statusRecords, key, { deployersTicket: ticket });
   return succeed({ ticket });
@@ -274,7 +263,7 @@ export function backUpRestored(
   const due = { isOutdated: true, nextAt: wallNow, plannedAt: wallNow, retryAt: 0, failures: 0 };
   for (const [key, { serviceId }] of listRecords(tx, statusRecords)) {
     const stored = tx.get("service", serviceId);
-    if (stored === undefined || !hasBackupMethod(inForce(tx, stored).spec)) continue;
+    if (stored === undefined || !hasBackupMethod(inForce(tx, stored))) continue;
     const savesRestored = (slot: number): boolean =>
       isHeldFor(tx, restore, userOfSlot(tx, stored, slot)) &&
       listSavedData(tx, stored, slot).some(({ name }) => restore.heldVolumes.includes(name));

@@ -49,6 +49,7 @@ test("a backup is read back with any names, and is complete only if it has all o
       const all = Array.from({ length: 1 + below(3) }, (_, slot) => ({
         snapshotId: `${timeMs}-${slot}`,
         path: `/${slot}${text()}`,
+        target: text(),
         slot,
         source: text(),
         hostname: text(),

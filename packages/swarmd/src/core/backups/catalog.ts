@@ -6,6 +6,13 @@ import type { Millis } from "../lib/time.ts";
 const treeFormat = "tree";
 export const treeTag: string = `format=${treeFormat}`;
 
+/**
+ * The stored method of a dump with archives beside it, which is read as `command`. Releases up to 0.5.0 would load any one
+ * of the files as the dump. With this method they take all for archives, and refuse them, because no volume has their source.
+ */
+export const mixedMethod = "mixed";
+const mixedSource = "(a later release has saved this backup)";
+
 export interface ResticSnapshot {
   readonly id: string;
   readonly timeMs: Millis;
@@ -19,7 +26,8 @@ export type BackupHead = Omit<
   /** `ID:BYTES` of earlier backups. restic takes the tags before the data, so a backup cannot state its own size. */
   readonly sizes?: readonly string[];
 };
-export type FileHead = Omit<BackupFile, "snapshotId" | "idShift"> & {
+export type FileHead = Omit<BackupFile, "snapshotId" | "idShift" | "target"> & {
+  readonly target?: string;
   readonly idShift?: string;
   /** The other slots that have the same directory. The catalog lists the file for each of them too. */
   readonly sharers?: readonly number[];
@@ -36,6 +44,7 @@ export interface Catalog {
 }
 
 export function toTags(backup: BackupHead, file: FileHead, fileCount: number): readonly string[] {
+  const isMixed = backup.method === mixedMethod;
   const tags = {
     service: backup.service,
     stack: backup.stack,
@@ -45,7 +54,9 @@ export function toTags(backup: BackupHead, file: FileHead, fileCount: number): r
     files: fileCount,
     file: file.path.slice(1),
     slot: file.slot,
-    source: file.source,
+    source: isMixed ? mixedSource : file.source,
+    mount: isMixed && file.source,
+    target: file.target,
     node: file.hostname,
     shift: file.idShift,
     tree: file.tree?.bytes,
@@ -161,7 +172,8 @@ function toFile({ snapshot, tag }: Part): BackupFile {
     snapshotId: snapshot.id,
     path: `/${tag("file")}`,
     slot: Number(tag("slot")),
-    source: tag("source"),
+    source: tag(tag("method") === mixedMethod ? "mount" : "source"),
+    target: tag("target"),
     hostname: tag("node"),
     idShift: tag("shift"),
   };
@@ -172,7 +184,7 @@ function toEntry({ snapshot, tag }: Part, bytes: number): Omit<BackupEntry, "fil
     id: tag("backup"),
     service: tag("service"),
     stack: tag("stack"),
-    method: tag("method"),
+    method: tag("method") === mixedMethod ? "command" : tag("method"),
     timeMs: snapshot.timeMs,
     epoch: Number(tag("epoch")),
     lineage: tag("lineage"),

@@ -12,7 +12,7 @@ test.each([
   [[], [], { message: "the restore command has not changed any volume" }],
   [["data"], [], { value: [{ name: "data" }] }],
   [names, [], { message: expect.stringContaining("add --volume for each one") }],
-  [names, ["logs"], { value: [{ name: "logs" }] }],
+  [["logs"], ["logs"], { value: [{ name: "logs" }] }],
 ])(
   "what a load replaces if it has changed %j, and %j is chosen",
   (changed, chosenVolumes, outcome) => {
@@ -28,12 +28,16 @@ test.each([
     const staged = names.map((name) => ({
       name,
       source: name,
+      isEmptied: true,
       isUnfilled: !changed.includes(name),
     }));
-    expect(selectLoaded(request, { slot: 1, nodeId: "node-1" }, staged)).toMatchObject(outcome);
+    expect(selectLoaded(request, { slot: 1, nodeId: "node-1", fills: [] }, staged)).toMatchObject(
+      outcome,
+    );
   },
 );
 
+const dump = { slot: 1, path: "/db.1.dump" };
 const paths = ["/srv/data", "/srv/logs"];
 
 function aRequest(sources: readonly string[], restore: object, ofSidecar?: readonly string[]) {
@@ -56,7 +60,7 @@ test.each([
 ])(
   "if a sidecar has %j and %j is chosen, the refusal of a dump is: %s",
   (ofSidecar, chosenVolumes, message) => {
-    const outcome = matchDump(aRequest(names, { chosenVolumes }, ofSidecar), 1);
+    const outcome = matchDump(aRequest(names, { chosenVolumes }, ofSidecar), dump, []);
     expect(outcome.message).toEqual(message && expect.stringContaining(message));
   },
 );
@@ -65,7 +69,7 @@ test.each([
   [[], paths],
   [["/srv/logs"], ["/srv/logs"]],
 ])("if %j is chosen, a dump is loaded into the directories %j", (chosenVolumes, loaded) => {
-  const { value } = matchDump(aRequest(paths, { chosenVolumes }), 1);
+  const { value } = matchDump(aRequest(paths, { chosenVolumes }), dump, []);
   expect(value.map(({ name }) => name)).toEqual(loaded);
 });
 
@@ -73,9 +77,11 @@ test.each([
   [false, { message: expect.stringContaining("add --volume for each one") }],
   [true, { value: paths.map((name) => ({ name })) }],
 ])("a load replaces several directories unasked only in a recovery (%s)", (isRecovery, outcome) => {
-  const staged = paths.map((name) => ({ name, source: name, isUnfilled: false }));
+  const staged = paths.map((name) => ({ name, source: name, isEmptied: true, isUnfilled: false }));
   const request = aRequest(paths, { isRecovery });
-  expect(selectLoaded(request, { slot: 1, nodeId: "node-1" }, staged)).toMatchObject(outcome);
+  expect(selectLoaded(request, { slot: 1, nodeId: "node-1", fills: [] }, staged)).toMatchObject(
+    outcome,
+  );
 });
 
 test("only the loader of a pod gets advice on pre_start steps", () => {

@@ -1,7 +1,7 @@
 // Loads a dump with the service's own program, and decides which copies that replaces.
 
-import type { Service, Task } from "@swarmkit/proto/types";
-import { restoreRecords } from "@swarmkit/spec/backups";
+import type { BackupFile, Service, Task } from "@swarmkit/proto/types";
+import { presetOfDump, restoreRecords } from "@swarmkit/spec/backups";
 import type { Binding } from "@swarmkit/spec/data-model";
 import { isNodeLost } from "@swarmkit/spec/fitness";
 import { findVersionFor } from "@swarmkit/spec/in-force";
@@ -15,9 +15,10 @@ import { toLoaderSpec } from "../records/run-spec.ts";
 import { createJob } from "../records/runs.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
 import { obstacle } from "./backup-plan.ts";
-import { acceptsGaps, withVolumes } from "./restore-requests.ts";
-import type { Fill, Load, RestoreRequest, StagedFill } from "./restore-types.ts";
-import { isWrittenByMain, listSavedData } from "./saved-data.ts";
+import { isWrittenByMain, listPossibleData, listServerData } from "./dump-mounts.ts";
+import { acceptsGaps, hasSubpaths, listFiles, withVolumes } from "./restore-requests.ts";
+import type { Fill, Load, RestoreRequest, StagedFill, StandIn, Wanted } from "./restore-types.ts";
+import { listReplaceable, listSavedData } from "./saved-data.ts";
 
 export interface Loader {
   readonly id: string;
@@ -25,29 +26,80 @@ export interface Loader {
   readonly now: Millis;
 }
 
-/** Returns the volumes in which a dump is loaded. The program may need the files in its other directories to start. */
+/** Adds the mounts that start empty, and the volumes that nothing fills, to those that get the `archives`. */
 export function matchDump(
   request: RestoreRequest,
-  slot: number,
-): Outcome<readonly Omit<Fill, "users">[]> {
+  { path, slot }: Pick<BackupFile, "path" | "slot">,
+  archives: readonly Wanted[],
+): Outcome<readonly Wanted[]> {
   const { view, service, restore } = request;
-  const saved = listSavedData(view, service, slot);
   const version = findVersionFor(view, service, { slot, nodeId: "" });
-  const others = saved.filter(({ source }) => !isWrittenByMain(version, source));
-  const chosen = restore.chosenVolumes;
-  const unloadable = others.find(
-    (it) => others.length === saved.length || chosen.includes(it.source),
+  const archiveOf = ({ name }: Binding): BackupFile | undefined =>
+    archives.find((it) => it.name === name)?.archive;
+  const emptied = listEmptied(request, slot, presetOfDump(path) !== undefined, archiveOf);
+  const saved = listSavedData(view, service, slot);
+  const ofSidecars = saved.filter(({ source }) => !isWrittenByMain(version, source));
+  const skipsDump = emptied.length === 0 && archives.length > 0 && restore.isForced;
+  const unloadable = ofSidecars.find(
+    (it) => (emptied.length === 0 && !skipsDump) || restore.chosenVolumes.includes(it.source),
   );
+  const force = archives.length > 0 ? ", and add --force to restore only the archives" : "";
   if (unloadable !== undefined)
     return obstacle(
-      `only a sidecar writes to volume ${unloadable.source}, and a dump is loaded without sidecars; restore a volume of the main container, or load the dump with 'swarmctl task exec'`,
+      `only a sidecar writes to volume ${unloadable.source}, and a dump is loaded without sidecars; restore a volume of the main container, or load the dump with 'swarmctl task exec'${force}`,
     );
-  const emptied = saved
-    .filter(
-      ({ kind, source }) => kind === "volume" || chosen.length === 0 || chosen.includes(source),
-    )
-    .map(({ kind, name, source }) => ({ kind, name, source, archive: undefined }));
-  return checkLostVolumes(request, others) ?? succeed(emptied);
+  if (emptied.length === 0 && saved.length + archives.length > 0 && !skipsDump)
+    return obstacle(
+      `no mount of the service is known to hold the dump's data; mount a named volume at the program's data directory, name the mount with --volume, or load the dump with 'swarmctl task exec'${force}`,
+    );
+  const fills = listReplaceable(view, service, slot).flatMap((data) => {
+    const { kind, name, source } = data;
+    const [archive, isEmptied] = [archiveOf(data), emptied.includes(name)];
+    const isUnfilled = kind === "volume" && saved.some((it) => it.name === name);
+    return archive || isEmptied || isUnfilled ? { kind, name, source, archive, isEmptied } : [];
+  });
+  const unfilled = ofSidecars.filter((it) => archiveOf(it) === undefined);
+  return checkLostVolumes(request, unfilled) ?? succeed(fills);
+}
+
+/** A preset writes only to its server's data directory. The user's own command may also fill whatever has no archive. */
+function listEmptied(
+  { view, service, restore }: RestoreRequest,
+  slot: number,
+  isPreset: boolean,
+  archiveOf: (data: Binding) => BackupFile | undefined,
+): readonly string[] {
+  const version = findVersionFor(view, service, { slot, nodeId: "" });
+  const all = listReplaceable(view, service, slot);
+  const namesOf = (data: readonly Binding[]): readonly string[] => data.map(({ name }) => name);
+  if (restore.chosenVolumes.length > 0)
+    return namesOf(all.filter(({ source }) => restore.chosenVolumes.includes(source)));
+  const known = listServerData(version, all);
+  if (isPreset && known.length > 0) return namesOf(known);
+  const saved = listSavedData(view, service, slot);
+  const possible = listPossibleData(version, saved);
+  const unarchived = possible.filter((it) => archiveOf(it) === undefined);
+  if (known.length + unarchived.length > 0) return namesOf([...known, ...unarchived]);
+  if (isPreset || possible.length > 0) return namesOf(possible);
+  return namesOf(saved.filter((it) => isWrittenByMain(version, it.source) && !archiveOf(it)));
+}
+
+/** A single file stays a read-only mount, unless it has an archive and the engine can mount one file of a volume. */
+export function listStandIns(
+  { view, service }: RestoreRequest,
+  { nodeId, slot }: Pick<Load, "nodeId" | "slot">,
+  wanted: readonly Wanted[],
+): readonly StandIn[] {
+  const version = findVersionFor(view, service, { slot, nodeId: "" });
+  return listReplaceable(view, service, slot).flatMap(
+    ({ directory, kind, name, source, targets }) => {
+      const { archive, isEmptied } = wanted.find((it) => it.name === name) ?? {};
+      if (isEmptied || !isWrittenByMain(version, source)) return [];
+      if (directory?.isFile && !(archive && hasSubpaths(view.get("node", nodeId)))) return [];
+      const mayBeEmpty = kind === "volume" || targets.some((it) => /\blogs?\b/.test(it));
+      return { kind, name, source, archive, original: name, mayBeEmpty, users: [] };
+    },
+  );
 }
 
 /** A dump cannot fill these volumes, so those on a lost node would start empty, and their data would be given up. */
@@ -81,7 +133,8 @@ export function startLoader(
     const name = toVolumeMount(source, true, slotOfService(version, load.slot))?.name;
     return loaded.find((it) => it.source === source || it.name === name)?.staging ?? source;
   };
-  const owner = { ...version, spec: withVolumes(version.spec, rename) };
+  const files = listFiles(tx, service, load.slot);
+  const owner = { ...version, spec: withVolumes(version.spec, rename, files) };
   const { name } = service.spec.annotations;
   createJob(tx, id, toLoaderSpec(owner, `${name.slice(0, 29)}-restore-${id}`, load), now);
   changeRecord(tx, restoreRecords, name, { loaderId: id });
@@ -103,6 +156,8 @@ export function findLoaderTask(view: ReadView, serviceId: string): Task | undefi
   return view.find("task", { by: "service", serviceId })[0];
 }
 
+export const unchangedError = "the restore command has not changed any volume";
+
 /**
  * A dump says nothing about the data that its restore command has not changed, so that stays if the node has it. The program
  * may also write to a volume that has nothing to do with the dump, so the user must choose if it has changed several.
@@ -113,24 +168,25 @@ export function selectLoaded(
   staged: readonly StagedFill[],
 ): Outcome<readonly StagedFill[]> {
   const { view, service, restore } = request;
-  if (staged.every((it) => it.isUnfilled))
-    return obstacle("the restore command has not changed any volume");
+  const loaded = staged.filter((it) => it.isEmptied && !it.archive && !it.isUnfilled);
+  if (loaded.length === 0) return obstacle(unchangedError);
   const chosen = restore.chosenVolumes;
-  const isChanged = ({ source }: Pick<Fill, "source">): boolean =>
-    chosen.length > 0
-      ? chosen.includes(source)
-      : staged.some((it) => it.source === source && !it.isUnfilled);
-  const saved = listSavedData(view, service, load.slot).filter(({ name }) =>
+  const isFilled = ({ name }: Pick<Fill, "name">): boolean =>
+    staged.some((it) => it.name === name && (!it.isUnfilled || chosen.includes(it.source)));
+  const all = listReplaceable(view, service, load.slot).filter(({ name }) =>
     staged.some((it) => it.name === name),
   );
-  const [changed, unchanged] = [saved.filter(isChanged), saved.filter((it) => !isChanged(it))];
+  const changed = all.filter(({ name }) => loaded.some((it) => it.name === name));
+  const unchanged = all.filter((it) => !isFilled(it));
   const hasData = (it: Binding): boolean =>
-    it.kind === "path"
+    load.fills.some(({ archive, name }) => archive && name === it.name) ||
+    (it.kind === "path"
       ? !restore.isRecovery
-      : it.location !== undefined && !(isOnLostNode(it) && acceptsGaps(restore));
-  if (chosen.length === 0 && changed.length > 1 && changed.some(hasData)) {
+      : it.location !== undefined && !(isOnLostNode(it) && acceptsGaps(restore)));
+  const isKnown = listServerData(service, changed).length === changed.length;
+  if (chosen.length === 0 && changed.length > 1 && !isKnown && changed.some(hasData)) {
     const what = `the load has changed the volumes ${changed.map(({ source }) => source).join(", ")}`;
-    return obstacle(`${what}; add --volume for each one that the backup should replace`);
+    return obstacle(`${what}; add --volume for each one that the dump should replace`);
   }
   const staying = unchanged.filter(
     (it) => it.kind === "path" || (it.location && !isOnLostNode(it)),
@@ -142,6 +198,6 @@ export function selectLoaded(
   }
   const replaced = staged
     .filter(({ name }) => !staying.some((it) => it.name === name))
-    .map((it) => ({ ...it, isUnfilled: !isChanged(it) }));
+    .map((it) => ({ ...it, isUnfilled: !isFilled(it) }));
   return checkLostVolumes(request, unchanged) ?? succeed(replaced);
 }

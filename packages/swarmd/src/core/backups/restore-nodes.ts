@@ -27,10 +27,11 @@ import { hostOf } from "../model/engine-support.ts";
 import type { ReadView } from "../store/types.ts";
 import { checkNode, obstacle } from "./backup-plan.ts";
 import type { RestoreRequest } from "./restore-types.ts";
-import { listSavedData, listSavedPaths } from "./saved-data.ts";
+import { listReplaceable, listSavedData } from "./saved-data.ts";
 
 /** What ties a slot to nodes. */
 interface Survey {
+  readonly hasPaths: boolean;
   /** The nodes that have the slot's data. */
   readonly present: readonly (Node | undefined)[];
   readonly sharers: readonly Service[];
@@ -48,10 +49,11 @@ export class NodeChoice {
   /** The node of each slot, with the choices so far. */
   readonly #nodeIds: Map<number, string | undefined>;
 
-  constructor(request: RestoreRequest) {
+  /** `sources` are those of the backup's archives. */
+  constructor(request: RestoreRequest, sources: readonly string[]) {
     const slots = listSlots(request.view, request.service);
     this.#request = request;
-    this.#surveys = new Map(slots.map((slot) => [slot, survey(request, slot)]));
+    this.#surveys = new Map(slots.map((slot) => [slot, survey(request, slot, sources)]));
     this.#nodeIds = new Map(slots.map((slot) => [slot, this.findPresent(slot)?.id]));
   }
 
@@ -73,7 +75,7 @@ export class NodeChoice {
   /** The nodes in `taken` get other data under the same names. */
   choose(slot: number, taken: readonly string[]): Outcome<SlotHost> {
     const { view, service, restore } = this.#request;
-    const ties = this.#surveys.get(slot) ?? survey(this.#request, slot);
+    const ties = this.#surveys.get(slot) ?? survey(this.#request, slot, []);
     const listMissing = (node: Node): readonly Binding[] =>
       ties.present.includes(node) ? [] : ties.tied.filter((it) => it.node !== node);
     const check = (node: Node): Refusal | undefined => this.#check(slot, ties, node, taken);
@@ -112,7 +114,7 @@ export class NodeChoice {
 
   #check(
     slot: number,
-    { anchor, foreign, present }: Survey,
+    { anchor, foreign, hasPaths, present }: Survey,
     node: Node,
     taken: readonly string[],
   ): Refusal | undefined {
@@ -131,9 +133,7 @@ export class NodeChoice {
         findNodeOf(view, home)?.id !== node.id &&
         "does not have the stack's directory (see 'swarmctl stack deploy --home')") ||
       (anchor && anchor.node !== node && `lacks ${anchor.name}, which is not in the backup`) ||
-      (!hasFeature(node, "host-paths") &&
-        listSavedPaths(view, service, slot).length > 0 &&
-        "cannot restore bind mounts");
+      (!hasFeature(node, "host-paths") && hasPaths && "cannot restore bind mounts");
     return checkNode(node) ?? (why ? obstacle(`node ${hostOf(node)} ${why}`) : undefined);
   }
 
@@ -150,8 +150,16 @@ export class NodeChoice {
   }
 }
 
-function survey({ view, service }: RestoreRequest, slot: number): Survey {
-  const saved = listSavedData(view, service, slot);
+function survey(
+  { view, service, restore }: RestoreRequest,
+  slot: number,
+  sources: readonly string[],
+): Survey {
+  const selected = listSavedData(view, service, slot).map(({ source }) => source);
+  const restored = [...selected, ...sources, ...restore.chosenVolumes];
+  const saved = listReplaceable(view, service, slot).filter(({ source }) =>
+    restored.includes(source),
+  );
   const names = saved.map(({ name }) => name);
   const sharers = names.flatMap((name) => sharersOf(view, name)).map((it) => it.service);
   const users = [
@@ -159,6 +167,7 @@ function survey({ view, service }: RestoreRequest, slot: number): Survey {
     ...sharers.filter(({ id }) => id !== service.id).map((sharer) => slotOfService(sharer, 1)),
   ];
   return {
+    hasPaths: saved.some(({ kind }) => kind === "path"),
     present: saved.filter((it) => it.location ?? it.node).map(({ node }) => node),
     sharers,
     anchor: bindingsOf(view, userOfSlot(view, service, slot)).find(

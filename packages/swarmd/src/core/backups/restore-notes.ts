@@ -11,7 +11,7 @@ import type { ReadView } from "../store/types.ts";
 import { listStranded } from "./restore-nodes.ts";
 import type { RestoreRequest } from "./restore-types.ts";
 import { locateReplaced } from "./restored-copies.ts";
-import { listSavedData } from "./saved-data.ts";
+import { listReplaceable } from "./saved-data.ts";
 
 /** Says for each copy where its previous data is. Its files may have changed between attempts, so every kept volume is named. */
 export function describeKept({ kept, loadedVolumes, steps }: RestoreRecord): readonly string[] {
@@ -74,7 +74,7 @@ function describeLeftDirectory(
   path: string,
 ): string | undefined {
   const left =
-    listSavedData(view, service, slot).find(({ name }) => name === path)?.place?.hostname ??
+    listReplaceable(view, service, slot).find(({ name }) => name === path)?.place?.hostname ??
     hostname;
   if (left === hostname) return undefined;
   return `${keyOfSlot(service, slot)} moves to ${hostname}, and its directories on ${left} keep their previous files unless the two hosts share them`;

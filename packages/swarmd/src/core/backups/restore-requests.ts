@@ -3,6 +3,7 @@
 import type {
   CancelRestoreRequest,
   Mount,
+  Node,
   RestoreBackupRequest,
   RestoreBackupResponse,
   Service,
@@ -11,6 +12,7 @@ import type {
 import { checkServiceSpec } from "@swarmkit/spec";
 import {
   isRestoreActive,
+  isRestoreWatched,
   type KeptData,
   newRestore,
   type RestoreRecord,
@@ -45,7 +47,13 @@ import { constrain } from "../records/run-spec.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
 import { obstacle } from "./backup-plan.ts";
 import { findKit } from "./repository.ts";
-import { describeEnclosing, isPlainVolume, listSavedData, listSavedPaths } from "./saved-data.ts";
+import {
+  describeObstacle,
+  isPlainVolume,
+  listReplaceable,
+  listSavedData,
+  listSavedPaths,
+} from "./saved-data.ts";
 
 export function restoreBackup(
   request: RestoreBackupRequest,
@@ -60,7 +68,15 @@ export function restoreBackup(
 /** The original of a copy may have been removed. */
 export function queueRestore(
   stored: Service,
-  { backupId, nodeId, command, copyName, volumes, force }: Omit<RestoreBackupRequest, "serviceId">,
+  {
+    acceptedRisks = [],
+    backupId,
+    nodeId,
+    command,
+    copyName,
+    volumes,
+    force,
+  }: Omit<RestoreBackupRequest, "acceptedRisks" | "serviceId"> & Partial<RestoreBackupRequest>,
   tx: WriteTransaction,
   { ids }: Pick<ControlContext, "ids">,
 ): Outcome<RestoreBackupResponse> {
@@ -71,16 +87,16 @@ export function queueRestore(
   const parsed = restoreCommandPolicy.type.parse(command);
   if (!parsed.ok)
     return refuse("invalid-argument", `invalid restore command: ${parsed.why}; ${parsed.remedy}`);
-  if (stored.spec.replicated === undefined || listSavedData(tx, stored, 1).length === 0)
+  if (stored.spec.replicated === undefined || listReplaceable(tx, stored, 1).length === 0)
     return obstacle(
-      describeEnclosing(tx, stored) ??
-        "only a replicated service with a named local volume can be restored, or one with a bind mount and a backup method; load any other dump with 'restic dump' and 'swarmctl task exec'",
+      describeObstacle(tx, stored) ??
+        "only a replicated service with a named local volume or a bind mount can be restored; load any other dump with 'restic dump' and 'swarmctl task exec'",
     );
   const target =
     copyName === "" ? succeed(stored) : createCopy(tx, inForce(tx, stored), copyName, ids());
   if (!target.ok) return target;
   const { name } = target.value.spec.annotations;
-  const sources = listSavedData(tx, target.value, 1).map(({ source }) => source);
+  const sources = listReplaceable(tx, target.value, 1).map(({ source }) => source);
   const unknown = volumes.find((volume) => !sources.includes(volume));
   if (unknown !== undefined) return obstacle(`service ${name} does not write to volume ${unknown}`);
   const found = findRecord(tx, restoreRecords, name);
@@ -95,6 +111,7 @@ export function queueRestore(
     command,
     chosenVolumes: volumes,
     isForced: force,
+    acceptedRisks,
   };
   const { heldCopies, heldVolumes, isIncomplete, isRecovery, lostVolumes, volumePrefix } =
     old ?? newRestore;
@@ -129,9 +146,9 @@ export function cancelRestore(
   const restore = findRecord(tx, restoreRecords, name);
   if (restore === undefined || restore.phase === "done")
     return obstacle(`service ${name} has no unfinished restore`);
-  if (restore.phase === "replacing")
+  if (restore.phase === "replacing" && !isRestoreWatched(restore))
     return obstacle(`the volumes of ${name} are being replaced; wait for the restore to finish`);
-  const notes = restore.phase === "failed" ? restore.notes : "";
+  const notes = restore.phase === "failed" || isRestoreWatched(restore) ? restore.notes : "";
   changeRecord(tx, restoreRecords, name, { ...released, phase: "canceled", notes });
   return succeed({});
 }
@@ -203,11 +220,16 @@ export function withVolumes(
   return { ...spec, task: { ...spec.task, container: container && { ...container, mounts } } };
 }
 
-/** Returns the saved paths that are single files. */
+/** Returns the paths that backups have found to be single files. */
 export function listFiles(view: ReadView, service: Service, slot: number): readonly string[] {
-  return listSavedData(view, service, slot).flatMap(({ directory, name }) =>
+  return listReplaceable(view, service, slot).flatMap(({ directory, name }) =>
     directory?.isFile ? name : [],
   );
+}
+
+/** Only a subpath mounts one file of a volume. */
+export function hasSubpaths(node: Node | undefined): boolean {
+  return !(Number.parseInt(node?.description?.engine?.engineVersion ?? "", 10) < 26);
 }
 
 /** A saved path becomes a volume. The copy reads the stack's other files where they are. */
@@ -215,10 +237,8 @@ function withOwnData(view: ReadView, original: Service, name: string): ServiceSp
   const user = slotOfService(original, 1);
   const saved = listSavedPaths(view, original, 1);
   const files = listFiles(view, original, 1);
-  // Only a subpath mounts one file of a volume, and the copy may run on any node.
-  const lacksSubpaths = view
-    .find("node", { by: "all" })
-    .some((it) => Number.parseInt(it.description?.engine?.engineVersion ?? "", 10) < 26);
+  // The copy may run on any node.
+  const lacksSubpaths = !view.find("node", { by: "all" }).every(hasSubpaths);
   const copied = saved.filter((it) => !(lacksSubpaths && files.includes(it)));
   const sources = listSavedData(view, original, 1).map(({ source }) => source);
   const rename = (source: string): string =>

@@ -99,9 +99,10 @@ export function toStep(
   const { hostname, nodeId, slot } = load;
   const site =
     isLocal === undefined ? copyOn(view, fill, nodeId).site : isLocal ? nodeId : sharedSite;
-  const paths = load.dump
-    ? [toDumpPath(slotKey(key, slot))]
-    : users.map((it) => toArchivePath(slotKey(key, it.slot), name));
+  const paths =
+    load.dump && !fill.archive
+      ? [toDumpPath(slotKey(key, slot))]
+      : users.map((it) => toArchivePath(slotKey(key, it.slot), name));
   const sizes = bytes === undefined ? {} : Object.fromEntries(paths.map((path) => [path, bytes]));
   const unprepared = { state: "staged", marker: blankMarker, givenUpIds: "" } as const;
   return {

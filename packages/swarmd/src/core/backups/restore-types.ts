@@ -14,17 +14,36 @@ export interface RestoreRequest {
 export interface Fill extends Data {
   /** The name in the spec. */
   readonly source: string;
-  /** Undefined if the restore command fills it. */
   readonly archive: BackupFile | undefined;
+  /** Set if it may hold a dump's data. It starts empty then, and gets its archive only if the load does not change it. */
+  readonly isEmptied?: boolean;
   /** The slots that follow the copy, beginning with that of its load. */
   readonly users: readonly SlotHost[];
 }
+
+/** A fill that has no node yet. */
+export type Wanted = Omit<Fill, "users">;
 
 /** The copies that get one replica's data. */
 export interface Load extends SlotHost {
   /** Omits the copies that another load fills. */
   readonly fills: readonly Fill[];
-  readonly dump: { readonly file: BackupFile; readonly words: readonly string[] } | undefined;
+  readonly dump: Dump | undefined;
+}
+
+export interface Dump {
+  readonly file: BackupFile;
+  readonly words: readonly string[];
+  /** The program's other writable mounts. It gets a copy of each, which is then discarded. */
+  readonly standIns: readonly StandIn[];
+}
+
+/** Has the archive's files, or else the present ones. */
+export interface StandIn extends Fill {
+  /** The volume or path with the present files. A verification stages them under another name. */
+  readonly original: string;
+  /** Whether an empty directory serves if the present files are too large. Otherwise they are mounted read-only. */
+  readonly mayBeEmpty: boolean;
 }
 
 /** A copy's data in its staging volume. */
@@ -32,6 +51,6 @@ export interface StagedFill extends Fill {
   readonly staging: string;
   /** The size of the dump, or of an archive that has files. */
   readonly bytes: number | undefined;
-  /** Set if a dump has been loaded without changing the staging volume. */
+  /** Set if neither an archive nor a dump has filled the staging volume. */
   readonly isUnfilled: boolean;
 }

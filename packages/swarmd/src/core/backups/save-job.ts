@@ -11,6 +11,7 @@ import {
   statusRecords,
   swarmKey,
 } from "@swarmkit/spec/backups";
+import { isDataPath } from "@swarmkit/spec/directories";
 import { readPolicy } from "@swarmkit/spec/policies";
 import { stackOf } from "@swarmkit/spec/stack";
 import { toMs } from "@swarmkit/spec/text";
@@ -20,13 +21,7 @@ import { succeed } from "../lib/outcome.ts";
 import type { Millis } from "../lib/time.ts";
 import { changeRecord, listRecords } from "../records/records.ts";
 import type { Batch, ReadView, WriteTransaction } from "../store/types.ts";
-import {
-  type BackupPlan,
-  listUnplacedSlots,
-  obstacle,
-  planBackup,
-  toArchivePath,
-} from "./backup-plan.ts";
+import { type BackupPlan, listUnplacedSlots, obstacle, planBackup } from "./backup-plan.ts";
 import {
   type BackupOutcome,
   findServiceOfKey,
@@ -35,11 +30,11 @@ import {
   recordOutcome,
   requestBackup,
 } from "./backup-status.ts";
-import type { BackupHead } from "./catalog.ts";
+import { type BackupHead, mixedMethod } from "./catalog.ts";
+import { checkServer, describeDropped } from "./completeness.ts";
 import { findLineage } from "./lineage.ts";
 import { findKit, findRepository } from "./repository.ts";
 import { deployerMark, ruleOf } from "./retention.ts";
-import { describeEnclosing } from "./saved-data.ts";
 
 export const recheckMs: Millis = 2000;
 /** A scheduled backup waits this long for a task that is starting or a volume that is moving, before it fails. */
@@ -96,7 +91,8 @@ export function beginSave(
   const { epoch, expiryFailures, id: repositoryId, prunedAt } = findRepository(store);
   // restic stores whole seconds, and they order the backups.
   const timeMs = wallNow - (wallNow % 1000);
-  const method = plan.value?.method ?? "swarm";
+  const isMixed = plan.value?.slots.some(({ dump, files }) => dump && files.length > 0);
+  const method = isMixed ? mixedMethod : (plan.value?.method ?? "swarm");
   const mayShrink = service !== undefined && readPolicy(backupMayShrinkPolicy, service.spec);
   const history = describeHistory(store, status, service, wallNow);
   const pruneAfterMs = expiryFailures > 0 ? pruneRetryMs : pruneIntervalMs;
@@ -143,10 +139,12 @@ export function finishSave(
   wallNow: Millis,
 ): void {
   const { key, plan, prunes, repositoryId } = job;
+  const archived = plan?.slots.flatMap(({ files }) => files.map(({ volume }) => volume));
   if (prunes) changeRecord(tx, repositoryRecords, currentKey, { prunedAt: wallNow });
   if (!("error" in outcome))
     changeRecord(tx, statusRecords, key, {
       dataIds: plan?.dataIds ?? {},
+      savedPaths: [...new Set(archived?.filter(isDataPath))],
       repositoryId,
       needsForce: false,
       isOutdated: false,
@@ -162,11 +160,10 @@ export function describeSuspension(key: string): string {
 /** Recognizes a backup that would succeed without the data that the user expects in it. */
 function checkSavable(view: ReadView, service: Service, status: BackupStatus): Refusal | undefined {
   const { name } = service.spec.annotations;
-  const dropped = status.isForced ? undefined : describeDropped(view, service, status);
-  if (dropped !== undefined)
-    return obstacle(
-      `${dropped}, or save only the other data with 'swarmctl backup run --force ${name}'`,
-    );
+  const incomplete =
+    describeDropped(view, service, status.isForced) ??
+    (status.isForced ? undefined : checkServer(view, service));
+  if (incomplete !== undefined) return obstacle(incomplete);
   if (status.savedAt > 0 || status.requested > status.served) return undefined;
   // A volume exists before its first task has started.
   const unplaced = listUnplacedSlots(view, service);
@@ -179,22 +176,12 @@ function checkSavable(view: ReadView, service: Service, status: BackupStatus): R
     : undefined;
 }
 
-/** Requests the backups that will fail for a dropped directory, so that they are not `ok` until their next scheduled time. */
+/** Requests the backups that will fail for data that they would lack, so that they are not `ok` until their next scheduled time. */
 export function reportDropped(store: Batch): void {
   for (const [key, status] of listRecords(store, statusRecords)) {
     const service = findServiceOfKey(store, key);
     if (service === undefined || status.error !== "" || status.requested > status.served) continue;
-    if (describeDropped(store, service, status) !== undefined)
+    if (status.savedAt > 0 && describeDropped(store, service, false) !== undefined)
       store.update((tx) => void requestBackup(tx, key));
   }
-}
-
-function describeDropped(
-  view: ReadView,
-  service: Service,
-  { sizes }: BackupStatus,
-): string | undefined {
-  return describeEnclosing(view, service, (path) =>
-    Object.keys(sizes).some((file) => file.endsWith(toArchivePath("", path).slice(1))),
-  );
 }

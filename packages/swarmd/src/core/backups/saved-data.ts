@@ -1,35 +1,100 @@
-// Selects the data of a replica that archives save and that restores replace.
+// Selects the data of a replica that backups save and that restores replace, and explains what is left out.
 
 import type { Mount, Service } from "@swarmkit/proto/types";
 import { meetsConstraints } from "@swarmkit/spec";
-import { backupMethodPolicy, savesDump } from "@swarmkit/spec/backups";
+import {
+  backupMethodPolicy,
+  isExcluded,
+  listWritableMounts,
+  nameMount,
+  savesDump,
+  statusRecords,
+  toContainerPath,
+} from "@swarmkit/spec/backups";
 import {
   type Binding,
   bindingsOf,
   findDirectoryNode,
-  isScratchPath,
   listData,
   type MountedData,
+  protectsData,
 } from "@swarmkit/spec/data-model";
-import { isWithin, listWrittenPaths, toRequestName } from "@swarmkit/spec/directories";
+import {
+  hostPathOf,
+  isDataPath,
+  isWithin,
+  listWrittenPaths,
+  toRequestName,
+} from "@swarmkit/spec/directories";
 import { findVersionFor } from "@swarmkit/spec/in-force";
 import {
   isLocalVolume,
-  isWritableBind,
-  listVolumeMounts,
   localVolumesOf,
   slotOfService,
+  toVolumeMount,
 } from "@swarmkit/spec/local-data";
-import { listMembers } from "@swarmkit/spec/pods";
 import { hasFeature, isPolicySet } from "@swarmkit/spec/policies";
 import { ownerIdOf } from "@swarmkit/spec/releases";
+import { findRecord } from "@swarmkit/spec/swarm-state";
+import { hostOf } from "../model/engine-support.ts";
 import type { ReadView } from "../store/types.ts";
+import { listServerData } from "./dump-mounts.ts";
 
 /** With its suffix, the name of a staging volume must fit into a file name. */
 const nameCharactersMax = 230;
 
+/** A writable mount whose data the service's backups lack. */
+export interface Omission {
+  /** Empty for an anonymous volume. */
+  readonly source: string;
+  /** The path in the container. */
+  readonly target: string;
+  /** `CAUSE; REMEDY`. Undefined if the data could be saved. */
+  readonly obstacle: string | undefined;
+}
+
+/** Returns the data that a node can read and replace. A restore fills any of it, whatever the backups select now. */
+export function listReplaceable(
+  view: ReadView,
+  service: Service,
+  slot: number,
+): readonly Binding[] {
+  const version = findVersionFor(view, service, { slot, nodeId: "" });
+  const mounts = version.spec.task.container?.mounts ?? [];
+  return bindingsOf(view, slotOfService(version, slot)).filter(
+    (data) =>
+      data.isWritable &&
+      data.kind !== "anonymous" &&
+      mounts
+        .filter(({ source }) => source === data.source)
+        .every((mount) => mount.readonly || !findObstacle(view, version, slot, mount, data)),
+  );
+}
+
+/** Returns the data that the next backup has, in a dump or in archives. */
 export function listSavedData(view: ReadView, service: Service, slot: number): readonly Binding[] {
-  return listCandidates(view, service, slot).filter((it) => !findInner(view, service, it));
+  const { spec } = service;
+  const all = listReplaceable(view, service, slot).filter(
+    ({ role, targets }) => role !== "scratch" && !targets.every((it) => isExcluded(spec, it)),
+  );
+  if (!hasBackupMethod(service)) return all.filter(({ kind }) => kind === "volume");
+  if (protectsData(view, spec)) return all;
+  // Without protection, an absolute path counts only if there is no other data, and a dump has only its own data.
+  const isDump = savesDump(spec);
+  const hasVolumes = localVolumesOf(spec.task).length > 0;
+  const hasOwnPaths = bindingsOf(view, slotOfService(service, slot)).some(
+    (it) => it.isProject && it.isWritable,
+  );
+  const dumped = isDump ? listServerData(service, all) : [];
+  const isSelected = ({ directory, isProject }: Binding): boolean =>
+    !(isDump && (hasVolumes || directory?.isFile)) && (isProject || !(hasVolumes || hasOwnPaths));
+  return all.filter(
+    (it) =>
+      it.kind === "volume" ||
+      isSelected(it) ||
+      dumped.includes(it) ||
+      wasArchived(view, service, it.name),
+  );
 }
 
 export function listSavedPaths(view: ReadView, service: Service, slot: number): readonly string[] {
@@ -38,60 +103,96 @@ export function listSavedPaths(view: ReadView, service: Service, slot: number): 
   );
 }
 
-export function listUnsaved(view: ReadView, service: Service): readonly string[] {
-  const saved = listSavedPaths(view, service, 1);
-  return listOtherMounts(service).filter((source) => !saved.includes(source));
+export function hasBackupMethod({ spec }: Pick<Service, "spec">): boolean {
+  return savesDump(spec) || isPolicySet(backupMethodPolicy, spec);
 }
 
-/** Explains why one of the service's directories is left out of backups and restores, if another service is the cause. */
-export function describeEnclosing(
+/** Whether the latest backup has an archive of the path. A leader of 0.5.0 records only the sizes of the files. */
+export function wasArchived(view: ReadView, { spec }: Service, path: string): boolean {
+  const { savedPaths = [], sizes = {} } =
+    findRecord(view, statusRecords, spec.annotations.name) ?? {};
+  const ending = `.${toRequestName(path)}.tar`;
+  return (
+    isDataPath(path) &&
+    (savedPaths.includes(path) || Object.keys(sizes).some((file) => file.endsWith(ending)))
+  );
+}
+
+/** Includes the mounts that the user has excluded, but no scratch space. */
+export function listOmissions(view: ReadView, service: Service, slot = 1): readonly Omission[] {
+  const version = findVersionFor(view, service, { slot, nodeId: "" });
+  const user = slotOfService(version, slot);
+  const all = bindingsOf(view, user);
+  const saved = listSavedData(view, service, slot).map(({ name }) => name);
+  return listWritableMounts({ ...service.spec, task: user.spec }).flatMap((mount) => {
+    const { source, target, type } = mount;
+    const name = type === "BIND" ? source : toVolumeMount(source, true, user)?.name;
+    const data = all.find((it) => it.name === (hostPathOf(mount) || name));
+    if (data?.role === "scratch" || (name !== undefined && saved.includes(name))) return [];
+    const obstacle = findObstacle(view, version, slot, mount, data);
+    return { source, target: toContainerPath(target), obstacle };
+  });
+}
+
+export function listUnsaved(view: ReadView, service: Service): readonly string[] {
+  return [...new Set(listOmissions(view, service).map(nameMount))];
+}
+
+/** Explains why one of the service's mounts can be neither saved nor restored. */
+export function describeObstacle(
   view: ReadView,
   service: Service,
-  isWanted: (path: string) => boolean = () => true,
+  isWanted: (source: string) => boolean = isDataPath,
 ): string | undefined {
-  for (const binding of listCandidates(view, service, 1).filter(({ name }) => isWanted(name))) {
-    const inner = findInner(view, service, binding);
-    if (inner !== undefined)
-      return `${binding.name} cannot be saved or restored while another service writes to ${inner} inside it; move that directory elsewhere`;
-  }
-  return undefined;
+  return listOmissions(view, service).find((it) => it.obstacle && isWanted(it.source))?.obstacle;
 }
 
-/**
- * An absolute path counts only if the service has no other data. Otherwise it is often a media library or a network
- * share, which a restore must not replace. A dump is loaded into the volumes, if there are any.
- */
-function listCandidates(view: ReadView, service: Service, slot: number): readonly Binding[] {
-  const version = findVersionFor(view, service, { slot, nodeId: "" });
-  const { spec } = version;
-  const written = bindingsOf(view, slotOfService(version, slot)).filter((it) => it.isWritable);
-  const others = listOtherMounts(version);
-  const volumes = written.filter(
-    ({ kind, source }) => kind === "volume" && !others.includes(source),
+function findObstacle(
+  view: ReadView,
+  service: Service,
+  slot: number,
+  mount: Mount,
+  data: Binding | undefined,
+): string | undefined {
+  const { source, type } = mount;
+  const what = `${nameMount(mount)} cannot be saved or restored`;
+  if (type === "BIND") {
+    const why = findPathObstacle(view, service, source, data);
+    return why && `${what} ${why}`;
+  }
+  if (source === "") return `${what}, because it ends with its task; mount a named volume there`;
+  if (hostPathOf(mount) !== "")
+    return `${what}, because it has driver options; mount its directory ${hostPathOf(mount)} in its place`;
+  if (!isPlainVolume(mount))
+    return `${what}, because it has a driver or driver options; back it up on its own storage`;
+  return toVolumeMount(source, true, slotOfService(service, slot)) === undefined
+    ? `${what}, because its name depends on the node or the task; back it up in another way`
+    : undefined;
+}
+
+function findPathObstacle(
+  view: ReadView,
+  service: Service,
+  path: string,
+  data: Binding | undefined,
+): string | undefined {
+  // The lists in a restore's record are separated by commas.
+  if (!isDataPath(path) || path.includes(",") || toRequestName(path).length > nameCharactersMax)
+    return "under a path that is a template, is very long or has a comma; back it up in another way";
+  if (data?.node !== undefined && !hasFeature(data.node, "host-paths"))
+    return `on ${hostOf(data.node)}, whose agent cannot read the host's directories; run a current swarmd there, outside a container`;
+  const inner = data && findInner(view, service, data);
+  return (
+    inner && `while another service writes to ${inner} inside it; move that directory elsewhere`
   );
-  const hasVolumes = localVolumesOf(spec.task).length > 0;
-  const isDump = savesDump(spec);
-  if (isDump ? hasVolumes : !isPolicySet(backupMethodPolicy, spec)) return volumes;
-  const binds = listWrittenPaths(spec.task);
-  const paths = written.filter(
-    ({ isProject, name }) => binds.includes(name) && (isProject || !isScratchPath(name)),
-  );
-  const own = paths.filter((it) => it.isProject);
-  const saved = (hasVolumes || own.length > 0 ? own : paths)
-    .filter(({ node }) => node === undefined || hasFeature(node, "host-paths"))
-    // The lists in a restore's record are separated by commas.
-    .filter(({ name }) => !name.includes(",") && toRequestName(name).length <= nameCharactersMax)
-    .filter(({ directory }) => !(isDump && directory?.isFile));
-  return [...volumes, ...saved];
 }
 
 /** Returns a path inside the directory to which another service may write on its node. A restore would overwrite it. */
 function findInner(
   view: ReadView,
   { id, spec }: Service,
-  { kind, name, node }: Binding,
+  { name, node }: Binding,
 ): string | undefined {
-  if (kind !== "path") return undefined;
   const own = listWrittenPaths(spec.task);
   const isInner = (it: MountedData): boolean =>
     it.kind === "path" &&
@@ -110,26 +211,8 @@ function findInner(
   return undefined;
 }
 
-/** Returns the sources of the writable mounts that are not plain volumes. */
-export function listOtherMounts(service: Pick<Service, "id" | "spec">): readonly string[] {
-  const tracked = listVolumeMounts(slotOfService(service, 1)).map(({ source }) => source);
-  const sources = (service.spec.task.container?.mounts ?? [])
-    .filter((mount) => (mount.type === "BIND" ? isWritableBind(mount) : !mount.readonly))
-    .filter(
-      (mount) => mount.source !== "" && !(isPlainVolume(mount) && tracked.includes(mount.source)),
-    )
-    .map(({ source }) => source);
-  return [...new Set(sources)];
-}
-
 /** The engine mounts a volume with driver options only while a container uses it. */
 export function isPlainVolume(mount: Mount): boolean {
   const { options = {} } = mount.volumeOptions?.driverConfig ?? {};
   return isLocalVolume(mount) && Object.keys(options).length === 0;
-}
-
-/** A dump is taken from the main container, and is loaded without the sidecars. */
-export function isWrittenByMain({ spec }: Service, source: string): boolean {
-  const [main] = listMembers(spec.task);
-  return (main.spec.container?.mounts ?? []).some((it) => it.source === source && !it.readonly);
 }

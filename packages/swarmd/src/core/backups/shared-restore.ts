@@ -8,7 +8,7 @@ import { listRecords } from "@swarmkit/spec/swarm-state";
 import { findLineage } from "./lineage.ts";
 import { hasSameArchive } from "./restore-plan.ts";
 import type { Fill, Load, RestoreRequest } from "./restore-types.ts";
-import { listSavedData } from "./saved-data.ts";
+import { listReplaceable } from "./saved-data.ts";
 
 /** A directory to fill, as one node sees it. */
 export interface Directory extends Load {
@@ -122,7 +122,7 @@ export function listGuardedPaths(
 ): readonly string[] {
   if (!findLineage(view).isDrill || restore.isForced) return [];
   const loaded = [...listRecords(view, restoreRecords).values()].flatMap((it) => it.loadedVolumes);
-  return listSavedData(view, service, slot)
+  return listReplaceable(view, service, slot)
     .filter(({ kind, name }) => kind === "path" && fills.some((it) => it.name === name))
     .filter(({ directory, isProject }) => !(isProject && isOnOwnDisk(directory)))
     .map(({ name }) => name)

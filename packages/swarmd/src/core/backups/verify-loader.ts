@@ -25,10 +25,10 @@ import { withNameSuffix } from "../records/runs.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
 import { obstacle } from "./backup-plan.ts";
 import type { Loader } from "./restore-dumps.ts";
-import { hasSameArchive, planLoad } from "./restore-plan.ts";
+import { findDump, hasSameArchive, planLoad } from "./restore-plan.ts";
 import { listFiles, withVolumes } from "./restore-requests.ts";
 import type { Load } from "./restore-types.ts";
-import { describeEnclosing, listSavedData } from "./saved-data.ts";
+import { describeObstacle, isPlainVolume, listReplaceable } from "./saved-data.ts";
 
 /** The other policies give access to the host, and a user's labels can attract a proxy's traffic. */
 const keptLabels = [otherMarkers.signatures, pullPolicy.label, usernsPolicy.label];
@@ -54,14 +54,13 @@ export function planVerification(
   service: Service,
   backup: BackupEntry,
 ): Outcome<readonly Load[]> {
-  if (listSavedData(view, service, 1).length === 0 && !isRehearsable(service, backup))
-    return obstacle(
-      describeEnclosing(view, service) ?? "the service has no volume to restore into",
-    );
-  const { restore } = resolveDumpCommands(service.spec, backup.files[0]?.path);
+  if (listReplaceable(view, service, 1).length === 0 && !isRehearsable(service, backup))
+    return obstacle(describeObstacle(view, service) ?? "the service has no volume to restore into");
+  const { restore } = resolveDumpCommands(service.spec, findDump(backup, backup.files)?.path);
   if (backup.method === "command" && restore.length === 0)
     return obstacle("nothing says how to load the dump; set --restore-command");
-  const plan = planLoad({ view, service, restore: newRestore }, backup);
+  const isForced = isRehearsable(service, backup) && backup.files.some(({ source }) => source);
+  const plan = planLoad({ view, service, restore: { ...newRestore, isForced } }, backup);
   if (!plan.ok) return obstacle(`a restore would be refused (${plan.message})`);
   const loads = plan.value.loads.filter(({ dump, fills }, at, all) => {
     const earlier = all.slice(0, at).flatMap((it) => it.fills);
@@ -79,12 +78,20 @@ function isRehearsable({ spec }: Service, { files, method }: BackupEntry): boole
   return isOwnDump && isPolicySet(verifyCommandPolicy, spec);
 }
 
-/** Returns the bind mounts that the job may need. A check of files must not find live data that the backup lacks. */
-export function listWantedPaths({ spec }: Service, target: Load): readonly string[] {
+/** Returns the mounts that the job may need to read. A check of files must not find live data that the backup lacks. */
+export function listWantedPaths(
+  { spec }: Service,
+  target: Load,
+  { staged }: Loader,
+): readonly string[] {
   return (spec.task.container?.mounts ?? [])
-    .filter((it) => it.type === "BIND" && (it.readonly || target.dump !== undefined))
+    .filter((it) =>
+      it.type === "BIND"
+        ? isDataPath(it.source) && (it.readonly || target.dump !== undefined)
+        : isPlainVolume(it) && it.readonly && target.dump !== undefined,
+    )
     .map(({ source }) => source)
-    .filter((path) => isDataPath(path) && !target.fills.some(({ source }) => source === path));
+    .filter((source) => !staged.some((it) => it.source === source));
 }
 
 /** `inertPaths` have no socket, pipe or device, which a read-only mount would not protect. */
@@ -106,6 +113,7 @@ export function toVerifierSpec(
     type === "BIND"
       ? inertPaths.includes(source) || /^\/etc\/(group|localtime|passwd)$/.test(source)
       : staged.some(({ staging }) => staging === source) ||
+        inertPaths.includes(source) ||
         (source === "" && volumeOptions?.driverConfig === undefined);
   const task = mapMembers(spec.task, (member) => isolate(member.spec, isSafe));
   if (target.dump !== undefined) return { ...spec, task };

@@ -1,28 +1,33 @@
 // Loads a backup into staging volumes, for a restore or a verification. The service keeps running.
 
+import { Readable } from "node:stream";
 import type { Task } from "@swarmkit/proto/types";
 import { isTerminal } from "@swarmkit/spec";
 import { findPresetWarning } from "@swarmkit/spec/backups";
 import { isNodeLost } from "@swarmkit/spec/fitness";
+import type { VolumeInspection } from "@swarmkit/spec/local-data";
 import {
   adviseOnLoader,
   findLoaderTask,
   type Loader,
 } from "../../../core/backups/restore-dumps.ts";
-import type { Fill, Load, StagedFill } from "../../../core/backups/restore-types.ts";
+import type { Dump, Fill, Load, StagedFill, StandIn } from "../../../core/backups/restore-types.ts";
 import type { Millis } from "../../../core/lib/time.ts";
 import { mayRun } from "../../../core/records/task-liveness.ts";
 import type { ReadView } from "../../../core/store/types.ts";
 import { messageOf } from "../../base/message-of.ts";
 import { pause } from "../../base/pause.ts";
-import type { VolumeCall } from "../local-data/node-volumes.ts";
+import { NodeError, type VolumeCall } from "../local-data/node-volumes.ts";
 import { type JobContext, volumesOn } from "./job-context.ts";
 import { loadTree } from "./load-tree.ts";
 import { inspectOn } from "./shared-directories.ts";
 import { TaskCommand } from "./task-command.ts";
+import { quoteLog } from "./task-container.ts";
 
 /** A database stops reading a dump while it builds an index. */
 const unreadHoursMax = 12;
+/** For the present files of a mount that a loader gets a copy of. They pass through the leader's memory. */
+const standInBytesMax = 32 * 1024 * 1024;
 const pollMs: Millis = 200;
 /** For a task to start, which includes pulling its image, or to stop. */
 const taskMsMax: Millis = 10 * 60_000;
@@ -55,12 +60,33 @@ export class BackupLoader {
   }
 
   async load(target: Load): Promise<readonly StagedFill[]> {
-    if (target.dump === undefined) return await this.#stage(target);
+    if (target.dump === undefined) return await this.#stage(target, target.fills);
+    const loaded = (await this.#loadDump(target, target.dump)).filter(
+      ({ isUnfilled, name }) =>
+        !(isUnfilled && target.fills.some((it) => it.name === name && it.archive)),
+    );
+    const others = target.fills.filter(({ name }) => !loaded.some((it) => it.name === name));
+    return [...loaded, ...(await this.#stage(target, others))];
+  }
+
+  /** Returns the copies that have started empty. */
+  async #loadDump(target: Load, dump: Dump): Promise<readonly StagedFill[]> {
+    const emptied = target.fills.flatMap((it) =>
+      it.isEmptied ? { ...it, archive: undefined } : [],
+    );
+    const standIns: StagedFill[] = [];
+    for (const standIn of dump.standIns)
+      standIns.push(...(await this.#stageStandIn(target, standIn)));
     let lastError = "";
     for (const delayMs of loadDelaysMs) {
-      const staged = await this.#stage(target);
+      const staged = await this.#stage(target, emptied);
       const bytesBefore = this.loadedBytes;
-      const { error, since } = await this.#runLoader(target, target.dump, staged, delayMs);
+      const { error, since } = await this.#runLoader(
+        target,
+        dump,
+        [...staged, ...standIns],
+        delayMs,
+      );
       if (error === undefined)
         return await this.#findChanges(target, staged, since, this.loadedBytes - bytesBefore);
       await this.#owner.attemptFailed?.(error);
@@ -69,18 +95,53 @@ export class BackupLoader {
     throw new Error(lastError);
   }
 
+  /** Returns nothing if the program must read the present files where they are. */
+  async #stageStandIn(target: Load, standIn: StandIn): Promise<readonly StagedFill[]> {
+    if (standIn.archive !== undefined) return await this.#stage(target, [standIn]);
+    const { signal } = this.#context;
+    const { mayBeEmpty, name, original } = standIn;
+    const node = volumesOn(this.#context, target);
+    const { hasFiles, pathType } = await inspectOn(this.#context, target, original).catch(
+      (error: unknown): Partial<VolumeInspection> => {
+        if (error instanceof NodeError && error.status === 404) return {};
+        throw error;
+      },
+    );
+    if (pathType === "file") return [];
+    if (!hasFiles) return await this.#stage(target, [standIn]);
+    const files = await readSmall(node.stream({ volume: original, operation: "export" }, signal));
+    if (files === undefined) return mayBeEmpty ? await this.#stage(target, [standIn]) : [];
+    const call = {
+      volume: name,
+      operation: "restore",
+      query: { archive: true },
+      body: files,
+    } as const;
+    const reply = await node.ask(call, signal);
+    if ("error" in reply) throw new Error(reply.error);
+    return [{ ...standIn, staging: reply.staging, bytes: undefined, isUnfilled: true }];
+  }
+
   /** Resolves when a task is running on the staging volumes. */
   async startTask(target: Load, staged: readonly StagedFill[]): Promise<Task> {
     const { clock, ids, store } = this.#context;
     const id = ids();
     await this.#owner.start(target, { id, staged, now: clock.now() });
-    const findTask = (): Task | undefined => findLoaderTask(store.view(), id);
+    await this.#awaitRunning(target, id);
+    return findLoaderTask(store.view(), id) as Task;
+  }
+
+  /** The error has the end of the program's log, which is gone once the job has been removed. */
+  async #awaitRunning(target: Load, id: string): Promise<void> {
+    const findTask = (): Task | undefined => findLoaderTask(this.#context.store.view(), id);
     await waitWhile(
       this.#context,
       (view) => describeStart(view, target, id),
       () => adviseOnLoader(findTask()),
-    );
-    return findTask() as Task;
+    ).catch(async (error: unknown) => {
+      this.#context.signal.throwIfAborted();
+      throw new Error(messageOf(error) + (await quoteLog(this.#context, findTask())));
+    });
   }
 
   async #findChanges(
@@ -100,17 +161,17 @@ export class BackupLoader {
     return loaded;
   }
 
-  async #stage(target: Load): Promise<readonly StagedFill[]> {
+  async #stage(target: Load, fills: readonly Fill[]): Promise<readonly StagedFill[]> {
     const { signal } = this.#context;
     const staged: StagedFill[] = [];
-    for (const fill of target.fills) {
+    for (const fill of fills) {
       const bytesBefore = this.loadedBytes;
       const staging = await this.#fill(target, fill).catch((error) => {
         throw signal.aborted ? signal.reason : error;
       });
       const hasFiles = fill.archive && (await inspectOn(this.#context, target, staging)).hasFiles;
       const bytes = hasFiles ? this.loadedBytes - bytesBefore : undefined;
-      staged.push({ ...fill, staging, bytes, isUnfilled: false });
+      staged.push({ ...fill, staging, bytes, isUnfilled: fill.archive === undefined });
     }
     return staged;
   }
@@ -140,24 +201,25 @@ export class BackupLoader {
   /** Returns the command's error, and when it began by the node's clock. Other failures are thrown, because another attempt would not help. */
   async #runLoader(
     target: Load,
-    { file, words }: NonNullable<Load["dump"]>,
+    { file, words }: Dump,
     staged: readonly StagedFill[],
     delayMs: Millis,
   ): Promise<{ readonly error: string | undefined; readonly since: number }> {
-    const { clock, restic, signal, store } = this.#context;
+    const { clock, restic, signal } = this.#context;
     const task = await this.startTask(target, staged);
     await pause(clock, delayMs, signal);
-    await waitWhile(this.#context, (view) => describeStart(view, target, task.serviceId));
+    await this.#awaitRunning(target, task.serviceId);
     const since = await this.#checkpoint(target, staged[0]?.staging);
     const command = new TaskCommand(this.#context, task, words);
-    const error = await command
-      .load(this.#count(restic.read(file)))
-      .then(() => undefined, messageOf);
+    const error = await command.load(this.#count(restic.read(file))).then(
+      () => undefined,
+      async (failure: unknown) => messageOf(failure) + (await quoteLog(this.#context, task)),
+    );
     signal.throwIfAborted();
     const warning = findPresetWarning(command.errorOutput);
     if (error === undefined && warning !== "") this.#owner.warn?.(warning);
     // A program that keeps its data in memory saves it when it stops, so it must not have crashed.
-    describeStart(store.view(), target, task.serviceId);
+    await this.#awaitRunning(target, task.serviceId);
     if (error === undefined) await this.#owner.check?.(task);
     await this.#owner.stop();
     await waitWhile(this.#context, (view) => {
@@ -202,6 +264,20 @@ export class BackupLoader {
     }
     this.#abort.abort(new Error(`the backup's data was not read for ${unreadHoursMax} hours`));
   }
+}
+
+/** Returns undefined if the archive is too large for a stand-in. */
+async function readSmall(
+  archive: AsyncIterable<Uint8Array>,
+): Promise<AsyncIterable<Uint8Array> | undefined> {
+  const chunks: Uint8Array[] = [];
+  let bytes = 0;
+  for await (const chunk of archive) {
+    bytes += chunk.length;
+    if (bytes > standInBytesMax) return undefined;
+    chunks.push(chunk);
+  }
+  return Readable.from(chunks);
 }
 
 /** `describe` returns what is still missing. */

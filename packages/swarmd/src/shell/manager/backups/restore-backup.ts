@@ -179,18 +179,25 @@ export class RestoreRun {
   }
 
   /** Returns a step for each copy that is to be replaced. */
-  async #stage(load: Load): Promise<readonly RestoreStep[]> {
-    this.#staged.push(...load.fills.map(({ name }) => ({ ...load, name })));
+  async #stage(planned: Load): Promise<readonly RestoreStep[]> {
+    // Without a staging volume of its own, a dump would be loaded into nothing, or into another replica's data.
+    const load = planned.fills.some((it) => it.isEmptied)
+      ? planned
+      : { ...planned, dump: undefined };
+    const all = [...load.fills, ...(load.dump?.standIns ?? [])];
+    this.#staged.push(...all.map(({ name }) => ({ ...load, name })));
     let staged = await this.#loader.load(load);
-    if (load.dump !== undefined) {
-      const unfilled = staged
-        .filter((it) => it.isUnfilled)
-        .map(({ name }) => `volume ${name} is not in the backup`);
-      this.#notes.push(...unfilled, describeDumpRestore(load.dump.file.path));
+    const unfilled = staged.filter((it) => it.isUnfilled);
+    this.#notes.push(...unfilled.map(({ name }) => `volume ${name} is not in the backup`));
+    if (load.dump === undefined) staged = staged.filter((it) => !it.isUnfilled);
+    else {
+      this.#notes.push(describeDumpRestore(load.dump.file.path));
       staged = unwrap(await this.#write((_, request) => selectLoaded(request, load, staged)));
     }
     const steps: RestoreStep[] = [];
-    for (const fill of staged) {
+    // A directory is replaced before those inside it, which it would otherwise overwrite.
+    const depthOf = ({ name }: Data): number => name.split("/").length;
+    for (const fill of staged.toSorted((left, right) => depthOf(left) - depthOf(right))) {
       const { isLocal } = await inspectOn(this.#context, load, fill.name);
       steps.push(toStep(this.#context.store.view(), this.#job.key, load, fill, isLocal));
     }

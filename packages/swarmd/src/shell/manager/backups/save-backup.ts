@@ -1,7 +1,7 @@
 // Saves one backup, of a service or of the swarm, and then forgets the backups that have expired.
 
 import { mkdir } from "node:fs/promises";
-import { copyOn, toData } from "@swarmkit/spec/data-model";
+import { copyOn, protectsData, toData } from "@swarmkit/spec/data-model";
 import { toRequestName } from "@swarmkit/spec/directories";
 import { slotKey } from "@swarmkit/spec/local-data";
 import { type SlotSource, toArchivePath } from "../../../core/backups/backup-plan.ts";
@@ -14,6 +14,7 @@ import {
   toWarningTags,
 } from "../../../core/backups/catalog.ts";
 import { damageWarning, findCheck } from "../../../core/backups/check-job.ts";
+import { describeTaskVolume, isRequired } from "../../../core/backups/completeness.ts";
 import {
   checkNested,
   checkSize,
@@ -37,6 +38,7 @@ import type { SnapshotHead } from "./restic.ts";
 import { restoreBlobs } from "./restore-images.ts";
 import { groupSharers } from "./shared-directories.ts";
 import { TaskCommand } from "./task-command.ts";
+import { listTaskVolumes } from "./task-container.ts";
 import { Trailer } from "./trailer.ts";
 
 const causeCharactersMax = 300;
@@ -64,10 +66,13 @@ export class BackupRun {
     if (refusal !== undefined) throw new Error(refusal.message);
     if (isRepetition(catalog, head))
       this.#job = { ...this.#job, head: { ...head, isUnscheduled: true } };
-    for (const slot of plan?.slots ?? []) await this.#checkMounts(slot);
+    for (const slot of plan?.slots ?? []) {
+      await this.#checkMounts(slot);
+      await this.#checkTaskVolumes(slot);
+    }
     const slots = await this.#mergeSharers(plan?.slots ?? []);
     const files = slots.flatMap((slot) => slot.files);
-    this.#fileCount = files.length;
+    this.#fileCount = files.length + slots.filter(({ dump }) => dump).length;
     const earlier = listHistory(store.view(), catalog).filter((it) => it.service === head.service);
     this.#warnings.add(describeSplit(files, earlier));
     const omitted = plan === undefined ? await this.#saveSwarm(catalog) : plan.warning;
@@ -88,7 +93,7 @@ export class BackupRun {
   async #checkMounts(slot: SlotSource): Promise<void> {
     const { signal, store } = this.#context;
     const node = volumesOn(this.#context, slot);
-    for (const file of slot.files.filter(({ volume }) => slot.paths?.includes(volume))) {
+    for (const file of slot.files.filter(({ volume }) => slot.paths.includes(volume))) {
       const call = { volume: file.volume, operation: "inspect", query: { tasks: true } } as const;
       const { staleTaskIds = [] } = await node.ask(call, signal);
       const problem = checkStaleMounts(store.view(), file, staleTaskIds);
@@ -96,13 +101,27 @@ export class BackupRun {
     }
   }
 
+  /** Only the node knows the volumes that an image declares. */
+  async #checkTaskVolumes(slot: SlotSource): Promise<void> {
+    const { signal, store } = this.#context;
+    const { task } = slot;
+    const service = task && store.view().get("service", task.serviceId);
+    if (!task || !service || !protectsData(store.view(), service.spec)) return;
+    const node = volumesOn(this.#context, slot);
+    for (const { target, volume } of await listTaskVolumes(this.#context, task)) {
+      if (!isRequired(store.view(), service, target)) continue;
+      if ((await node.ask({ volume, operation: "inspect" }, signal)).hasFiles)
+        throw new Error(describeTaskVolume(service, task, target));
+    }
+  }
+
   async #mergeSharers(slots: readonly SlotSource[]): Promise<readonly SlotSource[]> {
     const namesOf = ({ files }: SlotSource): readonly string[] => files.map((it) => it.volume);
     const groups = await groupSharers(this.#context, slots, (first, other) =>
-      isEqual(namesOf(first), namesOf(other)) ? namesOf(first) : [],
+      !first.dump && isEqual(namesOf(first), namesOf(other)) ? namesOf(first) : [],
     );
     return [...groups].map(([first, others]) => {
-      const sharers = others.flatMap(({ files }) => files[0]?.slot ?? []);
+      const sharers = others.map(({ slot }) => slot);
       return { ...first, files: first.files.map((file) => ({ ...file, sharers })) };
     });
   }
@@ -152,22 +171,19 @@ export class BackupRun {
 
   async #saveSlot(slot: SlotSource, catalog: Catalog): Promise<void> {
     const { signal, store } = this.#context;
-    const { exec, files } = slot;
+    const { dump, files } = slot;
     const node = volumesOn(this.#context, slot);
-    for (const path of slot.paths ?? []) {
+    for (const path of slot.paths) {
       const { pathType } = await node.ask({ volume: path, operation: "inspect" }, signal);
       const changes = { isFile: pathType === "file" };
       await store.write((tx) =>
         succeed(changeDirectories(tx, copyOn(tx, toData(path), slot.nodeId), changes)),
       );
     }
-    if (exec !== undefined) {
-      const command = new TaskCommand(this.#context, exec.task, exec.words);
-      for (const file of files) {
-        await this.#saveFile(file, command.dump(), { command });
-        this.#warnings.add(describeErrorOutput(file.path, command.errorOutput));
-      }
-      return;
+    if (dump !== undefined) {
+      const command = new TaskCommand(this.#context, dump.task, dump.words);
+      await this.#saveFile(dump.file, command.dump(), { command });
+      this.#warnings.add(describeErrorOutput(dump.file.path, command.errorOutput));
     }
     const [volume = "", ...others] = files.map((file) => file.volume);
     const isPaused = this.#job.head.method === "pause";
@@ -239,7 +255,9 @@ export class BackupRun {
     // The ID keeps backups from sharing this blob, whose loss would then affect them all.
     const content = Buffer.from(`${head.id}: ${text}\n`);
     await this.#context.restic.save({ ...head, tags }, "/warning.txt", [content]);
-    this.#warnings.add(`${text}; back up again, or use --backup-method pause`);
+    this.#warnings.add(
+      `${text}; back up again${head.method === "live" ? ", or use --backup-method pause" : ""}`,
+    );
   }
 
   /** The size is checked before restic's input is closed, so a rejected file leaves no snapshot. */

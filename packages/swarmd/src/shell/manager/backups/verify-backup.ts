@@ -6,8 +6,12 @@ import { readPolicy } from "@swarmkit/spec/policies";
 import { type BackupOutcome, findStatus } from "../../../core/backups/backup-status.ts";
 import { listDistinctFiles, listWarnings } from "../../../core/backups/catalog.ts";
 import { listHistory } from "../../../core/backups/lineage.ts";
-import { findLoaderTask, type Loader } from "../../../core/backups/restore-dumps.ts";
-import type { Load } from "../../../core/backups/restore-types.ts";
+import {
+  findLoaderTask,
+  type Loader,
+  unchangedError,
+} from "../../../core/backups/restore-dumps.ts";
+import type { Fill, Load } from "../../../core/backups/restore-types.ts";
 import { isOwnBackup, type VerifyJob } from "../../../core/backups/verification.ts";
 import {
   listWantedPaths,
@@ -92,8 +96,14 @@ export class VerifyRun {
     const { clock, ids, signal, store } = this.#context;
     // Staging under a volume's own name would remove the staging volumes of its move or backup.
     const lease = scratchPrefix + ids();
-    const volumes = planned.fills.map((it, index) => ({ ...it, name: `${lease}.${index}` }));
-    const target = { ...planned, fills: volumes };
+    const { dump, fills } = planned;
+    const toScratch = <T extends Fill>(fill: T, index: number): T => ({
+      ...fill,
+      name: `${lease}.${index}`,
+    });
+    const standIns = dump?.standIns.map((it, index) => toScratch(it, fills.length + index)) ?? [];
+    const target = { ...planned, fills: fills.map(toScratch), dump: dump && { ...dump, standIns } };
+    const volumes = [...target.fills, ...standIns];
     const node = volumesOn(this.#context, target);
     const reserve = (bytes: number): Promise<unknown> =>
       node.ask({ volume: lease, operation: "scratch", query: { bytes } }, limit(signal));
@@ -107,8 +117,9 @@ export class VerifyRun {
     renew().catch((error) => isOver || this.#abort.abort(error));
     try {
       const staged = await this.#loader.load(target);
-      if (staged.length > 0 && staged.every((it) => it.isUnfilled))
-        throw new Error("the restore command has not changed any volume");
+      const emptied = staged.filter((it) => it.isEmptied);
+      if (emptied.length > 0 && emptied.every((it) => it.isUnfilled || it.archive))
+        throw new Error(unchangedError);
       if (target.dump === undefined && this.#words.length > 0)
         await this.#check(await this.#loader.startTask(target, staged));
     } catch (error) {
@@ -127,7 +138,7 @@ export class VerifyRun {
   async #start(target: Load, loader: Loader): Promise<void> {
     const { signal, store } = this.#context;
     const inertPaths: string[] = [];
-    for (const volume of listWantedPaths(this.#service, target))
+    for (const volume of listWantedPaths(this.#service, target, loader))
       await volumesOn(this.#context, target)
         .ask({ volume, operation: "inert" }, limit(signal))
         .then(
@@ -157,7 +168,9 @@ export class VerifyRun {
 }
 
 function listFiles({ dump, fills }: Load): readonly string[] {
-  return dump ? [dump.file.path] : fills.flatMap(({ archive }) => archive?.path ?? []);
+  return [dump?.file, ...fills.map((it) => (it.isEmptied ? undefined : it.archive))].flatMap(
+    (it) => it?.path ?? [],
+  );
 }
 
 function limit(...signals: readonly AbortSignal[]): AbortSignal {

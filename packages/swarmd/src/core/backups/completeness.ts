@@ -1,0 +1,78 @@
+// A backup has all of a service's data, or fails. Each function returns the error.
+
+import type { Service, Task } from "@swarmkit/proto/types";
+import { taskName } from "@swarmkit/spec";
+import {
+  backupExcludePolicy,
+  findPreset,
+  isExcluded,
+  toContainerPath,
+} from "@swarmkit/spec/backups";
+import { protectsData, roleOf } from "@swarmkit/spec/data-model";
+import { formatShellLine } from "@swarmkit/spec/parse";
+import { readPolicy } from "@swarmkit/spec/policies";
+import type { ReadView } from "../store/types.ts";
+import { listPossibleData, listServerData } from "./dump-mounts.ts";
+import { hasBackupMethod, listOmissions, listSavedData, wasArchived } from "./saved-data.ts";
+
+/** Without protection, only a path that the latest backup has is required, and `--force` gives it up. */
+export function describeDropped(
+  view: ReadView,
+  service: Service,
+  isForced: boolean,
+): string | undefined {
+  if (!hasBackupMethod(service)) return undefined;
+  const { spec } = service;
+  const omitted = listOmissions(view, service).filter(({ target }) => !isExcluded(spec, target));
+  const [first] = omitted;
+  if (first !== undefined && protectsData(view, spec))
+    return `${first.obstacle}; ${adviseExclusion(service, first.target)}`;
+  const dropped = omitted.find(({ source }) => wasArchived(view, service, source));
+  if (isForced || dropped === undefined) return undefined;
+  return `${dropped.obstacle}, or save only the other data with ${formatForced(service)}`;
+}
+
+export function checkServer(view: ReadView, service: Service): string | undefined {
+  const why = describeUnmountedServer(view, service);
+  return (
+    why &&
+    `${why}; save its present data with ${formatForced(service)}, then mount a named volume at its data directory, and restore that backup`
+  );
+}
+
+function formatForced({ spec }: Service): string {
+  return `'swarmctl backup run --force ${spec.annotations.name}'`;
+}
+
+/** Such a server starts empty in each task, and its dump has nothing to be loaded into. */
+export function describeUnmountedServer(view: ReadView, service: Service): string | undefined {
+  if (findPreset(service.spec) === undefined) return undefined;
+  const saved = listSavedData(view, service, 1);
+  const omitted = listOmissions(view, service).filter(({ source }) => source !== "");
+  const isMounted =
+    listServerData(service, saved).length + listPossibleData(service, saved).length > 0 ||
+    omitted.some(({ obstacle }) => obstacle !== undefined);
+  return isMounted
+    ? undefined
+    : "the database is in no named volume or directory that a restore could fill, and is lost with its task";
+}
+
+/** Whether a backup must have what the service writes at this path in a container. */
+export function isRequired(view: ReadView, { spec }: Service, target: string): boolean {
+  return (
+    protectsData(view, spec) && !isExcluded(spec, target) && roleOf(spec, { target }) !== "scratch"
+  );
+}
+
+/** A task that has started before its service's data was protected still has volumes of its own. */
+export function describeTaskVolume(service: Service, task: Task, target: string): string {
+  const path = toContainerPath(target);
+  const update = `'swarmctl service update ${service.spec.annotations.name} --force'`;
+  return `task ${taskName(task)} has its files at ${path} in a volume of its own, which cannot be saved; restart it with ${update}, which moves them to a kept volume; ${adviseExclusion(service, path)}`;
+}
+
+function adviseExclusion({ spec }: Service, path: string): string {
+  const paths = [...readPolicy(backupExcludePolicy, spec), path].join();
+  const words = ["service", "update", spec.annotations.name, "--backup-exclude", paths];
+  return `to save only the other data, run 'swarmctl ${formatShellLine(words)}', or in a stack add ${path} to ${backupExcludePolicy.label} in deploy.labels`;
+}

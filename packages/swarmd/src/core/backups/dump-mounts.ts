@@ -1,0 +1,72 @@
+// Finds the mounts that hold the data of a dump. They get no archive, and start empty when the dump is loaded.
+
+import type { ContainerSpec, Service } from "@swarmkit/proto/types";
+import { toContainerPath } from "@swarmkit/spec/backups";
+import type { Binding } from "@swarmkit/spec/data-model";
+import { isWithin } from "@swarmkit/spec/directories";
+import { listMembers } from "@swarmkit/spec/pods";
+
+const dataSetting = /(?:^|\s)(?:PGDATA=|-D\s*|data_directory=|--datadir[=\s])["']?(\/[^\s"']*)/g;
+/** A server's logs of changes belong to its data, wherever they are. */
+const journalSetting =
+  /(?:^|\s)(?:POSTGRES_INITDB_WALDIR=|--innodb[-_]\w[\w-]*(?:dir|directory)[=\s])["']?(\/[^\s"']*)/g;
+/** Configuration, logs and sockets, which a program needs in order to start. */
+const supportPath = /^\/(docker-entrypoint-initdb\.d|etc|run|usr\/local\/etc|var\/(log|run))(\/|$)/;
+
+/** Returns those of `data` that hold the data directory of PostgreSQL, MariaDB or MySQL. */
+export function listServerData(service: Service, data: readonly Binding[]): readonly Binding[] {
+  const container = findMain(service);
+  const sources = listServerDirectories(container).map(
+    (directory) =>
+      container?.mounts
+        .filter(({ target }) => isWithin(directory, toContainerPath(target)))
+        .toSorted((left, right) => right.target.length - left.target.length)[0]?.source,
+  );
+  return data.filter(({ source }) => sources.includes(source));
+}
+
+/** Without a setting, returns the defaults of the official images. */
+function listServerDirectories(container: ContainerSpec | undefined): readonly string[] {
+  const { args = [], command = [], env = [], mounts = [] } = container ?? {};
+  const settings = [...env, ...command, ...args].join(" ");
+  const read = (pattern: RegExp): readonly string[] =>
+    [...settings.matchAll(pattern)].map(([, path = ""]) => toContainerPath(path));
+  // Since PostgreSQL 18, the directory is named after the major version.
+  const [version = "18"] = mounts.flatMap(
+    ({ target }) => /^\/var\/lib\/postgresql\/(\d+)(\/|$)/.exec(target)?.[1] ?? [],
+  );
+  const defaults = [
+    "/var/lib/mysql",
+    "/var/lib/postgresql/data",
+    `/var/lib/postgresql/${version}/docker`,
+  ];
+  const stated = read(dataSetting);
+  return [...(stated.length > 0 ? stated : defaults), ...read(journalSetting)];
+}
+
+/** Returns those of `data` in which an unknown program may keep what it dumps. */
+export function listPossibleData(service: Service, data: readonly Binding[]): readonly Binding[] {
+  return data.filter(
+    ({ directory, source, targets }) =>
+      isWrittenByMain(service, source) &&
+      !directory?.isFile &&
+      !targets.every((it) => supportPath.test(toContainerPath(it))),
+  );
+}
+
+/** Returns nothing if several mounts may hold the data. Each then gets an archive, and a restore finds out. */
+export function listDumped(service: Service, data: readonly Binding[]): readonly Binding[] {
+  const known = listServerData(service, data);
+  if (known.length > 0) return known;
+  const possible = listPossibleData(service, data);
+  return possible.length === 1 ? possible : [];
+}
+
+/** A dump is taken from the main container, and is loaded without the sidecars. */
+export function isWrittenByMain(service: Service, source: string): boolean {
+  return (findMain(service)?.mounts ?? []).some((it) => it.source === source && !it.readonly);
+}
+
+function findMain({ spec }: Service): ContainerSpec | undefined {
+  return listMembers(spec.task)[0].spec.container;
+}

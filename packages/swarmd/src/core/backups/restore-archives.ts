@@ -1,0 +1,124 @@
+// Pairs a replica's archives with the mounts that it has now, and names what has no counterpart.
+
+import type { BackupFile } from "@swarmkit/proto/types";
+import { toContainerPath } from "@swarmkit/spec/backups";
+import { type Binding, listMounted, protectsData } from "@swarmkit/spec/data-model";
+import { toDistinctName } from "@swarmkit/spec/directories";
+import { slotOfService } from "@swarmkit/spec/local-data";
+import { nameSome } from "@swarmkit/spec/parse";
+import { type Outcome, succeed } from "../lib/outcome.ts";
+import { obstacle } from "./backup-plan.ts";
+import { acceptsGaps } from "./restore-requests.ts";
+import type { RestoreRequest, Wanted } from "./restore-types.ts";
+import { describeObstacle, listOmissions, listReplaceable, listSavedData } from "./saved-data.ts";
+
+/** Beside a dump, no archive is required, and the mounts without one may be the dump's. */
+export function matchArchives(
+  request: RestoreRequest,
+  slot: number,
+  archives: readonly BackupFile[],
+  hasDump: boolean,
+): Outcome<readonly Wanted[]> {
+  const { view, service, restore } = request;
+  const matched = pairArchives(request, slot, archives, hasDump);
+  const skipped = archives
+    .filter((file) => !matched.some(({ archive }) => archive === file))
+    .map(({ source }) => source);
+  if (skipped.length === 0) return succeed(matched);
+  const blocked = describeObstacle(view, service, (source) => skipped.includes(source));
+  const what = `the backup has volume ${nameSome(skipped)}, which the service does not write to`;
+  if (matched.length === 0 && !hasDump)
+    return obstacle(blocked ?? `${what}; mount it again, and repeat the restore`);
+  if (blocked !== undefined && !acceptsGaps(restore))
+    return obstacle(`${blocked}, or add --force to restore only the other data`);
+  // The skipped volume may have been renamed, and its data would then not match the restored volumes.
+  const lacking = listSavedData(view, service, slot).find(
+    ({ name }) => !matched.some((it) => it.name === name),
+  );
+  if (lacking === undefined || hasDump || acceptsGaps(restore)) return succeed(matched);
+  return obstacle(
+    `${what}, and lacks ${lacking.name}; add --force to restore only the other volumes`,
+  );
+}
+
+/** An archive goes to the mount with its source, or else to the one that has taken its place. No mount gets two. */
+function pairArchives(
+  { view, service, restore }: RestoreRequest,
+  slot: number,
+  archives: readonly BackupFile[],
+  hasDump: boolean,
+): readonly Wanted[] {
+  const mounts = listReplaceable(view, service, slot);
+  const saved = listSavedData(view, service, slot);
+  const sources = archives.map(({ source }) => source);
+  const findNamed = ({ source }: BackupFile): Binding | undefined =>
+    mounts.find((it) =>
+      [restore.volumePrefix + toDistinctName(source, sources), source].includes(it.source),
+    );
+  const findAtTarget = ({ target }: BackupFile): Binding | undefined =>
+    mounts.find(({ targets }) => targets.some((it) => toContainerPath(it) === target));
+  // A mount at another path may have nothing to do with the archive, so protected data is not replaced on a guess.
+  const findGuessed = (file: BackupFile): Binding | undefined =>
+    hasDump || (file.target && protectsData(view, service.spec) && !restore.isForced)
+      ? undefined
+      : findRenamed(file, archives, saved);
+  // A source that the service still mounts has not been renamed.
+  const left = archives.filter(
+    ({ source }) => !service.spec.task.container?.mounts.some((it) => it.source === source),
+  );
+  const pairs = new Map<BackupFile, Wanted>();
+  for (const find of [findNamed, findAtTarget, findGuessed])
+    for (const archive of find === findNamed ? archives : left) {
+      const mount = pairs.has(archive) ? undefined : find(archive);
+      if (mount === undefined || [...pairs.values()].some((it) => it.name === mount.name)) continue;
+      pairs.set(archive, { kind: mount.kind, name: mount.name, source: mount.source, archive });
+    }
+  return archives.flatMap((archive) => pairs.get(archive) ?? []);
+}
+
+/** Pairs the only archive with the only mount: of all, of the volumes, or of the paths with the same last name. */
+function findRenamed(
+  archive: BackupFile,
+  files: readonly BackupFile[],
+  mounts: readonly Binding[],
+): Binding | undefined {
+  if (mounts.length === 1 && files.length === 1) return mounts[0];
+  const endOf = (source: string): string | undefined => /\/[^/]*$/.exec(source)?.[0];
+  const isAlike = ({ source }: { readonly source: string }): boolean =>
+    endOf(source) === endOf(archive.source);
+  const alike = mounts.filter(isAlike);
+  return alike.length === 1 && files.filter(isAlike).length === 1 ? alike[0] : undefined;
+}
+
+export function describeUnmatched(
+  { view, service, restore }: RestoreRequest,
+  slot: number,
+  archives: readonly BackupFile[],
+  matched: readonly Wanted[],
+): readonly string[] {
+  const isCopy = restore.volumePrefix !== "";
+  const describeSkipped = ({ source }: BackupFile): string =>
+    isCopy &&
+    listMounted(slotOfService(service, slot)).some((it) => it.name === source && it.kind === "path")
+      ? `${source} was skipped, so the copy reads the live one; a single file needs Docker Engine 26 on all nodes`
+      : (describeObstacle(view, service, (it) => it === source) ??
+        `volume ${source} was skipped: the service does not write to it`);
+  const lacking = [
+    ...listSavedData(view, service, slot).map(({ name }) => name),
+    ...listOmissions(view, service, slot).flatMap(({ source }) =>
+      source === "" || archives.some((it) => it.source === source) ? [] : source,
+    ),
+  ].filter((name) => !matched.some((it) => [it.name, it.source].includes(name)));
+  return [
+    ...archives
+      .filter((file) => !matched.some(({ archive }) => archive === file))
+      .map(describeSkipped),
+    ...matched
+      .filter(({ archive, source }) => archive && archive.source !== source && !isCopy)
+      .map(
+        ({ archive, name }) =>
+          `volume ${name} was restored from the backup of ${archive?.source}, which the service no longer mounts`,
+      ),
+    ...lacking.map((name) => `volume ${name} is not in the backup`),
+  ];
+}
