@@ -194,6 +194,8 @@ export class VolumeWorld extends DeployWorld implements HostWorld {
     const written = this.#listMounts(slot).filter(({ isWritable }) => isWritable);
     const skipsCopy = step.includes("--no-copy");
     const left = written.filter(({ source }) => skipsCopy || isHostPath(source));
+    // A move can bring a volume to the host that has the slot's directories.
+    const distant = left.filter(({ source }) => !host?.read(source)?.isLatest);
     for (const { stream } of left) this.oracle.permit(target, stream, true);
     const result = await this.#command(step);
     const { exitCode, stderr } = result;
@@ -205,7 +207,7 @@ export class VolumeWorld extends DeployWorld implements HostWorld {
     const isBehind = ({ source }: TaskMount) => placeOf(target, source).startsWith(target);
     if (
       !skipsCopy &&
-      left.some(isBehind) &&
+      distant.some(isBehind) &&
       stderr.includes("is moving") &&
       !stderr.includes("moves without")
     )
