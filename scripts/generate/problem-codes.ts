@@ -27,6 +27,7 @@ export function makeRuleReference(): string {
     always: "Refused",
     "unless-reviewed": "Refused",
     "unless-accepted": "Refused for `swarmctl`",
+    risks: "Needs consent",
     never: "Warning",
   };
   const rows = Object.entries(admissionRules).map(
@@ -44,6 +45,9 @@ field for that, but \`docker stack deploy\` does not print those for a new servi
 \`\`\`sh
 swarmctl events --kind warning --since 24h
 \`\`\`
+
+A finding that needs consent is a warning, unless the service's data is protected or would be destroyed. It then refuses every client, until
+you accept it on a terminal or with \`--accept-risk\`.
 
 | Code | Effect | Description |
 | --- | --- | --- |

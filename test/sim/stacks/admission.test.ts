@@ -383,7 +383,8 @@ test.each(Object.keys(admissionRules))("%s is reported to every client", async (
   // swarmctl prints the remedy of a policy's error on its own line.
   const reason = code === "manual-scaling" ? finding.reason.split(": ")[0] : finding.reason;
 
-  const { refuses } = admissionRules[code];
+  // These swarms have Docker's defaults, under which a risk is a warning.
+  const refuses = admissionRules[code].refuses?.replace("risks", "") || undefined;
   const isRefused = refuses !== undefined && !readIntent(request).acceptedCodes.includes(code);
   for (const { exitCode, stderr, writes } of [current, await runCommand(example, true)]) {
     expect(stderr.replace("\n  Fix: ", "; ")).toContain(reason);

@@ -13,7 +13,7 @@ test("commands warn before they separate a task from its data", async () => {
   expect(await warn("service update db --force --dry-run")).toBe("");
   expect(await warn("node drain h1 --move-volumes --dry-run")).toBe("");
   expect(await warn("service update db --mount-rm /data --dry-run")).toContain(
-    "db will no longer mount volume data",
+    "db will no longer see the files in volume data",
   );
   // The oracle would object to the loss that the warning is about.
   for (const { agent } of world.hosts) agent.enter = () => undefined;

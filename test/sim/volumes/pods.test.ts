@@ -92,7 +92,7 @@ test("a sidecar that is removed and added again returns to its data, and can lea
   await reach("web", "deploy", { web: { ...web, ...on("h3") }, db: inside("web") });
   const alone = { web: { ...web, ...on("h1") } };
   expect((await run("deploy --dry-run", alone)).stderr).toContain(
-    "no longer mount volume app_data",
+    "no longer see the files in volume app_data",
   );
   expect((await run("deploy", alone)).stdout).toContain("Updating service app_web");
   await reach("web", "deploy", { web, db: inside("web") });

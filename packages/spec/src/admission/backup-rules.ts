@@ -4,15 +4,8 @@ import type { Service, ServiceSpec } from "@swarmkit/proto/types";
 import { savesDump } from "../backups/dump-commands.ts";
 import { hiddenPasswordRemedy, hiddenPasswordVariables } from "../backups/preset-scripts.ts";
 import { lacksRestoreCommand } from "../backups/problems.ts";
-import {
-  currentKey,
-  repositoryRecords,
-  restoreRecords,
-  statusRecords,
-} from "../backups/records.ts";
+import { currentKey, repositoryRecords, restoreRecords } from "../backups/records.ts";
 import { localVolumesOf } from "../local-data/local-volumes.ts";
-import { currentOf } from "../local-data/volume-index.ts";
-import { listVolumeMounts, slotOfService } from "../local-data/volume-mounts.ts";
 import { listMembers } from "../pods/members.ts";
 import { backupPolicy, findPreset } from "../policies/backup-policies.ts";
 import { isPolicySet, showPolicy } from "../policies/policy.ts";
@@ -87,30 +80,6 @@ export function findUnsavedVolumes({ spec }: Service, proposal: Proposal): Objec
           remedy: "set the backup options on that service, in the Compose file if there is one",
         };
   });
-}
-
-/** While the service that wrote a lost volume exists, the index remembers the volume, and the scheduler reports it. */
-export function findEmptyStart(
-  { after, before, name }: ProposedService,
-  { state }: Proposal,
-): Objections {
-  if (localVolumesOf(after.task).length === 0) return undefined;
-  const backup = findRecord(state, statusRecords, name);
-  if (!backup?.savedAt) return undefined;
-  const lost = Object.keys(backup.dataIds).flatMap((key) => {
-    const [volume = "", slot] = key.split("/");
-    const uses = (spec: ServiceSpec): boolean =>
-      Number(slot) <= (spec.replicated?.replicas ?? 0) &&
-      listVolumeMounts(slotOfService({ id: name, spec }, Number(slot))).some(
-        (it) => it.name === volume,
-      );
-    if (!uses(after) || (before && uses(before.spec))) return [];
-    return currentOf(state, volume).length === 0 ? volume : [];
-  });
-  return [...new Set(lost)].map((volume) => ({
-    reason: `${name} will start with an empty volume ${volume}: no node has its data, but backup ${backup.backupId} does`,
-    remedy: `to get the data back, run 'swarmctl backup restore ${name}'`,
-  }));
 }
 
 function isScheduled(spec: ServiceSpec): boolean {

@@ -1,13 +1,7 @@
 // Rules about the directories in a stack's home.
 
 import type { ServiceSpec } from "@swarmkit/proto/types";
-import {
-  findHome,
-  findHomeOf,
-  hostPathOf,
-  type StackHome,
-  toHostName,
-} from "../local-data/directories.ts";
+import { findHome, hostPathOf, type StackHome, toHostName } from "../local-data/directories.ts";
 import { listDirectories } from "../local-data/directory-locator.ts";
 import { findOutdatedHosts } from "../local-data/old-copies.ts";
 import { splitMark } from "../pods/members.ts";
@@ -19,7 +13,6 @@ import {
   type Proposal,
   type ProposedService,
 } from "./proposal.ts";
-import { areApart, selectCaused } from "./volume-rules.ts";
 
 /** Clients that know nothing of homes resolve `./data` in their own checkout, and revisions keep their paths. */
 export function findSwappedDirectories(change: ProposedService, proposal: Proposal): Objections {
@@ -97,36 +90,6 @@ function isTwin(home: StackHome, own: string, other: string): boolean {
       start < 0 || `/${split(other).join("/")}`.endsWith(`/${split(own).slice(start).join("/")}`)
     );
   });
-}
-
-/** Absolute paths are shared on purpose, but a project's directory belongs to one stack. */
-export function findSharedDirectories(change: ProposedService, proposal: Proposal): Objections {
-  return selectCaused(change, proposal, (spec) =>
-    listWritten(spec).flatMap(({ path }) => {
-      const isOwn = isProjectPath(spec, path, proposal);
-      const rivals = listRivals(proposal, path, stackOf({ spec }), isOwn);
-      const rival = rivals.find((other) => !areApart(spec, other, proposal));
-      if (rival === undefined) return [];
-      return {
-        reason: `services ${change.name} and ${rival.annotations.name} are not in the same stack, but both write to ${path}, which can corrupt the data`,
-        remedy:
-          "if they are one project, deploy it under its existing name, and remove the other stack",
-      };
-    }),
-  );
-}
-
-/** Returns the path's writers outside the stack. Unless the path is the stack's own, it must be theirs. */
-const listRivals = cachePerProposal(
-  (proposal, path: string, stack: string | undefined, isOwn: boolean) =>
-    proposal
-      .findSpecs(listPaths, path)
-      .filter((spec) => stackOf({ spec }) !== stack && !ownerIdOf(spec))
-      .filter((spec) => isOwn || isProjectPath(spec, path, proposal)),
-);
-
-function isProjectPath(spec: ServiceSpec, path: string, { state }: Proposal): boolean {
-  return findHomeOf(state, spec)?.relativePaths.includes(path) === true;
 }
 
 function listPaths(spec: ServiceSpec): readonly string[] {

@@ -215,7 +215,8 @@ export class Proposal {
     const stored = id === "" ? undefined : this.state.get("service", id);
     const given = toSpec(stored);
     if (given === undefined || (id !== "" && stored === undefined)) return;
-    const after = withKeptMounts(this.state, given);
+    // The rules that can refuse a new service must work even if other services cannot be looked up.
+    const after = this.facts.skipsWarnings && !stored ? given : withKeptMounts(this.state, given);
     const { name } = after.annotations;
     const replaced = this.removedServices.get(name);
     const displaced = stored === undefined ? this.#displaced.splice(0) : [];
@@ -295,6 +296,8 @@ export interface Objection {
   readonly remedy?: string;
   /** By default, the object that the rule was given. */
   readonly subject?: string;
+  /** Refuses the request of any client that does not accept this name. */
+  readonly risk?: string | undefined;
   /** The status of a refusal, where SwarmKit or an earlier release has fixed one. */
   readonly status?: SpecRefusal["code"];
 }

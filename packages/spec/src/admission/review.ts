@@ -1,10 +1,11 @@
 // Applies the table of rules. The leader does this in a write's transaction, and swarmctl under a leader that does not.
 
-import type { Finding } from "@swarmkit/proto/types";
+import type { ChangeIntent, Finding } from "@swarmkit/proto/types";
 import type { SpecRefusal } from "../checks/refusal.ts";
 import type { SwarmState } from "../swarm-state.ts";
 import { nodeName } from "../text/names.ts";
-import { type AdmissionFacts, type AdmittedChange, Proposal } from "./proposal.ts";
+import { type AdmissionFacts, type AdmittedChange, type Objection, Proposal } from "./proposal.ts";
+import { adviseOtherClient } from "./risks.ts";
 import { admissionRules, type RuleInputs } from "./rule-table.ts";
 
 /** Of each severity. Bounds the response to a request that has thousands of changes. */
@@ -48,21 +49,9 @@ export function* reviewInSteps(
       if (facts.skipsWarnings && rule.refuses === undefined) continue;
       const objections = rule[kind]?.(input as never, proposal);
       if (objections === undefined) continue;
-      const isRefused =
-        rule.refuses === "unless-accepted"
-          ? intent?.acceptedCodes.includes(code) === false
-          : rule.refuses;
-      const severity = isRefused ? "error" : "warning";
-      for (const { reason, remedy = "", status, subject = name } of [objections].flat()) {
-        const finding: ReviewFinding = {
-          code,
-          severity,
-          subject,
-          reason,
-          // The user has already chosen to go ahead.
-          remedy: intent?.acceptedCodes.includes(code) ? "" : remedy,
-          status: status ?? "failed-precondition",
-        };
+      for (const objection of [objections].flat()) {
+        const finding = toFinding(code, { subject: name, ...objection }, intent);
+        const { reason, severity } = finding;
         if (rule.refuses === "always") return [finding];
         if (found[severity].size < findingsMax && !found[severity].has(reason))
           found[severity].set(reason, finding);
@@ -71,6 +60,35 @@ export function* reviewInSteps(
     yield;
   }
   return [...found.error.values(), ...found.warning.values()];
+}
+
+function toFinding(
+  code: string,
+  { reason, remedy = "", risk, status, subject = "" }: Objection,
+  intent: ChangeIntent | undefined,
+): ReviewFinding & { readonly severity: "error" | "warning" } {
+  const isAccepted =
+    intent !== undefined &&
+    (intent.acceptedCodes.includes(code) || intent.acceptedRisks.some((it) => it === risk));
+  const isRefused = {
+    always: true,
+    "unless-reviewed": true,
+    "unless-accepted": intent !== undefined && !isAccepted,
+    risks: risk !== undefined && !isAccepted,
+    never: false,
+  }[admissionRules[code]?.refuses ?? "never"];
+  // A client that states its intent has its own way to ask.
+  const consent = risk !== undefined && intent === undefined ? adviseOtherClient(risk) : "";
+  return {
+    code,
+    severity: isRefused ? "error" : "warning",
+    subject,
+    reason,
+    // The user has already chosen to go ahead.
+    remedy: isAccepted ? "" : [remedy, consent].filter(Boolean).join("; "),
+    ...(risk !== undefined && { risk }),
+    status: status ?? "failed-precondition",
+  };
 }
 
 type Input = {

@@ -3,11 +3,11 @@
 import type { NetworkSpec, Node, Service, UserGrant } from "@swarmkit/proto/types";
 import {
   findDroppedBackups,
-  findEmptyStart,
   findUnfinishedRestore,
   findUnsavedVolumes,
   findUnusableBackups,
 } from "./backup-rules.ts";
+import { compareData } from "./compare-data.ts";
 import {
   findExpiringCredentials,
   findLostCredentials,
@@ -16,11 +16,7 @@ import {
 import { findLeftByDrain, findLeftByRemoval } from "./drain-rules.ts";
 import { findOutdatedByStack, findOutdatedFiles } from "./file-rules.ts";
 import { findFailedHandovers } from "./handovers.ts";
-import {
-  findOutdatedDirectory,
-  findSharedDirectories,
-  findSwappedDirectories,
-} from "./home-rules.ts";
+import { findOutdatedDirectory, findSwappedDirectories } from "./home-rules.ts";
 import type { Objections, Proposal, ProposedNode, ProposedService } from "./proposal.ts";
 import {
   findEarlyRelease,
@@ -47,16 +43,10 @@ import {
   findUnsupportedNode,
   findUnsupportedService,
 } from "./setting-rules.ts";
+import { findDroppedByPlan, findLeftByPlan, type PlannedService } from "./task-rules.ts";
 import {
-  findDroppedByPlan,
-  findDroppedVolumes,
-  findLeftByPlan,
-  findReplacedDirectories,
-  type PlannedService,
-} from "./task-rules.ts";
-import {
+  findDoubledSidecars,
   findRenamedService,
-  findSecondWriters,
   findSplitVolumes,
   findUnprotectedVolumes,
 } from "./volume-rules.ts";
@@ -84,9 +74,10 @@ export interface AdmissionRule extends Checks {
   /**
    * `unless-accepted` refuses a client that states its intent without accepting the code. Any other client has no way to
    * accept it, and gets a warning. `unless-reviewed` refuses every client, but not the steps of what a dry run has judged.
-   * Without this property, the rule only warns.
+   * `risks` refuses every client for each risk that it has not accepted by name, and otherwise warns. Without this
+   * property, the rule only warns.
    */
-  readonly refuses?: "always" | "unless-reviewed" | "unless-accepted";
+  readonly refuses?: "always" | "unless-reviewed" | "unless-accepted" | "risks";
   /** `stack deploy --lenient` accepts the finding. */
   readonly isLenient?: true;
   /** The UIs ask for a stronger confirmation. */
@@ -184,14 +175,19 @@ export const admissionRules: Readonly<Record<string, AdmissionRule>> = {
     service: findRenamedService,
   },
   "second-writer": {
-    summary: "Two containers run the same program on one volume",
+    summary: "Another replica or service writes to the same data",
+    refuses: "risks",
     key: "volumes",
-    service: findSecondWriters,
+    service: (...input) => [
+      ...compareData("second-writer")(...input),
+      ...findDoubledSidecars(...input),
+    ],
   },
   "shared-directory": {
     summary: "Two stacks write to one project's directory",
+    refuses: "risks",
     key: "volumes",
-    service: findSharedDirectories,
+    service: compareData("shared-directory"),
   },
   "split-volume": {
     summary: "Services that share a local volume may run on different nodes",
@@ -206,15 +202,17 @@ export const admissionRules: Readonly<Record<string, AdmissionRule>> = {
   "dropped-volume": {
     summary: "New tasks lack a volume that the old ones have",
     losesData: true,
+    refuses: "risks",
     key: "volumes",
-    service: findDroppedVolumes,
+    service: compareData("dropped-volume"),
     tasks: findDroppedByPlan,
   },
   "dropped-directory": {
     summary: "New tasks lack a host directory that the old ones write to",
     losesData: true,
+    refuses: "risks",
     key: "volumes",
-    service: findReplacedDirectories,
+    service: compareData("dropped-directory"),
   },
   "data-left-behind": {
     summary: "Local data stays on a node that its tasks leave",
@@ -225,8 +223,9 @@ export const admissionRules: Readonly<Record<string, AdmissionRule>> = {
   },
   "empty-start": {
     summary: "A service starts with an empty volume whose data is in a backup",
+    refuses: "risks",
     key: "volumes",
-    service: findEmptyStart,
+    service: compareData("empty-start"),
   },
   "unusable-backup": {
     summary: "Backups are scheduled, but will not run or cannot be restored",

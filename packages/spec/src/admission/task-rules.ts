@@ -1,15 +1,20 @@
 // Rules about the data that new tasks lack. Those that read a plan cover every kind of change, because they start from
 // its steps.
 
-import type { Finding, Node, PlannedTask, Service, ServiceSpec } from "@swarmkit/proto/types";
+import type {
+  Finding,
+  Mount,
+  Node,
+  PlannedTask,
+  Service,
+  ServiceSpec,
+} from "@swarmkit/proto/types";
 import { isOnNode } from "../local-data/current-copies.ts";
-import { findHomeOf, hostPathOf, isDataPath } from "../local-data/directories.ts";
-import { listDirectories } from "../local-data/directory-locator.ts";
 import { describePath } from "../local-data/left-data.ts";
-import { isLocalVolume, isWritableBind, localVolumesOf } from "../local-data/local-volumes.ts";
+import { isWritableBind, localVolumesOf } from "../local-data/local-volumes.ts";
+import { roleOf } from "../local-data/protection.ts";
 import { meantBy } from "../local-data/volume-index.ts";
 import { slotOfService, toVolumeMount } from "../local-data/volume-mounts.ts";
-import { formatShellLine } from "../parse/index.ts";
 import { nameSome } from "../parse/name-some.ts";
 import { splitMark } from "../pods/members.ts";
 import { moveVolumesPolicy } from "../policies/node-policies.ts";
@@ -29,69 +34,6 @@ export interface PlannedService {
   readonly steps: readonly PlannedTask[];
 }
 
-export function findDroppedVolumes(change: ProposedService, { facts }: Proposal): Objections {
-  const { after, before, name } = change;
-  if (!before?.spec.task.container?.mounts.length || !replacesTasks(change)) return undefined;
-  const volumes = localVolumesOf(before.spec.task);
-  const unmounted = before.spec.task.container.mounts.flatMap(({ source, target }) => {
-    const kept = after.task.container?.mounts.filter((it) => it.source === source) ?? [];
-    if (!volumes.includes(source) || kept.some((it) => pathOf(it.target) === pathOf(target)))
-      return [];
-    return kept.length === 0 ? source : `${source} at ${pathOf(target)}`;
-  });
-  return [
-    ...listAnonymous(before.spec).map((path) => ({
-      ...describeAnonymousLoss(`service ${name}`, path),
-      // Only after a dry run is there still time to save the data.
-      ...(!facts.tasks && { remedy: "mount a named volume at this path to keep future data" }),
-    })),
-    ...[...new Set(unmounted)].map((volume) => ({
-      reason: `service ${name} will no longer mount volume ${volume}, which keeps its data`,
-    })),
-  ];
-}
-
-function pathOf(target: string): string {
-  return splitMark(target)[1].replace(/\/+$/, "");
-}
-
-/** A volume that already has data has been filled on purpose. */
-export function findReplacedDirectories(
-  { after, before, name }: ProposedService,
-  { state }: Proposal,
-): Objections {
-  const mounts = after.task.container?.mounts ?? [];
-  const written = (before?.spec.task.container?.mounts ?? []).filter((it) => !it.readonly);
-  return written.flatMap((old) => {
-    const path = hostPathOf(old);
-    if (!isDataPath(path) || mounts.some((it) => hostPathOf(it) === path)) return [];
-    const reason = `service ${name} will no longer see the files in ${path}`;
-    const next = mounts.find(({ target }) => target === old.target);
-    if (next === undefined) return { reason };
-    const to = hostPathOf(next);
-    const home = findHomeOf(state, after);
-    if (home?.movedPaths.get(path) === to) return [];
-    if (listDirectories(state, to).length > 0)
-      return {
-        reason,
-        remedy: `${to} already has data, so compare the two before you copy anything`,
-      };
-    const hint = home?.relativePaths.includes(to)
-      ? "; if only the Compose file has moved, name its directory with --home instead"
-      : "";
-    // The leader cannot see into a directory that no task has used, and a second copy would overwrite newer files.
-    const copy = `unless ${to} already has them, stop the service and copy them there`;
-    if (to !== "") return { reason, remedy: copy + hint };
-    if (!isLocalVolume(next)) return { reason };
-    if (meantBy(state, next.source).length > 0) return [];
-    const pack = formatShellLine(["sudo", "tar", "-cf", "-", "-C", path, "."]);
-    return {
-      reason: `${reason}, and volume ${next.source} starts empty`,
-      remedy: `to keep them, stop the service, and run on its node: ${pack} | swarmctl volume import ${next.source} - --node NODE --replace`,
-    };
-  });
-}
-
 export function findDroppedByPlan(
   { service, steps }: PlannedService,
   proposal: Proposal,
@@ -101,8 +43,8 @@ export function findDroppedByPlan(
     ({ fromNode }) => fromNode !== "" && !isMovedByDrain(fromNode, proposal),
   );
   if (stopped.length === 0 || (change && replacesTasks(change))) return undefined;
-  return listAnonymous(service.spec).map((path) =>
-    describeAnonymousLoss(namePlannedTasks(stopped), path),
+  return listAnonymous(service.spec).map(({ target }) =>
+    describeAnonymousLoss(namePlannedTasks(stopped), describePath(...splitMark(target))),
   );
 }
 
@@ -112,7 +54,7 @@ export function describeAnonymousLoss(
 ): Pick<Finding, "reason" | "remedy"> {
   return {
     reason: `${owner} will lose any data in the anonymous volume at ${path}`,
-    remedy: "to keep it, first copy it to a named volume, and mount that at this path",
+    remedy: "to keep it, first update the service with --protect-data, which restarts nothing",
   };
 }
 
@@ -166,16 +108,16 @@ export function namePlannedTasks(steps: readonly PlannedTask[]): string {
 }
 
 /** The tasks of a job end anyway. */
-function replacesTasks({ after, before }: ProposedService): boolean {
+export function replacesTasks({ after, before }: ProposedService): boolean {
   if (before === undefined || isJob(before.spec) || before.spec.replicated?.replicas === 0)
     return false;
   return !isSameVersion(before.spec.task, after.task);
 }
 
-function listAnonymous({ task }: ServiceSpec): readonly string[] {
-  return (task.container?.mounts ?? [])
-    .filter(({ source, type }) => type === "VOLUME" && source === "")
-    .map(({ target }) => describePath(...splitMark(target)));
+export function listAnonymous(spec: ServiceSpec): readonly Mount[] {
+  return (spec.task.container?.mounts ?? []).filter(
+    (it) => it.type === "VOLUME" && it.source === "" && roleOf(spec, it) !== "scratch",
+  );
 }
 
 /** The rule for drains reports the named volumes, and with --move-volumes all other data too. */

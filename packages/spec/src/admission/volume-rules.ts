@@ -3,13 +3,14 @@
 
 import type { ClusterSpec, Finding, Node, ServiceSpec } from "@swarmkit/proto/types";
 import { meetsConstraints } from "../constraint.ts";
-import { listAdoptedVolumes } from "../local-data/compose-projects.ts";
+import { fitsOnOneNode } from "../local-data/directories.ts";
 import {
   hasStickyVolumes,
   isLocalVolume,
   localVolumesOf,
   nameVolumes,
 } from "../local-data/local-volumes.ts";
+import { protectsData } from "../local-data/protection.ts";
 import {
   isPerNodeWriter,
   listVolumeMounts,
@@ -71,17 +72,6 @@ export function findRenamedService(
     }));
 }
 
-export function findSecondWriters(change: ProposedService, proposal: Proposal): Objections {
-  // A staged version runs only its hook.
-  if (change.action === "stage") return undefined;
-  return selectCaused(change, proposal, (spec) => [
-    ...listSharedVolumes(spec, proposal, comparedServicesMax)
-      .filter(({ other }) => !areApart(spec, other, proposal))
-      .flatMap(({ other }) => explainRivalry(spec, other) ?? []),
-    ...findDoubledSidecars(spec, proposal.state),
-  ]);
-}
-
 /** Returns undefined unless both services run the same program on one local volume. */
 export function explainRivalry(
   spec: ServiceSpec,
@@ -100,7 +90,16 @@ export function explainRivalry(
   );
 }
 
-function findDoubledSidecars(spec: ServiceSpec, state: SwarmState): readonly Objection[] {
+export function findDoubledSidecars(
+  change: ProposedService,
+  proposal: Proposal,
+): readonly Objection[] {
+  // A staged version runs only its hook.
+  if (change.action === "stage") return [];
+  return selectCaused(change, proposal, (spec) => listDoubledSidecars(spec, proposal.state));
+}
+
+function listDoubledSidecars(spec: ServiceSpec, state: SwarmState): readonly Objection[] {
   if (spec.update?.order !== "START_FIRST" || hasStickyVolumes(spec, findCluster(state)?.spec))
     return [];
   return listMembers(spec.task)
@@ -117,16 +116,7 @@ export function findSplitVolumes(change: ProposedService, proposal: Proposal): O
     ...listSharedVolumes(spec, proposal, comparedServicesMax).flatMap(
       (shared) => findSplit(spec, shared, proposal) ?? findStray(change, shared, proposal) ?? [],
     ),
-    ...findSplitAdopted(spec),
   ]);
-}
-
-function findSplitAdopted(spec: ServiceSpec): readonly Objection[] {
-  if ((spec.replicated?.replicas ?? 0) <= 1) return [];
-  return listAdoptedVolumes(spec).map(({ path, service }) => ({
-    reason: `service ${service} has one anonymous volume from Compose at ${path}: replicas on its node all write to it, and those on other nodes start with an empty one`,
-    remedy: `run 'swarmctl service scale ${spec.annotations.name}=1', or mount a tmpfs there if you do not need the data`,
-  }));
 }
 
 /** Returns undefined if the two services will see the same files, or are both meant to see those of their node. */
@@ -136,12 +126,15 @@ function findSplit(
   proposal: Proposal,
 ): Objection | undefined {
   const what = `services ${nameBoth(spec, other)} will not see the same files in volume ${mount.name}`;
-  const [writer] = [
-    ...(isPerNodeWriter(spec, mount) && proposal.eligibleNodes(spec).size > 1 ? [spec] : []),
-    ...(isPerNodeWriter(other, otherMount) && proposal.eligibleNodes(other).size > 1
-      ? [other]
-      : []),
-  ];
+  const isSpreadOut = (one: ServiceSpec, its: VolumeMount): boolean =>
+    isPerNodeWriter(one, its) &&
+    !(protectsData(proposal.state, one) && fitsOnOneNode(one)) &&
+    proposal.eligibleNodes(one).size > 1;
+  const writer = isSpreadOut(spec, mount)
+    ? spec
+    : isSpreadOut(other, otherMount)
+      ? other
+      : undefined;
   if (writer !== undefined && !(isGlobal(spec) && isGlobal(other)))
     return {
       reason: `${what}: ${writer.annotations.name} runs on several nodes, and each has its own local volume`,
@@ -213,12 +206,12 @@ export function findUnprotectedVolumes(change: ProposedService, proposal: Propos
   });
 }
 
-export function selectCaused(
+function selectCaused(
   { after, before }: ProposedService,
   { isDeployment }: Proposal,
   find: (spec: ServiceSpec) => readonly Objection[],
-): Objections {
-  if (!after.task.container?.mounts.length) return undefined;
+): readonly Objection[] {
+  if (!after.task.container?.mounts.length) return [];
   const found = find(after);
   const known = found.length === 0 || before === undefined || isDeployment ? [] : find(before.spec);
   return found.filter(({ reason }) => !known.some((old) => old.reason === reason));
@@ -259,7 +252,7 @@ export function areApart(spec: ServiceSpec, other: ServiceSpec, proposal: Propos
   return own.length > 0 && others.size > 0 && !own.some((node) => others.has(node));
 }
 
-function nameBoth(...specs: readonly ServiceSpec[]): string {
+export function nameBoth(...specs: readonly ServiceSpec[]): string {
   return specs
     .map(({ annotations }) => annotations.name)
     .sort()

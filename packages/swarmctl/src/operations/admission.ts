@@ -35,44 +35,64 @@ import type { CommandContext } from "./command/context.ts";
 import { findMissingImages } from "./history/obstacles.ts";
 import { readLocalData } from "./local-data/requests.ts";
 import { printFindings } from "./print-findings.ts";
+import { confirmRisks, needsConsent, type RiskContext } from "./risks.ts";
 
-type Context = Pick<CommandContext, "client" | "tell">;
+type Context = Pick<CommandContext, "client"> & RiskContext;
 
-/** Makes one change, and prints the warnings about it. Throws RpcError if a rule refuses it. */
+/**
+ * Makes one change, and prints the warnings about it. Throws RpcError if a rule refuses it, and CliError if the user does
+ * not accept its risks.
+ */
 export async function submit<Name extends AdmittedRpc>(
   context: Context,
   name: Name,
   request: DeepPartial<ManagerRequest<Name>>,
   acceptedCodes: readonly string[] = [],
 ): Promise<ManagerResponse<Name>> {
-  const { client } = context;
+  const { acceptedRisks = [], client } = context;
   const { nodes } = await client.call("ListNodes", { filters: { roles: ["MANAGER"] } });
   const leader = nodes.find(({ managerStatus }) => managerStatus?.leader);
   const whole = getCodec<MessageName>(rpcs[name].request).create(request as object);
-  const own =
-    leader && listFeatures(leader).includes(admissionFeature)
-      ? undefined
-      : await reviewWrite(context, toAdmittedChange(name, whole), acceptedCodes);
-  throwFirstError(own ?? []);
-  const response = await client.call(
-    name,
-    withIntent(request as object, { acceptedCodes }) as typeof request,
-  );
-  printFindings(context, own ?? readFindings(response));
-  return response;
+  const change = toAdmittedChange(name, whole);
+  const send = async (risks: readonly string[]): Promise<ManagerResponse<Name>> => {
+    const intent = { acceptedCodes, acceptedRisks: risks };
+    const own =
+      leader && listFeatures(leader).includes(admissionFeature)
+        ? undefined
+        : await reviewWrite(context, change, intent);
+    throwFirstError(own ?? []);
+    const response = await client.call(
+      name,
+      withIntent(request as object, intent) as typeof request,
+    );
+    // The question has shown the risks that were accepted there.
+    const isNews = ({ risk }: Finding): boolean => !risk || acceptedRisks.includes(risk);
+    printFindings(context, (own ?? readFindings(response)).filter(isNews));
+    return response;
+  };
+  try {
+    return await send(acceptedRisks);
+  } catch (error) {
+    if (!(error instanceof RpcError && error.finding && needsConsent(error.finding))) throw error;
+    // A refusal names only the first risk.
+    const { findings } = await checkChanges(client, [change], { acceptedCodes, acceptedRisks });
+    throwFirstError(findings.filter((it) => !needsConsent(it)));
+    const risks = findings.filter(needsConsent);
+    return await send(await confirmRisks(context, risks.length > 0 ? risks : [error.finding]));
+  }
 }
 
 /** A lookup that only a warning needs must not keep the user from repairing a struggling swarm. */
 async function reviewWrite(
   { client, tell }: Context,
   change: AdmittedChange,
-  acceptedCodes: readonly string[],
+  intent: Partial<ChangeIntent>,
 ): Promise<readonly Finding[]> {
   try {
-    return await reviewHere(client, [change], { acceptedCodes });
+    return await reviewHere(client, [change], intent);
   } catch (error) {
     if (!(error instanceof RpcError || error instanceof CliError)) throw error;
-    const findings = await reviewHere(client, [change], { acceptedCodes }, { skipsWarnings: true });
+    const findings = await reviewHere(client, [change], intent, { skipsWarnings: true });
     tell(`Warning: the change could not be checked for risks: ${toPrintable(error.message)}\n`);
     return findings;
   }
@@ -115,13 +135,12 @@ export function asReviewed(
   context: CommandContext,
   acceptedCodes: readonly string[] = [],
 ): CommandContext {
-  const { client } = context;
+  const { acceptedRisks = [], client } = context;
+  const intent = { acceptedCodes, acceptedRisks, isReviewed: true };
   const call: ControlClient["call"] = (name, request) =>
     client.call(
       name,
-      steps.has(name)
-        ? (withIntent(request as object, { acceptedCodes, isReviewed: true }) as typeof request)
-        : request,
+      steps.has(name) ? (withIntent(request as object, intent) as typeof request) : request,
     );
   return { ...context, client: { ...client, call } };
 }

@@ -20,6 +20,7 @@ export function needsConsent({ risk, severity }: Finding): boolean {
 export async function confirmRisks(
   context: RiskContext,
   risks: readonly Risk[],
+  what = "nothing was changed",
 ): Promise<readonly string[]> {
   const { acceptedRisks = [], confirm } = context;
   const open = risks.filter(({ risk = "" }) => !acceptedRisks.includes(risk));
@@ -30,7 +31,6 @@ export async function confirmRisks(
   );
   const [last, names] = [open.at(-1), [...new Set(open.map(({ risk = "" }) => risk))]];
   if (last === undefined) return acceptedRisks;
-  const what = "nothing was changed";
   if (confirm === undefined) {
     printFindings(context, open.slice(0, -1));
     const remedy = [last.remedy, adviseAcceptance(names)].filter(Boolean).join("; ");

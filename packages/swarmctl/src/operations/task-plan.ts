@@ -28,6 +28,7 @@ import { reviewHere, throwFirstError } from "./admission.ts";
 import type { CommandContext } from "./command/context.ts";
 import { findImageVolumes, type ImageVolume } from "./local-data/image-volumes.ts";
 import { printFindings } from "./print-findings.ts";
+import { needsConsent, showRisks } from "./risks.ts";
 import { toRunning } from "./task/find-running.ts";
 
 export interface CheckedPlan extends PlanChangesResponse {
@@ -54,9 +55,11 @@ export async function loadCheckedPlan(
       [],
   );
   const report = (findings: readonly Finding[]): boolean => {
-    throwFirstError(findings);
-    printFindings(context, findings);
-    return findings.some(({ code }) => admissionRules[code]?.losesData);
+    const others = findings.filter((it) => !needsConsent(it));
+    throwFirstError(others);
+    printFindings(context, others);
+    showRisks(context, findings.filter(needsConsent));
+    return findings.some(({ code, risk }) => risk || admissionRules[code]?.losesData);
   };
   const request = withIntent({ changes, serviceIds: [...changed, ...others] }, intent);
   const plan = await client.call("PlanChanges", request).catch(async (cause: unknown) => {

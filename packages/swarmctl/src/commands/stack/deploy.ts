@@ -15,6 +15,7 @@ import { pushImage } from "../../operations/images/push-image.ts";
 import { findNestedVolumes } from "../../operations/local-data/check-image-volumes.ts";
 import type { ImageVolume } from "../../operations/local-data/image-volumes.ts";
 import { printFindings } from "../../operations/print-findings.ts";
+import { confirmRisks, showRisks } from "../../operations/risks.ts";
 import { describeAdoption } from "../../stack/adopt/adoption.ts";
 import { applyPlan } from "../../stack/apply/apply.ts";
 import type { Prepared } from "../../stack/check/plan-and-check.ts";
@@ -79,6 +80,7 @@ export const stackDeploy: AnyCommand = defineCommand<Flags>({
       const { adoption, plan } = prepared;
       const { anonymous, losses } = await showPlan(context, flags, prepared);
       if (isPlan) return;
+      const acceptedRisks = await confirmRisks(context, prepared.risks ?? []);
       if (flags.yes !== true) await askFirst(context, prepared, losses);
       const target = { stack: plan.stack, isBuild: true };
       for (const image of images) await pushImage(context, image, target, flags.quiet === true);
@@ -86,7 +88,12 @@ export const stackDeploy: AnyCommand = defineCommand<Flags>({
       const message = flags.message ?? toMessage(await context.describeCommit(prepared.input.dir));
       const specs = listPlannedSpecs(prepared);
       const apply = (own: CommandContext, takeOver?: () => Promise<void>): Promise<void> =>
-        applyPlan(own, prepared, { ...options, takeOver }, { message, specs });
+        applyPlan(
+          { ...own, acceptedRisks },
+          prepared,
+          { ...options, takeOver },
+          { message, specs },
+        );
       try {
         await (adoption
           ? new Takeover(context, prepared, adoption).run(apply, options.isQuiet)
@@ -123,6 +130,7 @@ export async function showPlan(
   const losses = await findLosses(context, anonymous, { canCancel });
   const reverts = findReverts(prepared.input, plan);
   printFindings(context, [...losses, ...reverts, ...describeDeclaredVolumes(plan)]);
+  if (isPlan) showRisks(context, prepared.risks ?? []);
   if (isPlan) await showStackTasks(context, flags, prepared);
   return { anonymous, losses, reverts };
 }

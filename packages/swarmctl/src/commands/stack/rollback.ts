@@ -4,6 +4,7 @@ import { type AnyCommand, defineCommand } from "../../operations/command/define-
 import { type MessageFlag, messageFlag } from "../../operations/history/messages.ts";
 import { forceFlag } from "../../operations/history/obstacles.ts";
 import { revisionFlag } from "../../operations/history/revision-flag.ts";
+import { showRisks } from "../../operations/risks.ts";
 import { describeStep } from "../../stack/history/plan-rollback.ts";
 import { applyRollback, prepareRollback } from "../../stack/history/roll-back.ts";
 import { formatLines } from "../../stack/plan/format-plan.ts";
@@ -43,7 +44,7 @@ export const stackRollback: AnyCommand = defineCommand<Flags>({
       context.write(
         `${heading} revision ${revision.number}\n${formatLines(steps.map(describeStep))}`,
       );
-    if (flags.dryRun === true) return;
+    if (flags.dryRun === true) return showRisks(context, rollback.risks);
     const lost = steps.flatMap((step) => (step.kind === "remove" ? [nameOf(step.service)] : []));
     if (flags.yes !== true) await confirmRemoval(context, lost, { what: "nothing was changed" });
     await applyRollback(context, rollback, options, flags.message);

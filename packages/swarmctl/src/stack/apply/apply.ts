@@ -9,6 +9,7 @@ import { RpcError } from "../../client/rpc-error.ts";
 import { asReviewed } from "../../operations/admission.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
 import { RetryBudget } from "../../operations/retry-budget.ts";
+import { confirmRisks } from "../../operations/risks.ts";
 import { type Prepared, planAndCheck } from "../check/plan-and-check.ts";
 import { type Change, withRevision } from "../history/record-revision.ts";
 import { digestOf } from "../plan/data-plan.ts";
@@ -360,6 +361,9 @@ class Deployment {
     const quiet = { ...this.#context, tell: () => undefined };
     try {
       this.#prepared = await planAndCheck(quiet, compose, { ...input, present }, true);
+      // Services that were new together in the first plan can now look like a writer that joins another.
+      const losses = this.#prepared.risks?.filter(({ risk }) => risk?.startsWith("drop:")) ?? [];
+      await confirmRisks({ ...quiet, confirm: undefined }, losses, "the stack has changed");
     } catch (error) {
       if (!(error instanceof CliError) || error.kind !== "failed") throw error;
       await this.#lease.check();

@@ -15,15 +15,13 @@ import { checkPlacement } from "./check-placement.ts";
 import { checkAliases, checkPlan, checkPorts } from "./check-plan.ts";
 import { checkVolumes } from "./check-volumes.ts";
 import { reportProblems } from "./report-problems.ts";
-import { validateChanges } from "./validate-changes.ts";
+import { type Consents, validateChanges } from "./validate-changes.ts";
 
-export interface Prepared {
+export interface Prepared extends Consents {
   readonly compose: Compose;
   readonly input: PlanInput;
   readonly plan: StackPlan;
   readonly changes: Changes;
-  /** The findings that --lenient has overridden. */
-  readonly acceptedCodes?: readonly string[];
   readonly adoption?: Adoption | undefined;
   readonly recordHome?: () => Promise<void>;
 }
@@ -45,12 +43,12 @@ export async function planAndCheck(
     const plan = planStack(input);
     const prepared = { compose, input, plan, changes: listChanges(plan, input.present) };
     const problems = new compose.Problems();
-    const acceptedCodes = await findProblems(context, prepared, problems);
+    const consents = await findProblems(context, prepared, problems);
     // If the stack changed in the meantime, the errors may come from stale state rather than from the files.
     const present = problems.count("error") > 0 ? await loadPresent(context, stack) : input.present;
     if (listVersions(present, stack) === listVersions(input.present, stack)) {
       reportProblems(context, problems, { isLenient });
-      return { ...prepared, acceptedCodes };
+      return { ...prepared, ...consents };
     }
     await context.pause(pauseStepMs * (attempt - 1), context.signal);
     input = { ...input, present: await loadPresent(context, stack) };
@@ -76,24 +74,23 @@ export async function checkBeforeBuild(
     reportProblems(context, problems, { isLenient });
 }
 
-/** Returns the codes of the findings that need --lenient. */
 async function findProblems(
   context: CommandContext,
   { input, plan, changes }: Prepared,
   problems: Problems,
-): Promise<readonly string[]> {
+): Promise<Consents> {
   const { stack, present } = input;
   checkOwners(plan, stack, present, problems);
   // Stop at the first group of checks with errors. Later groups would report the same problems again.
-  if (problems.count("error") > 0) return [];
+  if (problems.count("error") > 0) return {};
   checkPlan(plan, stack, present, problems, await hasUserRole(context, "deployer"));
   checkVolumes(plan, stack, present, problems);
   checkPorts(input, problems);
   checkUnpublishedPorts(plan, problems);
   checkReruns(plan, present, problems);
   checkAliases(stack, present, problems);
-  if (problems.count("error") > 0) return [];
-  const codes = await validateChanges(context, { ...input, changes, plan }, problems);
+  if (problems.count("error") > 0) return {};
+  const consents = await validateChanges(context, { ...input, changes, plan }, problems);
   if (problems.count("error") === 0) checkPlacement(plan, present, problems);
-  return codes;
+  return consents;
 }

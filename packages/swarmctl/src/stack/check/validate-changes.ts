@@ -23,6 +23,7 @@ import { findRefusedField } from "@swarmkit/spec/stack";
 import { checkChanges, throwFirstError } from "../../operations/admission.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
 import { toKey } from "../../operations/diff/find-changes.ts";
+import { needsConsent } from "../../operations/risks.ts";
 import type { Comparisons, DataStep } from "../plan/data-plan.ts";
 import { type Changes, changeData, type ObjectChange, toRequests } from "../plan/list-changes.ts";
 import type { PlanInput, StackPlan } from "../plan/plan.ts";
@@ -70,16 +71,22 @@ export function listRequests({
   }));
 }
 
-/** Returns the codes of the findings that need --lenient. */
+/** What the user must agree to before the changes are applied. */
+export interface Consents {
+  /** The findings that need --lenient. */
+  readonly acceptedCodes?: readonly string[];
+  readonly risks?: readonly Finding[];
+}
+
 export async function validateChanges(
   { client }: CommandContext,
   planned: Planned,
   problems: Problems,
-): Promise<readonly string[]> {
+): Promise<Consents> {
   const { home = {}, plan, present, stack } = planned;
   const all = listRequests(planned);
   // The secrets and configs of an unchanged stack can still be outdated.
-  if (all.length + stack.secrets.length + stack.configs.length === 0) return [];
+  if (all.length + stack.secrets.length + stack.configs.length === 0) return {};
   const changes = all.map(({ request }) => request);
   const known = new Set(
     [...stack.services, ...plan.removals.filter(({ kind }) => kind === "service")].map(
@@ -101,9 +108,9 @@ export async function validateChanges(
   throwFirstError(findings.filter(({ code }) => code === "unsupported-feature"));
   // A refusal says the same about an invalid setting, and also where it is.
   for (const finding of findings)
-    if (refusals.length === 0 || finding.code !== "invalid-setting")
+    if (!needsConsent(finding) && (refusals.length === 0 || finding.code !== "invalid-setting"))
       noteFinding(finding, stack, problems);
-  if (problems.count("error") > 0) return [];
+  if (problems.count("error") > 0) return {};
   // A service is also rejected when an object it refers to is. Report only the root cause.
   const causes = refusals.filter(({ index }) => all[index]?.subject.keyPlaces === undefined);
   for (const { index, message, field } of causes.length > 0 ? causes : refusals) {
@@ -115,7 +122,11 @@ export async function validateChanges(
       remedy: "fix the file",
     });
   }
-  return findings.map(({ code }) => code).filter((code) => admissionRules[code]?.isLenient);
+  const codes = findings.map(({ code }) => code);
+  return {
+    acceptedCodes: codes.filter((code) => admissionRules[code]?.isLenient),
+    risks: findings.filter(needsConsent),
+  };
 }
 
 function noteFinding(

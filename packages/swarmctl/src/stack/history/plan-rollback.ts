@@ -11,6 +11,7 @@ import type { CommandContext } from "../../operations/command/context.ts";
 import { findChanges } from "../../operations/diff/find-changes.ts";
 import { toRestoredSpec } from "../../operations/history/restored-spec.ts";
 import { printFindings } from "../../operations/print-findings.ts";
+import { needsConsent, type Risk } from "../../operations/risks.ts";
 import { loadHome } from "../home/home-records.ts";
 import { competes, givesUpClaim, withoutContested } from "../plan/claims.ts";
 import type { Line } from "../plan/format-plan.ts";
@@ -67,14 +68,20 @@ function withoutSpared({ changes, specs }: StackRevision): Pick<StackRevision, "
   return { specs: specs?.filter((spec) => !listed.includes(`${nameOf({ spec })}: removed`)) };
 }
 
-/** Returns the steps in order. Throws CliError with every reason why one of them would fail. */
+export interface RollbackPlan {
+  /** In order. */
+  readonly steps: readonly RollbackStep[];
+  readonly risks: readonly Risk[];
+}
+
+/** Throws CliError with every reason why one of them would fail. */
 export async function planRollback(
   context: CommandContext,
   present: Present,
   stack: string,
   { number, specs: recorded }: StackRevision,
   acceptedCodes: readonly string[],
-): Promise<readonly RollbackStep[]> {
+): Promise<RollbackPlan> {
   const refuse = (reasons: readonly string[]): CliError =>
     new CliError("failed", {
       what: `cannot roll back stack ${stack} to revision ${number}, and nothing was changed`,
@@ -110,7 +117,8 @@ export async function planRollback(
     intent,
   );
   if (refusals === undefined) throw refuse(["this manager cannot validate the changes"]);
-  const errors = findings.filter(
+  const others = findings.filter((it) => !needsConsent(it));
+  const errors = others.filter(
     ({ reason, severity }) =>
       severity === "error" && !refusals.some(({ message }) => message === reason),
   );
@@ -120,8 +128,8 @@ export async function planRollback(
   });
   if (errors.length + reasons.length > 0)
     throw refuse([...errors.map(({ reason }) => reason), ...reasons]);
-  printFindings(context, findings);
-  return steps;
+  printFindings(context, others);
+  return { steps, risks: findings.filter(needsConsent) };
 }
 
 /** Returns the requests in an order in which every port and route is free when it is taken. */

@@ -6,6 +6,7 @@ import { checkStackVisible } from "../../operations/caller-rights.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
 import { toAcceptedCodes } from "../../operations/history/obstacles.ts";
 import { findRevision } from "../../operations/history/revision-flag.ts";
+import { confirmRisks } from "../../operations/risks.ts";
 import { awaitGone } from "../apply/await-gone.ts";
 import type { DeploymentLease } from "../apply/deployment-lease.ts";
 import { removeParts } from "../apply/remove-parts.ts";
@@ -22,6 +23,7 @@ import {
   findUnfinishedTarget,
   nameStep,
   planRollback,
+  type RollbackPlan,
   type RollbackStep,
   toChange,
   toRollbackCause,
@@ -30,11 +32,12 @@ import {
 import { type Change, withRevision } from "./record-revision.ts";
 import { loadStackHistory, type StackRevision } from "./stack-history.ts";
 
-export interface PreparedRollback extends Pick<Change, "specs" | "stack" | "startedMs"> {
+export interface PreparedRollback
+  extends RollbackPlan,
+    Pick<Change, "specs" | "stack" | "startedMs"> {
   readonly present: Present;
   readonly acceptedCodes: readonly string[];
   readonly revision: StackRevision;
-  readonly steps: readonly RollbackStep[];
 }
 
 /** Changes nothing. Throws CliError if the revision cannot be restored. */
@@ -65,17 +68,18 @@ export async function prepareRollback(
     });
   }
   const acceptedCodes = toAcceptedCodes(flags);
-  const steps = await planRollback(context, present, stack, revision, acceptedCodes);
+  const { risks, steps } = await planRollback(context, present, stack, revision, acceptedCodes);
   const specs = applySteps(specsOf(present, stack), steps);
-  return { stack, startedMs, acceptedCodes, present, revision, steps, specs };
+  return { stack, startedMs, acceptedCodes, present, revision, risks, steps, specs };
 }
 
 export async function applyRollback(
-  given: CommandContext,
+  asking: CommandContext,
   rollback: PreparedRollback,
   options: WriteOptions,
   message = "",
 ): Promise<void> {
+  const given = { ...asking, acceptedRisks: await confirmRisks(asking, rollback.risks) };
   const { acceptedCodes, revision, stack } = rollback;
   const { isDetached, isQuiet } = options;
   const context = asReviewed(given, toAcceptedCodes({ force: revision.isUnreleased }));
@@ -85,9 +89,10 @@ export async function applyRollback(
   await withRevision(context, change, async (lease, present) => {
     // Until the lease was taken, an earlier deployment could still write.
     const isStale = listVersions(present, stack) !== listVersions(rollback.present, stack);
-    const steps = isStale
+    const { risks, steps } = isStale
       ? await planRollback(given, present, stack, revision, acceptedCodes)
-      : rollback.steps;
+      : rollback;
+    if (isStale) await confirmRisks(given, risks);
     await lease.setPending(steps.map(nameStep));
     const restoring = steps.slice(0, steps.findLastIndex(({ kind }) => kind !== "remove") + 1);
     try {

@@ -18,7 +18,9 @@ const outputLengthMax = 256 * 1024;
 
 export async function planAction(context: SessionContext, action: Action): Promise<ActionPlan> {
   const notes: string[] = [];
-  const { basis, change } = await prepare(withNotes(context, notes), action);
+  const risks: string[] = [];
+  const onRisk = (name: string): void => void risks.push(name);
+  const { basis, change } = await prepare({ ...withNotes(context, notes), onRisk }, action);
   const plan = await change.plan().catch((error: unknown) => {
     if (!(error instanceof CliError && isUnknownCall(error.cause))) throw error;
     notes.push(error.message);
@@ -28,8 +30,9 @@ export async function planAction(context: SessionContext, action: Action): Promi
     title: change.title,
     command: formatShellLine(["swarmctl", ...change.words]),
     changes: change.fields ?? [],
-    isDestructive: change.isDestructive ?? false,
-    basis,
+    isDestructive: change.isDestructive === true || risks.length > 0,
+    // Whoever applies the plan has accepted the risks that it has shown, and no others.
+    basis: [basis, ...risks].join("\n"),
   };
   if (typeof plan === "string") return { ...head, summary: plan, steps: [], warnings: notes };
   return {
@@ -53,8 +56,10 @@ export async function applyAction(
   onOutput: (text: string) => void = () => undefined,
 ): Promise<string> {
   const notes: string[] = [];
-  const { basis, change, noun } = await prepare(withNotes(context, notes), action);
-  if (basis !== planned) throw stalePlan(noun);
+  const [digest, ...acceptedRisks] = planned.split("\n");
+  const own = { ...withNotes(context, notes), acceptedRisks, confirm: undefined };
+  const { basis, change, noun } = await prepare(own, action);
+  if (basis !== digest) throw stalePlan(noun);
   // The plan has shown the notes so far.
   const shownCount = notes.length;
   let lengthLeft = outputLengthMax;

@@ -1,5 +1,6 @@
 import { usageError } from "../../base/errors.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
+import { showRisks } from "../../operations/risks.ts";
 import { loadCheckedPlan } from "../../operations/task-plan.ts";
 import { describeStep, toChange, withReleases } from "../../stack/history/plan-rollback.ts";
 import { applyRollback, prepareRollback } from "../../stack/history/roll-back.ts";
@@ -13,7 +14,8 @@ export async function prepareStackRollback(
   to: number,
 ): Promise<Change> {
   const rollback = await prepareRollback(context, stack, { to });
-  const { present, steps } = rollback;
+  const { present, risks, steps } = rollback;
+  showRisks(context, risks);
   if (steps.length === 0)
     throw usageError(
       "nothing to roll back",

@@ -150,15 +150,17 @@ export function describeRequest(
   };
 }
 
+const auditedRisksMax = 20;
+
 /** Returns the findings that the user has overridden, in this request or in its dry run. */
 export function listAccepted(request: Message, response: Message): readonly string[] {
-  const { acceptedCodes = [], isReviewed } = readIntent(request) ?? {};
+  const { acceptedCodes = [], acceptedRisks = [], isReviewed } = readIntent(request) ?? {};
   const raised = isReviewed
     ? Object.keys(admissionRules)
     : readFindings(response).map(({ code }) => code);
-  return [...new Set(raised)]
-    .filter((code) => acceptedCodes.includes(code))
-    .map((code) => `accepted:${code}`);
+  const risks = isReviewed ? acceptedRisks : readFindings(response).flatMap((it) => it.risk ?? []);
+  const codes = raised.filter((code) => acceptedCodes.includes(code));
+  return [...new Set([...codes, ...risks.slice(0, auditedRisksMax)])].map((it) => `accepted:${it}`);
 }
 
 function describeStored(

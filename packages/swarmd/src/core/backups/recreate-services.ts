@@ -47,6 +47,15 @@ export interface Member extends SavedService {
   readonly context: ControlContext;
 }
 
+/** A saved service returns as it was, and the restore has its own checks of its data and of that data's writers. */
+const acceptedCodes = [
+  "dropped-directory",
+  "dropped-volume",
+  "empty-start",
+  "second-writer",
+  "shared-directory",
+];
+
 export function findLive(view: ReadView, { service }: SavedService): Service | undefined {
   return view.find("service", { by: "name", name: serviceName(service) })[0];
 }
@@ -113,7 +122,7 @@ export class Recreation {
       return undefined;
     }
     // As in a rollback, the pre-deploy hook does not run.
-    const request = withIntent({ serviceId: "", spec, cause: "backup restore" }, {});
+    const request = withIntent({ serviceId: "", spec, cause: "backup restore" }, { acceptedCodes });
     const created = admitted("RestoreService", restoreService)(request, tx, context);
     if (!created.ok) return obstacle(`cannot recreate ${name}: ${created.message}`);
     const service = created.value.service as Service;

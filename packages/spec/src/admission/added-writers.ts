@@ -1,0 +1,185 @@
+// Finds the data that gets another writer through a change.
+
+import type { Mount, ServiceSpec } from "@swarmkit/proto/types";
+import { savesDump } from "../backups/dump-commands.ts";
+import { findHomeOf, hostPathOf, isWithin, replicasPerNodeMax } from "../local-data/directories.ts";
+import { isLocalVolume } from "../local-data/local-volumes.ts";
+import { roleOf } from "../local-data/protection.ts";
+import { listSharedWrites } from "../local-data/writers.ts";
+import { autoscaleOf } from "../policies/autoscale-policy.ts";
+import { isCronJob } from "../policies/cron-policies.ts";
+import { mountRolesPolicy } from "../policies/data-policies.ts";
+import { ownerIdOf } from "../releases/runs.ts";
+import { isJob } from "../service-mode.ts";
+import { stackOf } from "../stack/labels.ts";
+import { cacheByIdentity } from "../swarm-state.ts";
+import { describeSource, isOnHost, listLastingMounts, sourceOf, targetOf } from "./mounted-data.ts";
+import type { Proposal, ProposedService } from "./proposal.ts";
+import type { DataChange } from "./risks.ts";
+import { areApart, comparedServicesMax, nameBoth } from "./volume-rules.ts";
+
+export function findAddedWriters(
+  change: ProposedService,
+  proposal: Proposal,
+): readonly DataChange[] {
+  // A cluster volume states its own sharing.
+  const mounts = listWritten(change.after, proposal).filter(({ type }) => type !== "CLUSTER");
+  return mounts.flatMap((mount) => [
+    ...findAddedReplicas(change, mount),
+    ...listCowriters(change.after, mount, proposal).flatMap(
+      (other) => judgeCowriter(change, mount, other, proposal) ?? [],
+    ),
+  ]);
+}
+
+/** Jobs, hooks and one-off commands exist to work on a service's data. */
+function listWritten(spec: ServiceSpec, { state }: Proposal): readonly Mount[] {
+  if (isJob(spec) || isCronJob(spec) || ownerIdOf(spec) !== undefined) return [];
+  return listLastingMounts(state, spec).filter((it) => roleOf(spec, it) !== "shared");
+}
+
+function adviseSharing(mount: Mount): string {
+  return `if the program is made for that, set the label ${mountRolesPolicy.label}=${targetOf(mount)}=shared`;
+}
+
+/** Returns how many of the service's replicas can write to one copy. */
+function countWriters(spec: ServiceSpec, mount: Mount): number {
+  const replicas = autoscaleOf(spec)?.max ?? spec.replicated?.replicas ?? 0;
+  if (/\.Task\.Slot\b/.test(mount.source)) return Math.min(1, replicas);
+  return isOnHost(mount) ? Math.min(replicas, replicasPerNodeMax(spec)) : replicas;
+}
+
+function findAddedReplicas(
+  { after, before, name }: ProposedService,
+  mount: Mount,
+): readonly DataChange[] {
+  const source = sourceOf(after, mount, 1);
+  const old = before?.spec.task.container?.mounts.find(
+    (it) => !it.readonly && sourceOf(before.spec, it, 1) === source,
+  );
+  const [count, countBefore] = [
+    countWriters(after, mount),
+    before && old ? countWriters(before.spec, old) : 0,
+  ];
+  if (count <= Math.max(1, countBefore)) return [];
+  const own = `${hostPathOf(mount) ? "a volume such as data" : mount.source}-{{.Task.Slot}}`;
+  const isNew = old === undefined;
+  return [
+    {
+      kind: "share",
+      code: "second-writer",
+      place: targetOf(mount),
+      reason: `${count} replicas of ${name} would write to ${describeSource(mount)}, and two writers can corrupt the data`,
+      remedy: `run one replica${isNew ? `, or give each its own with ${own}` : ""}; ${adviseSharing(mount)}`,
+      // A service that is saved as a dump is a database server, which never survives that.
+      destroys: countBefore === 1 && savesDump(after),
+      // Under Docker's defaults, a service that starts with several replicas usually means each node to have its own data.
+      isOnlyRisk: countBefore !== 1,
+    },
+  ];
+}
+
+interface Cowriter {
+  readonly spec: ServiceSpec;
+  readonly mount: Mount;
+}
+
+/** Returns the other services that write to the mount's data, to a part of it, or to a directory around it. */
+function listCowriters(spec: ServiceSpec, mount: Mount, proposal: Proposal): readonly Cowriter[] {
+  const source = sourceOf(spec, mount, 1);
+  const keys = [`${source}/`, source, ...listParents(source)];
+  const candidates = new Set(
+    keys.flatMap((key) => proposal.findSpecs(listKeys, key).slice(0, comparedServicesMax)),
+  );
+  return [...candidates]
+    .filter((other) => other.annotations.name !== spec.annotations.name)
+    .flatMap((other) => {
+      const found = listWritten(other, proposal).find((it) => overlap(source, other, it));
+      const isApart = found && isOnHost(mount) && areApart(spec, other, proposal);
+      return found && !isApart ? { spec: other, mount: found } : [];
+    });
+}
+
+function overlap(source: string, spec: ServiceSpec, mount: Mount): boolean {
+  const other = sourceOf(spec, mount, 1);
+  return isWithin(source, other) || isWithin(other, source);
+}
+
+/** A source stands for itself, and a parent with a trailing slash for all that is inside it. */
+const listKeys = cacheByIdentity((spec: ServiceSpec): readonly string[] =>
+  (spec.task.container?.mounts ?? [])
+    .filter((it) => !it.readonly && it.source !== "")
+    .map((it) => sourceOf(spec, it, 1))
+    .flatMap((source) => [source, ...listParents(source).map((it) => `${it}/`)]),
+);
+
+function listParents(source: string): readonly string[] {
+  const segments = source.split("/");
+  return segments.map((_, count) => segments.slice(0, count).join("/")).filter(Boolean);
+}
+
+function judgeCowriter(
+  { after, before, name }: ProposedService,
+  mount: Mount,
+  other: Cowriter,
+  proposal: Proposal,
+): DataChange | undefined {
+  const source = sourceOf(other.spec, other.mount, 1);
+  const wrote = (spec: ServiceSpec | undefined): boolean =>
+    spec?.task.container?.mounts.some((it) => !it.readonly && overlap(source, spec, it)) === true;
+  const areRivals =
+    isActive(after) &&
+    isActive(other.spec) &&
+    listSharedWrites(after, other.spec).some(
+      (it) => it.areRivals && it.own.mount.source === mount.source,
+    );
+  const isAdded = !wrote(before?.spec) || (areRivals && !isActive(before?.spec));
+  const isSameStack = stackOf({ spec: after }) === stackOf(other);
+  const warning = describeWarning(after, mount, other, { areRivals, isSameStack }, proposal);
+  // Different programs that arrive in one file are meant to share. A client without an intent sends a file in pieces.
+  const partner = proposal.services.get(other.spec.annotations.name);
+  const arriveTogether =
+    proposal.facts.intent === undefined
+      ? isSameStack && stackOf(other) !== undefined && before === undefined
+      : partner !== undefined && !wrote(partner.before?.spec);
+  const isRisk = isAdded && (areRivals || !arriveTogether);
+  // A deployment repeats the warning, since its file is still at fault.
+  if (!isRisk && !(warning && (isAdded || proposal.isDeployment))) return undefined;
+  const found = warning ?? {
+    code: "second-writer",
+    reason: `service ${name} would write to ${describeSource(mount)} beside ${other.spec.annotations.name}, and two writers can corrupt the data`,
+    remedy: `mount it read-only; ${adviseSharing(mount)}`,
+    isOnlyRisk: true,
+  };
+  return { ...found, kind: isRisk ? "share" : undefined, place: targetOf(mount) };
+}
+
+/** The kinds of sharing that are rarely intended, and so are reported for any service. */
+function describeWarning(
+  spec: ServiceSpec,
+  mount: Mount,
+  other: Cowriter,
+  { areRivals, isSameStack }: { readonly areRivals: boolean; readonly isSameStack: boolean },
+  { state }: Proposal,
+): Pick<DataChange, "code" | "reason" | "remedy"> | undefined {
+  const path = hostPathOf(mount);
+  const isProjectPath = (it: ServiceSpec): boolean =>
+    findHomeOf(state, it)?.relativePaths.includes(path) === true;
+  if (!isSameStack && path === hostPathOf(other.mount) && [spec, other.spec].some(isProjectPath))
+    return {
+      code: "shared-directory",
+      reason: `services ${spec.annotations.name} and ${other.spec.annotations.name} are not in the same stack, but both write to ${path}, which can corrupt the data`,
+      remedy:
+        "if they are one project, deploy it under its existing name, and remove the other stack",
+    };
+  if (!areRivals || !isLocalVolume(mount)) return undefined;
+  return {
+    code: "second-writer",
+    reason: `services ${nameBoth(spec, other.spec)} run the same program on volume ${mount.source}, and two writers can corrupt the data`,
+    remedy: `remove one of them, or give each its own volume; ${adviseSharing(mount)}`,
+  };
+}
+
+function isActive(spec: ServiceSpec | undefined): boolean {
+  return spec !== undefined && spec.replicated?.replicas !== 0;
+}

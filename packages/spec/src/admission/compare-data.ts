@@ -1,0 +1,32 @@
+// Compares each replica's data before and after a change. Whichever request causes it, taking data away or adding a
+// writer is a risk, which a service with protected data takes only with the user's consent.
+
+import { protectsData } from "../local-data/protection.ts";
+import { cacheByIdentity } from "../swarm-state.ts";
+import { findAddedWriters } from "./added-writers.ts";
+import { findLostData } from "./lost-data.ts";
+import type { Objection, Proposal, ProposedService } from "./proposal.ts";
+import { type DataChange, nameRisk } from "./risks.ts";
+
+const compare = cacheByIdentity((proposal: Proposal) =>
+  cacheByIdentity((change: ProposedService): readonly (DataChange & Objection)[] => {
+    // These release a version that was compared when it was written.
+    if (change.action === "resume" || change.action === "promote") return [];
+    const isProtected = protectsData(proposal.state, change.after);
+    if (proposal.facts.skipsWarnings && !isProtected) return [];
+    return [...findLostData(change, proposal), ...findAddedWriters(change, proposal)]
+      .filter(({ isOnlyRisk }) => isProtected || !isOnlyRisk)
+      .map((it) =>
+        it.kind !== undefined && (isProtected || it.destroys)
+          ? { ...it, risk: nameRisk(it.kind, change.name, it.place) }
+          : it,
+      );
+  }),
+);
+
+/** Returns the check that reports the comparison's results under one of its codes. */
+export function compareData(
+  code: DataChange["code"],
+): (change: ProposedService, proposal: Proposal) => readonly Objection[] {
+  return (change, proposal) => compare(proposal)(change).filter((it) => it.code === code);
+}

@@ -1,0 +1,78 @@
+// Finds the anonymous volumes whose files a change takes away: those that end with their task, and kept ones whose
+// successor cannot get the files.
+
+import type { Mount, ServiceSpec } from "@swarmkit/proto/types";
+import { mayBeRunning } from "../liveness.ts";
+import { findTakeoverObstacle } from "../local-data/anonymous-volumes.ts";
+import { isAdoptedMount } from "../local-data/compose-projects.ts";
+import { isKeptMount, pathKeyOf, takenOverBy } from "../local-data/kept-mounts.ts";
+import { describePath } from "../local-data/left-data.ts";
+import { protectsData } from "../local-data/protection.ts";
+import { splitMark } from "../pods/members.ts";
+import { mountRolesPolicy } from "../policies/data-policies.ts";
+import { targetOf } from "./mounted-data.ts";
+import type { Proposal, ProposedService } from "./proposal.ts";
+import type { DataChange } from "./risks.ts";
+import { describeAnonymousLoss, listAnonymous, replacesTasks } from "./task-rules.ts";
+
+/** A task has its own anonymous volumes if its service does not keep them, or its node cannot. */
+export function findDiscardedVolumes(
+  change: ProposedService,
+  { facts, state }: Proposal,
+): readonly DataChange[] {
+  const { after, before, name } = change;
+  if (!before?.spec.task.container?.mounts.length || !replacesTasks(change)) return [];
+  const tasks = state.find("task", { by: "service", serviceId: before.id }).filter(mayBeRunning);
+  const mounts = [before.spec.task, ...tasks.map(({ spec }) => spec)].flatMap((task) =>
+    listAnonymous({ ...after, task }),
+  );
+  return [...new Map(mounts.map((it) => [it.target, it])).values()].map((mount) => {
+    const next = findSuccessor(mount, after);
+    // Whoever gives the path a lasting mount wants the files.
+    const isWanted = next !== undefined && next.source !== "" && !isKeptMount(next);
+    // Only a refusal or a dry run leaves time to save the files.
+    const remedy = protectsData(state, after)
+      ? `upgrade its node or, if the files do not matter, set the label ${mountRolesPolicy.label}=${targetOf(mount)}=scratch`
+      : `${isWanted || facts.tasks ? "to keep it, first" : "to keep future data,"} run 'swarmctl service update ${name} --protect-data', which restarts nothing`;
+    return {
+      kind: tasks.length > 0 ? "drop" : undefined,
+      code: "dropped-volume",
+      place: targetOf(mount),
+      reason: describeAnonymousLoss(`service ${name}`, describePath(...splitMark(mount.target)))
+        .reason,
+      remedy,
+      destroys: isWanted,
+    };
+  });
+}
+
+export function isAnonymous(mount: Mount): boolean {
+  return isKeptMount(mount) || isAdoptedMount(mount);
+}
+
+/** Whether the volume that takes the mount's path starts with its files. */
+export function passesFilesOn(mount: Mount, spec: ServiceSpec, proposal: Proposal): boolean {
+  const next = findSuccessor(mount, spec);
+  const source = next && takenOverBy(next);
+  if (!next || !source || (source !== mount.source && source !== takenOverBy(mount))) return false;
+  return findTakeoverObstacle(proposal.state, spec, next, proposal.specs) === undefined;
+}
+
+export function explainAnonymousLoss(
+  mount: Mount,
+  spec: ServiceSpec,
+  { specs, state }: Proposal,
+): Pick<DataChange, "reason" | "remedy"> {
+  const next = findSuccessor(mount, spec);
+  const isOther = next !== undefined && next.source !== "" && !isKeptMount(next);
+  const why = isOther ? findTakeoverObstacle(state, spec, next, specs) : undefined;
+  const reason = `will no longer see the files in the anonymous volume at ${targetOf(mount)}`;
+  return {
+    reason: why === undefined ? reason : `${reason}: ${why}`,
+    remedy: `to keep them, first deploy the service under its present name with a new volume of its own at that path, which gets the files`,
+  };
+}
+
+function findSuccessor({ target }: Mount, { task }: ServiceSpec): Mount | undefined {
+  return task.container?.mounts.find((it) => pathKeyOf(it.target) === pathKeyOf(target));
+}

@@ -1,0 +1,283 @@
+// Finds the data that a replica has before a change, and does not see after it.
+
+import type { Mount, Service, ServiceSpec } from "@swarmkit/proto/types";
+import { statusRecords } from "../backups/records.ts";
+import { type Binding, bindingsOf } from "../local-data/bindings.ts";
+import { findHomeOf, hostPathOf, isWithin, toHostName } from "../local-data/directories.ts";
+import { listDirectories } from "../local-data/directory-locator.ts";
+import { isLocalVolume, localVolumesOf } from "../local-data/local-volumes.ts";
+import { roleOf } from "../local-data/protection.ts";
+import { listSlotRecords, listSlots } from "../local-data/slot-locator.ts";
+import { currentOf, meantBy } from "../local-data/volume-index.ts";
+import { listVolumeMounts, slotOfService } from "../local-data/volume-mounts.ts";
+import { formatShellLine } from "../parse/index.ts";
+import { splitMark } from "../pods/members.ts";
+import { programOf } from "../pods/writers.ts";
+import { mountRolesPolicy } from "../policies/data-policies.ts";
+import { isUnusedCopy } from "../records/volume-copies.ts";
+import { stackOf } from "../stack/labels.ts";
+import { cacheByIdentity, findRecord, type SwarmState } from "../swarm-state.ts";
+import {
+  explainAnonymousLoss,
+  findDiscardedVolumes,
+  isAnonymous,
+  passesFilesOn,
+} from "./lost-anonymous.ts";
+import {
+  describeSource,
+  isOnHost,
+  listLastingMounts,
+  sourceAt,
+  sourceOf,
+  targetOf,
+} from "./mounted-data.ts";
+import type { Proposal, ProposedService } from "./proposal.ts";
+import type { DataChange } from "./risks.ts";
+import { comparedServicesMax } from "./volume-rules.ts";
+
+/** One mount of one replica, which has or may have files. */
+interface OwnedData {
+  readonly mount: Mount;
+  readonly slot: number;
+  /** Undefined for storage that is not on a host. */
+  readonly binding: Binding | undefined;
+}
+
+export function findLostData(change: ProposedService, proposal: Proposal): readonly DataChange[] {
+  const { before } = change;
+  const former = before === undefined ? listPredecessors(change, proposal) : [before];
+  return [
+    ...former.flatMap((service) =>
+      listOwned(proposal.state, service).flatMap(
+        (owned) => findLoss(service, owned, change, proposal) ?? [],
+      ),
+    ),
+    ...(former.length === 0 ? findLeftByNamesake(change, proposal) : []),
+    ...findDiscardedVolumes(change, proposal),
+    ...findEmptyStart(change, proposal.state),
+  ];
+}
+
+const groupRemoved = cacheByIdentity(({ removedServices }: Proposal) =>
+  Map.groupBy(removedServices.values(), ({ spec }) => programOf(spec.task)),
+);
+
+/** A deployment that removes a service and adds one with its image has renamed it. */
+function listPredecessors({ after }: ProposedService, proposal: Proposal): readonly Service[] {
+  return groupRemoved(proposal).get(programOf(after.task))?.slice(0, comparedServicesMax) ?? [];
+}
+
+function listOwned(state: SwarmState, service: Service): readonly OwnedData[] {
+  const mounts = listLastingMounts(state, service.spec);
+  if (mounts.length === 0) return [];
+  const tasks = state.find("task", { by: "service", serviceId: service.id });
+  const placed = tasks.filter(({ nodeId }) => nodeId !== "");
+  const mounted = new Set(
+    placed.flatMap(({ spec }) => spec.container?.mounts.map(({ source }) => source) ?? []),
+  );
+  const all = listSlots(state, service).flatMap((slot) => {
+    const bindings = bindingsOf(state, slotOfService(service, slot));
+    return mounts.flatMap((mount) => {
+      const binding = bindings.find(({ source }) => source === mount.source);
+      const isKnown = binding?.location ?? binding?.directory ?? binding?.place;
+      const mayHaveFiles = binding === undefined || isKnown || mounted.has(mount.source);
+      return mayHaveFiles && !binding?.isUnused ? { mount, slot, binding } : [];
+    });
+  });
+  // Replicas that share a copy are alike.
+  const keyOf = ({ binding, mount, slot }: OwnedData): string =>
+    [mount.target, sourceOf(service.spec, mount, slot), binding?.node?.id].join();
+  return [...Map.groupBy(all, keyOf).values()].flatMap((alike) => alike[0] ?? []);
+}
+
+function findLoss(
+  service: Service,
+  owned: OwnedData,
+  { after, before, name }: ProposedService,
+  proposal: Proposal,
+): DataChange | undefined {
+  const { mount, slot } = owned;
+  if (roleOf(after, mount) === "scratch") return undefined;
+  const place = targetOf(mount);
+  const old = sourceOf(service.spec, mount, slot);
+  const source = findHomeOf(proposal.state, after)?.movedPaths.get(old) ?? old;
+  const sees = (spec: ServiceSpec): boolean =>
+    mountsOf(spec).some((it) => [old, source].includes(sourceAt(spec, it, slot, place) ?? ""));
+  const code = hostPathOf(mount) === "" ? "dropped-volume" : "dropped-directory";
+  const found = { kind: "drop", code, place } as const;
+  if (sees(after)) {
+    const loss =
+      findHidden(service.spec, mount, after) ??
+      (source === old ? findOutOfReach(service, owned, after, proposal) : undefined);
+    return loss && { ...found, ...loss, isOnlyRisk: true };
+  }
+  if (passesFilesOn(mount, after, proposal)) return undefined;
+  // A renamed service's or a sidecar's data can pass to any service of the deployment.
+  const isPassedOn = before === undefined || splitMark(mount.target)[0] !== "";
+  if (isPassedOn && proposal.findSpecs(listSources, mount.source).some(sees)) return undefined;
+  const who = before ? name : `${name}, which replaces ${service.spec.annotations.name},`;
+  const loss: Loss = isAnonymous(mount)
+    ? explainAnonymousLoss(mount, after, proposal)
+    : describeLoss(proposal.state, mount, after, stackOf(service) !== undefined);
+  const isOnlyRisk = before === undefined || !isOnHost(mount) || loss.isOnlyRisk;
+  return { ...found, ...loss, reason: `service ${who} ${loss.reason}`, isOnlyRisk };
+}
+
+type Loss = Pick<DataChange, "reason" | "remedy" | "isOnlyRisk">;
+
+function describeLoss(state: SwarmState, old: Mount, spec: ServiceSpec, isStack: boolean): Loss {
+  const [path, target] = [hostPathOf(old), targetOf(old)];
+  const reason = `will no longer see the files in ${describeSource(old)}`;
+  const next = mountsOf(spec).find(
+    (it) => targetOf(it) === target && it.source !== "" && !isAnonymous(it),
+  );
+  const keep = `to keep them, mount ${path || old.source} at ${target} as before`;
+  if (next === undefined) return { reason: `${reason} at ${target}`, remedy: keep };
+  const to = hostPathOf(next);
+  const hasData = (to ? listDirectories(state, to) : meantBy(state, next.source)).length > 0;
+  if (hasData) {
+    const remedy = `${describeSource(next)} already has data, so compare the two before you copy anything`;
+    // A volume that already has data has probably been filled for this purpose.
+    return { reason, remedy, isOnlyRisk: path !== "" && to === "" };
+  }
+  if (to !== "") {
+    // The leader cannot see into a directory that no task has used, and a second copy would overwrite newer files.
+    const copy = `unless ${to} already has them, stop the service and copy them there`;
+    const isProject = path !== "" && findHomeOf(state, spec)?.relativePaths.includes(to);
+    const hint = "if only the Compose file has moved, name its directory with --home instead";
+    return { reason, remedy: isProject ? `${copy}; ${hint}` : copy };
+  }
+  if (!isLocalVolume(next)) return { reason, remedy: keep };
+  const starts = `${reason}, and volume ${next.source} starts empty`;
+  if (path === "") {
+    const rename = `, or give the new volume 'name: ${old.source}'`;
+    return { reason: starts, remedy: isStack && old.source !== next.source ? keep + rename : keep };
+  }
+  const pack = formatShellLine(["sudo", "tar", "-cf", "-", "-C", path, "."]);
+  return {
+    reason: starts,
+    remedy: `to keep them, stop the service, and run on its node: ${pack} | swarmctl volume import ${next.source} - --node NODE --replace`,
+  };
+}
+
+/** A new mount inside the data covers whatever is at its path. A read-only one is meant to do that. */
+function findHidden(old: ServiceSpec, mount: Mount, spec: ServiceSpec): Loss | undefined {
+  const [member, outer] = [splitMark(mount.target)[0], targetOf(mount)];
+  const cover = mountsOf(spec).find((it) => {
+    const path = targetOf(it);
+    const inner = mountsOf(old).filter((one) => isWithin(path, targetOf(one)));
+    return (
+      !it.readonly &&
+      splitMark(it.target)[0] === member &&
+      roleOf(spec, it) !== "scratch" &&
+      isWithin(path, outer) &&
+      path !== outer &&
+      inner.every((one) => isWithin(outer, targetOf(one))) &&
+      sourceOf(spec, it, 1) !== sourceAt(old, mount, 1, path)
+    );
+  });
+  if (cover === undefined) return undefined;
+  const path = targetOf(cover);
+  return {
+    reason: `the new mount at ${path} hides any files that service ${spec.annotations.name} has there in ${describeSource(mount)}`,
+    remedy: `copy them to the new mount first or, if they do not matter, set the label ${mountRolesPolicy.label}=${path}=scratch`,
+  };
+}
+
+function findOutOfReach(
+  service: Service,
+  { binding, mount, slot }: OwnedData,
+  spec: ServiceSpec,
+  proposal: Proposal,
+): Loss | undefined {
+  const node = binding?.place && binding.node;
+  if (!node || !spec.replicated || proposal.eligibleNodes(spec).has(node)) return undefined;
+  if (!proposal.eligibleNodes(service.spec).has(node)) return undefined;
+  if (binding.role === "shared" && !binding.place?.isRequired) return undefined;
+  const key = `${service.spec.annotations.name}.${slot}`;
+  return {
+    reason: `${key} may no longer run on ${toHostName(node).hostname}, which has its data in ${describeSource(mount)}`,
+    remedy: `allow both nodes first, run 'swarmctl service move ${key} NODE', and then change the constraints`,
+  };
+}
+
+const groupDirectories = cacheByIdentity(({ state }: Proposal) =>
+  Map.groupBy(listDirectories(state), ({ service }) => service),
+);
+
+/** A service that is removed and created again is the same service to its user. */
+function findLeftByNamesake(
+  { after, name }: ProposedService,
+  proposal: Proposal,
+): readonly DataChange[] {
+  const { state } = proposal;
+  if (listLastingMounts(state, after).length === 0) return [];
+  const volumes = listSlotRecords(state, name).flatMap(({ slot, volumes: sources }) =>
+    sources
+      .map((source) => sourceOf(after, toVolume(source), slot))
+      .filter((it) => slot <= (after.replicated?.replicas ?? 0) && !mountsAt(after, slot, it))
+      .filter((it) => currentOf(state, it).some(({ record }) => !isUnusedCopy(record))),
+  );
+  const paths = (groupDirectories(proposal).get(name) ?? [])
+    .filter((it) => it.isWritable && it.identity !== "")
+    .filter((it) => mountsOf(after).some((one) => targetOf(one) === targetOf(it)))
+    .filter(
+      ({ path }) => !mountsAt(after, 1, findHomeOf(state, after)?.movedPaths.get(path) ?? path),
+    )
+    .map(({ path }) => path);
+  return [...new Set([...volumes, ...paths])]
+    .filter((source) => !proposal.specs.some((spec) => mountsAt(spec, 1, source)))
+    .map((source) => ({
+      kind: "drop",
+      code: paths.includes(source) ? "dropped-directory" : "dropped-volume",
+      place: source,
+      reason: `service ${name} will not see the data that it had in ${source} before its removal`,
+      remedy: `to keep it, mount ${source} as before`,
+      isOnlyRisk: true,
+    }));
+}
+
+/** While the service that wrote a lost volume exists, the index remembers the volume, and the scheduler reports it. */
+function findEmptyStart(
+  { after, before, name }: ProposedService,
+  state: SwarmState,
+): readonly DataChange[] {
+  if (localVolumesOf(after.task).length === 0) return [];
+  const backup = findRecord(state, statusRecords, name);
+  if (!backup?.savedAt) return [];
+  const lost = Object.keys(backup.dataIds).flatMap((key) => {
+    const [volume = "", slot] = key.split("/");
+    const uses = (spec: ServiceSpec): boolean =>
+      Number(slot) <= (spec.replicated?.replicas ?? 0) &&
+      listVolumeMounts(slotOfService({ id: name, spec }, Number(slot))).some(
+        (it) => it.name === volume,
+      );
+    if (!uses(after) || (before && uses(before.spec))) return [];
+    return currentOf(state, volume).length === 0 ? volume : [];
+  });
+  return [...new Set(lost)].map((volume) => ({
+    kind: "drop",
+    code: "empty-start",
+    place: volume,
+    reason: `${name} will start with an empty volume ${volume}: no node has its data, but backup ${backup.backupId} does`,
+    remedy: `to get the data back, run 'swarmctl backup restore ${name}'`,
+  }));
+}
+
+function mountsOf({ task }: ServiceSpec): readonly Mount[] {
+  return task.container?.mounts ?? [];
+}
+
+function listSources(spec: ServiceSpec): readonly string[] {
+  return mountsOf(spec).map(({ source }) => source);
+}
+
+function mountsAt(spec: ServiceSpec, slot: number, source: string): boolean {
+  return mountsOf(spec).some(
+    (it) => it.source !== "" && isWithin(sourceOf(spec, it, slot), source),
+  );
+}
+
+function toVolume(source: string): Mount {
+  return { type: "VOLUME", source, target: "", readonly: false, consistency: "DEFAULT" };
+}

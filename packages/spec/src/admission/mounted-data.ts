@@ -1,0 +1,67 @@
+// Describes what a spec's mounts show to its containers, in a form that can be compared with another spec's.
+
+import type { Mount, ServiceSpec } from "@swarmkit/proto/types";
+import { hostPathOf, isDataPath, isWithin } from "../local-data/directories.ts";
+import { isProjectPath } from "../local-data/directory-locator.ts";
+import { isLocalVolume, isScratchPath, isSystemPath } from "../local-data/local-volumes.ts";
+import { roleOf } from "../local-data/protection.ts";
+import { slotOfService, toVolumeMount } from "../local-data/volume-mounts.ts";
+import { splitMark } from "../pods/members.ts";
+import { normalizeTarget } from "../policies/data-policies.ts";
+import type { SwarmState } from "../swarm-state.ts";
+
+/** A mount's path in its container. */
+export function targetOf({ target }: Pick<Mount, "target">): string {
+  return normalizeTarget(splitMark(target)[1]);
+}
+
+/** Returns a host path, or a volume's name followed by the subpath. A template that cannot be expanded stays as it is. */
+export function sourceOf(spec: ServiceSpec, mount: Mount, slot: number): string {
+  if (hostPathOf(mount) !== "") return normalizeTarget(hostPathOf(mount));
+  const user = slotOfService({ id: spec.annotations.name, spec }, slot);
+  const name = toVolumeMount(mount.source, true, user)?.name ?? mount.source;
+  return join(name, mount.volumeOptions?.subpath ?? "");
+}
+
+/** Returns the source that the spec's containers see at a path through this mount, if the path is inside it. */
+export function sourceAt(
+  spec: ServiceSpec,
+  mount: Mount,
+  slot: number,
+  path: string,
+): string | undefined {
+  const target = targetOf(mount);
+  if (!isWithin(path, target)) return undefined;
+  return join(sourceOf(spec, mount, slot), path.slice(target.length));
+}
+
+function join(root: string, below: string): string {
+  const rest = normalizeTarget(below);
+  return rest === "/" ? root : root.replace(/\/$/, "") + rest;
+}
+
+/** Returns the writable mounts whose contents outlive a task, on any kind of storage, without the scratch space. */
+export function listLastingMounts(state: SwarmState, spec: ServiceSpec): readonly Mount[] {
+  return (spec.task.container?.mounts ?? []).filter((mount) => {
+    const { readonly: isReadOnly, source, type, volumeOptions } = mount;
+    if (isReadOnly || roleOf(spec, mount) === "scratch") return false;
+    const path = hostPathOf(mount);
+    if (path !== "")
+      return (
+        !isSystemPath(path) &&
+        (!isScratchPath(path) || isProjectPath(state, slotOfService({ id: "", spec }, 1), path))
+      );
+    if (source === "" || /\.Task\.(ID|Name)\b/.test(source)) return false;
+    const isInMemory = volumeOptions?.driverConfig?.options["type"] === "tmpfs";
+    return type === "CLUSTER" || (type === "VOLUME" && !isInMemory);
+  });
+}
+
+/** Whether the data is on a node's own disk, for all that the spec shows. */
+export function isOnHost(mount: Mount): boolean {
+  return isLocalVolume(mount) || isDataPath(hostPathOf(mount));
+}
+
+export function describeSource(mount: Mount): string {
+  return hostPathOf(mount) || `volume ${mount.source}`;
+}

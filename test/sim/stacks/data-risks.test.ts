@@ -1,0 +1,164 @@
+// With safe defaults, a change that takes data away or adds a writer needs the user's consent, whichever client makes it.
+import { expect, onTestFinished, test } from "vitest";
+import { withIntent } from "../../../packages/spec/src/admission/index.ts";
+import { observeSession } from "../../../packages/swarmctl/src/testing/observed-session.ts";
+import { listAccepted } from "../../../packages/swarmd/src/core/audit/describe-request.ts";
+import { sendToDockerApi } from "./docker-requests.ts";
+import { Swarm } from "./user-swarm.ts";
+
+const create = (flags, name = "db", image = "db:1") =>
+  `service create -d --name ${name} ${flags} ${image}`;
+const update = (flags) => `service update -d db ${flags}`;
+const deploy = (services, flags = "") => ({
+  line: `stack deploy -c compose.yaml ${flags} shop`,
+  files: { "compose.yaml": JSON.stringify({ services, volumes: { data: {}, other: {} } }) },
+});
+const db = (...volumes) => ({ image: "db:1", volumes });
+const data = "--volume data:/data";
+const bind = "--bind /srv/app/data:/app/data";
+const toCommand = (step) => (typeof step === "string" ? { line: step } : step);
+
+async function prepare(steps, defaults = "safe") {
+  const world = new Swarm();
+  for (const step of [`cluster update --defaults ${defaults}`, ...steps]) {
+    const { exitCode, stderr } = await world.run(toCommand(step));
+    expect(exitCode, stderr).toBe(0);
+    await world.wait(5000);
+  }
+  return world;
+}
+
+/** The last step has the risk. */
+const risky = [
+  ["share:db:/data", [create(data), "service scale -d db=2"]],
+  ["share:db:/data", [create(`${data} --replicas 2`)]],
+  ["share:db:/app/data", [create(bind), "service scale -d db=2"]],
+  [
+    "share:db:/data",
+    [create(`${data} --reserve-cpu 0.1`), update("--autoscale min=1,max=3,cpu=70")],
+  ],
+  ["share:pg:/data", [create(data), create(data, "pg", "postgis:1")]],
+  ["share:pg:/srv", [create(bind), create("--bind /srv/app:/srv", "pg", "files:1")]],
+  [
+    "share:shop_b:/d",
+    [deploy({ a: db("data:/d") }), deploy({ a: db("data:/d"), b: db("data:/d") })],
+  ],
+  ["drop:db:/data", [create(data), update("--mount-rm /data")]],
+  ["drop:db:/data", [create(data), update("--volume other:/data")]],
+  ["drop:db:/data", [create(data), "service scale -d db=0", update("--volume other:/data")]],
+  ["drop:db:/data", [create(data), update("--mount-rm /data --volume data:/data/18")]],
+  ["drop:db:/data", [create(data), update("--volume data-{{.Task.Slot}}:/data")]],
+  ["drop:db:/data", [create(data), update("--volume other:/data/uploads")]],
+  ["drop:db:/data", [create(""), update(data), "service rollback -d db"]],
+  [
+    "drop:db:/data",
+    [
+      create(`${data} --constraint node.id==node-1`),
+      update("--constraint-rm node.id==node-1 --constraint-add node.id==node-2"),
+    ],
+  ],
+  ["drop:db:/app/data", [create(bind), update("--bind /srv/new:/app/data")]],
+  ["drop:db:data", [create(data), "service rm db", create("--volume other:/data")]],
+  ["drop:shop_db:/d", [deploy({ db: db("data:/d") }), deploy({ db: db("other:/d") })]],
+  ["drop:shop_pg:/d", [deploy({ db: db("/d") }), deploy({ pg: db("/d") }, "--prune --yes")]],
+  ["drop:shop_db:/d", [deploy({ db: db() }), deploy({ db: db("data:/d") }), "stack rollback shop"]],
+];
+
+test.each(risky)("%s needs consent in case %#", async (risk, steps) => {
+  const world = await prepare(steps.slice(0, -1));
+  const last = toCommand(steps.at(-1));
+  const withFlags = (flags) => ({ ...last, line: `${flags} ${last.line}` });
+  for (const command of [last, { ...last, answer: false }, withFlags("--accept-risk drop:a:/b")]) {
+    const { exitCode, stderr, writes } = await world.run(command);
+    expect([exitCode, writes], stderr).toEqual([1, []]);
+    expect(stderr).toContain(`--accept-risk ${risk}`);
+  }
+  const accepted = await world.run(withFlags(`--accept-risk ${risk}`));
+  expect(accepted.exitCode, accepted.stderr).toBe(0);
+  const asked = await (await prepare(steps.slice(0, -1))).run({ ...last, answer: true });
+  expect([asked.exitCode, asked.writes], asked.stderr).toEqual([0, accepted.writes]);
+  await prepare(steps, "docker");
+});
+
+const role = (text) => `--mount-role ${text}`;
+
+test.each([
+  [[create(data), update("--image db:2")]],
+  [[create(data), update("--volume cache:/cache")]],
+  [[create(data), "service scale -d db=0", "service scale -d db=1"]],
+  [[create(data), update("--volume data:/data:ro")]],
+  [[create(data), create("--volume data:/data:ro", "reader")]],
+  [[create(data), "service rm db", create(data, "pg")]],
+  [
+    [
+      create("--volume data-{{.Task.Slot}}:/data"),
+      "service scale -d db=3",
+      "service scale -d db=1",
+    ],
+  ],
+  [[create("--volume data-1:/data"), update("--volume data-{{.Task.Slot}}:/data --replicas 2")]],
+  [[create(`${data} --replicas 2 --replicas-max-per-node 1`)]],
+  [[create(`${data} ${role("/data=shared")}`), "service scale -d db=2", create(data, "pg")]],
+  [[create(`${data} ${role("/data=scratch")}`), update("--mount-rm /data")]],
+  [[create(data), update("--mount-rm /data --protect-data=false")]],
+  [[create(bind), update("--mount-rm /app/data --bind /srv/app:/app")]],
+  [[create("--bind /var/run/docker.sock:/s --bind /tmp/a:/t --replicas 2")]],
+  [[deploy({ db: db("data:/d"), web: { image: "web:1", volumes: ["data:/d"] } })]],
+  [[deploy({ db: db("data:/d") }), deploy({ pg: db("data:/d") }, "--prune --yes")]],
+  [[deploy({ db: db("data:/d") }), deploy({ web: { image: "web:1" } }, "--prune --yes")]],
+])("harmless change %# needs no consent", async (steps) => {
+  await prepare(steps);
+});
+
+test("a refusal names every risk, and a dry run shows them without failing", async () => {
+  const world = await prepare([create(`${data} --volume logs:/logs`)]);
+  const line = update("--mount-rm /data --mount-rm /logs");
+  expect(await world.ctl(line, {}, 1)).toContain(
+    "--accept-risk drop:db:/data --accept-risk drop:db:/logs",
+  );
+  expect(await world.ctl(`${line} --dry-run`)).toContain("--accept-risk drop:db:/logs");
+});
+
+test.each([
+  ["a second server for a database", `${data} --backup-method postgres`, "service scale -d db=2"],
+  ["a named volume in place of an anonymous one", "--volume /data", update(data)],
+])("with Docker's defaults, %s is refused because it destroys data", async (_, flags, line) => {
+  const world = await prepare([create(flags)], "docker");
+  expect(await world.ctl(line, {}, 1)).toMatch(/--accept-risk \w+:db:\/data/);
+});
+
+test("a Docker client is refused too, and learns how to accept the risk", async () => {
+  const world = await prepare([create(`${data} --protect-data`)]);
+  const [{ id: serviceId, spec }] = world.view.find("service", { by: "all" });
+  const request = { serviceId, spec: { ...spec, replicated: { replicas: 2 } } };
+  expect(await sendToDockerApi(world, "UpdateService", request)).toContain(
+    "make this change with swarmctl --accept-risk share:db:/data",
+  );
+});
+
+test("the page applies the risks that its plan has shown, and no others", async () => {
+  const world = await prepare([create(data)]);
+  const [{ id: serviceId }] = world.view.find("service", { by: "all" });
+  const page = await observeSession(world.connect());
+  onTestFinished(page.close);
+  const action = { kind: "scale", serviceId, replicas: 2 };
+  const { value: plan } = await page.plan(action);
+  expect(plan).toMatchObject({
+    isDestructive: true,
+    warnings: expect.arrayContaining([expect.stringContaining("corrupt")]),
+  });
+  const [withoutRisks] = plan.basis.split("\n");
+  expect((await page.apply(action, withoutRisks)).ok).toBe(false);
+  expect((await page.apply(action, plan.basis)).ok).toBe(true);
+});
+
+test("the audit log names the risks that were accepted and taken", async () => {
+  const world = await prepare([create(data)]);
+  const [{ id: serviceId, meta, spec }] = world.view.find("service", { by: "all" });
+  const request = withIntent(
+    { serviceId, serviceVersion: meta.version, spec: { ...spec, replicated: { replicas: 2 } } },
+    { acceptedRisks: ["drop:db:/data", "share:db:/data"] },
+  );
+  const response = await world.connect().call("UpdateService", request);
+  expect(listAccepted(request, response)).toEqual(["accepted:share:db:/data"]);
+});
