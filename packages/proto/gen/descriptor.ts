@@ -2151,7 +2151,8 @@ export const messages: Readonly<Record<string, string>> = {
 2 service_version Version
 3 spec ServiceSpec
 4 cause string`,
-  ResumeRecoveryRequest: `swarmkit.extension.v1.ResumeRecoveryRequest`,
+  ResumeRecoveryRequest: `swarmkit.extension.v1.ResumeRecoveryRequest
+1 kept_copies string repeated`,
   ResumeRecoveryResponse: `swarmkit.extension.v1.ResumeRecoveryResponse`,
   ResumeUpdateRequest: `swarmkit.extension.v1.ResumeUpdateRequest
 1 service_id string`,

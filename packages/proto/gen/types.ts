@@ -4377,8 +4377,11 @@ export interface RestoreServiceRequest extends Message {
   readonly cause: string;
 }
 
-/** Empty. */
-export interface ResumeRecoveryRequest extends Message {}
+/** Applies to the restores that have not begun, or have failed. */
+export interface ResumeRecoveryRequest extends Message {
+  /** The `VOLUME/NODE_ID` or `PATH/NODE_ID` of the copies that keep their present files instead of getting a backup's. */
+  readonly keptCopies: readonly string[];
+}
 
 /** Empty. */
 export interface ResumeRecoveryResponse extends Message {}

@@ -52,6 +52,7 @@ export {
   newRepository,
   newRestore,
   overdueMs,
+  parseCopyKey,
   pinRecords,
   type RecoveryRecord,
   type RepositoryRecord,
@@ -61,6 +62,7 @@ export {
   restoreRecords,
   statusRecords,
   swarmKey,
+  toCopyKey,
 } from "./records.ts";
 export {
   adviseRecovery,

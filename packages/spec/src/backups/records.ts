@@ -233,6 +233,8 @@ export interface RestoreRecord {
   readonly loadedBytes: number;
   /** The `VOLUME/NODE_ID` of the copies that have received the backup's data. */
   readonly loadedVolumes: readonly string[];
+  /** The `VOLUME/NODE_ID` of the copies that a recovery leaves as they are. */
+  readonly survivors: readonly string[];
   /** The time of the backup, once it has been found. */
   readonly savedAt: number;
   /** When all data was in place and the service could start again, or 0. */
@@ -266,6 +268,7 @@ export const newRestore: RestoreRecord = {
   loaderId: "",
   loadedBytes: 0,
   loadedVolumes: [],
+  survivors: [],
   savedAt: 0,
   releasedAt: 0,
   notes: "",
@@ -283,6 +286,15 @@ export const restoreRecords: RecordKind<RestoreRecord> = defineRecordKind<Restor
     kept: keptCodec,
   },
 );
+
+export function toCopyKey(name: string, nodeId: string): string {
+  return `${name}/${nodeId}`;
+}
+
+export function parseCopyKey(key: string): { readonly name: string; readonly nodeId: string } {
+  const at = key.lastIndexOf("/");
+  return { name: key.slice(0, at), nodeId: key.slice(at + 1) };
+}
 
 /** Whether the restore may still change data. */
 export function isRestoreActive(restore: RestoreRecord): boolean {

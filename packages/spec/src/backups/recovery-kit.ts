@@ -120,5 +120,5 @@ function findBackend(location: string): RegExp | undefined {
 export function adviseRecovery(kit: string, isAlone: boolean): string {
   const hosts = isAlone ? "--local" : "HOST...";
   const restore = `swarmctl up ${hosts} --restore ${formatShellLine([kit])}`;
-  return `if that swarm is lost, recover it in place of this one, whose services are removed: run 'swarmctl down ${hosts}' and '${restore}'`;
+  return `if that swarm is lost, recover it, which replaces this swarm's services and data: run 'swarmctl down ${hosts}' and '${restore}'`;
 }

@@ -43,6 +43,7 @@ export {
   listFeatures,
   pullsFirst,
   storesImages,
+  supportsBackups,
   supportsRouteOptions,
   supportsStateful,
 } from "./mixed-managers.ts";

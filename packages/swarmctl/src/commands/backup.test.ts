@@ -193,6 +193,18 @@ test("enable changes nothing if the kit cannot be written, and leaves no file if
   expect([...files].map(([path, bytes]) => `${path}: ${bytes}`)).toEqual(["recovery-kit.txt: old"]);
 });
 
+test("recover prints a note that several services have once", async () => {
+  const restores = ["db", "web"].map((it) =>
+    aRestore(it, { isRecovery: true, notes: `the dump replaces all\nvolume ${it} is on a` }),
+  );
+  const { stdout } = await runSwarmctl("backup recover", { handlers: smallBackups(...restores) });
+  expect(stdout.match(/.*(dump|volume).*/g)?.sort()).toEqual([
+    "db, web: the dump replaces all",
+    "db: volume db is on a",
+    "web: volume web is on a",
+  ]);
+});
+
 test("recover says how to point the web UI at the new managers", async () => {
   const service = aService("swarmkit-web");
   const handlers = {

@@ -1,6 +1,8 @@
 import { formatKit } from "@swarmkit/spec/backups";
 import { describe, expect, test } from "vitest";
 import type { HostScript, SshAnswer } from "../client/ssh/run-script.ts";
+import { recoverSwarm } from "../hosts/execute/recover-swarm.ts";
+import { findRestoreObstacles } from "../hosts/up/restore.ts";
 import { restoreLine } from "../hosts/up/settings-file.ts";
 import type { HostAccess } from "../operations/command/host-access.ts";
 import { type FakeMember, FakeSwarmHosts } from "../testing/fake-swarm-hosts.ts";
@@ -20,6 +22,8 @@ type Facts = FakeMember["facts"];
 interface Options {
   readonly flags?: string;
   readonly file?: Uint8Array;
+  /** The answer on the terminal, if there is one. */
+  readonly consents?: boolean;
   readonly answer?: (step: HostScript) => SshAnswer | undefined;
 }
 
@@ -36,6 +40,7 @@ async function up(facts: readonly Facts[], options: Options = {}) {
   const result = await runSwarmctl(`up ${names} ${flags}`, {
     hosts,
     files: new Map([["kit", file]]),
+    ...(options.consents !== undefined && { answer: options.consents }),
   });
   const hostsThatRan = (text: string) =>
     swarm.scripts.filter(([, script]) => script.includes(text)).map(([host]) => host);
@@ -51,6 +56,44 @@ test("up passes a drill and its time to the first manager, and needs a kit for t
   expect(swarm.members[0].settings).toContain(Buffer.from(sent).toString("base64"));
   expect(hostsThatRan(`backup recover --at ${time} --drill`)).toEqual(["m1"]);
   expect((await up([fresh], { flags: "--drill" })).stderr).toContain("add --restore");
+});
+
+test("up asks for the host whether to replace surviving data, and passes the choice on", async () => {
+  const answer = ({ script }: HostScript) =>
+    script.includes("--dry-run")
+      ? { exitCode: 0, output: "replace:db:/data\tdata has files\tadd --keep-data\n", errors: "" }
+      : undefined;
+  const accepting = "backup recover --accept-risk replace:db:/data";
+  expect((await up([fresh], { answer, consents: true })).hostsThatRan(accepting)).toEqual(["m1"]);
+  const declined = await up([fresh], { answer, consents: false });
+  expect([declined.exitCode, declined.hostsThatRan("backup recover")]).toEqual([1, []]);
+  expect(declined.stderr).toContain("data has files; add --keep-data");
+  const script = await up([fresh], { flags: "--restore kit --keep-data --accept-risk a" });
+  expect(script.hostsThatRan("backup recover --keep-data --accept-risk a")).toEqual(["m1"]);
+});
+
+test("up prints the recovery's error after its report", async () => {
+  const printed: string[] = [];
+  const print = (text: string) => void printed.push(text);
+  const run: HostAccess["run"] = async (_, { onErrors }) => {
+    onErrors?.("waiting\nError: see the");
+    onErrors?.(" report\n");
+    return { exitCode: 1, output: "Not restored: db\n", errors: "" };
+  };
+  const { signal } = new AbortController();
+  const context = { hosts: { run }, signal, tell: print, write: print };
+  const plan = { hosts: [{ role: "manager", host: { wanted: { name: "m1" } } }] };
+  await expect(recoverSwarm(context, plan)).rejects.toThrow("not everything is restored");
+  expect(printed.join("")).toBe("waiting\nNot restored: db\nError: see the report\n");
+});
+
+test.each([
+  [{}, "swarmctl down m1"],
+  [{ localAddress: "" }, "swarmctl down --local"],
+])("the host %j is told to leave its swarm with '%s'", (target, command) => {
+  const host = { facts: { certificate: { swarmId: "swarm" } }, wanted: { name: "m1", target } };
+  const [obstacle] = findRestoreObstacles([host], [], { swarmId: "swarm" });
+  expect(obstacle?.remedy).toMatch(RegExp(`${command}$`));
 });
 
 describe("up --restore", () => {

@@ -129,6 +129,7 @@ export const upCommand: AnyCommand = defineCommand<Flags>({
     const kit = await loadKit(context, flags.restore, {
       at: toRecoveryPoint(flags, context.nowMs),
       isDrill: flags.drill === true,
+      keepsData: flags.keepData === true,
     });
     // The command line takes precedence over the inventory.
     const wanted = (await loadHosts(context, more, flags)).map((host) => ({

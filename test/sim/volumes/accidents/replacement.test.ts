@@ -97,3 +97,60 @@ test("an ID brings back a service that only the other swarm has had", async () =
   await run(site, `backup restore db --id ${id}`);
   expect([site.read("data"), site.listUsed()]).toEqual(["saved", ["data"]]);
 });
+
+/** All data is newer than its backup. Only that of `app` and `files` is protected under either defaults. */
+async function loseSwarm(defaults: string, lostName = "") {
+  const { kit, lost, next } = await start();
+  await run(lost, `cluster update --defaults ${defaults}`, 0, { user: undefined });
+  const names = ["data", "state", "index", "/srv/files"];
+  const create = "service create --protect-data --backup-method live --name";
+  lost.write("/srv/files", "saved");
+  await run(lost, `${create} files --volume /srv/files:/files box`);
+  await run(lost, `${create} app --volume state:/state --volume index:/index box`);
+  for (const name of names) lost.write(name, "saved");
+  for (const name of ["app", "files"]) await run(lost, `backup run ${name}`);
+  const site = next();
+  for (const name of names.filter((it) => it !== lostName)) site.write(name, "newer");
+  await site.fetch(kit);
+  await site.start();
+  return { read: () => names.map((it) => site.read(it)).join(" "), site };
+}
+
+test("a script must accept each replacement of protected data, and is warned of the others", async () => {
+  const { read, site } = await loseSwarm("docker");
+  const risks = ["app:/index", "app:/state", "files:/files"].map(
+    (it) => `--accept-risk replace:${it}`,
+  );
+  const flags = risks.join(" ");
+  expect(await run(site, "backup recover --dry-run")).toMatch(/^replace:db:\/data\tdata on host/m);
+  const refusal = await run(site, "backup recover", 1);
+  expect(refusal).toContain("add --keep-data");
+  expect(
+    refusal
+      .replace(/\s+/g, " ")
+      .match(/--accept-risk \S+/g)
+      ?.sort(),
+  ).toEqual(risks);
+  expect([read(), site.listUsed()]).toEqual(["newer newer newer newer", []]);
+  const report = await run(site, `backup recover ${flags}`);
+  expect(report).toMatch(/Warning: data on host has files that may be newer .*volume ls --old/);
+  const [, kept = ""] = /^db: .* (data\.replaced[\w-]*)/m.exec(report) ?? [];
+  expect([read(), site.read(kept)]).toEqual(["saved saved saved saved", "newer"]);
+  await run(site, "backup recover");
+});
+
+test("a terminal is asked before a recovery replaces data", async () => {
+  const { read, site } = await loseSwarm("docker");
+  expect(await run(site, "backup recover", 1, { answer: false })).toContain("replace:db:/data");
+  await run(site, "backup recover", 0, { answer: true });
+  expect(read()).toEqual("saved saved saved saved");
+});
+
+test("--keep-data keeps what has survived, and restores the rest", async () => {
+  const { read, site } = await loseSwarm("safe", "state");
+  const report = await run(site, "backup recover --keep-data");
+  expect(report).toContain("db: data on host keeps its present data");
+  expect(report).not.toContain("db: restored");
+  expect(read()).toEqual("newer saved newer newer");
+  expect(site.listUsed().toSorted()).toEqual(["data", "index", "state"]);
+});

@@ -1,5 +1,7 @@
 // One of the swarms that share a repository. Everything between swarmctl and the restic program is the real code.
+import { buffer } from "node:stream/consumers";
 import type { StoreSnapshot } from "../../../../packages/proto/gen/types.ts";
+import type { Handlers } from "../../../../packages/swarmctl/src/testing/fake-client.ts";
 import {
   type RepositoryJob,
   RepositoryPlanner,
@@ -105,6 +107,16 @@ export class Site extends DeployWorld {
     const result = await super.run({ ...command, meanwhile: () => this.work() });
     await this.work();
     return result;
+  }
+
+  protected override extendHandlers(handlers: Handlers): Handlers {
+    return {
+      ...handlers,
+      callEngine: async ({ method, path }) => {
+        const reply = await this.node.call({ method, path, headers: {} }, this.#term.signal);
+        return { status: reply.status, body: await buffer(reply.body) };
+      },
+    };
   }
 
   /** Performs the jobs that are due. */

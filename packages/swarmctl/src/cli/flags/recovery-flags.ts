@@ -7,6 +7,7 @@ export interface RecoveryFlags {
   /** A string is the ID of a backup. */
   readonly at: Since | string;
   readonly drill: boolean;
+  readonly keepData: boolean;
 }
 
 export const recoveryFlags: FlagRecords<RecoveryFlags> = {
@@ -21,6 +22,10 @@ export const recoveryFlags: FlagRecords<RecoveryFlags> = {
     kind: "switch",
     summary:
       "rehearse the recovery: save no backups, start no cron jobs, and send no notifications",
+  },
+  keepData: {
+    kind: "switch",
+    summary: "keep the volumes and directories that still have files, and restore only the others",
   },
 };
 

@@ -32,6 +32,11 @@ import { describeSkip } from "../../format/jobs.ts";
 import { serviceName } from "../../format/names.ts";
 import { toPrintable } from "../../format/printable.ts";
 import { awaitBackup, readBackupStatus } from "../../operations/backups/await-jobs.ts";
+import {
+  confirmReplacement,
+  formatRiskLine,
+  surveySurvivors,
+} from "../../operations/backups/survivors.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
 import { type AnyCommand, defineCommand } from "../../operations/command/define-command.ts";
 import { poll } from "../../operations/poll.ts";
@@ -48,7 +53,9 @@ interface Recovery {
   readonly restores: readonly Stored<RestoreRecord>[];
 }
 
-export const backupRecover: AnyCommand = defineCommand<RecoveryFlags>({
+export const backupRecover: AnyCommand = defineCommand<
+  RecoveryFlags & { readonly dryRun: boolean }
+>({
   summary: "Finish the recovery of a swarm from its kit, and report what could not be restored",
   flags: {
     at: {
@@ -60,6 +67,11 @@ export const backupRecover: AnyCommand = defineCommand<RecoveryFlags>({
       kind: "switch",
       summary: "required if the recovery was started as a drill, and refused otherwise",
     },
+    keepData: recoveryFlags.keepData,
+    dryRun: {
+      kind: "switch",
+      summary: "list the surviving data that would be replaced, and change nothing",
+    },
   },
   async run(context, { flags }) {
     const { client, write } = context;
@@ -68,19 +80,22 @@ export const backupRecover: AnyCommand = defineCommand<RecoveryFlags>({
     const at = toRecoveryPoint(flags, context.nowMs);
     const begun = await findRecord(client, recoveryRecords, currentKey);
     checkIntent(lineage, at === begun?.record.backupId ? "" : at, flags.drill === true);
-    await client.call("ResumeRecovery", {});
+    const intent = { isDrill: lineage.isDrill, keepsData: flags.keepData === true };
+    const survey = await surveySurvivors(context, intent);
+    if (flags.dryRun === true) return write(survey.risks.map(formatRiskLine).join(""));
+    await confirmReplacement(context, survey);
+    await client.call("ResumeRecovery", { keptCopies: survey.keptCopies });
     const { swarm, restores } = await awaitData(context);
     const failed = restores.filter(({ record }) => record.phase === "failed");
     const stopped = await awaitTasks(context, failed.length > 0);
     const nowMs = context.now();
     write(`The swarm is restored from its backup ${describeBackupTime(swarm.savedAt, nowMs)}\n`);
-    for (const { key, record } of restores.filter((it) => it.record.phase === "done"))
-      write(
-        formatNotes(
-          key,
-          `restored from its backup ${describeBackupTime(record.savedAt, nowMs)}\n${record.notes}`,
-        ),
-      );
+    write(
+      formatRestored(
+        restores.filter((it) => it.record.phase === "done"),
+        nowMs,
+      ),
+    );
     const notes = [
       swarm.notes,
       ...(await describeLockout(context)),
@@ -113,6 +128,32 @@ export const backupRecover: AnyCommand = defineCommand<RecoveryFlags>({
     });
   },
 });
+
+/** A note that applies to several services is printed once. */
+function formatRestored(restores: readonly Stored<RestoreRecord>[], nowMs: number): string {
+  const notes = restores.flatMap(({ key, record }) =>
+    [...new Set(record.notes.split("\n"))].map((text) => ({ key, text })),
+  );
+  const byText = Map.groupBy(notes, ({ text }) => text);
+  const own = restores.map(({ key, record: { loadedVolumes, notes, savedAt, survivors } }) => {
+    const isKept = survivors.length > 0 && loadedVolumes.length === 0;
+    const source = isKept ? "" : `restored from its backup ${describeBackupTime(savedAt, nowMs)}`;
+    const lines = notes.split("\n").filter((text) => byText.get(text)?.length === 1);
+    return formatNotes(key, [source, ...lines].join("\n"));
+  });
+  const common = [...byText]
+    .filter(([, alike]) => alike.length > 1)
+    .map(([text, alike]) =>
+      formatNotes(
+        alike
+          .map(({ key }) => key)
+          .sort()
+          .join(", "),
+        text,
+      ),
+    );
+  return [...own, ...common].join("");
+}
 
 /** The options take effect when the first manager starts, so a repeated command cannot change them. */
 function checkIntent(lineage: LineageRecord, at: string, isDrill: boolean): void {

@@ -1,3 +1,4 @@
+import { formatShellLine } from "@swarmkit/spec/parse";
 import type { HostTarget } from "../../client/ssh/run-script.ts";
 
 export type Role = "manager" | "worker";
@@ -25,4 +26,9 @@ export interface DesiredHost {
 
 export function isLocal({ target }: DesiredHost): boolean {
   return target.localAddress !== undefined;
+}
+
+/** `--local` keeps the programs, without which this host could not run `up` again. */
+export function formatLeaveCommand(host: DesiredHost): string {
+  return formatShellLine(["swarmctl", "down", isLocal(host) ? "--local" : host.name]);
 }

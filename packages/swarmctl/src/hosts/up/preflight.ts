@@ -1,10 +1,10 @@
 // Finds every problem that prevents the hosts from forming one swarm, before anything is changed.
 
 import type { Node } from "@swarmkit/proto/types";
-import { formatShellLine } from "@swarmkit/spec/parse";
 import { checkHost } from "../doctor/check-host.ts";
 import type { Finding } from "../doctor/finding.ts";
 import { isLinkLocal } from "./choose-address.ts";
+import { formatLeaveCommand } from "./desired-host.ts";
 import { findFutureSettings } from "./plan-settings.ts";
 import type { SurveyedHost } from "./survey.ts";
 
@@ -177,7 +177,7 @@ function findOtherSwarmMembers(
         host: wanted.name,
         what: `it is in another swarm, ${own}`,
         why: `a host can be in only one swarm, and this command targets ${swarmId}`,
-        remedy: `omit the host, or remove it from that swarm: swarmctl down ${formatShellLine([wanted.name])}`,
+        remedy: `omit the host, or remove it from that swarm: ${formatLeaveCommand(wanted)}`,
       },
     ];
   });

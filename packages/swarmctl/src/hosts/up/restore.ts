@@ -2,6 +2,7 @@
 
 import type { Node } from "@swarmkit/proto/types";
 import { formatShellLine } from "@swarmkit/spec/parse";
+import { formatLeaveCommand } from "./desired-host.ts";
 import { kitSupportTest } from "./host-files.ts";
 import type { Obstacle } from "./preflight.ts";
 import { beginScript, type Step } from "./steps.ts";
@@ -14,6 +15,7 @@ export interface RecoveryKit {
   /** A time or the ID of a backup. Empty for the latest one. */
   readonly at: string;
   readonly isDrill: boolean;
+  readonly keepsData: boolean;
 }
 
 const tooOld = "its release of swarmd is too old for recovery kits";
@@ -35,11 +37,11 @@ export function findRestoreObstacles(
   );
   const outdated = hosts.filter((it) => it.swarmdFlags && !it.isUnfinished && !it.supportsKits);
   return [
-    ...originals.map(({ wanted: { name } }) => ({
-      host: name,
+    ...originals.map(({ wanted }) => ({
+      host: wanted.name,
       what: "it is still a node of the swarm that the kit is for",
       why: "a recovery needs hosts that are in no swarm",
-      remedy: `to resume a recovery, include its first manager; otherwise omit the host, or remove it from the swarm: swarmctl down ${formatShellLine([name])}`,
+      remedy: `to resume a recovery, include its first manager; otherwise omit the host, or remove it from the swarm: ${formatLeaveCommand(wanted)}`,
     })),
     ...outdated.map(({ wanted: { name } }) => ({
       host: name,
@@ -55,7 +57,26 @@ export const checkReleaseStep: Step = {
   script: `${beginScript}swarmd --help | ${kitSupportTest} || fail "${tooOld}; remove it with 'swarmctl down', and use a newer package"\n`,
 };
 
-export function recoverStep({ at, isDrill }: Partial<RecoveryKit> = {}): Step {
-  const flags = `${at ? ` --at ${at}` : ""}${isDrill ? " --drill" : ""}`;
-  return { script: `${beginScript}swarmctl backup recover${flags}\n` };
+export function recoverStep(kit: Partial<RecoveryKit> = {}, risks: readonly string[] = []): Step {
+  const words = [...toRecoverCommand(kit), ...risks.flatMap((it) => ["--accept-risk", it])];
+  return { script: `${beginScript}${formatShellLine(words)}\n` };
+}
+
+/** An earlier release has no dry run, and asks nothing. */
+export function listRisksStep(kit: Partial<RecoveryKit> = {}): Step {
+  const script = `${beginScript}swarmctl backup recover --help | grep -q -e --dry-run || exit 0
+${formatShellLine([...toRecoverCommand(kit), "--dry-run"])}
+`;
+  return { script };
+}
+
+function toRecoverCommand({ at, isDrill, keepsData }: Partial<RecoveryKit>): readonly string[] {
+  return [
+    "swarmctl",
+    "backup",
+    "recover",
+    ...(at ? ["--at", at] : []),
+    ...(isDrill ? ["--drill"] : []),
+    ...(keepsData ? ["--keep-data"] : []),
+  ];
 }

@@ -1,6 +1,6 @@
 // A recovery restores each service separately, but services can share volumes. These rules span its restores.
 import type { Service } from "@swarmkit/proto/types";
-import { type RestoreRecord, restoreRecords } from "@swarmkit/spec/backups";
+import { parseCopyKey, type RestoreRecord, restoreRecords } from "@swarmkit/spec/backups";
 import { listSlots } from "@swarmkit/spec/data-model";
 import { nameSome } from "@swarmkit/spec/parse";
 import { listRecords } from "../records/records.ts";
@@ -21,22 +21,20 @@ export function listNewerCopies(view: ReadView, serviceId: string): readonly New
   return others
     .filter(([, it]) => it.batchId === own.batchId && it.savedAt > own.savedAt)
     .flatMap(([service, it]) =>
-      it.loadedVolumes.map((entry) => ({ ...parseLoaded(entry), service })),
+      it.loadedVolumes.map((entry) => ({ ...parseCopyKey(entry), service })),
     );
-}
-
-function parseLoaded(entry: string): Omit<NewerCopy, "service"> {
-  const at = entry.lastIndexOf("/");
-  return { name: entry.slice(0, at), nodeId: entry.slice(at + 1) };
 }
 
 /** Returns an error if the service has a volume that no restore has loaded, and that no other one still holds. */
 export function describeMissing(view: ReadView, service: Service): string | undefined {
   const { own, others } = listRestores(view, service.id);
   if (own === undefined) return undefined;
-  const loaded = [own, ...others.map(([, it]) => it)].flatMap((it) => it.loadedVolumes);
+  const loaded = [own, ...others.map(([, it]) => it)].flatMap((it) => [
+    ...it.loadedVolumes,
+    ...it.survivors,
+  ]);
   const covered = [
-    ...loaded.map((entry) => parseLoaded(entry).name),
+    ...loaded.map((entry) => parseCopyKey(entry).name),
     ...others.flatMap(([, it]) => it.heldVolumes),
   ];
   const missing = listSlots(view, service)

@@ -1,8 +1,10 @@
 // What becomes of backups and restores when the swarm itself is restored.
 
+import type { ResumeRecoveryRequest } from "@swarmkit/proto/types";
 import {
   currentKey,
   isRestoreActive,
+  parseCopyKey,
   recoveryRecords,
   restoreRecords,
   statusRecords,
@@ -55,9 +57,13 @@ export function resetBackups(tx: WriteTransaction): void {
 }
 
 /** The first call says that all hosts have joined. Later ones repeat what has failed. */
-export function resumeRecovery(_request: object, tx: WriteTransaction): Outcome<object> {
+export function resumeRecovery(
+  { keptCopies = [] }: Partial<ResumeRecoveryRequest>,
+  tx: WriteTransaction,
+): Outcome<object> {
   const recovery = findRecord(tx, recoveryRecords, currentKey);
   if (recovery === undefined) return obstacle("this swarm was not built from a recovery kit");
+  if (recovery.phase === "joining" || recovery.phase === "done") keepSurvivors(tx, keptCopies);
   if (recovery.phase === "joining")
     changeRecord(tx, recoveryRecords, currentKey, { phase: "placing" });
   if (recovery.phase !== "done") return succeed({});
@@ -69,4 +75,12 @@ export function resumeRecovery(_request: object, tx: WriteTransaction): Outcome<
   const phase = recovery.imagesError !== "" ? "images" : failed.length > 0 ? "data" : "done";
   changeRecord(tx, recoveryRecords, currentKey, { phase });
   return succeed({});
+}
+
+function keepSurvivors(tx: WriteTransaction, copies: readonly string[]): void {
+  for (const [key, { heldVolumes, isRecovery, phase }] of listRecords(tx, restoreRecords)) {
+    if (!isRecovery || (phase !== "waiting" && phase !== "failed")) continue;
+    const survivors = copies.filter((it) => heldVolumes.includes(parseCopyKey(it).name));
+    changeRecord(tx, restoreRecords, key, { survivors: [...new Set(survivors)] });
+  }
 }

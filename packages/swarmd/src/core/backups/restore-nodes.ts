@@ -2,7 +2,7 @@
 
 import type { Node, Service } from "@swarmkit/proto/types";
 import { meetsConstraints } from "@swarmkit/spec";
-import type { SlotHost } from "@swarmkit/spec/backups";
+import { type SlotHost, toCopyKey } from "@swarmkit/spec/backups";
 import {
   type Binding,
   bindingsOf,
@@ -91,7 +91,9 @@ export class NodeChoice {
       const what = `the data is used with volume ${missing.name} on ${missing.place?.hostname}`;
       return obstacle(`${what}; omit --node, or run 'swarmctl service move' first`);
     }
+    const saved = listSavedData(view, service, slot);
     const rank = (node: Node): readonly number[] => [
+      saved.filter(({ name }) => !restore.survivors.includes(toCopyKey(name, node.id))).length,
       ties.present.includes(node) ? 0 : 1,
       listMissing(node).length,
       ties.sharers.filter((it) => !meetsConstraints(it.spec.task, node)).length,

@@ -130,6 +130,7 @@ export function queueRestore(
     isIncomplete,
     volumePrefix,
     batchId: isIncomplete && old?.backupId === backupId ? old.batchId : "",
+    survivors: isIncomplete && old?.backupId === backupId ? old.survivors : [],
     isRecovery: isRecovery && isIncomplete,
     lostVolumes: isIncomplete && !force ? lostVolumes : [],
   };

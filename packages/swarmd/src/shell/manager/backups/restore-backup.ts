@@ -45,6 +45,12 @@ import {
   listSharingConflicts,
   mergeSharers,
 } from "../../../core/backups/shared-restore.ts";
+import {
+  checkSurvivors,
+  isSurvivor,
+  listSurviving,
+  omitSurvivors,
+} from "../../../core/backups/survivors.ts";
 import { refuse, succeed } from "../../../core/lib/outcome.ts";
 import type { Millis } from "../../../core/lib/time.ts";
 import { findHeldTask, toHeld } from "../../../core/local-data/restore-holds.ts";
@@ -120,10 +126,10 @@ export class RestoreRun {
     const plan = unwrap(await this.#write((_, request) => planRestore(request, backup)));
     this.#notes.push(...listWarnings(backup), ...plan.notes);
     for (const load of plan.loads) await this.#protectProduction(load);
-    const loaded: RestoreStep[] = [];
-    for (const load of await this.#mergeSharers(plan.loads, backup))
-      loaded.push(...(await this.#stage(load)));
-    const superseded = await this.#findSuperseded(loaded);
+    const { loaded, surviving } = await this.#stageAll(
+      await this.#mergeSharers(plan.loads, backup),
+    );
+    const superseded = [...surviving, ...(await this.#findSuperseded(loaded))];
     const steps = loaded.filter((it) => !superseded.includes(it));
     const targets = await this.#toHeld(loaded);
     await this.#change((tx, request) => ({
@@ -176,6 +182,20 @@ export class RestoreRun {
     for (const { what, result } of conflicts)
       this.#notes.push(`${what}, so the restore has left ${result}`);
     return mergeSharers(loads, groups);
+  }
+
+  async #stageAll(
+    loads: readonly Load[],
+  ): Promise<Record<"loaded" | "surviving", readonly RestoreStep[]>> {
+    const { restore } = this.#job;
+    const refusal = checkSurvivors(restore, loads);
+    if (refusal !== undefined) throw new Error(refusal.message);
+    const surviving = await this.#write((_, request) => listSurviving(request, loads));
+    for (const { hostname, name } of surviving)
+      this.#notes.push(`${name} on ${hostname} keeps its present data, and was not restored`);
+    const staged: RestoreStep[] = [];
+    for (const load of omitSurvivors(restore, loads)) staged.push(...(await this.#stage(load)));
+    return { loaded: staged.filter((it) => !isSurvivor(restore, it, it)), surviving };
   }
 
   /** Returns a step for each copy that is to be replaced. */
