@@ -84,7 +84,7 @@ export function restoresPushedImage(
   intent: ChangeIntent | undefined,
 ): boolean {
   if (intent?.isReviewed) return false;
-  return [...new Proposal(state, changes, { intent }).services.values()].some(
+  return [...new Proposal(state, changes, { intent, skipsWarnings: true }).services.values()].some(
     ({ action, after }) =>
       (action === "rollback" || action === "restore") &&
       listImages(after.task).some(findPushedDigest),
