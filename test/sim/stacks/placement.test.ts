@@ -202,6 +202,11 @@ volumes: {data: }`;
 });
 
 describe("a plan", () => {
+  test("names the permission that the nodes lack", async () => {
+    const line = "service create --dry-run --name web --device /dev/null:/dev/x web:1";
+    expect(await aSwarm("aa").ctl(line)).toContain("'swarmctl up node-1 --setting allow=device'");
+  });
+
   test("reports which tasks do not fit, and by how much", async () => {
     const swarm = aSwarm("aa");
     const line =

@@ -11,6 +11,7 @@ import {
 } from "@swarmkit/spec";
 import { takesTasks } from "@swarmkit/spec/fitness";
 import { parseReasons, rebalanceRecords } from "@swarmkit/spec/placement";
+import { adviseOnFeatures, meetsOwnConstraints } from "@swarmkit/spec/problems";
 import { createTaskComponents } from "../leader/components.ts";
 import type { IdSource } from "../lib/ids.ts";
 import { type Outcome, refuse } from "../lib/outcome.ts";
@@ -210,14 +211,29 @@ function* addShortfalls(
   for (const { serviceId, waiting, ...task } of changes) {
     const key = `${serviceId} ${waiting?.nodeId}`;
     if (waiting !== undefined && !known.has(key)) {
-      const lacksRoom = parseReasons(waiting.status.err).some(({ code }) => code === "resources");
+      const codes = parseReasons(waiting.status.err).map(({ code }) => code);
+      const lacksRoom = codes.includes("resources");
       if (lacksRoom) nodes ??= yield* listOpenNodes(view, steady);
       known.set(key, lacksRoom && nodes ? findShortfall(waiting, nodes) : "");
+      if (!lacksRoom && codes.includes("constraints"))
+        known.set(key, findLackedFeature(waiting, view));
       yield;
     }
     tasks.push({ ...task, shortfall: (waiting && known.get(key)) ?? "" });
   }
   return tasks;
+}
+
+/** A permission is a constraint that the user has not written. */
+function findLackedFeature({ nodeId, spec }: Task, view: ReadView): string {
+  const candidates = view
+    .find("node", { by: "all" })
+    .filter((node) => [node.id, ""].includes(nodeId) && meetsOwnConstraints(spec, node));
+  if (candidates.some((node) => meetsConstraints(spec, node))) return "";
+  const advice = adviseOnFeatures(spec, candidates);
+  return advice === undefined
+    ? ""
+    : `the service needs a permission or feature that no node has; ${advice}`;
 }
 
 function* listOpenNodes(
