@@ -1,4 +1,5 @@
 import { describe, expect, test } from "vitest";
+import { expandTemplate } from "../../template/index.ts";
 import { convertService } from "../testing/convert-text.ts";
 
 const others = `
@@ -136,4 +137,20 @@ describe("a health check", () => {
         "it sets both test and disable; remove test or disable",
     ]);
   });
+});
+
+test.each([
+  ["gw/{{ .ID }}", "gw/{{ .ID }}"],
+  ["{{.Config.Node}} {{.ServiceName}} .Task", "{{.Config.Node}} {{.ServiceName}} .Task"],
+  ["a{{{b{{", "a{{{b{{"],
+  ['{{ "quoted" }}', '{{ "quoted" }}'],
+  ["slot-{{ .Task.Slot }}", "slot-2"],
+  ["{{`{{`}} .ID }}", "{{ .ID }}"],
+  ['{{ "{{" }} .ID }}', "{{ .ID }}"],
+  ["{{`{{ .ID }}`}}", "{{ .ID }}"],
+])("the variable %s reaches the container as %s", (written, value) => {
+  const { spec } = convertService(`environment: {A: '${written}'}`);
+  const dot = { fields: { Task: { fields: { Slot: "2" } } } };
+  const [variable = ""] = spec.task?.container?.env ?? [];
+  expect(expandTemplate(variable, { dot })).toEqual({ ok: true, value: `A=${value}` });
 });

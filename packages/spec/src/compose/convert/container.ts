@@ -98,8 +98,18 @@ export function convertEnvironment({
   environment,
 }: Pick<ComposeService, "environment">): readonly string[] {
   return [...(environment ?? [])]
-    .map(([name, value]) => (value === null ? name : `${name}=${value}`))
+    .map(([name, value]) => (value === null ? name : `${name}=${escapeLiteral(value)}`))
     .sort();
+}
+
+/** An action that names the swarm's fields, or that escapes braces. */
+const swarmAction = /(?<![\w)])\.(Service|Node|Task)\b|^[-\s]*["`]$/;
+
+/** Compose expands no templates, so any other text in braces is meant for the application. */
+function escapeLiteral(value: string): string {
+  const actions = value.split("{{").slice(1);
+  const isTemplate = actions.some((it) => swarmAction.test(it.split("}}")[0] ?? ""));
+  return isTemplate ? value : value.replaceAll("{{", "{{`{{`}}");
 }
 
 /** Converts to the /etc/hosts format, which puts the address first. */

@@ -56,6 +56,8 @@ describe("the restart policy", () => {
     ["restart: on-failure:3", { condition: "ON_FAILURE", maxAttempts: 3 }],
     ["restart: 'no'", { condition: "NONE" }],
     ["restart: no", { condition: "NONE" }],
+    ["deploy: {restart_policy: {condition: always}}", { condition: "ANY", maxAttempts: 0 }],
+    ["deploy: {restart_policy: {condition: unless-stopped}}", { condition: "ANY", maxAttempts: 0 }],
     ["deploy: {restart_policy: {}}", { condition: "ANY", maxAttempts: 0 }],
     [
       "deploy: {restart_policy: {condition: on-failure, delay: 0s, max_attempts: 2, window: 1m}}",

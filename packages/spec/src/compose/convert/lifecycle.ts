@@ -42,7 +42,14 @@ export function convertMode(service: ComposeService, isJob: boolean, report: Ser
     : { replicated: { replicas: count } };
 }
 
-const conditions = { any: "ANY", "on-failure": "ON_FAILURE", none: "NONE" } as const;
+/** Compose also accepts the values of `restart` that mean `any`. */
+const conditions = {
+  any: "ANY",
+  "on-failure": "ON_FAILURE",
+  none: "NONE",
+  always: "ANY",
+  "unless-stopped": "ANY",
+} as const;
 
 /** Returns undefined for the swarm default, which restarts every task that exits. */
 export function convertRestart(

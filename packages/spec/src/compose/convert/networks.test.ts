@@ -139,3 +139,22 @@ networks: {front: , back: , node: {external: true, name: host}}
     ]);
   });
 });
+
+test("a network beside the host's is refused, instead of being dropped", () => {
+  const others = "networks: {outside: {external: true, name: host}, back: }";
+  expect(convertService("networks: [outside, back]", others).messages).toEqual([
+    expect.stringMatching(
+      /^unsupported: .*web.networks cannot be used: .* network host cannot join/,
+    ),
+  ]);
+});
+
+test("container:NAME joins the service with that container_name", () => {
+  const convert = (mode: string) =>
+    convertText(`services:
+  vpn: {image: vpn, container_name: my-vpn}
+  app: {image: app, network_mode: '${mode}'}`);
+  const specsOf = (mode: string) => convert(mode).stack.services.map(({ spec }) => spec);
+  expect(convert("container:my-vpn").messages).toEqual([]);
+  expect(specsOf("container:my-vpn")).toEqual(specsOf("service:vpn"));
+});

@@ -142,7 +142,11 @@ export function convertAttachments(
     report.cannot("network_mode", restrictions.foreignNetworkMode.reason(network_mode));
     return [];
   }
-  if (nodeNetwork !== undefined) return [{ target: nodeNetwork }];
+  if (nodeNetwork !== undefined) {
+    if (networks !== undefined && networks.size > 1)
+      report.cannot("networks", restrictions.besideNodeNetwork.reason(nodeNetwork));
+    return [{ target: nodeNetwork }];
+  }
   const sidecars = [...project.services].flatMap(([other, { network_mode: mode }]) =>
     mode !== undefined && findMainKey(project, other) === key ? [other] : [],
   );

@@ -203,10 +203,20 @@ export const ipamOptions: Restriction = {
   reason: ["IPAM options are not supported", "remove them"],
 };
 
+export const besideNodeNetwork: ValueRestriction = {
+  keys: ["services.networks"],
+  effect: "refused",
+  when: "for other networks beside the external network `host` or `bridge`",
+  reason: (value) => [
+    `a task in the node's network ${value} cannot join other networks`,
+    "remove the other networks, or remove that one and publish the ports",
+  ],
+};
+
 export const foreignNetworkMode: ValueRestriction = {
   keys: ["services.network_mode"],
   effect: "refused",
-  when: "for `container:NAME`",
+  when: "for `container:NAME`, unless a service has that `container_name`",
   reason: (value) => [
     `"${value}" is not supported: a container can share a network namespace only with an active service of its stack`,
     "use service:NAME, or put both on one network and connect by name",

@@ -8,7 +8,8 @@ import { keepOrigin, placeOf, withOrigin } from "../shape/origin.ts";
 
 export function normalizeProject(model: ComposeFile & { readonly name: string }): ComposeProject {
   const { name, version, include, ...rest } = model;
-  const services = mapValues(model.services ?? new Map(), normalizeService);
+  const written = model.services ?? new Map<string, ComposeService>();
+  const services = mapValues(written, (it) => normalizeService(withServiceMode(it, written)));
   const usesDefault = [...services.values()].some(
     ({ networks }) => networks?.has("default") === true,
   );
@@ -49,6 +50,18 @@ function withName<T extends Named>(value: T, key: string, project: string): T {
   if (value.name !== undefined) return value;
   const isExternal = value.external !== undefined && value.external !== false;
   return { name: isExternal ? key : `${project}_${key}`, ...value };
+}
+
+/** `container:NAME` means `service:KEY` if that service of the project has the `container_name`. */
+function withServiceMode(
+  service: ComposeService,
+  services: ReadonlyMap<string, ComposeService>,
+): ComposeService {
+  const [, name] = /^container:(.+)$/.exec(service.network_mode ?? "") ?? [];
+  if (name === undefined) return service;
+  const [key] = [...services].find(([, it]) => it.container_name === name) ?? [];
+  if (key === undefined) return service;
+  return keepOrigin(service, { ...service, network_mode: `service:${key}` });
 }
 
 function normalizeService(service: ComposeService): ComposeService {

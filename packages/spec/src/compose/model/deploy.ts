@@ -50,7 +50,7 @@ export interface GenericResource {
 }
 
 export interface ComposeRestartPolicy {
-  readonly condition?: "any" | "on-failure" | "none";
+  readonly condition?: "any" | "on-failure" | "none" | "always" | "unless-stopped";
   readonly delay?: string;
   readonly max_attempts?: number;
   readonly window?: string;
@@ -96,7 +96,7 @@ export const deploy: Shape<ComposeDeploy> = record<ComposeDeploy>({
   rollback_config: rollout,
   resources,
   restart_policy: record<ComposeRestartPolicy>({
-    condition: choice("any", "on-failure", "none"),
+    condition: choice("any", "on-failure", "none", "always", "unless-stopped"),
     delay: duration,
     max_attempts: count,
     window: duration,
