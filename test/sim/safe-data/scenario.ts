@@ -11,7 +11,7 @@ import { readChange, resolveSource, stack, toCommand } from "./changes.ts";
 import { DataCommands } from "./data-commands.ts";
 import { overlaps, Violation } from "./replica-oracle.ts";
 import { ReplicaWorld } from "./replica-world.ts";
-import { listFlags, type Manner, User } from "./user.ts";
+import { type Manner, User } from "./user.ts";
 
 export class Scenario {
   readonly world: ReplicaWorld;
@@ -105,9 +105,9 @@ export class Scenario {
       words[0] === "rollback"
         ? `service rollback -d ${name}`
         : toCommand(name, readChange(words), spec);
-    const { isAsked, text } = await this.#user.run(line, manner);
+    const { isRefused } = await this.#user.run(line, manner);
     const isHarmless = spec !== undefined && /^(version=\d+|replicas=0)$/.test(words.join(" "));
-    if (isHarmless && this.world.replicas.isProtecting && (isAsked || listFlags(text).length > 0))
+    if (isHarmless && this.world.replicas.isProtecting && isRefused)
       throw new Violation("needless", `'${line}' needs consent`);
   }
 

@@ -22,9 +22,10 @@ export type Manner = (typeof manners)[number];
 export interface Reply {
   readonly exitCode: number | undefined;
   readonly stdout: string;
-  /** Both outputs, and the questions. */
+  /** Both outputs. */
   readonly text: string;
-  readonly isAsked: boolean;
+  /** Whether the command lacks the user's consent. */
+  readonly isRefused: boolean;
 }
 
 const checkout = { dir: projectDirs.local, hostname: "h1", addresses: [addressOf("h1")] };
@@ -52,27 +53,26 @@ export class User {
     if (exitCode === 0) this.#project = project;
   }
 
-  /** Rules: a refusal changes nothing, and the flags that it prints overcome it. */
+  /** Rules: a refusal changes nothing, and consent to the risks that it names overcomes it. */
   async run(line: string, manner: Manner = "script", files: Command["files"] = {}): Promise<Reply> {
     const before = this.#describeServices();
-    const answer = { yes: true, no: false, script: undefined, accept: undefined }[manner];
-    const reply = await this.#type({ line, files, ...(answer !== undefined && { answer }) });
-    if (reply.isAsked && answer === true) this.#accept(reply.text);
-    const flags = listFlags(reply.text);
-    const isRefused = reply.isAsked ? !answer : reply.exitCode !== 0 && flags.length > 0;
-    if (!isRefused) return reply;
+    // Only a refusal names the risks, so the user on a terminal declines them before accepting them.
+    const answer = (question: string) => manner === "yes" && !/\brisks?\b/.test(question);
+    const isTerminal = manner === "yes" || manner === "no";
+    const reply = await this.#type({ line, files }, isTerminal ? answer : undefined);
+    if (!reply.isRefused) return reply;
     this.#noteRefusal(before, line);
     if (reply.exitCode === 0)
       throw new Violation("refusal", `'${line}' is declined, but exits with 0`);
-    if (manner !== "accept") return reply;
-    const repeated = await this.#type({ line: `${line} ${flags.join(" ")}`, files });
+    if (manner === "script" || manner === "no") return reply;
+    const flags = listFlags(reply.text).join(" ");
+    const repeated = isTerminal
+      ? await this.#type({ line, files }, () => true)
+      : await this.#type({ line: `${flags} ${line}`, files });
     // A command that waits can still fail later, for example because a host is down.
-    const isAccepted = / -d /.test(line)
-      ? repeated.exitCode === 0
-      : listFlags(repeated.text).length === 0;
-    if (!isAccepted)
-      throw new Violation("remedy", `'${line}' fails with the flags that it has printed`);
-    this.#accept(flags.join(" "));
+    if (repeated.isRefused || (/ -d /.test(line) && repeated.exitCode !== 0))
+      throw new Violation("remedy", `'${line}' fails although its risks are accepted`);
+    this.#accept(flags);
     return repeated;
   }
 
@@ -100,18 +100,23 @@ export class User {
     }
   }
 
-  async #type(command: Command): Promise<Reply> {
-    const questions: string[] = [];
-    const { exitCode, stdout, stderr } = await this.#world.run({
-      ...command,
-      line: `--timeout 40s ${command.line}`,
-      checkout,
-      onQuestion: (question) => questions.push(`${question}\n`),
-    });
-    const text = stdout + stderr + questions.join("");
-    this.#world.log.push(`> ${command.line.trim()}\n${text}exit ${exitCode}`);
+  async #type(command: Command, answer?: (question: string) => boolean): Promise<Reply> {
+    const dialog: string[] = [];
+    const respond = (question: string): boolean => {
+      const isYes = answer?.(question) === true;
+      dialog.push(`${question} ${isYes ? "yes" : "no"}\n`);
+      return isYes;
+    };
+    const line = `--timeout 40s ${command.line}`;
+    const terminal = answer && { answer: respond };
+    const result = await this.#world.run({ ...command, line, checkout, ...terminal });
+    const { exitCode, stdout, stderr } = result;
+    const text = stdout + stderr;
+    this.#world.log.push(`> ${command.line.trim()}\n${text}${dialog.join("")}exit ${exitCode}`);
     if (/unknown (option|command)/.test(stderr)) throw new Error(stderr);
-    return { exitCode, stdout, text, isAsked: questions.length > 0 };
+    const isDeclined = dialog.some((it) => it.endsWith(" no\n"));
+    const isRefused = isDeclined || (exitCode !== 0 && listFlags(text).length > 0);
+    return { exitCode, stdout, text, isRefused };
   }
 
   /** The user accepts only the risks that the text names. */
@@ -134,8 +139,8 @@ export class User {
   }
 }
 
-export function listFlags(text: string): readonly string[] {
-  return [...new Set(text.match(/--accept-risk [\w:/.-]*\w/g))];
+function listFlags(text: string): readonly string[] {
+  return [...new Set(text.match(/--accept-risk (?:'[^']+'|[\w:/.-]*\w)/g))];
 }
 
 /** Converts a spec to the Docker API's JSON, and reads that as the API does. */

@@ -64,8 +64,7 @@ export interface Command {
   readonly user?: UserPrincipal;
   readonly startsAfterMs?: number;
   /** The response to confirmation prompts. */
-  readonly answer?: boolean;
-  readonly onQuestion?: (question: string) => void;
+  readonly answer?: boolean | ((question: string) => boolean);
   /** The credentials stored by `docker login`, by registry. */
   readonly logins?: Readonly<Record<string, string>>;
 }
@@ -274,17 +273,14 @@ export class DeployWorld {
       });
     };
     const files = Object.entries(command.files ?? {});
-    const { checkout } = command;
+    const { answer, checkout } = command;
     const dir = checkout?.dir ?? "/shop";
     void runSwarmctl(command.line, {
       files: new Map(files.map(([name, text]) => [`${dir}/${name}`, Buffer.from(text)])),
       logins: command.logins ?? {},
       world: {
-        ...(command.answer !== undefined && {
-          confirm: async (question) => {
-            command.onQuestion?.(question);
-            return command.answer === true;
-          },
+        ...(answer !== undefined && {
+          confirm: async (question) => (typeof answer === "boolean" ? answer : answer(question)),
         }),
         ...(checkout && {
           dir,
