@@ -3,15 +3,17 @@ import { execFileSync } from "node:child_process";
 import { once } from "node:events";
 import { readdirSync, watch } from "node:fs";
 import { createServer } from "node:http";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { describe, expect, onTestFinished, test } from "vitest";
 import {
   listWarnings,
   toTags,
   toWarningTags,
 } from "../../packages/swarmd/src/core/backups/catalog.ts";
+import { RepositoryApi } from "../../packages/swarmd/src/shell/manager/backups/repository-api.ts";
 import { Restic } from "../../packages/swarmd/src/shell/manager/backups/restic.ts";
 import { makeTempDir } from "../../packages/swarmd/src/shell/manager/raft/testing/temp-dir.ts";
+import { ControlCaller } from "../../packages/swarmd/src/testing/control-caller.ts";
 import { hasProgramsFor } from "../../scripts/lib/debian/test-programs.ts";
 
 function open(variables: Record<string, string> = {}) {
@@ -57,6 +59,23 @@ describe.runIf(hasProgramsFor("restic's logins and locks", ["restic"]))(
       }
       await restic.save({ ...head, tags: toTags(head, file, 1) }, file.path, archive());
       expect((await restic.list()).complete.map(listWarnings)).toEqual([[text]]);
+    });
+
+    test("tells a new swarm of another one's backups, with and without their password", async () => {
+      const { locks, restic } = open({ SWARM_ID: "lost" });
+      await restic.run({ words: ["init"], idleMs: 60_000 });
+      const head = { id: "b", service: "db", lineage: "second", timeMs: 0 };
+      const tags = toTags(head, { path: "/a.tar" }, 1);
+      await restic.save({ ...head, tags }, "/a.tar", [Buffer.from("rows")]);
+      const caller = new ControlCaller();
+      const store = { view: () => caller.store.view(), write: async (it) => caller.write(it) };
+      const api = new RepositoryApi({ store, paths: { restic: dirname(locks) } });
+      const enable = (password: string) => {
+        const variables = { RESTIC_REPOSITORY: dirname(locks), RESTIC_PASSWORD: password };
+        return api.enable({ variables }, new AbortController().signal, "");
+      };
+      await expect(enable("other")).rejects.toThrow("may have the backups of another swarm");
+      await expect(enable("password")).rejects.toThrow("another swarm (swarm lost, with db,");
     });
 
     test("leaves no lock if it is interrupted", async () => {

@@ -1,5 +1,8 @@
 // Switches the defaults of a swarm that has services.
 import { expect, test } from "vitest";
+import { toSwarmState } from "../../../packages/spec/src/swarm-state.ts";
+import { describeSwitch } from "../../../packages/swarmctl/src/format/defaults.ts";
+import { readObjects } from "../../../packages/swarmctl/src/hosts/up/swarm-node.ts";
 import { DeployWorld } from "./deploy-world.ts";
 
 async function start() {
@@ -46,4 +49,12 @@ test("the older setting is reported when safe defaults override it", async () =>
   expect((await run("cluster update --sticky-volumes")).stderr).toBe("");
   expect((await run("cluster update --sticky-volumes=false")).stderr).toContain(warning);
   await run("cluster update --autolock --dry-run", 2);
+});
+
+test("up can describe a switch from what a host's commands print", async () => {
+  const { run } = await start();
+  const [cluster] = readObjects((await run("cluster ls --format json")).stdout);
+  const service = readObjects((await run("service ls --format json")).stdout);
+  const { stdout } = await run("cluster update --defaults safe --dry-run");
+  expect(describeSwitch(toSwarmState({ service }), cluster, "safe")).toBe(stdout);
 });

@@ -1,0 +1,50 @@
+// A recovery on several hosts keeps the copies that the user has chosen to keep.
+import { expect, test } from "vitest";
+import { listAllVolumes } from "../../../packages/swarmd/src/core/backups/restore-requests.ts";
+import { Share } from "../node/memory-files.ts";
+import { BackupHosts, backupLabels } from "./backup-hosts.ts";
+import { server } from "./directory-hosts.ts";
+
+const path = "/srv/files";
+
+/** Backs up the path on node-2, and recovers with newer files on the other host. */
+async function recover(hostname: string, constraints: readonly string[], share?: Share) {
+  const hosts = new BackupHosts();
+  for (const node of share ? hosts.nodes.values() : []) node.mount(path, share);
+  hosts.node("node-2").write(path, { file: "saved" });
+  const deploy = { labels: backupLabels, placement: { constraints: ["node.hostname==node-2"] } };
+  const app = { image: "app", volumes: [`${path}:/files`], deploy };
+  await hosts.ctl("stack deploy shop", JSON.stringify({ services: { app } }), server);
+  await hosts.enableBackups();
+  deploy.placement.constraints = [...constraints];
+  await hosts.ctl("stack deploy shop", JSON.stringify({ services: { app } }), server);
+  if (share === undefined) hosts.node("node-2").clear(path);
+  hosts.node(hostname).write(path, { file: "newer" });
+  const keeping = share ? [...hosts.nodes.keys()] : [hostname];
+  hosts.requestRestore("shop_app", undefined, {
+    heldVolumes: listAllVolumes(hosts.view, hosts.findService("shop_app")),
+    isIncomplete: true,
+    isRecovery: true,
+    survivors: keeping.map((it) => `${path}/${it}`),
+  });
+  await hosts.work();
+  return { hosts, files: ["node-2", "node-3"].map((it) => hosts.node(it).read(path)?.["file"]) };
+}
+
+test("the newer files on a share stay in place", async () => {
+  const { files, hosts } = await recover("node-3", [], new Share());
+  expect(hosts.restoreOf("shop_app")).toMatchObject({ phase: "done", loadedVolumes: [] });
+  expect([files, hosts.runningOn.length]).toEqual([["newer", "newer"], 1]);
+});
+
+test("the service goes to the host on which its files have survived", async () => {
+  const { files, hosts } = await recover("node-3", []);
+  expect(hosts.restoreOf("shop_app").phase).toBe("done");
+  expect([files, hosts.runningOn]).toEqual([[undefined, "newer"], ["node-3"]]);
+});
+
+test("a service that cannot run there does not get the backup instead", async () => {
+  const { files, hosts } = await recover("node-3", ["node.hostname==node-2"]);
+  expect(hosts.restoreOf("shop_app").error).toContain("has survived on another node");
+  expect([files, hosts.runningOn]).toEqual([[undefined, "newer"], []]);
+});
