@@ -66,6 +66,7 @@ export async function readRecords(view: ReadView): Promise<Record<string, readon
     directory: await read(directoryRecords),
     stackHome: await read(homeRecords),
     copyLease: await read(copyLeaseRecords),
+    unmounted: await read(stateful.unmountedRecords),
     slotLease: await read(slotLeases),
     cron: await read(releases.cronRecords),
     deployment: await leaseOf(client, "claimed", "intent")

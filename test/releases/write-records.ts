@@ -243,6 +243,8 @@ async function writeDirectly({ control }: RunningRelease): Promise<void> {
   await createRecord(client, leaseRecords, "test-job", { ownerId: "test-service", renewals: 3 });
   const lease = { operation: "import", name: "imported", nodeId, renewals: 3 } as const;
   await createRecord(client, copyLeaseRecords, "test-lease", lease);
+  const unmounted = { name: "former", service: "db", slot: 1, target: "/data" };
+  await createRecord(client, stateful.unmountedRecords, "former", unmounted);
   const warning = { count: 2, subject: "db", service: "", node: nodeId, message: "a warning" };
   await createRecord(client, warningRecords, "test", warning);
   await createRecord(client, stateful.drainRecords, nodeId, { startedAt: 1_700_000_000_000 });

@@ -23,7 +23,6 @@ const definitions = [
 const model = [
   "spec/local-data/directory-locator.ts",
   "spec/local-data/node-data.ts",
-  "spec/local-data/old-copies.ts",
   "spec/local-data/slot-locator.ts",
   "spec/local-data/stack-data.ts",
   "spec/local-data/volume-index.ts",

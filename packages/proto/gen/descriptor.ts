@@ -2156,6 +2156,14 @@ export const messages: Readonly<Record<string, string>> = {
   ResumeRecoveryResponse: `swarmkit.extension.v1.ResumeRecoveryResponse`,
   ResumeUpdateRequest: `swarmkit.extension.v1.ResumeUpdateRequest
 1 service_id string`,
+  RevertCopyRequest: `swarmkit.extension.v1.RevertCopyRequest
+1 name string
+2 node_id string
+3 subpath string
+4 target string`,
+  RevertCopyResponse: `swarmkit.extension.v1.RevertCopyResponse
+1 service string
+2 restore_id string`,
   RevokeJoinTokenRequest: `swarmkit.extension.v1.RevokeJoinTokenRequest
 1 id string`,
   RevokeJoinTokenResponse: `swarmkit.extension.v1.RevokeJoinTokenResponse

@@ -60,6 +60,8 @@ export interface Services {
     readonly VerifyBackup: Method<"VerifyBackupRequest", "VerifyBackupResponse", false, false>;
     /** Queues a restore. A service has at most one at a time. */
     readonly RestoreBackup: Method<"RestoreBackupRequest", "RestoreBackupResponse", false, false>;
+    /** Queues a restore whose data comes from an old copy. It needs no repository. */
+    readonly RevertCopy: Method<"RevertCopyRequest", "RevertCopyResponse", false, false>;
     /**
      * Creates what is missing of a service or a stack from the swarm's backups, and queues the restores of its data.
      * Repeating the request is harmless.
@@ -704,6 +706,7 @@ export interface Rpcs {
   readonly RunBackup: Services["BackupRepository"]["RunBackup"];
   readonly VerifyBackup: Services["BackupRepository"]["VerifyBackup"];
   readonly RestoreBackup: Services["BackupRepository"]["RestoreBackup"];
+  readonly RevertCopy: Services["BackupRepository"]["RevertCopy"];
   readonly RecreateServices: Services["BackupRepository"]["RecreateServices"];
   readonly PlanRecreation: Services["BackupRepository"]["PlanRecreation"];
   readonly CancelRestore: Services["BackupRepository"]["CancelRestore"];
@@ -1041,6 +1044,18 @@ export const services: Services = {
       path: "/swarmkit.extension.v1.BackupRepository/RestoreBackup",
       request: "RestoreBackupRequest",
       response: "RestoreBackupResponse",
+      clientStreaming: false,
+      serverStreaming: false,
+      isDeprecated: false,
+      authorization: {
+        roles: ["swarm-manager"],
+        insecure: false,
+      },
+    },
+    RevertCopy: {
+      path: "/swarmkit.extension.v1.BackupRepository/RevertCopy",
+      request: "RevertCopyRequest",
+      response: "RevertCopyResponse",
       clientStreaming: false,
       serverStreaming: false,
       isDeprecated: false,

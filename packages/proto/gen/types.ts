@@ -4254,7 +4254,7 @@ export interface ReportCopiesResponse extends Message {
    */
   readonly kept: readonly string[];
   readonly released: readonly string[];
-  /** Whether each of the request's stacks has a service. Older managers leave this empty. */
+  /** Whether each of the request's stacks has a service, or has left an old copy on the node. Older managers leave this empty. */
   readonly stacks: Readonly<Record<string, boolean>>;
 }
 
@@ -4389,6 +4389,25 @@ export interface ResumeRecoveryResponse extends Message {}
 /** Identifies a service whose update is paused. */
 export interface ResumeUpdateRequest extends Message {
   readonly serviceId: string;
+}
+
+/** Names an old copy, and the data that it replaces. */
+export interface RevertCopyRequest extends Message {
+  /** A volume's name, or a path of the host. */
+  readonly name: string;
+  readonly nodeId: string;
+  /** A directory in that volume, if only its files are wanted. */
+  readonly subpath: string;
+  /** A volume or a path that a service mounts. */
+  readonly target: string;
+}
+
+/** Identifies the queued restore. */
+export interface RevertCopyResponse extends Message {
+  /** The name of the service, which is the key of the restore's record. */
+  readonly service: string;
+  /** The `id` field of that record. */
+  readonly restoreId: string;
 }
 
 /** Names a token by its complete ID. */
@@ -6021,6 +6040,8 @@ export interface MessageTypes {
   readonly ResumeRecoveryRequest: ResumeRecoveryRequest;
   readonly ResumeRecoveryResponse: ResumeRecoveryResponse;
   readonly ResumeUpdateRequest: ResumeUpdateRequest;
+  readonly RevertCopyRequest: RevertCopyRequest;
+  readonly RevertCopyResponse: RevertCopyResponse;
   readonly RevokeJoinTokenRequest: RevokeJoinTokenRequest;
   readonly RevokeJoinTokenResponse: RevokeJoinTokenResponse;
   readonly RevokeUserRequest: RevokeUserRequest;

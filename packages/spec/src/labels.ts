@@ -123,6 +123,8 @@ export const otherMarkers = {
   /** On a container that holds a name of a Compose project. The value is the stack. */
   reservedBy: "swarmkit.ts.reserved-by",
   series: "swarmkit.ts.series",
+  /** On a volume that keeps displaced data. */
+  oldCopy: "swarmkit.ts.old-copy",
   seriesNumber: "swarmkit.ts.series-number",
   signatures: "swarmkit.ts.signatures",
   stagingFor: "swarmkit.ts.staging-for",
@@ -137,6 +139,7 @@ export const resourceKinds = {
   container: "swarmkit.ts.container",
   volumeLocation: "swarmkit.ts.volume-location",
   copyLease: "swarmkit.ts.copy-lease",
+  unmounted: "swarmkit.ts.unmounted",
   volumeCopy: "swarmkit.ts.volume-copy",
   slot: "swarmkit.ts.slot",
   slotLease: "swarmkit.ts.slot-lease",

@@ -18,7 +18,7 @@ export function formatVolumeHold(
 ): string {
   return hasFailed
     ? `the restore of ${service} is incomplete; fix the cause that 'swarmctl backup status' shows and run '${formatRestoreCommand(service, scope)}' again; ${offerCancel(service)}`
-    : `waiting for volume ${volume} to be restored from a backup`;
+    : `waiting for volume ${volume} to be restored from ${scope.oldCopy ? "an old copy" : "a backup"}`;
 }
 
 export interface RestoreHold {
@@ -30,10 +30,10 @@ export function readRestoreHold({ status: { err, state } }: Task): RestoreHold |
   if (state !== "PENDING") return undefined;
   if (err === recoveryHold)
     return { why: "the swarm is being recovered", remedy: "run 'swarmctl backup recover'" };
-  const [, awaited] = /^waiting for (volume \S+) to be restored/.exec(err) ?? [];
+  const [, awaited, from] = /^waiting for (volume \S+) to be restored(.*)/.exec(err) ?? [];
   if (awaited !== undefined) {
     const remedy = "wait; 'swarmctl backup status' shows the state of the restore";
-    return { why: `${awaited} is being restored from a backup`, remedy };
+    return { why: `${awaited} is being restored${from}`, remedy };
   }
   const [, why, remedy = ""] = /^(the restore of \S+ is incomplete); (.*)/.exec(err) ?? [];
   return why === undefined ? undefined : { why, remedy };

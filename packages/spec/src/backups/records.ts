@@ -199,6 +199,12 @@ export interface RestoreRecord {
   readonly serviceId: string;
   /** Empty for the service's latest backup. */
   readonly backupId: string;
+  /** For a revert: the old copy that takes the place of a backup, its node, and the directory in it that has the data. */
+  readonly oldCopy: string;
+  readonly oldCopyNodeId: string;
+  readonly subpath: string;
+  /** For a revert: the volume or path that gets the data. */
+  readonly target: string;
   /** Empty if the leader chooses. */
   readonly nodeId: string;
   /** Empty for the service's own restore command. */
@@ -249,6 +255,10 @@ export const newRestore: RestoreRecord = {
   id: "",
   serviceId: "",
   backupId: "",
+  oldCopy: "",
+  oldCopyNodeId: "",
+  subpath: "",
+  target: "",
   nodeId: "",
   command: "",
   chosenVolumes: [],

@@ -1,6 +1,7 @@
 // Tells users what one copy of a volume is.
 import type { CopyRecord } from "../records/volume-copies.ts";
 import { groupByEach } from "../swarm-state.ts";
+import { replacedName } from "./activation.ts";
 import { type CurrentCopy, listGivenUp, withRivals } from "./current-copies.ts";
 
 /** docs/reference/volumes.md explains each one. */
@@ -11,6 +12,7 @@ export type CopyStatus =
   | "diverged"
   | "outdated"
   | "discarded"
+  | "replaced"
   | "incoming"
   | "missing"
   | "remote";
@@ -18,6 +20,8 @@ export type CopyStatus =
 /** What a node can tell about its copy beyond the marker. */
 export interface VolumeInspection {
   readonly hasFiles: boolean;
+  /** For a path of the host and the query `size`: its disk usage. Earlier releases do not say. */
+  readonly bytes?: number;
   /** Whether something has written to the copy since it became outdated. */
   readonly isModified: boolean;
   /** Where containers have an anonymous volume with files inside the request's `outer` volume. */
@@ -57,8 +61,10 @@ export function judgeCopies(
     const isRivaled = (record.generation === 0 ? records : used).some((it) => it !== record);
     return isRivaled ? "separate" : "current";
   };
-  return ({ dataId, nodeId, presence, state }) => {
+  return ({ dataId, generation, name, nodeId, presence, state }) => {
     if (presence === "missing") return "missing";
+    // It gets a generation once the user makes a task write to it under this name.
+    if (generation === 0 && replacedName.test(name)) return "replaced";
     const data = byNode.get(nodeId)?.[0];
     if (data !== undefined) return describeData(data);
     if (state !== "current" && state !== "blank") return state;

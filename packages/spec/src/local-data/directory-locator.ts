@@ -96,6 +96,16 @@ export function listDirectoryCopies(state: SwarmState): readonly DirectoryRecord
   ];
 }
 
+/** Returns the stored record of a slot that has left the host's copy of the path. */
+export function findDirectoryResource(
+  state: SwarmState,
+  { hostname, path }: DirectoryRecord,
+): Resource | undefined {
+  return findResources(state, directoryRecords, toPathPrefix(path)).find((it) =>
+    directoryRecords.read(it).formerHostnames.includes(hostname),
+  );
+}
+
 export function listOfStack(
   state: SwarmState,
   user: DirectoryUser,

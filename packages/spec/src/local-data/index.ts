@@ -62,6 +62,7 @@ export {
   slotKey,
   slotRecords,
   splitList,
+  unmountedRecords,
 } from "./records.ts";
 export {
   dataLeftOn,

@@ -45,6 +45,14 @@ export {
   toKey,
   toPathPrefix,
 } from "./directory-locator.ts";
+export {
+  type DisplacedCopy,
+  findSuccessor,
+  listDisplaced,
+  listLeftCopies,
+  listMountings,
+  type Mounting,
+} from "./displaced.ts";
 export { isScratchPath } from "./local-volumes.ts";
 export { listDataOn } from "./node-data.ts";
 export { findOutdatedHosts, listOldCopies, type OldCopy } from "./old-copies.ts";

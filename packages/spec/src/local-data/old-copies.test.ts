@@ -38,19 +38,14 @@ function describe(resource, name, slot = 1) {
   );
 }
 
-test("a volume's old copies are those that a move, a choice or a replacement has left", () => {
+test("a volume's old copies are those that a move or a choice has left under its name", () => {
   const records = [
     copy("data", "a", { state: "outdated" }),
     copy("data", "b", { generation: 2, replaces: "other" }),
     copy("data", "c", { dataId: "other" }),
     copy("data.replaced-1", "b"),
-    copy("data.replaced-2", "b", { presence: "missing" }),
   ];
-  expect(describe(records, "data")).toEqual([
-    "a:data outdated",
-    "c:data discarded",
-    "b:data.replaced-1 replaced",
-  ]);
+  expect(describe(records, "data")).toEqual(["a:data outdated", "c:data discarded"]);
 });
 
 test("a directory that one slot still writes to is outdated only for the slot that has left it", () => {
@@ -58,9 +53,7 @@ test("a directory that one slot still writes to is outdated only for the slot th
     directory(1, "c", ["a", "b"]),
     directory(2, "b", []),
     directory(3, "e", ["d"], "other"),
-    copy("bind-data.replaced-1", "c"),
   ];
-  const replaced = "c:bind-data.replaced-1 replaced";
-  expect(describe(records, "/data", 1)).toEqual(["a:/data outdated", "b:/data outdated", replaced]);
-  expect(describe(records, "/data", 2)).toEqual(["a:/data outdated", replaced]);
+  expect(describe(records, "/data", 1)).toEqual(["a:/data outdated", "b:/data outdated"]);
+  expect(describe(records, "/data", 2)).toEqual(["a:/data outdated"]);
 });

@@ -1,10 +1,9 @@
 // Decides which copies the data has left. No task may start on one, unless the user has confirmed it.
 
-import { escapeKey } from "../records/record-kind.ts";
-import { copyRecords } from "../records/volume-copies.ts";
-import { listRecords, type SwarmState } from "../swarm-state.ts";
+import type { CopyRecord } from "../records/volume-copies.ts";
+import type { SwarmState } from "../swarm-state.ts";
 import type { Data } from "./data.ts";
-import { type DirectoryRecord, type HostName, toVolumeName } from "./directories.ts";
+import type { DirectoryRecord, HostName } from "./directories.ts";
 import {
   type DirectoryUser,
   findDirectory,
@@ -18,47 +17,37 @@ export interface OldCopy extends Data, HostName {
   /**
    * - `outdated`: the data has moved to another host.
    * - `discarded`: the user has chosen another copy.
-   * - `replaced`: a restore, an import or a move has set it aside, in a volume with another name.
    */
-  readonly reason: "outdated" | "discarded" | "replaced";
+  readonly reason: "outdated" | "discarded";
   /** The host that the data went to. Empty if that is not known. */
   readonly successor: string;
 }
 
-/** Returns the old copies of one of a replica's bindings. */
+/** Returns the old copies that have the name of one of a replica's bindings. */
 export function listOldCopies(
   state: SwarmState,
   data: Data,
   user: DirectoryUser,
 ): readonly OldCopy[] {
-  if (data.kind === "anonymous") return [];
-  const left =
-    data.kind === "path"
-      ? listOldDirectories(state, data.name, user)
-      : listOldVolumes(state, data.name);
-  return [...left, ...listReplaced(state, data.name)];
+  const { kind, name } = data;
+  if (kind !== "path") return listCopies(state, name).flatMap((it) => toOldVolume(state, it) ?? []);
+  const { stack } = findServiceAndStack(state, user);
+  const own = findDirectory(state, user, name);
+  return toOldDirectories(name, findOutdatedHosts(state, name, stack, own));
 }
 
-function listOldVolumes(state: SwarmState, name: string): readonly OldCopy[] {
-  return listCopies(state, name).flatMap((copy) => {
-    const { hostname, nodeId, successor } = copy;
-    const reason = statusOf(state, copy);
-    if (reason !== "outdated" && reason !== "discarded") return [];
-    return { kind: "volume", name, nodeId, hostname, reason, successor };
-  });
+export function toOldVolume(state: SwarmState, copy: CopyRecord): OldCopy | undefined {
+  const { hostname, name, nodeId, successor } = copy;
+  const reason = statusOf(state, copy);
+  if (reason !== "outdated" && reason !== "discarded") return undefined;
+  return { kind: "volume", name, nodeId, hostname, reason, successor };
 }
 
-function listOldDirectories(
-  state: SwarmState,
+/** `hosts` is a result of `findOutdatedHosts`. */
+export function toOldDirectories(
   name: string,
-  user: DirectoryUser,
+  hosts: ReadonlyMap<string, string>,
 ): readonly OldCopy[] {
-  const hosts = findOutdatedHosts(
-    state,
-    name,
-    findServiceAndStack(state, user).stack,
-    findDirectory(state, user, name),
-  );
   return [...hosts].map(([hostname, successor]) => ({
     kind: "path",
     name,
@@ -88,18 +77,4 @@ export function findOutdatedHosts(
       it.formerHostnames.filter(isOutdated).map((host) => [host, it.hostname]),
     ),
   );
-}
-
-function listReplaced(state: SwarmState, original: string): readonly OldCopy[] {
-  const prefix = `${escapeKey(toVolumeName(original))}.replaced-`;
-  return [...listRecords(state, copyRecords, prefix).values()]
-    .filter(({ presence }) => presence !== "missing")
-    .map(({ hostname, name, nodeId }) => ({
-      kind: "volume",
-      name,
-      nodeId,
-      hostname,
-      reason: "replaced",
-      successor: hostname,
-    }));
 }

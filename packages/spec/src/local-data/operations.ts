@@ -1,6 +1,12 @@
 // The rules for operations on a local volume: who holds it, who else writes to it, and what each request does.
 
 export {
+  type Displacement,
+  readDisplacement,
+  replacedName,
+  toDisplacementLabel,
+} from "./activation.ts";
+export {
   type AdoptedVolume,
   composeLabels,
   containerName,
@@ -24,7 +30,7 @@ export {
   localDataRequests,
   placeOn,
 } from "./requests.ts";
-export { isSwarmData, replacedName } from "./volume-index.ts";
+export { isSwarmData } from "./volume-index.ts";
 export {
   findBindWriters,
   findMountedVolume,

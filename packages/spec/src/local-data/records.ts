@@ -175,3 +175,19 @@ export const backupRecords: RecordKind<BackupRecord> = defineRecordKind(
   "The latest scheduled backup",
   noBackup,
 );
+
+/** Exists while data that a slot has written to is no longer among its service's mounts. Its age is that of the change. */
+export interface UnmountedRecord {
+  /** A volume's name, or a host path. */
+  readonly name: string;
+  readonly service: string;
+  readonly slot: number;
+  /** Where the container had the data. A sidecar's path has its mark. */
+  readonly target: string;
+}
+
+export const unmountedRecords: RecordKind<UnmountedRecord> = defineRecordKind<UnmountedRecord>(
+  resourceKinds.unmounted,
+  "The volumes and directories that services no longer mount",
+  { name: "", service: "", slot: 0, target: "" },
+);

@@ -8,6 +8,8 @@ import { hasFeature } from "../policies/index.ts";
 import type { RecordKind } from "../records/record-kind.ts";
 import { type CopyRecord, copyKey, copyRecords } from "../records/volume-copies.ts";
 import { findRecord, keyOf, listRecords, type SwarmState } from "../swarm-state.ts";
+import { formatRevertCommand } from "../text/restore-command.ts";
+import { replacedName } from "./activation.ts";
 import { type CopyPlace, chooseCopy, planCopyRecord, versionOf } from "./copy-changes.ts";
 import { type CurrentCopy, isOnNode, listGivenUp, withRivals } from "./current-copies.ts";
 import { toHostName } from "./directories.ts";
@@ -25,6 +27,7 @@ import {
   splitList,
 } from "./records.ts";
 import { currentOf, findCopy, listCopies, listVolumeOwners } from "./volume-index.ts";
+import { sharersOf } from "./volume-locator.ts";
 
 /** A transaction has room for 200 changes. */
 const writesMax = 190;
@@ -134,10 +137,15 @@ function choose(request: wire.ChooseCopyRequest, state: SwarmState, freshId: str
   if (node === undefined) return denyUnknown("node", nodeId);
   const holder = findHolder(state, { operation: "choice", volumes: [name] });
   if (holder !== undefined) return denyHeld(holder);
+  const own = findCopy(state, name, nodeId);
+  if (own !== undefined && replacedName.test(name) && sharersOf(state, name).length === 0) {
+    const remedy = `to put its data back, run '${formatRevertCommand(name, own.hostname)}'`;
+    return deny("copy-unusable", name, "it is an old copy, which no service mounts", remedy);
+  }
   const copies = listCopies(state, name);
   if (copies.length === 0)
     return deny("copy-unknown", name, "the swarm knows no copy of that volume", "check the name");
-  const { presence = "missing" } = findCopy(state, name, nodeId) ?? {};
+  const { presence = "missing" } = own ?? {};
   if (!force && (contents === "" ? presence === "missing" : contents !== "files")) {
     const remedy = "check the node, or add --force to start empty";
     return deny("copy-empty", name, "the node has no data in it", remedy);

@@ -8,13 +8,12 @@ import {
   listRecords,
   type SwarmState,
 } from "../swarm-state.ts";
+import { replacedName } from "./activation.ts";
 import { type CopyStatus, judgeCopies, type VolumeInspection } from "./copy-status.ts";
 import { type CurrentCopy, findCurrentCopies, isOnNode, withRivals } from "./current-copies.ts";
 import { type SlotRecord, slotRecords } from "./records.ts";
 import { stagingName } from "./volume-mounts.ts";
 
-/** A move keeps the data that it replaces under such a name. */
-export const replacedName: RegExp = /\.replaced-\w+$/;
 const onlyCopy = "it holds the only copy of its data";
 
 /** What the nodes have told. A copy has files unless its node has denied it. */
@@ -36,8 +35,15 @@ export function listCopies(state: SwarmState, name?: string): readonly CopyRecor
 }
 
 export function findCopy(state: SwarmState, name: string, nodeId: string): CopyRecord | undefined {
-  const resource = findResource(state, copyRecords, copyKey({ name, nodeId }));
+  const resource = findCopyResource(state, { name, nodeId });
   return resource && decode(resource);
+}
+
+export function findCopyResource(
+  state: SwarmState,
+  copy: Pick<CopyRecord, "name" | "nodeId">,
+): Resource | undefined {
+  return findResource(state, copyRecords, copyKey(copy));
 }
 
 /** The current copies depend only on the records, and on which of the missing copies' services exist. */

@@ -3,13 +3,19 @@ import { formatShellLine } from "../parse/shell-line.ts";
 export interface RestoreScope {
   readonly nodeId?: string;
   readonly chosenVolumes?: readonly string[];
+  /** Set for a revert. */
+  readonly oldCopy?: string;
+  readonly oldCopyNodeId?: string;
+  readonly target?: string;
 }
 
 /** A repeated restore does not inherit its node and volumes, and could replace other files without them. */
 export function formatRestoreCommand(
   service: string,
-  { chosenVolumes = [], nodeId }: RestoreScope,
+  { chosenVolumes = [], nodeId, oldCopy, oldCopyNodeId = "", target = "" }: RestoreScope,
 ): string {
+  if (oldCopy)
+    return `${formatRevertCommand(oldCopy, oldCopyNodeId)} --to ${formatShellLine([target])}`;
   const node = nodeId ? ["--node", nodeId] : [];
   const volumes = chosenVolumes.flatMap((name) => ["--volume", name]);
   return `swarmctl backup restore ${formatShellLine([service, ...node, ...volumes])}`;

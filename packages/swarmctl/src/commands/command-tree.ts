@@ -317,6 +317,7 @@ export const nouns: readonly Noun[] = [
     summary: "Manage volumes",
     verbs: [
       verb("choose", async () => (await import("./volume/choose.ts")).volumeChoose),
+      verb("revert", async () => (await import("./volume/revert.ts")).volumeRevert),
       verb("create", async () => (await import("./volume/create.ts")).volumeCreate),
       verb("export", async () => (await import("./volume/export.ts")).volumeExport),
       verb("import", async () => (await import("./volume/import.ts")).volumeImport),

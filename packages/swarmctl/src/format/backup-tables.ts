@@ -166,10 +166,11 @@ export function describeCheck(
 
 export function describeRestore(
   name: string,
-  { phase, loadedBytes, error }: RestoreRecord,
+  { phase, loadedBytes, error, oldCopy }: RestoreRecord,
 ): { readonly text: string; readonly detail: string } {
   if (phase === "waiting") return { text: `${name}: waiting for its turn`, detail: "" };
   if (phase === "replacing") return { text: `${name}: replacing the volumes`, detail: "" };
+  if (oldCopy !== "") return { text: `${name}: copying ${oldCopy}`, detail: "" };
   const retry = error && ` again, because ${error}`;
   return { text: `${name}: loading the backup${retry}`, detail: formatBytes(loadedBytes) };
 }

@@ -260,7 +260,7 @@ async function recreate(
 }
 
 /** `restores` has the IDs by service name. One failure does not hide the results of the others. */
-async function awaitRestored(
+export async function awaitRestored(
   context: CommandContext,
   restores: ReadonlyMap<string, string>,
   otherIds: readonly string[],
@@ -386,7 +386,7 @@ function findRepeated(
   { as, at, from, id }: FlagValues<Flags>,
 ): RestoreRecord | undefined {
   if ((as ?? at ?? from ?? id) !== undefined) return undefined;
-  return record?.phase === "failed" && record.isIncomplete ? record : undefined;
+  return record?.phase === "failed" && record.isIncomplete && !record.oldCopy ? record : undefined;
 }
 
 async function chooseBackup(

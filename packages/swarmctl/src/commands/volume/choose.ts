@@ -6,6 +6,7 @@ import {
   toWarning,
 } from "@swarmkit/spec/local-data-operations";
 import { hasVolumeIndex } from "@swarmkit/spec/policies";
+import { formatRevertCommand } from "@swarmkit/spec/text";
 import { CliError, usageError } from "../../base/errors.ts";
 import { nameSome, nodeName } from "../../format/names.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
@@ -61,6 +62,8 @@ export const volumeChoose: AnyCommand = defineCommand<Flags>({
         : `, and the tasks that use it are replaced on ${nodeName(node)}`;
     if (losers.length > 0)
       context.tell(`The discarded data stays on ${nameSome(losers.map(nodeName))}${outlook}\n`);
+    for (const host of losers.map(nodeName))
+      context.tell(`To put the data of ${host} back, run '${formatRevertCommand(volume, host)}'\n`);
     const writers = await Promise.all(losers.map((it) => findLeftWriters(context, volume, it)));
     printFindings(context, [...choice.findings, ...writers.flat()]);
   },

@@ -1,4 +1,5 @@
 import { json } from "node:stream/consumers";
+import { formatRevertCommand } from "@swarmkit/spec/text";
 import { nodeName } from "../../format/names.ts";
 import { type AnyCommand, defineCommand } from "../../operations/command/define-command.ts";
 import { withCopyLease } from "../../operations/local-data/requests.ts";
@@ -39,6 +40,7 @@ export const volumeImport: AnyCommand = defineCommand<Flags>({
     });
     context.write(`${volume}\n`);
     if (keptAs === undefined) return;
-    context.tell(`The previous data is kept in volume ${keptAs} on ${nodeName(node)}\n`);
+    const undo = `to put it back, run '${formatRevertCommand(keptAs, nodeName(node))}'`;
+    context.tell(`The previous data is kept in volume ${keptAs} on ${nodeName(node)}; ${undo}\n`);
   },
 });

@@ -22,14 +22,7 @@ export async function listLocalVolumes(
   context: CommandContext,
   flags: FlagValues<ListFlags & { readonly node: string }>,
 ): Promise<void> {
-  const other = [...(flags.filter?.keys() ?? [])].find((key) => !["name", "label"].includes(key));
-  if (other !== undefined) {
-    throw usageError(
-      `cannot filter by ${other}`,
-      "local volumes do not have it",
-      "filter by name or label",
-    );
-  }
+  checkLocalFilters(flags.filter);
   const all = await loadLocalVolumes(context, flags.node);
   // Scripts pass the names from the other formats to commands that take only volumes.
   const directories = showsTable(flags) ? await loadDirectories(context, flags.node) : [];
@@ -44,6 +37,17 @@ export async function listLocalVolumes(
     makeTable: () => toLocalVolumeTable(volumes, context.nowMs),
     makeRows: async () => toLocalVolumeRows(volumes, context.nowMs),
   });
+}
+
+export function checkLocalFilters(filter: ListFlags["filter"] | undefined): void {
+  const other = [...(filter?.keys() ?? [])].find((key) => !["name", "label"].includes(key));
+  if (other !== undefined) {
+    throw usageError(
+      `cannot filter by ${other}`,
+      "local volumes do not have it",
+      "filter by name or label",
+    );
+  }
 }
 
 /** Omits a directory that no task needs and that its node says is gone. */

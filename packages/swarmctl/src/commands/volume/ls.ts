@@ -8,6 +8,7 @@ import { nodeFlag } from "./local-volume.ts";
 
 interface Flags extends ListFlags {
   readonly local: boolean;
+  readonly old: boolean;
   readonly node: string;
 }
 
@@ -16,9 +17,11 @@ export const volumeLs: AnyCommand = defineCommand<Flags>({
   flags: {
     ...listFlags(volumeKeys),
     local: { kind: "switch", summary: "list the nodes' local volumes instead of cluster volumes" },
+    old: { kind: "switch", summary: "list the old copies, which 'volume revert' puts back" },
     node: nodeFlag("list the local volumes of this node"),
   },
   async run(context, { flags }) {
+    if (flags.old === true) return await (await import("./list-old.ts")).listOld(context, flags);
     if (flags.local === true || flags.node !== undefined) {
       const { listLocalVolumes } = await import("./list-local.ts");
       return await listLocalVolumes(context, flags);

@@ -2,6 +2,7 @@
 
 import { isMoveOver, type MovePhase, type MoveRecord } from "@swarmkit/spec/local-data";
 import { formatShellLine } from "@swarmkit/spec/parse";
+import { formatRevertCommand } from "@swarmkit/spec/text";
 import { type NamesById, nameSome } from "../names.ts";
 import { formatBytes } from "../quantity.ts";
 
@@ -51,14 +52,15 @@ export function describeOldCopies(move: MoveRecord, nodeNames: NamesById): reado
   const target = nodeNames.get(move.targetId) ?? move.targetId;
   const notes = unique.map(
     (name) =>
-      `The data that the copy replaced is in no other copy, and is kept on ${target} in volume ${name}`,
+      `The data that the copy replaced is in no other copy, and is kept on ${target} in volume ${name}; to put it back, run '${formatRevertCommand(name, target)}'`,
   );
   return places
     .filter(({ volumes }) => volumes.length > 0)
     .map(({ nodeId, volumes, what }) => {
       const node = nodeNames.get(nodeId) ?? nodeId;
       const command = `swarmctl volume rm --node ${formatShellLine([node])} ${volumes.join(" ")}`;
-      return `${what} is kept on ${node}; to remove it, run '${command}'`;
+      const revert = formatRevertCommand(volumes.length > 1 ? "VOLUME" : volumes.join(), node);
+      return `${what} is kept on ${node}; to remove it, run '${command}'; to put it back, run '${revert}'`;
     })
     .concat(notes);
 }

@@ -25,14 +25,20 @@ export async function loadVolumeIndex(client: ControlClient): Promise<SwarmState
   });
 }
 
+interface InspectionQuery {
+  /** Also measures a path of the host. */
+  readonly size?: boolean;
+}
+
 /** Also makes the node report its volumes. Returns undefined if it keeps no markers. */
 export async function inspectCopy(
   client: ControlClient,
   node: Node,
   volume: string,
+  query: InspectionQuery = {},
 ): Promise<VolumeInspection | undefined> {
   if (!hasFeature(node, "volume-markers")) return undefined;
-  const path = formatVolumeRequest(volume, "inspect");
+  const path = formatVolumeRequest(volume, "inspect", { ...query });
   const reply = await client.callEngine({
     nodeId: node.id,
     method: "POST",
@@ -50,11 +56,12 @@ export async function inspectPath(
   { client, pause }: CommandContext,
   node: Node,
   path: string,
+  query: InspectionQuery = {},
 ): Promise<VolumeInspection | undefined> {
   if (node.status.state !== "READY" || !hasFeature(node, "host-paths")) return undefined;
   const answered = new AbortController();
   const timeout = pause(pathAnswerMsMax, answered.signal).then(() => undefined);
-  return await Promise.race([inspectCopy(client, node, toRequestName(path)), timeout])
+  return await Promise.race([inspectCopy(client, node, toRequestName(path), query), timeout])
     .catch(() => undefined)
     .finally(() => answered.abort());
 }

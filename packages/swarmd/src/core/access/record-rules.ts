@@ -109,6 +109,7 @@ const rules: { readonly [Kind in keyof typeof resourceKinds]: RecordRule } = {
   certificate: forViewers,
   container: forViewers,
   copyLease: forViewers,
+  unmounted: forViewers,
   slotLease: forViewers,
   directory: {
     viewer: shown,

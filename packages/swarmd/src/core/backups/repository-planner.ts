@@ -194,6 +194,7 @@ export class RepositoryPlanner implements JobPlanner<RepositoryJob, RepositoryRe
       return { kind: "images", kit: kit.value, backupId: recovery.backupId };
     const [key, restore] = findNextRestore(store) ?? [];
     if (key !== undefined && restore !== undefined) {
+      if (restore.oldCopy !== "") return { kind: "restore", kit: {}, key, restore };
       if (kit.ok) return { kind: "restore", kit: kit.value, key, restore };
       store.update((tx) => finishRestore(tx, key, kit.message));
       return wallNow;

@@ -5,7 +5,7 @@ import type { RestoreRecord, SlotHost } from "@swarmkit/spec/backups";
 import { type Copy, keyOfSlot, overlaps, sharersOf } from "@swarmkit/spec/data-model";
 import type { HostName } from "@swarmkit/spec/directories";
 import { isOnNode, slotOfService } from "@swarmkit/spec/local-data";
-import { formatShellLine } from "@swarmkit/spec/parse";
+import { formatRevertCommand } from "@swarmkit/spec/text";
 import { isHeldFor } from "../local-data/restore-holds.ts";
 import type { ReadView } from "../store/types.ts";
 import { listStranded } from "./restore-nodes.ts";
@@ -32,9 +32,13 @@ export function describeKept({ kept, loadedVolumes, steps }: RestoreRecord): rea
     );
     const others = later.filter(Boolean);
     if (!swaps[0]?.isCertain)
-      return `${subject}; an attempt was interrupted, so its previous data is in the first of these volumes that has files, but check all before you remove any: ${[first, ...others].join(", ")}`;
+      return [
+        `${subject}; an attempt was interrupted, so its previous data is in the first of these volumes that has files, but check all before you remove any: ${[first, ...others].join(", ")}`,
+        offerRevert("VOLUME", hostname),
+      ];
     return [
       first ? `${subject}, and its previous data is in volume ${first}` : subject,
+      ...(first ? [offerRevert(swaps[0].keptAs, swaps[0].hostname)] : []),
       ...others.map((it) => `volume ${it} has whatever a later attempt found in ${name}`),
     ];
   });
@@ -55,6 +59,7 @@ export function describeReplacement({ view, service, restore }: RestoreRequest):
     return [
       ...sharers.map(({ spec }) => `${spec.annotations.name} also uses volume ${name}`),
       stays && `the previous data of volume ${name} stays on ${current.record.hostname}`,
+      stays && !step.isUnfilled && offerRevert(name, current.record.hostname),
       current && step.isUnfilled && describeEmptied(name, current.record.hostname),
       ...users.map(
         (user) => step.kind === "path" && describeLeftDirectory(view, service, user, name),
@@ -77,11 +82,13 @@ function describeLeftDirectory(
     listReplaceable(view, service, slot).find(({ name }) => name === path)?.place?.hostname ??
     hostname;
   if (left === hostname) return undefined;
-  return `${keyOfSlot(service, slot)} moves to ${hostname}, and its directories on ${left} keep their previous files unless the two hosts share them`;
+  return `${keyOfSlot(service, slot)} moves to ${hostname}, and its directories on ${left} keep their previous files unless the two hosts share them; ${offerRevert(path, left)}`;
 }
 
 function describeEmptied(name: string, host: string): string {
-  const save = `'swarmctl volume export ${name} --node ${formatShellLine([host])} --output FILE'`;
-  const load = `'swarmctl volume import ${name} FILE --replace'`;
-  return `volume ${name} starts empty; to get its data back when ${host} returns, run ${save}, stop the volume's users, and run ${load}`;
+  return `volume ${name} starts empty; to get its data back when ${host} returns, run '${formatRevertCommand(name, host)}'`;
+}
+
+function offerRevert(name: string, host: string): string {
+  return `to put that data back, run '${formatRevertCommand(name, host)}'`;
 }

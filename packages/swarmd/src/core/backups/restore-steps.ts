@@ -134,7 +134,9 @@ export function storeSteps(
 /** Returns an error if an update has taken some of the restored data away from the service. */
 export function checkMounts({ view, service, restore }: RestoreRequest): Refusal | undefined {
   const writes = (slot: number, name: string): boolean =>
-    listData(userOfSlot(view, service, slot)).some((it) => it.name === name && it.isWritable);
+    listData(userOfSlot(view, service, slot)).some(
+      (it) => it.name === name && (it.isWritable || restore.oldCopy !== ""),
+    );
   const dropped = restore.steps.find(({ name, users }) =>
     users.some(({ slot }) => !writes(slot, name)),
   );

@@ -59,9 +59,12 @@ export function prepareSteps(
     const version = findVersionFor(view, service, { slot, nodeId: "" });
     const mount = findMount(slotOfService(version, slot), name);
     const copies = listCopies(view, name);
-    const writer = keyOfSlot(service, slot);
+    // A revert also replaces the data of jobs and global services, whose copies have no writer.
+    const writer = service.spec.replicated ? keyOfSlot(service, slot) : "";
     const { current, alternatives = [] } = locateReplaced(view, service, step) ?? {};
-    const own = findCurrent(view, copies).filter(({ record }) => record.writer === writer);
+    const own = findCurrent(view, copies).filter(
+      ({ record }) => writer !== "" && record.writer === writer,
+    );
     const givenUp = [current ?? [], alternatives, own].flat().flatMap(withRivals);
     const copy = chooseCopy(copies, { place: step, kept: undefined, givenUp, freshId: ids() });
     const replaces = current !== undefined && isOnNode(current, nodeId) ? copy.replaces : "";
@@ -99,7 +102,7 @@ export function recordUsers(
   service: Service,
   { kind, users }: RestoreStep,
 ): void {
-  for (const { nodeId, slot } of users) {
+  for (const { nodeId, slot } of users.filter((it) => it.slot > 0)) {
     recordDataNode(tx, service, slot, nodeId);
     if (kind === "path") recordDirectories(tx, slotOfService(service, slot), nodeId);
   }

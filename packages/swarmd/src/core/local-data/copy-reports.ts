@@ -8,7 +8,7 @@ import type {
   Service,
 } from "@swarmkit/proto/types";
 import { isTerminal, isWanted } from "@swarmkit/spec";
-import { findMount, listCopies } from "@swarmkit/spec/data-model";
+import { findMount, listCopies, listLeftCopies } from "@swarmkit/spec/data-model";
 import { reportedLabels } from "@swarmkit/spec/labels";
 import { findChooser, isMoveCommitted, versionOf } from "@swarmkit/spec/local-data";
 import {
@@ -77,7 +77,7 @@ export function reportCopies(
     changes,
     isIncomplete: false,
     ...listKeptVolumes(transaction, reported),
-    stacks: findStacks(transaction, stacks),
+    stacks: findStacks(transaction, stacks, hostname),
   });
 }
 
@@ -86,10 +86,17 @@ const listStacks = cacheByIdentity(
     new Set(services.map(({ spec }) => spec.annotations.labels[stackLabel])),
 );
 
-function findStacks(view: ReadView, stacks: readonly string[]): Record<string, boolean> {
+/** A removed stack still counts on a host on which Compose would start with an old copy. */
+function findStacks(
+  view: ReadView,
+  stacks: readonly string[],
+  host: string,
+): Record<string, boolean> {
   if (stacks.length === 0) return {};
   const existing = listStacks(view.find("service", { by: "all" }));
-  return Object.fromEntries(stacks.map((stack) => [stack, existing.has(stack)]));
+  const isNeeded = (stack: string): boolean =>
+    existing.has(stack) || listLeftCopies(view, stack).some(({ hostname }) => hostname === host);
+  return Object.fromEntries(stacks.map((stack) => [stack, isNeeded(stack)]));
 }
 
 /** The description that the node sends when it registers again replaces this one. */

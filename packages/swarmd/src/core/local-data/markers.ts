@@ -101,3 +101,13 @@ function describeMismatch(marker: CopyMarker): string {
     ? `is ${marker.state} on this node: its current copy was on ${marker.successor}`
     : "on this node is not the copy that the task was scheduled for";
 }
+
+/** Whether the task would start new data on the files of an old copy, which the user has not chosen. */
+export function reusesOldCopy(marker: CopyMarker, task: Task, mount: VolumeMount): boolean {
+  if (!isSuperseded(marker) || !mount.isWritable) return false;
+  const claim = readClaims(task).get(mount.name);
+  // Without a claim, a replica comes from a leader that keeps no index, and may have been sent to this very copy.
+  if (claim === undefined) return task.slot === 0;
+  // A reservation names its task, and a choice names the data that it gives up.
+  return claim.dataId !== marker.dataId && claim.replaces === "" && claim.usedBy !== "";
+}

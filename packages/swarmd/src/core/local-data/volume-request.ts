@@ -13,7 +13,7 @@ const link = { ticket: "text?", peer: "text?", dial: "text?" } as const;
 /** Each request's query parameters, of which those with `?` are optional. The node's handlers describe what the requests do. */
 const requests = {
   export: {
-    query: { trailer: "text?", strict: "flag?", report: "flag?" },
+    query: { trailer: "text?", strict: "flag?", report: "flag?", subpath: "text?" },
     isStream: true,
     isAudited: true,
   },
@@ -37,8 +37,8 @@ const requests = {
   verify: { isScan: true },
   manifest: { isScan: true, isStream: true },
   repair: { isScan: true },
-  activate: { query: { staging: "text", marker: "marker?" }, isAudited: true },
-  inspect: { query: { outer: "text?", tasks: "flag?" } },
+  activate: { query: { staging: "text", marker: "marker?", reason: "text?" }, isAudited: true },
+  inspect: { query: { outer: "text?", size: "flag?", tasks: "flag?" } },
   freeze: { query: { move: "text" } },
   handover: {
     query: { move: "text", successor: "text", marker: "marker", basedOn: "text?" },

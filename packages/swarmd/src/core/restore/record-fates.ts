@@ -54,6 +54,7 @@ const fates: Readonly<Record<keyof typeof resourceKinds, Fates>> = {
   volumeLocation: kept,
   volumeCopy: onLostHosts,
   copyLease: onLostHosts,
+  unmounted: onLostHosts,
   slot: onLostHosts,
   slotLease: always(distrustLeases),
   // New hosts must not create these directories empty. `succeedNodes` passes both kinds on.

@@ -27,6 +27,7 @@ import { findRecord, listRecords, putRecord, removeRecord } from "../../records/
 import { changesReplaceAfter, recordDataNode } from "../../records/slot-data.ts";
 import type { Component } from "../../store/component.ts";
 import type { Batch, Commit, StoreEvent } from "../../store/types.ts";
+import { followMounts, reviewMounts } from "./unmounted-data.ts";
 
 /** A removed service's volumes stay on their nodes, and so do its records, up to this number. */
 const unusedRecordsMax = 10_000;
@@ -37,10 +38,12 @@ export class SlotRecorder implements Component {
   start(store: Batch): void {
     for (const service of store.find("service", { by: "all" })) recordService(store, service);
     removeUnused(store);
+    reviewMounts(store);
   }
 
   handle({ events }: Commit, store: Batch): void {
     for (const event of events) {
+      followMounts(store, event);
       if (event.table === "task" && event.kind === "update") {
         const service = store.get("service", event.object.serviceId);
         if (service === undefined) recordLeftover(store, event.object);

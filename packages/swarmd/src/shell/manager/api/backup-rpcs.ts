@@ -6,6 +6,7 @@ import { checkBackups } from "../../../core/backups/check-job.ts";
 import { resumeRecovery } from "../../../core/backups/recovery.ts";
 import { disableBackups, getRecoveryKit } from "../../../core/backups/repository.ts";
 import { cancelRestore, restoreBackup } from "../../../core/backups/restore-requests.ts";
+import { revertCopy } from "../../../core/backups/revert.ts";
 import { verifyBackup } from "../../../core/backups/verification.ts";
 import { authorOf } from "../../../core/model/author.ts";
 import { serveList, servePin, serveRemoval, serveTakeOver } from "../backups/catalog-requests.ts";
@@ -34,6 +35,7 @@ export const backupRpcs: { readonly [Name in keyof Services["BackupRepository"]]
   RunBackup: inTransaction("create", "backup", runBackup),
   VerifyBackup: inTransaction("create", "backup", verifyBackup),
   RestoreBackup: inTransaction("update", "backup", restoreBackup),
+  RevertCopy: inTransaction("update", "backup", revertCopy),
   RecreateServices: onLeader(
     "update",
     "backup",

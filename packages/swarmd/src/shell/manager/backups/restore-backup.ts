@@ -36,8 +36,9 @@ import {
   storeSteps,
   toStep,
 } from "../../../core/backups/restore-steps.ts";
-import type { Load, RestoreRequest } from "../../../core/backups/restore-types.ts";
+import type { Load, RestoreRequest, StagedFill } from "../../../core/backups/restore-types.ts";
 import { locateReplaced, prepareSteps } from "../../../core/backups/restored-copies.ts";
+import { planRevert } from "../../../core/backups/revert.ts";
 import {
   describeSharingRefusal,
   listFilledPaths,
@@ -62,11 +63,14 @@ import { unwrap } from "../../base/refusal-error.ts";
 import { NodeError } from "../local-data/node-volumes.ts";
 import { BackupLoader, waitWhile } from "./backup-loader.ts";
 import { type JobContext, removeStaged, volumesOn } from "./job-context.ts";
+import { loadOldCopy } from "./load-old-copy.ts";
 import { groupSharers, inspectOn, selectSharing } from "./shared-directories.ts";
 
 const progressIntervalMs: Millis = 1000;
 /** For a node that the restore can do without. */
 const answerMsMax: Millis = 10_000;
+
+type Staged = Record<"loaded" | "surviving", readonly RestoreStep[]>;
 
 export class RestoreRun {
   readonly #context: JobContext;
@@ -120,15 +124,8 @@ export class RestoreRun {
     this.#hasLoaded = true;
     this.#loader.loadedBytes = 0;
     await this.#change((_, { restore }) => beginLoad(restore));
-    const backup = await this.#findBackup();
-    await waitWhile(this.#context, (view) => describeLease(view, this.#job.restore));
-    await this.#change(() => ({ savedAt: backup.timeMs }));
-    const plan = unwrap(await this.#write((_, request) => planRestore(request, backup)));
-    this.#notes.push(...listWarnings(backup), ...plan.notes);
-    for (const load of plan.loads) await this.#protectProduction(load);
-    const { loaded, surviving } = await this.#stageAll(
-      await this.#mergeSharers(plan.loads, backup),
-    );
+    const { oldCopy } = this.#job.restore;
+    const { loaded, surviving } = await (oldCopy ? this.#stageOldCopy() : this.#stageBackup());
     const superseded = [...surviving, ...(await this.#findSuperseded(loaded))];
     const steps = loaded.filter((it) => !superseded.includes(it));
     const targets = await this.#toHeld(loaded);
@@ -137,6 +134,25 @@ export class RestoreRun {
       notes: addNotes(request.restore, this.#notes),
     }));
     return steps.length;
+  }
+
+  async #stageBackup(): Promise<Staged> {
+    const backup = await this.#findBackup();
+    await waitWhile(this.#context, (view) => describeLease(view, this.#job.restore));
+    await this.#change(() => ({ savedAt: backup.timeMs }));
+    const plan = unwrap(await this.#write((_, request) => planRestore(request, backup)));
+    this.#notes.push(...listWarnings(backup), ...plan.notes);
+    for (const load of plan.loads) await this.#protectProduction(load);
+    return await this.#stageAll(await this.#mergeSharers(plan.loads, backup));
+  }
+
+  async #stageOldCopy(): Promise<Staged> {
+    const { restore } = this.#job;
+    const plan = unwrap(await this.#write((tx, { service }) => planRevert(tx, restore, [service])));
+    const { load } = plan;
+    this.#staged.push({ ...load, name: restore.target });
+    const fills = load.fills.map((fill) => loadOldCopy(this.#context, restore, plan, fill));
+    return { loaded: await this.#toSteps(load, await Promise.all(fills)), surviving: [] };
   }
 
   async #findBackup(): Promise<BackupEntry> {
@@ -184,9 +200,7 @@ export class RestoreRun {
     return mergeSharers(loads, groups);
   }
 
-  async #stageAll(
-    loads: readonly Load[],
-  ): Promise<Record<"loaded" | "surviving", readonly RestoreStep[]>> {
+  async #stageAll(loads: readonly Load[]): Promise<Staged> {
     const { restore } = this.#job;
     const refusal = checkSurvivors(restore, loads);
     if (refusal !== undefined) throw new Error(refusal.message);
@@ -214,6 +228,10 @@ export class RestoreRun {
       this.#notes.push(describeDumpRestore(load.dump.file.path));
       staged = unwrap(await this.#write((_, request) => selectLoaded(request, load, staged)));
     }
+    return await this.#toSteps(load, staged);
+  }
+
+  async #toSteps(load: Load, staged: readonly StagedFill[]): Promise<readonly RestoreStep[]> {
     const steps: RestoreStep[] = [];
     // A directory is replaced before those inside it, which it would otherwise overwrite.
     const depthOf = ({ name }: Data): number => name.split("/").length;
@@ -301,7 +319,8 @@ export class RestoreRun {
 
   async #swap(step: RestoreStep): Promise<void> {
     const { marker, name: volume, staging } = step;
-    const call = { volume, operation: "activate", query: { staging, marker } } as const;
+    const reason = this.#job.restore.oldCopy ? "revert" : "restore";
+    const call = { volume, operation: "activate", query: { staging, marker, reason } } as const;
     const answer = await volumesOn(this.#context, step)
       .ask(call, this.#context.signal)
       .catch((error: unknown) => {

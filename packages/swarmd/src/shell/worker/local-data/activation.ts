@@ -16,6 +16,7 @@ import {
   stepPath,
   writeMarker,
 } from "./marker-file.ts";
+import { findEarlierReason } from "./old-copies.ts";
 import { VolumeError } from "./volume-error.ts";
 
 /** An import has no marker. That of a move is blank if the leader keeps no index. */
@@ -54,6 +55,12 @@ export function activate(request: Activation): Promise<VolumeResult<"activate">>
     volumes.reports.changed();
     return { keptAs: isKept ? keptName : undefined };
   });
+}
+
+/** The leader of an earlier release gives no reason for a restore. */
+function findReason({ marker, reason = "replaced" }: Activation["query"]): string {
+  if (marker === undefined) return "import";
+  return marker.state === "incoming" ? "move" : reason;
 }
 
 /** Whether the volume's marker proves the swap. A path has no marker. */
@@ -98,7 +105,8 @@ function swapVolume(swap: Swap): Promise<boolean> {
       if (await hasFiles(disk, directory)) {
         if (wasKept) throw new VolumeError(409, `volume ${name} was used during its replacement`);
       } else if (!wasKept) return false;
-      const kept = await volumes.provide(keptName, signal);
+      const reason = findEarlierReason(old) ?? findReason(query);
+      const kept = await volumes.provideOldCopy(keptName, { copyOf: name, reason });
       if (!wasKept) await disk.rename(directory, kept);
       // The marker's modification time tells whether the copy has been written to since.
       if (isSuperseded(old)) await disk.rename(markerPath(directory), markerPath(kept));
@@ -143,7 +151,8 @@ async function swapPath(swap: Swap, path: string): Promise<boolean> {
     const partial = join(dirname(staged), "previous");
     await disk.makeDirectory(partial);
     await disk.copy(old, { ...old, directory: partial }, signal);
-    await disk.rename(partial, await volumes.provide(keptName, signal));
+    const origin = { copyOf: path, reason: findReason(swap.query) };
+    await disk.rename(partial, await volumes.provideOldCopy(keptName, origin));
     return true;
   };
   return await perform(swap, { keep, fill: await planFill(disk, real, staged, signal) });

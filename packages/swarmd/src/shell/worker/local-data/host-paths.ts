@@ -96,6 +96,19 @@ export async function locatePath(disk: Disk, real: string): Promise<DataPlace> {
   return toPlace(real, pathType === "file");
 }
 
+/** A container has made the links in a volume, so none is followed. */
+export async function locateSubpath(
+  disk: Disk,
+  volume: string,
+  subpath: string,
+): Promise<DataPlace> {
+  const path = join(await disk.realpath(volume), join("/", subpath));
+  const { hasFiles, pathType } = await inspectPath(disk, path);
+  if (!hasFiles || pathType !== "directory" || (await disk.realpath(path)) !== path)
+    throw new VolumeError(404, `the volume has no directory ${subpath} with files`);
+  return toPlace(path, false);
+}
+
 function toPlace(real: string, isFile: boolean): DataPlace {
   return isFile
     ? { directory: withoutLinks(dirname(real)), file: basename(real) }
@@ -111,14 +124,16 @@ export async function planFill(
 ): Promise<() => Promise<void>> {
   const entries: string[] = [];
   for await (const { name } of await disk.opendir(staged)) entries.push(name);
-  const isFile = entries.join("/") === fileEntry;
   const { pathType } = await inspectPath(disk, real);
+  // The old copy of a single file has it under its own name.
+  const names = pathType === "file" ? [fileEntry, basename(real)] : [fileEntry];
+  const file = names.find((it) => it === entries.join("/"));
+  const isFile = file !== undefined;
   const wanted = isFile ? "file" : "directory";
   if (pathType !== wanted && pathType !== "missing")
     throw new VolumeError(409, `${real} is not a ${wanted}, as it is in the backup; move it away`);
   return async () => {
     await disk.makeDirectory(isFile ? dirname(real) : real);
-    const from = { directory: staged, file: isFile ? fileEntry : undefined };
-    await disk.copy(from, toPlace(real, isFile), signal);
+    await disk.copy({ directory: staged, file }, toPlace(real, isFile), signal);
   };
 }

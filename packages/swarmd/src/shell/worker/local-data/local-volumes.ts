@@ -7,6 +7,7 @@ import { otherMarkers, readLabel } from "@swarmkit/spec/labels";
 import { isSuperseded, versionOf } from "@swarmkit/spec/local-data";
 import {
   containerName,
+  type Displacement,
   findMountedVolume,
   type ListedContainer,
   taskIdOfContainer,
@@ -21,6 +22,7 @@ import type { EngineVolume, VolumeEngine } from "../executor/volume-engine.ts";
 import type { Call, DataPlace, Disk } from "./disk.ts";
 import { locatePath, resolvePath } from "./host-paths.ts";
 import { hasFiles, readMarker, readStep } from "./marker-file.ts";
+import { provideOldCopy } from "./old-copies.ts";
 import { VolumeError } from "./volume-error.ts";
 import { VolumeMarkers } from "./volume-markers.ts";
 
@@ -120,6 +122,10 @@ export class LocalVolumes {
     if ((await this.#engine.findVolume(name, signal)) === undefined)
       await this.#engine.createVolume({ Name: name }, signal);
     return await this.locate(name, signal);
+  }
+
+  provideOldCopy(name: string, origin: Omit<Displacement, "atMs">): Promise<string> {
+    return provideOldCopy({ disk: this.disk, engine: this.#engine }, name, origin);
   }
 
   /** Returns the directory in which the engine creates volumes. */

@@ -13,7 +13,7 @@ import {
 import type { TreeFailure } from "../../../core/model/backup-trees.ts";
 import { activate } from "./activation.ts";
 import type { Bytes } from "./disk.ts";
-import { inspectPath, isLocalPath } from "./host-paths.ts";
+import { inspectPath, isLocalPath, locateSubpath } from "./host-paths.ts";
 import type { LocalVolumes, VolumeRequest } from "./local-volumes.ts";
 import { hasFiles, markerPath } from "./marker-file.ts";
 import { VolumeError } from "./volume-error.ts";
@@ -40,7 +40,10 @@ export const handlers: Handlers = {
     if (path !== undefined) {
       const staleTaskIds = query.tasks ? await volumes.listStaleTasks(path, signal) : [];
       const [idShift, isLocal] = [await volumes.idShift(), await isLocalPath(disk, path)];
-      return { ...(await inspectPath(disk, path)), idShift, isLocal, staleTaskIds };
+      const size = query.size && {
+        bytes: await disk.measureUsage(await volumes.locateData(name, signal), signal),
+      };
+      return { ...(await inspectPath(disk, path)), ...size, idShift, isLocal, staleTaskIds };
     }
     await volumes.reports.report();
     const { marker, directory } = await volumes.markers.find(name, signal);
@@ -77,16 +80,21 @@ export const handlers: Handlers = {
   },
 
   // A leader that keeps no index sends no marker.
-  activate: ({ query: { staging, marker = blankMarker }, ...request }) =>
-    activate({ ...request, query: { staging, marker } }),
+  activate: ({ query: { marker = blankMarker, ...query }, ...request }) =>
+    activate({ ...request, query: { ...query, marker } }),
 
   // Archives and backups.
 
   snapshot,
   save: saveTree,
 
-  export: async ({ volumes, name, ...call }) =>
-    volumes.disk.pack(await volumes.locateData(name, call.signal), call),
+  async export({ volumes, name, ...call }) {
+    const { subpath } = call.query;
+    const place = subpath
+      ? await locateSubpath(volumes.disk, await volumes.locate(name, call.signal), subpath)
+      : await volumes.locateData(name, call.signal);
+    return volumes.disk.pack(place, call);
+  },
 
   async import({ volumes, name, query, body, signal }) {
     await volumes.checkUnused(name, "any", signal);

@@ -11,12 +11,13 @@ import {
 import { blankMarker, type CopyMarker, toMarker } from "@swarmkit/spec/records";
 import { isEqual } from "../../../core/lib/equal.ts";
 import type { Millis } from "../../../core/lib/time.ts";
-import { admitTask } from "../../../core/local-data/markers.ts";
+import { admitTask, reusesOldCopy } from "../../../core/local-data/markers.ts";
 import { Semaphore } from "../../base/semaphore.ts";
 import { ExecutorError } from "../executor/port.ts";
 import type { EngineVolume, VolumeEngine } from "../executor/volume-engine.ts";
 import type { Disk } from "./disk.ts";
 import { hasFiles, readMarker, writeMarker } from "./marker-file.ts";
+import { findEarlierReason, setAside } from "./old-copies.ts";
 
 /** The volumes of one task, and the staging volumes of transfers. */
 const temporaryName = /^swarmkit\.|\.incoming-[0-9a-f]{8}$/;
@@ -69,7 +70,9 @@ export class VolumeMarkers {
       const volume = await this.#engine.findVolume(mount.name, signal);
       const marker = await read(this.#disk, volume);
       admit(marker, task, mount, 0);
-      if (marker.state === "blank") blank.push(mount.name);
+      const isEmptied =
+        reusesOldCopy(marker, task, mount) && (await this.#vacate(task, mount, signal));
+      if (isEmptied || marker.state === "blank") blank.push(mount.name);
       if (volume === undefined) missing.push(mount.name);
     }
     await create(missing);
@@ -81,6 +84,19 @@ export class VolumeMarkers {
           : marker,
       );
     }
+  }
+
+  /** New data begins empty, and the old copy keeps its files under another name. Another task may have been first. */
+  #vacate(task: Task, mount: VolumeMount, signal: AbortSignal): Promise<boolean> {
+    const host = { disk: this.#disk, engine: this.#engine };
+    return this.exclusively(async () => {
+      const volume = await this.#engine.findVolume(mount.name, signal);
+      const marker = await read(this.#disk, volume);
+      const reason = reusesOldCopy(marker, task, mount) ? findEarlierReason(marker) : undefined;
+      if (volume === undefined || reason === undefined) return false;
+      await setAside(host, mount.name, volume.Mountpoint, reason);
+      return true;
+    });
   }
 
   /** Removes a volume that has never held data and has no files. The engine keeps one that a container uses. */

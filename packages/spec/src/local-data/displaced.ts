@@ -1,0 +1,138 @@
+// Lists the old copies of the whole swarm, and finds the mount that has taken the place of each.
+
+import type { Resource, Service } from "@swarmkit/proto/types";
+import { escapeKey } from "../records/record-kind.ts";
+import type { CopyRecord } from "../records/volume-copies.ts";
+import { inForce, listVersions } from "../releases/in-force.ts";
+import { ownerIdOf } from "../releases/runs.ts";
+import { isGlobal } from "../service-mode.ts";
+import { findRecord, findResource, type SwarmState } from "../swarm-state.ts";
+import { toMs } from "../text/time.ts";
+import { type Displacement, replacedName } from "./activation.ts";
+import { type Data, listMounted, type MountedData, mountsData, toData } from "./data.ts";
+import { type HostName, hostPathOf, toVolumeName } from "./directories.ts";
+import {
+  findDirectoryResource,
+  findNodeOf,
+  listDirectories,
+  listDirectoryCopies,
+} from "./directory-locator.ts";
+import { findOutdatedHosts, type OldCopy, toOldDirectories, toOldVolume } from "./old-copies.ts";
+import { unmountedRecords } from "./records.ts";
+import { listSlots } from "./slot-locator.ts";
+import { findCopyResource, listCopies, statusOf } from "./volume-index.ts";
+import { slotOfService, type VolumeUser } from "./volume-mounts.ts";
+
+export interface DisplacedCopy extends Data, HostName, Displacement {}
+
+/** One slot's mount of some data. */
+export interface Mounting extends MountedData {
+  readonly service: Service;
+  readonly user: VolumeUser;
+  /** The path in the container. A sidecar's path has its mark. */
+  readonly target: string;
+}
+
+/** The label of a volume that keeps displaced data, which only its node has, is more exact than these records. */
+export function listDisplaced(state: SwarmState): readonly DisplacedCopy[] {
+  const mounted = state
+    .find("service", { by: "all" })
+    .flatMap((service) => listVersions(state, service))
+    .flatMap((version) => listMountings(state, version));
+  const findUnmounting = (data: Data): Resource | undefined =>
+    mounted.some((it) => mountsData(it, data))
+      ? undefined
+      : findResource(state, unmountedRecords, escapeKey(data.name));
+  const volumes = listCopies(state).flatMap((copy) => {
+    const { hostname, name, nodeId } = copy;
+    const displacement = describeVolume(state, copy, findUnmounting(toData(name)));
+    return displacement ? { ...toData(name), hostname, nodeId, ...displacement } : [];
+  });
+  const directories = listDirectoryCopies(state).flatMap((record) => {
+    const { hostname, path, stack } = record;
+    const isLeft = findOutdatedHosts(state, path, stack).has(hostname);
+    const unmounting = findUnmounting(toData(path));
+    if (!isLeft && unmounting === undefined) return [];
+    const nodeId = findNodeOf(state, record)?.id ?? "";
+    const displacement = isLeft
+      ? { reason: "move", atMs: changedAt(findDirectoryResource(state, record)) }
+      : { reason: "unmounted", atMs: changedAt(unmounting) };
+    return { ...toData(path), hostname, nodeId, copyOf: path, ...displacement };
+  });
+  return [...volumes.filter(({ nodeId }) => state.get("node", nodeId)), ...directories];
+}
+
+function describeVolume(
+  state: SwarmState,
+  copy: CopyRecord,
+  unmounting: Resource | undefined,
+): Displacement | undefined {
+  const status = statusOf(state, copy);
+  const copyOf = findOriginal(state, copy.name);
+  const atMs = changedAt(findCopyResource(state, copy));
+  if (status === "missing" || status === "remote" || status === "incoming") return undefined;
+  if (status === "outdated") return { copyOf, reason: "move", atMs };
+  if (status === "discarded") return { copyOf, reason: "choice", atMs };
+  if (status === "replaced") return { copyOf, reason: "replaced", atMs };
+  return unmounting && { copyOf: copy.name, reason: "unmounted", atMs: changedAt(unmounting) };
+}
+
+/** Several paths can have the same volume name, which then tells nothing. */
+function findOriginal(state: SwarmState, name: string): string {
+  const original = name.replace(replacedName, "");
+  if (original === name) return name;
+  const paths = new Set(listDirectories(state).map(({ path }) => path));
+  const [path, other] = [...paths].filter((it) => toVolumeName(it) === original);
+  return path !== undefined && other === undefined ? path : original;
+}
+
+function changedAt(resource: Resource | undefined): number {
+  const { updatedAt } = resource?.meta ?? {};
+  return updatedAt === undefined ? 0 : toMs(updatedAt);
+}
+
+/** Returns the named volumes and paths of each slot of this version. Its owner stands for a run. */
+export function listMountings(state: SwarmState, service: Service): readonly Mounting[] {
+  const { spec } = service;
+  const mounts = spec.task.container?.mounts ?? [];
+  if (mounts.length === 0 || ownerIdOf(spec) !== undefined) return [];
+  const slots = spec.replicated ? listSlots(state, service) : [isGlobal(spec) ? 0 : 1];
+  return slots.flatMap((slot) => {
+    const user = slotOfService(service, slot);
+    return listMounted(user).flatMap((data) => {
+      const mount = mounts.find((it) =>
+        data.kind === "path" ? hostPathOf(it) === data.name : it.source === data.source,
+      );
+      return mount && data.kind !== "anonymous"
+        ? { ...data, service, user, target: mount.target }
+        : [];
+    });
+  });
+}
+
+/** Returns the data that services now have in place of a volume or a path: itself, or what is at its former path in the container. */
+export function findSuccessor(state: SwarmState, name: string): string | undefined {
+  const all = state
+    .find("service", { by: "all" })
+    .flatMap((service) => listMountings(state, inForce(state, service)));
+  if (all.some((it) => it.name === name)) return name;
+  const former = findRecord(state, unmountedRecords, escapeKey(name));
+  return all.find(
+    ({ target, user }) =>
+      user.serviceAnnotations.name === former?.service &&
+      user.slot === former.slot &&
+      target === former.target,
+  )?.name;
+}
+
+/** Returns the old copies that a stack has left under the names that its Compose file uses. */
+export function listLeftCopies(state: SwarmState, stack: string): readonly OldCopy[] {
+  const volumes = listCopies(state)
+    .filter(({ name, writer }) => writer.startsWith(`${stack}_`) && !replacedName.test(name))
+    .flatMap((copy) => toOldVolume(state, copy) ?? []);
+  const paths = listDirectories(state).flatMap((it) => (it.stack === stack ? it.path : []));
+  const directories = [...new Set(paths)].flatMap((path) =>
+    toOldDirectories(path, findOutdatedHosts(state, path, stack)),
+  );
+  return [...volumes, ...directories];
+}

@@ -1,0 +1,112 @@
+import type { Node } from "@swarmkit/proto/types";
+import { compareText } from "@swarmkit/spec";
+import { type DisplacedCopy, listDisplaced } from "@swarmkit/spec/data-model";
+import { readDisplacement } from "@swarmkit/spec/local-data-operations";
+import { filterObjects } from "../../cli/filters/filter-key.ts";
+import { commonKeys } from "../../cli/filters/keys/common.ts";
+import { type ListFlags, showsTable, writeList } from "../../cli/print/output-flags.ts";
+import type { LocalVolume } from "../../format/local-data/local-volumes.ts";
+import { formatBytes } from "../../format/quantity.ts";
+import { formatRelative } from "../../format/time.ts";
+import type { CommandContext } from "../../operations/command/context.ts";
+import type { FlagValues } from "../../operations/command/define-command.ts";
+import { findNode } from "../../operations/find-object.ts";
+import { loadLocalVolumes } from "../../operations/local-data/local-volumes.ts";
+import { readLocalData } from "../../operations/local-data/requests.ts";
+import { inspectPath } from "../../operations/local-data/volume-index.ts";
+import { checkLocalFilters } from "./list-local.ts";
+
+interface ListedCopy extends Omit<DisplacedCopy, "hostname"> {
+  readonly node: string;
+  /** Undefined if its node does not say. */
+  readonly bytes: number | undefined;
+  readonly labels: LocalVolume["labels"];
+}
+
+const headings = {
+  Name: "NAME",
+  Node: "NODE",
+  CopyOf: "COPY OF",
+  Reason: "REASON",
+  Date: "DATE",
+  Size: "SIZE",
+} as const;
+
+export async function listOld(
+  context: CommandContext,
+  flags: FlagValues<ListFlags & { readonly node: string }>,
+): Promise<void> {
+  checkLocalFilters(flags.filter);
+  const described = (await loadOldCopies(context, flags.node)).map((copy) => ({
+    id: copy.name,
+    spec: { annotations: copy },
+    copy,
+  }));
+  const copies = filterObjects(commonKeys, flags.filter, described)
+    .map(({ copy }) => copy)
+    .sort((left, right) => right.atMs - left.atMs || compareText(left.name, right.name));
+  const rows = copies.map(({ atMs, bytes, copyOf, labels, name, node, reason }) => {
+    const date = atMs === 0 ? "" : formatRelative(atMs, context.nowMs);
+    const size = bytes === undefined ? "" : formatBytes(bytes);
+    const values = {
+      Name: name,
+      Node: node,
+      CopyOf: copyOf,
+      Reason: reason,
+      Date: date,
+      Size: size,
+    };
+    return { values, labels };
+  });
+  await writeList(context, flags, {
+    objects: copies,
+    makeTable: () => ({
+      columns: Object.values(headings),
+      rows: rows.map(({ values }) => Object.values(values)),
+    }),
+    makeRows: async () => ({ headings, rows }),
+  });
+  if (copies.length > 0 && showsTable(flags))
+    context.tell("To put one back, run 'swarmctl volume revert NAME --node NODE'\n");
+}
+
+/** Omits the copies that their nodes say are empty or gone. */
+async function loadOldCopies(
+  context: CommandContext,
+  wanted: string | undefined,
+): Promise<readonly ListedCopy[]> {
+  const { client } = context;
+  const only = wanted === undefined ? undefined : await findNode(context, wanted);
+  const { nodes } = await client.call("ListNodes", {});
+  const all = await readLocalData(client, listDisplaced);
+  const copies = all.filter(({ nodeId }) => nodeId === (only?.id ?? nodeId));
+  // The list includes the copies on nodes that cannot be asked, so the notes about those do not apply.
+  const quiet = { ...context, tell: () => undefined };
+  const hasVolumes = copies.some(({ kind }) => kind === "volume");
+  const volumes = hasVolumes ? await loadLocalVolumes(quiet, wanted) : [];
+  const listed = copies.map(async ({ hostname, ...copy }): Promise<ListedCopy> => {
+    const { kind, name, nodeId } = copy;
+    const node = nodes.find(({ id }) => id === nodeId);
+    const volume = volumes.find((it) => it.name === name && it.nodeId === nodeId);
+    const { labels = {} } = volume ?? {};
+    const bytes = kind === "path" ? await measurePath(context, node, name) : volume?.bytes;
+    const displacement = copy.reason !== "unmounted" && readDisplacement(labels);
+    const shown = context.resolvesNames ? hostname : nodeId;
+    return { ...copy, ...displacement, node: shown, bytes, labels };
+  });
+  // The engine measures a volume with only empty files as 0 bytes, and those can be data too.
+  return (await Promise.all(listed)).filter(
+    ({ bytes, kind, reason }) => bytes !== 0 || (kind === "volume" && reason !== "unmounted"),
+  );
+}
+
+/** Measuring a large directory may take longer than the client waits, so the first request only looks for files. */
+async function measurePath(
+  context: CommandContext,
+  node: Node | undefined,
+  path: string,
+): Promise<number | undefined> {
+  const inspection = node && (await inspectPath(context, node, path));
+  if (node === undefined || inspection === undefined) return undefined;
+  return inspection.hasFiles ? (await inspectPath(context, node, path, { size: true }))?.bytes : 0;
+}

@@ -1,0 +1,138 @@
+import { listRecords } from "@swarmkit/proto/records";
+import type { RevertCopyRequest } from "@swarmkit/proto/types";
+import { isRestoreActive, restoreRecords } from "@swarmkit/spec/backups";
+import {
+  type DisplacedCopy,
+  findSuccessor,
+  listDisplaced,
+  listMountings,
+} from "@swarmkit/spec/data-model";
+import { isWithin } from "@swarmkit/spec/directories";
+import type { Labels } from "@swarmkit/spec/labels";
+import { readDisplacement } from "@swarmkit/spec/local-data-operations";
+import type { SwarmState } from "@swarmkit/spec/swarm-state";
+import { CliError } from "../../base/errors.ts";
+import { textFlag } from "../../cli/flags/flag-records.ts";
+import { isUnknownCall } from "../../client/rpc-error.ts";
+import { nameSome } from "../../format/names.ts";
+import { askEngine } from "../../operations/ask-engine.ts";
+import type { CommandContext } from "../../operations/command/context.ts";
+import { type AnyCommand, defineCommand } from "../../operations/command/define-command.ts";
+import { findNode } from "../../operations/find-object.ts";
+import { readLocalData } from "../../operations/local-data/requests.ts";
+import { awaitRestored } from "../backup/restore.ts";
+import { nodeFlag } from "./local-volume.ts";
+
+interface Flags {
+  readonly node: string;
+  readonly to: string;
+}
+
+type Target = Pick<RevertCopyRequest, "subpath" | "target">;
+
+export const volumeRevert: AnyCommand = defineCommand<Flags>({
+  summary: "Put an old copy back, and keep the present data as an old copy",
+  examples: [
+    ["Undo a restore", "swarmctl volume revert shop_db.replaced-1f0c9a3e"],
+    ["Fill a renamed volume with its former data", "swarmctl volume revert shop_old --to shop_new"],
+  ],
+  argument: { name: "old-copy" },
+  flags: {
+    node: nodeFlag("node that has the old copy, if several have one of that name"),
+    to: textFlag(
+      "target",
+      "volume or host path that gets the data (default: the one that has taken its place)",
+    ),
+  },
+  async run(context, { names: [name], flags }) {
+    const nodeId = flags.node === undefined ? undefined : (await findNode(context, flags.node)).id;
+    const request =
+      (await findUnfinished(context, name, nodeId, flags.to)) ??
+      (await toRequest(context, await findOldCopy(context, name, nodeId), flags.to));
+    const { restoreId, service } = await context.client
+      .call("RevertCopy", request)
+      .catch((error: unknown) => {
+        if (!isUnknownCall(error)) throw error;
+        throw cannotRevert(name, "the leader's release cannot do that", "upgrade the managers");
+      });
+    context.tell(`${service}: replacing ${request.target} with the old copy ${name}\n`);
+    await awaitRestored({ ...context, write: context.tell }, new Map([[service, restoreId]]), []);
+    context.write(`${request.target}\n`);
+  },
+});
+
+/** A revert that has begun may have changed what the old copy is, and a repeated command must still continue it. */
+async function findUnfinished(
+  { client }: CommandContext,
+  name: string,
+  nodeId: string | undefined,
+  to: string | undefined,
+): Promise<RevertCopyRequest | undefined> {
+  const records = await listRecords(client, restoreRecords, { fields: { oldCopy: name } });
+  const found = records
+    .map(({ record }) => record)
+    .filter((it) => it.oldCopyNodeId === (nodeId ?? it.oldCopyNodeId))
+    .find((it) => it.target === (to ?? it.target) && (isRestoreActive(it) || it.isIncomplete));
+  return (
+    found && { name, nodeId: found.oldCopyNodeId, subpath: found.subpath, target: found.target }
+  );
+}
+
+async function findOldCopy(
+  { client }: CommandContext,
+  name: string,
+  nodeId: string | undefined,
+): Promise<DisplacedCopy> {
+  const copies = (await readLocalData(client, listDisplaced)).filter(
+    (it) => it.name === name && it.nodeId === (nodeId ?? it.nodeId),
+  );
+  const [copy, other] = copies;
+  if (copy === undefined) {
+    const why = `${nodeId === undefined ? "the swarm" : "the node"} has no old copy of that name`;
+    const remedy = "choose one from 'swarmctl volume ls --old'";
+    throw new CliError("not-found", { what: `cannot put ${name} back`, why, remedy });
+  }
+  if (other === undefined) return copy;
+  const hosts = nameSome(copies.map(({ hostname }) => hostname));
+  throw cannotRevert(name, `${hosts} each have an old copy of that name`, "choose one with --node");
+}
+
+async function toRequest(
+  context: CommandContext,
+  copy: DisplacedCopy,
+  to: string | undefined,
+): Promise<RevertCopyRequest> {
+  const { name, nodeId } = copy;
+  const isSetAside = copy.copyOf !== name;
+  const volume = isSetAside
+    ? await askEngine(context, { nodeId, method: "GET", path: `/volumes/${name}` })
+    : {};
+  const { copyOf, reason } = readDisplacement((volume as { Labels?: Labels }).Labels ?? {}) ?? copy;
+  const found = await readLocalData(context.client, (state): Target | undefined => {
+    if (reason === "adoption") return findMountFor(state, copyOf, to);
+    const target = to ?? findSuccessor(state, copyOf);
+    return target === undefined ? undefined : { subpath: "", target };
+  });
+  if (found !== undefined) return { name, nodeId, ...found };
+  const remedy =
+    reason === "adoption"
+      ? "mount a volume at that path, deploy the stack, and repeat this command"
+      : `mount ${copyOf} again${isSetAside ? " and repeat this command" : ", which needs no revert"}, or name the volume or path that gets the data with --to`;
+  throw cannotRevert(name, `no service has a mount in place of ${copyOf}`, remedy);
+}
+
+/** The old copy of a container's own files has them at their full paths. `copyOf` is `SERVICE:PATH`. */
+function findMountFor(state: SwarmState, copyOf: string, to?: string): Target | undefined {
+  const [, name = "", path = ""] = /^([^:]*):(.*)/s.exec(copyOf) ?? [];
+  const [mounting] = state
+    .find("service", { by: "name", name })
+    .flatMap((service) => listMountings(state, service))
+    .filter((it) => it.isWritable && isWithin(it.target, path) && it.name === (to ?? it.name))
+    .sort((left, right) => left.target.length - right.target.length);
+  if (mounting !== undefined) return { subpath: mounting.target, target: mounting.name };
+  return to === undefined ? undefined : { subpath: path, target: to };
+}
+
+function cannotRevert(name: string, why: string, remedy: string): CliError {
+  return new CliError("failed", { what: `cannot put ${name} back`, why, remedy });
+}

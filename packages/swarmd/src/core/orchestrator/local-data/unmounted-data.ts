@@ -1,0 +1,50 @@
+// Notes the data that a change has taken from a service, whichever client or rollback has caused it.
+
+import type { Service } from "@swarmkit/proto/types";
+import { listCopies, listDirectories, listMountings, roleOf } from "@swarmkit/spec/data-model";
+import { unmountedRecords } from "@swarmkit/spec/local-data";
+import { escapeKey } from "@swarmkit/spec/records";
+import { isEqual } from "../../lib/equal.ts";
+import { findRecord, listRecords, putRecord, removeRecord } from "../../records/records.ts";
+import type { Batch, ReadView, StoreEvent } from "../../store/types.ts";
+
+export function followMounts(store: Batch, event: StoreEvent): void {
+  if (event.table !== "service") return;
+  const before = event.kind === "update" ? event.old : event.object;
+  if (event.kind === "update" && isEqual(mountsOf(before), mountsOf(event.object))) return;
+  compareMounts(store, before, store.get("service", before.id));
+}
+
+/** Catches up with the updates that the previous leader has not handled, and forgets the data that is gone. */
+export function reviewMounts(store: Batch): void {
+  for (const service of store.find("service", { by: "all" })) {
+    const before = { ...service, spec: service.previousSpec ?? service.spec };
+    if (!isEqual(mountsOf(before), mountsOf(service))) compareMounts(store, before, service);
+  }
+  for (const [key, { name }] of listRecords(store, unmountedRecords))
+    if (!hasCopies(store, name)) store.update((tx) => removeRecord(tx, unmountedRecords, key));
+}
+
+function compareMounts(store: Batch, before: Service, after: Service | undefined): void {
+  const mounted = new Set(after && listMountings(store, after).map(({ name }) => name));
+  for (const key of [...mounted].map(escapeKey))
+    if (findRecord(store, unmountedRecords, key))
+      store.update((tx) => removeRecord(tx, unmountedRecords, key));
+  const service = before.spec.annotations.name;
+  for (const { isWritable, name, target, user } of listMountings(store, before)) {
+    const isScratch = mountsOf(before)?.some(
+      (it) => it.target === target && roleOf(before.spec, it) === "scratch",
+    );
+    if (!isWritable || isScratch || mounted.has(name) || !hasCopies(store, name)) continue;
+    const record = { name, service, slot: user.slot, target };
+    store.update((tx) => putRecord(tx, unmountedRecords, escapeKey(name), record));
+  }
+}
+
+function mountsOf({ spec }: Service) {
+  return spec.task.container?.mounts;
+}
+
+function hasCopies(view: ReadView, name: string): boolean {
+  return listCopies(view, name).length + listDirectories(view, name).length > 0;
+}

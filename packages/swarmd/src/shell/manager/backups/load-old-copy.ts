@@ -1,0 +1,38 @@
+// Copies an old copy into a staging volume, with requests that every node with backups serves. The old copy stays as it is.
+
+import type { RestoreRecord } from "@swarmkit/spec/backups";
+import { toHostName } from "@swarmkit/spec/directories";
+import type { Fill, StagedFill } from "../../../core/backups/restore-types.ts";
+import type { RevertPlan } from "../../../core/backups/revert.ts";
+import { type JobContext, volumesOn } from "./job-context.ts";
+
+export async function loadOldCopy(
+  context: JobContext,
+  { oldCopy: volume, subpath }: RestoreRecord,
+  { load, source }: RevertPlan,
+  fill: Fill,
+): Promise<StagedFill> {
+  const { signal } = context;
+  const [from, to] = [volumesOn(context, toHostName(source)), volumesOn(context, load)];
+  // Only with `outer` does a node tell the ID shift of a volume.
+  const old = await from.ask({ volume, operation: "inspect", query: { outer: volume } }, signal);
+  if (!old.hasFiles) throw new Error(`${volume} on ${from.hostname} has no files`);
+  const present = await to.ask({ volume: fill.name, operation: "inspect" }, signal);
+  const types = [old.pathType ?? "volume", present.pathType ?? "directory"];
+  // A volume keeps a replaced file as well as a directory.
+  if (types.includes("file") && types.includes("directory"))
+    throw new Error(`only one of ${volume} and ${fill.name} is a single file`);
+  const query = { strict: true, subpath: subpath || undefined };
+  const body = from.stream({ volume, operation: "export", query }, signal);
+  const reply = await to.ask(
+    {
+      volume: fill.name,
+      operation: "restore",
+      query: { archive: true, idShift: old.idShift },
+      body,
+    },
+    signal,
+  );
+  if ("error" in reply) throw new Error(reply.error);
+  return { ...fill, staging: reply.staging, bytes: undefined, isUnfilled: false };
+}
