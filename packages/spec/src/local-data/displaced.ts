@@ -6,6 +6,7 @@ import type { CopyRecord } from "../records/volume-copies.ts";
 import { inForce, listVersions } from "../releases/in-force.ts";
 import { ownerIdOf } from "../releases/runs.ts";
 import { isGlobal } from "../service-mode.ts";
+import { stackOf } from "../stack/labels.ts";
 import { findRecord, findResource, type SwarmState } from "../swarm-state.ts";
 import { toMs } from "../text/time.ts";
 import { type Displacement, replacedName } from "./activation.ts";
@@ -127,8 +128,12 @@ export function findSuccessor(state: SwarmState, name: string): string | undefin
 
 /** Returns the old copies that a stack has left under the names that its Compose file uses. */
 export function listLeftCopies(state: SwarmState, stack: string): readonly OldCopy[] {
+  const isOwn = ({ serviceId, writer }: CopyRecord): boolean => {
+    const service = state.get("service", serviceId);
+    return service === undefined ? writer.startsWith(`${stack}_`) : stackOf(service) === stack;
+  };
   const volumes = listCopies(state)
-    .filter(({ name, writer }) => writer.startsWith(`${stack}_`) && !replacedName.test(name))
+    .filter((copy) => isOwn(copy) && !replacedName.test(copy.name))
     .flatMap((copy) => toOldVolume(state, copy) ?? []);
   const paths = listDirectories(state).flatMap((it) => (it.stack === stack ? it.path : []));
   const directories = [...new Set(paths)].flatMap((path) =>

@@ -110,7 +110,7 @@ export function planRevert(
     return obstacle(
       `${target} has separate copies on ${nameSome([...new Set(all.map(({ node }) => hostOf(node)))])}, and nothing says which one to replace; use 'swarmctl volume export' and 'swarmctl volume import'`,
     );
-  const refusal = checkNode(source) ?? checkTarget(view, chosen);
+  const refusal = checkReachable(source) ?? checkTarget(view, chosen);
   if (refusal !== undefined) return refusal;
   const { kind, name, service } = chosen;
   const toHost = ({ node, user }: Candidate) => ({ ...toHostName(node), slot: user.slot });
@@ -153,5 +153,10 @@ function checkTarget(view: ReadView, target: Candidate): Refusal | undefined {
       `the data would go to ${hostOf(node)}, which the constraints of ${service.spec.annotations.name} exclude; change them first`,
     );
   const holder = findHolder(view, { operation: "restore", volumes: [name] });
-  return holder === undefined ? checkNode(node) : obstacle(describeHolder(holder));
+  return holder === undefined ? checkReachable(node) : obstacle(describeHolder(holder));
+}
+
+/** After a leader change, the restore begins only when the nodes have reconnected. */
+function checkReachable(node: Node): Refusal | undefined {
+  return node.status.state === "UNKNOWN" ? undefined : checkNode(node);
 }

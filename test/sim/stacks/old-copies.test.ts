@@ -1,0 +1,214 @@
+// Whatever displaces data leaves an old copy, which `volume ls --old` lists and `volume revert` puts back.
+import { expect, test } from "vitest";
+import { reportCopies } from "../../../packages/swarmd/src/core/local-data/copy-reports.ts";
+import { toArchive } from "../node/memory-programs.ts";
+import { backupLabels } from "./backup-hosts.ts";
+import { server } from "./directory-hosts.ts";
+import { OldCopyHosts } from "./old-copy-hosts.ts";
+
+const create = "service create -d --restart-delay 1s --name db";
+const first = { file: "first" };
+const second = { file: "second" };
+
+function compose(source: string, deploy: object = {}): string {
+  const db = { image: "db", volumes: [`${source}:/data`], deploy };
+  return JSON.stringify({ services: { db }, volumes: { a: {}, b: {} } });
+}
+
+async function withVolume(flags = "--sticky-volumes", mount = "data:/data") {
+  const hosts = new OldCopyHosts();
+  await hosts.ctl(`${create} --volume ${mount} ${flags} box`);
+  await hosts.wait(10_000);
+  const [own = ""] = hosts.runningOn;
+  hosts.node(own).write("data", first);
+  return { hosts, own, other: own === "node-3" ? "node-1" : "node-3" };
+}
+
+/** The data has moved from `own` to `other`, and has changed there. */
+async function afterMove(flags?: string) {
+  const { hosts, other, own } = await withVolume(flags);
+  const printed = await hosts.ctl(`service move db.1 ${other}`);
+  hosts.node(other).write("data", second);
+  return { hosts, other, own, printed };
+}
+
+/** Follows the advice of a message. */
+async function follow(hosts: OldCopyHosts, message: string): Promise<string> {
+  const [, line = ""] = /run 'swarmctl (volume revert [^']+)'/.exec(message) ?? [];
+  return await hosts.ctl(line);
+}
+
+test.each([
+  ["a", "shop_a", "shop_a", first, second],
+  ["./files", "/srv/shop/files", "bind-srv-shop-files", first, second],
+  ["./db.txt", "/srv/shop/db.txt", "bind-srv-shop-db.txt", { "": "first" }, { "": "second" }],
+])("a restore of %s is undone, and so is that", async (source, name, kept, saved, later) => {
+  const hosts = new OldCopyHosts();
+  const node = hosts.node("node-2");
+  const placement = { constraints: ["node.hostname==node-2"] };
+  node.write(name, saved);
+  await hosts.ctl("stack deploy", compose(source, { labels: backupLabels, placement }));
+  await hosts.enableBackups();
+  node.write(name, later);
+  hosts.requestRestore("shop_db");
+  await hosts.work(() => hosts.restoreOf("shop_db").phase === "done");
+  expect(node.read(name)).toEqual(saved);
+  expect(await hosts.listOld()).toEqual([`${kept}.replaced-ID node-2 ${name} restore`]);
+  expect(await hosts.ctl("volume ls --local")).toMatch(/\.replaced-\w+ +node-2 +replaced/);
+  const printed = await follow(hosts, hosts.restoreOf("shop_db").notes);
+  expect([node.read(name), hosts.runningOn]).toEqual([later, ["node-2"]]);
+  expect(await hosts.listOld()).toContain(`${kept}.replaced-ID node-2 ${name} revert`);
+  await follow(hosts, printed);
+  expect([node.read(name), hosts.runningOn]).toEqual([saved, ["node-2"]]);
+});
+
+test.each(["--sticky-volumes", "--mode global"])("an import is undone with %s", async (flags) => {
+  const { hosts, own } = await withVolume(flags);
+  await hosts.ctl("service rm db");
+  await hosts.wait(10_000);
+  const line = `volume import data /shop/a.tar --replace --node ${own}`;
+  const { stderr } = await hosts.run({ line, files: { "a.tar": toArchive(second) } });
+  expect(hosts.node(own).read("data"), stderr).toEqual(second);
+  await hosts.ctl(`${create} --volume data:/data ${flags} box`);
+  await hosts.wait(10_000);
+  expect(await hosts.listOld()).toEqual([`data.replaced-ID ${own} data import`]);
+  await follow(hosts, stderr);
+  expect(hosts.node(own).read("data")).toEqual(first);
+  expect(hosts.runningOn).toContain(own);
+});
+
+test("a volume that 0.5.0 has kept is listed and put back, but cannot be chosen", async () => {
+  const { hosts, own } = await withVolume();
+  const name = "data.replaced-0123abcd";
+  hosts.node(own).write(name, second);
+  expect(await hosts.loadOld()).toMatchObject([{ name, copyOf: "data", reason: "replaced" }]);
+  await follow(hosts, await hosts.ctl(`volume choose ${name} --node ${own}`, "", server, 1));
+  expect(hosts.node(own).read("data")).toEqual(second);
+});
+
+test("the copy that a move has left is put back on the service's new node", async () => {
+  const { hosts, other, own, printed } = await afterMove();
+  expect(await hosts.listOld()).toEqual([`data ${own} data move`]);
+  await follow(hosts, printed);
+  expect([hosts.node(other).read("data"), hosts.runningOn]).toEqual([first, [other]]);
+  expect(hosts.node(other).read(await hosts.findOld("revert"))).toEqual(second);
+});
+
+test("if that node is lost, the service returns to the old copy's", async () => {
+  const { hosts, other, own } = await afterMove();
+  await hosts.setPower(other, false);
+  await hosts.ctl("volume revert data");
+  expect([hosts.node(own).read("data"), hosts.runningOn]).toEqual([first, [own]]);
+  await hosts.setPower(other, true);
+  expect(await hosts.listOld()).toContain(`data ${other} data choice`);
+  await hosts.ctl(`volume revert data --node ${other}`);
+  expect([hosts.node(own).read("data"), hosts.runningOn]).toEqual([second, [own]]);
+});
+
+test("a choice is undone", async () => {
+  const { hosts, own } = await afterMove();
+  const printed = await hosts.ctl(`volume choose data --node ${own}`);
+  await hosts.wait(20_000);
+  expect([hosts.node(own).read("data"), hosts.runningOn]).toEqual([first, [own]]);
+  await follow(hosts, printed);
+  expect([hosts.node(own).read("data"), hosts.runningOn]).toEqual([second, [own]]);
+});
+
+test("a new replica starts empty beside an outdated copy, which keeps its files", async () => {
+  const { hosts, other, own } = await afterMove("--replicas-max-per-node 1");
+  await hosts.ctl("service scale db=3");
+  expect(hosts.node(own).read("data")).toEqual({});
+  expect(hosts.node(other).read("data")).toEqual(second);
+  expect(await hosts.listOld()).toEqual([`data.replaced-ID ${own} data move`]);
+  expect(hosts.node(own).read(await hosts.findOld("move"))).toEqual(first);
+});
+
+test.each([
+  ["a", "shop_a", "b", "shop_b"],
+  ["./a", "/srv/shop/a", "b", "shop_b"],
+  ["a", "shop_a", "./b", "/srv/shop/b"],
+])("%s is an old copy while the service mounts other data", async (from, old, to, name) => {
+  const hosts = new OldCopyHosts();
+  await hosts.ctl("stack deploy", compose(from));
+  const [own = ""] = hosts.runningOn;
+  hosts.node(own).write(old, first);
+  await hosts.wait(5000);
+  await hosts.ctl("stack deploy", compose(to));
+  const startMs = hosts.swarm.now;
+  await hosts.wait(60_000);
+  hosts.changeLeader();
+  const [copy, ...others] = await hosts.loadOld();
+  expect([copy, others]).toMatchObject([{ name: old, node: own, reason: "unmounted" }, []]);
+  expect(Math.abs(copy.atMs - startMs)).toBeLessThan(30_000);
+  await hosts.ctl(`volume revert ${old}`);
+  expect(hosts.runningOn.map((it) => hosts.node(it).read(name))).toEqual([first]);
+  await hosts.ctl("stack deploy", compose(from));
+  expect(await hosts.listOld()).toEqual([expect.stringMatching(`^${name} .* unmounted$`)]);
+});
+
+test("the data of a removed service needs a target", async () => {
+  const { hosts, own } = await withVolume();
+  await hosts.ctl("service rm db");
+  expect(await hosts.listOld()).toEqual([`data ${own} data unmounted`]);
+  expect(await hosts.ctl("volume revert data", "", server, 1)).toContain("with --to");
+  await hosts.ctl("service create --name next --volume other:/data box");
+  await hosts.ctl("volume revert data --to other");
+  expect(hosts.runningOn.map((it) => hosts.node(it).read("other"))).toEqual([first]);
+});
+
+test("a revert outlasts its client and a leader at any request, and no task sees the swap", async () => {
+  let count = 0;
+  for (let point = 1; point <= count + 1; point += 1) {
+    const { hosts, other } = await afterMove();
+    const callNode = hosts.callNode.bind(hosts);
+    count = 0;
+    hosts.callNode = async (...parts) => {
+      const reply = await callNode(...parts);
+      if (++count === point) hosts.changeLeader();
+      return reply;
+    };
+    const users: string[] = [];
+    hosts.node(other).before.activate = () => users.push(...hosts.runningOn);
+    await hosts.run({ line: "volume revert data", isKilled: (writes) => writes.length > 0 });
+    await hosts.wait(60_000);
+    expect(hosts.restoreOf("db")).toMatchObject({ error: "", phase: "done" });
+    expect([hosts.node(other).read("data"), hosts.runningOn, users]).toEqual([first, [other], []]);
+    const kept = hosts
+      .node(other)
+      .listVolumes()
+      .filter((it) => it !== "data");
+    expect(kept.map((it) => hosts.node(other).read(it))).toEqual([second]);
+  }
+  expect(count).toBeGreaterThan(5);
+});
+
+test("a revert that has failed keeps the service stopped, and names the command that finishes it", async () => {
+  const { hosts, other } = await afterMove();
+  hosts.node(other).after.activate = () => Promise.reject(new Error("the response is lost"));
+  const printed = await hosts.ctl("volume revert data", "", server, 1);
+  expect(hosts.runningOn).toEqual([]);
+  delete hosts.node(other).after.activate;
+  await hosts.ctl(/then run 'swarmctl ([^']+)'/.exec(printed)?.[1] ?? "");
+  expect([hosts.node(other).read("data"), hosts.runningOn]).toEqual([first, [other]]);
+});
+
+test("a removed stack keeps Compose blocked on the host that has only an old copy", async () => {
+  const hosts = new OldCopyHosts();
+  await hosts.ctl("stack deploy", compose("a"));
+  const [own = ""] = hosts.runningOn;
+  const other = own === "node-3" ? "node-1" : "node-3";
+  hosts.node(own).write("shop_a", first);
+  await hosts.ctl(`service move shop_db.1 ${other}`);
+  expect(await hosts.ctl("stack rm shop")).toContain(
+    `the current data of shop_a is on ${other}, and ${own} has only an old copy`,
+  );
+  const isBlocked = (hostname: string) => {
+    const node = hosts.node(hostname);
+    const copies = node.listVolumes().map((name) => ({ name, marker: node.markerOf(name) }));
+    const report = { hostname, copies, directories: {}, localPaths: {}, stacks: ["shop"] };
+    return hosts.swarm.write((tx) => reportCopies(report, tx, hostname)).value.stacks.shop;
+  };
+  expect([isBlocked(own), isBlocked(other)]).toEqual([true, false]);
+  await hosts.ctl(`volume rm shop_a --node ${own}`);
+  expect(isBlocked(own)).toBe(false);
+});
