@@ -52,7 +52,6 @@ export {
   newRepository,
   newRestore,
   overdueMs,
-  parseCopyKey,
   pinRecords,
   type RecoveryRecord,
   type RepositoryRecord,
@@ -62,10 +61,8 @@ export {
   restoreRecords,
   statusRecords,
   swarmKey,
-  toCopyKey,
 } from "./records.ts";
 export {
-  adviseRecovery,
   checkVariables,
   formatKit,
   isAppendOnly,
@@ -76,7 +73,7 @@ export {
   selectCredentials,
 } from "./recovery-kit.ts";
 export type { HeldCopy, KeptData, RestoreStep, SlotHost } from "./restore-steps.ts";
-export { listPossiblyKept, toKept } from "./restore-steps.ts";
+export { listPossiblyKept, parseCopyKey, toCopyKey, toKept } from "./restore-steps.ts";
 export {
   describeVerificationChange,
   digestRecipe,

@@ -297,15 +297,6 @@ export const restoreRecords: RecordKind<RestoreRecord> = defineRecordKind<Restor
   },
 );
 
-export function toCopyKey(name: string, nodeId: string): string {
-  return `${name}/${nodeId}`;
-}
-
-export function parseCopyKey(key: string): { readonly name: string; readonly nodeId: string } {
-  const at = key.lastIndexOf("/");
-  return { name: key.slice(0, at), nodeId: key.slice(at + 1) };
-}
-
 /** Whether the restore may still change data. */
 export function isRestoreActive(restore: RestoreRecord): boolean {
   const { phase } = restore;

@@ -115,10 +115,3 @@ function findBackend(location: string): RegExp | undefined {
     ? credentials[scheme]
     : undefined;
 }
-
-/** `isAlone` means that this swarm has one node. */
-export function adviseRecovery(kit: string, isAlone: boolean): string {
-  const hosts = isAlone ? "--local" : "HOST...";
-  const restore = `swarmctl up ${hosts} --restore ${formatShellLine([kit])}`;
-  return `if that swarm is lost, recover it, which replaces this swarm's services and data: run 'swarmctl down ${hosts}' and '${restore}'`;
-}

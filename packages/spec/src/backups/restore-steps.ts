@@ -107,3 +107,13 @@ export function listPossiblyKept(
   const step = steps.find(({ state }) => state === "ready");
   return step ? [...kept, toKept(step, toKeptName(step.name, step.staging), false)] : kept;
 }
+
+/** Names a copy in a restore's record. */
+export function toCopyKey(name: string, nodeId: string): string {
+  return `${name}/${nodeId}`;
+}
+
+export function parseCopyKey(key: string): { readonly name: string; readonly nodeId: string } {
+  const at = key.lastIndexOf("/");
+  return { name: key.slice(0, at), nodeId: key.slice(at + 1) };
+}

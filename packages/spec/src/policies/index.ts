@@ -43,7 +43,6 @@ export {
   listFeatures,
   pullsFirst,
   storesImages,
-  supportsBackups,
   supportsRouteOptions,
   supportsStateful,
 } from "./mixed-managers.ts";

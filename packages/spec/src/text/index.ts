@@ -17,6 +17,6 @@ export {
   toPrintableLines,
 } from "./printable.ts";
 export { formatBytes, formatCpus, formatGenericResource, sum } from "./quantity.ts";
-export { formatRestoreCommand, formatRevertCommand } from "./restore-command.ts";
+export { adviseRecovery, formatRestoreCommand, formatRevertCommand } from "./restore-command.ts";
 export { formatAgo, formatPast, formatRelative, formatSpan, newestFirst, toMs } from "./time.ts";
 export { formatFinding, wireTexts } from "./wire-texts.ts";

@@ -25,3 +25,10 @@ export function formatRestoreCommand(
 export function formatRevertCommand(name: string, hostname: string): string {
   return `swarmctl volume revert ${formatShellLine([name, "--node", hostname])}`;
 }
+
+/** For another swarm's backups or kit. `isAlone` means that this swarm has one node. */
+export function adviseRecovery(kit: string, isAlone: boolean): string {
+  const hosts = isAlone ? "--local" : "HOST...";
+  const restore = `swarmctl up ${hosts} --restore ${formatShellLine([kit])}`;
+  return `if that swarm is lost, recover it, which replaces this swarm's services and data: run 'swarmctl down ${hosts}' and '${restore}'`;
+}

@@ -1,4 +1,5 @@
-import { adviseRecovery, formatKit, type KitVariables, parseKit } from "@swarmkit/spec/backups";
+import { formatKit, type KitVariables, parseKit } from "@swarmkit/spec/backups";
+import { adviseRecovery } from "@swarmkit/spec/text";
 import { CliError } from "../../base/errors.ts";
 import { decodeText } from "../../base/parse/decode-text.ts";
 import { parseName } from "../../base/parse/text.ts";

@@ -8,11 +8,12 @@ import {
   parseCopyKey,
   recoveryRecords,
   restoreRecords,
+  supportsBackups,
   toCopyKey,
 } from "@swarmkit/spec/backups";
 import { bindingsOf, listSlots, protectsData, toData, userOfSlot } from "@swarmkit/spec/data-model";
 import { nameSome } from "@swarmkit/spec/parse";
-import { findUnawareManagers, hasFeature, supportsBackups } from "@swarmkit/spec/policies";
+import { findUnawareManagers, hasFeature } from "@swarmkit/spec/policies";
 import { describeBackupTime } from "@swarmkit/spec/problems";
 import { listRecords, type SwarmState } from "@swarmkit/spec/swarm-state";
 import { CliError } from "../../base/errors.ts";
@@ -146,12 +147,12 @@ async function askNodes(
   nodes: readonly Node[],
   name: string,
 ): Promise<{ readonly having: readonly Node[]; readonly silent: readonly Node[] }> {
-  const isPath = toData(name).kind === "path";
+  const { kind } = toData(name);
   const able = nodes.filter(
-    (it) => supportsBackups(it) && (!isPath || hasFeature(it, "host-paths")),
+    (it) => supportsBackups(it) && (kind !== "path" || hasFeature(it, "host-paths")),
   );
   const answers = await inTurns(able, questionsAtOnceMax, (node) =>
-    isPath
+    kind === "path"
       ? inspectPath(context, node, name)
       : inspectCopy(context.client, node, name).catch(() => undefined),
   );

@@ -1,8 +1,9 @@
 // A repository can have the backups of other swarms. One of those may be a lost swarm whose data the user wants back.
 
 import type { BackupEntry } from "@swarmkit/proto/types";
-import { adviseRecovery, formatBackupTime, swarmKey } from "@swarmkit/spec/backups";
+import { formatBackupTime, swarmKey } from "@swarmkit/spec/backups";
 import { nameSome } from "@swarmkit/spec/parse";
+import { adviseRecovery } from "@swarmkit/spec/text";
 import type { Refusal } from "../lib/outcome.ts";
 import type { ReadView } from "../store/types.ts";
 import { obstacle } from "./backup-plan.ts";
