@@ -94,6 +94,7 @@ test("in a shared repository, the first restore must choose between the two swar
 test("an ID brings back a service that only the other swarm has had", async () => {
   const { id, site } = await startReplacement();
   await run(site, "backup enable /backups --share-repository");
+  expect(await run(site, "backup restore db", 1)).toContain(`add --id ${id} for that swarm's`);
   await run(site, `backup restore db --id ${id}`);
   expect([site.read("data"), site.listUsed()]).toEqual(["saved", ["data"]]);
 });

@@ -29,7 +29,7 @@ import {
   awaitJob,
   describeRunningJob,
 } from "../../operations/backups/await-jobs.ts";
-import { checkPredecessor } from "../../operations/backups/check-predecessor.ts";
+import { checkPredecessor, checkPredecessors } from "../../operations/backups/check-predecessor.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
 import {
   type AnyCommand,
@@ -216,6 +216,7 @@ async function recreate(
   const { client, confirm, nowMs } = context;
   const onlyRecreates = flags.stack === true || flags.keepData === true;
   if (!onlyRecreates && !(await findRecord(client, repositoryRecords, currentKey))) return false;
+  if (flags.id === undefined && flags.keepData !== true) await checkPredecessors(context, name);
   const request = {
     name,
     isStack: flags.stack === true,

@@ -34,3 +34,11 @@ export async function checkPredecessor(
     remedy: remedy.join(", or "),
   });
 }
+
+/** Checks the service of this name, or each service of the stack. */
+export async function checkPredecessors(context: CommandContext, name: string): Promise<void> {
+  const { backups } = await context.client.call("ListBackups", { all: true });
+  const related = backups.filter(({ service, stack }) => service === name || stack === name);
+  for (const [service, all] of Map.groupBy(related, (it) => it.service))
+    await checkPredecessor(context, service, all);
+}
