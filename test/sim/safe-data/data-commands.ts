@@ -33,23 +33,20 @@ export class DataCommands {
 
   /** Rule: a backup that succeeds has all that the replicas can write to. */
   async backUp(service: string): Promise<void> {
-    const { archives, replicas, repository } = this.#world;
+    const { archives, replicas } = this.#world;
     const wasSettled = this.#isSettled(service);
     const sights = wasSettled ? this.#listWritable(service) : [];
     const earlier = archives.length;
-    const { exitCode } = await this.#user.run(`backup run ${service}`);
+    const { exitCode, stdout } = await this.#user.run(`backup run ${service}`);
     if (exitCode === 9) await this.#user.run(`backup run ${service} --cancel`);
     if (exitCode !== 0 || !replicas.isProtecting) return;
     const saved = archives.slice(earlier).flatMap((it) => (it.service === service ? it.data : []));
     const missed = sights.filter(({ writes }) => writes.some((it) => !saved.join().includes(it)));
     if (missed.length > 0)
       throw new Violation("backup", `it succeeds without ${missed.map(describe).join(", ")}`);
-    const known = new Set(this.#backups.map(({ id }) => id));
-    const own = repository.catalog.complete.filter((it) => it.service === service);
-    const id = own.findLast((it) => !known.has(it.id))?.id;
     const mounts = this.#world.findService(service)?.spec.task.container?.mounts ?? [];
     const paths = [...mounts.map(({ target }) => target), ...sights.map(({ path }) => path)];
-    if (id !== undefined) this.#backups.push({ id, service, paths, sights });
+    this.#backups.push({ id: stdout.trim(), service, paths, sights });
     this.counts.saved += 1;
   }
 
