@@ -333,3 +333,46 @@ describe.runIf(isPossible)("a Compose project on the host's network", () => {
     await expectRefused("up -d", /already in use/);
   });
 });
+
+describe.runIf(isPossible)("a Compose project with files outside its mounts", () => {
+  const app = { ...common, command: "sleep 999" };
+  const toKept = (line, extra = {}) =>
+    toDeploy(line, (_, file) => {
+      const placed = { ...deploy, placement: { constraints: ["node.role==manager"] } };
+      file.services = { app: { ...app, deploy: placed, ...extra } };
+      file.volumes = { db: {} };
+    });
+
+  test("keeps them as an old copy, which a new volume can take over", async () => {
+    writeFileSync(join(hosts.local.directory, "own.json"), JSON.stringify({ services: { app } }));
+    await shell.sh("compose -p own -f own.json up -d");
+    await shell.sh(
+      "docker exec own-app-1 sh -c 'mkdir -p /app/db /tmp; echo rows >/app/db/*a; chown -R 7 /app/db; echo x >/tmp/x'",
+    );
+    const { stderr, stdout } = await hosts.local.ctl(...toKept("--adopt own"));
+    expect(stdout, stderr).toMatch(/- files +app:\/app .*at least 5 ?B/);
+    expect(await shell.sh("compose -p own -f own.json ps --all --quiet")).toBe("");
+    await shell.sh("docker volume prune --all --force");
+    const listed = await hosts.local.mustCtl("volume", "ls", "--old", "--filter", "name=own");
+    expect(listed).toMatch(/one +own_app:\/app +adoption .* 5 ?B/);
+    await hosts.local.mustCtl(...toKept("own", { volumes: ["db:/app/db"] }));
+    const [, revert] = /run 'swarmctl (volume revert [^']+)'/.exec(stderr);
+    await hosts.local.mustCtl(...revert.split(" "));
+    const task = await shell.sh("docker ps -qf name=own_app");
+    const read = "cat /app/db/*; stat -c %u /app/db";
+    expect(await shell.sh(`docker exec ${task} sh -c '${read}'`)).toBe("rows\n7");
+  });
+});
+
+describe.runIf(isPossible)("a stack on an attachable network", () => {
+  test("reserves the names of its writers", async () => {
+    const words = toDeploy("open", (_, file) => {
+      const placed = { ...deploy, placement: { constraints: ["node.role==manager"] } };
+      file.services = { db: { ...common, command: serve, volumes: ["./open:/w"], deploy: placed } };
+      file.networks = { default: { attachable: true } };
+    });
+    await hosts.local.mustCtl(...words);
+    const { stderr } = await shell.attempt("compose -p open -f stack.json up -d");
+    expect(stderr).toContain("already in use");
+  });
+});

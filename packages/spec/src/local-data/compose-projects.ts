@@ -16,6 +16,7 @@ export const composeLabels = {
 /** The project's name and an operation follow. */
 export const projectRequestPrefix = "/swarmd/projects/";
 export const projectOperations = [
+  "files",
   "pull",
   "suspend",
   "renew",
@@ -24,6 +25,23 @@ export const projectOperations = [
   "release",
 ] as const;
 export type ProjectOperation = (typeof projectOperations)[number];
+
+/** A directory in which a container has changed files outside its mounts. */
+export interface OwnFiles {
+  readonly containerId: string;
+  readonly path: string;
+  /** Only some of a directory's files are measured. */
+  readonly bytesMin: number;
+  /** False for the little that an image's start-up script changes among its programs and settings. */
+  readonly isData: boolean;
+}
+
+export interface ProjectResult {
+  readonly warning?: string | undefined;
+  readonly files?: readonly OwnFiles[];
+  /** The old copies in which a removal has kept those files. */
+  readonly kept?: readonly { readonly name: string; readonly copyOf: string }[];
+}
 
 /** If no task has taken its place, a suspended project runs again this long after its client's last request. */
 export const suspensionLeaseMs = 15_000;

@@ -12,6 +12,7 @@ import { keepAdoptedVolumes } from "./adopt/adopted-volumes.ts";
 import { type Adoption, checkAdoption, findAdoption, listHostPaths } from "./adopt/adoption.ts";
 import { checkDrift } from "./adopt/check-drift.ts";
 import { checkObstacles } from "./adopt/check-obstacles.ts";
+import { reviewOwnFiles } from "./adopt/own-files.ts";
 import { describeRestarts } from "./check/check-meaning.ts";
 import { checkBeforeBuild, type Prepared, planAndCheck } from "./check/plan-and-check.ts";
 import { reportProblems } from "./check/report-problems.ts";
@@ -182,7 +183,9 @@ async function prepareStack(
   const acceptedCodes = (prepared.acceptedCodes ?? []).filter(
     (it) => it !== "outdated-directory" || !placed.confirmsCopies,
   );
-  return { ...prepared, acceptedCodes, adoption, recordHome };
+  const files = adoption && (await reviewOwnFiles(context, adoption, prepared.plan));
+  const risks = [...(prepared.risks ?? []), ...(files?.risks ?? [])];
+  return { ...prepared, acceptedCodes, adoption, ownFiles: files?.lines, recordHome, risks };
 }
 
 interface LoadedStack

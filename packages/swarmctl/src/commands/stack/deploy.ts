@@ -123,7 +123,10 @@ export async function showPlan(
   const { adoption, plan } = prepared;
   const isPlan = isDryRun(flags);
   if (flags.quiet !== true || isPlan)
-    context.write(formatPlan(plan) + formatLines(adoption ? describeAdoption(adoption, plan) : []));
+    context.write(
+      formatPlan(plan) +
+        formatLines(adoption ? describeAdoption(adoption, plan, prepared.ownFiles) : []),
+    );
   if (flags.detach === true) warnOfUnorderedUpdates(context, plan);
   const anonymous = await findAnonymousVolumes(context, plan);
   const canCancel = isPlan || (flags.yes !== true && context.confirm !== undefined);

@@ -8,6 +8,7 @@ import {
   type ListedContainer,
   listWrittenData,
   type ProjectOperation,
+  type ProjectResult,
   projectOf,
   projectRequestPrefix,
   suspensionLeaseMs,
@@ -15,6 +16,7 @@ import {
 import { formatShellLine } from "@swarmkit/spec/parse";
 import { listMembers } from "@swarmkit/spec/pods";
 import { suggestSetting } from "@swarmkit/spec/problems";
+import { formatRevertCommand } from "@swarmkit/spec/text";
 import { CliError, type ErrorKind } from "../../base/errors.ts";
 import { hasStatus } from "../../client/rpc-error.ts";
 import { nodeName } from "../../format/names.ts";
@@ -22,6 +24,7 @@ import { toPrintable } from "../../format/printable.ts";
 import { askEngine } from "../../operations/ask-engine.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
 import { readLocalData } from "../../operations/local-data/requests.ts";
+import { inspectCopy } from "../../operations/local-data/volume-index.ts";
 import { describeTask } from "../../operations/task/find-running.ts";
 import type { Adoption } from "../../stack/adopt/adoption.ts";
 import type { Prepared } from "../../stack/check/plan-and-check.ts";
@@ -72,13 +75,23 @@ export class Takeover {
       over.abort();
     }
     if (!isQuiet) context.write(`Removing the containers of ${this.#title}\n`);
-    const { warning } = (await this.#request("remove")) as { readonly warning?: string };
+    const { kept = [], warning } = (await this.#request("remove")) as ProjectResult;
+    for (const { copyOf, name } of kept) await this.#announceOldCopy(name, copyOf);
     if (warning) context.tell(`Warning: ${toPrintable(warning)}\n`);
     const { stack } = this.#prepared.plan;
     if (!isQuiet)
       context.tell(
         `Note: from now on, run 'swarmctl stack deploy ${stack}' instead of 'docker compose up', also in scripts, cron jobs and systemd units. If Compose reports a name conflict, do not remove that container: it protects your data\n`,
       );
+  }
+
+  async #announceOldCopy(name: string, copyOf: string): Promise<void> {
+    const { node } = this.#adoption;
+    // Lets the next command find the volume. The node reports it later if this fails.
+    await inspectCopy(this.#context.client, node, name).catch(() => undefined);
+    const revert = formatRevertCommand(name, nodeName(node));
+    const note = `the changed files in ${copyOf} are kept as an old copy; if you need them, mount a volume there, and run '${revert}'`;
+    this.#context.tell(`Note: ${toPrintable(note)}\n`);
   }
 
   /** Does everything that can be done while the project is still running. */

@@ -133,7 +133,11 @@ function writesTo(spec: ServiceSpec, path: string, source: string): boolean {
   );
 }
 
-export function describeAdoption({ containers, node }: Adoption, plan: StackPlan): readonly Line[] {
+export function describeAdoption(
+  { containers, node }: Adoption,
+  plan: StackPlan,
+  ownFiles: readonly Line[] = [],
+): readonly Line[] {
   const data = containers.flatMap((container) =>
     [...listWrittenData(container)].map(
       ([path, source]): Line => ["=", "data", `${serviceKeyOf(container)}:${path}`, source],
@@ -155,5 +159,5 @@ export function describeAdoption({ containers, node }: Adoption, plan: StackPlan
       ],
     );
   const remark = `on ${nodeName(node)}; stops ${nameSome(containers.map(containerName))}, and removes them once the stack runs`;
-  return [...data, ...reruns, ["-", "project", plan.stack, remark]];
+  return [...data, ...ownFiles, ...reruns, ["-", "project", plan.stack, remark]];
 }

@@ -23,7 +23,7 @@ import { findRefusedField } from "@swarmkit/spec/stack";
 import { checkChanges, throwFirstError } from "../../operations/admission.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
 import { toKey } from "../../operations/diff/find-changes.ts";
-import { needsConsent } from "../../operations/risks.ts";
+import { needsConsent, type Risk } from "../../operations/risks.ts";
 import type { Comparisons, DataStep } from "../plan/data-plan.ts";
 import { type Changes, changeData, type ObjectChange, toRequests } from "../plan/list-changes.ts";
 import type { PlanInput, StackPlan } from "../plan/plan.ts";
@@ -75,7 +75,7 @@ export function listRequests({
 export interface Consents {
   /** The findings that need --lenient. */
   readonly acceptedCodes?: readonly string[];
-  readonly risks?: readonly Finding[];
+  readonly risks?: readonly Risk[];
 }
 
 export async function validateChanges(

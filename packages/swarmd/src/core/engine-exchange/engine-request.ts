@@ -150,7 +150,7 @@ export function readEngineRequest(method: string, pathAndQuery: string): Outcome
       name,
       target: project,
       // A release only anticipates what follows from the removal of the stack.
-      isChange: operation !== "renew" && operation !== "release",
+      isChange: !["files", "renew", "release"].includes(projectOperation),
       projectOperation,
     });
   }

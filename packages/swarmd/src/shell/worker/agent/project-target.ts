@@ -22,11 +22,11 @@ export function projectTarget(projects: ProjectHost): ExchangeTarget {
   };
 }
 
-/** `run` continues if the client disconnects, so that no project stays half stopped. It may return a warning. */
+/** `run` continues if the client disconnects, so that no project stays half stopped. */
 function serve(signal: AbortSignal, run: (body: string) => Promise<unknown>): TargetConnection {
   const received = Promise.withResolvers<string>();
   let body = Buffer.alloc(0);
-  const reply = (status: number, value: object): Awaited<TargetConnection["response"]> => ({
+  const reply = (status: number, value: unknown): Awaited<TargetConnection["response"]> => ({
     status,
     headers: {},
     output: Readable.from([Buffer.from(JSON.stringify(value))]),
@@ -34,7 +34,7 @@ function serve(signal: AbortSignal, run: (body: string) => Promise<unknown>): Ta
   signal.addEventListener("abort", () => received.reject(signal.reason), { once: true });
   return {
     response: received.promise.then(run).then(
-      (warning) => reply(200, { warning }),
+      (result) => reply(200, result ?? {}),
       (error: unknown) => reply(500, { message: messageOf(error) }),
     ),
     async write(data) {

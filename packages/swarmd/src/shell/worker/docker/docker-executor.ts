@@ -339,6 +339,7 @@ export class DockerExecutor implements Executor {
     await this.nameKeeper.open(join(directory, "reserved-names"));
     this.#stackEvents.watchAll(() => void this.nameKeeper.changed());
     return await SuspendedProjects.open({
+      keeper: this.volumeKeeper,
       names: this.nameKeeper,
       directory,
       engine: this.#engine,

@@ -1,10 +1,12 @@
 // The Docker Engine API calls that the executor needs. Calls throw an `ExecutorError` unless noted otherwise.
+import type { IncomingMessage } from "node:http";
 import { PassThrough, Readable } from "node:stream";
 import { finished } from "node:stream/promises";
 import type { Timestamp } from "@swarmkit/proto/types";
 import { otherMarkers } from "@swarmkit/spec/labels";
 import type Docker from "dockerode";
 import type { Millis } from "../../../core/lib/time.ts";
+import type { FileChange } from "../../../core/local-data/own-files.ts";
 import { orAborted } from "../../base/or-aborted.ts";
 import { ExecutorError } from "../executor/port.ts";
 import { isKeeper } from "../executor/volume-engine.ts";
@@ -176,6 +178,27 @@ export class Engine {
   /** Does nothing if the container is missing. */
   async renameContainer(reference: string, name: string): Promise<void> {
     await this.#api.find({}, () => this.#api.short.getContainer(reference).rename({ name }));
+  }
+
+  async listChanges(id: string): Promise<readonly FileChange[]> {
+    const changes = await this.#api.find({}, () => this.#api.short.getContainer(id).changes());
+    return changes ?? [];
+  }
+
+  /** Returns 0 unless the container has a regular file at the path. */
+  async measureFile(id: string, path: string): Promise<number> {
+    const response: IncomingMessage | undefined = await this.#api.find({}, () =>
+      this.#api.short.getContainer(id).infoArchive({ path }),
+    );
+    const stat = response?.resume().headers["x-docker-container-path-stat"];
+    const { mode, size } = stat ? JSON.parse(Buffer.from(String(stat), "base64").toString()) : {};
+    // Go keeps the types of other files in the highest byte.
+    return mode < 2 ** 24 ? size : 0;
+  }
+
+  /** Streams the container's files, without those in its mounts, as a tar archive. */
+  async exportContainer(id: string, abortSignal: AbortSignal): Promise<NodeJS.ReadableStream> {
+    return await this.#api.call({}, () => this.#api.logs.getContainer(id).export({ abortSignal }));
   }
 
   /** Lists the running containers that have a mount at one of the paths. */

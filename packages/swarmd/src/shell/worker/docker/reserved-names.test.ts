@@ -24,6 +24,7 @@ test.each([
 
 test.each([
   [{ ingress: {}, shop_default: {} }, []],
+  [{ ingress: {}, shop_attachable: {} }, ["shop"]],
   [{ ingress: {} }, ["shop"]],
 ])("a writer is judged by the networks %j with which it starts", async (Networks, stacks) => {
   const writer = {
@@ -36,6 +37,9 @@ test.each([
   const engine = {
     listContainers: async (labels) => (labels.includes(stackLabel) ? [writer] : []),
     findVolume: async () => undefined,
+    findNetwork: async (name) => ({
+      IPAM: { Config: [name === "shop_attachable" ? { IPRange: "10.0.1.192/27" } : {}] },
+    }),
   };
   const log = { warn() {} };
   const names = new ReservedNames({ engine, log, clock: new ManualClock(), signal });

@@ -206,16 +206,13 @@ export class ReservedNames implements NameKeeper {
     this.#failures = 0;
   }
 
-  /** After `docker compose down`, the labels of a volume show that a stack continues a project. Without a network of its own, any stack may do so. */
+  /** After `docker compose down`, the labels of a volume show that a stack continues a project. Without a closed network, any stack may do so. */
   async #examine(task: ContainerInfo): Promise<void> {
     const { engine, signal } = this.#options;
     const { [stackLabel]: stack = "" } = task.Labels;
     const name = findComposeName(task.Labels);
     if (name === undefined) return;
-    // Compose fails if the stack has its network. A hyphen may stand for a dot, and then the names differ.
-    const hasNetwork = Object.keys(task.NetworkSettings.Networks).some(
-      (it) => it.startsWith(`${stack}_`) && !it.includes("-", stack.length),
-    );
+    const hasNetwork = await this.#hasClosedNetwork(task, stack);
     for (const source of listWrittenData(task).values()) {
       const isAtRisk = hasNetwork
         ? !source.startsWith("/") &&
@@ -223,6 +220,20 @@ export class ReservedNames implements NameKeeper {
         : !anonymousVolumeName.test(source);
       if (isAtRisk || this.stacks.includes(stack)) await this.#record(stack, [name]);
     }
+  }
+
+  /** Compose uses the stack's network as its own, but its containers start only on an attachable one. */
+  async #hasClosedNetwork({ NetworkSettings }: ContainerInfo, stack: string): Promise<boolean> {
+    // A hyphen may stand for a dot, and then the names differ.
+    const own = Object.keys(NetworkSettings.Networks).filter(
+      (it) => it.startsWith(`${stack}_`) && !it.includes("-", stack.length),
+    );
+    for (const name of own) {
+      const pools = (await this.#options.engine.findNetwork(name))?.IPAM?.Config ?? [];
+      // The engine has an address range of its own only on an attachable network.
+      if (!pools.some(({ IPRange }) => IPRange)) return true;
+    }
+    return false;
   }
 
   async #record(stack: string, names: readonly string[]): Promise<void> {

@@ -2,7 +2,13 @@
 // client nor a reboot can leave both the project and its stack down.
 import { mkdir, readdir, rm } from "node:fs/promises";
 import { basename, join } from "node:path";
-import { isActive, listWrittenData, suspensionLeaseMs } from "@swarmkit/spec/local-data-operations";
+import {
+  containerName,
+  isActive,
+  listWrittenData,
+  type ProjectResult,
+  suspensionLeaseMs,
+} from "@swarmkit/spec/local-data-operations";
 import { stackLabel } from "@swarmkit/spec/stack";
 import type { ContainerInfo } from "dockerode";
 import { atomicWrite, readFileIfAny } from "../../base/atomic-file.ts";
@@ -11,6 +17,7 @@ import type { Logger } from "../../base/log.ts";
 import { messageOf } from "../../base/message-of.ts";
 import { Semaphore } from "../../base/semaphore.ts";
 import type { ProjectHost } from "../executor/port.ts";
+import type { VolumeKeeper } from "../executor/volume-engine.ts";
 import {
   listNamesToReserve,
   listProject,
@@ -23,6 +30,7 @@ import {
 import { taskLabels } from "./container-config.ts";
 import type { Engine } from "./engine.ts";
 import type { ImagePuller } from "./image-puller.ts";
+import { findOwnFiles, keepOwnFiles } from "./own-files.ts";
 import type { ReservedNames } from "./reserved-names.ts";
 
 /** The client may have died while it was removing a failed stack, whose tasks take a while to stop. */
@@ -38,6 +46,7 @@ interface Options {
   readonly directory: string;
   readonly engine: Engine;
   readonly images: ImagePuller;
+  readonly keeper: VolumeKeeper;
   readonly names: ReservedNames;
   readonly clock: Clock;
   readonly log: Logger;
@@ -63,6 +72,15 @@ export class SuspendedProjects implements ProjectHost {
     for (const file of files)
       if (file.endsWith(".json")) await projects.renew(basename(file, ".json"));
     return projects;
+  }
+
+  async files(name: string): Promise<ProjectResult> {
+    const { engine } = this.#options;
+    const files = [];
+    for (const container of await listProject(engine, name))
+      for (const { paths: _, ...directory } of await findOwnFiles(engine, container))
+        files.push(directory);
+    return { files };
   }
 
   async pull(image: string, registryAuth: string): Promise<void> {
@@ -112,11 +130,14 @@ export class SuspendedProjects implements ProjectHost {
     });
   }
 
-  async remove(name: string): Promise<string | undefined> {
-    await this.#lock.run(() => this.#remove(name));
+  async remove(name: string): Promise<ProjectResult> {
+    const { kept, warnings } = await this.#lock.run(() => this.#remove(name));
     const open = await this.#options.names.listUnreserved(name);
-    if (open.length === 0) return undefined;
-    return `cannot reserve ${open.join(", ")}, so 'docker compose up' could corrupt the stack's data; look for containers with those names, and see swarmd's log`;
+    if (open.length > 0)
+      warnings.push(
+        `cannot reserve ${open.join(", ")}, so 'docker compose up' could corrupt the stack's data; look for containers with those names, and see swarmd's log`,
+      );
+    return { kept, warning: warnings.join("; ") || undefined };
   }
 
   async release(name: string): Promise<void> {
@@ -133,16 +154,38 @@ export class SuspendedProjects implements ProjectHost {
     if (reserved.length > 0) await setBlocked(engine, name, true);
   }
 
-  async #remove(name: string): Promise<void> {
-    const { engine, names, signal } = this.#options;
+  /** A container whose own files cannot be kept stays, blocked. */
+  async #remove(
+    name: string,
+  ): Promise<Required<Pick<ProjectResult, "kept">> & { warnings: string[] }> {
+    const { engine, keeper, log, names, signal } = this.#options;
     const state = await readProject(engine, name);
     await this.#save(name, { ...state, version: 1, isReplaced: true });
     await this.#stop(name, state);
     await names.update({ [name]: true });
     names.unpin(name);
-    for (const { Id } of await listProject(engine, name))
-      await engine.removeContainer(Id, signal, { keepsVolumes: true });
+    const kept = [];
+    const warnings: string[] = [];
+    for (const container of await listProject(engine, name)) {
+      const copies = await keepOwnFiles(engine, name, container, signal).catch((error: unknown) => {
+        const [own, reason] = [containerName(container), messageOf(error)];
+        log.warn("cannot keep the files of a Compose container", { container: own, reason });
+        warnings.push(
+          `container ${own} stays, because its files outside mounts could not be kept: ${reason}; save them with 'docker cp', and then remove it`,
+        );
+      });
+      if (copies === undefined) continue;
+      // No prune could remove the files while their container was running.
+      if (copies.length > 0)
+        await keeper.update(
+          copies.map((it) => it.name),
+          [],
+        );
+      kept.push(...copies);
+      await engine.removeContainer(container.Id, signal, { keepsVolumes: true });
+    }
     await rm(this.#pathOf(name), { force: true });
+    return { kept, warnings };
   }
 
   async #expire(name: string, periodsLeft: number): Promise<void> {
@@ -156,7 +199,8 @@ export class SuspendedProjects implements ProjectHost {
       log.warn("removing the containers of a Compose project whose adoption was interrupted", {
         project: name,
       });
-      return await this.#remove(name);
+      await this.#remove(name);
+      return;
     }
     if (tasks.length > 0) {
       if (periodsLeft === 0) await this.#save(name, { ...saved, isReplaced: true });

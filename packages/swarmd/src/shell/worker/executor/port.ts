@@ -29,6 +29,7 @@ import type {
   Timestamp,
 } from "@swarmkit/proto/types";
 import type { HostFault } from "@swarmkit/spec/fitness";
+import type { ProjectResult } from "@swarmkit/spec/local-data-operations";
 import type { TaskFile } from "../../../core/container/task-files.ts";
 import type { UsageCounters } from "../../../core/usage/usage.ts";
 import type { NetworkFacts } from "../../base/metrics/metrics.ts";
@@ -181,14 +182,16 @@ export type TaskPorts = (
 
 /** Hands the Compose projects of this host over to the stacks of the same names. Every operation is idempotent. */
 export interface ProjectHost {
+  /** Lists the files that the containers have outside their mounts. */
+  files(project: string): Promise<ProjectResult>;
   /** Fetches an image that the stack needs, while the project is still running. */
   pull(image: string, registryAuth: string): Promise<void>;
   /** Stops the project and frees its networks, in a way that `resume` can undo. */
   suspend(project: string): Promise<void>;
   renew(project: string): Promise<void>;
   resume(project: string): Promise<void>;
-  /** Removes the project's containers, keeps their volumes, and reserves their names. Returns a warning if it cannot reserve one. */
-  remove(project: string): Promise<string | undefined>;
+  /** Removes the project's containers, keeps their volumes and their own files, and reserves their names. Warns of what has failed. */
+  remove(project: string): Promise<ProjectResult>;
   /** Frees the names of a removed stack now, instead of after the node's next report. */
   release(project: string): Promise<void>;
 }

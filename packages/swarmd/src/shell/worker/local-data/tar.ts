@@ -1,5 +1,7 @@
 // Exports and imports volumes as tar streams, with GNU tar. Node has no access to extended attributes or holes.
 
+import { writeFile } from "node:fs/promises";
+import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { pipeline } from "node:stream/promises";
 import { countBulkData } from "@swarmkit/proto/bulk-data";
@@ -71,4 +73,27 @@ async function unpack(directory: string, body: Bytes, signal: AbortSignal): Prom
   if (marker === undefined || bytes < (Number(marker) + endMarkerBlocks) * blockBytes) {
     throw new VolumeError(400, "the input is not a complete tar archive");
   }
+}
+
+/** Holds the names of the wanted entries, which can be too many for a command line. */
+const entriesFile = ".swarmkit-entries";
+
+/** Extracts only the named entries. The archive may lack some, as it does sockets. */
+export async function unpackSome(
+  directory: string,
+  archive: NodeJS.ReadableStream,
+  entries: readonly string[],
+  signal: AbortSignal,
+): Promise<void> {
+  await writeFile(join(directory, entriesFile), entries.map((it) => `${it}\0`).join(""));
+  const selection = `--no-recursion --no-wildcards --null --verbatim-files-from -T ${entriesFile}`;
+  const extract = `${tar} --same-owner --same-permissions -xf - ${selection} 2> /errors`;
+  const lacksOnlySome = `[ -s /errors ] && ! grep -Ev 'Not found in archive$|due to previous errors$' /errors >&2`;
+  const script = `{ ${extract} || { ${lacksOnlySome}; }; } && cat > /dev/null && rm ${entriesFile} && sync -f .`;
+  const { input, output, finished } = startConfined({ directory, access: "rw", script, signal });
+  output.resume();
+  const sent = pipeline(archive, input).catch((error: unknown) => error);
+  await finished;
+  const problem = await sent;
+  if (problem !== undefined) throw problem;
 }
