@@ -1,5 +1,7 @@
 // A node that runs swarmd's real volume code (requests, markers, directory checks, reports and sweepers) on a disk and an
 // engine in memory. It uses no real timers or I/O, so whatever it has begun is complete after one `setImmediate`.
+import { ExecutorError } from "../../../packages/swarmd/src/shell/worker/executor/port.ts";
+import { readKeepLabel } from "../../../packages/swarmd/src/core/container/keep-volumes.ts";
 import type { Task, TaskState } from "../../../packages/proto/gen/types.ts";
 import { readRequestName } from "../../../packages/spec/src/local-data/directories.ts";
 import { repeatableActivationFeature } from "../../../packages/spec/src/local-data/index.ts";
@@ -96,6 +98,7 @@ export class SimulatedNode implements MemoryHost {
     this.#disk = createMemoryDisk(this.#files, this);
     this.#containers = new TaskContainers(this.#engine, this.#files, hostname);
     this.#engine.refresh = () => this.#agent && this.#containers.follow(this.#agent.tasks);
+    this.#containers.release = (taskId) => this.#release(taskId);
     this.#engine.onEvent = (name) => this.#process.volumes.changed(name);
     this.#process = this.#start();
   }
@@ -107,6 +110,11 @@ export class SimulatedNode implements MemoryHost {
       [featureLabel("volume-markers")]: String(this.keepsMarkers),
       [featureLabel("host-paths")]: String(this.keepsMarkers),
     };
+  }
+
+  /** By image, as the spec names it, the paths that its VOLUME instructions declare. */
+  get imageVolumes(): Map<string, readonly string[]> {
+    return this.#containers.imageVolumes;
   }
 
   /** The host's own disk. */
@@ -151,6 +159,7 @@ export class SimulatedNode implements MemoryHost {
   /** Fires the timers that are due, and notices what has become of the agent and its tasks. */
   tick(): void {
     this.#engine.refresh();
+    this.#watchChanged();
     if (this.#agent?.isCutOff) this.#disconnect();
     else if (this.#agent?.sessionId && !this.#isConnected) void this.connect();
     const now = this.clock.now();
@@ -159,7 +168,8 @@ export class SimulatedNode implements MemoryHost {
   }
 
   /** Creates or starts the task's container. Returns why the node refuses. */
-  async enter(task: Task, state: TaskState): Promise<string | undefined> {
+  async enter(given: Task, state: TaskState): Promise<string | undefined> {
+    const task = this.#containers.expand(given);
     const { signal, volumes } = this.#process;
     const containers = this.#containers;
     const create = async () => containers.create(task);
@@ -174,8 +184,12 @@ export class SimulatedNode implements MemoryHost {
       return undefined;
     } catch (error) {
       if (error instanceof TypeError) throw error;
+      if (error instanceof ExecutorError && error.retryable && this.#agent?.tasks.has(task.id)) {
+        await new Promise<void>((fire) => this.clock.setTimer(0, fire));
+        return await this.enter(given, state);
+      }
       // The next swarmd takes the task over.
-      return signal.aborted ? await this.enter(task, state) : messageOf(error);
+      return signal.aborted ? await this.enter(given, state) : messageOf(error);
     }
   }
 
@@ -303,6 +317,26 @@ export class SimulatedNode implements MemoryHost {
       beforeChange: () => {
         if (--this.#changesUntilCrash === 0) this.restart();
       },
+    });
+  }
+
+  /** An agent waits for a running task again after each change to it. */
+  #watchChanged(): void {
+    for (const container of this.#containers.running) {
+      const task = this.#agent?.tasks.get(container.task.id)?.task;
+      if (task === undefined || readKeepLabel(task) === readKeepLabel(container.task)) continue;
+      container.task = task;
+      this.#process.volumes.guard.watch(task, container.exit.promise);
+    }
+  }
+
+  /** An agent repeats a task's removal until it succeeds. */
+  async #release(taskId: string): Promise<void> {
+    const { signal, volumes } = this.#process;
+    await orAborted(volumes.guard.release(taskId), signal).catch(async (error: unknown) => {
+      if (error instanceof TypeError) throw error;
+      if (!signal.aborted) await new Promise<void>((fire) => this.clock.setTimer(0, fire));
+      await this.#release(taskId);
     });
   }
 

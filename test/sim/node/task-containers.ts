@@ -1,4 +1,8 @@
 // The containers of a fake agent's tasks. One exists from READY until its task has finished.
+import { listContainers } from "../../../packages/spec/src/pods/index.ts";
+import { toTarget } from "../../../packages/swarmd/src/core/container/keep-volumes.ts";
+import { nameVolumes } from "../../../packages/swarmd/src/shell/worker/docker/task-volumes.ts";
+import { taskVolumeName } from "../../../packages/swarmd/src/shell/worker/local-data/local-volumes.ts";
 import type { Mount, Task } from "../../../packages/proto/gen/types.ts";
 import { isTerminal } from "../../../packages/spec/src/index.ts";
 import { hostPathOf } from "../../../packages/spec/src/local-data/directories.ts";
@@ -16,18 +20,24 @@ export interface TaskData {
 }
 
 interface Container {
-  readonly task: Task;
+  /** As the node has last seen it. */
+  task: Task;
   readonly exit: PromiseWithResolvers<void>;
   isStarted: boolean;
 }
 
 export class TaskContainers {
   readonly #containers = new Map<string, Container>();
-  /** They are removed with their task. By its ID. */
-  readonly #anonymous = new Map<string, readonly string[]>();
+  /** By task ID, until the task's removal. */
+  readonly #mounts = new Map<string, readonly Mount[]>();
   readonly #engine: MemoryEngine;
   readonly #files: MemoryFiles;
   readonly #hostname: string;
+
+  /** By image, the paths that its VOLUME instructions declare. */
+  readonly imageVolumes = new Map<string, readonly string[]>();
+  /** Runs before a task's own volumes are removed. */
+  release: (taskId: string) => Promise<void> = async () => undefined;
 
   constructor(engine: MemoryEngine, files: MemoryFiles, hostname: string) {
     this.#engine = engine;
@@ -39,16 +49,25 @@ export class TaskContainers {
     return [...this.#containers.values()].filter(({ isStarted }) => isStarted);
   }
 
+  /** A container keeps the mounts with which it was created, whatever its task's spec says later. */
   dataOf(task: Task): readonly TaskData[] {
-    return this.#listMounts(task).map((mount) => ({
+    return (this.#mounts.get(task.id) ?? this.#listMounts(task)).map((mount) => ({
       source: hostPathOf(mount) || mount.source,
       target: mount.target,
       isWritable: !mount.readonly,
     }));
   }
 
+  expand(task: Task): Task {
+    const { container } = task.spec;
+    const expanded = container && expandContainer(task, container, { hostname: this.#hostname });
+    return expanded?.ok ? { ...task, spec: { ...task.spec, container: expanded.value } } : task;
+  }
+
+  /** One container stands for a whole pod, so its sidecars' paths keep their marks. */
   create(task: Task): void {
-    const Mounts = this.#listMounts(task).map((mount) => {
+    const mounts = this.#mounts.get(task.id) ?? this.#listMounts(task);
+    const Mounts = mounts.map((mount) => {
       this.#provide(mount);
       const { source, target: Destination } = mount;
       const place =
@@ -60,8 +79,7 @@ export class TaskContainers {
     const Names = [`/${serviceAnnotations.name}.${slot}.${Id}`];
     this.#engine.addContainer({ Id, Names, State: "created", Labels, Mounts });
     this.#containers.set(Id, { task, exit: Promise.withResolvers(), isStarted: false });
-    const names = Mounts.flatMap(({ Name = "" }) => (Name.startsWith(prefixOf(task)) ? Name : []));
-    if (names.length > 0) this.#anonymous.set(Id, names);
+    this.#mounts.set(Id, mounts);
   }
 
   /** Returns undefined if the task has finished meanwhile. */
@@ -82,9 +100,13 @@ export class TaskContainers {
   follow(tasks: FakeAgent["tasks"]): void {
     for (const id of this.#containers.keys())
       if (isTerminal(tasks.get(id)?.state ?? "FAILED")) this.remove(id);
-    for (const [id, names] of this.#anonymous)
-      if (!tasks.has(id) && this.#anonymous.delete(id))
-        for (const name of names) this.#engine.delete(name);
+    for (const [id, mounts] of this.#mounts)
+      if (!tasks.has(id) && this.#mounts.delete(id)) void this.#removeVolumes(id, mounts);
+  }
+
+  async #removeVolumes(taskId: string, mounts: readonly Mount[]): Promise<void> {
+    await this.release(taskId);
+    for (const { source } of mounts) if (taskVolumeName.test(source)) this.#engine.delete(source);
   }
 
   #provide({ bindOptions, source, type, volumeOptions }: Mount): void {
@@ -99,16 +121,23 @@ export class TaskContainers {
   }
 
   #listMounts(task: Task): readonly Mount[] {
-    const { container } = task.spec;
-    if (container === undefined) return [];
-    const expanded = expandContainer(task, container, { hostname: this.#hostname });
-    return (expanded.ok ? expanded.value : container).mounts
+    const expanded = this.expand(task);
+    const mounts = listContainers(task.spec).flatMap((member) => {
+      const declared = this.imageVolumes.get(member.spec.container?.image ?? "") ?? [];
+      const { container } = nameVolumes(expanded, member, declared).spec;
+      return (container?.mounts ?? []).map((it) => ({ ...it, target: toTarget(member, it.target) }));
+    });
+    return mounts
       .filter(({ type }) => type === "BIND" || type === "VOLUME")
-      .map((it, at) => ({ ...it, source: it.source || `${prefixOf(task)}${at}` }));
+      .map((it, at) =>
+        it.source.startsWith(`swarmkit.${task.nodeId}.`)
+          ? { ...it, source: `${prefixOf(task)}${at}` }
+          : it,
+      );
   }
 }
 
-/** The IDs of simulations can be shorter than real ones. */
+/** The IDs of simulations can be shorter than real ones, and their names must not be random. */
 function prefixOf({ id, nodeId }: Task): string {
   const [node, task] = [nodeId, id].map((it) => it.replace(/\W/g, "x").padStart(25, "0"));
   return `swarmkit.${node}.${task}.`;

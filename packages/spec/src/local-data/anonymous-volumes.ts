@@ -23,7 +23,7 @@ import {
   toKeptMount,
   toKeptSource,
   toWrittenMounts,
-  withMountLabels,
+  withTakeoverOf,
   withMounts,
 } from "./kept-mounts.ts";
 import { hasDriverSettings, hasStickyVolumes, isLocalVolume } from "./local-volumes.ts";
@@ -106,13 +106,11 @@ function withTakeover(
   const old = earlier.find((it) => keyOf(it) === keyOf(mount));
   if (old === undefined || mount.type !== "VOLUME" || mount.source === "") return mount;
   const pending = takenOverBy(old);
-  const mark = (source: string): Mount =>
-    withMountLabels(mount, { [mountMarkers.takesOver]: source });
-  if (old.source === mount.source) return pending === undefined ? mount : mark(pending);
+  if (old.source === mount.source) return pending === undefined ? mount : withTakeoverOf(mount, pending);
   const isAnonymous = (isKeptMount(old) || isAdoptedMount(old)) && isWhole(old);
   const source = isAnonymous ? old.source : pending;
   if (source === undefined || (!isAnonymous && hasCopies(state, spec, old))) return mount;
-  return findTakeoverObstacle(state, spec, mount) === undefined ? mark(source) : mount;
+  return findTakeoverObstacle(state, spec, mount) === undefined ? withTakeoverOf(mount, source) : mount;
 }
 
 /** Returns the stored service's mounts, or the kept ones of a removed service of this name. */

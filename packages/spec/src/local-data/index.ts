@@ -29,6 +29,7 @@ export {
   toWrittenMounts,
   toWrittenSpec,
   withMounts,
+  withTakeoverOf,
 } from "./kept-mounts.ts";
 export {
   hasDriverSettings,

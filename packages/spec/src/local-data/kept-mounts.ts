@@ -110,7 +110,11 @@ export function addKeptMounts(
   ]);
 }
 
-export function withMountLabels(mount: Mount, labels: Labels): Mount {
+export function withTakeoverOf(mount: Mount, source: string): Mount {
+  return withMountLabels(mount, { [mountMarkers.takesOver]: source });
+}
+
+function withMountLabels(mount: Mount, labels: Labels): Mount {
   const options = mount.volumeOptions ?? noOptions;
   return { ...mount, volumeOptions: { ...options, labels: { ...options.labels, ...labels } } };
 }

@@ -1,3 +1,4 @@
+import { toWrittenSpec } from "../../local-data/kept-mounts.ts";
 import type { DeepPartial, EndpointSpec, ServiceSpec, UpdateConfig } from "@swarmkit/proto/types";
 import { toServiceSpec } from "../service-spec.ts";
 import { annotationFields, port, toAnnotations } from "./common.ts";
@@ -122,7 +123,9 @@ export const readServiceSpec: SpecReader<ServiceSpec> = specReader({
   shape: serviceSpec,
   write: toServiceSpec,
   // Legacy services store networks outside the task template. Move them on change, so that no stale entry remains.
-  adjust: (stored, posted, shown) => {
+  adjust: (whole, posted, shown) => {
+    // The leader adds its mounts again.
+    const stored = toWrittenSpec(whole);
     const isUnchanged = isSame(posted.task?.networks, shown.task?.networks);
     if (isUnchanged || stored.networks.length === 0) return stored;
     const { networks: old, task } = stored;

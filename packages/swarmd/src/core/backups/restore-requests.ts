@@ -1,5 +1,6 @@
 // Handles the requests that start and cancel a restore.
 
+import { toPlainMount, withMounts } from "@swarmkit/spec/local-data";
 import type {
   CancelRestoreRequest,
   Mount,
@@ -269,7 +270,7 @@ function createCopy(
   });
   const spec: ServiceSpec = {
     annotations: { name, labels: Object.fromEntries(labels), indices: [] },
-    task: { ...task, container, networks: [] },
+    task: withMounts({ ...task, container, networks: [] }, container?.mounts.map(toPlainMount) ?? []),
     replicated,
     networks: [],
   };

@@ -1,3 +1,4 @@
+import { VolumeNamer } from "../orchestrator/local-data/volume-namer.ts";
 import { ClaimKeeper } from "../access/claim-keeper.ts";
 import { Allocator, type AllocatorOptions } from "../allocator/allocator.ts";
 import { KeyManager } from "../allocator/key-manager.ts";
@@ -62,6 +63,7 @@ export function createTaskComponents(
     allocator,
     // Adopts the slot records of an older leader before they are rewritten.
     new CopyTracker(),
+    new VolumeNamer(),
     // Records where a failed task has left its data before its replacement exists.
     new SlotRecorder(),
     new Orchestrator({

@@ -1,5 +1,6 @@
 // Corrects the index with a node's report of its volumes, and tells the node which markers to change.
 
+import { isValidImageVolumes, recordImageVolumes } from "./anonymous-volumes.ts";
 import type {
   AnnounceShutdownResponse,
   MarkerChange,
@@ -36,7 +37,7 @@ const copyCharactersMax = 4096;
 const changedCopiesMax = 90;
 
 export function reportCopies(
-  { copies, directories, localPaths, hostname, stacks }: ReportCopiesRequest,
+  { copies, directories, imageVolumes, localPaths, hostname, stacks }: ReportCopiesRequest,
   transaction: WriteTransaction,
   nodeId: string,
 ): Outcome<ReportCopiesResponse> {
@@ -51,7 +52,9 @@ export function reportCopies(
     return refuse("invalid-argument", "the report has too many volumes, or an invalid one");
   if (Object.values(directories).some((it) => it.length > copyCharactersMax))
     return refuse("invalid-argument", "the report has an invalid directory");
-  if (recordReportedPaths(transaction, nodeId, { directories, localPaths }, changedCopiesMax))
+  if (!imageVolumes.every(isValidImageVolumes))
+    return refuse("invalid-argument", "the report has an invalid volume of an image");
+  if (recordImageVolumes(transaction, nodeId, imageVolumes, changedCopiesMax) || recordReportedPaths(transaction, nodeId, { directories, localPaths }, changedCopiesMax))
     return succeed({ changes: [], isIncomplete: true, kept: [], released: [], stacks: {} });
   const known = new Map(listRecordsOn(transaction, copyRecords, nodeId).map((it) => [it.name, it]));
   const actual = new Map<string, CopyRecord>(reported.map((copy) => [copy.name, copy]));

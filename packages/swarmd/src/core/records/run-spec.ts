@@ -1,5 +1,6 @@
 // Derives the job that runs a cron schedule or a pre-deploy hook from the service that owns it.
 
+import { takenOverBy, withTakeoverOf } from "@swarmkit/spec/local-data";
 import type {
   ContainerSpec,
   RestartPolicy,
@@ -166,10 +167,11 @@ function toRetries(policy: RestartPolicy | undefined): RestartPolicy {
 
 /** A templated volume name must mean the owner's volume, not a new one for each run. */
 function expandInMounts(container: ContainerSpec, field: string, value: string): ContainerSpec {
-  const mounts = container.mounts.map((mount) => ({
-    ...mount,
-    source: expandField(mount.source, field, value),
-  }));
+  const mounts = container.mounts.map((mount) => {
+    const expanded = { ...mount, source: expandField(mount.source, field, value) };
+    const from = takenOverBy(mount);
+    return from === undefined ? expanded : withTakeoverOf(expanded, expandField(from, field, value));
+  });
   return { ...container, mounts };
 }
 

@@ -1,5 +1,6 @@
 // The scheduler's writes. Each rereads the task in its own transaction, and does nothing if the task's state has
 // changed.
+import { withKeepLabel } from "../local-data/anonymous-volumes.ts";
 import type { Task } from "@swarmkit/proto/types";
 import { isWanted } from "@swarmkit/spec";
 import { type Millis, toTimestamp } from "../lib/time.ts";
@@ -38,9 +39,9 @@ export function assignTask(
     const current = transaction.get("task", task.id);
     if (current?.status.state !== "PENDING" || !isWanted(current)) return;
     for (const record of claims?.records ?? []) putCopy(transaction, record);
+    const claimed = claims === undefined ? current : withTaskLabels(current, claims.labels);
     transaction.update("task", {
-      ...(claims === undefined ? current : withTaskLabels(current, claims.labels)),
-      spec,
+      ...withKeepLabel(transaction, { ...claimed, spec }, node.node),
       nodeId: node.id,
       assignedGenericResources: generic,
       volumes: volumes.length === 0 ? emptyList : volumes,

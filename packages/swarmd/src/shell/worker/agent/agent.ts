@@ -181,7 +181,7 @@ export class Agent {
     const { executor } = this.#options;
     this.#step({ type: "leave" });
     await this.#left.promise;
-    for (const { taskId } of await executor.list()) await executor.removeOrphan(taskId);
+    for (const { taskId } of await executor.list()) await this.#removeTraces(taskId);
     await this.stop();
     await executor.volumeKeeper?.remove();
     await executor.nameKeeper?.remove();
@@ -386,12 +386,17 @@ export class Agent {
   }
 
   #removeOrphan(taskId: string): void {
-    const { executor, log } = this.#options;
+    const { log } = this.#options;
     log.info("removing an orphaned task that is not assigned to this node", { taskId });
-    executor.removeOrphan(taskId).catch((error: unknown) => {
+    this.#removeTraces(taskId).catch((error: unknown) => {
       log.warn("cannot remove an orphaned task", { taskId, error: messageOf(error) });
       this.#step({ type: "orphan-remains" });
     });
+  }
+
+  async #removeTraces(taskId: string): Promise<void> {
+    if (this.#local !== undefined) await this.#local.guard.release(taskId);
+    await this.#options.executor.removeOrphan(taskId);
   }
 
   /** Logs a repeated failure only once as a warning, because an engine or manager can be down for hours. */

@@ -1,6 +1,7 @@
 // Runs the controller calls that the worker core requests and reports their outcomes. Every text that an executor produces
 // about a task passes through here, and is masked before it is logged or reported.
 
+import { readKeepLabel } from "../../../core/container/keep-volumes.ts";
 import { inspect } from "node:util";
 import type { Task } from "@swarmkit/proto/types";
 import { leaseDurationMs } from "@swarmkit/spec/fencing";
@@ -41,6 +42,8 @@ export interface VolumeGuard {
   start(task: Task, signal: AbortSignal): Promise<void>;
   /** Called for each running task, including one that an earlier process has started. */
   watch(task: Task, exit: Promise<unknown>): void;
+  /** Must succeed before the task's containers and volumes are removed. */
+  release(taskId: string): Promise<void>;
 }
 
 export interface ControllerRunnerOptions {
@@ -179,6 +182,7 @@ export class ControllerRunner {
       await volumes?.start(parsed, signal);
       signal.throwIfAborted();
     }
+    if (call === "remove" && readKeepLabel(task) !== undefined) await volumes?.release(task.id);
     if (call === "restart") {
       if (!controller.restart || !dependencies) throw new Error("the task cannot be restarted");
       await controller.restart(signal, await makeFiles(task, dependencies, describe));

@@ -1,5 +1,6 @@
 // Creates a task's container from its spec: pulls the image, and adds the host access, hosts file and networks.
 
+import type { MemberRole } from "@swarmkit/spec/pods";
 import { mkdir } from "node:fs/promises";
 import type { Mount, Task } from "@swarmkit/proto/types";
 import { type Permission, pullPolicy, readTaskPolicy } from "@swarmkit/spec/policies";
@@ -40,7 +41,10 @@ export interface CreationOptions {
 }
 
 interface Creation extends CreationOptions {
+  /** Describes only this member of `wholeTask`. */
   readonly task: Task;
+  readonly wholeTask: Task;
+  readonly member: MemberRole;
   readonly container: TaskContainer;
   /** The files to mount, which have already been written. */
   readonly files: readonly TaskFile[];
@@ -58,7 +62,8 @@ export async function createContainer(creation: Creation, signal: AbortSignal): 
   const policy = readTaskPolicy(pullPolicy, spec);
   const ensuring = images.ensure(spec.image, spec.pullOptions?.registryAuth ?? "", policy);
   const named = nameVolumes(
-    leaveMovedVolumesEmpty(task),
+    leaveMovedVolumesEmpty(creation.wholeTask),
+    creation.member,
     await orAborted(ensuring, signal),
     links.paths,
   );

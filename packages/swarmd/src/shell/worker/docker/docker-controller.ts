@@ -293,6 +293,8 @@ export class DockerController implements Controller {
       const creation = {
         ...this.#options,
         task: toMemberTask(this.#task, member.name),
+        wholeTask: this.#task,
+        member,
         container: find(member.name),
         files: selectFiles(allFiles, member),
         rules,

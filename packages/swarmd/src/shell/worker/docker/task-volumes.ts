@@ -1,13 +1,16 @@
-// Anonymous volumes, which belong to one task and are removed with it.
+// Anonymous volumes that are not kept, which belong to one task and are removed with it.
 //
 // The engine creates them before it records their container, and removes them after it deletes that record. If it is
 // killed in between, the volumes leak and have no known owner. swarmd therefore gives them names that identify the
 // task.
+import type { MemberRole } from "@swarmkit/spec/pods";
+import { keepVolumes, toTarget } from "../../../core/container/keep-volumes.ts";
+import { toMemberTask } from "../../../core/container/member-task.ts";
 import { randomBytes } from "node:crypto";
 import { posix } from "node:path";
 import type { Mount, Task } from "@swarmkit/proto/types";
 import { readLabel, taskMarkers } from "@swarmkit/spec/labels";
-import { isLocalVolume } from "@swarmkit/spec/local-data";
+import { isLocalVolume, toAnonymousMount } from "@swarmkit/spec/local-data";
 import type { Engine } from "./engine.ts";
 
 /** Random bytes that distinguish creation attempts, so that no attempt reuses another's partially populated volume. */
@@ -16,21 +19,25 @@ const attemptBytes = 4;
 /** The task that owns the volumes. */
 export type VolumesOwner = Pick<Task, "id" | "nodeId">;
 
-/** Assigns names to a container's anonymous volumes, including those that its image declares. */
+/**
+ * Returns the task of one container, with names for its anonymous volumes, including those that its image declares. A
+ * volume that the task keeps gets the name of its slot.
+ */
 export function nameVolumes(
-  task: Task,
+  whole: Task,
+  member: MemberRole,
   imageVolumes: readonly string[],
   sharedPaths: readonly string[] = [],
 ): Task {
+  const ofImage = imageVolumes.map(normalizePath).filter((path) => !sharedPaths.includes(path));
+  const targets = ofImage.map((path) => toTarget(member, path));
+  const task = toMemberTask(keepVolumes(whole, targets), member.name);
   const container = task.spec.container;
   if (container === undefined) return task;
-  const taken = new Set([
-    ...container.mounts.map(({ target }) => normalizePath(target)),
-    ...sharedPaths,
-  ]);
-  const declared = imageVolumes.map(normalizePath).filter((path) => !taken.has(path));
+  const taken = container.mounts.map(({ target }) => normalizePath(target));
+  const declared = ofImage.filter((path) => !taken.includes(path));
   const attempt = randomBytes(attemptBytes).toString("hex");
-  const mounts = [...container.mounts, ...declared.map(toVolume)].map((mount, index) =>
+  const mounts = [...container.mounts, ...declared.map(toAnonymousMount)].map((mount, index) =>
     mount.type === "VOLUME" && mount.source === ""
       ? { ...mount, source: `${prefixOf(task)}${attempt}-${index}` }
       : mount,
@@ -62,10 +69,6 @@ export async function listTasksWithVolumes(
 /** Returns the name prefix for one task's volumes, or for those of all tasks on a node. */
 function prefixOf({ id, nodeId }: Pick<Task, "nodeId"> & Partial<VolumesOwner>): string {
   return `swarmkit.${nodeId}.${id === undefined ? "" : `${id}.`}`;
-}
-
-function toVolume(target: string): Mount {
-  return { type: "VOLUME", source: "", target, readonly: false, consistency: "DEFAULT" };
 }
 
 /** Normalizes a path as the engine does. */

@@ -1,6 +1,7 @@
 // Reports this node's volumes to the managers, and applies the changes to their markers that the managers ask for.
 import type {
   AnnounceShutdownRequest,
+  ImageVolumes,
   ReportCopiesRequest,
   ReportCopiesResponse,
 } from "@swarmkit/proto/types";
@@ -38,6 +39,7 @@ export interface CopyReporterOptions {
   /** Those of the host directories, by path. */
   readonly identities: Readonly<Record<string, string>>;
   readonly localPaths: Readonly<Record<string, boolean>>;
+  readonly listImageVolumes: () => readonly ImageVolumes[];
   readonly keeper?: Pick<VolumeKeeper, "update"> | undefined;
   readonly names?: NameKeeper | undefined;
   readonly hostname: () => string;
@@ -155,7 +157,8 @@ export class CopyReporter {
       const copies = all
         .toSorted((left, right) => (right.marker?.usedAt ?? 0) - (left.marker?.usedAt ?? 0))
         .slice(0, reportedCopiesMax);
-      const request = { hostname: hostname(), copies, directories: identities, localPaths, stacks };
+      const imageVolumes = this.#options.listImageVolumes();
+      const request = { hostname: hostname(), copies, imageVolumes, directories: identities, localPaths, stacks };
       const response = await index.reportCopies(request).catch(unlessOld);
       if (response === undefined) return;
       for (const change of response.changes) await markers.apply(change, signal);

@@ -42,7 +42,7 @@ export interface VolumeReports {
 }
 
 /** swarmd names a task's anonymous volumes after its node and the task. */
-const anonymousName = /^swarmkit\.\w{25}\.\w{25}\./;
+export const taskVolumeName: RegExp = /^swarmkit\.\w{25}\.\w{25}\./;
 
 /** A pause counts as undone after this many successful passes in a row. */
 const resuming = { passes: 5, delayMs: 1000, timeoutMs: 30_000 } as const;
@@ -351,7 +351,7 @@ export class LocalVolumes {
       const mounts = Mounts ?? [];
       const roots = mounts.filter(({ Name }) => Name === outer).map((it) => `${it.Destination}/`);
       for (const { Name: name = "", Destination: path } of mounts) {
-        if (!anonymousName.test(name) || !roots.some((root) => path.startsWith(root))) continue;
+        if (!taskVolumeName.test(name) || !roots.some((root) => path.startsWith(root))) continue;
         // A volume with a driver cannot be read, and so may have files.
         if (await this.hasData(name, signal).catch(() => true)) paths.push(path);
       }

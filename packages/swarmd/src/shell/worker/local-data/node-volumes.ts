@@ -1,5 +1,9 @@
 // Connects this node's local volumes to the agent's tasks and to its manager.
 
+import { AnonymousVolumes } from "./anonymous-volumes.ts";
+import { takeOverVolumes } from "./take-over.ts";
+import { ExecutorError } from "../executor/port.ts";
+import { messageOf } from "../../base/message-of.ts";
 import type { Task } from "@swarmkit/proto/types";
 import { isHeld } from "@swarmkit/spec/local-data";
 import type { Clock } from "../../base/clock.ts";
@@ -54,11 +58,12 @@ export function createNodeVolumes(options: NodeVolumesOptions): NodeVolumes {
   const { markers } = volumes;
   const directories = new DirectoryGuard({ ...options, changed: () => reporter.changed() });
   const { identities, localPaths } = directories;
-  const reporter: CopyReporter = new CopyReporter({ ...options, markers, identities, localPaths });
+  const anonymous = new AnonymousVolumes(volumes, options);
+  const reporter: CopyReporter = new CopyReporter({ ...options, listImageVolumes: () => anonymous.listUnknown(), markers, identities, localPaths });
   /** The held tasks for which the engine has created volumes, until they start. */
   const unstarted = new Set<string>();
   return {
-    target: volumeTarget(volumes, options),
+    target: volumeTarget(volumes, { ...options, checkFilled: (name) => anonymous.checkFilled(name) }),
     reporter,
     guard: {
       prepare: (task, callSignal, create, remove) =>
@@ -81,9 +86,21 @@ export function createNodeVolumes(options: NodeVolumesOptions): NodeVolumes {
       start: async (task, callSignal) => {
         await directories.admit(task);
         unstarted.delete(task.id);
-        return markers.start(task, clock.now(), callSignal);
+        const kept = await anonymous.admit(task, callSignal);
+        await takeOverVolumes(volumes, kept, callSignal);
+        await markers.start(kept, clock.now(), callSignal);
+        // Until the leader knows of an image's volume, it would replace the task on any node.
+        if (anonymous.listUnknown().some(({ taskId }) => taskId === task.id))
+          await reporter.report().catch((error: unknown) => {
+            const why = `cannot report the volumes of the task's image: ${messageOf(error)}`;
+            throw new ExecutorError("unavailable", why);
+          });
       },
-      watch: (task, exit) => void directories.watch(task, exit),
+      watch: (task, exit) => {
+        void directories.watch(task, exit);
+        void anonymous.watch(task);
+      },
+      release: (taskId) => anonymous.release(taskId),
     },
     changed: (name) => {
       if (name === undefined || isTrackedVolume(name)) reporter.changed();

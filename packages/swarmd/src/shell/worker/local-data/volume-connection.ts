@@ -13,16 +13,18 @@ import { handlers } from "./volume-handlers.ts";
 
 type ReceivedRequest = Omit<VolumeRequest<VolumeOperation>, "body" | "query"> & {
   readonly query: URLSearchParams;
+  /** Throws if the volume only stands in for another. */
+  readonly checkFilled?: ((name: string) => Promise<void>) | undefined;
 };
 
 type VolumeResponse = Awaited<TargetConnection["response"]>;
 
-interface TargetOptions extends Pick<ReceivedRequest, "links" | "openRepository" | "signal"> {
+interface TargetOptions extends Pick<ReceivedRequest, "checkFilled" | "links" | "openRepository" | "signal"> {
   readonly log: Logger;
 }
 
 export function volumeTarget(volumes: LocalVolumes, options: TargetOptions): ExchangeTarget {
-  const { links, log, openRepository, signal: stopping } = options;
+  const { checkFilled, links, log, openRepository, signal: stopping } = options;
   // A paused container must not wait for a manager.
   const resumed = volumes.resumeInterrupted(stopping).catch(() => volumes.keepResuming(stopping));
   return {
@@ -40,7 +42,7 @@ export function volumeTarget(volumes: LocalVolumes, options: TargetOptions): Exc
       if (!action.ok || action.value.volumeOperation === undefined) return undefined;
       const { path, target: name, volumeOperation } = action.value;
       const query = new URLSearchParams(path.split("?")[1]);
-      const request = { volumes, name, query, signal, openRepository, links };
+      const request = { volumes, name, query, signal, openRepository, links, checkFilled };
       return new VolumeConnection(volumeOperation, request);
     },
   };
@@ -79,6 +81,7 @@ async function serve<Name extends VolumeOperation>(
 ): Promise<VolumeResponse> {
   const query = readVolumeQuery(operation, (parameter) => request.query.getAll(parameter));
   if (!query.ok) throw new VolumeError(400, query.message);
+  if (operation !== "inspect" && operation !== "unstage") await request.checkFilled?.(request.name);
   const reply = await handlers[operation]({ ...request, query: query.value, body });
   return toResponse(200, reply ?? {});
 }

@@ -1,0 +1,31 @@
+// Gives a task's anonymous volumes the names of its slot, as the leader will once it knows of them.
+import type { Task } from "@swarmkit/proto/types";
+import { mountRolesPolicy } from "@swarmkit/spec/data-policies";
+import { readLabel, taskMarkers } from "@swarmkit/spec/labels";
+import { addKeptMounts, isKeptMount, withMounts } from "@swarmkit/spec/local-data";
+import type { MemberRole } from "@swarmkit/spec/pods";
+
+/** Returns undefined unless the leader has told the node to keep the task's volumes. */
+export function readKeepLabel({ annotations }: Task): string | undefined {
+  return readLabel(annotations.labels, taskMarkers.keepsVolumes);
+}
+
+/** Returns the target that a mount at the path of this container has in the task's spec. */
+export function toTarget({ kind, name }: MemberRole, path: string): string {
+  return kind === "MAIN" ? path : `@${name}:${path}`;
+}
+
+/** `imageTargets` are the volumes that the task's images declare. The sources of the kept mounts are not templates. */
+export function keepVolumes(task: Task, imageTargets: readonly string[]): Task {
+  const roles = readKeepLabel(task);
+  if (roles === undefined) return task;
+  const annotations = { ...task.serviceAnnotations, labels: { [mountRolesPolicy.label]: roles } };
+  const global = task.slot === 0 ? {} : undefined;
+  const spec = addKeptMounts({ annotations, global, task: task.spec }, imageTargets);
+  const mounts = (spec.container?.mounts ?? []).map((mount) =>
+    isKeptMount(mount)
+      ? { ...mount, source: mount.source.replace("{{.Task.Slot}}", String(task.slot)) }
+      : mount,
+  );
+  return { ...task, spec: withMounts(spec, mounts) };
+}

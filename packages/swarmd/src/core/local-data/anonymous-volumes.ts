@@ -1,0 +1,77 @@
+// Adds kept mounts to services and tasks that already exist. No version changes, so no task is replaced.
+
+import type { ImageVolumes, Node, Service, ServiceSpec, Task } from "@swarmkit/proto/types";
+import { isTerminal } from "@swarmkit/spec";
+import { canKeepVolumes, keepsAnonymousVolumes } from "@swarmkit/spec/data-model";
+import { mountRolesPolicy } from "@swarmkit/spec/data-policies";
+import { readLabel, taskMarkers } from "@swarmkit/spec/labels";
+import { addKeptMounts } from "@swarmkit/spec/local-data";
+import { readKeepLabel } from "../container/keep-volumes.ts";
+import { withTaskLabels } from "../model/task-markers.ts";
+import type { ReadView, WriteTransaction } from "../store/types.ts";
+
+const imageVolumesMax = 64;
+const targetCharactersMax = 1024;
+
+/** Returns the task as its node must see it, or the same object. A task that has begun to keep its volumes goes on. */
+export function withKeepLabel(view: ReadView, task: Task, node: Node | undefined): Task {
+  const spec = view.get("service", task.serviceId)?.spec;
+  const present = readKeepLabel(task);
+  if (spec === undefined || node === undefined) return task;
+  if (present === undefined && !(keepsAnonymousVolumes(view, spec) && canKeepVolumes(node)))
+    return task;
+  const roles = readLabel(spec.annotations.labels, mountRolesPolicy.label) ?? "";
+  const labeled =
+    roles === present ? task : withTaskLabels(task, { [taskMarkers.keepsVolumes]: roles });
+  return keepInTask(labeled, spec, []);
+}
+
+/** The previous spec gets the mounts too, because the slots of a held update still run it. */
+export function keepInService(
+  transaction: WriteTransaction,
+  service: Service,
+  imageTargets: readonly string[],
+): void {
+  const keep = (version: ServiceSpec): ServiceSpec => {
+    const task = addKeptMounts({ ...service.spec, task: version.task }, imageTargets);
+    return task === version.task ? version : { ...version, task };
+  };
+  const spec = keep(service.spec);
+  if (spec === service.spec) return;
+  const previousSpec = service.previousSpec && keep(service.previousSpec);
+  transaction.update("service", { ...service, spec, previousSpec });
+}
+
+export function isValidImageVolumes({ targets }: ImageVolumes): boolean {
+  const isValid = (target: string): boolean =>
+    target.length <= targetCharactersMax && /^(@[\w.-]+:)?\/./.test(target);
+  return targets.length <= imageVolumesMax && targets.every(isValid);
+}
+
+/** A node speaks only for its own tasks. Returns whether there was anything new, of which at most `countMax` tasks are stored. */
+export function recordImageVolumes(
+  transaction: WriteTransaction,
+  nodeId: string,
+  reported: readonly ImageVolumes[],
+  countMax: number,
+): boolean {
+  let count = 0;
+  for (const { targets, taskId } of reported) {
+    const task = transaction.get("task", taskId);
+    const service = task && transaction.get("service", task.serviceId);
+    if (task?.nodeId !== nodeId || service === undefined || readKeepLabel(task) === undefined)
+      continue;
+    const kept = keepInTask(task, service.spec, targets);
+    if (kept === task) continue;
+    transaction.update("task", kept);
+    keepInService(transaction, service, targets);
+    count += 1;
+    if (count === countMax) break;
+  }
+  return count > 0;
+}
+
+function keepInTask(task: Task, service: ServiceSpec, imageTargets: readonly string[]): Task {
+  const spec = addKeptMounts({ ...service, task: task.spec }, imageTargets);
+  return spec === task.spec ? task : { ...task, spec };
+}

@@ -1,0 +1,261 @@
+// Keeps the anonymous volumes of this node's tasks for their slots.
+//
+// A task that was created before its data was protected has volumes of its own, and its container cannot get others.
+// Each is therefore *pledged* to the kept volume of its path, which stands in for it in the index, and which gets its
+// directory once the task has stopped.
+import { dirname, join } from "node:path";
+import type { ImageVolumes, Mount, Task } from "@swarmkit/proto/types";
+import { isWanted, taskName } from "@swarmkit/spec";
+import { otherMarkers } from "@swarmkit/spec/labels";
+import {
+  anonymousVolumeName,
+  hasMarkedMounts,
+  isKeptMount,
+  takenOverBy,
+  keptOriginOf,
+  pathKeyOf,
+  serviceOfKeptVolume,
+  withMounts,
+} from "@swarmkit/spec/local-data";
+import { isActive, type ListedContainer, taskIdOfContainer } from "@swarmkit/spec/local-data-operations";
+import { listContainers } from "@swarmkit/spec/pods";
+import { keepVolumes, readKeepLabel, toTarget } from "../../../core/container/keep-volumes.ts";
+import type { Millis } from "../../../core/lib/time.ts";
+import type { Clock } from "../../base/clock.ts";
+import { parseObject } from "../../base/json-fields.ts";
+import type { Logger } from "../../base/log.ts";
+import { messageOf } from "../../base/message-of.ts";
+import { Semaphore } from "../../base/semaphore.ts";
+import { ExecutorError } from "../executor/port.ts";
+import type { VolumeEngine } from "../executor/volume-engine.ts";
+import type { Disk } from "./disk.ts";
+import { type LocalVolumes, taskVolumeName } from "./local-volumes.ts";
+import { hasFiles } from "./marker-file.ts";
+import { setAside } from "./old-copies.ts";
+import { replaceFiles } from "./take-over.ts";
+import { VolumeError } from "./volume-error.ts";
+
+const checkMs: Millis = 1000;
+/** With this file, the kept volume counts as used, and the engine does not fill it from the image. */
+const placeholder = "swarmkit-placeholder.txt";
+
+interface Pledge {
+  readonly taskId: string;
+  /** The task's own volume. */
+  readonly volume: string;
+}
+
+export interface AnonymousVolumesOptions {
+  readonly engine: VolumeEngine;
+  readonly disk: Disk;
+  readonly tasks: () => readonly Task[];
+  readonly clock: Clock;
+  readonly log: Logger;
+  readonly signal: AbortSignal;
+}
+
+export class AnonymousVolumes {
+  readonly #volumes: LocalVolumes;
+  readonly #options: AnonymousVolumesOptions;
+  readonly #lock = new Semaphore(1);
+  /** By task, the label with which its containers were examined, and the volumes of its images. */
+  readonly #seen = new Map<string, { label: string; targets: readonly string[] }>();
+  /** By kept volume. Undefined until they have been read from the disk. */
+  #pledges: Map<string, Pledge> | undefined;
+  #isCheckDue = false;
+
+  constructor(volumes: LocalVolumes, options: AnonymousVolumesOptions) {
+    this.#volumes = volumes;
+    this.#options = options;
+  }
+
+  /** Returns the volumes of images that the tasks' specs do not have yet. */
+  listUnknown(): readonly ImageVolumes[] {
+    if (this.#seen.size === 0) return [];
+    return this.#options.tasks().flatMap((task) => {
+      const targets = (this.#seen.get(task.id)?.targets ?? []).filter((it) => !mounts(task, it));
+      return targets.length > 0 ? { taskId: task.id, targets } : [];
+    });
+  }
+
+  /** Returns the task with the kept volumes of its images. Throws an `ExecutorError` if it has to wait for their files. */
+  async admit(task: Task, signal: AbortSignal): Promise<Task> {
+    if (readKeepLabel(task) === undefined && !hasMarkedMounts(task.spec)) return task;
+    return await this.#withPledges(async (pledges) => {
+      await this.#redeemStopped(pledges);
+      await this.#examine(task, pledges, signal);
+      const kept = keepVolumes(task, this.#seen.get(task.id)?.targets ?? []);
+      const needed = (kept.spec.container?.mounts ?? []).map((it) => takenOverBy(it) ?? it.source);
+      const awaited = needed.find((name) => (pledges.get(name)?.taskId ?? task.id) !== task.id);
+      if (awaited === undefined) return kept;
+      const why = `volume ${awaited} gets its files when task ${pledges.get(awaited)?.taskId} has stopped`;
+      throw new ExecutorError("unavailable", why);
+    });
+  }
+
+  /** Called for a running task, and again after each change to it. Never rejects. */
+  async watch(task: Task): Promise<void> {
+    const { clock, log, signal, tasks } = this.#options;
+    if (readKeepLabel(task) === this.#seen.get(task.id)?.label) return;
+    try {
+      await this.#withPledges((pledges) => this.#examine(task, pledges, signal));
+      this.#volumes.reports.changed();
+    } catch (error) {
+      if (signal.aborted) return;
+      log.warn("cannot keep a task's anonymous volumes", { taskId: task.id, error: messageOf(error) });
+      clock.setTimer(clock.now() + checkMs, () => {
+        const latest = tasks().find(({ id }) => id === task.id);
+        if (latest !== undefined) void this.watch(latest);
+      });
+    }
+  }
+
+  /** Must succeed before the task's volumes are removed. A container that still runs follows its renamed directory. */
+  async release(taskId: string): Promise<void> {
+    await this.#withPledges(async (pledges) => {
+      for (const [name, pledge] of pledges)
+        if (pledge.taskId === taskId) await this.#redeem(name, pledge, pledges);
+    });
+    this.#seen.delete(taskId);
+  }
+
+  /** Throws unless the volume has its own files. */
+  async checkFilled(name: string): Promise<void> {
+    const service = serviceOfKeptVolume(name);
+    if (service === undefined) return;
+    const isPledged = await this.#withPledges(async (pledges) => {
+      await this.#redeemStopped(pledges);
+      return pledges.has(name);
+    });
+    if (!isPledged) return;
+    const why = `the files of volume ${name} are still in the anonymous volume of a task that started before they were protected`;
+    const remedy = `restart it once with 'swarmctl service update --force ${service}', which keeps them`;
+    throw new VolumeError(409, `${why}; ${remedy}`);
+  }
+
+  #withPledges<T>(work: (pledges: Map<string, Pledge>) => Promise<T>): Promise<T> {
+    return this.#lock.run(async () => {
+      this.#pledges ??= await this.#load();
+      try {
+        return await work(this.#pledges);
+      } finally {
+        if (this.#pledges.size > 0) this.#checkLater();
+      }
+    });
+  }
+
+  async #load(): Promise<Map<string, Pledge>> {
+    const { disk, engine, signal } = this.#options;
+    const pledges = new Map<string, Pledge>();
+    if (!(await disk.keepsMarkers(engine))) return pledges;
+    for (const name of (await engine.listVolumes("", signal)).filter(serviceOfKeptVolume)) {
+      const directory = (await engine.findVolume(name, signal))?.Mountpoint;
+      const bytes = directory && (await disk.readFileIfAny(pledgePath(directory)));
+      const { taskId, volume } = parseObject(Buffer.from(bytes || [])) ?? {};
+      if (typeof taskId === "string" && typeof volume === "string")
+        pledges.set(name, { taskId, volume });
+    }
+    return pledges;
+  }
+
+  #checkLater(): void {
+    const { clock, log, signal } = this.#options;
+    if (this.#isCheckDue || signal.aborted) return;
+    this.#isCheckDue = true;
+    clock.setTimer(clock.now() + checkMs, () => {
+      this.#isCheckDue = false;
+      if (signal.aborted) return;
+      this.#withPledges((pledges) => this.#redeemStopped(pledges)).catch((error: unknown) =>
+        log.warn("cannot keep a stopped task's anonymous volumes", { error: messageOf(error) }),
+      );
+    });
+  }
+
+  /** Finds the volumes of the task's images, and pledges those that do not have their kept name. */
+  async #examine(task: Task, pledges: Map<string, Pledge>, signal: AbortSignal): Promise<void> {
+    const label = readKeepLabel(task);
+    if (label === undefined || label === this.#seen.get(task.id)?.label) return;
+    const mounted = await this.#listAnonymous(task, signal);
+    const kept = keepVolumes(task, [...mounted.keys()]);
+    const all = (kept.spec.container?.mounts ?? []).filter(isKeptMount);
+    for (const mount of all) {
+      const volume = mounted.get(pathKeyOf(mount.target)) ?? mount.source;
+      if (volume !== mount.source) await this.#pledge(task, mount, volume, pledges);
+    }
+    const targets = all.filter((it) => keptOriginOf(it) === "image").map(({ target }) => target);
+    this.#seen.set(task.id, { label, targets });
+  }
+
+  /** Returns the names of the containers' anonymous volumes, kept or not, by target. */
+  async #listAnonymous(task: Task, signal: AbortSignal): Promise<ReadonlyMap<string, string>> {
+    const containers = await this.#listContainers(task.id, signal);
+    const mounted = new Map<string, string>();
+    for (const member of listContainers(task.spec)) {
+      const name = member.kind === "MAIN" ? undefined : member.name;
+      const container = containers.find(({ Labels }) => Labels?.[otherMarkers.member] === name);
+      for (const { Destination, Name = "" } of container?.Mounts ?? []) {
+        const isAnonymous =
+          taskVolumeName.test(Name) || anonymousVolumeName.test(Name) || serviceOfKeptVolume(Name);
+        // `volumes_from` shows a volume in the later containers too.
+        if (isAnonymous && ![...mounted.values()].includes(Name))
+          mounted.set(pathKeyOf(toTarget(member, Destination)), Name);
+      }
+    }
+    return mounted;
+  }
+
+  async #listContainers(taskId: string, signal: AbortSignal): Promise<readonly ListedContainer[]> {
+    const label = `com.docker.swarm.task.id=${taskId}`;
+    const listed = await this.#options.engine.listContainers([label], signal);
+    return listed.filter((it) => taskIdOfContainer(it) === taskId);
+  }
+
+  async #pledge(task: Task, mount: Mount, volume: string, pledges: Map<string, Pledge>): Promise<void> {
+    const { clock, disk, signal } = this.#options;
+    const { source: name } = mount;
+    const directory = await this.#volumes.provide(name, signal);
+    if (!pledges.has(name)) {
+      await this.#volumes.checkUnused(name, "any", signal);
+      await this.#volumes.markers.exclusively(() => setAside(this.#options, name, directory, "replaced"));
+      await disk.writeFile(pledgePath(directory), JSON.stringify({ taskId: task.id, volume }));
+      pledges.set(name, { taskId: task.id, volume });
+    }
+    const text = `The files are in volume ${pledges.get(name)?.volume} until its task stops.\n`;
+    await disk.writeFile(join(directory, placeholder), text);
+    const user = { ...task, spec: withMounts(task.spec, [mount]) };
+    await this.#volumes.markers.start(user, clock.now(), signal);
+  }
+
+  /** A task that is still wanted may start again in its container. */
+  async #redeemStopped(pledges: Map<string, Pledge>): Promise<void> {
+    const { signal, tasks } = this.#options;
+    for (const [name, pledge] of pledges) {
+      if (tasks().some((task) => task.id === pledge.taskId && isWanted(task))) continue;
+      const containers = await this.#listContainers(pledge.taskId, signal);
+      if (!containers.some(isActive)) await this.#redeem(name, pledge, pledges);
+    }
+  }
+
+  /** Can be repeated after an interruption. */
+  async #redeem(name: string, { volume }: Pledge, pledges: Map<string, Pledge>): Promise<void> {
+    const { disk, engine, signal } = this.#options;
+    const directory = await this.#volumes.provide(name, signal);
+    const hasArrived =
+      (await hasFiles(disk, directory)) && !(await disk.readFileIfAny(join(directory, placeholder)));
+    if (!hasArrived && (await engine.findVolume(volume, signal)) !== undefined)
+      await replaceFiles(disk, directory, await this.#volumes.locate(volume, signal));
+    await disk.removeFileIfAny(join(directory, placeholder));
+    await disk.removeFileIfAny(pledgePath(directory));
+    pledges.delete(name);
+    this.#volumes.reports.changed();
+  }
+}
+
+/** Beside the data, where no container can write. */
+function pledgePath(directory: string): string {
+  return join(dirname(directory), "swarmkit-pledge.json");
+}
+
+function mounts({ spec }: Task, target: string): boolean {
+  return spec.container?.mounts.some((it) => pathKeyOf(it.target) === target) === true;
+}

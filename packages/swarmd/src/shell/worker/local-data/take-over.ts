@@ -1,0 +1,86 @@
+// Fills a new named volume from the anonymous volume whose path it has taken. The anonymous one keeps its files, for a rollback.
+import { isTrackedVolume } from "./volume-markers.ts";
+import { dirname, join } from "node:path";
+import type { Task } from "@swarmkit/proto/types";
+import { isKeptMount, slotKey, takenOverBy } from "@swarmkit/spec/local-data";
+import { messageOf } from "../../base/message-of.ts";
+import { ExecutorError } from "../executor/port.ts";
+import type { Disk } from "./disk.ts";
+import type { LocalVolumes } from "./local-volumes.ts";
+
+/** A marker's last user, until a task starts on the copy again. */
+const copiedPrefix = "copy to ";
+
+/** `task` has no templates. Throws an `ExecutorError` if it must not start. */
+export async function takeOverVolumes(
+  volumes: LocalVolumes,
+  task: Task,
+  signal: AbortSignal,
+): Promise<void> {
+  for (const mount of task.spec.container?.mounts ?? []) {
+    const from = takenOverBy(mount);
+    // A restore's loader mounts a staging volume, which must stay empty.
+    if (from === undefined || !isTrackedVolume(mount.source)) continue;
+    if (await hasFilesFor(volumes, from, task, signal))
+      await takeOver(volumes, { from, to: mount.source, task }, signal);
+  }
+}
+
+/** The files are given away once, and only to the slot that has written them. */
+async function hasFilesFor(
+  { markers }: LocalVolumes,
+  name: string,
+  { jobIteration, serviceAnnotations, slot }: Task,
+  signal: AbortSignal,
+): Promise<boolean> {
+  const { state, usedBy, writer } = (await markers.find(name, signal)).marker;
+  const isOwn = ["", slotKey(serviceAnnotations.name, slot)].includes(writer);
+  return state === "current" && !usedBy.startsWith(copiedPrefix) && (isOwn || !!jobIteration);
+}
+
+async function takeOver(
+  volumes: LocalVolumes,
+  { from, task, to }: { readonly from: string; readonly to: string; readonly task: Task },
+  signal: AbortSignal,
+): Promise<void> {
+  const what = `volume ${to} cannot get the files of the anonymous volume ${from}`;
+  const { state, writer } = (await volumes.markers.find(to, signal)).marker;
+  if (writer !== "" && writer !== slotKey(task.serviceAnnotations.name, task.slot)) {
+    const remedy = "roll the service back, and then mount a volume that nothing else uses";
+    throw new ExecutorError("rejected", `${what}, because ${writer} has written to it; ${remedy}`);
+  }
+  await volumes.checkUnused(from, "write", signal).catch((error: unknown) => {
+    throw new ExecutorError("unavailable", `${what} yet: ${messageOf(error)}`);
+  });
+  // Any other files come from an import, a restore or an interrupted attempt that has finished its copy.
+  if (state === "blank")
+    await copyFiles(volumes, from, to, signal).catch((error: unknown) => {
+      throw new ExecutorError("rejected", `${what}: ${messageOf(error)}`, { cause: error });
+    });
+  await volumes.markers.change(from, signal, (it) => ({ ...it, usedBy: copiedPrefix + to }));
+}
+
+async function copyFiles(
+  volumes: LocalVolumes,
+  from: string,
+  to: string,
+  signal: AbortSignal,
+): Promise<void> {
+  const { disk } = volumes;
+  await volumes.withStaging(to, async (staging) => {
+    const directory = await volumes.locateStaging(staging, signal);
+    await disk.copy({ directory: await volumes.locate(from, signal) }, { directory }, signal);
+    await disk.sync(directory, signal);
+    await volumes.markers.exclusively(async () =>
+      replaceFiles(disk, await volumes.locate(to, signal), directory),
+    );
+    await volumes.discard(staging);
+  });
+}
+
+/** Gives a volume the directory of a temporary one, with which its present files will be removed. */
+export async function replaceFiles(disk: Disk, directory: string, temporary: string): Promise<void> {
+  await disk.rename(directory, join(dirname(temporary), `replaced-${disk.randomHex(4)}`));
+  await disk.rename(temporary, directory);
+  await disk.makeDirectory(temporary);
+}
