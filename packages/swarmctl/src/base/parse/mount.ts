@@ -16,7 +16,7 @@ const npipeRemedy = "use SOURCE:TARGET, for example \\\\.\\pipe\\a:\\\\.\\pipe\\
 
 /** Warns about anonymous volumes, because users have stored databases in them. */
 const namelessNote =
-  "has no volume name, so it creates an anonymous volume that is removed with its task; use NAME:PATH to keep the data";
+  "has no volume name, so it creates an anonymous volume that is removed with its task, unless the service's data is protected; use NAME:PATH to keep the data";
 
 /** Parses a bind mount, `SOURCE:TARGET[:OPTIONS]`. */
 export function parseBind(text: string): Parsed<Mount> {

@@ -54,7 +54,7 @@ const mounts: Setting = partListSetting(containerPart, "mounts", {
       "volume",
       list(
         "[name:]target",
-        "mount a node-local volume; an anonymous volume is removed with its task",
+        "mount a node-local volume; only --protect-data keeps an anonymous one",
         each(parseVolume),
       ),
       beforePlaces,

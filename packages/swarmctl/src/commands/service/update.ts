@@ -1,3 +1,5 @@
+import { findHiddenFiles } from "../../operations/local-data/discarded-volumes.ts";
+import { confirmRisks, showRisks } from "../../operations/risks.ts";
 import type { Service } from "@swarmkit/proto/types";
 import { CliError, usageError } from "../../base/errors.ts";
 import { parseName } from "../../base/parse/text.ts";
@@ -71,9 +73,13 @@ export const serviceUpdate: AnyCommand = defineCommand<OwnFlags & DryRunFlags & 
       return await waitAsFlagged(context, flags, { service });
     }
     if (flags.quiet !== true) tellUnpacked(context, change(service.spec), service.spec);
-    if (isDryRun(flags))
+    const risks = await findHiddenFiles(context, { before: service.spec, after: change(service.spec) });
+    if (isDryRun(flags)) {
+      showRisks(context, risks);
       return await showTaskPlan(context, flags, [toUpdate(service, change(service.spec))]);
-    const response = await changeService(context, service, change);
+    }
+    const acceptedRisks = await confirmRisks(context, risks);
+    const response = await changeService({ ...context, acceptedRisks }, service, change);
     context.write(`${response.service?.id ?? service.id}\n`);
     await recordMessage(context, flags, service, response.service);
     await waitAsFlagged(context, flags, response);

@@ -1,127 +1,99 @@
-// Compose keeps a service's anonymous volumes, but a task takes its own with it. A deployment says so when such a volume
-// first appears, and again before it replaces a task that has files in one.
+// Compose keeps a service's anonymous volumes, but a task of an unprotected service takes its own with it. A deployment
+// says so when such a volume first appears, and again before it replaces a task that has files in one.
 
 import type { Finding, ServiceSpec } from "@swarmkit/proto/types";
-import { describePath, toWarning } from "@swarmkit/spec/local-data-operations";
-import { formatShellLine } from "@swarmkit/spec/parse";
-import { splitMark } from "@swarmkit/spec/pods";
-import { stackOf } from "@swarmkit/spec/stack";
+import { roleOf } from "@swarmkit/spec/data-model";
+import { pathKeyOf, toWrittenMounts } from "@swarmkit/spec/local-data";
+import { toWarning } from "@swarmkit/spec/local-data-operations";
 import type { CommandContext } from "../../operations/command/context.ts";
-import { sampleImageVolumes } from "../../operations/local-data/check-image-volumes.ts";
-import { type ImageVolume, isEmptyVolume } from "../../operations/local-data/image-volumes.ts";
-import { describeTask } from "../../operations/task/find-running.ts";
+import {
+  type Sample,
+  sampleImageVolumes,
+  toUnaskedWarning,
+} from "../../operations/local-data/check-image-volumes.ts";
+import {
+  adviseLabel,
+  describeAnonymous,
+  isProtected,
+  type Replacement,
+  toTarget,
+} from "../../operations/local-data/discarded-volumes.ts";
+import type { Prepared } from "../../stack/check/plan-and-check.ts";
 import type { StackPlan } from "../../stack/plan/plan.ts";
 
-interface MountPoint extends Pick<ImageVolume, "path" | "sidecar"> {
-  readonly service: string;
-}
-
-/** The services whose tasks the plan replaces or creates. */
-function listChanged({ services }: StackPlan): readonly ServiceSpec[] {
-  return services.flatMap((step) =>
-    step.kind === "keep" || (step.kind === "update" && !step.changes.replacesTasks)
-      ? []
-      : step.spec,
+/** Returns the existing services whose tasks the plan replaces or removes. */
+export function listReplacements({ input, plan }: Prepared): readonly Replacement[] {
+  const pruned = input.present.services.filter(({ spec }) =>
+    plan.removals.some(({ kind, name }) => kind === "service" && name === spec.annotations.name),
   );
-}
-
-/** Returns the anonymous volumes of the changed services' running tasks, from the files or from the images. */
-export async function findAnonymousVolumes(
-  context: CommandContext,
-  plan: StackPlan,
-): Promise<readonly ImageVolume[]> {
-  const pruned = plan.removals.filter(({ kind }) => kind === "service");
-  const names = [...listChanged(plan).map(({ annotations }) => annotations), ...pruned].map(
-    ({ name }) => name,
+  const replaced = plan.services.flatMap((step) =>
+    step.kind === "replace" || (step.kind === "update" && step.changes.replacesTasks)
+      ? { before: step.service.spec, after: step.spec }
+      : [],
   );
-  return await sampleImageVolumes(context, names, { withDeclared: true });
-}
-
-/** `canCancel` is whether the user can still act before the tasks are replaced. */
-export async function findLosses(
-  context: CommandContext,
-  volumes: readonly ImageVolume[],
-  { canCancel }: { readonly canCancel: boolean },
-): Promise<readonly Finding[]> {
-  const areEmpty = await Promise.all(
-    volumes.map((volume) => isEmptyVolume(context, volume).catch(() => false)),
-  );
-  return volumes
-    .filter((_, index) => !areEmpty[index])
-    .map((volume) => {
-      const { nodeId, path, sidecar, task } = volume;
-      const point = toMountPoint(volume);
-      const name = `${stackOf({ spec: { annotations: task.serviceAnnotations } })}_${keyOf(point)}`;
-      const save = `swarmctl task cp${sidecar && ` --container ${sidecar}`} ${formatShellLine([`${describeTask(task)}:${path}/.`])} - | swarmctl volume import ${name} --node ${nodeId}`;
-      const subject = `the files in ${describe(point)}`;
-      return toWarning(
-        "dropped-volume",
-        subject,
-        `this deployment discards ${subject}`,
-        canCancel
-          ? `to keep them, first run '${save}', and ${adviseKey(point)}`
-          : `it is too late to save them; to keep future data, ${adviseKey(point)}`,
-      );
-    });
+  return [...replaced, ...pruned.map(({ spec }) => ({ before: spec, after: undefined }))];
 }
 
 /** The volumes that the files add are known before the deployment, even if it does not wait or starts no task. */
-export function describeDeclaredVolumes({ services }: StackPlan): readonly Finding[] {
-  return services.flatMap((step) => {
-    if (step.kind === "keep") return [];
+export async function findDeclaredVolumes(
+  context: CommandContext,
+  { services }: StackPlan,
+): Promise<readonly Finding[]> {
+  const findings: Finding[] = [];
+  for (const step of services) {
+    if (step.kind === "keep") continue;
     const before = step.kind === "create" ? [] : listDeclared(step.service.spec);
-    return describeAdded(before, listDeclared(step.spec));
-  });
+    const targets = listDeclared(step.spec).filter((target) => !before.includes(target));
+    if (targets.length > 0 && !(await isProtected(context, step.spec)))
+      findings.push(...describeAdded(step.spec, targets));
+  }
+  return findings;
 }
 
 /** An image's volumes are known only once a task runs. One inside a named volume has a warning of its own. */
 export async function findNewImageVolumes(
   context: CommandContext,
-  plan: StackPlan,
-  before: readonly ImageVolume[],
+  { services }: StackPlan,
+  before: Sample,
 ): Promise<readonly Finding[]> {
-  const names = listChanged(plan).map(({ annotations }) => annotations.name);
-  const after = (await sampleImageVolumes(context, names)).filter((it) => !it.outerVolume);
-  return describeAdded(before.map(toMountPoint), after.map(toMountPoint));
+  const specs = services.flatMap((step) =>
+    step.kind === "keep" || (step.kind === "update" && !step.changes.replacesTasks)
+      ? []
+      : step.spec,
+  );
+  const after = await sampleImageVolumes(
+    context,
+    specs.map(({ annotations }) => annotations.name),
+  );
+  return specs.flatMap((spec) => {
+    const { name } = spec.annotations;
+    const listTargets = (volumes: Sample["volumes"]): readonly string[] =>
+      volumes.filter(({ task }) => task.serviceAnnotations.name === name).map(toTarget);
+    const known = listTargets(before.volumes);
+    const all = listTargets(after.volumes.filter((it) => !it.outerVolume));
+    const isUnknown = after.unasked.some((task) => task.serviceAnnotations.name === name);
+    if (all.length === 0 && isUnknown) return { ...toUnaskedWarning(name), remedy: "" };
+    const added = [...new Set(all)].filter((target) => !known.includes(target));
+    return describeAdded(spec, added);
+  });
 }
 
-function describeAdded(
-  before: readonly MountPoint[],
-  after: readonly MountPoint[],
-): readonly Finding[] {
-  const known = new Set(before.map(describe));
-  return after
-    .filter((point) => !known.has(describe(point)))
-    .map((point) =>
+function describeAdded(spec: ServiceSpec, targets: readonly string[]): readonly Finding[] {
+  return targets
+    .filter((target) => roleOf(spec, { target }) !== "scratch")
+    .map((target) => describeAnonymous(spec.annotations.name, target))
+    .map((what) =>
       toWarning(
         "dropped-volume",
-        describe(point),
-        `${describe(point)} loses its data with every restart or update, unlike under Compose`,
-        adviseKey(point),
+        what,
+        `${what} loses its data with every restart or update, unlike under Compose`,
+        adviseLabel("its data"),
       ),
     );
 }
 
-function listDeclared({ annotations, task }: ServiceSpec): readonly MountPoint[] {
-  return (task.container?.mounts ?? [])
+function listDeclared({ task }: ServiceSpec): readonly string[] {
+  return toWrittenMounts(task.container?.mounts ?? [])
     .filter(({ source, type }) => type === "VOLUME" && source === "")
-    .map(({ target }) => splitMark(target))
-    .map(([sidecar, path]) => ({ service: annotations.name, sidecar, path }));
-}
-
-function toMountPoint({ path, sidecar, task }: ImageVolume): MountPoint {
-  return { service: task.serviceAnnotations.name, sidecar, path };
-}
-
-function describe({ path, service, sidecar }: MountPoint): string {
-  return `the anonymous volume of ${service} at ${describePath(sidecar, path)}`;
-}
-
-function keyOf({ path, service, sidecar }: MountPoint): string {
-  return `${sidecar || service.replace(/^.*?_/, "")}${path}`.replace(/[^\w]+/g, "-");
-}
-
-function adviseKey(point: MountPoint): string {
-  const key = keyOf(point);
-  return `add '${key}:${point.path}' to the service's volumes and '${key}:' to the top-level volumes, or use a tmpfs for temporary files`;
+    .map(({ target }) => pathKeyOf(target));
 }

@@ -12,10 +12,10 @@ import {
 } from "../../operations/command/define-command.ts";
 import { type MessageFlag, messageFlag, toMessage } from "../../operations/history/messages.ts";
 import { pushImage } from "../../operations/images/push-image.ts";
-import { findNestedVolumes } from "../../operations/local-data/check-image-volumes.ts";
-import type { ImageVolume } from "../../operations/local-data/image-volumes.ts";
+import { findNestedVolumes, type Sample } from "../../operations/local-data/check-image-volumes.ts";
+import { findDiscards } from "../../operations/local-data/discarded-volumes.ts";
 import { printFindings } from "../../operations/print-findings.ts";
-import { confirmRisks, showRisks } from "../../operations/risks.ts";
+import { confirmRisks, type Risk, showRisks } from "../../operations/risks.ts";
 import { describeAdoption } from "../../stack/adopt/adoption.ts";
 import { applyPlan } from "../../stack/apply/apply.ts";
 import type { Prepared } from "../../stack/check/plan-and-check.ts";
@@ -24,12 +24,7 @@ import { findReverts } from "../../stack/plan/find-reverts.ts";
 import { formatLines, formatPlan } from "../../stack/plan/format-plan.ts";
 import type { StackPlan } from "../../stack/plan/plan.ts";
 import { type PlanFlags, planFlags, withPreparedStack } from "../../stack/prepare.ts";
-import {
-  describeDeclaredVolumes,
-  findAnonymousVolumes,
-  findLosses,
-  findNewImageVolumes,
-} from "./anonymous-volumes.ts";
+import { findDeclaredVolumes, findNewImageVolumes, listReplacements } from "./anonymous-volumes.ts";
 import { showStackTasks } from "./show-tasks.ts";
 import { Takeover } from "./take-over.ts";
 
@@ -78,9 +73,9 @@ export const stackDeploy: AnyCommand = defineCommand<Flags>({
       );
     await withPreparedStack(context, { flags, name }, async (prepared, images) => {
       const { adoption, plan } = prepared;
-      const { anonymous, losses } = await showPlan(context, flags, prepared);
+      const { anonymous, losses, risks } = await showPlan(context, flags, prepared);
       if (isPlan) return;
-      const acceptedRisks = await confirmRisks(context, prepared.risks ?? []);
+      const acceptedRisks = await confirmRisks(context, risks);
       if (flags.yes !== true) await askFirst(context, prepared, losses);
       const target = { stack: plan.stack, isBuild: true };
       for (const image of images) await pushImage(context, image, target, flags.quiet === true);
@@ -109,7 +104,8 @@ export const stackDeploy: AnyCommand = defineCommand<Flags>({
 });
 
 interface Review {
-  readonly anonymous: readonly ImageVolume[];
+  readonly anonymous: Sample;
+  readonly risks: readonly Risk[];
   readonly losses: readonly Finding[];
   readonly reverts: readonly Finding[];
 }
@@ -128,14 +124,24 @@ export async function showPlan(
         formatLines(adoption ? describeAdoption(adoption, plan, prepared.ownFiles) : []),
     );
   if (flags.detach === true) warnOfUnorderedUpdates(context, plan);
-  const anonymous = await findAnonymousVolumes(context, plan);
   const canCancel = isPlan || (flags.yes !== true && context.confirm !== undefined);
-  const losses = await findLosses(context, anonymous, { canCancel });
+  const anonymous = await findDiscards(context, listReplacements(prepared), { canCancel });
+  const { doubts, losses } = anonymous;
+  const known = prepared.risks ?? [];
+  const risks = [
+    ...known,
+    ...anonymous.risks.filter(({ risk }) => !known.some((it) => it.risk === risk)),
+  ];
   const reverts = findReverts(prepared.input, plan);
-  printFindings(context, [...losses, ...reverts, ...describeDeclaredVolumes(plan)]);
-  if (isPlan) showRisks(context, prepared.risks ?? []);
+  printFindings(context, [
+    ...losses,
+    ...doubts,
+    ...reverts,
+    ...(await findDeclaredVolumes(context, plan)),
+  ]);
+  if (isPlan) showRisks(context, risks);
   if (isPlan) await showStackTasks(context, flags, prepared);
-  return { anonymous, losses, reverts };
+  return { anonymous, losses, reverts, risks };
 }
 
 /** Includes the services that are not in the files, unless they are pruned. */

@@ -23,6 +23,7 @@ import {
   findImageVolumes,
   type ImageVolume,
   isEmptyVolume,
+  keepsVolumes,
   listRunningContainers,
   type Selection,
   selectImageVolumes,
@@ -93,23 +94,45 @@ export async function findNestedVolumes(
   const names = specs
     .filter(({ task }) => localVolumesOf(task).length > 0)
     .map(({ annotations }) => annotations.name);
-  return (await sampleImageVolumes(context, names))
-    .filter(({ outerVolume }) => outerVolume !== undefined)
+  const sample = await sampleImageVolumes(context, names).catch(() => undefined);
+  const nested = (sample?.volumes ?? []).filter(({ outerVolume }) => outerVolume !== undefined);
+  // The tasks of a service have the same image and mounts.
+  return nested
+    .filter(({ task }) => task === nested.find((it) => it.task.serviceId === task.serviceId)?.task)
     .map((volume) => toFinding(describeTask(volume.task), volume));
 }
 
-/** Examines one running task of each named service. Never fails. */
+export interface Sample {
+  readonly volumes: readonly ImageVolume[];
+  /** The tasks whose node did not answer. */
+  readonly unasked: readonly Task[];
+}
+
+/** Examines the named services' running tasks, apart from those that keep their volumes. */
 export async function sampleImageVolumes(
   context: CommandContext,
   names: readonly string[],
   selection?: Selection,
-): Promise<readonly ImageVolume[]> {
-  const tasks = names.length === 0 ? [] : await findOneTaskEach(context, names).catch(() => []);
-  const nodeIds = [...new Set(tasks.map(({ nodeId }) => nodeId))];
-  const listed = await Promise.all(
-    nodeIds.map((id) => listRunningContainers(context, id).catch(() => [])),
+): Promise<Sample> {
+  const tasks = names.length === 0 ? [] : await listRunningTasks(context, names);
+  const samples = [...Map.groupBy(tasks, ({ nodeId }) => nodeId)].map(
+    async ([nodeId, own]): Promise<Sample> => {
+      try {
+        const listed = await listRunningContainers(context, nodeId);
+        return { volumes: selectImageVolumes(own, listed, selection), unasked: [] };
+      } catch (error) {
+        if (context.signal.aborted) throw error;
+        return { volumes: [], unasked: own };
+      }
+    },
   );
-  return selectImageVolumes(tasks, listed.flat(), selection);
+  const all = await Promise.all(samples);
+  return { volumes: all.flatMap((it) => it.volumes), unasked: all.flatMap((it) => it.unasked) };
+}
+
+export function toUnaskedWarning(service: string): Finding {
+  const reason = `cannot tell whether service ${service} has anonymous volumes, whose data is lost with a task, because a node did not answer`;
+  return toWarning("node-not-asked", service, reason, "try again when its nodes answer");
 }
 
 /** Finds what makes a volume's archive incomplete or inconsistent: image volumes inside it, and its writers. */
@@ -136,8 +159,7 @@ export async function checkExport(
   return [...omitted, toWarning("volume-in-use", name, reason, remedy)];
 }
 
-/** The tasks of a service have the same image and mounts. */
-async function findOneTaskEach(
+async function listRunningTasks(
   { client }: CommandContext,
   names: readonly string[],
 ): Promise<readonly Task[]> {
@@ -145,8 +167,9 @@ async function findOneTaskEach(
   const serviceIds = services.map(({ id }) => id);
   if (serviceIds.length === 0) return [];
   const { tasks } = await client.call("ListTasks", { filters: { serviceIds } });
-  const running = tasks.filter((task) => isWanted(task) && toRunning(task) !== undefined);
-  return serviceIds.flatMap((id) => running.find(({ serviceId }) => serviceId === id) ?? []);
+  return tasks.filter(
+    (task) => isWanted(task) && toRunning(task) !== undefined && !keepsVolumes(task),
+  );
 }
 
 function explain({ path, outerVolume, sidecar }: ImageVolume): string {
@@ -161,7 +184,8 @@ function advise({ task, nodeId, path, sidecar }: ImageVolume): string {
   const save = `swarmctl task cp${flag} ${formatShellLine([`${describeTask(task)}:${path}/.`])} - | swarmctl volume import NAME --node ${nodeId}`;
   const mount = `swarmctl service update ${task.serviceAnnotations.name}${flag} --mount-add ${formatShellLine([`type=volume,source=NAME,target=${path}`])}`;
   return (
-    `to keep it, pause the application's writes and save each replica's data to a new volume, as with '${save}', ` +
+    `to keep it, run 'swarmctl service update ${task.serviceAnnotations.name} --protect-data', and then restart the service with --force; ` +
+    `on a node of an earlier release, pause the application's writes and save each replica's data to a new volume, as with '${save}', ` +
     `then mount that volume at exactly this path with '${mount}' or in the Compose file`
   );
 }

@@ -1,8 +1,10 @@
-// Finds the anonymous volumes that an image's `VOLUME` instructions give a task. The spec does not show them, a move
-// does not copy them, and they are deleted with the task.
+// Finds the anonymous volumes that an image's `VOLUME` instructions give a task that does not keep them. The spec
+// does not show them, a move does not copy them, and they are deleted with the task.
+
 import { posix } from "node:path";
 import type { Mount, Task } from "@swarmkit/proto/types";
 import { taskName } from "@swarmkit/spec";
+import { readLabel, taskMarkers } from "@swarmkit/spec/labels";
 import { anonymousVolumeName, localVolumesOf, readOnlyVolumesOf } from "@swarmkit/spec/local-data";
 import type { ListedContainer } from "@swarmkit/spec/local-data-operations";
 import { listContainers, listMounts, toContainerName } from "@swarmkit/spec/pods";
@@ -45,8 +47,14 @@ export function selectImageVolumes(
   { withDeclared = false }: Selection = {},
 ): readonly ImageVolume[] {
   return tasks
+    .filter((task) => !keepsVolumes(task))
     .flatMap((task) => toRunning(task) ?? [])
     .flatMap((main) => findInTask(main, listed, withDeclared));
+}
+
+/** The only volumes of its image that such a task does not keep are scratch space. */
+export function keepsVolumes({ annotations }: Task): boolean {
+  return readLabel(annotations.labels, taskMarkers.keepsVolumes) !== undefined;
 }
 
 function findInTask(

@@ -1,8 +1,10 @@
 // An adopted service keeps its anonymous volumes, as under Compose. It mounts them by the names that the engine has given
 // them, so they are placed, moved and backed up like any other volume.
+
 import { posix } from "node:path";
 import { listRecords } from "@swarmkit/proto/records";
 import type { Problems, Stack, StackService } from "@swarmkit/spec/compose";
+import { protectDataPolicy } from "@swarmkit/spec/data-policies";
 import { anonymousVolumeName } from "@swarmkit/spec/local-data";
 import {
   type AdoptedVolume,
@@ -86,7 +88,7 @@ function withVolume(
     problems.refuse(place, {
       what: `services.${key} cannot have several replicas`,
       why: `they would share the anonymous volume at ${path}, which it has from Compose`,
-      remedy: `mount a tmpfs there if you do not need the data or, to share it, ${adviseName(name, path)}`,
+      remedy: `first deploy one replica; then mount a volume with 'name: ${stack}_${key}-{{.Task.Slot}}' there, and add '${protectDataPolicy.label}: "true"' to its deploy.labels: the first replica gets the files, and each other one starts with an empty volume`,
     });
   const mount = {
     target: path,

@@ -219,7 +219,7 @@ export function describeRemoval(service: Service): string {
     named.length === 0
       ? "It has no named volumes."
       : `Its named volumes keep their data: ${named.join(", ")}.`;
-  return `Removing ${serviceName(service)} deletes its containers and anonymous volumes. ${kept}`;
+  return `Removing ${serviceName(service)} deletes its containers, and the anonymous volumes that it does not keep. ${kept}`;
 }
 
 function warnOfStack({ tell }: CommandContext, service: Service): void {

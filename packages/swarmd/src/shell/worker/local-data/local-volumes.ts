@@ -1,5 +1,6 @@
 // The volumes of this node's engine, as directories. Data always arrives in a staging volume, which then takes the
 // place of the real one, so an interrupted transfer never leaves a partial volume.
+
 import { dirname, resolve } from "node:path";
 import type { Task } from "@swarmkit/proto/types";
 import { hostPathOf, readRequestName } from "@swarmkit/spec/directories";
@@ -15,6 +16,7 @@ import {
 import { listMembers } from "@swarmkit/spec/pods";
 import type { CopyMarker } from "@swarmkit/spec/records";
 import { wireTexts } from "@swarmkit/spec/text";
+import { readKeepLabel } from "../../../core/container/keep-volumes.ts";
 import type { VolumeOperation } from "../../../core/local-data/volume-request.ts";
 import { orAborted } from "../../base/or-aborted.ts";
 import type { OpenRepository } from "../../base/tree-repository.ts";
@@ -365,9 +367,13 @@ export class LocalVolumes {
     const writers = await this.listWriters([name], signal);
     const standalone = writers.filter((it) => !taskIdOfContainer(it));
     await this.#checkStopped(name, standalone, signal);
+    const tasks = this.#tasks().filter(({ id }) =>
+      writers.some((it) => taskIdOfContainer(it) === id),
+    );
+    // Such a task's other anonymous volumes are scratch space.
+    if (tasks.length > 0 && tasks.every((it) => readKeepLabel(it) !== undefined)) return;
     // An anonymous volume in the spec, such as one for a cache, is the user's own choice.
-    const declared = this.#tasks()
-      .filter(({ id }) => writers.some((it) => taskIdOfContainer(it) === id))
+    const declared = tasks
       .flatMap(({ spec }) => listMembers(spec))
       .flatMap(({ spec }) => spec.container?.mounts ?? [])
       .map(({ target }) => resolve("/", target));

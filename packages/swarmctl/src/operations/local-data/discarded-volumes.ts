@@ -1,0 +1,148 @@
+// Finds the files that an update discards because their anonymous volume belongs to a task, and not to its replica.
+
+import type { Finding, ServiceSpec, Task } from "@swarmkit/proto/types";
+import { nameRisk } from "@swarmkit/spec/admission";
+import { protectsData, roleOf } from "@swarmkit/spec/data-model";
+import { protectDataPolicy } from "@swarmkit/spec/data-policies";
+import { isLocalVolume, pathKeyOf, toWrittenMounts } from "@swarmkit/spec/local-data";
+import { describePath, toWarning } from "@swarmkit/spec/local-data-operations";
+import { splitMark } from "@swarmkit/spec/pods";
+import { stackOf } from "@swarmkit/spec/stack";
+import { readSwarm } from "../../client/load-state.ts";
+import type { CommandContext } from "../command/context.ts";
+import type { Risk } from "../risks.ts";
+import { type Sample, sampleImageVolumes, toUnaskedWarning } from "./check-image-volumes.ts";
+import { type ImageVolume, isEmptyVolume } from "./image-volumes.ts";
+
+/** Each takes a request, so more volumes at one path count as having files. */
+const examinedVolumesMax = 20;
+
+/** A change that replaces or removes the tasks of a service. */
+export interface Replacement {
+  readonly before: ServiceSpec;
+  /** Undefined for a removal. */
+  readonly after: ServiceSpec | undefined;
+}
+
+export interface Discards extends Sample {
+  /** The losses that Docker's swarm mode has too. */
+  readonly losses: readonly Finding[];
+  /** The losses that the user cannot expect: those of a protected service, and at a path that a named volume takes. */
+  readonly risks: readonly Risk[];
+  /** The other services whose nodes did not answer. */
+  readonly doubts: readonly Finding[];
+}
+
+/** `canCancel` is whether the user can still act before the tasks are replaced. */
+export async function findDiscards(
+  context: CommandContext,
+  changes: readonly Replacement[],
+  { canCancel }: { readonly canCancel: boolean },
+): Promise<Discards> {
+  const names = changes.map(({ before }) => before.annotations.name);
+  const sample = await sampleImageVolumes(context, names, { withDeclared: true });
+  const found = { losses: [] as Finding[], risks: [] as Risk[], doubts: [] as Finding[] };
+  for (const change of changes) {
+    const spec = change.after ?? change.before;
+    const { name } = spec.annotations;
+    const isOwn = (task: Task): boolean => task.serviceAnnotations.name === name;
+    const own = sample.volumes.filter(({ task }) => isOwn(task));
+    const isUnknown = sample.unasked.some(isOwn);
+    if (own.length === 0 && !isUnknown) continue;
+    const wasProtected = await isProtected(context, change.before);
+    const isStrict = wasProtected || (await isProtected(context, spec));
+    const remedy = wasProtected ? upgradeRemedy : adviseProtection(spec);
+    const named = listNamedTargets(change);
+    const toRisk = (target: string, reason: string): Risk => ({
+      reason,
+      remedy,
+      risk: nameDrop(name, target),
+    });
+    for (const [target, volumes] of Map.groupBy(own, toTarget)) {
+      if (roleOf(spec, { target }) === "scratch" || (await areEmpty(context, volumes))) continue;
+      const subject = `the files in ${describeAnonymous(name, target)}`;
+      const reason = `this change discards ${subject}`;
+      if (isStrict || named.includes(target)) found.risks.push(toRisk(target, reason));
+      else
+        found.losses.push(
+          toWarning(
+            "dropped-volume",
+            subject,
+            reason,
+            canCancel ? remedy : adviseLabel("future data"),
+          ),
+        );
+    }
+    if (!isUnknown) continue;
+    const doubt = toUnaskedWarning(name);
+    const targets = named.length === 0 && isStrict ? ["/"] : named;
+    if (targets.length === 0) found.doubts.push(doubt);
+    found.risks.push(
+      ...targets.map((it) => ({ ...toRisk(it, doubt.reason), remedy: doubt.remedy })),
+    );
+  }
+  return { ...sample, ...found };
+}
+
+/** Returns the risks of mounting a named volume in place of an image's own, which the leader cannot see. */
+export async function findHiddenFiles(context: CommandContext, change: Replacement): Promise<readonly Risk[]> {
+  const { name } = change.before.annotations;
+  const declared = (change.before.task.container?.mounts ?? []).map(({ target }) => pathKeyOf(target));
+  const names = listNamedTargets(change)
+    .filter((target) => !declared.includes(target))
+    .map((target) => nameDrop(name, target));
+  if (names.length === 0) return [];
+  const { risks } = await findDiscards(context, [change], { canCancel: true });
+  return risks.filter(({ risk = "" }) => names.includes(risk));
+}
+
+function nameDrop(service: string, target: string): string {
+  return nameRisk("drop", service, splitMark(target)[1]);
+}
+
+/** Returns the paths that get a named volume, and had no mount or an anonymous one. */
+function listNamedTargets({ after, before }: Replacement): readonly string[] {
+  const old = (before.task.container?.mounts ?? []).filter(
+    ({ source, type }) => type !== "VOLUME" || source !== "",
+  );
+  return toWrittenMounts(after?.task.container?.mounts ?? [])
+    .filter(isLocalVolume)
+    .map(({ target }) => pathKeyOf(target))
+    .filter((target) => !old.some((it) => pathKeyOf(it.target) === target));
+}
+
+export function isProtected({ client }: CommandContext, spec: ServiceSpec): Promise<boolean> {
+  return readSwarm(client, (state) => protectsData(state, spec));
+}
+
+export function toTarget({ path, sidecar }: ImageVolume): string {
+  return sidecar === "" ? path : `@${sidecar}:${path}`;
+}
+
+export function describeAnonymous(service: string, target: string): string {
+  return `the anonymous volume of ${service} at ${describePath(...splitMark(target))}`;
+}
+
+export function adviseLabel(what: string): string {
+  return `to keep ${what}, add '${protectDataPolicy.label}: "true"' to the service's deploy.labels`;
+}
+
+const upgradeRemedy =
+  "to keep them, first upgrade swarmd on the service's nodes, and run it as root";
+
+function adviseProtection(spec: ServiceSpec): string {
+  const command = `swarmctl service update ${spec.annotations.name} --protect-data`;
+  const label = stackOf({ spec })
+    ? `, and add '${protectDataPolicy.label}: "true"' to its deploy.labels`
+    : "";
+  return `to keep them, first run '${command}', which restarts nothing${label}`;
+}
+
+async function areEmpty(
+  context: CommandContext,
+  volumes: readonly ImageVolume[],
+): Promise<boolean> {
+  if (volumes.length > examinedVolumesMax) return false;
+  const answers = volumes.map((volume) => isEmptyVolume(context, volume).catch(() => false));
+  return (await Promise.all(answers)).every(Boolean);
+}
