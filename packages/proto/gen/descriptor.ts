@@ -1229,6 +1229,9 @@ export const messages: Readonly<Record<string, string>> = {
 3 configs IPAMConfig repeated`,
   Image: `docker.swarmkit.v1.Image
 1 reference string`,
+  ImageVolumes: `swarmkit.extension.v1.ImageVolumes
+1 task_id string
+2 targets string repeated`,
   IndexEntry: `docker.swarmkit.v1.IndexEntry
 1 key string
 2 val string`,
@@ -2091,7 +2094,8 @@ export const messages: Readonly<Record<string, string>> = {
 2 copies VolumeCopy repeated
 3 directories string map
 4 stacks string repeated
-5 local_paths bool map`,
+5 local_paths bool map
+10 image_volumes ImageVolumes repeated`,
   ReportCopiesResponse: `swarmkit.extension.v1.ReportCopiesResponse
 1 changes MarkerChange repeated
 2 is_incomplete bool

@@ -2345,6 +2345,13 @@ export interface Image extends Message {
   readonly reference: string;
 }
 
+/** The volumes that the images of one task declare. */
+export interface ImageVolumes extends Message {
+  readonly taskId: string;
+  /** As in a mount. */
+  readonly targets: readonly string[];
+}
+
 /** A custom index key by which the store can look up an object. */
 export interface IndexEntry extends Message {
   readonly key: string;
@@ -4241,6 +4248,8 @@ export interface ReportCopiesRequest extends Message {
   readonly stacks: readonly string[];
   /** By host path, whether it is on the node's own disk. Unlike an identity, this is also known of a file or an empty directory. */
   readonly localPaths: Readonly<Record<string, boolean>>;
+  /** The volumes that the images of the node's tasks declare, and that the tasks keep although their specs lack them. */
+  readonly imageVolumes: readonly ImageVolumes[];
 }
 
 /** The node must report again if there are changes, or if the response is incomplete. */
@@ -5789,6 +5798,7 @@ export interface MessageTypes {
   readonly IPAMConfig: IPAMConfig;
   readonly IPAMOptions: IPAMOptions;
   readonly Image: Image;
+  readonly ImageVolumes: ImageVolumes;
   readonly IndexEntry: IndexEntry;
   readonly Int64Value: Int64Value;
   readonly InternalRaftRequest: InternalRaftRequest;

@@ -1,7 +1,6 @@
 // A node that runs swarmd's real volume code (requests, markers, directory checks, reports and sweepers) on a disk and an
 // engine in memory. It uses no real timers or I/O, so whatever it has begun is complete after one `setImmediate`.
-import { ExecutorError } from "../../../packages/swarmd/src/shell/worker/executor/port.ts";
-import { readKeepLabel } from "../../../packages/swarmd/src/core/container/keep-volumes.ts";
+
 import type { Task, TaskState } from "../../../packages/proto/gen/types.ts";
 import { readRequestName } from "../../../packages/spec/src/local-data/directories.ts";
 import { repeatableActivationFeature } from "../../../packages/spec/src/local-data/index.ts";
@@ -9,6 +8,7 @@ import type { ListedContainer } from "../../../packages/spec/src/local-data/writ
 import { leaderFeatures } from "../../../packages/spec/src/policies/index.ts";
 import { featureLabel } from "../../../packages/spec/src/policies/node-features.ts";
 import { type CopyMarker, toMarker } from "../../../packages/spec/src/records/index.ts";
+import { readKeepLabel } from "../../../packages/swarmd/src/core/container/keep-volumes.ts";
 import {
   announceShutdown,
   reportCopies,
@@ -28,6 +28,7 @@ import type {
   EngineCall,
   EngineReply,
 } from "../../../packages/swarmd/src/shell/manager/api/engine-api.ts";
+import { ExecutorError } from "../../../packages/swarmd/src/shell/worker/executor/port.ts";
 import type { VolumeKeeper } from "../../../packages/swarmd/src/shell/worker/executor/volume-engine.ts";
 import type { CopyIndex } from "../../../packages/swarmd/src/shell/worker/local-data/copy-reporter.ts";
 import type { Disk } from "../../../packages/swarmd/src/shell/worker/local-data/disk.ts";

@@ -1,13 +1,14 @@
 // The containers of a fake agent's tasks. One exists from READY until its task has finished.
-import { listContainers } from "../../../packages/spec/src/pods/index.ts";
-import { toTarget } from "../../../packages/swarmd/src/core/container/keep-volumes.ts";
-import { nameVolumes } from "../../../packages/swarmd/src/shell/worker/docker/task-volumes.ts";
-import { taskVolumeName } from "../../../packages/swarmd/src/shell/worker/local-data/local-volumes.ts";
+
 import type { Mount, Task } from "../../../packages/proto/gen/types.ts";
 import { isTerminal } from "../../../packages/spec/src/index.ts";
 import { hostPathOf } from "../../../packages/spec/src/local-data/directories.ts";
+import { listContainers } from "../../../packages/spec/src/pods/index.ts";
 import { expandContainer } from "../../../packages/swarmd/src/core/container/expand-container.ts";
+import { toTarget } from "../../../packages/swarmd/src/core/container/keep-volumes.ts";
+import { nameVolumes } from "../../../packages/swarmd/src/shell/worker/docker/task-volumes.ts";
 import { ExecutorError } from "../../../packages/swarmd/src/shell/worker/executor/port.ts";
+import { taskVolumeName } from "../../../packages/swarmd/src/shell/worker/local-data/local-volumes.ts";
 import type { FakeAgent } from "../../../packages/swarmd/src/testing/fake-agent.ts";
 import type { MemoryEngine } from "./memory-engine.ts";
 import type { MemoryFiles } from "./memory-files.ts";
@@ -125,7 +126,10 @@ export class TaskContainers {
     const mounts = listContainers(task.spec).flatMap((member) => {
       const declared = this.imageVolumes.get(member.spec.container?.image ?? "") ?? [];
       const { container } = nameVolumes(expanded, member, declared).spec;
-      return (container?.mounts ?? []).map((it) => ({ ...it, target: toTarget(member, it.target) }));
+      return (container?.mounts ?? []).map((it) => ({
+        ...it,
+        target: toTarget(member, it.target),
+      }));
     });
     return mounts
       .filter(({ type }) => type === "BIND" || type === "VOLUME")

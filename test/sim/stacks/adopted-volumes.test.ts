@@ -9,7 +9,7 @@ test("an adopted anonymous volume stays with its service, and only its stack may
   await world.ctl(`service create --name shop_web ${label} --mount ${mount} nginx`);
   for (const count of [2, 1]) {
     const { stderr } = await world.run({ line: `service scale -d shop_web=${count}` });
-    expect(stderr.includes("start with an empty one"), stderr).toBe(count > 1);
+    expect(stderr.includes("two writers"), stderr).toBe(count > 1);
   }
   const sources = () =>
     world.view

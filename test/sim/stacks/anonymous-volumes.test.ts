@@ -4,6 +4,8 @@ import { crashingCommand, DeployWorld } from "./deploy-world.ts";
 
 /** Every container has an anonymous volume at /state. Its archive cannot be read, so it counts as having files. */
 class World extends DeployWorld {
+  isSilent = false;
+
   protected override extendHandlers(handlers: Handlers): Handlers {
     const Mounts = [{ Name: "ab".repeat(32), Destination: "/state" }];
     return {
@@ -16,13 +18,13 @@ class World extends DeployWorld {
       }),
       callEngine: ({ path }) => ({
         body: path === "/containers/json" ? [{ Id: "c", Names: [], Mounts }] : [],
-        status: path.includes("archive") ? 500 : 200,
+        status: this.isSilent || path.includes("archive") ? 500 : 200,
       }),
     };
   }
 
   deploy(flags: string, services: object, answer?: boolean) {
-    const files = { "compose.yaml": JSON.stringify({ services }) };
+    const files = { "compose.yaml": JSON.stringify({ services, volumes: { data: {} } }) };
     return this.run({ line: `stack deploy ${flags} shop`, files, answer });
   }
 }
@@ -55,6 +57,40 @@ test.each([
     const { stderr, writes } = await world.deploy(flags, { web: { ...web, user: "al" } }, answer);
     const isLost = writes.includes("UpdateService");
     expect(/first (run|copy)/.test(stderr), stderr).toBe(!isLost);
-    expect(stderr.includes("too late"), stderr).toBe(isLost);
+    expect(stderr).not.toMatch(/too late|task cp/);
+  }
+});
+
+test.each([
+  [declared, false],
+  [fromImage, false],
+  [fromImage, true],
+])(
+  "a named volume that cannot get the files of %j is refused (silent node: %s)",
+  async (web, isSilent) => {
+    const world = new World();
+    await world.deploy("", { web });
+    world.isSilent = isSilent;
+    const named = { web: { image: "box", volumes: ["data:/state"] } };
+    const added = { line: "service update shop_web --volume data:/state" };
+    for (const { exitCode, stderr } of [
+      await world.deploy("--yes", named),
+      await world.run(added),
+    ]) {
+      expect(stderr).toContain("--accept-risk drop:shop_web:/state");
+      expect(stderr).toContain(isSilent ? "did not answer" : "--protect-data");
+      expect(exitCode).not.toBe(0);
+    }
+    expect(world.view.find("service", { by: "all" })[0]?.previousSpec).toBeUndefined();
+    expect((await world.deploy("--accept-risk drop:shop_web:/state", named)).exitCode).toBe(0);
+  },
+);
+
+test("a node that does not answer is not taken for one without volumes", async () => {
+  const world = new World();
+  world.isSilent = true;
+  for (const user of ["al", "bo"]) {
+    const { stderr } = await world.deploy("", { web: { ...fromImage, user } });
+    expect(stderr).toContain("cannot tell whether service shop_web has anonymous volumes");
   }
 });

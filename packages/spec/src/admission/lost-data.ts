@@ -5,6 +5,7 @@ import { statusRecords } from "../backups/records.ts";
 import { type Binding, bindingsOf } from "../local-data/bindings.ts";
 import { findHomeOf, hostPathOf, isWithin, toHostName } from "../local-data/directories.ts";
 import { listDirectories } from "../local-data/directory-locator.ts";
+import { takenOverBy } from "../local-data/kept-mounts.ts";
 import { isLocalVolume, localVolumesOf } from "../local-data/local-volumes.ts";
 import { roleOf } from "../local-data/protection.ts";
 import { listSlotRecords, listSlots } from "../local-data/slot-locator.ts";
@@ -214,6 +215,7 @@ function findLeftByNamesake(
   if (listLastingMounts(state, after).length === 0) return [];
   const volumes = listSlotRecords(state, name).flatMap(({ slot, volumes: sources }) =>
     sources
+      .filter((source) => !mountsOf(after).some((it) => takenOverBy(it) === source))
       .map((source) => sourceOf(after, toVolume(source), slot))
       .filter((it) => slot <= (after.replicated?.replicas ?? 0) && !mountsAt(after, slot, it))
       .filter((it) => currentOf(state, it).some(({ record }) => !isUnusedCopy(record))),

@@ -2,7 +2,6 @@
 
 import type { Mount, Node, ServiceSpec } from "@swarmkit/proto/types";
 import { isEqual } from "../equal.ts";
-import { mountMarkers } from "../labels.ts";
 import { isWanted } from "../liveness.ts";
 import { hasPreDeployHook } from "../pods/steps.ts";
 import { isCronJob } from "../policies/cron-policies.ts";
@@ -23,8 +22,8 @@ import {
   toKeptMount,
   toKeptSource,
   toWrittenMounts,
-  withTakeoverOf,
   withMounts,
+  withTakeoverOf,
 } from "./kept-mounts.ts";
 import { hasDriverSettings, hasStickyVolumes, isLocalVolume } from "./local-volumes.ts";
 import { protectsData } from "./protection.ts";
@@ -106,11 +105,14 @@ function withTakeover(
   const old = earlier.find((it) => keyOf(it) === keyOf(mount));
   if (old === undefined || mount.type !== "VOLUME" || mount.source === "") return mount;
   const pending = takenOverBy(old);
-  if (old.source === mount.source) return pending === undefined ? mount : withTakeoverOf(mount, pending);
+  if (old.source === mount.source)
+    return pending === undefined ? mount : withTakeoverOf(mount, pending);
   const isAnonymous = (isKeptMount(old) || isAdoptedMount(old)) && isWhole(old);
   const source = isAnonymous ? old.source : pending;
   if (source === undefined || (!isAnonymous && hasCopies(state, spec, old))) return mount;
-  return findTakeoverObstacle(state, spec, mount) === undefined ? withTakeoverOf(mount, source) : mount;
+  return findTakeoverObstacle(state, spec, mount) === undefined
+    ? withTakeoverOf(mount, source)
+    : mount;
 }
 
 /** Returns the stored service's mounts, or the kept ones of a removed service of this name. */

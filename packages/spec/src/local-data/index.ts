@@ -24,7 +24,7 @@ export {
   serviceOfKeptVolume,
   takenOverBy,
   toAnonymousMount,
-  toKeptSource,
+  toKeptPrefix,
   toPlainMount,
   toWrittenMounts,
   toWrittenSpec,

@@ -43,12 +43,16 @@ export function pathKeyOf(target: string): string {
   return target.slice(0, start) + normalizeTarget(target.slice(start));
 }
 
+export function toKeptPrefix(serviceName: string): string {
+  return `${serviceName}-anon.`;
+}
+
 /** Stored data depends on this name, so it must never change. A global service has no slots. */
 export function toKeptSource(serviceName: string, target: string, hasSlots: boolean): string {
   const key = pathKeyOf(target);
   const slug = (key.match(/\w+/g) ?? []).join("-").slice(-slugLengthMax);
   const hash = BigInt.asUintN(32, hashId(key)).toString(16).padStart(8, "0");
-  return `${serviceName}-anon.${hasSlots ? "{{.Task.Slot}}" : "node"}.${slug}.${hash}`;
+  return `${toKeptPrefix(serviceName)}${hasSlots ? "{{.Task.Slot}}" : "node"}.${slug}.${hash}`;
 }
 
 /** Returns the paths of the kept mounts, as a slot's record stores them. */

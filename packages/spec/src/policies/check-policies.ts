@@ -13,6 +13,7 @@ import {
   serviceMarkers,
 } from "../labels.ts";
 import { listWrittenPaths } from "../local-data/directories.ts";
+import { canKeep } from "../local-data/kept-mounts.ts";
 import { listVolumeMounts, slotOfService } from "../local-data/volume-mounts.ts";
 import { suggest } from "../parse/suggest.ts";
 import { listMembers } from "../pods/members.ts";
@@ -277,7 +278,9 @@ function describe(spec: ServiceSpec): string | undefined {
   if (hasCommand && isPolicySet(verifyCommandPolicy, spec)) return undefined;
   const needy = [backupMethodPolicy, restoreCommandPolicy].find((it) => isPolicySet(it, spec));
   const hasVolume = (): boolean =>
-    listVolumeMounts(slotOfService({ id: "", spec }, 1)).some(({ isWritable }) => isWritable);
+    listVolumeMounts(slotOfService({ id: "", spec }, 1)).some(({ isWritable }) => isWritable) ||
+    // The leader names it if the service's data is protected. Otherwise the backup fails.
+    (spec.task.container?.mounts ?? []).some((mount) => canKeep(spec, mount));
   if (needy === undefined || hasVolume() || listWrittenPaths(spec.task).length > 0)
     return undefined;
   return `${namePolicy(needy)} needs a named local volume or a bind mount that the service writes to: mount one, or remove the setting`;

@@ -1,5 +1,5 @@
-import { toWrittenSpec } from "../../local-data/kept-mounts.ts";
 import type { DeepPartial, EndpointSpec, ServiceSpec, UpdateConfig } from "@swarmkit/proto/types";
+import { toWrittenSpec } from "../../local-data/kept-mounts.ts";
 import { toServiceSpec } from "../service-spec.ts";
 import { annotationFields, port, toAnnotations } from "./common.ts";
 import { isSame } from "./is-same.ts";

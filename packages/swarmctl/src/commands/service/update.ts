@@ -1,5 +1,3 @@
-import { findHiddenFiles } from "../../operations/local-data/discarded-volumes.ts";
-import { confirmRisks, showRisks } from "../../operations/risks.ts";
 import type { Service } from "@swarmkit/proto/types";
 import { CliError, usageError } from "../../base/errors.ts";
 import { parseName } from "../../base/parse/text.ts";
@@ -17,7 +15,9 @@ import {
 import { findService } from "../../operations/find-object.ts";
 import { type MessageFlag, messageFlag, recordMessage } from "../../operations/history/messages.ts";
 import { findNestedVolumes } from "../../operations/local-data/check-image-volumes.ts";
+import { findHiddenFiles } from "../../operations/local-data/discarded-volumes.ts";
 import { printFindings } from "../../operations/print-findings.ts";
+import { confirmRisks, showRisks } from "../../operations/risks.ts";
 import { changeService } from "../../operations/service/change-service.ts";
 import { isSameSpec } from "../../operations/service/change-spec.ts";
 import { toUpdate } from "../../operations/task-plan.ts";
@@ -73,7 +73,10 @@ export const serviceUpdate: AnyCommand = defineCommand<OwnFlags & DryRunFlags & 
       return await waitAsFlagged(context, flags, { service });
     }
     if (flags.quiet !== true) tellUnpacked(context, change(service.spec), service.spec);
-    const risks = await findHiddenFiles(context, { before: service.spec, after: change(service.spec) });
+    const risks = await findHiddenFiles(context, {
+      before: service.spec,
+      after: change(service.spec),
+    });
     if (isDryRun(flags)) {
       showRisks(context, risks);
       return await showTaskPlan(context, flags, [toUpdate(service, change(service.spec))]);

@@ -85,9 +85,14 @@ export async function findDiscards(
 }
 
 /** Returns the risks of mounting a named volume in place of an image's own, which the leader cannot see. */
-export async function findHiddenFiles(context: CommandContext, change: Replacement): Promise<readonly Risk[]> {
+export async function findHiddenFiles(
+  context: CommandContext,
+  change: Replacement,
+): Promise<readonly Risk[]> {
   const { name } = change.before.annotations;
-  const declared = (change.before.task.container?.mounts ?? []).map(({ target }) => pathKeyOf(target));
+  const declared = (change.before.task.container?.mounts ?? []).map(({ target }) =>
+    pathKeyOf(target),
+  );
   const names = listNamedTargets(change)
     .filter((target) => !declared.includes(target))
     .map((target) => nameDrop(name, target));

@@ -29,6 +29,7 @@ import {
   allowed,
   checkInStack,
   each,
+  enter,
   type FieldRule,
   fields,
   keysOf,
@@ -44,7 +45,7 @@ import { containerLabelRules, serviceLabelRules } from "./policy-rules.ts";
 import type { Problems, Scope } from "./scope.ts";
 import { checkSharedNames } from "./shared-networks.ts";
 import { checkRouteClaims, publishedPortRule } from "./stack-claims.ts";
-import { checkMount, type TaskPlace } from "./volume-rules.ts";
+import { checkKeptVolumes, checkMount, type TaskPlace } from "./volume-rules.ts";
 
 /** Every container has these unless it drops them, so adding them back grants nothing. */
 const defaultCapabilities =
@@ -233,6 +234,7 @@ export function checkServiceAccess(
 ): Problems {
   return checkInStack(title, spec, scope, (checked, place) => [
     ...service(checked, { ...place, serviceName: checked.annotations.name }),
+    ...checkKeptVolumes(checked.annotations.name, enter(place, "annotations.name")),
     ...checkRouteClaims(checked, place),
     ...checkSharedNames(checked, place),
   ]);

@@ -2,7 +2,7 @@
 
 import type { Driver, Mount, MountVolumeOptions, Service } from "@swarmkit/proto/types";
 import { mountMarkers } from "@swarmkit/spec/labels";
-import { anonymousVolumeName, hasDriverSettings } from "@swarmkit/spec/local-data";
+import { anonymousVolumeName, hasDriverSettings, toKeptPrefix } from "@swarmkit/spec/local-data";
 import { copyRecords, escapeKey, locationRecords } from "@swarmkit/spec/records";
 import { stackOf } from "@swarmkit/spec/stack";
 import { listRecords } from "../records/records.ts";
@@ -97,6 +97,16 @@ function checkLocalVolume(source: string, place: TaskPlace): Problems {
   return hasForeignData(pattern, place)
     ? needsAdmin(place, `a volume with data from outside stack ${place.stack} (${source})`)
     : [];
+}
+
+/** A service gets the anonymous volumes that were kept under its name, even if its spec does not mention them. */
+export function checkKeptVolumes(serviceName: string, place: Place): Problems {
+  const pattern = { prefix: toKeptPrefix(serviceName), isTemplated: true };
+  if (ownName(serviceName, place).length > 0 || !hasForeignData(pattern, place)) return [];
+  return needsAdmin(
+    place,
+    `a name whose anonymous volumes have data from outside stack ${place.stack} (${serviceName})`,
+  );
 }
 
 /** Leaves only the templates whose result the deployer could choose. */

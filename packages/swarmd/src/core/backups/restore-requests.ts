@@ -1,6 +1,5 @@
 // Handles the requests that start and cancel a restore.
 
-import { toPlainMount, withMounts } from "@swarmkit/spec/local-data";
 import type {
   CancelRestoreRequest,
   Mount,
@@ -32,7 +31,13 @@ import {
 import { fileEntry, findHomeOf, toDistinctName } from "@swarmkit/spec/directories";
 import { inForce } from "@swarmkit/spec/in-force";
 import { serviceMarkers } from "@swarmkit/spec/labels";
-import { localVolumesOf, slotOfService, toKeptName } from "@swarmkit/spec/local-data";
+import {
+  localVolumesOf,
+  slotOfService,
+  toKeptName,
+  toPlainMount,
+  withMounts,
+} from "@swarmkit/spec/local-data";
 import { mapMembers } from "@swarmkit/spec/pods";
 import { containerPolicies, stickyVolumesPolicy } from "@swarmkit/spec/policies";
 import { stackLabel, stackOf } from "@swarmkit/spec/stack";
@@ -270,7 +275,10 @@ function createCopy(
   });
   const spec: ServiceSpec = {
     annotations: { name, labels: Object.fromEntries(labels), indices: [] },
-    task: withMounts({ ...task, container, networks: [] }, container?.mounts.map(toPlainMount) ?? []),
+    task: withMounts(
+      { ...task, container, networks: [] },
+      container?.mounts.map(toPlainMount) ?? [],
+    ),
     replicated,
     networks: [],
   };

@@ -1,4 +1,3 @@
-import { VolumeNamer } from "../orchestrator/local-data/volume-namer.ts";
 import { ClaimKeeper } from "../access/claim-keeper.ts";
 import { Allocator, type AllocatorOptions } from "../allocator/allocator.ts";
 import { KeyManager } from "../allocator/key-manager.ts";
@@ -12,6 +11,7 @@ import type { IdSource } from "../lib/ids.ts";
 import { ConstraintEnforcer } from "../orchestrator/constraint-enforcer/constraint-enforcer.ts";
 import { CopyTracker } from "../orchestrator/local-data/copy-tracker.ts";
 import { SlotRecorder } from "../orchestrator/local-data/slot-recorder.ts";
+import { VolumeNamer } from "../orchestrator/local-data/volume-namer.ts";
 import { Orchestrator } from "../orchestrator/orchestrator.ts";
 import {
   ReleaseManager,

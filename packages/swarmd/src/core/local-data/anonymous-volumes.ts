@@ -1,7 +1,6 @@
 // Adds kept mounts to services and tasks that already exist. No version changes, so no task is replaced.
 
 import type { ImageVolumes, Node, Service, ServiceSpec, Task } from "@swarmkit/proto/types";
-import { isTerminal } from "@swarmkit/spec";
 import { canKeepVolumes, keepsAnonymousVolumes } from "@swarmkit/spec/data-model";
 import { mountRolesPolicy } from "@swarmkit/spec/data-policies";
 import { readLabel, taskMarkers } from "@swarmkit/spec/labels";

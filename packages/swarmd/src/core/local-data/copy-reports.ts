@@ -1,6 +1,5 @@
 // Corrects the index with a node's report of its volumes, and tells the node which markers to change.
 
-import { isValidImageVolumes, recordImageVolumes } from "./anonymous-volumes.ts";
 import type {
   AnnounceShutdownResponse,
   MarkerChange,
@@ -26,6 +25,7 @@ import { isEqual } from "../lib/equal.ts";
 import { type Outcome, refuse, succeed } from "../lib/outcome.ts";
 import { recordReportedPaths } from "../records/directories.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
+import { isValidImageVolumes, recordImageVolumes } from "./anonymous-volumes.ts";
 import { listKeptVolumes } from "./kept-volumes.ts";
 import { canReplace, hasReached } from "./markers.ts";
 import { putCopy, removeCopy } from "./volume-copies.ts";
@@ -54,7 +54,10 @@ export function reportCopies(
     return refuse("invalid-argument", "the report has an invalid directory");
   if (!imageVolumes.every(isValidImageVolumes))
     return refuse("invalid-argument", "the report has an invalid volume of an image");
-  if (recordImageVolumes(transaction, nodeId, imageVolumes, changedCopiesMax) || recordReportedPaths(transaction, nodeId, { directories, localPaths }, changedCopiesMax))
+  if (
+    recordImageVolumes(transaction, nodeId, imageVolumes, changedCopiesMax) ||
+    recordReportedPaths(transaction, nodeId, { directories, localPaths }, changedCopiesMax)
+  )
     return succeed({ changes: [], isIncomplete: true, kept: [], released: [], stacks: {} });
   const known = new Map(listRecordsOn(transaction, copyRecords, nodeId).map((it) => [it.name, it]));
   const actual = new Map<string, CopyRecord>(reported.map((copy) => [copy.name, copy]));

@@ -1,6 +1,5 @@
 // Derives the job that runs a cron schedule or a pre-deploy hook from the service that owns it.
 
-import { takenOverBy, withTakeoverOf } from "@swarmkit/spec/local-data";
 import type {
   ContainerSpec,
   RestartPolicy,
@@ -11,6 +10,7 @@ import type {
 import { defaultPlacement, defaultRestartPolicy, wantedNetworks } from "@swarmkit/spec";
 import { isPresetRestore } from "@swarmkit/spec/backups";
 import { type Labels, readLabel, serviceMarkers } from "@swarmkit/spec/labels";
+import { takenOverBy, withTakeoverOf } from "@swarmkit/spec/local-data";
 import { parseShellWords } from "@swarmkit/spec/parse";
 import { affinityPolicy, strategyPolicy, zoneMaxPolicy } from "@swarmkit/spec/placement";
 import { joinMembers, listMembers, listSteps } from "@swarmkit/spec/pods";
@@ -170,7 +170,9 @@ function expandInMounts(container: ContainerSpec, field: string, value: string):
   const mounts = container.mounts.map((mount) => {
     const expanded = { ...mount, source: expandField(mount.source, field, value) };
     const from = takenOverBy(mount);
-    return from === undefined ? expanded : withTakeoverOf(expanded, expandField(from, field, value));
+    return from === undefined
+      ? expanded
+      : withTakeoverOf(expanded, expandField(from, field, value));
   });
   return { ...container, mounts };
 }

@@ -1,9 +1,10 @@
 // The scheduler's writes. Each rereads the task in its own transaction, and does nothing if the task's state has
 // changed.
-import { withKeepLabel } from "../local-data/anonymous-volumes.ts";
+
 import type { Task } from "@swarmkit/proto/types";
 import { isWanted } from "@swarmkit/spec";
 import { type Millis, toTimestamp } from "../lib/time.ts";
+import { withKeepLabel } from "../local-data/anonymous-volumes.ts";
 import type { Claims } from "../local-data/claim-volumes.ts";
 import { putCopy } from "../local-data/volume-copies.ts";
 import { emptyList } from "../model/empty.ts";

@@ -1,7 +1,6 @@
 // Runs the controller calls that the worker core requests and reports their outcomes. Every text that an executor produces
 // about a task passes through here, and is masked before it is logged or reported.
 
-import { readKeepLabel } from "../../../core/container/keep-volumes.ts";
 import { inspect } from "node:util";
 import type { Task } from "@swarmkit/proto/types";
 import { leaseDurationMs } from "@swarmkit/spec/fencing";
@@ -9,6 +8,7 @@ import { hostFailurePrefix } from "@swarmkit/spec/fitness";
 import { isPod } from "@swarmkit/spec/pods";
 import type { CallOutcome, ControllerCall, Observation } from "../../../core/agent/call.ts";
 import type { TaskDependencies } from "../../../core/agent/dependencies.ts";
+import { readKeepLabel } from "../../../core/container/keep-volumes.ts";
 import { secretPathsOf } from "../../../core/container/task-files.ts";
 import { hideDriverOptions } from "../../../core/model/masking/driver-options.ts";
 import { maskTaskError } from "../../../core/model/masking/task-text.ts";

@@ -1,8 +1,8 @@
 // Creates a task's container from its spec: pulls the image, and adds the host access, hosts file and networks.
 
-import type { MemberRole } from "@swarmkit/spec/pods";
 import { mkdir } from "node:fs/promises";
 import type { Mount, Task } from "@swarmkit/proto/types";
+import type { MemberRole } from "@swarmkit/spec/pods";
 import { type Permission, pullPolicy, readTaskPolicy } from "@swarmkit/spec/policies";
 import type { ContainerCreateOptions, MountSettings } from "dockerode";
 import { orAborted } from "../../base/or-aborted.ts";

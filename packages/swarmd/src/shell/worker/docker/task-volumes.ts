@@ -3,14 +3,15 @@
 // The engine creates them before it records their container, and removes them after it deletes that record. If it is
 // killed in between, the volumes leak and have no known owner. swarmd therefore gives them names that identify the
 // task.
+
+import { randomBytes } from "node:crypto";
+import { posix } from "node:path";
+import type { Task } from "@swarmkit/proto/types";
+import { readLabel, taskMarkers } from "@swarmkit/spec/labels";
+import { isLocalVolume, toAnonymousMount } from "@swarmkit/spec/local-data";
 import type { MemberRole } from "@swarmkit/spec/pods";
 import { keepVolumes, toTarget } from "../../../core/container/keep-volumes.ts";
 import { toMemberTask } from "../../../core/container/member-task.ts";
-import { randomBytes } from "node:crypto";
-import { posix } from "node:path";
-import type { Mount, Task } from "@swarmkit/proto/types";
-import { readLabel, taskMarkers } from "@swarmkit/spec/labels";
-import { isLocalVolume, toAnonymousMount } from "@swarmkit/spec/local-data";
 import type { Engine } from "./engine.ts";
 
 /** Random bytes that distinguish creation attempts, so that no attempt reuses another's partially populated volume. */

@@ -5,24 +5,28 @@
 // directory once the task has stopped.
 import { dirname, join } from "node:path";
 import type { ImageVolumes, Mount, Task } from "@swarmkit/proto/types";
-import { isWanted, taskName } from "@swarmkit/spec";
+import { isWanted } from "@swarmkit/spec";
 import { otherMarkers } from "@swarmkit/spec/labels";
 import {
   anonymousVolumeName,
   hasMarkedMounts,
   isKeptMount,
-  takenOverBy,
   keptOriginOf,
   pathKeyOf,
   serviceOfKeptVolume,
+  takenOverBy,
   withMounts,
 } from "@swarmkit/spec/local-data";
-import { isActive, type ListedContainer, taskIdOfContainer } from "@swarmkit/spec/local-data-operations";
+import {
+  isActive,
+  type ListedContainer,
+  taskIdOfContainer,
+} from "@swarmkit/spec/local-data-operations";
 import { listContainers } from "@swarmkit/spec/pods";
 import { keepVolumes, readKeepLabel, toTarget } from "../../../core/container/keep-volumes.ts";
 import type { Millis } from "../../../core/lib/time.ts";
 import type { Clock } from "../../base/clock.ts";
-import { parseObject } from "../../base/json-fields.ts";
+import { fieldOf, parseObject } from "../../base/json-fields.ts";
 import type { Logger } from "../../base/log.ts";
 import { messageOf } from "../../base/message-of.ts";
 import { Semaphore } from "../../base/semaphore.ts";
@@ -102,7 +106,10 @@ export class AnonymousVolumes {
       this.#volumes.reports.changed();
     } catch (error) {
       if (signal.aborted) return;
-      log.warn("cannot keep a task's anonymous volumes", { taskId: task.id, error: messageOf(error) });
+      log.warn("cannot keep a task's anonymous volumes", {
+        taskId: task.id,
+        error: messageOf(error),
+      });
       clock.setTimer(clock.now() + checkMs, () => {
         const latest = tasks().find(({ id }) => id === task.id);
         if (latest !== undefined) void this.watch(latest);
@@ -151,7 +158,8 @@ export class AnonymousVolumes {
     for (const name of (await engine.listVolumes("", signal)).filter(serviceOfKeptVolume)) {
       const directory = (await engine.findVolume(name, signal))?.Mountpoint;
       const bytes = directory && (await disk.readFileIfAny(pledgePath(directory)));
-      const { taskId, volume } = parseObject(Buffer.from(bytes || [])) ?? {};
+      const pledge = parseObject(Buffer.from(bytes || []));
+      const [taskId, volume] = [fieldOf(pledge, "taskId"), fieldOf(pledge, "volume")];
       if (typeof taskId === "string" && typeof volume === "string")
         pledges.set(name, { taskId, volume });
     }
@@ -210,13 +218,20 @@ export class AnonymousVolumes {
     return listed.filter((it) => taskIdOfContainer(it) === taskId);
   }
 
-  async #pledge(task: Task, mount: Mount, volume: string, pledges: Map<string, Pledge>): Promise<void> {
+  async #pledge(
+    task: Task,
+    mount: Mount,
+    volume: string,
+    pledges: Map<string, Pledge>,
+  ): Promise<void> {
     const { clock, disk, signal } = this.#options;
     const { source: name } = mount;
     const directory = await this.#volumes.provide(name, signal);
     if (!pledges.has(name)) {
       await this.#volumes.checkUnused(name, "any", signal);
-      await this.#volumes.markers.exclusively(() => setAside(this.#options, name, directory, "replaced"));
+      await this.#volumes.markers.exclusively(() =>
+        setAside(this.#options, name, directory, "unmounted"),
+      );
       await disk.writeFile(pledgePath(directory), JSON.stringify({ taskId: task.id, volume }));
       pledges.set(name, { taskId: task.id, volume });
     }
@@ -241,7 +256,8 @@ export class AnonymousVolumes {
     const { disk, engine, signal } = this.#options;
     const directory = await this.#volumes.provide(name, signal);
     const hasArrived =
-      (await hasFiles(disk, directory)) && !(await disk.readFileIfAny(join(directory, placeholder)));
+      (await hasFiles(disk, directory)) &&
+      !(await disk.readFileIfAny(join(directory, placeholder)));
     if (!hasArrived && (await engine.findVolume(volume, signal)) !== undefined)
       await replaceFiles(disk, directory, await this.#volumes.locate(volume, signal));
     await disk.removeFileIfAny(join(directory, placeholder));

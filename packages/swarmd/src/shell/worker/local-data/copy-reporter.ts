@@ -158,7 +158,14 @@ export class CopyReporter {
         .toSorted((left, right) => (right.marker?.usedAt ?? 0) - (left.marker?.usedAt ?? 0))
         .slice(0, reportedCopiesMax);
       const imageVolumes = this.#options.listImageVolumes();
-      const request = { hostname: hostname(), copies, imageVolumes, directories: identities, localPaths, stacks };
+      const request = {
+        hostname: hostname(),
+        copies,
+        imageVolumes,
+        directories: identities,
+        localPaths,
+        stacks,
+      };
       const response = await index.reportCopies(request).catch(unlessOld);
       if (response === undefined) return;
       for (const change of response.changes) await markers.apply(change, signal);

@@ -1,23 +1,23 @@
 // Connects this node's local volumes to the agent's tasks and to its manager.
 
-import { AnonymousVolumes } from "./anonymous-volumes.ts";
-import { takeOverVolumes } from "./take-over.ts";
-import { ExecutorError } from "../executor/port.ts";
-import { messageOf } from "../../base/message-of.ts";
 import type { Task } from "@swarmkit/proto/types";
 import { isHeld } from "@swarmkit/spec/local-data";
 import type { Clock } from "../../base/clock.ts";
 import type { Logger } from "../../base/log.ts";
+import { messageOf } from "../../base/message-of.ts";
 import type { OpenRepository } from "../../base/tree-repository.ts";
 import type { DirectLinks } from "../../grpc/direct-links.ts";
 import type { VolumeGuard } from "../agent/controller-runner.ts";
 import type { ExchangeTarget } from "../agent/exchange-target.ts";
+import { ExecutorError } from "../executor/port.ts";
 import type { NameKeeper, VolumeEngine, VolumeKeeper } from "../executor/volume-engine.ts";
+import { AnonymousVolumes } from "./anonymous-volumes.ts";
 import { CopyReporter } from "./copy-reporter.ts";
 import { DirectoryGuard } from "./directory-guard.ts";
 import type { Disk } from "./disk.ts";
 import { LocalVolumes } from "./local-volumes.ts";
 import { sweepAfterWithdrawal, sweepStaging } from "./staging-sweeper.ts";
+import { takeOverVolumes } from "./take-over.ts";
 import { volumeTarget } from "./volume-connection.ts";
 import { isTrackedVolume } from "./volume-markers.ts";
 
@@ -59,11 +59,20 @@ export function createNodeVolumes(options: NodeVolumesOptions): NodeVolumes {
   const directories = new DirectoryGuard({ ...options, changed: () => reporter.changed() });
   const { identities, localPaths } = directories;
   const anonymous = new AnonymousVolumes(volumes, options);
-  const reporter: CopyReporter = new CopyReporter({ ...options, listImageVolumes: () => anonymous.listUnknown(), markers, identities, localPaths });
+  const reporter: CopyReporter = new CopyReporter({
+    ...options,
+    listImageVolumes: () => anonymous.listUnknown(),
+    markers,
+    identities,
+    localPaths,
+  });
   /** The held tasks for which the engine has created volumes, until they start. */
   const unstarted = new Set<string>();
   return {
-    target: volumeTarget(volumes, { ...options, checkFilled: (name) => anonymous.checkFilled(name) }),
+    target: volumeTarget(volumes, {
+      ...options,
+      checkFilled: (name) => anonymous.checkFilled(name),
+    }),
     reporter,
     guard: {
       prepare: (task, callSignal, create, remove) =>

@@ -1,12 +1,13 @@
 // Fills a new named volume from the anonymous volume whose path it has taken. The anonymous one keeps its files, for a rollback.
-import { isTrackedVolume } from "./volume-markers.ts";
+
 import { dirname, join } from "node:path";
 import type { Task } from "@swarmkit/proto/types";
-import { isKeptMount, slotKey, takenOverBy } from "@swarmkit/spec/local-data";
+import { slotKey, takenOverBy } from "@swarmkit/spec/local-data";
 import { messageOf } from "../../base/message-of.ts";
 import { ExecutorError } from "../executor/port.ts";
 import type { Disk } from "./disk.ts";
 import type { LocalVolumes } from "./local-volumes.ts";
+import { isTrackedVolume } from "./volume-markers.ts";
 
 /** A marker's last user, until a task starts on the copy again. */
 const copiedPrefix = "copy to ";
@@ -79,7 +80,11 @@ async function copyFiles(
 }
 
 /** Gives a volume the directory of a temporary one, with which its present files will be removed. */
-export async function replaceFiles(disk: Disk, directory: string, temporary: string): Promise<void> {
+export async function replaceFiles(
+  disk: Disk,
+  directory: string,
+  temporary: string,
+): Promise<void> {
   await disk.rename(directory, join(dirname(temporary), `replaced-${disk.randomHex(4)}`));
   await disk.rename(temporary, directory);
   await disk.makeDirectory(temporary);

@@ -19,7 +19,8 @@ type ReceivedRequest = Omit<VolumeRequest<VolumeOperation>, "body" | "query"> & 
 
 type VolumeResponse = Awaited<TargetConnection["response"]>;
 
-interface TargetOptions extends Pick<ReceivedRequest, "checkFilled" | "links" | "openRepository" | "signal"> {
+interface TargetOptions
+  extends Pick<ReceivedRequest, "checkFilled" | "links" | "openRepository" | "signal"> {
   readonly log: Logger;
 }
 

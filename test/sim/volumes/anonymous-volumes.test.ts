@@ -1,0 +1,273 @@
+// Anonymous volumes and the volumes of images stay with their replica, on nodes that run the real volume code.
+import { expect, test } from "vitest";
+import type { UserPrincipal } from "../../../packages/swarmd/src/core/model/principal.ts";
+import { aUser } from "../../../packages/swarmd/src/testing/access-world.ts";
+import { ReplicaWorld } from "../safe-data/replica-world.ts";
+
+const declared = { image: "box", volumes: ["/a"] };
+const fromImage = { image: "store-a" };
+const kinds = [declared, fromImage];
+const safe = "cluster update --defaults safe";
+const perSlot = { name: "shop_data-{{.Task.Slot}}" };
+const schedule = "service update shop_db --backup @yearly --backup-method live";
+
+class World extends ReplicaWorld {
+  constructor() {
+    super(1);
+    for (const host of this.hosts) {
+      host.unwatch();
+      host.node.imageVolumes.set(fromImage.image, ["/a"]);
+    }
+  }
+
+  async ctl(...lines: readonly string[]): Promise<string> {
+    let output = "";
+    for (const line of lines) {
+      const { exitCode, stderr, stdout } = await this.run({ line });
+      expect(exitCode, `${line}: ${stderr}`).toBe(0);
+      output += stdout + stderr;
+      await this.wait(3000);
+    }
+    return output;
+  }
+
+  async attempt(services: object, data: object = {}, user?: UserPrincipal) {
+    const files = { "compose.yaml": JSON.stringify({ services, volumes: { data } }) };
+    const line = "stack deploy --resolve-image never shop";
+    const result = await this.run({ line, files, ...(user && { user }) });
+    await this.wait(3000);
+    return result;
+  }
+
+  async deploy(services: object, data: object = {}, user?: UserPrincipal): Promise<string> {
+    const { exitCode, stderr, stdout } = await this.attempt(services, data, user);
+    expect(exitCode, stderr).toBe(0);
+    return stdout + stderr;
+  }
+
+  /** The running containers, by slot, with the volume that each has at the target. */
+  list(target = "/a") {
+    return this.hosts
+      .flatMap(({ agent, name, node }) =>
+        [...agent.tasks.values()]
+          .filter(({ state }) => state === "RUNNING")
+          .map(({ task }) => {
+            const source = node.dataOf(task).find((it) => it.target === target)?.source ?? "";
+            return { host: name, node, source, task };
+          }),
+      )
+      .sort((left, right) => left.task.slot - right.task.slot);
+  }
+
+  get taskIds(): readonly string[] {
+    return this.list().map(({ task }) => task.id);
+  }
+
+  /** Returns the files of each replica afterwards. */
+  write(name: string, target = "/a") {
+    for (const { node, source, task } of this.list(target))
+      node.write(source, { [name]: `${task.slot} ${task.nodeId}` });
+    return this.read(target);
+  }
+
+  read(target = "/a") {
+    return this.list(target).map(({ node, source }) => node.read(source));
+  }
+
+  async crash(): Promise<void> {
+    for (const { agent } of this.hosts) agent.loseAll();
+    await this.wait(20_000);
+  }
+}
+
+const changes: Readonly<Record<string, (world: World, db: object) => Promise<unknown>>> = {
+  "a crash": (world) => world.crash(),
+  "an update": (world, db) => world.deploy({ db: { ...db, user: "al" } }),
+  "a forced update and its rollback": (world) =>
+    world.ctl("service update --force shop_db", "service rollback shop_db"),
+  "scaling to 0": (world) => world.ctl("service scale shop_db=0", "service scale shop_db=2"),
+  "the stack's removal": async (world, db) => {
+    await world.ctl("stack rm shop", "service create --name other --replicas 2 box");
+    for (const { node } of world.hosts) node.prune();
+    await world.deploy({ db });
+    await world.ctl("service rm other");
+  },
+};
+
+test.each(
+  kinds.flatMap((db) =>
+    Object.keys(changes).flatMap((change) => [true, false].map((isNew) => ({ change, db, isNew }))),
+  ),
+)("$db.image keeps its files through $change (deployed as safe: $isNew)", async (given) => {
+  const world = new World();
+  const db = { ...given.db, scale: 2 };
+  if (given.isNew) await world.ctl(safe);
+  const output = await world.deploy({ db });
+  if (given.isNew) expect(output).not.toContain("anonymous volume");
+  const [files, ids] = [world.write("row"), world.taskIds];
+  if (!given.isNew) await world.ctl(safe);
+  await world.deploy({ db });
+  await world.ctl("service scale shop_db=3", "service scale shop_db=2");
+  expect(world.taskIds).toEqual(ids);
+  await changes[given.change]?.(world, db);
+  expect(world.taskIds.filter((id) => !ids.includes(id))).toHaveLength(2);
+  expect(world.read()).toEqual(files);
+});
+
+test.each(kinds)("$image keeps its files after a switch back to Docker's defaults", async (db) => {
+  const world = new World();
+  await world.ctl(safe);
+  await world.deploy({ db });
+  const [files, ids] = [world.write("row"), world.taskIds];
+  await world.ctl("cluster update --defaults docker");
+  expect(await world.deploy({ db })).not.toContain("anonymous");
+  expect(world.taskIds).toEqual(ids);
+  await world.deploy({ db: { ...db, user: "al" } });
+  expect(world.read()).toEqual(files);
+});
+
+test.each([1, 2, 3, 4, 5, 6, 7])(
+  "swarmd can crash before change %i of a handover",
+  async (count) => {
+    const world = new World();
+    await world.deploy({ db: fromImage });
+    const files = world.write("row");
+    await world.ctl(safe);
+    world.list()[0]?.node.crashAfter(count);
+    await world.ctl("service update --force shop_db");
+    expect(world.read()).toEqual(files);
+  },
+);
+
+test.each(kinds)(
+  "$image moves and is saved with its files, once it has restarted",
+  async (kind) => {
+    const world = new World();
+    await world.deploy({ db: kind });
+    const files = world.write("row");
+    await world.ctl(safe, schedule);
+    for (const line of ["service move shop_db.1 h3", "backup run shop_db"]) {
+      const { exitCode, stderr } = await world.run({ line });
+      expect(exitCode).not.toBe(0);
+      expect(stderr).toMatch(/service update (--force shop_db|shop_db --force)/);
+    }
+    await world.ctl("service update --force shop_db", "service move shop_db.1 h3");
+    expect([world.list()[0]?.host, world.read()]).toEqual(["h3", files]);
+    await world.ctl("backup run shop_db");
+    world.write("later");
+    await world.ctl("backup restore shop_db");
+    expect(world.read()).toEqual(files);
+  },
+);
+
+test.each(
+  kinds.flatMap((kind) =>
+    ["running", "switched", "removed"].flatMap((state) =>
+      [1, 3].map((scale) => ({ kind, scale, state })),
+    ),
+  ),
+)(
+  "a named volume gets the files of $scale $state replicas of $kind.image",
+  async ({ kind, scale, state }) => {
+    const world = new World();
+    if (state !== "switched") await world.ctl(safe);
+    await world.deploy({ db: { ...kind, scale } });
+    const files = world.write("row");
+    if (state === "switched") await world.ctl(safe);
+    if (state === "removed") await world.ctl("stack rm shop");
+    const named = { db: { ...kind, scale, volumes: ["data:/a"] } };
+    if (scale > 1) expect((await world.attempt(named)).stderr).toContain("{{.Task.Slot}}");
+    await world.deploy(named, scale > 1 ? perSlot : {});
+    expect(world.list()[0]?.source).toBe(scale > 1 ? "shop_data-1" : "shop_data");
+    expect(world.read()).toEqual(files);
+    const newer = world.write("later");
+    await world.crash();
+    expect(world.read()).toEqual(newer);
+  },
+);
+
+test.each([1, 2, 3, 4, 5, 6, 7, 8])(
+  "swarmd can crash before change %i of a takeover",
+  async (count) => {
+    const world = new World();
+    await world.ctl(safe);
+    await world.deploy({ db: fromImage });
+    const files = world.write("row");
+    world.list()[0]?.node.crashAfter(count);
+    await world.ctl("service update shop_db --volume data:/a");
+    expect([world.list()[0]?.source, world.read()]).toEqual(["data", files]);
+  },
+);
+
+test("a sidecar, and each task of a global service, keep their own files", async () => {
+  const world = new World();
+  const side = { ...fromImage, network_mode: "service:db" };
+  await world.deploy({ db: { ...declared, deploy: { mode: "global" } }, side });
+  const files = [world.write("main"), world.write("side", "@side:/a")];
+  await world.ctl(safe, "service update --force shop_db");
+  await world.crash();
+  expect(files[1]).toHaveLength(3);
+  expect([world.read(), world.read("@side:/a")]).toEqual(files);
+});
+
+test.each(kinds)("scratch space of $image is not kept", async (kind) => {
+  const world = new World();
+  await world.ctl(safe);
+  const db = { ...kind, deploy: { labels: { "swarmkit.ts.mounts": "/a=scratch" } } };
+  await world.deploy({ db });
+  world.write("row");
+  expect(await world.deploy({ db: { ...db, user: "al" } })).not.toContain("anonymous");
+  expect(world.read()).toEqual([{}]);
+});
+
+test("a deployer keeps its stack's volumes, and reaches no others", async () => {
+  const world = new World();
+  const [shop, bank] = [aUser({ stacks: ["shop"] }), aUser({ stacks: ["bank"] })];
+  await world.ctl(safe);
+  await world.deploy({ db: fromImage }, {}, shop);
+  const files = world.write("row");
+  const source = world.list()[0]?.source;
+  expect(await world.ctl("volume ls --local")).toMatch(/shop_db-anon\.1\.a\.\w+ .*shop_db\.1/);
+  const create =
+    "service create --name bank_db --label com.docker.stack.namespace=bank --mount target=/a";
+  const marked = `${create},source=${source},volume-label=swarmkit.ts.anonymous=spec box`;
+  expect((await world.run({ line: marked, user: bank })).stderr).toContain("needs the admin role");
+  const heir = `${create},source=bank_data,volume-label=swarmkit.ts.takes-over=${source} --constraint node.hostname==${world.list()[0]?.host} box`;
+  expect((await world.run({ line: heir, user: bank })).exitCode).toBe(0);
+  expect(
+    world
+      .list()
+      .find((it) => it.source === "bank_data")
+      ?.node.read("bank_data"),
+  ).toEqual({});
+  await world.ctl("service rm bank_db");
+  await world.deploy({ db: { ...fromImage, volumes: ["data:/a"] } }, {}, shop);
+  expect(world.read()).toEqual(files);
+  await world.ctl("service create --name shop_old store-a");
+  world.write("secret");
+  await world.ctl("service rm shop_old");
+  const { stderr } = await world.attempt({ old: fromImage }, {}, shop);
+  expect(stderr).toContain("data from outside stack shop");
+});
+
+test("the backup of an anonymous volume that is not kept fails", async () => {
+  const world = new World();
+  await world.deploy({ db: declared });
+  await world.ctl(schedule);
+  expect((await world.run({ line: "backup run shop_db" })).exitCode).not.toBe(0);
+  expect(world.repository.catalog.complete.filter((it) => it.service === "shop_db")).toEqual([]);
+});
+
+test("an adopted volume's files go to the first of several replicas", async () => {
+  const world = new World();
+  const stack = "com.docker.stack.namespace=shop";
+  const mount = `source=${"ab".repeat(32)},target=/a,volume-label=${stack}`;
+  await world.ctl(`service create --name shop_db --label ${stack} --mount ${mount} box`);
+  const [files] = world.write("row");
+  expect((await world.attempt({ db: { ...declared, scale: 3 } })).stderr).toContain(
+    "{{.Task.Slot}}",
+  );
+  const deploy = { labels: { "swarmkit.ts.protect-data": "true" } };
+  await world.deploy({ db: { image: "box", scale: 3, volumes: ["data:/a"], deploy } }, perSlot);
+  expect(world.read()).toEqual([files, {}, {}]);
+});
