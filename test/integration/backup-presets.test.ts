@@ -20,6 +20,11 @@ const servers = {
     build: buildPostgresImage,
     path: "/var/lib/postgresql/data",
     environment: { POSTGRES_USER: "shop", POSTGRES_PASSWORD_FILE: "/run/secrets/password" },
+    // The server exits unless it can write its log, of which the backup has an archive.
+    support: "/var/log/postgresql",
+    prepare: "echo kept > /support/file",
+    command: ["sh", "-c", "exec sh /entrypoint.sh 2>> /var/log/postgresql/log"],
+    isProtected: true,
     health: "pg_isready -h 127.0.0.1",
     admin: 'psql -U shop -c "$1" "$0"',
     reader: 'PGPASSWORD=own psql -h 127.0.0.1 -U reader -At -c "$1" "$0"',
@@ -44,6 +49,12 @@ const servers = {
       MARIADB_PASSWORD: "current",
       MARIADB_ROOT_PASSWORD_FILE: "/run/secrets/password",
     },
+    // The server does not start on data that was initialized with another page size. The backup lacks this directory.
+    support: "/etc/mysql",
+    prepare:
+      "printf '[mariadbd]\\ndatadir=/var/lib/mysql\\ninnodb_page_size=8k\\n' > /support/my.cnf",
+    command: ["sh", "/entrypoint.sh"],
+    isProtected: false,
     health: "mariadb --defaults-file=/var/lib/mysql/.my-healthcheck.cnf -h 127.0.0.1 -e 'DO 0'",
     admin: 'MYSQL_PWD=$(cat /run/secrets/password) mariadb -e "$1" "$0"',
     reader: 'mariadb -u reader -pown -N -e "$1" "$0"',
@@ -74,17 +85,30 @@ test.runIf(isPossible)(
     const ctl = (line: string, ...more: string[]) =>
       hosts.local.mustCtl(...line.split(" "), ...more);
     const services = {};
-    for (const [name, { build, path, environment, health }] of Object.entries(servers)) {
+    const supportOf = (name: string) => join(dir.path, name);
+    for (const [name, server] of Object.entries(servers)) {
+      const { build, command, environment, health, isProtected, path, prepare, support } = server;
       const image = await build();
       await importImage(hosts.engine("host").socketPath, image);
+      const bind = `${supportOf(name)}:/support`;
+      await hosts
+        .engine("host")
+        .docker("run", "--rm", "--network=none", "-v", bind, image.name, "sh", "-c", prepare);
       services[name] = {
+        command,
         image: image.name,
         environment,
         secrets: ["password"],
-        volumes: [`${name}:${path}`],
+        volumes: [`${name}:${path}`, `${supportOf(name)}:${support}`],
         healthcheck: { test: health, interval: "2s", start_period: "2m" },
         deploy: {
-          labels: { "swarmkit.ts.backup-method": name, "swarmkit.ts.backup-verify": "never" },
+          labels: {
+            "swarmkit.ts.backup-method": name,
+            "swarmkit.ts.backup-verify": "never",
+            "swarmkit.ts.protect-data": String(isProtected),
+            // Without a role, a path below /tmp is scratch space.
+            "swarmkit.ts.mounts": `${support}=shared`,
+          },
           update_config: { monitor: "1ms" },
         },
       };
@@ -131,5 +155,12 @@ test.runIf(isPossible)(
         await expect(run("DELETE FROM notes")).rejects.toThrow("denied");
       }
     }
+    expect(await hosts.exec("app_postgres", "cat", "/var/log/postgresql/file")).toContain("kept");
+
+    await hosts.exec("app_mariadb", "sh", "-c", "echo no_such_setting=1 >> /etc/mysql/my.cnf");
+    expect(await hosts.local.ctl("backup", "verify", "app_mariadb")).toMatchObject({
+      status: 1,
+      stderr: expect.stringMatching(/last log lines: .+/),
+    });
   },
 );

@@ -1,6 +1,7 @@
 // A restore of two volumes and a directory, which a test interrupts at one point: before or after a request to the node,
 // or after a transaction.
 import { expect } from "vitest";
+import { isRestoreWatched } from "../../../packages/spec/src/backups/index.ts";
 import type {
   EngineCall,
   EngineReply,
@@ -19,6 +20,8 @@ export class InterruptedRestore extends BackupHosts {
   readonly states = new Map<string, string[]>();
   readonly activations = new Map<string, number>();
   #interruptAt = 0;
+  /** The jobs that run while the leader watches the service are no part of the restore. */
+  #isReleased = false;
   #interrupt = (): void => undefined;
 
   get host(): SimulatedNode {
@@ -30,6 +33,9 @@ export class InterruptedRestore extends BackupHosts {
   }
 
   override async callNode(id: string, call: EngineCall, signal: AbortSignal): Promise<EngineReply> {
+    // The questions about a directory's entries change nothing, and follow one about the directory itself.
+    if (/srv\.shop\.files\.[^/]+\/inspect/.test(call.path))
+      return await super.callNode(id, call, signal);
     if (this.#pass()) throw new Error("the request is lost");
     const reply = await super.callNode(id, call, signal);
     this.#pass();
@@ -59,6 +65,7 @@ export class InterruptedRestore extends BackupHosts {
       onCommit(commit);
       const { phase, steps } = this.restoreOf("shop_db");
       this.phases.push(phase);
+      this.#isReleased = isRestoreWatched(this.restoreOf("shop_db"));
       if (phase === "replacing") this.replacingAt ||= this.pointCount;
       for (const { staging, state } of steps)
         this.states.set(staging, [...(this.states.get(staging) ?? []), state]);
@@ -112,7 +119,7 @@ export class InterruptedRestore extends BackupHosts {
   }
 
   #pass(): boolean {
-    if (++this.pointCount !== this.#interruptAt) return false;
+    if (this.#isReleased || ++this.pointCount !== this.#interruptAt) return false;
     this.#interrupt();
     return true;
   }

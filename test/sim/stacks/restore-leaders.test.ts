@@ -1,8 +1,10 @@
 // Whenever the leader changes, a restore swaps each copy once, names its previous data, and only moves forward.
+
 import { expect, test } from "vitest";
 import { restoreRecords } from "../../../packages/spec/src/backups/index.ts";
 import { repeatableActivationFeature } from "../../../packages/spec/src/local-data/index.ts";
 import { succeed } from "../../../packages/swarmd/src/core/lib/outcome.ts";
+import { scratchPrefix } from "../../../packages/swarmd/src/core/local-data/volume-request.ts";
 import { changeRecord } from "../../../packages/swarmd/src/core/records/records.ts";
 import { server } from "./directory-hosts.ts";
 import { InterruptedRestore, sources } from "./interrupted-restore.ts";
@@ -35,7 +37,9 @@ async function expectDone(hosts: InterruptedRestore) {
   await hosts.expectRestored();
   expectForward(hosts.phases, ["waiting", "loading", "replacing", "done"]);
   for (const states of hosts.states.values()) expectForward(states, ["staged", "ready", "swapped"]);
-  expect(hosts.host.listVolumes().filter((it) => it.includes(".incoming-"))).toEqual([]);
+  // A verification of the backup that follows the restore may have begun.
+  const volumes = hosts.host.listVolumes().filter((it) => !it.startsWith(scratchPrefix));
+  expect(volumes.filter((it) => it.includes(".incoming-"))).toEqual([]);
   return hosts.expectNotesTrue();
 }
 
@@ -122,9 +126,10 @@ test("a new leader finishes the restore that has stopped its service before it l
     hosts.repository.isStalled = true;
     hosts.changeLeader();
   });
+  // The repository is stalled, so the other restore would never have made way.
   expect([hosts.restoreOf("shop_db").phase, hosts.restoreOf("a").phase]).toEqual([
     "done",
-    "waiting",
+    "loading",
   ]);
 });
 

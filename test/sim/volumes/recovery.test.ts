@@ -123,7 +123,8 @@ test.each([1, 2, 3, 4, 5, 6])(
       ["db", true],
       ["parts", true],
     ]);
-    for (const [key] of restores) swarm.write((tx) => succeed(finishRestore(tx, key, "")));
+    for (const [key] of restores)
+      swarm.write((tx) => succeed(finishRestore(tx, key, { releasedAt: swarm.now })));
     enter("done");
     expect(listTasks(world, isRunningReplica)).toEqual(replicas);
     const started = listTasks(world, isNew);

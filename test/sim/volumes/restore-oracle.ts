@@ -2,6 +2,7 @@
 import type { Task } from "../../../packages/proto/gen/types.ts";
 import {
   isRestoreActive,
+  isRestoreWatched,
   type RestoreRecord,
   restoreRecords,
 } from "../../../packages/spec/src/backups/index.ts";
@@ -125,7 +126,15 @@ export class RestoreOracle {
 
   /** Call after each commit. Rule: a restore's phase never moves backward. */
   observe(): void {
-    const records = listRecords(this.#world.view, restoreRecords);
+    // The data is in place while the leader watches the service, so every rule for a finished restore applies.
+    const records = new Map(
+      [...listRecords(this.#world.view, restoreRecords)].map(
+        ([key, it]): [string, RestoreRecord] => [
+          key,
+          isRestoreWatched(it) ? { ...it, phase: "done" } : it,
+        ],
+      ),
+    );
     for (const [key, record] of records) {
       const fresh = { record, swaps: new Map(), mounted: [], movedTo: new Map() };
       const restore: Restore = this.#restores.get(record.id) ?? fresh;

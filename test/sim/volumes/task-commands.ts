@@ -95,7 +95,7 @@ async function readInput({ body }: EngineCall): Promise<string> {
   return body === undefined ? "" : await readText(body);
 }
 
-function toFrame(output: string): Buffer {
+export function toFrame(output: string): Buffer {
   const header = Buffer.from([1, 0, 0, 0, 0, 0, 0, 0]);
   header.writeUInt32BE(output.length, 4);
   return Buffer.concat([header, Buffer.from(output)]);
@@ -105,7 +105,7 @@ function notRunning(): EngineReply {
   return toReply(409, JSON.stringify({ message: "the container is not running" }));
 }
 
-function toReply(status: number, content: Buffer | string): EngineReply {
+export function toReply(status: number, content: Buffer | string): EngineReply {
   async function* read(): AsyncGenerator<Uint8Array> {
     yield Buffer.from(content);
   }

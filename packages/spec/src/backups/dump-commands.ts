@@ -46,9 +46,17 @@ export function presetOfDump(path: string): BackupPreset | undefined {
 }
 
 export function describeDumpRestore(path: string): string {
-  return presetOfDump(path) === undefined
-    ? "the dump replaces the whole volume: whatever it lacks, such as other databases and roles, is removed from the service"
-    : "the dump replaces the whole server: accounts get the passwords in the service's variables, or else those that they had then, and configuration files in the data directory are reset";
+  const preset = presetOfDump(path);
+  if (preset === undefined)
+    return "the dump replaces the whole volume: whatever it lacks, such as other databases and roles, is removed from the service";
+  const [accounts, change] =
+    preset === "postgres"
+      ? ["POSTGRES_USER", "ALTER ROLE"]
+      : [`root and ${preset.toUpperCase()}_USER`, "ALTER USER"];
+  return [
+    "the dump replaces the whole server, and configuration files in the data directory are reset",
+    `accounts get the passwords in the service's variables, not those in the backup: if you have changed the password of ${accounts} with ${change}, the variable's password is valid again, so change it once more, and update the variable; other accounts have their saved passwords`,
+  ].join("\n");
 }
 
 export function splitCommand(command: string): readonly string[] {

@@ -130,6 +130,8 @@ export interface BackupStatus {
   readonly repositoryId: string;
   /** What the latest backup lacks, or why old backups could not be removed. */
   readonly warning: string;
+  /** Says which data the next backup would lack. The warning of the latest one may not know of it yet. */
+  readonly omissions: string;
   /** Why the latest attempt failed. Empty if it succeeded. */
   readonly error: string;
   readonly failures: number;
@@ -165,6 +167,7 @@ export const newBackupStatus: BackupStatus = {
   dataIds: {},
   repositoryId: "",
   warning: "",
+  omissions: "",
   error: "",
   failures: 0,
   retryAt: 0,

@@ -7,6 +7,7 @@ import {
   formatBackupTime,
   hasLostSchedule,
   isRestoreActive,
+  isRestoreWatched,
   newBackupStatus,
   newVerification,
   type RestoreRecord,
@@ -88,7 +89,7 @@ export function toListedStatus(
   const hasFailedRestore = restore?.phase === "failed" && restore.isIncomplete;
   const states = {
     "restore waiting": restore?.phase === "waiting",
-    restoring: restore !== undefined && isRestoreActive(restore),
+    restoring: restore !== undefined && (isRestoreActive(restore) || isRestoreWatched(restore)),
     "restore failed": hasFailedRestore,
     running: status.isRunning,
     failed: error !== "",
@@ -103,7 +104,8 @@ export function toListedStatus(
   const restoreError =
     restore?.phase === "failed" ? `the last restore failed: ${restore.error}` : "";
   const verifyError = verification.error && `the last verification failed: ${verification.error}`;
-  const messages = [error, warning, restoreError, verifyError].filter(Boolean);
+  const omissions = error !== "" || warning.includes(status.omissions) ? "" : status.omissions;
+  const messages = [error, warning, omissions, restoreError, verifyError].filter(Boolean);
   const times = {
     savedAt: formatTime(status.savedAt),
     nextAt: formatTime(Math.max(status.nextAt, status.retryAt)),
@@ -166,8 +168,11 @@ export function describeCheck(
 
 export function describeRestore(
   name: string,
-  { phase, loadedBytes, error, oldCopy }: RestoreRecord,
+  restore: RestoreRecord,
 ): { readonly text: string; readonly detail: string } {
+  const { phase, loadedBytes, error, oldCopy } = restore;
+  if (isRestoreWatched(restore))
+    return { text: `${name}: waiting for the service to stay up`, detail: "" };
   if (phase === "waiting") return { text: `${name}: waiting for its turn`, detail: "" };
   if (phase === "replacing") return { text: `${name}: replacing the volumes`, detail: "" };
   if (oldCopy !== "") return { text: `${name}: copying ${oldCopy}`, detail: "" };

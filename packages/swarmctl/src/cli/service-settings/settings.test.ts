@@ -15,6 +15,7 @@ import { flagsOf } from "./table.ts";
 /** What a user could write behind each flag; switches need nothing. */
 const samples: Readonly<Record<string, string>> = {
   name: "shop",
+  backupExclude: "/media",
   replicas: "3",
   route: "shop.example.com/api:8080",
   mode: "global",

@@ -5,6 +5,7 @@ import {
   currentKey,
   firstLineage,
   isRestoreActive,
+  isRestoreWatched,
   type LineageRecord,
   lineageRecords,
   newRecovery,
@@ -239,7 +240,9 @@ function awaitData(context: CommandContext): Promise<Recovery> {
     const restores = await listRecords(client, restoreRecords, { fields: { isRecovery: true } });
     if (swarm.phase === "done") return { result: { swarm, restores } };
     if (swarm.phase !== "data") return { lines: [{ text: "restoring pushed images" }] };
-    const active = restores.filter(({ record }) => isRestoreActive(record));
+    const active = restores.filter(
+      ({ record }) => isRestoreActive(record) || isRestoreWatched(record),
+    );
     return { lines: active.map(({ key, record }) => describeRestore(key, record)) };
   });
 }

@@ -1,10 +1,9 @@
 import { findRecord, listRecords } from "@swarmkit/proto/records";
-import type { BackupEntry, Service } from "@swarmkit/proto/types";
+import type { BackupEntry, RestoreBackupRequest, Service } from "@swarmkit/proto/types";
+import { adviseAcceptance } from "@swarmkit/spec/admission";
 import {
   currentKey,
   isRestoreActive,
-  listPossiblyKept,
-  offerCancel,
   type RestoreRecord,
   repositoryRecords,
   restoreRecords,
@@ -13,22 +12,16 @@ import { listWrittenPaths } from "@swarmkit/spec/directories";
 import { localVolumesOf } from "@swarmkit/spec/local-data";
 import { describeBackupTime } from "@swarmkit/spec/problems";
 import { stackOf } from "@swarmkit/spec/stack";
-import { formatRestoreCommand } from "@swarmkit/spec/text";
 import { CliError, usageError } from "../../base/errors.ts";
 import { noComma } from "../../base/parse/commas.ts";
 import { parseSince, type Since, toTimestamp } from "../../base/parse/since.ts";
 import { parseNames } from "../../base/parse/text.ts";
 import { textFlag, value } from "../../cli/flags/flag-records.ts";
 import { hasStatus, isUnknownCall } from "../../client/rpc-error.ts";
-import { describeRestore, formatNotes } from "../../format/backup-tables.ts";
 import { serviceName } from "../../format/names.ts";
 import { toPrintable } from "../../format/printable.ts";
 import { toMs } from "../../format/time.ts";
-import {
-  awaitBackupOfRestored,
-  awaitJob,
-  describeRunningJob,
-} from "../../operations/backups/await-jobs.ts";
+import { awaitRestore, awaitRestored } from "../../operations/backups/await-restores.ts";
 import { checkPredecessor, checkPredecessors } from "../../operations/backups/check-predecessor.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
 import {
@@ -37,7 +30,7 @@ import {
   type FlagValues,
 } from "../../operations/command/define-command.ts";
 import { findNode, findService } from "../../operations/find-object.ts";
-import { awaitServices } from "../../operations/service/await-service.ts";
+import { confirmRisks } from "../../operations/risks.ts";
 
 interface Flags {
   readonly at: Since;
@@ -164,7 +157,7 @@ async function restoreData(
   service: Service,
   flags: FlagValues<Flags>,
 ): Promise<void> {
-  const { client, tell } = context;
+  const { acceptedRisks = [], client, tell } = context;
   const serviceId = service.id;
   const { record } = (await findRecord(client, restoreRecords, serviceName(service))) ?? {};
   const failed = findRepeated(record, flags);
@@ -185,7 +178,7 @@ async function restoreData(
     );
   // A recovery names no backup. One that the user names would win over another service's newer backup of a shared volume.
   const backupId = failed?.backupId ?? backup.id;
-  const request = { serviceId, backupId, nodeId, command, copyName, volumes, force };
+  const request = { serviceId, backupId, nodeId, command, copyName, volumes, force, acceptedRisks };
   if (backup.service === serviceName(service)) await warnOfMismatch(context, backup);
   // The command that has recreated the service may have been interrupted.
   const isUnderWay =
@@ -203,7 +196,25 @@ async function restoreData(
   tell(
     `${name}: restoring backup ${backup.id} ${describeBackupTime(backup.timeMs, context.nowMs)}\n`,
   );
-  if (flags.detach !== true) await awaitRestored(context, new Map([[name, restoreId]]), []);
+  if (flags.detach === true) return;
+  const lastId = await repeatWithConsent(context, name, restoreId, request);
+  await awaitRestored(context, new Map([[name, lastId]]), []);
+}
+
+/** The leader finds a risk only once it has chosen the nodes, and fails the restore before any change. Returns the ID to follow. */
+async function repeatWithConsent(
+  context: CommandContext,
+  name: string,
+  id: string,
+  request: RestoreBackupRequest,
+): Promise<string> {
+  if (context.confirm === undefined) return id;
+  const { error, openRisks } = await awaitRestore(context, name, id);
+  if (openRisks.length === 0) return id;
+  const reason = error.replace(`; ${adviseAcceptance(openRisks)}`, "");
+  const risks = openRisks.map((risk) => ({ reason, remedy: "", risk }));
+  const acceptedRisks = await confirmRisks(context, risks);
+  return (await context.client.call("RestoreBackup", { ...request, acceptedRisks })).restoreId;
 }
 
 /** Returns false if the name must be looked up among the existing services instead. */
@@ -258,46 +269,6 @@ async function recreate(
   const idOf = (key: string): string => records.find((it) => it.key === key)?.record.id ?? "";
   await awaitRestored(context, new Map(restoring.map((key) => [key, idOf(key)])), serviceIds);
   return true;
-}
-
-/** `restores` has the IDs by service name. One failure does not hide the results of the others. */
-export async function awaitRestored(
-  context: CommandContext,
-  restores: ReadonlyMap<string, string>,
-  otherIds: readonly string[],
-): Promise<void> {
-  const ids = new Set(otherIds);
-  const errors: CliError[] = [];
-  for (const [name, id] of restores) {
-    const restore = await awaitRestore(context, name, id);
-    context.tell(formatNotes(name, restore.notes));
-    if (restore.phase === "done") warnOfKeptData(context, name, restore);
-    else errors.push(toFailure(name, restore));
-    ids.add(restore.serviceId);
-  }
-  if (errors.length > 0) throw errors.length > 1 ? new AggregateError(errors) : errors[0];
-  const services = await Promise.all([...ids].map((id) => findService(context, id)));
-  await awaitServices(context, services, { isScaling: true });
-  for (const name of restores.keys()) await awaitBackupOfRestored(context, name);
-  for (const name of new Set([
-    ...restores.keys(),
-    ...services.filter(({ id }) => otherIds.includes(id)).map(serviceName),
-  ]))
-    context.write(`${name}\n`);
-}
-
-/** A leader of 0.5.0 repeats the swaps of its predecessor, and neither reports nor removes their record. */
-function warnOfKeptData(
-  context: CommandContext,
-  name: string,
-  { kept, steps }: RestoreRecord,
-): void {
-  for (const it of listPossiblyKept(kept, steps).filter(
-    ({ hostname, keptAs }) => hostname && keptAs,
-  ))
-    context.tell(
-      `Warning: ${name}: the leader has changed, so the previous data of ${it.name} is in volume ${it.keptAs} on ${it.hostname} instead, if that has files\n`,
-    );
 }
 
 /** `backup ls` prints UTC, so a time that was copied from there without its Z means another moment. */
@@ -416,37 +387,4 @@ async function chooseBackup(
     why: id === undefined ? (tooOld ?? "there is none") : `it has none with the ID ${id}`,
     remedy: "run 'swarmctl backup ls'; --from selects the backups of another name",
   });
-}
-
-function awaitRestore(context: CommandContext, name: string, id: string): Promise<RestoreRecord> {
-  return awaitJob(context, "the restore", async () => {
-    const { record } = (await findRecord(context.client, restoreRecords, name)) ?? {};
-    if (record?.id !== id) {
-      const why = "the service was removed, or another restore has begun";
-      throw cannotRestore(name, why, "run 'swarmctl backup status'");
-    }
-    if (!isRestoreActive(record)) return { result: record };
-    const wait =
-      record.phase === "waiting" ? await describeRunningJob(context, `restore of ${name}`) : [];
-    return { lines: [describeRestore(name, record), ...wait] };
-  });
-}
-
-function toFailure(name: string, restore: RestoreRecord): CliError {
-  if (restore.phase === "unknown")
-    return new CliError("failed", {
-      what: `cannot follow the restore of ${name}`,
-      why: "it is in a phase that this release of swarmctl does not know",
-      remedy: "upgrade swarmctl, and run 'swarmctl backup status'",
-    });
-  if (restore.phase === "canceled")
-    return cannotRestore(name, "the restore was canceled", "check the service's data");
-  const remedy = restore.isIncomplete
-    ? `the service stays stopped; fix the cause, then run '${formatRestoreCommand(name, restore)}'; ${offerCancel(name)}`
-    : "its data is unchanged; fix the cause, then run the command again";
-  return cannotRestore(name, restore.error, remedy);
-}
-
-function cannotRestore(name: string, why: string, remedy: string): CliError {
-  return new CliError("failed", { what: `cannot restore ${name}`, why, remedy });
 }

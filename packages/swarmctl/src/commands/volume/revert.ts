@@ -16,11 +16,11 @@ import { textFlag } from "../../cli/flags/flag-records.ts";
 import { isUnknownCall } from "../../client/rpc-error.ts";
 import { nameSome } from "../../format/names.ts";
 import { askEngine } from "../../operations/ask-engine.ts";
+import { awaitRestored } from "../../operations/backups/await-restores.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
 import { type AnyCommand, defineCommand } from "../../operations/command/define-command.ts";
 import { findNode } from "../../operations/find-object.ts";
 import { readLocalData } from "../../operations/local-data/requests.ts";
-import { awaitRestored } from "../backup/restore.ts";
 import { nodeFlag } from "./local-volume.ts";
 
 interface Flags {

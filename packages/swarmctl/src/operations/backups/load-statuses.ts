@@ -1,19 +1,23 @@
 // The state of each service's backups.
 
 import { findRecord, listRecords, type Stored } from "@swarmkit/proto/records";
-import type { Service } from "@swarmkit/proto/types";
+import type { Mount, Service } from "@swarmkit/proto/types";
 import {
   type BackupStatus,
   currentKey,
+  isExcluded,
   isInherited,
   lineageRecords,
+  listWritableMounts,
+  nameMount,
   repositoryRecords,
   restoreRecords,
   statusRecords,
   swarmKey,
   verificationRecords,
 } from "@swarmkit/spec/backups";
-import { localVolumesOf } from "@swarmkit/spec/local-data";
+import { isScratchPath } from "@swarmkit/spec/data-model";
+import { homeRecords } from "@swarmkit/spec/directories";
 import { claimRecords } from "@swarmkit/spec/records";
 import { ownerIdOf } from "@swarmkit/spec/releases";
 import { stackOf } from "@swarmkit/spec/stack";
@@ -33,17 +37,23 @@ export interface BackupStatuses {
 
 export async function loadBackupStatuses(context: CommandContext): Promise<BackupStatuses> {
   const { client, nowMs } = context;
-  const [repository, statuses, restores, verifications, { services }] = await Promise.all([
+  const [repository, statuses, restores, verifications, homes, { services }] = await Promise.all([
     findRecord(client, repositoryRecords, currentKey),
     listRecords(client, statusRecords),
     listRecords(client, restoreRecords),
     listRecords(client, verificationRecords),
+    listRecords(client, homeRecords),
     client.call("ListServices", {}),
   ]);
+  const projectPaths = homes.flatMap(({ record }) => record.relativePaths);
+  const listData = ({ spec }: Service): readonly Mount[] =>
+    listWritableMounts(spec).filter(
+      (it) => !isScratchPath(it.source) || projectPaths.includes(it.source),
+    );
   const names = services
-    .filter(({ id, spec }) => {
-      const isKnown = statuses.some(({ record }) => record.serviceId === id);
-      return isKnown || (localVolumesOf(spec.task).length > 0 && ownerIdOf(spec) === undefined);
+    .filter((service) => {
+      const isKnown = statuses.some(({ record }) => record.serviceId === service.id);
+      return isKnown || (listData(service).length > 0 && ownerIdOf(service.spec) === undefined);
     })
     .map(serviceName);
   const showsSwarm = repository && !(await hasUserRole(context, "deployer"));
@@ -59,7 +69,9 @@ export async function loadBackupStatuses(context: CommandContext): Promise<Backu
     if (verification && isInherited(verification.savedAt, service, nowMs))
       verification = { ...verification, backupId: "", verifiedAt: 0 };
     const restore = restores.find(({ key }) => key === name)?.record;
-    return toListedStatus(name, nowMs, status, restore, verification);
+    const row = toListedStatus(name, nowMs, status, restore, verification);
+    const unsaved = service ? describeUnsaved(service, listData(service), row) : [];
+    return { ...row, messages: [...row.messages, ...unsaved] };
   });
   // These conditions of the repository make every backup doubtful.
   const best = repository?.record.supersededAt
@@ -81,6 +93,19 @@ export async function loadBackupStatuses(context: CommandContext): Promise<Backu
     ];
   };
   return { statuses: objects, location: repository?.record.location, loadNotes };
+}
+
+/** Names the data that no backup is meant to have. The leader reports what a service's backups omit against the user's wish. */
+function describeUnsaved(
+  { spec }: Service,
+  mounts: readonly Mount[],
+  { backupId, schedule }: ListedStatus,
+): readonly string[] {
+  const list = (some: readonly Mount[]): string => [...new Set(some.map(nameMount))].join(", ");
+  if (schedule === "" && backupId === "")
+    return mounts.length > 0 ? [`no backup has ${list(mounts)}`] : [];
+  const excluded = mounts.filter(({ target }) => isExcluded(spec, target));
+  return excluded.length > 0 ? [`excluded from backups: ${list(excluded)}`] : [];
 }
 
 async function describeRemoved(

@@ -9,6 +9,7 @@ import {
   listWritableMounts,
   nameMount,
   resolveDumpCommands,
+  savesDump,
   supportsBackups,
   toContainerPath,
   toDumpPath,
@@ -104,7 +105,7 @@ export function planBackup(
   if (loss !== undefined) return obstacle(loss);
   const warnings = [
     describeUnmountedServer(view, service),
-    describeOmissions(view, service, method),
+    describeOmissions(view, service),
     describeUnplaced(service, unplaced),
   ];
   return succeed({ method, slots, dataIds, warning: warnings.filter(Boolean).join("; ") });
@@ -213,9 +214,10 @@ function listUnrelated(
   return [...mounted.filter(isUnwanted), ...undumped].map(({ name }) => name);
 }
 
-function describeOmissions(view: ReadView, service: Service, method: BackupPlan["method"]): string {
+export function describeOmissions(view: ReadView, service: Service): string {
+  const isDump = savesDump(service.spec);
   const omitted = listOmissions(view, service).filter((it) => !isExcluded(service.spec, it.target));
-  const saved = method === "command" ? listSavedData(view, service, 1) : [];
+  const saved = isDump ? listSavedData(view, service, 1) : [];
   const covered = [...listDumped(service, saved), ...listBesideDump(view, service, saved)];
   const names = [
     ...new Set([
@@ -224,7 +226,7 @@ function describeOmissions(view: ReadView, service: Service, method: BackupPlan[
     ]),
   ];
   if (names.length === 0) return "";
-  return method === "command"
+  return isDump
     ? `only the command's output is saved, not the files in ${nameSome(names)}; set --protect-data to save them too`
     : `the backup omits ${nameSome(names)}`;
 }

@@ -34,10 +34,8 @@ export function describeDropped(
 
 export function checkServer(view: ReadView, service: Service): string | undefined {
   const why = describeUnmountedServer(view, service);
-  return (
-    why &&
-    `${why}; save its present data with ${formatForced(service)}, then mount a named volume at its data directory, and restore that backup`
-  );
+  const remedy = `save its present data with ${formatForced(service)}, then mount a named volume at its data directory, and restore that backup`;
+  return why && `${why}; ${remedy}`;
 }
 
 function formatForced({ spec }: Service): string {

@@ -22,7 +22,7 @@ export function abandonRestores(tx: WriteTransaction): void {
   const error =
     "the swarm was restored from a snapshot, so this restore may have finished; check the data first";
   for (const [key, restore] of listRecords(tx, restoreRecords))
-    if (isRestoreActive(restore)) finishRestore(tx, key, error);
+    if (isRestoreActive(restore)) finishRestore(tx, key, { error });
 }
 
 export function removeRestores(tx: WriteTransaction): void {
@@ -68,7 +68,7 @@ export function resumeRecovery(
     changeRecord(tx, recoveryRecords, currentKey, { phase: "placing" });
   if (recovery.phase !== "done") return succeed({});
   const failed = [...listRecords(tx, restoreRecords)].filter(
-    ([, { isRecovery, phase }]) => isRecovery && phase === "failed",
+    ([, { isIncomplete, isRecovery, phase }]) => isRecovery && isIncomplete && phase === "failed",
   );
   for (const [key] of failed)
     changeRecord(tx, restoreRecords, key, { phase: "waiting", error: "" });

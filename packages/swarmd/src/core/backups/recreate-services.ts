@@ -9,6 +9,7 @@ import { isJob, isWanted } from "@swarmkit/spec";
 import { formatFinding, readFindings, withIntent } from "@swarmkit/spec/admission";
 import {
   isRestoreActive,
+  isRestoreWatched,
   listChangedPasswords,
   newRestore,
   presetOfDump,
@@ -186,7 +187,10 @@ export class Recreation {
       );
     if (
       isSame &&
-      (isRestoreActive(old) || old.isIncomplete || (isResumed && old.phase === "done"))
+      (isRestoreActive(old) ||
+        old.isIncomplete ||
+        isRestoreWatched(old) ||
+        (isResumed && old.phase === "done"))
     ) {
       this.#restoring.add(name);
       this.#notes.push(`${name}: an earlier restore is ${old.phase}, and is not repeated`);

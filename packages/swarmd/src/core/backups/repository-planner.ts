@@ -1,6 +1,7 @@
 // Decides what the leader does with the backup repository, one job at a time: restores first, then the backup that has
 // waited longest. A new leader takes up the job that its predecessor had begun. It has no deadline until backups are used.
 // One verification runs beside that job, so that it cannot delay a backup.
+
 import type { Node, Service } from "@swarmkit/proto/types";
 import {
   type BackupStatus,
@@ -8,6 +9,7 @@ import {
   backupRecordKinds,
   currentKey,
   isRestoreActive,
+  isRestoreWatched,
   type KitVariables,
   type RecoveryRecord,
   type RestoreRecord,
@@ -44,7 +46,8 @@ import { beginCheck, type CheckJob, finishCheck } from "./check-job.ts";
 import { findKit } from "./repository.ts";
 import { removeLoader } from "./restore-dumps.ts";
 import { finishRestore } from "./restore-steps.ts";
-import { beginSave, finishSave, recheckMs, reportDropped, type SaveJob } from "./save-job.ts";
+import { watchRestores } from "./restore-watch.ts";
+import { beginSave, finishSave, recheckMs, reportOmissions, type SaveJob } from "./save-job.ts";
 import { succeedNodes } from "./successors.ts";
 import {
   beginVerification,
@@ -59,6 +62,7 @@ import { removeVerifiers } from "./verify-loader.ts";
 const gatherMs: Millis = 100;
 /** The time of day can jump while a timer waits. */
 const sleepMsMax: Millis = 60_000;
+const watchIntervalMs: Millis = 1000;
 const swarmDelayMsMax: Millis = 90 * 60_000;
 
 export interface RestoreJob {
@@ -126,7 +130,10 @@ export class RepositoryPlanner implements JobPlanner<RepositoryJob, RepositoryRe
     this.#planAt = now + sleepMsMax;
     syncStatuses(store, wallNow);
     syncVerifications(store, wallNow);
-    return [...this.#planJob(store, now, wallNow), ...this.#planVerification(store, wallNow)];
+    watchRestores(store, wallNow);
+    const jobs = [...this.#planJob(store, now, wallNow), ...this.#planVerification(store, wallNow)];
+    if (isAnyWatched(store)) this.#planAt = Math.min(this.#planAt, now + watchIntervalMs);
+    return jobs;
   }
 
   #planVerification(store: Batch, wallNow: Millis): readonly VerifyJob[] {
@@ -138,6 +145,7 @@ export class RepositoryPlanner implements JobPlanner<RepositoryJob, RepositoryRe
     store.update(removeVerifiers);
     resetVerifications(store, wallNow);
     if (isRewriting || findNextRestore(store) !== undefined || isRecovering(store)) return [];
+    if (isAnyWatched(store)) return [];
     if (store.find("node", { by: "all" }).some(isReconnecting)) return [];
     const job = beginVerification(store, wallNow);
     this.#verifying = job && { isDisturbed: false };
@@ -147,7 +155,7 @@ export class RepositoryPlanner implements JobPlanner<RepositoryJob, RepositoryRe
   #planJob(store: Batch, now: Millis, wallNow: Millis): readonly RepositoryJob[] {
     if (this.#running !== undefined) return [];
     cleanUp(store);
-    reportDropped(store);
+    reportOmissions(store);
     // A node that is about to reconnect may have the data.
     const next = store.find("node", { by: "all" }).some(isReconnecting)
       ? wallNow + recheckMs
@@ -173,7 +181,7 @@ export class RepositoryPlanner implements JobPlanner<RepositoryJob, RepositoryRe
       if (job.kind === "save") return finishSave(tx, job, result, wallNow);
       const restore = findRecord(tx, restoreRecords, job.key);
       if (restore?.id !== job.restore.id || !isRestoreActive(restore)) return;
-      finishRestore(tx, job.key, error);
+      finishRestore(tx, job.key, error === "" ? { releasedAt: wallNow } : { error });
       if (error === "") backUpRestored(tx, restore, wallNow);
     });
     return [];
@@ -196,10 +204,13 @@ export class RepositoryPlanner implements JobPlanner<RepositoryJob, RepositoryRe
     if (key !== undefined && restore !== undefined) {
       if (restore.oldCopy !== "") return { kind: "restore", kit: {}, key, restore };
       if (kit.ok) return { kind: "restore", kit: kit.value, key, restore };
-      store.update((tx) => finishRestore(tx, key, kit.message));
+      store.update((tx) => finishRestore(tx, key, { error: kit.message }));
       return wallNow;
     }
-    if (recovery !== undefined && recovery.phase !== "done") endRecovery(store, wallNow);
+    if (recovery !== undefined && recovery.phase !== "done") {
+      if (isAnyWatched(store)) return Infinity;
+      endRecovery(store, wallNow);
+    }
     // Backups that are always due must not keep damage from being found.
     const check = beginCheck(store, wallNow);
     if (check !== undefined) return check;
@@ -234,6 +245,10 @@ function findNextRestore(view: ReadView): readonly [string, RestoreRecord] | und
     return spec !== undefined && savesDump(spec);
   };
   return active.find(([, { phase }]) => phase === "replacing") ?? active.find(isDump) ?? active[0];
+}
+
+function isAnyWatched(view: ReadView): boolean {
+  return [...listRecords(view, restoreRecords).values()].some(isRestoreWatched);
 }
 
 /** Removes what finished or interrupted jobs have left, and the restores of removed services. */

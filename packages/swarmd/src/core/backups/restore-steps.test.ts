@@ -16,7 +16,7 @@ test.each([
 test("the end of a restore does not bring back a record that was removed with its service", () => {
   const api = new ControlCaller();
   api.change((tx) => removeLoader(tx, "db"));
-  api.change((tx) => finishRestore(tx, "db", "the service has been removed"));
+  api.change((tx) => finishRestore(tx, "db", { error: "the service has been removed" }));
   expect(listRecords(api.store.view(), restoreRecords).size).toBe(0);
 });
 

@@ -19,6 +19,7 @@ import { blankMarker } from "@swarmkit/spec/records";
 import { findRecord } from "@swarmkit/spec/swarm-state";
 import { assert } from "../lib/assert.ts";
 import type { Refusal } from "../lib/outcome.ts";
+import type { Millis } from "../lib/time.ts";
 import { hold } from "../local-data/restore-holds.ts";
 import { changeRecord, putRecord } from "../records/records.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
@@ -180,8 +181,13 @@ export function checkResult(request: RestoreRequest): Refusal | undefined {
   return missing === undefined ? checkMounts(request) : obstacle(missing);
 }
 
-/** After a failure, the data stays held unless it is still the service's own. */
-export function finishRestore(tx: WriteTransaction, key: string, error: string): void {
+/** After a failure, the data stays held unless it is still the service's own. A success still depends on the service staying up. */
+export function finishRestore(
+  tx: WriteTransaction,
+  key: string,
+  result: { readonly error: string } | { readonly releasedAt: Millis },
+): void {
+  const error = "error" in result ? result.error : "";
   const old = findRecord(tx, restoreRecords, key);
   if (old === undefined) return;
   const ended = { ...old, ...(error !== "" && abandonSteps(old)) };
@@ -191,12 +197,13 @@ export function finishRestore(tx: WriteTransaction, key: string, error: string):
     ...planned.filter((it) => it !== ownerNote && it !== ""),
     ...describeKept(ended),
   ].join("\n");
-  const phase = error === "" ? "done" : "failed";
+  const phase = error === "" ? "replacing" : "failed";
   const staysHeld = error !== "" && old.isIncomplete;
   putRecord(tx, restoreRecords, key, {
     ...ended,
     phase,
     error,
+    releasedAt: "releasedAt" in result ? result.releasedAt : 0,
     notes,
     steps: [],
     ...(!staysHeld && released),

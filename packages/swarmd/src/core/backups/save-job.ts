@@ -21,7 +21,13 @@ import { succeed } from "../lib/outcome.ts";
 import type { Millis } from "../lib/time.ts";
 import { changeRecord, listRecords } from "../records/records.ts";
 import type { Batch, ReadView, WriteTransaction } from "../store/types.ts";
-import { type BackupPlan, listUnplacedSlots, obstacle, planBackup } from "./backup-plan.ts";
+import {
+  type BackupPlan,
+  describeOmissions,
+  listUnplacedSlots,
+  obstacle,
+  planBackup,
+} from "./backup-plan.ts";
 import {
   type BackupOutcome,
   findServiceOfKey,
@@ -35,6 +41,7 @@ import { checkServer, describeDropped } from "./completeness.ts";
 import { findLineage } from "./lineage.ts";
 import { findKit, findRepository } from "./repository.ts";
 import { deployerMark, ruleOf } from "./retention.ts";
+import { hasBackupMethod } from "./saved-data.ts";
 
 export const recheckMs: Millis = 2000;
 /** A scheduled backup waits this long for a task that is starting or a volume that is moving, before it fails. */
@@ -176,12 +183,16 @@ function checkSavable(view: ReadView, service: Service, status: BackupStatus): R
     : undefined;
 }
 
-/** Requests the backups that will fail for data that they would lack, so that they are not `ok` until their next scheduled time. */
-export function reportDropped(store: Batch): void {
+/** Records what the next backups would lack, and requests those that will fail for it, so that they are not `ok` until then. */
+export function reportOmissions(store: Batch): void {
   for (const [key, status] of listRecords(store, statusRecords)) {
     const service = findServiceOfKey(store, key);
-    if (service === undefined || status.error !== "" || status.requested > status.served) continue;
-    if (status.savedAt > 0 && describeDropped(store, service, false) !== undefined)
+    if (service === undefined) continue;
+    const omissions = hasBackupMethod(service) ? describeOmissions(store, service) : "";
+    if (omissions !== status.omissions)
+      store.update((tx) => changeRecord(tx, statusRecords, key, { omissions }));
+    const isOk = status.savedAt > 0 && status.error === "" && status.requested <= status.served;
+    if (isOk && omissions !== "" && describeDropped(store, service, false) !== undefined)
       store.update((tx) => void requestBackup(tx, key));
   }
 }

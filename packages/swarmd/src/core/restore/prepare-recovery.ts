@@ -145,7 +145,7 @@ function awaitData(tx: WriteTransaction, { ids }: RecoveryContext): readonly str
     const isEmpty =
       spec.replicated === undefined && localVolumesOf(spec.task).some((it) => !held.has(it));
     return [
-      ...(mounts.length > 0 ? [`no backup has the files of ${nameSome(mounts)}`] : []),
+      ...(mounts.length > 0 ? [`no current backup has the files of ${nameSome(mounts)}`] : []),
       ...(isEmpty ? [`no backup has ${nameVolumes(spec)}`] : []),
     ].map((note) => `${spec.annotations.name}: ${note}`);
   });

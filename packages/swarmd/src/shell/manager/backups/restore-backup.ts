@@ -16,14 +16,20 @@ import { sharedSite, usersOf } from "@swarmkit/spec/data-model";
 import { type HostName, toHostName } from "@swarmkit/spec/directories";
 import { inForce } from "@swarmkit/spec/in-force";
 import { formatRestoreCommand } from "@swarmkit/spec/text";
+import type { Catalog } from "../../../core/backups/catalog.ts";
 import { listWarnings } from "../../../core/backups/catalog.ts";
 import { findCheck } from "../../../core/backups/check-job.ts";
 import { findLineage, listHistory } from "../../../core/backups/lineage.ts";
 import { listRestorable } from "../../../core/backups/other-swarms.ts";
+import {
+  type Project,
+  projectEntries,
+  reviewProjects,
+} from "../../../core/backups/project-directory.ts";
 import { listNewerCopies } from "../../../core/backups/recovered-volumes.ts";
 import type { RestoreJob } from "../../../core/backups/repository-planner.ts";
 import { removeLoader, selectLoaded, startLoader } from "../../../core/backups/restore-dumps.ts";
-import { describeReplacement } from "../../../core/backups/restore-notes.ts";
+import { describeOtherBackups, describeReplacement } from "../../../core/backups/restore-notes.ts";
 import { describeLease, planRestore } from "../../../core/backups/restore-plan.ts";
 import {
   abandonSteps,
@@ -137,12 +143,20 @@ export class RestoreRun {
   }
 
   async #stageBackup(): Promise<Staged> {
-    const backup = await this.#findBackup();
+    const catalog = await this.#context.restic.list();
+    const backup = this.#findBackup(catalog);
     await waitWhile(this.#context, (view) => describeLease(view, this.#job.restore));
     await this.#change(() => ({ savedAt: backup.timeMs }));
     const plan = unwrap(await this.#write((_, request) => planRestore(request, backup)));
-    this.#notes.push(...listWarnings(backup), ...plan.notes);
+    const others = describeOtherBackups(
+      this.#context.store.view(),
+      this.#job.restore,
+      backup,
+      catalog,
+    );
+    this.#notes.push(...listWarnings(backup), ...plan.notes, ...others);
     for (const load of plan.loads) await this.#protectProduction(load);
+    await this.#protectProjects(plan.loads);
     return await this.#stageAll(await this.#mergeSharers(plan.loads, backup));
   }
 
@@ -155,9 +169,8 @@ export class RestoreRun {
     return { loaded: await this.#toSteps(load, await Promise.all(fills)), surviving: [] };
   }
 
-  async #findBackup(): Promise<BackupEntry> {
+  #findBackup(catalog: Catalog): BackupEntry {
     const { key, restore } = this.#job;
-    const catalog = await this.#context.restic.list();
     const { backupId } = restore;
     const backup = backupId
       ? listRestorable(catalog).find(({ id }) => id === backupId)
@@ -183,6 +196,25 @@ export class RestoreRun {
         throw new Error(
           `this is a drill, and ${path} on ${load.hostname} has files that may be production's; unmount the share and repeat the recovery; if the files can be replaced, run '${this.#forcedCommand}'`,
         );
+  }
+
+  async #protectProjects(loads: readonly Load[]): Promise<void> {
+    const projects: Project[] = [];
+    for (const load of loads)
+      for (const fill of load.fills.filter(({ kind }) => kind === "path")) {
+        if ((await inspectOn(this.#context, load, fill.name)).pathType !== "directory") continue;
+        const found = await Promise.all(
+          projectEntries.map((it) => inspectOn(this.#context, load, `${fill.name}/${it}`)),
+        );
+        const entries = projectEntries.filter((_, at) => found[at]?.pathType !== "missing");
+        if (entries.length > 0) projects.push({ ...fill, entries });
+      }
+    if (projects.length === 0) return;
+    const { error, notes, openRisks } = await this.#write((_, it) => reviewProjects(it, projects));
+    this.#notes.push(...notes);
+    if (openRisks.length === 0) return;
+    await this.#change(() => ({ openRisks }));
+    throw new Error(error);
   }
 
   async #mergeSharers(loads: readonly Load[], backup: BackupEntry): Promise<readonly Load[]> {

@@ -1,0 +1,116 @@
+// Follows restores to their end, and reports their results.
+
+import { findRecord } from "@swarmkit/proto/records";
+import {
+  isRestoreActive,
+  isRestoreWatched,
+  listPossiblyKept,
+  offerCancel,
+  type RestoreRecord,
+  restoreRecords,
+} from "@swarmkit/spec/backups";
+import { formatRestoreCommand } from "@swarmkit/spec/text";
+import { CliError } from "../../base/errors.ts";
+import { describeRestore, formatNotes } from "../../format/backup-tables.ts";
+import { serviceName } from "../../format/names.ts";
+import { newestFirst } from "../../format/time.ts";
+import type { CommandContext } from "../command/context.ts";
+import { findService } from "../find-object.ts";
+import { showLastLines } from "../last-log-lines.ts";
+import { awaitServices } from "../service/await-service.ts";
+import { awaitBackupOfRestored, awaitJob, describeRunningJob } from "./await-jobs.ts";
+
+/** `restores` has the IDs by service name. One failure does not hide the results of the others. */
+export async function awaitRestored(
+  context: CommandContext,
+  restores: ReadonlyMap<string, string>,
+  otherIds: readonly string[],
+): Promise<void> {
+  const ids = new Set(otherIds);
+  const errors: CliError[] = [];
+  for (const [name, id] of restores) {
+    const restore = await awaitRestore(context, name, id);
+    context.tell(formatNotes(name, restore.notes));
+    if (restore.phase === "done") warnOfKeptData(context, name, restore);
+    else errors.push(toFailure(name, restore));
+    if (hasNotStayedUp(restore)) await showFailedTask(context, restore.serviceId);
+    ids.add(restore.serviceId);
+  }
+  if (errors.length > 0) throw errors.length > 1 ? new AggregateError(errors) : errors[0];
+  const services = await Promise.all([...ids].map((id) => findService(context, id)));
+  await awaitServices(context, services, { isScaling: true });
+  for (const name of restores.keys()) await awaitBackupOfRestored(context, name);
+  for (const name of new Set([
+    ...restores.keys(),
+    ...services.filter(({ id }) => otherIds.includes(id)).map(serviceName),
+  ]))
+    context.write(`${name}\n`);
+}
+
+/** A leader of 0.5.0 repeats the swaps of its predecessor, and neither reports nor removes their record. */
+function warnOfKeptData(
+  context: CommandContext,
+  name: string,
+  { kept, steps }: RestoreRecord,
+): void {
+  for (const it of listPossiblyKept(kept, steps).filter(
+    ({ hostname, keptAs }) => hostname && keptAs,
+  ))
+    context.tell(
+      `Warning: ${name}: the leader has changed, so the previous data of ${it.name} is in volume ${it.keptAs} on ${it.hostname} instead, if that has files\n`,
+    );
+}
+
+export function awaitRestore(
+  context: CommandContext,
+  name: string,
+  id: string,
+): Promise<RestoreRecord> {
+  return awaitJob(context, "the restore", async () => {
+    const { record } = (await findRecord(context.client, restoreRecords, name)) ?? {};
+    if (record?.id !== id) {
+      const why = "the service was removed, or another restore has begun";
+      throw cannotRestore(name, why, "run 'swarmctl backup status'");
+    }
+    if (!isRestoreActive(record) && !isRestoreWatched(record)) return { result: record };
+    const wait =
+      record.phase === "waiting" ? await describeRunningJob(context, `restore of ${name}`) : [];
+    return { lines: [describeRestore(name, record), ...wait] };
+  });
+}
+
+function hasNotStayedUp({ phase, releasedAt }: RestoreRecord): boolean {
+  return phase === "failed" && releasedAt > 0;
+}
+
+async function showFailedTask(context: CommandContext, serviceId: string): Promise<void> {
+  const filters = { serviceIds: [serviceId] };
+  const { tasks } = await context.client.call("ListTasks", { filters });
+  const [task] = tasks.filter(({ status }) => status.state === "FAILED").sort(newestFirst);
+  if (task !== undefined) await showLastLines(context, task);
+}
+
+function toFailure(name: string, restore: RestoreRecord): CliError {
+  if (restore.phase === "unknown")
+    return new CliError("failed", {
+      what: `cannot follow the restore of ${name}`,
+      why: "it is in a phase that this release of swarmctl does not know",
+      remedy: "upgrade swarmctl, and run 'swarmctl backup status'",
+    });
+  if (restore.phase === "canceled")
+    return cannotRestore(name, "the restore was canceled", "check the service's data");
+  if (hasNotStayedUp(restore))
+    return cannotRestore(
+      name,
+      restore.error,
+      "correct the service's settings, restore another backup with --id, or put the previous data back with 'swarmctl volume revert'",
+    );
+  const remedy = restore.isIncomplete
+    ? `the service stays stopped; fix the cause, then run '${formatRestoreCommand(name, restore)}'; ${offerCancel(name)}`
+    : `its data is unchanged${restore.openRisks.length > 0 ? "" : "; fix the cause, then run the command again"}`;
+  return cannotRestore(name, restore.error, remedy);
+}
+
+function cannotRestore(name: string, why: string, remedy: string): CliError {
+  return new CliError("failed", { what: `cannot restore ${name}`, why, remedy });
+}

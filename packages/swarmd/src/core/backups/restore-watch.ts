@@ -1,0 +1,80 @@
+// A restore has succeeded only once its service stays up on the restored data. The planner watches that beside its jobs,
+// because the service may need another one whose restore is still queued.
+
+import type { Task } from "@swarmkit/proto/types";
+import { isTerminal, isWanted, taskName } from "@swarmkit/spec";
+import {
+  isRestoreActive,
+  isRestoreWatched,
+  type RestoreRecord,
+  restoreRecords,
+} from "@swarmkit/spec/backups";
+import { isNodeLost } from "@swarmkit/spec/fitness";
+import { toMs } from "@swarmkit/spec/text";
+import type { Millis } from "../lib/time.ts";
+import { changeRecord, listRecords } from "../records/records.ts";
+import type { Batch, ReadView } from "../store/types.ts";
+
+/** For how long each task must have been running. */
+const upMsMin: Millis = 10_000;
+/** For a task to start, which includes pulling its image and passing its health check. */
+const startMsMax: Millis = 10 * 60_000;
+/** One replica's. A single failure can have another cause, such as a dependency that starts at the same time. */
+const failuresMax = 3;
+
+/** Ends the restores whose result is known. */
+export function watchRestores(store: Batch, wallNow: Millis): void {
+  const all = [...listRecords(store, restoreRecords)];
+  const isOtherActive = all.some(([, it]) => isRestoreActive(it));
+  for (const [key, restore] of all.filter(([, it]) => isRestoreWatched(it))) {
+    const result = judge(store, key, restore, wallNow);
+    // Failures count only once all the data that the service may depend on is back.
+    const isExcused = result?.phase === "failed" && isOtherActive;
+    const change = isExcused ? { releasedAt: wallNow } : result;
+    if (change !== undefined) store.update((tx) => changeRecord(tx, restoreRecords, key, change));
+  }
+}
+
+function judge(
+  view: ReadView,
+  key: string,
+  { notes, releasedAt, serviceId }: RestoreRecord,
+  wallNow: Millis,
+): Partial<RestoreRecord> | undefined {
+  const changedAt = ({ status }: Task): Millis => toMs(status.appliedAt ?? status.timestamp);
+  const tasks = view
+    .find("task", { by: "service", serviceId })
+    .toSorted((left, right) => changedAt(left) - changedAt(right));
+  const failed = tasks.filter(
+    (it) => ["FAILED", "REJECTED"].includes(it.status.state) && changedAt(it) >= releasedAt,
+  );
+  const wanted = tasks.filter((it) => isWanted(it) && !isTerminal(it.status.state));
+  const isUp = (it: Task): boolean =>
+    it.status.state === "RUNNING" && wallNow - changedAt(it) >= upMsMin;
+  const hasGivenUp = ({ slot }: Task): boolean =>
+    !wanted.some((it) => it.slot === slot && it.status.state === "RUNNING") &&
+    (failed.filter((it) => it.slot === slot).length >= failuresMax ||
+      !tasks.some((it) => it.slot === slot && isWanted(it)));
+  const fail = (task: Task, what: string): Partial<RestoreRecord> => ({
+    phase: "failed",
+    error: `the data has been replaced, but the service does not stay up: task ${taskName(task)} ${what}; see 'swarmctl service logs ${key}'`,
+  });
+  const crashed = failed.findLast(hasGivenUp);
+  if (crashed !== undefined) return fail(crashed, `has failed (${crashed.status.err})`);
+  // A time in the future comes from a clock that was wrong.
+  const waitedMs = Math.abs(wallNow - releasedAt);
+  const down = wanted.filter((it) => !isUp(it));
+  const starting = down.find((it) => !isWaitingForNode(view, it));
+  if (starting !== undefined)
+    return waitedMs < startMsMax
+      ? undefined
+      : fail(starting, `is not up after ${startMsMax / 60_000} minutes`);
+  if (waitedMs < upMsMin && wanted.length > 0) return undefined;
+  const untested = down.map((it) => `task ${taskName(it)} has not run on the restored data yet`);
+  return { phase: "done", notes: [notes, ...untested].filter(Boolean).join("\n") };
+}
+
+/** Such a task says nothing about the data, and may wait for as long as the user leaves it. */
+function isWaitingForNode(view: ReadView, { nodeId, status }: Task): boolean {
+  return nodeId === "" ? status.err !== "" : isNodeLost(view.get("node", nodeId));
+}

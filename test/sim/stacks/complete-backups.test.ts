@@ -1,0 +1,219 @@
+// A backup has all of a service's data or fails, and whatever an earlier backup has stays restorable.
+import { expect, test } from "vitest";
+import { isRestoreWatched } from "../../../packages/spec/src/backups/index.ts";
+import { DatabaseHosts } from "./database-hosts.ts";
+import { server } from "./directory-hosts.ts";
+
+const live = { "backup-method": "live" };
+const mysql = { "backup-method": "mysql" };
+const custom = { "backup-command": "dump", "restore-command": "load" };
+const safe = { "protect-data": "true" };
+const saved = { file: "saved" };
+const later = { file: "later" };
+
+async function start(volumes: readonly string[], policies: object, sources: readonly string[]) {
+  const hosts = new DatabaseHosts();
+  await hosts.enableBackups();
+  hosts.fill(sources, "saved");
+  await hosts.deploy(volumes, policies);
+  return hosts;
+}
+
+function listSources({ repository }: DatabaseHosts): readonly string[] {
+  const backup = repository.catalog.complete.findLast(({ service }) => service === "shop_app");
+  return backup.files.map(({ source }) => source).sort();
+}
+
+test.each([[{}], [safe]])(
+  "with %j, a new volume does not end the backups of a path",
+  async (more) => {
+    const hosts = await start(["/srv/photos:/photos"], { ...live, ...more }, ["/srv/photos"]);
+    const first = await hosts.backUp();
+    await hosts.deploy(["/srv/photos:/photos", "a:/cache"], { ...live, ...more });
+    await hosts.backUp();
+    expect(listSources(hosts)).toEqual(["/srv/photos", "shop_a"]);
+    hosts.fill(["/srv/photos"], "later");
+    expect(await hosts.ctl(`backup restore shop_app --id ${first}`)).toContain(
+      "volume shop_a is not in the backup",
+    );
+    expect(hosts.host.read("/srv/photos")).toEqual(saved);
+    expect(listSources(hosts)).toEqual(["/srv/photos", "shop_a"]);
+  },
+);
+
+test("a recovery names the earlier backup of an excluded path, which can still be restored", async () => {
+  const volumes = ["/srv/photos:/photos", "a:/a"];
+  const hosts = await start(volumes, { ...live, ...safe }, ["/srv/photos", "shop_a"]);
+  const first = await hosts.backUp();
+  await hosts.deploy(volumes, { ...live, ...safe, "backup-exclude": "/photos/" });
+  await hosts.backUp();
+  expect(listSources(hosts)).toEqual(["shop_a"]);
+  expect(await hosts.ctl("backup status")).toContain("excluded from backups: /srv/photos");
+  hosts.fill(["/srv/photos"], "later");
+  hosts.requestRestore("shop_app", {}, { isRecovery: true });
+  await hosts.work(() => hosts.restoreOf("shop_app").phase === "done");
+  expect(hosts.restoreOf("shop_app").notes).toMatch(
+    new RegExp(`/srv/photos is not in the backup\nbackup ${first} .* has /srv/photos`),
+  );
+  expect(hosts.host.read("/srv/photos")).toEqual(later);
+  await hosts.ctl(`backup restore shop_app --id ${first}`);
+  expect(hosts.host.read("/srv/photos")).toEqual(saved);
+});
+
+test("archives follow renamed mounts by their container paths, and fill no unrelated one", async () => {
+  const hosts = await start(["a:/a", "./x:/x"], live, ["shop_a", "/srv/shop/x"]);
+  hosts.fill(["shop_a"], "other");
+  const first = await hosts.backUp();
+  await hosts.deploy(["./y:/a", "b:/x"], live);
+  await hosts.ctl(`backup restore shop_app --id ${first}`);
+  expect(["/srv/shop/y", "shop_b"].map((it) => hosts.host.read(it))).toEqual([
+    { file: "other" },
+    saved,
+  ]);
+
+  const single = await start(["/srv/photos:/photos"], live, ["/srv/photos"]);
+  await single.backUp();
+  await single.deploy(["a:/cache"], live);
+  await single.ctl("service update shop_app --protect-data");
+  expect(await single.fail("backup restore shop_app")).toContain("mount it again");
+});
+
+test.each([
+  ["nfs:/media", {}, "shop_nfs cannot be saved or restored, because it has a driver"],
+  ["./x,y:/media", {}, "has a comma"],
+  ["./x:/media", { db: { image: "db", volumes: ["./x/db:/db"] } }, "writes to /srv/shop/x/db"],
+])("the mount %s fails a protected backup until it is excluded", async (mount, others, cause) => {
+  const hosts = await start([], {}, ["shop_a"]);
+  await hosts.deploy(["a:/a", mount], live, others);
+  expect(await hosts.ctl("backup run shop_app")).toContain("the backup omits");
+  await hosts.ctl("service update shop_app --protect-data");
+  const error = await hosts.fail("backup run shop_app --force");
+  expect(error).toContain(cause);
+  await hosts.ctl(/'swarmctl (service update .*?)'/.exec(error)[1]);
+  expect(await hosts.ctl("backup run shop_app")).not.toContain("omits");
+});
+
+test("scratch space is not saved, and the status lists all other unsaved data", async () => {
+  const volumes = ["./data:/data", "a:/cache", "/tmp/x:/tmp", "/var/run/docker.sock:/s"];
+  const mounts = "/cache=scratch";
+  const hosts = await start(volumes, { mounts }, ["/srv/shop/data", "shop_a"]);
+  expect(await hosts.ctl("backup status")).toMatch(
+    /shop_app +not scheduled.*shop_app: no backup has \/srv\/shop\/data\n/s,
+  );
+  await hosts.deploy(volumes, { ...live, mounts });
+  await hosts.backUp();
+  expect(listSources(hosts)).toEqual(["/srv/shop/data"]);
+  await hosts.deploy([...volumes, "/mnt/media:/media"], { ...live, mounts });
+  expect(await hosts.ctl("backup status")).toContain("shop_app: the backup omits /mnt/media\n");
+});
+
+const database = ["./data:/var/lib/mysql", "./conf:/etc/mysql/conf.d", "a:/uploads"];
+const databaseSources = ["/srv/shop/data", "/srv/shop/conf", "shop_a"];
+
+test.each([
+  [{ ...mysql, ...safe }, ["", "/srv/shop/conf", "shop_a"], saved],
+  [{ ...custom, ...safe }, ["", "/srv/shop/conf", "shop_a"], saved],
+  [mysql, [""], later],
+])("with %j, only the data directory starts empty", async (policies, sources, others) => {
+  const hosts = await start(database, policies, databaseSources);
+  await hosts.backUp();
+  expect(listSources(hosts)).toEqual(sources);
+  hosts.fill(databaseSources, "later");
+  hosts.dirtied = ["/etc/mysql/conf.d", "/uploads"];
+  const seen = { "/var/lib/mysql": {}, "/etc/mysql/conf.d": others, "/uploads": others };
+  for (const [command, expected] of [
+    ["verify", [later, later, later]],
+    ["restore", [saved, others, others]],
+  ]) {
+    hosts.seenByLoader = {};
+    await hosts.ctl(`backup ${command} shop_app`);
+    expect(hosts.seenByLoader).toEqual(seen);
+    expect(databaseSources.map((it) => hosts.host.read(it))).toEqual(expected);
+  }
+});
+
+test("if several mounts may hold a dump's data, the load shows which, and the others get archives", async () => {
+  const hosts = await start(["a:/db", "b:/uploads"], { ...custom, ...safe }, ["shop_a", "shop_b"]);
+  hosts.dataPath = "/db";
+  await hosts.backUp();
+  hosts.fill(["shop_a", "shop_b"], "later");
+  hosts.dirtied = ["/uploads"];
+  expect(await hosts.fail("backup restore shop_app")).toContain("add --volume");
+  await hosts.ctl("backup restore shop_app --volume shop_a");
+  expect(["shop_a", "shop_b"].map((it) => hosts.host.read(it))).toEqual([saved, saved]);
+  hosts.fill(["shop_a", "shop_b"], "later");
+  hosts.dirtied = [];
+  await hosts.ctl("backup restore shop_app");
+  expect(["shop_a", "shop_b"].map((it) => hosts.host.read(it))).toEqual([saved, saved]);
+});
+
+test("a preset's backup fails without a mount for its data, and the advice keeps that data", async () => {
+  const conf = "./conf:/etc/mysql/conf.d";
+  const hosts = await start(["/var/lib/mysql", conf], mysql, ["/srv/shop/conf"]);
+  hosts.fill(
+    [hosts.host.dataOf(hosts.tasks[0]).find((it) => it.target === hosts.dataPath).source],
+    "saved",
+  );
+  expect(await hosts.fail("backup run shop_app")).toContain("is lost with its task");
+  await hosts.backUp("--force");
+  await hosts.deploy(
+    ["a:/var/lib/mysql", conf],
+    mysql,
+    {},
+    "--accept-risk drop:shop_app:/var/lib/mysql",
+  );
+  hosts.fill(["shop_a"], "later");
+  expect(await hosts.ctl("backup restore shop_app")).toContain(
+    "the variable's password is valid again",
+  );
+  expect(hosts.host.read("shop_a")).toEqual(saved);
+});
+
+test("a loader's failure quotes its log", async () => {
+  const hosts = await start(database, mysql, databaseSources);
+  await hosts.backUp();
+  hosts.crashes = ({ serviceAnnotations }) => serviceAnnotations.name !== "shop_app";
+  hosts.log = "starting\nunknown variable\n";
+  for (const command of ["verify", "restore"])
+    expect(await hosts.fail(`backup ${command} shop_app`)).toContain(
+      "(last log lines: starting | unknown variable)",
+    );
+});
+
+test("a restore fails if the service does not stay up, also under a new leader", async () => {
+  const hosts = await start(["a:/a"], live, ["shop_a"]);
+  await hosts.backUp();
+  hosts.fill(["shop_a"], "later");
+  hosts.crashes = () => hosts.host.read("shop_a").file === "saved";
+  expect(await hosts.fail("backup restore shop_app")).toMatch(
+    /previous data is in volume shop_a.replaced.*the service does not stay up/s,
+  );
+  hosts.requestRestore("shop_app");
+  await hosts.work(() => isRestoreWatched(hosts.restoreOf("shop_app")));
+  hosts.changeLeader();
+  await hosts.wait(120_000);
+  expect(hosts.restoreOf("shop_app")).toMatchObject({ phase: "failed", heldVolumes: [] });
+});
+
+test("a project's directory is set back only with consent, or else with a warning", async () => {
+  const hosts = await start([".:/app"], { ...live, ...safe }, ["/srv/shop"]);
+  await hosts.backUp();
+  hosts.host.write("/srv/shop", { file: "later", ".env": "A=1" });
+  expect(await hosts.fail("backup restore shop_app")).toMatch(
+    /including \.env.*--accept-risk replace:shop_app:\/app/,
+  );
+  expect(hosts.host.read("/srv/shop").file).toBe("later");
+  await hosts.ctl("backup restore shop_app --accept-risk replace:shop_app:/app");
+  expect(hosts.host.read("/srv/shop")).toEqual(saved);
+  hosts.host.write("/srv/shop", { ".env": "A=1" });
+  const asked = await hosts.run({
+    line: "backup restore shop_app",
+    checkout: server,
+    answer: true,
+  });
+  expect(asked).toMatchObject({ exitCode: 0 });
+  expect(hosts.host.read("/srv/shop")).toEqual(saved);
+  hosts.host.write("/srv/shop", { ".env": "A=1" });
+  await hosts.deploy([".:/app"], live);
+  expect(await hosts.ctl("backup restore shop_app")).toContain("sets back all of the project's");
+});
