@@ -13,6 +13,7 @@ import { resourceKinds } from "../../packages/spec/src/labels.ts";
 import { directoryRecords, homeRecords } from "../../packages/spec/src/local-data/directories.ts";
 import * as stateful from "../../packages/spec/src/local-data/index.ts";
 import { copyLeaseRecords } from "../../packages/spec/src/local-data/operations.ts";
+import { surveyRecords } from "../../packages/spec/src/local-data/path-surveys.ts";
 import { rebalanceRecords } from "../../packages/spec/src/placement/index.ts";
 import { claimRecords, copyRecords, leaseRecords } from "../../packages/spec/src/records/index.ts";
 import * as releases from "../../packages/spec/src/releases/index.ts";
@@ -66,6 +67,7 @@ export async function readRecords(view: ReadView): Promise<Record<string, readon
     directory: await read(directoryRecords),
     stackHome: await read(homeRecords),
     copyLease: await read(copyLeaseRecords),
+    pathSurvey: await read(surveyRecords),
     unmounted: await read(stateful.unmountedRecords),
     slotLease: await read(slotLeases),
     cron: await read(releases.cronRecords),

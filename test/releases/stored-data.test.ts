@@ -29,7 +29,7 @@ import { kinds, readBlobs, readRecords } from "./read-records.ts";
 import { type Report, sampleFiles, samplesDirectory, toPlain } from "./sample.ts";
 
 /** Record kinds that were added after the latest release. Recording the next release empties this list. */
-const unreleasedKinds: readonly string[] = [resourceKinds.unmounted];
+const unreleasedKinds: readonly string[] = [resourceKinds.pathSurvey, resourceKinds.unmounted];
 
 /** A restore revokes, suspends or closes these records, because they may have changed since the backup. */
 const changedByRestore: readonly string[] = [

@@ -22,6 +22,7 @@ import { directoryRecords, homeRecords } from "../../packages/spec/src/local-dat
 import * as stateful from "../../packages/spec/src/local-data/index.ts";
 import { planCopyRecord } from "../../packages/spec/src/local-data/index.ts";
 import { copyLeaseRecords } from "../../packages/spec/src/local-data/operations.ts";
+import { noSurvey, surveyRecords } from "../../packages/spec/src/local-data/path-surveys.ts";
 import { copyKey, copyRecords, leaseRecords } from "../../packages/spec/src/records/index.ts";
 import { claimKey, claimRecords, newClaim } from "../../packages/spec/src/records/ownership.ts";
 import * as notify from "../../packages/swarmd/src/core/notify/records.ts";
@@ -243,6 +244,8 @@ async function writeDirectly({ control }: RunningRelease): Promise<void> {
   await createRecord(client, leaseRecords, "test-job", { ownerId: "test-service", renewals: 3 });
   const lease = { operation: "import", name: "imported", nodeId, renewals: 3 } as const;
   await createRecord(client, copyLeaseRecords, "test-lease", lease);
+  const survey = { ...noSurvey, service: "db", path: "/srv/data", local: ["one"], empty: ["two"] };
+  await createRecord(client, surveyRecords, "test", survey);
   const unmounted = { name: "former", service: "db", slot: 1, target: "/data" };
   await createRecord(client, stateful.unmountedRecords, "former", unmounted);
   const warning = { count: 2, subject: "db", service: "", node: nodeId, message: "a warning" };

@@ -2095,6 +2095,7 @@ export const messages: Readonly<Record<string, string>> = {
 3 directories string map
 4 stacks string repeated
 5 local_paths bool map
+6 empty string repeated
 10 image_volumes ImageVolumes repeated`,
   ReportCopiesResponse: `swarmkit.extension.v1.ReportCopiesResponse
 1 changes MarkerChange repeated

@@ -4248,6 +4248,8 @@ export interface ReportCopiesRequest extends Message {
   readonly stacks: readonly string[];
   /** By host path, whether it is on the node's own disk. Unlike an identity, this is also known of a file or an empty directory. */
   readonly localPaths: Readonly<Record<string, boolean>>;
+  /** The volumes and host directories that have no files. The node reports again when a task has written the first one. */
+  readonly empty: readonly string[];
   /** The volumes that the images of the node's tasks declare, and that the tasks keep although their specs lack them. */
   readonly imageVolumes: readonly ImageVolumes[];
 }

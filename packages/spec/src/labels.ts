@@ -87,6 +87,8 @@ export const taskMarkers = {
   volumeClaims: "swarmkit.ts.volume-claims",
   /** Only in assignments: by host path, the identity of the directory in which the slot has had files, as JSON. */
   directoryClaims: "swarmkit.ts.directory-claims",
+  /** Only in assignments to a task with protected data: the claims that no other directory meets, even if it has files. */
+  strictDirectoryClaims: "swarmkit.ts.strict-directory-claims",
   /** The task was shut down while its node was down, so the node has not been told yet. */
   lost: "swarmkit.ts.lost",
   /** The ID of the node on which the slot's last running task ended without being told to. */
@@ -144,6 +146,7 @@ export const resourceKinds = {
   slot: "swarmkit.ts.slot",
   slotLease: "swarmkit.ts.slot-lease",
   directory: "swarmkit.ts.directory",
+  pathSurvey: "swarmkit.ts.path-survey",
   stackHome: "swarmkit.ts.stack-home",
   nodeGroup: "swarmkit.ts.node-group",
   machine: "swarmkit.ts.machine",

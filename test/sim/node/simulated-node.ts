@@ -1,6 +1,7 @@
 // A node that runs swarmd's real volume code (requests, markers, directory checks, reports and sweepers) on a disk and an
 // engine in memory. It uses no real timers or I/O, so whatever it has begun is complete after one `setImmediate`.
 
+import { dirname } from "node:path";
 import type { Task, TaskState } from "../../../packages/proto/gen/types.ts";
 import { readRequestName } from "../../../packages/spec/src/local-data/directories.ts";
 import { repeatableActivationFeature } from "../../../packages/spec/src/local-data/index.ts";
@@ -239,6 +240,12 @@ export class SimulatedNode implements MemoryHost {
 
   /** Renames a path of the host, which keeps its identity. */
   rename(from: string, to: string): void {
+    this.#files.rename(from, to);
+  }
+
+  /** The directory keeps its identity. */
+  rename(from: string, to: string): void {
+    this.#files.makeDirectory(dirname(to));
     this.#files.rename(from, to);
   }
 

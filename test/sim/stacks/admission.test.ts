@@ -136,6 +136,7 @@ const cases = {
       "stack rollback shop",
     ],
   },
+  "arbitrary-engine": { steps: [create("--bind /var/run/docker.sock:/var/run/docker.sock")] },
   "invalid-setting": { steps: [create("--label swarmkit.ts.update-canary=many")] },
   "unsupported-feature": { steps: [create(sticky), "node promote node-2"] },
   "manual-scaling": {

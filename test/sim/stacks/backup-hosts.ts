@@ -30,15 +30,11 @@ export class BackupHosts extends Hosts implements RepositoryWorld {
 
   constructor() {
     super();
-    this.onCommit = (commit) => this.repository.handle(commit);
-  }
-
-  isReachable(id: string): boolean {
-    return !this.agent(id).isCutOff;
-  }
-
-  callNode(id: string, call: EngineCall, signal: AbortSignal): Promise<EngineReply> {
-    return this.node(id).call(call, signal);
+    const { onCommit } = this;
+    this.onCommit = (commit) => {
+      onCommit(commit);
+      this.repository.handle(commit);
+    };
   }
 
   guard(step: () => void): void {

@@ -57,7 +57,10 @@ const risky = [
       update("--constraint-rm node.id==node-1 --constraint-add node.id==node-2"),
     ],
   ],
-  ["drop:db:/app/data", [create(bind), update("--bind /srv/new:/app/data")]],
+  [
+    "drop:db:/app/data",
+    [create(`${bind} --constraint node.id==node-1`), update("--bind /srv/new:/app/data")],
+  ],
   ["drop:db:data", [create(data), "service rm db", create("--volume other:/data")]],
   ["drop:shop_db:/d", [deploy({ db: db("data:/d") }), deploy({ db: db("other:/d") })]],
   ["drop:shop_pg:/d", [deploy({ db: db("/d") }), deploy({ pg: db("/d") }, "--prune --yes")]],

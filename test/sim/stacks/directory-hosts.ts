@@ -1,6 +1,17 @@
 // Three hosts that run the node's real code on their bind sources.
+import { buffer } from "node:stream/consumers";
 import { expect } from "vitest";
+import { leaderFeatures } from "../../../packages/spec/src/policies/index.ts";
+import { RpcError } from "../../../packages/swarmctl/src/client/rpc-error.ts";
+import type { Handlers } from "../../../packages/swarmctl/src/testing/fake-client.ts";
+import { succeed } from "../../../packages/swarmd/src/core/lib/outcome.ts";
+import type {
+  EngineCall,
+  EngineReply,
+} from "../../../packages/swarmd/src/shell/manager/api/engine-api.ts";
+import { aNode } from "../../../packages/swarmd/src/testing/builders.ts";
 import { SimulatedNode } from "../node/simulated-node.ts";
+import { SurveyHost } from "../volumes/survey-host.ts";
 import { DeployWorld } from "./deploy-world.ts";
 
 export const server = { dir: "/srv/shop", hostname: "node-2", addresses: ["10.9.0.2"] };
@@ -15,8 +26,11 @@ export class Hosts extends DeployWorld {
 
   constructor(seed = 1) {
     super(seed, []);
+    const surveys = new SurveyHost(this);
+    this.onCommit = (commit) => surveys.handle(commit);
     this.onStep = () => {
       for (const node of this.nodes.values()) node.tick();
+      surveys.step();
     };
     for (const number of [1, 2, 3]) this.join(`node-${number}`, number);
     this.advance(10_000);
@@ -45,6 +59,14 @@ export class Hosts extends DeployWorld {
       this.nodes.get(hostname) ?? new SimulatedNode({ hostname, now: () => this.swarm.now });
     this.nodes.set(hostname, node);
     return node;
+  }
+
+  isReachable(id: string): boolean {
+    return !this.agent(id).isCutOff;
+  }
+
+  callNode(id: string, call: EngineCall, signal: AbortSignal): Promise<EngineReply> {
+    return this.node(id).call(call, signal);
   }
 
   /** The user copies files to the host. */
@@ -91,6 +113,39 @@ export class Hosts extends DeployWorld {
     expect(result.exitCode, `${line}\n${result.stderr}`).toBe(exitCode);
     return result.stdout + result.stderr;
   }
+}
+
+/** Hosts with a current leader, which also answer swarmctl's questions about their paths and volumes. */
+export class AnsweringHosts extends Hosts {
+  constructor() {
+    super();
+    const labels = { "swarmkit.ts.features": leaderFeatures.join(), "swarmkit.ts.version": "1" };
+    const leader = aNode({
+      id: "leader",
+      role: "MANAGER",
+      spec: { desiredRole: "MANAGER", availability: "PAUSE" },
+      description: { hostname: "leader", engine: { labels } },
+      managerStatus: { leader: true },
+    });
+    this.swarm.write((tx) => succeed(tx.create("node", leader)));
+    this.swarm.addAgent("leader");
+  }
+
+  protected override extendHandlers(handlers: Handlers): Handlers {
+    return answerEngineCalls(this, handlers);
+  }
+}
+
+export function answerEngineCalls(hosts: Hosts, handlers: Handlers): Handlers {
+  return {
+    ...handlers,
+    callEngine: async ({ nodeId, method, path }) => {
+      if (!hosts.isReachable(nodeId))
+        throw new RpcError("UNAVAILABLE", "the node is not connected");
+      const { body, status } = await hosts.node(nodeId).call({ method, path, headers: {} });
+      return { status, body: await buffer(body) };
+    },
+  };
 }
 
 export function web(source: string, more = ""): string {

@@ -26,6 +26,7 @@ import { DataOracle, DataViolation } from "./data-oracle.ts";
 import { MoveHost } from "./move-host.ts";
 import { addressOf, hostNames, toDeployment } from "./stack-steps.ts";
 import { StopOracle } from "./stop-oracle.ts";
+import { SurveyHost } from "./survey-host.ts";
 import { isHostPath, mountsOf, placeOf, type TaskMount } from "./task-mounts.ts";
 import { type Activation, type HostWorld, VolumeHost } from "./volume-host.ts";
 
@@ -43,6 +44,7 @@ export class VolumeWorld extends DeployWorld implements HostWorld {
   readonly log: string[] = [];
   readonly #random: Random;
   readonly #moves: MoveHost;
+  readonly #surveys = new SurveyHost(this);
   /** Only the later version can mount a single file of a volume. */
   readonly #engineVersion: string;
   #saved: { readonly state: StoreSnapshot; readonly at: number } | undefined;
@@ -75,6 +77,7 @@ export class VolumeWorld extends DeployWorld implements HostWorld {
     this.onStep = () => this.#step();
     this.onCommit = (commit) => {
       this.#moves.handle(commit);
+      this.#surveys.handle(commit);
       for (const event of commit.events) {
         if (event.table === "service") this.stops.disturb(event.object.spec.annotations.name);
         if (event.table === "resource" && event.kind !== "remove") this.#noteChoice(event.object);
@@ -327,6 +330,7 @@ export class VolumeWorld extends DeployWorld implements HostWorld {
     this.swarm.settle();
     this.#moves.changeLeader();
     this.swarm.changeLeader();
+    this.#surveys.changeLeader();
   }
 
   #restore(): void {
@@ -336,6 +340,7 @@ export class VolumeWorld extends DeployWorld implements HostWorld {
     this.oracle.restored(this.#saved.at);
     this.stops.disturbAll();
     this.swarm.restore(this.#saved.state);
+    this.#surveys.changeLeader();
   }
 
   #leave(host: VolumeHost): void {
@@ -411,6 +416,7 @@ export class VolumeWorld extends DeployWorld implements HostWorld {
       if (this.#random.chance(0.6)) host.node.tick();
     }
     this.#moves.step();
+    this.#surveys.step();
     this.swarm.settle();
     this.noteDisturbances();
   }

@@ -4,14 +4,10 @@ import type { Node, Task } from "@swarmkit/proto/types";
 import { isEqual } from "../equal.ts";
 import { takesTasks } from "../fitness/judge-fitness.ts";
 import { isWanted } from "../liveness.ts";
+import { bindingsOf, waitsForNode } from "../local-data/bindings.ts";
 import { declinesStickyVolumes, findHomeOf, listWrittenPaths } from "../local-data/directories.ts";
-import { describeUncopied, listSharedSources } from "../local-data/left-data.ts";
-import {
-  hasStickyVolumes,
-  isScratchPath,
-  localVolumesOf,
-  nameVolumes,
-} from "../local-data/local-volumes.ts";
+import { describeUncopied, findLeftPath, listSharedSources } from "../local-data/left-data.ts";
+import { isScratchPath, localVolumesOf, nameVolumes } from "../local-data/local-volumes.ts";
 import { listDataOn } from "../local-data/node-data.ts";
 import { keyOfSlot, tracksSlots } from "../local-data/slot-locator.ts";
 import { readUnfitWait } from "../local-data/task-moves.ts";
@@ -24,7 +20,7 @@ import { readPolicy } from "../policies/policy.ts";
 import { placeName } from "../problems/task-phase.ts";
 import type { CopyRecord } from "../records/volume-copies.ts";
 import { isGlobal, isJob } from "../service-mode.ts";
-import { findCluster, type SwarmState } from "../swarm-state.ts";
+import type { SwarmState } from "../swarm-state.ts";
 import { nodeName } from "../text/names.ts";
 import type { Objection, Objections, Proposal, ProposedNode } from "./proposal.ts";
 
@@ -83,8 +79,15 @@ function findSeparated(task: Task, node: Node, state: SwarmState): Objection | u
     paths.length > 0 &&
     `${name} needs ${nameSome(paths)}, so it stops until ${nodeName(node)} is active again, unless its next node has those files too`;
   if (!tracksSlots(state, spec)) return need ? { reason: need } : undefined;
-  const remedy = "use --move-volumes to move the data with it";
-  if (hasStickyVolumes(spec, findCluster(state)?.spec))
+  const left = findLeftPath(state, task);
+  const remedy =
+    left === undefined
+      ? "use --move-volumes to move the data with it"
+      : `to move it, stop its writes, copy ${left} and its other data to another node, and run 'swarmctl service move ${name} NODE --no-copy'`;
+  const data = bindingsOf(state, task).filter((it) => it.isWritable && it.kind !== "anonymous");
+  if (data.length > 0 && data.every((it) => it.isFree) && !waitsForNode(state, task))
+    return undefined;
+  if (waitsForNode(state, task))
     return {
       reason: `${name} is bound to ${nodeName(node)}, so it stops until the node is active again`,
       remedy,
@@ -128,6 +131,9 @@ function findUnmoved(node: Node, tasks: readonly Task[], proposal: Proposal): re
       if (stop !== undefined) return stop.reason;
       if (home !== undefined)
         return `${placeName(task, false)} needs directory ${home.directory} on ${nodeName(node)}, so it cannot be moved`;
+      const left = findLeftPath(state, task);
+      if (left !== undefined)
+        return `${placeName(task, false)} needs ${left} on ${nodeName(node)}, so it cannot be moved`;
       const shared = listSharedSources(state, task);
       return describeUncopied(task, [...moved, ...shared]) ?? [];
     }),

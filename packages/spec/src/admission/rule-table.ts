@@ -43,6 +43,7 @@ import {
   findUnsupportedNode,
   findUnsupportedService,
 } from "./setting-rules.ts";
+import { findWanderingSocket } from "./socket-rules.ts";
 import { findDroppedByPlan, findLeftByPlan, type PlannedService } from "./task-rules.ts";
 import {
   findDoubledSidecars,
@@ -193,6 +194,11 @@ export const admissionRules: Readonly<Record<string, AdmissionRule>> = {
     summary: "Services that share a local volume may run on different nodes",
     key: "volumes",
     service: findSplitVolumes,
+  },
+  "arbitrary-engine": {
+    summary: "A replicated service mounts the engine's socket, and can run on several nodes",
+    key: "volumes",
+    service: findWanderingSocket,
   },
   "unprotected-volume": {
     summary: "A task could start on another node without its local volume",

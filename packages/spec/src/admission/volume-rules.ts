@@ -7,6 +7,7 @@ import { fitsOnOneNode } from "../local-data/directories.ts";
 import {
   hasStickyVolumes,
   isLocalVolume,
+  listDataMounts,
   localVolumesOf,
   nameVolumes,
 } from "../local-data/local-volumes.ts";
@@ -180,7 +181,7 @@ export function isUnprotected(
   nodes: readonly Node[],
   cluster: ClusterSpec | undefined,
 ): boolean {
-  const hasVolumes = spec.replicated !== undefined && localVolumesOf(spec.task).length > 0;
+  const hasVolumes = spec.replicated !== undefined && listDataMounts(spec).some(isLocalVolume);
   if (!hasVolumes || hasStickyVolumes(spec, cluster)) return false;
   if (showPolicy(stickyVolumesPolicy, spec) !== "") return false;
   if (cluster && showPolicy(defaultStickyVolumesPolicy, cluster) !== "") return false;
@@ -206,7 +207,7 @@ export function findUnprotectedVolumes(change: ProposedService, proposal: Propos
   });
 }
 
-function selectCaused(
+export function selectCaused(
   { after, before }: ProposedService,
   { isDeployment }: Proposal,
   find: (spec: ServiceSpec) => readonly Objection[],

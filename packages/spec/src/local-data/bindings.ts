@@ -1,12 +1,17 @@
 // Says which data a replica has, and where that is. Every rule about data starts from these functions.
 
-import type { Node } from "@swarmkit/proto/types";
-import { isNodeInvalid } from "../fitness/judge-fitness.ts";
+import type { Node, Task } from "@swarmkit/proto/types";
+import { isFenced } from "../fencing.ts";
+import { isNodeInvalid, isNodeLost } from "../fitness/judge-fitness.ts";
+import { isWanted } from "../liveness.ts";
+import { stopAfterPolicy } from "../policies/container-policies.ts";
 import type { MountRole } from "../policies/data-policies.ts";
+import { mountRolesPolicy } from "../policies/data-policies.ts";
+import { isPolicySet } from "../policies/policy.ts";
 import { isUnusedCopy } from "../records/volume-copies.ts";
 import type { SwarmState } from "../swarm-state.ts";
 import { listMounted, type MountedData } from "./data.ts";
-import { type DirectoryRecord, hostPathOf } from "./directories.ts";
+import { type DirectoryRecord, hostPathOf, isOnShare } from "./directories.ts";
 import {
   findDirectory,
   findNodeOf,
@@ -15,11 +20,28 @@ import {
   listDirectoryMounts,
 } from "./directory-locator.ts";
 import { isSystemPath, isTemplated } from "./local-volumes.ts";
-import { type Place, placeAnonymous, placeDirectories, placeSlot, placeVolume } from "./places.ts";
-import { findRole, listMountsOf } from "./roles.ts";
+import { listPathPeers } from "./path-peers.ts";
+import {
+  type Place,
+  placeAnonymous,
+  placeDirectories,
+  placeDirectory,
+  placeSlot,
+  placeVolume,
+} from "./places.ts";
+import {
+  declinesStickyVolumes,
+  isStickyByProtection,
+  protectsData,
+  protectsPlace,
+  roleOf,
+} from "./protection.ts";
+import { findLabels, findRole, listMountsOf } from "./roles.ts";
+import { isSticky } from "./slot-locator.ts";
 import { formatDoubt, splitDataDoubt } from "./task-moves.ts";
-import { type Location, locateVolumes } from "./volume-locator.ts";
+import { type Location, locateVolumes, sharersOf } from "./volume-locator.ts";
 import type { VolumeUser } from "./volume-mounts.ts";
+import { staysTogether } from "./volume-mounts.ts";
 
 /** One piece of a replica's data. */
 export interface Binding extends MountedData {
@@ -37,22 +59,98 @@ export interface Binding extends MountedData {
   readonly targets: readonly string[];
   /** Undefined for ordinary data. The host's own files and its temporary directories are scratch space without a mark. */
   readonly role: MountRole | undefined;
-  /** Whether its node has reported that it has never had files. Without a report, it counts as used. */
+  /** Whether it is protected, and its node has reported that it has never had files. Without a report, it counts as used. */
   readonly isUnused: boolean;
+  /** Whether the replica loses nothing here by leaving its node. Such a binding's place is only a preference. */
+  readonly isFree: boolean;
 }
 
-type Located = Omit<Binding, "isUnused" | "role" | "targets">;
+type Described = Omit<Binding, "isFree">;
+type Located = Omit<Described, "isUnused" | "role" | "targets">;
 
 /** The roles are those of the user's labels or, for a task, whose labels are never updated, those of its service. */
 export function bindingsOf(state: SwarmState, user: VolumeUser): readonly Binding[] {
-  return locateAll(state, user).map((it) => ({
+  const all = locateAll(state, user).map((it) => ({
     ...it,
     targets: listMountsOf(user, it).map(({ target }) => target),
     role: findRole(state, user, it),
-    isUnused: it.location
-      ? isUnusedCopy(it.location.current.record)
-      : it.directory?.isUnused === true,
+    isUnused: isReportedUnused(it) && protectsData(state, findLabels(state, user)),
   }));
+  return all.map((it) => {
+    if (!isFree(state, user, it, all)) return { ...it, isFree: false };
+    return { ...it, isFree: true, place: it.place && { ...it.place, isRequired: false } };
+  });
+}
+
+function isReportedUnused({ directory, location }: Located): boolean {
+  return location ? isUnusedCopy(location.current.record) : directory?.isUnused === true;
+}
+
+/** Whatever a mark says holds for every service. The rest limits only the waits that protection adds. */
+function isFree(
+  state: SwarmState,
+  user: VolumeUser,
+  it: Described,
+  all: readonly Described[],
+): boolean {
+  const labels = findLabels(state, user);
+  const isMarked = it.targets.some((target) => roleOf(labels, { target }) !== undefined);
+  if (it.role === "scratch" && isMarked) return true;
+  if (!isStickyByProtection(state, labels)) return false;
+  const mayLeaveShare = it.role === "shared" || isPolicySet(stopAfterPolicy, labels);
+  if (it.role === "scratch" || (mayLeaveShare && isOnShare(it.directory))) return true;
+  return it.isUnused && it.isWritable && !hasPartner(state, user, it, all);
+}
+
+/** Whether another task is meant to see the same files, and might stay on the node if the replica left. */
+function hasPartner(
+  state: SwarmState,
+  user: VolumeUser,
+  it: Described,
+  all: readonly Described[],
+): boolean {
+  const spec = state.get("service", user.serviceId)?.spec;
+  const peers = it.kind === "path" ? listPathPeers(state, it) : sharersOf(state, it.name);
+  if (spec?.replicated === undefined || peers.some(({ service }) => service.id !== user.serviceId))
+    return true;
+  if (it.isPerSlot || (spec.replicated.replicas ?? 1) <= 1 || !staysTogether(state, spec, it))
+    return false;
+  // The replicas leave together only if their node is gone, and none of them has data of its own.
+  const hasOwnData = all.some((one) => one.isPerSlot && one.isWritable && one.role !== "scratch");
+  return hasOwnData || !isNodeInvalid(it.node);
+}
+
+/** Whether the replica waits for its node without a limit. */
+export function waitsForNode(state: SwarmState, user: VolumeUser | Task): boolean {
+  const service = state.get("service", user.serviceId);
+  if (service === undefined || !isSticky(state, service)) return false;
+  if (!isStickyByProtection(state, service.spec)) return true;
+  const ties = bindingsOf(state, user).filter(
+    ({ isFree, isWritable, kind }) => isWritable && !isFree && kind !== "anonymous",
+  );
+  // A task that was replaced while its mounts were unused cannot write to the data that its slot has now.
+  const lostOn =
+    "status" in user &&
+    !isWanted(user) &&
+    isNodeLost(state.get("node", user.nodeId)) &&
+    user.nodeId;
+  return ties.some(({ place }) => !lostOn || (place?.nodeId ?? lostOn) === lostOn);
+}
+
+/**
+ * Whether no node is worth even a short wait: all of the task's data is known to be on shared storage, and is marked as
+ * shared, or the task is fenced or declines sticky volumes.
+ */
+export function failsOver(state: SwarmState, task: Task): boolean {
+  if (findStackHome(state, task) !== undefined) return false;
+  const mayLeave = isFenced(task) || declinesStickyVolumes(task.serviceAnnotations);
+  if (!mayLeave && !isPolicySet(mountRolesPolicy, findLabels(state, task))) return false;
+  return bindingsOf(state, task)
+    .filter(
+      ({ isWritable, kind, role }) =>
+        role !== "scratch" && (kind === "volume" || (kind === "path" && isWritable)),
+    )
+    .every(({ directory, role }) => (mayLeave || role === "shared") && isOnShare(directory));
 }
 
 function locateAll(state: SwarmState, user: VolumeUser): readonly Located[] {
@@ -61,6 +159,7 @@ function locateAll(state: SwarmState, user: VolumeUser): readonly Located[] {
   const located = locateVolumes(state, user);
   const directories = placeDirectories(state, user);
   const tracked = listDirectoryMounts(state, user).map(hostPathOf);
+  const isProtected = protectsPlace(state, findLabels(state, user)) && !findStackHome(state, user);
   const last = directories?.isRequired ? undefined : placeSlot(state, user);
   // A host that has rejoined with the slot's volumes has the rest of its data too.
   const slot = located.length > 0 && !state.get("node", last?.nodeId ?? "") ? undefined : last;
@@ -70,8 +169,9 @@ function locateAll(state: SwarmState, user: VolumeUser): readonly Located[] {
     if (kind === "path") {
       const isKept =
         slot?.isRequired && isWritable && name === mounted.source && !isSystemPath(name);
-      const place = isKept ? slot : tracked.includes(name) ? directories : undefined;
       const directory = findDirectory(state, user, name);
+      const own = isProtected && isWritable && directory && placeDirectory(state, directory);
+      const place = own || (isKept ? slot : tracked.includes(name) ? directories : undefined);
       // A path that the slot has not mounted for a while can be on another host than its others.
       const host = findStackHome(state, user) ?? directory ?? directories;
       const node = host && tracked.includes(name) ? findNodeOf(state, host) : undefined;
@@ -126,10 +226,17 @@ function listDeciding(
   bindings: readonly Binding[],
 ): readonly Place[] {
   const home = findStackHome(state, user) && placeDirectories(state, user);
-  const firm = bindings.flatMap(({ kind, place }) =>
-    place && (kind === "volume" || place.isRequired) ? place : [],
+  const firm = bindings.flatMap(({ isFree, kind, place }) =>
+    place && !isFree && (kind === "volume" || place.isRequired) ? place : [],
   );
   if (firm.length > 0 || home !== undefined) return [...firm, ...(home ? [home] : [])];
-  const fallback = placeSlot(state, user) ?? placeDirectories(state, user);
-  return fallback === undefined ? [] : [fallback];
+  const free = bindings.filter(({ isFree }) => isFree);
+  const fallback =
+    free.find(({ location }) => location)?.place ??
+    placeSlot(state, user) ??
+    placeDirectories(state, user);
+  if (fallback === undefined) return [];
+  return [
+    free.length > 0 && !waitsForNode(state, user) ? { ...fallback, isRequired: false } : fallback,
+  ];
 }

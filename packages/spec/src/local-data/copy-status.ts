@@ -32,6 +32,8 @@ export interface VolumeInspection {
   readonly pathType?: "directory" | "file" | "missing";
   /** For a path of the host: whether it, or else its nearest parent, is on the host's own disk. Earlier releases do not say. */
   readonly isLocal?: boolean;
+  /** For a directory of the host: what a directory record would have. Earlier releases do not say. */
+  readonly identity?: string;
   /** Set for a directory of the host, if the node serves `witness` requests. */
   readonly inode?: number;
   /** For a path of the host and the query `tasks`: the tasks that still write to an earlier directory at that path. */

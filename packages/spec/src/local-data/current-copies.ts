@@ -1,5 +1,7 @@
 // Decides which copies of a volume are current. Every function takes the records of one volume name.
+
 import type { CopyMarker, CopyRecord } from "../records/volume-copies.ts";
+import { isUnusedCopy } from "../records/volume-copies.ts";
 import { splitList } from "./records.ts";
 
 /** The newest known state of one data ID. */
@@ -8,7 +10,7 @@ export interface CurrentCopy {
   readonly record: CopyRecord;
   /** Several, the last used first, if a host has rejoined, was cloned, or shares its engine. Empty if no node is known to have the data. */
   readonly onNodes: readonly CopyRecord[];
-  /** The copies from which this one has diverged, the most recently used first. */
+  /** The copies from which this one has diverged, the most recently used first. One without files is no rival. */
   readonly rivals: readonly CurrentCopy[];
 }
 
@@ -34,7 +36,9 @@ export function findCurrentCopies(
     const [used, ...rivals] = diverged.toSorted(
       (left, right) => right.record.divergence - left.record.divergence,
     );
-    return used === undefined ? [] : { ...used, rivals };
+    return used === undefined
+      ? []
+      : { ...used, rivals: rivals.filter((it) => !isUnusedCopy(it.record)) };
   });
 }
 

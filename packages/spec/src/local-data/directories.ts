@@ -3,7 +3,7 @@
 import type { DeepPartial, Mount, Node, ServiceSpec, Task } from "@swarmkit/proto/types";
 import { hashId } from "../fnv.ts";
 import { readLabel, resourceKinds } from "../labels.ts";
-import { readPolicy } from "../policies/policy.ts";
+import { formatShellLine } from "../parse/shell-line.ts";
 import { stickyVolumesPolicy } from "../policies/service-policies.ts";
 import {
   defineRecordKind,
@@ -14,6 +14,8 @@ import {
 import { stackOf } from "../stack/labels.ts";
 import { findCluster, findRecord, listRecords, type SwarmState } from "../swarm-state.ts";
 import { hasStickyVolumes, isSystemPath, isTemplated } from "./local-volumes.ts";
+
+export { declinesStickyVolumes } from "./protection.ts";
 
 /** Identifies a host even after it has rejoined under a new node ID. */
 export interface HostName {
@@ -85,6 +87,8 @@ export interface DirectoryRecord extends HostName {
   readonly isFile: boolean;
   /** Tells the directory from another one at its path. Empty until the node has seen files in it. */
   readonly identity: string;
+  /** The other directory in which the node has last seen files at the path. Empty once the original is back. */
+  readonly foundIdentity?: string;
   /** The host that has last reported the path on its own disk, with or without files. */
   readonly localOn: string;
   /** Set while the node reports that the directory has never had files. */
@@ -109,6 +113,7 @@ export const directoryRecords: RecordKind<DirectoryRecord> = defineRecordKind<Di
     isWritable: false,
     isFile: false,
     identity: "",
+    foundIdentity: "",
     localOn: "",
     isUnused: false,
     formerHostnames: [],
@@ -119,10 +124,37 @@ export function isOnOwnDisk(record: DirectoryRecord | undefined): boolean {
   return record?.identity.startsWith(localIdentityPrefix) === true;
 }
 
-/** Whether the service itself has turned sticky volumes off, as one on shared storage does. */
-export function declinesStickyVolumes(annotations: ServiceSpec["annotations"]): boolean {
-  const isSet = Boolean(readLabel(annotations.labels, stickyVolumesPolicy.label));
-  return isSet && !readPolicy(stickyVolumesPolicy, { annotations });
+export function isOnShare(record: DirectoryRecord | undefined): boolean {
+  return record !== undefined && record.identity !== "" && !isOnOwnDisk(record);
+}
+
+/** Makes a record accept whichever directory its node reports next. */
+export const unknownDirectory = { identity: "", foundIdentity: "", isUnused: false } as const;
+
+/** Compares two identities from one host, which may have been renamed in between. */
+export function isSameDirectory(one: string, other: string): boolean {
+  const hostPrefix = /^(local|fuse):[^:]*:/;
+  return one.replace(hostPrefix, "") === other.replace(hostPrefix, "");
+}
+
+/** Whether the node has another directory at the path than the one to which the slot has written. */
+export function isOtherDirectory(
+  record: DirectoryRecord,
+  found: string | undefined = record.foundIdentity,
+): boolean {
+  const { identity, isFile, isWritable } = record;
+  return isWritable && !isFile && identity !== "" && !!found && !isSameDirectory(identity, found);
+}
+
+export function explainOtherDirectory({ hostname, path }: DirectoryRecord): {
+  readonly why: string;
+  readonly remedy: string;
+} {
+  const choose = formatShellLine(["swarmctl", "volume", "choose", path, "--node", hostname]);
+  return {
+    why: `${path} on ${hostname} is not the directory that has had the files`,
+    remedy: `mount its disk or move the original back, and restart the service if it is running; if the new directory has the right files, accept it with '${choose}'`,
+  };
 }
 
 /** Returns the record once the user has confirmed that the nodes' copies are not outdated. */
@@ -233,7 +265,8 @@ export function findHost(nodes: readonly Node[], { hostname, nodeId }: HostName)
 
 /** Returns the bind mount for whose missing or empty source the node has rejected the task. */
 export function findMissingBind({ spec, status }: Task): Mount | undefined {
-  const [, path] = /bind source path (?:does not exist|is empty)[^:]*: (.*)/.exec(status.err) ?? [];
+  const [, path] =
+    /bind source path (?:does not exist|is empty|is not)[^:]*: (.*)/.exec(status.err) ?? [];
   return spec.container?.mounts
     .filter(({ source, type }) => type === "BIND" && path?.startsWith(source.replace(/\/$/, "")))
     .sort((left, right) => right.source.length - left.source.length)[0];

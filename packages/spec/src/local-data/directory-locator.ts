@@ -164,21 +164,6 @@ function findDecidingDirectory(
   return local.find(({ path }) => isProjectPath(state, user, path)) ?? local[0] ?? all[0];
 }
 
-/**
- * Whether no node is worth a wait: the task is fenced or declines sticky volumes, and all of its data is known to be on
- * shared storage.
- */
-export function failsOver(state: SwarmState, task: Task): boolean {
-  const mayLeave = isFenced(task) || declinesStickyVolumes(task.serviceAnnotations);
-  if (!mayLeave || findStackHome(state, task) !== undefined) return false;
-  if (localVolumesOf(task.spec).length > 0 || listVolumeMounts(task).length > 0) return false;
-  // A templated path has no record.
-  const binds = (task.spec.container?.mounts ?? []).filter(isWritableBind);
-  return [...listDirectoryMounts(state, task), ...binds.filter((it) => !isScratchPath(it.source))]
-    .map((it) => findDirectory(state, task, hostPathOf(it)))
-    .every((it) => it !== undefined && it.identity !== "" && !isOnOwnDisk(it));
-}
-
 export function findDirectoryNode(state: SwarmState, user: DirectoryUser): Node | undefined {
   return state.get("node", locateDirectories(state, user)?.nodeId ?? "");
 }

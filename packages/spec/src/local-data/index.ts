@@ -53,6 +53,7 @@ export {
   drainRecords,
   isMoveOver,
   leaderChangedError,
+  lostSourceErrors,
   listMoveTaskIds,
   type MovePhase,
   type MoveRecord,

@@ -7,16 +7,21 @@ import { nameSome } from "../parse/name-some.ts";
 import { splitMark } from "../pods/members.ts";
 import type { SwarmState } from "../swarm-state.ts";
 import { nodeName } from "../text/names.ts";
+import { type Binding, bindingsOf } from "./bindings.ts";
 import { isOnNode } from "./current-copies.ts";
+import { isOnShare } from "./directories.ts";
 import { findStackHome } from "./directory-locator.ts";
 import {
+  hasStickyVolumes,
   isLocalVolume,
   isWritableBind,
   localVolumesOf,
   readOnlyVolumesOf,
 } from "./local-volumes.ts";
 import type { MoveGroup } from "./move-group.ts";
+import { protectsPlace } from "./protection.ts";
 import { slotKey } from "./records.ts";
+import { findLabels } from "./roles.ts";
 import { findCopy, listCopies, meantBy } from "./volume-index.ts";
 import { listVolumeMounts, slotOfService, type VolumeUser } from "./volume-mounts.ts";
 
@@ -115,4 +120,18 @@ export function findSplitData(state: SwarmState, volume: string, node: Node): re
       const remedy = `bring that data along with 'swarmctl service move ${key} ${formatShellLine([host])}', or give it up by choosing the copy on ${host} too`;
       return toWarning("data-split", key, what, remedy);
     });
+}
+
+/** Returns a bind mount that a move cannot copy, and without which the replica must not start. */
+export function findLeftPath(state: SwarmState, user: VolumeUser): string | undefined {
+  const labels = findLabels(state, user);
+  const spec = state.get("service", user.serviceId)?.spec;
+  if (spec === undefined || !(protectsPlace(state, labels) || hasStickyVolumes(spec)))
+    return undefined;
+  const binds = (user.spec.container?.mounts ?? []).filter(isWritableBind);
+  const isLeft = ({ directory, isFree }: Binding): boolean =>
+    !isFree && !(isOnShare(directory) && protectsPlace(state, labels));
+  return bindingsOf(state, user).find(
+    (it) => binds.some(({ source }) => source === it.name) && isLeft(it),
+  )?.name;
 }

@@ -10,7 +10,9 @@ export {
   type Binding,
   bindingsOf,
   type DataNode,
+  failsOver,
   findDataNode,
+  waitsForNode,
 } from "./bindings.ts";
 export { copyOn, reaches, usersOf } from "./copy-users.ts";
 export {
@@ -29,7 +31,6 @@ export {
 } from "./data.ts";
 export {
   type DirectoryUser,
-  failsOver,
   findDirectory,
   findDirectoryNode,
   findNodeOf,
@@ -53,13 +54,25 @@ export {
   listMountings,
   type Mounting,
 } from "./displaced.ts";
-export { isScratchPath } from "./local-volumes.ts";
+export { findLeftPath } from "./left-data.ts";
+export { isScratchPath, listDataMounts } from "./local-volumes.ts";
 export { listDataOn } from "./node-data.ts";
 export { findOutdatedHosts, listOldCopies, type OldCopy } from "./old-copies.ts";
+export { listPathPeers } from "./path-peers.ts";
+export {
+  judgePaths,
+  listOpenPaths,
+  type PathSurvey,
+  type PathVerdict,
+  surveyRecords,
+  toSurveyKey,
+} from "./path-surveys.ts";
 export { describeDoubt, type Place } from "./places.ts";
-export { protectsData, roleOf } from "./protection.ts";
+export { protectsData, protectsPlace, roleOf } from "./protection.ts";
+export { findLabels, findRole } from "./roles.ts";
 export {
   findSlotNodeId,
+  hasSoleWriter,
   isSticky,
   keyOfSlot,
   listSlotRecords,
@@ -87,5 +100,6 @@ export {
   locateVolume,
   locateVolumes,
   ownerOf,
+  type Sharer,
   sharersOf,
 } from "./volume-locator.ts";

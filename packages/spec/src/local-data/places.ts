@@ -15,6 +15,7 @@ import { usersOf } from "./copy-users.ts";
 import { isSuperseded } from "./current-copies.ts";
 import { volumeOn } from "./data.ts";
 import {
+  type DirectoryRecord,
   findMissingBind,
   hostPathOf,
   isOnOwnDisk,
@@ -23,6 +24,7 @@ import {
 } from "./directories.ts";
 import {
   findDirectory,
+  findNodeOf,
   findStackHome,
   isProjectPath,
   listDirectoryMounts,
@@ -121,6 +123,13 @@ export function placeDirectories(state: SwarmState, user: VolumeUser): Place | u
     (hasOwnCopy && !(node && isSentAway(state, user, node))) ||
     (isUnavailable && hasMissedDirectory(state, user));
   return { nodeId, hostname, isRequired, path: paths[0] ?? home?.directory };
+}
+
+/** A protected directory keeps its task on its own host. */
+export function placeDirectory(state: SwarmState, directory: DirectoryRecord): Place {
+  const node = findNodeOf(state, directory);
+  const { hostname, nodeId } = node === undefined ? directory : toHostName(node);
+  return { nodeId, hostname, isRequired: true, path: directory.path };
 }
 
 /** Whether the service's own placement asks for another node, so that waiting would never end. */

@@ -1,10 +1,12 @@
 // Says whether a service's data is protected, and which of its mounts are data.
 
 import type { Mount } from "@swarmkit/proto/types";
+import { readLabel } from "../labels.ts";
 import { splitMark } from "../pods/members.ts";
 import { type MountRole, mountRolesPolicy, normalizeTarget } from "../policies/data-policies.ts";
 import { protectDataRow, readSetting } from "../policies/defaults.ts";
 import { type Labeled, readPolicy } from "../policies/policy.ts";
+import { stickyVolumesPolicy } from "../policies/service-policies.ts";
 import { findCluster, type SwarmState } from "../swarm-state.ts";
 
 /** Pass the service's current spec: a task's copy of the labels is not updated. */
@@ -12,8 +14,26 @@ export function protectsData(state: SwarmState, spec: Labeled): boolean {
   return readSetting(protectDataRow, spec, findCluster(state)?.spec);
 }
 
+/** Whether protection decides where the service's tasks run. Its own `sticky-volumes=false` frees them. */
+export function protectsPlace(state: SwarmState, spec: Labeled): boolean {
+  return !declinesStickyVolumes(spec.annotations) && protectsData(state, spec);
+}
+
 /** Returns undefined for an ordinary mount. A role applies to its path in every container of a pod. */
 export function roleOf(spec: Labeled, { target }: Pick<Mount, "target">): MountRole | undefined {
   const path = normalizeTarget(splitMark(target)[1]);
   return readPolicy(mountRolesPolicy, spec).find((it) => it.target === path)?.role;
+}
+
+/** Whether the service itself has turned sticky volumes off, as one on shared storage does. */
+export function declinesStickyVolumes(annotations: Labeled["annotations"]): boolean {
+  const isSet = Boolean(readLabel(annotations.labels, stickyVolumesPolicy.label));
+  return isSet && !readPolicy(stickyVolumesPolicy, { annotations });
+}
+
+/** Whether protection decides about stickiness, because the service does not state it. */
+export function isStickyByProtection(state: SwarmState, labels: Labeled): boolean {
+  return (
+    protectsData(state, labels) && !readLabel(labels.annotations.labels, stickyVolumesPolicy.label)
+  );
 }

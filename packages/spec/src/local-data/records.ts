@@ -105,6 +105,12 @@ export const moveRecords: RecordKind<MoveRecord> = defineRecordKind<MoveRecord>(
 /** The error of a move that a new leader has aborted. It can simply be requested again. */
 export const leaderChangedError = "the swarm's leader changed";
 
+/** How the errors of a move end whose source is lost. A record outlives the outage, so they give no advice. */
+export const lostSourceErrors = {
+  down: ", which has its volumes, was down",
+  removed: "the node with its volumes was removed",
+} as const;
+
 /** The IDs of all of a move's tasks on the target, its own first. */
 export function listMoveTaskIds({ taskId, companionTaskIds }: MoveRecord): readonly string[] {
   return [taskId, ...companionTaskIds];

@@ -12,10 +12,13 @@ import { formatRevertCommand } from "../text/restore-command.ts";
 import { replacedName } from "./activation.ts";
 import { type CopyPlace, chooseCopy, planCopyRecord, versionOf } from "./copy-changes.ts";
 import { type CurrentCopy, isOnNode, listGivenUp, withRivals } from "./current-copies.ts";
-import { toHostName } from "./directories.ts";
+import { toData } from "./data.ts";
+import { directoryRecords, toHostName } from "./directories.ts";
 import { findHolder, type Holder } from "./holders.ts";
-import { findSplitData, findUnmovedData } from "./left-data.ts";
+import { findLeftPath, findSplitData, findUnmovedData } from "./left-data.ts";
 import { findMoveGroup, findMoveHolder } from "./move-group.ts";
+import { choosePath } from "./path-choices.ts";
+import { surveyRecords } from "./path-surveys.ts";
 import {
   copyLeaseRecords,
   isMoveOver,
@@ -84,7 +87,10 @@ function moveTask(request: wire.MoveTaskRequest, state: SwarmState): Decision {
   if (denial !== undefined) return denial;
   const group = skipsCopy ? undefined : findMoveGroup(state, task, task.nodeId);
   const holder = findMoveHolder(state, task, { sourceId: task.nodeId, targetId }, group);
-  const findings = group === undefined ? [] : [...findUnmovedData(state, task, group)];
+  const findings =
+    group === undefined || findLeftPath(state, task)
+      ? []
+      : [...findUnmovedData(state, task, group)];
   if (holder !== undefined) {
     const held = denyHeld(holder, `volume ${holder.volume}`);
     if (holder.operation !== "backup") return held;
@@ -137,6 +143,7 @@ function choose(request: wire.ChooseCopyRequest, state: SwarmState, freshId: str
   if (node === undefined) return denyUnknown("node", nodeId);
   const holder = findHolder(state, { operation: "choice", volumes: [name] });
   if (holder !== undefined) return denyHeld(holder);
+  if (toData(name).kind === "path") return chooseDirectory(request, state, node);
   const own = findCopy(state, name, nodeId);
   if (own !== undefined && replacedName.test(name) && sharersOf(state, name).length === 0) {
     const remedy = `to put its data back, run '${formatRevertCommand(name, own.hostname)}'`;
@@ -165,6 +172,35 @@ function choose(request: wire.ChooseCopyRequest, state: SwarmState, freshId: str
     findings: findSplitData(state, name, node),
     discardedNodeIds: givenUp.flatMap(({ onNodes }) => onNodes.map((it) => it.nodeId)),
   };
+}
+
+function chooseDirectory(
+  { contents, force, name }: wire.ChooseCopyRequest,
+  state: SwarmState,
+  node: wire.Node,
+): Decision {
+  const { directories, surveys } = choosePath(state, name, node);
+  if (directories.size + surveys.size === 0) {
+    const why = "no task has had that path on the node, or is waiting for a choice";
+    const remedy =
+      "check the path; to take a replica to files that you have copied, run 'swarmctl service move SERVICE.SLOT NODE --no-copy'";
+    return deny("copy-unknown", name, why, remedy);
+  }
+  if (!force && contents !== "files") {
+    const why =
+      contents === "" ? "the node cannot be asked for its files" : "the node has no files there";
+    return deny(
+      "copy-empty",
+      name,
+      why,
+      "check the node, or add --force to start with whatever it has",
+    );
+  }
+  const writes = [
+    ...[...surveys].map(([key, it]) => write(surveyRecords, key, it)),
+    ...[...directories].map(([key, it]) => write(directoryRecords, key, it)),
+  ];
+  return accept(...writes.slice(0, writesMax));
 }
 
 /** A choice leaves the copies of an existing service's other replicas alone. */

@@ -5,7 +5,8 @@ import { isWanted } from "../liveness.ts";
 import { findVersionFor, listVersions } from "../releases/in-force.ts";
 import { findCluster, findRecord, listRecords, type SwarmState } from "../swarm-state.ts";
 import { takenOverBy } from "./kept-mounts.ts";
-import { hasStickyVolumes, isStateful, localVolumesOf } from "./local-volumes.ts";
+import { hasStickyVolumes, isStateful, listDataMounts, localVolumesOf } from "./local-volumes.ts";
+import { isStickyByProtection, roleOf } from "./protection.ts";
 import { type SlotRecord, slotKey, slotRecords } from "./records.ts";
 import { slotOfService, type VolumeUser } from "./volume-mounts.ts";
 
@@ -60,4 +61,12 @@ export function isSticky(state: SwarmState, service: Service): boolean {
 /** Returns the slot with the version that it runs. */
 export function userOfSlot(state: SwarmState, service: Service, slot: number): VolumeUser {
   return slotOfService(findVersionFor(state, service, { slot, nodeId: "" }), slot);
+}
+
+/** Whether a replica's next task must not run beside its last one. Shared data is meant to have several writers. */
+export function hasSoleWriter(state: SwarmState, service: Service): boolean {
+  const isShared = ({ spec }: Service): boolean =>
+    isStickyByProtection(state, spec) &&
+    listDataMounts(spec).every((it) => roleOf(spec, it) === "shared");
+  return isSticky(state, service) && !listVersions(state, service).every(isShared);
 }

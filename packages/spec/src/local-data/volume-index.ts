@@ -1,6 +1,13 @@
 // Reads the index of volume copies, and answers what the removal of a copy would lose.
+
 import type { Resource } from "@swarmkit/proto/types";
-import { type CopyRecord, copyKey, copyKeyPrefix, copyRecords } from "../records/volume-copies.ts";
+import {
+  type CopyRecord,
+  copyKey,
+  copyKeyPrefix,
+  copyRecords,
+  isUnusedCopy,
+} from "../records/volume-copies.ts";
 import {
   cacheByIdentity,
   findResource,
@@ -113,6 +120,7 @@ export function findLoss(
   const status = statusOf(state, copy);
   if (status === "missing" || status === "remote") return undefined;
   if (isLeftByMove(status)) {
+    if (status === "outdated" && copy.state === "current" && isUnusedCopy(copy)) return undefined;
     // No move has ended its use, so nothing proves that the current copy has all of its writes.
     if (copy.state === "current") return "it may have writes that the current copy lacks";
     if (isModified) return "it has been written to since its data was moved";

@@ -139,8 +139,9 @@ function findCandidates(request: Request, all: readonly CurrentCopy[]): readonly
   const sharers = sharersOf(state, mount.name);
   if (sharers.some((one) => isGlobal(one.service.spec) && one.mount.isWritable)) return [];
   let candidates = all.filter((current) => !isSeparate(request, current));
-  if (isPerNodeWriter(service.spec, mount)) return findInherited(request, candidates);
-  const isOneOfMany = isSpread(service.spec, mount);
+  const inherited = isPerNodeWriter(service.spec, mount) ? findInherited(request, candidates) : [];
+  if (inherited.length > 0 || isPerNodeWriter(service.spec, mount, state)) return inherited;
+  const isOneOfMany = isSpread(service.spec, mount, state);
   candidates = candidates.filter(
     (current) => !current.record.isPerNode || (!isOneOfMany && nodesOf(state, current).length > 0),
   );

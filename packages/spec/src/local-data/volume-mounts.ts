@@ -1,10 +1,14 @@
 // The named local volumes of a task that have the same name on every node.
+
 import type { Service, ServiceSpec, Task } from "@swarmkit/proto/types";
-import { cronTasksPolicy } from "../policies/cron-policies.ts";
+import { cronTasksPolicy, isCronJob } from "../policies/cron-policies.ts";
 import { readPolicy } from "../policies/policy.ts";
 import { isGlobal } from "../service-mode.ts";
+import type { SwarmState } from "../swarm-state.ts";
 import { expandTemplate, isTemplate } from "../template/expand-template.ts";
+import { fitsOnOneNode } from "./directories.ts";
 import { isLocalVolume } from "./local-volumes.ts";
+import { protectsPlace, roleOf } from "./protection.ts";
 
 /** A task, or a slot that could have one. */
 export type VolumeUser = Pick<Task, "serviceId" | "serviceAnnotations" | "slot" | "spec">;
@@ -55,15 +59,34 @@ export function slotOfService(
   return { serviceId: id, serviceAnnotations: spec.annotations, slot, spec: spec.task };
 }
 
-/** Whether several tasks of the service mount the volume under one name. */
-export function isSpread(spec: ServiceSpec, { isPerSlot }: VolumeMount): boolean {
+/** Whether the replicas that mount the data under one name all run on the node that has it. */
+export function staysTogether(
+  state: SwarmState,
+  spec: ServiceSpec,
+  { source }: VolumeMount,
+): boolean {
+  if (spec.replicated === undefined || isCronJob(spec) || !fitsOnOneNode(spec)) return false;
+  const mounts = spec.task.container?.mounts ?? [];
+  const isData = mounts.some((it) => it.source === source && roleOf(spec, it) !== "scratch");
+  return isData && protectsPlace(state, spec);
+}
+
+/** Whether several tasks of the service mount the volume under one name and, given the state, may do so on several nodes. */
+export function isSpread(spec: ServiceSpec, mount: VolumeMount, state?: SwarmState): boolean {
+  const { isPerSlot, isWritable } = mount;
   if (isGlobal(spec)) return true;
+  if (isWritable && state && staysTogether(state, spec, mount)) return false;
   const count = spec.replicatedJob?.totalCompletions ?? spec.replicated?.replicas ?? 1;
   return !isPerSlot && (count > 1 || readPolicy(cronTasksPolicy, spec) !== 1);
 }
 
 /** Whether the service gives each of its nodes separate data under the volume's name. Replicated jobs go where the data is. */
-export function isPerNodeWriter(spec: ServiceSpec, mount: VolumeMount): boolean {
+export function isPerNodeWriter(
+  spec: ServiceSpec,
+  mount: VolumeMount,
+  state?: SwarmState,
+): boolean {
+  if (state && staysTogether(state, spec, mount)) return false;
   const isReplicated = (spec.replicated?.replicas ?? 0) > 1 && !mount.isPerSlot;
   return mount.isWritable && (isReplicated || isGlobal(spec));
 }

@@ -25,6 +25,7 @@ export type ReasonCode =
   | "address"
   | "copy"
   | "outdated-directory"
+  | "missing-files"
   | "pressure"
   | "affinity"
   | "zone-max";
@@ -87,6 +88,12 @@ const reasons: Readonly<Record<ReasonCode, ReasonRecord>> = {
     words: "outdated copy of a directory",
     remedy: () =>
       "let the task run where the data was last used, or replace the outdated files with the current ones and confirm that with 'swarmctl service move SERVICE.SLOT NODE --no-copy' or, for a job or a global service, 'swarmctl stack deploy --lenient'",
+  },
+  "missing-files": {
+    words: "another node has the files of a bind mount",
+    write: (nodes) => `another node has the files of a bind mount, unlike ${nodes}`,
+    remedy: () =>
+      "let the task run on a node that has the files, or copy them to its node; to continue without them, run 'swarmctl volume choose PATH --node NODE --force'",
   },
   pressure: {
     words: "low disk space, inodes or memory",

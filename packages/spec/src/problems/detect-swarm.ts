@@ -14,10 +14,19 @@ import { NodeSelector } from "../constraint.ts";
 import { describeGap, featureTable } from "../features/index.ts";
 import { isWanted } from "../index.ts";
 import { readLabel } from "../labels.ts";
-import { findHomeOf, maySwitchCopies } from "../local-data/directories.ts";
+import { bindingsOf } from "../local-data/bindings.ts";
+import {
+  type DirectoryRecord,
+  explainOtherDirectory,
+  findHomeOf,
+  isOtherDirectory,
+  maySwitchCopies,
+} from "../local-data/directories.ts";
+import { listDirectories } from "../local-data/directory-locator.ts";
 import { backupKey, backupRecords, dataLeftOn, withRivals } from "../local-data/index.ts";
 import { hasStickyVolumes } from "../local-data/local-volumes.ts";
 import { currentOf, listCopies } from "../local-data/volume-index.ts";
+import { slotOfService } from "../local-data/volume-mounts.ts";
 import {
   backupIntervalPolicy,
   findUnawareManagers,
@@ -25,7 +34,7 @@ import {
   readPolicy,
 } from "../policies/index.ts";
 import { indexesVolumes } from "../policies/mixed-managers.ts";
-import { findCluster, findRecord } from "../swarm-state.ts";
+import { findCluster, findRecord, type SwarmState } from "../swarm-state.ts";
 import { nameSome } from "../text/names.ts";
 import { formatSpan } from "../text/time.ts";
 import { describeProblems } from "./explain-certificates.ts";
@@ -100,6 +109,21 @@ export function detectDivergedVolumes({ nodes, state }: SwarmFacts): Verdicts<"v
     const tasks = state.find("task", { by: "service", serviceId: current.record.serviceId });
     return { ...found, isQuiet: tasks.some((task) => isWanted(task) && dataLeftOn(task)) };
   });
+}
+
+export function detectOtherDirectories({ state }: SwarmFacts): Verdicts<"directory-replaced"> {
+  const found = listDirectories(state).filter((it) => isOtherDirectory(it) && isWritten(state, it));
+  return [...new Map(found.map((it) => [`${it.hostname}:${it.path}`, it]))].map(([name, it]) => {
+    const title = `Directory ${it.path} on ${it.hostname} has been replaced`;
+    return warning("directory-replaced", "volume", name, title, explainOtherDirectory(it));
+  });
+}
+
+function isWritten(state: SwarmState, { path, service }: DirectoryRecord): boolean {
+  return state
+    .find("service", { by: "name", name: service })
+    .flatMap((it) => bindingsOf(state, slotOfService(it, 1)))
+    .some(({ isWritable, name, role }) => name === path && isWritable && role !== "scratch");
 }
 
 export function detectUnprotectedData({ nodes, state }: SwarmFacts): Verdicts<"data-unprotected"> {

@@ -5,7 +5,7 @@ import type { BackupStatus } from "../backups/index.ts";
 import { formatTime } from "../docker/time.ts";
 import { describeLeftData } from "../events/index.ts";
 import { readLabel, taskMarkers } from "../labels.ts";
-import { declinesStickyVolumes } from "../local-data/directories.ts";
+import { declinesStickyVolumes, listWrittenPaths } from "../local-data/directories.ts";
 import {
   dataLeftOn,
   hasStickyVolumes,
@@ -24,10 +24,11 @@ import {
   replaceAfterMs,
   splitDataDoubt,
 } from "../local-data/index.ts";
+import { listDataMounts } from "../local-data/local-volumes.ts";
 import { findRebootWaitMs } from "../local-data/reboots.ts";
 import { awaitsData, readAwaitedPath } from "../local-data/task-moves.ts";
 import { formatShellLine } from "../parse/index.ts";
-import { hasReason } from "../placement/reasons.ts";
+import { adviseOnReason, hasReason } from "../placement/reasons.ts";
 import { writerObstacles } from "../records/one-offs.ts";
 import { isGlobal } from "../service-mode.ts";
 import { nodeName } from "../text/names.ts";
@@ -66,6 +67,8 @@ export function explainAwaitedNode(task: Task, siblings: readonly Task[] = []): 
     listVolumeMounts(task).length > 0 || readAwaitedPath(task) !== undefined
       ? "and the task finds its data"
       : `and run 'swarmctl service move ${placeName(task, false)} HOST --no-copy'`;
+  if (hasReason(err, "missing-files"))
+    return { why, remedy: adviseOnReason({ code: "missing-files", networks: [] }, "") };
   const first = err.endsWith(lostNodeObstacles.removed)
     ? `join that host to the swarm again, ${rejoin}`
     : hasReason(err, "constraints")
@@ -94,7 +97,12 @@ export function explainAwaitedVolume(task: Task, volume: string): Reason {
     const how = task.jobIteration === undefined ? `'${move}'` : "'swarmctl service move'";
     return { why, remedy: `bring its volumes together on one of those nodes with ${how}` };
   }
-  const choose = `swarmctl volume choose ${volume} --node NODE`;
+  const choose = `swarmctl volume choose ${formatShellLine([volume])} --node NODE`;
+  if (volume.startsWith("/"))
+    return {
+      why,
+      remedy: `look at that path on those nodes, and run '${choose}' for the one with the right files, or with --force to start empty; mount files that every node has read-only`,
+    };
   const remedy = `if the host with the data is missing from the swarm, join it again; otherwise find the right copy with 'swarmctl volume ls --local', or import a backup, and run '${choose}'`;
   return { why, remedy };
 }
@@ -127,7 +135,9 @@ export function explainLeftData(task: Task, nodes: readonly Node[]): readonly Re
 /** Whether the task's data is on a node that is down or was removed, or has disappeared from its node. */
 export function hasLostData(task: Task, nodes: readonly Node[]): boolean {
   if (isAwaitingNode(task)) return isAwaitingLostNode(task);
-  if (readAwaitedVolume(task) !== undefined) return !task.status.err.includes(splitDataDoubt);
+  const volume = readAwaitedVolume(task);
+  if (volume !== undefined)
+    return !volume.startsWith("/") && !task.status.err.includes(splitDataDoubt);
   const leftOn = dataLeftOn(task);
   const nodeId = leftOn ?? task.nodeId;
   if (nodeId === "" || listVolumeMounts(task).length === 0) return false;
@@ -212,19 +222,22 @@ export function explainKeptTask(
         remedy: `if the node will not come back, ${adviseOnMove(task, true)}`,
       },
     ];
-  if (!isDelayed && !isStateful(service.spec)) return [];
+  if (!isDelayed && listDataMounts(service.spec).length === 0) return [];
   const flag =
     isDelayed && !hasStickyVolumes(service.spec) ? "--replace-after" : "--sticky-volumes";
+  const cause =
+    isDelayed || isStateful(service.spec) ? `the service has ${flag}` : "its data is there";
   return [
     {
-      why: `it waits for ${nodeName(node)} because the service has ${flag}`,
+      why: `it waits for ${nodeName(node)} because ${cause}`,
       remedy: `if the node will not come back, ${adviseOnMove(task, true)}`,
     },
   ];
 }
 
 function adviseOnMove(task: Task, isDataLost: boolean): string {
-  const path = readAwaitedPath(task);
+  const [written] = listVolumeMounts(task).length > 0 ? [] : listWrittenPaths(task.spec);
+  const path = readAwaitedPath(task) ?? written;
   if (path !== undefined)
     return `put the files of ${path} on another node, and then run 'swarmctl stack deploy --home NODE' if the Compose file has a relative path, or else 'swarmctl service move ${placeName(task, false)} NODE --no-copy'`;
   if (task.jobIteration !== undefined) {

@@ -88,8 +88,8 @@ const remedies: readonly (readonly [RegExp, string])[] = [
     "another process on the node is using the port: stop it, or publish another port ('UPDATE --publish-rm OLD --publish-add NEW')",
   ],
   [
-    /bind source path (?:does not exist|is empty)|invalid mount config/i,
-    "if that path has had data, mount its share or disk on the task's node, bring back the node that has it ('swarmctl volume ls --local' names the node), or restore it; to start without data, and apart from any replicas that share it, create the directory on the task's node with any file in it, which you can delete once a task has started",
+    /bind source path (?:does not exist|is empty|is not)|invalid mount config/i,
+    "if that path has had data, mount its share or disk on the task's node, bring back the node that has it ('swarmctl volume ls --local' names the node), or restore it; if the project's directory was renamed, deploy it with 'swarmctl stack deploy --home NODE:DIRECTORY'; to start without that data, create the directory on the task's node with any file in it, and accept it with 'swarmctl volume choose PATH --node NODE'",
   ],
   [
     /executable file not found|command not found|no such file or directory|permission denied/i,

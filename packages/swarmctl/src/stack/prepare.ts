@@ -14,6 +14,7 @@ import { checkDrift } from "./adopt/check-drift.ts";
 import { checkObstacles } from "./adopt/check-obstacles.ts";
 import { reviewOwnFiles } from "./adopt/own-files.ts";
 import { describeRestarts } from "./check/check-meaning.ts";
+import { describeWaits } from "./check/describe-waits.ts";
 import { checkBeforeBuild, type Prepared, planAndCheck } from "./check/plan-and-check.ts";
 import { reportProblems } from "./check/report-problems.ts";
 import { compareSecrets } from "./check/validate-changes.ts";
@@ -178,7 +179,11 @@ async function prepareStack(
   await checkObstacles(context, prepared, adoption, problems);
   reportProblems(context, problems, { isLenient });
   if (flags.quiet !== true)
-    context.tell(describePorts(prepared.plan) + describeRestarts(prepared.plan));
+    context.tell(
+      describePorts(prepared.plan) +
+        describeRestarts(prepared.plan) +
+        describeWaits(prepared.plan, present.cluster),
+    );
   // With this code, the leader would confirm every copy that a service can reach, named or not.
   const acceptedCodes = (prepared.acceptedCodes ?? []).filter(
     (it) => it !== "outdated-directory" || !placed.confirmsCopies,

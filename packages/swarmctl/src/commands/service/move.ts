@@ -5,6 +5,7 @@ import { currentOf, findDataNode } from "@swarmkit/spec/data-model";
 import {
   isMoveOver,
   listVolumeMounts,
+  lostSourceErrors,
   type MoveRecord,
   moveRecords,
   newMove,
@@ -181,6 +182,11 @@ async function locateData(
   move: MoveRecord,
   nodeNames: NamesById,
 ): Promise<string> {
+  if (
+    Object.values(lostSourceErrors).some((it) => move.error.endsWith(it)) &&
+    move.returnReason === ""
+  )
+    return "bring that host back, and move the task again; if it is gone for good, restore a backup or, as a last resort, add --no-copy to start the task without its data";
   const kept = "the task keeps its node and its data";
   const isReturn = move.returnReason !== "";
   const away = isReturn ? move.sourceId : move.targetId;

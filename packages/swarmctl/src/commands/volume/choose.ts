@@ -1,4 +1,5 @@
 import type { Finding, Node } from "@swarmkit/proto/types";
+import { toData } from "@swarmkit/spec/data-model";
 import {
   containerName,
   findMountedVolume,
@@ -11,9 +12,10 @@ import { CliError, usageError } from "../../base/errors.ts";
 import { nameSome, nodeName } from "../../format/names.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
 import { type AnyCommand, defineCommand } from "../../operations/command/define-command.ts";
+import { findNode } from "../../operations/find-object.ts";
 import { listRunningContainers } from "../../operations/local-data/image-volumes.ts";
 import { requestLocalData } from "../../operations/local-data/requests.ts";
-import { inspectCopy } from "../../operations/local-data/volume-index.ts";
+import { inspectCopy, inspectPath } from "../../operations/local-data/volume-index.ts";
 import { printFindings } from "../../operations/print-findings.ts";
 import { findVolumeNode, nodeFlag } from "./local-volume.ts";
 
@@ -23,7 +25,7 @@ interface Flags {
 }
 
 export const volumeChoose: AnyCommand = defineCommand<Flags>({
-  summary: "Make one node's copy of a local volume the current one",
+  summary: "Make one node's copy of a local volume or a host path the current one",
   argument: { name: "volume" },
   flags: {
     node: nodeFlag("node that has the copy to keep"),
@@ -39,18 +41,23 @@ export const volumeChoose: AnyCommand = defineCommand<Flags>({
       const remedy = "add --node; 'swarmctl volume ls --local' shows the copies";
       throw usageError(`cannot choose a copy of volume ${volume}`, "no node is named", remedy);
     }
-    const node = await findVolumeNode(context, volume, flags.node);
+    const isPath = toData(volume).kind === "path";
+    const node = await (isPath
+      ? findNode(context, flags.node)
+      : findVolumeNode(context, volume, flags.node));
     const what = `cannot choose volume ${volume} on ${nodeName(node)}`;
     const { nodes } = await client.call("ListNodes", {});
     if (!hasVolumeIndex(nodes)) {
       const why = "the leader does not track the copies of volumes";
       throw new CliError("failed", { what, why, remedy: "upgrade the managers" });
     }
-    const inspection = await inspectCopy(client, node, volume);
+    const inspection = await (isPath
+      ? inspectPath(context, node, volume)
+      : inspectCopy(client, node, volume));
     const contents = (inspection && (inspection.hasFiles ? "files" : "empty")) ?? "";
     const request = { name: volume, nodeId: node.id, contents, force: flags.force === true };
     const choice = await requestLocalData(client, "ChooseCopy", request, what);
-    await inspectCopy(client, node, volume);
+    if (!isPath) await inspectCopy(client, node, volume);
     const losers = nodes.filter(({ id }) => choice.discardedNodeIds.includes(id));
     // A node that cannot be asked marks its copy when it reconnects.
     const reachable = losers.filter(({ status }) => status.state === "READY");

@@ -1,11 +1,17 @@
 // Ends a wait for a task that can run only on a node that is down or unfit, or that stays unrouted, because no manager will
 // ever replace it.
+
 import type { Node, Service, Task } from "@swarmkit/proto/types";
 import { fromDuration, isCurrent, isGlobal, isUpdateUnderWay } from "@swarmkit/spec";
 import { findDownNodes } from "@swarmkit/spec/deployments";
 import { judgeFitness } from "@swarmkit/spec/fitness";
 import { isUnrouted } from "@swarmkit/spec/health";
-import { isAwaitingLostNode, readUnfitWait, replaceAfterMs } from "@swarmkit/spec/local-data";
+import {
+  isAwaitingLostNode,
+  readAwaitedVolume,
+  readUnfitWait,
+  replaceAfterMs,
+} from "@swarmkit/spec/local-data";
 import { explainFault, placeName } from "@swarmkit/spec/problems";
 import { findHoldReason } from "@swarmkit/spec/releases";
 import { nodeName } from "../../format/names.ts";
@@ -75,6 +81,7 @@ function findObstacle(view: ServiceView, task: Task): string | undefined {
   if (node !== undefined) return describeDownNode(node);
   if (task.status.state !== "PENDING" || task.nodeId !== "") return undefined;
   if (isAwaitingLostNode(task) || readUnfitWait(task)?.isLimited === false) return task.status.err;
+  if (readAwaitedVolume(task)?.startsWith("/")) return task.status.err;
   return findDownNodes(view.nodes, task.spec);
 }
 

@@ -22,6 +22,7 @@ import { inspectPath } from "../../operations/local-data/volume-index.ts";
 import { wasUploaded } from "../load/upload-binds.ts";
 import { unfoldPresent } from "../plan/pod-parts.ts";
 import { byName, ofStack } from "../present.ts";
+import { checkIdentity, isRenamed } from "./check-identity.ts";
 import { findLastWrites, type HomeFacts, isEligible } from "./choose-home.ts";
 import { type RelativeMount, resolveIn } from "./relative-mounts.ts";
 
@@ -89,6 +90,7 @@ export async function checkHome(
       const named = nodes.filter((it) => hosts?.includes(toHostName(it).hostname));
       if (hosts) doubtful.push({ ...destination, nodes: named });
       else await checkFiles(context, destination, facts, problems);
+      await checkIdentity(context, destination, facts, problems);
     }
   }
   return doubtful.filter(({ nodes }) => nodes.length > 0);
@@ -232,6 +234,8 @@ async function checkMove(
   if (mount.isReadOnly || home.exempt.includes(mount.owner.name)) return false;
   const from = resolveIn(before, mount);
   const to = resolveIn(home, mount);
+  const target = findHost(present.nodes, home);
+  if (target && from !== to && (await isRenamed(context, facts, target, from, to))) return true;
   const isLeft = (nodeId: string | undefined): boolean => from !== to || nodeId !== home.nodeId;
   const isWritten = present.tasks
     .filter((it) => isWanted(it) && it.status.state === "RUNNING" && isLeft(it.nodeId))
@@ -246,7 +250,6 @@ async function checkMove(
     return true;
   }
   if (!isLeft(source?.id) || !data.some(({ name }) => name === from)) return false;
-  const target = findHost(present.nodes, home);
   if (target && checkCopy({ mount, path: to, nodes: [target] }, from, facts, problems)) return true;
   const found = target && (await inspectPath(context, target, to));
   const left = source && (await inspectPath(context, source, from));

@@ -111,6 +111,7 @@ const rules: { readonly [Kind in keyof typeof resourceKinds]: RecordRule } = {
   copyLease: forViewers,
   unmounted: forViewers,
   slotLease: forViewers,
+  pathSurvey: forViewers,
   directory: {
     viewer: shown,
     deployer: shownIf((scope, _, resource) =>

@@ -32,6 +32,7 @@ import { readPolicy } from "@swarmkit/spec/policies";
 import { type Outcome, type Refusal, refuse, succeed } from "../lib/outcome.ts";
 import { RestoreHolds } from "../local-data/restore-holds.ts";
 import { hostOf } from "../model/engine-support.ts";
+import { describeOtherDirectory } from "../records/directories.ts";
 import type { ReadView } from "../store/types.ts";
 import type { FileHead } from "./catalog.ts";
 import { describeTaskVolume, describeUnmountedServer, isRequired } from "./completeness.ts";
@@ -123,6 +124,8 @@ function planSlot(
   const saved = listSavedData(view, service, slot);
   const source = findSourceNode(view, saved);
   if (!source.ok) return source;
+  const other = describeOtherDirectory(view, service.spec.annotations.name, slot);
+  if (other !== undefined) return obstacle(other);
   const task = view
     .find("task", { by: "slot", serviceId: service.id, slot })
     .find((it) => isWanted(it) && it.status.state === "RUNNING" && !isHeld(it));

@@ -11,6 +11,7 @@ import {
   locateVolume,
   userOfSlot,
 } from "@swarmkit/spec/data-model";
+import { unknownDirectory } from "@swarmkit/spec/directories";
 import { findVersionFor } from "@swarmkit/spec/in-force";
 import {
   chooseCopy,
@@ -71,7 +72,9 @@ export function prepareSteps(
     const marker = toMarker({
       ...copy,
       replaces,
-      isPerNode: mount !== undefined && isPerNodeWriter(version.spec, mount),
+      isPerNode:
+        mount !== undefined &&
+        isPerNodeWriter(version.spec, mount, current?.record.isPerNode ? undefined : view),
       writer,
       serviceId: service.id,
       usedBy: replaces === copy.replaces ? restoreUser : unfinishedUser,
@@ -87,7 +90,7 @@ export function recordCopy(tx: WriteTransaction, service: Service, step: Restore
   recordUsers(tx, service, step);
   // An identity promises that the directory has files, which only its node can confirm.
   if (kind === "path") {
-    changeDirectories(tx, step, { identity: "" });
+    changeDirectories(tx, step, unknownDirectory);
     return;
   }
   const copies = listCopies(tx, name);

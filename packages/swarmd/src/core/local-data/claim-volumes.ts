@@ -4,6 +4,7 @@ import type { Node, Service, Task } from "@swarmkit/proto/types";
 import { isGlobal } from "@swarmkit/spec";
 import type { Location } from "@swarmkit/spec/data-model";
 import {
+  bindingsOf,
   currentOn,
   findCopy,
   findSlotNodeId,
@@ -50,8 +51,11 @@ export function claimVolumes(view: ReadView, task: Task, node: Node): Claims {
     return claim(assignment, mount, location) ?? [];
   });
   const lastNodeId = located.length > 0 ? undefined : findSlotNodeId(view, service, task.slot);
-  const [leftOn = lastNodeId === node.id ? undefined : lastNodeId] = located.flatMap(
-    (location) => findUnseenDataNode(location, node) ?? [],
+  const bindings = bindingsOf(view, task);
+  const kept = bindings.filter((it) => !it.isFree);
+  const isAway = lastNodeId !== node.id && (kept.length > 0 || bindings.length === 0);
+  const [leftOn = isAway ? lastNodeId : undefined] = kept.flatMap(
+    ({ location }) => (location && findUnseenDataNode(location, node)) ?? [],
   );
   const left = leftOn === undefined ? {} : { [taskMarkers.dataLeftOn]: leftOn };
   return { labels: { ...toClaimsLabel(records), ...left }, records };
@@ -72,7 +76,7 @@ function claim(
   };
   const isAway = location !== undefined && !isOnNode(location.current, node.id);
   if (isAway && !mount.isWritable) return undefined;
-  if (isAway && !isPerNodeWriter(service.spec, mount)) {
+  if (isAway && !isPerNodeWriter(service.spec, mount, view)) {
     const { dataId, divergedFrom, divergence } = location.current.record;
     return reserve({
       ...(own ? { ...toMarker(own), generation: own.generation + 1 } : { dataId: task.id }),
@@ -84,9 +88,10 @@ function claim(
   if (own !== undefined) return own;
   // The first task decides where a shared volume will be, even if it only reads.
   const writers = sharersOf(view, mount.name).filter((sharer) => sharer.mount.isWritable);
-  const isShared = writers.length > 0 && !writers.some((it) => isSpread(it.service.spec, it.mount));
+  const isShared =
+    writers.length > 0 && !writers.some((it) => isSpread(it.service.spec, it.mount, view));
   if (!mount.isWritable && !isShared) return undefined;
-  return reserve({ dataId: task.id, isPerNode: !isShared && isSpread(service.spec, mount) });
+  return reserve({ dataId: task.id, isPerNode: !isShared && isSpread(service.spec, mount, view) });
 }
 
 /** Returns a node that has data which the task will not see. */

@@ -37,16 +37,19 @@ const copyCharactersMax = 4096;
 const changedCopiesMax = 90;
 
 export function reportCopies(
-  { copies, directories, imageVolumes, localPaths, hostname, stacks }: ReportCopiesRequest,
+  { copies, directories, empty, imageVolumes, localPaths, hostname, stacks }: ReportCopiesRequest,
   transaction: WriteTransaction,
   nodeId: string,
 ): Outcome<ReportCopiesResponse> {
   if (transaction.get("node", nodeId) === undefined) return refuse("not-found", "node not found");
   const place = { nodeId, hostname, presence: "reported", basedOn: "" } as const;
+  const known = new Map(listRecordsOn(transaction, copyRecords, nodeId).map((it) => [it.name, it]));
+  const emptyNames = new Set(empty);
   const reported = copies.map(({ name, marker }) => ({
     ...toMarker(marker ?? {}),
     ...place,
     name,
+    isUnused: emptyNames.has(name) && mayBeUnused(known.get(name)),
   }));
   if (reported.length > reportedCopiesMax || !reported.every(isValid))
     return refuse("invalid-argument", "the report has too many volumes, or an invalid one");
@@ -56,10 +59,9 @@ export function reportCopies(
     return refuse("invalid-argument", "the report has an invalid volume of an image");
   if (
     recordImageVolumes(transaction, nodeId, imageVolumes, changedCopiesMax) ||
-    recordReportedPaths(transaction, nodeId, { directories, localPaths }, changedCopiesMax)
+    recordReportedPaths(transaction, nodeId, { directories, empty, localPaths }, changedCopiesMax)
   )
     return succeed({ changes: [], isIncomplete: true, kept: [], released: [], stacks: {} });
-  const known = new Map(listRecordsOn(transaction, copyRecords, nodeId).map((it) => [it.name, it]));
   const actual = new Map<string, CopyRecord>(reported.map((copy) => [copy.name, copy]));
   const changes: MarkerChange[] = [];
   let changedCount = 0;
@@ -85,6 +87,11 @@ export function reportCopies(
     ...listKeptVolumes(transaction, reported),
     stacks: findStacks(transaction, stacks, hostname),
   });
+}
+
+/** A copy that has had files stays used when they are deleted. */
+function mayBeUnused(old: CopyRecord | undefined): boolean {
+  return old === undefined || old.presence !== "reported" || old.isUnused === true;
 }
 
 const listStacks = cacheByIdentity(

@@ -1,13 +1,24 @@
-// Decides which volumes a node keeps from its own engine's prune: the sticky data that `volume rm` would refuse to remove.
+// Decides which volumes a node keeps from its own engine's prune: the sticky or protected data that `volume rm` would refuse to remove.
 
-import type { ReportCopiesResponse } from "@swarmkit/proto/types";
-import { findCopy, findLoss, isSticky, listDataOn, sharersOf } from "@swarmkit/spec/data-model";
+import type { ReportCopiesResponse, Service } from "@swarmkit/proto/types";
+import {
+  findCopy,
+  findLoss,
+  findRole,
+  isSticky,
+  listDataOn,
+  protectsData,
+  type Sharer,
+  sharersOf,
+} from "@swarmkit/spec/data-model";
 import { toVolumeName } from "@swarmkit/spec/directories";
 import { isNodeLost } from "@swarmkit/spec/fitness";
+import { slotOfService } from "@swarmkit/spec/local-data";
 import { copyLeaseRecords, isSwarmData, replacedName } from "@swarmkit/spec/local-data-operations";
 import { defaultStickyVolumesPolicy, readPolicy } from "@swarmkit/spec/policies";
 import type { CopyRecord } from "@swarmkit/spec/records";
 import { findCluster } from "@swarmkit/spec/swarm-state";
+import { emptyAnnotations } from "../model/empty.ts";
 import { listRecords } from "../records/records.ts";
 import type { ReadView } from "../store/types.ts";
 
@@ -41,12 +52,20 @@ function judge(view: ReadView, name: string, nodeId: string): "kept" | "released
   const users = sharers.map(({ service }) => service);
   const writerId = findCopy(view, original, nodeId)?.serviceId ?? "";
   const writer = view.get("service", writerId);
-  if ([writer, ...users].some((it) => it && isSticky(view, it))) return "kept";
+  if (sharers.length > 0 && sharers.every((it) => isScratch(view, it))) return "released";
+  const keeps = (it: Service): boolean => isSticky(view, it) || protectsData(view, it.spec);
+  if ([writer, ...users].some((it) => it && keeps(it))) return "kept";
   if (sharers.some(({ mount, service }) => mount.isWritable && service.id === writerId))
     return "released";
   const cluster = findCluster(view);
-  const isDefault = cluster !== undefined && readPolicy(defaultStickyVolumesPolicy, cluster.spec);
+  const isDefault =
+    protectsData(view, { annotations: emptyAnnotations }) ||
+    (cluster !== undefined && readPolicy(defaultStickyVolumesPolicy, cluster.spec));
   // A volume that a service reads is the swarm's data too. Its marker no longer says who wrote it.
   const isRead = sharers.some(({ mount }) => !mount.isWritable);
   return isDefault && (isRead || isSwarmData(copy)) ? "kept" : undefined;
+}
+
+function isScratch(view: ReadView, { mount, service }: Sharer): boolean {
+  return findRole(view, slotOfService(service, 1), { ...mount, kind: "volume" }) === "scratch";
 }

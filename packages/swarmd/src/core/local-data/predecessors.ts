@@ -3,6 +3,7 @@
 
 import type { Task } from "@swarmkit/proto/types";
 import { isTerminal, isWanted } from "@swarmkit/spec";
+import { taskMarkers } from "@swarmkit/spec/labels";
 import { localVolumesOf, moveMarkerOf, type VolumeUser } from "@swarmkit/spec/local-data";
 import { isSameSlot, writesDataOf } from "@swarmkit/spec/local-data-operations";
 import { isPod } from "@swarmkit/spec/pods";
@@ -17,7 +18,9 @@ interface LocalTask {
 export function hasStoppingPredecessor(task: Task, machines: Iterable<LocalTask>): boolean {
   const { serviceAnnotations: annotations } = task;
   const hasData =
-    localVolumesOf(task.spec).length > 0 || readPolicy(stickyVolumesPolicy, { annotations });
+    localVolumesOf(task.spec).length > 0 ||
+    readPolicy(stickyVolumesPolicy, { annotations }) ||
+    taskMarkers.strictDirectoryClaims in task.annotations.labels;
   if (!hasData) return false;
   for (const { isRemoving, task: other } of machines) {
     const mayRun = other.status.state === "STARTING" || other.status.state === "RUNNING";

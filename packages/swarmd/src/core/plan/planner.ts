@@ -65,7 +65,7 @@ export class Planner {
     this.#changes = new TaskChanges(this.#before, serviceIds);
     // The time of day stands still, so that no cron job becomes due.
     this.#components = [
-      ...createTaskComponents({ ids, wallNow: () => now, skipsAutoRebalance: true }),
+      ...createTaskComponents({ ids, wallNow: () => now, isPlan: true }),
       new IdealNodes(),
     ];
     this.#subjectIds = new Set(serviceIds);

@@ -1,34 +1,47 @@
 // Records the host directories that tasks have had, and keeps the tasks with them.
 
 import type { Message, ReportCopiesRequest, Resource, Task } from "@swarmkit/proto/types";
-import { isWanted, meetsConstraints } from "@swarmkit/spec";
+import { isEqual, isWanted, meetsConstraints } from "@swarmkit/spec";
 import { type AdmittedChange, readIntent } from "@swarmkit/spec/admission";
 import {
+  bindingsOf,
   type Copy,
   copyOn,
   type DirectoryUser,
   findDirectory,
+  findLabels,
+  findNodeOf,
   findServiceAndStack,
   findStackHome,
   isLeftOver,
   isProjectPath,
+  judgePaths,
   listDirectoryMounts,
   listOfStack,
   listOldCopies,
   type OldCopy,
   overlaps,
+  type PathVerdict,
+  protectsData,
+  protectsPlace,
+  roleOf,
+  surveyRecords,
   toData,
   toKey,
   toPathPrefix,
+  userOfSlot,
 } from "@swarmkit/spec/data-model";
 import {
   type DirectoryRecord,
   directoryRecords,
+  explainOtherDirectory,
   findHost,
   type HostName,
   hostPathOf,
   isOnOwnDisk,
+  isOtherDirectory,
   toHostName,
+  unknownDirectory,
   withConfirmedCopies,
 } from "@swarmkit/spec/directories";
 import { taskMarkers } from "@swarmkit/spec/labels";
@@ -43,7 +56,7 @@ import { splitMark } from "@swarmkit/spec/pods";
 import { ownerIdOf } from "@swarmkit/spec/releases";
 import { cacheByIdentity, findResources, keyOf } from "@swarmkit/spec/swarm-state";
 import type { ReadView, StoreEvent, WriteTransaction } from "../store/types.ts";
-import { changeRecord, findRecord, listRecords, putRecord } from "./records.ts";
+import { changedKey, changeRecord, findRecord, listRecords, putRecord } from "./records.ts";
 
 /** Returns one outdated directory of the project for each host on which the task must therefore not start. */
 export function listOutdatedDirectories(view: ReadView, task: Task): readonly OldCopy[] {
@@ -72,11 +85,18 @@ function listReaderHosts(view: ReadView, task: Task, path: string): readonly str
     .flatMap(({ nodeId }) => view.get("node", nodeId)?.description?.hostname ?? []);
 }
 
+/** A move without a copy takes whatever its target has. */
+export function listPathVerdicts(view: ReadView, task: Task): readonly PathVerdict[] {
+  const verdicts = judgePaths(view, task);
+  return verdicts.length > 0 && movesWithoutData(view, task) ? [] : verdicts;
+}
+
 function hasMoved(view: ReadView, path: string): boolean {
   return view.find("resource", { by: "moved-path", path }).length > 0;
 }
 
-export function affectsOutdatedCopies(view: ReadView, event: StoreEvent): boolean {
+export function affectsDirectoryFilters(view: ReadView, event: StoreEvent): boolean {
+  if (changedKey(event, surveyRecords) !== undefined) return true;
   if (event.table !== "resource" || event.object.kind !== directoryRecords.kind) return false;
   const old = directoryRecords.read(event.kind === "update" ? event.old : event.object);
   return old.formerHostnames.length > 0 || hasMoved(view, old.path);
@@ -150,11 +170,14 @@ function moveIdleRecords(
 function describeMove(
   old: DirectoryRecord | undefined,
   { hostname }: HostName,
-): Pick<DirectoryRecord, "identity" | "formerHostnames"> {
-  if (old === undefined) return { identity: "", formerHostnames: [] };
+): Pick<DirectoryRecord, keyof typeof unknownDirectory | "formerHostnames"> {
+  if (old === undefined) return { ...unknownDirectory, formerHostnames: [] };
   if (old.hostname === hostname) return old;
   const others = old.formerHostnames.filter((it) => it !== hostname);
-  return { identity: "", formerHostnames: isOnOwnDisk(old) ? [...others, old.hostname] : others };
+  return {
+    ...unknownDirectory,
+    formerHostnames: isOnOwnDisk(old) ? [...others, old.hostname] : others,
+  };
 }
 
 const groupByNode = cacheByIdentity((resources: readonly Resource[]) =>
@@ -165,19 +188,31 @@ const groupByNode = cacheByIdentity((resources: readonly Resource[]) =>
 export function recordReportedPaths(
   tx: WriteTransaction,
   nodeId: string,
-  { directories, localPaths }: Pick<ReportCopiesRequest, "directories" | "localPaths">,
+  {
+    directories,
+    empty,
+    localPaths,
+  }: Pick<ReportCopiesRequest, "directories" | "empty" | "localPaths">,
   countMax: number,
 ): boolean {
+  const emptyPaths = new Set(empty);
   const changes = Object.keys({ ...directories, ...localPaths }).flatMap((path) => {
     const resources = groupByNode(findResources(tx, directoryRecords, toPathPrefix(path))).get(
       nodeId,
     );
     return (resources ?? []).flatMap((resource) => {
       const old = directoryRecords.read(resource);
-      const identity = directories[path] ?? old.identity;
-      const localOn = localPaths[path] ? old.hostname : "";
-      if (identity === old.identity && localOn === old.localOn) return [];
-      return { key: keyOf(directoryRecords, resource), identity, localOn };
+      const found = directories[path] ?? "";
+      const isOther = isOtherDirectory(old, found || old.foundIdentity);
+      const identity = isOther ? old.identity : found || old.identity;
+      const reported = {
+        identity,
+        foundIdentity: (isOther && (found || old.foundIdentity)) || "",
+        isUnused: emptyPaths.has(path) && identity === "" && old.formerHostnames.length === 0,
+        localOn: localPaths[path] ? old.hostname : "",
+      };
+      if (isEqual({ ...old, ...reported }, old)) return [];
+      return { key: keyOf(directoryRecords, resource), ...reported };
     });
   });
   for (const { key, ...reported } of changes.slice(0, countMax))
@@ -185,12 +220,31 @@ export function recordReportedPaths(
   return changes.length > 0;
 }
 
-/** A slot that is new to a path joins its stack's other users: those on its node, or else those of its home. */
+/** A slot that is new to a path joins its stack's other users: those on its node, or else those of its home. Any directory will do for scratch space. */
 function findExpected(view: ReadView, task: Task, path: string): DirectoryRecord | undefined {
+  const labels = findLabels(view, task);
+  const mounts = task.spec.container?.mounts.filter((it) => hostPathOf(it) === path) ?? [];
+  if (mounts.every((it) => roleOf(labels, it) === "scratch")) return undefined;
   const own = findDirectory(view, task, path);
-  if (own !== undefined) return own;
+  if (own !== undefined) return isLeftUnused(view, task, own) ? undefined : own;
   const others = listOfStack(view, task, path).map(([, it]) => it);
   return others.find((it) => it.nodeId === task.nodeId) ?? (findStackHome(view, task) && others[0]);
+}
+
+/** A directory that has never had files is created again on the slot's next host. */
+function isLeftUnused(view: ReadView, task: Task, own: DirectoryRecord): boolean {
+  if (!own.isUnused || findNodeOf(view, own)?.id === task.nodeId) return false;
+  return protectsPlace(view, findLabels(view, task));
+}
+
+/** Another host's own directory is expected to differ, and so is one that the task only reads. */
+function listStrictClaims(view: ReadView, task: Task): readonly (readonly string[])[] {
+  return bindingsOf(view, task).flatMap(({ isWritable, kind, name }) => {
+    const expected = kind === "path" && isWritable && findExpected(view, task, name);
+    if (!expected || expected.identity === "" || expected.isFile) return [];
+    const isHere = !isOnOwnDisk(expected) || findNodeOf(view, expected)?.id === task.nodeId;
+    return isHere ? [[name, expected.identity]] : [];
+  });
 }
 
 /**
@@ -208,11 +262,20 @@ export function guardDirectories(view: ReadView, task: Task): Task {
   const spec = { ...task.spec, container: { ...container, mounts } };
   const claims = listDirectoryMounts(view, task)
     .map(hostPathOf)
-    .map((path) => [path, findExpected(view, task, path)?.identity])
+    .map((path) => {
+      const { foundIdentity, identity } = findExpected(view, task, path) ?? {};
+      return [path, foundIdentity || identity];
+    })
     .filter(([, identity]) => identity);
   if (claims.length === 0 || movesWithoutData(view, task)) return { ...task, spec };
-  const text = JSON.stringify(Object.fromEntries(claims));
-  const labels = { ...task.annotations.labels, [taskMarkers.directoryClaims]: text };
+  const strict = protectsData(view, findLabels(view, task)) ? listStrictClaims(view, task) : [];
+  const labels = {
+    ...task.annotations.labels,
+    [taskMarkers.directoryClaims]: JSON.stringify(Object.fromEntries(claims)),
+    ...(strict.length > 0 && {
+      [taskMarkers.strictDirectoryClaims]: JSON.stringify(Object.fromEntries(strict)),
+    }),
+  };
   return { ...task, spec, annotations: { ...task.annotations, labels } };
 }
 
@@ -230,4 +293,28 @@ export function changeDirectories(
   const records = [...listRecords(tx, directoryRecords, toPathPrefix(copy.name))];
   for (const [key] of records.filter(([, it]) => overlaps(copy, copyOn(tx, copy, it.nodeId))))
     changeRecord(tx, directoryRecords, key, changes);
+}
+
+/** Returns why a backup of the slot would not have its data. `found` has identities, by path, that are newer than the records. */
+export function describeOtherDirectory(
+  view: ReadView,
+  serviceName: string,
+  slot: number,
+  found: Readonly<Record<string, string | undefined>> = {},
+): string | undefined {
+  const [service] = view.find("service", { by: "name", name: serviceName });
+  for (const { directory, isWritable, name, role } of service
+    ? bindingsOf(view, userOfSlot(view, service, slot))
+    : []) {
+    if (
+      !isWritable ||
+      role === "scratch" ||
+      !directory ||
+      !isOtherDirectory(directory, found[name])
+    )
+      continue;
+    const { remedy, why } = explainOtherDirectory(directory);
+    return `${why}; ${remedy}`;
+  }
+  return undefined;
 }

@@ -1,18 +1,13 @@
 // Records the node on which a replicated service's slot has last run with local data, and says how long it waits for that node.
 
-import type { Service, TaskSpec } from "@swarmkit/proto/types";
+import type { Service, Task, TaskSpec } from "@swarmkit/proto/types";
 import { backupPolicy } from "@swarmkit/spec/backups";
-import { isSticky, keyOfSlot, tracksSlots } from "@swarmkit/spec/data-model";
+import { keyOfSlot, tracksSlots, waitsForNode } from "@swarmkit/spec/data-model";
 import { mountRolesPolicy, protectDataPolicy } from "@swarmkit/spec/data-policies";
 import { defaultsPolicy } from "@swarmkit/spec/defaults";
 import { findVersionFor, inForce } from "@swarmkit/spec/in-force";
 import { readLabel } from "@swarmkit/spec/labels";
-import {
-  listKeptPaths,
-  localVolumesOf,
-  replaceAfterMs,
-  slotRecords,
-} from "@swarmkit/spec/local-data";
+import { listKeptPaths, localVolumesOf, slotRecords } from "@swarmkit/spec/local-data";
 import {
   type Labeled,
   type Policy,
@@ -24,13 +19,13 @@ import { isCronJob, ownerIdOf } from "@swarmkit/spec/releases";
 import type { ReadView, StoreEvent, WriteTransaction } from "../store/types.ts";
 import { putRecord } from "./records.ts";
 
-export function findReplaceAfterMs(view: ReadView, service: Service): number {
+export function findReplaceAfterMs(view: ReadView, service: Service, task: Task): number {
   const owner = view.get("service", ownerIdOf(service.spec) ?? "");
   if (owner !== undefined && isCronJob(owner.spec))
     return readPolicy(replaceAfterPolicy, owner.spec);
-  return isSticky(view, service)
-    ? Number.POSITIVE_INFINITY
-    : replaceAfterMs(inForce(view, service).spec);
+  if (waitsForNode(view, task)) return Number.POSITIVE_INFINITY;
+  const { spec } = inForce(view, service);
+  return spec.replicated === undefined ? 0 : readPolicy(replaceAfterPolicy, spec);
 }
 
 /** Whether the event can change the result of `findReplaceAfterMs`, for its service or for all. */

@@ -28,7 +28,7 @@ export function replaceAfterMsOf(view: ReadView, task: Task): number {
   if (service === undefined) return 0;
   const awaitsReboot = !isGlobal(service.spec) && !failsOver(view, task);
   const node = awaitsReboot ? view.get("node", task.nodeId) : undefined;
-  return Math.max(findReplaceAfterMs(view, service), findRebootWaitMs(task, node));
+  return Math.max(findReplaceAfterMs(view, service, task), findRebootWaitMs(task, node));
 }
 
 /** Whether the task may still be running, as far as its replacement is concerned. */

@@ -56,6 +56,7 @@ const fates: Readonly<Record<keyof typeof resourceKinds, Fates>> = {
   copyLease: onLostHosts,
   unmounted: onLostHosts,
   slot: onLostHosts,
+  pathSurvey: onLostHosts,
   slotLease: always(distrustLeases),
   // New hosts must not create these directories empty. `succeedNodes` passes both kinds on.
   directory: kept,

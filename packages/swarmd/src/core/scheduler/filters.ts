@@ -13,7 +13,7 @@ import { diagnoses } from "@swarmkit/spec/placement";
 import { supportsStateful } from "@swarmkit/spec/policies";
 import { hostPorts } from "../model/host-ports.ts";
 import { clusterMounts } from "../model/volume-sources.ts";
-import { listOutdatedDirectories } from "../records/directories.ts";
+import { listOutdatedDirectories, listPathVerdicts } from "../records/directories.ts";
 import type { NodeAddresses } from "../store/node-addresses.ts";
 import type { ReadView } from "../store/types.ts";
 import { addressFilter } from "./address-filter.ts";
@@ -84,12 +84,23 @@ export const pressureFilter: Filter = {
 
 /** These depend on records, so they are rebuilt for each attempt. */
 export function directoryFilters(task: Task, view: ReadView): readonly Filter[] {
-  return listOutdatedDirectories(view, task).map(({ hostname, name, successor }) => ({
-    isStatic: true,
-    passes: ({ node }) => toHostName(node).hostname !== hostname,
-    reason: "outdated-directory",
-    diagnose: () => `at ${hostname}:${name}, whose data was last used on ${successor}`,
-  }));
+  const outdated = listOutdatedDirectories(view, task).map(
+    ({ hostname, name, successor }): Filter => ({
+      isStatic: true,
+      passes: ({ node }) => toHostName(node).hostname !== hostname,
+      reason: "outdated-directory",
+      diagnose: () => `at ${hostname}:${name}, whose data was last used on ${successor}`,
+    }),
+  );
+  const lacking = listPathVerdicts(view, task).map(
+    ({ nodeIds, path }): Filter => ({
+      isStatic: true,
+      passes: ({ id }) => nodeIds?.includes(id) ?? true,
+      reason: "missing-files",
+      diagnose: () => `at ${path}`,
+    }),
+  );
+  return [...outdated, ...lacking];
 }
 
 function copyFilter({ annotations }: Task): Filter | undefined {

@@ -11,7 +11,9 @@ import {
   isSticky,
   locateDirectories,
   locateVolume,
+  type PathVerdict,
   tracksSlots,
+  waitsForNode,
 } from "@swarmkit/spec/data-model";
 import { judgeFitness, takesTasks } from "@swarmkit/spec/fitness";
 import { findServiceOf } from "@swarmkit/spec/in-force";
@@ -38,6 +40,7 @@ import { ownerIdOf } from "@swarmkit/spec/releases";
 import type { Millis } from "../lib/time.ts";
 import { listEarlierWriters } from "../local-data/predecessors.ts";
 import { hostOf } from "../model/engine-support.ts";
+import { listPathVerdicts } from "../records/directories.ts";
 import { listRecords } from "../records/records.ts";
 import { findReplaceAfterMs } from "../records/slot-data.ts";
 import type { ReadView, StoreEvent } from "../store/types.ts";
@@ -65,9 +68,10 @@ export function mayHaveOwnNode(task: Task, view: ReadView): boolean {
     tracksSlots(view, service.spec) ||
     listVolumeMounts(task).length > 0 ||
     locateDirectories(view, task) !== undefined ||
-    findReplaceAfterMs(view, service) > 0 ||
+    findReplaceAfterMs(view, service, task) > 0 ||
     moveMarkerOf(task) === "planned" ||
-    findSharedNode(task, view) !== undefined
+    findSharedNode(task, view) !== undefined ||
+    listPathVerdicts(view, task).length > 0
   );
 }
 
@@ -83,17 +87,14 @@ export function chooseOwnNode(
   view: ReadView,
   nodes: Pick<NodeSet, "get" | "values">,
   filters: readonly Filter[],
-  context: WaitContext & { readonly awaited: AwaitedNodes },
+  context: WaitContext & { readonly awaited: AwaitedNodes; readonly isPlan?: boolean },
 ): NodeDecision {
   const service = findServiceOf(view, task);
   if (service === undefined) return anywhere;
-  const importer = findImporter(task, view);
-  if (importer !== undefined)
-    return {
-      kind: "wait",
-      reason: formatAwaitedNode(hostOf(importer), true, writerObstacles.import),
-    };
-  const own = findOwnNode(task, service, view);
+  const paths = listPathVerdicts(view, task);
+  const reason = explainUnsettledData(task, context.isPlan ? [] : paths, view);
+  if (reason !== undefined) return { kind: "wait", reason };
+  const own = followFiles(findOwnNode(task, service, view), paths);
   if (own?.doubt !== undefined && own.isRequired) return { kind: "wait", reason: own.doubt };
   const node = own && nodes.get(own.nodeId);
   const isUnknown = own === undefined || node === undefined || own.doubt !== undefined;
@@ -142,8 +143,30 @@ export function chooseOwnNode(
 
 /** On shared storage, a task prefers its last node, which certainly has the mount, but never waits for it. */
 function leavesOwnNode(task: Task, service: Service, node: Node, view: ReadView): boolean {
-  if (!failsOver(view, task) || findReplaceAfterMs(view, service) > 0) return false;
+  if (!failsOver(view, task) || findReplaceAfterMs(view, service, task) > 0) return false;
   return !takesTasks(node) || findExpiredNodeId(task, view) === node.id;
+}
+
+/** Returns why it is not known yet where the task's data is. */
+function explainUnsettledData(
+  task: Task,
+  paths: readonly PathVerdict[],
+  view: ReadView,
+): string | undefined {
+  const importer = findImporter(task, view);
+  if (importer !== undefined)
+    return formatAwaitedNode(hostOf(importer), true, writerObstacles.import);
+  return paths.some((it) => it.isAwaited) ? "" : paths.find((it) => it.doubt)?.doubt;
+}
+
+/** The only node with a path's files outranks a node that the task merely prefers. */
+function followFiles(
+  own: DataNode | undefined,
+  paths: readonly PathVerdict[],
+): DataNode | undefined {
+  const { nodeIds: [nodeId] = [], path } = paths.find((it) => it.nodeIds?.length === 1) ?? {};
+  if (own?.isRequired || nodeId === undefined) return own;
+  return { nodeId, hostname: nodeId, path, hasData: true, isRequired: true };
 }
 
 /** Returns the node that is importing a volume that the task would otherwise find empty. */
@@ -166,7 +189,7 @@ function findOwnNode(task: Task, service: Service, view: ReadView): DataNode | u
   if (own !== undefined) return own;
   if (!tracksSlots(view, service.spec)) return at(findSharedNode(task, view), false, false);
   // A first task may have started and written data without having reported that yet.
-  return at(findPredecessor(task, view)?.nodeId, true, isSticky(view, service));
+  return at(findPredecessor(task, view)?.nodeId, true, waitsForNode(view, task));
 }
 
 /** Nodes report their volumes before they register, so a node that is about to may have the data. */

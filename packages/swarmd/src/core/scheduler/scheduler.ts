@@ -14,7 +14,7 @@ import { earliest, type Millis } from "../lib/time.ts";
 import { claimVolumes } from "../local-data/claim-volumes.ts";
 import { RestoreHolds } from "../local-data/restore-holds.ts";
 import { clusterMounts } from "../model/volume-sources.ts";
-import { affectsOutdatedCopies } from "../records/directories.ts";
+import { affectsDirectoryFilters } from "../records/directories.ts";
 import { type Component, listInherited, type Term } from "../store/component.ts";
 import type { NodeAddresses } from "../store/node-addresses.ts";
 import { isMereProgress } from "../store/task-progress.ts";
@@ -80,10 +80,12 @@ export class Scheduler implements Component {
   readonly #untriedPreassigned = new Set<string>();
   #passAt: Millis | undefined;
   readonly #addresses: NodeAddresses;
+  readonly #isPlan: boolean;
 
   constructor(addresses: NodeAddresses = unlimitedAddresses, options: RebalancerOptions = {}) {
     this.#rebalancer = new Rebalancer(options);
     this.#addresses = addresses;
+    this.#isPlan = options.isPlan === true;
   }
 
   start(store: Batch, now: Millis, term: Term = { since: now, isFirst: false }): void {
@@ -171,7 +173,7 @@ export class Scheduler implements Component {
 
   #learnRules(event: StoreEvent, store: Batch): void {
     const { id } = event.object;
-    this.#areRulesStale ||= affectsOutdatedCopies(store, event);
+    this.#areRulesStale ||= affectsDirectoryFilters(store, event);
     const wasEmpty = this.#rules.isEmpty;
     if (event.table === "service") this.#rules.put(id, store);
     if (wasEmpty && this.#rules.isEmpty) return;
@@ -379,7 +381,7 @@ export class Scheduler implements Component {
 
   #chooseOwnNode(task: Task, store: Batch, now: Millis): NodeDecision {
     const filters = this.#filtersForOne(task, store);
-    const context = { failovers: this.#gate.failovers, now, awaited: this.#findAwaited(store) };
+    const context = { failovers: this.#gate.failovers, now, awaited: this.#findAwaited(store), isPlan: this.#isPlan };
     const decision = chooseOwnNode(task, store, this.#nodes, filters, context);
     // A task whose own copy is not being restored must not go to one that is.
     const site = decision.kind === "assign" ? decision.node.id : sharedSite;

@@ -25,7 +25,7 @@ const phrases = new RegExp(
     "toomanyrequests|too many requests|pull rate limit|failed to resolve",
     "unauthorized|denied:|: denied|403 forbidden|token has expired",
     "port is already allocated|address already in use|ports are not available",
-    "bind source path (?:does not exist|is empty)|invalid mount config",
+    "bind source path (?:does not exist|is empty|is not the directory)|invalid mount config",
     "executable file not found|command not found|no such file or directory|permission denied",
     `${unhealthy}| with output|non-zero exit \\(\\d+\\)`,
     "assigned node no longer meets constraints|the current copy of volume",

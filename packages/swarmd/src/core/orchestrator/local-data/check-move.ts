@@ -10,6 +10,7 @@ import {
 } from "@swarmkit/spec";
 import {
   findCopy,
+  findLeftPath,
   findMount,
   findNodeOf,
   findStackHome,
@@ -18,9 +19,8 @@ import {
 } from "@swarmkit/spec/data-model";
 import { judgeFitness } from "@swarmkit/spec/fitness";
 import {
-  hasStickyVolumes,
-  isWritableBind,
   localVolumesOf,
+  lostSourceErrors,
   type MoveRecord,
   nameVolumes,
   slotOfService,
@@ -39,8 +39,6 @@ import type { ReadView } from "../../store/types.ts";
 import { awaitsUpdate } from "../held-versions.ts";
 import { isNodeLost } from "../task-health.ts";
 import { blame, type Member, type MoveWorld } from "./move-members.ts";
-
-const noCopyAdvice = "use --no-copy to start the task without its data";
 
 export function copiesVolumes(move: MoveRecord): boolean {
   return move.volumes.length > 0;
@@ -135,12 +133,11 @@ function checkNodes(
       return findNodeOf(view, home)?.id === move.targetId
         ? undefined
         : `it needs directory ${home.directory} on ${home.hostname}; remove the stack, copy the directory, and run 'swarmctl stack deploy --home NODE'`;
-    const mount =
-      !move.skipsCopy && hasStickyVolumes(spec) && spec.task.container?.mounts.find(isWritableBind);
-    if (!mount) return undefined;
+    const path = move.skipsCopy ? undefined : findLeftPath(view, slotOfService(service, slot));
+    if (path === undefined) return undefined;
     if (localVolumesOf(spec.task).length > 0)
-      return `bind mount ${mount.source} cannot be copied, and --no-copy would leave ${nameVolumes(spec)} behind too; activate the task's node if it is drained, copy the directory's files into a volume, remove the bind mount, and try again`;
-    return `bind mount ${mount.source} cannot be copied; copy it yourself and use --no-copy`;
+      return `bind mount ${path} cannot be copied, and --no-copy would leave ${nameVolumes(spec)} behind too; activate the task's node if it is drained, copy the directory's files into a volume, remove the bind mount, and try again`;
+    return `bind mount ${path} cannot be copied; copy it yourself and use --no-copy`;
   });
   const problem = bind ?? (copiesVolumes(move) ? checkSource(world, move) : undefined);
   if (problem !== undefined || move.targetId === "") return problem;
@@ -158,8 +155,8 @@ function checkSource(
   move: MoveRecord,
 ): string | undefined {
   const source = view.get("node", move.sourceId);
-  if (source === undefined) return `the node with its volumes was removed; ${noCopyAdvice}`;
-  if (isNodeLost(source)) return `${hostOf(source)} has its volumes and is down; ${noCopyAdvice}`;
+  if (source === undefined) return lostSourceErrors.removed;
+  if (isNodeLost(source)) return hostOf(source) + lostSourceErrors.down;
   const writers = listEarlierWriters(view, slotOfService(service, move.slot), source.id);
   // A one-off task only delays the move, as any job does, whether or not its service still exists.
   if (writers.some(({ serviceAnnotations: annotations }) => !isOneOff({ annotations })))

@@ -130,7 +130,7 @@ test("only --no-copy moves a slot away from a node that is down", () => {
   const world = aDatabase();
   world.setNode("node-1", { state: "DOWN" });
   world.requestMove("node-2");
-  expect(world.move()?.error).toContain("node-1 has its volumes and is down");
+  expect(world.move()?.error).toContain("node-1, which has its volumes, was down");
   world.requestMove("node-2", { skipsCopy: true });
   world.force();
   expect(world.live()).toEqual(["1 node-1 SHUTDOWN/RUNNING", ...onTarget]);

@@ -4,7 +4,7 @@ import type {
   UpdateConfigUpdateOrder,
 } from "@swarmkit/proto/types";
 import { defaultUpdateConfig, fromDuration } from "@swarmkit/spec";
-import { isSticky } from "@swarmkit/spec/data-model";
+import { hasSoleWriter } from "@swarmkit/spec/data-model";
 import { isPolicySet, stopAfterPolicy } from "@swarmkit/spec/policies";
 import type { Millis } from "../../lib/time.ts";
 import { fixedAttachmentsOf } from "../../model/fixed-addresses.ts";
@@ -53,7 +53,8 @@ export function planUpdate(service: Service): UpdatePlan {
 
 /** The old and the new task must not use the same sticky volumes, fixed address or lease at once. */
 export function stopsFirst(view: ReadView, service: Service, { order }: UpdatePlan): boolean {
-  if (order === "STOP_FIRST" || isSticky(view, service) || hasFixedAddress(service)) return true;
+  if (order === "STOP_FIRST" || hasSoleWriter(view, service) || hasFixedAddress(service))
+    return true;
   return isPolicySet(stopAfterPolicy, service.spec) || hasLeases(view, service.id);
 }
 

@@ -33,8 +33,8 @@ interface Rebalance {
 }
 
 export interface RebalancerOptions {
-  /** For a plan, which shows only what its own changes cause. */
-  readonly skipsAutoRebalance?: boolean;
+  /** A plan shows only what its own changes cause, and cannot ask the nodes anything. */
+  readonly isPlan?: boolean;
 }
 
 export class Rebalancer {
@@ -49,8 +49,8 @@ export class Rebalancer {
   #stepAt: Millis | undefined;
   #overdueAt: Millis | undefined;
 
-  constructor({ skipsAutoRebalance = false }: RebalancerOptions) {
-    this.#auto = skipsAutoRebalance ? undefined : new AutoRebalance();
+  constructor({ isPlan = false }: RebalancerOptions) {
+    this.#auto = isPlan ? undefined : new AutoRebalance();
   }
 
   start(store: Batch, now: Millis): void {

@@ -30,7 +30,7 @@ import { formatReceipt, orderTree } from "../../../core/backups/trees.ts";
 import { listBlobs } from "../../../core/images/pushed-images.ts";
 import { isEqual } from "../../../core/lib/equal.ts";
 import { succeed } from "../../../core/lib/outcome.ts";
-import { changeDirectories } from "../../../core/records/directories.ts";
+import { changeDirectories, describeOtherDirectory } from "../../../core/records/directories.ts";
 import { messageOf } from "../../base/message-of.ts";
 import { imagesFile, type JobContext, removeStaged, stateFile, volumesOn } from "./job-context.ts";
 import { expireBackups } from "./remove-backups.ts";
@@ -174,7 +174,11 @@ export class BackupRun {
     const { dump, files } = slot;
     const node = volumesOn(this.#context, slot);
     for (const path of slot.paths) {
-      const { pathType } = await node.ask({ volume: path, operation: "inspect" }, signal);
+      const { identity, pathType } = await node.ask({ volume: path, operation: "inspect" }, signal);
+      const other = describeOtherDirectory(store.view(), this.#job.head.service, slot.slot, {
+        [path]: identity,
+      });
+      if (other !== undefined) throw new Error(other);
       const changes = { isFile: pathType === "file" };
       await store.write((tx) =>
         succeed(changeDirectories(tx, copyOn(tx, toData(path), slot.nodeId), changes)),

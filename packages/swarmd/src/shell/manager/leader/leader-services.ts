@@ -41,6 +41,7 @@ import { CertificateSigner } from "../ca/certificate-signer.ts";
 import { AcmeClient } from "../gateway/acme-client.ts";
 import { CopyService } from "../local-data/copy-service.ts";
 import type { CallNode } from "../local-data/node-volumes.ts";
+import { createSurveyRunner } from "../local-data/survey-paths.ts";
 import { NodeGroupApi } from "../node-groups/node-group-api.ts";
 import { NotifyApi } from "../notify/notify-api.ts";
 import type { ServiceFacts } from "../service-facts.ts";
@@ -127,7 +128,8 @@ export class LeaderServices implements LeaderService {
     this.problems = new ProblemApi(options);
     this.notify = new NotifyApi({ store, ids, log });
     this.nodeGroups = new NodeGroupApi({ ...options, callNode: callOverExchange });
-    const services = [dispatcher, logs, copies, this.usage, exchanges, signer, ca, drains];
+    const surveys = createSurveyRunner({ store, clock, callNode: callOverExchange });
+    const services = [dispatcher, logs, copies, this.usage, exchanges, signer, ca, drains, surveys];
     this.#all = [this.problems, this.leases, ...services, ...this.#createRunners(options)];
   }
 

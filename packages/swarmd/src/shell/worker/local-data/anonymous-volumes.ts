@@ -88,13 +88,18 @@ export class AnonymousVolumes {
     return await this.#withPledges(async (pledges) => {
       await this.#redeemStopped(pledges);
       await this.#examine(task, pledges, signal);
-      const kept = keepVolumes(task, this.#seen.get(task.id)?.targets ?? []);
+      const kept = this.withKept(task);
       const needed = (kept.spec.container?.mounts ?? []).map((it) => takenOverBy(it) ?? it.source);
       const awaited = needed.find((name) => (pledges.get(name)?.taskId ?? task.id) !== task.id);
       if (awaited === undefined) return kept;
       const why = `volume ${awaited} gets its files when task ${pledges.get(awaited)?.taskId} has stopped`;
       throw new ExecutorError("unavailable", why);
     });
+  }
+
+  /** Returns the task with those kept volumes of its images that have been found. */
+  withKept(task: Task): Task {
+    return keepVolumes(task, this.#seen.get(task.id)?.targets ?? []);
   }
 
   /** Called for a running task, and again after each change to it. Never rejects. */

@@ -1,4 +1,5 @@
 // Reports this node's volumes to the managers, and applies the changes to their markers that the managers ask for.
+
 import type {
   AnnounceShutdownRequest,
   ImageVolumes,
@@ -13,6 +14,7 @@ import type { Logger } from "../../base/log.ts";
 import { messageOf } from "../../base/message-of.ts";
 import { waitAtMost } from "../../base/pause.ts";
 import type { NameKeeper, VolumeKeeper } from "../executor/volume-engine.ts";
+import type { DirectoryGuard } from "./directory-guard.ts";
 import type { VolumeMarkers } from "./volume-markers.ts";
 
 /** Starting a task changes its volumes several times, and one report covers them all. */
@@ -36,9 +38,7 @@ export interface CopyIndex {
 
 export interface CopyReporterOptions {
   readonly markers: Pick<VolumeMarkers, "list" | "apply">;
-  /** Those of the host directories, by path. */
-  readonly identities: Readonly<Record<string, string>>;
-  readonly localPaths: Readonly<Record<string, boolean>>;
+  readonly directories: Pick<DirectoryGuard, "describe">;
   readonly listImageVolumes: () => readonly ImageVolumes[];
   readonly keeper?: Pick<VolumeKeeper, "update"> | undefined;
   readonly names?: NameKeeper | undefined;
@@ -143,13 +143,14 @@ export class CopyReporter {
   }
 
   async #report(): Promise<void> {
-    const { markers, identities, localPaths, hostname, names, signal } = this.#options;
+    const { markers, directories, hostname, names, signal } = this.#options;
     for (let round = 0; round < roundsMax; round += 1) {
       const index = this.#index;
       const all = await markers.list(signal);
       if (all === undefined) return;
       const stacks = names?.stacks ?? [];
-      const count = all.length + stacks.length + Object.keys(localPaths).length;
+      const paths = await directories.describe();
+      const count = all.length + stacks.length + Object.keys(paths.localPaths).length;
       if (count === 0 && this.#reportedCount === 0) return;
       // Most nodes have no volumes, and must not slow down the registrations after a failover.
       if (all.length === 0 && this.#isRegistering) return this.changed(retryDelayMs);
@@ -158,14 +159,8 @@ export class CopyReporter {
         .toSorted((left, right) => (right.marker?.usedAt ?? 0) - (left.marker?.usedAt ?? 0))
         .slice(0, reportedCopiesMax);
       const imageVolumes = this.#options.listImageVolumes();
-      const request = {
-        hostname: hostname(),
-        copies,
-        imageVolumes,
-        directories: identities,
-        localPaths,
-        stacks,
-      };
+      const empty = [...paths.empty, ...copies.flatMap((it) => (it.isEmpty ? it.name : []))];
+      const request = { ...paths, hostname: hostname(), copies, empty, imageVolumes, stacks };
       const response = await index.reportCopies(request).catch(unlessOld);
       if (response === undefined) return;
       for (const change of response.changes) await markers.apply(change, signal);

@@ -1,20 +1,35 @@
-// Keeps a task from starting on an empty directory that is not the one in which its slot has had files.
-import type { Task } from "@swarmkit/proto/types";
-import { hostPathOf, isDataPath, localIdentityPrefix } from "@swarmkit/spec/directories";
+// Keeps a task from starting on a directory that is not the one in which its slot has had files. Unless the task's data is
+// protected, any directory with files will do.
+import type { ReportCopiesRequest, Task } from "@swarmkit/proto/types";
+import {
+  hostPathOf,
+  isDataPath,
+  isSameDirectory,
+  localIdentityPrefix,
+} from "@swarmkit/spec/directories";
 import { readLabel, taskMarkers } from "@swarmkit/spec/labels";
 import { parseJson, toStringMap } from "@swarmkit/spec/records";
 import type { Millis } from "../../../core/lib/time.ts";
 import type { Clock } from "../../base/clock.ts";
-import { pause, waitAtMost } from "../../base/pause.ts";
+import { waitAtMost } from "../../base/pause.ts";
 import { Semaphore } from "../../base/semaphore.ts";
 import { ExecutorError } from "../executor/port.ts";
 import type { VolumeEngine } from "../executor/volume-engine.ts";
 import type { Disk } from "./disk.ts";
+import { pollDuring } from "./first-files.ts";
 import { identifyDirectory } from "./host-paths.ts";
 import { hasFiles } from "./marker-file.ts";
 
-const pollMs: Millis = 2000;
 const answerMsMax: Millis = 5000;
+/** A disk that hangs must not hold up the report of the volumes. */
+const reportMsMax: Millis = 500;
+
+export type DirectoryReport = Pick<ReportCopiesRequest, "directories" | "empty" | "localPaths">;
+
+interface Sighting {
+  readonly identity: string;
+  readonly isEmpty: boolean;
+}
 
 interface DirectoryGuardOptions {
   readonly engine: VolumeEngine;
@@ -24,13 +39,14 @@ interface DirectoryGuardOptions {
 }
 
 export class DirectoryGuard {
-  /** By path, the identity of the directory that has last had files. */
+  /** By path, the identity of the directory, while that has files. */
   readonly identities: Record<string, string> = {};
   /** By path, whether it is on the host's own disk. */
   readonly localPaths: Record<string, boolean> = {};
+  readonly #empty = new Set<string>();
   readonly #options: DirectoryGuardOptions;
   /** A probe that hangs keeps one of libuv's four threads, so each path has at most one. */
-  readonly #probes = new Map<string, Promise<string | undefined>>();
+  readonly #probes = new Map<string, Promise<Sighting | undefined>>();
   readonly #threads = new Semaphore(3);
   /** Shares that hang leave one of those threads to the directories that are known to be local. */
   readonly #shareThreads = new Semaphore(2);
@@ -41,7 +57,8 @@ export class DirectoryGuard {
 
   /** Throws an `ExecutorError` if the task must not start. */
   async admit(task: Task): Promise<void> {
-    for (const [path, expected] of Object.entries(readExpected(task))) {
+    const strict = readClaims(task, taskMarkers.strictDirectoryClaims);
+    for (const [path, expected] of Object.entries({ ...readClaims(task), ...strict })) {
       const probe = this.#probe(path, expected);
       await waitAtMost(this.#options.clock, answerMsMax, probe);
       if (this.#probes.get(path) === probe)
@@ -49,41 +66,51 @@ export class DirectoryGuard {
           "unavailable",
           `cannot check ${path}: a file system is not responding`,
         );
-      const identity = (await probe) ?? expected;
-      // An earlier release has recorded only the type of some file systems, which lasts until the directory has files.
+      const { identity = expected, isEmpty } = (await probe) ?? {};
+      // An earlier release has recorded only the type of some file systems.
       if (identity === expected || identity.endsWith(`:${expected}`)) continue;
-      const what = "bind source path is empty, and is not the directory that has had the files";
-      throw new ExecutorError("rejected", `${what}: ${path}`);
+      if (path in strict ? isSameDirectory(identity, expected) : !isEmpty) continue;
+      const what = `is ${isEmpty ? "empty, and is " : ""}not the directory that has had the files`;
+      throw new ExecutorError("rejected", `bind source path ${what}: ${path}`);
     }
   }
 
   /** Looks for the first files in the task's directories, for the last time after its exit. Never rejects. */
   async watch(task: Task, exit: Promise<unknown>): Promise<void> {
-    const exited = new AbortController();
-    void Promise.allSettled([exit]).then(() => exited.abort());
-    for (;;) {
-      const isLast = exited.signal.aborted;
-      const probes = listPaths(task).map((path) => this.#probe(path, readExpected(task)[path]));
-      if (!(await Promise.all(probes)).some(Boolean) || isLast) break;
-      await pause(this.#options.clock, pollMs, exited.signal);
-    }
+    const paths = listPaths(task);
+    const isOver = async (): Promise<boolean> => {
+      const found = await Promise.all(paths.map((it) => this.#probe(it, readClaims(task)[it])));
+      return !found.some((it) => it?.isEmpty);
+    };
+    await pollDuring(exit, this.#options, isOver);
+    // Only a watch shows that no other host writes to a share.
+    for (const path of paths) if (!this.localPaths[path]) this.#empty.delete(path);
     // The slot's record may be newer than the last report.
-    if (listPaths(task).some((path) => path in this.localPaths)) this.#options.changed();
+    if (paths.some((path) => path in this.localPaths)) this.#options.changed();
   }
 
-  /** Returns the directory's identity if it is empty. A path that cannot be read is left to the engine. */
-  #probe(path: string, expected = ""): Promise<string | undefined> {
-    const look = (): Promise<string | undefined> => this.#threads.run(() => this.#look(path));
+  /** Describes the directories on the host's own disk as they are now, and the others as they were last seen. */
+  async describe(): Promise<DirectoryReport> {
+    const { identities: directories, localPaths } = this;
+    const local = Object.keys(localPaths).filter((path) => localPaths[path]);
+    const probes = local.map((path) => this.#probe(path, localIdentityPrefix));
+    if (probes.length > 0) await waitAtMost(this.#options.clock, reportMsMax, Promise.all(probes));
+    return { directories, localPaths, empty: [...this.#empty] };
+  }
+
+  /** Returns undefined for a file. A path that cannot be read is left to the engine. */
+  #probe(path: string, expected = ""): Promise<Sighting | undefined> {
+    const look = (): Promise<Sighting | undefined> => this.#threads.run(() => this.#look(path));
     const probe =
       this.#probes.get(path) ??
       (expected.startsWith(localIdentityPrefix) ? look() : this.#shareThreads.run(look))
-        .catch(() => undefined)
+        .catch(() => this.#note(path, undefined))
         .finally(() => this.#probes.delete(path));
     this.#probes.set(path, probe);
     return probe;
   }
 
-  async #look(path: string): Promise<string | undefined> {
+  async #look(path: string): Promise<Sighting | undefined> {
     const { disk, engine } = this.#options;
     if (!(await disk.seesHostPaths(engine))) return undefined;
     const identity = await identifyDirectory(disk, path);
@@ -92,18 +119,28 @@ export class DirectoryGuard {
       this.localPaths[path] = isLocal;
       this.#options.changed();
     }
-    if (!(await hasFiles(disk, path))) return identity;
-    if (this.identities[path] !== identity) {
-      this.identities[path] = identity;
+    return this.#note(path, { identity, isEmpty: !(await hasFiles(disk, path)) });
+  }
+
+  #note(path: string, found: Sighting | undefined): Sighting | undefined {
+    const { identity, isEmpty = false } = found ?? {};
+    const withFiles = isEmpty ? undefined : identity;
+    if (this.identities[path] !== withFiles || this.#empty.has(path) !== isEmpty)
       this.#options.changed();
-    }
-    return undefined;
+    if (withFiles === undefined) delete this.identities[path];
+    else this.identities[path] = withFiles;
+    if (isEmpty) this.#empty.add(path);
+    else this.#empty.delete(path);
+    return found;
   }
 }
 
 /** By path, the identity of the directory in which the task's slot has had files. */
-function readExpected({ annotations }: Task): Readonly<Record<string, string>> {
-  return toStringMap(parseJson(readLabel(annotations.labels, taskMarkers.directoryClaims) ?? "{}"));
+function readClaims(
+  { annotations }: Task,
+  label: string = taskMarkers.directoryClaims,
+): Readonly<Record<string, string>> {
+  return toStringMap(parseJson(readLabel(annotations.labels, label) ?? "{}"));
 }
 
 function listPaths({ spec }: Task): readonly string[] {

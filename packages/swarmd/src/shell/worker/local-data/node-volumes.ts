@@ -56,15 +56,14 @@ export function createNodeVolumes(options: NodeVolumesOptions): NodeVolumes {
     },
   });
   const { markers } = volumes;
-  const directories = new DirectoryGuard({ ...options, changed: () => reporter.changed() });
-  const { identities, localPaths } = directories;
+  const watching = { ...options, changed: () => reporter.changed() };
+  const directories = new DirectoryGuard(watching);
   const anonymous = new AnonymousVolumes(volumes, options);
   const reporter: CopyReporter = new CopyReporter({
     ...options,
     listImageVolumes: () => anonymous.listUnknown(),
     markers,
-    identities,
-    localPaths,
+    directories,
   });
   /** The held tasks for which the engine has created volumes, until they start. */
   const unstarted = new Set<string>();
@@ -107,7 +106,9 @@ export function createNodeVolumes(options: NodeVolumesOptions): NodeVolumes {
       },
       watch: (task, exit) => {
         void directories.watch(task, exit);
-        void anonymous.watch(task);
+        void anonymous
+          .watch(task)
+          .then(() => markers.watch(anonymous.withKept(task), exit, watching));
       },
       release: (taskId) => anonymous.release(taskId),
     },

@@ -1,4 +1,5 @@
 // What a node does for each volume request. docs/inside/stateful.md explains how they fit together.
+
 import { readRequestName } from "@swarmkit/spec/directories";
 import { blankMarker } from "@swarmkit/spec/records";
 import { wireTexts } from "@swarmkit/spec/text";
@@ -13,7 +14,7 @@ import {
 import type { TreeFailure } from "../../../core/model/backup-trees.ts";
 import { activate } from "./activation.ts";
 import type { Bytes } from "./disk.ts";
-import { inspectPath, isLocalPath, locateSubpath } from "./host-paths.ts";
+import { identifyDirectory, inspectPath, isLocalPath, locateSubpath } from "./host-paths.ts";
 import type { LocalVolumes, VolumeRequest } from "./local-volumes.ts";
 import { hasFiles, markerPath } from "./marker-file.ts";
 import { VolumeError } from "./volume-error.ts";
@@ -43,7 +44,9 @@ export const handlers: Handlers = {
       const size = query.size && {
         bytes: await disk.measureUsage(await volumes.locateData(name, signal), signal),
       };
-      return { ...(await inspectPath(disk, path)), ...size, idShift, isLocal, staleTaskIds };
+      const found = await inspectPath(disk, path);
+      const identity = found.pathType === "directory" ? await identifyDirectory(disk, path) : "";
+      return { ...found, ...size, identity, idShift, isLocal, staleTaskIds };
     }
     await volumes.reports.report();
     const { marker, directory } = await volumes.markers.find(name, signal);

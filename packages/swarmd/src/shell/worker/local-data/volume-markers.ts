@@ -1,5 +1,6 @@
 // Reads and changes the markers of this node's volumes. Changes are serialized, so that either a task starts on a copy
 // or a move takes the copy away, but never both.
+
 import type { MarkerChange, Task, VolumeCopy } from "@swarmkit/proto/types";
 import {
   anonymousVolumeName,
@@ -16,6 +17,7 @@ import { Semaphore } from "../../base/semaphore.ts";
 import { ExecutorError } from "../executor/port.ts";
 import type { EngineVolume, VolumeEngine } from "../executor/volume-engine.ts";
 import type { Disk } from "./disk.ts";
+import { pollDuring } from "./first-files.ts";
 import { hasFiles, readMarker, writeMarker } from "./marker-file.ts";
 import { findEarlierReason, setAside } from "./old-copies.ts";
 
@@ -24,6 +26,10 @@ const temporaryName = /^swarmkit\.|\.incoming-[0-9a-f]{8}$/;
 
 export function isTrackedVolume(name: string): boolean {
   return !temporaryName.test(name);
+}
+
+interface ListedCopy extends VolumeCopy {
+  readonly isEmpty: boolean;
 }
 
 export class VolumeMarkers {
@@ -39,17 +45,19 @@ export class VolumeMarkers {
   }
 
   /** Returns undefined if this node keeps no markers. */
-  async list(signal: AbortSignal): Promise<readonly VolumeCopy[] | undefined> {
+  async list(signal: AbortSignal): Promise<readonly ListedCopy[] | undefined> {
     if (!(await this.#disk.keepsMarkers(this.#engine))) return undefined;
     // This waits for every volume plugin, so it must not hold up the starts of tasks.
     const volumes = await this.#engine.inspectVolumes(signal);
     return await this.exclusively(async () => {
-      const copies: VolumeCopy[] = [];
+      const copies: ListedCopy[] = [];
       for (const volume of volumes) {
         const marker = isTrackedVolume(volume.Name) ? await read(this.#disk, volume) : blankMarker;
         // A used host can have thousands of anonymous volumes. One counts once a task has mounted it by its name.
         if (marker.generation === 0 && anonymousVolumeName.test(volume.Name)) continue;
-        if (marker.dataId !== "") copies.push({ name: volume.Name, marker });
+        if (marker.dataId === "") continue;
+        const isEmpty = isPlain(volume) && (await this.#isEmpty(volume.Mountpoint));
+        copies.push({ name: volume.Name, marker, isEmpty });
       }
       return copies;
     });
@@ -119,6 +127,24 @@ export class VolumeMarkers {
     }
   }
 
+  /** Calls `changed` for each of the task's volumes that gets its first files. Never rejects. */
+  async watch(
+    task: Task,
+    exit: Promise<unknown>,
+    options: Parameters<typeof pollDuring>[1],
+  ): Promise<void> {
+    const mounts = await this.#listMounts(task).catch(() => []);
+    const watching = mounts
+      .filter((it) => it.isWritable)
+      .map(async ({ name }) => {
+        const volume = await this.#engine.findVolume(name);
+        if (volume === undefined || !isPlain(volume)) return;
+        await pollDuring(exit, options, async () => !(await this.#isEmpty(volume.Mountpoint)));
+        options.changed();
+      });
+    await Promise.allSettled(watching);
+  }
+
   async apply({ name, marker, basedOn }: MarkerChange, signal: AbortSignal): Promise<void> {
     await this.change(name, signal, (old) =>
       versionOf(old) === basedOn && marker !== undefined ? toMarker(marker) : old,
@@ -166,10 +192,20 @@ export class VolumeMarkers {
     return this.#lock.run(work);
   }
 
+  /** What cannot be read may have files. */
+  async #isEmpty(directory: string): Promise<boolean> {
+    return !(await hasFiles(this.#disk, directory).catch(() => true));
+  }
+
   async #listMounts(task: Task): Promise<readonly VolumeMount[]> {
     const mounts = listVolumeMounts(task).filter(({ name }) => isTrackedVolume(name));
     return mounts.length > 0 && (await this.#disk.keepsMarkers(this.#engine)) ? mounts : [];
   }
+}
+
+/** The engine mounts any other volume only while a container uses it, so its directory does not show its files. */
+function isPlain({ Driver, Options }: EngineVolume): boolean {
+  return Driver === "local" && Object.keys(Options ?? {}).length === 0;
 }
 
 function admit(marker: CopyMarker, task: Task, mount: VolumeMount, now: Millis): CopyMarker {

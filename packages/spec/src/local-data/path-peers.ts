@@ -1,0 +1,36 @@
+// Finds the services that mount the same host path as a replica, or a path inside or around it.
+
+import type { Service } from "@swarmkit/proto/types";
+import { ownerIdOf } from "../releases/runs.ts";
+import { isGlobal } from "../service-mode.ts";
+import { cacheByIdentity, type SwarmState } from "../swarm-state.ts";
+import { listMounted, type MountedData } from "./data.ts";
+import { isDataPath, isWithin } from "./directories.ts";
+import { findRole } from "./roles.ts";
+import { slotOfService } from "./volume-mounts.ts";
+
+export interface PathPeer {
+  readonly service: Service;
+  readonly mount: MountedData;
+}
+
+/** A global service has each node's own files, and an owner stands for its runs. */
+const listPathUsers = cacheByIdentity((services: readonly Service[]) =>
+  services
+    .filter(({ spec }) => !isGlobal(spec) && ownerIdOf(spec) === undefined)
+    .flatMap((service) =>
+      listMounted(slotOfService(service, 1))
+        .filter(({ kind, name }) => kind === "path" && isDataPath(name))
+        .map((mount) => ({ service, mount })),
+    ),
+);
+
+/** Includes the replica's own service if that writes. Two readers do not depend on each other. */
+export function listPathPeers(state: SwarmState, { isWritable, name }: MountedData): readonly PathPeer[] {
+  return listPathUsers(state.find("service", { by: "all" })).filter(
+    ({ mount, service }) =>
+      (isWritable || mount.isWritable) &&
+      (isWithin(name, mount.name) || isWithin(mount.name, name)) &&
+      findRole(state, slotOfService(service, 1), mount) !== "scratch",
+  );
+}

@@ -1,0 +1,213 @@
+// Decides which nodes may run a protected replica whose host paths no record places yet. The leader asks the nodes who has
+// files there, and stores the answers as a survey.
+
+import type { Node, Task } from "@swarmkit/proto/types";
+import { meetsConstraints } from "../constraint.ts";
+import { isNodeInvalid } from "../fitness/judge-fitness.ts";
+import { resourceKinds } from "../labels.ts";
+import { isWanted } from "../liveness.ts";
+import { nameSome } from "../parse/name-some.ts";
+import { hasFeature } from "../policies/node-features.ts";
+import { isPending } from "../problems/membership.ts";
+import { defineRecordKind, escapeKey, type RecordKind } from "../records/record-kind.ts";
+import { findRecord, type SwarmState } from "../swarm-state.ts";
+import { newestFirst } from "../text/time.ts";
+import { type Binding, bindingsOf, findDataNode } from "./bindings.ts";
+import { fitsOnOneNode, hostPathOf, isDataPath, isOnShare, toHostName } from "./directories.ts";
+import {
+  findNodeOf,
+  findServiceAndStack,
+  findStackHome,
+  listDirectories,
+} from "./directory-locator.ts";
+import { listPathPeers } from "./path-peers.ts";
+import { protectsPlace } from "./protection.ts";
+import { findLabels } from "./roles.ts";
+import { formatDoubt, hasStarted } from "./task-moves.ts";
+
+/** What the nodes, by ID, have last said about one of a service's paths. A node that does not answer keeps its last answer. */
+export interface PathSurvey {
+  readonly service: string;
+  readonly path: string;
+  /** The nodes with files on their own disks, with the path on a share, and with neither. */
+  readonly local: readonly string[];
+  readonly shared: readonly string[];
+  readonly empty: readonly string[];
+  /** Set only while tasks wait, so that each placement gets new answers. */
+  readonly isCurrent: boolean;
+  /** The node that the user has chosen for the tasks that wait. */
+  readonly chosenId: string;
+}
+
+export const noSurvey: PathSurvey = {
+  service: "",
+  path: "",
+  local: [],
+  shared: [],
+  empty: [],
+  isCurrent: false,
+  chosenId: "",
+};
+
+export const surveyRecords: RecordKind<PathSurvey> = defineRecordKind<PathSurvey>(
+  resourceKinds.pathSurvey,
+  "The nodes that have files at the absolute paths of new tasks",
+  { ...noSurvey, local: [], shared: [], empty: [] },
+);
+
+export function toSurveyKey({ path, service }: Pick<PathSurvey, "path" | "service">): string {
+  return `${escapeKey(path)}:${service}`;
+}
+
+export interface OpenPath {
+  readonly binding: Binding;
+  readonly survey: PathSurvey;
+  /** The nodes that meet the task's constraints. */
+  readonly nodes: readonly Node[];
+}
+
+export interface PathVerdict {
+  readonly path: string;
+  /** Whether the nodes have yet to answer. */
+  readonly isAwaited?: boolean;
+  /** Undefined if any node will do. */
+  readonly nodeIds?: readonly string[] | undefined;
+  /** Set if no node may run the task. */
+  readonly doubt?: string;
+}
+
+/** Returns the paths of an unassigned task for which there is a choice of nodes, and which neither a home nor a record decides. */
+export function listOpenPaths(state: SwarmState, task: Task): readonly OpenPath[] {
+  if (task.nodeId !== "" || !task.spec.container?.mounts.some(hostPathOf)) return [];
+  if (!protectsPlace(state, findLabels(state, task))) return [];
+  const nodes = state
+    .find("node", { by: "all" })
+    .filter((it) => !isPending(it) && meetsConstraints(task.spec, it));
+  if (nodes.length < 2) return [];
+  const { service } = findServiceAndStack(state, task);
+  const own = findDataNode(state, task);
+  const homePaths = findStackHome(state, task)?.paths ?? [];
+  return bindingsOf(state, task).flatMap((binding) => {
+    const { directory, isFree, isProject, kind, name: path, role } = binding;
+    if (kind !== "path" || role === "scratch" || !isDataPath(path)) return [];
+    if (isProject || homePaths.includes(path)) return [];
+    if (binding.isWritable && directory !== undefined && !(isFree && binding.isUnused)) return [];
+    // A replica that its other data keeps on its node continues with what it has had there.
+    if (own?.isRequired && own.nodeId === findLastNodeId(state, task, binding)) return [];
+    const subject = { service, path };
+    const survey = findRecord(state, surveyRecords, toSurveyKey(subject));
+    return { binding, nodes, survey: survey ?? { ...noSurvey, ...subject } };
+  });
+}
+
+export function judgePaths(state: SwarmState, task: Task): readonly PathVerdict[] {
+  return listOpenPaths(state, task).map((open) => ({
+    path: open.survey.path,
+    ...judgePath(state, task, open),
+  }));
+}
+
+function judgePath(state: SwarmState, task: Task, open: OpenPath): Omit<PathVerdict, "path"> {
+  const { binding, nodes, survey } = open;
+  if (survey.chosenId !== "") return { nodeIds: [survey.chosenId] };
+  if (!survey.isCurrent) return { isAwaited: true };
+  const eligible = new Set(nodes.map(({ id }) => id));
+  const among = (ids: readonly string[]): string[] =>
+    [...new Set(ids)].filter((id) => eligible.has(id));
+  const [local, shared] = [among(survey.local), among(survey.shared)];
+  const found = [...local, ...shared];
+  const isPerNode = !fitsOnOneNode(state.get("service", task.serviceId)?.spec ?? {});
+  if (isPerNode && binding.isWritable) return { nodeIds: orAny(omitTaken(state, task, found)) };
+  const users = isPerNode ? [] : listUsers(state, task, binding);
+  const writerIds = among(users.flatMap((it) => (it.isWritable ? it.nodeId : [])));
+  if (writerIds.some((id) => shared.includes(id))) return { nodeIds: shared };
+  // A writer's node that has not answered is presumed to have the files.
+  const withFiles = writerIds.filter((id) => !survey.empty.includes(id));
+  if (withFiles.length > 0) return { nodeIds: withFiles };
+  const isWritten = binding.isWritable || (!isPerNode && listPathPeers(state, binding).length > 0);
+  if (isWritten && local.length > 0 && found.length > 1)
+    return toDoubt(open, found, (names) => `${names} each have files there`);
+  const nodeIds = orAny(found) ?? orAny(writerIds) ?? orAny(among(users.map((it) => it.nodeId)));
+  const silentIds = nodeIds === undefined ? listSilent(state, task, open) : [];
+  if (silentIds.length === 0) return { nodeIds };
+  return toDoubt(
+    open,
+    silentIds,
+    (names) => `no node has reported files there, but ${names} cannot be asked`,
+  );
+}
+
+function orAny(nodeIds: readonly string[]): readonly string[] | undefined {
+  return nodeIds.length > 0 ? nodeIds : undefined;
+}
+
+function toDoubt(
+  { nodes, survey }: OpenPath,
+  nodeIds: readonly string[],
+  describe: (names: string) => string,
+): Pick<PathVerdict, "doubt"> {
+  const names = nodes.filter(({ id }) => nodeIds.includes(id)).map((it) => toHostName(it).hostname);
+  return { doubt: formatDoubt(survey.path, describe(nameSome(names.sort()))) };
+}
+
+/** Replicas that each have their own node take those with files first. */
+function omitTaken(state: SwarmState, task: Task, nodeIds: readonly string[]): readonly string[] {
+  const others = state
+    .find("task", { by: "service", serviceId: task.serviceId })
+    .filter((it) => isWanted(it) && it.slot !== task.slot);
+  return nodeIds.filter((id) => !others.some(({ nodeId }) => nodeId === id));
+}
+
+/** Returns where the path's other users are: by their records, and by their tasks, which may not have started yet. */
+function listUsers(
+  state: SwarmState,
+  task: Task,
+  binding: Binding,
+): readonly { readonly nodeId: string; readonly isWritable: boolean }[] {
+  const isOwnSlot = (it: Task): boolean => it.serviceId === task.serviceId && it.slot === task.slot;
+  return listPathPeers(state, binding).flatMap(({ mount: { isWritable, name }, service }) => {
+    const recorded = listDirectories(state, name)
+      .filter((it) => it.service === service.spec.annotations.name && it.isWritable)
+      .filter((it) => !isOnShare(it) && !(it.isUnused && service.id === task.serviceId))
+      .flatMap((it) => findNodeOf(state, it)?.id ?? []);
+    const assigned = state
+      .find("task", { by: "service", serviceId: service.id })
+      .filter(
+        (it) => isWanted(it) && !isOwnSlot(it) && !isNodeInvalid(state.get("node", it.nodeId)),
+      )
+      .map(({ nodeId }) => nodeId);
+    return [...recorded, ...assigned].map((nodeId) => ({ nodeId, isWritable }));
+  });
+}
+
+/**
+ * Returns the nodes that may have the files, but have never answered. A node that is unable to answer holds up only a
+ * writer that it could run, and a slot that has run before waits only for the node on which it has.
+ */
+function listSilent(
+  state: SwarmState,
+  task: Task,
+  { binding, nodes, survey }: OpenPath,
+): readonly string[] {
+  if (binding.isUnused) return [];
+  const lastId = findLastNodeId(state, task, binding);
+  const mayHave = (node: Node): boolean =>
+    hasFeature(node, "host-paths") || (binding.isWritable && node.spec.availability === "ACTIVE");
+  return nodes
+    .filter((it) => mayHave(it) && !survey.empty.includes(it.id) && it.id === (lastId ?? it.id))
+    .map(({ id }) => id);
+}
+
+function findLastNodeId(
+  state: SwarmState,
+  { serviceId, slot }: Task,
+  binding: Binding,
+): string | undefined {
+  if (binding.directory !== undefined) return findNodeOf(state, binding.directory)?.id;
+  const [last] = state
+    .find("task", { by: "slot", serviceId, slot })
+    .filter((it) => hasStarted(it) || it.status.state === "SHUTDOWN")
+    .filter((it) => it.spec.container?.mounts.some((one) => hostPathOf(one) === binding.name))
+    .sort(newestFirst);
+  return last?.nodeId;
+}

@@ -1,0 +1,36 @@
+// Tells which of a stack's services have no failover, because their data is protected.
+
+import type { ClusterSpec, Mount, ServiceSpec } from "@swarmkit/proto/types";
+import { listDataMounts, roleOf } from "@swarmkit/spec/data-model";
+import { mountRolesPolicy } from "@swarmkit/spec/data-policies";
+import { protectDataRow, readSetting } from "@swarmkit/spec/defaults";
+import { declinesStickyVolumes } from "@swarmkit/spec/directories";
+import { isCronJob } from "@swarmkit/spec/releases";
+import { toPrintable } from "@swarmkit/spec/text";
+import type { StackPlan } from "../plan/plan.ts";
+import { toPlannedSpec } from "../plan/service-plan.ts";
+
+export function describeWaits({ services }: StackPlan, cluster: ClusterSpec | undefined): string {
+  const waiting = services.filter((step) => listTies(toPlannedSpec(step), cluster).length > 0);
+  if (waiting.every(({ kind }) => kind === "keep")) return "";
+  const names = waiting.map((step) => {
+    const spec = toPlannedSpec(step);
+    const mayBeShare = listTies(spec, cluster).every(
+      (it) => it.type === "BIND" && roleOf(spec, it) === "shared",
+    );
+    return `${step.wanted.key}${mayBeShare ? " (unless it is on a share)" : ""}`;
+  });
+  return `Note: if the host with their data fails, these services wait for it: ${toPrintable(names.join(", "))}. To mark a mount as disposable, or as storage that the hosts share, add '${mountRolesPolicy.label}: /cache=scratch,/uploads=shared' to deploy.labels\n`;
+}
+
+/** The leader turns the anonymous volumes into named ones. */
+function listTies(spec: ServiceSpec, cluster: ClusterSpec | undefined): readonly Mount[] {
+  const isProtected =
+    readSetting(protectDataRow, spec, cluster) && !declinesStickyVolumes(spec.annotations);
+  if (spec.replicated === undefined || isCronJob(spec) || !isProtected) return [];
+  const anonymous = (spec.task.container?.mounts ?? []).filter(
+    (it) =>
+      it.type === "VOLUME" && it.source === "" && !it.readonly && roleOf(spec, it) !== "scratch",
+  );
+  return [...listDataMounts(spec), ...anonymous];
+}

@@ -1,0 +1,116 @@
+// Asks the nodes who has files at the open paths of the tasks that wait for a node. Reads tasks and nodes, and writes surveys.
+
+import type { Node, Task } from "@swarmkit/proto/types";
+import { isWanted } from "@swarmkit/spec";
+import { listOpenPaths, type PathSurvey, surveyRecords, toSurveyKey } from "@swarmkit/spec/data-model";
+import { hostPathOf } from "@swarmkit/spec/directories";
+import type { VolumeInspection } from "@swarmkit/spec/local-data";
+import { hasFeature } from "@swarmkit/spec/policies";
+import { earliest, type Millis } from "../lib/time.ts";
+import { changeRecord, findRecord, listRecords, putRecord, removeRecord } from "../records/records.ts";
+import type { JobPlanner, JobWorld } from "../store/job-planner.ts";
+import type { Batch, Commit, StoreEvent } from "../store/types.ts";
+
+/** A task that waits continues this soon after the user has copied or removed files. */
+const repeatMs: Millis = 10_000;
+
+export interface SurveyJob {
+  readonly survey: PathSurvey;
+  readonly nodes: readonly Node[];
+}
+
+/** By node ID. Omits the nodes that have not answered. */
+export type SurveyAnswers = ReadonlyMap<string, VolumeInspection>;
+
+export class PathSurveyor implements JobPlanner<SurveyJob, SurveyAnswers> {
+  /** The unassigned tasks that have a host path. */
+  readonly #taskIds = new Set<string>();
+  /** By the key of each survey that tasks need, when to ask again. Undefined while the nodes are being asked. */
+  readonly #dueAt = new Map<string, Millis | undefined>();
+
+  concerns(event: StoreEvent): boolean {
+    if (event.table === "task") return this.#taskIds.has(event.object.id) || awaitsNode(event.object);
+    if (event.table === "service" && event.kind === "remove") return true;
+    return this.#taskIds.size > 0 && ["cluster", "node", "resource", "service"].includes(event.table);
+  }
+
+  start(world: JobWorld): readonly SurveyJob[] {
+    const { store } = world;
+    for (const { id } of store.find("task", { by: "all" }).filter(awaitsNode)) this.#taskIds.add(id);
+    for (const [key, it] of listRecords(store, surveyRecords)) if (it.isCurrent) this.#dueAt.set(key, 0);
+    return this.tick(world);
+  }
+
+  handle({ events }: Commit, world: JobWorld): readonly SurveyJob[] {
+    for (const event of events)
+      if (event.table === "task" && awaitsNode(event.object)) this.#taskIds.add(event.object.id);
+    if (events.some(({ kind, table }) => table === "service" && kind === "remove")) removeUnused(world.store);
+    return this.tick(world);
+  }
+
+  tick({ now, store }: JobWorld): readonly SurveyJob[] {
+    const needed = this.#listNeeded(store);
+    for (const [key, dueAt] of this.#dueAt) {
+      if (needed.has(key) || dueAt === undefined) continue;
+      this.#dueAt.delete(key);
+      store.update((tx) => changeRecord(tx, surveyRecords, key, { isCurrent: false, chosenId: "" }));
+    }
+    return [...needed].flatMap(([key, job]) => {
+      if (this.#dueAt.has(key) && (this.#dueAt.get(key) ?? Infinity) > now) return [];
+      this.#dueAt.set(key, undefined);
+      return job;
+    });
+  }
+
+  finished({ survey }: SurveyJob, answers: SurveyAnswers, world: JobWorld): readonly SurveyJob[] {
+    const { now, store } = world;
+    const key = toSurveyKey(survey);
+    const old = findRecord(store, surveyRecords, key) ?? survey;
+    const list = (kind: Answer): readonly string[] => [
+      ...old[kind].filter((id) => !answers.has(id) && store.get("node", id)),
+      ...[...answers].flatMap(([id, it]) => (classify(it) === kind ? id : [])),
+    ].sort();
+    const lists = { local: list("local"), shared: list("shared"), empty: list("empty") };
+    store.update((tx) => putRecord(tx, surveyRecords, key, { ...old, ...lists, isCurrent: true }));
+    this.#dueAt.set(key, now + repeatMs);
+    return this.tick(world);
+  }
+
+  nextDeadline(): Millis | undefined {
+    return earliest([...this.#dueAt.values()]);
+  }
+
+  #listNeeded(store: Batch): ReadonlyMap<string, SurveyJob> {
+    const jobs = new Map<string, SurveyJob>();
+    for (const id of this.#taskIds) {
+      const task = store.get("task", id);
+      if (task === undefined || !awaitsNode(task)) this.#taskIds.delete(id);
+      else
+        for (const { nodes, survey } of listOpenPaths(store, task))
+          jobs.set(toSurveyKey(survey), { survey, nodes: nodes.filter(canAnswer) });
+    }
+    return jobs;
+  }
+}
+
+type Answer = "local" | "shared" | "empty";
+
+/** A release that does not tell shares apart counts as having its own files. */
+function classify({ hasFiles, isLocal }: VolumeInspection): Answer {
+  if (isLocal === false) return "shared";
+  return hasFiles ? "local" : "empty";
+}
+
+function awaitsNode(task: Task): boolean {
+  return task.nodeId === "" && isWanted(task) && task.spec.container?.mounts.some(hostPathOf) === true;
+}
+
+function canAnswer(node: Node): boolean {
+  return node.status.state !== "DOWN" && hasFeature(node, "host-paths");
+}
+
+function removeUnused(store: Batch): void {
+  for (const [key, { service }] of listRecords(store, surveyRecords))
+    if (store.find("service", { by: "name", name: service }).length === 0)
+      store.update((tx) => removeRecord(tx, surveyRecords, key));
+}

@@ -1,0 +1,137 @@
+// A directory whose identity has changed is not the data, even if it has files.
+import { expect, test } from "vitest";
+import { statusRecords } from "../../../packages/spec/src/backups/index.ts";
+import { detectOtherDirectories } from "../../../packages/spec/src/problems/detect-swarm.ts";
+import { succeed } from "../../../packages/swarmd/src/core/lib/outcome.ts";
+import { changeRecord, findRecord } from "../../../packages/swarmd/src/core/records/records.ts";
+import { BackupHosts, backupLabels } from "./backup-hosts.ts";
+import { answerEngineCalls, AnsweringHosts as Hosts, server, web } from "./directory-hosts.ts";
+
+class AnsweringBackupHosts extends BackupHosts {
+  override extendHandlers(handlers) {
+    return answerEngineCalls(this, handlers);
+  }
+}
+
+const path = "/srv/shop/data";
+const changed = web("./data", "command: new");
+
+async function deploy<T extends Hosts>(
+  hosts: T,
+  defaults: string,
+  compose = web("./data"),
+): Promise<T> {
+  await hosts.ctl(`cluster update --defaults ${defaults}`);
+  await hosts.ctl("stack deploy", compose);
+  await hosts.writeFiles(path);
+  return hosts;
+}
+
+function cloneAgain(hosts: Hosts): void {
+  hosts.node("node-2").rename("/srv/shop", "/srv/shop.old");
+  hosts.node("node-2").write(path, { ".gitkeep": "" });
+}
+
+function listProblems(hosts: Hosts): readonly string[] {
+  return detectOtherDirectories({ state: hosts.view } as never).map(({ name }) => name);
+}
+
+test.each(["is back", "is given up"])(
+  "a protected task waits until its directory %s",
+  async (fate) => {
+    const hosts = await deploy(new Hosts(), "safe");
+    await hosts.setPower("node-2", false);
+    cloneAgain(hosts);
+    await hosts.setPower("node-2", true);
+    expect(hosts.runningOn).toEqual([]);
+    expect(listProblems(hosts)).toEqual([`node-2:${path}`]);
+    expect(await hosts.ctl("task why shop_web")).toContain("volume choose PATH --node NODE");
+    if (fate === "is back") {
+      hosts.node("node-2").remove("/srv/shop");
+      hosts.node("node-2").rename("/srv/shop.old", "/srv/shop");
+    } else await hosts.ctl(`volume choose ${path} --node node-2`);
+    await hosts.wait(300_000);
+    expect(hosts.runningOn).toEqual(["node-2"]);
+    expect(listProblems(hosts)).toEqual([]);
+  },
+);
+
+test("a deployment from a new clone stops nothing if the data is protected", async () => {
+  const hosts = await deploy(new Hosts(), "safe");
+  const { tasks } = hosts;
+  cloneAgain(hosts);
+  expect(await hosts.ctl("stack deploy", changed, server, 1)).toContain("is not the directory");
+  expect(hosts.tasks).toEqual(tasks);
+});
+
+test.each([false, true])(
+  "an unprotected task runs on another directory, which is not backed up (restarted: %s)",
+  async (isRestarted) => {
+    const compose = (more = "") =>
+      web("./data", `deploy: {labels: ${JSON.stringify(backupLabels)}}, ${more}`);
+    const hosts = await deploy(new AnsweringBackupHosts(), "docker", compose());
+    cloneAgain(hosts);
+    if (isRestarted) {
+      expect(await hosts.ctl("stack deploy", compose("command: new"))).toContain(
+        "is not the directory",
+      );
+      await hosts.wait(3000);
+      expect(listProblems(hosts)).toHaveLength(1);
+    }
+    expect(hosts.runningOn).toEqual(["node-2"]);
+    await hosts.enableBackups();
+    // A scheduled backup first waits for its obstacle to pass.
+    hosts.swarm.write((tx) =>
+      succeed(changeRecord(tx, statusRecords, "shop_web", { requested: 1 })),
+    );
+    await hosts.work(() => findRecord(hosts.view, statusRecords, "shop_web")?.error !== "");
+    expect(findRecord(hosts.view, statusRecords, "shop_web")).toMatchObject({
+      savedAt: 0,
+      error: expect.stringContaining(`volume choose ${path} --node node-2`),
+    });
+  },
+);
+
+test("a restore into a new directory makes that the data", async () => {
+  const compose = web("./data", `deploy: {labels: ${JSON.stringify(backupLabels)}}`);
+  const hosts = await deploy(new AnsweringBackupHosts(), "safe", compose);
+  await hosts.enableBackups();
+  await hosts.setPower("node-2", false);
+  hosts.node("node-2").remove(path);
+  await hosts.setPower("node-2", true);
+  hosts.requestRestore("shop_web", { force: true });
+  await hosts.work(() => hosts.runningOn.length > 0);
+  await hosts.ctl("service update --force shop_web");
+  expect(hosts.node("node-2").read(path)).toEqual({ file: "written" });
+  expect(listProblems(hosts)).toEqual([]);
+});
+
+test("a mounted file and a read-only directory may be replaced", async () => {
+  const hosts = new Hosts();
+  const node = hosts.node("node-2");
+  const provide = (): void => {
+    node.remove("/srv/shop");
+    node.write("/srv/shop", { "app.conf": "", "site/index.html": "" });
+  };
+  provide();
+  await hosts.ctl("cluster update --defaults safe");
+  await hosts.ctl("stack deploy", web("./site:/site:ro', './app.conf"));
+  await hosts.wait(5000);
+  provide();
+  await hosts.ctl("service update --force shop_web");
+  await hosts.wait(5000);
+  expect(listProblems(hosts)).toEqual([]);
+});
+
+test.each(["docker", "safe"])("a renamed project needs only --home (%s)", async (defaults) => {
+  const hosts = await deploy(new Hosts(), defaults);
+  const { tasks } = hosts;
+  hosts.node("node-2").rename("/srv/shop", "/srv/prod");
+  const checkout = { ...server, dir: "/srv/prod" };
+  expect(await hosts.ctl("stack deploy shop", changed, checkout, 1)).toContain(
+    "add --home node-2:/srv/prod",
+  );
+  expect(hosts.tasks).toEqual(tasks);
+  await hosts.ctl("stack deploy shop --home node-2:/srv/prod", changed, checkout);
+  expect([...hosts.seen].at(-1)).toBe("node-2:/srv/prod/data");
+});
