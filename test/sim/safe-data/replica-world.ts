@@ -14,7 +14,7 @@ import { TaskCommands } from "../volumes/task-commands.ts";
 import { isStaging } from "../volumes/task-mounts.ts";
 import type { VolumeHost } from "../volumes/volume-host.ts";
 import { VolumeWorld } from "../volumes/volume-world.ts";
-import { isNamedByUser, rolesLabel } from "./changes.ts";
+import { imageVolume, isNamedByUser, rolesLabel } from "./changes.ts";
 import { HostDisks } from "./host-disks.ts";
 import { type Container, ReplicaOracle } from "./replica-oracle.ts";
 
@@ -147,6 +147,7 @@ export class ReplicaWorld extends VolumeWorld implements RepositoryWorld {
 
   #watch(host: VolumeHost): void {
     host.unwatch();
+    host.node.imageVolumes.set("store", [imageVolume]);
     const { enter } = host.agent;
     host.agent.enter = async (task, state) => {
       const refusal = await enter(task, state);

@@ -49,8 +49,13 @@ export class User {
     if (Object.keys(project).length === 0) return;
     const line = `stack deploy -d --prune --resolve-image never ${stack}`;
     const files = { "compose.yaml": toComposeFile(project) };
+    const added = Object.keys(project).filter((it) => !this.#world.findService(`${stack}_${it}`));
     const { exitCode } = await this.run(line, manner, files);
-    if (exitCode === 0) this.#project = project;
+    if (exitCode !== 0) return;
+    this.#project = project;
+    // A file that introduces different programs together with their common data states that they share it.
+    if (new Set(added.map((it) => project[it]?.["image"] ?? "box")).size > 1)
+      for (const name of added) this.#world.replicas.acceptWriters(`${stack}_${name}`);
   }
 
   /** Rules: a refusal changes nothing, and consent to the risks that it names overcomes it. */
