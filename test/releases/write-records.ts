@@ -246,7 +246,14 @@ async function writeDirectly({ control }: RunningRelease): Promise<void> {
   await createRecord(client, copyLeaseRecords, "test-lease", lease);
   const survey = { ...noSurvey, service: "db", path: "/srv/data", local: ["one"], empty: ["two"] };
   await createRecord(client, surveyRecords, "test", survey);
-  const unmounted = { name: "former", service: "db", slot: 1, target: "/data" };
+  const unmounted = {
+    name: "former",
+    service: "db",
+    stack: "",
+    program: "db",
+    slot: 1,
+    target: "/data",
+  };
   await createRecord(client, stateful.unmountedRecords, "former", unmounted);
   const warning = { count: 2, subject: "db", service: "", node: nodeId, message: "a warning" };
   await createRecord(client, warningRecords, "test", warning);

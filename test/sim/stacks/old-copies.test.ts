@@ -1,5 +1,6 @@
 // Whatever displaces data leaves an old copy, which `volume ls --old` lists and `volume revert` puts back.
 import { expect, test } from "vitest";
+import { getCodec } from "../../../packages/proto/src/index.ts";
 import { reportCopies } from "../../../packages/swarmd/src/core/local-data/copy-reports.ts";
 import { toArchive } from "../node/memory-programs.ts";
 import { backupLabels } from "./backup-hosts.ts";
@@ -34,7 +35,7 @@ async function afterMove(flags?: string) {
 
 /** Follows the advice of a message. */
 async function follow(hosts: OldCopyHosts, message: string): Promise<string> {
-  const [, line = ""] = /run 'swarmctl (volume revert [^']+)'/.exec(message) ?? [];
+  const [, line = ""] = /'swarmctl (volume revert [^']+)'/.exec(message) ?? [];
   return await hosts.ctl(line);
 }
 
@@ -146,6 +147,51 @@ test.each([
   expect(await hosts.listOld()).toEqual([expect.stringMatching(`^${name} .* unmounted$`)]);
 });
 
+test("the data of a pruned service goes to the service that has its image and its path", async () => {
+  const hosts = new OldCopyHosts();
+  await hosts.ctl("stack deploy", compose("a"));
+  hosts.node(hosts.runningOn[0]).write("shop_a", first);
+  await hosts.ctl("stack deploy --prune", compose("b").replace('"db":', '"renamed":'));
+  await hosts.ctl("volume revert shop_a");
+  expect(hosts.runningOn.map((it) => hosts.node(it).read("shop_b"))).toEqual([first]);
+});
+
+test("under the safe defaults, an accepted risk is undone with the command that it names", async () => {
+  const hosts = new OldCopyHosts();
+  await hosts.ctl("cluster update --defaults safe");
+  await hosts.ctl("stack deploy", compose("a"));
+  const node = hosts.node(hosts.runningOn[0]);
+  node.write("shop_a", first);
+  await hosts.wait(40_000);
+  const refusal = await hosts.ctl("stack deploy", compose("b"), server, 1);
+  await hosts.ctl("stack deploy --accept-risk drop:shop_db:/data", compose("b"));
+  await hosts.wait(40_000);
+  expect([...node.prune().keys()]).toEqual([]);
+  await follow(hosts, refusal);
+  expect(hosts.runningOn.map((it) => hosts.node(it).read("shop_b"))).toEqual([first]);
+});
+
+test("an anonymous volume is an old copy once a named one has taken over its files", async () => {
+  const hosts = new OldCopyHosts();
+  await hosts.ctl("cluster update --defaults safe");
+  await hosts.ctl("stack deploy", compose("a").replace("a:/data", "/data"));
+  const node = hosts.node(hosts.runningOn[0]);
+  const [anonymous] = node.listVolumes();
+  node.write(anonymous, first);
+  await hosts.ctl("stack deploy", compose("a"));
+  expect(node.read("shop_a")).toEqual(first);
+  node.write("shop_a", second);
+  expect(await hosts.loadOld()).toMatchObject([{ name: anonymous, reason: "unmounted" }]);
+  await hosts.ctl(`volume revert ${anonymous}`);
+  expect([node.read("shop_a"), hosts.runningOn]).toEqual([first, [node.hostname]]);
+});
+
+test("a move without a copy is undone", async () => {
+  const { hosts, other } = await withVolume();
+  await follow(hosts, await hosts.ctl(`service move db.1 ${other} --no-copy`));
+  expect([hosts.node(other).read("data"), hosts.runningOn]).toEqual([first, [other]]);
+});
+
 test("the data of a removed service needs a target", async () => {
   const { hosts, own } = await withVolume();
   await hosts.ctl("service rm db");
@@ -205,7 +251,7 @@ test("a removed stack keeps Compose blocked on the host that has only an old cop
   const isBlocked = (hostname: string) => {
     const node = hosts.node(hostname);
     const copies = node.listVolumes().map((name) => ({ name, marker: node.markerOf(name) }));
-    const report = { hostname, copies, directories: {}, localPaths: {}, stacks: ["shop"] };
+    const report = getCodec("ReportCopiesRequest").create({ hostname, copies, stacks: ["shop"] });
     return hosts.swarm.write((tx) => reportCopies(report, tx, hostname)).value.stacks.shop;
   };
   expect([isBlocked(own), isBlocked(other)]).toEqual([true, false]);

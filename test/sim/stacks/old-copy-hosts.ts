@@ -1,8 +1,11 @@
 // Three hosts on which commands move, restore and revert data.
 import { buffer } from "node:stream/consumers";
+import type { DeepPartial, Node } from "../../../packages/proto/gen/types.ts";
 import { RpcError } from "../../../packages/swarmctl/src/client/rpc-error.ts";
 import type { Handlers } from "../../../packages/swarmctl/src/testing/fake-client.ts";
+import { listNodes } from "../../../packages/swarmd/src/core/control/nodes.ts";
 import { succeed } from "../../../packages/swarmd/src/core/lib/outcome.ts";
+import { unwrap } from "../../../packages/swarmd/src/shell/base/refusal-error.ts";
 import { aNode } from "../../../packages/swarmd/src/testing/builders.ts";
 import { Random } from "../engine/random.ts";
 import { MoveHost } from "../volumes/move-host.ts";
@@ -38,12 +41,11 @@ export class OldCopyHosts extends BackupHosts {
   protected override extendHandlers(handlers: Handlers): Handlers {
     return {
       ...handlers,
-      ListNodes: (request) => {
-        const response = structuredClone(handlers.ListNodes(request));
-        for (const node of response.nodes.filter(({ id }) => id !== "leader"))
-          node.description.engine.engineVersion = "28.5.0";
-        return response;
-      },
+      ListNodes: (request) => ({
+        nodes: unwrap(listNodes(request, this.view, this.swarm.controlContext())).nodes.map(
+          withEngine,
+        ),
+      }),
       callEngine: async ({ nodeId, method, path, upload }) => {
         if (!this.isReachable(nodeId)) throw new RpcError("UNAVAILABLE", "the node is down");
         if (path.startsWith("/swarmd/projects/")) return { body: {} };
@@ -71,4 +73,10 @@ export class OldCopyHosts extends BackupHosts {
   async findOld(reason: string): Promise<string> {
     return (await this.loadOld()).find((it) => it.reason === reason).name;
   }
+}
+
+/** Commands ask only the nodes that have an engine. */
+function withEngine(node: Node): DeepPartial<Node> {
+  const engine = { ...node.description?.engine, engineVersion: "28.5.0" };
+  return node.id === "leader" ? node : { ...node, description: { ...node.description, engine } };
 }

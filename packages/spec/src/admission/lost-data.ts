@@ -18,6 +18,8 @@ import { mountRolesPolicy } from "../policies/data-policies.ts";
 import { isUnusedCopy } from "../records/volume-copies.ts";
 import { stackOf } from "../stack/labels.ts";
 import { cacheByIdentity, findRecord, type SwarmState } from "../swarm-state.ts";
+import { nodeName } from "../text/names.ts";
+import { formatRevertCommand } from "../text/restore-command.ts";
 import {
   explainAnonymousLoss,
   findDiscardedVolumes,
@@ -121,7 +123,14 @@ function findLoss(
     ? explainAnonymousLoss(mount, after, proposal)
     : describeLoss(proposal.state, mount, after, stackOf(service) !== undefined);
   const isOnlyRisk = before === undefined || !isOnHost(mount) || loss.isOnlyRisk;
-  return { ...found, ...loss, reason: `service ${who} ${loss.reason}`, isOnlyRisk };
+  const remedy = [loss.remedy, offerRevert(owned)].filter(Boolean).join("; ");
+  return { ...found, ...loss, reason: `service ${who} ${loss.reason}`, remedy, isOnlyRisk };
+}
+
+function offerRevert({ binding }: OwnedData): string | undefined {
+  if (!binding?.isWritable || !binding.node || binding.kind === "anonymous") return undefined;
+  const revert = formatRevertCommand(binding.name, nodeName(binding.node));
+  return `the files stay as an old copy, which '${revert}' puts back`;
 }
 
 type Loss = Pick<DataChange, "reason" | "remedy" | "isOnlyRisk">;

@@ -1,6 +1,8 @@
 // Lists the old copies of the whole swarm, and finds the mount that has taken the place of each.
 
 import type { Resource, Service } from "@swarmkit/proto/types";
+import { programOf } from "../pods/writers.ts";
+import { isOneOff } from "../records/one-offs.ts";
 import { escapeKey } from "../records/record-kind.ts";
 import type { CopyRecord } from "../records/volume-copies.ts";
 import { inForce, listVersions } from "../releases/in-force.ts";
@@ -92,12 +94,18 @@ function changedAt(resource: Resource | undefined): number {
   return updatedAt === undefined ? 0 : toMs(updatedAt);
 }
 
-/** Returns the named volumes and paths of each slot of this version. Its owner stands for a run. */
-export function listMountings(state: SwarmState, service: Service): readonly Mounting[] {
+/** Returns the named volumes and paths of each slot of this version. Its owner stands for a run or a one-off task. */
+export function listMountings(
+  state: SwarmState,
+  service: Service,
+  idleSlots: readonly number[] = [],
+): readonly Mounting[] {
   const { spec } = service;
   const mounts = spec.task.container?.mounts ?? [];
-  if (mounts.length === 0 || ownerIdOf(spec) !== undefined) return [];
-  const slots = spec.replicated ? listSlots(state, service) : [isGlobal(spec) ? 0 : 1];
+  if (mounts.length === 0 || ownerIdOf(spec) !== undefined || isOneOff(spec)) return [];
+  const slots = spec.replicated
+    ? [...new Set([...listSlots(state, service), ...idleSlots])]
+    : [isGlobal(spec) ? 0 : 1];
   return slots.flatMap((slot) => {
     const user = slotOfService(service, slot);
     return listMounted(user).flatMap((data) => {
@@ -118,12 +126,17 @@ export function findSuccessor(state: SwarmState, name: string): string | undefin
     .flatMap((service) => listMountings(state, inForce(state, service)));
   if (all.some((it) => it.name === name)) return name;
   const former = findRecord(state, unmountedRecords, escapeKey(name));
-  return all.find(
-    ({ target, user }) =>
-      user.serviceAnnotations.name === former?.service &&
-      user.slot === former.slot &&
-      target === former.target,
-  )?.name;
+  if (former === undefined) return undefined;
+  const isRemoved = state.find("service", { by: "name", name: former.service }).length === 0;
+  const isHeir = ({ spec }: Service): boolean =>
+    isRemoved
+      ? stackOf({ spec }) === former.stack && programOf(spec.task) === former.program
+      : spec.annotations.name === former.service;
+  const [heir, other] = all.filter(
+    (it) => it.user.slot === former.slot && it.target === former.target && isHeir(it.service),
+  );
+  // A volume with `o: bind` is listed twice, and as a path last.
+  return other === undefined || other.service === heir?.service ? (other ?? heir)?.name : undefined;
 }
 
 /** Returns the old copies that a stack has left under the names that its Compose file uses. */

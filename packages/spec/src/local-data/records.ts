@@ -187,6 +187,9 @@ export interface UnmountedRecord {
   /** A volume's name, or a host path. */
   readonly name: string;
   readonly service: string;
+  /** These recognize the service after it has been renamed. `program` is its image, without a version. */
+  readonly stack: string;
+  readonly program: string;
   readonly slot: number;
   /** Where the container had the data. A sidecar's path has its mark. */
   readonly target: string;
@@ -195,5 +198,5 @@ export interface UnmountedRecord {
 export const unmountedRecords: RecordKind<UnmountedRecord> = defineRecordKind<UnmountedRecord>(
   resourceKinds.unmounted,
   "The volumes and directories that services no longer mount",
-  { name: "", service: "", slot: 0, target: "" },
+  { name: "", service: "", stack: "", program: "", slot: 0, target: "" },
 );

@@ -39,4 +39,4 @@ export {
   listCredentialSources,
   withCurrentCredentials,
 } from "./updates.ts";
-export { listWriters, type Writer } from "./writers.ts";
+export { listWriters, programOf, type Writer } from "./writers.ts";

@@ -76,7 +76,7 @@ describe("service move", () => {
       "db.1 is moving to b: copying the last changes and verifying the copy",
       "db.1 is moving to b: starting the new task",
       "db.1 moved to b",
-      "The original data is kept on a; to remove it, run 'swarmctl volume rm --node a data wal'",
+      "The original data is kept on a; to remove it, run 'swarmctl volume rm --node a data wal'; to put it back, run 'swarmctl volume revert VOLUME --node a'",
       "",
     ]);
   });

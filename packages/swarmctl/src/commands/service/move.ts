@@ -1,7 +1,7 @@
 import { findRecord } from "@swarmkit/proto/records";
 import type { Task } from "@swarmkit/proto/types";
 import { isWanted } from "@swarmkit/spec";
-import { currentOf, findDataNode } from "@swarmkit/spec/data-model";
+import { currentOf, findDataNode, listData, listDisplaced } from "@swarmkit/spec/data-model";
 import {
   isMoveOver,
   listVolumeMounts,
@@ -13,6 +13,7 @@ import {
 } from "@swarmkit/spec/local-data";
 import { findMoveGroup } from "@swarmkit/spec/local-data-operations";
 import { findUnawareManagers } from "@swarmkit/spec/policies";
+import { formatRevertCommand } from "@swarmkit/spec/text";
 import { CliError, usageError } from "../../base/errors.ts";
 import { type WaitFlags, waitFlags } from "../../cli/flags/wait-flags.ts";
 import { describeMove, describeOldCopies } from "../../format/local-data/moves.ts";
@@ -86,8 +87,18 @@ export const serviceMove: AnyCommand = defineCommand<Flags>({
     // The source marks its copy as discarded when it next reports, which this request brings forward.
     if (skipsCopy && source && mount)
       await inspectCopy(client, source, mount.name).catch(() => undefined);
+    if (skipsCopy && flags.quiet !== true) await offerReverts(context, task);
   },
 });
+
+async function offerReverts({ client, tell }: CommandContext, task: Task): Promise<void> {
+  const names = listData(task).map(({ name }) => name);
+  const copies = names.length === 0 ? [] : await readLocalData(client, listDisplaced);
+  for (const { hostname, name } of copies.filter((it) => names.includes(it.name))) {
+    const revert = formatRevertCommand(name, hostname);
+    tell(`${hostname} has an old copy of ${name}; to put it back, run '${revert}'\n`);
+  }
+}
 
 /** Accepts `SERVICE.SLOT`, or the name of a service that has one replica. */
 async function findSlot(

@@ -1,9 +1,17 @@
 // Notes the data that a change has taken from a service, whichever client or rollback has caused it.
 
-import type { Service } from "@swarmkit/proto/types";
-import { listCopies, listDirectories, listMountings, roleOf } from "@swarmkit/spec/data-model";
+import type { Mount, Service } from "@swarmkit/proto/types";
+import {
+  listCopies,
+  listDirectories,
+  listMountings,
+  listSlotRecords,
+  roleOf,
+} from "@swarmkit/spec/data-model";
 import { unmountedRecords } from "@swarmkit/spec/local-data";
+import { programOf } from "@swarmkit/spec/pods";
 import { escapeKey } from "@swarmkit/spec/records";
+import { stackOf } from "@swarmkit/spec/stack";
 import { isEqual } from "../../lib/equal.ts";
 import { findRecord, listRecords, putRecord, removeRecord } from "../../records/records.ts";
 import type { Batch, ReadView, StoreEvent } from "../../store/types.ts";
@@ -11,6 +19,7 @@ import type { Batch, ReadView, StoreEvent } from "../../store/types.ts";
 export function followMounts(store: Batch, event: StoreEvent): void {
   if (event.table !== "service") return;
   const before = event.kind === "update" ? event.old : event.object;
+  if (!mountsOf(before)?.length && !mountsOf(event.object)?.length) return;
   if (event.kind === "update" && isEqual(mountsOf(before), mountsOf(event.object))) return;
   compareMounts(store, before, store.get("service", before.id));
 }
@@ -26,22 +35,29 @@ export function reviewMounts(store: Batch): void {
 }
 
 function compareMounts(store: Batch, before: Service, after: Service | undefined): void {
-  const mounted = new Set(after && listMountings(store, after).map(({ name }) => name));
+  const service = before.spec.annotations.name;
+  // A slot that has been scaled away returns to its data, for as long as the mounts stay.
+  const slots = listSlotRecords(store, service).map(({ slot }) => slot);
+  const mounted = new Set(after && listMountings(store, after, slots).map(({ name }) => name));
   for (const key of [...mounted].map(escapeKey))
     if (findRecord(store, unmountedRecords, key))
       store.update((tx) => removeRecord(tx, unmountedRecords, key));
-  const service = before.spec.annotations.name;
-  for (const { isWritable, name, target, user } of listMountings(store, before)) {
+  const owner = {
+    service,
+    stack: stackOf(before) ?? "",
+    program: programOf(before.spec.task) ?? "",
+  };
+  for (const { isWritable, name, target, user } of listMountings(store, before, slots)) {
     const isScratch = mountsOf(before)?.some(
       (it) => it.target === target && roleOf(before.spec, it) === "scratch",
     );
     if (!isWritable || isScratch || mounted.has(name) || !hasCopies(store, name)) continue;
-    const record = { name, service, slot: user.slot, target };
+    const record = { name, ...owner, slot: user.slot, target };
     store.update((tx) => putRecord(tx, unmountedRecords, escapeKey(name), record));
   }
 }
 
-function mountsOf({ spec }: Service) {
+function mountsOf({ spec }: Service): readonly Mount[] | undefined {
   return spec.task.container?.mounts;
 }
 
