@@ -1,14 +1,24 @@
 import { once } from "node:events";
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { createConnection, createServer, type Server, type Socket } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, onTestFinished, test } from "vitest";
+import type { Task } from "../../packages/proto/gen/types.ts";
+import { getCodec } from "../../packages/proto/src/index.ts";
+import {
+  toAnonymousMount,
+  toKeptSource,
+  withTakeoverOf,
+} from "../../packages/spec/src/local-data/kept-mounts.ts";
+import { joinMembers, mainRole } from "../../packages/spec/src/pods/members.ts";
 import { systemClock } from "../../packages/swarmd/src/shell/base/clock.ts";
 import { silentLogger } from "../../packages/swarmd/src/shell/base/log.ts";
 import { DockerExecutor } from "../../packages/swarmd/src/shell/worker/docker/docker-executor.ts";
 import type { Controller } from "../../packages/swarmd/src/shell/worker/executor/port.ts";
-import { aNode } from "../../packages/swarmd/src/testing/builders.ts";
+import { hostDisk } from "../../packages/swarmd/src/shell/worker/local-data/host-disk.ts";
+import { createNodeVolumes } from "../../packages/swarmd/src/shell/worker/local-data/node-volumes.ts";
+import { aNode, aTask } from "../../packages/swarmd/src/testing/builders.ts";
 import { executorContract } from "../../packages/swarmd/src/testing/executor-contract.ts";
 import { callEngine } from "../../scripts/lib/engine/engine-api.ts";
 import { ensureTestImage } from "../../scripts/lib/images/test-image.ts";
@@ -19,6 +29,8 @@ import { anEngineTask } from "../lib/specs/engine-task.ts";
 const { SWARMKIT_TEST_ENGINE: socketPath = "" } = process.env;
 const image = "swarmkit-test:latest";
 const nodeId = "node-docker-test";
+/** A task's own volumes are recognized by the length of its IDs. */
+const longNodeId = "node".padEnd(25, "0");
 const unaborted = new AbortController().signal;
 
 if (hasEngineFor("the Docker executor")) {
@@ -172,6 +184,7 @@ describe.runIf(socketPath !== "")("the Docker executor", () => {
 
 describe.runIf(socketPath !== "")("the Docker executor and its engine", () => {
   test("a task's anonymous volumes are removed even if its container is already gone", testVolumes);
+  test("a pod's anonymous volumes reach its next tasks, and then a named volume", testKeptVolumes);
   test("a new task is rejected if its volume exists with different options", testVolumeOptions);
 
   test("an engine outage fails no task, and an exit during the outage is reported afterward", async () => {
@@ -237,6 +250,97 @@ async function testVolumes(): Promise<void> {
   await executor.removeOrphan(forgotten.id);
   expect(await listOwnVolumes()).toEqual([]);
   await callEngine(socketPath, { method: "DELETE", path: "/volumes/kept" });
+}
+
+/** Each task appends its name to a file in an image's volume, in both of its containers. */
+async function testKeptVolumes(): Promise<void> {
+  const name = "swarmkit-test:declares";
+  await ensureTestImage(socketPath, name, ["VOLUME /data /kept/"]);
+  const executor = await open();
+  const engine = executor.volumeEngine;
+  let tasks: readonly Task[] = [];
+  const life = new AbortController();
+  onTestFinished(() => life.abort());
+  const { guard, reporter } = createNodeVolumes({
+    engine,
+    disk: hostDisk,
+    tasks: () => tasks,
+    hostname: () => "one",
+    clock: systemClock,
+    log: silentLogger,
+    signal: life.signal,
+  });
+  const reported = new Set<string>();
+  await reporter.connected({
+    announceShutdown: async () => undefined,
+    reportCopies: async ({ imageVolumes }) => {
+      for (const target of imageVolumes.flatMap(({ targets }) => targets)) reported.add(target);
+      return getCodec("ReportCopiesResponse").create({});
+    },
+  });
+  onTestFinished(() => reporter.disconnected());
+  const run = async (word: string, isLabeled: boolean, mounts: readonly object[] = []) => {
+    const task = aKeepingTask(word, name, mounts);
+    const created = isLabeled
+      ? task
+      : { ...task, annotations: { ...task.annotations, labels: {} } };
+    const controller = executor.controller(created);
+    tasks = [task];
+    await guard.prepare(
+      created,
+      unaborted,
+      () => controller.prepare(unaborted),
+      (it) => controller.remove(it),
+    );
+    await guard.start(created, unaborted);
+    await controller.start(unaborted);
+    guard.watch(task, Promise.resolve());
+    await controller.shutdown(unaborted);
+    await guard.release(task.id);
+    await controller.remove(unaborted);
+  };
+  const read = async (volume: string) =>
+    readFileSync(`${(await engine.findVolume(volume))?.Mountpoint}/log`, "utf8");
+  const [main = "", side = ""] = ["/data", "@side:/data"].map((target) =>
+    toKeptSource("keeps", target, true).replace("{{.Task.Slot}}", "1"),
+  );
+  try {
+    await run("first", false);
+    await run("second", true);
+    await run("third", true, [
+      withTakeoverOf({ ...toAnonymousMount("/data"), source: "keeps-named" }, main),
+    ]);
+    expect(await Promise.all([main, side, "keeps-named"].map(read))).toEqual([
+      "first\nsecond\n",
+      "first\nsecond\nthird\n",
+      "first\nsecond\nthird\n",
+    ]);
+    expect([...reported].sort()).toEqual(["/data", "/kept", "@side:/data", "@side:/kept"]);
+    expect(await engine.listVolumes(`swarmkit.${longNodeId}.`)).toEqual([]);
+  } finally {
+    for (const volume of await engine.listVolumes("keeps-")) await engine.removeVolume(volume);
+  }
+}
+
+/** The start waits for the health checks, and so for the writes. */
+function aKeepingTask(word: string, image: string, mounts: readonly object[]): Task {
+  const script = `trap exit TERM; echo ${word} >> /data/log; : >/tmp/up; sleep 1000 & wait`;
+  const healthcheck = { test: ["CMD-SHELL", "test -e /tmp/up"], interval: { nanos: 1e8 } };
+  const toSpec = (own: readonly object[]) =>
+    getCodec("TaskSpec").create({
+      container: { image, command: ["sh", "-c", script], healthcheck, mounts: own },
+    });
+  return aTask({
+    id: `${word}${process.pid}`.padEnd(25, "0"),
+    nodeId: longNodeId,
+    slot: 1,
+    serviceAnnotations: { name: "keeps" },
+    annotations: { labels: { "swarmkit.ts.keeps-volumes": "" } },
+    spec: joinMembers([
+      { ...mainRole, name: "app", spec: toSpec(mounts) },
+      { ...mainRole, name: "side", kind: "SIDECAR", spec: toSpec([]) },
+    ]),
+  });
 }
 
 async function testVolumeOptions(): Promise<void> {

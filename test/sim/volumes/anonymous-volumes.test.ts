@@ -1,7 +1,16 @@
 // Anonymous volumes and the volumes of images stay with their replica, on nodes that run the real volume code.
+
 import { expect, test } from "vitest";
+import { getCodec } from "../../../packages/proto/src/index.ts";
+import {
+  parseJson,
+  readServiceSpec,
+  toDockerService,
+} from "../../../packages/spec/src/docker/index.ts";
+import { writeJson } from "../../../packages/spec/src/template/index.ts";
 import type { UserPrincipal } from "../../../packages/swarmd/src/core/model/principal.ts";
 import { aUser } from "../../../packages/swarmd/src/testing/access-world.ts";
+import { present } from "../engine/present.ts";
 import { ReplicaWorld } from "../safe-data/replica-world.ts";
 
 const declared = { image: "box", volumes: ["/a"] };
@@ -270,4 +279,56 @@ test("an adopted volume's files go to the first of several replicas", async () =
   const deploy = { labels: { "swarmkit.ts.protect-data": "true" } };
   await world.deploy({ db: { image: "box", scale: 3, volumes: ["data:/a"], deploy } }, perSlot);
   expect(world.read()).toEqual([files, {}, {}]);
+});
+
+test("a removed stack comes back with the files of its backup", async () => {
+  const world = new World();
+  const labels = { "swarmkit.ts.backup": "@yearly", "swarmkit.ts.backup-method": "live" };
+  const db = { ...fromImage, volumes: ["/b"], deploy: { labels } };
+  await world.ctl(safe);
+  await world.deploy({ db });
+  const files = [world.write("row"), world.write("other", "/b")];
+  await world.ctl("backup run shop_db", "stack rm shop");
+  for (const { name, node } of world.hosts)
+    for (const volume of node.listVolumes())
+      await world.ctl(`volume rm --force --node ${name} ${volume}`);
+  await world.deploy({ db: { ...db, scale: 0 } });
+  await world.ctl("backup restore shop_db", "service scale shop_db=1");
+  expect([world.read(), world.read("/b")]).toEqual(files);
+  await world.ctl("backup restore shop_db --as drill", "service update --force drill");
+  expect(new Set(world.list().map(({ source }) => source)).size).toBe(2);
+  expect(world.read()).toEqual([files[0], files[0]].flat());
+});
+
+test("the Docker API shows the mounts as they were written, and its updates keep the others", async () => {
+  const world = new World();
+  await world.ctl(safe);
+  await world.deploy({ db: { ...fromImage, volumes: ["/b"] } });
+  const service = present(world.findService("shop_db"), "shop_db");
+  const { Spec } = JSON.parse(writeJson(toDockerService(service)));
+  const { Mounts } = Spec.TaskTemplate.ContainerSpec;
+  expect(Mounts).toEqual([{ Type: "volume", Target: "/b" }]);
+  const json = parseJson(JSON.stringify(Spec));
+  const posted = json.ok
+    ? readServiceSpec(json.value, { apiVersion: 47, stored: service.spec })
+    : json;
+  const spec = getCodec("ServiceSpec").create(posted.ok ? posted.value : {});
+  const request = { serviceId: service.id, serviceVersion: service.meta.version, spec };
+  await world.connect().call("UpdateService", request);
+  expect(world.findService("shop_db")?.spec.task).toEqual(service.spec.task);
+});
+
+test("a task that learns of the switch only when it must stop hands its files over", async () => {
+  const world = new World();
+  await world.deploy({ db: declared });
+  const files = world.write("row");
+  const { agent } = present(
+    world.hosts.find(({ name }) => name === world.list()[0]?.host),
+    "host",
+  );
+  agent.isCutOff = true;
+  await world.ctl(safe, "service update --detach --force shop_db");
+  agent.isCutOff = false;
+  await world.wait(30_000);
+  expect([world.list()[0]?.source.includes("-anon."), world.read()]).toEqual([true, files]);
 });

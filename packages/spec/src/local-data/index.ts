@@ -15,23 +15,6 @@ export {
   withRivals,
 } from "./current-copies.ts";
 export {
-  addKeptMounts,
-  hasMarkedMounts,
-  isKeptMount,
-  keptOriginOf,
-  listKeptPaths,
-  pathKeyOf,
-  serviceOfKeptVolume,
-  takenOverBy,
-  toAnonymousMount,
-  toKeptPrefix,
-  toPlainMount,
-  toWrittenMounts,
-  toWrittenSpec,
-  withMounts,
-  withTakeoverOf,
-} from "./kept-mounts.ts";
-export {
   hasDriverSettings,
   hasStickyVolumes,
   isLocalVolume,

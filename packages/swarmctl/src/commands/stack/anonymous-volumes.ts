@@ -3,7 +3,7 @@
 
 import type { Finding, ServiceSpec } from "@swarmkit/proto/types";
 import { roleOf } from "@swarmkit/spec/data-model";
-import { pathKeyOf, toWrittenMounts } from "@swarmkit/spec/local-data";
+import { pathKeyOf, toWrittenMounts } from "@swarmkit/spec/kept-mounts";
 import { toWarning } from "@swarmkit/spec/local-data-operations";
 import type { CommandContext } from "../../operations/command/context.ts";
 import {

@@ -108,13 +108,14 @@ export interface Sample {
   readonly unasked: readonly Task[];
 }
 
-/** Examines the named services' running tasks, apart from those that keep their volumes. */
+/** Examines the named services' running tasks. */
 export async function sampleImageVolumes(
   context: CommandContext,
   names: readonly string[],
   selection?: Selection,
 ): Promise<Sample> {
-  const tasks = names.length === 0 ? [] : await listRunningTasks(context, names);
+  const running = names.length === 0 ? [] : await listRunningTasks(context, names);
+  const tasks = running.filter((task) => selection?.isThorough || !keepsVolumes(task));
   const samples = [...Map.groupBy(tasks, ({ nodeId }) => nodeId)].map(
     async ([nodeId, own]): Promise<Sample> => {
       try {
@@ -167,9 +168,7 @@ async function listRunningTasks(
   const serviceIds = services.map(({ id }) => id);
   if (serviceIds.length === 0) return [];
   const { tasks } = await client.call("ListTasks", { filters: { serviceIds } });
-  return tasks.filter(
-    (task) => isWanted(task) && toRunning(task) !== undefined && !keepsVolumes(task),
-  );
+  return tasks.filter((task) => isWanted(task) && toRunning(task) !== undefined);
 }
 
 function explain({ path, outerVolume, sidecar }: ImageVolume): string {

@@ -1,18 +1,20 @@
 // Finds the files that an update discards because their anonymous volume belongs to a task, and not to its replica.
 
-import type { Finding, ServiceSpec, Task } from "@swarmkit/proto/types";
+import type { Finding, Mount, ServiceSpec, Task } from "@swarmkit/proto/types";
 import { nameRisk } from "@swarmkit/spec/admission";
-import { protectsData, roleOf } from "@swarmkit/spec/data-model";
+import { meantBy, protectsData, roleOf } from "@swarmkit/spec/data-model";
 import { protectDataPolicy } from "@swarmkit/spec/data-policies";
-import { isLocalVolume, pathKeyOf, toWrittenMounts } from "@swarmkit/spec/local-data";
+import { pathKeyOf, toWrittenMounts } from "@swarmkit/spec/kept-mounts";
+import { isLocalVolume, slotOfService, toVolumeMount } from "@swarmkit/spec/local-data";
 import { describePath, toWarning } from "@swarmkit/spec/local-data-operations";
 import { splitMark } from "@swarmkit/spec/pods";
 import { stackOf } from "@swarmkit/spec/stack";
+import type { SwarmState } from "@swarmkit/spec/swarm-state";
 import { readSwarm } from "../../client/load-state.ts";
 import type { CommandContext } from "../command/context.ts";
 import type { Risk } from "../risks.ts";
 import { type Sample, sampleImageVolumes, toUnaskedWarning } from "./check-image-volumes.ts";
-import { type ImageVolume, isEmptyVolume } from "./image-volumes.ts";
+import { type ImageVolume, isEmptyVolume, keepsVolumes } from "./image-volumes.ts";
 
 /** Each takes a request, so more volumes at one path count as having files. */
 const examinedVolumesMax = 20;
@@ -40,46 +42,35 @@ export async function findDiscards(
   { canCancel }: { readonly canCancel: boolean },
 ): Promise<Discards> {
   const names = changes.map(({ before }) => before.annotations.name);
-  const sample = await sampleImageVolumes(context, names, { withDeclared: true });
+  const sample = await sampleImageVolumes(context, names, { isThorough: true });
   const found = { losses: [] as Finding[], risks: [] as Risk[], doubts: [] as Finding[] };
   for (const change of changes) {
     const spec = change.after ?? change.before;
     const { name } = spec.annotations;
     const isOwn = (task: Task): boolean => task.serviceAnnotations.name === name;
     const own = sample.volumes.filter(({ task }) => isOwn(task));
-    const isUnknown = sample.unasked.some(isOwn);
-    if (own.length === 0 && !isUnknown) continue;
+    const unasked = sample.unasked.filter(isOwn);
+    if (own.length === 0 && unasked.length === 0) continue;
     const wasProtected = await isProtected(context, change.before);
     const isStrict = wasProtected || (await isProtected(context, spec));
-    const remedy = wasProtected ? upgradeRemedy : adviseProtection(spec);
-    const named = listNamedTargets(change);
-    const toRisk = (target: string, reason: string): Risk => ({
-      reason,
-      remedy,
-      risk: nameDrop(name, target),
-    });
+    const named = await listEmptyTargets(context, change);
     for (const [target, volumes] of Map.groupBy(own, toTarget)) {
       if (roleOf(spec, { target }) === "scratch" || (await areEmpty(context, volumes))) continue;
       const subject = `the files in ${describeAnonymous(name, target)}`;
       const reason = `this change discards ${subject}`;
-      if (isStrict || named.includes(target)) found.risks.push(toRisk(target, reason));
+      const remedy = wasProtected ? adviseProtected(volumes) : adviseProtection(spec);
+      const late = adviseLabel("future data");
+      if (isStrict || named.includes(target))
+        found.risks.push({ reason, remedy, risk: nameDrop(name, target) });
       else
-        found.losses.push(
-          toWarning(
-            "dropped-volume",
-            subject,
-            reason,
-            canCancel ? remedy : adviseLabel("future data"),
-          ),
-        );
+        found.losses.push(toWarning("dropped-volume", subject, reason, canCancel ? remedy : late));
     }
-    if (!isUnknown) continue;
+    if (unasked.length === 0) continue;
     const doubt = toUnaskedWarning(name);
-    const targets = named.length === 0 && isStrict ? ["/"] : named;
-    if (targets.length === 0) found.doubts.push(doubt);
-    found.risks.push(
-      ...targets.map((it) => ({ ...toRisk(it, doubt.reason), remedy: doubt.remedy })),
-    );
+    const mayLose = !unasked.every(keepsVolumes);
+    const targets = named.length === 0 && isStrict && mayLose ? ["/"] : named;
+    if (targets.length === 0 && mayLose) found.doubts.push(doubt);
+    found.risks.push(...targets.map((target) => ({ ...doubt, risk: nameDrop(name, target) })));
   }
   return { ...sample, ...found };
 }
@@ -93,7 +84,8 @@ export async function findHiddenFiles(
   const declared = (change.before.task.container?.mounts ?? []).map(({ target }) =>
     pathKeyOf(target),
   );
-  const names = listNamedTargets(change)
+  const names = listNamedMounts(change)
+    .map(({ target }) => pathKeyOf(target))
     .filter((target) => !declared.includes(target))
     .map((target) => nameDrop(name, target));
   if (names.length === 0) return [];
@@ -105,15 +97,28 @@ function nameDrop(service: string, target: string): string {
   return nameRisk("drop", service, splitMark(target)[1]);
 }
 
-/** Returns the paths that get a named volume, and had no mount or an anonymous one. */
-function listNamedTargets({ after, before }: Replacement): readonly string[] {
-  const old = (before.task.container?.mounts ?? []).filter(
-    ({ source, type }) => type !== "VOLUME" || source !== "",
+/** Returns the named volumes at the paths that had no mount or an anonymous one. */
+function listNamedMounts({ after, before }: Replacement): readonly Mount[] {
+  const taken = (before.task.container?.mounts ?? [])
+    .filter(({ source, type }) => type !== "VOLUME" || source !== "")
+    .map(({ target }) => pathKeyOf(target));
+  return toWrittenMounts(after?.task.container?.mounts ?? []).filter(
+    (mount) => isLocalVolume(mount) && !taken.includes(pathKeyOf(mount.target)),
   );
-  return toWrittenMounts(after?.task.container?.mounts ?? [])
-    .filter(isLocalVolume)
-    .map(({ target }) => pathKeyOf(target))
-    .filter((target) => !old.some((it) => pathKeyOf(it.target) === target));
+}
+
+/** Returns the paths at which those volumes start empty. One that already has data has been filled on purpose. */
+async function listEmptyTargets(
+  { client }: CommandContext,
+  change: Replacement,
+): Promise<readonly string[]> {
+  const user = slotOfService({ id: "", spec: change.before }, 1);
+  const isEmpty = (state: SwarmState, { source }: Mount): boolean =>
+    meantBy(state, toVolumeMount(source, true, user)?.name ?? source).length === 0;
+  const mounts = await readSwarm(client, (state) =>
+    listNamedMounts(change).filter((it) => isEmpty(state, it)),
+  );
+  return mounts.map(({ target }) => pathKeyOf(target));
 }
 
 export function isProtected({ client }: CommandContext, spec: ServiceSpec): Promise<boolean> {
@@ -132,8 +137,11 @@ export function adviseLabel(what: string): string {
   return `to keep ${what}, add '${protectDataPolicy.label}: "true"' to the service's deploy.labels`;
 }
 
-const upgradeRemedy =
-  "to keep them, first upgrade swarmd on the service's nodes, and run it as root";
+function adviseProtected(volumes: readonly ImageVolume[]): string {
+  return volumes.every(({ task }) => keepsVolumes(task))
+    ? "to keep them, try again when the node has reported the volume, which takes a moment"
+    : "to keep them, first upgrade swarmd on the service's nodes, and run it as root";
+}
 
 function adviseProtection(spec: ServiceSpec): string {
   const command = `swarmctl service update ${spec.annotations.name} --protect-data`;

@@ -27,8 +27,8 @@ export interface ImageVolume extends RunningContainer {
 }
 
 export interface Selection {
-  /** Whether to include the anonymous volumes that the spec mounts. */
-  readonly withDeclared?: boolean;
+  /** Whether to include the anonymous volumes that the spec mounts, and those that a task has yet to keep. */
+  readonly isThorough?: boolean;
 }
 
 /** The tasks must be on one node. Makes at most one request, and throws if the engine cannot be asked. */
@@ -44,12 +44,12 @@ export async function findImageVolumes(
 export function selectImageVolumes(
   tasks: readonly Task[],
   listed: readonly ListedContainer[],
-  { withDeclared = false }: Selection = {},
+  { isThorough = false }: Selection = {},
 ): readonly ImageVolume[] {
   return tasks
-    .filter((task) => !keepsVolumes(task))
+    .filter((task) => isThorough || !keepsVolumes(task))
     .flatMap((task) => toRunning(task) ?? [])
-    .flatMap((main) => findInTask(main, listed, withDeclared));
+    .flatMap((main) => findInTask(main, listed, isThorough && !keepsVolumes(main.task)));
 }
 
 /** The only volumes of its image that such a task does not keep are scratch space. */

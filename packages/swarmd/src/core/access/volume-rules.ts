@@ -1,8 +1,9 @@
 // The mounts that a deployer may use. Engines know a local volume only by its name, so a stack must own its data.
 
 import type { Driver, Mount, MountVolumeOptions, Service } from "@swarmkit/proto/types";
+import { toKeptPrefix } from "@swarmkit/spec/kept-mounts";
 import { mountMarkers } from "@swarmkit/spec/labels";
-import { anonymousVolumeName, hasDriverSettings, toKeptPrefix } from "@swarmkit/spec/local-data";
+import { anonymousVolumeName, hasDriverSettings } from "@swarmkit/spec/local-data";
 import { copyRecords, escapeKey, locationRecords } from "@swarmkit/spec/records";
 import { stackOf } from "@swarmkit/spec/stack";
 import { listRecords } from "../records/records.ts";

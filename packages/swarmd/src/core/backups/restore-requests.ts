@@ -30,14 +30,9 @@ import {
 } from "@swarmkit/spec/data-model";
 import { fileEntry, findHomeOf, toDistinctName } from "@swarmkit/spec/directories";
 import { inForce } from "@swarmkit/spec/in-force";
+import { toPlainMount, withMounts } from "@swarmkit/spec/kept-mounts";
 import { serviceMarkers } from "@swarmkit/spec/labels";
-import {
-  localVolumesOf,
-  slotOfService,
-  toKeptName,
-  toPlainMount,
-  withMounts,
-} from "@swarmkit/spec/local-data";
+import { localVolumesOf, slotOfService, toKeptName } from "@swarmkit/spec/local-data";
 import { mapMembers } from "@swarmkit/spec/pods";
 import { containerPolicies, stickyVolumesPolicy } from "@swarmkit/spec/policies";
 import { stackLabel, stackOf } from "@swarmkit/spec/stack";

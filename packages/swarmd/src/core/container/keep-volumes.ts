@@ -1,8 +1,8 @@
 // Gives a task's anonymous volumes the names of its slot, as the leader will once it knows of them.
 import type { Task } from "@swarmkit/proto/types";
 import { mountRolesPolicy } from "@swarmkit/spec/data-policies";
+import { addKeptMounts, isKeptMount, withMounts } from "@swarmkit/spec/kept-mounts";
 import { readLabel, taskMarkers } from "@swarmkit/spec/labels";
-import { addKeptMounts, isKeptMount, withMounts } from "@swarmkit/spec/local-data";
 import type { MemberRole } from "@swarmkit/spec/pods";
 
 /** Returns undefined unless the leader has told the node to keep the task's volumes. */

@@ -3,8 +3,8 @@
 import type { ImageVolumes, Node, Service, ServiceSpec, Task } from "@swarmkit/proto/types";
 import { canKeepVolumes, keepsAnonymousVolumes } from "@swarmkit/spec/data-model";
 import { mountRolesPolicy } from "@swarmkit/spec/data-policies";
+import { addKeptMounts } from "@swarmkit/spec/kept-mounts";
 import { readLabel, taskMarkers } from "@swarmkit/spec/labels";
-import { addKeptMounts } from "@swarmkit/spec/local-data";
 import { readKeepLabel } from "../container/keep-volumes.ts";
 import { withTaskLabels } from "../model/task-markers.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";

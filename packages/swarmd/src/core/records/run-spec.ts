@@ -9,8 +9,8 @@ import type {
 } from "@swarmkit/proto/types";
 import { defaultPlacement, defaultRestartPolicy, wantedNetworks } from "@swarmkit/spec";
 import { isPresetRestore } from "@swarmkit/spec/backups";
+import { takenOverBy, withTakeoverOf } from "@swarmkit/spec/kept-mounts";
 import { type Labels, readLabel, serviceMarkers } from "@swarmkit/spec/labels";
-import { takenOverBy, withTakeoverOf } from "@swarmkit/spec/local-data";
 import { parseShellWords } from "@swarmkit/spec/parse";
 import { affinityPolicy, strategyPolicy, zoneMaxPolicy } from "@swarmkit/spec/placement";
 import { joinMembers, listMembers, listSteps } from "@swarmkit/spec/pods";

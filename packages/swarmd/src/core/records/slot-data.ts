@@ -6,8 +6,9 @@ import { keyOfSlot, tracksSlots, waitsForNode } from "@swarmkit/spec/data-model"
 import { mountRolesPolicy, protectDataPolicy } from "@swarmkit/spec/data-policies";
 import { defaultsPolicy } from "@swarmkit/spec/defaults";
 import { findVersionFor, inForce } from "@swarmkit/spec/in-force";
+import { listKeptPaths } from "@swarmkit/spec/kept-mounts";
 import { readLabel } from "@swarmkit/spec/labels";
-import { listKeptPaths, localVolumesOf, slotRecords } from "@swarmkit/spec/local-data";
+import { localVolumesOf, slotRecords } from "@swarmkit/spec/local-data";
 import {
   type Labeled,
   type Policy,

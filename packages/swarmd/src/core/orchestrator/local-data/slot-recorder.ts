@@ -12,10 +12,10 @@ import {
 } from "@swarmkit/spec/data-model";
 import { directoryRecords, findMissingBind } from "@swarmkit/spec/directories";
 import { findVersionFor, listVersions } from "@swarmkit/spec/in-force";
+import { listKeptPaths } from "@swarmkit/spec/kept-mounts";
 import {
   hasStarted,
   isStateful,
-  listKeptPaths,
   localVolumesOf,
   moveMarkerOf,
   slotKey,

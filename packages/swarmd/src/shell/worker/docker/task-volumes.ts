@@ -7,8 +7,9 @@
 import { randomBytes } from "node:crypto";
 import { posix } from "node:path";
 import type { Task } from "@swarmkit/proto/types";
+import { toAnonymousMount } from "@swarmkit/spec/kept-mounts";
 import { readLabel, taskMarkers } from "@swarmkit/spec/labels";
-import { isLocalVolume, toAnonymousMount } from "@swarmkit/spec/local-data";
+import { isLocalVolume } from "@swarmkit/spec/local-data";
 import type { MemberRole } from "@swarmkit/spec/pods";
 import { keepVolumes, toTarget } from "../../../core/container/keep-volumes.ts";
 import { toMemberTask } from "../../../core/container/member-task.ts";

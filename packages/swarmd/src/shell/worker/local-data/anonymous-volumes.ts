@@ -6,9 +6,7 @@
 import { dirname, join } from "node:path";
 import type { ImageVolumes, Mount, Task } from "@swarmkit/proto/types";
 import { isWanted } from "@swarmkit/spec";
-import { otherMarkers } from "@swarmkit/spec/labels";
 import {
-  anonymousVolumeName,
   hasMarkedMounts,
   isKeptMount,
   keptOriginOf,
@@ -16,9 +14,12 @@ import {
   serviceOfKeptVolume,
   takenOverBy,
   withMounts,
-} from "@swarmkit/spec/local-data";
+} from "@swarmkit/spec/kept-mounts";
+import { otherMarkers } from "@swarmkit/spec/labels";
+import { anonymousVolumeName } from "@swarmkit/spec/local-data";
 import {
   isActive,
+  isSameSlot,
   type ListedContainer,
   taskIdOfContainer,
 } from "@swarmkit/spec/local-data-operations";
@@ -86,6 +87,10 @@ export class AnonymousVolumes {
   async admit(task: Task, signal: AbortSignal): Promise<Task> {
     if (readKeepLabel(task) === undefined && !hasMarkedMounts(task.spec)) return task;
     return await this.#withPledges(async (pledges) => {
+      // A task can be told to keep its volumes and to stop in one message.
+      for (const other of this.#options.tasks())
+        if (!isWanted(other) && isSameSlot(task, other))
+          await this.#examine(other, pledges, signal);
       await this.#redeemStopped(pledges);
       await this.#examine(task, pledges, signal);
       const kept = this.withKept(task);
@@ -124,7 +129,10 @@ export class AnonymousVolumes {
 
   /** Must succeed before the task's volumes are removed. A container that still runs follows its renamed directory. */
   async release(taskId: string): Promise<void> {
+    const { signal, tasks } = this.#options;
     await this.#withPledges(async (pledges) => {
+      const task = tasks().find(({ id }) => id === taskId);
+      if (task !== undefined) await this.#examine(task, pledges, signal);
       for (const [name, pledge] of pledges)
         if (pledge.taskId === taskId) await this.#redeem(name, pledge, pledges);
     });
@@ -193,7 +201,10 @@ export class AnonymousVolumes {
     const all = (kept.spec.container?.mounts ?? []).filter(isKeptMount);
     for (const mount of all) {
       const volume = mounted.get(pathKeyOf(mount.target)) ?? mount.source;
-      if (volume !== mount.source) await this.#pledge(task, mount, volume, pledges);
+      if (volume === mount.source) continue;
+      // An earlier swarmd may have taken the files of a stopped task already.
+      if (isWanted(task) || (await this.#volumes.hasData(volume, signal)))
+        await this.#pledge(task, mount, volume, pledges);
     }
     const targets = all.filter((it) => keptOriginOf(it) === "image").map(({ target }) => target);
     this.#seen.set(task.id, { label, targets });

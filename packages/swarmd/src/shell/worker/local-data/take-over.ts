@@ -2,7 +2,8 @@
 
 import { dirname, join } from "node:path";
 import type { Task } from "@swarmkit/proto/types";
-import { slotKey, takenOverBy } from "@swarmkit/spec/local-data";
+import { takenOverBy } from "@swarmkit/spec/kept-mounts";
+import { slotKey } from "@swarmkit/spec/local-data";
 import { messageOf } from "../../base/message-of.ts";
 import { ExecutorError } from "../executor/port.ts";
 import type { Disk } from "./disk.ts";
