@@ -1,6 +1,8 @@
 // Leaders of this release and of 0.5.0, with its real planner and restore job, complete each other's restores.
+
 import { expect, test } from "vitest";
 import { checkOutRelease, hasReleaseFor } from "../../scripts/lib/swarm/previous-release.ts";
+import { DatabaseHosts } from "../sim/stacks/database-hosts.ts";
 import { InterruptedRestore } from "../sim/stacks/interrupted-restore.ts";
 
 const commit = "871faf7f";
@@ -10,7 +12,8 @@ async function importOlder() {
   const source = `${await checkOutRelease(commit)}/packages/swarmd/src`;
   const { RepositoryPlanner } = await import(`${source}/core/backups/repository-planner.ts`);
   const { RestoreRun } = await import(`${source}/shell/manager/backups/restore-backup.ts`);
-  return { RepositoryPlanner, RestoreRun };
+  const { readCatalog } = await import(`${source}/core/backups/catalog.ts`);
+  return { RepositoryPlanner, RestoreRun, readCatalog };
 }
 
 /** Runs a restore for each point of the first leader. */
@@ -52,3 +55,24 @@ test.runIf(hasRelease).each(
 test.runIf(hasRelease)("a leader of 0.5.0 completes a restore that has a stored plan", async () => {
   for await (const hosts of interruptEverywhere(["current", "older"])) await hosts.expectRestored();
 });
+
+test.runIf(hasRelease)(
+  "a leader of 0.5.0 refuses a dump with archives, even by force",
+  async () => {
+    const hosts = new DatabaseHosts();
+    await hosts.enableBackups();
+    await hosts.deploy(["a:/var/lib/mysql", "b:/b"], {
+      "backup-method": "mysql",
+      "protect-data": "true",
+    });
+    await hosts.backUp();
+    hosts.fill(["shop_a", "shop_b"], "later");
+    hosts.repository.release = await importOlder();
+    hosts.changeLeader();
+    expect(await hosts.fail("backup restore shop_app --force")).toContain(
+      "a later release has saved",
+    );
+    for (const name of ["shop_a", "shop_b"])
+      expect(hosts.host.read(name)).toEqual({ file: "later" });
+  },
+);

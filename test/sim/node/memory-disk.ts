@@ -32,6 +32,10 @@ export function createMemoryDisk(files: MemoryFiles, host: MemoryHost): Disk {
     seesHostPaths: async () => host.keepsMarkers,
     // This disk has no links.
     listAliasUsers: () => [],
+    listInnerMounts: (real) =>
+      [...files.mounts.keys()].flatMap((it) =>
+        it.startsWith(`${real}/`) ? it.slice(real.length + 1) : [],
+      ),
     listStaleTasks: async () => host.staleTaskIds,
     async stat(path) {
       const { birthtimeMs, changedAt: mtimeMs, content, ino } = files.get(path);

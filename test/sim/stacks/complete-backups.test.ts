@@ -1,6 +1,8 @@
 // A backup has all of a service's data or fails, and whatever an earlier backup has stays restorable.
+
 import { expect, test } from "vitest";
 import { isRestoreWatched } from "../../../packages/spec/src/backups/index.ts";
+import { Share } from "../node/memory-files.ts";
 import { DatabaseHosts } from "./database-hosts.ts";
 import { server } from "./directory-hosts.ts";
 
@@ -91,6 +93,26 @@ test.each([
   expect(error).toContain(cause);
   await hosts.ctl(/'swarmctl (service update .*?)'/.exec(error)[1]);
   expect(await hosts.ctl("backup run shop_app")).not.toContain("omits");
+});
+
+test("a share inside a saved directory fails the backup until it has a mount of its own", async () => {
+  const hosts = await start(["/srv/x:/x"], { ...live, ...safe }, ["/srv/x"]);
+  hosts.host.mount("/srv/x/media", new Share());
+  expect(await hosts.fail("backup run shop_app")).toContain("--backup-exclude /x/media");
+  await hosts.deploy(["/srv/x:/x", "/srv/x/media:/x/media"], { ...live, ...safe });
+  await hosts.backUp();
+  expect(listSources(hosts)).toEqual(["/srv/x", "/srv/x/media"]);
+});
+
+test("a single file beside a dump is saved, shown to the loader, and restored", async () => {
+  const hosts = await start([], {}, ["shop_a"]);
+  hosts.host.write("/srv/my.cnf", { "": "saved" });
+  await hosts.deploy(["a:/var/lib/mysql", "/srv/my.cnf:/etc/my.cnf"], { ...mysql, ...safe });
+  await hosts.backUp();
+  hosts.host.write("/srv/my.cnf", { "": "later" });
+  await hosts.ctl("backup restore shop_app");
+  expect(hosts.seenByLoader["/etc/my.cnf"]).toEqual({ ".swarmkit-file": "saved" });
+  expect(hosts.host.read("/srv/my.cnf")).toEqual({ "": "saved" });
 });
 
 test("scratch space is not saved, and the status lists all other unsaved data", async () => {

@@ -12,6 +12,7 @@ import { fromArchive, toArchive } from "../node/memory-programs.ts";
 import type { SimulatedNode } from "../node/simulated-node.ts";
 import { toFrame, toReply } from "../volumes/task-commands.ts";
 import { BackupHosts } from "./backup-hosts.ts";
+import { answerEngineCalls } from "./directory-hosts.ts";
 
 export class DatabaseHosts extends BackupHosts {
   /** The container path whose files are the database. */
@@ -95,7 +96,7 @@ export class DatabaseHosts extends BackupHosts {
     const ListBackups: Handlers["ListBackups"] = ({ service }) => ({
       backups: this.repository.catalog.complete.filter((it) => [it.service, ""].includes(service)),
     });
-    return { ...handlers, ListBackups };
+    return answerEngineCalls(this, { ...handlers, ListBackups });
   }
 
   async #execute({ body }: EngineCall): Promise<EngineReply> {

@@ -38,7 +38,7 @@ export class RepositoryHost {
   /** While true, only the reading of files stalls. */
   isSlow = false;
   /** The code of the next leader, which may be that of an earlier release. */
-  release = { RepositoryPlanner, RestoreRun };
+  release = { RepositoryPlanner, RestoreRun, readCatalog };
   readonly link: LeaderLink;
   readonly #world: RepositoryWorld;
   readonly #jobs: LeaderJobs<RepositoryJob, RepositoryResult>;
@@ -61,7 +61,7 @@ export class RepositoryHost {
   }
 
   get catalog(): Catalog {
-    return readCatalog([...this.#snapshots.values()]);
+    return this.release.readCatalog([...this.#snapshots.values()]);
   }
 
   handle(commit: Commit): void {

@@ -38,6 +38,8 @@ export interface VolumeInspection {
   readonly inode?: number;
   /** For a path of the host and the query `tasks`: the tasks that still write to an earlier directory at that path. */
   readonly staleTaskIds?: readonly string[];
+  /** For the same query: the mount points inside the path, relative to it. Earlier releases do not say. */
+  readonly innerMounts?: readonly string[];
 }
 
 /**

@@ -9,9 +9,11 @@ import {
   toContainerPath,
 } from "@swarmkit/spec/backups";
 import { protectsData, roleOf } from "@swarmkit/spec/data-model";
+import { hostPathOf } from "@swarmkit/spec/directories";
 import { formatShellLine } from "@swarmkit/spec/parse";
 import { readPolicy } from "@swarmkit/spec/policies";
 import type { ReadView } from "../store/types.ts";
+import type { FileHead } from "./catalog.ts";
 import { listPossibleData, listServerData } from "./dump-mounts.ts";
 import { hasBackupMethod, listOmissions, listSavedData, wasArchived } from "./saved-data.ts";
 
@@ -53,6 +55,22 @@ export function describeUnmountedServer(view: ReadView, service: Service): strin
   return isMounted
     ? undefined
     : "the database is in no named volume or directory that a restore could fill, and is lost with its task";
+}
+
+/** An archive stops at the file systems that are mounted inside its directory. `inner` has their relative paths. */
+export function checkInnerMounts(
+  view: ReadView,
+  service: Service,
+  { hostname, source, target = "" }: FileHead,
+  inner: readonly string[],
+): string | undefined {
+  const sources = service.spec.task.container?.mounts.map((it) => hostPathOf(it)) ?? [];
+  const path = inner.find(
+    (it) => !sources.includes(`${source}/${it}`) && isRequired(view, service, `${target}/${it}`),
+  );
+  if (path === undefined) return undefined;
+  const what = `another file system is mounted at ${source}/${path} on ${hostname}, and an archive of ${source} would lack its files`;
+  return `${what}; give the service a mount of its own for that path; ${adviseExclusion(service, `${target}/${path}`)}`;
 }
 
 /** Whether a backup must have what the service writes at this path in a container. */

@@ -5,7 +5,7 @@ import { copyOn, protectsData, toData } from "@swarmkit/spec/data-model";
 import { toRequestName } from "@swarmkit/spec/directories";
 import { slotKey } from "@swarmkit/spec/local-data";
 import { type SlotSource, toArchivePath } from "../../../core/backups/backup-plan.ts";
-import type { BackupOutcome } from "../../../core/backups/backup-status.ts";
+import { type BackupOutcome, findServiceOfKey } from "../../../core/backups/backup-status.ts";
 import {
   type BackupHead,
   type Catalog,
@@ -14,7 +14,11 @@ import {
   toWarningTags,
 } from "../../../core/backups/catalog.ts";
 import { damageWarning, findCheck } from "../../../core/backups/check-job.ts";
-import { describeTaskVolume, isRequired } from "../../../core/backups/completeness.ts";
+import {
+  checkInnerMounts,
+  describeTaskVolume,
+  isRequired,
+} from "../../../core/backups/completeness.ts";
 import {
   checkNested,
   checkSize,
@@ -95,8 +99,16 @@ export class BackupRun {
     const node = volumesOn(this.#context, slot);
     for (const file of slot.files.filter(({ volume }) => slot.paths.includes(volume))) {
       const call = { volume: file.volume, operation: "inspect", query: { tasks: true } } as const;
-      const { staleTaskIds = [] } = await node.ask(call, signal);
-      const problem = checkStaleMounts(store.view(), file, staleTaskIds);
+      const { innerMounts, staleTaskIds = [] } = await node.ask(call, signal);
+      const view = store.view();
+      const service = findServiceOfKey(view, this.#job.key);
+      if (innerMounts === undefined && service && protectsData(view, service.spec))
+        this.#warnings.add(
+          `the backup lacks any file system that is mounted inside ${file.source}, which the older swarmd on ${slot.hostname} does not report`,
+        );
+      const problem =
+        checkStaleMounts(view, file, staleTaskIds) ??
+        (service && checkInnerMounts(view, service, file, innerMounts ?? []));
       if (problem !== undefined) throw new Error(problem);
     }
   }

@@ -36,6 +36,8 @@ export interface Disk extends Files, Finder, Archiver, Copier, Scanner {
   seesHostPaths(engine: VolumeEngine): Promise<boolean>;
   /** Returns the tasks that write to another directory than the one that is at the path now. */
   listStaleTasks(containers: readonly ListedContainer[], path: string): Promise<readonly string[]>;
+  /** Returns the mount points inside the real path, relative to it. */
+  listInnerMounts(real: string): readonly string[];
   /** Returns the containers that use the real path, even through a link. */
   listAliasUsers(containers: readonly ListedContainer[], real: string): readonly ListedContainer[];
 }

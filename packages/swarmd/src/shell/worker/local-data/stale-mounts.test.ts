@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { mkdirSync, mkdtempSync, realpathSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { expect, onTestFinished, test } from "vitest";
-import { isStale, locateInMounts } from "./stale-mounts.ts";
+import { isStale, listInnerMounts, locateInMounts } from "./stale-mounts.ts";
 
 test.runIf(process.getuid?.() === 0).each([
   ["directory", (path: string) => mkdirSync(path), true],
@@ -39,4 +39,14 @@ test.each([
     "23 22 0:52 / /data/inner rw - nfs4 nas:/export rw",
   ].join("\n");
   expect(locateInMounts(`${mountinfo}\n`, path)).toEqual({ device, path: inner });
+});
+
+test("only file systems with lasting files count as mounted inside a directory", () => {
+  const table = [
+    "1 0 8:1 / /srv/data rw - ext4 /dev/sda1 rw",
+    "2 1 0:50 / /srv/data/my\\040media rw shared:1 - nfs4 nas:/media rw",
+    "3 1 0:51 / /srv/data/cache rw - tmpfs tmpfs rw",
+    "4 0 8:2 / /srv/database rw - ext4 /dev/sda2 rw",
+  ];
+  expect(listInnerMounts("/srv/data", table.join("\n"))).toEqual(["my media"]);
 });

@@ -8,6 +8,8 @@ import { type ListedContainer, taskIdOfContainer } from "@swarmkit/spec/local-da
 import { locateOldest } from "../docker/locate-process.ts";
 import { readProcessFile } from "../executor/host-process.ts";
 
+const volatileTypes: readonly string[] = ["devtmpfs", "nsfs", "overlay", "proc", "sysfs", "tmpfs"];
+
 /** Returns the tasks that write to another directory than the one that is at `source` now. */
 export async function listStaleTasks(
   containers: readonly ListedContainer[],
@@ -67,14 +69,32 @@ export function locateInMounts(
   mountinfo: string,
   path: string,
 ): { readonly device: string; readonly path: string } | undefined {
-  const unescapePath = (text: string): string =>
-    text.replace(/\\(\d{3})/g, (_, code) => String.fromCharCode(Number.parseInt(code, 8)));
-  const [mount] = mountinfo
-    .split("\n")
-    .map((line) => line.split(" ").map(unescapePath))
-    .map(([, , device = "", root = "", point = ""]) => ({ device, root, point }))
+  const [mount] = parseMounts(mountinfo)
     .filter(({ point }) => point !== "" && isWithin(path, point))
     .reverse()
     .sort((left, right) => right.point.length - left.point.length);
   return mount && { device: mount.device, path: join(mount.root, relative(mount.point, path)) };
+}
+
+/** Returns the mount points with files of their own inside the directory, relative to it. No archive of it has them. */
+export function listInnerMounts(
+  real: string,
+  mountinfo: string = readProcessFile(process.pid, "mountinfo"),
+): readonly string[] {
+  return parseMounts(mountinfo)
+    .filter(({ point, type }) => isWithin(point, real) && !volatileTypes.includes(type))
+    .map(({ point }) => relative(real, point))
+    .filter((path) => path !== "" && !path.includes(".zfs/snapshot/"));
+}
+
+function parseMounts(
+  mountinfo: string,
+): readonly Readonly<Record<"device" | "point" | "root" | "type", string>>[] {
+  const unescapePath = (text: string): string =>
+    text.replace(/\\(\d{3})/g, (_, code) => String.fromCharCode(Number.parseInt(code, 8)));
+  return mountinfo.split("\n").map((line) => {
+    const fields = line.split(" ").map(unescapePath);
+    const [, , device = "", root = "", point = ""] = fields;
+    return { device, root, point, type: fields[fields.indexOf("-") + 1] ?? "" };
+  });
 }

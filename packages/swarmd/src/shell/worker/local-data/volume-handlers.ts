@@ -44,9 +44,12 @@ export const handlers: Handlers = {
       const size = query.size && {
         bytes: await disk.measureUsage(await volumes.locateData(name, signal), signal),
       };
+      const inner = query.tasks && {
+        innerMounts: disk.listInnerMounts(await disk.realpath(path).catch(() => path)),
+      };
       const found = await inspectPath(disk, path);
       const identity = found.pathType === "directory" ? await identifyDirectory(disk, path) : "";
-      return { ...found, ...size, identity, idShift, isLocal, staleTaskIds };
+      return { ...found, ...size, ...inner, identity, idShift, isLocal, staleTaskIds };
     }
     await volumes.reports.report();
     const { marker, directory } = await volumes.markers.find(name, signal);
