@@ -192,6 +192,20 @@ test("a move without a copy is undone", async () => {
   expect([hosts.node(other).read("data"), hosts.runningOn]).toEqual([first, [other]]);
 });
 
+test("another service's copy of the path on another host neither hides one nor gets its data", async () => {
+  const hosts = new OldCopyHosts();
+  for (const [name, host] of Object.entries({ db: "node-1", web: "node-3" })) {
+    hosts.node(host).write("/srv/photos", { file: name });
+    const flags = `--constraint node.id==${host} --bind /srv/photos:/data`;
+    await hosts.ctl(`service create --name ${name} ${flags} ${name}`);
+  }
+  await hosts.ctl("service update web --mount-rm /data --volume new:/data");
+  expect(await hosts.listOld()).toEqual(["/srv/photos node-3 /srv/photos unmounted"]);
+  await hosts.ctl("volume revert /srv/photos");
+  expect(hosts.node("node-3").read("new")).toEqual({ file: "web" });
+  expect(hosts.node("node-1").read("/srv/photos")).toEqual({ file: "db" });
+});
+
 test("the data of a removed service needs a target", async () => {
   const { hosts, own } = await withVolume();
   await hosts.ctl("service rm db");

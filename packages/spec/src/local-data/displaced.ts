@@ -3,15 +3,16 @@
 import type { Resource, Service } from "@swarmkit/proto/types";
 import { programOf } from "../pods/writers.ts";
 import { isOneOff } from "../records/one-offs.ts";
-import { escapeKey } from "../records/record-kind.ts";
 import type { CopyRecord } from "../records/volume-copies.ts";
 import { inForce, listVersions } from "../releases/in-force.ts";
 import { ownerIdOf } from "../releases/runs.ts";
 import { isGlobal } from "../service-mode.ts";
 import { stackOf } from "../stack/labels.ts";
-import { findRecord, findResource, type SwarmState } from "../swarm-state.ts";
+import { findResources, type SwarmState } from "../swarm-state.ts";
 import { toMs } from "../text/time.ts";
 import { type Displacement, replacedName } from "./activation.ts";
+import { findDataNode } from "./bindings.ts";
+import { copyOn, reaches } from "./copy-users.ts";
 import { type Data, listMounted, type MountedData, mountsData, toData } from "./data.ts";
 import { type HostName, hostPathOf, toVolumeName } from "./directories.ts";
 import {
@@ -21,9 +22,9 @@ import {
   listDirectoryCopies,
 } from "./directory-locator.ts";
 import { findOutdatedHosts, type OldCopy, toOldDirectories, toOldVolume } from "./old-copies.ts";
-import { unmountedRecords } from "./records.ts";
+import { unmountedKey, unmountedRecords } from "./records.ts";
 import { listSlots } from "./slot-locator.ts";
-import { findCopyResource, listCopies, statusOf } from "./volume-index.ts";
+import { findCopy, findCopyResource, listCopies, statusOf } from "./volume-index.ts";
 import { slotOfService, type VolumeUser } from "./volume-mounts.ts";
 
 export interface DisplacedCopy extends Data, HostName, Displacement {}
@@ -42,27 +43,48 @@ export function listDisplaced(state: SwarmState): readonly DisplacedCopy[] {
     .find("service", { by: "all" })
     .flatMap((service) => listVersions(state, service))
     .flatMap((version) => listMountings(state, version));
-  const findUnmounting = (data: Data): Resource | undefined =>
-    mounted.some((it) => mountsData(it, data))
-      ? undefined
-      : findResource(state, unmountedRecords, escapeKey(data.name));
+  const findUnmounting = (data: Data, nodeId: string): Resource | undefined => {
+    const resource = findUnmountingOf(state, data.name, nodeId);
+    return resource && !mounted.some((it) => mayUse(state, it, data, nodeId))
+      ? resource
+      : undefined;
+  };
   const volumes = listCopies(state).flatMap((copy) => {
     const { hostname, name, nodeId } = copy;
-    const displacement = describeVolume(state, copy, findUnmounting(toData(name)));
+    const displacement = describeVolume(state, copy, findUnmounting(toData(name), nodeId));
     return displacement ? { ...toData(name), hostname, nodeId, ...displacement } : [];
   });
   const directories = listDirectoryCopies(state).flatMap((record) => {
     const { hostname, path, stack } = record;
     const isLeft = findOutdatedHosts(state, path, stack).has(hostname);
-    const unmounting = findUnmounting(toData(path));
-    if (!isLeft && unmounting === undefined) return [];
     const nodeId = findNodeOf(state, record)?.id ?? "";
+    const unmounting = findUnmounting(toData(path), nodeId);
+    if (!isLeft && unmounting === undefined) return [];
     const displacement = isLeft
       ? { reason: "move", atMs: changedAt(findDirectoryResource(state, record)) }
       : { reason: "unmounted", atMs: changedAt(unmounting) };
     return { ...toData(path), hostname, nodeId, copyOf: path, ...displacement };
   });
   return [...volumes.filter(({ nodeId }) => state.get("node", nodeId)), ...directories];
+}
+
+/** Several services may have had the name, each with its own copy. That copy's writer comes first. */
+function findUnmountingOf(state: SwarmState, name: string, nodeId: string): Resource | undefined {
+  const all = findResources(state, unmountedRecords, unmountedKey(name));
+  if (all.length < 2) return all[0];
+  const writers = [
+    findCopy(state, name, nodeId)?.writer.replace(/\.\d+$/, ""),
+    ...listDirectories(state, name).flatMap((it) => (it.nodeId === nodeId ? it.service : [])),
+  ];
+  return all.find((it) => writers.includes(unmountedRecords.read(it).service)) ?? all[0];
+}
+
+/** A slot that has no node yet may come to any copy. */
+function mayUse(state: SwarmState, mounting: Mounting, data: Data, nodeId: string): boolean {
+  if (!mountsData(mounting, data)) return false;
+  const { user } = mounting;
+  const own = user.slot === 0 ? undefined : findDataNode(state, user)?.nodeId;
+  return own === undefined || reaches(state, user, own, copyOn(state, data, nodeId));
 }
 
 function describeVolume(
@@ -119,14 +141,18 @@ export function listMountings(
   });
 }
 
-/** Returns the data that services now have in place of a volume or a path: itself, or what is at its former path in the container. */
-export function findSuccessor(state: SwarmState, name: string): string | undefined {
+/** Returns the data that services now have in place of a node's volume or path: itself, or what is at its former path in the container. */
+export function findSuccessor(state: SwarmState, name: string, nodeId: string): string | undefined {
   const all = state
     .find("service", { by: "all" })
     .flatMap((service) => listMountings(state, inForce(state, service)));
-  if (all.some((it) => it.name === name)) return name;
-  const former = findRecord(state, unmountedRecords, escapeKey(name));
-  if (former === undefined) return undefined;
+  const isUnmounted = listDisplaced(state).some(
+    (it) => it.name === name && it.nodeId === nodeId && it.reason === "unmounted",
+  );
+  if (!isUnmounted && all.some((it) => it.name === name)) return name;
+  const resource = findUnmountingOf(state, name, nodeId);
+  if (resource === undefined) return undefined;
+  const former = unmountedRecords.read(resource);
   const isRemoved = state.find("service", { by: "name", name: former.service }).length === 0;
   const isHeir = ({ spec }: Service): boolean =>
     isRemoved

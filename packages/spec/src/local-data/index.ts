@@ -36,8 +36,8 @@ export {
   drainRecords,
   isMoveOver,
   leaderChangedError,
-  lostSourceErrors,
   listMoveTaskIds,
+  lostSourceErrors,
   type MovePhase,
   type MoveRecord,
   moveRecords,
@@ -47,6 +47,7 @@ export {
   slotKey,
   slotRecords,
   splitList,
+  unmountedKey,
   unmountedRecords,
 } from "./records.ts";
 export {

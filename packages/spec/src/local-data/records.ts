@@ -1,6 +1,12 @@
 // The records of stateful services, drains and scheduled backups. Times are Unix milliseconds.
 import { resourceKinds } from "../labels.ts";
-import { defineRecordKind, oneOf, phaseOf, type RecordKind } from "../records/record-kind.ts";
+import {
+  defineRecordKind,
+  escapeKey,
+  oneOf,
+  phaseOf,
+  type RecordKind,
+} from "../records/record-kind.ts";
 
 /** The key of a slot's records. It uses the service's name, so that a recreated service finds its volumes again. */
 export function slotKey(serviceName: string, slot: number): string {
@@ -200,3 +206,8 @@ export const unmountedRecords: RecordKind<UnmountedRecord> = defineRecordKind<Un
   "The volumes and directories that services no longer mount",
   { name: "", service: "", stack: "", program: "", slot: 0, target: "" },
 );
+
+/** Without a service, returns the prefix of all keys of the data. */
+export function unmountedKey(name: string, service = ""): string {
+  return `${escapeKey(name)}:${service}`;
+}

@@ -110,7 +110,7 @@ async function toRequest(
   const { copyOf, reason } = readDisplacement((volume as { Labels?: Labels }).Labels ?? {}) ?? copy;
   const found = await readLocalData(context.client, (state): Target | undefined => {
     if (reason === "adoption") return findMountFor(state, copyOf, to);
-    const target = to ?? findSuccessor(state, copyOf);
+    const target = to ?? findSuccessor(state, copyOf, nodeId);
     return target === undefined ? undefined : { subpath: "", target };
   });
   if (found !== undefined) return { name, nodeId, ...found };

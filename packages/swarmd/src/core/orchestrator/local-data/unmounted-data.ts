@@ -8,9 +8,8 @@ import {
   listSlotRecords,
   roleOf,
 } from "@swarmkit/spec/data-model";
-import { unmountedRecords } from "@swarmkit/spec/local-data";
+import { unmountedKey, unmountedRecords } from "@swarmkit/spec/local-data";
 import { programOf } from "@swarmkit/spec/pods";
-import { escapeKey } from "@swarmkit/spec/records";
 import { stackOf } from "@swarmkit/spec/stack";
 import { isEqual } from "../../lib/equal.ts";
 import { findRecord, listRecords, putRecord, removeRecord } from "../../records/records.ts";
@@ -39,7 +38,7 @@ function compareMounts(store: Batch, before: Service, after: Service | undefined
   // A slot that has been scaled away returns to its data, for as long as the mounts stay.
   const slots = listSlotRecords(store, service).map(({ slot }) => slot);
   const mounted = new Set(after && listMountings(store, after, slots).map(({ name }) => name));
-  for (const key of [...mounted].map(escapeKey))
+  for (const key of [...mounted].map((name) => unmountedKey(name, service)))
     if (findRecord(store, unmountedRecords, key))
       store.update((tx) => removeRecord(tx, unmountedRecords, key));
   const owner = {
@@ -53,7 +52,7 @@ function compareMounts(store: Batch, before: Service, after: Service | undefined
     );
     if (!isWritable || isScratch || mounted.has(name) || !hasCopies(store, name)) continue;
     const record = { name, ...owner, slot: user.slot, target };
-    store.update((tx) => putRecord(tx, unmountedRecords, escapeKey(name), record));
+    store.update((tx) => putRecord(tx, unmountedRecords, unmountedKey(name, service), record));
   }
 }
 
