@@ -32,6 +32,7 @@ const model = [
 /** These write the records, or put a deployment's home into a dry run. */
 const writers = [
   "spec/admission/proposal.ts",
+  "spec/local-data/path-choices.ts",
   "spec/local-data/requests.ts",
   "swarmctl/stack/home/home-records.ts",
   "swarmctl/stack/home/place-stack.ts",

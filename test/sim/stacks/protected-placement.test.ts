@@ -180,6 +180,17 @@ test("neither a move nor a drain leaves a directory behind without --no-copy", a
   expect(hosts.runningOn).toEqual([next]);
 });
 
+test("a volume does not move to a node that lacks the files that its task reads", async () => {
+  const hosts = await createHosts();
+  hosts.copyTo("node-3", path);
+  await hosts.ctl("stack deploy", web(`${path}:/conf:ro', 'plain`));
+  await hosts.writeFiles("shop_plain");
+  expect(await hosts.ctl("service move shop_web node-1", "", server, 1)).toContain(
+    "another node has the files",
+  );
+  expect([hosts.runningOn, hosts.listHostsWith(path)]).toEqual([["node-3"], ["node-3"]]);
+});
+
 test("a move from a lost node advises the last resort last, and not once the node is back", async () => {
   const hosts = await createHosts();
   await hosts.ctl("stack deploy", web("plain"));

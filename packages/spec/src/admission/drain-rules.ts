@@ -6,7 +6,7 @@ import { takesTasks } from "../fitness/judge-fitness.ts";
 import { isWanted } from "../liveness.ts";
 import { bindingsOf, waitsForNode } from "../local-data/bindings.ts";
 import { declinesStickyVolumes, findHomeOf, listWrittenPaths } from "../local-data/directories.ts";
-import { describeUncopied, findLeftPath, listSharedSources } from "../local-data/left-data.ts";
+import { describeUncopied, findLeftPath, listProvidedSources } from "../local-data/left-data.ts";
 import { isScratchPath, localVolumesOf, nameVolumes } from "../local-data/local-volumes.ts";
 import { listDataOn } from "../local-data/node-data.ts";
 import { keyOfSlot, tracksSlots } from "../local-data/slot-locator.ts";
@@ -134,7 +134,7 @@ function findUnmoved(node: Node, tasks: readonly Task[], proposal: Proposal): re
       const left = findLeftPath(state, task);
       if (left !== undefined)
         return `${placeName(task, false)} needs ${left} on ${nodeName(node)}, so it cannot be moved`;
-      const shared = listSharedSources(state, task);
+      const shared = listProvidedSources(state, task);
       return describeUncopied(task, [...moved, ...shared]) ?? [];
     }),
     ...idle.map((key) => `${key} has been scaled down, so its volumes stay on ${nodeName(node)}`),

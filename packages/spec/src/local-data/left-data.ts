@@ -43,7 +43,7 @@ export function findUnmovedData(
   const reasons = [first, ...group.tasks].flatMap((task) => {
     // A task that has a home can move only to it.
     const provided = [
-      ...listSharedSources(state, task),
+      ...listProvidedSources(state, task),
       ...(findStackHome(state, task)?.paths ?? []),
     ];
     return [describeUncopied(task, provided) ?? [], describeReaders(task, neighbors)];
@@ -52,10 +52,15 @@ export function findUnmovedData(
   return [...new Set(reasons.flat())].map((reason) => toWarning("data-not-moved", name, reason));
 }
 
-/** Returns the volumes of a task that have one current copy, which a move takes along even if the task only reads it. */
-export function listSharedSources(state: SwarmState, task: Task): readonly string[] {
-  return listVolumeMounts(task)
-    .filter(({ name }) => meantBy(state, name).some(({ record }) => !record.isPerNode))
+/**
+ * Returns the sources that a task does not miss after a move: those that tie nothing, and the volumes with one current
+ * copy, which a move takes along even if the task only reads it.
+ */
+export function listProvidedSources(state: SwarmState, task: Task): readonly string[] {
+  return bindingsOf(state, task)
+    .filter(
+      ({ isFree, name }) => isFree || meantBy(state, name).some(({ record }) => !record.isPerNode),
+    )
     .map(({ source }) => source);
 }
 

@@ -23,7 +23,7 @@ import {
 import { listPathPeers } from "./path-peers.ts";
 import { protectsPlace } from "./protection.ts";
 import { findLabels } from "./roles.ts";
-import { formatDoubt, hasStarted } from "./task-moves.ts";
+import { formatDoubt, hasStarted, moveMarkerOf } from "./task-moves.ts";
 
 /** What the nodes, by ID, have last said about one of a service's paths. A node that does not answer keeps its last answer. */
 export interface PathSurvey {
@@ -86,6 +86,7 @@ export function listOpenPaths(state: SwarmState, task: Task): readonly OpenPath[
   if (nodes.length < 2) return [];
   const { service } = findServiceAndStack(state, task);
   const own = findDataNode(state, task);
+  const isStaying = own?.isRequired === true && moveMarkerOf(task) !== "planned";
   const homePaths = findStackHome(state, task)?.paths ?? [];
   return bindingsOf(state, task).flatMap((binding) => {
     const { directory, isFree, isProject, kind, name: path, role } = binding;
@@ -93,7 +94,7 @@ export function listOpenPaths(state: SwarmState, task: Task): readonly OpenPath[
     if (isProject || homePaths.includes(path)) return [];
     if (binding.isWritable && directory !== undefined && !(isFree && binding.isUnused)) return [];
     // A replica that its other data keeps on its node continues with what it has had there.
-    if (own?.isRequired && own.nodeId === findLastNodeId(state, task, binding)) return [];
+    if (isStaying && own.nodeId === findLastNodeId(state, task, binding)) return [];
     const subject = { service, path };
     const survey = findRecord(state, surveyRecords, toSurveyKey(subject));
     return { binding, nodes, survey: survey ?? { ...noSurvey, ...subject } };

@@ -5,13 +5,12 @@ import { currentOf, findDataNode, listData, listDisplaced } from "@swarmkit/spec
 import {
   isMoveOver,
   listVolumeMounts,
-  lostSourceErrors,
   type MoveRecord,
   moveRecords,
   newMove,
   slotKey,
 } from "@swarmkit/spec/local-data";
-import { findMoveGroup } from "@swarmkit/spec/local-data-operations";
+import { findMoveGroup, lostSourceErrors } from "@swarmkit/spec/local-data-operations";
 import { findUnawareManagers } from "@swarmkit/spec/policies";
 import { formatRevertCommand } from "@swarmkit/spec/text";
 import { CliError, usageError } from "../../base/errors.ts";

@@ -41,8 +41,8 @@ export const volumeChoose: AnyCommand = defineCommand<Flags>({
       const remedy = "add --node; 'swarmctl volume ls --local' shows the copies";
       throw usageError(`cannot choose a copy of volume ${volume}`, "no node is named", remedy);
     }
-    const isPath = toData(volume).kind === "path";
-    const node = await (isPath
+    const { kind } = toData(volume);
+    const node = await (kind === "path"
       ? findNode(context, flags.node)
       : findVolumeNode(context, volume, flags.node));
     const what = `cannot choose volume ${volume} on ${nodeName(node)}`;
@@ -51,13 +51,13 @@ export const volumeChoose: AnyCommand = defineCommand<Flags>({
       const why = "the leader does not track the copies of volumes";
       throw new CliError("failed", { what, why, remedy: "upgrade the managers" });
     }
-    const inspection = await (isPath
+    const inspection = await (kind === "path"
       ? inspectPath(context, node, volume)
       : inspectCopy(client, node, volume));
     const contents = (inspection && (inspection.hasFiles ? "files" : "empty")) ?? "";
     const request = { name: volume, nodeId: node.id, contents, force: flags.force === true };
     const choice = await requestLocalData(client, "ChooseCopy", request, what);
-    if (!isPath) await inspectCopy(client, node, volume);
+    if (kind === "volume") await inspectCopy(client, node, volume);
     const losers = nodes.filter(({ id }) => choice.discardedNodeIds.includes(id));
     // A node that cannot be asked marks its copy when it reconnects.
     const reachable = losers.filter(({ status }) => status.state === "READY");

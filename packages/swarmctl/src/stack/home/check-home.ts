@@ -24,7 +24,7 @@ import { unfoldPresent } from "../plan/pod-parts.ts";
 import { byName, ofStack } from "../present.ts";
 import { checkIdentity, isRenamed } from "./check-identity.ts";
 import { findLastWrites, type HomeFacts, isEligible } from "./choose-home.ts";
-import { type RelativeMount, resolveIn } from "./relative-mounts.ts";
+import { type Destination, type RelativeMount, resolveIn } from "./relative-mounts.ts";
 
 interface HomeChange {
   readonly before: StackHome;
@@ -94,13 +94,6 @@ export async function checkHome(
     }
   }
   return doubtful.filter(({ nodes }) => nodes.length > 0);
-}
-
-export interface Destination {
-  readonly mount: RelativeMount;
-  readonly path: string;
-  /** The nodes that can get a task. */
-  readonly nodes: readonly Node[];
 }
 
 /**

@@ -15,8 +15,8 @@ import { formatShellLine } from "@swarmkit/spec/parse";
 import { toStringMap } from "@swarmkit/spec/records";
 import type { CommandContext } from "../../operations/command/context.ts";
 import { inspectPath } from "../../operations/local-data/volume-index.ts";
-import type { Destination } from "./check-home.ts";
 import type { HomeFacts } from "./choose-home.ts";
+import type { Destination } from "./relative-mounts.ts";
 
 export async function checkIdentity(
   context: CommandContext,

@@ -13,7 +13,7 @@ import { CliError } from "../../base/errors.ts";
 import { ignoring } from "../../client/rpc-error.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
 import type { Present } from "../present.ts";
-import type { Destination } from "./check-home.ts";
+import type { Destination } from "./relative-mounts.ts";
 
 export async function loadHome(
   { client }: CommandContext,

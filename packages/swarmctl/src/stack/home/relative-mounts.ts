@@ -1,7 +1,8 @@
 // The mounts whose paths depend on the checkout, and their paths in a stack's home.
+
 import { posix } from "node:path";
 import { getCodec } from "@swarmkit/proto";
-import type { Mount } from "@swarmkit/proto/types";
+import type { Mount, Node } from "@swarmkit/proto/types";
 import type { BindSource, Stack, StackService } from "@swarmkit/spec/compose";
 import { hostPathOf, type StackHome } from "@swarmkit/spec/directories";
 import { joinParts, listParts } from "@swarmkit/spec/pods";
@@ -125,4 +126,11 @@ export function withHostPath(mount: Mount, path: string): Mount {
   const { name, options } = volumeOptions.driverConfig;
   const driverConfig = { name, options: { ...options, device: path } };
   return { ...mount, volumeOptions: { ...volumeOptions, driverConfig } };
+}
+
+export interface Destination {
+  readonly mount: RelativeMount;
+  readonly path: string;
+  /** The nodes that can get a task. */
+  readonly nodes: readonly Node[];
 }

@@ -20,12 +20,15 @@ import {
 import { judgeFitness } from "@swarmkit/spec/fitness";
 import {
   localVolumesOf,
-  lostSourceErrors,
   type MoveRecord,
   nameVolumes,
   slotOfService,
 } from "@swarmkit/spec/local-data";
-import { findMoveGroup, hasOtherData } from "@swarmkit/spec/local-data-operations";
+import {
+  findMoveGroup,
+  hasOtherData,
+  lostSourceErrors,
+} from "@swarmkit/spec/local-data-operations";
 import {
   findUnawareManagers,
   moveVolumesPolicy,

@@ -49,6 +49,16 @@ test.each(cases)(
     const labels = { [taskMarkers.directoryClaims]: JSON.stringify(first.identities) };
     const admitted = boot().admit(aTask({ spec, annotations: { labels } }));
     await (isOther && isEmpty ? expect(admitted).rejects.toThrow("path is empty") : admitted);
+    const strict = {
+      ...labels,
+      [taskMarkers.strictDirectoryClaims]: labels[taskMarkers.directoryClaims],
+    };
+    const guard = boot();
+    const protectedStart = guard.admit(aTask({ spec, annotations: { labels: strict } }));
+    await (isOther
+      ? expect(protectedStart).rejects.toThrow("is not the directory")
+      : protectedStart);
+    expect((await guard.describe()).empty).toEqual(isEmpty ? [source] : []);
     expect(readdirSync(source)).toEqual(isEmpty ? [] : ["file"]);
   },
 );
