@@ -191,6 +191,22 @@ test("a volume does not move to a node that lacks the files that its task reads"
   expect([hosts.runningOn, hosts.listHostsWith(path)]).toEqual([["node-3"], ["node-3"]]);
 });
 
+test("a replica whose volume is away from the home does not start on an empty project path", async () => {
+  const hosts = await createHosts();
+  const db = user("plain:/db", {}, "db");
+  const app = user("./media:/media");
+  await hosts.ctl("stack deploy", stack({ app, db }));
+  await hosts.ctl("service move shop_db node-3 --no-copy");
+  hosts.node("node-3").write("shop_plain", { file: "written" });
+  hosts.copyTo("node-2", "/srv/shop/media");
+  await hosts.wait(4000);
+  const reading = { ...db, volumes: [...db.volumes, "./media:/media:ro"] };
+  await hosts.ctl("stack deploy --detach", stack({ app, db: reading }));
+  await hosts.wait(20_000);
+  expect(hosts.listHostsWith("/srv/shop/media")).toEqual(["node-2"]);
+  expect(await hosts.ctl("task why shop_db")).toContain("another node has the files");
+});
+
 test("a move from a lost node advises the last resort last, and not once the node is back", async () => {
   const hosts = await createHosts();
   await hosts.ctl("stack deploy", web("plain"));

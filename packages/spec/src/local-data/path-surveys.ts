@@ -89,9 +89,9 @@ export function listOpenPaths(state: SwarmState, task: Task): readonly OpenPath[
   const isStaying = own?.isRequired === true && moveMarkerOf(task) !== "planned";
   const homePaths = findStackHome(state, task)?.paths ?? [];
   return bindingsOf(state, task).flatMap((binding) => {
-    const { directory, isFree, isProject, kind, name: path, role } = binding;
+    const { directory, isFree, kind, name: path, role } = binding;
     if (kind !== "path" || role === "scratch" || !isDataPath(path)) return [];
-    if (isProject || homePaths.includes(path)) return [];
+    if (homePaths.includes(path)) return [];
     if (binding.isWritable && directory !== undefined && !(isFree && binding.isUnused)) return [];
     // A replica that its other data keeps on its node continues with what it has had there.
     if (isStaying && own.nodeId === findLastNodeId(state, task, binding)) return [];
