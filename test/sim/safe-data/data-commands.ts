@@ -44,8 +44,7 @@ export class DataCommands {
     const missed = sights.filter(({ writes }) => writes.some((it) => !saved.join().includes(it)));
     if (missed.length > 0)
       throw new Violation("backup", `it succeeds without ${missed.map(describe).join(", ")}`);
-    const mounts = this.#world.findService(service)?.spec.task.container?.mounts ?? [];
-    const paths = [...mounts.map(({ target }) => target), ...sights.map(({ path }) => path)];
+    const paths = [...this.#world.listMounts(service), ...sights].map(({ path }) => path);
     this.#backups.push({ id: stdout.trim(), service, paths, sights });
     this.counts.saved += 1;
   }
@@ -72,7 +71,12 @@ export class DataCommands {
     if (isForced) reply = await this.#user.run(`${line} --force`, manner);
     const isSaved = ({ path, source }: Sight) =>
       backup.paths.includes(path) || backup.sights.some((it) => overlaps(it.source, source));
-    world.replicas.giveUp((it) => it.service === service && (isForced || isSaved(it)));
+    const filled = world.listMounts(service).filter(({ path }) => backup.paths.includes(path));
+    world.replicas.giveUp(
+      (it) =>
+        (it.service === service && (isForced || isSaved(it))) ||
+        filled.some(({ source }) => overlaps(source, it.source)),
+    );
     if (reply.exitCode !== 0) {
       await this.#user.run(`backup restore ${service} --cancel`);
       if (isDue && manner === "accept")
@@ -113,7 +117,7 @@ export class DataCommands {
     }));
     const inUse = new Set(replicas.sights.flatMap(({ writes }) => writes));
     let last: readonly [Sight, OldCopy] | undefined;
-    for (const sight of replicas.displaced) {
+    for (const sight of replicas.displaced.filter((it) => !this.#isAwaited(it))) {
       const writes = sight.writes.filter((it) => replicas.isKept(it) && !inUse.has(it));
       const has = ({ Name, Node }: OldCopy, write: string) =>
         disks.read(Node, Name).includes(write);
@@ -134,7 +138,13 @@ export class DataCommands {
     const { replicas } = this.#world;
     const { service, serviceId } = displaced;
     const isThere = (it: Sight) => keyOf(it) === keyOf(displaced) && it.serviceId === serviceId;
-    if (!this.#isSettled(service) || !this.#listWritable(service).some(isThere)) return;
+    // The command waits for the data's other users too.
+    if (!this.#world.services.every((it) => this.#world.isSettled(it))) return;
+    const { source } = this.#listWritable(service).find(isThere) ?? {};
+    // The data that the service also mounts at another path does not stand in the old copy's place.
+    const isElsewhere = (it: Sight) =>
+      it.service === service && it.path !== displaced.path && overlaps(it.source, source ?? "");
+    if (source === undefined || replicas.sights.some(isElsewhere)) return;
     const { exitCode, stdout } = await this.#user.run(
       `volume revert ${Name} --node ${Node}`,
       "accept",
@@ -146,6 +156,17 @@ export class DataCommands {
     if (displaced.writes.some((it) => !seen.has(it)))
       throw new Violation("undo", `no replica sees ${describe(displaced)} again`);
     this.counts.reverted += 1;
+  }
+
+  /** Whether a service that does not run yet, or any more, mounts the data. */
+  #isAwaited({ location }: Sight): boolean {
+    return this.#world.services.some(
+      (it) =>
+        (!this.#world.isSettled(it) || it.spec.replicated?.replicas === 0) &&
+        this.#world
+          .listMounts(it.spec.annotations.name)
+          .some(({ source }) => overlaps(source, location)),
+    );
   }
 
   async #awaitTasks(): Promise<void> {

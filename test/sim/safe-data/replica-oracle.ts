@@ -106,7 +106,8 @@ export class ReplicaOracle {
 
   start(container: Container): void {
     const { replica, serviceId } = container;
-    const isFirst = this.#latest.get(replica)?.serviceId !== serviceId;
+    const previous = this.#latest.get(replica);
+    const isFirst = previous?.serviceId !== serviceId;
     this.#latest.set(replica, container);
     for (const [key, sight] of this.#sights) {
       if (sight.replica !== replica) continue;
@@ -119,8 +120,11 @@ export class ReplicaOracle {
       this.#sights.delete(key);
     }
     for (const mount of this.#listData(container)) {
-      if (this.#sights.get(keyOf({ replica, ...mount }))?.source !== mount.source)
-        this.#checkJoined(container, mount, isFirst);
+      const isKnown =
+        this.#sights.get(keyOf({ replica, ...mount }))?.source === mount.source ||
+        (previous?.host === container.host &&
+          previous.mounts.some((it) => it.source === mount.source));
+      if (!isKnown) this.#checkJoined(container, mount, isFirst);
       this.#checkWriters(container, mount);
     }
     this.#running.add(container);

@@ -16,7 +16,7 @@ import type { VolumeHost } from "../volumes/volume-host.ts";
 import { VolumeWorld } from "../volumes/volume-world.ts";
 import { imageVolume, isNamedByUser, rolesLabel } from "./changes.ts";
 import { HostDisks } from "./host-disks.ts";
-import { type Container, ReplicaOracle } from "./replica-oracle.ts";
+import { type Container, ReplicaOracle, slotsMax } from "./replica-oracle.ts";
 
 /** Containers write here only when a step says so, and to their other paths all the time. */
 const quietPath = "/c";
@@ -73,6 +73,17 @@ export class ReplicaWorld extends VolumeWorld implements RepositoryWorld {
 
   findService(name: string): Service | undefined {
     return this.view.find("service", { by: "name", name })[0];
+  }
+
+  /** Returns the mounts of a service's spec, for each slot that it may have. */
+  listMounts(service: string): readonly { readonly path: string; readonly source: string }[] {
+    const mounts = this.findService(service)?.spec.task.container?.mounts ?? [];
+    return mounts.flatMap(({ source, target: path }) =>
+      Array.from({ length: slotsMax }, (_, at) => ({
+        path,
+        source: source.replace("{{.Task.Slot}}", String(at + 1)),
+      })),
+    );
   }
 
   roleOf(service: string, path: string): string | undefined {

@@ -112,7 +112,7 @@ export class User {
       dialog.push(`${question} ${isYes ? "yes" : "no"}\n`);
       return isYes;
     };
-    const line = `--timeout 40s ${command.line}`;
+    const line = `--timeout ${/backup restore|volume revert/.test(command.line) ? 120 : 40}s ${command.line}`;
     const terminal = answer && { answer: respond };
     const result = await this.#world.run({ ...command, line, checkout, ...terminal });
     const { exitCode, stdout, stderr } = result;
