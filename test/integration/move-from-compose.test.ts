@@ -69,10 +69,8 @@ async function upAndDown(): Promise<void> {
     status: 1,
     stderr: expect.stringContaining("sudo swarmctl up --local"),
   });
-  await servers.type("swarmctl up --local", { "password for": sudoPassword, "[Y/n]": "n" });
-  expect(await servers.mustRun("swarmctl cluster ls --format json")).toContain(
-    'sticky-volumes":"false"',
-  );
+  await servers.type("swarmctl up --local", { "password for": sudoPassword });
+  expect(await servers.mustRun("swarmctl cluster ls --format json")).toContain('defaults":"safe"');
   await servers.mustRun("sudo swarmctl down --local --purge --yes");
   const left = "ls -d /etc/swarmkit /var/lib/swarmd /run/netns/sk-*; systemctl is-enabled swarmd";
   expect((await servers.run(`set +e; ${left}`)).stdout).toBe("disabled\n");
@@ -82,16 +80,14 @@ async function upAndDown(): Promise<void> {
 async function upLocal(): Promise<void> {
   let output = "";
   await notes.writeDuring(async () => {
-    const answers = { "password for": sudoPassword, "[Y/n]": "", "start the stack?": "y" };
+    const answers = { "password for": sudoPassword, "start the stack?": "y" };
     output = await servers.type(`cd notes; ${takeOver}`, answers);
   });
   expect(output).toMatch(/group alice \(alice\).*root access.*Next step: swarmctl node ls/s);
   expect(output).not.toContain("Warning");
   expect(await notes.listMissing()).toEqual([]);
   expect(await servers.mustRun("cd notes; docker compose ps --all --quiet")).toBe("");
-  expect(await servers.mustRun("swarmctl cluster ls --format json")).toContain(
-    'sticky-volumes":"true"',
-  );
+  expect(await servers.mustRun("swarmctl cluster ls --format json")).toContain('defaults":"safe"');
   expect((await servers.run("cd /; sudo -u debian swarmctl node ls")).stderr).toContain(
     "permission denied",
   );

@@ -14,6 +14,8 @@ const wordsMax: Readonly<Record<string, number>> = {
   "ARCHITECTURE.md": 2500,
   "CONTRIBUTING.md": 1500,
   "CHANGELOG.md": 2000,
+  // The rules about data must stay few enough for one short page.
+  "docs/how-to/storage.md": 900,
 };
 /** Splitting a page must not be a way around its limit. */
 const directoryWordsMax = { "docs/how-to/": 35_000, "docs/inside/": 32_000 };
