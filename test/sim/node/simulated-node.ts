@@ -238,11 +238,6 @@ export class SimulatedNode implements MemoryHost {
     else this.#engine.delete(source);
   }
 
-  /** Renames a path of the host, which keeps its identity. */
-  rename(from: string, to: string): void {
-    this.#files.rename(from, to);
-  }
-
   /** The directory keeps its identity. */
   rename(from: string, to: string): void {
     this.#files.makeDirectory(dirname(to));
