@@ -12,7 +12,10 @@ import { imageRecords, parseBlobs, tagRecords } from "../../packages/spec/src/im
 import { resourceKinds } from "../../packages/spec/src/labels.ts";
 import { directoryRecords, homeRecords } from "../../packages/spec/src/local-data/directories.ts";
 import * as stateful from "../../packages/spec/src/local-data/index.ts";
-import { copyLeaseRecords } from "../../packages/spec/src/local-data/operations.ts";
+import {
+  copyLeaseRecords,
+  unmountedRecords,
+} from "../../packages/spec/src/local-data/operations.ts";
 import { surveyRecords } from "../../packages/spec/src/local-data/path-surveys.ts";
 import { rebalanceRecords } from "../../packages/spec/src/placement/index.ts";
 import { claimRecords, copyRecords, leaseRecords } from "../../packages/spec/src/records/index.ts";
@@ -68,7 +71,7 @@ export async function readRecords(view: ReadView): Promise<Record<string, readon
     stackHome: await read(homeRecords),
     copyLease: await read(copyLeaseRecords),
     pathSurvey: await read(surveyRecords),
-    unmounted: await read(stateful.unmountedRecords),
+    unmounted: await read(unmountedRecords),
     slotLease: await read(slotLeases),
     cron: await read(releases.cronRecords),
     deployment: await leaseOf(client, "claimed", "intent")

@@ -21,7 +21,10 @@ import {
 import { directoryRecords, homeRecords } from "../../packages/spec/src/local-data/directories.ts";
 import * as stateful from "../../packages/spec/src/local-data/index.ts";
 import { planCopyRecord } from "../../packages/spec/src/local-data/index.ts";
-import { copyLeaseRecords } from "../../packages/spec/src/local-data/operations.ts";
+import {
+  copyLeaseRecords,
+  unmountedRecords,
+} from "../../packages/spec/src/local-data/operations.ts";
 import { noSurvey, surveyRecords } from "../../packages/spec/src/local-data/path-surveys.ts";
 import { copyKey, copyRecords, leaseRecords } from "../../packages/spec/src/records/index.ts";
 import { claimKey, claimRecords, newClaim } from "../../packages/spec/src/records/ownership.ts";
@@ -254,7 +257,7 @@ async function writeDirectly({ control }: RunningRelease): Promise<void> {
     slot: 1,
     target: "/data",
   };
-  await createRecord(client, stateful.unmountedRecords, "former", unmounted);
+  await createRecord(client, unmountedRecords, "former", unmounted);
   const warning = { count: 2, subject: "db", service: "", node: nodeId, message: "a warning" };
   await createRecord(client, warningRecords, "test", warning);
   await createRecord(client, stateful.drainRecords, nodeId, { startedAt: 1_700_000_000_000 });

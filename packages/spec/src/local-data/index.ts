@@ -47,8 +47,6 @@ export {
   slotKey,
   slotRecords,
   splitList,
-  unmountedKey,
-  unmountedRecords,
 } from "./records.ts";
 export {
   dataLeftOn,

@@ -25,7 +25,14 @@ export { describePath, toWarning, volumeNamesOf } from "./left-data.ts";
 export { formatVolumeRequest, writesLocalData } from "./local-volumes.ts";
 export { findMoveGroup, findMoveHolder, hasOtherData, type MoveGroup } from "./move-group.ts";
 export { findRebootWaitMs } from "./reboots.ts";
-export { type CopyLease, copyLeaseMs, copyLeaseRecords, lostSourceErrors } from "./records.ts";
+export {
+  type CopyLease,
+  copyLeaseMs,
+  copyLeaseRecords,
+  lostSourceErrors,
+  unmountedKey,
+  unmountedRecords,
+} from "./records.ts";
 export {
   checkRecordedRequest,
   type LocalDataRpc,

@@ -97,6 +97,7 @@ export const commandArguments: Readonly<Record<string, string>> = {
   "task why": "f6op",
   up: "host-1",
   "volume choose": "db --node manager-1",
+  "volume revert": "db.replaced-1f0c9a3e",
   "volume create": "logs --driver disks",
   "volume export": "db --node manager-1",
   "volume import": "db db.tar --node manager-1",

@@ -132,7 +132,9 @@ async function listTargets(
   { executor, paths }: NodeParts,
   { usage }: NodeAgentOptions,
 ): Promise<readonly ExchangeTarget[]> {
-  const projects = await executor.openProjects?.(join(paths.worker, "projects"));
+  const projects = await executor.openProjects?.(join(paths.worker, "projects"), async (...parts) =>
+    (await import("../worker/local-data/keep-files.ts")).keepFiles(...parts),
+  );
   return [
     readOnlyTarget(usagePathPrefix, (query) => usage.serve(query)),
     ...(executor.connectToTask ? [forwardTarget(executor.connectToTask)] : []),

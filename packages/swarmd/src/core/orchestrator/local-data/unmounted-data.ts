@@ -8,7 +8,7 @@ import {
   listSlotRecords,
   roleOf,
 } from "@swarmkit/spec/data-model";
-import { unmountedKey, unmountedRecords } from "@swarmkit/spec/local-data";
+import { unmountedKey, unmountedRecords } from "@swarmkit/spec/local-data-operations";
 import { programOf } from "@swarmkit/spec/pods";
 import { stackOf } from "@swarmkit/spec/stack";
 import { isEqual } from "../../lib/equal.ts";

@@ -26,6 +26,7 @@ import type {
   TaskReadings,
   TaskTrace,
 } from "../executor/port.ts";
+import type { KeepFiles } from "../executor/volume-engine.ts";
 import { keepsMarkers, seesHostPaths, type VolumeEngine } from "../executor/volume-engine.ts";
 import type { NetworkedEngine } from "../network/networked-engine.ts";
 import type { OverlayNetworks } from "../network/overlay-networks.ts";
@@ -329,7 +330,7 @@ export class DockerExecutor implements Executor {
     void collector.run(this.#closing.signal);
   }
 
-  async openProjects(directory: string): Promise<ProjectHost> {
+  async openProjects(directory: string, keepFiles: KeepFiles): Promise<ProjectHost> {
     this.#composeEvents.watchAll((id) => {
       if (id === undefined) return;
       stopComposeTwin(this.#engine, id, this.#log, this.#closing.signal).catch((error: unknown) =>
@@ -340,6 +341,7 @@ export class DockerExecutor implements Executor {
     this.#stackEvents.watchAll(() => void this.nameKeeper.changed());
     return await SuspendedProjects.open({
       keeper: this.volumeKeeper,
+      keepFiles,
       names: this.nameKeeper,
       directory,
       engine: this.#engine,

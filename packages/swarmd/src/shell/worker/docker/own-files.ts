@@ -10,10 +10,8 @@ import {
   isNoise,
   listParents,
   looksLikeData,
-} from "../../../core/local-data/own-files.ts";
-import { hostDisk } from "../local-data/host-disk.ts";
-import { provideOldCopy } from "../local-data/old-copies.ts";
-import { unpackSome } from "../local-data/tar.ts";
+} from "../../../core/container/own-files.ts";
+import type { KeepFiles } from "../executor/volume-engine.ts";
 import type { Engine } from "./engine.ts";
 
 /** Each takes a request to the engine. A directory with more files counts as data without them. */
@@ -24,6 +22,12 @@ const separateCopiesMax = 4;
 
 interface Directory extends OwnFiles {
   readonly paths: readonly string[];
+}
+
+export interface Keeping {
+  readonly engine: Engine;
+  readonly keepFiles: KeepFiles;
+  readonly signal: AbortSignal;
 }
 
 /** The largest directories with data come first. */
@@ -49,10 +53,9 @@ export async function findOwnFiles(
 
 /** The container has stopped. A repetition fills the same volumes again. */
 export async function keepOwnFiles(
-  engine: Engine,
+  { engine, keepFiles, signal }: Keeping,
   project: string,
   container: ContainerInfo,
-  signal: AbortSignal,
 ): Promise<NonNullable<ProjectResult["kept"]>> {
   const service = `${project}_${container.Labels[composeLabels.service]}`;
   const all = await findOwnFiles(engine, container);
@@ -67,17 +70,11 @@ export async function keepOwnFiles(
     if (paths.length === 0) continue;
     const name = `${service}-files.replaced-${container.Id.slice(0, 7)}${index}`;
     const copyOf = `${service}:${path}`;
-    const host = { disk: hostDisk, engine };
-    const directory = await provideOldCopy(host, name, { copyOf, reason: "adoption" });
     // The parents bring their owners and modes.
-    const entries = new Set(paths.flatMap((it) => [...listParents(it), it]));
-    const archive = await engine.exportContainer(container.Id, signal);
-    await unpackSome(
-      directory,
-      archive,
-      [...entries].map((it) => it.slice(1)),
-      signal,
-    );
+    const wanted = new Set(paths.flatMap((it) => [...listParents(it), it]));
+    const entries = [...wanted].map((it) => it.slice(1));
+    const openArchive = () => engine.exportContainer(container.Id, signal);
+    await keepFiles(engine, { name, copyOf, entries, openArchive }, signal);
     kept.push({ name, copyOf });
   }
   return kept;

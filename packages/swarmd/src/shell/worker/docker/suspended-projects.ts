@@ -28,9 +28,8 @@ import {
   stopProject,
 } from "./compose-project.ts";
 import { taskLabels } from "./container-config.ts";
-import type { Engine } from "./engine.ts";
 import type { ImagePuller } from "./image-puller.ts";
-import { findOwnFiles, keepOwnFiles } from "./own-files.ts";
+import { findOwnFiles, type Keeping, keepOwnFiles } from "./own-files.ts";
 import type { ReservedNames } from "./reserved-names.ts";
 
 /** The client may have died while it was removing a failed stack, whose tasks take a while to stop. */
@@ -42,15 +41,13 @@ export interface Suspension extends ProjectState {
   readonly isReplaced: boolean;
 }
 
-interface Options {
+interface Options extends Keeping {
   readonly directory: string;
-  readonly engine: Engine;
   readonly images: ImagePuller;
   readonly keeper: VolumeKeeper;
   readonly names: ReservedNames;
   readonly clock: Clock;
   readonly log: Logger;
-  readonly signal: AbortSignal;
 }
 
 export class SuspendedProjects implements ProjectHost {
@@ -167,7 +164,7 @@ export class SuspendedProjects implements ProjectHost {
     const kept = [];
     const warnings: string[] = [];
     for (const container of await listProject(engine, name)) {
-      const copies = await keepOwnFiles(engine, name, container, signal).catch((error: unknown) => {
+      const copies = await keepOwnFiles(this.#options, name, container).catch((error: unknown) => {
         const [own, reason] = [containerName(container), messageOf(error)];
         log.warn("cannot keep the files of a Compose container", { container: own, reason });
         warnings.push(

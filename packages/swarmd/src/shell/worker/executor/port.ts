@@ -36,7 +36,7 @@ import type { NetworkFacts } from "../../base/metrics/metrics.ts";
 import type { Revision } from "../../base/revision-cache.ts";
 import type { ExecutorKind } from "../../base/swarmd-flags.ts";
 import type { LogEntry, LogRecords } from "../../log-search/records.ts";
-import type { NameKeeper, VolumeEngine, VolumeKeeper } from "./volume-engine.ts";
+import type { KeepFiles, NameKeeper, VolumeEngine, VolumeKeeper } from "./volume-engine.ts";
 
 export type { TaskFile };
 
@@ -205,7 +205,7 @@ export interface Executor {
   /** Called before the first task. From then on, a task's log is saved before it is removed. */
   keepLogs?(keeper: LogKeeper): void;
   /** Called once. The directory records the suspended projects. */
-  openProjects?(directory: string): Promise<ProjectHost>;
+  openProjects?(directory: string, keepFiles: KeepFiles): Promise<ProjectHost>;
   readonly kind: ExecutorKind;
   /** Undefined where tasks cannot join networks. */
   readonly networks?: HostNetworks;

@@ -38,6 +38,20 @@ export interface VolumeKeeper {
   remove(): Promise<void>;
 }
 
+/** The entries of a container's archive that an adoption keeps in an old copy. */
+export interface KeptFiles {
+  readonly name: string;
+  readonly copyOf: string;
+  readonly entries: readonly string[];
+  readonly openArchive: () => Promise<NodeJS.ReadableStream>;
+}
+
+export type KeepFiles = (
+  engine: VolumeEngine,
+  files: KeptFiles,
+  signal: AbortSignal,
+) => Promise<void>;
+
 /** Keeps Compose from starting the projects that stacks have replaced. Its failures are only logged. */
 export interface NameKeeper {
   readonly stacks: readonly string[];

@@ -13,8 +13,8 @@ function group(text: string): Record<string, readonly string[]> {
 }
 
 test.each([
-  ["+/tmp/a +/run/nginx.pid +/var/cache/nginx/x +/var/log/a.log +/root/.bash_history", {}],
-  ["+/app/uploads +/app/__pycache__/a.pyc +/root/.npm/x -/app/old", {}],
+  ["+/tmp/a +/run/nginx.pid +/var/cache/nginx/x +/var/log/a.log +/app/.bash_history", {}],
+  ["+/app/uploads +/app/__pycache__/a.pyc +/app/.npm/x -/app/old", {}],
   ["+/app/db/a.db +/app/db/a.lock", { "/app/db": ["/app/db/a.db", "/app/db/a.lock"] }],
   ["+/data +/data/a +/data/a/b +/data/c +/data/c/d", { "/data": ["/data/a/b", "/data/c/d"] }],
   ["/app/state.json +/app/db/a", { "/app": ["/app/state.json", "/app/db/a"] }],
