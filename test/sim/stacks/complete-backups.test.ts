@@ -115,6 +115,19 @@ test("a single file beside a dump is saved, shown to the loader, and restored", 
   expect(hosts.host.read("/srv/my.cnf")).toEqual({ "": "saved" });
 });
 
+test("the separate archives of two replicas go into one directory only by force", async () => {
+  const hosts = await start([], {}, ["part-1", "part-2", "/srv/b"]);
+  await hosts.ctl(
+    "service update shop_app --replicas 2 --backup-method live --mount-add source=part-{{.Task.Slot}},target=/b",
+  );
+  await hosts.backUp();
+  await hosts.ctl("service update shop_app --mount-add type=bind,source=/srv/b,target=/b");
+  expect(await hosts.fail("backup restore shop_app")).toContain(
+    "had separate data, but share /srv/b",
+  );
+  expect(await hosts.ctl("backup restore shop_app --force")).toContain("only that of replica 1");
+});
+
 test("scratch space is not saved, and the status lists all other unsaved data", async () => {
   const volumes = ["./data:/data", "a:/cache", "/tmp/x:/tmp", "/var/run/docker.sock:/s"];
   const mounts = "/cache=scratch";

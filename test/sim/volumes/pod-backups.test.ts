@@ -70,7 +70,7 @@ test.each(["power-off h1", "leave h1"])(
     for (const service of [plain, pod]) {
       expect(() => load(service, {})).toThrow(/lacks volume app_b on h1.*--force/);
       for (const consent of [{ isForced: true }, { isRecovery: true }])
-        expect(load(service, consent)).toMatch(/app_b starts empty.*export app_b --node h1/);
+        expect(load(service, consent)).toMatch(/app_b starts empty.*revert app_b --node h1/);
     }
     // A sidecar's volume is known before anything is loaded.
     expect(() => load(pod, {}, [])).toThrow("lacks volume app_b");

@@ -16,15 +16,17 @@ import {
   swarmKey,
   verificationRecords,
 } from "@swarmkit/spec/backups";
-import { isScratchPath } from "@swarmkit/spec/data-model";
-import { homeRecords } from "@swarmkit/spec/directories";
+import { isProjectPath, isScratchPath, roleOf } from "@swarmkit/spec/data-model";
+import { slotOfService } from "@swarmkit/spec/local-data";
 import { claimRecords } from "@swarmkit/spec/records";
 import { ownerIdOf } from "@swarmkit/spec/releases";
 import { stackOf } from "@swarmkit/spec/stack";
+import type { SwarmState } from "@swarmkit/spec/swarm-state";
 import { describeCheck, type ListedStatus, toListedStatus } from "../../format/backup-tables.ts";
 import { serviceName } from "../../format/names.ts";
 import { hasUserRole } from "../caller-rights.ts";
 import type { CommandContext } from "../command/context.ts";
+import { readLocalData } from "../local-data/requests.ts";
 import { readCheck } from "./await-jobs.ts";
 
 export interface BackupStatuses {
@@ -37,19 +39,18 @@ export interface BackupStatuses {
 
 export async function loadBackupStatuses(context: CommandContext): Promise<BackupStatuses> {
   const { client, nowMs } = context;
-  const [repository, statuses, restores, verifications, homes, { services }] = await Promise.all([
+  const [repository, statuses, restores, verifications, { services }] = await Promise.all([
     findRecord(client, repositoryRecords, currentKey),
     listRecords(client, statusRecords),
     listRecords(client, restoreRecords),
     listRecords(client, verificationRecords),
-    listRecords(client, homeRecords),
     client.call("ListServices", {}),
   ]);
-  const projectPaths = homes.flatMap(({ record }) => record.relativePaths);
-  const listData = ({ spec }: Service): readonly Mount[] =>
-    listWritableMounts(spec).filter(
-      (it) => !isScratchPath(it.source) || projectPaths.includes(it.source),
-    );
+  const mounts = await readLocalData(
+    client,
+    (state) => new Map(services.map((it) => [it.id, listDataMounts(state, it)])),
+  );
+  const listData = ({ id }: Service): readonly Mount[] => mounts.get(id) ?? [];
   const names = services
     .filter((service) => {
       const isKnown = statuses.some(({ record }) => record.serviceId === service.id);
@@ -93,6 +94,16 @@ export async function loadBackupStatuses(context: CommandContext): Promise<Backu
     ];
   };
   return { statuses: objects, location: repository?.record.location, loadNotes };
+}
+
+/** A path in a temporary directory is data only if it is the project's own, or has a role. */
+function listDataMounts(state: SwarmState, service: Service): readonly Mount[] {
+  return listWritableMounts(service.spec).filter(
+    (mount) =>
+      !isScratchPath(mount.source) ||
+      roleOf(service.spec, mount) !== undefined ||
+      isProjectPath(state, slotOfService(service, 1), mount.source),
+  );
 }
 
 /** Names the data that no backup is meant to have. The leader reports what a service's backups omit against the user's wish. */

@@ -72,7 +72,30 @@ export function planLoad(request: RestoreRequest, backup: BackupEntry): Outcome<
     assignments.push({ ...replica, host: host.value, wanted: wanted.value, dump });
     notes.push(...describeUnmatched(request, slot, archives, wanted.value));
   }
-  return succeed({ loads: toLoads(assignments), notes: [...new Set([...notes, ...unpaired])] });
+  const merges = describeMerges(assignments);
+  if (merges.length > 0 && !restore.isForced)
+    return obstacle(
+      `${merges[0]}; give each replica a mount of its own again, or add --force to accept that`,
+    );
+  const all = new Set([...notes, ...merges, ...unpaired]);
+  return succeed({ loads: toLoads(assignments), notes: [...all] });
+}
+
+/** A copy gets one archive. Replicas that had separate data on one node may mount the same copy now. */
+function describeMerges(assignments: readonly Assignment[]): readonly string[] {
+  // An archive's path has the slot, and then the name of the volume that was saved.
+  const savedAs = ({ archive }: Wanted): string | undefined =>
+    archive?.path.replace(/^\/[^.]*\.\d+\./, "");
+  return assignments.flatMap(({ host, slot, wanted }) =>
+    wanted.flatMap((data) => {
+      const first = assignments.find(
+        (it) => it.host.nodeId === host.nodeId && it.wanted.some(({ name }) => name === data.name),
+      );
+      const filled = first?.wanted.find(({ name }) => name === data.name);
+      if (!filled || filled === data || savedAs(filled) === savedAs(data)) return [];
+      return `replicas ${first?.slot} and ${slot} had separate data, but share ${data.name} now, which can get only that of replica ${first?.slot}`;
+    }),
+  );
 }
 
 /** Only archives have a source. */
