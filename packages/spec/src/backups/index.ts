@@ -36,16 +36,14 @@ export {
   findBackupProblems,
   formatBackupTime,
 } from "./problems.ts";
+export type * from "./records.ts";
 export {
-  type BackupStatus,
   currentKey,
-  type FormerNode,
   firstLineage,
   hasLostSchedule,
   isInherited,
   isRestoreActive,
   isRestoreWatched,
-  type LineageRecord,
   lineageRecords,
   newBackupStatus,
   newRecovery,
@@ -53,9 +51,6 @@ export {
   newRestore,
   overdueMs,
   pinRecords,
-  type RecoveryRecord,
-  type RepositoryRecord,
-  type RestoreRecord,
   recoveryRecords,
   repositoryRecords,
   restoreRecords,

@@ -117,5 +117,6 @@ test("the notes say where the previous data stays, even if the target has left t
   };
   expect(describeReplacement(request)).toEqual([
     "the previous data of volume data stays on node-1",
+    "to put that data back, run 'swarmctl volume revert data --node node-1'",
   ]);
 });
