@@ -1994,7 +1994,8 @@ export const messages: Readonly<Record<string, string>> = {
 7 copy_name string
 8 node_id string
 9 command string
-10 volumes string repeated`,
+10 volumes string repeated
+11 accepted_risks string repeated`,
   RecreateServicesResponse: `swarmkit.extension.v1.RecreateServicesResponse
 1 service_ids string repeated
 2 created string repeated

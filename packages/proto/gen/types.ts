@@ -3993,11 +3993,12 @@ export interface RecreateServicesRequest extends Message {
   readonly keepsData: boolean;
   /** Accepts lost volumes and images, changed secrets, and other services that write to the data. */
   readonly force: boolean;
-  /** These four are as in RestoreBackupRequest. */
+  /** These five are as in RestoreBackupRequest. */
   readonly copyName: string;
   readonly nodeId: string;
   readonly command: string;
   readonly volumes: readonly string[];
+  readonly acceptedRisks: readonly string[];
 }
 
 /** Never has a spec or a secret. */

@@ -104,7 +104,7 @@ test.each([1, 2, 3, 4, 5, 6])(
       world.advance(10_000);
     };
     world.advance(70_000);
-    swarm.write((tx) => resumeRecovery({}, tx));
+    swarm.write((tx) => resumeRecovery({}, tx, { now: 0 }));
     const { formerNodes = [] } = findRecord(world.view, recoveryRecords, currentKey) ?? {};
     // A new leader repeats the step.
     for (const _ of [1, 2]) swarm.batch((store) => succeedNodes(store, formerNodes));

@@ -6,10 +6,11 @@ import { hiddenPasswordRemedy, hiddenPasswordVariables } from "../backups/preset
 import { lacksRestoreCommand } from "../backups/problems.ts";
 import { currentKey, repositoryRecords, restoreRecords } from "../backups/records.ts";
 import { localVolumesOf } from "../local-data/local-volumes.ts";
+import { protectsData } from "../local-data/protection.ts";
 import { listMembers } from "../pods/members.ts";
 import { backupPolicy, findPreset } from "../policies/backup-policies.ts";
 import { isPolicySet, showPolicy } from "../policies/policy.ts";
-import { findRecord, findResource } from "../swarm-state.ts";
+import { findRecord, findResource, type SwarmState } from "../swarm-state.ts";
 import { formatRestoreCommand } from "../text/restore-command.ts";
 import type { Objection, Objections, Proposal, ProposedService } from "./proposal.ts";
 
@@ -62,10 +63,12 @@ export function findDroppedBackups(
 
 /** A volume loses its backups when it changes its service, as it does with a container that joins or leaves a pod. */
 export function findUnsavedVolumes({ spec }: Service, proposal: Proposal): Objections {
-  return listSaved(spec).flatMap((volume) => {
+  const { state } = proposal;
+  return listSaved(state, spec).flatMap((volume) => {
     const writers = proposal.findSpecs(listWritten, volume);
     const [writer] = writers;
-    if (writer === undefined || writers.some((it) => listSaved(it).includes(volume))) return [];
+    if (writer === undefined || writers.some((it) => listSaved(state, it).includes(volume)))
+      return [];
     const subject = writer.annotations.name;
     const what = `volume ${volume} will no longer be backed up`;
     return isScheduled(writer)
@@ -90,10 +93,10 @@ function listWritten({ task }: ServiceSpec): readonly string[] {
   return localVolumesOf(task);
 }
 
-function listSaved(spec: ServiceSpec): readonly string[] {
+function listSaved(state: SwarmState, spec: ServiceSpec): readonly string[] {
   if (!isScheduled(spec)) return [];
   const [main] = listMembers(spec.task);
-  return localVolumesOf(savesDump(spec) ? main.spec : spec.task);
+  return localVolumesOf(savesDump(spec) && !protectsData(state, spec) ? main.spec : spec.task);
 }
 
 /** A restore's hold and its record of the previous data end with the service. A drill has no data to lose. */

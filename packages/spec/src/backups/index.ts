@@ -68,7 +68,7 @@ export {
   selectCredentials,
 } from "./recovery-kit.ts";
 export type { HeldCopy, KeptData, RestoreStep, SlotHost } from "./restore-steps.ts";
-export { listPossiblyKept, parseCopyKey, toCopyKey, toKept } from "./restore-steps.ts";
+export { listFilled, listPossiblyKept, parseCopyKey, toCopyKey, toKept } from "./restore-steps.ts";
 export {
   describeVerificationChange,
   digestRecipe,

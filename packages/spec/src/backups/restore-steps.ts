@@ -117,3 +117,11 @@ export function parseCopyKey(key: string): { readonly name: string; readonly nod
   const at = key.lastIndexOf("/");
   return { name: key.slice(0, at), nodeId: key.slice(at + 1) };
 }
+
+/** Returns the volumes and paths of which a restore has replaced a copy, or may have. */
+export function listFilled(restore: {
+  readonly kept: readonly KeptData[];
+  readonly loadedVolumes: readonly string[];
+}): readonly string[] {
+  return [...restore.kept, ...restore.loadedVolumes.map(parseCopyKey)].map(({ name }) => name);
+}

@@ -2,7 +2,8 @@
 
 import type { Cluster, ClusterSpec, Service } from "@swarmkit/proto/types";
 import { isJob } from "@swarmkit/spec";
-import { isSticky, protectsData, roleOf } from "@swarmkit/spec/data-model";
+import { isSticky, protectsData } from "@swarmkit/spec/data-model";
+import { canKeep } from "@swarmkit/spec/kept-mounts";
 import {
   type Defaults,
   defaultStickyVolumesPolicy,
@@ -53,11 +54,7 @@ export function describeOverride(spec: ClusterSpec): string {
 
 /** An image's VOLUME is known only on the nodes. */
 function hasAnonymousVolume({ spec }: Service): boolean {
-  const mounts = isJob(spec) ? [] : (spec.task.container?.mounts ?? []);
-  return mounts.some(
-    (it) =>
-      it.type === "VOLUME" && it.source === "" && !it.readonly && roleOf(spec, it) !== "scratch",
-  );
+  return !isJob(spec) && (spec.task.container?.mounts ?? []).some((it) => canKeep(spec, it));
 }
 
 function listServices(title: string, services: readonly Service[]): string {

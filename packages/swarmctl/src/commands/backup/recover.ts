@@ -114,7 +114,7 @@ export const backupRecover: AnyCommand = defineCommand<
       ...(swarm.imagesError === "" ? [] : [`pushed images: ${swarm.imagesError}`]),
       ...failed.map(
         ({ key, record }) =>
-          `${key}: ${record.error}${lineage.isDrill ? "" : `; ${offerCancel(key)}`}`,
+          `${key}: ${record.error}${lineage.isDrill || !record.isIncomplete ? "" : `; ${offerCancel(key)}`}`,
       ),
       ...[...stopped].flatMap(([name, cause]) =>
         failed.some(({ key }) => key === name) ? [] : cause,

@@ -239,6 +239,7 @@ async function recreate(
     nodeId: flags.node === undefined ? "" : (await findNode(context, flags.node)).id,
     command: flags.command ?? "",
     volumes: flags.volume ?? [],
+    acceptedRisks: context.acceptedRisks ?? [],
   };
   const plan = await client
     .call(confirm ? "PlanRecreation" : "RecreateServices", request)

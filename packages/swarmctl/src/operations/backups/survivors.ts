@@ -5,7 +5,7 @@ import type { Node } from "@swarmkit/proto/types";
 import { nameRisk } from "@swarmkit/spec/admission";
 import {
   currentKey,
-  parseCopyKey,
+  listFilled,
   recoveryRecords,
   restoreRecords,
   supportsBackups,
@@ -121,9 +121,7 @@ export function parseRiskLines(output: string): readonly Risk[] {
 /** Omits the data that the recovery itself has put there. */
 function listPending(state: SwarmState): readonly Pending[] {
   const restores = [...listRecords(state, restoreRecords)].filter(([, it]) => it.isRecovery);
-  const filled = restores.flatMap(([, { kept, loadedVolumes }]) =>
-    [...kept, ...loadedVolumes.map(parseCopyKey)].map(({ name }) => name),
-  );
+  const filled = restores.flatMap(([, it]) => listFilled(it));
   return restores.flatMap(([key, { heldVolumes, phase, serviceId }]) => {
     const service = state.get("service", serviceId);
     if (service === undefined || (phase !== "waiting" && phase !== "failed")) return [];

@@ -8,14 +8,20 @@ import {
   isExcluded,
   toContainerPath,
 } from "@swarmkit/spec/backups";
-import { protectsData, roleOf } from "@swarmkit/spec/data-model";
+import { listSlots, protectsData, roleOf } from "@swarmkit/spec/data-model";
 import { hostPathOf } from "@swarmkit/spec/directories";
 import { formatShellLine } from "@swarmkit/spec/parse";
 import { readPolicy } from "@swarmkit/spec/policies";
 import type { ReadView } from "../store/types.ts";
 import type { FileHead } from "./catalog.ts";
 import { listPossibleData, listServerData } from "./dump-mounts.ts";
-import { hasBackupMethod, listOmissions, listSavedData, wasArchived } from "./saved-data.ts";
+import {
+  hasBackupMethod,
+  listOmissions,
+  listReplaceable,
+  listSavedData,
+  wasArchived,
+} from "./saved-data.ts";
 
 /** Without protection, only a path that the latest backup has is required, and `--force` gives it up. */
 export function describeDropped(
@@ -25,9 +31,13 @@ export function describeDropped(
 ): string | undefined {
   if (!hasBackupMethod(service)) return undefined;
   const { spec } = service;
-  const omitted = listOmissions(view, service).filter(({ target }) => !isExcluded(spec, target));
+  const isProtected = protectsData(view, spec);
+  // An obstacle can depend on a replica's node.
+  const omitted = [...new Set([1, ...(isProtected ? listSlots(view, service) : [])])]
+    .flatMap((slot) => listOmissions(view, service, slot))
+    .filter(({ target }) => !isExcluded(spec, target));
   const [first] = omitted;
-  if (first !== undefined && protectsData(view, spec))
+  if (first !== undefined && isProtected)
     return `${first.obstacle}; ${adviseExclusion(service, first.target)}`;
   const dropped = omitted.find(({ source }) => wasArchived(view, service, source));
   if (isForced || dropped === undefined) return undefined;
@@ -50,7 +60,8 @@ export function describeUnmountedServer(view: ReadView, service: Service): strin
   const saved = listSavedData(view, service, 1);
   const omitted = listOmissions(view, service).filter(({ source }) => source !== "");
   const isMounted =
-    listServerData(service, saved).length + listPossibleData(service, saved).length > 0 ||
+    listServerData(service, listReplaceable(view, service, 1)).length > 0 ||
+    listPossibleData(service, saved).length > 0 ||
     omitted.some(({ obstacle }) => obstacle !== undefined);
   return isMounted
     ? undefined

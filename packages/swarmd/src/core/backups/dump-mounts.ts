@@ -1,7 +1,7 @@
 // Finds the mounts that hold the data of a dump. They get no archive, and start empty when the dump is loaded.
 
 import type { ContainerSpec, Service } from "@swarmkit/proto/types";
-import { toContainerPath } from "@swarmkit/spec/backups";
+import { isExcluded, toContainerPath } from "@swarmkit/spec/backups";
 import type { Binding } from "@swarmkit/spec/data-model";
 import { isWithin } from "@swarmkit/spec/directories";
 import { listMembers } from "@swarmkit/spec/pods";
@@ -54,12 +54,13 @@ export function listPossibleData(service: Service, data: readonly Binding[]): re
   );
 }
 
-/** Returns nothing if several mounts may hold the data. Each then gets an archive, and a restore finds out. */
+/** Returns nothing if several mounts may hold the data, even an excluded one. Each then gets an archive, and a restore finds out. */
 export function listDumped(service: Service, data: readonly Binding[]): readonly Binding[] {
   const known = listServerData(service, data);
   if (known.length > 0) return known;
   const possible = listPossibleData(service, data);
-  return possible.length === 1 ? possible : [];
+  const hasExcluded = findMain(service)?.mounts.some((it) => isExcluded(service.spec, it.target));
+  return possible.length === 1 && !hasExcluded ? possible : [];
 }
 
 /** A dump is taken from the main container, and is loaded without the sidecars. */

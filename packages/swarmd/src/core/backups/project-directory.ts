@@ -40,9 +40,11 @@ export function reviewProjects(
       reason: `the restore sets back all of the project's directory ${name}, including ${nameSome(entries)}`,
     };
   });
-  const open = protectsData(view, service.spec)
-    ? risks.filter(({ risk }) => !restore.acceptedRisks.includes(risk))
-    : [];
+  // Before a recovery begins, the user has consented to the replacement of every directory that has files.
+  const open =
+    protectsData(view, service.spec) && !restore.isRecovery
+      ? risks.filter(({ risk }) => !restore.acceptedRisks.includes(risk))
+      : [];
   const openRisks = [...new Set(open.map(({ risk }) => risk))];
   const reasons = [...new Set(open.map(({ reason }) => reason))];
   const remedy = "to get only some files back, restore into a copy with --as NAME";

@@ -4,11 +4,13 @@ import type { ResumeRecoveryRequest } from "@swarmkit/proto/types";
 import {
   currentKey,
   isRestoreActive,
+  listFilled,
   parseCopyKey,
   recoveryRecords,
   restoreRecords,
   statusRecords,
 } from "@swarmkit/spec/backups";
+import type { ControlContext } from "../control/context.ts";
 import { type Outcome, succeed } from "../lib/outcome.ts";
 import { changeRecord, findRecord, listRecords, removeRecord } from "../records/records.ts";
 import type { WriteTransaction } from "../store/types.ts";
@@ -56,10 +58,11 @@ export function resetBackups(tx: WriteTransaction): void {
     });
 }
 
-/** The first call says that all hosts have joined. Later ones repeat what has failed. */
+/** The first call says that all hosts have joined. Later ones repeat what has failed, but never replace data that is in use. */
 export function resumeRecovery(
   { keptCopies = [] }: Partial<ResumeRecoveryRequest>,
   tx: WriteTransaction,
+  { now }: Pick<ControlContext, "now">,
 ): Outcome<object> {
   const recovery = findRecord(tx, recoveryRecords, currentKey);
   if (recovery === undefined) return obstacle("this swarm was not built from a recovery kit");
@@ -68,19 +71,30 @@ export function resumeRecovery(
     changeRecord(tx, recoveryRecords, currentKey, { phase: "placing" });
   if (recovery.phase !== "done") return succeed({});
   const failed = [...listRecords(tx, restoreRecords)].filter(
-    ([, { isIncomplete, isRecovery, phase }]) => isRecovery && isIncomplete && phase === "failed",
+    ([, it]) => it.isRecovery && it.phase === "failed" && (it.isIncomplete || it.releasedAt > 0),
   );
-  for (const [key] of failed)
-    changeRecord(tx, restoreRecords, key, { phase: "waiting", error: "" });
+  // A service that has not stayed up has its data, so it is only watched again.
+  const watched = { phase: "replacing", releasedAt: Math.floor(now) } as const;
+  for (const [key, { isIncomplete }] of failed)
+    changeRecord(tx, restoreRecords, key, {
+      ...(isIncomplete ? { phase: "waiting" } : watched),
+      error: "",
+    });
   const phase = recovery.imagesError !== "" ? "images" : failed.length > 0 ? "data" : "done";
   changeRecord(tx, recoveryRecords, currentKey, { phase });
   return succeed({});
 }
 
+/** Nobody is asked again about data that the recovery has begun to fill, so the earlier choice stands for that. */
 function keepSurvivors(tx: WriteTransaction, copies: readonly string[]): void {
-  for (const [key, { heldVolumes, isRecovery, phase }] of listRecords(tx, restoreRecords)) {
-    if (!isRecovery || (phase !== "waiting" && phase !== "failed")) continue;
-    const survivors = copies.filter((it) => heldVolumes.includes(parseCopyKey(it).name));
+  const restores = [...listRecords(tx, restoreRecords)].filter(([, it]) => it.isRecovery);
+  const filled = new Set(restores.flatMap(([, it]) => listFilled(it)));
+  for (const [key, { heldVolumes, isIncomplete, phase, survivors: earlier }] of restores) {
+    if (!isIncomplete || (phase !== "waiting" && phase !== "failed")) continue;
+    const survivors = [
+      ...earlier.filter((it) => filled.has(parseCopyKey(it).name)),
+      ...copies.filter((it) => heldVolumes.includes(parseCopyKey(it).name)),
+    ];
     changeRecord(tx, restoreRecords, key, { survivors: [...new Set(survivors)] });
   }
 }

@@ -37,7 +37,13 @@ test.each([
 });
 
 /** Recreates `web`, whose volume is lost. `data` is its backup. */
-function recreateLost({ force = false, tasks = [], mode = {}, data = undefined }) {
+function recreateLost({
+  force = false,
+  tasks = [],
+  mode = {},
+  data = undefined,
+  acceptedRisks = [],
+}) {
   const api = new ControlCaller().add("cluster", aCluster());
   api.change((tx) => putKit(tx, { RESTIC_REPOSITORY: "/backups" }, 1));
   const container = { image: "web", mounts: [{ type: "VOLUME", source: "data", target: "/data" }] };
@@ -48,10 +54,10 @@ function recreateLost({ force = false, tasks = [], mode = {}, data = undefined }
     source: { timeMs: api.context.now },
     context: api.context,
   };
-  const request = getCodec("RecreateServicesRequest").create({ name: "web", force });
+  const request = getCodec("RecreateServicesRequest").create({ name: "web", force, acceptedRisks });
   const { value } = api.write((tx) => new Recreation(request, tx).run([member]));
   const restore = findRecord(api.store.view(), restoreRecords, "web");
-  return { ...value, held: restore?.heldVolumes, required: restore?.lostVolumes };
+  return { ...value, restore, held: restore?.heldVolumes, required: restore?.lostVolumes };
 }
 
 test.each([
@@ -59,6 +65,13 @@ test.each([
   [true, { held: undefined, warnings: [expect.stringContaining("web starts empty: volume data")] }],
 ])("a service starts without its lost volume only by force (%s)", (force, expected) => {
   expect(recreateLost({ force })).toMatchObject({ created: ["web"], ...expected });
+});
+
+test("the restore of a recreated service knows the accepted risks", () => {
+  const data = getCodec("BackupEntry").create({ id: "first", service: "web" });
+  const acceptedRisks = ["replace:web:/data"];
+  const mode = { replicated: { replicas: 1 } };
+  expect(recreateLost({ acceptedRisks, data, mode }).restore).toMatchObject({ acceptedRisks });
 });
 
 test("a global service, which cannot be restored, starts without its lost volume", () => {

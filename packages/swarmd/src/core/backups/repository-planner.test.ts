@@ -58,7 +58,7 @@ function listActions(world: PlannerWorld): readonly (() => void)[] {
       harness.change((tx) => putRecord(tx, recoveryRecords, currentKey, newRecovery));
       world.changeLeader();
       harness.advance(world.pick([1, 30]) * minuteMs);
-      harness.change((tx) => resumeRecovery({}, tx));
+      harness.change((tx) => resumeRecovery({}, tx, { now: 0 }));
       world.backOffs.clear();
     },
   ];
@@ -217,7 +217,7 @@ test("a recovery in a later release's phase is neither ended nor started again",
   const recovery = { ...newRecovery, phase: "verifying" };
   world.harness.change((tx) => putRecord(tx, recoveryRecords, currentKey, recovery));
   world.enable();
-  world.harness.change((tx) => resumeRecovery({}, tx));
+  world.harness.change((tx) => resumeRecovery({}, tx, { now: 0 }));
   pass(world, hourMs);
   const stored = findResource(world.harness.view, recoveryRecords, currentKey);
   expect(stored?.annotations.labels).toEqual(recoveryRecords.toLabels(recovery));

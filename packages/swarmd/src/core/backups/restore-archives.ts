@@ -55,8 +55,12 @@ function pairArchives(
     mounts.find((it) =>
       [restore.volumePrefix + toDistinctName(source, sources), source].includes(it.source),
     );
-  const findAtTarget = ({ target }: BackupFile): Binding | undefined =>
-    mounts.find(({ targets }) => targets.some((it) => toContainerPath(it) === target));
+  // The containers of a pod can have different data at one path.
+  const findAtTarget = ({ target }: BackupFile): Binding | undefined => {
+    const found = mounts.filter((it) => it.targets.map(toContainerPath).includes(target));
+    const isUnique = found.length === 1 && archives.filter((it) => it.target === target).length < 2;
+    return isUnique ? found[0] : undefined;
+  };
   // A mount at another path may have nothing to do with the archive, so protected data is not replaced on a guess.
   const findGuessed = (file: BackupFile): Binding | undefined =>
     hasDump || (file.target && protectsData(view, service.spec) && !restore.isForced)

@@ -6,6 +6,7 @@ import { expect, test } from "vitest";
 import { aNode, aService, aTask } from "../../testing/builders.ts";
 import { ControlCaller } from "../../testing/control-caller.ts";
 import { StatefulWorld, toPolicyLabels } from "../../testing/stateful-world.ts";
+import { withSidecar } from "../../testing/with-sidecar.ts";
 import { putRecord } from "../records/records.ts";
 import { describeReplacement } from "./restore-notes.ts";
 import { describeLease, planRestore } from "./restore-plan.ts";
@@ -61,6 +62,18 @@ test("a restore with more volumes than its record can hold is refused", () => {
   const dump = { method: "command", files };
   expect(planRestore(aRequest(mounts, { command: "load" }, files.length), dump).message).toContain(
     "a restore can replace 1500 volumes, and the service has 1520",
+  );
+});
+
+test("an archive goes to no renamed mount if two containers have data at its path", () => {
+  const request = aRequest(
+    ["new_db", "new_cache"].map((it) => ({ ...volume(it), target: "/data" })),
+    { isForced: true },
+  );
+  const service = withSidecar(request.service, ["new_cache"]);
+  const files = archives("old_cache", "old_db").files.map((it) => ({ ...it, target: "/data" }));
+  expect(planRestore({ ...request, service }, { method: "live", files }).message).toContain(
+    "the backup has volume old_cache, old_db, which the service does not write to",
   );
 });
 

@@ -56,6 +56,8 @@ import {
   listSavedPaths,
 } from "./saved-data.ts";
 
+type QueuedRequest = Omit<RestoreBackupRequest, "serviceId">;
+
 export function restoreBackup(
   request: RestoreBackupRequest,
   tx: WriteTransaction,
@@ -69,15 +71,7 @@ export function restoreBackup(
 /** The original of a copy may have been removed. */
 export function queueRestore(
   stored: Service,
-  {
-    acceptedRisks = [],
-    backupId,
-    nodeId,
-    command,
-    copyName,
-    volumes,
-    force,
-  }: Omit<RestoreBackupRequest, "acceptedRisks" | "serviceId"> & Partial<RestoreBackupRequest>,
+  { acceptedRisks = [], backupId, nodeId, command, copyName, volumes, force }: QueuedRequest,
   tx: WriteTransaction,
   { ids }: Pick<ControlContext, "ids">,
 ): Outcome<RestoreBackupResponse> {

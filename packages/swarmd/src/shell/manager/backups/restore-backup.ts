@@ -202,6 +202,7 @@ export class RestoreRun {
     const projects: Project[] = [];
     for (const load of loads)
       for (const fill of load.fills.filter(({ kind }) => kind === "path")) {
+        if (isSurvivor(this.#job.restore, fill, load)) continue;
         if ((await inspectOn(this.#context, load, fill.name)).pathType !== "directory") continue;
         const found = await Promise.all(
           projectEntries.map((it) => inspectOn(this.#context, load, `${fill.name}/${it}`)),

@@ -1,0 +1,60 @@
+// No backup silently lacks a mount, and the advice of a refused restore leads to the data.
+import { expect, test } from "vitest";
+import { listAllVolumes } from "../../../packages/swarmd/src/core/backups/restore-requests.ts";
+import { DatabaseHosts } from "./database-hosts.ts";
+
+const live = { "backup-method": "live", "protect-data": "true" };
+const mysql = { "backup-method": "mysql", "protect-data": "true" };
+const custom = { "backup-command": "dump", "restore-command": "load", "protect-data": "true" };
+
+async function start(volumes: readonly string[], policies: object, sources: readonly string[]) {
+  const hosts = new DatabaseHosts();
+  await hosts.enableBackups();
+  hosts.fill(sources, "saved");
+  await hosts.deploy(volumes, policies);
+  return hosts;
+}
+
+test.each([
+  [["a:/var/lib/mysql", "b:/uploads"], mysql, ["", "shop_b"]],
+  [["a:/var/lib/mysql", "b:/uploads"], custom, ["", "shop_b"]],
+  [["a:/var/lib/mysql"], mysql, [""]],
+])("with %j, no other mount passes for the excluded data of a dump", async (all, more, sources) => {
+  const policies = { ...more, "backup-exclude": "/var/lib/mysql" };
+  const hosts = await start(all, policies, ["shop_a", "shop_b"]);
+  const id = await hosts.backUp();
+  const { files } = hosts.repository.catalog.complete.find((it) => it.id === id);
+  expect(files.map(({ source }) => source).sort()).toEqual(sources);
+});
+
+test("a directory that only a later replica cannot save fails the backup", async () => {
+  const hosts = await start([], {}, []);
+  const flags = "--volume /srv/x:/x --protect-data --replicas-max-per-node 1";
+  const nodes = "--constraint node.hostname!=node-1";
+  for (const name of ["node-2", "node-3"]) hosts.node(name).write("/srv/x", { file: name });
+  await hosts.ctl(
+    `service create --name app ${flags} ${nodes} --volume data:/data --replicas 2 --backup-method live app`,
+  );
+  await hosts.ctl("backup run app");
+  const { nodeId } = hosts.tasks.find(({ slot }) => slot === 2);
+  await hosts.ctl(
+    `service create --name db --volume /srv/x/db:/db --constraint node.id==${nodeId} --accept-risk share:db:/db db`,
+  );
+  expect(await hosts.fail("backup run app")).toContain("writes to /srv/x/db");
+});
+
+test.each([
+  [[], "saved"],
+  [["/srv/shop/node-2"], "later"],
+])("a recovery that keeps %j needs no second consent for a project", async (survivors, file) => {
+  const hosts = await start([".:/app"], live, ["/srv/shop"]);
+  await hosts.backUp();
+  hosts.host.write("/srv/shop", { file: "later", ".env": "A=1" });
+  const heldVolumes = listAllVolumes(hosts.view, hosts.findService("shop_app"));
+  const record = { heldVolumes, isIncomplete: true, isRecovery: true, survivors };
+  hosts.requestRestore("shop_app", {}, record);
+  await hosts.work();
+  expect(hosts.restoreOf("shop_app")).toMatchObject({ phase: "done", error: "" });
+  expect(hosts.restoreOf("shop_app").notes.includes("sets back")).toBe(file === "saved");
+  expect(hosts.host.read("/srv/shop").file).toBe(file);
+});
