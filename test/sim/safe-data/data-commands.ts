@@ -140,15 +140,18 @@ export class DataCommands {
     const isThere = (it: Sight) => keyOf(it) === keyOf(displaced) && it.serviceId === serviceId;
     // The command waits for the data's other users too.
     if (!this.#world.services.every((it) => this.#world.isSettled(it))) return;
-    const { source } = this.#listWritable(service).find(isThere) ?? {};
+    const { location, source } = this.#listWritable(service).find(isThere) ?? {};
     // The data that the service also mounts at another path does not stand in the old copy's place.
     const isElsewhere = (it: Sight) =>
       it.service === service && it.path !== displaced.path && overlaps(it.source, source ?? "");
     if (source === undefined || replicas.sights.some(isElsewhere)) return;
-    const { exitCode, stdout } = await this.#user.run(
-      `volume revert ${Name} --node ${Node}`,
-      "accept",
-    );
+    // Only the user knows which of several replicas gets the data that they have had in common.
+    const isSplit =
+      this.#listWritable(service).some(
+        (it) => it.path === displaced.path && it.location !== location,
+      ) && !/\d$|^$/.test(displaced.source);
+    const line = `volume revert ${Name} --node ${Node} ${isSplit ? `--to ${location}` : ""}`;
+    const { exitCode, stdout } = await this.#user.run(line, "accept");
     if (exitCode !== 0) throw new Violation("undo", `${describe(displaced)} cannot be put back`);
     replicas.giveUp((it) => overlaps(it.location, stdout.trim()) || isThere(it));
     await this.#awaitTasks();

@@ -220,7 +220,10 @@ export class ReplicaOracle {
       const writes = this.#disks.read(owner.host, mount.location);
       const sight = { ...owner, ...mount, writes };
       const before = this.#sights.get(keyOf(sight));
-      if (before !== undefined) this.#compare(before, writes, `has ${describe(sight)}`);
+      // The user may replace files that no replica writes to, as with a site's build, or choose another host's.
+      const isInput =
+        before && !this.#isWritten(before) && (before.host === owner.host || owner.isPinned);
+      if (before !== undefined && !isInput) this.#compare(before, writes, `has ${describe(sight)}`);
       if (this.#roleOf(owner.service, mount.path) === "scratch") {
         this.#sights.delete(keyOf(sight));
         for (const write of writes) this.#kept.delete(write);
@@ -229,6 +232,10 @@ export class ReplicaOracle {
       this.#sights.set(keyOf(sight), sight);
       if (this.#isProtecting && mount.isWritable) for (const write of writes) this.#kept.add(write);
     }
+  }
+
+  #isWritten({ isWritable, source }: Sight): boolean {
+    return isWritable || this.sights.some((it) => it.isWritable && overlaps(it.source, source));
   }
 
   #compare(before: Sight, writes: readonly string[], now: string): void {
@@ -245,20 +252,37 @@ export class ReplicaOracle {
 
   /** Rule: a name or a path means the data that its other users have, or else the files that a host has there. */
   #checkJoined(container: Container, { location, path, source }: Mounted, isFirst: boolean): void {
-    const { host, isPinned, replica } = container;
-    if (source === "" || isPinned) return;
+    const { host, isPinned, replica, service } = container;
+    if (source === "" || isPinned || this.#hasSeparateCopies(service)) return;
+    const others = this.sights.filter((it) => it.source === source && it.replica !== replica);
+    const used = others.filter((it) => this.isRunning(it.replica));
+    const hosts = isFirst && source.startsWith("/") ? this.#disks.hosts : [];
+    const expected =
+      used.length > 0
+        ? used.flatMap(({ writes }) => writes)
+        : hosts.flatMap((it) => this.#disks.read(it, source));
+    // A service may take the place of one that has had a separate copy.
+    const isHeir = others.some(
+      (it) => it.host === host && !it.writes.some((write) => expected.includes(write)),
+    );
     const seen = this.#disks.read(host, location);
-    const used = this.sights
-      .filter((it) => it.source === source && it.replica !== replica && this.isRunning(it.replica))
-      .map(({ writes }) => writes);
-    const found = isFirst && source.startsWith("/") ? this.#disks.hosts : [];
-    const versions = (
-      used.length > 0 ? used : found.map((it) => this.#disks.read(it, source))
-    ).filter((writes) => writes.length > 0);
-    if (versions.length === 0 || versions.flat().some((write) => seen.includes(write))) return;
+    if (expected.length === 0 || isHeir || expected.some((write) => seen.includes(write))) return;
     const whose = used.length > 0 ? "its other users have" : "another host has";
     const message = `${replica}:${path} starts on ${host} without the files that ${whose} in ${source}`;
     this.#doubt({ rule: "same data", keys: [keyOf({ replica, path })], message });
+  }
+
+  /** Such replicas stay apart, so they cannot have any local data in common. */
+  #hasSeparateCopies(service: string): boolean {
+    const own = this.sights.filter(
+      (it) => it.service === service && it.source !== "" && it.writes.length > 0,
+    );
+    const placeOf = ({ host, source }: Sight) => this.#disks.placeOf(host, source);
+    const isApart = (one: Sight, other: Sight) =>
+      one.source === other.source &&
+      placeOf(one) !== placeOf(other) &&
+      !one.writes.some((it) => other.writes.includes(it));
+    return own.some((one) => own.some((other) => isApart(one, other)));
   }
 
   /** Rule: data has one writer. */

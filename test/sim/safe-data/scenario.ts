@@ -9,7 +9,7 @@
 import type { Service } from "../../../packages/proto/gen/types.ts";
 import { readChange, resolveSource, stack, toCommand } from "./changes.ts";
 import { DataCommands } from "./data-commands.ts";
-import { overlaps, Violation } from "./replica-oracle.ts";
+import { overlaps, type Sight, Violation } from "./replica-oracle.ts";
 import { ReplicaWorld } from "./replica-world.ts";
 import { type Manner, User } from "./user.ts";
 
@@ -92,7 +92,31 @@ export class Scenario {
     const { [name]: earlier, ...others } = this.#user.project;
     const { rename = name, ...change } = readChange(words);
     const own = words[0] === "remove" ? {} : { [rename]: { ...earlier, ...change } };
+    const { accepted } = this.#user.counts;
+    const { replicas } = this.world;
+    const sights = replicas.sights.filter(
+      (it) => it.service === fullName(name) && replicas.isRunning(it.replica),
+    );
+    const service = this.world.findService(fullName(name));
+    const isFollowed = rename !== name && service && this.world.isSettled(service);
     await this.#user.deploy({ ...others, ...own }, manner);
+    if (isFollowed && this.#user.counts.accepted === accepted)
+      await this.#checkRenamed(sights, fullName(rename));
+  }
+
+  /** Rule: a service that is renamed without a word about a risk has its data under the new name. */
+  async #checkRenamed(before: readonly Sight[], service: string): Promise<void> {
+    await this.world.wait(6000);
+    const { isProtecting, sights } = this.world.replicas;
+    const now = sights.filter(
+      (it) => it.service === service && this.world.replicas.isRunning(it.replica),
+    );
+    for (const { isWritable, path, replica, writes } of isProtecting ? before : []) {
+      const own = now.filter((it) => it.replica.endsWith(replica.slice(-2)));
+      const seen = own.find((it) => it.path === path)?.writes ?? [];
+      if (isWritable && own.length > 0 && writes.some((it) => !seen.includes(it)))
+        throw new Violation("sight", `${service} lacks the data of ${replica}:${path}`);
+    }
   }
 
   /** Rule: a change that leaves the mounts, the placement and the writers alone needs no consent. */
