@@ -352,7 +352,8 @@ describe.runIf(isPossible)("a Compose project with files outside its mounts", ()
     const { stderr, stdout } = await hosts.local.ctl(...toKept("--adopt own"));
     expect(stdout, stderr).toMatch(/- files +app:\/app .*at least 5 ?B/);
     expect(await shell.sh("compose -p own -f own.json ps --all --quiet")).toBe("");
-    await shell.sh("docker volume prune --all --force");
+    // Before API 1.42, a prune includes named volumes, and has no flag for that.
+    await shell.sh("docker volume prune --all --force || docker volume prune --force");
     const listed = await hosts.local.mustCtl("volume", "ls", "--old", "--filter", "name=own");
     expect(listed).toMatch(/one +own_app:\/app +adoption .* 5 ?B/);
     await hosts.local.mustCtl(...toKept("own", { volumes: ["db:/app/db"] }));
