@@ -55,7 +55,7 @@ describe.runIf(isPossible)(what, () => {
     async () => {
       const containers = await lab.listContainers();
       await lab.restartEachNode((node) => node.upgrade());
-      await lab.keepServicesWithData();
+      await ctl("cluster update --defaults safe");
       expect(await ctl("volume ls --local")).toMatch(/shop_db-data +host-2 .* current .*shop_db.1/);
       expect(await lab.listContainers()).toEqual(containers);
     },

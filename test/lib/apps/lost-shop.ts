@@ -54,14 +54,13 @@ export async function loseShop(
   };
   const { status, stderr } = await operator.runScript(`cd ${directory}
 export ${formatShellLine(Object.entries(variables).map((entry) => entry.join("=")))}
-swarmctl up ${host.name}
+swarmctl up ${host.name} --defaults safe
 swarmctl() {
   [ "$1 $2" != "stack deploy" ] || set -- "$@" --resolve-image never
   command swarmctl --host ssh://${host.name} --timeout 3m "$@"
 }
 ${readTutorialStep("Create the database password")}
 ${readTutorialStep("Choose a node for the database")}
-${readTutorialStep("Keep services with their data")}
 swarmctl gateway enable --email ops@example.com ${formatShellLine(pebble.gatewayFlags)}
 SHOP_HOST=shop.example.com swarmctl stack deploy -f compose.yaml -f https.yaml shop
 swarmctl ${psql} 'CREATE TABLE orders AS SELECT 1 AS id'

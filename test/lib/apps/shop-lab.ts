@@ -105,9 +105,8 @@ export class ShopLab {
     await Promise.all(names.map((name) => installImage(this.hosts.engine(name), image)));
   }
 
-  /** The previous release does not have this step of the tutorial. */
   async keepServicesWithData(): Promise<void> {
-    await this.runStep(readTutorialStep("Keep services with their data"));
+    await this.runStep("swarmctl cluster update --sticky-volumes");
   }
 
   /** Joins a worker that has the images of the services without constraints. */
