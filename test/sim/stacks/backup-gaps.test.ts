@@ -58,3 +58,13 @@ test.each([
   expect(hosts.restoreOf("shop_app").notes.includes("sets back")).toBe(file === "saved");
   expect(hosts.host.read("/srv/shop").file).toBe(file);
 });
+
+test("the archive of a removed volume does not replace a library at its path", async () => {
+  const policies = { "backup-method": "live" };
+  const hosts = await start(["a:/a", "b:/media"], policies, ["shop_a", "shop_b"]);
+  await hosts.backUp();
+  hosts.fill(["/mnt/library"], "library");
+  await hosts.deploy(["a:/a", "/mnt/library:/media"], policies);
+  expect(await hosts.ctl("backup restore shop_app")).toContain("volume shop_b was skipped");
+  expect(hosts.host.read("/mnt/library")).toEqual({ file: "library" });
+});

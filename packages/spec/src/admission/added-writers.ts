@@ -2,7 +2,13 @@
 
 import type { Mount, ServiceSpec } from "@swarmkit/proto/types";
 import { savesDump } from "../backups/dump-commands.ts";
-import { findHomeOf, hostPathOf, isWithin, replicasPerNodeMax } from "../local-data/directories.ts";
+import {
+  findHomeOf,
+  hostPathOf,
+  isWithin,
+  listParents,
+  replicasPerNodeMax,
+} from "../local-data/directories.ts";
 import { isLocalVolume } from "../local-data/local-volumes.ts";
 import { roleOf } from "../local-data/protection.ts";
 import { listSharedWrites } from "../local-data/writers.ts";
@@ -112,11 +118,6 @@ const listKeys = cacheByIdentity((spec: ServiceSpec): readonly string[] =>
     .map((it) => sourceOf(spec, it, 1))
     .flatMap((source) => [source, ...listParents(source).map((it) => `${it}/`)]),
 );
-
-function listParents(source: string): readonly string[] {
-  const segments = source.split("/");
-  return segments.map((_, count) => segments.slice(0, count).join("/")).filter(Boolean);
-}
 
 function judgeCowriter(
   { after, before, name }: ProposedService,

@@ -188,6 +188,12 @@ export function isWithin(path: string, directory: string): boolean {
   return `${path}/`.startsWith(directory.replace(/\/?$/, "/"));
 }
 
+/** The outermost comes first, and the root directory is not among them. */
+export function listParents(path: string): readonly string[] {
+  const segments = path.split("/");
+  return segments.map((_, count) => segments.slice(0, count).join("/")).filter(Boolean);
+}
+
 /** Whether a mount of `source` uses the path. Monitoring agents mount the system's directories, or only read a parent. */
 export function reachesPath(
   source: string,

@@ -130,7 +130,7 @@ export class RepositoryPlanner implements JobPlanner<RepositoryJob, RepositoryRe
     this.#planAt = now + sleepMsMax;
     syncStatuses(store, wallNow);
     syncVerifications(store, wallNow);
-    watchRestores(store, wallNow);
+    watchRestores(store, Math.floor(now));
     const jobs = [...this.#planJob(store, now, wallNow), ...this.#planVerification(store, wallNow)];
     if (isAnyWatched(store)) this.#planAt = Math.min(this.#planAt, now + watchIntervalMs);
     return jobs;
@@ -181,7 +181,7 @@ export class RepositoryPlanner implements JobPlanner<RepositoryJob, RepositoryRe
       if (job.kind === "save") return finishSave(tx, job, result, wallNow);
       const restore = findRecord(tx, restoreRecords, job.key);
       if (restore?.id !== job.restore.id || !isRestoreActive(restore)) return;
-      finishRestore(tx, job.key, error === "" ? { releasedAt: wallNow } : { error });
+      finishRestore(tx, job.key, error === "" ? { releasedAt: Math.floor(world.now) } : { error });
       if (error === "") backUpRestored(tx, restore, wallNow);
     });
     return [];

@@ -55,9 +55,9 @@ function pairArchives(
     mounts.find((it) =>
       [restore.volumePrefix + toDistinctName(source, sources), source].includes(it.source),
     );
-  // The containers of a pod can have different data at one path.
+  // What the backups leave out, such as a media library, has taken no place. A pod can have several mounts at one path.
   const findAtTarget = ({ target }: BackupFile): Binding | undefined => {
-    const found = mounts.filter((it) => it.targets.map(toContainerPath).includes(target));
+    const found = saved.filter((it) => it.targets.map(toContainerPath).includes(target));
     const isUnique = found.length === 1 && archives.filter((it) => it.target === target).length < 2;
     return isUnique ? found[0] : undefined;
   };

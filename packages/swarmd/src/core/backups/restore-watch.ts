@@ -22,15 +22,15 @@ const startMsMax: Millis = 10 * 60_000;
 /** One replica's. A single failure can have another cause, such as a dependency that starts at the same time. */
 const failuresMax = 3;
 
-/** Ends the restores whose result is known. */
-export function watchRestores(store: Batch, wallNow: Millis): void {
+/** Ends the restores whose result is known. `now` is the clock that dates the tasks' states, and not the time of day. */
+export function watchRestores(store: Batch, now: Millis): void {
   const all = [...listRecords(store, restoreRecords)];
   const isOtherActive = all.some(([, it]) => isRestoreActive(it));
   for (const [key, restore] of all.filter(([, it]) => isRestoreWatched(it))) {
-    const result = judge(store, key, restore, wallNow);
+    const result = judge(store, key, restore, now);
     // Failures count only once all the data that the service may depend on is back.
     const isExcused = result?.phase === "failed" && isOtherActive;
-    const change = isExcused ? { releasedAt: wallNow } : result;
+    const change = isExcused ? { releasedAt: now } : result;
     if (change !== undefined) store.update((tx) => changeRecord(tx, restoreRecords, key, change));
   }
 }
@@ -39,7 +39,7 @@ function judge(
   view: ReadView,
   key: string,
   { notes, releasedAt, serviceId }: RestoreRecord,
-  wallNow: Millis,
+  now: Millis,
 ): Partial<RestoreRecord> | undefined {
   const changedAt = ({ status }: Task): Millis => toMs(status.appliedAt ?? status.timestamp);
   const tasks = view
@@ -50,7 +50,7 @@ function judge(
   );
   const wanted = tasks.filter((it) => isWanted(it) && !isTerminal(it.status.state));
   const isUp = (it: Task): boolean =>
-    it.status.state === "RUNNING" && wallNow - changedAt(it) >= upMsMin;
+    it.status.state === "RUNNING" && now - changedAt(it) >= upMsMin;
   const hasGivenUp = ({ slot }: Task): boolean =>
     !wanted.some((it) => it.slot === slot && it.status.state === "RUNNING") &&
     (failed.filter((it) => it.slot === slot).length >= failuresMax ||
@@ -62,7 +62,7 @@ function judge(
   const crashed = failed.findLast(hasGivenUp);
   if (crashed !== undefined) return fail(crashed, `has failed (${crashed.status.err})`);
   // A time in the future comes from a clock that was wrong.
-  const waitedMs = Math.abs(wallNow - releasedAt);
+  const waitedMs = Math.abs(now - releasedAt);
   const down = wanted.filter((it) => !isUp(it));
   const starting = down.find((it) => !isWaitingForNode(view, it));
   if (starting !== undefined)

@@ -23,6 +23,7 @@ import {
   hostPathOf,
   isDataPath,
   isWithin,
+  listParents,
   listWrittenPaths,
   toRequestName,
 } from "@swarmkit/spec/directories";
@@ -35,7 +36,7 @@ import {
 } from "@swarmkit/spec/local-data";
 import { hasFeature, isPolicySet } from "@swarmkit/spec/policies";
 import { ownerIdOf } from "@swarmkit/spec/releases";
-import { findRecord } from "@swarmkit/spec/swarm-state";
+import { cacheByIdentity, findRecord, groupByEach } from "@swarmkit/spec/swarm-state";
 import { hostOf } from "../model/engine-support.ts";
 import type { ReadView } from "../store/types.ts";
 import { listServerData } from "./dump-mounts.ts";
@@ -187,6 +188,15 @@ function findPathObstacle(
   );
 }
 
+/** By directory, the services that write to a path inside it. The planner looks up the paths of all services at once. */
+const groupByOuterPath = cacheByIdentity((services: readonly Service[]) =>
+  groupByEach(services, (service) =>
+    listData(slotOfService(service, 1)).flatMap(({ kind, name }) =>
+      kind === "path" ? listParents(name) : [],
+    ),
+  ),
+);
+
 /** Returns a path inside the directory to which another service may write on its node. A restore would overwrite it. */
 function findInner(
   view: ReadView,
@@ -199,7 +209,8 @@ function findInner(
     isWithin(it.name, name) &&
     !isWithin(name, it.name) &&
     !own.includes(it.name);
-  for (const other of view.find("service", { by: "all" })) {
+  const writers = groupByOuterPath(view.find("service", { by: "all" }));
+  for (const other of writers.get(name.replace(/\/$/, "")) ?? []) {
     if (other.id === id || ownerIdOf(other.spec) === id) continue;
     const user = slotOfService(other, 1);
     const inner = listData(user).find(isInner);

@@ -1,5 +1,6 @@
+import { listParents } from "@swarmkit/spec/directories";
 import { expect, test } from "vitest";
-import { groupChanges, listParents, looksLikeData } from "./own-files.ts";
+import { groupChanges, looksLikeData } from "./own-files.ts";
 
 /** `+PATH` is added, `-PATH` deleted, and any other path modified, as are their parents. */
 function group(text: string): Record<string, readonly string[]> {

@@ -1,5 +1,5 @@
 // Decides which of the files that a container has changed outside its mounts are worth keeping, and groups them.
-import { isWithin } from "@swarmkit/spec/directories";
+import { isWithin, listParents } from "@swarmkit/spec/directories";
 
 /** An entry of the engine's list. It has every parent directory of a changed file too. */
 export interface FileChange {
@@ -47,12 +47,6 @@ export function isNoise(path: string): boolean {
 
 export function looksLikeData(directory: string, bytes: number): boolean {
   return bytes > settingsBytesMax || !programsAndSettings.test(directory);
-}
-
-/** The outermost comes first, and the root directory is not among them. */
-export function listParents(path: string): readonly string[] {
-  const parent = parentOf(path);
-  return parent === "/" ? [] : [...listParents(parent), parent];
 }
 
 function parentOf(path: string): string {

@@ -3,6 +3,7 @@ import { expect, test } from "vitest";
 import { countSteps } from "../../testing/count-steps.ts";
 import { buildSwarm, listOperations, planOn } from "../../testing/large-swarm.ts";
 import { aPod, listSharingOperations } from "../../testing/sharing-swarms.ts";
+import { listOmissions } from "../backups/saved-data.ts";
 import { findSecondWriter } from "../local-data/second-writers.ts";
 
 test("the plan of a small service costs the same among 100 times as many tasks", () => {
@@ -44,4 +45,18 @@ test("the check for a second writer does not decode the pods that have other vol
   const pods = Array.from({ length: 100 }, (_, at) => aPod(at));
   const [view, spec] = [buildSwarm(1, pods).view(), aPod(pods.length)];
   expect(countSteps(() => findSecondWriter(view, "", spec))).toBeLessThan(10 * pods.length);
+});
+
+test("the search for unsaved directories does not compare each service with all others", () => {
+  const [few, many] = [10, 50].map((count) => {
+    const specs = Array.from({ length: count }, (_, at) => ({
+      replicated: { replicas: 0 },
+      task: { container: { mounts: [{ type: "BIND", source: `/srv/${at}`, target: "/data" }] } },
+    }));
+    const view = buildSwarm(1, specs).view();
+    return countSteps(() =>
+      view.find("service", { by: "all" }).map((it) => listOmissions(view, it)),
+    );
+  });
+  expect(many / few).toBeLessThan(6.5);
 });

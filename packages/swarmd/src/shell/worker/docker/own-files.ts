@@ -1,16 +1,12 @@
 // Finds the files that a Compose container has outside its mounts, and keeps them as old copies when a stack replaces it.
+import { listParents } from "@swarmkit/spec/directories";
 import {
   composeLabels,
   type OwnFiles,
   type ProjectResult,
 } from "@swarmkit/spec/local-data-operations";
 import type { ContainerInfo } from "dockerode";
-import {
-  groupChanges,
-  isNoise,
-  listParents,
-  looksLikeData,
-} from "../../../core/container/own-files.ts";
+import { groupChanges, isNoise, looksLikeData } from "../../../core/container/own-files.ts";
 import type { KeepFiles } from "../executor/volume-engine.ts";
 import type { Engine } from "./engine.ts";
 
