@@ -11,7 +11,7 @@ import {
   localVolumesOf,
   nameVolumes,
 } from "../local-data/local-volumes.ts";
-import { protectsData } from "../local-data/protection.ts";
+import { protectsData, protectsPlace } from "../local-data/protection.ts";
 import {
   isPerNodeWriter,
   listVolumeMounts,
@@ -101,8 +101,8 @@ export function findDoubledSidecars(
 }
 
 function listDoubledSidecars(spec: ServiceSpec, state: SwarmState): readonly Objection[] {
-  if (spec.update?.order !== "START_FIRST" || hasStickyVolumes(spec, findCluster(state)?.spec))
-    return [];
+  if (spec.update?.order !== "START_FIRST" || protectsPlace(state, spec)) return [];
+  if (hasStickyVolumes(spec, findCluster(state)?.spec)) return [];
   return listMembers(spec.task)
     .slice(1)
     .filter((member) => localVolumesOf(member.spec).length > 0)

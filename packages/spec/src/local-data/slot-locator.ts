@@ -4,7 +4,7 @@ import type { Service, ServiceSpec } from "@swarmkit/proto/types";
 import { isWanted } from "../liveness.ts";
 import { findVersionFor, listVersions } from "../releases/in-force.ts";
 import { findCluster, findRecord, listRecords, type SwarmState } from "../swarm-state.ts";
-import { takenOverBy } from "./kept-mounts.ts";
+import { isKeptMount, takenOverBy } from "./kept-mounts.ts";
 import { hasStickyVolumes, isStateful, listDataMounts, localVolumesOf } from "./local-volumes.ts";
 import { isStickyByProtection, roleOf } from "./protection.ts";
 import { type SlotRecord, slotKey, slotRecords } from "./records.ts";
@@ -63,10 +63,14 @@ export function userOfSlot(state: SwarmState, service: Service, slot: number): V
   return slotOfService(findVersionFor(state, service, { slot, nodeId: "" }), slot);
 }
 
-/** Whether a replica's next task must not run beside its last one. Shared data is meant to have several writers. */
+/**
+ * Whether a replica's next task must not run beside its last one. Shared data is meant to have several writers, but a kept
+ * volume may get its files only when the last task has stopped.
+ */
 export function hasSoleWriter(state: SwarmState, service: Service): boolean {
-  const isShared = ({ spec }: Service): boolean =>
-    isStickyByProtection(state, spec) &&
-    listDataMounts(spec).every((it) => roleOf(spec, it) === "shared");
-  return isSticky(state, service) && !listVersions(state, service).every(isShared);
+  return listVersions(state, service).some(({ spec }) => {
+    if (spec.task.container?.mounts.some(isKeptMount)) return true;
+    if (!isStickyByProtection(state, spec)) return hasStickyVolumes(spec, findCluster(state)?.spec);
+    return listDataMounts(spec).some((it) => roleOf(spec, it) !== "shared");
+  });
 }
