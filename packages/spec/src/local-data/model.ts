@@ -60,6 +60,7 @@ export { listDataOn } from "./node-data.ts";
 export { findOutdatedHosts, listOldCopies, type OldCopy } from "./old-copies.ts";
 export { listPathPeers } from "./path-peers.ts";
 export {
+  awaitsPaths,
   judgePaths,
   listOpenPaths,
   type PathSurvey,

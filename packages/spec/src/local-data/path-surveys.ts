@@ -76,10 +76,13 @@ export interface PathVerdict {
   readonly doubt?: string;
 }
 
+export function awaitsPaths({ nodeId, spec }: Task): boolean {
+  return nodeId === "" && spec.container?.mounts.some((it) => isDataPath(hostPathOf(it))) === true;
+}
+
 /** Returns the paths of an unassigned task for which there is a choice of nodes, and which neither a home nor a record decides. */
 export function listOpenPaths(state: SwarmState, task: Task): readonly OpenPath[] {
-  if (task.nodeId !== "" || !task.spec.container?.mounts.some(hostPathOf)) return [];
-  if (!protectsPlace(state, findLabels(state, task))) return [];
+  if (!awaitsPaths(task) || !protectsPlace(state, findLabels(state, task))) return [];
   const nodes = state
     .find("node", { by: "all" })
     .filter((it) => !isPending(it) && meetsConstraints(task.spec, it));
@@ -121,9 +124,9 @@ function judgePath(state: SwarmState, task: Task, open: OpenPath): Omit<PathVerd
   if (isPerNode && binding.isWritable) return { nodeIds: orAny(omitTaken(state, task, found)) };
   const users = isPerNode ? [] : listUsers(state, task, binding);
   const writerIds = among(users.flatMap((it) => (it.isWritable ? it.nodeId : [])));
-  if (writerIds.some((id) => shared.includes(id))) return { nodeIds: shared };
+  if (omit(writerIds, shared).length < writerIds.length) return { nodeIds: shared };
   // A writer's node that has not answered is presumed to have the files.
-  const withFiles = writerIds.filter((id) => !survey.empty.includes(id));
+  const withFiles = omit(writerIds, survey.empty);
   if (withFiles.length > 0) return { nodeIds: withFiles };
   const isWritten = binding.isWritable || (!isPerNode && listPathPeers(state, binding).length > 0);
   if (isWritten && local.length > 0 && found.length > 1)
@@ -138,6 +141,11 @@ function judgePath(state: SwarmState, task: Task, open: OpenPath): Omit<PathVerd
   );
 }
 
+function omit(nodeIds: readonly string[], others: readonly string[]): readonly string[] {
+  const omitted = new Set(others);
+  return nodeIds.filter((id) => !omitted.has(id));
+}
+
 function orAny(nodeIds: readonly string[]): readonly string[] | undefined {
   return nodeIds.length > 0 ? nodeIds : undefined;
 }
@@ -147,7 +155,8 @@ function toDoubt(
   nodeIds: readonly string[],
   describe: (names: string) => string,
 ): Pick<PathVerdict, "doubt"> {
-  const names = nodes.filter(({ id }) => nodeIds.includes(id)).map((it) => toHostName(it).hostname);
+  const named = new Set(nodeIds);
+  const names = nodes.filter(({ id }) => named.has(id)).map((it) => toHostName(it).hostname);
   return { doubt: formatDoubt(survey.path, describe(nameSome(names.sort()))) };
 }
 
@@ -156,7 +165,10 @@ function omitTaken(state: SwarmState, task: Task, nodeIds: readonly string[]): r
   const others = state
     .find("task", { by: "service", serviceId: task.serviceId })
     .filter((it) => isWanted(it) && it.slot !== task.slot);
-  return nodeIds.filter((id) => !others.some(({ nodeId }) => nodeId === id));
+  return omit(
+    nodeIds,
+    others.map(({ nodeId }) => nodeId),
+  );
 }
 
 /** Returns where the path's other users are: by their records, and by their tasks, which may not have started yet. */
@@ -194,9 +206,11 @@ function listSilent(
   const lastId = findLastNodeId(state, task, binding);
   const mayHave = (node: Node): boolean =>
     hasFeature(node, "host-paths") || (binding.isWritable && node.spec.availability === "ACTIVE");
-  return nodes
-    .filter((it) => mayHave(it) && !survey.empty.includes(it.id) && it.id === (lastId ?? it.id))
-    .map(({ id }) => id);
+  const asked = nodes.filter((it) => mayHave(it) && it.id === (lastId ?? it.id));
+  return omit(
+    asked.map(({ id }) => id),
+    survey.empty,
+  );
 }
 
 function findLastNodeId(

@@ -2,12 +2,23 @@
 
 import type { Node, Task } from "@swarmkit/proto/types";
 import { isWanted } from "@swarmkit/spec";
-import { listOpenPaths, type PathSurvey, surveyRecords, toSurveyKey } from "@swarmkit/spec/data-model";
-import { hostPathOf } from "@swarmkit/spec/directories";
+import {
+  awaitsPaths,
+  listOpenPaths,
+  type PathSurvey,
+  surveyRecords,
+  toSurveyKey,
+} from "@swarmkit/spec/data-model";
 import type { VolumeInspection } from "@swarmkit/spec/local-data";
 import { hasFeature } from "@swarmkit/spec/policies";
 import { earliest, type Millis } from "../lib/time.ts";
-import { changeRecord, findRecord, listRecords, putRecord, removeRecord } from "../records/records.ts";
+import {
+  changeRecord,
+  findRecord,
+  listRecords,
+  putRecord,
+  removeRecord,
+} from "../records/records.ts";
 import type { JobPlanner, JobWorld } from "../store/job-planner.ts";
 import type { Batch, Commit, StoreEvent } from "../store/types.ts";
 
@@ -29,22 +40,28 @@ export class PathSurveyor implements JobPlanner<SurveyJob, SurveyAnswers> {
   readonly #dueAt = new Map<string, Millis | undefined>();
 
   concerns(event: StoreEvent): boolean {
-    if (event.table === "task") return this.#taskIds.has(event.object.id) || awaitsNode(event.object);
+    if (event.table === "task")
+      return this.#taskIds.has(event.object.id) || awaitsNode(event.object);
     if (event.table === "service" && event.kind === "remove") return true;
-    return this.#taskIds.size > 0 && ["cluster", "node", "resource", "service"].includes(event.table);
+    return (
+      this.#taskIds.size > 0 && ["cluster", "node", "resource", "service"].includes(event.table)
+    );
   }
 
   start(world: JobWorld): readonly SurveyJob[] {
     const { store } = world;
-    for (const { id } of store.find("task", { by: "all" }).filter(awaitsNode)) this.#taskIds.add(id);
-    for (const [key, it] of listRecords(store, surveyRecords)) if (it.isCurrent) this.#dueAt.set(key, 0);
+    for (const { id } of store.find("task", { by: "all" }).filter(awaitsNode))
+      this.#taskIds.add(id);
+    for (const [key, it] of listRecords(store, surveyRecords))
+      if (it.isCurrent) this.#dueAt.set(key, 0);
     return this.tick(world);
   }
 
   handle({ events }: Commit, world: JobWorld): readonly SurveyJob[] {
     for (const event of events)
       if (event.table === "task" && awaitsNode(event.object)) this.#taskIds.add(event.object.id);
-    if (events.some(({ kind, table }) => table === "service" && kind === "remove")) removeUnused(world.store);
+    if (events.some(({ kind, table }) => table === "service" && kind === "remove"))
+      removeUnused(world.store);
     return this.tick(world);
   }
 
@@ -53,7 +70,9 @@ export class PathSurveyor implements JobPlanner<SurveyJob, SurveyAnswers> {
     for (const [key, dueAt] of this.#dueAt) {
       if (needed.has(key) || dueAt === undefined) continue;
       this.#dueAt.delete(key);
-      store.update((tx) => changeRecord(tx, surveyRecords, key, { isCurrent: false, chosenId: "" }));
+      store.update((tx) =>
+        changeRecord(tx, surveyRecords, key, { isCurrent: false, chosenId: "" }),
+      );
     }
     return [...needed].flatMap(([key, job]) => {
       if (this.#dueAt.has(key) && (this.#dueAt.get(key) ?? Infinity) > now) return [];
@@ -66,10 +85,11 @@ export class PathSurveyor implements JobPlanner<SurveyJob, SurveyAnswers> {
     const { now, store } = world;
     const key = toSurveyKey(survey);
     const old = findRecord(store, surveyRecords, key) ?? survey;
-    const list = (kind: Answer): readonly string[] => [
-      ...old[kind].filter((id) => !answers.has(id) && store.get("node", id)),
-      ...[...answers].flatMap(([id, it]) => (classify(it) === kind ? id : [])),
-    ].sort();
+    const list = (kind: Answer): readonly string[] =>
+      [
+        ...old[kind].filter((id) => !answers.has(id) && store.get("node", id)),
+        ...[...answers].flatMap(([id, it]) => (classify(it) === kind ? id : [])),
+      ].sort();
     const lists = { local: list("local"), shared: list("shared"), empty: list("empty") };
     store.update((tx) => putRecord(tx, surveyRecords, key, { ...old, ...lists, isCurrent: true }));
     this.#dueAt.set(key, now + repeatMs);
@@ -102,7 +122,7 @@ function classify({ hasFiles, isLocal }: VolumeInspection): Answer {
 }
 
 function awaitsNode(task: Task): boolean {
-  return task.nodeId === "" && isWanted(task) && task.spec.container?.mounts.some(hostPathOf) === true;
+  return isWanted(task) && awaitsPaths(task);
 }
 
 function canAnswer(node: Node): boolean {

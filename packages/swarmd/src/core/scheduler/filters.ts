@@ -92,14 +92,15 @@ export function directoryFilters(task: Task, view: ReadView): readonly Filter[] 
       diagnose: () => `at ${hostname}:${name}, whose data was last used on ${successor}`,
     }),
   );
-  const lacking = listPathVerdicts(view, task).map(
-    ({ nodeIds, path }): Filter => ({
+  const lacking = listPathVerdicts(view, task).map(({ nodeIds, path }): Filter => {
+    const allowed = nodeIds && new Set(nodeIds);
+    return {
       isStatic: true,
-      passes: ({ id }) => nodeIds?.includes(id) ?? true,
+      passes: ({ id }) => allowed?.has(id) ?? true,
       reason: "missing-files",
       diagnose: () => `at ${path}`,
-    }),
-  );
+    };
+  });
   return [...outdated, ...lacking];
 }
 
