@@ -5,6 +5,16 @@ import { addKeptMounts, isKeptMount, withMounts } from "@swarmkit/spec/kept-moun
 import { readLabel, taskMarkers } from "@swarmkit/spec/labels";
 import type { MemberRole } from "@swarmkit/spec/pods";
 
+const imageVolumesMax = 64;
+const targetCharactersMax = 1024;
+
+/** Bounds what a node's report adds to a service. */
+export function areValidImageVolumes(targets: readonly string[]): boolean {
+  const isValid = (target: string): boolean =>
+    target.length <= targetCharactersMax && /^(@[\w.-]+:)?\/./.test(target);
+  return targets.length <= imageVolumesMax && targets.every(isValid);
+}
+
 /** Returns undefined unless the leader has told the node to keep the task's volumes. */
 export function readKeepLabel({ annotations }: Task): string | undefined {
   return readLabel(annotations.labels, taskMarkers.keepsVolumes);

@@ -9,9 +9,6 @@ import { readKeepLabel } from "../container/keep-volumes.ts";
 import { withTaskLabels } from "../model/task-markers.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
 
-const imageVolumesMax = 64;
-const targetCharactersMax = 1024;
-
 /** Returns the task as its node must see it, or the same object. A task that has begun to keep its volumes goes on. */
 export function withKeepLabel(view: ReadView, task: Task, node: Node | undefined): Task {
   const spec = view.get("service", task.serviceId)?.spec;
@@ -39,12 +36,6 @@ export function keepInService(
   if (spec === service.spec) return;
   const previousSpec = service.previousSpec && keep(service.previousSpec);
   transaction.update("service", { ...service, spec, previousSpec });
-}
-
-export function isValidImageVolumes({ targets }: ImageVolumes): boolean {
-  const isValid = (target: string): boolean =>
-    target.length <= targetCharactersMax && /^(@[\w.-]+:)?\/./.test(target);
-  return targets.length <= imageVolumesMax && targets.every(isValid);
 }
 
 /** A node speaks only for its own tasks. Returns whether there was anything new, of which at most `countMax` tasks are stored. */

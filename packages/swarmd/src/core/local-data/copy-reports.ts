@@ -21,11 +21,12 @@ import {
 } from "@swarmkit/spec/records";
 import { stackLabel } from "@swarmkit/spec/stack";
 import { cacheByIdentity, listRecordsOn } from "@swarmkit/spec/swarm-state";
+import { areValidImageVolumes } from "../container/keep-volumes.ts";
 import { isEqual } from "../lib/equal.ts";
 import { type Outcome, refuse, succeed } from "../lib/outcome.ts";
 import { recordReportedPaths } from "../records/directories.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
-import { isValidImageVolumes, recordImageVolumes } from "./anonymous-volumes.ts";
+import { recordImageVolumes } from "./anonymous-volumes.ts";
 import { listKeptVolumes } from "./kept-volumes.ts";
 import { canReplace, hasReached } from "./markers.ts";
 import { putCopy, removeCopy } from "./volume-copies.ts";
@@ -55,7 +56,7 @@ export function reportCopies(
     return refuse("invalid-argument", "the report has too many volumes, or an invalid one");
   if (Object.values(directories).some((it) => it.length > copyCharactersMax))
     return refuse("invalid-argument", "the report has an invalid directory");
-  if (!imageVolumes.every(isValidImageVolumes))
+  if (!imageVolumes.every(({ targets }) => areValidImageVolumes(targets)))
     return refuse("invalid-argument", "the report has an invalid volume of an image");
   if (
     recordImageVolumes(transaction, nodeId, imageVolumes, changedCopiesMax) ||

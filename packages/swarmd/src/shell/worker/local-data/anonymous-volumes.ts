@@ -24,7 +24,12 @@ import {
   taskIdOfContainer,
 } from "@swarmkit/spec/local-data-operations";
 import { listContainers } from "@swarmkit/spec/pods";
-import { keepVolumes, readKeepLabel, toTarget } from "../../../core/container/keep-volumes.ts";
+import {
+  areValidImageVolumes,
+  keepVolumes,
+  readKeepLabel,
+  toTarget,
+} from "../../../core/container/keep-volumes.ts";
 import type { Millis } from "../../../core/lib/time.ts";
 import type { Clock } from "../../base/clock.ts";
 import { fieldOf, parseObject } from "../../base/json-fields.ts";
@@ -79,7 +84,10 @@ export class AnonymousVolumes {
     if (this.#seen.size === 0) return [];
     return this.#options.tasks().flatMap((task) => {
       const targets = (this.#seen.get(task.id)?.targets ?? []).filter((it) => !mounts(task, it));
-      return targets.length > 0 ? { taskId: task.id, targets } : [];
+      // The leader would refuse the whole report.
+      return targets.length > 0 && areValidImageVolumes(targets)
+        ? { taskId: task.id, targets }
+        : [];
     });
   }
 
@@ -93,6 +101,14 @@ export class AnonymousVolumes {
           await this.#examine(other, pledges, signal);
       await this.#redeemStopped(pledges);
       await this.#examine(task, pledges, signal);
+      if (!areValidImageVolumes(this.#seen.get(task.id)?.targets ?? [])) {
+        const remedy =
+          "mount a named volume at each path that has data, and mark the others as scratch";
+        throw new ExecutorError(
+          "rejected",
+          `the image's volumes are too many to keep, or their paths are too long; ${remedy}`,
+        );
+      }
       const kept = this.withKept(task);
       const needed = (kept.spec.container?.mounts ?? []).map((it) => takenOverBy(it) ?? it.source);
       const awaited = needed.find((name) => (pledges.get(name)?.taskId ?? task.id) !== task.id);
