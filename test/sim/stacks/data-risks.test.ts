@@ -16,6 +16,8 @@ const deploy = (services, flags = "") => ({
 const db = (...volumes) => ({ image: "db:1", volumes });
 const data = "--volume data:/data";
 const bind = "--bind /srv/app/data:/app/data";
+const perSlot = "--volume data-{{.Task.Slot}}:/data";
+const ofType = (type) => `target=/data,volume-opt=type=${type},volume-opt=device=:/data`;
 const toCommand = (step) => (typeof step === "string" ? { line: step } : step);
 
 async function prepare(steps, defaults = "safe") {
@@ -43,7 +45,13 @@ const risky = [
     "share:shop_b:/d",
     [deploy({ a: db("data:/d") }), deploy({ a: db("data:/d"), b: db("data:/d") })],
   ],
+  ["share:pg:/data", [create(`${perSlot} --replicas 2`), create("--volume data-2:/data", "pg")]],
+  [
+    "share:db:/data",
+    [create(perSlot), create("--volume data-2:/data", "pg"), "service scale -d db=2"],
+  ],
   ["drop:db:/data", [create(data), update("--mount-rm /data")]],
+  ["drop:db:/data", [create(data), update(`--mount-add source=data,${ofType("nfs")}`)]],
   ["drop:db:/data", [create(data), update("--volume other:/data")]],
   ["drop:db:/data", [create(data), "service scale -d db=0", update("--volume other:/data")]],
   ["drop:db:/data", [create(data), update("--mount-rm /data --volume data:/data/18")]],
@@ -87,6 +95,7 @@ const role = (text) => `--mount-role ${text}`;
 
 test.each([
   [[create(data), update("--image db:2")]],
+  [[create(`--mount ${ofType("tmpfs")} --mount target=/ro,readonly`), update("--image db:2")]],
   [[create(data), update("--volume cache:/cache")]],
   [[create(data), "service scale -d db=0", "service scale -d db=1"]],
   [[create(data), update("--volume data:/data:ro")]],

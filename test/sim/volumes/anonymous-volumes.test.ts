@@ -9,6 +9,10 @@ import {
 } from "../../../packages/spec/src/docker/index.ts";
 import { writeJson } from "../../../packages/spec/src/template/index.ts";
 import type { UserPrincipal } from "../../../packages/swarmd/src/core/model/principal.ts";
+import {
+  planUpdate,
+  stopsFirst,
+} from "../../../packages/swarmd/src/core/orchestrator/update/update-plan.ts";
 import { aUser } from "../../../packages/swarmd/src/testing/access-world.ts";
 import { present } from "../engine/present.ts";
 import { ReplicaWorld } from "../safe-data/replica-world.ts";
@@ -331,4 +335,56 @@ test("a task that learns of the switch only when it must stop hands its files ov
   agent.isCutOff = false;
   await world.wait(30_000);
   expect([world.list()[0]?.source.includes("-anon."), world.read()]).toEqual([true, files]);
+});
+
+test.each(["/a", "data:/a"])(
+  "a global service's tasks take turns on %s, although its order is start-first",
+  async (volume) => {
+    const world = new World();
+    await world.ctl(
+      `service create --name db --mode global --update-order start-first --volume ${volume} box`,
+    );
+    const [files, ids] = [world.write("row"), world.taskIds];
+    await world.ctl(safe);
+    const service = present(world.findService("db"), "db");
+    expect(stopsFirst(world.view, service, planUpdate(service))).toBe(true);
+    await world.ctl("service update --force db");
+    expect([world.taskIds.filter((id) => ids.includes(id)), world.read()]).toEqual([[], files]);
+  },
+);
+
+test("with Docker's defaults, each refusal's advice leads the files to a named volume", async () => {
+  const world = new World();
+  await world.deploy({ db: declared });
+  const files = world.write("row");
+  const db = { ...declared, volumes: ["data:/a"] };
+  const labeled = { ...db, deploy: { labels: { "swarmkit.ts.protect-data": "true" } } };
+  for (const one of [db, labeled])
+    expect((await world.attempt({ db: one })).stderr).toMatch(
+      /service update shop_db --protect-data.*deploy\.labels/s,
+    );
+  await world.ctl("service update shop_db --protect-data");
+  const { exitCode, stderr } = await world.attempt({ db });
+  expect([exitCode, stderr]).toEqual([1, expect.stringContaining("protect-data=true")]);
+  await world.deploy({ db: labeled });
+  expect([world.list()[0]?.source, world.read()]).toEqual(["shop_data", files]);
+});
+
+test("an image with too many volumes fails alone", async () => {
+  const world = new World();
+  const paths = Array.from({ length: 65 }, (_, index) => `/v${index}`);
+  for (const { node } of world.hosts) node.imageVolumes.set("many", paths);
+  const create = "service create --constraint node.hostname==h1 --restart-condition none --name";
+  await world.ctl(safe, `${create} many --detach many`, `${create} db store-a`);
+  expect(await world.ctl("service ps --no-trunc many")).toContain("too many to keep");
+  expect(await world.ctl("volume ls --local")).toContain("db-anon.1.a.");
+});
+
+test("a deployer does not learn of the data that a name has had outside its stack", async () => {
+  const world = new World();
+  await world.ctl(safe, "service create --name shop_db --volume payroll:/a box");
+  world.write("row");
+  await world.ctl("service rm shop_db");
+  const db = { image: "box", volumes: ["data:/a"] };
+  expect(await world.deploy({ db }, {}, aUser({ stacks: ["shop"] }))).not.toContain("payroll");
 });

@@ -24,6 +24,9 @@ import type { Proposal, ProposedService } from "./proposal.ts";
 import type { DataChange } from "./risks.ts";
 import { areApart, comparedServicesMax, nameBoth } from "./volume-rules.ts";
 
+/** A spec can ask for any number of replicas. */
+const comparedSlotsMax = 32;
+
 export function findAddedWriters(
   change: ProposedService,
   proposal: Proposal,
@@ -48,10 +51,18 @@ function adviseSharing(mount: Mount): string {
   return `if the program is made for that, set the label ${mountRolesPolicy.label}=${targetOf(mount)}=shared`;
 }
 
+function countReplicas(spec: ServiceSpec): number {
+  return autoscaleOf(spec)?.max ?? spec.replicated?.replicas ?? 0;
+}
+
+function isPerSlot({ source }: Mount): boolean {
+  return /\.Task\.Slot\b/.test(source);
+}
+
 /** Returns how many of the service's replicas can write to one copy. */
 function countWriters(spec: ServiceSpec, mount: Mount): number {
-  const replicas = autoscaleOf(spec)?.max ?? spec.replicated?.replicas ?? 0;
-  if (/\.Task\.Slot\b/.test(mount.source)) return Math.min(1, replicas);
+  const replicas = countReplicas(spec);
+  if (isPerSlot(mount)) return Math.min(1, replicas);
   return isOnHost(mount) ? Math.min(replicas, replicasPerNodeMax(spec)) : replicas;
 }
 
@@ -88,35 +99,50 @@ function findAddedReplicas(
 interface Cowriter {
   readonly spec: ServiceSpec;
   readonly mount: Mount;
+  /** What the other service writes to. */
+  readonly source: string;
 }
 
 /** Returns the other services that write to the mount's data, to a part of it, or to a directory around it. */
 function listCowriters(spec: ServiceSpec, mount: Mount, proposal: Proposal): readonly Cowriter[] {
-  const source = sourceOf(spec, mount, 1);
-  const keys = [`${source}/`, source, ...listParents(source)];
+  const own = listSources(spec)(mount);
   const candidates = new Set(
-    keys.flatMap((key) => proposal.findSpecs(listKeys, key).slice(0, comparedServicesMax)),
+    own
+      .flatMap((source) => [`${source}/`, source, ...listParents(source)])
+      .flatMap((key) => proposal.findSpecs(listKeys, key).slice(0, comparedServicesMax)),
   );
   return [...candidates]
     .filter((other) => other.annotations.name !== spec.annotations.name)
     .flatMap((other) => {
-      const found = listWritten(other, proposal).find((it) => overlap(source, other, it));
+      const found = listWritten(other, proposal)
+        .flatMap((it) => listSources(other)(it).map((source) => ({ mount: it, source })))
+        .find(({ source }) => overlaps(source, own));
       const isApart = found && isOnHost(mount) && areApart(spec, other, proposal);
-      return found && !isApart ? { spec: other, mount: found } : [];
+      return found && !isApart ? { spec: other, ...found } : [];
     });
 }
 
-function overlap(source: string, spec: ServiceSpec, mount: Mount): boolean {
-  const other = sourceOf(spec, mount, 1);
-  return isWithin(source, other) || isWithin(other, source);
+function overlaps(source: string, others: readonly string[]): boolean {
+  return others.some((other) => isWithin(source, other) || isWithin(other, source));
+}
+
+/** Returns what the replicas have at a mount. */
+const listSources = cacheByIdentity((spec: ServiceSpec) =>
+  cacheByIdentity((mount: Mount): readonly string[] => {
+    const count = isPerSlot(mount) ? Math.min(countReplicas(spec), comparedSlotsMax) : 1;
+    return Array.from({ length: count || 1 }, (_, index) => sourceOf(spec, mount, index + 1));
+  }),
+);
+
+function listWrittenSources(spec: ServiceSpec): readonly string[] {
+  return (spec.task.container?.mounts ?? [])
+    .filter((it) => !it.readonly && it.source !== "")
+    .flatMap(listSources(spec));
 }
 
 /** A source stands for itself, and a parent with a trailing slash for all that is inside it. */
 const listKeys = cacheByIdentity((spec: ServiceSpec): readonly string[] =>
-  (spec.task.container?.mounts ?? [])
-    .filter((it) => !it.readonly && it.source !== "")
-    .map((it) => sourceOf(spec, it, 1))
-    .flatMap((source) => [source, ...listParents(source).map((it) => `${it}/`)]),
+  listWrittenSources(spec).flatMap((it) => [it, ...listParents(it).map((parent) => `${parent}/`)]),
 );
 
 function judgeCowriter(
@@ -125,9 +151,8 @@ function judgeCowriter(
   other: Cowriter,
   proposal: Proposal,
 ): DataChange | undefined {
-  const source = sourceOf(other.spec, other.mount, 1);
   const wrote = (spec: ServiceSpec | undefined): boolean =>
-    spec?.task.container?.mounts.some((it) => !it.readonly && overlap(source, spec, it)) === true;
+    spec !== undefined && overlaps(other.source, listWrittenSources(spec));
   const areRivals =
     isActive(after) &&
     isActive(other.spec) &&

@@ -9,6 +9,7 @@ export {
   withIntent,
 } from "./extension-fields.ts";
 export { findHandovers } from "./handovers.ts";
+export { adviseProtection } from "./lost-anonymous.ts";
 export {
   type AdmissionFacts,
   type AdmittedChange,

@@ -5,15 +5,16 @@ import type { Mount, ServiceSpec } from "@swarmkit/proto/types";
 import { mayBeRunning } from "../liveness.ts";
 import { findTakeoverObstacle } from "../local-data/anonymous-volumes.ts";
 import { isAdoptedMount } from "../local-data/compose-projects.ts";
-import { isKeptMount, pathKeyOf, takenOverBy } from "../local-data/kept-mounts.ts";
+import { canKeep, isKeptMount, pathKeyOf, takenOverBy } from "../local-data/kept-mounts.ts";
 import { describePath } from "../local-data/left-data.ts";
 import { protectsData } from "../local-data/protection.ts";
 import { splitMark } from "../pods/members.ts";
-import { mountRolesPolicy } from "../policies/data-policies.ts";
-import { targetOf } from "./mounted-data.ts";
+import { mountRolesPolicy, protectDataPolicy } from "../policies/data-policies.ts";
+import { stackOf } from "../stack/labels.ts";
+import { listAnonymous, targetOf } from "./mounted-data.ts";
 import type { Proposal, ProposedService } from "./proposal.ts";
 import type { DataChange } from "./risks.ts";
-import { describeAnonymousLoss, listAnonymous, replacesTasks } from "./task-rules.ts";
+import { describeAnonymousLoss, replacesTasks } from "./task-rules.ts";
 
 /** A task has its own anonymous volumes if its service does not keep them, or its node cannot. */
 export function findDiscardedVolumes(
@@ -30,10 +31,13 @@ export function findDiscardedVolumes(
     const next = findSuccessor(mount, after);
     // Whoever gives the path a lasting mount wants the files.
     const isWanted = next !== undefined && next.source !== "" && !isKeptMount(next);
+    const scratch = `if the files do not matter, set the label ${mountRolesPolicy.label}=${targetOf(mount)}=scratch`;
     // Only a refusal or a dry run leaves time to save the files.
-    const remedy = protectsData(state, after)
-      ? `upgrade its node or, if the files do not matter, set the label ${mountRolesPolicy.label}=${targetOf(mount)}=scratch`
-      : `${isWanted || facts.tasks ? "to keep it, first" : "to keep future data,"} run 'swarmctl service update ${name} --protect-data', which restarts nothing`;
+    const hasTime = isWanted || facts.tasks || protectsData(state, after);
+    const keep = protectsData(state, before.spec)
+      ? `upgrade its node or, ${scratch}`
+      : `to keep ${hasTime ? "it, first" : "future data,"} ${adviseProtection(after)}`;
+    const remedy = canKeep(after, mount) ? keep : `such a volume cannot be kept; ${scratch}`;
     return {
       kind: tasks.length > 0 ? "drop" : undefined,
       code: "dropped-volume",
@@ -44,6 +48,15 @@ export function findDiscardedVolumes(
       destroys: isWanted,
     };
   });
+}
+
+/** A deployment would remove a label that its file lacks. */
+export function adviseProtection(spec: ServiceSpec): string {
+  const command = `swarmctl service update ${spec.annotations.name} --protect-data`;
+  const label = stackOf({ spec })
+    ? `, and add '${protectDataPolicy.label}: "true"' to its deploy.labels`
+    : "";
+  return `run '${command}', which restarts nothing${label}`;
 }
 
 export function isAnonymous(mount: Mount): boolean {
@@ -67,9 +80,10 @@ export function explainAnonymousLoss(
   const isOther = next !== undefined && next.source !== "" && !isKeptMount(next);
   const why = isOther ? findTakeoverObstacle(state, spec, next, specs) : undefined;
   const reason = `will no longer see the files in the anonymous volume at ${targetOf(mount)}`;
+  const label = protectsData(state, spec) ? "" : `, the label ${protectDataPolicy.label}=true`;
   return {
     reason: why === undefined ? reason : `${reason}: ${why}`,
-    remedy: `to keep them, first deploy the service under its present name with a new volume of its own at that path, which gets the files`,
+    remedy: `to keep them, first deploy the service with its present name${label} and a new volume of its own at that path, which gets the files`,
   };
 }
 

@@ -5,7 +5,7 @@ import { statusRecords } from "../backups/records.ts";
 import { type Binding, bindingsOf } from "../local-data/bindings.ts";
 import { findHomeOf, hostPathOf, isWithin, toHostName } from "../local-data/directories.ts";
 import { listDirectories } from "../local-data/directory-locator.ts";
-import { takenOverBy } from "../local-data/kept-mounts.ts";
+import { takenOverBy, toAnonymousMount } from "../local-data/kept-mounts.ts";
 import { isLocalVolume, localVolumesOf } from "../local-data/local-volumes.ts";
 import { roleOf } from "../local-data/protection.ts";
 import { listSlotRecords, listSlots } from "../local-data/slot-locator.ts";
@@ -110,6 +110,7 @@ function findLoss(
   const found = { kind: "drop", code, place } as const;
   if (sees(after)) {
     const loss =
+      findOtherStorage(mount, after) ??
       findHidden(service.spec, mount, after) ??
       (source === old ? findOutOfReach(service, owned, after, proposal) : undefined);
     return loss && { ...found, ...loss, isOnlyRisk: true };
@@ -170,6 +171,21 @@ function describeLoss(state: SwarmState, old: Mount, spec: ServiceSpec, isStack:
   };
 }
 
+/** An engine ignores the options of a volume that it has, so the same name would have other files on each other node. */
+function findOtherStorage(old: Mount, spec: ServiceSpec): Loss | undefined {
+  const storageOf = ({ volumeOptions }: Mount): string => {
+    const { name = "", options = {} } = volumeOptions?.driverConfig ?? {};
+    return `${name || "local"} ${options["device"] ?? ""}`;
+  };
+  const next = mountsOf(spec).find((it) => it.source === old.source && it.target === old.target);
+  if (next === undefined || hostPathOf(old) !== "" || storageOf(next) === storageOf(old))
+    return undefined;
+  return {
+    reason: `service ${spec.annotations.name} would see other files in volume ${old.source} on any node that has yet to create it, because its driver or device changes`,
+    remedy: "mount it as before; to use other storage, copy the files to a volume with a new name",
+  };
+}
+
 /** A new mount inside the data covers whatever is at its path. A read-only one is meant to do that. */
 function findHidden(old: ServiceSpec, mount: Mount, spec: ServiceSpec): Loss | undefined {
   const [member, outer] = [splitMark(mount.target)[0], targetOf(mount)];
@@ -225,12 +241,14 @@ function findLeftByNamesake(
   const volumes = listSlotRecords(state, name).flatMap(({ slot, volumes: sources }) =>
     sources
       .filter((source) => !mountsOf(after).some((it) => takenOverBy(it) === source))
-      .map((source) => sourceOf(after, toVolume(source), slot))
+      .map((source) => sourceOf(after, { ...toAnonymousMount(""), source }, slot))
+      // A deployer must not learn of the data that the name has had outside its stack.
+      .filter((it) => proposal.sees(undefined) || it.startsWith(`${stackOf({ spec: after })}_`))
       .filter((it) => slot <= (after.replicated?.replicas ?? 0) && !mountsAt(after, slot, it))
       .filter((it) => currentOf(state, it).some(({ record }) => !isUnusedCopy(record))),
   );
   const paths = (groupDirectories(proposal).get(name) ?? [])
-    .filter((it) => it.isWritable && it.identity !== "")
+    .filter((it) => it.isWritable && it.identity !== "" && proposal.sees(it.stack))
     .filter((it) => mountsOf(after).some((one) => targetOf(one) === targetOf(it)))
     .filter(
       ({ path }) => !mountsAt(after, 1, findHomeOf(state, after)?.movedPaths.get(path) ?? path),
@@ -287,8 +305,4 @@ function mountsAt(spec: ServiceSpec, slot: number, source: string): boolean {
   return mountsOf(spec).some(
     (it) => it.source !== "" && isWithin(sourceOf(spec, it, slot), source),
   );
-}
-
-function toVolume(source: string): Mount {
-  return { type: "VOLUME", source, target: "", readonly: false, consistency: "DEFAULT" };
 }

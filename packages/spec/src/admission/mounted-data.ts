@@ -42,19 +42,27 @@ function join(root: string, below: string): string {
 
 /** Returns the writable mounts whose contents outlive a task, on any kind of storage, without the scratch space. */
 export function listLastingMounts(state: SwarmState, spec: ServiceSpec): readonly Mount[] {
-  return (spec.task.container?.mounts ?? []).filter((mount) => {
-    const { readonly: isReadOnly, source, type, volumeOptions } = mount;
-    if (isReadOnly || roleOf(spec, mount) === "scratch") return false;
+  return listFileMounts(spec).filter((mount) => {
     const path = hostPathOf(mount);
-    if (path !== "")
-      return (
-        !isSystemPath(path) &&
-        (!isScratchPath(path) || isProjectPath(state, slotOfService({ id: "", spec }, 1), path))
-      );
-    if (source === "" || /\.Task\.(ID|Name)\b/.test(source)) return false;
-    const isInMemory = volumeOptions?.driverConfig?.options["type"] === "tmpfs";
-    return type === "CLUSTER" || (type === "VOLUME" && !isInMemory);
+    if (path === "") return mount.source !== "" && !/\.Task\.(ID|Name)\b/.test(mount.source);
+    const user = slotOfService({ id: "", spec }, 1);
+    return !isSystemPath(path) && (!isScratchPath(path) || isProjectPath(state, user, path));
   });
+}
+
+export function listAnonymous(spec: ServiceSpec): readonly Mount[] {
+  return listFileMounts(spec).filter(({ source, type }) => type === "VOLUME" && source === "");
+}
+
+/** Returns the mounts through which the service writes to a disk, without the scratch space. */
+function listFileMounts(spec: ServiceSpec): readonly Mount[] {
+  return (spec.task.container?.mounts ?? []).filter(
+    (it) =>
+      ["BIND", "CLUSTER", "VOLUME"].includes(it.type) &&
+      it.volumeOptions?.driverConfig?.options["type"] !== "tmpfs" &&
+      !it.readonly &&
+      roleOf(spec, it) !== "scratch",
+  );
 }
 
 /** Whether the data is on a node's own disk, for all that the spec shows. */

@@ -1,18 +1,10 @@
 // Rules about the data that new tasks lack. Those that read a plan cover every kind of change, because they start from
 // its steps.
 
-import type {
-  Finding,
-  Mount,
-  Node,
-  PlannedTask,
-  Service,
-  ServiceSpec,
-} from "@swarmkit/proto/types";
+import type { Finding, Node, PlannedTask, Service } from "@swarmkit/proto/types";
 import { isOnNode } from "../local-data/current-copies.ts";
 import { describePath } from "../local-data/left-data.ts";
 import { isWritableBind, localVolumesOf } from "../local-data/local-volumes.ts";
-import { roleOf } from "../local-data/protection.ts";
 import { meantBy } from "../local-data/volume-index.ts";
 import { slotOfService, toVolumeMount } from "../local-data/volume-mounts.ts";
 import { nameSome } from "../parse/name-some.ts";
@@ -22,6 +14,7 @@ import { readPolicy } from "../policies/policy.ts";
 import { isSameVersion } from "../releases/versions.ts";
 import { isJob } from "../service-mode.ts";
 import { serviceName } from "../text/names.ts";
+import { listAnonymous } from "./mounted-data.ts";
 import {
   cachePerProposal,
   type Objections,
@@ -112,12 +105,6 @@ export function replacesTasks({ after, before }: ProposedService): boolean {
   if (before === undefined || isJob(before.spec) || before.spec.replicated?.replicas === 0)
     return false;
   return !isSameVersion(before.spec.task, after.task);
-}
-
-export function listAnonymous(spec: ServiceSpec): readonly Mount[] {
-  return (spec.task.container?.mounts ?? []).filter(
-    (it) => it.type === "VOLUME" && it.source === "" && roleOf(spec, it) !== "scratch",
-  );
 }
 
 /** The rule for drains reports the named volumes, and with --move-volumes all other data too. */

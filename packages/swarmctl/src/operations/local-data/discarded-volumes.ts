@@ -1,14 +1,13 @@
 // Finds the files that an update discards because their anonymous volume belongs to a task, and not to its replica.
 
 import type { Finding, Mount, ServiceSpec, Task } from "@swarmkit/proto/types";
-import { nameRisk } from "@swarmkit/spec/admission";
+import { adviseProtection, nameRisk } from "@swarmkit/spec/admission";
 import { meantBy, protectsData, roleOf } from "@swarmkit/spec/data-model";
 import { protectDataPolicy } from "@swarmkit/spec/data-policies";
 import { pathKeyOf, toWrittenMounts } from "@swarmkit/spec/kept-mounts";
 import { isLocalVolume, slotOfService, toVolumeMount } from "@swarmkit/spec/local-data";
 import { describePath, toWarning } from "@swarmkit/spec/local-data-operations";
 import { splitMark } from "@swarmkit/spec/pods";
-import { stackOf } from "@swarmkit/spec/stack";
 import type { SwarmState } from "@swarmkit/spec/swarm-state";
 import { readSwarm } from "../../client/load-state.ts";
 import type { CommandContext } from "../command/context.ts";
@@ -58,7 +57,9 @@ export async function findDiscards(
       if (roleOf(spec, { target }) === "scratch" || (await areEmpty(context, volumes))) continue;
       const subject = `the files in ${describeAnonymous(name, target)}`;
       const reason = `this change discards ${subject}`;
-      const remedy = wasProtected ? adviseProtected(volumes) : adviseProtection(spec);
+      const remedy = wasProtected
+        ? adviseProtected(volumes)
+        : `to keep them, first ${adviseProtection(spec)}`;
       const late = adviseLabel("future data");
       if (isStrict || named.includes(target))
         found.risks.push({ reason, remedy, risk: nameDrop(name, target) });
@@ -141,14 +142,6 @@ function adviseProtected(volumes: readonly ImageVolume[]): string {
   return volumes.every(({ task }) => keepsVolumes(task))
     ? "to keep them, try again when the node has reported the volume, which takes a moment"
     : "to keep them, first upgrade swarmd on the service's nodes, and run it as root";
-}
-
-function adviseProtection(spec: ServiceSpec): string {
-  const command = `swarmctl service update ${spec.annotations.name} --protect-data`;
-  const label = stackOf({ spec })
-    ? `, and add '${protectDataPolicy.label}: "true"' to its deploy.labels`
-    : "";
-  return `to keep them, first run '${command}', which restarts nothing${label}`;
 }
 
 async function areEmpty(
