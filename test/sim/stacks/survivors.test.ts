@@ -48,3 +48,22 @@ test("a service that cannot run there does not get the backup instead", async ()
   expect(hosts.restoreOf("shop_app").error).toContain("has survived on another node");
   expect([files, hosts.runningOn]).toEqual([[undefined, "newer"], []]);
 });
+
+test.each([1, 2])("the surviving files of replica %i stay with that replica", async (slot) => {
+  const hosts = new BackupHosts();
+  const placement = { constraints: ["node.hostname!=node-1"] };
+  const deploy = { labels: backupLabels, placement, replicas: 2 };
+  const app = { image: "app", volumes: [`${path}:/files`], deploy };
+  for (const name of ["node-2", "node-3"]) hosts.node(name).write(path, { file: name });
+  await hosts.ctl("stack deploy shop", JSON.stringify({ services: { app } }), server);
+  await hosts.enableBackups();
+  const own = hosts.tasks.find((it) => it.slot === slot).nodeId;
+  const other = own === "node-2" ? "node-3" : "node-2";
+  hosts.node(own).write(path, { file: "newer" });
+  hosts.node(other).clear(path);
+  const record = { heldVolumes: [path], isIncomplete: true, isRecovery: true };
+  hosts.requestRestore("shop_app", undefined, { ...record, survivors: [`${path}/${own}`] });
+  await hosts.work();
+  expect(hosts.restoreOf("shop_app")).toMatchObject({ phase: "done", error: "" });
+  expect([own, other].map((it) => hosts.node(it).read(path)?.["file"])).toEqual(["newer", other]);
+});

@@ -92,8 +92,12 @@ export class NodeChoice {
       return obstacle(`${what}; omit --node, or run 'swarmctl service move' first`);
     }
     const saved = listSavedData(view, service, slot);
+    // What has survived on another slot's node is that slot's data.
+    const hasSurvived = (name: string, node: Node): boolean =>
+      restore.survivors.includes(toCopyKey(name, node.id)) &&
+      (ties.present.includes(node) || this.#countOthers(slot, node.id) === 0);
     const rank = (node: Node): readonly number[] => [
-      saved.filter(({ name }) => !restore.survivors.includes(toCopyKey(name, node.id))).length,
+      saved.filter(({ name }) => !hasSurvived(name, node)).length,
       ties.present.includes(node) ? 0 : 1,
       listMissing(node).length,
       ties.sharers.filter((it) => !meetsConstraints(it.spec.task, node)).length,
