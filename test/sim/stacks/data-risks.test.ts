@@ -95,6 +95,7 @@ const role = (text) => `--mount-role ${text}`;
 
 test.each([
   [[create(data), update("--image db:2")]],
+  [["db", "pg"].map((name) => create("--bind /srv/{{.Service.Name}}:/data", name))],
   [[create(`--mount ${ofType("tmpfs")} --mount target=/ro,readonly`), update("--image db:2")]],
   [[create(data), update("--volume cache:/cache")]],
   [[create(data), "service scale -d db=0", "service scale -d db=1"]],

@@ -11,6 +11,7 @@ import {
 } from "../local-data/directories.ts";
 import { isLocalVolume } from "../local-data/local-volumes.ts";
 import { roleOf } from "../local-data/protection.ts";
+import { slotTemplate } from "../local-data/volume-mounts.ts";
 import { listSharedWrites } from "../local-data/writers.ts";
 import { autoscaleOf } from "../policies/autoscale-policy.ts";
 import { isCronJob } from "../policies/cron-policies.ts";
@@ -55,8 +56,8 @@ function countReplicas(spec: ServiceSpec): number {
   return autoscaleOf(spec)?.max ?? spec.replicated?.replicas ?? 0;
 }
 
-function isPerSlot({ source }: Mount): boolean {
-  return /\.Task\.Slot\b/.test(source);
+function isPerSlot(mount: Mount): boolean {
+  return slotTemplate.test(hostPathOf(mount) || mount.source);
 }
 
 /** Returns how many of the service's replicas can write to one copy. */

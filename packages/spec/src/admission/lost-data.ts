@@ -2,6 +2,7 @@
 
 import type { Mount, Service, ServiceSpec } from "@swarmkit/proto/types";
 import { statusRecords } from "../backups/records.ts";
+import { isEqual } from "../equal.ts";
 import { type Binding, bindingsOf } from "../local-data/bindings.ts";
 import { findHomeOf, hostPathOf, isWithin, toHostName } from "../local-data/directories.ts";
 import { listDirectories } from "../local-data/directory-locator.ts";
@@ -50,15 +51,27 @@ export function findLostData(change: ProposedService, proposal: Proposal): reado
   const { before } = change;
   const former = before === undefined ? listPredecessors(change, proposal) : [before];
   return [
-    ...former.flatMap((service) =>
-      listOwned(proposal.state, service).flatMap(
-        (owned) => findLoss(service, owned, change, proposal) ?? [],
+    ...former
+      .filter(({ spec }) => mayLoseData(spec, change.after))
+      .flatMap((service) =>
+        listOwned(proposal.state, service).flatMap(
+          (owned) => findLoss(service, owned, change, proposal) ?? [],
+        ),
       ),
-    ),
     ...(former.length === 0 ? findLeftByNamesake(change, proposal) : []),
     ...findDiscardedVolumes(change, proposal),
     ...findEmptyStart(change, proposal.state),
   ];
+}
+
+/** Spares most updates the search for each replica's copies, which grows with replicas times nodes. */
+function mayLoseData(before: ServiceSpec, after: ServiceSpec): boolean {
+  const describe = (spec: ServiceSpec): unknown => [
+    mountsOf(spec).map((mount) => [mount, sourceOf(spec, mount, 1)]),
+    spec.task.placement?.constraints,
+    stackOf({ spec }),
+  ];
+  return !isEqual(describe(before), describe(after));
 }
 
 const groupRemoved = cacheByIdentity(({ removedServices }: Proposal) =>

@@ -3,7 +3,12 @@
 import type { Mount, ServiceSpec } from "@swarmkit/proto/types";
 import { hostPathOf, isDataPath, isWithin } from "../local-data/directories.ts";
 import { isProjectPath } from "../local-data/directory-locator.ts";
-import { isLocalVolume, isScratchPath, isSystemPath } from "../local-data/local-volumes.ts";
+import {
+  isLocalVolume,
+  isScratchPath,
+  isSystemPath,
+  perTaskTemplate,
+} from "../local-data/local-volumes.ts";
 import { roleOf } from "../local-data/protection.ts";
 import { slotOfService, toVolumeMount } from "../local-data/volume-mounts.ts";
 import { splitMark } from "../pods/members.ts";
@@ -17,10 +22,11 @@ export function targetOf({ target }: Pick<Mount, "target">): string {
 
 /** Returns a host path, or a volume's name followed by the subpath. A template that cannot be expanded stays as it is. */
 export function sourceOf(spec: ServiceSpec, mount: Mount, slot: number): string {
-  if (hostPathOf(mount) !== "") return normalizeTarget(hostPathOf(mount));
+  const path = hostPathOf(mount);
+  const given = path || mount.source;
   const user = slotOfService({ id: spec.annotations.name, spec }, slot);
-  const name = toVolumeMount(mount.source, true, user)?.name ?? mount.source;
-  return join(name, mount.volumeOptions?.subpath ?? "");
+  const name = toVolumeMount(given, true, user)?.name ?? given;
+  return path ? normalizeTarget(name) : join(name, mount.volumeOptions?.subpath ?? "");
 }
 
 /** Returns the source that the spec's containers see at a path through this mount, if the path is inside it. */
@@ -44,7 +50,8 @@ function join(root: string, below: string): string {
 export function listLastingMounts(state: SwarmState, spec: ServiceSpec): readonly Mount[] {
   return listFileMounts(spec).filter((mount) => {
     const path = hostPathOf(mount);
-    if (path === "") return mount.source !== "" && !/\.Task\.(ID|Name)\b/.test(mount.source);
+    if (perTaskTemplate.test(path || mount.source)) return false;
+    if (path === "") return mount.source !== "";
     const user = slotOfService({ id: "", spec }, 1);
     return !isSystemPath(path) && (!isScratchPath(path) || isProjectPath(state, user, path));
   });

@@ -28,7 +28,7 @@ export function formatVolumeRequest(volume: string, operation: string, query: ob
 
 const notOnDisk = /^(nfs|cifs|smb|ceph|gluster|tmpfs|fuse)/;
 /** A volume that is named after its task is never used by the task's replacement. */
-const perTaskTemplate = /\.Task\.(ID|Name)\b/;
+export const perTaskTemplate: RegExp = /\.Task\.(ID|Name)\b/;
 
 export function isLocalVolume({ source, type, volumeOptions }: Mount): boolean {
   const { name = "", options = {} } = volumeOptions?.driverConfig ?? {};

@@ -22,7 +22,7 @@ export interface VolumeMount {
   readonly isPerSlot: boolean;
 }
 
-const slotTemplate = /\.Task\.Slot\b/;
+export const slotTemplate: RegExp = /\.Task\.Slot\b/;
 
 /** The names that the engine gives to anonymous volumes. */
 export const anonymousVolumeName: RegExp = /^[0-9a-f]{64}$/;

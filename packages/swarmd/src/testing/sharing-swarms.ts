@@ -39,8 +39,7 @@ export function aPod(at: number): ServiceSpec {
   return toSpec(`app${at}`, task);
 }
 
-function prepareMoves(nodeCount: number): Operation {
-  const ids = Array.from({ length: nodeCount }, (_, at) => `node-${at}`);
+function buildPerNodeSwarm(nodeCount: number): MemoryStore {
   const spec = { task: toTask({ source: "cache" }), replicated: { replicas: nodeCount } };
   const copy = {
     ...blankMarker,
@@ -50,11 +49,32 @@ function prepareMoves(nodeCount: number): Operation {
     basedOn: "",
     isPerNode: true,
   } as const;
-  const store = buildSwarm(nodeCount, [spec], (tx) => {
-    for (const id of ids) putCopy(tx, { ...copy, nodeId: id, hostname: id, dataId: id });
+  return buildSwarm(nodeCount, [spec], (tx) => {
+    for (const id of listNodeIds(nodeCount))
+      putCopy(tx, { ...copy, nodeId: id, hostname: id, dataId: id });
   });
+}
+
+function listNodeIds(nodeCount: number): readonly string[] {
+  return Array.from({ length: nodeCount }, (_, at) => `node-${at}`);
+}
+
+/** Each node has one replica, with its own copy of a volume. */
+export function prepareUpdate(nodeCount: number): Operation {
+  const store = buildPerNodeSwarm(nodeCount);
+  const changes = store
+    .view()
+    .find("service", { by: "all" })
+    .map(({ id, spec }) => ({
+      updateService: { serviceId: id, spec: { ...spec, task: { ...spec.task, forceUpdate: 1 } } },
+    }));
+  return prepareDeployment(store, changes);
+}
+
+function prepareMoves(nodeCount: number): Operation {
+  const store = buildPerNodeSwarm(nodeCount);
   const move = { serviceName: "s0", action: "MOVE", toNode: "node-0" } as const;
-  const tasks = ids.map((fromNode, at) =>
+  const tasks = listNodeIds(nodeCount).map((fromNode, at) =>
     getCodec("PlannedTask").create({ ...move, slot: at + 1, fromNode }),
   );
   return () => reviewChanges(store.view(), [], { tasks });

@@ -2,7 +2,7 @@
 import { expect, test } from "vitest";
 import { countSteps } from "../../testing/count-steps.ts";
 import { buildSwarm, listOperations, planOn } from "../../testing/large-swarm.ts";
-import { aPod, listSharingOperations } from "../../testing/sharing-swarms.ts";
+import { aPod, listSharingOperations, prepareUpdate } from "../../testing/sharing-swarms.ts";
 import { listOmissions } from "../backups/saved-data.ts";
 import { findSecondWriter } from "../local-data/second-writers.ts";
 
@@ -39,6 +39,11 @@ test("a review does not compare each user of shared data with all others", () =>
     const [few, many] = [countSteps(small[name]), countSteps(large[name])];
     expect.soft(many / few, name).toBeLessThan(6.5);
   }
+});
+
+test("the review of an update that keeps its mounts does not search each replica's copies", () => {
+  const [few, many] = [20, 100].map((count) => countSteps(prepareUpdate(count)));
+  expect(many / few).toBeLessThan(5.25);
 });
 
 test("the check for a second writer does not decode the pods that have other volumes", () => {
