@@ -79,7 +79,10 @@ function listEmptied(
   const saved = listSavedData(view, service, slot);
   const possible = listPossibleData(version, saved);
   const unarchived = possible.filter((it) => archiveOf(it) === undefined);
-  if (known.length + unarchived.length > 0) return namesOf([...known, ...unarchived]);
+  // A backup that could not tell which mount has the dump's data has archived them all, except those added since.
+  const isUndecided = known.length === 0 && unarchived.length < possible.length;
+  if (!isUndecided && known.length + unarchived.length > 0)
+    return namesOf([...known, ...unarchived]);
   if (isPreset || possible.length > 0) return namesOf(possible);
   return namesOf(saved.filter((it) => isWrittenByMain(version, it.source) && !archiveOf(it)));
 }
