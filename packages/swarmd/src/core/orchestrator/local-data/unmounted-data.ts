@@ -46,7 +46,12 @@ function compareMounts(store: Batch, before: Service, after: Service | undefined
     stack: stackOf(before) ?? "",
     program: programOf(before.spec.task) ?? "",
   };
-  for (const { isWritable, name, target, user } of listMountings(store, before, slots)) {
+  // Data that several slots have had is noted for the first, since the idle ones come last.
+  for (const { isWritable, name, target, user } of listMountings(
+    store,
+    before,
+    slots,
+  ).toReversed()) {
     const isScratch = mountsOf(before)?.some(
       (it) => it.target === target && roleOf(before.spec, it) === "scratch",
     );
