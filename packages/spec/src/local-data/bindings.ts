@@ -226,9 +226,12 @@ function listDeciding(
   bindings: readonly Binding[],
 ): readonly Place[] {
   const home = findStackHome(state, user) && placeDirectories(state, user);
-  const firm = bindings.flatMap(({ isFree, kind, place }) =>
-    place && !isFree && (kind === "volume" || place.isRequired) ? place : [],
+  const ties = bindings.filter(
+    ({ isFree, kind, place }) => place && !isFree && (kind === "volume" || place.isRequired),
   );
+  // A share is also on the node that has the replica's local data.
+  const local = ties.filter((it) => !isOnShare(it.directory) || it.place?.doubt !== undefined);
+  const firm = (local.length > 0 ? local : ties).flatMap(({ place }) => place ?? []);
   if (firm.length > 0 || home !== undefined) return [...firm, ...(home ? [home] : [])];
   const free = bindings.filter(({ isFree }) => isFree);
   const fallback =
