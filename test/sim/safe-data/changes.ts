@@ -61,7 +61,7 @@ export function toComposeFile(project: Readonly<Record<string, Change>>): string
     const { image = "box", order, replicas = "1", roles = "none", version = "1" } = all;
     const deploy = {
       labels: {
-        ...methodLabels[all["method"] ?? "live"],
+        ...(listMounts(all).some((it) => !it.readonly) && methodLabels[all["method"] ?? "live"]),
         ...(roles !== "none" && { [rolesLabel]: roles }),
       },
       placement: { constraints: toConstraints(all) },

@@ -1,7 +1,7 @@
 // The commands that save, replace and put back data, with the rules for their results.
 import { toArchive } from "../node/memory-programs.ts";
 import { keyOf, overlaps, type Sight, Violation } from "./replica-oracle.ts";
-import type { ReplicaWorld } from "./replica-world.ts";
+import { databasePath, type ReplicaWorld } from "./replica-world.ts";
 import type { Manner, User } from "./user.ts";
 
 interface Backup {
@@ -79,7 +79,7 @@ export class DataCommands {
     );
     if (reply.exitCode !== 0) {
       await this.#user.run(`backup restore ${service} --cancel`);
-      if (isDue && manner === "accept")
+      if (isDue && manner === "accept" && !this.#dumpsTwice(backup))
         throw new Violation("restorable", `the backup of ${service} cannot be restored`);
       return;
     }
@@ -88,9 +88,14 @@ export class DataCommands {
     const missed = backup.sights.filter((saved) => {
       const own = now.filter(({ replica }) => replica === saved.replica);
       const seen = own.flatMap(({ writes }) => writes);
-      return (
-        own.some(({ path }) => path === saved.path) && saved.writes.some((it) => !seen.includes(it))
-      );
+      const { location } = own.find(({ path }) => path === saved.path) ?? {};
+      // With --force, the user accepts that replicas which now share a mount get only the first one's data.
+      const first = now
+        .filter((it) => it.location === location)
+        .map(({ replica }) => replica)
+        .sort()[0];
+      if (location === undefined || (isForced && first !== saved.replica)) return false;
+      return saved.writes.some((it) => !seen.includes(it));
     });
     if (missed.length > 0)
       throw new Violation("restore", `it succeeds without ${missed.map(describe).join(", ")}`);
@@ -140,17 +145,12 @@ export class DataCommands {
     const isThere = (it: Sight) => keyOf(it) === keyOf(displaced) && it.serviceId === serviceId;
     // The command waits for the data's other users too.
     if (!this.#world.services.every((it) => this.#world.isSettled(it))) return;
-    const { location, source } = this.#listWritable(service).find(isThere) ?? {};
+    const { source } = this.#listWritable(service).find(isThere) ?? {};
     // The data that the service also mounts at another path does not stand in the old copy's place.
     const isElsewhere = (it: Sight) =>
       it.service === service && it.path !== displaced.path && overlaps(it.source, source ?? "");
     if (source === undefined || replicas.sights.some(isElsewhere)) return;
-    // Only the user knows which of several replicas gets the data that they have had in common.
-    const isSplit =
-      this.#listWritable(service).some(
-        (it) => it.path === displaced.path && it.location !== location,
-      ) && !/\d$|^$/.test(displaced.source);
-    const line = `volume revert ${Name} --node ${Node} ${isSplit ? `--to ${location}` : ""}`;
+    const line = `volume revert ${Name} --node ${Node}`;
     const { exitCode, stdout } = await this.#user.run(line, "accept");
     if (exitCode !== 0) throw new Violation("undo", `${describe(displaced)} cannot be put back`);
     replicas.giveUp((it) => overlaps(it.location, stdout.trim()) || isThere(it));
@@ -159,6 +159,14 @@ export class DataCommands {
     if (displaced.writes.some((it) => !seen.has(it)))
       throw new Violation("undo", `no replica sees ${describe(displaced)} again`);
     this.counts.reverted += 1;
+  }
+
+  /** Two servers on one database's files are a risk that the user has accepted, and only one of their dumps can be loaded. */
+  #dumpsTwice({ service, sights }: Backup): boolean {
+    const { labels = {} } = this.#world.findService(service)?.spec.annotations ?? {};
+    const databases = sights.filter(({ path }) => path === databasePath);
+    const places = databases.map((it) => this.#world.disks.placeOf(it.host, it.location));
+    return "swarmkit.ts.backup-command" in labels && new Set(places).size < places.length;
   }
 
   /** Whether a service that does not run yet, or any more, mounts the data. */

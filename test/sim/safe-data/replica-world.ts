@@ -21,7 +21,7 @@ import { type Container, ReplicaOracle, slotsMax } from "./replica-oracle.ts";
 /** Containers write here only when a step says so, and to their other paths all the time. */
 const quietPath = "/c";
 /** A dump has the files at this path, and fails unless they are data. */
-const databasePath = "/a";
+export const databasePath = "/a";
 
 export class ReplicaWorld extends VolumeWorld implements RepositoryWorld {
   readonly disks = new HostDisks(this.hosts.map(({ node }) => node));

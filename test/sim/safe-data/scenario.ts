@@ -98,7 +98,8 @@ export class Scenario {
       (it) => it.service === fullName(name) && replicas.isRunning(it.replica),
     );
     const service = this.world.findService(fullName(name));
-    const isFollowed = rename !== name && service && this.world.isSettled(service);
+    const isFollowed =
+      !this.world.findService(fullName(rename)) && service && this.world.isSettled(service);
     await this.#user.deploy({ ...others, ...own }, manner);
     if (isFollowed && this.#user.counts.accepted === accepted)
       await this.#checkRenamed(sights, fullName(rename));
