@@ -88,11 +88,7 @@ export function prepareSteps(
 export function recordCopy(tx: WriteTransaction, service: Service, step: RestoreStep): void {
   const { givenUpIds: replaces, kind, marker, name } = step;
   recordUsers(tx, service, step);
-  // An identity promises that the directory has files, which only its node can confirm.
-  if (kind === "path") {
-    changeDirectories(tx, step, unknownDirectory);
-    return;
-  }
+  if (kind === "path") return;
   const copies = listCopies(tx, name);
   const final = { ...marker, replaces, generation: marker.generation + 1, usedBy: restoreUser };
   if (replaces !== marker.replaces) putCopy(tx, planCopyRecord(copies, step, "chosen", final));
@@ -100,13 +96,12 @@ export function recordCopy(tx: WriteTransaction, service: Service, step: Restore
     putCopy(tx, planCopyRecord(copies, step, "chosen", marker));
 }
 
-export function recordUsers(
-  tx: WriteTransaction,
-  service: Service,
-  { kind, users }: RestoreStep,
-): void {
+export function recordUsers(tx: WriteTransaction, service: Service, step: RestoreStep): void {
+  const { kind, users } = step;
   for (const { nodeId, slot } of users.filter((it) => it.slot > 0)) {
     recordDataNode(tx, service, slot, nodeId);
     if (kind === "path") recordDirectories(tx, slotOfService(service, slot), nodeId);
   }
+  // A restored or surviving directory is the data now, and only its node can tell its identity.
+  if (kind === "path") changeDirectories(tx, step, unknownDirectory);
 }
