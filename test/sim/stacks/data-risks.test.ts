@@ -3,6 +3,7 @@ import { expect, onTestFinished, test } from "vitest";
 import { withIntent } from "../../../packages/spec/src/admission/index.ts";
 import { observeSession } from "../../../packages/swarmctl/src/testing/observed-session.ts";
 import { listAccepted } from "../../../packages/swarmd/src/core/audit/describe-request.ts";
+import { crashingCommand } from "./deploy-world.ts";
 import { sendToDockerApi } from "./docker-requests.ts";
 import { Swarm } from "./user-swarm.ts";
 
@@ -51,6 +52,8 @@ const risky = [
     [create(perSlot), create("--volume data-2:/data", "pg"), "service scale -d db=2"],
   ],
   ["drop:db:/data", [create(data), update("--mount-rm /data")]],
+  ["drop:db:/data", [create(data), update("--mount-rm /data --protect-data=false")]],
+  ["drop:db:/data", [create("--volume /data"), "service scale -d db=2"]],
   ["drop:db:/data", [create(data), update(`--mount-add source=data,${ofType("nfs")}`)]],
   ["drop:db:/data", [create(data), update("--volume other:/data")]],
   ["drop:db:/data", [create(data), "service scale -d db=0", update("--volume other:/data")]],
@@ -113,7 +116,7 @@ test.each([
   [[create(`${data} --replicas 2 --replicas-max-per-node 1`)]],
   [[create(`${data} ${role("/data=shared")}`), "service scale -d db=2", create(data, "pg")]],
   [[create(`${data} ${role("/data=scratch")}`), update("--mount-rm /data")]],
-  [[create(data), update("--mount-rm /data --protect-data=false")]],
+  [[create(data), update("--protect-data=false"), update("--mount-rm /data")]],
   [[create(bind), update("--mount-rm /app/data --bind /srv/app:/app")]],
   [[create("--bind /var/run/docker.sock:/s --bind /tmp/a:/t --replicas 2")]],
   [[deploy({ db: db("data:/d"), web: { image: "web:1", volumes: ["data:/d"] } })]],
@@ -174,4 +177,11 @@ test("the audit log names the risks that were accepted and taken", async () => {
   );
   const response = await world.connect().call("UpdateService", request);
   expect(listAccepted(request, response)).toEqual(["accepted:share:db:/data"]);
+});
+
+test("a failed update that has added a volume rolls back by itself", async () => {
+  const world = await prepare([create("--update-failure-action rollback")]);
+  await world.ctl(update(`${data} --image db:2 --args ${crashingCommand}`));
+  await world.wait(60_000);
+  expect(world.images("db")).toBe("db:1");
 });

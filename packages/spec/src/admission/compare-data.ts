@@ -1,10 +1,8 @@
 // Compares each replica's data before and after a change. Whichever request causes it, taking data away or adding a
 // writer is a risk, which a service with protected data takes only with the user's consent.
 
-import { readLabel } from "../labels.ts";
 import { protectsData } from "../local-data/protection.ts";
-import { protectDataPolicy } from "../policies/data-policies.ts";
-import { cacheByIdentity, type SwarmState } from "../swarm-state.ts";
+import { cacheByIdentity } from "../swarm-state.ts";
 import { findAddedWriters } from "./added-writers.ts";
 import { findLostData } from "./lost-data.ts";
 import type { Objection, Proposal, ProposedService } from "./proposal.ts";
@@ -14,7 +12,9 @@ const compare = cacheByIdentity((proposal: Proposal) =>
   cacheByIdentity((change: ProposedService): readonly (DataChange & Objection)[] => {
     // These release a version that was compared when it was written.
     if (change.action === "resume" || change.action === "promote") return [];
-    const isProtected = isJudgedStrictly(change, proposal.state);
+    // One change cannot both lift the protection and take the data away.
+    const specs = [change.after, change.before?.spec];
+    const isProtected = specs.some((spec) => spec && protectsData(proposal.state, spec));
     if (proposal.facts.skipsWarnings && !isProtected) return [];
     return [...findLostData(change, proposal), ...findAddedWriters(change, proposal)]
       .filter(({ isOnlyRisk }) => isProtected || !isOnlyRisk)
@@ -25,13 +25,6 @@ const compare = cacheByIdentity((proposal: Proposal) =>
       );
   }),
 );
-
-/** A spec that merely lacks the label, as that of an older file does, has not declined the protection. */
-function isJudgedStrictly({ after, before }: ProposedService, state: SwarmState): boolean {
-  if (protectsData(state, after)) return true;
-  const isStated = Boolean(readLabel(after.annotations.labels, protectDataPolicy.label));
-  return !isStated && before !== undefined && protectsData(state, before.spec);
-}
 
 /** Returns the check that reports the comparison's results under one of its codes. */
 export function compareData(

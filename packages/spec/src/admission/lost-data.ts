@@ -6,7 +6,7 @@ import { isEqual } from "../equal.ts";
 import { type Binding, bindingsOf } from "../local-data/bindings.ts";
 import { findHomeOf, hostPathOf, isWithin, toHostName } from "../local-data/directories.ts";
 import { listDirectories } from "../local-data/directory-locator.ts";
-import { takenOverBy, toAnonymousMount } from "../local-data/kept-mounts.ts";
+import { isKeptMount, takenOverBy, toAnonymousMount } from "../local-data/kept-mounts.ts";
 import { isLocalVolume, localVolumesOf } from "../local-data/local-volumes.ts";
 import { roleOf } from "../local-data/protection.ts";
 import { listSlotRecords, listSlots } from "../local-data/slot-locator.ts";
@@ -59,6 +59,7 @@ export function findLostData(change: ProposedService, proposal: Proposal): reado
         ),
       ),
     ...(former.length === 0 ? findLeftByNamesake(change, proposal) : []),
+    ...findEmptyReplicas(change, proposal.state),
     ...findDiscardedVolumes(change, proposal),
     ...findEmptyStart(change, proposal.state),
   ];
@@ -137,7 +138,9 @@ function findLoss(
     ? explainAnonymousLoss(mount, after, proposal)
     : describeLoss(proposal.state, mount, after, stackOf(service) !== undefined);
   const isOnlyRisk = before === undefined || !isOnHost(mount) || loss.isOnlyRisk;
-  const remedy = [loss.remedy, offerRevert(owned)].filter(Boolean).join("; ");
+  const remedy = [loss.remedy, !mountsAt(after, slot, old) && offerRevert(owned)]
+    .filter(Boolean)
+    .join("; ");
   return { ...found, ...loss, reason: `service ${who} ${loss.reason}`, remedy, isOnlyRisk };
 }
 
@@ -234,10 +237,34 @@ function findOutOfReach(
   if (!proposal.eligibleNodes(service.spec).has(node)) return undefined;
   if (binding.role === "shared" && !binding.place?.isRequired) return undefined;
   const key = `${service.spec.annotations.name}.${slot}`;
+  const move = `'swarmctl service move ${key} NODE${binding.kind === "path" ? " --no-copy" : ""}'`;
+  const copy =
+    binding.kind === "path" ? "stop the writes, copy the directory to the new one, " : "";
   return {
     reason: `${key} may no longer run on ${toHostName(node).hostname}, which has its data in ${describeSource(mount)}`,
-    remedy: `allow both nodes first, run 'swarmctl service move ${key} NODE', and then change the constraints`,
+    remedy: `allow both nodes first, ${copy}run ${move}, and then change the constraints`,
   };
+}
+
+/** Nobody has asked for a volume per replica where it is anonymous, so the first replica's files may be the service's data. */
+function findEmptyReplicas(
+  { after, before, name }: ProposedService,
+  state: SwarmState,
+): readonly DataChange[] {
+  if (before?.spec.replicated?.replicas !== 1 || (after.replicated?.replicas ?? 0) < 2) return [];
+  const isKept = ({ source }: Mount): boolean =>
+    mountsOf(after).some((it) => it.source === source && isKeptMount(it) && !roleOf(after, it));
+  return listOwned(state, before)
+    .filter(({ mount }) => isKept(mount))
+    .map(({ mount }) => targetOf(mount))
+    .map((place) => ({
+      kind: "drop",
+      code: "dropped-volume",
+      place,
+      reason: `the new replicas of ${name} would serve requests without the files that the first one has in its anonymous volume at ${place}`,
+      remedy: `run one replica or, if those files do not matter, set the label ${mountRolesPolicy.label}=${place}=scratch`,
+      isOnlyRisk: true,
+    }));
 }
 
 const groupDirectories = cacheByIdentity(({ state }: Proposal) =>

@@ -29,7 +29,8 @@ export function findRollbackObstacle(
     findMissingNode(view, spec.task);
   if (missing !== undefined) return `${missing} has been removed`;
   const [finding] = reviewChanges(view, [{ updateService: { serviceId, rollback: "PREVIOUS" } }], {
-    intent: toIntent({}),
+    // The service has asked for this rollback, and what the failed version has written becomes an old copy.
+    intent: toIntent({ acceptedCodes: ["dropped-directory", "dropped-volume"] }),
     skipsWarnings: true,
   });
   if (finding?.severity === "error") return finding.reason;
