@@ -6,13 +6,20 @@ import type { AnyCommand } from "../../operations/command/define-command.ts";
 import { findCluster } from "../../operations/find-object.ts";
 import { measureRootProgress } from "./root-progress.ts";
 
-export const clusterInspect: AnyCommand = defineInspect({
+const { argument: _, ...inspect }: AnyCommand = defineInspect({
   kind: "cluster",
   summary: "Show the swarm's settings and join tokens",
   find: findCluster,
   makeText: formatWithProgress,
   toDocker: ({ toDockerSwarm }, cluster) => toDockerSwarm(cluster),
 });
+
+export const clusterInspect: AnyCommand = {
+  ...inspect,
+  moreArguments: [{ name: "cluster", completes: "cluster", isVariadic: true }],
+  run: (context, { flags, more: [first = "default", ...others] }) =>
+    inspect.run(context, { names: [first, ...others], more: [], flags }),
+};
 
 async function formatWithProgress(cluster: Cluster, context: CommandContext): Promise<string> {
   const isRotating = cluster.rootCa.rootRotation !== undefined;
