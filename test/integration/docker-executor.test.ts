@@ -18,7 +18,7 @@ import { DockerExecutor } from "../../packages/swarmd/src/shell/worker/docker/do
 import type { Controller } from "../../packages/swarmd/src/shell/worker/executor/port.ts";
 import { hostDisk } from "../../packages/swarmd/src/shell/worker/local-data/host-disk.ts";
 import { createNodeVolumes } from "../../packages/swarmd/src/shell/worker/local-data/node-volumes.ts";
-import { aNode, aTask } from "../../packages/swarmd/src/testing/builders.ts";
+import { aNode } from "../../packages/swarmd/src/testing/builders.ts";
 import { executorContract } from "../../packages/swarmd/src/testing/executor-contract.ts";
 import { callEngine } from "../../scripts/lib/engine/engine-api.ts";
 import { ensureTestImage } from "../../scripts/lib/images/test-image.ts";
@@ -330,8 +330,8 @@ function aKeepingTask(word: string, image: string, mounts: readonly object[]): T
     getCodec("TaskSpec").create({
       container: { image, command: ["sh", "-c", script], healthcheck, mounts: own },
     });
-  return aTask({
-    id: `${word}${process.pid}`.padEnd(25, "0"),
+  const task = anEngineTask({
+    id: word,
     nodeId: longNodeId,
     slot: 1,
     serviceAnnotations: { name: "keeps" },
@@ -341,6 +341,8 @@ function aKeepingTask(word: string, image: string, mounts: readonly object[]): T
       { ...mainRole, name: "side", kind: "SIDECAR", spec: toSpec([]) },
     ]),
   });
+  // A task's own volumes are recognized by IDs of the usual form.
+  return { ...task, id: task.id.replace("-", "").padEnd(25, "0") };
 }
 
 async function testVolumeOptions(): Promise<void> {

@@ -153,10 +153,7 @@ test.each(["80:80", "127.0.0.1:80:80"])("port %s on the bridge network", async (
 
 test.each(["{{x}}", "{{", "{{ .a }}-{{b}}"])("a variable can have the value %s", async (value) => {
   const world = new DeployWorld();
-  const service = (text: string) => `a: {${box}, environment: ["T=${text}"]}`;
-  const { stderr } = await deploy(world, service(value));
-  const literal = /for a literal \{\{, write ([^;\s]+)/.exec(stderr)?.[1] ?? "";
-  await deployCleanly(world, service(value.replaceAll("{{", literal)));
+  await deployCleanly(world, `a: {${box}, environment: ["T=${value}"]}`);
   const [task] = listTasks(world);
   const node = world.view.get("node", task.nodeId).description;
   expect(expandContainer(task, task.spec.container, node)).toMatchObject({

@@ -50,7 +50,8 @@ describe("a spec that the managers would refuse", () => {
 
   test("a template in a renamed service does not cause the old service's removal", async () => {
     const world = await aWorldWith(deploy(web));
-    const www = "services:\n  www:\n    image: box\n    environment: {NAME: 'a.{{ .Extension }}'}";
+    const www =
+      "services:\n  www:\n    image: box\n    environment: {NAME: 'a.{{ .Task.Extension }}'}";
     expect(await refusalOf(world, deploy(www, "--prune shop"))).toContain(
       "compose.yaml:4:5: services.www.environment is invalid: ContainerSpec: template in environment variable NAME",
     );

@@ -84,6 +84,8 @@ export const policyChanges: Record<string, Change> = {
   routes: "new.test:81,shop.test:81",
   sticky: "true",
   "sticky-volumes": "true",
+  "protect-data": "true",
+  mounts: "/data=scratch",
   affinity: "node.labels.zone==typo",
   "auto-rebalance": "true",
   strategy: "random",

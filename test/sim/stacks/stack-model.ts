@@ -7,7 +7,7 @@ import { crashingCommand } from "./deploy-world.ts";
 /** Mistakes that can be added to a service. Each is still valid YAML and valid Compose. */
 const typos = {
   constraint: { deploy: { placement: { constraints: ["node.role = manager"] } } },
-  template: { environment: { NAME: "backup.{{ .Extension }}" } },
+  template: { environment: { NAME: "backup.{{ .Task.Extension }}" } },
   memory: { mem_limit: "1k" },
   image: { image: "Box:1" },
 } as const;

@@ -15,7 +15,6 @@ export {
   withRivals,
 } from "./current-copies.ts";
 export {
-  hasDriverSettings,
   hasStickyVolumes,
   isLocalVolume,
   isOnDisk,

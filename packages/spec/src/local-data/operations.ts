@@ -22,7 +22,7 @@ export {
 } from "./compose-projects.ts";
 export { describeHolder, findHolder, type Holder, holderKinds, listHolds } from "./holders.ts";
 export { describePath, toWarning, volumeNamesOf } from "./left-data.ts";
-export { formatVolumeRequest, writesLocalData } from "./local-volumes.ts";
+export { formatVolumeRequest, hasDriverSettings, writesLocalData } from "./local-volumes.ts";
 export { findMoveGroup, findMoveHolder, hasOtherData, type MoveGroup } from "./move-group.ts";
 export { findRebootWaitMs } from "./reboots.ts";
 export {

@@ -3,7 +3,8 @@
 import type { Driver, Mount, MountVolumeOptions, Service } from "@swarmkit/proto/types";
 import { toKeptPrefix } from "@swarmkit/spec/kept-mounts";
 import { mountMarkers } from "@swarmkit/spec/labels";
-import { anonymousVolumeName, hasDriverSettings } from "@swarmkit/spec/local-data";
+import { anonymousVolumeName } from "@swarmkit/spec/local-data";
+import { hasDriverSettings } from "@swarmkit/spec/local-data-operations";
 import { copyRecords, escapeKey, locationRecords } from "@swarmkit/spec/records";
 import { stackOf } from "@swarmkit/spec/stack";
 import { listRecords } from "../records/records.ts";

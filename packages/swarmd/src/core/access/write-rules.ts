@@ -8,7 +8,7 @@ import type {
   UpdateServiceRequest,
 } from "@swarmkit/proto/types";
 import { readIntent } from "@swarmkit/spec/admission";
-import { hasDriverSettings } from "@swarmkit/spec/local-data";
+import { hasDriverSettings } from "@swarmkit/spec/local-data-operations";
 import { stackOf } from "@swarmkit/spec/stack";
 import { type Outcome, succeed } from "../lib/outcome.ts";
 import type { Principal, UserPrincipal } from "../model/principal.ts";
