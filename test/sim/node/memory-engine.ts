@@ -9,13 +9,15 @@ import type { MemoryFiles } from "./memory-files.ts";
 
 const root = "/var/lib/docker";
 
+type Container = ListedContainer & { readonly Config?: { readonly Volumes: object } };
+
 export class MemoryEngine implements VolumeEngine {
   readonly volumes = new Map<string, EngineVolume>();
   /** The engine's event for a volume that is created, mounted or removed. */
   onEvent: (name: string) => void = () => undefined;
   /** Called before each look at the containers. */
   refresh: () => void = () => undefined;
-  readonly #containers = new Map<string, ListedContainer>();
+  readonly #containers = new Map<string, Container>();
   readonly #files: MemoryFiles;
 
   constructor(files: MemoryFiles) {
@@ -23,7 +25,7 @@ export class MemoryEngine implements VolumeEngine {
     files.makeDirectory(`${root}/volumes`);
   }
 
-  get containers(): readonly ListedContainer[] {
+  get containers(): readonly Container[] {
     this.refresh();
     return [...this.#containers.values()];
   }
@@ -58,7 +60,7 @@ export class MemoryEngine implements VolumeEngine {
     return this.containers.some(({ Mounts }) => Mounts?.some(({ Name }) => Name === name));
   }
 
-  addContainer(container: ListedContainer): void {
+  addContainer(container: Container): void {
     this.#containers.set(container.Id, container);
   }
 
@@ -99,7 +101,7 @@ export class MemoryEngine implements VolumeEngine {
 
   async findContainer(id: string) {
     const container = this.containers.find(({ Id }) => Id === id);
-    return container && { State: { Running: container.State !== "created" } };
+    return container && { ...container, State: { Running: container.State !== "created" } };
   }
 
   async setPaused(id: string, isPaused: boolean) {

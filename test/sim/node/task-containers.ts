@@ -78,7 +78,11 @@ export class TaskContainers {
     const { id: Id, serviceAnnotations, slot } = task;
     const Labels = { "com.docker.swarm.task.id": Id };
     const Names = [`/${serviceAnnotations.name}.${slot}.${Id}`];
-    this.#engine.addContainer({ Id, Names, State: "created", Labels, Mounts });
+    const declared = listContainers(task.spec).flatMap((member) =>
+      this.#volumesOf(member).map((path) => [toTarget(member, path), {}]),
+    );
+    const Config = { Volumes: Object.fromEntries(declared) };
+    this.#engine.addContainer({ Id, Names, State: "created", Labels, Mounts, Config });
     this.#containers.set(Id, { task, exit: Promise.withResolvers(), isStarted: false });
     this.#mounts.set(Id, mounts);
   }
@@ -121,11 +125,14 @@ export class TaskContainers {
     }
   }
 
+  #volumesOf({ spec }: Pick<Task, "spec">): readonly string[] {
+    return this.imageVolumes.get(spec.container?.image ?? "") ?? [];
+  }
+
   #listMounts(task: Task): readonly Mount[] {
     const expanded = this.expand(task);
     const mounts = listContainers(task.spec).flatMap((member) => {
-      const declared = this.imageVolumes.get(member.spec.container?.image ?? "") ?? [];
-      const { container } = nameVolumes(expanded, member, declared).spec;
+      const { container } = nameVolumes(expanded, member, this.#volumesOf(member)).spec;
       return (container?.mounts ?? []).map((it) => ({
         ...it,
         target: toTarget(member, it.target),

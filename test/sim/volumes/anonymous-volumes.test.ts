@@ -30,6 +30,9 @@ class World extends ReplicaWorld {
     for (const host of this.hosts) {
       host.unwatch();
       host.node.imageVolumes.set(fromImage.image, ["/a"]);
+      host.node.imageVolumes.set("nested", ["/a/db"]);
+      host.node.imageVolumes.set("moved", ["/b"]);
+      host.node.imageVolumes.set("both", ["/a", "/b"]);
     }
   }
 
@@ -387,4 +390,49 @@ test("a deployer does not learn of the data that a name has had outside its stac
   await world.ctl("service rm shop_db");
   const db = { image: "box", volumes: ["data:/a"] };
   expect(await world.deploy({ db }, {}, aUser({ stacks: ["shop"] }))).not.toContain("payroll");
+});
+
+test.each([
+  { create: "--volume data:/a box", image: "nested", wayOn: "--mount-role /a/db=scratch" },
+  { create: "--volume /srv/a:/a box", image: "nested", wayOn: "--mount-role /a/db=scratch" },
+  { create: "store-a", image: "nested", wayOn: "--volume /a/db --accept-risk drop:db:/a" },
+  { create: "store-a", image: "moved", wayOn: "--volume /b" },
+])("a new VOLUME does not take the place of files: $create to $image", async (given) => {
+  const world = new World();
+  await world.ctl(safe, `service create --name db ${given.create}`);
+  const files = world.write("db/row");
+  const update = `service update db --image ${given.image}`;
+  for (const action of ["pause", "rollback"]) {
+    const { stderr } = await world.run({ line: `${update} --update-failure-action ${action}` });
+    expect(stderr).toMatch(/new VOLUME .* to keep them, .* to go on without them/s);
+    await world.wait(20_000);
+    if (action === "pause") await world.ctl("service rollback db");
+    expect([world.read(), world.list()[0]?.task.spec.container?.mounts.length]).toEqual([files, 1]);
+  }
+  await world.ctl(`${update} ${given.wayOn}`);
+  expect(world.read()).toEqual(files);
+});
+
+test.each([
+  { file: "row", image: "both" },
+  { file: "row", image: "box" },
+  { file: undefined, image: "moved" },
+])(
+  "an image may change its volumes if no files are left behind: $image",
+  async ({ file, image }) => {
+    const world = new World();
+    await world.ctl(safe, "service create --name db store-a");
+    const files = file ? world.write(file) : [{}];
+    await world.ctl(`service update db --image ${image}`, "service rollback db");
+    expect(world.read()).toEqual(files);
+  },
+);
+
+test("a rollback returns a replica to its files after another one has accepted the new VOLUME", async () => {
+  const world = new World();
+  await world.ctl(safe, "service create --name db --replicas 2 --volume d{{.Task.Slot}}:/a box");
+  world.list()[1]?.node.write("d2", { "db/row": "2" });
+  await world.run({ line: "service update db --image nested --update-parallelism 0" });
+  await world.ctl("service rollback db");
+  expect(world.read("/a/db")).toEqual([{}, { row: "2" }]);
 });

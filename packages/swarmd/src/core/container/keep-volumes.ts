@@ -1,5 +1,6 @@
 // Gives a task's anonymous volumes the names of its slot, as the leader will once it knows of them.
-import type { Task } from "@swarmkit/proto/types";
+import type { Annotations, Mount, Task } from "@swarmkit/proto/types";
+import { roleOf } from "@swarmkit/spec/data-model";
 import { mountRolesPolicy } from "@swarmkit/spec/data-policies";
 import { addKeptMounts, isKeptMount, withMounts } from "@swarmkit/spec/kept-mounts";
 import { readLabel, taskMarkers } from "@swarmkit/spec/labels";
@@ -27,9 +28,8 @@ export function toTarget({ kind, name }: MemberRole, path: string): string {
 
 /** `imageTargets` are the volumes that the task's images declare. The sources of the kept mounts are not templates. */
 export function keepVolumes(task: Task, imageTargets: readonly string[]): Task {
-  const roles = readKeepLabel(task);
-  if (roles === undefined) return task;
-  const annotations = { ...task.serviceAnnotations, labels: { [mountRolesPolicy.label]: roles } };
+  if (readKeepLabel(task) === undefined) return task;
+  const annotations = toRoleAnnotations(task);
   const global = task.slot === 0 ? {} : undefined;
   const spec = addKeptMounts({ annotations, global, task: task.spec }, imageTargets);
   const mounts = (spec.container?.mounts ?? []).map((mount) =>
@@ -38,4 +38,14 @@ export function keepVolumes(task: Task, imageTargets: readonly string[]): Task {
       : mount,
   );
   return { ...task, spec: withMounts(spec, mounts) };
+}
+
+export function isScratch(task: Task, mount: Mount): boolean {
+  return roleOf({ annotations: toRoleAnnotations(task) }, mount) === "scratch";
+}
+
+/** A task's copy of its service's labels is not updated, unlike its own label. */
+function toRoleAnnotations(task: Task): Annotations {
+  const labels = { [mountRolesPolicy.label]: readKeepLabel(task) ?? "" };
+  return { ...task.serviceAnnotations, labels };
 }

@@ -18,12 +18,15 @@ export interface VolumeEngine {
     labels: readonly string[],
     signal: AbortSignal,
   ): Promise<readonly ListedContainer[]>;
-  findContainer(
-    id: string,
-    signal: AbortSignal,
-  ): Promise<{ readonly State: { readonly Running: boolean } } | undefined>;
+  findContainer(id: string, signal: AbortSignal): Promise<InspectedContainer | undefined>;
   setPaused(id: string, isPaused: boolean): Promise<void>;
   setup(): Promise<{ readonly DockerRootDir: string }>;
+}
+
+interface InspectedContainer {
+  readonly State: { readonly Running: boolean };
+  /** The engine copies the image's volumes here. */
+  readonly Config?: { readonly Volumes?: object | null };
 }
 
 /** Keeps volumes from the engine's own prune. Its failures are logged, and never fail the caller. */

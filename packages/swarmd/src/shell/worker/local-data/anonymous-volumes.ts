@@ -41,6 +41,7 @@ import type { VolumeEngine } from "../executor/volume-engine.ts";
 import type { Disk } from "./disk.ts";
 import { type LocalVolumes, taskVolumeName } from "./local-volumes.ts";
 import { hasFiles } from "./marker-file.ts";
+import { admitNewVolumes } from "./new-volumes.ts";
 import { setAside } from "./old-copies.ts";
 import { replaceFiles } from "./take-over.ts";
 import { VolumeError } from "./volume-error.ts";
@@ -69,7 +70,7 @@ export class AnonymousVolumes {
   readonly #options: AnonymousVolumesOptions;
   readonly #lock = new Semaphore(1);
   /** By task, the label with which its containers were examined, and the volumes of its images. */
-  readonly #seen = new Map<string, { label: string; targets: readonly string[] }>();
+  readonly #seen = new Map<string, { label: string | undefined; targets: readonly string[] }>();
   /** By kept volume. Undefined until they have been read from the disk. */
   #pledges: Map<string, Pledge> | undefined;
   #isCheckDue = false;
@@ -100,8 +101,8 @@ export class AnonymousVolumes {
         if (!isWanted(other) && isSameSlot(task, other))
           await this.#examine(other, pledges, signal);
       await this.#redeemStopped(pledges);
-      await this.#examine(task, pledges, signal);
-      if (!areValidImageVolumes(this.#seen.get(task.id)?.targets ?? [])) {
+      const targets = await this.#pledgeAll(task, pledges, signal);
+      if (!areValidImageVolumes(targets)) {
         const remedy =
           "mount a named volume at each path that has data, and mark the others as scratch";
         throw new ExecutorError(
@@ -109,12 +110,17 @@ export class AnonymousVolumes {
           `the image's volumes are too many to keep, or their paths are too long; ${remedy}`,
         );
       }
-      const kept = this.withKept(task);
+      const kept = keepVolumes(task, targets);
       const needed = (kept.spec.container?.mounts ?? []).map((it) => takenOverBy(it) ?? it.source);
       const awaited = needed.find((name) => (pledges.get(name)?.taskId ?? task.id) !== task.id);
-      if (awaited === undefined) return kept;
-      const why = `volume ${awaited} gets its files when task ${pledges.get(awaited)?.taskId} has stopped`;
-      throw new ExecutorError("unavailable", why);
+      if (awaited !== undefined) {
+        const why = `volume ${awaited} gets its files when task ${pledges.get(awaited)?.taskId} has stopped`;
+        throw new ExecutorError("unavailable", why);
+      }
+      await admitNewVolumes(this.#volumes, kept, () => this.#listDeclared(task, signal), signal);
+      // The leader must not learn of a rejected task's volumes, because they would stay mounted after a rollback.
+      this.#seen.set(task.id, { label: readKeepLabel(task), targets });
+      return kept;
     });
   }
 
@@ -208,10 +214,22 @@ export class AnonymousVolumes {
     });
   }
 
-  /** Finds the volumes of the task's images, and pledges those that do not have their kept name. */
   async #examine(task: Task, pledges: Map<string, Pledge>, signal: AbortSignal): Promise<void> {
     const label = readKeepLabel(task);
     if (label === undefined || label === this.#seen.get(task.id)?.label) return;
+    const containers = await this.#listContainers(task.id, signal);
+    // A container that has never started has no files of its own.
+    if (containers.every(({ State }) => State === "created")) return;
+    this.#seen.set(task.id, { label, targets: await this.#pledgeAll(task, pledges, signal) });
+  }
+
+  /** Pledges the volumes that do not have their kept name, and returns the targets of those of the task's images. */
+  async #pledgeAll(
+    task: Task,
+    pledges: Map<string, Pledge>,
+    signal: AbortSignal,
+  ): Promise<readonly string[]> {
+    if (readKeepLabel(task) === undefined) return [];
     const mounted = await this.#listAnonymous(task, signal);
     const kept = keepVolumes(task, [...mounted.keys()]);
     const all = (kept.spec.container?.mounts ?? []).filter(isKeptMount);
@@ -222,18 +240,14 @@ export class AnonymousVolumes {
       if (isWanted(task) || (await this.#volumes.hasData(volume, signal)))
         await this.#pledge(task, mount, volume, pledges);
     }
-    const targets = all.filter((it) => keptOriginOf(it) === "image").map(({ target }) => target);
-    this.#seen.set(task.id, { label, targets });
+    return all.filter((it) => keptOriginOf(it) === "image").map(({ target }) => target);
   }
 
   /** Returns the names of the containers' anonymous volumes, kept or not, by target. */
   async #listAnonymous(task: Task, signal: AbortSignal): Promise<ReadonlyMap<string, string>> {
-    const containers = await this.#listContainers(task.id, signal);
     const mounted = new Map<string, string>();
-    for (const member of listContainers(task.spec)) {
-      const name = member.kind === "MAIN" ? undefined : member.name;
-      const container = containers.find(({ Labels }) => Labels?.[otherMarkers.member] === name);
-      for (const { Destination, Name = "" } of container?.Mounts ?? []) {
+    for (const { container, member } of await this.#listMembers(task, signal)) {
+      for (const { Destination, Name = "" } of container.Mounts ?? []) {
         const isAnonymous =
           taskVolumeName.test(Name) || anonymousVolumeName.test(Name) || serviceOfKeptVolume(Name);
         // `volumes_from` shows a volume in the later containers too.
@@ -242,6 +256,24 @@ export class AnonymousVolumes {
       }
     }
     return mounted;
+  }
+
+  async #listDeclared(task: Task, signal: AbortSignal): Promise<readonly string[]> {
+    const targets: string[] = [];
+    for (const { container, member } of await this.#listMembers(task, signal)) {
+      const { Config } = (await this.#options.engine.findContainer(container.Id, signal)) ?? {};
+      targets.push(...Object.keys(Config?.Volumes ?? {}).map((it) => toTarget(member, it)));
+    }
+    return targets.map(pathKeyOf);
+  }
+
+  async #listMembers(task: Task, signal: AbortSignal) {
+    const containers = await this.#listContainers(task.id, signal);
+    return listContainers(task.spec).flatMap((member) => {
+      const name = member.kind === "MAIN" ? undefined : member.name;
+      const container = containers.find(({ Labels }) => Labels?.[otherMarkers.member] === name);
+      return container ? { container, member } : [];
+    });
   }
 
   async #listContainers(taskId: string, signal: AbortSignal): Promise<readonly ListedContainer[]> {

@@ -6,7 +6,7 @@ import { takenOverBy } from "@swarmkit/spec/kept-mounts";
 import { slotKey } from "@swarmkit/spec/local-data";
 import { messageOf } from "../../base/message-of.ts";
 import { ExecutorError } from "../executor/port.ts";
-import type { Disk } from "./disk.ts";
+import type { DataPlace, Disk } from "./disk.ts";
 import type { LocalVolumes } from "./local-volumes.ts";
 import { isTrackedVolume } from "./volume-markers.ts";
 
@@ -56,22 +56,24 @@ async function takeOver(
   });
   // Any other files come from an import, a restore or an interrupted attempt that has finished its copy.
   if (state === "blank")
-    await copyFiles(volumes, from, to, signal).catch((error: unknown) => {
-      throw new ExecutorError("rejected", `${what}: ${messageOf(error)}`, { cause: error });
-    });
+    await copyFiles(volumes, { directory: await volumes.locate(from, signal) }, to, signal).catch(
+      (error: unknown) => {
+        throw new ExecutorError("rejected", `${what}: ${messageOf(error)}`, { cause: error });
+      },
+    );
   await volumes.markers.change(from, signal, (it) => ({ ...it, usedBy: copiedPrefix + to }));
 }
 
-async function copyFiles(
+export async function copyFiles(
   volumes: LocalVolumes,
-  from: string,
+  from: DataPlace,
   to: string,
   signal: AbortSignal,
 ): Promise<void> {
   const { disk } = volumes;
   await volumes.withStaging(to, async (staging) => {
     const directory = await volumes.locateStaging(staging, signal);
-    await disk.copy({ directory: await volumes.locate(from, signal) }, { directory }, signal);
+    await disk.copy(from, { directory }, signal);
     await disk.sync(directory, signal);
     await volumes.markers.exclusively(async () =>
       replaceFiles(disk, await volumes.locate(to, signal), directory),
