@@ -55,7 +55,15 @@ test("the users of a new path start together, on a node that suits them all", as
 test("several nodes with files need a choice, unless every task only reads", async () => {
   const hosts = await createHosts();
   for (const host of ["node-2", "node-3"]) hosts.copyTo(host, path);
-  const output = await hosts.ctl("stack deploy", stack({ app: writer, backup: reader }), server, 7);
+  const beganMs = hosts.swarm.now;
+  const output = await hosts.ctl(
+    "stack deploy -q",
+    stack({ app: writer, backup: reader }),
+    server,
+    7,
+  );
+  expect(hosts.swarm.now - beganMs).toBeLessThan(10_000);
+  expect(output).toContain(`volume choose ${path} --node NODE`);
   expect(output).toContain("node-2, node-3 each have files there");
   expect(await hosts.ctl("task why shop_app")).toContain(`volume choose ${path} --node NODE`);
   await hosts.ctl(`volume choose ${path} --node node-1`, "", server, 1);

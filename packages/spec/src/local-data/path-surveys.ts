@@ -23,7 +23,7 @@ import {
 import { listPathPeers } from "./path-peers.ts";
 import { protectsPlace } from "./protection.ts";
 import { findLabels } from "./roles.ts";
-import { formatDoubt, hasStarted, moveMarkerOf } from "./task-moves.ts";
+import { formatDoubt, hasStarted, moveMarkerOf, rivalFilesDoubt } from "./task-moves.ts";
 
 /** What the nodes, by ID, have last said about one of a service's paths. A node that does not answer keeps its last answer. */
 export interface PathSurvey {
@@ -130,7 +130,7 @@ function judgePath(state: SwarmState, task: Task, open: OpenPath): Omit<PathVerd
   if (withFiles.length > 0) return { nodeIds: withFiles };
   const isWritten = binding.isWritable || (!isPerNode && listPathPeers(state, binding).length > 0);
   if (isWritten && local.length > 0 && found.length > 1)
-    return toDoubt(open, found, (names) => `${names} each have files there`);
+    return toDoubt(open, found, (names) => `${names} ${rivalFilesDoubt}`);
   const nodeIds = orAny(found) ?? orAny(writerIds) ?? orAny(among(users.map((it) => it.nodeId)));
   const silentIds = nodeIds === undefined ? listSilent(state, task, open) : [];
   if (silentIds.length === 0) return { nodeIds };

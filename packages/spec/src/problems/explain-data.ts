@@ -26,7 +26,7 @@ import {
 } from "../local-data/index.ts";
 import { listDataMounts } from "../local-data/local-volumes.ts";
 import { findRebootWaitMs } from "../local-data/reboots.ts";
-import { awaitsData, readAwaitedPath } from "../local-data/task-moves.ts";
+import { awaitsData, readAwaitedPath, rivalFilesDoubt } from "../local-data/task-moves.ts";
 import { formatShellLine } from "../parse/index.ts";
 import { adviseOnReason, hasReason } from "../placement/reasons.ts";
 import { writerObstacles } from "../records/one-offs.ts";
@@ -88,6 +88,11 @@ function adviseOnUnfit(task: Task, siblings: readonly Task[]): string {
     return "the previous task keeps running until then";
   // Volumes cannot be copied from such a node.
   return `if you cannot, ${adviseOnMove(task, true)}`;
+}
+
+/** Whether several nodes have answered that they have files at the task's path, so that only the user can end its wait. */
+export function awaitsChoice(task: Task): boolean {
+  return readAwaitedVolume(task) !== undefined && task.status.err.endsWith(rivalFilesDoubt);
 }
 
 export function explainAwaitedVolume(task: Task, volume: string): Reason {

@@ -5,7 +5,13 @@ export { judgeFloatingIp } from "./detect-floating-ip.ts";
 export { receiverProblemId } from "./detect-receivers.ts";
 export { detectors, type Examined, examine, findProblems, listSubjects } from "./detectors.ts";
 export { describeProblems, formatMoment } from "./explain-certificates.ts";
-export { describeBackupTime, hasLostData, listCreatedVolumes } from "./explain-data.ts";
+export {
+  awaitsChoice,
+  describeBackupTime,
+  explainAwaitedVolume,
+  hasLostData,
+  listCreatedVolumes,
+} from "./explain-data.ts";
 export {
   adviseAfter,
   describeLoop,

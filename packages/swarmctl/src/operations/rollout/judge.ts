@@ -31,6 +31,8 @@ export type Verdict =
   | {
       readonly kind: "rolled-back" | "failed" | "crash-loop" | "stranded" | "unhealthy";
       readonly why: string;
+      /** Replaces the usual one for a stranded task. */
+      readonly remedy?: string;
     };
 
 /** What a rollback would restore. */

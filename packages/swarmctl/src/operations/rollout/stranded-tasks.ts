@@ -1,5 +1,5 @@
-// Ends a wait for a task that can run only on a node that is down or unfit, or that stays unrouted, because no manager will
-// ever replace it.
+// Ends a wait for a task that can run only on a node that is down or unfit, that awaits a choice of its data, or that stays
+// unrouted, because no manager will ever replace it.
 
 import type { Node, Service, Task } from "@swarmkit/proto/types";
 import { fromDuration, isCurrent, isGlobal, isUpdateUnderWay } from "@swarmkit/spec";
@@ -12,7 +12,12 @@ import {
   readUnfitWait,
   replaceAfterMs,
 } from "@swarmkit/spec/local-data";
-import { explainFault, placeName } from "@swarmkit/spec/problems";
+import {
+  awaitsChoice,
+  explainAwaitedVolume,
+  explainFault,
+  placeName,
+} from "@swarmkit/spec/problems";
 import { findHoldReason } from "@swarmkit/spec/releases";
 import { nodeName } from "../../format/names.ts";
 import type { Verdict } from "./judge.ts";
@@ -50,6 +55,8 @@ export class StrandedTasks {
     const isByNode = isGlobal(service.spec);
     let checkAtMs = verdict.checkAtMs ?? Infinity;
     for (const task of view.tasks.filter(isCurrent)) {
+      const volume = readAwaitedVolume(task);
+      const remedy = volume && explainAwaitedVolume(task, volume).remedy;
       const obstacle = findObstacle(view, task) ?? findUnfitNode(view, task, service);
       // An update in progress reaches its own result.
       const isUnhealthy = isUnrouted(task) && view.isUpToDate(task) && !isUpdateUnderWay(service);
@@ -57,7 +64,8 @@ export class StrandedTasks {
       const delayMs = obstacle ? findReplacementDelayMs(task, service) : findCheckIntervalMs(task);
       const deadlineMs = known.get(task.id) ?? nowMs + delayMs + graceMs;
       const why = `${placeName(task, isByNode)} ${obstacle ?? `stays unhealthy (${task.status.err})`}`;
-      if (nowMs >= deadlineMs) return { kind: obstacle ? "stranded" : "unhealthy", why };
+      if (nowMs >= deadlineMs || awaitsChoice(task))
+        return { kind: obstacle ? "stranded" : "unhealthy", why, ...(remedy && { remedy }) };
       deadlines.set(task.id, deadlineMs);
       checkAtMs = Math.min(checkAtMs, deadlineMs);
     }
@@ -81,7 +89,7 @@ function findObstacle(view: ServiceView, task: Task): string | undefined {
   if (node !== undefined) return describeDownNode(node);
   if (task.status.state !== "PENDING" || task.nodeId !== "") return undefined;
   if (isAwaitingLostNode(task) || readUnfitWait(task)?.isLimited === false) return task.status.err;
-  if (readAwaitedVolume(task)?.startsWith("/")) return task.status.err;
+  if (readAwaitedVolume(task) !== undefined) return task.status.err;
   return findDownNodes(view.nodes, task.spec);
 }
 

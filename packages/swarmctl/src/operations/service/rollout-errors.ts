@@ -57,7 +57,12 @@ export function endOf(
       return error("not-converged", "failed", verdict.why, orBack(see));
     case "stranded": {
       const remedy = `the task starts when its node is back; run 'swarmctl task why ${name}' for other options`;
-      return error("not-converged", "has a task that cannot run", verdict.why, remedy);
+      return error(
+        "not-converged",
+        "has a task that cannot run",
+        verdict.why,
+        verdict.remedy ?? remedy,
+      );
     }
     case "unhealthy": {
       const fix = `run 'swarmctl task why ${name}' and fix the cause`;
