@@ -94,3 +94,14 @@ test("a node that does not answer is not taken for one without volumes", async (
     expect(stderr).toContain("cannot tell whether service shop_web has anonymous volumes");
   }
 });
+
+test("a switch names the services whose image has a VOLUME, and says when it cannot", async () => {
+  const world = new World();
+  await world.deploy("", { web: fromImage });
+  const line = "cluster update --defaults safe --dry-run";
+  const { stdout } = await world.run({ line });
+  expect(stdout).toContain("instead of failing over: shop_web\n");
+  expect(stdout).toMatch(/be kept: shop_web\nBackups .* 'swarmctl service update SERVICE --force'/);
+  world.isSilent = true;
+  expect((await world.run({ line })).stdout).toMatch(/may lack services.*\nBackups /);
+});

@@ -56,5 +56,6 @@ test("up can describe a switch from what a host's commands print", async () => {
   const [cluster] = readObjects((await run("cluster ls --format json")).stdout);
   const service = readObjects((await run("service ls --format json")).stdout);
   const { stdout } = await run("cluster update --defaults safe --dry-run");
-  expect(describeSwitch(toSwarmState({ service }), cluster, "safe")).toBe(stdout);
+  const answers = { isComplete: true, volumes: [] };
+  expect(describeSwitch(toSwarmState({ service }), cluster, "safe", answers)).toBe(stdout);
 });

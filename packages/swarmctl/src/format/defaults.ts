@@ -1,9 +1,8 @@
 // Describes what a change of the swarm's defaults means for its services.
 
 import type { Cluster, ClusterSpec, Service } from "@swarmkit/proto/types";
-import { isJob } from "@swarmkit/spec";
-import { isSticky, protectsData } from "@swarmkit/spec/data-model";
-import { canKeep } from "@swarmkit/spec/kept-mounts";
+import { isSticky, keepsAnonymousVolumes } from "@swarmkit/spec/data-model";
+import { addKeptMounts } from "@swarmkit/spec/kept-mounts";
 import {
   type Defaults,
   defaultStickyVolumesPolicy,
@@ -18,17 +17,36 @@ import { type SwarmState, toSwarmState } from "@swarmkit/spec/swarm-state";
 import { serviceName } from "./names.ts";
 import { toPrintable } from "./printable.ts";
 
+/** What the nodes have said about their tasks' anonymous volumes, which include those of images. */
+export interface NodeAnswers {
+  readonly volumes: readonly { readonly serviceId: string; readonly target: string }[];
+  readonly isComplete: boolean;
+}
+
 /** Empty if the swarm has these defaults already. */
-export function describeSwitch(state: SwarmState, cluster: Cluster, defaults: Defaults): string {
+export function describeSwitch(
+  state: SwarmState,
+  cluster: Cluster,
+  defaults: Defaults,
+  { isComplete, volumes }: NodeAnswers = { isComplete: false, volumes: [] },
+): string {
   const present = readPolicy(defaultsPolicy, cluster.spec);
   if (present === defaults) return "";
   const switched = { ...cluster, spec: withPolicy(cluster.spec, defaultsPolicy, defaults) };
   const [before, after] = [withCluster(state, cluster), withCluster(state, switched)];
   const services = state.find("service", { by: "all" }).filter(({ spec }) => !ownerIdOf(spec));
-  const waiting = services.filter((it) => isSticky(before, it) !== isSticky(after, it));
-  const anonymous = services
-    .filter(({ spec }) => protectsData(after, spec) && !protectsData(before, spec))
-    .filter(hasAnonymousVolume);
+  const keeping = services.filter(
+    ({ spec }) => keepsAnonymousVolumes(after, spec) && !keepsAnonymousVolumes(before, spec),
+  );
+  const byService = Map.groupBy(volumes, ({ serviceId }) => serviceId);
+  const anonymous = keeping.flatMap(({ spec, ...service }) => {
+    const task = addKeptMounts(spec, byService.get(service.id)?.map((it) => it.target) ?? []);
+    return task === spec.task ? [] : { ...service, spec: { ...spec, task } };
+  });
+  const amended = new Map(anonymous.map((it) => [it.id, it]));
+  const waiting = services.filter(
+    (it) => isSticky(before, it) !== isSticky(after, amended.get(it.id) ?? it),
+  );
   const placement =
     defaults === "safe"
       ? "Services that will wait for the node with their data, instead of failing over"
@@ -41,6 +59,12 @@ export function describeSwitch(state: SwarmState, cluster: Cluster, defaults: De
       ? "To let one of them fail over, mark its mounts with --mount-role PATH=shared or PATH=scratch.\n"
       : "",
     listServices("Services whose anonymous volumes will be kept", anonymous),
+    keeping.length > 0 && !isComplete
+      ? "These lists may lack services whose image has a VOLUME, which only their nodes know.\n"
+      : "",
+    anonymous.length > 0 || (keeping.length > 0 && !isComplete)
+      ? "Backups and moves of such a service fail until you restart it with 'swarmctl service update SERVICE --force', which keeps its files.\n"
+      : "",
     "The switch restarts no task.\n",
   ].join("");
 }
@@ -50,11 +74,6 @@ export function describeOverride(spec: ClusterSpec): string {
   const isOff = showPolicy(defaultStickyVolumesPolicy, spec) === "false";
   if (!isOff || readPolicy(defaultsPolicy, spec) !== "safe") return "";
   return "Warning: the swarm's --sticky-volumes=false has no effect with safe defaults; to let a service start without its data, run 'swarmctl service update SERVICE --sticky-volumes=false'\n";
-}
-
-/** An image's VOLUME is known only on the nodes. */
-function hasAnonymousVolume({ spec }: Service): boolean {
-  return !isJob(spec) && (spec.task.container?.mounts ?? []).some((it) => canKeep(spec, it));
 }
 
 function listServices(title: string, services: readonly Service[]): string {

@@ -21,9 +21,11 @@ import { keyValueFlag } from "../../cli/flags/key-value-flag.ts";
 import { readPolicyFiles } from "../../cli/flags/policy-files.ts";
 import { applyPolicyFlags, policyFlags } from "../../cli/flags/policy-flags.ts";
 import { readSwarm } from "../../client/load-state.ts";
-import { describeOverride, describeSwitch } from "../../format/defaults.ts";
+import { describeOverride, describeSwitch, type NodeAnswers } from "../../format/defaults.ts";
+import { serviceName } from "../../format/names.ts";
 import { formatManagerLock } from "../../format/unlock-key.ts";
 import { changeCluster } from "../../operations/change-cluster.ts";
+import type { CommandContext } from "../../operations/command/context.ts";
 import {
   type AnyCommand,
   defineCommand,
@@ -31,6 +33,8 @@ import {
   type FlagValues,
 } from "../../operations/command/define-command.ts";
 import { findCluster } from "../../operations/find-object.ts";
+import { sampleImageVolumes } from "../../operations/local-data/check-image-volumes.ts";
+import { toTarget } from "../../operations/local-data/discarded-volumes.ts";
 import { type AuthorityFlags, authorityFlags, readAuthorityFlags } from "./authority-flags.ts";
 import { awaitFloatingIp } from "./await-floating-ip.ts";
 import { writeJoinToken } from "./join-token.ts";
@@ -135,7 +139,11 @@ export const clusterUpdate: AnyCommand = defineCommand<Flags>({
       context.tell(describeOverride(spec));
     if (!isRotation && !setsAddress && isSame(spec, cluster.spec)) throw noChanges(cluster);
     const defaults = readPolicy(defaultsPolicy, spec);
-    const effects = await readSwarm(context.client, (it) => describeSwitch(it, cluster, defaults));
+    const isToSafe = defaults === "safe" && readPolicy(defaultsPolicy, cluster.spec) !== "safe";
+    const answers = isToSafe ? await askForVolumes(context) : undefined;
+    const effects = await readSwarm(context.client, (it) =>
+      describeSwitch(it, cluster, defaults, answers),
+    );
     if (flags.dryRun === true) return context.write(effects);
     const updated = await changeCluster(context, cluster, { change, rotation });
     context.tell(effects);
@@ -150,6 +158,15 @@ export const clusterUpdate: AnyCommand = defineCommand<Flags>({
     if (setsAddress) await awaitFloatingIp(context, cluster, updated);
   },
 });
+
+async function askForVolumes(context: CommandContext): Promise<NodeAnswers> {
+  const { services } = await context.client.call("ListServices", {});
+  const { unasked, volumes } = await sampleImageVolumes(context, services.map(serviceName));
+  return {
+    volumes: volumes.map((it) => ({ serviceId: it.task.serviceId, target: toTarget(it) })),
+    isComplete: unasked.length === 0,
+  };
+}
 
 function applyFlags(spec: ClusterSpec, flags: FlagValues<Flags>): ClusterSpec {
   const { caConfig, dispatcher, encryptionConfig, orchestration, raft, taskDefaults } = spec;
