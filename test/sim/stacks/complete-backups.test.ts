@@ -252,3 +252,25 @@ test("a project's directory is set back only with consent, or else with a warnin
   await hosts.deploy([".:/app"], live);
   expect(await hosts.ctl("backup restore shop_app")).toContain("sets back all of the project's");
 });
+
+test.each(["inspect", "checkpoint"] as const)(
+  "a restore whose loaded data is pruned at its %s changes nothing",
+  async (moment) => {
+    const hosts = await start(["a:/a", "/srv/x:/x"], { ...live, ...safe }, ["shop_a", "/srv/x"]);
+    await hosts.backUp();
+    hosts.fill(["shop_a", "/srv/x"], "later");
+    const { host } = hosts;
+    host.after[moment] = ({ volume }) => {
+      if (volume.includes("srv.x.incoming-")) host.remove(volume);
+    };
+    expect(await hosts.fail("backup restore shop_app")).toMatch(
+      /prunes volumes.*data is unchanged/s,
+    );
+    await hosts.wait(10_000);
+    expect([host.read("shop_a"), host.read("/srv/x"), hosts.runningOn.length]).toEqual([
+      later,
+      later,
+      1,
+    ]);
+  },
+);

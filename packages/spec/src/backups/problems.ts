@@ -7,7 +7,7 @@ import { backupCommandPolicy, restoreCommandPolicy } from "../policies/backup-po
 import { isPolicySet } from "../policies/policy.ts";
 import type { RecordKind } from "../records/record-kind.ts";
 import { findRecord, listRecords, type SwarmState } from "../swarm-state.ts";
-import { formatRestoreCommand } from "../text/restore-command.ts";
+import { adviseRetry, formatRestoreCommand } from "../text/restore-command.ts";
 import { type CheckRecord, checkRecords } from "./checks.ts";
 import { offerCancel } from "./holds.ts";
 import {
@@ -141,7 +141,7 @@ function checkStatus(
   if (!isEnabled)
     return explain("backups are not enabled", "run 'swarmctl backup enable LOCATION'");
   if (error !== "")
-    return explain(error, `fix the cause, then run 'swarmctl backup run${argument}'`);
+    return explain(error, adviseRetry(error, `run 'swarmctl backup run${argument}'`));
   if (isRunning)
     return explain("it is still running", "wait; 'swarmctl backup status' shows the result");
   return explain(
@@ -158,7 +158,7 @@ function checkIntegrity({ damage, error, failures }: CheckRecord): readonly Back
   }
   if (failures <= toleratedCheckFailures) return [];
   const what = "the backup repository cannot be checked";
-  const remedy = "fix the cause, then run 'swarmctl backup check'";
+  const remedy = adviseRetry(error, "run 'swarmctl backup check'");
   return [{ ...swarm, code: "backup-check-failed", what, why: error, remedy }];
 }
 
@@ -176,7 +176,10 @@ function checkVerification(state: SwarmState, name: string): readonly BackupProb
   if (!record?.error) return [];
   const { error: why, serviceId } = record;
   const what = `the backup of ${name === swarmKey ? "the swarm" : name} could not be verified`;
-  const remedy = `fix the cause, then run 'swarmctl backup run ${name}' and 'swarmctl backup verify ${name}'`;
+  const remedy = adviseRetry(
+    why,
+    `run 'swarmctl backup run ${name}' and 'swarmctl backup verify ${name}'`,
+  );
   return [{ code: "verification-failed", name, serviceId, what, why, remedy }];
 }
 
@@ -187,7 +190,7 @@ function checkRestore(name: string, restore: RestoreRecord): readonly BackupProb
     isRecovery && restore.backupId === ""
       ? "swarmctl backup recover"
       : formatRestoreCommand(name, restore);
-  const remedy = `fix the cause, then run '${again}'; ${offerCancel(name)}`;
+  const remedy = adviseRetry(error, `run '${again}'; ${offerCancel(name)}`);
   const what = `${name} is stopped because its restore has failed`;
   return [{ code: "restore-failed", name, serviceId, what, why: error, remedy }];
 }

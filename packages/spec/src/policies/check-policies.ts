@@ -283,7 +283,7 @@ function describe(spec: ServiceSpec): string | undefined {
     (spec.task.container?.mounts ?? []).some((mount) => canKeep(spec, mount));
   if (needy === undefined || hasVolume() || listWrittenPaths(spec.task).length > 0)
     return undefined;
-  return `${namePolicy(needy)} needs a named local volume or a bind mount that the service writes to: mount one, or remove the setting`;
+  return `${namePolicy(needy)} needs a named local volume or a bind mount that the service writes to: mount one, or remove the setting; with protected data, it is enough to declare the path of the image's VOLUME, as with '--volume /data' or 'volumes: [/data]', which keeps its files`;
 }
 
 /**

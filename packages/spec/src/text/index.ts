@@ -17,6 +17,11 @@ export {
   toPrintableLines,
 } from "./printable.ts";
 export { formatBytes, formatCpus, formatGenericResource, sum } from "./quantity.ts";
-export { adviseRecovery, formatRestoreCommand, formatRevertCommand } from "./restore-command.ts";
+export {
+  adviseRecovery,
+  adviseRetry,
+  formatRestoreCommand,
+  formatRevertCommand,
+} from "./restore-command.ts";
 export { formatAgo, formatPast, formatRelative, formatSpan, newestFirst, toMs } from "./time.ts";
 export { formatFinding, wireTexts } from "./wire-texts.ts";

@@ -32,3 +32,8 @@ export function adviseRecovery(kit: string, isAlone: boolean): string {
   const restore = `swarmctl up ${hosts} --restore ${formatShellLine([kit])}`;
   return `if that swarm is lost, recover it, which replaces this swarm's services and data: run 'swarmctl down ${hosts}' and '${restore}'`;
 }
+
+/** Leads from a failure to the next attempt. An error with a semicolon has its own remedy. */
+export function adviseRetry(error: string, retry: string): string {
+  return `${error.includes("; ") ? "after that," : "fix the cause, then"} ${retry}`;
+}

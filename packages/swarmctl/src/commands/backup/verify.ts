@@ -1,5 +1,6 @@
 import { findRecord } from "@swarmkit/proto/records";
 import { newVerification, swarmKey, verificationRecords } from "@swarmkit/spec/backups";
+import { adviseRetry } from "@swarmkit/spec/text";
 import { CliError } from "../../base/errors.ts";
 import { textFlag } from "../../cli/flags/flag-records.ts";
 import { serviceName } from "../../format/names.ts";
@@ -39,7 +40,7 @@ export const backupVerify: AnyCommand = defineCommand<Flags>({
       return { lines: [{ text: `${key}: ${activity}` }] };
     });
     const why = result.ticket === ticket ? result.requestError : "another verification has begun";
-    const remedy = "the live data is unchanged; fix the cause, then run the command again";
+    const remedy = `the live data is unchanged; ${adviseRetry(why, "run the command again")}`;
     if (why !== "")
       throw new CliError("failed", { what: `cannot verify the backup of ${key}`, why, remedy });
     tell(`Verified backup ${result.requestedId} of ${key}\n`);

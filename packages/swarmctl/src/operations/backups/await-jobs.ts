@@ -1,4 +1,5 @@
 // Waits for the leader's jobs in the backup repository.
+
 import { findRecord, listRecords } from "@swarmkit/proto/records";
 import {
   type BackupStatus,
@@ -12,6 +13,7 @@ import {
   statusRecords,
   swarmKey,
 } from "@swarmkit/spec/backups";
+import { adviseRetry } from "@swarmkit/spec/text";
 import { CliError } from "../../base/errors.ts";
 import { checkActivities } from "../../format/backup-tables.ts";
 import { toPrintable } from "../../format/printable.ts";
@@ -42,7 +44,10 @@ export async function awaitBackup(
     return { lines: [{ text: `Backing up ${name}` }, ...wait] };
   });
   if (status.error !== "") {
-    const remedy = `fix the cause, then run 'swarmctl backup run${key === swarmKey ? "" : ` ${key}`}'`;
+    const remedy = adviseRetry(
+      status.error,
+      `run 'swarmctl backup run${key === swarmKey ? "" : ` ${key}`}'`,
+    );
     throw new CliError("failed", { what: `cannot back up ${name}`, why: status.error, remedy });
   }
   context.tell(`Saved ${name} as backup ${status.backupId} (${formatBytes(status.bytes)})\n`);
@@ -110,7 +115,7 @@ export async function awaitCheck(
       : { lines: [{ text: checkActivities[check.phase] }] };
   });
   if (result.error === "") return result;
-  const remedy = "fix the cause, then run the command again";
+  const remedy = adviseRetry(result.error, "run the command again");
   throw new CliError("failed", { what, why: result.error, remedy });
 }
 

@@ -9,7 +9,7 @@ import {
   type RestoreRecord,
   restoreRecords,
 } from "@swarmkit/spec/backups";
-import { formatRestoreCommand } from "@swarmkit/spec/text";
+import { adviseRetry, formatRestoreCommand } from "@swarmkit/spec/text";
 import { CliError } from "../../base/errors.ts";
 import { describeRestore, formatNotes } from "../../format/backup-tables.ts";
 import { serviceName } from "../../format/names.ts";
@@ -106,8 +106,8 @@ function toFailure(name: string, restore: RestoreRecord): CliError {
       "correct the service's settings, restore another backup with --id, or put the previous data back with 'swarmctl volume revert'",
     );
   const remedy = restore.isIncomplete
-    ? `the service stays stopped; fix the cause, then run '${formatRestoreCommand(name, restore)}'; ${offerCancel(name)}`
-    : `its data is unchanged${restore.openRisks.length > 0 ? "" : "; fix the cause, then run the command again"}`;
+    ? `the service stays stopped; ${adviseRetry(restore.error, `run '${formatRestoreCommand(name, restore)}'`)}; ${offerCancel(name)}`
+    : `its data is unchanged${restore.openRisks.length > 0 ? "" : `; ${adviseRetry(restore.error, "run the command again")}`}`;
   return cannotRestore(name, restore.error, remedy);
 }
 

@@ -135,6 +135,7 @@ export class RestoreRun {
     const superseded = [...surviving, ...(await this.#findSuperseded(loaded))];
     const steps = loaded.filter((it) => !superseded.includes(it));
     const targets = await this.#toHeld(loaded);
+    await this.#checkStaged(steps);
     await this.#change((tx, request) => ({
       ...storeSteps(tx, request, { steps, superseded, targets }),
       notes: addNotes(request.restore, this.#notes),
@@ -319,6 +320,19 @@ export class RestoreRun {
     );
   }
 
+  /** No container uses a staging volume, so a prune on its host removes it. */
+  async #checkStaged(steps: readonly RestoreStep[]): Promise<void> {
+    for (const step of steps)
+      await volumesOn(this.#context, step)
+        .ask({ volume: step.staging, operation: "checkpoint" }, this.#context.signal)
+        .catch((error: unknown) => {
+          if (!(error instanceof NodeError && error.status === 404)) throw error;
+          throw new Error(
+            `the loaded data for ${step.name} has been removed from ${step.hostname}; make sure that nothing prunes volumes there during the restore`,
+          );
+        });
+  }
+
   async #prepare(): Promise<void> {
     const { ids, signal, store } = this.#context;
     const { restore, service } = await this.#write((_, request) => request);
@@ -326,6 +340,7 @@ export class RestoreRun {
       const user = findHeldTask(view, restore);
       return user && `task ${taskName(user)} has not stopped`;
     });
+    if (this.#hasLoaded) await this.#checkStaged(restore.steps);
     const risks: string[] = [];
     for (const step of restore.steps) {
       const call = { volume: step.name, operation: "unused" } as const;
