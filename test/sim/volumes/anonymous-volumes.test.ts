@@ -8,6 +8,7 @@ import {
   toDockerService,
 } from "../../../packages/spec/src/docker/index.ts";
 import { writeJson } from "../../../packages/spec/src/template/index.ts";
+import type { Handlers } from "../../../packages/swarmctl/src/testing/fake-client.ts";
 import type { UserPrincipal } from "../../../packages/swarmd/src/core/model/principal.ts";
 import {
   planUpdate,
@@ -25,6 +26,9 @@ const perSlot = { name: "shop_data-{{.Task.Slot}}" };
 const schedule = "service update shop_db --backup @yearly --backup-method live";
 
 class World extends ReplicaWorld {
+  /** What a client is told about its caller. */
+  role = "admin";
+
   constructor() {
     super(1);
     for (const host of this.hosts) {
@@ -34,6 +38,11 @@ class World extends ReplicaWorld {
       host.node.imageVolumes.set("moved", ["/b"]);
       host.node.imageVolumes.set("both", ["/a", "/b"]);
     }
+  }
+
+  protected override extendHandlers(handlers: Handlers): Handlers {
+    const WhoAmI = () => ({ user: { grant: { role: this.role } } });
+    return super.extendHandlers({ ...handlers, WhoAmI });
   }
 
   async ctl(...lines: readonly string[]): Promise<string> {
@@ -166,6 +175,7 @@ test.each(kinds)(
       const { exitCode, stderr } = await world.run({ line });
       expect(exitCode).not.toBe(0);
       expect(stderr).toMatch(/service update (--force shop_db|shop_db --force)/);
+      expect(stderr).not.toContain("fix the cause");
     }
     await world.ctl("service update --force shop_db", "service move shop_db.1 h3");
     expect([world.list()[0]?.host, world.read()]).toEqual(["h3", files]);
@@ -435,4 +445,30 @@ test("a rollback returns a replica to its files after another one has accepted t
   await world.run({ line: "service update db --image nested --update-parallelism 0" });
   await world.ctl("service rollback db");
   expect(world.read("/a/db")).toEqual([{}, { row: "2" }]);
+});
+
+test("both lists, and a deployer, tell the truth about a volume that is no longer mounted", async () => {
+  const world = new World();
+  const user = aUser({ stacks: ["shop"] });
+  await world.ctl(safe);
+  await world.deploy({ db: { image: "box", volumes: ["data:/a"] } });
+  world.write("row");
+  await world.list()[0]?.node.report();
+  const { stderr } = await world.attempt({ db: { image: "box" } }, {}, user);
+  expect(stderr).toContain("if an administrator runs it");
+  await world.ctl("stack rm shop");
+  expect(await world.ctl("volume ls --local")).toMatch(/shop_data .* unmounted /);
+  world.role = "deployer";
+  for (const line of ["volume ls --old", "volume revert shop_data"])
+    expect((await world.run({ line, user })).stderr).toContain("ask an administrator");
+});
+
+test("a prune leaves the old copy that a move has left of protected data", async () => {
+  const world = new World();
+  await world.ctl(safe, "service create --name db store-a");
+  const [[files], { host, node, source }] = [world.write("row"), present(world.list()[0], "db")];
+  await world.ctl(`service move db.1 ${host === "h3" ? "h2" : "h3"}`);
+  await node.report();
+  node.prune();
+  expect(node.read(source)).toEqual(files);
 });

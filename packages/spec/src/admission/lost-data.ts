@@ -138,16 +138,17 @@ function findLoss(
     ? explainAnonymousLoss(mount, after, proposal)
     : describeLoss(proposal.state, mount, after, stackOf(service) !== undefined);
   const isOnlyRisk = before === undefined || !isOnHost(mount) || loss.isOnlyRisk;
-  const remedy = [loss.remedy, !mountsAt(after, slot, old) && offerRevert(owned)]
+  const remedy = [loss.remedy, !mountsAt(after, slot, old) && offerRevert(owned, proposal)]
     .filter(Boolean)
     .join("; ");
   return { ...found, ...loss, reason: `service ${who} ${loss.reason}`, remedy, isOnlyRisk };
 }
 
-function offerRevert({ binding }: OwnedData): string | undefined {
+function offerRevert({ binding }: OwnedData, proposal: Proposal): string | undefined {
   if (!binding?.isWritable || !binding.node || binding.kind === "anonymous") return undefined;
   const revert = formatRevertCommand(binding.name, nodeName(binding.node));
-  return `the files stay as an old copy, which '${revert}' puts back`;
+  const who = proposal.sees(undefined) ? "" : " if an administrator runs it";
+  return `the files stay as an old copy, which '${revert}' puts back${who}`;
 }
 
 type Loss = Pick<DataChange, "reason" | "remedy" | "isOnlyRisk">;

@@ -1,6 +1,8 @@
-import { listDirectoryCopies } from "@swarmkit/spec/data-model";
+import { listDirectoryCopies, listDisplaced } from "@swarmkit/spec/data-model";
 import { findHost, hostPathOf } from "@swarmkit/spec/directories";
+import { defaultsPolicy, readPolicy } from "@swarmkit/spec/policies";
 import { stackLabel } from "@swarmkit/spec/stack";
+import { findCluster } from "@swarmkit/spec/swarm-state";
 import { usageError } from "../../base/errors.ts";
 import { filterObjects } from "../../cli/filters/filter-key.ts";
 import { commonKeys } from "../../cli/filters/keys/common.ts";
@@ -16,6 +18,7 @@ import type { CommandContext } from "../../operations/command/context.ts";
 import type { FlagValues } from "../../operations/command/define-command.ts";
 import { findNode } from "../../operations/find-object.ts";
 import { loadLocalVolumes } from "../../operations/local-data/local-volumes.ts";
+import { readLocalData } from "../../operations/local-data/requests.ts";
 import { inspectPath } from "../../operations/local-data/volume-index.ts";
 
 export async function listLocalVolumes(
@@ -23,7 +26,8 @@ export async function listLocalVolumes(
   flags: FlagValues<ListFlags & { readonly node: string }>,
 ): Promise<void> {
   checkLocalFilters(flags.filter);
-  const all = await loadLocalVolumes(context, flags.node);
+  const listed = await loadLocalVolumes(context, flags.node);
+  const all = showsTable(flags) ? await markUnmounted(context, listed) : listed;
   // Scripts pass the names from the other formats to commands that take only volumes.
   const directories = showsTable(flags) ? await loadDirectories(context, flags.node) : [];
   const described = [...all, ...directories].map((volume) => ({
@@ -48,6 +52,24 @@ export function checkLocalFilters(filter: ListFlags["filter"] | undefined): void
       "filter by name or label",
     );
   }
+}
+
+/** Scripts for earlier releases expect the state `current`, so it stays in the other formats and with Docker's defaults. */
+async function markUnmounted(
+  { client }: CommandContext,
+  volumes: readonly LocalVolume[],
+): Promise<readonly LocalVolume[]> {
+  if (!volumes.some(({ state }) => state === "current")) return volumes;
+  const old = await readLocalData(client, (state) => {
+    const spec = findCluster(state)?.spec;
+    return spec && readPolicy(defaultsPolicy, spec) === "safe" ? listDisplaced(state) : [];
+  });
+  const keys = new Set(old.map(({ name, nodeId }) => `${name}/${nodeId}`));
+  return volumes.map((it) =>
+    it.state === "current" && keys.has(`${it.name}/${it.nodeId}`)
+      ? { ...it, state: "unmounted" }
+      : it,
+  );
 }
 
 /** Omits a directory that no task needs and that its node says is gone. */

@@ -8,6 +8,7 @@ import { type ListFlags, showsTable, writeList } from "../../cli/print/output-fl
 import type { LocalVolume } from "../../format/local-data/local-volumes.ts";
 import { formatBytes } from "../../format/quantity.ts";
 import { formatRelative } from "../../format/time.ts";
+import { checkNotHidden } from "../../operations/caller-rights.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
 import type { FlagValues } from "../../operations/command/define-command.ts";
 import { findNode } from "../../operations/find-object.ts";
@@ -42,6 +43,7 @@ export async function listOld(
     spec: { annotations: copy },
     copy,
   }));
+  if (described.length === 0) await checkNotHidden(context.client, "old copies", ["deployer"]);
   const copies = filterObjects(commonKeys, flags.filter, described)
     .map(({ copy }) => copy)
     .sort((left, right) => right.atMs - left.atMs || compareText(left.name, right.name));

@@ -17,6 +17,7 @@ import { isUnknownCall } from "../../client/rpc-error.ts";
 import { nameSome } from "../../format/names.ts";
 import { askEngine } from "../../operations/ask-engine.ts";
 import { awaitRestored } from "../../operations/backups/await-restores.ts";
+import { checkNotHidden } from "../../operations/caller-rights.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
 import { type AnyCommand, defineCommand } from "../../operations/command/define-command.ts";
 import { findNode } from "../../operations/find-object.ts";
@@ -88,6 +89,7 @@ async function findOldCopy(
   );
   const [copy, other] = copies;
   if (copy === undefined) {
+    await checkNotHidden(client, `the old copy ${name}`, ["deployer"]);
     const why = `${nodeId === undefined ? "the swarm" : "the node"} has no old copy of that name`;
     const remedy = "choose one from 'swarmctl volume ls --old'";
     throw new CliError("not-found", { what: `cannot put ${name} back`, why, remedy });

@@ -35,7 +35,7 @@ export interface LocalVolume {
   readonly users: readonly string[];
   readonly labels: Readonly<Record<string, string>>;
   /** Empty if the volume has no data, or the swarm does not track it. */
-  readonly state: CopyStatus | "bind" | "";
+  readonly state: CopyStatus | "bind" | "unmounted" | "";
   /** The last task or container that has started on it, and when. Empty and 0 if none is known. */
   readonly usedBy: string;
   readonly usedAt: number;

@@ -13,7 +13,7 @@ import {
 } from "@swarmkit/spec/data-model";
 import { toVolumeName } from "@swarmkit/spec/directories";
 import { isNodeLost } from "@swarmkit/spec/fitness";
-import { slotOfService } from "@swarmkit/spec/local-data";
+import { isSuperseded, slotOfService } from "@swarmkit/spec/local-data";
 import { copyLeaseRecords, isSwarmData, replacedName } from "@swarmkit/spec/local-data-operations";
 import { defaultStickyVolumesPolicy, readPolicy } from "@swarmkit/spec/policies";
 import type { CopyRecord } from "@swarmkit/spec/records";
@@ -42,6 +42,8 @@ function judge(view: ReadView, name: string, nodeId: string): "kept" | "released
   const copy = findCopy(view, name, nodeId);
   if (copy === undefined) return undefined;
   const isUp = (id: string): boolean => !isNodeLost(view.get("node", id));
+  // An old copy of protected data stays until the user removes it.
+  if (isSuperseded(copy) && isProtected(view, name)) return "kept";
   // An incoming copy becomes the current one without any event on its node.
   if (copy.state !== "incoming" && findLoss(view, copy, { isUp }) === undefined) return "released";
   const original = name.replace(replacedName, "");
@@ -64,6 +66,12 @@ function judge(view: ReadView, name: string, nodeId: string): "kept" | "released
   // A volume that a service reads is the swarm's data too. Its marker no longer says who wrote it.
   const isRead = sharers.some(({ mount }) => !mount.isWritable);
   return isDefault && (isRead || isSwarmData(copy)) ? "kept" : undefined;
+}
+
+function isProtected(view: ReadView, name: string): boolean {
+  const sharers = sharersOf(view, name);
+  if (sharers.length === 0) return protectsData(view, { annotations: emptyAnnotations });
+  return sharers.some((it) => protectsData(view, it.service.spec) && !isScratch(view, it));
 }
 
 function isScratch(view: ReadView, { mount, service }: Sharer): boolean {
