@@ -147,11 +147,13 @@ test("replicas of one node stay together, and their directory is filled once", a
     slot,
     source: path,
     hostname: "node-1",
-    path: `${slot}`,
+    path: `/shop_web.${slot}.data.tar`,
   }));
   const restore = { ...newRestore, nodeId: "node-2", command: "load" };
   for (const method of ["live", "command"]) {
-    const { loads } = planLoad({ view, service, restore }, { method, files }).value;
+    const plan = planLoad({ view, service, restore }, { method, files });
+    expect(plan.ok, plan.message).toBe(true);
+    const { loads } = plan.value;
     expect(
       loads.map(({ fills }) => fills.map(({ users }) => users.map(({ slot }) => slot))),
     ).toEqual([[[1, 2, 3]]]);

@@ -24,6 +24,7 @@ import type { SpecRefusal } from "../checks/refusal.ts";
 import { NodeSelector } from "../constraint.ts";
 import { withKeptMounts } from "../local-data/anonymous-volumes.ts";
 import { findHomeOf, homeRecords } from "../local-data/directories.ts";
+import { hasMarkedMounts } from "../local-data/kept-mounts.ts";
 import { isPending } from "../problems/membership.ts";
 import { stackOf } from "../stack/labels.ts";
 import { cacheByIdentity, groupByEach, type SwarmState, toSwarmState } from "../swarm-state.ts";
@@ -215,8 +216,9 @@ export class Proposal {
     const stored = id === "" ? undefined : this.state.get("service", id);
     const given = toSpec(stored);
     if (given === undefined || (id !== "" && stored === undefined)) return;
-    // The rules that can refuse a new service must work even if other services cannot be looked up.
-    const after = this.facts.skipsWarnings && !stored ? given : withKeptMounts(this.state, given);
+    // The rules that can refuse an ordinary service must work even if other objects cannot be looked up.
+    const isPlain = this.facts.skipsWarnings && !hasMarkedMounts(stored?.spec.task ?? {});
+    const after = isPlain ? given : withKeptMounts(this.state, given);
     const { name } = after.annotations;
     const replaced = this.removedServices.get(name);
     const displaced = stored === undefined ? this.#displaced.splice(0) : [];

@@ -53,7 +53,7 @@ test.each<[Record<string, string>, DeepPartial<Mount>, string | undefined]>([
   [{ backup: "@daily", "backup-command": " " }, volume, "backup-command"],
   [{ backup: "0 0 30 2 *", "backup-method": "live" }, volume, "never occurs"],
   [{ "backup-method": "live" }, { ...volume, readonly: true }, "needs a named local volume"],
-  [{ "backup-method": "live" }, { ...volume, source: "" }, "needs a named local volume"],
+  [{ "backup-method": "live" }, { ...volume, source: "" }, undefined],
   [
     { "restore-command": "load" },
     { ...volume, type: "BIND", source: "/run/a.sock" },
@@ -61,12 +61,12 @@ test.each<[Record<string, string>, DeepPartial<Mount>, string | undefined]>([
   ],
   [
     { "backup-command": "dump", "restore-command": "load" },
-    { ...volume, source: "" },
+    { ...volume, type: "TMPFS", source: "" },
     "needs a named local volume",
   ],
   [
     { "backup-command": "dump", "restore-command": "load", "verify-command": "check" },
-    { ...volume, source: "" },
+    { ...volume, type: "TMPFS", source: "" },
     undefined,
   ],
 ])("%j with the mount %j has the problem: %s", (policies, mount, problem) => {

@@ -2,7 +2,7 @@
 
 import { accept, refuse } from "../parse/parsed.ts";
 import { expressionType, noSchedule } from "./cron-policies.ts";
-import { normalizeTarget } from "./data-policies.ts";
+import { parseTarget } from "./data-policies.ts";
 import {
   definePolicy,
   isPolicySet,
@@ -89,14 +89,7 @@ export const backupExcludePolicy: Policy<readonly string[]> = definePolicy<reado
   name: "backup-exclude",
   title: "Backup Exclusions",
   summary: "leave the mount at this container path out of backups",
-  type: listType(
-    "path",
-    (text) =>
-      text.startsWith("/")
-        ? accept(normalizeTarget(text))
-        : refuse(`${text} is not an absolute path`, "use a container path, as in /media"),
-    (path) => path,
-  ),
+  type: listType("path", parseTarget, (path) => path),
   default: [],
   modes: ["replicated"],
 });

@@ -36,6 +36,14 @@ export const mountRolesPolicy: Policy<readonly MarkedMount[]> = definePolicy<
 
 export const dataPolicies: readonly Policy[] = [mountRolesPolicy, protectDataPolicy];
 
+/** A list trims its items, so a path in one cannot end with a space. */
+export function parseTarget(text: string): Parsed<string> {
+  const path = normalizeTarget(text);
+  return text.startsWith("/") && path === path.trimEnd()
+    ? accept(path)
+    : refuse(`${text} is not an absolute path`, "use a container path, as in /media");
+}
+
 function parseMarkedMount(text: string): Parsed<MarkedMount> {
   const [, path, word = ""] = /^(\/.*?)\s*=\s*(\w*)$/.exec(text) ?? [];
   if (path === undefined)
@@ -43,7 +51,8 @@ function parseMarkedMount(text: string): Parsed<MarkedMount> {
   const role = word.toLowerCase();
   if (role !== "shared" && role !== "scratch")
     return refuse(`${JSON.stringify(word)} is not a role`, "use shared or scratch");
-  return accept({ target: normalizeTarget(path), role });
+  const target = parseTarget(path);
+  return target.ok ? accept({ target: target.value, role }) : target;
 }
 
 /** The engine ignores empty and `.` segments in a mount's target. */

@@ -60,7 +60,7 @@ describe("service update", () => {
         spec: { task: { container: { image } }, replicated: { replicas: 1 } },
       });
       let isChanged = false;
-      const { calls, exitCode } = await runSwarmctl(`service ${words}`, {
+      const { calls, exitCode, stderr } = await runSwarmctl(`service ${words}`, {
         handlers: {
           ListNodes: () => ({}),
           ListServices: () => ({ services: [isChanged ? newer : web] }),
@@ -72,7 +72,7 @@ describe("service update", () => {
           },
         },
       });
-      expect(exitCode).toBe(0);
+      expect(exitCode, stderr).toBe(0);
       expect(calls.at(-1)?.request).toMatchObject({
         spec: { replicated: { replicas: 3 }, task: { container: { image } } },
       });
