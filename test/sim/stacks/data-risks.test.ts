@@ -54,6 +54,15 @@ const risky = [
   ["drop:db:/data", [create(data), update("--mount-rm /data")]],
   ["drop:db:/data", [create(data), update("--mount-rm /data --protect-data=false")]],
   ["drop:db:/data", [create("--volume /data"), "service scale -d db=2"]],
+  ["drop:db:/data", [create(`${data} --replicas-max-per-node 1`), "service scale -d db=2"]],
+  ["drop:db:/data", [create(data), update("--volume other:/data --mount-role /data=scratch")]],
+  [
+    "drop:shop_db:/d",
+    [
+      deploy({ db: db("data:/d") }),
+      deploy({ db: { ...db("data:/d"), deploy: { mode: "global" } } }),
+    ],
+  ],
   ["drop:db:/data", [create(data), update(`--mount-add source=data,${ofType("nfs")}`)]],
   ["drop:db:/data", [create(data), update("--volume other:/data")]],
   ["drop:db:/data", [create(data), "service scale -d db=0", update("--volume other:/data")]],
@@ -184,4 +193,23 @@ test("a failed update that has added a volume rolls back by itself", async () =>
   await world.ctl(update(`${data} --image db:2 --args ${crashingCommand}`));
   await world.wait(60_000);
   expect(world.images("db")).toBe("db:1");
+});
+
+test("a Docker client cannot rename a service and its volume together", async () => {
+  const deploy = { labels: { "swarmkit.ts.protect-data": "true" } };
+  const file = JSON.stringify({
+    services: { db: { ...db("data:/d"), deploy } },
+    volumes: { data: {} },
+  });
+  const world = await prepare([{ line: "stack deploy shop", files: { "compose.yaml": file } }]);
+  const [{ spec }] = world.view.find("service", { by: "all" });
+  await world.ctl("service rm shop_db");
+  const renamed = JSON.parse(JSON.stringify(spec).replace(/shop_d(b|ata)/g, "shop_new"));
+  expect(await sendToDockerApi(world, "CreateService", { spec: renamed })).toContain(
+    "--accept-risk drop:shop_new:shop_data",
+  );
+});
+
+test("choosing the defaults that the swarm has succeeds", async () => {
+  expect(await (await prepare([])).ctl("cluster update --defaults safe")).toContain("already");
 });

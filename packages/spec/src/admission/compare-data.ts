@@ -12,8 +12,9 @@ const compare = cacheByIdentity((proposal: Proposal) =>
   cacheByIdentity((change: ProposedService): readonly (DataChange & Objection)[] => {
     // These release a version that was compared when it was written.
     if (change.action === "resume" || change.action === "promote") return [];
-    // One change cannot both lift the protection and take the data away.
     const specs = [change.after, change.before?.spec];
+    if (!specs.some((spec) => spec?.task.container?.mounts.length)) return [];
+    // One change cannot both lift the protection and take the data away.
     const isProtected = specs.some((spec) => spec && protectsData(proposal.state, spec));
     if (proposal.facts.skipsWarnings && !isProtected) return [];
     return [...findLostData(change, proposal), ...findAddedWriters(change, proposal)]

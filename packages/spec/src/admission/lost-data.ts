@@ -4,11 +4,20 @@ import type { Mount, Service, ServiceSpec } from "@swarmkit/proto/types";
 import { statusRecords } from "../backups/records.ts";
 import { isEqual } from "../equal.ts";
 import { type Binding, bindingsOf } from "../local-data/bindings.ts";
-import { findHomeOf, hostPathOf, isWithin, toHostName } from "../local-data/directories.ts";
+import { toData } from "../local-data/data.ts";
+import {
+  findHomeOf,
+  fitsOnOneNode,
+  hostPathOf,
+  isOnShare,
+  isWithin,
+  toHostName,
+} from "../local-data/directories.ts";
 import { listDirectories } from "../local-data/directory-locator.ts";
 import { isKeptMount, takenOverBy, toAnonymousMount } from "../local-data/kept-mounts.ts";
 import { isLocalVolume, localVolumesOf } from "../local-data/local-volumes.ts";
 import { roleOf } from "../local-data/protection.ts";
+import { unmountedRecords } from "../local-data/records.ts";
 import { listSlotRecords, listSlots } from "../local-data/slot-locator.ts";
 import { currentOf, meantBy } from "../local-data/volume-index.ts";
 import { listVolumeMounts, slotOfService } from "../local-data/volume-mounts.ts";
@@ -18,7 +27,7 @@ import { programOf } from "../pods/writers.ts";
 import { mountRolesPolicy } from "../policies/data-policies.ts";
 import { isUnusedCopy } from "../records/volume-copies.ts";
 import { stackOf } from "../stack/labels.ts";
-import { cacheByIdentity, findRecord, type SwarmState } from "../swarm-state.ts";
+import { cacheByIdentity, findRecord, listRecords, type SwarmState } from "../swarm-state.ts";
 import { nodeName } from "../text/names.ts";
 import { formatRevertCommand } from "../text/restore-command.ts";
 import {
@@ -114,7 +123,6 @@ function findLoss(
   proposal: Proposal,
 ): DataChange | undefined {
   const { mount, slot } = owned;
-  if (roleOf(after, mount) === "scratch") return undefined;
   const place = targetOf(mount);
   const old = sourceOf(service.spec, mount, slot);
   const source = findHomeOf(proposal.state, after)?.movedPaths.get(old) ?? old;
@@ -123,6 +131,7 @@ function findLoss(
   const code = hostPathOf(mount) === "" ? "dropped-volume" : "dropped-directory";
   const found = { kind: "drop", code, place } as const;
   if (sees(after)) {
+    if (roleOf(after, mount) === "scratch") return undefined;
     const loss =
       findOtherStorage(mount, after) ??
       findHidden(service.spec, mount, after) ??
@@ -212,7 +221,6 @@ function findHidden(old: ServiceSpec, mount: Mount, spec: ServiceSpec): Loss | u
     return (
       !it.readonly &&
       splitMark(it.target)[0] === member &&
-      roleOf(spec, it) !== "scratch" &&
       isWithin(path, outer) &&
       path !== outer &&
       inner.every((one) => isWithin(outer, targetOf(one))) &&
@@ -223,7 +231,7 @@ function findHidden(old: ServiceSpec, mount: Mount, spec: ServiceSpec): Loss | u
   const path = targetOf(cover);
   return {
     reason: `the new mount at ${path} hides any files that service ${spec.annotations.name} has there in ${describeSource(mount)}`,
-    remedy: `copy them to the new mount first or, if they do not matter, set the label ${mountRolesPolicy.label}=${path}=scratch`,
+    remedy: "to keep them, first add that mount at another path, and copy the files into it",
   };
 }
 
@@ -247,25 +255,47 @@ function findOutOfReach(
   };
 }
 
-/** Nobody has asked for a volume per replica where it is anonymous, so the first replica's files may be the service's data. */
+/** Unless a volume's name asks for data per replica, the only replica's files are those of the whole service. */
 function findEmptyReplicas(
   { after, before, name }: ProposedService,
   state: SwarmState,
 ): readonly DataChange[] {
-  if (before?.spec.replicated?.replicas !== 1 || (after.replicated?.replicas ?? 0) < 2) return [];
-  const isKept = ({ source }: Mount): boolean =>
-    mountsOf(after).some((it) => it.source === source && isKeptMount(it) && !roleOf(after, it));
+  const isSeveral = after.global !== undefined || (after.replicated?.replicas ?? 0) > 1;
+  if (before?.spec.replicated?.replicas !== 1 || !isSeveral) return [];
+  const staysBehind = ({ binding, mount }: OwnedData): boolean => {
+    const next = mountsOf(after).find(({ source }) => source === mount.source);
+    if (!binding || !next || roleOf(after, next) === "scratch") return false;
+    if (isKeptMount(next)) return true;
+    return !binding.isPerSlot && !fitsOnOneNode(after) && !isOnShare(binding.directory);
+  };
   return listOwned(state, before)
-    .filter(({ mount }) => isKept(mount))
+    .filter(staysBehind)
     .map(({ mount }) => targetOf(mount))
     .map((place) => ({
       kind: "drop",
       code: "dropped-volume",
       place,
-      reason: `the new replicas of ${name} would serve requests without the files that the first one has in its anonymous volume at ${place}`,
+      reason: `the new tasks of ${name} would serve requests without the files that its only replica has at ${place}`,
       remedy: `run one replica or, if those files do not matter, set the label ${mountRolesPolicy.label}=${place}=scratch`,
       isOnlyRisk: true,
     }));
+}
+
+const groupUnmounted = cacheByIdentity(({ state }: Proposal) =>
+  Map.groupBy(listRecords(state, unmountedRecords).values(), ({ stack }) => stack),
+);
+
+/** `docker stack deploy --prune` removes a renamed service before it sends the new one. */
+function listLeftByRename({ after }: ProposedService, proposal: Proposal): readonly string[] {
+  const stack = stackOf({ spec: after });
+  if (!stack || proposal.facts.intent !== undefined) return [];
+  return (groupUnmounted(proposal).get(stack) ?? [])
+    .filter(({ program }) => program === programOf(after.task))
+    .filter(({ target }) => mountsOf(after).some((it) => it.target === target))
+    .filter(
+      ({ service: name }) => proposal.state.find("service", { by: "name", name }).length === 0,
+    )
+    .map(({ name }) => name);
 }
 
 const groupDirectories = cacheByIdentity(({ state }: Proposal) =>
@@ -273,10 +303,8 @@ const groupDirectories = cacheByIdentity(({ state }: Proposal) =>
 );
 
 /** A service that is removed and created again is the same service to its user. */
-function findLeftByNamesake(
-  { after, name }: ProposedService,
-  proposal: Proposal,
-): readonly DataChange[] {
+function findLeftByNamesake(change: ProposedService, proposal: Proposal): readonly DataChange[] {
+  const { after, name } = change;
   const { state } = proposal;
   if (listLastingMounts(state, after).length === 0) return [];
   const volumes = listSlotRecords(state, name).flatMap(({ slot, volumes: sources }) =>
@@ -295,11 +323,11 @@ function findLeftByNamesake(
       ({ path }) => !mountsAt(after, 1, findHomeOf(state, after)?.movedPaths.get(path) ?? path),
     )
     .map(({ path }) => path);
-  return [...new Set([...volumes, ...paths])]
+  return [...new Set([...volumes, ...paths, ...listLeftByRename(change, proposal)])]
     .filter((source) => !proposal.specs.some((spec) => mountsAt(spec, 1, source)))
     .map((source) => ({
       kind: "drop",
-      code: paths.includes(source) ? "dropped-directory" : "dropped-volume",
+      code: toData(source).kind === "path" ? "dropped-directory" : "dropped-volume",
       place: source,
       reason: `service ${name} will not see the data that it had in ${source} before its removal`,
       remedy: `to keep it, mount ${source} as before`,

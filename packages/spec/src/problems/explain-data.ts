@@ -11,7 +11,6 @@ import {
   hasStickyVolumes,
   isAwaitingLostNode,
   isAwaitingNode,
-  isStateful,
   listVolumeMounts,
   lostNodeObstacles,
   type MoveRecord,
@@ -230,8 +229,7 @@ export function explainKeptTask(
   if (!isDelayed && listDataMounts(service.spec).length === 0) return [];
   const flag =
     isDelayed && !hasStickyVolumes(service.spec) ? "--replace-after" : "--sticky-volumes";
-  const cause =
-    isDelayed || isStateful(service.spec) ? `the service has ${flag}` : "its data is there";
+  const cause = isDelayed ? `the service has ${flag}` : "its data is there";
   return [
     {
       why: `it waits for ${nodeName(node)} because ${cause}`,

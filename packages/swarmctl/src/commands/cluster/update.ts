@@ -137,8 +137,11 @@ export const clusterUpdate: AnyCommand = defineCommand<Flags>({
     const setsAddress = values[floatingIpPolicy.flag] !== undefined;
     if (setsDefaults || values[defaultStickyVolumesPolicy.flag] !== undefined)
       context.tell(describeOverride(spec));
-    if (!isRotation && !setsAddress && isSame(spec, cluster.spec)) throw noChanges(cluster);
     const defaults = readPolicy(defaultsPolicy, spec);
+    if (!isRotation && !setsAddress && isSame(spec, cluster.spec)) {
+      if (!setsDefaults) throw noChanges(cluster);
+      return context.tell(`The swarm already has --defaults ${defaults}\n`);
+    }
     const isToSafe = defaults === "safe" && readPolicy(defaultsPolicy, cluster.spec) !== "safe";
     const answers = isToSafe ? await askForVolumes(context) : undefined;
     const effects = await readSwarm(context.client, (it) =>

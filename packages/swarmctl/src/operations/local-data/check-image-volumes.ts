@@ -52,7 +52,7 @@ export async function checkMovingContainers(
     );
     const reason = skipsCopy
       ? `cannot tell whether a container keeps using the volumes that ${who} leaves behind, because the node cannot be asked`
-      : `cannot list the anonymous volumes of ${who}; a move does not copy the volumes that an image declares`;
+      : `cannot list the anonymous volumes of ${who}; unless its data is protected, a move does not copy the volumes that an image declares`;
     return who === "" ? [] : [toWarning("node-not-asked", who, reason)];
   }
   const volumes = selectImageVolumes(replicas, listed);
