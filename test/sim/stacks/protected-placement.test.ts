@@ -79,7 +79,8 @@ test.each(["returns", "is given up"])("a first task waits until a silent node %s
   const hosts = await createHosts();
   hosts.copyTo("node-3", path);
   await hosts.setPower("node-3", false);
-  expect(await hosts.ctl("stack deploy", web(path), server, 7)).toContain("node-3 cannot be asked");
+  const output = await hosts.ctl("stack deploy", web(path), server, 7);
+  expect(output).toMatch(/node-3 cannot be asked.*Fix: bring those nodes back/s);
   if (fate === "returns") await hosts.setPower("node-3", true);
   else await hosts.ctl(`volume choose ${path} --node node-2 --force`);
   await hosts.wait(10_000);

@@ -416,7 +416,6 @@ test.each([
     const { stderr } = await world.run({ line: `${update} --update-failure-action ${action}` });
     expect(stderr).toMatch(/new VOLUME .* to keep them, .* to go on without them/s);
     await world.wait(20_000);
-    if (action === "pause") await world.ctl("service rollback db");
     expect([world.read(), world.list()[0]?.task.spec.container?.mounts.length]).toEqual([files, 1]);
   }
   await world.ctl(`${update} ${given.wayOn}`);
@@ -443,7 +442,7 @@ test("a rollback returns a replica to its files after another one has accepted t
   await world.ctl(safe, "service create --name db --replicas 2 --volume d{{.Task.Slot}}:/a box");
   world.list()[1]?.node.write("d2", { "db/row": "2" });
   await world.run({ line: "service update db --image nested --update-parallelism 0" });
-  await world.ctl("service rollback db");
+  await world.wait(20_000);
   expect(world.read("/a/db")).toEqual([{}, { row: "2" }]);
 });
 
@@ -471,4 +470,30 @@ test("a prune leaves the old copy that a move has left of protected data", async
   await node.report();
   node.prune();
   expect(node.read(source)).toEqual(files);
+});
+
+test("a deployment that moves a VOLUME rolls back, and its advice takes the files along", async () => {
+  const world = new World();
+  await world.ctl(safe);
+  await world.deploy({ db: fromImage });
+  const files = world.write("row");
+  const { stderr } = await world.attempt({ db: { image: "moved" } });
+  expect(stderr).toMatch(/was rolled back.*first mount a new volume at \/a/s);
+  expect(world.read()).toEqual(files);
+  await world.deploy({ db: { ...fromImage, volumes: ["data:/a"] } });
+  const move = "--image moved --mount-rm /a --volume shop_data:/b --accept-risk drop:shop_db:/a";
+  await world.ctl(`service update shop_db ${move}`);
+  expect(world.read("/b")).toEqual(files);
+});
+
+test("a move does not say that an image's volume stays behind if the node lists no containers", async () => {
+  const world = new World();
+  await world.ctl(safe, "service create --name db store-a");
+  const { host, node } = present(world.list()[0], "db");
+  const call = node.call.bind(node);
+  node.call = (it, signal) =>
+    it.path === "/containers/json" ? Promise.reject(new Error("timeout")) : call(it, signal);
+  expect(await world.ctl(`service move db.1 ${host === "h3" ? "h2" : "h3"}`)).not.toContain(
+    "does not copy",
+  );
 });

@@ -23,7 +23,13 @@ import {
 import { listPathPeers } from "./path-peers.ts";
 import { protectsPlace } from "./protection.ts";
 import { findLabels } from "./roles.ts";
-import { formatDoubt, hasStarted, moveMarkerOf, rivalFilesDoubt } from "./task-moves.ts";
+import {
+  formatDoubt,
+  hasStarted,
+  moveMarkerOf,
+  rivalFilesDoubt,
+  silentNodesDoubt,
+} from "./task-moves.ts";
 
 /** What the nodes, by ID, have last said about one of a service's paths. A node that does not answer keeps its last answer. */
 export interface PathSurvey {
@@ -137,7 +143,7 @@ function judgePath(state: SwarmState, task: Task, open: OpenPath): Omit<PathVerd
   return toDoubt(
     open,
     silentIds,
-    (names) => `no node has reported files there, but ${names} cannot be asked`,
+    (names) => `no node has reported files there, but ${names} ${silentNodesDoubt}`,
   );
 }
 

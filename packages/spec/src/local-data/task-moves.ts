@@ -63,6 +63,7 @@ export function formatDoubt(volume: string, doubt: string): string {
 
 export const splitDataDoubt = "but the task's other data is on";
 export const rivalFilesDoubt = "each have files there";
+export const silentNodesDoubt = "cannot be asked";
 export const reconnectingObstacle = "it is reconnecting";
 export const movingObstacle = "the data is being moved";
 

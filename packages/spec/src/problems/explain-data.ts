@@ -25,7 +25,12 @@ import {
 } from "../local-data/index.ts";
 import { listDataMounts } from "../local-data/local-volumes.ts";
 import { findRebootWaitMs } from "../local-data/reboots.ts";
-import { awaitsData, readAwaitedPath, rivalFilesDoubt } from "../local-data/task-moves.ts";
+import {
+  awaitsData,
+  readAwaitedPath,
+  rivalFilesDoubt,
+  silentNodesDoubt,
+} from "../local-data/task-moves.ts";
 import { formatShellLine } from "../parse/index.ts";
 import { adviseOnReason, hasReason } from "../placement/reasons.ts";
 import { writerObstacles } from "../records/one-offs.ts";
@@ -102,6 +107,11 @@ export function explainAwaitedVolume(task: Task, volume: string): Reason {
     return { why, remedy: `bring its volumes together on one of those nodes with ${how}` };
   }
   const choose = `swarmctl volume choose ${formatShellLine([volume])} --node NODE`;
+  if (task.status.err.endsWith(silentNodesDoubt))
+    return {
+      why,
+      remedy: `bring those nodes back, or upgrade them if they are up; if they do not have the files, run '${choose} --force' to start empty`,
+    };
   if (volume.startsWith("/"))
     return {
       why,

@@ -1,4 +1,5 @@
 import { formatShellLine } from "../parse/shell-line.ts";
+import { wireTexts } from "./wire-texts.ts";
 
 export interface RestoreScope {
   readonly nodeId?: string;
@@ -33,7 +34,7 @@ export function adviseRecovery(kit: string, isAlone: boolean): string {
   return `if that swarm is lost, recover it, which replaces this swarm's services and data: run 'swarmctl down ${hosts}' and '${restore}'`;
 }
 
-/** Leads from a failure to the next attempt. An error with a semicolon has its own remedy. */
+/** Leads from a failure to the next attempt. The error may have its own remedy. */
 export function adviseRetry(error: string, retry: string): string {
-  return `${error.includes("; ") ? "after that," : "fix the cause, then"} ${retry}`;
+  return `${wireTexts.withRemedy.parse(error) ? "after that," : "fix the cause, then"} ${retry}`;
 }

@@ -22,6 +22,8 @@ export const wireTexts = {
   keepalivedMissing: define("^keepalived is not installed") as WireText,
   volumeNotEmpty: define("volume {} is not empty") as WireText,
   volumeInUse: define("volume {} is in use by container {}") as WireText,
+  displacesFiles: define("the image's new VOLUME {} starts empty") as WireText,
+  withRemedy: define("{}; {}") as WireText,
   connectionFailed: define("^connection {}") as WireText,
   proxyInvalid: define("^HTTPS_PROXY is invalid: {}") as WireText,
   proxyRefused: define("^the proxy refused to connect to {}: HTTP status {}") as WireText,

@@ -48,7 +48,9 @@ export async function checkMovingContainers(
   );
   if (listed === undefined) {
     const who = nameSome(
-      replicas.filter(({ spec }) => localVolumesOf(spec).length > 0).map(describeTask),
+      replicas
+        .filter((it) => localVolumesOf(it.spec).length > 0 && (skipsCopy || !keepsVolumes(it)))
+        .map(describeTask),
     );
     const reason = skipsCopy
       ? `cannot tell whether a container keeps using the volumes that ${who} leaves behind, because the node cannot be asked`

@@ -1,5 +1,6 @@
 // Advances a held update: runs its hook, watches its canaries, and promotes them when they have proved themselves.
 // The updater replaces the canaries' tasks.
+
 import type { Service } from "@swarmkit/proto/types";
 import { canaryKeys } from "@swarmkit/spec/in-force";
 import { readPolicy } from "@swarmkit/spec/policies";
@@ -11,7 +12,7 @@ import { findHold, findHoldAfterHook, writeHold } from "../../records/holds.ts";
 import { removeRecord } from "../../records/records.ts";
 import { isRunActive, listRuns, startRun } from "../../records/runs.ts";
 import type { Batch, WriteTransaction } from "../../store/types.ts";
-import { planUpdate } from "../update/update-plan.ts";
+import { planUpdate, rollsBack } from "../update/update-plan.ts";
 import { writePaused, writeRolledBack } from "../update/update-status.ts";
 
 export interface HoldMoment {
@@ -77,7 +78,7 @@ function tendCanaries(
     failureAction !== "CONTINUE" &&
     failed.length / canaryKeys(hold).size > maxFailureRatio
   ) {
-    const write = failureAction === "ROLLBACK" ? writeRolledBack : writePaused;
+    const write = rollsBack(failureAction, first) ? writeRolledBack : writePaused;
     store.update((transaction) => write(transaction, service, { taskId: first.id, now }));
     return undefined;
   }

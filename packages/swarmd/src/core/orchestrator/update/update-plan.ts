@@ -1,11 +1,13 @@
 import type {
   Service,
+  Task,
   UpdateConfigFailureAction,
   UpdateConfigUpdateOrder,
 } from "@swarmkit/proto/types";
 import { defaultUpdateConfig, fromDuration } from "@swarmkit/spec";
 import { hasSoleWriter } from "@swarmkit/spec/data-model";
 import { isPolicySet, stopAfterPolicy } from "@swarmkit/spec/policies";
+import { wireTexts } from "@swarmkit/spec/text";
 import type { Millis } from "../../lib/time.ts";
 import { fixedAttachmentsOf } from "../../model/fixed-addresses.ts";
 import { hasLeases } from "../../records/slot-leases.ts";
@@ -62,5 +64,12 @@ function hasFixedAddress({ spec }: Service): boolean {
   // A list of addresses may have one to spare for the new task.
   return fixedAttachmentsOf(spec).some(
     ({ addresses }) => addresses.length <= (spec.replicated?.replicas ?? 1),
+  );
+}
+
+/** A pause would leave the replica down, although its node has only refused to displace its files. */
+export function rollsBack(action: UpdatePlan["failureAction"], failed: Task | undefined): boolean {
+  return (
+    action === "ROLLBACK" || wireTexts.displacesFiles.parse(failed?.status.err ?? "") !== undefined
   );
 }

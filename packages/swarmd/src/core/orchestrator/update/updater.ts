@@ -29,7 +29,7 @@ import { SlotPlaces } from "./slot-places.ts";
 import { findReusable, shutDownOthers } from "./slot-tasks.ts";
 import { explainTimeout, StartTimeout } from "./start-timeout.ts";
 import { isPlaced } from "./task-places.ts";
-import { planUpdate, stopsFirst, type UpdatePlan } from "./update-plan.ts";
+import { planUpdate, rollsBack, stopsFirst, type UpdatePlan } from "./update-plan.ts";
 import { type Slot, UpdateSlots } from "./update-slots.ts";
 import {
   type UpdateFailure,
@@ -343,7 +343,7 @@ export class Updater {
         return;
       }
       // A failed rollback is paused rather than rolled back again.
-      if (failureAction === "ROLLBACK" && !isRollback) {
+      if (!isRollback && rollsBack(failureAction, transaction.get("task", failure.taskId))) {
         writeRolledBack(transaction, service, failure);
       } else {
         writePaused(transaction, service, failure);

@@ -8,6 +8,7 @@ import { hostPathOf, isDataPath, isWithin } from "@swarmkit/spec/directories";
 import { keptOriginOf, pathKeyOf, takenOverBy } from "@swarmkit/spec/kept-mounts";
 import { isLocalVolume } from "@swarmkit/spec/local-data";
 import { splitMark } from "@swarmkit/spec/pods";
+import { wireTexts } from "@swarmkit/spec/text";
 import { isScratch, readKeepLabel } from "../../../core/container/keep-volumes.ts";
 import { ExecutorError } from "../executor/port.ts";
 import type { DataPlace } from "./disk.ts";
@@ -47,7 +48,11 @@ export async function admitNewVolumes(
       const isSameImage = splitMark(left.target)[0] === splitMark(target)[0];
       if (!isSameImage || declared.includes(left.target)) continue;
       if (await volumes.hasData(left.source, signal))
-        throw refuse(target, `would replace ${left.target}, whose files are in ${left.source}`);
+        throw refuse(
+          target,
+          `would replace ${left.target}, whose files are in ${left.source}`,
+          `; to take them along, first mount a new volume at ${splitMark(left.target)[1]} with that image, which gets the files, and then change its path with the image`,
+        );
     }
   }
 }
@@ -91,12 +96,12 @@ async function locateFiles(
   return undefined;
 }
 
-function refuse(target: string, effect: string): ExecutorError {
+function refuse(target: string, effect: string, carry = ""): ExecutorError {
   const [, path] = splitMark(target);
   const keep = "to keep them, use an image without that VOLUME, such as the previous one";
   const mark = `if its files are disposable, add ${path}=scratch to the label ${mountRolesPolicy.label}`;
   return new ExecutorError(
     "rejected",
-    `the image's new VOLUME ${target} starts empty, and ${effect}; ${keep}; to go on without them, mount a volume at ${path} ('--volume ${path}', or under 'volumes:') or, ${mark}`,
+    `${wireTexts.displacesFiles.format(target)}, and ${effect}; ${keep}${carry}; to go on without them, mount a volume at ${path} ('--volume ${path}', or under 'volumes:') or, ${mark}`,
   );
 }
