@@ -131,7 +131,8 @@ export class NodeChoice {
     const home = findStackHome(view, user);
     const why =
       (node.spec.availability !== "ACTIVE" && "is drained or paused") ||
-      (!meetsConstraints(user.spec, node) && "does not meet the service's constraints") ||
+      (!meetsConstraints(user.spec, node) &&
+        "does not meet the service's constraints (see 'swarmctl service update --constraint-rm')") ||
       (taken.includes(node.id) && "gets the volume of another replica") ||
       (other && `has the data of ${other.writer || other.usedBy} in volume ${other.name}`) ||
       (isNew && this.#isFull(slot, node.id) && "has the maximum number of replicas") ||

@@ -47,3 +47,19 @@ test.each([
   expect(recover(harness, former)).toEqual(notes);
   expect(harness.get("node", "old").spec.annotations.labels).toEqual({ ...former, ...labels });
 });
+
+test.each([
+  [["node.hostname!=a"], ["node.hostname!=a"]],
+  [
+    ["node.hostname!=a", "node.id!=b"],
+    ["node.hostname!=new", "node.id!=successor"],
+  ],
+])("a node that takes the places of a and b turns %j into %j", (constraints, rewritten) => {
+  const harness = new ComponentHarness([]);
+  harness.create("node", aNode({ id: "successor", description: { hostname: "new" } }));
+  harness.create("service", aService({ spec: { task: { placement: { constraints } } } }));
+  const formers = ["a", "b"].map((id) => ({ id, hostname: id, labels: {} }));
+  harness.batch((store) => succeedNodes(store, formers));
+  harness.settle();
+  expect(harness.get("service", "service-1").spec.task.placement.constraints).toEqual(rewritten);
+});

@@ -106,12 +106,24 @@ function chooseSuccessors(
 function rewriteConstraints(task: TaskSpec, successors: ReadonlyMap<FormerNode, Node>): TaskSpec {
   const { placement } = task;
   if (placement === undefined) return task;
+  const findNamed = (key: string, value: string): FormerNode | undefined =>
+    [...successors.keys()].find(
+      ({ id, hostname }) =>
+        (key.toLowerCase() === "id" ? id : hostname).toLowerCase() === value.toLowerCase(),
+    );
+  const excluded = placement.constraints.map((it) => {
+    const [, head = "", key = "", value = ""] = nodeConstraint.exec(it) ?? [];
+    return head.includes("!=") ? findNamed(key, value) : undefined;
+  });
+  const allowed = [...successors].flatMap(([former, node]) =>
+    excluded.includes(former) ? [] : node,
+  );
   const replace = (whole: string, head: string, key: string, value: string): string => {
-    const isId = key.toLowerCase() === "id";
-    const isNamed = ({ id, hostname }: FormerNode): boolean =>
-      (isId ? id : hostname).toLowerCase() === value.toLowerCase();
-    const [, node] = [...successors].find(([former]) => isNamed(former)) ?? [];
-    return node === undefined ? whole : head + (isId ? node.id : hostOf(node));
+    const former = findNamed(key, value);
+    const node = former && successors.get(former);
+    // A node that also takes the place of an allowed one must not be excluded.
+    if (node === undefined || (head.includes("!=") && allowed.includes(node))) return whole;
+    return head + (key.toLowerCase() === "id" ? node.id : hostOf(node));
   };
   const constraints = placement.constraints.map((it) => it.replace(nodeConstraint, replace));
   return { ...task, placement: { ...placement, constraints } };
