@@ -67,3 +67,29 @@ test.each([1, 2])("the surviving files of replica %i stay with that replica", as
   expect(hosts.restoreOf("shop_app")).toMatchObject({ phase: "done", error: "" });
   expect([own, other].map((it) => hosts.node(it).read(path)?.["file"])).toEqual(["newer", other]);
 });
+
+test.each([
+  [["aa", "bb"], "done", ["node-3"]],
+  [["aa"], "failed", []],
+])(
+  "a service without a backup whose volumes %j have survived is %s",
+  async (names, phase, runningOn) => {
+    const hosts = new BackupHosts();
+    await hosts.enableBackups();
+    await hosts.ctl(
+      "service create -d --name db --sticky-volumes --constraint node.hostname==node-3 --volume aa:/a --volume bb:/b box",
+    );
+    await hosts.wait(10_000);
+    hosts.node("node-3").write("aa", { file: "own" });
+    await hosts.ctl("service update -d db --constraint-rm node.hostname==node-3");
+    const record = { heldVolumes: ["aa", "bb"], isIncomplete: true, isRecovery: true };
+    hosts.requestRestore("db", undefined, {
+      ...record,
+      survivors: names.map((it) => `${it}/node-3`),
+    });
+    await hosts.work();
+    expect([hosts.restoreOf("db").phase, hosts.runningOn]).toEqual([phase, runningOn]);
+    expect(hosts.restoreOf("db").error.includes("if bb has survived")).toBe(phase === "failed");
+    expect(hosts.node("node-3").read("aa")).toEqual({ file: "own" });
+  },
+);

@@ -155,3 +155,16 @@ test("--keep-data keeps what has survived, and restores the rest", async () => {
   expect(read()).toEqual("newer saved newer newer");
   expect(site.listUsed().toSorted()).toEqual(["data", "index", "state"]);
 });
+
+test("--keep-data starts a service without a backup on its surviving volume", async () => {
+  const { kit, lost, next } = await start();
+  await run(lost, "service create --name notes --volume pages:/pages box");
+  await run(lost, "backup run");
+  const site = next();
+  site.write("pages", "own");
+  await site.fetch(kit);
+  await site.start();
+  expect(await run(site, "backup recover", 1)).toContain("only with --keep-data");
+  expect(await run(site, "backup recover --keep-data")).toContain("notes: it has no backup");
+  expect([site.read("pages"), site.listUsed().includes("pages")]).toEqual(["own", true]);
+});

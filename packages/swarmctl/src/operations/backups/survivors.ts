@@ -65,8 +65,10 @@ export async function surveySurvivors(
   const { backups } = await client.call("ListBackups", {});
   const found = await inTurns(pending, questionsAtOnceMax, async (data) => {
     const backup = backups.findLast(({ service }) => service === data.service);
-    if (backup === undefined) return { keptCopies: [], risks: [] };
+    if (backup === undefined && !keepsData) return { keptCopies: [], risks: [] };
     const { having, silent } = await askNodes(context, nodes, data.name);
+    const keptCopies = keepsData ? having.map(({ id }) => toCopyKey(data.name, id)) : [];
+    if (backup === undefined) return { keptCopies, risks: [] };
     const hosts = (some: readonly Node[]): string => nameSome(some.map(nodeName));
     const saved = `the backup of ${data.service} ${describeBackupTime(backup.timeMs, nowMs)}`;
     const effect = `may be newer than ${saved}, which replaces them and keeps them as an old copy`;
@@ -79,7 +81,6 @@ export async function surveySurvivors(
       const reason = `${hosts(silent)} cannot say whether ${data.name} has files; any there ${effect}`;
       risks.push({ ...data, reason, remedy: "check that swarmd is running there" });
     }
-    const keptCopies = keepsData ? having.map(({ id }) => toCopyKey(data.name, id)) : [];
     return { keptCopies, risks };
   });
   return {

@@ -8,6 +8,7 @@ import {
 } from "@swarmkit/spec/backups";
 import type { Data } from "@swarmkit/spec/data-model";
 import type { HostName } from "@swarmkit/spec/directories";
+import { nameSome } from "@swarmkit/spec/parse";
 import type { Refusal } from "../lib/outcome.ts";
 import { obstacle } from "./backup-plan.ts";
 import { toStep } from "./restore-steps.ts";
@@ -19,6 +20,17 @@ export function isSurvivor(
   { nodeId }: Pick<HostName, "nodeId">,
 ): boolean {
   return survivors.includes(toCopyKey(name, nodeId));
+}
+
+/** A recovered service without a backup starts only if all of its data has survived. */
+export function checkUnsaved({ heldVolumes, survivors }: RestoreRecord): Refusal | undefined {
+  const lost = heldVolumes.filter(
+    (name) => !survivors.some((it) => parseCopyKey(it).name === name),
+  );
+  if (lost.length === 0) return undefined;
+  return obstacle(
+    `the service has no backup, and a recovery starts it only with --keep-data, if ${nameSome(lost)} has survived`,
+  );
 }
 
 /** Returns a step for each copy that stays, so that its users can be recorded. */

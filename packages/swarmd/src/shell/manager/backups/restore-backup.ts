@@ -54,6 +54,7 @@ import {
 } from "../../../core/backups/shared-restore.ts";
 import {
   checkSurvivors,
+  checkUnsaved,
   isSurvivor,
   listSurviving,
   omitSurvivors,
@@ -146,6 +147,12 @@ export class RestoreRun {
   async #stageBackup(): Promise<Staged> {
     const catalog = await this.#context.restic.list();
     const backup = this.#findBackup(catalog);
+    if (backup === undefined) {
+      const refusal = checkUnsaved(this.#job.restore);
+      if (refusal !== undefined) throw new Error(refusal.message);
+      this.#notes.push("it has no backup, and keeps its present data");
+      return { loaded: [], surviving: [] };
+    }
     await waitWhile(this.#context, (view) => describeLease(view, this.#job.restore));
     await this.#change(() => ({ savedAt: backup.timeMs }));
     const plan = unwrap(await this.#write((_, request) => planRestore(request, backup)));
@@ -170,7 +177,8 @@ export class RestoreRun {
     return { loaded: await this.#toSteps(load, await Promise.all(fills)), surviving: [] };
   }
 
-  #findBackup(catalog: Catalog): BackupEntry {
+  /** Returns undefined only in a recovery. */
+  #findBackup(catalog: Catalog): BackupEntry | undefined {
     const { key, restore } = this.#job;
     const { backupId } = restore;
     const backup = backupId
@@ -181,6 +189,7 @@ export class RestoreRun {
         `backup ${backup.id} is lost, because the repository is damaged; choose another one from 'swarmctl backup ls ${backup.service}' with --id`,
       );
     if (backup !== undefined && backup.method !== "swarm") return backup;
+    if (restore.isRecovery && restore.heldVolumes.length > 0 && !backupId) return undefined;
     throw new Error(backupId ? `backup ${backupId} does not exist` : "the service has no backup");
   }
 
