@@ -274,3 +274,17 @@ test.each(["inspect", "checkpoint"] as const)(
     ]);
   },
 );
+
+test.each(["/var/lib/postgresql/data", "/var/lib/postgresql"])(
+  "of two nested mounts, the one that is not the database at %s is restored too",
+  async (dataPath) => {
+    const volumes = ["a:/var/lib/postgresql", "b:/var/lib/postgresql/data"];
+    const sources = ["shop_a", "shop_b"];
+    const hosts = await start(volumes, { "backup-method": "postgres", ...safe }, sources);
+    hosts.dataPath = dataPath;
+    await hosts.backUp();
+    hosts.fill(sources, "later");
+    await hosts.ctl("backup restore shop_app");
+    expect(sources.map((it) => hosts.host.read(it))).toEqual([saved, saved]);
+  },
+);

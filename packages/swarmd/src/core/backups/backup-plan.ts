@@ -37,7 +37,7 @@ import type { ReadView } from "../store/types.ts";
 import type { FileHead } from "./catalog.ts";
 import { describeTaskVolume, describeUnmountedServer, isRequired } from "./completeness.ts";
 import { checkDataIds, type DataIds, listHandedOver, omitVolumes } from "./data-checks.ts";
-import { isWrittenByMain, listDumped } from "./dump-mounts.ts";
+import { hasUnclearServer, isWrittenByMain, listDumped } from "./dump-mounts.ts";
 import { listOmissions, listSavedData, wasArchived } from "./saved-data.ts";
 
 export interface SlotSource {
@@ -155,11 +155,10 @@ function listBesideDump(
   service: Service,
   saved: readonly Binding[],
 ): readonly Binding[] {
-  const dumped = listDumped(service, saved);
+  const isProtected = protectsData(view, service.spec);
+  const dumped = isProtected && hasUnclearServer(service) ? [] : listDumped(service, saved);
   return saved.filter(
-    (it) =>
-      !dumped.includes(it) &&
-      (protectsData(view, service.spec) || wasArchived(view, service, it.name)),
+    (it) => !dumped.includes(it) && (isProtected || wasArchived(view, service, it.name)),
   );
 }
 

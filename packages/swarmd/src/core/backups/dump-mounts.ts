@@ -15,19 +15,18 @@ const supportPath = /^\/(docker-entrypoint-initdb\.d|etc|run|usr\/local\/etc|var
 
 /** Returns those of `data` that hold the data directory of PostgreSQL, MariaDB or MySQL. */
 export function listServerData(service: Service, data: readonly Binding[]): readonly Binding[] {
-  const container = findMain(service);
-  const sources = listServerDirectories(container).map(
-    (directory) =>
-      container?.mounts
-        .filter(({ target }) => isWithin(directory, toContainerPath(target)))
-        .toSorted((left, right) => right.target.length - left.target.length)[0]?.source,
-  );
+  const sources = Object.values(listServerSources(service)).flat();
   return data.filter(({ source }) => sources.includes(source));
 }
 
-/** Without a setting, returns the defaults of the official images. */
-function listServerDirectories(container: ContainerSpec | undefined): readonly string[] {
-  const { args = [], command = [], env = [], mounts = [] } = container ?? {};
+/** Whether the default data directories lie in several mounts, of which the server uses only one. */
+export function hasUnclearServer(service: Service): boolean {
+  return new Set(listServerSources(service).guessed).size > 1;
+}
+
+/** Returns the innermost mount of each of the server's directories. Without a setting, it guesses those of the official images. */
+function listServerSources(service: Service): Record<"stated" | "guessed", readonly string[]> {
+  const { args = [], command = [], env = [], mounts = [] } = findMain(service) ?? {};
   const settings = [...env, ...command, ...args].join(" ");
   const read = (pattern: RegExp): readonly string[] =>
     [...settings.matchAll(pattern)].map(([, path = ""]) => toContainerPath(path));
@@ -41,7 +40,14 @@ function listServerDirectories(container: ContainerSpec | undefined): readonly s
     `/var/lib/postgresql/${version}/docker`,
   ];
   const stated = read(dataSetting);
-  return [...(stated.length > 0 ? stated : defaults), ...read(journalSetting)];
+  const toSource = (directory: string): string | readonly string[] =>
+    mounts
+      .filter(({ target }) => isWithin(directory, toContainerPath(target)))
+      .toSorted((left, right) => right.target.length - left.target.length)[0]?.source ?? [];
+  return {
+    stated: [...stated, ...read(journalSetting)].flatMap(toSource),
+    guessed: stated.length > 0 ? [] : defaults.flatMap(toSource),
+  };
 }
 
 /** Returns those of `data` in which an unknown program may keep what it dumps. */
