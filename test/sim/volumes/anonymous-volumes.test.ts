@@ -497,3 +497,13 @@ test("a move does not say that an image's volume stays behind if the node lists 
     "does not copy",
   );
 });
+
+test("a service gains a mount after a named volume has got its files", async () => {
+  const world = new World();
+  await world.ctl(safe);
+  await world.deploy({ db: fromImage });
+  const files = world.write("row");
+  await world.deploy({ db: { ...fromImage, volumes: ["data:/a"] } });
+  await world.deploy({ db: { ...fromImage, volumes: ["data:/a", "/b"] } });
+  expect(world.read()).toEqual(files);
+});

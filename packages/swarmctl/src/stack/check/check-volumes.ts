@@ -1,6 +1,7 @@
 // Rejects volume changes that cannot be applied. A deployment never deletes a volume to match the files.
 import type { Mount, TaskSpec } from "@swarmkit/proto/types";
 import type { Problems, Stack, StackVolume } from "@swarmkit/spec/compose";
+import { toPlainMount } from "@swarmkit/spec/kept-mounts";
 import { stackLabel } from "@swarmkit/spec/stack";
 import type { StackPlan } from "../plan/plan.ts";
 import { byName, ofStack, type Present } from "../present.ts";
@@ -105,8 +106,8 @@ function findDifferences(left: Mount, right: Mount): readonly string[] {
   );
 }
 
-function describe({ volumeOptions }: Mount): ReadonlyMap<string, string> {
-  const { driverConfig, labels = {} } = volumeOptions ?? {};
+function describe(mount: Mount): ReadonlyMap<string, string> {
+  const { driverConfig, labels = {} } = toPlainMount(mount).volumeOptions ?? {};
   const below = (key: string, values: Readonly<Record<string, string>>): [string, string][] =>
     Object.entries(values).map(([name, value]) => [`${key}.${name}`, value]);
   return new Map([
