@@ -38,6 +38,61 @@ test.each([
     "safe; files h1 /srv/photos; files h2 /srv/photos; file accept db /a=own /b=/srv/photos host=h1; file accept db host=any; ctl yes node drain h1 --move-volumes",
     { accepted: 0 },
   ],
+  [
+    "a restore does not give a replica an empty directory in place of another service's",
+    "safe; file accept db /a=./media; flags accept solo /a=/srv/files/sub; backup solo; flags accept solo /c=./media; restore accept solo first",
+    { saved: 1, restored: 0 },
+  ],
+  [
+    "a restore does not move a replica onto another service's separate directory",
+    "file accept db /a=/srv/photos /c=own; flags accept solo /a=/srv/photos /c=spare replicas=2; safe; backup solo; ctl accept node drain h3; restore accept solo first",
+    { saved: 1, restored: 0 },
+  ],
+  [
+    "a move without a copy does not join another replica's separate data",
+    "file accept db /a=own replicas=2; safe; ctl script service move shop_db.1 h2 --no-copy",
+    { started: 2 },
+  ],
+  [
+    "a reader on another host does not hide an old copy",
+    "file accept db /a=own host=h1; file accept web /a=/srv/files:ro host=h3; safe; file accept db /a=/srv/files; file accept db /a=own",
+    { reverted: 1 },
+  ],
+  [
+    "an old copy of two services returns to the one that is left",
+    "file accept db /a=./media image=store; file accept web /a=./media; file no db replicas=0; safe; file accept web /a=own; file yes db remove",
+    { reverted: 1 },
+  ],
+  [
+    "two replicas' dumps of one database are loaded once",
+    "safe; file accept db /a=own image=store method=dump replicas=2; backup db; restore script db first",
+    { restored: 1 },
+  ],
+  [
+    "two replicas' dumps do not go into one volume without --force",
+    "safe; file accept db /a=part method=dump replicas=2 host=h1; backup db; file accept db /a=own; wait 6; restore yes db first",
+    { saved: 1, restored: 0 },
+  ],
+  [
+    "a service that changes its name and its image is known by its volume",
+    "safe; file accept db /a=own image=store; docker db image=box; wait 6; file accept db rename=store",
+    { accepted: 1 },
+  ],
+  [
+    "a writer inside a directory does not outweigh another host's files in it",
+    "safe; files h3 /srv/files; flags accept solo /c=/srv/files/sub host=h1; file accept web /a=/srv/files",
+    { started: 1 },
+  ],
+  [
+    "replicas that gain their first data leave their nodes for it",
+    "safe; file accept db replicas=3; file accept db /c=/srv/photos; wait 12",
+    { started: 6 },
+  ],
+  [
+    "a replica does not wait for the node of data that it no longer mounts",
+    "safe; file accept db /c=own host=h1; file accept db /c=none; file accept db /a=spare host=h3",
+    { started: 3 },
+  ],
 ])("%s", async (_, steps, counts) => {
   const scenario = await runSequence({ seed: 1, steps: steps.split("; ") });
   expect(scenario.counts).toMatchObject(counts);

@@ -12,6 +12,7 @@ import { methodLabels } from "../volumes/stack-steps.ts";
 import { projectDirs, sharePath } from "../volumes/task-mounts.ts";
 
 export const stack = "shop";
+export const checkoutHost = "h1";
 export const rolesLabel = "swarmkit.ts.mounts";
 /** The image `store` declares a VOLUME at this path. */
 export const imageVolume = "/b";

@@ -1,7 +1,7 @@
 // The commands that save, replace and put back data, with the rules for their results.
 import { toArchive } from "../node/memory-programs.ts";
 import { keyOf, overlaps, type Sight, Violation } from "./replica-oracle.ts";
-import { databasePath, type ReplicaWorld } from "./replica-world.ts";
+import type { ReplicaWorld } from "./replica-world.ts";
 import type { Manner, User } from "./user.ts";
 
 interface Backup {
@@ -79,7 +79,7 @@ export class DataCommands {
     );
     if (reply.exitCode !== 0) {
       await this.#user.run(`backup restore ${service} --cancel`);
-      if (isDue && manner === "accept" && !this.#dumpsTwice(backup))
+      if (isDue && manner === "accept")
         throw new Violation("restorable", `the backup of ${service} cannot be restored`);
       return;
     }
@@ -159,14 +159,6 @@ export class DataCommands {
     if (displaced.writes.some((it) => !seen.has(it)))
       throw new Violation("undo", `no replica sees ${describe(displaced)} again`);
     this.counts.reverted += 1;
-  }
-
-  /** Two servers on one database's files are a risk that the user has accepted, and only one of their dumps can be loaded. */
-  #dumpsTwice({ service, sights }: Backup): boolean {
-    const { labels = {} } = this.#world.findService(service)?.spec.annotations ?? {};
-    const databases = sights.filter(({ path }) => path === databasePath);
-    const places = databases.map((it) => this.#world.disks.placeOf(it.host, it.location));
-    return "swarmkit.ts.backup-command" in labels && new Set(places).size < places.length;
   }
 
   /** Whether a service that does not run yet, or any more, mounts the data. */

@@ -20,6 +20,8 @@ export interface Mounted {
   /** Where the container's files are. It follows a directory that is renamed. */
   location: string;
   readonly isWritable: boolean;
+  /** Whether it is the directory that a relative path in the Compose file names, which chooses the host too. */
+  readonly isInCheckout: boolean;
 }
 
 export interface Container {
@@ -234,7 +236,7 @@ export class ReplicaOracle {
     }
   }
 
-  #isWritten({ isWritable, source }: Sight): boolean {
+  #isWritten({ isWritable, source }: Mounted): boolean {
     return isWritable || this.sights.some((it) => it.isWritable && overlaps(it.source, source));
   }
 
@@ -251,9 +253,10 @@ export class ReplicaOracle {
   }
 
   /** Rule: a name or a path means the data that its other users have, or else the files that a host has there. */
-  #checkJoined(container: Container, { location, path, source }: Mounted, isFirst: boolean): void {
+  #checkJoined(container: Container, mount: Mounted, isFirst: boolean): void {
+    const { isInCheckout, location, path, source } = mount;
     const { host, isPinned, replica, service } = container;
-    if (source === "" || isPinned || this.#hasSeparateCopies(service)) return;
+    if (source === "" || isPinned || isInCheckout || this.#hasSeparateCopies(service)) return;
     const others = this.sights.filter((it) => it.source === source && it.replica !== replica);
     const used = others.filter((it) => this.isRunning(it.replica));
     const hosts = isFirst && source.startsWith("/") ? this.#disks.hosts : [];
@@ -266,6 +269,8 @@ export class ReplicaOracle {
       (it) => it.host === host && !it.writes.some((write) => expected.includes(write)),
     );
     const seen = this.#disks.read(host, location);
+    // Any host's files will do if no replica writes to them.
+    if (seen.length > 0 && !this.#isWritten(mount)) return;
     if (expected.length === 0 || isHeir || expected.some((write) => seen.includes(write))) return;
     const whose = used.length > 0 ? "its other users have" : "another host has";
     const message = `${replica}:${path} starts on ${host} without the files that ${whose} in ${source}`;

@@ -11,17 +11,17 @@ import { present } from "../engine/present.ts";
 import { Random } from "../engine/random.ts";
 import { RepositoryHost, type RepositoryWorld } from "../volumes/repository-host.ts";
 import { TaskCommands } from "../volumes/task-commands.ts";
-import { isStaging } from "../volumes/task-mounts.ts";
+import { isStaging, projectDirs } from "../volumes/task-mounts.ts";
 import type { VolumeHost } from "../volumes/volume-host.ts";
 import { VolumeWorld } from "../volumes/volume-world.ts";
-import { imageVolume, isNamedByUser, rolesLabel } from "./changes.ts";
+import { checkoutHost, imageVolume, isNamedByUser, rolesLabel, stack } from "./changes.ts";
 import { HostDisks } from "./host-disks.ts";
 import { type Container, ReplicaOracle, slotsMax } from "./replica-oracle.ts";
 
 /** Containers write here only when a step says so, and to their other paths all the time. */
 const quietPath = "/c";
 /** A dump has the files at this path, and fails unless they are data. */
-export const databasePath = "/a";
+const databasePath = "/a";
 
 export class ReplicaWorld extends VolumeWorld implements RepositoryWorld {
   readonly disks = new HostDisks(this.hosts.map(({ node }) => node));
@@ -170,11 +170,14 @@ export class ReplicaWorld extends VolumeWorld implements RepositoryWorld {
   }
 
   #start({ name: host, node }: VolumeHost, task: Task): void {
+    const isOfStack = task.serviceAnnotations.name.startsWith(`${stack}_`);
     const mounts = node.dataOf(task).map(({ isWritable, source, target: path }) => ({
       path,
       source: isNamedByUser(source) ? source : "",
       location: source,
       isWritable,
+      isInCheckout:
+        host === checkoutHost && isOfStack && source.startsWith(`${projectDirs.local}/`),
     }));
     if (mounts.some(({ location }) => isStaging(location))) return;
     const { serviceAnnotations, serviceId, spec } = task;

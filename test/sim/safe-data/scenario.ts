@@ -7,7 +7,7 @@
 // - `safe` switches the defaults, `crash SERVICE` ends its containers, and `write` lets all containers write everywhere.
 // - `files HOST PATH` puts files on a host. `exchange PATH` puts another directory in its place, until `return`.
 import type { Service } from "../../../packages/proto/gen/types.ts";
-import { readChange, resolveSource, stack, toCommand } from "./changes.ts";
+import { checkoutHost, readChange, resolveSource, stack, toCommand } from "./changes.ts";
 import { DataCommands } from "./data-commands.ts";
 import { overlaps, type Sight, Violation } from "./replica-oracle.ts";
 import { ReplicaWorld } from "./replica-world.ts";
@@ -240,7 +240,7 @@ export class Scenario {
         ),
       ),
       // Relative paths are on the host of the checkout.
-      ...sourcesOf(one).flatMap((it) => (it.startsWith(resolveSource(".")) ? "h1" : [])),
+      ...sourcesOf(one).flatMap((it) => (it.startsWith(resolveSource(".")) ? checkoutHost : [])),
     ]);
     return new Set(hosts).size <= 1;
   }

@@ -11,7 +11,7 @@ import { RpcError } from "../../../packages/swarmctl/src/client/rpc-error.ts";
 import type { Command } from "../stacks/deploy-world.ts";
 import { addressOf } from "../volumes/stack-steps.ts";
 import { projectDirs } from "../volumes/task-mounts.ts";
-import { type Change, editSpec, stack, toComposeFile } from "./changes.ts";
+import { type Change, checkoutHost, editSpec, stack, toComposeFile } from "./changes.ts";
 import { Violation } from "./replica-oracle.ts";
 import type { ReplicaWorld } from "./replica-world.ts";
 
@@ -28,7 +28,11 @@ export interface Reply {
   readonly isRefused: boolean;
 }
 
-const checkout = { dir: projectDirs.local, hostname: "h1", addresses: [addressOf("h1")] };
+const checkout = {
+  dir: projectDirs.local,
+  hostname: checkoutHost,
+  addresses: [addressOf(checkoutHost)],
+};
 const apiVersion = 47;
 
 export class User {

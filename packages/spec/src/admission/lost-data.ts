@@ -27,7 +27,13 @@ import { programOf } from "../pods/writers.ts";
 import { mountRolesPolicy } from "../policies/data-policies.ts";
 import { isUnusedCopy } from "../records/volume-copies.ts";
 import { stackOf } from "../stack/labels.ts";
-import { cacheByIdentity, findRecord, listRecords, type SwarmState } from "../swarm-state.ts";
+import {
+  cacheByIdentity,
+  findRecord,
+  groupByEach,
+  listRecords,
+  type SwarmState,
+} from "../swarm-state.ts";
 import { nodeName } from "../text/names.ts";
 import { formatRevertCommand } from "../text/restore-command.ts";
 import {
@@ -85,12 +91,20 @@ function mayLoseData(before: ServiceSpec, after: ServiceSpec): boolean {
 }
 
 const groupRemoved = cacheByIdentity(({ removedServices }: Proposal) =>
-  Map.groupBy(removedServices.values(), ({ spec }) => programOf(spec.task)),
+  groupByEach([...removedServices.values()], ({ spec }) => listTraits(spec)),
 );
 
-/** A deployment that removes a service and adds one with its image has renamed it. */
+function listTraits(spec: ServiceSpec): readonly string[] {
+  const written = mountsOf(spec).filter((it) => !it.readonly && isOnHost(it));
+  return [`image ${programOf(spec.task)}`, ...written.map(({ source }) => source)];
+}
+
+/** A deployment that removes a service, and adds one with its image or with some of its data, has renamed it. */
 function listPredecessors({ after }: ProposedService, proposal: Proposal): readonly Service[] {
-  return groupRemoved(proposal).get(programOf(after.task))?.slice(0, comparedServicesMax) ?? [];
+  const found = listTraits(after).flatMap(
+    (it) => groupRemoved(proposal).get(it)?.slice(0, comparedServicesMax) ?? [],
+  );
+  return [...new Set(found)];
 }
 
 function listOwned(state: SwarmState, service: Service): readonly OwnedData[] {

@@ -1,6 +1,7 @@
 // Lists the old copies of the whole swarm, and finds the mount that has taken the place of each.
 
 import type { Resource, Service } from "@swarmkit/proto/types";
+import { isWanted } from "../liveness.ts";
 import { programOf } from "../pods/writers.ts";
 import { isOneOff } from "../records/one-offs.ts";
 import type { CopyRecord } from "../records/volume-copies.ts";
@@ -13,7 +14,14 @@ import { toMs } from "../text/time.ts";
 import { type Displacement, replacedName } from "./activation.ts";
 import { findDataNode } from "./bindings.ts";
 import { copyOn, reaches } from "./copy-users.ts";
-import { type Data, listMounted, type MountedData, mountsData, toData } from "./data.ts";
+import {
+  type Data,
+  listMounted,
+  type MountedData,
+  mountsData,
+  sharedSite,
+  toData,
+} from "./data.ts";
 import { type HostName, hostPathOf, toVolumeName } from "./directories.ts";
 import {
   findDirectoryResource,
@@ -44,7 +52,7 @@ export function listDisplaced(state: SwarmState): readonly DisplacedCopy[] {
     .flatMap((service) => listVersions(state, service))
     .flatMap((version) => listMountings(state, version));
   const findUnmounting = (data: Data, nodeId: string): Resource | undefined => {
-    const resource = findUnmountingOf(state, data.name, nodeId);
+    const resource = listUnmountings(state, data.name, nodeId)[0];
     return resource && !mounted.some((it) => mayUse(state, it, data, nodeId))
       ? resource
       : undefined;
@@ -68,23 +76,31 @@ export function listDisplaced(state: SwarmState): readonly DisplacedCopy[] {
   return [...volumes.filter(({ nodeId }) => state.get("node", nodeId)), ...directories];
 }
 
-/** Several services may have had the name, each with its own copy. That copy's writer comes first. */
-function findUnmountingOf(state: SwarmState, name: string, nodeId: string): Resource | undefined {
+/** Several services may have had the name, each with its own copy. That copy's writers stand for the others. */
+function listUnmountings(state: SwarmState, name: string, nodeId: string): readonly Resource[] {
   const all = findResources(state, unmountedRecords, unmountedKey(name));
-  if (all.length < 2) return all[0];
+  if (all.length < 2) return all;
   const writers = [
     findCopy(state, name, nodeId)?.writer.replace(/\.\d+$/, ""),
     ...listDirectories(state, name).flatMap((it) => (it.nodeId === nodeId ? it.service : [])),
   ];
-  return all.find((it) => writers.includes(unmountedRecords.read(it).service)) ?? all[0];
+  const own = all.filter((it) => writers.includes(unmountedRecords.read(it).service));
+  return own.length > 0 ? own : all;
 }
 
-/** A slot that has no node yet may come to any copy. */
+/** A slot that has no node yet may come to any copy. No record says where a reader's path is, so it counts as local. */
 function mayUse(state: SwarmState, mounting: Mounting, data: Data, nodeId: string): boolean {
   if (!mountsData(mounting, data)) return false;
   const { user } = mounting;
-  const own = user.slot === 0 ? undefined : findDataNode(state, user)?.nodeId;
-  return own === undefined || reaches(state, user, own, copyOn(state, data, nodeId));
+  if (user.slot === 0) return true;
+  const { serviceId, slot } = user;
+  const own =
+    findDataNode(state, user)?.nodeId ??
+    state.find("task", { by: "slot", serviceId, slot }).find(isWanted)?.nodeId;
+  if (!own) return true;
+  const copy = copyOn(state, data, nodeId);
+  if (!mounting.isWritable) return own === nodeId || copy.site === sharedSite;
+  return reaches(state, user, own, copy);
 }
 
 function describeVolume(
@@ -150,8 +166,14 @@ export function findSuccessor(state: SwarmState, name: string, nodeId: string): 
     (it) => it.name === name && it.nodeId === nodeId && it.reason === "unmounted",
   );
   if (!isUnmounted && all.some((it) => it.name === name)) return name;
-  const resource = findUnmountingOf(state, name, nodeId);
-  if (resource === undefined) return undefined;
+  return listUnmountings(state, name, nodeId).flatMap((it) => findHeir(state, it, all) ?? [])[0];
+}
+
+function findHeir(
+  state: SwarmState,
+  resource: Resource,
+  all: readonly Mounting[],
+): string | undefined {
   const former = unmountedRecords.read(resource);
   const isRemoved = state.find("service", { by: "name", name: former.service }).length === 0;
   const isHeir = ({ spec }: Service): boolean =>

@@ -71,6 +71,7 @@ export {
 export { describeDoubt, type Place } from "./places.ts";
 export { protectsData, protectsPlace, roleOf } from "./protection.ts";
 export { findLabels, findRole } from "./roles.ts";
+export { listSeparateWriters, type SeparateWriter } from "./separate-writers.ts";
 export {
   findSlotNodeId,
   hasSoleWriter,

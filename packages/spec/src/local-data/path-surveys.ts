@@ -13,7 +13,14 @@ import { defineRecordKind, escapeKey, type RecordKind } from "../records/record-
 import { findRecord, type SwarmState } from "../swarm-state.ts";
 import { newestFirst } from "../text/time.ts";
 import { type Binding, bindingsOf, findDataNode } from "./bindings.ts";
-import { fitsOnOneNode, hostPathOf, isDataPath, isOnShare, toHostName } from "./directories.ts";
+import {
+  fitsOnOneNode,
+  hostPathOf,
+  isDataPath,
+  isOnShare,
+  isWithin,
+  toHostName,
+} from "./directories.ts";
 import {
   findNodeOf,
   findServiceAndStack,
@@ -133,10 +140,14 @@ function judgePath(state: SwarmState, task: Task, open: OpenPath): Omit<PathVerd
   if (omit(writerIds, shared).length < writerIds.length) return { nodeIds: shared };
   // A writer's node that has not answered is presumed to have the files.
   const withFiles = omit(writerIds, survey.empty);
-  if (withFiles.length > 0) return { nodeIds: withFiles };
+  // A writer inside the path says nothing about the rest of it.
+  const isDecided = users.some((it) => it.isWritable && isWithin(binding.name, it.path));
+  const rivalIds = isDecided ? [] : omit(local, withFiles);
+  if (withFiles.length > 0 && rivalIds.length === 0) return { nodeIds: withFiles };
   const isWritten = binding.isWritable || (!isPerNode && listPathPeers(state, binding).length > 0);
-  if (isWritten && local.length > 0 && found.length > 1)
-    return toDoubt(open, found, (names) => `${names} ${rivalFilesDoubt}`);
+  const havingIds = among([...found, ...withFiles]);
+  if (isWritten && local.length > 0 && havingIds.length > 1)
+    return toDoubt(open, havingIds, (names) => `${names} ${rivalFilesDoubt}`);
   const nodeIds = orAny(found) ?? orAny(writerIds) ?? orAny(among(users.map((it) => it.nodeId)));
   const silentIds = nodeIds === undefined ? listSilent(state, task, open) : [];
   if (silentIds.length === 0) return { nodeIds };
@@ -182,7 +193,7 @@ function listUsers(
   state: SwarmState,
   task: Task,
   binding: Binding,
-): readonly { readonly nodeId: string; readonly isWritable: boolean }[] {
+): readonly { readonly nodeId: string; readonly path: string; readonly isWritable: boolean }[] {
   const isOwnSlot = (it: Task): boolean => it.serviceId === task.serviceId && it.slot === task.slot;
   return listPathPeers(state, binding).flatMap(({ mount: { isWritable, name }, service }) => {
     const recorded = listDirectories(state, name)
@@ -195,7 +206,7 @@ function listUsers(
         (it) => isWanted(it) && !isOwnSlot(it) && !isNodeInvalid(state.get("node", it.nodeId)),
       )
       .map(({ nodeId }) => nodeId);
-    return [...recorded, ...assigned].map((nodeId) => ({ nodeId, isWritable }));
+    return [...recorded, ...assigned].map((nodeId) => ({ nodeId, path: name, isWritable }));
   });
 }
 

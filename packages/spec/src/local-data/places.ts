@@ -30,7 +30,7 @@ import {
   listDirectoryMounts,
   locateDirectories,
 } from "./directory-locator.ts";
-import { findSlotNodeId, isSticky } from "./slot-locator.ts";
+import { awaitsSlotNode, findSlotNodeId, isSticky } from "./slot-locator.ts";
 import { formatDoubt } from "./task-moves.ts";
 import { type Location, ownerOf, sharersOf } from "./volume-locator.ts";
 import type { VolumeUser } from "./volume-mounts.ts";
@@ -156,7 +156,7 @@ export function placeSlot(state: SwarmState, user: VolumeUser): Place | undefine
   const service = findServiceOf(state, user);
   const nodeId = service && findSlotNodeId(state, service, user.slot);
   if (service === undefined || nodeId === undefined) return undefined;
-  return toPlace(state, nodeId, isSticky(state, service));
+  return toPlace(state, nodeId, awaitsSlotNode(state, service, user.slot));
 }
 
 /** An anonymous volume exists only with the task that has created it. */

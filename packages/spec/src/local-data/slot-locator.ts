@@ -5,7 +5,13 @@ import { isWanted } from "../liveness.ts";
 import { findVersionFor, listVersions } from "../releases/in-force.ts";
 import { findCluster, findRecord, listRecords, type SwarmState } from "../swarm-state.ts";
 import { isKeptMount, takenOverBy } from "./kept-mounts.ts";
-import { hasStickyVolumes, isStateful, listDataMounts, localVolumesOf } from "./local-volumes.ts";
+import {
+  hasStickyVolumes,
+  isStateful,
+  isTemplated,
+  listDataMounts,
+  localVolumesOf,
+} from "./local-volumes.ts";
 import { isStickyByProtection, roleOf } from "./protection.ts";
 import { type SlotRecord, slotKey, slotRecords } from "./records.ts";
 import { slotOfService, type VolumeUser } from "./volume-mounts.ts";
@@ -44,11 +50,26 @@ export function findSlotNodeId(
   const record = findRecord(state, slotRecords, keyOfSlot(service, slot));
   if (record === undefined) return undefined;
   if (record.serviceId === service.id && isSticky(state, service)) return record.nodeId;
-  const inherited = spec.task.container?.mounts.flatMap((it) => takenOverBy(it) ?? []) ?? [];
-  const isUsed = [...localVolumesOf(spec.task), ...inherited].some((name) =>
-    record.volumes.includes(name),
+  return usesVolumesOf(spec, record) ? record.nodeId : undefined;
+}
+
+function usesVolumesOf({ task }: ServiceSpec, record: SlotRecord): boolean {
+  const inherited = task.container?.mounts.flatMap((it) => takenOverBy(it) ?? []) ?? [];
+  return [...localVolumesOf(task), ...inherited].some((name) => record.volumes.includes(name));
+}
+
+/**
+ * Whether the slot must wait for the node in its record. Protection adds no wait for data that the slot no longer mounts,
+ * and its directories have records of their own, unless their path is a template.
+ */
+export function awaitsSlotNode(state: SwarmState, service: Service, slot: number): boolean {
+  const { spec } = findVersionFor(state, service, { slot, nodeId: "" });
+  const record = findRecord(state, slotRecords, keyOfSlot(service, slot));
+  if (record === undefined || !isStickyByProtection(state, spec)) return isSticky(state, service);
+  return (
+    usesVolumesOf(spec, record) ||
+    listDataMounts(spec).some((it) => it.type === "BIND" && isTemplated(it.source))
   );
-  return isUsed ? record.nodeId : undefined;
 }
 
 /** Whether a version that may run has sticky volumes, by its own policy or by the swarm's default. */

@@ -159,6 +159,16 @@ export function findLoaderTask(view: ReadView, serviceId: string): Task | undefi
   return view.find("task", { by: "service", serviceId })[0];
 }
 
+/**
+ * Drops a dump that has no copy of its own to go into, because it would be loaded into nothing, or into another replica's
+ * data. `dumped` are the copies that each earlier dump has filled, which shows where the program keeps its data.
+ */
+export function omitSharedDump(load: Load, dumped: readonly (readonly Fill[])[]): Load {
+  const isUsed = ({ users }: Fill): boolean => users.some(({ slot }) => slot === load.slot);
+  const isShared = dumped.some((fills) => fills.length > 0 && fills.every(isUsed));
+  return !isShared && load.fills.some((it) => it.isEmptied) ? load : { ...load, dump: undefined };
+}
+
 export const unchangedError = "the restore command has not changed any volume";
 
 /**

@@ -12,7 +12,9 @@ import {
   keyOfSlot,
   listCopies,
   listDataOn,
+  listSeparateWriters,
   listSlots,
+  type SeparateWriter,
   sharersOf,
   userOfSlot,
 } from "@swarmkit/spec/data-model";
@@ -41,6 +43,8 @@ interface Survey {
   readonly anchor: Binding | undefined;
   /** The copies under the same names that other slots have written. */
   readonly foreign: readonly CurrentCopy[];
+  /** The other services that have directories of their own at the slot's paths. */
+  readonly separate: readonly SeparateWriter[];
 }
 
 export class NodeChoice {
@@ -120,7 +124,7 @@ export class NodeChoice {
 
   #check(
     slot: number,
-    { anchor, foreign, hasPaths, present }: Survey,
+    { anchor, foreign, hasPaths, present, separate }: Survey,
     node: Node,
     taken: readonly string[],
   ): Refusal | undefined {
@@ -128,6 +132,7 @@ export class NodeChoice {
     const user = userOfSlot(view, service, slot);
     const isNew = !present.includes(node);
     const other = isNew && foreign.find((it) => isOnNode(it, node.id))?.record;
+    const writer = isNew && separate.find(({ nodeId }) => nodeId === node.id);
     const home = findStackHome(view, user);
     const why =
       (node.spec.availability !== "ACTIVE" && "is drained or paused") ||
@@ -135,6 +140,7 @@ export class NodeChoice {
         "does not meet the service's constraints (see 'swarmctl service update --constraint-rm')") ||
       (taken.includes(node.id) && "gets the volume of another replica") ||
       (other && `has the data of ${other.writer || other.usedBy} in volume ${other.name}`) ||
+      (writer && `has the data of ${writer.key} in ${writer.own.name}`) ||
       (isNew && this.#isFull(slot, node.id) && "has the maximum number of replicas") ||
       (home &&
         findNodeOf(view, home)?.id !== node.id &&
@@ -189,6 +195,11 @@ function survey(
       .flatMap((name) => findCurrent(view, listCopies(view, name)))
       .filter(({ record }) => record.writer !== keyOfSlot(service, slot))
       .filter(({ record }) => view.get("service", record.serviceId) !== undefined),
+    separate: listSeparateWriters(
+      view,
+      userOfSlot(view, service, slot),
+      ({ id }) => id !== service.id,
+    ).filter(({ own }) => own.kind === "path"),
   };
 }
 

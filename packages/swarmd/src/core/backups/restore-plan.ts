@@ -7,7 +7,7 @@ import {
   type SlotHost,
   splitCommand,
 } from "@swarmkit/spec/backups";
-import { listSlots } from "@swarmkit/spec/data-model";
+import { listSlots, protectsData } from "@swarmkit/spec/data-model";
 import { slotKey } from "@swarmkit/spec/local-data";
 import { describeHolder, findHolder } from "@swarmkit/spec/local-data-operations";
 import { type Outcome, succeed } from "../lib/outcome.ts";
@@ -17,7 +17,7 @@ import { obstacle } from "./backup-plan.ts";
 import { describeUnmatched, matchArchives } from "./restore-archives.ts";
 import { listStandIns, matchDump } from "./restore-dumps.ts";
 import { NodeChoice } from "./restore-nodes.ts";
-import { listAllVolumes } from "./restore-requests.ts";
+import { acceptsGaps, listAllVolumes } from "./restore-requests.ts";
 import type { Load, RestoreRequest, Wanted } from "./restore-types.ts";
 import { describeObstacle } from "./saved-data.ts";
 
@@ -72,7 +72,7 @@ export function planLoad(request: RestoreRequest, backup: BackupEntry): Outcome<
     assignments.push({ ...replica, host: host.value, wanted: wanted.value, dump });
     notes.push(...describeUnmatched(request, slot, archives, wanted.value));
   }
-  const merges = describeMerges(assignments);
+  const merges = describeMerges(request, assignments);
   if (merges.length > 0 && !restore.isForced)
     return obstacle(
       `${merges[0]}; give each replica a mount of its own again, or add --force to accept that`,
@@ -81,8 +81,15 @@ export function planLoad(request: RestoreRequest, backup: BackupEntry): Outcome<
   return succeed({ loads: toLoads(assignments), notes: [...all] });
 }
 
-/** A copy gets one archive. Replicas that had separate data on one node may mount the same copy now. */
-function describeMerges(assignments: readonly Assignment[]): readonly string[] {
+/**
+ * A copy gets one archive or dump. Replicas that had separate data on one node may mount the same copy now. A dump does
+ * not say where it was taken from, so two dumps of protected data count as separate.
+ */
+function describeMerges(
+  { view, service, restore }: RestoreRequest,
+  assignments: readonly Assignment[],
+): readonly string[] {
+  const comparesDumps = protectsData(view, service.spec) && !acceptsGaps(restore);
   // An archive's path has the slot, and then the name of the volume that was saved.
   const savedAs = ({ archive }: Wanted): string | undefined =>
     archive?.path.replace(/^\/[^.]*\.\d+\./, "");
@@ -92,8 +99,10 @@ function describeMerges(assignments: readonly Assignment[]): readonly string[] {
         (it) => it.host.nodeId === host.nodeId && it.wanted.some(({ name }) => name === data.name),
       );
       const filled = first?.wanted.find(({ name }) => name === data.name);
-      if (!filled || filled === data || savedAs(filled) === savedAs(data)) return [];
-      return `replicas ${first?.slot} and ${slot} had separate data, but share ${data.name} now, which can get only that of replica ${first?.slot}`;
+      if (!filled || filled === data) return [];
+      const isDumped = comparesDumps && data.isEmptied && data.archive === undefined;
+      if (!isDumped && savedAs(filled) === savedAs(data)) return [];
+      return `replicas ${first?.slot} and ${slot} ${isDumped ? "have a dump each" : "had separate data"}, but share ${data.name} now, which can get only that of replica ${first?.slot}`;
     }),
   );
 }

@@ -4,6 +4,7 @@ import type { Service } from "@swarmkit/proto/types";
 import type { RestoreRecord, RestoreStep } from "@swarmkit/spec/backups";
 import {
   findCurrent,
+  findDirectory,
   findMount,
   keyOfSlot,
   type Location,
@@ -97,10 +98,14 @@ export function recordCopy(tx: WriteTransaction, service: Service, step: Restore
 }
 
 export function recordUsers(tx: WriteTransaction, service: Service, step: RestoreStep): void {
-  const { kind, users } = step;
+  const { kind, name, users } = step;
   for (const { nodeId, slot } of users.filter((it) => it.slot > 0)) {
     recordDataNode(tx, service, slot, nodeId);
-    if (kind === "path") recordDirectories(tx, slotOfService(service, slot), nodeId);
+    const user = slotOfService(service, slot);
+    // A path that the slot has never had may have its files on another node, which the placement must find out.
+    const isOwn = (path: string): boolean =>
+      path === name || findDirectory(tx, user, path) !== undefined;
+    if (kind === "path") recordDirectories(tx, user, nodeId, isOwn);
   }
   // A restored or surviving directory is the data now, and only its node can tell its identity.
   if (kind === "path") changeDirectories(tx, step, unknownDirectory);

@@ -121,12 +121,18 @@ function listProjectPaths(view: ReadView, user: DirectoryUser): readonly string[
   return paths.filter((path) => path !== "" && isProjectPath(view, user, path));
 }
 
-export function recordDirectories(tx: WriteTransaction, user: DirectoryUser, nodeId: string): void {
+export function recordDirectories(
+  tx: WriteTransaction,
+  user: DirectoryUser,
+  nodeId: string,
+  isIncluded: (path: string) => boolean = () => true,
+): void {
   const node = tx.get("node", nodeId);
   if (node === undefined) return;
   const isRun = ownerIdOf({ annotations: user.serviceAnnotations }) !== undefined;
   for (const mount of listDirectoryMounts(tx, user)) {
     const path = hostPathOf(mount);
+    if (!isIncluded(path)) continue;
     const key = toKey(tx, user, path);
     const old = findRecord(tx, directoryRecords, key);
     const last = mount.readonly ? old : findDirectory(tx, user, path);

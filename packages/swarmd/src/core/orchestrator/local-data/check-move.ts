@@ -14,6 +14,7 @@ import {
   findMount,
   findNodeOf,
   findStackHome,
+  listSeparateWriters,
   usersOf,
   volumeOn,
 } from "@swarmkit/spec/data-model";
@@ -64,7 +65,22 @@ export function checkRequest(
     // Such a leader would start the held task on incomplete volumes.
     return `these managers do not support moves: ${unaware.join(", ")}; upgrade or demote them`;
   }
-  return checkNodes(world, move, members);
+  const merge = move.skipsCopy ? describeMerge(world, move) : undefined;
+  return merge ?? checkNodes(world, move, members);
+}
+
+/** A move without a copy takes whatever its target has, but must not become a further writer of another replica's data. */
+function describeMerge(
+  { transaction: view, service }: MoveWorld,
+  move: MoveRecord,
+): string | undefined {
+  const writer = listSeparateWriters(view, slotOfService(service, move.slot)).find(
+    ({ nodeId, own }) => nodeId === move.targetId && own.role !== "shared",
+  );
+  return (
+    writer &&
+    `${writer.key} writes to its own ${writer.own.name} on that node; choose another node or, if the program is made for several writers, mark the mount as shared`
+  );
 }
 
 /** Holds from the creation of the new task until its release. */

@@ -28,7 +28,12 @@ import {
 } from "../../../core/backups/project-directory.ts";
 import { listNewerCopies } from "../../../core/backups/recovered-volumes.ts";
 import type { RestoreJob } from "../../../core/backups/repository-planner.ts";
-import { removeLoader, selectLoaded, startLoader } from "../../../core/backups/restore-dumps.ts";
+import {
+  omitSharedDump,
+  removeLoader,
+  selectLoaded,
+  startLoader,
+} from "../../../core/backups/restore-dumps.ts";
 import { describeOtherBackups, describeReplacement } from "../../../core/backups/restore-notes.ts";
 import { describeLease, planRestore } from "../../../core/backups/restore-plan.ts";
 import {
@@ -88,6 +93,8 @@ export class RestoreRun {
   readonly #notes: string[] = [];
   /** The data that may have a staging volume. */
   readonly #staged: (HostName & Pick<Data, "name">)[];
+  /** The copies that each dump has filled. */
+  readonly #dumped: (readonly StagedFill[])[] = [];
   #hasLoaded = false;
 
   /** Aborting `abort` aborts the context's signal. */
@@ -257,10 +264,7 @@ export class RestoreRun {
 
   /** Returns a step for each copy that is to be replaced. */
   async #stage(planned: Load): Promise<readonly RestoreStep[]> {
-    // Without a staging volume of its own, a dump would be loaded into nothing, or into another replica's data.
-    const load = planned.fills.some((it) => it.isEmptied)
-      ? planned
-      : { ...planned, dump: undefined };
+    const load = omitSharedDump(planned, this.#dumped);
     const all = [...load.fills, ...(load.dump?.standIns ?? [])];
     this.#staged.push(...all.map(({ name }) => ({ ...load, name })));
     let staged = await this.#loader.load(load);
@@ -270,6 +274,7 @@ export class RestoreRun {
     else {
       this.#notes.push(describeDumpRestore(load.dump.file.path));
       staged = unwrap(await this.#write((_, request) => selectLoaded(request, load, staged)));
+      this.#dumped.push(staged.filter((it) => it.isEmptied && !it.archive && !it.isUnfilled));
     }
     return await this.#toSteps(load, staged);
   }
