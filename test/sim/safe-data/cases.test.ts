@@ -93,6 +93,16 @@ test.each([
     "safe; file accept db /c=own host=h1; file accept db /c=none; file accept db /a=spare host=h3",
     { started: 3 },
   ],
+  [
+    "a volume that its writer now only reads keeps the replica on its node",
+    "safe; file accept web /a=own; file accept web /a=own:ro; ctl yes node drain h1; wait 6",
+    { started: 3 },
+  ],
+  [
+    "a replica that mounts a volume again gets its own copy",
+    "file accept db /a=own replicas=2; safe; flags accept db /a=anonymous; wait 6; ctl yes service move shop_db.1 h2; file accept db replicas=1",
+    { reverted: 1 },
+  ],
 ])("%s", async (_, steps, counts) => {
   const scenario = await runSequence({ seed: 1, steps: steps.split("; ") });
   expect(scenario.counts).toMatchObject(counts);

@@ -1,4 +1,5 @@
 // The commands that save, replace and put back data, with the rules for their results.
+import type { Service } from "../../../packages/proto/gen/types.ts";
 import { toArchive } from "../node/memory-programs.ts";
 import { keyOf, overlaps, type Sight, Violation } from "./replica-oracle.ts";
 import type { ReplicaWorld } from "./replica-world.ts";
@@ -88,7 +89,10 @@ export class DataCommands {
     const missed = backup.sights.filter((saved) => {
       const own = now.filter(({ replica }) => replica === saved.replica);
       const seen = own.flatMap(({ writes }) => writes);
-      const { location } = own.find(({ path }) => path === saved.path) ?? {};
+      const { location, source } = own.find(({ path }) => path === saved.path) ?? {};
+      // A volume or directory that has moved to this path gets its own archive.
+      const hasMoved = (it: Sight) => it.source === source && it.path !== saved.path;
+      if (source && source !== saved.source && backup.sights.some(hasMoved)) return false;
       // With --force, the user accepts that replicas which now share a mount get only the first one's data.
       const first = now
         .filter((it) => it.location === location)
@@ -161,11 +165,13 @@ export class DataCommands {
     this.counts.reverted += 1;
   }
 
-  /** Whether a service that does not run yet, or any more, mounts the data. */
-  #isAwaited({ location }: Sight): boolean {
+  /** Whether a service or a replica that does not run yet, or any more, mounts the data. */
+  #isAwaited({ location, replica, service }: Sight): boolean {
+    const isIdle = (it: Service) =>
+      it.spec.annotations.name === service && !this.#world.replicas.isRunning(replica);
     return this.#world.services.some(
       (it) =>
-        (!this.#world.isSettled(it) || it.spec.replicated?.replicas === 0) &&
+        (!this.#world.isSettled(it) || it.spec.replicated?.replicas === 0 || isIdle(it)) &&
         this.#world
           .listMounts(it.spec.annotations.name)
           .some(({ source }) => overlaps(source, location)),

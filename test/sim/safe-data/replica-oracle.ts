@@ -47,6 +47,8 @@ interface Doubt {
   readonly keys: readonly string[];
   readonly message: string;
   readonly displaced?: Sight;
+  /** Whether the path has another mount now, or none. */
+  readonly isRemounted?: boolean;
 }
 
 export type RoleOf = (service: string, path: string) => string | undefined;
@@ -76,7 +78,11 @@ export class ReplicaOracle {
   readonly #consents = new Set<string>();
   /** The writes that must stay on some disk. */
   readonly #kept = new Set<string>();
+  /** `REPLICA HOST SOURCE` for each copy that a replica has written to. */
+  readonly #written = new Set<string>();
   readonly #doubts: Doubt[] = [];
+  /** The writes that were made while the last change was under way. */
+  #concurrent: readonly string[] = [];
   #isProtecting = false;
 
   constructor(disks: Disks, roleOf: RoleOf) {
@@ -118,7 +124,7 @@ export class ReplicaOracle {
       // The user is free to choose the mounts of a new service, and the read-only ones of any.
       const isFree = sight.serviceId !== serviceId || !sight.isWritable;
       if (!isFree && mount !== undefined) continue;
-      if (!isFree) this.#compare(sight, [], "has no mount");
+      if (!isFree) this.#compare(sight, undefined);
       this.#sights.delete(key);
     }
     for (const mount of this.#listData(container)) {
@@ -128,6 +134,7 @@ export class ReplicaOracle {
           previous.mounts.some((it) => it.source === mount.source));
       if (!isKnown) this.#checkJoined(container, mount, isFirst);
       this.#checkWriters(container, mount);
+      if (mount.isWritable) this.#written.add(`${replica} ${container.host} ${mount.source}`);
     }
     this.#running.add(container);
     this.#look(container);
@@ -149,6 +156,13 @@ export class ReplicaOracle {
     for (const container of this.#running)
       for (const mount of container.host === host ? container.mounts : [])
         if (isBelow(mount.location, from)) mount.location = to + mount.location.slice(from.length);
+  }
+
+  /** Nobody can ask about a mount that gets its first files during a change. They must still become an old copy. */
+  async during(change: () => unknown): Promise<void> {
+    const before = this.#disks.listStored();
+    await change();
+    this.#concurrent = [...this.#disks.listStored()].filter((it) => !before.has(it));
   }
 
   acceptWriters(service: string): void {
@@ -195,7 +209,9 @@ export class ReplicaOracle {
   judge(): void {
     for (const container of this.#running) this.#look(container);
     const doubts = this.#doubts.splice(0);
-    const open = doubts.filter(({ keys }) => !keys.some((key) => this.#consents.has(key)));
+    const open = doubts.filter(
+      (it) => !it.keys.some((key) => this.#consents.has(key)) && !this.#isUnforeseen(it),
+    );
     for (const doubt of doubts)
       if (doubt.displaced && !open.includes(doubt)) this.displaced.push(doubt.displaced);
     const stored = this.#disks.listStored();
@@ -208,6 +224,13 @@ export class ReplicaOracle {
 
   isKept(write: string): boolean {
     return this.#kept.has(write);
+  }
+
+  #isUnforeseen({ displaced, isRemounted }: Doubt): boolean {
+    return (
+      isRemounted === true &&
+      displaced?.writes.every((it) => this.#concurrent.includes(it)) === true
+    );
   }
 
   #listData({ mounts, service }: Container): readonly Mounted[] {
@@ -225,7 +248,7 @@ export class ReplicaOracle {
       // The user may replace files that no replica writes to, as with a site's build, or choose another host's.
       const isInput =
         before && !this.#isWritten(before) && (before.host === owner.host || owner.isPinned);
-      if (before !== undefined && !isInput) this.#compare(before, writes, `has ${describe(sight)}`);
+      if (before !== undefined && !isInput) this.#compare(before, sight);
       if (this.#roleOf(owner.service, mount.path) === "scratch") {
         this.#sights.delete(keyOf(sight));
         for (const write of writes) this.#kept.delete(write);
@@ -240,16 +263,17 @@ export class ReplicaOracle {
     return isWritable || this.sights.some((it) => it.isWritable && overlaps(it.source, source));
   }
 
-  #compare(before: Sight, writes: readonly string[], now: string): void {
-    const lost = before.writes.filter((write) => !writes.includes(write));
+  #compare(before: Sight, after: Sight | undefined): void {
+    const lost = before.writes.filter((write) => !after?.writes.includes(write));
     if (lost.length === 0) return;
     if (this.#roleOf(before.service, before.path) === "scratch") {
       for (const write of lost) this.#kept.delete(write);
       return;
     }
-    const message = `${keyOf(before)} had ${lost.join(", ")} in ${describe(before)}, and now ${now}`;
+    const message = `${keyOf(before)} had ${lost.join(", ")} in ${describe(before)}, and now has ${after ? describe(after) : "no mount"}`;
+    const isRemounted = after?.source !== before.source;
     const displaced = before.isWritable ? { displaced: { ...before, writes: lost } } : {};
-    this.#doubt({ rule: "sight", keys: [keyOf(before)], message, ...displaced });
+    this.#doubt({ rule: "sight", keys: [keyOf(before)], message, isRemounted, ...displaced });
   }
 
   /** Rule: a name or a path means the data that its other users have, or else the files that a host has there. */
@@ -269,8 +293,9 @@ export class ReplicaOracle {
       (it) => it.host === host && !it.writes.some((write) => expected.includes(write)),
     );
     const seen = this.#disks.read(host, location);
-    // Any host's files will do if no replica writes to them.
-    if (seen.length > 0 && !this.#isWritten(mount)) return;
+    // A replica may return to its own separate copy, and any host's files will do if no replica writes to them.
+    const isOwn = this.#written.has(`${replica} ${host} ${source}`);
+    if (seen.length > 0 && (isOwn || !this.#isWritten(mount))) return;
     if (expected.length === 0 || isHeir || expected.some((write) => seen.includes(write))) return;
     const whose = used.length > 0 ? "its other users have" : "another host has";
     const message = `${replica}:${path} starts on ${host} without the files that ${whose} in ${source}`;

@@ -98,6 +98,18 @@ export class ReplicaWorld extends VolumeWorld implements RepositoryWorld {
       this.replicas.write(container, (path) => isEverywhere || path !== quietPath);
   }
 
+  /** Until its node's next look and report, a mount with its first files counts as unused. These two seconds have no late timers. */
+  async awaitFirstFiles(): Promise<void> {
+    while (this.disks.hasFirstFiles) {
+      this.disks.hasFirstFiles = false;
+      for (let left = 2; left > 0; left -= 1) {
+        await this.wait(1000);
+        for (const { node } of this.hosts) node.tick();
+        await this.swarm.catchUp();
+      }
+    }
+  }
+
   /** Throws a violation, or else ends the consents to the changes that are complete. */
   judge(): void {
     this.#noteExits();

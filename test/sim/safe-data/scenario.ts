@@ -7,7 +7,7 @@
 // - `safe` switches the defaults, `crash SERVICE` ends its containers, and `write` lets all containers write everywhere.
 // - `files HOST PATH` puts files on a host. `exchange PATH` puts another directory in its place, until `return`.
 import type { Service } from "../../../packages/proto/gen/types.ts";
-import { checkoutHost, readChange, resolveSource, stack, toCommand } from "./changes.ts";
+import { readChange, resolveSource, stack, toCommand } from "./changes.ts";
 import { DataCommands } from "./data-commands.ts";
 import { overlaps, type Sight, Violation } from "./replica-oracle.ts";
 import { ReplicaWorld } from "./replica-world.ts";
@@ -38,7 +38,10 @@ export class Scenario {
     else {
       this.world.log.push(`$ ${step}`);
       this.world.work(kind === "write");
-      await perform(words);
+      if (/^(file|flags|grpc|docker|deploy)$/.test(kind)) {
+        await this.world.awaitFirstFiles();
+        await this.world.replicas.during(() => perform(words));
+      } else await perform(words);
       // A consent must outlast the moment in which the leader has yet to act on its change.
       await this.world.wait(2000);
     }
@@ -178,8 +181,8 @@ export class Scenario {
 
   /** As after a new clone of a project, or with a disk that is not mounted. */
   async #exchange(path: string): Promise<void> {
-    // A node needs a moment to notice a directory's first files.
-    await this.world.wait(4000);
+    await this.world.wait(2000);
+    await this.world.awaitFirstFiles();
     if (this.#exchanged.length > 0) return;
     for (const { name: host, node } of this.world.hosts) {
       if (this.world.disks.read(host, path).length === 0) continue;
@@ -239,8 +242,10 @@ export class Scenario {
           (it) => disks.placeOf(it, source).startsWith(it) && disks.read(it, source).length > 0,
         ),
       ),
-      // Relative paths are on the host of the checkout.
-      ...sourcesOf(one).flatMap((it) => (it.startsWith(resolveSource(".")) ? checkoutHost : [])),
+      // Relative paths are on the host that the deployment has named.
+      ...sourcesOf(one).flatMap((it) =>
+        it.startsWith(resolveSource(".")) ? this.#user.homeHost : [],
+      ),
     ]);
     return new Set(hosts).size <= 1;
   }

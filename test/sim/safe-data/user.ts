@@ -37,6 +37,7 @@ const apiVersion = 47;
 
 export class User {
   readonly counts = { accepted: 0, refused: 0 };
+  homeHost = checkoutHost;
   readonly #world: ReplicaWorld;
   /** The Compose file that was last deployed. */
   #project: Readonly<Record<string, Change>> = {};
@@ -54,8 +55,9 @@ export class User {
     const line = `stack deploy -d --prune --resolve-image never ${stack}`;
     const files = { "compose.yaml": toComposeFile(project) };
     const added = Object.keys(project).filter((it) => !this.#world.findService(`${stack}_${it}`));
-    const { exitCode } = await this.run(line, manner, files);
+    const { exitCode, text } = await this.run(line, manner, files);
     if (exitCode !== 0) return;
+    this.homeHost = /Relative bind mounts refer to \S+ on (\w+)/.exec(text)?.[1] ?? this.homeHost;
     this.#project = project;
     // A file that introduces different programs together with their common data states that they share it.
     if (new Set(added.map((it) => project[it]?.["image"] ?? "box")).size > 1)

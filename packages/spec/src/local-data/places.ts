@@ -30,6 +30,7 @@ import {
   listDirectoryMounts,
   locateDirectories,
 } from "./directory-locator.ts";
+import { isStickyByProtection } from "./protection.ts";
 import { awaitsSlotNode, findSlotNodeId, isSticky } from "./slot-locator.ts";
 import { formatDoubt } from "./task-moves.ts";
 import { type Location, ownerOf, sharersOf } from "./volume-locator.ts";
@@ -96,7 +97,9 @@ function mustWait(state: SwarmState, user: VolumeUser, location: Location): bool
   const isHook = !isReplica && (owner?.spec.replicated?.replicas ?? 0) > 0;
   // Hooks, jobs and readers follow the data of other writers, and never lead them to a new copy.
   if (!isReplica) return isHook || !mount.isWritable || others.length > 0;
-  if (!mount.isWritable) return others.length > 0;
+  // What a replica has written stays data when the last writer has become a reader, or is gone.
+  const isKept = current.record.writer !== "" && owner && isStickyByProtection(state, owner.spec);
+  if (!mount.isWritable) return others.length > 0 || (isKept === true && !current.record.isPerNode);
   // A writing replica can lead, once no other service can keep running on the old copy.
   if (node === undefined || isNodeInvalid(node) || current.record.isPerNode) return false;
   return usersOf(state, volumeOn(mount.name, node.id)).some(({ serviceId }) => {

@@ -10,7 +10,6 @@ import { cacheByIdentity, findRecord, groupByEach, type SwarmState } from "../sw
 import { usersOf } from "./copy-users.ts";
 import { type CurrentCopy, followData } from "./current-copies.ts";
 import { volumeOn } from "./data.ts";
-import { isTemplated } from "./local-volumes.ts";
 import { slotRecords } from "./records.ts";
 import { keyOfSlot } from "./slot-locator.ts";
 import { findCurrent, listCopies } from "./volume-index.ts";
@@ -19,6 +18,7 @@ import {
   isSpread,
   listVolumeMounts,
   slotOfService,
+  toVolumeMount,
   type VolumeMount,
   type VolumeUser,
 } from "./volume-mounts.ts";
@@ -127,7 +127,11 @@ function findLastCopy(
   if (owner.spec.replicated === undefined) return undefined;
   const key = keyOfSlot(owner, owner.id === service.id ? user.slot : 1);
   const { nodeId = "", volumes = [] } = findRecord(state, slotRecords, key) ?? {};
-  const hasUsed = volumes.some((name) => name === mount.source || isTemplated(name));
+  // A template that depends on the node or the task can stand for any name.
+  const hasUsed = volumes.some(
+    (it) =>
+      it === mount.source || [undefined, mount.name].includes(toVolumeMount(it, true, user)?.name),
+  );
   const recorded = hasUsed ? copies.find((copy) => copy.nodeId === nodeId) : undefined;
   const written = copies.filter(({ writer }) => writer === key);
   return recorded ?? written.sort((left, right) => right.usedAt - left.usedAt)[0];

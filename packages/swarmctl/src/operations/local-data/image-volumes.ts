@@ -107,8 +107,10 @@ export async function listRunningContainers(
 }
 
 /** swarmd names these volumes after their task. Under Docker's agent, the engine gives them random names. */
-function isAnonymous({ id, nodeId }: Task, name: string): boolean {
-  return name.startsWith(`swarmkit.${nodeId}.${id}.`) || anonymousVolumeName.test(name);
+function isAnonymous({ id }: Task, name: string): boolean {
+  return (
+    (name.startsWith("swarmkit.") && name.split(".")[2] === id) || anonymousVolumeName.test(name)
+  );
 }
 
 function findOuterVolume(
