@@ -85,3 +85,14 @@ test("a replica stays with its own directory when it mounts a share that it once
   const { log } = await runSequence({ seed: 930_179, steps });
   expect(log.at(log.indexOf("$ service ps staging_db") + 1)).not.toMatch(/RUNNING.* h3/);
 });
+
+test("a new service does not start apart from a volume that is being restored on a lost host", async () => {
+  const steps = [
+    ...[`${create} app --volume data:/a --backup-method live box`, "backup run -d app", "wait 4"],
+    ...["backup restore app --node h1 -d", "await activation", "leave h1"],
+    `${create} db --sticky-volumes --volume logs:/a box`,
+    ...[`${create} web --volume data:/a --volume logs:/b box`, "rejoin h1", "wait 20"],
+  ];
+  const { log } = await runSequence(toBackupSequence(970_049, steps));
+  expect(log.join("\n")).toMatch(/^data current$/m);
+});

@@ -91,6 +91,7 @@ function findHold(
     const used = mounted.filter((it) => mountsData(it, held));
     if (used.length === 0) return false;
     if (ownerOf(view, user)?.id === held.serviceId) return true;
+    if (nodeId === undefined && meansHeldVolume(view, user, held)) return true;
     const site = nodeId ?? findDataNode(view, user)?.nodeId ?? sharedSite;
     const hostname = view.get("node", site)?.description?.hostname;
     const own = used.map((it) => copyOn(view, it, site));
@@ -100,6 +101,14 @@ function findHold(
         (!copy.apartIds.includes(site) && own.some((it) => overlaps(it, copy))),
     );
   });
+}
+
+/** A task whose other data is elsewhere could start there on an empty volume, which would then outrank the restored one. */
+function meansHeldVolume(view: ReadView, user: VolumeUser, held: HeldData): boolean {
+  return bindingsOf(view, user).some(
+    ({ location, name, place }) =>
+      location && name === held.name && held.copies.some((it) => it.hostname === place?.hostname),
+  );
 }
 
 /** Returns a task that may still be using one of the restore's copies. */
