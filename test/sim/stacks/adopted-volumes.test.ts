@@ -18,7 +18,8 @@ test("an adopted anonymous volume stays with its service, and only its stack may
   for (const web of [{}, { volumes: ["/state/"] }, {}]) {
     await world.deploy("shop", { web }, shop);
     expect(sources()).toEqual([name]);
-    await world.ctl("stack rm shop", shop);
+    const { exitCode, stderr } = await world.run({ line: "stack rm shop", user: shop });
+    expect([exitCode, stderr]).toEqual([0, expect.stringContaining(`true, name: ${name}`)]);
   }
   const named = { app: { volumes: ["kept:/state"] } };
   const volumes = { kept: { external: true, name } };

@@ -2,7 +2,7 @@
 
 import { currentOf, listLeftCopies } from "@swarmkit/spec/data-model";
 import { toHostName } from "@swarmkit/spec/directories";
-import { projectRequestPrefix } from "@swarmkit/spec/local-data-operations";
+import { listAdoptedVolumes, projectRequestPrefix } from "@swarmkit/spec/local-data-operations";
 import { inTurns } from "../../base/in-turns.ts";
 import { ignoring } from "../../client/rpc-error.ts";
 import { askEngine } from "../../operations/ask-engine.ts";
@@ -27,6 +27,7 @@ export async function releaseNames(
     ({ spec }) => spec.task.container?.mounts ?? [],
   );
   if (mounts.every((it) => it.readonly)) return;
+  warnOfAdoptedVolumes(context, stack, before);
   const blocked = await warnOfOldCopies(context, stack);
   if (((await identifyUser(context))?.grant?.role ?? "admin") !== "admin") return;
   const nodes = before.nodes
@@ -40,6 +41,16 @@ export async function releaseNames(
       AbortSignal.timeout(answerMsMax),
     ).catch(() => undefined),
   );
+}
+
+/** Compose has forgotten the anonymous volumes of the containers that the stack has replaced. */
+function warnOfAdoptedVolumes(context: CommandContext, stack: string, before: Present): void {
+  const volumes = ofStack(before.services, stack).flatMap(({ spec }) => listAdoptedVolumes(spec));
+  const warnings = volumes.map(({ name, path, service }) => ({
+    reason: `Compose would start ${service} with an empty ${path}, because its files are in an anonymous volume`,
+    remedy: `before you return to Compose, mount 'kept:${path}' and declare 'volumes: {kept: {external: true, name: ${name}}}'`,
+  }));
+  printFindings(context, warnings);
 }
 
 /** Returns the hosts on which Compose would start with an old copy. They keep the names that they have reserved. */
