@@ -53,11 +53,11 @@ const risky = [
   ],
   ["drop:db:/data", [create(data), update("--mount-rm /data")]],
   ["drop:db:/data", [create(data), update("--mount-rm /data --protect-data=false")]],
-  ["drop:db:/data", [create("--volume /data"), "service scale -d db=2"]],
-  ["drop:db:/data", [create(`${data} --replicas-max-per-node 1`), "service scale -d db=2"]],
+  ["split:db:/data", [create("--volume /data"), "service scale -d db=2"]],
+  ["split:db:/data", [create(`${data} --replicas-max-per-node 1`), "service scale -d db=2"]],
   ["drop:db:/data", [create(data), update("--volume other:/data --mount-role /data=scratch")]],
   [
-    "drop:shop_db:/d",
+    "split:shop_db:/d",
     [
       deploy({ db: db("data:/d") }),
       deploy({ db: { ...db("data:/d"), deploy: { mode: "global" } } }),

@@ -24,7 +24,6 @@ import { listVolumeMounts, slotOfService } from "../local-data/volume-mounts.ts"
 import { formatShellLine } from "../parse/index.ts";
 import { splitMark } from "../pods/members.ts";
 import { programOf } from "../pods/writers.ts";
-import { mountRolesPolicy } from "../policies/data-policies.ts";
 import { isUnusedCopy } from "../records/volume-copies.ts";
 import { stackOf } from "../stack/labels.ts";
 import {
@@ -286,11 +285,12 @@ function findEmptyReplicas(
     .filter(staysBehind)
     .map(({ mount }) => targetOf(mount))
     .map((place) => ({
-      kind: "drop",
+      kind: "split",
       code: "dropped-volume",
       place,
       reason: `the new tasks of ${name} would serve requests without the files that its only replica has at ${place}`,
-      remedy: `run one replica or, if those files do not matter, set the label ${mountRolesPolicy.label}=${place}=scratch`,
+      remedy:
+        "run one replica, unless each is meant to have files of its own; the first one keeps its files in either case",
       isOnlyRisk: true,
     }));
 }

@@ -2,8 +2,8 @@
 
 import { formatShellLine } from "../parse/index.ts";
 
-/** `drop` takes data away from a replica, `share` adds a writer, and `replace` overwrites data. */
-export type RiskKind = "drop" | "share" | "replace";
+/** `drop` takes data away from a replica, `share` adds a writer, `split` adds replicas without the data, and `replace` overwrites it. */
+export type RiskKind = "drop" | "share" | "split" | "replace";
 
 /** A difference between a replica's data before and after a change. */
 export interface DataChange {
