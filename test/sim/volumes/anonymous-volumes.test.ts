@@ -8,15 +8,13 @@ import {
   toDockerService,
 } from "../../../packages/spec/src/docker/index.ts";
 import { writeJson } from "../../../packages/spec/src/template/index.ts";
-import type { Handlers } from "../../../packages/swarmctl/src/testing/fake-client.ts";
-import type { UserPrincipal } from "../../../packages/swarmd/src/core/model/principal.ts";
 import {
   planUpdate,
   stopsFirst,
 } from "../../../packages/swarmd/src/core/orchestrator/update/update-plan.ts";
 import { aUser } from "../../../packages/swarmd/src/testing/access-world.ts";
 import { present } from "../engine/present.ts";
-import { ReplicaWorld } from "../safe-data/replica-world.ts";
+import { AnonymousWorld } from "./anonymous-world.ts";
 
 const declared = { image: "box", volumes: ["/a"] };
 const fromImage = { image: "store-a" };
@@ -25,87 +23,7 @@ const safe = "cluster update --defaults safe";
 const perSlot = { name: "shop_data-{{.Task.Slot}}" };
 const schedule = "service update shop_db --backup @yearly --backup-method live";
 
-class World extends ReplicaWorld {
-  /** What a client is told about its caller. */
-  role = "admin";
-
-  constructor() {
-    super(1);
-    for (const host of this.hosts) {
-      host.unwatch();
-      host.node.imageVolumes.set(fromImage.image, ["/a"]);
-      host.node.imageVolumes.set("nested", ["/a/db"]);
-      host.node.imageVolumes.set("moved", ["/b"]);
-      host.node.imageVolumes.set("both", ["/a", "/b"]);
-    }
-  }
-
-  protected override extendHandlers(handlers: Handlers): Handlers {
-    const WhoAmI = () => ({ user: { grant: { role: this.role } } });
-    return super.extendHandlers({ ...handlers, WhoAmI });
-  }
-
-  async ctl(...lines: readonly string[]): Promise<string> {
-    let output = "";
-    for (const line of lines) {
-      const { exitCode, stderr, stdout } = await this.run({ line });
-      expect(exitCode, `${line}: ${stderr}`).toBe(0);
-      output += stdout + stderr;
-      await this.wait(3000);
-    }
-    return output;
-  }
-
-  async attempt(services: object, data: object = {}, user?: UserPrincipal) {
-    const files = { "compose.yaml": JSON.stringify({ services, volumes: { data } }) };
-    const line = "stack deploy --resolve-image never shop";
-    const result = await this.run({ line, files, ...(user && { user }) });
-    await this.wait(3000);
-    return result;
-  }
-
-  async deploy(services: object, data: object = {}, user?: UserPrincipal): Promise<string> {
-    const { exitCode, stderr, stdout } = await this.attempt(services, data, user);
-    expect(exitCode, stderr).toBe(0);
-    return stdout + stderr;
-  }
-
-  /** The running containers, by slot, with the volume that each has at the target. */
-  list(target = "/a") {
-    return this.hosts
-      .flatMap(({ agent, name, node }) =>
-        [...agent.tasks.values()]
-          .filter(({ state }) => state === "RUNNING")
-          .map(({ task }) => {
-            const source = node.dataOf(task).find((it) => it.target === target)?.source ?? "";
-            return { host: name, node, source, task };
-          }),
-      )
-      .sort((left, right) => left.task.slot - right.task.slot);
-  }
-
-  get taskIds(): readonly string[] {
-    return this.list().map(({ task }) => task.id);
-  }
-
-  /** Returns the files of each replica afterwards. */
-  write(name: string, target = "/a") {
-    for (const { node, source, task } of this.list(target))
-      node.write(source, { [name]: `${task.slot} ${task.nodeId}` });
-    return this.read(target);
-  }
-
-  read(target = "/a") {
-    return this.list(target).map(({ node, source }) => node.read(source));
-  }
-
-  async crash(): Promise<void> {
-    for (const { agent } of this.hosts) agent.loseAll();
-    await this.wait(20_000);
-  }
-}
-
-const changes: Readonly<Record<string, (world: World, db: object) => Promise<unknown>>> = {
+const changes: Readonly<Record<string, (world: AnonymousWorld, db: object) => Promise<unknown>>> = {
   "a crash": (world) => world.crash(),
   "an update": (world, db) => world.deploy({ db: { ...db, user: "al" } }),
   "a forced update and its rollback": (world) =>
@@ -124,7 +42,7 @@ test.each(
     Object.keys(changes).flatMap((change) => [true, false].map((isNew) => ({ change, db, isNew }))),
   ),
 )("$db.image keeps its files through $change (deployed as safe: $isNew)", async (given) => {
-  const world = new World();
+  const world = new AnonymousWorld();
   const db = { ...given.db, scale: 2 };
   if (given.isNew) await world.ctl(safe);
   const output = await world.deploy({ db });
@@ -140,7 +58,7 @@ test.each(
 });
 
 test.each(kinds)("$image keeps its files after a switch back to Docker's defaults", async (db) => {
-  const world = new World();
+  const world = new AnonymousWorld();
   await world.ctl(safe);
   await world.deploy({ db });
   const [files, ids] = [world.write("row"), world.taskIds];
@@ -154,7 +72,7 @@ test.each(kinds)("$image keeps its files after a switch back to Docker's default
 test.each([1, 2, 3, 4, 5, 6, 7])(
   "swarmd can crash before change %i of a handover",
   async (count) => {
-    const world = new World();
+    const world = new AnonymousWorld();
     await world.deploy({ db: fromImage });
     const files = world.write("row");
     await world.ctl(safe);
@@ -167,7 +85,7 @@ test.each([1, 2, 3, 4, 5, 6, 7])(
 test.each(kinds)(
   "$image moves and is saved with its files, once it has restarted",
   async (kind) => {
-    const world = new World();
+    const world = new AnonymousWorld();
     await world.deploy({ db: kind });
     const files = world.write("row");
     await world.ctl(safe, schedule);
@@ -195,7 +113,7 @@ test.each(
 )(
   "a named volume gets the files of $scale $state replicas of $kind.image",
   async ({ kind, scale, state }) => {
-    const world = new World();
+    const world = new AnonymousWorld();
     if (state !== "switched") await world.ctl(safe);
     await world.deploy({ db: { ...kind, scale } });
     const files = world.write("row");
@@ -215,7 +133,7 @@ test.each(
 test.each([1, 2, 3, 4, 5, 6, 7, 8])(
   "swarmd can crash before change %i of a takeover",
   async (count) => {
-    const world = new World();
+    const world = new AnonymousWorld();
     await world.ctl(safe);
     await world.deploy({ db: fromImage });
     const files = world.write("row");
@@ -226,7 +144,7 @@ test.each([1, 2, 3, 4, 5, 6, 7, 8])(
 );
 
 test("a sidecar, and each task of a global service, keep their own files", async () => {
-  const world = new World();
+  const world = new AnonymousWorld();
   const side = { ...fromImage, network_mode: "service:db" };
   await world.deploy({ db: { ...declared, deploy: { mode: "global" } }, side });
   const files = [world.write("main"), world.write("side", "@side:/a")];
@@ -237,7 +155,7 @@ test("a sidecar, and each task of a global service, keep their own files", async
 });
 
 test.each(kinds)("scratch space of $image is not kept", async (kind) => {
-  const world = new World();
+  const world = new AnonymousWorld();
   await world.ctl(safe);
   const db = { ...kind, deploy: { labels: { "swarmkit.ts.mounts": "/a=scratch" } } };
   await world.deploy({ db });
@@ -247,7 +165,7 @@ test.each(kinds)("scratch space of $image is not kept", async (kind) => {
 });
 
 test("a deployer keeps its stack's volumes, and reaches no others", async () => {
-  const world = new World();
+  const world = new AnonymousWorld();
   const [shop, bank] = [aUser({ stacks: ["shop"] }), aUser({ stacks: ["bank"] })];
   await world.ctl(safe);
   await world.deploy({ db: fromImage }, {}, shop);
@@ -277,7 +195,7 @@ test("a deployer keeps its stack's volumes, and reaches no others", async () => 
 });
 
 test("the backup of an anonymous volume that is not kept fails", async () => {
-  const world = new World();
+  const world = new AnonymousWorld();
   await world.deploy({ db: declared });
   await world.ctl(schedule);
   expect((await world.run({ line: "backup run shop_db" })).exitCode).not.toBe(0);
@@ -285,7 +203,7 @@ test("the backup of an anonymous volume that is not kept fails", async () => {
 });
 
 test("an adopted volume's files go to the first of several replicas", async () => {
-  const world = new World();
+  const world = new AnonymousWorld();
   const stack = "com.docker.stack.namespace=shop";
   const mount = `source=${"ab".repeat(32)},target=/a,volume-label=${stack}`;
   await world.ctl(`service create --name shop_db --label ${stack} --mount ${mount} box`);
@@ -299,7 +217,7 @@ test("an adopted volume's files go to the first of several replicas", async () =
 });
 
 test("a removed stack comes back with the files of its backup", async () => {
-  const world = new World();
+  const world = new AnonymousWorld();
   const labels = { "swarmkit.ts.backup": "@yearly", "swarmkit.ts.backup-method": "live" };
   const db = { ...fromImage, volumes: ["/b"], deploy: { labels } };
   await world.ctl(safe);
@@ -318,7 +236,7 @@ test("a removed stack comes back with the files of its backup", async () => {
 });
 
 test("the Docker API shows the mounts as they were written, and its updates keep the others", async () => {
-  const world = new World();
+  const world = new AnonymousWorld();
   await world.ctl(safe);
   await world.deploy({ db: { ...fromImage, volumes: ["/b"] } });
   const service = present(world.findService("shop_db"), "shop_db");
@@ -336,7 +254,7 @@ test("the Docker API shows the mounts as they were written, and its updates keep
 });
 
 test("a task that learns of the switch only when it must stop hands its files over", async () => {
-  const world = new World();
+  const world = new AnonymousWorld();
   await world.deploy({ db: declared });
   const files = world.write("row");
   const { agent } = present(
@@ -353,7 +271,7 @@ test("a task that learns of the switch only when it must stop hands its files ov
 test.each(["/a", "data:/a"])(
   "a global service's tasks take turns on %s, although its order is start-first",
   async (volume) => {
-    const world = new World();
+    const world = new AnonymousWorld();
     await world.ctl(
       `service create --name db --mode global --update-order start-first --volume ${volume} box`,
     );
@@ -367,7 +285,7 @@ test.each(["/a", "data:/a"])(
 );
 
 test("with Docker's defaults, each refusal's advice leads the files to a named volume", async () => {
-  const world = new World();
+  const world = new AnonymousWorld();
   await world.deploy({ db: declared });
   const files = world.write("row");
   const db = { ...declared, volumes: ["data:/a"] };
@@ -384,7 +302,7 @@ test("with Docker's defaults, each refusal's advice leads the files to a named v
 });
 
 test("an image with too many volumes fails alone", async () => {
-  const world = new World();
+  const world = new AnonymousWorld();
   const paths = Array.from({ length: 65 }, (_, index) => `/v${index}`);
   for (const { node } of world.hosts) node.imageVolumes.set("many", paths);
   const create = "service create --constraint node.hostname==h1 --restart-condition none --name";
@@ -394,7 +312,7 @@ test("an image with too many volumes fails alone", async () => {
 });
 
 test("a deployer does not learn of the data that a name has had outside its stack", async () => {
-  const world = new World();
+  const world = new AnonymousWorld();
   await world.ctl(safe, "service create --name shop_db --volume payroll:/a box");
   world.write("row");
   await world.ctl("service rm shop_db");
@@ -408,7 +326,7 @@ test.each([
   { create: "store-a", image: "nested", wayOn: "--volume /a/db --accept-risk drop:db:/a" },
   { create: "store-a", image: "moved", wayOn: "--volume /b" },
 ])("a new VOLUME does not take the place of files: $create to $image", async (given) => {
-  const world = new World();
+  const world = new AnonymousWorld();
   await world.ctl(safe, `service create --name db ${given.create}`);
   const files = world.write("db/row");
   const update = `service update db --image ${given.image}`;
@@ -429,7 +347,7 @@ test.each([
 ])(
   "an image may change its volumes if no files are left behind: $image",
   async ({ file, image }) => {
-    const world = new World();
+    const world = new AnonymousWorld();
     await world.ctl(safe, "service create --name db store-a");
     const files = file ? world.write(file) : [{}];
     await world.ctl(`service update db --image ${image}`, "service rollback db");
@@ -438,7 +356,7 @@ test.each([
 );
 
 test("a rollback returns a replica to its files after another one has accepted the new VOLUME", async () => {
-  const world = new World();
+  const world = new AnonymousWorld();
   await world.ctl(safe, "service create --name db --replicas 2 --volume d{{.Task.Slot}}:/a box");
   world.list()[1]?.node.write("d2", { "db/row": "2" });
   await world.run({ line: "service update db --image nested --update-parallelism 0" });
@@ -447,7 +365,7 @@ test("a rollback returns a replica to its files after another one has accepted t
 });
 
 test("both lists, and a deployer, tell the truth about a volume that is no longer mounted", async () => {
-  const world = new World();
+  const world = new AnonymousWorld();
   const user = aUser({ stacks: ["shop"] });
   await world.ctl(safe);
   await world.deploy({ db: { image: "box", volumes: ["data:/a"] } });
@@ -463,7 +381,7 @@ test("both lists, and a deployer, tell the truth about a volume that is no longe
 });
 
 test("a prune leaves the old copy that a move has left of protected data", async () => {
-  const world = new World();
+  const world = new AnonymousWorld();
   await world.ctl(safe, "service create --name db store-a");
   const [[files], { host, node, source }] = [world.write("row"), present(world.list()[0], "db")];
   await world.ctl(`service move db.1 ${host === "h3" ? "h2" : "h3"}`);
@@ -473,7 +391,7 @@ test("a prune leaves the old copy that a move has left of protected data", async
 });
 
 test("a deployment that moves a VOLUME rolls back, and its advice takes the files along", async () => {
-  const world = new World();
+  const world = new AnonymousWorld();
   await world.ctl(safe);
   await world.deploy({ db: fromImage });
   const files = world.write("row");
@@ -487,7 +405,7 @@ test("a deployment that moves a VOLUME rolls back, and its advice takes the file
 });
 
 test("a move does not say that an image's volume stays behind if the node lists no containers", async () => {
-  const world = new World();
+  const world = new AnonymousWorld();
   await world.ctl(safe, "service create --name db store-a");
   const { host, node } = present(world.list()[0], "db");
   const call = node.call.bind(node);
@@ -499,7 +417,7 @@ test("a move does not say that an image's volume stays behind if the node lists 
 });
 
 test("a service gains a mount after a named volume has got its files", async () => {
-  const world = new World();
+  const world = new AnonymousWorld();
   await world.ctl(safe);
   await world.deploy({ db: fromImage });
   const files = world.write("row");

@@ -1,0 +1,86 @@
+// Hosts whose images declare volumes, with the steps that deploy a service and read its files.
+
+import { expect } from "vitest";
+import type { Handlers } from "../../../packages/swarmctl/src/testing/fake-client.ts";
+import type { UserPrincipal } from "../../../packages/swarmd/src/core/model/principal.ts";
+import { ReplicaWorld } from "../safe-data/replica-world.ts";
+
+export class AnonymousWorld extends ReplicaWorld {
+  /** What a client is told about its caller. */
+  role = "admin";
+
+  constructor() {
+    super(1);
+    for (const host of this.hosts) {
+      host.unwatch();
+      host.node.imageVolumes.set("store-a", ["/a"]);
+      host.node.imageVolumes.set("nested", ["/a/db"]);
+      host.node.imageVolumes.set("moved", ["/b"]);
+      host.node.imageVolumes.set("both", ["/a", "/b"]);
+    }
+  }
+
+  protected override extendHandlers(handlers: Handlers): Handlers {
+    const WhoAmI = () => ({ user: { grant: { role: this.role } } });
+    return super.extendHandlers({ ...handlers, WhoAmI });
+  }
+
+  async ctl(...lines: readonly string[]): Promise<string> {
+    let output = "";
+    for (const line of lines) {
+      const { exitCode, stderr, stdout } = await this.run({ line });
+      expect(exitCode, `${line}: ${stderr}`).toBe(0);
+      output += stdout + stderr;
+      await this.wait(3000);
+    }
+    return output;
+  }
+
+  async attempt(services: object, data: object = {}, user?: UserPrincipal) {
+    const files = { "compose.yaml": JSON.stringify({ services, volumes: { data } }) };
+    const line = "stack deploy --resolve-image never shop";
+    const result = await this.run({ line, files, ...(user && { user }) });
+    await this.wait(3000);
+    return result;
+  }
+
+  async deploy(services: object, data: object = {}, user?: UserPrincipal): Promise<string> {
+    const { exitCode, stderr, stdout } = await this.attempt(services, data, user);
+    expect(exitCode, stderr).toBe(0);
+    return stdout + stderr;
+  }
+
+  /** The running containers, by slot, with the volume that each has at the target. */
+  list(target = "/a") {
+    return this.hosts
+      .flatMap(({ agent, name, node }) =>
+        [...agent.tasks.values()]
+          .filter(({ state }) => state === "RUNNING")
+          .map(({ task }) => {
+            const source = node.dataOf(task).find((it) => it.target === target)?.source ?? "";
+            return { host: name, node, source, task };
+          }),
+      )
+      .sort((left, right) => left.task.slot - right.task.slot);
+  }
+
+  get taskIds(): readonly string[] {
+    return this.list().map(({ task }) => task.id);
+  }
+
+  /** Returns the files of each replica afterwards. */
+  write(name: string, target = "/a") {
+    for (const { node, source, task } of this.list(target))
+      node.write(source, { [name]: `${task.slot} ${task.nodeId}` });
+    return this.read(target);
+  }
+
+  read(target = "/a") {
+    return this.list(target).map(({ node, source }) => node.read(source));
+  }
+
+  async crash(): Promise<void> {
+    for (const { agent } of this.hosts) agent.loseAll();
+    await this.wait(20_000);
+  }
+}
