@@ -158,9 +158,10 @@ describe.runIf(isPossible)("a project's directory", () => {
     );
     const saved = write();
     await ctl("backup run notes_web");
-    const later = write();
+    write();
     await ctl("backup restore notes_web");
-    expect([await read("/data/value"), await read("/state.db")]).toEqual([saved, later]);
+    // The earlier backups had the single file, so it has an archive beside the dump.
+    expect([await read("/data/value"), await read("/state.db")]).toEqual([saved, saved]);
   });
 
   test("is left alone by a verification, which has no network", verifyDump);

@@ -23,7 +23,7 @@ const composeFile = `services:
   db:
     image: postgres:17
     pull_policy: never
-    command: sh -c 'echo host all all all trust >/hba; eval "$$(cat /entrypoint.sh) -c hba_file=/hba"'
+    command: sh -c 'echo host all all all trust >/tmp/hba; eval "$$(cat /entrypoint.sh) -c hba_file=/tmp/hba"'
     environment: {POSTGRES_USER: notes, POSTGRES_PASSWORD_FILE: /etc/hostname}
     volumes: [pg:/var/lib/postgresql/data]
     restart: always
