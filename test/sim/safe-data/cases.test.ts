@@ -103,6 +103,11 @@ test.each([
     "file accept db /a=own replicas=2; safe; flags accept db /a=anonymous; wait 6; ctl yes service move shop_db.1 h2; file accept db replicas=1",
     { reverted: 1 },
   ],
+  [
+    "two replicas' dumps do not go into one share without --force",
+    "safe; file accept db /a=part method=dump replicas=2; backup db; file accept db /a=/mnt/share/files roles=/a=shared; wait 6; restore yes db first",
+    { saved: 1, restored: 0 },
+  ],
 ])("%s", async (_, steps, counts) => {
   const scenario = await runSequence({ seed: 1, steps: steps.split("; ") });
   expect(scenario.counts).toMatchObject(counts);

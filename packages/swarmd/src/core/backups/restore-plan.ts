@@ -81,15 +81,14 @@ export function planLoad(request: RestoreRequest, backup: BackupEntry): Outcome<
   return succeed({ loads: toLoads(assignments), notes: [...all] });
 }
 
-/**
- * A copy gets one archive or dump. Replicas that had separate data on one node may mount the same copy now. A dump does
- * not say where it was taken from, so two dumps of protected data count as separate.
- */
-function describeMerges(
-  { view, service, restore }: RestoreRequest,
-  assignments: readonly Assignment[],
-): readonly string[] {
-  const comparesDumps = protectsData(view, service.spec) && !acceptsGaps(restore);
+/** A dump does not say where it was taken from, so two dumps of protected data count as separate. */
+export function isSoleDump({ view, service, restore }: RestoreRequest, data: Wanted): boolean {
+  const isDump = data.isEmptied === true && data.archive === undefined;
+  return isDump && protectsData(view, service.spec) && !acceptsGaps(restore);
+}
+
+/** A copy gets one archive or dump. Replicas that had separate data on one node may mount the same copy now. */
+function describeMerges(request: RestoreRequest, assignments: readonly Assignment[]): readonly string[] {
   // An archive's path has the slot, and then the name of the volume that was saved.
   const savedAs = ({ archive }: Wanted): string | undefined =>
     archive?.path.replace(/^\/[^.]*\.\d+\./, "");
@@ -100,7 +99,7 @@ function describeMerges(
       );
       const filled = first?.wanted.find(({ name }) => name === data.name);
       if (!filled || filled === data) return [];
-      const isDumped = comparesDumps && data.isEmptied && data.archive === undefined;
+      const isDumped = isSoleDump(request, data);
       if (!isDumped && savedAs(filled) === savedAs(data)) return [];
       return `replicas ${first?.slot} and ${slot} ${isDumped ? "have a dump each" : "had separate data"}, but share ${data.name} now, which can get only that of replica ${first?.slot}`;
     }),
