@@ -108,6 +108,26 @@ test.each([
     "safe; file accept db /a=part method=dump replicas=2; backup db; file accept db /a=/mnt/share/files roles=/a=shared; wait 6; restore yes db first",
     { saved: 1, restored: 0 },
   ],
+  [
+    "a constraint that brings two writers together needs consent",
+    "file accept db /a=own host=h1; file accept web /a=own host=h3; safe; file accept web host=any",
+    { accepted: 1 },
+  ],
+  [
+    "a new writer needs consent while the old one is being updated",
+    "safe; file accept db /a=spare; file accept web /a=spare; file yes db rollback; file accept db /a=spare:ro",
+    { accepted: 2 },
+  ],
+  [
+    "an old copy returns to a directory that is only read",
+    "file accept db /a=own /c=/srv/photos:ro; safe; flags accept db /c=none /a=/srv/photos; wait 12; undo; deploy yes",
+    { reverted: 2 },
+  ],
+  [
+    "data that was last only read becomes an old copy",
+    "safe; file accept db /a=/srv/files; file accept db /a=/srv/files:ro; file accept db /a=own",
+    { accepted: 0 },
+  ],
 ])("%s", async (_, steps, counts) => {
   const scenario = await runSequence({ seed: 1, steps: steps.split("; ") });
   expect(scenario.counts).toMatchObject(counts);

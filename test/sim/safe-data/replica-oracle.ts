@@ -245,12 +245,16 @@ export class ReplicaOracle {
       const writes = this.#disks.read(owner.host, mount.location);
       const sight = { ...owner, ...mount, writes };
       const before = this.#sights.get(keyOf(sight));
-      // The user may replace files that no replica writes to, as with a site's build, or choose another host's.
+      // The user may replace files that no replica writes to, as with a site's build, or send a reader to another host's.
       const isInput =
-        before && !this.#isWritten(before) && (before.host === owner.host || owner.isPinned);
+        before &&
+        (before.host === owner.host
+          ? !this.#isWritten(before)
+          : !before.isWritable && owner.isPinned);
       if (before !== undefined && !isInput) this.#compare(before, sight);
       if (this.#roleOf(owner.service, mount.path) === "scratch") {
         this.#sights.delete(keyOf(sight));
+        this.#consents.add(`${keyOf(sight)} scratch`);
         for (const write of writes) this.#kept.delete(write);
         continue;
       }
@@ -266,12 +270,14 @@ export class ReplicaOracle {
   #compare(before: Sight, after: Sight | undefined): void {
     const lost = before.writes.filter((write) => !after?.writes.includes(write));
     if (lost.length === 0) return;
-    if (this.#roleOf(before.service, before.path) === "scratch") {
+    const isRemounted = after?.source !== before.source;
+    // One change may remove both a scratch mount and its mark.
+    const wasScratch = isRemounted && this.#consents.has(`${keyOf(before)} scratch`);
+    if (wasScratch || this.#roleOf(before.service, before.path) === "scratch") {
       for (const write of lost) this.#kept.delete(write);
       return;
     }
     const message = `${keyOf(before)} had ${lost.join(", ")} in ${describe(before)}, and now has ${after ? describe(after) : "no mount"}`;
-    const isRemounted = after?.source !== before.source;
     const displaced = before.isWritable ? { displaced: { ...before, writes: lost } } : {};
     this.#doubt({ rule: "sight", keys: [keyOf(before)], message, isRemounted, ...displaced });
   }

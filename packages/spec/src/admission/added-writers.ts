@@ -39,6 +39,7 @@ export function findAddedWriters(
     ...listCowriters(change.after, mount, proposal).flatMap(
       (other) => judgeCowriter(change, mount, other, proposal) ?? [],
     ),
+    ...findLeavingWriters(change, mount, proposal),
   ]);
 }
 
@@ -160,11 +161,18 @@ function judgeCowriter(
     listSharedWrites(after, other.spec).some(
       (it) => it.areRivals && it.own.mount.source === mount.source,
     );
-  const isAdded = !wrote(before?.spec) || (areRivals && !isActive(before?.spec));
+  const partner = proposal.services.get(other.spec.annotations.name);
+  const canMeet = (one: ServiceSpec, its: ServiceSpec): boolean =>
+    !proposal.eligibleNodes(one).isDisjointFrom(proposal.eligibleNodes(its));
+  const comeTogether =
+    before !== undefined &&
+    isOnHost(mount) &&
+    canMeet(after, other.spec) &&
+    !canMeet(before.spec, partner?.before?.spec ?? other.spec);
+  const isAdded = !wrote(before?.spec) || comeTogether || (areRivals && !isActive(before?.spec));
   const isSameStack = stackOf({ spec: after }) === stackOf(other);
   const warning = describeWarning(after, mount, other, { areRivals, isSameStack }, proposal);
   // Different programs that arrive in one file are meant to share. A client without an intent sends a file in pieces.
-  const partner = proposal.services.get(other.spec.annotations.name);
   const arriveTogether =
     proposal.facts.intent === undefined
       ? isSameStack && stackOf(other) !== undefined && before === undefined
@@ -179,6 +187,40 @@ function judgeCowriter(
     isOnlyRisk: true,
   };
   return { ...found, kind: isRisk ? "share" : undefined, place: targetOf(mount) };
+}
+
+/** Returns what each updated service stops writing to. A pod that hands its data over is removed first. */
+const listLeft = cacheByIdentity((proposal: Proposal) =>
+  [...proposal.services.values()].flatMap(({ after, before, isReplaced }) => {
+    if (before === undefined || isReplaced || !isActive(before.spec)) return [];
+    const kept = listWrittenSources(after);
+    return listWritten(before.spec, proposal)
+      .flatMap(listSources(before.spec))
+      .flatMap((source) => (overlaps(source, kept) ? [] : { spec: before.spec, source }));
+  }),
+);
+
+/** The services of one deployment change at the same time, so a new writer can start before the old one has stopped. */
+function findLeavingWriters(
+  { after, before, name }: ProposedService,
+  mount: Mount,
+  proposal: Proposal,
+): readonly DataChange[] {
+  const written = before ? listWrittenSources(before.spec) : [];
+  const added = listSources(after)(mount).filter((it) => !overlaps(it, written));
+  const other = listLeft(proposal).find(({ source }) => overlaps(source, added))?.spec;
+  if (!other || !isActive(after) || (isOnHost(mount) && areApart(after, other, proposal)))
+    return [];
+  return [
+    {
+      kind: "share",
+      code: "second-writer",
+      place: targetOf(mount),
+      reason: `service ${name} could start to write to ${describeSource(mount)} before ${other.annotations.name} has stopped, and two writers can corrupt the data`,
+      remedy: `first deploy only the change of ${other.annotations.name}`,
+      isOnlyRisk: true,
+    },
+  ];
 }
 
 /** The kinds of sharing that are rarely intended, and so are reported for any service. */

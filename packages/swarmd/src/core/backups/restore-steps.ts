@@ -11,7 +11,7 @@ import {
   toDumpPath,
   toKept,
 } from "@swarmkit/spec/backups";
-import { copyOn, listData, sharedSite, userOfSlot } from "@swarmkit/spec/data-model";
+import { copyOn, listMounted, sharedSite, userOfSlot } from "@swarmkit/spec/data-model";
 import type { HostName } from "@swarmkit/spec/directories";
 import { listFeatures } from "@swarmkit/spec/features";
 import { repeatableActivationFeature, slotKey } from "@swarmkit/spec/local-data";
@@ -135,7 +135,7 @@ export function storeSteps(
 /** Returns an error if an update has taken some of the restored data away from the service. */
 export function checkMounts({ view, service, restore }: RestoreRequest): Refusal | undefined {
   const writes = (slot: number, name: string): boolean =>
-    listData(userOfSlot(view, service, slot)).some(
+    listMounted(userOfSlot(view, service, slot)).some(
       (it) => it.name === name && (it.isWritable || restore.oldCopy !== ""),
     );
   const dropped = restore.steps.find(({ name, users }) =>

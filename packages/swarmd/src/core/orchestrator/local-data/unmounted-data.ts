@@ -37,7 +37,9 @@ function compareMounts(store: Batch, before: Service, after: Service | undefined
   const service = before.spec.annotations.name;
   // A slot that has been scaled away returns to its data, for as long as the mounts stay.
   const slots = listSlotRecords(store, service).map(({ slot }) => slot);
-  const mounted = new Set(after && listMountings(store, after, slots).map(({ name }) => name));
+  // Data that is only read stays noted, because nothing notes the end of a read-only mount.
+  const written = after ? listMountings(store, after, slots).filter((it) => it.isWritable) : [];
+  const mounted = new Set(written.map(({ name }) => name));
   for (const key of [...mounted].map((name) => unmountedKey(name, service)))
     if (findRecord(store, unmountedRecords, key))
       store.update((tx) => removeRecord(tx, unmountedRecords, key));
