@@ -128,6 +128,26 @@ test.each([
     "safe; file accept db /a=/srv/files; file accept db /a=/srv/files:ro; file accept db /a=own",
     { accepted: 0 },
   ],
+  [
+    "a second writer of a share needs consent on any host",
+    "safe; file accept db /c=/mnt/share/files host=h1; file accept web /a=/mnt/share/files host=h3",
+    { accepted: 1 },
+  ],
+  [
+    "a renamed service with only an image's volume needs consent",
+    "safe; file accept db image=store; wait 6; file accept db rename=store",
+    { accepted: 1 },
+  ],
+  [
+    "an image's volume that starts anew on another host leaves an old copy",
+    "safe; file accept db /b=anonymous image=store host=h2; file accept db /b=none host=h1; wait 6",
+    { accepted: 1 },
+  ],
+  [
+    "a reader does not wait for a volume that has never had files",
+    "safe; file accept web /c=own host=h2; file yes web remove; file accept db /a=./data /c=own:ro",
+    { started: 2 },
+  ],
 ])("%s", async (_, steps, counts) => {
   const scenario = await runSequence({ seed: 1, steps: steps.split("; ") });
   expect(scenario.counts).toMatchObject(counts);

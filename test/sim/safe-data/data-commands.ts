@@ -154,6 +154,14 @@ export class DataCommands {
     const isElsewhere = (it: Sight) =>
       it.service === service && it.path !== displaced.path && overlaps(it.source, source ?? "");
     if (source === undefined || replicas.sights.some(isElsewhere)) return;
+    // The data returns to a volume of its name, where the oracle does not see it if that is now scratch space.
+    const isScratch = (name: string) =>
+      this.#world
+        .listMounts(name)
+        .some(
+          (it) => it.source === displaced.source && this.#world.roleOf(name, it.path) === "scratch",
+        );
+    if (this.#world.services.some(({ spec }) => isScratch(spec.annotations.name))) return;
     const line = `volume revert ${Name} --node ${Node}`;
     const { exitCode, stdout } = await this.#user.run(line, "accept");
     if (exitCode !== 0) throw new Violation("undo", `${describe(displaced)} cannot be put back`);
@@ -166,7 +174,10 @@ export class DataCommands {
   }
 
   /** Whether a service or a replica that does not run yet, or any more, mounts the data. */
-  #isAwaited({ location, replica, service }: Sight): boolean {
+  #isAwaited({ location, path, replica, service, source }: Sight): boolean {
+    // The files of a task that predates the switch pass to the kept volume of their path.
+    const isKept = (mount: { path: string; source: string }) =>
+      source === "" && mount.path === path && mount.source.startsWith(`${service}-anon.`);
     const isIdle = (it: Service) =>
       it.spec.annotations.name === service && !this.#world.replicas.isRunning(replica);
     return this.#world.services.some(
@@ -174,7 +185,7 @@ export class DataCommands {
         (!this.#world.isSettled(it) || it.spec.replicated?.replicas === 0 || isIdle(it)) &&
         this.#world
           .listMounts(it.spec.annotations.name)
-          .some(({ source }) => overlaps(source, location)),
+          .some((mount) => overlaps(mount.source, location) || isKept(mount)),
     );
   }
 

@@ -78,7 +78,7 @@ export class ReplicaOracle {
   readonly #consents = new Set<string>();
   /** The writes that must stay on some disk. */
   readonly #kept = new Set<string>();
-  /** `REPLICA HOST SOURCE` for each copy that a replica has written to. */
+  /** `SLOT HOST SOURCE` for each copy that a replica has written to. */
   readonly #written = new Set<string>();
   readonly #doubts: Doubt[] = [];
   /** The writes that were made while the last change was under way. */
@@ -134,7 +134,8 @@ export class ReplicaOracle {
           previous.mounts.some((it) => it.source === mount.source));
       if (!isKnown) this.#checkJoined(container, mount, isFirst);
       this.#checkWriters(container, mount);
-      if (mount.isWritable) this.#written.add(`${replica} ${container.host} ${mount.source}`);
+      if (mount.isWritable)
+        this.#written.add(`${replica.slice(-1)} ${container.host} ${mount.source}`);
     }
     this.#running.add(container);
     this.#look(container);
@@ -208,6 +209,9 @@ export class ReplicaOracle {
   /** Call it after each step, since the user's answer is known only when the command has ended. */
   judge(): void {
     for (const container of this.#running) this.#look(container);
+    for (const sight of this.sights)
+      if (this.#roleOf(sight.service, sight.path) === "scratch")
+        this.#consents.add(`${keyOf(sight)} scratch`);
     const doubts = this.#doubts.splice(0);
     const open = doubts.filter(
       (it) => !it.keys.some((key) => this.#consents.has(key)) && !this.#isUnforeseen(it),
@@ -299,8 +303,8 @@ export class ReplicaOracle {
       (it) => it.host === host && !it.writes.some((write) => expected.includes(write)),
     );
     const seen = this.#disks.read(host, location);
-    // A replica may return to its own separate copy, and any host's files will do if no replica writes to them.
-    const isOwn = this.#written.has(`${replica} ${host} ${source}`);
+    // A slot may return to its separate copy, also under a new name, and any host's files will do if no replica writes to them.
+    const isOwn = this.#written.has(`${replica.slice(-1)} ${host} ${source}`);
     if (seen.length > 0 && (isOwn || !this.#isWritten(mount))) return;
     if (expected.length === 0 || isHeir || expected.some((write) => seen.includes(write))) return;
     const whose = used.length > 0 ? "its other users have" : "another host has";

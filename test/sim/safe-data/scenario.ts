@@ -162,7 +162,12 @@ export class Scenario {
     const before = world.startCount;
     const { exitCode } = await this.#user.run("cluster update --defaults safe", "yes");
     if (exitCode !== 0) throw new Violation("switch", "it fails");
+    const waiting = world.replicas.isProtecting
+      ? []
+      : world.services.filter((it) => !world.isSettled(it));
     world.replicas.protect();
+    // These writers date from before the switch too, although they have yet to start.
+    for (const { spec } of waiting) world.replicas.acceptWriters(spec.annotations.name);
     await world.wait(5000);
     if (isSettled && world.startCount > before) throw new Violation("switch", "it restarts a task");
   }

@@ -9,8 +9,9 @@ import {
   listParents,
   replicasPerNodeMax,
 } from "../local-data/directories.ts";
+import { isOnDiskOf, listDirectories } from "../local-data/directory-locator.ts";
 import { isLocalVolume } from "../local-data/local-volumes.ts";
-import { roleOf } from "../local-data/protection.ts";
+import { protectsData, roleOf } from "../local-data/protection.ts";
 import { slotTemplate } from "../local-data/volume-mounts.ts";
 import { listSharedWrites } from "../local-data/writers.ts";
 import { autoscaleOf } from "../policies/autoscale-policy.ts";
@@ -35,7 +36,7 @@ export function findAddedWriters(
   // A cluster volume states its own sharing.
   const mounts = listWritten(change.after, proposal).filter(({ type }) => type !== "CLUSTER");
   return mounts.flatMap((mount) => [
-    ...findAddedReplicas(change, mount),
+    ...findAddedReplicas(change, mount, proposal),
     ...listCowriters(change.after, mount, proposal).flatMap(
       (other) => judgeCowriter(change, mount, other, proposal) ?? [],
     ),
@@ -61,24 +62,36 @@ function isPerSlot(mount: Mount): boolean {
   return slotTemplate.test(hostPathOf(mount) || mount.source);
 }
 
+/** Whether tasks on different nodes have separate data there. A protected path that is in use counts as a share until its node says otherwise. */
+function isPerNode(spec: ServiceSpec, mount: Mount, { state }: Proposal): boolean {
+  const path = hostPathOf(mount);
+  const records =
+    path !== "" && protectsData(state, spec)
+      ? listDirectories(state, path).filter((it) => it.isWritable)
+      : [];
+  return isOnHost(mount) && records.every(({ nodeId }) => isOnDiskOf(state, path, nodeId));
+}
+
 /** Returns how many of the service's replicas can write to one copy. */
-function countWriters(spec: ServiceSpec, mount: Mount): number {
+function countWriters(spec: ServiceSpec, mount: Mount, isLocal: boolean): number {
   const replicas = countReplicas(spec);
   if (isPerSlot(mount)) return Math.min(1, replicas);
-  return isOnHost(mount) ? Math.min(replicas, replicasPerNodeMax(spec)) : replicas;
+  return isLocal ? Math.min(replicas, replicasPerNodeMax(spec)) : replicas;
 }
 
 function findAddedReplicas(
   { after, before, name }: ProposedService,
   mount: Mount,
+  proposal: Proposal,
 ): readonly DataChange[] {
   const source = sourceOf(after, mount, 1);
+  const isLocal = isPerNode(after, mount, proposal);
   const old = before?.spec.task.container?.mounts.find(
     (it) => !it.readonly && sourceOf(before.spec, it, 1) === source,
   );
   const [count, countBefore] = [
-    countWriters(after, mount),
-    before && old ? countWriters(before.spec, old) : 0,
+    countWriters(after, mount, isLocal),
+    before && old ? countWriters(before.spec, old, isLocal) : 0,
   ];
   if (count <= Math.max(1, countBefore)) return [];
   const own = `${hostPathOf(mount) ? "a volume such as data" : mount.source}-{{.Task.Slot}}`;
@@ -119,7 +132,7 @@ function listCowriters(spec: ServiceSpec, mount: Mount, proposal: Proposal): rea
       const found = listWritten(other, proposal)
         .flatMap((it) => listSources(other)(it).map((source) => ({ mount: it, source })))
         .find(({ source }) => overlaps(source, own));
-      const isApart = found && isOnHost(mount) && areApart(spec, other, proposal);
+      const isApart = found && isPerNode(spec, mount, proposal) && areApart(spec, other, proposal);
       return found && !isApart ? { spec: other, ...found } : [];
     });
 }
@@ -166,7 +179,7 @@ function judgeCowriter(
     !proposal.eligibleNodes(one).isDisjointFrom(proposal.eligibleNodes(its));
   const comeTogether =
     before !== undefined &&
-    isOnHost(mount) &&
+    isPerNode(after, mount, proposal) &&
     canMeet(after, other.spec) &&
     !canMeet(before.spec, partner?.before?.spec ?? other.spec);
   const isAdded = !wrote(before?.spec) || comeTogether || (areRivals && !isActive(before?.spec));
@@ -209,7 +222,11 @@ function findLeavingWriters(
   const written = before ? listWrittenSources(before.spec) : [];
   const added = listSources(after)(mount).filter((it) => !overlaps(it, written));
   const other = listLeft(proposal).find(({ source }) => overlaps(source, added))?.spec;
-  if (!other || !isActive(after) || (isOnHost(mount) && areApart(after, other, proposal)))
+  if (
+    !other ||
+    !isActive(after) ||
+    (isPerNode(after, mount, proposal) && areApart(after, other, proposal))
+  )
     return [];
   return [
     {

@@ -99,7 +99,9 @@ function isFree(
   if (!isStickyByProtection(state, labels)) return false;
   const mayLeaveShare = it.role === "shared" || isPolicySet(stopAfterPolicy, labels);
   if (it.role === "scratch" || (mayLeaveShare && isOnShare(it.directory))) return true;
-  return it.isUnused && it.isWritable && !hasPartner(state, user, it, all);
+  return (
+    it.isUnused && (it.isWritable || it.kind === "volume") && !hasPartner(state, user, it, all)
+  );
 }
 
 /** Whether another task is meant to see the same files, and might stay on the node if the replica left. */
@@ -113,7 +115,12 @@ function hasPartner(
   const peers = it.kind === "path" ? listPathPeers(state, it) : sharersOf(state, it.name);
   if (spec?.replicated === undefined || peers.some(({ service }) => service.id !== user.serviceId))
     return true;
-  if (it.isPerSlot || (spec.replicated.replicas ?? 1) <= 1 || !staysTogether(state, spec, it))
+  if (
+    !it.isWritable ||
+    it.isPerSlot ||
+    (spec.replicated.replicas ?? 1) <= 1 ||
+    !staysTogether(state, spec, it)
+  )
     return false;
   // The replicas leave together only if their node is gone, and none of them has data of its own.
   const hasOwnData = all.some((one) => one.isPerSlot && one.isWritable && one.role !== "scratch");

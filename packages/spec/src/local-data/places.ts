@@ -6,6 +6,7 @@ import { isNodeInvalid, takesTasks } from "../fitness/judge-fitness.ts";
 import { isWanted, mayBeRunning } from "../liveness.ts";
 import { nameSome } from "../parse/name-some.ts";
 import { isOneOff } from "../records/one-offs.ts";
+import { type CopyRecord, isUnusedCopy } from "../records/volume-copies.ts";
 import { findServiceOf } from "../releases/in-force.ts";
 import { isGlobal } from "../service-mode.ts";
 import type { SwarmState } from "../swarm-state.ts";
@@ -97,15 +98,19 @@ function mustWait(state: SwarmState, user: VolumeUser, location: Location): bool
   const isHook = !isReplica && (owner?.spec.replicated?.replicas ?? 0) > 0;
   // Hooks, jobs and readers follow the data of other writers, and never lead them to a new copy.
   if (!isReplica) return isHook || !mount.isWritable || others.length > 0;
-  // What a replica has written stays data when the last writer has become a reader, or is gone.
-  const isKept = current.record.writer !== "" && owner && isStickyByProtection(state, owner.spec);
-  if (!mount.isWritable) return others.length > 0 || (isKept === true && !current.record.isPerNode);
+  if (!mount.isWritable) return others.length > 0 || keepsReadData(state, owner, current.record);
   // A writing replica can lead, once no other service can keep running on the old copy.
   if (node === undefined || isNodeInvalid(node) || current.record.isPerNode) return false;
   return usersOf(state, volumeOn(mount.name, node.id)).some(({ serviceId }) => {
     const service = state.get("service", serviceId);
     return serviceId !== user.serviceId && service !== undefined && !isGlobal(service.spec);
   });
+}
+
+/** What a replica has written stays data when the last writer has become a reader, or is gone. */
+function keepsReadData(state: SwarmState, reader: Service | undefined, copy: CopyRecord): boolean {
+  const isWritten = copy.writer !== "" && !copy.isPerNode && !isUnusedCopy(copy);
+  return isWritten && reader !== undefined && isStickyByProtection(state, reader.spec);
 }
 
 /** All of a task's directories are on one host, which is its stack's home if it uses that. */

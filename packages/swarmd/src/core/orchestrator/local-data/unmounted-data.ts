@@ -8,6 +8,7 @@ import {
   listSlotRecords,
   roleOf,
 } from "@swarmkit/spec/data-model";
+import { keptOriginOf } from "@swarmkit/spec/kept-mounts";
 import { unmountedKey, unmountedRecords } from "@swarmkit/spec/local-data-operations";
 import { programOf } from "@swarmkit/spec/pods";
 import { stackOf } from "@swarmkit/spec/stack";
@@ -40,7 +41,10 @@ function compareMounts(store: Batch, before: Service, after: Service | undefined
   // Data that is only read stays noted, because nothing notes the end of a read-only mount.
   const written = after ? listMountings(store, after, slots).filter((it) => it.isWritable) : [];
   const mounted = new Set(written.map(({ name }) => name));
-  for (const key of [...mounted].map((name) => unmountedKey(name, service)))
+  // An image's volume returns only after its task has been placed, which may be on another node than the data.
+  const ofImages = (after && mountsOf(after))?.filter((it) => keptOriginOf(it) === "image") ?? [];
+  const returned = written.filter(({ source }) => !ofImages.some((it) => it.source === source));
+  for (const key of returned.map(({ name }) => unmountedKey(name, service)))
     if (findRecord(store, unmountedRecords, key))
       store.update((tx) => removeRecord(tx, unmountedRecords, key));
   const owner = {
