@@ -145,8 +145,28 @@ test.each([
   ],
   [
     "a reader does not wait for a volume that has never had files",
-    "safe; file accept web /c=own host=h2; file yes web remove; file accept db /a=./data /c=own:ro",
-    { started: 2 },
+    "safe; file accept db; file accept web /c=own host=h2; file yes web remove; file accept db /a=./data /c=own:ro",
+    { started: 3 },
+  ],
+  [
+    "further readers follow a copy from before the switch",
+    "file accept db /a=own replicas=2 host=h2; file accept web /a=own:ro; safe; file yes web replicas=3; wait 6",
+    { started: 5 },
+  ],
+  [
+    "a reader does not start on another directory than its writer's",
+    "safe; file accept db /b=/srv/files:ro; flags accept solo /a=/srv/files; exchange /srv/files; flags script db version=2",
+    { started: 3 },
+  ],
+  [
+    "a further replica on another service's per-slot volume needs consent",
+    "safe; file accept db /a=part replicas=2; flags accept solo /a=part; flags accept solo replicas=2",
+    { accepted: 2 },
+  ],
+  [
+    "a reader waits for the node of an imported volume",
+    "safe; file accept db /a=own:ro host=h1; file accept db replicas=0; import yes own; file accept db replicas=1 host=any; ctl yes node drain h1; wait 6",
+    { started: 3 },
   ],
 ])("%s", async (_, steps, counts) => {
   const scenario = await runSequence({ seed: 1, steps: steps.split("; ") });

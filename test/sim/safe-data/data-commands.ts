@@ -112,7 +112,9 @@ export class DataCommands {
     const files = { "a.tar": toArchive({ [write]: write }) };
     const line = `volume import ${volume} /srv/shop/a.tar --replace`;
     const { exitCode } = await this.#user.run(line, manner, files);
-    if (exitCode === 0) this.#world.replicas.replace(volume, write);
+    const isMounted = ({ service }: Sight) =>
+      this.#world.listMounts(service).some(({ source }) => source === volume);
+    if (exitCode === 0) this.#world.replicas.replace(volume, write, isMounted);
   }
 
   /** Rule: whatever was displaced is listed as an old copy, unless a service still has it. Then puts the last one back. */

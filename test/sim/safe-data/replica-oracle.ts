@@ -78,8 +78,8 @@ export class ReplicaOracle {
   readonly #consents = new Set<string>();
   /** The writes that must stay on some disk. */
   readonly #kept = new Set<string>();
-  /** `SLOT HOST SOURCE` for each copy that a replica has written to. */
-  readonly #written = new Set<string>();
+  /** `SLOT HOST SOURCE` for each copy that a replica has mounted. */
+  readonly #visited = new Set<string>();
   readonly #doubts: Doubt[] = [];
   /** The writes that were made while the last change was under way. */
   #concurrent: readonly string[] = [];
@@ -134,8 +134,7 @@ export class ReplicaOracle {
           previous.mounts.some((it) => it.source === mount.source));
       if (!isKnown) this.#checkJoined(container, mount, isFirst);
       this.#checkWriters(container, mount);
-      if (mount.isWritable)
-        this.#written.add(`${replica.slice(-1)} ${container.host} ${mount.source}`);
+      this.#visited.add(`${replica.slice(-1)} ${container.host} ${mount.source}`);
     }
     this.#running.add(container);
     this.#look(container);
@@ -184,11 +183,11 @@ export class ReplicaOracle {
   }
 
   /** The user has replaced the files of a volume with one write, which its users must see from now on. */
-  replace(source: string, write: string): void {
+  replace(source: string, write: string, isMounted: (sight: Sight) => boolean): void {
     for (const [key, sight] of this.#sights) {
       if (sight.source !== source) continue;
       if (sight.isWritable && this.#isProtecting) this.displaced.push(sight);
-      this.#sights.set(key, { ...sight, writes: [write] });
+      if (isMounted(sight)) this.#sights.set(key, { ...sight, writes: [write] });
     }
   }
 
@@ -202,7 +201,7 @@ export class ReplicaOracle {
     for (const key of this.#consents) if (!/^\S+\.\d+:/.test(key)) this.#consents.delete(key);
     for (const container of this.#running)
       for (const mount of container.mounts)
-        if (this.#listOtherWriters(container, mount).length > 0)
+        if (this.#listOtherWriters(container, mount, overlaps).length > 0)
           this.#consents.add(this.#writerKey(container, mount));
   }
 
@@ -304,8 +303,8 @@ export class ReplicaOracle {
     );
     const seen = this.#disks.read(host, location);
     // A slot may return to its separate copy, also under a new name, and any host's files will do if no replica writes to them.
-    const isOwn = this.#written.has(`${replica.slice(-1)} ${host} ${source}`);
-    if (seen.length > 0 && (isOwn || !this.#isWritten(mount))) return;
+    const isOwn = this.#visited.has(`${replica.slice(-1)} ${host} ${source}`);
+    if (seen.length > 0 ? isOwn || !this.#isWritten(mount) : isOwn && !mount.isWritable) return;
     if (expected.length === 0 || isHeir || expected.some((write) => seen.includes(write))) return;
     const whose = used.length > 0 ? "its other users have" : "another host has";
     const message = `${replica}:${path} starts on ${host} without the files that ${whose} in ${source}`;
@@ -338,12 +337,18 @@ export class ReplicaOracle {
     }
   }
 
-  #listOtherWriters(container: Container, mount: Mounted): (readonly [Container, Mounted])[] {
+  #listOtherWriters(
+    container: Container,
+    mount: Mounted,
+    isSame = (one: string, other: string) => one === other,
+  ): (readonly [Container, Mounted])[] {
     const place = this.#disks.placeOf(container.host, mount.location);
     const others = [...this.#running].filter((it) => it !== container && mount.isWritable);
     return others.flatMap((other) =>
       other.mounts
-        .filter((it) => it.isWritable && this.#disks.placeOf(other.host, it.location) === place)
+        .filter(
+          (it) => it.isWritable && isSame(this.#disks.placeOf(other.host, it.location), place),
+        )
         .map((it) => [other, it] as const),
     );
   }

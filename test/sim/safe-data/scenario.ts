@@ -38,7 +38,7 @@ export class Scenario {
     else {
       this.world.log.push(`$ ${step}`);
       this.world.work(kind === "write");
-      if (/^(file|flags|grpc|docker|deploy)$/.test(kind)) {
+      if (/^(file|flags|grpc|docker|deploy|ctl)$/.test(kind)) {
         await this.world.awaitFirstFiles();
         await this.world.replicas.during(() => perform(words));
       } else await perform(words);

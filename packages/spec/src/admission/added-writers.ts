@@ -37,7 +37,7 @@ export function findAddedWriters(
   const mounts = listWritten(change.after, proposal).filter(({ type }) => type !== "CLUSTER");
   return mounts.flatMap((mount) => [
     ...findAddedReplicas(change, mount, proposal),
-    ...listCowriters(change.after, mount, proposal).flatMap(
+    ...listCowriters(change, mount, proposal).flatMap(
       (other) => judgeCowriter(change, mount, other, proposal) ?? [],
     ),
     ...findLeavingWriters(change, mount, proposal),
@@ -119,8 +119,13 @@ interface Cowriter {
 }
 
 /** Returns the other services that write to the mount's data, to a part of it, or to a directory around it. */
-function listCowriters(spec: ServiceSpec, mount: Mount, proposal: Proposal): readonly Cowriter[] {
+function listCowriters(
+  { after: spec, before }: ProposedService,
+  mount: Mount,
+  proposal: Proposal,
+): readonly Cowriter[] {
   const own = listSources(spec)(mount);
+  const written = before ? listWrittenSources(before.spec) : [];
   const candidates = new Set(
     own
       .flatMap((source) => [`${source}/`, source, ...listParents(source)])
@@ -129,9 +134,11 @@ function listCowriters(spec: ServiceSpec, mount: Mount, proposal: Proposal): rea
   return [...candidates]
     .filter((other) => other.annotations.name !== spec.annotations.name)
     .flatMap((other) => {
-      const found = listWritten(other, proposal)
+      const common = listWritten(other, proposal)
         .flatMap((it) => listSources(other)(it).map((source) => ({ mount: it, source })))
-        .find(({ source }) => overlaps(source, own));
+        .filter(({ source }) => overlaps(source, own));
+      // A further replica can meet the other service's on a volume of its slot.
+      const found = common.find(({ source }) => !overlaps(source, written)) ?? common[0];
       const isApart = found && isPerNode(spec, mount, proposal) && areApart(spec, other, proposal);
       return found && !isApart ? { spec: other, ...found } : [];
     });
@@ -175,8 +182,10 @@ function judgeCowriter(
       (it) => it.areRivals && it.own.mount.source === mount.source,
     );
   const partner = proposal.services.get(other.spec.annotations.name);
-  const canMeet = (one: ServiceSpec, its: ServiceSpec): boolean =>
-    !proposal.eligibleNodes(one).isDisjointFrom(proposal.eligibleNodes(its));
+  const canMeet = (one: ServiceSpec, its: ServiceSpec): boolean => {
+    const nodes = proposal.eligibleNodes(its);
+    return [...proposal.eligibleNodes(one)].some((node) => nodes.has(node));
+  };
   const comeTogether =
     before !== undefined &&
     isPerNode(after, mount, proposal) &&

@@ -6,7 +6,7 @@ import { isNodeInvalid, takesTasks } from "../fitness/judge-fitness.ts";
 import { isWanted, mayBeRunning } from "../liveness.ts";
 import { nameSome } from "../parse/name-some.ts";
 import { isOneOff } from "../records/one-offs.ts";
-import { type CopyRecord, isUnusedCopy } from "../records/volume-copies.ts";
+import { isUnusedCopy } from "../records/volume-copies.ts";
 import { findServiceOf } from "../releases/in-force.ts";
 import { isGlobal } from "../service-mode.ts";
 import type { SwarmState } from "../swarm-state.ts";
@@ -98,7 +98,7 @@ function mustWait(state: SwarmState, user: VolumeUser, location: Location): bool
   const isHook = !isReplica && (owner?.spec.replicated?.replicas ?? 0) > 0;
   // Hooks, jobs and readers follow the data of other writers, and never lead them to a new copy.
   if (!isReplica) return isHook || !mount.isWritable || others.length > 0;
-  if (!mount.isWritable) return others.length > 0 || keepsReadData(state, owner, current.record);
+  if (!mount.isWritable) return others.length > 0 || keepsReadData(state, owner, location);
   // A writing replica can lead, once no other service can keep running on the old copy.
   if (node === undefined || isNodeInvalid(node) || current.record.isPerNode) return false;
   return usersOf(state, volumeOn(mount.name, node.id)).some(({ serviceId }) => {
@@ -107,10 +107,15 @@ function mustWait(state: SwarmState, user: VolumeUser, location: Location): bool
   });
 }
 
-/** What a replica has written stays data when the last writer has become a reader, or is gone. */
-function keepsReadData(state: SwarmState, reader: Service | undefined, copy: CopyRecord): boolean {
-  const isWritten = copy.writer !== "" && !copy.isPerNode && !isUnusedCopy(copy);
-  return isWritten && reader !== undefined && isStickyByProtection(state, reader.spec);
+/** The only copy that a task or an import has written is data, even if it is only read now. A reader gives a copy no generation. */
+function keepsReadData(
+  state: SwarmState,
+  reader: Service | undefined,
+  { alternatives, current: { record } }: Location,
+): boolean {
+  const isWritten = record.generation > 0 && !record.isPerNode && !isUnusedCopy(record);
+  if (!isWritten || alternatives.length > 0 || reader === undefined) return false;
+  return isStickyByProtection(state, reader.spec);
 }
 
 /** All of a task's directories are on one host, which is its stack's home if it uses that. */

@@ -10,6 +10,7 @@ import { cacheByIdentity, findRecord, groupByEach, type SwarmState } from "../sw
 import { usersOf } from "./copy-users.ts";
 import { type CurrentCopy, followData } from "./current-copies.ts";
 import { volumeOn } from "./data.ts";
+import { fitsOnOneNode } from "./directories.ts";
 import { slotRecords } from "./records.ts";
 import { keyOfSlot } from "./slot-locator.ts";
 import { findCurrent, listCopies } from "./volume-index.ts";
@@ -18,6 +19,7 @@ import {
   isSpread,
   listVolumeMounts,
   slotOfService,
+  staysTogether,
   toVolumeMount,
   type VolumeMount,
   type VolumeUser,
@@ -145,7 +147,12 @@ function findCandidates(request: Request, all: readonly CurrentCopy[]): readonly
   let candidates = all.filter((current) => !isSeparate(request, current));
   const inherited = isPerNodeWriter(service.spec, mount) ? findInherited(request, candidates) : [];
   if (inherited.length > 0 || isPerNodeWriter(service.spec, mount, state)) return inherited;
-  const isOneOfMany = isSpread(service.spec, mount, state);
+  // Readers follow replicas that stay together, even if their copy dates from a time when each node had its own.
+  const isFollower =
+    !mount.isWritable &&
+    fitsOnOneNode(service.spec) &&
+    sharers.some((it) => it.mount.isWritable && staysTogether(state, it.service.spec, it.mount));
+  const isOneOfMany = isSpread(service.spec, mount, state) && !isFollower;
   candidates = candidates.filter(
     (current) => !current.record.isPerNode || (!isOneOfMany && nodesOf(state, current).length > 0),
   );

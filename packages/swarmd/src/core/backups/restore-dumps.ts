@@ -2,7 +2,7 @@
 
 import type { BackupFile, Service, Task } from "@swarmkit/proto/types";
 import { presetOfDump, restoreRecords } from "@swarmkit/spec/backups";
-import type { Binding } from "@swarmkit/spec/data-model";
+import { type Binding, protectsData } from "@swarmkit/spec/data-model";
 import { isNodeLost } from "@swarmkit/spec/fitness";
 import { findVersionFor } from "@swarmkit/spec/in-force";
 import { slotOfService, toVolumeMount } from "@swarmkit/spec/local-data";
@@ -52,11 +52,15 @@ export function matchDump(
     return obstacle(
       `no mount of the service is known to hold the dump's data; mount a named volume at the program's data directory, name the mount with --volume, or load the dump with 'swarmctl task exec'${force}`,
     );
+  const isStrict = protectsData(view, service.spec) && !acceptsGaps(restore);
   const fills = listReplaceable(view, service, slot).flatMap((data) => {
     const { kind, name, source } = data;
     const [archive, isEmptied] = [archiveOf(data), emptied.includes(name)];
     const isUnfilled = kind === "volume" && saved.some((it) => it.name === name);
-    return archive || isEmptied || isUnfilled ? { kind, name, source, archive, isEmptied } : [];
+    const isSoleDump = isEmptied && archive === undefined && isStrict;
+    return archive || isEmptied || isUnfilled
+      ? { kind, name, source, archive, isEmptied, isSoleDump }
+      : [];
   });
   const unfilled = ofSidecars.filter((it) => archiveOf(it) === undefined);
   return checkLostVolumes(request, unfilled) ?? succeed(fills);

@@ -7,7 +7,7 @@ import {
   type SlotHost,
   splitCommand,
 } from "@swarmkit/spec/backups";
-import { listSlots, protectsData } from "@swarmkit/spec/data-model";
+import { listSlots } from "@swarmkit/spec/data-model";
 import { slotKey } from "@swarmkit/spec/local-data";
 import { describeHolder, findHolder } from "@swarmkit/spec/local-data-operations";
 import { type Outcome, succeed } from "../lib/outcome.ts";
@@ -17,7 +17,7 @@ import { obstacle } from "./backup-plan.ts";
 import { describeUnmatched, matchArchives } from "./restore-archives.ts";
 import { listStandIns, matchDump } from "./restore-dumps.ts";
 import { NodeChoice } from "./restore-nodes.ts";
-import { acceptsGaps, listAllVolumes } from "./restore-requests.ts";
+import { listAllVolumes } from "./restore-requests.ts";
 import type { Load, RestoreRequest, Wanted } from "./restore-types.ts";
 import { describeObstacle } from "./saved-data.ts";
 
@@ -72,7 +72,7 @@ export function planLoad(request: RestoreRequest, backup: BackupEntry): Outcome<
     assignments.push({ ...replica, host: host.value, wanted: wanted.value, dump });
     notes.push(...describeUnmatched(request, slot, archives, wanted.value));
   }
-  const merges = describeMerges(request, assignments);
+  const merges = describeMerges(assignments);
   if (merges.length > 0 && !restore.isForced)
     return obstacle(
       `${merges[0]}; give each replica a mount of its own again, or add --force to accept that`,
@@ -81,14 +81,8 @@ export function planLoad(request: RestoreRequest, backup: BackupEntry): Outcome<
   return succeed({ loads: toLoads(assignments), notes: [...all] });
 }
 
-/** A dump does not say where it was taken from, so two dumps of protected data count as separate. */
-export function isSoleDump({ view, service, restore }: RestoreRequest, data: Wanted): boolean {
-  const isDump = data.isEmptied === true && data.archive === undefined;
-  return isDump && protectsData(view, service.spec) && !acceptsGaps(restore);
-}
-
 /** A copy gets one archive or dump. Replicas that had separate data on one node may mount the same copy now. */
-function describeMerges(request: RestoreRequest, assignments: readonly Assignment[]): readonly string[] {
+function describeMerges(assignments: readonly Assignment[]): readonly string[] {
   // An archive's path has the slot, and then the name of the volume that was saved.
   const savedAs = ({ archive }: Wanted): string | undefined =>
     archive?.path.replace(/^\/[^.]*\.\d+\./, "");
@@ -99,9 +93,8 @@ function describeMerges(request: RestoreRequest, assignments: readonly Assignmen
       );
       const filled = first?.wanted.find(({ name }) => name === data.name);
       if (!filled || filled === data) return [];
-      const isDumped = isSoleDump(request, data);
-      if (!isDumped && savedAs(filled) === savedAs(data)) return [];
-      return `replicas ${first?.slot} and ${slot} ${isDumped ? "have a dump each" : "had separate data"}, but share ${data.name} now, which can get only that of replica ${first?.slot}`;
+      if (!data.isSoleDump && savedAs(filled) === savedAs(data)) return [];
+      return `replicas ${first?.slot} and ${slot} ${data.isSoleDump ? "have a dump each" : "had separate data"}, but share ${data.name} now, which can get only that of replica ${first?.slot}`;
     }),
   );
 }

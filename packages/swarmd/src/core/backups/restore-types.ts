@@ -17,6 +17,8 @@ export interface Fill extends Data {
   readonly archive: BackupFile | undefined;
   /** Set if it may hold a dump's data. It starts empty then, and gets its archive only if the load does not change it. */
   readonly isEmptied?: boolean;
+  /** Set if no other replica may want the copy. A dump does not say where it was taken from, so protected ones count as separate. */
+  readonly isSoleDump?: boolean;
   /** The slots that follow the copy, beginning with that of its load. */
   readonly users: readonly SlotHost[];
 }

@@ -6,7 +6,7 @@ import { restoreRecords } from "@swarmkit/spec/backups";
 import { isOnOwnDisk } from "@swarmkit/spec/directories";
 import { listRecords } from "@swarmkit/spec/swarm-state";
 import { findLineage } from "./lineage.ts";
-import { hasSameArchive, isSoleDump } from "./restore-plan.ts";
+import { hasSameArchive } from "./restore-plan.ts";
 import type { Fill, Load, RestoreRequest } from "./restore-types.ts";
 import { listReplaceable } from "./saved-data.ts";
 
@@ -63,10 +63,10 @@ export function mergeSharers(loads: readonly Load[], groups: Sharers): readonly 
 
 /** Returns all conflicts at once, because one `--force` accepts them all. */
 export function listSharingConflicts(
-  request: RestoreRequest,
   groups: Sharers,
+  isDrill: boolean,
 ): readonly SharingConflict[] {
-  return [...listSplits(groups, findLineage(request.view).isDrill), ...listMerges(request, groups)];
+  return [...listSplits(groups, isDrill), ...listMerges(groups)];
 }
 
 /** A host that has lost the share would get its own copy, and its replicas would serve other files from then on. */
@@ -89,7 +89,7 @@ function listSplits(groups: Sharers, isDrill: boolean): readonly SharingConflict
 }
 
 /** A directory can hold only one archive, as when a replica moves from its own disk to a host with the share. */
-function listMerges(request: RestoreRequest, groups: Sharers): readonly SharingConflict[] {
+function listMerges(groups: Sharers): readonly SharingConflict[] {
   const merged = [...groups.values()].flat().map(({ fill }) => fill);
   return [...groups].flatMap(([first, sharers]) =>
     sharers
@@ -100,7 +100,9 @@ function listMerges(request: RestoreRequest, groups: Sharers): readonly SharingC
           "choose a backup in which they shared it with --id, or provide a node without that share",
         result: `only the files of replica ${first.slot} there`,
         // A backup records that replicas share their data only if they share all of it, and it is not a dump.
-        isCertain: isSoleDump(request, other.fill) || (other.dump === undefined && other.fills.every((it) => merged.includes(it))),
+        isCertain:
+          other.fill.isSoleDump === true ||
+          (other.dump === undefined && other.fills.every((it) => merged.includes(it))),
       })),
   );
 }

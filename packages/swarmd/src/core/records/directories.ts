@@ -4,6 +4,7 @@ import type { Message, ReportCopiesRequest, Resource, Task } from "@swarmkit/pro
 import { isEqual, isWanted, meetsConstraints } from "@swarmkit/spec";
 import { type AdmittedChange, readIntent } from "@swarmkit/spec/admission";
 import {
+  type Binding,
   bindingsOf,
   type Copy,
   copyOn,
@@ -16,9 +17,11 @@ import {
   isLeftOver,
   isProjectPath,
   judgePaths,
+  listDirectories,
   listDirectoryMounts,
   listOfStack,
   listOldCopies,
+  listPathPeers,
   type OldCopy,
   overlaps,
   type PathVerdict,
@@ -243,10 +246,22 @@ function isLeftUnused(view: ReadView, task: Task, own: DirectoryRecord): boolean
   return protectsPlace(view, findLabels(view, task));
 }
 
-/** Another host's own directory is expected to differ, and so is one that the task only reads. */
+/** Returns the record of a service that writes to the directory which the task reads. */
+function findWritten(view: ReadView, { nodeId }: Task, read: Binding): DirectoryRecord | undefined {
+  const writers = listPathPeers(view, read)
+    .filter(({ mount }) => mount.name === read.name && read.role !== "scratch")
+    .map(({ service }) => service.spec.annotations.name);
+  return listDirectories(view, read.name).find(
+    (it) => it.nodeId === nodeId && writers.includes(it.service),
+  );
+}
+
+/** Another host's own directory is expected to differ, and so is one that no service writes to. */
 function listStrictClaims(view: ReadView, task: Task): readonly (readonly string[])[] {
-  return bindingsOf(view, task).flatMap(({ isWritable, kind, name }) => {
-    const expected = kind === "path" && isWritable && findExpected(view, task, name);
+  return bindingsOf(view, task).flatMap((binding) => {
+    const { isWritable, kind, name } = binding;
+    if (kind !== "path") return [];
+    const expected = isWritable ? findExpected(view, task, name) : findWritten(view, task, binding);
     if (!expected || expected.identity === "" || expected.isFile) return [];
     const isHere = !isOnOwnDisk(expected) || findNodeOf(view, expected)?.id === task.nodeId;
     return isHere ? [[name, expected.identity]] : [];
@@ -273,8 +288,8 @@ export function guardDirectories(view: ReadView, task: Task): Task {
       return [path, foundIdentity || identity];
     })
     .filter(([, identity]) => identity);
-  if (claims.length === 0 || movesWithoutData(view, task)) return { ...task, spec };
   const strict = protectsData(view, findLabels(view, task)) ? listStrictClaims(view, task) : [];
+  if (claims.length + strict.length === 0 || movesWithoutData(view, task)) return { ...task, spec };
   const labels = {
     ...task.annotations.labels,
     [taskMarkers.directoryClaims]: JSON.stringify(Object.fromEntries(claims)),

@@ -19,7 +19,7 @@ import { formatRestoreCommand } from "@swarmkit/spec/text";
 import type { Catalog } from "../../../core/backups/catalog.ts";
 import { listWarnings } from "../../../core/backups/catalog.ts";
 import { findCheck } from "../../../core/backups/check-job.ts";
-import { listHistory } from "../../../core/backups/lineage.ts";
+import { findLineage, listHistory } from "../../../core/backups/lineage.ts";
 import { listRestorable } from "../../../core/backups/other-swarms.ts";
 import {
   type Project,
@@ -241,7 +241,7 @@ export class RestoreRun {
       listFilledPaths(loads, backup),
       (first, other) => (first.fill.name === other.fill.name ? [first.fill.name] : []),
     );
-    const conflicts = await this.#write((_, request) => listSharingConflicts(request, groups));
+    const conflicts = listSharingConflicts(groups, findLineage(this.#context.store.view()).isDrill);
     const certain = conflicts.filter((it) => it.isCertain);
     if (certain.length > 0 && !this.#job.restore.isForced)
       throw new Error(describeSharingRefusal(this.#forcedCommand, certain));
