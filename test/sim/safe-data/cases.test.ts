@@ -168,6 +168,11 @@ test.each([
     "safe; file accept db /a=own:ro host=h1; file accept db replicas=0; import yes own; file accept db replicas=1 host=any; ctl yes node drain h1; wait 6",
     { started: 3 },
   ],
+  [
+    "a writer that becomes a reader stays with its separate directory",
+    "file accept db /a=/srv/files; file accept web /a=/srv/files; safe; file accept web /a=/srv/files:ro",
+    { started: 3 },
+  ],
 ])("%s", async (_, steps, counts) => {
   const scenario = await runSequence({ seed: 1, steps: steps.split("; ") });
   expect(scenario.counts).toMatchObject(counts);

@@ -135,6 +135,8 @@ function judgePath(state: SwarmState, task: Task, open: OpenPath): Omit<PathVerd
   const found = [...local, ...shared];
   const isPerNode = !fitsOnOneNode(state.get("service", task.serviceId)?.spec ?? {});
   if (isPerNode && binding.isWritable) return { nodeIds: orAny(omitTaken(state, task, found)) };
+  const ownIds = local.filter((id) => id === findOwnCopy(state, binding)?.id);
+  if (ownIds.length > 0) return { nodeIds: ownIds };
   const users = isPerNode ? [] : listUsers(state, task, binding);
   const writerIds = among(users.flatMap((it) => (it.isWritable ? it.nodeId : [])));
   if (omit(writerIds, shared).length < writerIds.length) return { nodeIds: shared };
@@ -156,6 +158,14 @@ function judgePath(state: SwarmState, task: Task, open: OpenPath): Omit<PathVerd
     silentIds,
     (names) => `no node has reported files there, but ${names} ${silentNodesDoubt}`,
   );
+}
+
+/** A reader continues with the files that it has written itself, unless another writer has taken them to a new host. */
+function findOwnCopy(state: SwarmState, { directory, isUnused, name }: Binding): Node | undefined {
+  if (!directory?.isWritable || isUnused) return undefined;
+  const { hostname } = directory;
+  const hasMoved = listDirectories(state, name).some((it) => it.formerHostnames.includes(hostname));
+  return hasMoved ? undefined : findNodeOf(state, directory);
 }
 
 function omit(nodeIds: readonly string[], others: readonly string[]): readonly string[] {
