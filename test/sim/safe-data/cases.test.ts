@@ -173,6 +173,11 @@ test.each([
     "file accept db /a=/srv/files; file accept web /a=/srv/files; safe; file accept web /a=/srv/files:ro",
     { started: 3 },
   ],
+  [
+    "a new home does not expect the directory that a reader has found empty",
+    "safe; file accept db /a=spare host=h3; file accept web /a=./data:ro; file yes web /a=none; file yes db /b=./data",
+    { started: 4 },
+  ],
 ])("%s", async (_, steps, counts) => {
   const scenario = await runSequence({ seed: 1, steps: steps.split("; ") });
   expect(scenario.counts).toMatchObject(counts);

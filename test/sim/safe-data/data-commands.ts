@@ -113,6 +113,7 @@ export class DataCommands {
     const line = `volume import ${volume} /srv/shop/a.tar --replace`;
     const { exitCode } = await this.#user.run(line, manner, files);
     const isMounted = ({ service }: Sight) =>
+      this.#world.findService(service) === undefined ||
       this.#world.listMounts(service).some(({ source }) => source === volume);
     if (exitCode === 0) this.#world.replicas.replace(volume, write, isMounted);
   }
@@ -128,7 +129,13 @@ export class DataCommands {
     }));
     const inUse = new Set(replicas.sights.flatMap(({ writes }) => writes));
     let last: readonly [Sight, OldCopy] | undefined;
-    for (const sight of replicas.displaced.filter((it) => !this.#isAwaited(it))) {
+    // A directory that contains data in use must not be offered for removal.
+    const isAround = ({ host, source }: Sight) =>
+      replicas.sights.some(
+        (it) =>
+          it.host === host && it.isWritable && source !== "" && it.source.startsWith(`${source}/`),
+      );
+    for (const sight of replicas.displaced.filter((it) => !this.#isAwaited(it) && !isAround(it))) {
       const writes = sight.writes.filter((it) => replicas.isKept(it) && !inUse.has(it));
       const has = ({ Name, Node }: OldCopy, write: string) =>
         disks.read(Node, Name).includes(write);

@@ -248,12 +248,14 @@ export class ReplicaOracle {
       const writes = this.#disks.read(owner.host, mount.location);
       const sight = { ...owner, ...mount, writes };
       const before = this.#sights.get(keyOf(sight));
-      // The user may replace files that no replica writes to, as with a site's build, or send a reader to another host's.
+      // The user may replace files that no replica writes to, as with a site's build, and any host's will do. A constraint chooses a reader's.
       const isInput =
         before &&
         (before.host === owner.host
           ? !this.#isWritten(before)
-          : !before.isWritable && owner.isPinned);
+          : !before.isWritable &&
+            (owner.isPinned ||
+              (writes.length > 0 && mount.source.startsWith("/") && !this.#isWritten(before))));
       if (before !== undefined && !isInput) this.#compare(before, sight);
       if (this.#roleOf(owner.service, mount.path) === "scratch") {
         this.#sights.delete(keyOf(sight));

@@ -191,7 +191,8 @@ export class ReplicaWorld extends VolumeWorld implements RepositoryWorld {
       isInCheckout:
         host === checkoutHost && isOfStack && source.startsWith(`${projectDirs.local}/`),
     }));
-    if (mounts.some(({ location }) => isStaging(location))) return;
+    // The job that loads a backup is no replica.
+    if (task.slot === 0 || mounts.some(({ location }) => isStaging(location))) return;
     const { serviceAnnotations, serviceId, spec } = task;
     const isPinned = (spec.placement?.constraints.length ?? 0) > 0;
     const owner = { service: serviceAnnotations.name, serviceId, replica: replicaOf(task) };

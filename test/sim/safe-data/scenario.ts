@@ -101,8 +101,15 @@ export class Scenario {
       (it) => it.service === fullName(name) && replicas.isRunning(it.replica),
     );
     const service = this.world.findService(fullName(name));
+    // Without its image or any of its named data, the service in the file is another one.
+    const isAlike =
+      service?.spec.task.container?.image === (earlier?.["image"] ?? "box") ||
+      sights.some((it) => it.isWritable && it.source !== "");
     const isFollowed =
-      !this.world.findService(fullName(rename)) && service && this.world.isSettled(service);
+      isAlike &&
+      !this.world.findService(fullName(rename)) &&
+      service &&
+      this.world.isSettled(service);
     await this.#user.deploy({ ...others, ...own }, manner);
     if (isFollowed && this.#user.counts.accepted === accepted)
       await this.#checkRenamed(sights, fullName(rename));

@@ -237,7 +237,13 @@ function findExpected(view: ReadView, task: Task, path: string): DirectoryRecord
   const own = findDirectory(view, task, path);
   if (own !== undefined) return isLeftUnused(view, task, own) ? undefined : own;
   const others = listOfStack(view, task, path).map(([, it]) => it);
-  return others.find((it) => it.nodeId === task.nodeId) ?? (findStackHome(view, task) && others[0]);
+  // An earlier home's directory in which a reader has found nothing is no data to wait for.
+  const isData = (it: DirectoryRecord): boolean =>
+    it.isWritable || it.identity !== "" || !protectsData(view, labels);
+  return (
+    others.find((it) => it.nodeId === task.nodeId) ??
+    (findStackHome(view, task) && others.find(isData))
+  );
 }
 
 /** A directory that has never had files is created again on the slot's next host. */
