@@ -207,15 +207,17 @@ export class DataOracle {
   /** Rule: only `--force` removes the only copy of any data. `last` is the last write that the volume had. */
   removed(host: OracleHost, volume: string, last: Write | undefined, isForced: boolean): void {
     const gone = `${host.name}/${volume}`;
-    this.#movedAway.delete(gone);
+    const isChosen = !this.#movedAway.delete(gone) && this.choices.get(volume)?.host === host;
     const remaining = this.#listStored((copy) => copy !== gone);
     for (const write of historyOf(last).filter((one) => !remaining.has(one))) {
       if (!isForced) throw new DataViolation("only copy", `a write to ${write.stream} is gone`);
       this.#protected.delete(write);
     }
     if (!isForced) return;
-    // What is left of the data may be an outdated copy, which the user can no longer expect to be used.
-    const usable = this.#listStored((copy) => copy !== gone && !this.#movedAway.has(copy));
+    // What is left of the data may be an outdated or a discarded copy, which the user can no longer expect to be used.
+    const isOld = (copy: string) =>
+      this.#movedAway.has(copy) || (isChosen && copy.endsWith(`/${volume}`));
+    const usable = this.#listStored((copy) => copy !== gone && !isOld(copy));
     for (const write of historyOf(last)) if (!usable.has(write)) write.isLatest = false;
   }
 

@@ -80,6 +80,14 @@ export class VolumeWorld extends DeployWorld implements HostWorld {
       this.#surveys.handle(commit);
       for (const event of commit.events) {
         if (event.table === "service") this.stops.disturb(event.object.spec.annotations.name);
+        // A writer that has waited decides where its volume is, and the readers follow before it has started.
+        if (
+          event.table === "task" &&
+          event.kind === "update" &&
+          !event.old.nodeId &&
+          event.object.nodeId
+        )
+          this.stops.disturb(event.object.serviceAnnotations.name);
         if (event.table === "resource" && event.kind !== "remove") this.#noteChoice(event.object);
       }
     };
