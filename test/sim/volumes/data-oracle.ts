@@ -174,6 +174,7 @@ export class DataOracle {
   /** The user has chosen what the host has, even if that is nothing. */
   choose(host: OracleHost, source: string, stream: string): void {
     this.choices.set(source, { host, at: this.#now() });
+    this.#movedAway.delete(`${host.name}/${source}`);
     for (const write of this.latestOf(stream))
       Object.assign(write, { isLatest: false, isGivenUp: true });
     for (const writer of this.#writers) {
