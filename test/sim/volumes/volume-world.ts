@@ -214,7 +214,11 @@ export class VolumeWorld extends DeployWorld implements HostWorld {
     if (exitCode !== 0 && exitCode !== 9)
       for (const { stream } of left) this.oracle.permit(target, stream, false);
     if (exitCode !== 0 || host === undefined || / (?:-d|--detach)\b/.test(step)) return result;
-    if (skipsCopy) for (const { source, stream } of left) this.oracle.choose(host, source, stream);
+    for (const { source, stream } of skipsCopy ? left : []) {
+      // A move to the slot's own node starts no task that would use up the permit.
+      this.oracle.permit(target, stream, false);
+      this.oracle.choose(host, source, stream);
+    }
     const isBehind = ({ source }: TaskMount) => placeOf(target, source).startsWith(target);
     if (
       !skipsCopy &&
