@@ -14,10 +14,6 @@ import {
   findRecord,
   listRecords,
 } from "../../../packages/swarmd/src/core/records/records.ts";
-import type {
-  EngineCall,
-  EngineReply,
-} from "../../../packages/swarmd/src/shell/manager/api/engine-api.ts";
 import { present } from "../engine/present.ts";
 import { Random } from "../engine/random.ts";
 import { RepositoryHost, type RepositoryWorld } from "../volumes/repository-host.ts";

@@ -1,7 +1,6 @@
 // Reads on which host a task has had its directories.
 
 import type { Annotations, Mount, Node, Resource, Task } from "@swarmkit/proto/types";
-import { isFenced } from "../fencing.ts";
 import { escapeKey } from "../records/record-kind.ts";
 import { ownerIdOf } from "../releases/runs.ts";
 import { stackOf } from "../stack/labels.ts";
@@ -14,7 +13,6 @@ import {
 } from "../swarm-state.ts";
 import {
   type DirectoryRecord,
-  declinesStickyVolumes,
   directoryRecords,
   findHome,
   findHomeOf,
@@ -27,8 +25,8 @@ import {
   type StackHome,
   toHostName,
 } from "./directories.ts";
-import { isScratchPath, isWritableBind, localVolumesOf } from "./local-volumes.ts";
-import { listVolumeMounts, type VolumeUser } from "./volume-mounts.ts";
+import { isScratchPath } from "./local-volumes.ts";
+import type { VolumeUser } from "./volume-mounts.ts";
 
 export type DirectoryUser = VolumeUser & Partial<Pick<Task, "nodeId">>;
 

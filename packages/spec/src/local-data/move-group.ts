@@ -44,7 +44,8 @@ export function findMoveGroup(state: SwarmState, first: VolumeUser, sourceId: st
       for (const other of listMoved(state, task, sourceId)) volumes.add(other);
     }
     for (const { service, mount } of sharersOf(state, name)) {
-      if (isGlobal(service.spec) || (mount.isWritable && isSpread(service.spec, mount, state))) continue;
+      if (isGlobal(service.spec) || (mount.isWritable && isSpread(service.spec, mount, state)))
+        continue;
       const here = locateVolumes(state, slotOfService(service, 1)).filter(({ current }) =>
         isOnNode(current, sourceId),
       );

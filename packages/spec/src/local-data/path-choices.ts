@@ -4,7 +4,12 @@ import type { Node } from "@swarmkit/proto/types";
 import { meetsConstraints } from "../constraint.ts";
 import { isWanted } from "../liveness.ts";
 import { listRecords, type SwarmState } from "../swarm-state.ts";
-import { type DirectoryRecord, directoryRecords, isOnShare, unknownDirectory } from "./directories.ts";
+import {
+  type DirectoryRecord,
+  directoryRecords,
+  isOnShare,
+  unknownDirectory,
+} from "./directories.ts";
 import { findNodeOf, toPathPrefix } from "./directory-locator.ts";
 import { listOpenPaths, type PathSurvey, toSurveyKey } from "./path-surveys.ts";
 
@@ -17,7 +22,9 @@ interface PathChoice {
 
 export function choosePath(state: SwarmState, path: string, node: Node): PathChoice {
   const directories = [...listRecords(state, directoryRecords, toPathPrefix(path))]
-    .filter(([, it]) => it.path === path && (isOnShare(it) || findNodeOf(state, it)?.id === node.id))
+    .filter(
+      ([, it]) => it.path === path && (isOnShare(it) || findNodeOf(state, it)?.id === node.id),
+    )
     .map(([key, it]) => [key, { ...it, ...unknownDirectory }] as const);
   const surveys = state
     .find("task", { by: "task-state", state: "PENDING" })

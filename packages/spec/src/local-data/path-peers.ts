@@ -26,7 +26,10 @@ const listPathUsers = cacheByIdentity((services: readonly Service[]) =>
 );
 
 /** Includes the replica's own service if that writes. Two readers do not depend on each other. */
-export function listPathPeers(state: SwarmState, { isWritable, name }: MountedData): readonly PathPeer[] {
+export function listPathPeers(
+  state: SwarmState,
+  { isWritable, name }: MountedData,
+): readonly PathPeer[] {
   return listPathUsers(state.find("service", { by: "all" })).filter(
     ({ mount, service }) =>
       (isWritable || mount.isWritable) &&

@@ -96,7 +96,8 @@ export const detectors: readonly (Row<"node"> | Row<"service"> | Row<"swarm">)[]
     "volume-diverged": "Copies of a local volume have different writes.",
   }),
   row("swarm", detectOtherDirectories, {
-    "directory-replaced": "A bind mount's directory is not the one that has had the service's files.",
+    "directory-replaced":
+      "A bind mount's directory is not the one that has had the service's files.",
   }),
   row("swarm", detectSecondWriters, {
     "second-writer": "Two services run the same program on one sticky volume.",

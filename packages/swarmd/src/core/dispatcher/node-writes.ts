@@ -84,7 +84,8 @@ export function orphanTasks(
   for (const task of store.find("task", { by: "node", nodeId })) {
     const service = store.get("service", task.serviceId);
     // An orphaned task is replaced, which its service may not allow yet.
-    const isAwaited = service !== undefined && findReplaceAfterMs(store, service, task) > orphanAfterMs;
+    const isAwaited =
+      service !== undefined && findReplaceAfterMs(store, service, task) > orphanAfterMs;
     if (!isOnNode(task) || isAwaited || holdsFixedAddress(store, task)) continue;
     store.update((transaction) => {
       const current = transaction.get("task", task.id);

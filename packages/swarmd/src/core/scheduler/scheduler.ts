@@ -381,7 +381,12 @@ export class Scheduler implements Component {
 
   #chooseOwnNode(task: Task, store: Batch, now: Millis): NodeDecision {
     const filters = this.#filtersForOne(task, store);
-    const context = { failovers: this.#gate.failovers, now, awaited: this.#findAwaited(store), isPlan: this.#isPlan };
+    const context = {
+      failovers: this.#gate.failovers,
+      now,
+      awaited: this.#findAwaited(store),
+      isPlan: this.#isPlan,
+    };
     const decision = chooseOwnNode(task, store, this.#nodes, filters, context);
     // A task whose own copy is not being restored must not go to one that is.
     const site = decision.kind === "assign" ? decision.node.id : sharedSite;

@@ -2,7 +2,11 @@
 import type { VolumeInspection } from "@swarmkit/spec/local-data";
 import type { JobStore } from "../../../core/leader/leader-jobs.ts";
 import type { Millis } from "../../../core/lib/time.ts";
-import { PathSurveyor, type SurveyAnswers, type SurveyJob } from "../../../core/local-data/path-surveyor.ts";
+import {
+  PathSurveyor,
+  type SurveyAnswers,
+  type SurveyJob,
+} from "../../../core/local-data/path-surveyor.ts";
 import { hostOf } from "../../../core/model/engine-support.ts";
 import type { Clock } from "../../base/clock.ts";
 import { waitAtMost } from "../../base/pause.ts";
@@ -18,7 +22,11 @@ interface SurveyOptions {
 }
 
 export function createSurveyRunner(options: SurveyOptions): JobRunner<SurveyJob, SurveyAnswers> {
-  return new JobRunner(options, () => new PathSurveyor(), (job, signal) => ask(options, job, signal));
+  return new JobRunner(
+    options,
+    () => new PathSurveyor(),
+    (job, signal) => ask(options, job, signal),
+  );
 }
 
 /** A node that fails or is slow gives no answer, and is asked again while the task waits. */
