@@ -23,7 +23,7 @@ import type {
 } from "../../../packages/swarmd/src/shell/manager/api/engine-api.ts";
 import { present } from "../engine/present.ts";
 import { Random } from "../engine/random.ts";
-import { DataViolation, type Write } from "./data-oracle.ts";
+import { DataViolation, historyOf, type Write } from "./data-oracle.ts";
 import { RepositoryHost, type RepositoryWorld } from "./repository-host.ts";
 import { RestoreOracle } from "./restore-oracle.ts";
 import { createValueDatabase, TaskCommands } from "./task-commands.ts";
@@ -132,7 +132,10 @@ export class BackupWorld extends VolumeWorld implements RepositoryWorld {
   saved(job: RepositoryJob, data: string): void {
     if (this.#reading === undefined || job.kind !== "save") return;
     const { host, source } = this.#reading;
-    const last = this.oracle.find(data);
+    // Two stacks can write to one directory, and each backup is judged by its own stack's writes.
+    const writes = historyOf(this.oracle.find(data));
+    const stack = job.key.replace(/_.*/, "");
+    const last = writes.find(({ stream }) => stream.startsWith(`${stack}:`)) ?? writes[0];
     this.#reading = undefined;
     this.#savedCount += 1;
     const current = this.#current.filter(({ stream }) => stream === (last?.stream ?? source));

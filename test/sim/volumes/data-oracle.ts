@@ -74,6 +74,8 @@ export class DataOracle {
   readonly #excused = new Set<string>();
   /** The copies from which a move has taken the data, as `HOST/VOLUME`. */
   readonly #movedAway = new Set<string>();
+  /** The copies that the user has removed with their data, as `HOST/VOLUME`. */
+  readonly #erased = new Set<string>();
   #restoredTo = Number.POSITIVE_INFINITY;
   /** The latest choice for each source. */
   readonly choices = new Map<string, { readonly host: OracleHost; readonly at: number }>();
@@ -110,6 +112,9 @@ export class DataOracle {
       this.#hosts.filter((other) => historyOf(other.read(source)).includes(write));
     const isAway = (other: OracleHost) => other.unavailableAt > this.#now() - schedulingMs;
     const mayLeave = !isSticky && !isHostPath(source);
+    // Data that was imported beside a service's own does not take its place unless the user chooses it.
+    const isSeparate = (write: Write) => write.previous === undefined;
+    if (mayLeave && this.#erased.has(`${host.name}/${source}`) && latest.every(isSeparate)) return;
     if (mayLeave && latest.some((write) => hostsOf(write).some(isAway))) return;
     // Nothing can tell a restored swarm about a directory, which has no marker, or about data on a host that it has never
     // heard from, except the origin of a move.
@@ -215,6 +220,7 @@ export class DataOracle {
       this.#protected.delete(write);
     }
     if (!isForced) return;
+    if (last?.isLatest) this.#erased.add(gone);
     // What is left of the data may be an outdated or a discarded copy, which the user can no longer expect to be used.
     const isOld = (copy: string) =>
       this.#movedAway.has(copy) || (isChosen && copy.endsWith(`/${volume}`));

@@ -104,7 +104,8 @@ export class RestoreOracle {
     if (placeOf(target, source) !== place)
       fail("effect", `the restore of ${key} undoes the move of ${source} to ${target}`);
     // Until the restore reports the copy, data that is current on another host remains as valid as the backup's.
-    const isInPlace = lastOf(replaced, stream)?.isLatest;
+    const isRepeated = this.#unfinished.get(key)?.some((it) => it.restored === replaced);
+    const isInPlace = lastOf(replaced, stream)?.isLatest && !isRepeated;
     oracle.arrive(swap);
     oracle.kept(host, source, replaced, keptAs);
     if (isInPlace) oracle.choose(host, source, stream);
