@@ -96,3 +96,13 @@ test("a new service does not start apart from a volume that is being restored on
   const { log } = await runSequence(toBackupSequence(970_049, steps));
   expect(log.join("\n")).toMatch(/^data current$/m);
 });
+
+test("a restore to another host stops no reader of the same path on a third one", async () => {
+  const steps = [
+    "deploy staging h2 dump reader sticky ./data:/a /var/lib/app:/app:ro",
+    "deploy prod h3 pause on-share sticky /var/lib/app:/a",
+    ...["wait 5", "backup run prod_db", "wait 20", "backup restore prod_db --node h3"],
+  ];
+  const { log } = await runSequence(toBackupSequence(1_000_083, steps));
+  expect(log.join("\n")).toContain("volume /var/lib/app is on h3");
+});

@@ -153,13 +153,24 @@ export function hold(
           ({ hostname }) =>
             !targets.some((it) => it.name === data.name && it.hostname === hostname),
         )
-        .map(({ hostname, nodeId }) => toHeld(copyOn(view, data, nodeId), hostname));
+        .map(({ hostname, nodeId }) => {
+          const copy = copyOn(view, data, nodeId);
+          // The restore does not write to a copy on another host's own disk, so only its targets can reach further users.
+          const apartIds = copy.site === sharedSite ? [] : listApart(targets, data.name);
+          return toHeld(copy, hostname, apartIds);
+        });
     });
   const copies = [...old.heldCopies, ...present, ...targets];
   return {
     heldVolumes: [...new Set([...old.heldVolumes, ...names])],
     heldCopies: [...new Map(copies.map((it) => [`${it.site} ${it.name}`, it])).values()],
   };
+}
+
+/** Returns the nodes that are known to share none of the path's targets. */
+function listApart(targets: readonly HeldCopy[], name: string): readonly string[] {
+  const [first, ...others] = targets.filter((it) => it.name === name);
+  return first?.apartIds.filter((id) => others.every((it) => it.apartIds.includes(id))) ?? [];
 }
 
 /** Holds data that has no target yet. Only the present copies and the tasks without data wait. */
