@@ -139,7 +139,7 @@ test.each([
     { accepted: 1 },
   ],
   [
-    "an image's volume that starts anew on another host leaves an old copy",
+    "an image's volume that starts empty on another host leaves an old copy",
     "safe; file accept db /b=anonymous image=store host=h2; file accept db /b=none host=h1; wait 6",
     { accepted: 1 },
   ],
