@@ -1,11 +1,12 @@
 import { once } from "node:events";
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { createConnection, createServer, type Server, type Socket } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, onTestFinished, test } from "vitest";
 import type { Task } from "../../packages/proto/gen/types.ts";
 import { getCodec } from "../../packages/proto/src/index.ts";
+import { otherMarkers } from "../../packages/spec/src/labels.ts";
 import {
   toAnonymousMount,
   toKeptSource,
@@ -16,7 +17,9 @@ import { systemClock } from "../../packages/swarmd/src/shell/base/clock.ts";
 import { silentLogger } from "../../packages/swarmd/src/shell/base/log.ts";
 import { DockerExecutor } from "../../packages/swarmd/src/shell/worker/docker/docker-executor.ts";
 import type { Controller } from "../../packages/swarmd/src/shell/worker/executor/port.ts";
+import { activate } from "../../packages/swarmd/src/shell/worker/local-data/activation.ts";
 import { hostDisk } from "../../packages/swarmd/src/shell/worker/local-data/host-disk.ts";
+import { LocalVolumes } from "../../packages/swarmd/src/shell/worker/local-data/local-volumes.ts";
 import { createNodeVolumes } from "../../packages/swarmd/src/shell/worker/local-data/node-volumes.ts";
 import { aNode } from "../../packages/swarmd/src/testing/builders.ts";
 import { executorContract } from "../../packages/swarmd/src/testing/executor-contract.ts";
@@ -185,6 +188,7 @@ describe.runIf(socketPath !== "")("the Docker executor", () => {
 describe.runIf(socketPath !== "")("the Docker executor and its engine", () => {
   test("a task's anonymous volumes are removed even if its container is already gone", testVolumes);
   test("a pod's anonymous volumes reach its next tasks, and then a named volume", testKeptVolumes);
+  test("a staging volume survives a prune, and goes with its keeper", testStagingGuard);
   test("a new task is rejected if its volume exists with different options", testVolumeOptions);
 
   test("an engine outage fails no task, and an exit during the outage is reported afterward", async () => {
@@ -250,6 +254,38 @@ async function testVolumes(): Promise<void> {
   await executor.removeOrphan(forgotten.id);
   expect(await listOwnVolumes()).toEqual([]);
   await callEngine(socketPath, { method: "DELETE", path: "/volumes/kept" });
+}
+
+async function testStagingGuard(): Promise<void> {
+  const { volumeEngine: engine, volumeKeeper: keeper } = await open();
+  const reports = { report: async () => undefined, changed: () => undefined };
+  const options = { engine, keeper, reports, disk: hostDisk, tasks: () => [], sweep: () => {} };
+  const volumes = new LocalVolumes(options);
+  const { directory, staging } = await volumes.stage("guarded", "job", unaborted);
+  const prune = async (kind: string, filters: object): Promise<unknown> => {
+    const path = `/v1.41/${kind}/prune?filters=${encodeURIComponent(JSON.stringify(filters))}`;
+    return await callEngine(socketPath, { method: "POST", path });
+  };
+  const filters = { label: [`${otherMarkers.stagingFor}=guarded`] };
+  try {
+    writeFileSync(join(directory, "file"), "loaded");
+    await engine.createVolume({
+      Name: "guarded-not",
+      Labels: { [otherMarkers.stagingFor]: "guarded" },
+    });
+    await prune("containers", filters);
+    await prune("volumes", filters);
+    expect(await engine.listVolumes("guarded")).toEqual([staging]);
+    await activate({ volumes, name: "guarded", query: { staging }, signal: unaborted });
+    expect(await engine.listVolumes("guarded")).toEqual(["guarded"]);
+    expect(readFileSync(`${await volumes.locate("guarded", unaborted)}/file`, "utf8")).toBe(
+      "loaded",
+    );
+    const guards = [otherMarkers.volumeKeeper, ...filters.label];
+    expect(await engine.listContainers(guards, unaborted)).toEqual([]);
+  } finally {
+    for (const name of await engine.listVolumes("guarded")) await volumes.removeStaging(name);
+  }
 }
 
 /** Each task appends its name to a file in an image's volume, in both of its containers. */

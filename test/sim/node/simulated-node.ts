@@ -34,6 +34,7 @@ import type { VolumeKeeper } from "../../../packages/swarmd/src/shell/worker/exe
 import type { CopyIndex } from "../../../packages/swarmd/src/shell/worker/local-data/copy-reporter.ts";
 import type { Disk } from "../../../packages/swarmd/src/shell/worker/local-data/disk.ts";
 import { markerPath } from "../../../packages/swarmd/src/shell/worker/local-data/marker-file.ts";
+import { isTrackedVolume } from "../../../packages/swarmd/src/shell/worker/local-data/volume-markers.ts";
 import type { FakeAgent } from "../../../packages/swarmd/src/testing/fake-agent.ts";
 import type { SwarmWorld } from "../../../packages/swarmd/src/testing/swarm-world.ts";
 import { createMemoryDisk, type MemoryHost } from "./memory-disk.ts";
@@ -409,7 +410,11 @@ function createKeeper(kept: Set<string>): VolumeKeeper {
       for (const name of released) kept.delete(name);
     },
     inherit: async (name, heir) => void (kept.has(name) && kept.add(heir)),
-    without: (_, remove) => remove(),
+    guardStaging: async (staging) => void kept.add(staging),
+    without: async (name, remove) => {
+      if (!isTrackedVolume(name)) kept.delete(name);
+      await remove();
+    },
     remove: async () => kept.clear(),
   };
 }

@@ -1,12 +1,13 @@
 // The engine prunes every volume that no container refers to, and every container that is not running. One sleeping
 // container therefore mounts the kept volumes. A file beside each volume's data records that it is kept.
+// A staging volume gets a container of its own, so that a transfer never has to replace that of the kept volumes.
 import { execFile } from "node:child_process";
 import { createHash } from "node:crypto";
 import { access, readdir, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { otherMarkers } from "@swarmkit/spec/labels";
-import type { ContainerCreateOptions, MountSettings } from "dockerode";
+import type { ContainerCreateOptions, ContainerInfo, MountSettings } from "dockerode";
 import type { Millis } from "../../../core/lib/time.ts";
 import type { Clock } from "../../base/clock.ts";
 import type { Logger } from "../../base/log.ts";
@@ -69,7 +70,16 @@ export class KeeperContainer implements VolumeKeeper {
     if (await this.#isKept(name)) await this.update([heir], []);
   }
 
+  guardStaging(staging: string, labels: Record<string, string>): Promise<void> {
+    return this.#exclusively(async () => {
+      if (this.#nodeId === undefined) return;
+      const name = toContainerName([staging]);
+      await this.#run(name, toKeeperConfig(name, [staging], this.#nodeId, labels));
+    });
+  }
+
   async without(name: string, remove: () => Promise<void>): Promise<void> {
+    await this.#removeGuards(({ Mounts }) => Mounts.some(({ Name }) => Name === name));
     this.#removing.add(name);
     const isKept = await this.#lock.run(() => this.#isKept(name));
     try {
@@ -83,8 +93,26 @@ export class KeeperContainer implements VolumeKeeper {
   }
 
   /** The files stay, so the protection resumes if the host joins a swarm again. */
-  remove(): Promise<void> {
-    return this.#exclusively(() => this.#mount([]));
+  async remove(): Promise<void> {
+    await this.#removeGuards(() => true);
+    await this.#exclusively(() => this.#mount([]));
+  }
+
+  #removeGuards(isSelected: (guard: ContainerInfo) => boolean): Promise<void> {
+    const { engine, signal } = this.#options;
+    return this.#exclusively(async () => {
+      const sleepers = await this.#listSleepers();
+      const guards = sleepers.filter((it) => isGuard(it) && isSelected(it));
+      for (const { Id } of guards) await engine.removeContainer(Id, signal);
+      if (guards.length > 0 && guards.length === sleepers.length)
+        await engine.removeImage(keeperName);
+    });
+  }
+
+  async #listSleepers(): Promise<readonly ContainerInfo[]> {
+    const { engine, signal } = this.#options;
+    const all = await engine.listContainers([otherMarkers.volumeKeeper], signal);
+    return all.filter(({ Labels }) => !(otherMarkers.reservedBy in Labels));
   }
 
   async #exclusively(work: () => Promise<void>): Promise<void> {
@@ -102,11 +130,8 @@ export class KeeperContainer implements VolumeKeeper {
   /** Mounts cannot change, so a new container takes over before the old one is removed. */
   async #mount(volumes: readonly string[]): Promise<void> {
     const { engine, signal } = this.#options;
-    // Nodes that share an engine arrive at the same name.
-    const hash = createHash("sha256").update(volumes.join()).digest("hex");
-    const name = `${keeperName}-${hash.slice(0, 12)}`;
-    const sleepers = await engine.listContainers([otherMarkers.volumeKeeper], signal);
-    const all = sleepers.filter(({ Labels }) => !(otherMarkers.reservedBy in Labels));
+    const name = toContainerName(volumes);
+    const all = (await this.#listSleepers()).filter((it) => !isGuard(it));
     const own = all.find(({ Names }) => Names.includes(`/${name}`));
     const isCovered =
       volumes.length === 0 || own?.State === "running" || (await this.#start(name, volumes));
@@ -119,20 +144,25 @@ export class KeeperContainer implements VolumeKeeper {
   }
 
   async #start(name: string, volumes: readonly string[]): Promise<boolean> {
-    const { clock, engine, signal } = this.#options;
+    const { clock } = this.#options;
     this.#hasDeferred = this.#nodeId === undefined;
     if (this.#nodeId === undefined || clock.now() < this.#retryAt) return false;
     try {
-      await ensureImage(engine, keeperName, signal);
-      if ((await engine.findContainer(name, signal)) === undefined)
-        await engine.createContainer(toKeeperConfig(name, volumes, this.#nodeId));
-      await engine.startContainer(name, signal);
+      await this.#run(name, toKeeperConfig(name, volumes, this.#nodeId));
       return true;
     } catch (error) {
       this.#retryAt = clock.now() + retryDelayMs;
       this.#warn(error);
       return false;
     }
+  }
+
+  async #run(name: string, config: ContainerCreateOptions): Promise<void> {
+    const { engine, signal } = this.#options;
+    await ensureImage(engine, keeperName, signal);
+    if ((await engine.findContainer(name, signal)) === undefined)
+      await engine.createContainer(config);
+    await engine.startContainer(name, signal);
   }
 
   async #root(): Promise<string> {
@@ -153,6 +183,17 @@ export class KeeperContainer implements VolumeKeeper {
   }
 }
 
+/** Nodes that share an engine arrive at the same name. */
+function toContainerName(volumes: readonly string[]): string {
+  const hash = createHash("sha256").update(volumes.join()).digest("hex");
+  return `${keeperName}-${hash.slice(0, 12)}`;
+}
+
+/** Whether the container is that of a staging volume. */
+function isGuard({ Labels }: ContainerInfo): boolean {
+  return otherMarkers.stagingFor in Labels;
+}
+
 /** Packs the host's `sleep` and its libraries, which needs no registry and suits every architecture. */
 export async function ensureImage(
   engine: Engine,
@@ -171,10 +212,12 @@ export async function ensureImage(
   ]);
 }
 
+/** The container gets the `labels`, and so does a volume that the engine has to create again. */
 export function toKeeperConfig(
   name: string,
   volumes: readonly string[],
   nodeId: string,
+  labels: Record<string, string> = {},
 ): ContainerCreateOptions {
   const Mounts = volumes.map(
     (Source): MountSettings => ({
@@ -182,6 +225,7 @@ export function toKeeperConfig(
       Source,
       Target: `/volumes/${Source}`,
       ReadOnly: true,
+      VolumeOptions: { NoCopy: true, Labels: labels, DriverConfig: { Name: "local", Options: {} } },
     }),
   );
   return {
@@ -192,6 +236,7 @@ export function toKeeperConfig(
     StopSignal: "SIGKILL",
     // An older release could not release a volume. It takes this for an orphaned task, and removes it.
     Labels: {
+      ...labels,
       [taskLabels.mark]: "",
       [taskLabels.taskId]: "volumekeeper",
       [taskLabels.nodeId]: nodeId,

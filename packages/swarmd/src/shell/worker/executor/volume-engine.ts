@@ -35,7 +35,9 @@ export interface VolumeKeeper {
   update(kept: readonly string[], released: readonly string[]): Promise<void>;
   /** Keeps `heir` if `name` is kept. */
   inherit(name: string, heir: string): Promise<void>;
-  /** Releases the volume while `remove` runs. */
+  /** Keeps a staging volume, which has these labels, until `without` releases it. */
+  guardStaging(staging: string, labels: Record<string, string>): Promise<void>;
+  /** Releases the volume while `remove` runs. A staging volume stays released. */
   without(name: string, remove: () => Promise<void>): Promise<void>;
   /** Releases all volumes when the node leaves the swarm. */
   remove(): Promise<void>;

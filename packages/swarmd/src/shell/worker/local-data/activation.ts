@@ -134,7 +134,7 @@ async function finishVolume(
   staged: string | undefined,
   keptAs: string | undefined,
 ): Promise<void> {
-  if (keptAs !== undefined) await volumes.reports.replaced?.(name, keptAs);
+  if (keptAs !== undefined) await volumes.keeper?.inherit(name, keptAs);
   if (staged === undefined) return;
   await volumes.disk.makeDirectory(staged).catch(() => undefined);
   await volumes.discard(query.staging);

@@ -20,7 +20,7 @@ import { readKeepLabel } from "../../../core/container/keep-volumes.ts";
 import type { VolumeOperation } from "../../../core/local-data/volume-request.ts";
 import { orAborted } from "../../base/or-aborted.ts";
 import type { OpenRepository } from "../../base/tree-repository.ts";
-import type { EngineVolume, VolumeEngine } from "../executor/volume-engine.ts";
+import type { EngineVolume, VolumeEngine, VolumeKeeper } from "../executor/volume-engine.ts";
 import type { Call, DataPlace, Disk } from "./disk.ts";
 import { locatePath, resolvePath } from "./host-paths.ts";
 import { hasFiles, readMarker, readStep } from "./marker-file.ts";
@@ -39,8 +39,6 @@ export interface VolumeRequest<Name extends VolumeOperation> extends Call<Name> 
 export interface VolumeReports {
   report(): Promise<void>;
   changed(): void;
-  /** Resolves when the replaced data is as safe from a prune as it was under its own name. */
-  replaced?(name: string, keptAs: string): Promise<void>;
 }
 
 /** swarmd names a task's anonymous volumes after its node and the task. */
@@ -55,6 +53,7 @@ export type StagingUse = "move" | "job" | "spent";
 export interface LocalVolumesOptions {
   readonly engine: VolumeEngine;
   readonly disk: Disk;
+  readonly keeper?: VolumeKeeper | undefined;
   readonly reports: VolumeReports;
   readonly tasks: () => readonly Task[];
   /** Removes a staging volume in the background once its use is over, in case the leader does not. */
@@ -82,6 +81,7 @@ export class LocalVolumes {
   readonly #queues = new Map<string, Promise<unknown>>();
 
   readonly disk: Disk;
+  readonly keeper: VolumeKeeper | undefined;
   /** How many bytes each running `receive` has written, by staging volume. */
   readonly received: Map<string, number> = new Map();
   readonly markers: VolumeMarkers;
@@ -91,9 +91,10 @@ export class LocalVolumes {
   /** Set while a container may be left paused. Staging volumes stay until then, as the evidence. */
   #resumption: Promise<void> | undefined;
 
-  constructor({ engine, disk, reports, tasks, sweep }: LocalVolumesOptions) {
+  constructor({ engine, disk, keeper, reports, tasks, sweep }: LocalVolumesOptions) {
     this.#sweep = sweep;
     this.disk = disk;
+    this.keeper = keeper;
     this.markers = new VolumeMarkers(engine, disk);
     this.reports = reports;
     this.#engine = engine;
@@ -195,9 +196,15 @@ export class LocalVolumes {
     }
   }
 
+  /** Leaves a volume that a container still uses, without an error. */
+  removeStaging(staging: string, signal?: AbortSignal): Promise<void> {
+    const remove = (): Promise<void> => this.#engine.removeVolume(staging, signal);
+    return this.keeper?.without(staging, remove) ?? remove();
+  }
+
   /** Never rejects. The engine keeps a staging volume until the container that has loaded a backup into it is removed. */
   async discard(staging: string): Promise<void> {
-    await this.#engine.removeVolume(staging).catch(() => undefined);
+    await this.removeStaging(staging).catch(() => undefined);
     this.#sweep(staging, "spent");
   }
 
@@ -248,8 +255,10 @@ export class LocalVolumes {
   }
 
   async #createStaging(name: string, staging: string): Promise<void> {
+    const labels = { [otherMarkers.stagingFor]: name };
     // The engine would finish a canceled request after the caller has looked for what to remove.
-    await this.#engine.createVolume({ Name: staging, Labels: { [otherMarkers.stagingFor]: name } });
+    await this.#engine.createVolume({ Name: staging, Labels: labels });
+    await this.keeper?.guardStaging(staging, labels);
   }
 
   /**
@@ -270,7 +279,7 @@ export class LocalVolumes {
         this.#sweep(staging, "job");
         continue;
       }
-      await this.lockStaging(staging, () => this.#engine.removeVolume(staging, signal));
+      await this.lockStaging(staging, () => this.removeStaging(staging, signal));
       // The engine keeps it while the container that has loaded a backup exists, which can outlast swarmd.
       if (await this.#engine.findVolume(staging, signal)) this.#sweep(staging, "spent");
     }

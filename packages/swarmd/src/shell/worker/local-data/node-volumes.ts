@@ -44,16 +44,19 @@ export interface NodeVolumes {
 }
 
 export function createNodeVolumes(options: NodeVolumesOptions): NodeVolumes {
-  const { keeper, clock, signal } = options;
+  const { engine, clock, signal } = options;
   const volumes: LocalVolumes = new LocalVolumes({
     ...options,
     sweep: (staging, use) =>
-      void sweepStaging(staging, use, { ...options, findLease: () => volumes.scratchLease }),
-    reports: {
-      report: () => reporter.report(),
-      changed: () => reporter.changed(),
-      replaced: async (name, keptAs) => await keeper?.inherit(name, keptAs),
-    },
+      void sweepStaging(staging, use, {
+        ...options,
+        engine: {
+          findVolume: (name, callSignal) => engine.findVolume(name, callSignal),
+          removeVolume: (name, callSignal) => volumes.removeStaging(name, callSignal),
+        },
+        findLease: () => volumes.scratchLease,
+      }),
+    reports: { report: () => reporter.report(), changed: () => reporter.changed() },
   });
   const { markers } = volumes;
   const watching = { ...options, changed: () => reporter.changed() };
