@@ -253,27 +253,33 @@ test("a project's directory is set back only with consent, or else with a warnin
   expect(await hosts.ctl("backup restore shop_app")).toContain("sets back all of the project's");
 });
 
-test.each(["inspect", "checkpoint"] as const)(
-  "a restore whose loaded data is pruned at its %s changes nothing",
+test.each(["restore", "activate"] as const)(
+  "a prune after each %s request leaves the loaded data",
   async (moment) => {
     const hosts = await start(["a:/a", "/srv/x:/x"], { ...live, ...safe }, ["shop_a", "/srv/x"]);
     await hosts.backUp();
     hosts.fill(["shop_a", "/srv/x"], "later");
     const { host } = hosts;
-    host.after[moment] = ({ volume }) => {
-      if (volume.includes("srv.x.incoming-")) host.remove(volume);
-    };
-    expect(await hosts.fail("backup restore shop_app")).toMatch(
-      /prunes volumes.*data is unchanged/s,
-    );
-    await hosts.wait(10_000);
-    expect([host.read("shop_a"), host.read("/srv/x"), hosts.runningOn.length]).toEqual([
-      later,
-      later,
-      1,
-    ]);
+    host.after[moment] = () => void host.prune();
+    await hosts.ctl("backup restore shop_app");
+    expect([host.read("shop_a"), host.read("/srv/x")]).toEqual([saved, saved]);
+    expect([...host.kept, ...host.listVolumes()].join()).not.toContain(".incoming-");
   },
 );
+
+test("a restore whose loaded data is gone before the first swap changes nothing", async () => {
+  const hosts = await start(["a:/a", "/srv/x:/x"], { ...live, ...safe }, ["shop_a", "/srv/x"]);
+  await hosts.backUp();
+  hosts.fill(["shop_a", "/srv/x"], "later");
+  const { host } = hosts;
+  host.after.inspect = ({ volume }) => {
+    if (volume.includes("srv.x.incoming-")) host.remove(volume);
+  };
+  expect(await hosts.fail("backup restore shop_app")).toMatch(/been removed.*data is unchanged/s);
+  await hosts.wait(10_000);
+  expect([host.read("shop_a"), host.read("/srv/x")]).toEqual([later, later]);
+  expect(hosts.runningOn).toHaveLength(1);
+});
 
 test.each(["/var/lib/postgresql/data", "/var/lib/postgresql"])(
   "of two nested mounts, the one that is not the database at %s is restored too",

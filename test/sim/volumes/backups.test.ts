@@ -69,6 +69,15 @@ test("a job's restore that a new leader repeats replaces the data that it shares
   expect(JSON.stringify(view.find("resource", { by: "all" }))).toContain("data stays on h1");
 });
 
+test("a new leader does not repeat a restore whose failed leader has removed its staging volumes", async () => {
+  const paths = saved("app", "--volume /srv/a:/a --constraint node.hostname==h3");
+  const restore = ["lose-response h3", "backup restore app -d", "await unanswered activation"];
+  for (let seed = 1; seed <= 6; seed += 1) {
+    const log = await run([...paths, ...restore, "wait 1", "new-leader", "wait 20"], seed);
+    expect(log.match(/has replaced/g)).toHaveLength(1);
+  }
+});
+
 const parts = "--volume part-{{.Task.Slot}}:/p";
 
 test.each([`${parts} --volume data:/a`, `--volume data:/a ${parts}`])(

@@ -39,6 +39,7 @@ interface Plan {
 
 export type RestoreAction =
   | { readonly kind: "load" | "prepare" | "finish" }
+  | { readonly kind: "fail"; readonly error: string }
   | { readonly kind: "swap"; readonly step: RestoreStep };
 
 /** The first note while this release runs a restore. A leader of 0.5.0 replaces the notes when it starts over, but keeps the steps. */
@@ -60,6 +61,7 @@ export function findNextAction(
 ): RestoreAction {
   const { steps } = restore;
   if (steps.length === 0 || !isOwnRecord(restore)) return { kind: "load" };
+  if (restore.error !== "") return { kind: "fail", error: restore.error };
   const step = steps.find(({ state }) => state !== "swapped");
   if (step === undefined) return { kind: "finish" };
   if (step.state === "staged") return { kind: "prepare" };
@@ -173,6 +175,17 @@ export function recordSwap(
     .filter((it) => !it.isUnfilled)
     .flatMap(({ name, users }) => users.map(({ nodeId }) => `${name}/${nodeId}`));
   return { steps, kept, loadedVolumes: [...new Set([...restore.loadedVolumes, ...loaded])] };
+}
+
+/** Keeps the next leader from continuing steps whose staging volumes are about to be removed. */
+export function recordFailure(
+  tx: WriteTransaction,
+  { key, restore: { id } }: { readonly key: string; readonly restore: RestoreRecord },
+  error: string,
+): void {
+  const restore = findRecord(tx, restoreRecords, key);
+  if (error !== "" && restore?.id === id && restore.steps.length > 0)
+    changeRecord(tx, restoreRecords, key, { error });
 }
 
 /** Returns why a restore whose steps are done has failed. */

@@ -2,6 +2,7 @@ import type { IdSource } from "../../../core/lib/ids.ts";
 import { succeed } from "../../../core/lib/outcome.ts";
 import type { WriteTransaction } from "../../../core/store/types.ts";
 import type { Clock } from "../../base/clock.ts";
+import { messageOf } from "../../base/message-of.ts";
 import { unwrap } from "../../base/refusal-error.ts";
 import type { BlobFiles } from "../images/blob-files.ts";
 import type { BlobKeeper } from "../images/blob-keeper.ts";
@@ -36,6 +37,13 @@ export const stateFile = "/swarm.backup";
 export const imagesFile = "/images";
 
 export const cleanUpTimeoutMs = 60_000;
+
+const errorCharactersMax = 1000;
+
+/** Returns the text that a record stores, which is never empty. */
+export function toJobError(cause: unknown): string {
+  return messageOf(cause).slice(0, errorCharactersMax).toWellFormed() || "unknown error";
+}
 
 export interface NodePlace {
   readonly nodeId: string;

@@ -35,7 +35,7 @@ import { RefusalError, unwrap } from "../../base/refusal-error.ts";
 import type { TreeRepository } from "../../base/tree-repository.ts";
 import type { CatalogContext } from "./catalog-requests.ts";
 import { CheckRun } from "./check-repository.ts";
-import type { JobContext, RepositoryServices } from "./job-context.ts";
+import { type JobContext, type RepositoryServices, toJobError } from "./job-context.ts";
 import { isWrongPassword, Restic } from "./restic.ts";
 import { ResticTrees } from "./restic-trees.ts";
 import { RestoreRun } from "./restore-backup.ts";
@@ -46,7 +46,6 @@ import { VerifyRun } from "./verify-backup.ts";
 /** Each request runs a restic process, which takes up to 100 MiB. */
 const requestsMax = 4;
 const interruptionCheckMs = 1000;
-const errorCharactersMax = 1000;
 
 export class RepositoryApi {
   readonly #services: RepositoryServices;
@@ -121,7 +120,7 @@ export class RepositoryApi {
     const context = { ...this.#services, signal, restic: this.#open(job.kit, signal) };
     const interrupted = interruptWhenDue(context, job, abort);
     const outcome = await runJob(context, job, abort).catch((cause) => ({
-      error: messageOf(cause).slice(0, errorCharactersMax).toWellFormed() || "unknown error",
+      error: toJobError(cause),
     }));
     abort.abort();
     const interruption = await interrupted;

@@ -43,6 +43,7 @@ import {
   checkMounts,
   checkResult,
   findNextAction,
+  recordFailure,
   recordSwap,
   storeSteps,
   toStep,
@@ -74,7 +75,7 @@ import { pause } from "../../base/pause.ts";
 import { unwrap } from "../../base/refusal-error.ts";
 import { NodeError } from "../local-data/node-volumes.ts";
 import { BackupLoader, waitWhile } from "./backup-loader.ts";
-import { type JobContext, removeStaged, volumesOn } from "./job-context.ts";
+import { type JobContext, removeStaged, toJobError, volumesOn } from "./job-context.ts";
 import { loadOldCopy } from "./load-old-copy.ts";
 import { groupSharers, inspectOn, selectSharing } from "./shared-directories.ts";
 
@@ -115,20 +116,25 @@ export class RestoreRun {
 
   async run(): Promise<void> {
     void this.#reportProgress();
+    let failure = "";
     try {
       for (let isResuming = true; ; isResuming = false) {
         const action = await this.#write((tx, { restore }) =>
           findNextAction(tx, restore, isResuming),
         );
         if (action.kind === "finish") break;
+        if (action.kind === "fail") throw new Error(action.error);
         if (action.kind === "load" && (await this.#load()) === 0) break;
         if (action.kind === "prepare") await this.#prepare();
         if (action.kind === "swap") await this.#swap(action.step);
       }
       const refusal = await this.#write((_, request) => checkResult(request));
       if (refusal !== undefined) throw new Error(refusal.message);
+    } catch (error) {
+      failure = toJobError(error);
+      throw error;
     } finally {
-      await this.#removeStaged();
+      await this.#removeStaged(failure);
     }
   }
 
@@ -143,7 +149,6 @@ export class RestoreRun {
     const superseded = [...surviving, ...(await this.#findSuperseded(loaded))];
     const steps = loaded.filter((it) => !superseded.includes(it));
     const targets = await this.#toHeld(loaded);
-    await this.#checkStaged(steps);
     await this.#change((tx, request) => ({
       ...storeSteps(tx, request, { steps, superseded, targets }),
       notes: addNotes(request.restore, this.#notes),
@@ -334,7 +339,7 @@ export class RestoreRun {
     );
   }
 
-  /** No container uses a staging volume, so a prune on its host removes it. */
+  /** A node removes its staging volumes when it restarts, which must not leave the service partly restored. */
   async #checkStaged(steps: readonly RestoreStep[]): Promise<void> {
     for (const step of steps)
       await volumesOn(this.#context, step)
@@ -342,7 +347,7 @@ export class RestoreRun {
         .catch((error: unknown) => {
           if (!(error instanceof NodeError && error.status === 404)) throw error;
           throw new Error(
-            `the loaded data for ${step.name} has been removed from ${step.hostname}; make sure that nothing prunes volumes there during the restore`,
+            `the loaded data for ${step.name} has been removed from ${step.hostname}; see whether swarmd has restarted there`,
           );
         });
   }
@@ -394,11 +399,11 @@ export class RestoreRun {
     );
   }
 
-  /** The next leader needs the staging volumes, so only a manager that still leads removes them. */
-  async #removeStaged(): Promise<void> {
+  /** The next leader needs the staging volumes, unless the record tells it that the steps are over. */
+  async #removeStaged(failure: string): Promise<void> {
     const { signal, store } = this.#context;
     if (signal.aborted && signal.reason !== this.#abort.signal.reason) return;
-    if (!(await store.write(() => succeed(undefined))).ok) return;
+    if (!(await store.write((tx) => succeed(recordFailure(tx, this.#job, failure)))).ok) return;
     for (const it of this.#staged) await removeStaged(volumesOn(this.#context, it), [it.name]);
   }
 
