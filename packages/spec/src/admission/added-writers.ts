@@ -34,7 +34,7 @@ export function findAddedWriters(
   proposal: Proposal,
 ): readonly DataChange[] {
   // A cluster volume states its own sharing.
-  const mounts = listWritten(change.after, proposal).filter(({ type }) => type !== "CLUSTER");
+  const mounts = listUnshared(change.after, proposal).filter(({ type }) => type !== "CLUSTER");
   return mounts.flatMap((mount) => [
     ...findAddedReplicas(change, mount, proposal),
     ...listCowriters(change, mount, proposal).flatMap(
@@ -44,10 +44,17 @@ export function findAddedWriters(
   ]);
 }
 
-/** Jobs, hooks and one-off commands exist to work on a service's data. */
-function listWritten(spec: ServiceSpec, { state }: Proposal): readonly Mount[] {
-  if (isJob(spec) || isCronJob(spec) || ownerIdOf(spec) !== undefined) return [];
+/** Jobs, hooks and one-off commands exist to work on a service's data, so only one that runs its program is a risk. */
+function isRun(spec: ServiceSpec): boolean {
+  return isJob(spec) || isCronJob(spec) || ownerIdOf(spec) !== undefined;
+}
+
+function listUnshared(spec: ServiceSpec, { state }: Proposal): readonly Mount[] {
   return listLastingMounts(state, spec).filter((it) => roleOf(spec, it) !== "shared");
+}
+
+function listWritten(spec: ServiceSpec, proposal: Proposal): readonly Mount[] {
+  return isRun(spec) ? [] : listUnshared(spec, proposal);
 }
 
 function adviseSharing(mount: Mount): string {
@@ -74,7 +81,7 @@ function isPerNode(spec: ServiceSpec, mount: Mount, { state }: Proposal): boolea
 
 /** Returns how many of the service's replicas can write to one copy. */
 function countWriters(spec: ServiceSpec, mount: Mount, isLocal: boolean): number {
-  const replicas = countReplicas(spec);
+  const replicas = isRun(spec) ? 0 : countReplicas(spec);
   if (isPerSlot(mount)) return Math.min(1, replicas);
   return isLocal ? Math.min(replicas, replicasPerNodeMax(spec)) : replicas;
 }
@@ -181,6 +188,7 @@ function judgeCowriter(
     listSharedWrites(after, other.spec).some(
       (it) => it.areRivals && it.own.mount.source === mount.source,
     );
+  if (isRun(after) && !areRivals) return undefined;
   const partner = proposal.services.get(other.spec.annotations.name);
   const canMeet = (one: ServiceSpec, its: ServiceSpec): boolean => {
     const nodes = proposal.eligibleNodes(its);
@@ -234,6 +242,7 @@ function findLeavingWriters(
   if (
     !other ||
     !isActive(after) ||
+    isRun(after) ||
     (isPerNode(after, mount, proposal) && areApart(after, other, proposal))
   )
     return [];

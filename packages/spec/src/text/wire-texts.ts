@@ -23,6 +23,7 @@ export const wireTexts = {
   volumeNotEmpty: define("volume {} is not empty") as WireText,
   volumeInUse: define("volume {} is in use by container {}") as WireText,
   displacesFiles: define("the image's new VOLUME {} starts empty") as WireText,
+  linkedWriter: define("a symbolic link joins {} with {}") as WireText,
   withRemedy: define("{}; {}") as WireText,
   connectionFailed: define("^connection {}") as WireText,
   proxyInvalid: define("^HTTPS_PROXY is invalid: {}") as WireText,

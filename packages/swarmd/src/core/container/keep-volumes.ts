@@ -45,7 +45,7 @@ export function isScratch(task: Task, mount: Mount): boolean {
 }
 
 /** A task's copy of its service's labels is not updated, unlike its own label. */
-function toRoleAnnotations(task: Task): Annotations {
+export function toRoleAnnotations(task: Task): Annotations {
   const labels = { [mountRolesPolicy.label]: readKeepLabel(task) ?? "" };
   return { ...task.serviceAnnotations, labels };
 }

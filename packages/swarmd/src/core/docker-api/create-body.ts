@@ -43,6 +43,7 @@ export interface EndpointConfig {
 export interface MountConfig {
   readonly Type?: string;
   readonly Source?: string;
+  readonly ReadOnly?: boolean;
   readonly VolumeOptions?: {
     readonly DriverConfig?: { readonly Name?: string; readonly Options?: Texts };
   };

@@ -67,9 +67,8 @@ function hasFixedAddress({ spec }: Service): boolean {
   );
 }
 
-/** A pause would leave the replica down, although its node has only refused to displace its files. */
+/** A pause would leave the replica down, although its node has only refused to put data at risk. */
 export function rollsBack(action: UpdatePlan["failureAction"], failed: Task | undefined): boolean {
-  return (
-    action === "ROLLBACK" || wireTexts.displacesFiles.parse(failed?.status.err ?? "") !== undefined
-  );
+  const refusals = [wireTexts.displacesFiles, wireTexts.linkedWriter];
+  return action === "ROLLBACK" || refusals.some((it) => it.parse(failed?.status.err ?? ""));
 }

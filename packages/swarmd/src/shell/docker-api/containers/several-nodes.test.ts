@@ -2,8 +2,9 @@
 import type { NodeStatus } from "@swarmkit/proto/types";
 import { swarmdVersionLabel } from "@swarmkit/spec/swarmd-version";
 import { afterEach, beforeEach, expect, test } from "vitest";
+import { succeed } from "../../../core/lib/outcome.ts";
 import { standaloneLabel } from "../../../core/model/engine-support.ts";
-import { aNode } from "../../../testing/builders.ts";
+import { aNode, aService, aTask } from "../../../testing/builders.ts";
 import { toBody } from "../http/proxy.ts";
 import { DockerApiWorld } from "../testing/docker-api-world.ts";
 
@@ -99,4 +100,25 @@ test("tag changes nothing if a node does not respond, and fails if one keeps the
   expect((await tag("GET")).text).toContain("node old: no response");
   expect(changes).toEqual([]);
   expect((await tag("DELETE")).text).toContain("node old still has an earlier image named app:1");
+});
+
+test.each([
+  [{ Binds: ["data:/d"] }, {}, true],
+  [{ Mounts: [{ Type: "volume", Source: "data", Target: "/d" }] }, {}, true],
+  [{ Binds: ["data:/d:ro"] }, {}, false],
+  [{ Binds: ["data:/d"] }, { Cmd: ["tar"] }, false],
+])("a container with %j and %j is a second writer: %s", async (HostConfig, more, isRefused) => {
+  const leader = world.control.store.view().get("node", "node1");
+  const { description } = world.control.store.view().get("node", "new");
+  world.control.write((tx) => succeed(tx.update("node", { ...leader, description })));
+  const annotations = { name: "db", labels: { "swarmkit.ts.protect-data": "true" } };
+  const mounts = [{ type: "VOLUME", source: "data", target: "/data" }];
+  const task = { container: { image: "app:2", mounts } };
+  const status = { state: "RUNNING" };
+  world.control.add("service", aService({ id: "db", spec: { annotations, task } }));
+  world.control.add("task", aTask({ serviceId: "db", nodeId: "new", spec: task, status }));
+  const body = { Image: "app:1", Env: ["constraint:node==new"], HostConfig, ...more };
+  const { text } = await world.ask({ method: "POST", path: "/containers/create?name=db2", body });
+  expect(text.includes("service db runs the same program on data"), text).toBe(isRefused);
+  expect(changes.length === 0).toBe(isRefused);
 });

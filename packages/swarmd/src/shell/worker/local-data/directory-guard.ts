@@ -136,7 +136,7 @@ export class DirectoryGuard {
 }
 
 /** By path, the identity of the directory in which the task's slot has had files. */
-function readClaims(
+export function readClaims(
   { annotations }: Task,
   label: string = taskMarkers.directoryClaims,
 ): Readonly<Record<string, string>> {

@@ -15,6 +15,7 @@ import { AnonymousVolumes } from "./anonymous-volumes.ts";
 import { CopyReporter } from "./copy-reporter.ts";
 import { DirectoryGuard } from "./directory-guard.ts";
 import type { Disk } from "./disk.ts";
+import { admitLinkedPaths } from "./linked-writers.ts";
 import { LocalVolumes } from "./local-volumes.ts";
 import { sweepAfterWithdrawal, sweepStaging } from "./staging-sweeper.ts";
 import { takeOverVolumes } from "./take-over.ts";
@@ -96,6 +97,7 @@ export function createNodeVolumes(options: NodeVolumesOptions): NodeVolumes {
       // The engine's mount event then triggers the report.
       start: async (task, callSignal) => {
         await directories.admit(task);
+        await admitLinkedPaths(options, task, callSignal);
         unstarted.delete(task.id);
         const kept = await anonymous.admit(task, callSignal);
         await takeOverVolumes(volumes, kept, callSignal);

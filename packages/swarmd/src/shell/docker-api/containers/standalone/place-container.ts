@@ -20,9 +20,10 @@ import {
   volumeNames,
 } from "../../../../core/docker-api/host-dependencies.ts";
 import type { FieldVersion } from "../../../../core/docker-api/read-fields.ts";
+import { checkSecondWriter } from "../../../../core/docker-api/second-writer.ts";
 import { measureNodes } from "../../../../core/docker-api/store-usage.ts";
 import { diagnoseConfigFrom } from "../../../../core/model/network-plugins.ts";
-import { take, toProblem } from "../../http/api-problem.ts";
+import { ApiProblem, take, toProblem } from "../../http/api-problem.ts";
 import { type Engines, NodeProblem } from "../engines.ts";
 import { type EngineContainer, findContainer } from "../find-container.ts";
 import { inspectContainer, projectLabel } from "../inspected-container.ts";
@@ -115,6 +116,8 @@ export async function placeContainer(
     const { node, warnings } = take(chooseNode(nodes, needs, usage));
     // Engines reject a name of one character, which earlier releases accepted.
     if (node === undefined || name.length === 1) return undefined;
+    const refusal = engines.swarm.measure((view) => checkSecondWriter(view, node.id, body));
+    if (refusal !== undefined) throw new ApiProblem(409, refusal.message);
     const record = await createRecord(engines.detached(), { ...facts, nodeId: node.id });
     const distant = warnOfDistance(node.id, links, bridgeNodeIds);
     const all = [...(relaxed?.warnings ?? []), ...warnings, ...distant];

@@ -1,0 +1,43 @@
+import { mkdirSync, mkdtempSync, rmSync, symlinkSync } from "node:fs";
+import { taskMarkers } from "@swarmkit/spec/labels";
+import { expect, onTestFinished, test } from "vitest";
+import { aTask } from "../../../testing/builders.ts";
+import { hostDisk } from "./host-disk.ts";
+import { admitLinkedPaths } from "./linked-writers.ts";
+
+const kept = { [taskMarkers.keepsVolumes]: "" };
+
+test.each([
+  { own: "link", other: "data", isRefused: true },
+  { own: "data/inner", other: "link", isRefused: true },
+  { own: "link", other: "link" },
+  { own: "link", other: "apart" },
+  { own: "link", other: "data", service: "web" },
+  { own: "link", other: "data", isKnown: true },
+  { own: "link", other: "data", labels: {} },
+  { own: "link", other: "data", labels: { [taskMarkers.keepsVolumes]: "/d=shared" } },
+])("%j", async ({ own, other, service = "db", labels = kept, isKnown, isRefused = false }) => {
+  const root = mkdtempSync("/var/tmp/swarmkit-");
+  onTestFinished(() => rmSync(root, { recursive: true }));
+  mkdirSync(`${root}/data/inner`, { recursive: true });
+  symlinkSync("data", `${root}/link`);
+  const source = `${root}/${own}`;
+  const claims = {
+    [taskMarkers.directoryClaims]: JSON.stringify(isKnown ? { [source]: "1" } : {}),
+  };
+  const task = aTask({
+    annotations: { labels: { ...labels, ...claims } },
+    serviceAnnotations: { name: "web" },
+    spec: { container: { mounts: [{ type: "BIND", source, target: "/d" }] } },
+  });
+  const writer = {
+    Names: ["/writer"],
+    State: "running",
+    Labels: { "com.docker.swarm.service.name": service },
+    Mounts: [{ Source: `${root}/${other}`, Destination: "/x", RW: true }],
+  };
+  const engine = { listContainers: async () => [writer] };
+  const disk = { ...hostDisk, seesHostPaths: async () => true };
+  const error = await admitLinkedPaths({ disk, engine }, task, undefined).catch(String);
+  expect(error).toEqual(isRefused ? expect.stringContaining("to which writer writes") : undefined);
+});

@@ -1,0 +1,49 @@
+// The leader compares paths as they are written, so only the node can see a second writer behind a symbolic link.
+
+import type { Task } from "@swarmkit/proto/types";
+import { roleOf } from "@swarmkit/spec/data-model";
+import { hostPathOf, isDataPath, isWithin } from "@swarmkit/spec/directories";
+import { containerName, isActive, listWrittenData } from "@swarmkit/spec/local-data-operations";
+import { wireTexts } from "@swarmkit/spec/text";
+import { readKeepLabel, toRoleAnnotations } from "../../../core/container/keep-volumes.ts";
+import { ExecutorError } from "../executor/port.ts";
+import type { VolumeEngine } from "../executor/volume-engine.ts";
+import { readClaims } from "./directory-guard.ts";
+import type { Disk } from "./disk.ts";
+
+const serviceLabel = "com.docker.swarm.service.name";
+
+/** Judges only the paths that are new to a protected replica. Throws an `ExecutorError`. */
+export async function admitLinkedPaths(
+  { disk, engine }: { readonly disk: Disk; readonly engine: VolumeEngine },
+  task: Task,
+  signal: AbortSignal,
+): Promise<void> {
+  if (readKeepLabel(task) === undefined) return;
+  const labeled = { annotations: toRoleAnnotations(task) };
+  const paths = (task.spec.container?.mounts ?? [])
+    .filter((it) => !it.readonly && roleOf(labeled, it) === undefined)
+    .map(hostPathOf)
+    .filter((it) => isDataPath(it) && !(it in readClaims(task)));
+  if (paths.length === 0 || !(await disk.seesHostPaths(engine))) return;
+  const resolve = (path: string): Promise<string> => disk.realpath(path).catch(() => path);
+  const others = (await engine.listContainers([serviceLabel], signal)).filter(
+    (it) => isActive(it) && it.Labels?.[serviceLabel] !== task.serviceAnnotations.name,
+  );
+  for (const path of paths) {
+    const real = await resolve(path);
+    for (const other of others)
+      for (const source of [...listWrittenData(other).values()].filter(isDataPath)) {
+        if (overlap(path, source) || !overlap(real, await resolve(source))) continue;
+        const what = wireTexts.linkedWriter.format(path, source);
+        throw new ExecutorError(
+          "rejected",
+          `${what}, to which ${containerName(other)} writes, and two writers can corrupt the data; mount it read-only or, if the programs are made for that, mark the mount as shared`,
+        );
+      }
+  }
+}
+
+function overlap(one: string, other: string): boolean {
+  return isWithin(one, other) || isWithin(other, one);
+}
