@@ -41,7 +41,7 @@ const forAdmins = [
     AddReceiver ListReceivers RemoveReceiver TestReceiver
     CreateNodeGroup ListNodeGroups RemoveNodeGroup ScaleNodeGroup
     CancelMove ChooseCopy ClearMoves LeaseCopy MoveTask ReleaseCopy RenewCopyLease
-    PlanRecreation RecreateServices RevertCopy
+    CheckRecovery PlanRecreation RecreateServices RevertCopy
     CreateJoinToken ListJoinTokens RevokeJoinToken
     AddCertificate AddLoginRule AddUser AddUserKey AttachContainer CancelRestore ConfigureAcme CreateVolume
     DisableBackups EnableBackups GetExtension GetRecoveryKit GetUnlockKey ListAudit ListLoginRules ListUsers

@@ -584,7 +584,8 @@ export const messages: Readonly<Record<string, string>> = {
 5 orphans string repeated
 6 is_atomic bool
 7 home string map
-8 accepted_risks string repeated`,
+8 accepted_risks string repeated
+9 explains_risks bool`,
   CheckBackupsRequest: `swarmkit.extension.v1.CheckBackupsRequest
 1 read_data bool
 2 repair bool
@@ -597,6 +598,11 @@ export const messages: Readonly<Record<string, string>> = {
 1 refusals RefusedChange repeated
 2 findings Finding repeated
 3 is_reviewed bool`,
+  CheckRecoveryRequest: `swarmkit.extension.v1.CheckRecoveryRequest
+1 keep_data bool`,
+  CheckRecoveryResponse: `swarmkit.extension.v1.CheckRecoveryResponse
+1 findings Finding repeated
+2 kept_copies string repeated`,
   ChooseCopyRequest: `swarmkit.extension.v1.ChooseCopyRequest
 1 name string
 2 node_id string

@@ -71,7 +71,12 @@ export interface Services {
     readonly PlanRecreation: Method<"RecreateServicesRequest", "RecreateServicesResponse", false, false>;
     /** Gives up a restore that has failed or has not replaced anything yet, and lets the service start. */
     readonly CancelRestore: Method<"CancelRestoreRequest", "CancelRestoreResponse", false, false>;
-    /** Continues a disaster recovery once all hosts have joined, and repeats whatever has failed. */
+    /** Asks the nodes which data has survived that ResumeRecovery would replace. Changes nothing. */
+    readonly CheckRecovery: Method<"CheckRecoveryRequest", "CheckRecoveryResponse", false, false>;
+    /**
+     * Continues a disaster recovery once all hosts have joined, and repeats whatever has failed. Refuses to replace
+     * protected data unless the request's ChangeIntent accepts that risk.
+     */
     readonly ResumeRecovery: Method<"ResumeRecoveryRequest", "ResumeRecoveryResponse", false, false>;
   };
   /** Transfers blobs. Every manager serves this locally. */
@@ -710,6 +715,7 @@ export interface Rpcs {
   readonly RecreateServices: Services["BackupRepository"]["RecreateServices"];
   readonly PlanRecreation: Services["BackupRepository"]["PlanRecreation"];
   readonly CancelRestore: Services["BackupRepository"]["CancelRestore"];
+  readonly CheckRecovery: Services["BackupRepository"]["CheckRecovery"];
   readonly ResumeRecovery: Services["BackupRepository"]["ResumeRecovery"];
   readonly FindBlobs: Services["Blobs"]["FindBlobs"];
   readonly FindMissingImages: Services["Blobs"]["FindMissingImages"];
@@ -1092,6 +1098,18 @@ export const services: Services = {
       path: "/swarmkit.extension.v1.BackupRepository/CancelRestore",
       request: "CancelRestoreRequest",
       response: "CancelRestoreResponse",
+      clientStreaming: false,
+      serverStreaming: false,
+      isDeprecated: false,
+      authorization: {
+        roles: ["swarm-manager"],
+        insecure: false,
+      },
+    },
+    CheckRecovery: {
+      path: "/swarmkit.extension.v1.BackupRepository/CheckRecovery",
+      request: "CheckRecoveryRequest",
+      response: "CheckRecoveryResponse",
       clientStreaming: false,
       serverStreaming: false,
       isDeprecated: false,

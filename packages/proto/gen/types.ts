@@ -945,6 +945,8 @@ export interface ChangeIntent extends Message {
   readonly home: Readonly<Record<string, string>>;
   /** The names of the risks that the user accepts. They are audited. */
   readonly acceptedRisks: readonly string[];
+  /** The client tells its user how to accept a risk. Any other client's findings say so in their remedy. */
+  readonly explainsRisks: boolean;
 }
 
 /** Says how thorough the check is. */
@@ -973,6 +975,20 @@ export interface CheckChangesResponse extends Message {
   /** What the admission rules say about the changes as a whole. Earlier releases do not set is_reviewed. */
   readonly findings: readonly Finding[];
   readonly isReviewed: boolean;
+}
+
+/** The recovery that the user intends. */
+export interface CheckRecoveryRequest extends Message {
+  /** Keeps every copy that has files. */
+  readonly keepData: boolean;
+}
+
+/** What the nodes have answered. */
+export interface CheckRecoveryResponse extends Message {
+  /** One risk for each piece of data that would be replaced. That of protected data is an error. */
+  readonly findings: readonly Finding[];
+  /** The value for ResumeRecoveryRequest. */
+  readonly keptCopies: readonly string[];
 }
 
 /** The copy to keep. */
@@ -5618,6 +5634,8 @@ export interface MessageTypes {
   readonly CheckBackupsResponse: CheckBackupsResponse;
   readonly CheckChangesRequest: CheckChangesRequest;
   readonly CheckChangesResponse: CheckChangesResponse;
+  readonly CheckRecoveryRequest: CheckRecoveryRequest;
+  readonly CheckRecoveryResponse: CheckRecoveryResponse;
   readonly ChooseCopyRequest: ChooseCopyRequest;
   readonly ClearMovesRequest: ClearMovesRequest;
   readonly Cluster: Cluster;

@@ -64,6 +64,7 @@ const risky = [
     ],
   ],
   ["drop:db:/data", [create(data), update(`--mount-add source=data,${ofType("nfs")}`)]],
+  ["share:job:/data", [create(data), create(`${data} --mode replicated-job`, "job")]],
   ["drop:db:/data", [create(data), update("--volume other:/data")]],
   ["drop:db:/data", [create(data), "service scale -d db=0", update("--volume other:/data")]],
   ["drop:db:/data", [create(data), update("--mount-rm /data --volume data:/data/18")]],
@@ -114,6 +115,7 @@ test.each([
   [[create(data), update("--volume data:/data:ro")]],
   [[create(data), create("--volume data:/data:ro", "reader")]],
   [[create(data), "service rm db", create(data, "pg")]],
+  [[create(data), `${create(`${data} --mode replicated-job --replicas 2`, "job")} migrate`]],
   [
     [
       create("--volume data-{{.Task.Slot}}:/data"),
@@ -157,7 +159,7 @@ test("a Docker client is refused too, and learns how to accept the risk", async 
   const [{ id: serviceId, spec }] = world.view.find("service", { by: "all" });
   const request = { serviceId, spec: { ...spec, replicated: { replicas: 2 } } };
   expect(await sendToDockerApi(world, "UpdateService", request)).toContain(
-    "make this change with swarmctl --accept-risk share:db:/data",
+    "make this change with a current swarmctl --accept-risk share:db:/data",
   );
 });
 

@@ -110,7 +110,7 @@ export class DeployWorld {
   onStep: () => void = () => undefined;
   onCommit: (commit: Commit) => void = () => undefined;
   /** Further parts of the manager, for the requests of users. */
-  protected apis: MoreApis = {};
+  apis: MoreApis = {};
   readonly #prng: Prng;
   readonly #watchers = new Set<(commit: Commit) => void>();
   #runCount = 0;

@@ -11,6 +11,7 @@ export function toIntent(parts: Partial<ChangeIntent>): ChangeIntent {
   return {
     acceptedCodes: [],
     acceptedRisks: [],
+    explainsRisks: true,
     isReviewed: false,
     stack: "",
     isRollback: false,

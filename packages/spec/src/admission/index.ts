@@ -10,6 +10,7 @@ export {
 } from "./extension-fields.ts";
 export { findHandovers } from "./handovers.ts";
 export { adviseProtection } from "./lost-anonymous.ts";
+export { findOwnFileRisks, listOwnData } from "./own-files.ts";
 export {
   type AdmissionFacts,
   type AdmittedChange,
@@ -19,7 +20,7 @@ export {
 } from "./proposal.ts";
 export { explainLostImage, restoresPushedImage } from "./release-rules.ts";
 export { type ReviewFinding, reviewChanges, reviewInSteps } from "./review.ts";
-export { adviseAcceptance, nameRisk } from "./risks.ts";
+export { adviseAcceptance, adviseConsent, nameRisk } from "./risks.ts";
 export { findDownProxies } from "./route-rules.ts";
 export { admissionRules } from "./rule-table.ts";
 export { checkLeaderNeeds, checkServiceSettings } from "./setting-rules.ts";

@@ -5,7 +5,7 @@ import type { SpecRefusal } from "../checks/refusal.ts";
 import type { SwarmState } from "../swarm-state.ts";
 import { nodeName } from "../text/names.ts";
 import { type AdmissionFacts, type AdmittedChange, type Objection, Proposal } from "./proposal.ts";
-import { adviseOtherClient } from "./risks.ts";
+import { adviseConsent } from "./risks.ts";
 import { admissionRules, type RuleInputs } from "./rule-table.ts";
 
 /** Of each severity. Bounds the response to a request that has thousands of changes. */
@@ -77,15 +77,13 @@ function toFinding(
     risks: risk !== undefined && !isAccepted,
     never: false,
   }[admissionRules[code]?.refuses ?? "never"];
-  // A client that states its intent has its own way to ask.
-  const consent = risk !== undefined && intent === undefined ? adviseOtherClient(risk) : "";
   return {
     code,
     severity: isRefused ? "error" : "warning",
     subject,
     reason,
     // The user has already chosen to go ahead.
-    remedy: isAccepted ? "" : [remedy, consent].filter(Boolean).join("; "),
+    remedy: isAccepted ? "" : adviseConsent({ remedy, risk }, intent),
     ...(risk !== undefined && { risk }),
     status: status ?? "failed-precondition",
   };

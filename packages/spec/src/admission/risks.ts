@@ -1,5 +1,6 @@
 // A risk is a finding about data that the user must accept by its name.
 
+import type { ChangeIntent, Finding } from "@swarmkit/proto/types";
 import { formatShellLine } from "../parse/index.ts";
 
 /** `drop` takes data away from a replica, `share` adds a writer, `split` adds replicas without the data, and `replace` overwrites it. */
@@ -33,6 +34,13 @@ export function adviseAcceptance(names: readonly string[]): string {
   return `to go ahead anyway, add ${formatShellLine(names.flatMap((it) => ["--accept-risk", it]))}`;
 }
 
-export function adviseOtherClient(name: string): string {
-  return `to go ahead anyway, make this change with ${formatShellLine(["swarmctl", "--accept-risk", name])}`;
+/** Returns a risk's remedy. A client that knows nothing of risks cannot tell its user how to accept one. */
+export function adviseConsent(
+  { remedy, risk }: Pick<Finding, "remedy" | "risk">,
+  intent: ChangeIntent | undefined,
+): string {
+  if (risk === undefined || intent?.explainsRisks) return remedy;
+  const command = formatShellLine(["swarmctl", "--accept-risk", risk]);
+  const consent = `to go ahead anyway, make this change with a current ${command}`;
+  return [remedy, consent].filter(Boolean).join("; ");
 }

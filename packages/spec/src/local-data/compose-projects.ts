@@ -26,6 +26,16 @@ export const projectOperations = [
 ] as const;
 export type ProjectOperation = (typeof projectOperations)[number];
 
+/** The request to suspend a project names the risks that its client has accepted. */
+export function formatProjectRequest(
+  project: string,
+  operation: ProjectOperation,
+  acceptedRisks: readonly string[] = [],
+): string {
+  const query = acceptedRisks.map((it) => `accept=${encodeURIComponent(it)}`).join("&");
+  return `${projectRequestPrefix}${project}/${operation}${query && `?${query}`}`;
+}
+
 /** A directory in which a container has changed files outside its mounts. */
 export interface OwnFiles {
   readonly containerId: string;

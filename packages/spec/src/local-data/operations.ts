@@ -10,6 +10,7 @@ export {
   type AdoptedVolume,
   composeLabels,
   containerName,
+  formatProjectRequest,
   isActive,
   listAdoptedVolumes,
   type OwnFiles,

@@ -190,7 +190,7 @@ async function prepareStack(
   );
   const files = adoption && (await reviewOwnFiles(context, adoption, prepared.plan));
   const risks = [...(prepared.risks ?? []), ...(files?.risks ?? [])];
-  return { ...prepared, acceptedCodes, adoption, ownFiles: files?.lines, recordHome, risks };
+  return { ...prepared, acceptedCodes, adoption, ownFiles: files, recordHome, risks };
 }
 
 interface LoadedStack

@@ -123,6 +123,7 @@ export function smallBackups(...changed: readonly Resource[]): Handlers {
     RemoveBackups: () => ({}),
     TakeOverRepository: () => ({ ticket: 1 }),
     CheckBackups: () => ({}),
+    CheckRecovery: () => ({}),
     ResumeRecovery: () => ({}),
     ListManagers: () => ({ managers: [{ hostname: "manager-1" }] }),
     ListUsers: () => ({}),

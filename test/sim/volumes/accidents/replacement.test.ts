@@ -6,6 +6,7 @@ import { makeTempDir } from "../../../../packages/swarmd/src/shell/manager/raft/
 import { aUser } from "../../../../packages/swarmd/src/testing/access-world.ts";
 import { aCluster } from "../../../../packages/swarmd/src/testing/builders.ts";
 import type { Command } from "../../stacks/deploy-world.ts";
+import { callAs } from "../../stacks/user-calls.ts";
 import { MemoryRestic } from "./memory-restic.ts";
 import { Site, type Surroundings } from "./site.ts";
 
@@ -138,6 +139,14 @@ test("a script must accept each replacement of protected data, and is warned of 
   const [, kept = ""] = /^db: .* (data\.replaced[\w-]*)/m.exec(report) ?? [];
   expect([read(), site.read(kept)]).toEqual(["saved saved saved saved", "newer"]);
   await run(site, "backup recover");
+});
+
+test("the leader refuses a client that has not asked its user", async () => {
+  const { read, site } = await loseSwarm("safe");
+  const refusal = await callAs(site.swarm, user, "ResumeRecovery", {}, site.apis).catch(String);
+  expect(refusal).toMatch(/may be newer .* a current swarmctl --accept-risk replace:/);
+  await site.work();
+  expect(read()).toEqual("newer newer newer newer");
 });
 
 test("a terminal is asked before a recovery replaces data", async () => {

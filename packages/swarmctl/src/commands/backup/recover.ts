@@ -1,6 +1,7 @@
 import { findRecord, listRecords, type Stored } from "@swarmkit/proto/records";
 import { isJob } from "@swarmkit/spec";
 import { webName } from "@swarmkit/spec/access";
+import { withIntent } from "@swarmkit/spec/admission";
 import {
   currentKey,
   firstLineage,
@@ -81,11 +82,11 @@ export const backupRecover: AnyCommand = defineCommand<
     const at = toRecoveryPoint(flags, context.nowMs);
     const begun = await findRecord(client, recoveryRecords, currentKey);
     checkIntent(lineage, at === begun?.record.backupId ? "" : at, flags.drill === true);
-    const intent = { isDrill: lineage.isDrill, keepsData: flags.keepData === true };
-    const survey = await surveySurvivors(context, intent);
-    if (flags.dryRun === true) return write(survey.risks.map(formatRiskLine).join(""));
-    await confirmReplacement(context, survey);
-    await client.call("ResumeRecovery", { keptCopies: survey.keptCopies });
+    const { findings, keptCopies } = await surveySurvivors(context, flags.keepData === true);
+    if (flags.dryRun === true) return write(findings.map(formatRiskLine).join(""));
+    const acceptedRisks = await confirmReplacement(context, findings);
+    const intent = { acceptedRisks, isReviewed: true };
+    await client.call("ResumeRecovery", withIntent({ keptCopies }, intent));
     const { swarm, restores } = await awaitData(context);
     const failed = restores.filter(({ record }) => record.phase === "failed");
     const stopped = await awaitTasks(context, failed.length > 0);

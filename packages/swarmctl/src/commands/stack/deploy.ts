@@ -121,7 +121,7 @@ export async function showPlan(
   if (flags.quiet !== true || isPlan)
     context.write(
       formatPlan(plan) +
-        formatLines(adoption ? describeAdoption(adoption, plan, prepared.ownFiles) : []),
+        formatLines(adoption ? describeAdoption(adoption, plan, prepared.ownFiles?.lines) : []),
     );
   if (flags.detach === true) warnOfUnorderedUpdates(context, plan);
   const canCancel = isPlan || (flags.yes !== true && context.confirm !== undefined);

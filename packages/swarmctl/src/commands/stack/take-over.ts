@@ -4,13 +4,13 @@ import { isWanted, meetsConstraints } from "@swarmkit/spec";
 import { meantBy, toData } from "@swarmkit/spec/data-model";
 import { isOnNode } from "@swarmkit/spec/local-data";
 import {
+  formatProjectRequest,
   formatVolumeRequest,
   type ListedContainer,
   listWrittenData,
   type ProjectOperation,
   type ProjectResult,
   projectOf,
-  projectRequestPrefix,
   suspensionLeaseMs,
 } from "@swarmkit/spec/local-data-operations";
 import { formatShellLine } from "@swarmkit/spec/parse";
@@ -198,7 +198,9 @@ export class Takeover {
     context = this.#context,
     content: object = {},
   ): Promise<unknown> {
-    const path = `${projectRequestPrefix}${this.#prepared.plan.stack}/${operation}`;
+    const { ownFiles, plan } = this.#prepared;
+    const accepted = operation === "suspend" ? ownFiles?.names : [];
+    const path = formatProjectRequest(plan.stack, operation, accepted);
     return await askEngine(context, {
       nodeId: this.#adoption.node.id,
       method: "POST",

@@ -2,7 +2,7 @@
 
 import { currentOf, listLeftCopies } from "@swarmkit/spec/data-model";
 import { toHostName } from "@swarmkit/spec/directories";
-import { listAdoptedVolumes, projectRequestPrefix } from "@swarmkit/spec/local-data-operations";
+import { formatProjectRequest, listAdoptedVolumes } from "@swarmkit/spec/local-data-operations";
 import { inTurns } from "../../base/in-turns.ts";
 import { ignoring } from "../../client/rpc-error.ts";
 import { askEngine } from "../../operations/ask-engine.ts";
@@ -33,7 +33,7 @@ export async function releaseNames(
   const nodes = before.nodes
     .filter((node) => hasEngine(node) && node.status.state === "READY")
     .filter((node) => !blocked.includes(toHostName(node).hostname));
-  const path = `${projectRequestPrefix}${stack}/release`;
+  const path = formatProjectRequest(stack, "release");
   await inTurns(nodes, askedAtOnceMax, ({ id: nodeId }) =>
     askEngine(
       context,

@@ -5,8 +5,8 @@ import { CliError } from "../../base/errors.ts";
 import { hasUserRole } from "../../operations/caller-rights.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
 import type { Adoption } from "../adopt/adoption.ts";
+import type { OwnFilesReview } from "../adopt/own-files.ts";
 import type { Compose } from "../load/load-files.ts";
-import type { Line } from "../plan/format-plan.ts";
 import { type Changes, listChanges } from "../plan/list-changes.ts";
 import { type PlanInput, planStack, type StackPlan } from "../plan/plan.ts";
 import { listVersions, loadPresent } from "../present.ts";
@@ -25,7 +25,7 @@ export interface Prepared extends Consents {
   readonly changes: Changes;
   readonly adoption?: Adoption | undefined;
   /** What the adopted containers have outside their mounts. */
-  readonly ownFiles?: readonly Line[] | undefined;
+  readonly ownFiles?: OwnFilesReview | undefined;
   readonly recordHome?: () => Promise<void>;
 }
 

@@ -51,6 +51,7 @@ const typesByRpc: ReadonlyMap<string, AuditType> = new Map([
   ["CheckChanges", undefined],
   ["PlanChanges", undefined],
   ["PlanRecreation", undefined],
+  ["CheckRecovery", undefined],
   ["MaskOutput", undefined],
   ["ResolveImage", undefined],
   // CommitImage stands for the upload.

@@ -3,13 +3,13 @@
 import type { Services } from "@swarmkit/proto";
 import { runBackup } from "../../../core/backups/backup-status.ts";
 import { checkBackups } from "../../../core/backups/check-job.ts";
-import { resumeRecovery } from "../../../core/backups/recovery.ts";
 import { disableBackups, getRecoveryKit } from "../../../core/backups/repository.ts";
 import { cancelRestore, restoreBackup } from "../../../core/backups/restore-requests.ts";
 import { revertCopy } from "../../../core/backups/revert.ts";
 import { verifyBackup } from "../../../core/backups/verification.ts";
 import { authorOf } from "../../../core/model/author.ts";
 import { serveList, servePin, serveRemoval, serveTakeOver } from "../backups/catalog-requests.ts";
+import { serveRecoveryCheck, serveResumption } from "../backups/recovery-requests.ts";
 import { recreateSaved } from "../backups/recreate-saved.ts";
 import { inTransaction, inView, onLeader, type Row } from "./rpc.ts";
 
@@ -50,5 +50,6 @@ export const backupRpcs: { readonly [Name in keyof Services["BackupRepository"]]
     ),
   ),
   CancelRestore: inTransaction("update", "backup", cancelRestore),
-  ResumeRecovery: inTransaction("update", "backup", resumeRecovery),
+  CheckRecovery: onLeader("update", "backup", serveRecoveryCheck),
+  ResumeRecovery: onLeader("update", "backup", serveResumption),
 };

@@ -21,6 +21,7 @@ import { splitBytes } from "../../base/split-bytes.ts";
 import { identify, LeaderClient, type Origin } from "../../grpc/forward/leader-client.ts";
 import type { LeaderRoute } from "../../grpc/forward/leader-route.ts";
 import type { AuditLog } from "../audit/audit-log.ts";
+import { checkSuspension } from "./adoption-guard.ts";
 import type { Call } from "./call.ts";
 import type { ExchangeApi } from "./exchange-api.ts";
 import { takeFirst } from "./junction.ts";
@@ -147,8 +148,9 @@ export class EngineApi {
    */
   async #admit(
     request: Pick<UserExchange, "head" | "isFromRoute" | "rest">,
-    { peer, socket }: EngineCaller,
+    caller: EngineCaller,
   ): Promise<AdmittedExchange> {
+    const { peer, socket } = caller;
     const { audit, authorization, clock, log, view } = this.#options;
     const { headers, method, nodeId, path } = request.head;
     const { principal } = identify(services.EngineRelay.RequestExchange, peer, authorization);
@@ -171,6 +173,10 @@ export class EngineApi {
         principal.kind === "user"
           ? await this.#users.admit({ ...request, action, user: principal })
           : {};
+      if (action.projectOperation === "suspend")
+        await checkSuspension(view(), { path, project: target }, (call) =>
+          this.exchange(nodeId, call, caller),
+        );
       if (action.forwardedPort !== undefined) {
         // A client's source port changes whenever it reconnects.
         const key = JSON.stringify([socket, principal, peer.address.replace(/:\d+$/, ""), path]);

@@ -81,6 +81,7 @@ test("every RPC that changes or reveals something is recorded, unless it is list
     CheckChanges: "a dry run",
     PlanChanges: "a dry run",
     PlanRecreation: "a dry run",
+    CheckRecovery: "a dry run",
     MaskOutput: "routine",
     ResolveImage: "routine",
     RenewOneOff: "routine",

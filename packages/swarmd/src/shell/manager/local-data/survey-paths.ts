@@ -1,4 +1,5 @@
 // Performs the surveys of host paths on the leader.
+import type { Node } from "@swarmkit/proto/types";
 import type { VolumeInspection } from "@swarmkit/spec/local-data";
 import type { JobStore } from "../../../core/leader/leader-jobs.ts";
 import type { Millis } from "../../../core/lib/time.ts";
@@ -13,7 +14,8 @@ import { waitAtMost } from "../../base/pause.ts";
 import { JobRunner } from "../leader/job-runner.ts";
 import { type CallNode, NodeVolumes } from "./node-volumes.ts";
 
-const answerMsMax: Millis = 5000;
+/** A silent node is asked again while the task waits. */
+const surveyMsMax: Millis = 5000;
 
 interface SurveyOptions {
   readonly store: JobStore;
@@ -25,22 +27,30 @@ export function createSurveyRunner(options: SurveyOptions): JobRunner<SurveyJob,
   return new JobRunner(
     options,
     () => new PathSurveyor(),
-    (job, signal) => ask(options, job, signal),
+    ({ nodes, survey }, signal) =>
+      inspectOnNodes(options, { name: survey.path, nodes, answerMsMax: surveyMsMax }, signal),
   );
 }
 
-/** A node that fails or is slow gives no answer, and is asked again while the task waits. */
-async function ask(
-  { callNode, clock }: SurveyOptions,
-  { nodes, survey }: SurveyJob,
-  term: AbortSignal,
+interface Question {
+  /** A volume's name, or a path of the host. */
+  readonly name: string;
+  readonly nodes: readonly Node[];
+  readonly answerMsMax: Millis;
+}
+
+/** A node that fails or is slow gives no answer. */
+export async function inspectOnNodes(
+  { callNode, clock }: Pick<SurveyOptions, "callNode" | "clock">,
+  { answerMsMax, name, nodes }: Question,
+  cancel: AbortSignal,
 ): Promise<SurveyAnswers> {
   const over = new AbortController();
-  const signal = AbortSignal.any([term, over.signal]);
+  const signal = AbortSignal.any([cancel, over.signal]);
   const answers = new Map<string, VolumeInspection>();
   const calls = nodes.map(async (node) => {
     const volumes = new NodeVolumes(callNode, { nodeId: node.id, hostname: hostOf(node) });
-    answers.set(node.id, await volumes.ask({ volume: survey.path, operation: "inspect" }, signal));
+    answers.set(node.id, await volumes.ask({ volume: name, operation: "inspect" }, signal));
   });
   await waitAtMost(clock, answerMsMax, Promise.allSettled(calls));
   over.abort();

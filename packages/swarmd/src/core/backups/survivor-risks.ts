@@ -1,0 +1,93 @@
+// Finds the risks of a recovery: the data that has survived the loss of its swarm, and that a backup would replace.
+
+import type { BackupEntry, Finding, Node } from "@swarmkit/proto/types";
+import { nameRisk } from "@swarmkit/spec/admission";
+import {
+  currentKey,
+  listFilled,
+  recoveryRecords,
+  restoreRecords,
+  supportsBackups,
+} from "@swarmkit/spec/backups";
+import { bindingsOf, listSlots, protectsData, toData, userOfSlot } from "@swarmkit/spec/data-model";
+import { nameSome } from "@swarmkit/spec/parse";
+import { hasFeature } from "@swarmkit/spec/policies";
+import { describeBackupTime } from "@swarmkit/spec/problems";
+import { nodeName } from "@swarmkit/spec/text";
+import { findRecord, listRecords } from "../records/records.ts";
+import type { ReadView } from "../store/types.ts";
+import { findLineage } from "./lineage.ts";
+
+/** A volume or path that a restore of the recovery has yet to fill. */
+export interface PendingData {
+  readonly service: string;
+  readonly name: string;
+  readonly risk: string;
+  readonly isProtected: boolean;
+  /** The nodes on which it can be restored. */
+  readonly nodes: readonly Node[];
+}
+
+/** The nodes whose files a restore would replace, and those that have not said whether they have any. */
+export interface Survivors {
+  readonly having: readonly Node[];
+  readonly silent: readonly Node[];
+}
+
+/** Omits the data that the recovery itself has put there. Returns nothing while its restores run. */
+export function listPendingData(view: ReadView): readonly PendingData[] {
+  const { phase } = findRecord(view, recoveryRecords, currentKey) ?? {};
+  if (phase !== "joining" && phase !== "done") return [];
+  const restores = [...listRecords(view, restoreRecords)].filter(([, it]) => it.isRecovery);
+  const filled = new Set(restores.flatMap(([, it]) => listFilled(it)));
+  const nodes = view.find("node", { by: "all" }).filter(supportsBackups);
+  // A drill that would use a path with files is refused.
+  const { isDrill } = findLineage(view);
+  return restores.flatMap(([key, restore]) => {
+    const service = view.get("service", restore.serviceId);
+    if (service === undefined || !["waiting", "failed"].includes(restore.phase)) return [];
+    const bindings = listSlots(view, service).flatMap((slot) =>
+      bindingsOf(view, userOfSlot(view, service, slot)),
+    );
+    return restore.heldVolumes.flatMap((name) => {
+      const isPath = toData(name).kind === "path";
+      if (filled.has(name) || (isDrill && isPath)) return [];
+      return {
+        service: key,
+        name,
+        risk: nameRisk("replace", key, bindings.find((it) => it.name === name)?.targets[0] ?? name),
+        isProtected: protectsData(view, service.spec),
+        nodes: nodes.filter((it) => !isPath || hasFeature(it, "host-paths")),
+      };
+    });
+  });
+}
+
+/** The replacement of protected data is an error until the user accepts it. */
+export function describeReplacement(
+  { isProtected, name, risk, service }: PendingData,
+  { having, silent }: Survivors,
+  backup: Pick<BackupEntry, "timeMs">,
+  wallNow: number,
+): readonly Finding[] {
+  const saved = `the backup of ${service} ${describeBackupTime(backup.timeMs, wallNow)}`;
+  const effect = `may be newer than ${saved}, which replaces them and keeps them as an old copy`;
+  const severity = isProtected ? "error" : "warning";
+  const finding = { code: "surviving-data", severity, subject: service, risk };
+  const hosts = (nodes: readonly Node[]): string => nameSome(nodes.map(nodeName));
+  const findings: Finding[] = [];
+  if (having.length > 0)
+    findings.push({
+      ...finding,
+      reason: `${name} on ${hosts(having)} has files that ${effect}`,
+      remedy:
+        "if these files are the lost swarm's data, add --keep-data to use them and restore only the rest",
+    });
+  if (silent.length > 0)
+    findings.push({
+      ...finding,
+      reason: `${hosts(silent)} cannot say whether ${name} has files; any there ${effect}`,
+      remedy: "check that swarmd is running there",
+    });
+  return findings;
+}

@@ -1,0 +1,88 @@
+// Serves the requests that continue a recovery. Each first asks the nodes which of the data has survived.
+import type {
+  CheckRecoveryRequest,
+  CheckRecoveryResponse,
+  ResumeRecoveryRequest,
+} from "@swarmkit/proto/types";
+import { adviseConsent, readIntent } from "@swarmkit/spec/admission";
+import { toCopyKey } from "@swarmkit/spec/backups";
+import { listHistory } from "../../../core/backups/lineage.ts";
+import { resumeRecovery } from "../../../core/backups/recovery.ts";
+import {
+  describeReplacement,
+  listPendingData,
+  type PendingData,
+} from "../../../core/backups/survivor-risks.ts";
+import { refuseWith } from "../../../core/lib/outcome.ts";
+import { authorOf } from "../../../core/model/author.ts";
+import { unwrap } from "../../base/refusal-error.ts";
+import { Semaphore } from "../../base/semaphore.ts";
+import type { Apis } from "../api/apis.ts";
+import type { Call } from "../api/call.ts";
+import { inspectOnNodes } from "../local-data/survey-paths.ts";
+import type { CatalogContext } from "./catalog-requests.ts";
+
+const surveysAtOnceMax = 8;
+const answerMsMax = 10_000;
+
+export async function serveRecoveryCheck(
+  { repository, view }: Apis,
+  { keepData }: CheckRecoveryRequest,
+  { signal }: Call,
+): Promise<CheckRecoveryResponse> {
+  const pending = listPendingData(view());
+  if (pending.length === 0) return { findings: [], keptCopies: [] };
+  return await repository.withCatalog(signal, "", (it) => survey(it, pending, () => keepData));
+}
+
+/** Refuses any client that would replace protected data without having accepted that. */
+export async function serveResumption(
+  { control, repository, view }: Apis,
+  request: ResumeRecoveryRequest,
+  { caller, signal }: Call,
+): Promise<object> {
+  const intent = readIntent(request);
+  const open = listPendingData(view()).filter(
+    ({ isProtected, risk }) => isProtected && !intent?.acceptedRisks.includes(risk),
+  );
+  const isKept = (copy: string): boolean => request.keptCopies.includes(copy);
+  const { findings } =
+    open.length > 0
+      ? await repository.withCatalog(signal, "", (it) => survey(it, open, isKept))
+      : { findings: [] };
+  const [first] = findings;
+  if (first !== undefined)
+    unwrap(refuseWith("failed-precondition", { ...first, remedy: adviseConsent(first, intent) }));
+  const author = authorOf(caller.principal);
+  return unwrap(await control.write(resumeRecovery, request, caller, undefined, author));
+}
+
+/** A service without a backup has nothing to replace its files with. */
+async function survey(
+  context: CatalogContext,
+  pending: readonly PendingData[],
+  isKept: (copy: string) => boolean,
+): Promise<CheckRecoveryResponse> {
+  const { catalog, signal, store, wallNow } = context;
+  const backups = listHistory(store.view(), catalog);
+  const turns = new Semaphore(surveysAtOnceMax);
+  const surveys = pending.map(async (data) => {
+    const { name, nodes, service } = data;
+    const answers = await turns.run(() =>
+      inspectOnNodes(context, { name, nodes, answerMsMax }, signal),
+    );
+    const found = nodes.filter(({ id }) => answers.get(id)?.hasFiles);
+    const having = found.filter(({ id }) => !isKept(toCopyKey(name, id)));
+    const silent = nodes.filter(({ id }) => !answers.has(id));
+    const backup = backups.findLast((it) => it.service === service);
+    return {
+      keptCopies: found.map(({ id }) => toCopyKey(name, id)).filter(isKept),
+      findings: backup ? describeReplacement(data, { having, silent }, backup, wallNow()) : [],
+    };
+  });
+  const all = await Promise.all(surveys);
+  return {
+    findings: all.flatMap((it) => it.findings),
+    keptCopies: all.flatMap((it) => it.keptCopies),
+  };
+}
