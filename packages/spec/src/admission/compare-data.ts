@@ -5,6 +5,7 @@ import { protectsData } from "../local-data/protection.ts";
 import { cacheByIdentity } from "../swarm-state.ts";
 import { findAddedWriters } from "./added-writers.ts";
 import { findLostData } from "./lost-data.ts";
+import { findLeftCopies } from "./per-node-data.ts";
 import type { Objection, Proposal, ProposedService } from "./proposal.ts";
 import { type DataChange, nameRisk } from "./risks.ts";
 
@@ -18,7 +19,8 @@ const compare = cacheByIdentity((proposal: Proposal) =>
     // One change cannot both lift the protection and take the data away.
     const isProtected = specs.some((spec) => spec && protectsData(proposal.state, spec));
     if (proposal.facts.skipsWarnings && !isProtected) return [];
-    return [...findLostData(change, proposal), ...findAddedWriters(change, proposal)]
+    return [findLostData, findLeftCopies, findAddedWriters]
+      .flatMap((find) => find(change, proposal))
       .filter(({ isOnlyRisk }) => isProtected || !isOnlyRisk)
       .map((it) =>
         it.kind !== undefined && (isProtected || it.destroys)

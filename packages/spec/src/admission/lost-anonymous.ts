@@ -79,7 +79,7 @@ export function explainAnonymousLoss(
   const next = findSuccessor(mount, spec);
   const isOther = next !== undefined && next.source !== "" && !isKeptMount(next);
   const why = isOther ? findTakeoverObstacle(state, spec, next, specs) : undefined;
-  const reason = `will no longer see the files in the anonymous volume at ${targetOf(mount)}`;
+  const reason = `will no longer see the files in the anonymous volume at ${describePath(...splitMark(mount.target))}`;
   const label = protectsData(state, spec) ? "" : `, the label ${protectDataPolicy.label}=true`;
   return {
     reason: why === undefined ? reason : `${reason}: ${why}`,

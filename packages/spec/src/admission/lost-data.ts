@@ -22,7 +22,7 @@ import { listSlotRecords, listSlots } from "../local-data/slot-locator.ts";
 import { currentOf, meantBy } from "../local-data/volume-index.ts";
 import { listVolumeMounts, slotOfService } from "../local-data/volume-mounts.ts";
 import { formatShellLine } from "../parse/index.ts";
-import { splitMark } from "../pods/members.ts";
+import { listMembers, splitMark } from "../pods/members.ts";
 import { programOf } from "../pods/writers.ts";
 import { isUnusedCopy } from "../records/volume-copies.ts";
 import { stackOf } from "../stack/labels.ts";
@@ -139,8 +139,13 @@ function findLoss(
   const place = targetOf(mount);
   const old = sourceOf(service.spec, mount, slot);
   const source = findHomeOf(proposal.state, after)?.movedPaths.get(old) ?? old;
+  const [member] = splitMark(mount.target);
+  // The data of a container that stays must stay with that container.
+  const stays = before !== undefined && hasContainer(after, member);
   const sees = (spec: ServiceSpec): boolean =>
-    mountsOf(spec).some((it) => [old, source].includes(sourceAt(spec, it, slot, place) ?? ""));
+    mountsOf(spec)
+      .filter((it) => !stays || splitMark(it.target)[0] === member)
+      .some((it) => [old, source].includes(sourceAt(spec, it, slot, place) ?? ""));
   const code = hostPathOf(mount) === "" ? "dropped-volume" : "dropped-directory";
   const found = { kind: "drop", code, place } as const;
   if (sees(after)) {
@@ -152,9 +157,8 @@ function findLoss(
     return loss && { ...found, ...loss, isOnlyRisk: true };
   }
   if (passesFilesOn(mount, after, proposal)) return undefined;
-  // A renamed service's or a sidecar's data can pass to any service of the deployment.
-  const isPassedOn = before === undefined || splitMark(mount.target)[0] !== "";
-  if (isPassedOn && proposal.findSpecs(listSources, mount.source).some(sees)) return undefined;
+  // That of a renamed service, or of a sidecar that leaves, can pass to any service of the deployment.
+  if (!stays && proposal.findSpecs(listSources, mount.source).some(sees)) return undefined;
   const who = before ? name : `${name}, which replaces ${service.spec.annotations.name},`;
   const loss: Loss = isAnonymous(mount)
     ? explainAnonymousLoss(mount, after, proposal)
@@ -378,6 +382,10 @@ function findEmptyStart(
 
 function mountsOf({ task }: ServiceSpec): readonly Mount[] {
   return task.container?.mounts ?? [];
+}
+
+function hasContainer({ task }: ServiceSpec, member: string): boolean {
+  return member === "" || listMembers(task).some(({ name }) => name === member);
 }
 
 function listSources(spec: ServiceSpec): readonly string[] {

@@ -1,6 +1,8 @@
 // Validates the structure of a pod. Nodes do so too, because a Docker leader stores any label.
+
 import type { TaskSpec } from "@swarmkit/proto/types";
 import { serviceMarkers } from "../labels.ts";
+import { toWrittenMounts } from "../local-data/kept-mounts.ts";
 import { isPod, listMembers, type Member, splitMark } from "./members.ts";
 
 /** The maximum number of containers and steps in a task. */
@@ -42,8 +44,10 @@ function isValid(member: Member, earlier: readonly Member[]): boolean {
 function findStrayItem({ container }: TaskSpec, members: readonly Member[]): string | undefined {
   const { env = [], mounts = [], secrets = [], configs = [] } = container ?? {};
   const files = [...secrets, ...configs].map(({ file }) => file?.name ?? "");
+  // The leader drops the image's volumes of a sidecar that has left.
+  const written = toWrittenMounts(mounts);
   const names = ["", ...members.slice(1).map(({ name }) => name)];
-  const stray = [...env, ...mounts.map(({ target }) => target), ...files]
+  const stray = [...env, ...written.map(({ target }) => target), ...files]
     .map((text) => splitMark(text)[0])
     .find((name) => !names.includes(name));
   if (stray === undefined) return undefined;

@@ -100,7 +100,7 @@ async function failWithRemovals(
   const isRefused =
     isUnsent || status < 500 || status === 501 || wireTexts.outOfSequence.parse(message);
   const names = removed.map(({ spec }) => spec.annotations.name).join(", ");
-  const state = `The stack is only partly deployed: --prune has already stopped and removed ${names}, whose named volumes and bind mounts are kept, unlike any anonymous volumes`;
+  const state = `The stack is only partly deployed: --prune has already stopped and removed ${names}, whose data is kept, apart from anonymous volumes without protection`;
   const lines = [message, state];
   for (const service of removed) {
     const obstacle = isRefused

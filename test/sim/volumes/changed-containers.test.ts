@@ -1,0 +1,52 @@
+// Data belongs to one container of a pod, and to one node of a global service. A change of either is compared too.
+
+import { expect, test } from "vitest";
+import { AnonymousWorld } from "./anonymous-world.ts";
+
+const sidecar = (more: object) => ({ ...more, network_mode: "service:db" });
+const withVolume = (name: string) => ({ image: "box", volumes: [`${name}:/a`] });
+
+async function start(services: object) {
+  const world = new AnonymousWorld();
+  await world.ctl("cluster update --defaults safe");
+  await world.deploy(services);
+  return world;
+}
+
+test("a renamed sidecar loses its image's volume only with consent", async () => {
+  const [db, side] = [{ image: "box" }, sidecar({ image: "store-a" })];
+  const world = await start({ db, side });
+  world.write("row", "@side:/a");
+  await world.crash();
+  const { exitCode, stderr } = await world.attempt({ db, other: side });
+  expect(stderr).toMatch(/at \/a of sidecar side.*--accept-risk drop:shop_db:\/a/s);
+  expect(exitCode).toBe(1);
+});
+
+test("two containers swap their data only with consent", async () => {
+  const other = { image: "box", volumes: ["/srv/other:/a"] };
+  const world = await start({ db: withVolume("data"), side: sidecar(other) });
+  world.write("main");
+  await world.crash();
+  const swapped = await world.attempt({ db: other, side: sidecar(withVolume("data")) });
+  expect(swapped.stderr).toContain("--accept-risk drop:shop_db:/a");
+  await world.deploy({ db: withVolume("data"), renamed: sidecar(other) });
+});
+
+test("a global service becomes a replicated one only when its copy is known", async () => {
+  const world = await start({ db: { ...withVolume("data"), deploy: { mode: "global" } } });
+  const [, files] = world.write("row");
+  await world.crash();
+  const [taskIds, [, second]] = [world.taskIds, world.list()];
+  const refused = await world.attempt({ db: withVolume("data") });
+  expect(refused.stderr).toMatch(/different data.*constraint.*--accept-risk drop:shop_db:\/a/s);
+  expect(world.taskIds).toEqual(taskIds);
+  const placement = { constraints: [`node.hostname==${second?.host}`] };
+  const services = { db: { ...withVolume("data"), deploy: { placement } } };
+  const { exitCode, stderr } = await world.run({
+    line: "stack deploy --resolve-image never --accept-risk drop:shop_db:/a shop",
+    files: { "compose.yaml": JSON.stringify({ services, volumes: { data: {} } }) },
+  });
+  expect(exitCode, stderr).toBe(0);
+  expect(world.read()).toEqual([files]);
+});
