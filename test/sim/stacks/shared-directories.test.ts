@@ -55,12 +55,18 @@ class ShareHosts extends BackupHosts {
     return findRecord(this.view, restoreRecords, "shop_web").notes;
   }
 
+  /** A job takes longer the more of its requests the world delays, so the limit is far beyond what any needs. */
+  async workUntil(isOver: () => boolean): Promise<void> {
+    for (let minutes = 0; minutes < 30 && !isOver(); minutes += 1) await this.work(isOver);
+    expect(isOver()).toBe(true);
+  }
+
   /** Returns the error, or else the replacements. */
   async restore(options = {}, fields = {}): Promise<string> {
     this.requestRestore("shop_web", options, fields);
-    await this.work();
-    const { error } = this.restoreOf(options.copyName || "shop_web");
-    return error || this.filled.toSorted().join(" ");
+    const read = () => this.restoreOf(options.copyName || "shop_web");
+    await this.workUntil(() => ["done", "failed"].includes(read().phase));
+    return read().error || this.filled.toSorted().join(" ");
   }
 }
 
@@ -101,6 +107,8 @@ test.each([
   hosts.mount(after);
   expect(await hosts.restore()).toBe(expected);
   expect(hosts.runningOn).toEqual(["node-1", "node-2", "node-3"]);
+  // The backup that follows a restore uses witness files too.
+  await hosts.workUntil(() => findStatus(hosts.view, "shop_web").backupId !== backup.id);
   for (const node of hosts.nodes.values()) expect(Object.keys(node.read(path))).toEqual(["file"]);
 });
 
