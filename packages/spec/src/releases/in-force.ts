@@ -24,13 +24,16 @@ export interface InForce {
 
 /** A plan asks once for each of up to 100,000 instances. */
 const cache = new WeakMap<Service, { readonly resource: Resource; readonly inForce: InForce }>();
+/** The stored service behind each `whole`, whose own spec no longer tells the versions apart. */
+const origins = new WeakMap<Service, Service>();
 
 /**
  * - Until the hook has succeeded, the service has the settings from before the update.
  * - During a canary it also has the networks, ports and routes of the new version, and the higher replica count.
  * - After that it has the new settings, and keeps its old networks until the update is complete.
  */
-export function findInForce(view: SwarmState, service: Service): InForce {
+export function findInForce(view: SwarmState, given: Service): InForce {
+  const service = origins.get(given) ?? given;
   if (!isUpdateUnderWay(service) && !isUpdatePaused(service))
     return { hold: undefined, whole: service, newest: service, pinned: undefined };
   const resource = findResource(view, holdRecords, service.id);
@@ -39,6 +42,7 @@ export function findInForce(view: SwarmState, service: Service): InForce {
   if (known?.resource === resource) return known.inForce;
   const inForce = decide(view, service, resource);
   cache.set(service, { resource, inForce });
+  origins.set(inForce.whole, service);
   return inForce;
 }
 
