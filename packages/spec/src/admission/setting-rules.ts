@@ -1,6 +1,6 @@
 // Rules about settings that are invalid, or that the swarm would not honor.
 
-import type { NetworkSpec, ServiceSpec } from "@swarmkit/proto/types";
+import type { ClusterSpec, NetworkSpec, ServiceSpec } from "@swarmkit/proto/types";
 import { isLanNetwork } from "../addresses/lan-networks.ts";
 import { checkContainerChange } from "../checks/container-change.ts";
 import type { SpecRefusal } from "../checks/refusal.ts";
@@ -29,18 +29,21 @@ import type { Objection, Objections, Proposal, ProposedNode, ProposedService } f
 export function checkServiceSettings(
   spec: ServiceSpec,
   before: ServiceSpec | undefined,
+  cluster?: ClusterSpec,
 ): SpecRefusal | undefined {
-  return checkContainerChange(spec, before) ?? checkServicePolicies(spec, before);
+  return checkContainerChange(spec, before) ?? checkServicePolicies(spec, before, cluster);
 }
 
 export function findInvalidService(change: ProposedService, { state }: Proposal): Objections {
   const { after, before } = change;
-  const refusal = hasNewSpec(change) ? checkServiceSettings(after, keptSpecOf(change)) : undefined;
+  const check = (earlier: ServiceSpec | undefined): SpecRefusal | undefined =>
+    checkServiceSettings(after, earlier, findCluster(state)?.spec);
+  const refusal = hasNewSpec(change) ? check(keptSpecOf(change)) : undefined;
   if (refusal === undefined || before === undefined) return toObjection(refusal);
   // A revision that an earlier release has accepted stays restorable. A stack's dry run sends it as an update.
   const stored = findResources(state, revisionRecords, `${before.id}/`).map(readRevisionSpec);
   const same = stored.filter((spec) => spec && isSameVersion(spec.task, after.task));
-  return same.every((spec) => checkServiceSettings(after, spec)) ? toObjection(refusal) : undefined;
+  return same.every(check) ? toObjection(refusal) : undefined;
 }
 
 export function findInvalidNode({ after, before }: ProposedNode): Objections {

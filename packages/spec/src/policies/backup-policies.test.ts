@@ -53,7 +53,8 @@ test.each<[Record<string, string>, DeepPartial<Mount>, string | undefined]>([
   [{ backup: "@daily", "backup-command": " " }, volume, "backup-command"],
   [{ backup: "0 0 30 2 *", "backup-method": "live" }, volume, "never occurs"],
   [{ "backup-method": "live" }, { ...volume, readonly: true }, "needs a named local volume"],
-  [{ "backup-method": "live" }, { ...volume, source: "" }, undefined],
+  [{ "backup-method": "live" }, { ...volume, source: "" }, "needs a named local volume"],
+  [{ "backup-method": "live", "protect-data": "true" }, { ...volume, readonly: true }, undefined],
   [
     { "restore-command": "load" },
     { ...volume, type: "BIND", source: "/run/a.sock" },

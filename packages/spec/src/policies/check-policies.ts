@@ -13,7 +13,6 @@ import {
   serviceMarkers,
 } from "../labels.ts";
 import { listWrittenPaths } from "../local-data/directories.ts";
-import { canKeep } from "../local-data/kept-mounts.ts";
 import { listVolumeMounts, slotOfService } from "../local-data/volume-mounts.ts";
 import { suggest } from "../parse/suggest.ts";
 import { listMembers } from "../pods/members.ts";
@@ -45,6 +44,7 @@ import {
   findNextRun,
   isCronJob,
 } from "./cron-policies.ts";
+import { protectDataRow, readSetting } from "./defaults.ts";
 import { formatLoopbackPort, isSamePort } from "./loopback-ports-type.ts";
 import { nodePolicies } from "./node-policies.ts";
 import { findZoneProblem } from "./placement-policies.ts";
@@ -76,14 +76,15 @@ const markers: Readonly<Record<Owner, readonly string[]>> = {
 /** Matches the prefix with other separators or in another case, and the prefix without `ts`. */
 const similarPrefix = /^swarmkit(?:[._-]ts)?[._-]/i;
 
-/** `before` is undefined for a new service. */
+/** `before` is undefined for a new service. `cluster` has the swarm's defaults. */
 export function checkServicePolicies(
   spec: ServiceSpec,
   before: ServiceSpec | undefined,
+  cluster?: ClusterSpec,
 ): SpecRefusal | undefined {
   return (
     checkLabels("service", spec, before) ??
-    checkCombination(spec, before) ??
+    checkCombination(spec, before, cluster) ??
     checkContainerLabels(spec, before?.task.container?.labels) ??
     checkLoopbackPorts(spec, before) ??
     checkNetworkMode(spec)
@@ -152,12 +153,13 @@ function findKeyProblem(owner: Owner, key: string): string | undefined {
 function checkCombination(
   spec: ServiceSpec,
   before: ServiceSpec | undefined,
+  cluster: ClusterSpec | undefined,
 ): SpecRefusal | undefined {
   const added = findNewPolicies(servicePolicies, spec, before);
   const problem =
     findModeProblem(spec, added) ??
     findCronProblem(spec, before, added) ??
-    findBackupProblem(spec, before) ??
+    findBackupProblem(spec, before, cluster) ??
     findAutoscaleProblem(spec, before) ??
     findHealthProblem(spec, before) ??
     findFencingProblem(spec) ??
@@ -261,12 +263,16 @@ function hasLabel(key: string): (policy: Policy) => boolean {
  * Validates the backup policies against the rest of a service's spec. A problem that the service already has does not
  * block other changes.
  */
-function findBackupProblem(spec: ServiceSpec, before: ServiceSpec | undefined): string | undefined {
-  const problem = hasProjectLabel(spec.annotations.labels) ? describe(spec) : undefined;
-  return problem !== undefined && problem === (before && describe(before)) ? undefined : problem;
+function findBackupProblem(
+  spec: ServiceSpec,
+  before: ServiceSpec | undefined,
+  cluster: ClusterSpec | undefined,
+): string | undefined {
+  const problem = hasProjectLabel(spec.annotations.labels) ? describe(spec, cluster) : undefined;
+  return problem === (before && describe(before, cluster)) ? undefined : problem;
 }
 
-function describe(spec: ServiceSpec): string | undefined {
+function describe(spec: ServiceSpec, cluster: ClusterSpec | undefined): string | undefined {
   const [command, method] = [backupCommandPolicy, backupMethodPolicy].map(namePolicy);
   const hasCommand = isPolicySet(backupCommandPolicy, spec);
   const hasMethod = isPolicySet(backupMethodPolicy, spec);
@@ -276,14 +282,14 @@ function describe(spec: ServiceSpec): string | undefined {
     return `a backup needs either ${command} or ${method}`;
   // A verification can load the dump of a database elsewhere without a volume.
   if (hasCommand && isPolicySet(verifyCommandPolicy, spec)) return undefined;
+  // Protected data includes an image's VOLUME, which only a node knows. Without any, the backup fails.
+  if (readSetting(protectDataRow, spec, cluster)) return undefined;
   const needy = [backupMethodPolicy, restoreCommandPolicy].find((it) => isPolicySet(it, spec));
   const hasVolume = (): boolean =>
-    listVolumeMounts(slotOfService({ id: "", spec }, 1)).some(({ isWritable }) => isWritable) ||
-    // The leader names it if the service's data is protected. Otherwise the backup fails.
-    (spec.task.container?.mounts ?? []).some((mount) => canKeep(spec, mount));
+    listVolumeMounts(slotOfService({ id: "", spec }, 1)).some(({ isWritable }) => isWritable);
   if (needy === undefined || hasVolume() || listWrittenPaths(spec.task).length > 0)
     return undefined;
-  return `${namePolicy(needy)} needs a named local volume or a bind mount that the service writes to: mount one, or remove the setting; with protected data, it is enough to declare the path of the image's VOLUME, as with '--volume /data' or 'volumes: [/data]', which keeps its files`;
+  return `${namePolicy(needy)} needs a named local volume or a bind mount that the service writes to: mount one, set --protect-data to keep and save its anonymous volumes, or remove the setting`;
 }
 
 /**

@@ -208,7 +208,7 @@ function checkAlone(changes: readonly PlannedChange[], present: Present): readon
     const { createService, updateService } = change;
     const before = specs.get(updateService?.serviceId ?? "");
     const check = (spec: ServiceSpec): string | undefined =>
-      (checkServiceSpec(spec) ?? checkServiceSettings(spec, before))?.message;
+      (checkServiceSpec(spec) ?? checkServiceSettings(spec, before, present.cluster))?.message;
     const service = (createService ?? updateService)?.spec;
     const message = service === undefined ? checkObject(change) : check(service);
     if (message === undefined) return [];
