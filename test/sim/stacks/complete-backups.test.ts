@@ -133,7 +133,7 @@ test("scratch space is not saved, and the status lists all other unsaved data", 
   const mounts = "/cache=scratch";
   const hosts = await start(volumes, { mounts }, ["/srv/shop/data", "shop_a"]);
   expect(await hosts.ctl("backup status")).toMatch(
-    /shop_app +not scheduled.*shop_app: no backup has \/srv\/shop\/data\n/s,
+    /shop_app +not scheduled.*No backup has the data of shop_app \(\/srv\/shop\/data\)\n/s,
   );
   await hosts.deploy(volumes, { ...live, mounts });
   await hosts.backUp();

@@ -21,7 +21,6 @@ const fromImage = { image: "store-a" };
 const kinds = [declared, fromImage];
 const safe = "cluster update --defaults safe";
 const perSlot = { name: "shop_data-{{.Task.Slot}}" };
-const schedule = "service update shop_db --backup @yearly --backup-method live";
 
 const changes: Readonly<Record<string, (world: AnonymousWorld, db: object) => Promise<unknown>>> = {
   "a crash": (world) => world.crash(),
@@ -82,27 +81,18 @@ test.each([1, 2, 3, 4, 5, 6, 7])(
   },
 );
 
-test.each(kinds)(
-  "$image moves and is saved with its files, once it has restarted",
-  async (kind) => {
-    const world = new AnonymousWorld();
-    await world.deploy({ db: kind });
-    const files = world.write("row");
-    await world.ctl(safe, schedule);
-    for (const line of ["service move shop_db.1 h3", "backup run shop_db"]) {
-      const { exitCode, stderr } = await world.run({ line });
-      expect(exitCode).not.toBe(0);
-      expect(stderr).toMatch(/service update (--force shop_db|shop_db --force)/);
-      expect(stderr).not.toContain("fix the cause");
-    }
-    await world.ctl("service update --force shop_db", "service move shop_db.1 h3");
-    expect([world.list()[0]?.host, world.read()]).toEqual(["h3", files]);
-    await world.ctl("backup run shop_db");
-    world.write("later");
-    await world.ctl("backup restore shop_db");
-    expect(world.read()).toEqual(files);
-  },
-);
+test.each(kinds)("$image moves with its files, once it has restarted", async (kind) => {
+  const world = new AnonymousWorld();
+  await world.deploy({ db: kind });
+  const files = world.write("row");
+  await world.ctl(safe);
+  const { exitCode, stderr } = await world.run({ line: "service move shop_db.1 h3" });
+  expect(exitCode).not.toBe(0);
+  expect(stderr).toContain("service update --force shop_db");
+  expect(stderr).not.toContain("fix the cause");
+  await world.ctl("service update --force shop_db", "service move shop_db.1 h3");
+  expect([world.list()[0]?.host, world.read()]).toEqual(["h3", files]);
+});
 
 test.each(
   kinds.flatMap((kind) =>
@@ -192,14 +182,6 @@ test("a deployer keeps its stack's volumes, and reaches no others", async () => 
   await world.ctl("service rm shop_old");
   const { stderr } = await world.attempt({ old: fromImage }, {}, shop);
   expect(stderr).toContain("data from outside stack shop");
-});
-
-test("the backup of an anonymous volume that is not kept fails", async () => {
-  const world = new AnonymousWorld();
-  await world.deploy({ db: declared });
-  await world.ctl(schedule);
-  expect((await world.run({ line: "backup run shop_db" })).exitCode).not.toBe(0);
-  expect(world.repository.catalog.complete.filter((it) => it.service === "shop_db")).toEqual([]);
 });
 
 test("an adopted volume's files go to the first of several replicas", async () => {

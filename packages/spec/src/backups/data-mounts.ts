@@ -1,8 +1,10 @@
 // Says which of a service's mounts its backups are meant to have. It needs only the spec, so clients use it too.
 import type { Mount, ServiceSpec } from "@swarmkit/proto/types";
 import { hostPathOf } from "../local-data/directories.ts";
+import { serviceOfKeptVolume } from "../local-data/kept-mounts.ts";
 import { isSystemPath } from "../local-data/local-volumes.ts";
 import { roleOf } from "../local-data/protection.ts";
+import { anonymousVolumeName } from "../local-data/volume-mounts.ts";
 import { splitMark } from "../pods/members.ts";
 import { backupExcludePolicy } from "../policies/backup-policies.ts";
 import { normalizeTarget } from "../policies/data-policies.ts";
@@ -29,7 +31,11 @@ export function isExcluded(spec: Labeled, target: string): boolean {
   return readPolicy(backupExcludePolicy, spec).includes(toContainerPath(target));
 }
 
-/** An anonymous volume has only its path in the container. */
+/** Users know an anonymous volume only by its path in the container, even if it is kept or adopted. */
 export function nameMount({ source, target }: Pick<Mount, "source" | "target">): string {
-  return source || `the anonymous volume at ${toContainerPath(target)}`;
+  const isAnonymous =
+    source === "" ||
+    anonymousVolumeName.test(source) ||
+    serviceOfKeptVolume(source.replace("{{.Task.Slot}}", "1")) !== undefined;
+  return isAnonymous ? `the anonymous volume at ${toContainerPath(target)}` : source;
 }

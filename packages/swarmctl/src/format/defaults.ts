@@ -63,7 +63,7 @@ export function describeSwitch(
       ? "These lists may lack services whose image has a VOLUME, which only their nodes know.\n"
       : "",
     anonymous.length > 0 || (keeping.length > 0 && !isComplete)
-      ? "Backups and moves of such a service fail until you restart it with 'swarmctl service update SERVICE --force', which keeps its files.\n"
+      ? "Moves of such a service fail until you restart it with 'swarmctl service update SERVICE --force', which keeps its files.\n"
       : "",
     "The switch restarts no task.\n",
   ].join("");

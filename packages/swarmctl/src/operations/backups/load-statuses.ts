@@ -29,6 +29,8 @@ import type { CommandContext } from "../command/context.ts";
 import { readLocalData } from "../local-data/requests.ts";
 import { readCheck } from "./await-jobs.ts";
 
+const unsavedPrefix = "no backup has ";
+
 export interface BackupStatuses {
   readonly statuses: readonly ListedStatus[];
   /** Undefined if backups are not enabled. */
@@ -84,7 +86,7 @@ export async function loadBackupStatuses(context: CommandContext): Promise<Backu
   const loadNotes = async (): Promise<readonly string[]> => {
     const isDrill = (await findRecord(client, lineageRecords, currentKey))?.record.isDrill;
     return [
-      ...objects.flatMap(({ name, messages }) => messages.map((it) => `${name}: ${it}`)),
+      ...describeStatuses(objects, services),
       ...verifications.flatMap(({ key, record }) =>
         record.isRunning ? `${key}: a verification is running` : [],
       ),
@@ -114,9 +116,33 @@ function describeUnsaved(
 ): readonly string[] {
   const list = (some: readonly Mount[]): string => [...new Set(some.map(nameMount))].join(", ");
   if (schedule === "" && backupId === "")
-    return mounts.length > 0 ? [`no backup has ${list(mounts)}`] : [];
+    return mounts.length > 0 ? [unsavedPrefix + list(mounts)] : [];
   const excluded = mounts.filter(({ target }) => isExcluded(spec, target));
   return excluded.length > 0 ? [`excluded from backups: ${list(excluded)}`] : [];
+}
+
+/** The services without backups share a line, because the table has a row for each already. */
+function describeStatuses(
+  statuses: readonly ListedStatus[],
+  services: readonly Service[],
+): readonly string[] {
+  const lines: string[] = [];
+  const unsaved: string[] = [];
+  const unsavable: string[] = [];
+  for (const { messages, name } of statuses) {
+    const isReplicated = services.some((it) => serviceName(it) === name && it.spec.replicated);
+    for (const message of messages) {
+      const data = `${name} (${message.slice(unsavedPrefix.length)})`;
+      if (!message.startsWith(unsavedPrefix)) lines.push(`${name}: ${message}`);
+      else (isReplicated ? unsaved : unsavable).push(data);
+    }
+  }
+  if (unsaved.length > 0) lines.push(`No backup has the data of ${unsaved.join(", ")}`);
+  if (unsavable.length > 0)
+    lines.push(
+      `Global services and jobs cannot be backed up, so no backup has the data of ${unsavable.join(", ")}; save a volume with 'swarmctl volume export'`,
+    );
+  return lines;
 }
 
 async function describeRemoved(

@@ -24,7 +24,7 @@ test.each([
 });
 
 test.each([
-  [false, {}, "the service has no volume without driver options"],
+  [false, {}, "the service has no data that a backup could save"],
   [true, { [reportedLabels.features]: "" }, "node node-1 runs Docker's agent or an older swarmd"],
 ])("with a volume (%s) and the engine labels %o, %s", (hasVolume, labels, message) => {
   const world = new StatefulWorld(1);

@@ -6,7 +6,6 @@ import {
   backupMethodPolicy,
   findPreset,
   isExcluded,
-  listWritableMounts,
   nameMount,
   resolveDumpCommands,
   savesDump,
@@ -23,8 +22,11 @@ import {
   listSlotRecords,
   listSlots,
   protectsData,
+  userOfSlot,
 } from "@swarmkit/spec/data-model";
 import { toRequestName } from "@swarmkit/spec/directories";
+import { findVersionFor } from "@swarmkit/spec/in-force";
+import { serviceOfKeptVolume } from "@swarmkit/spec/kept-mounts";
 import { isHeld, slotOfService } from "@swarmkit/spec/local-data";
 import { describeHolder, findHolder } from "@swarmkit/spec/local-data-operations";
 import { nameSome } from "@swarmkit/spec/parse";
@@ -35,10 +37,16 @@ import { hostOf } from "../model/engine-support.ts";
 import { describeOtherDirectory } from "../records/directories.ts";
 import type { ReadView } from "../store/types.ts";
 import type { FileHead } from "./catalog.ts";
-import { describeTaskVolume, describeUnmountedServer, isRequired } from "./completeness.ts";
+import { checkTaskMounts, describeUnmountedServer } from "./completeness.ts";
 import { checkDataIds, type DataIds, listHandedOver, omitVolumes } from "./data-checks.ts";
 import { hasUnclearServer, isWrittenByMain, listDumped } from "./dump-mounts.ts";
-import { listOmissions, listSavedData, wasArchived } from "./saved-data.ts";
+import {
+  describeObstacle,
+  listOmissions,
+  listSavedData,
+  nameData,
+  wasArchived,
+} from "./saved-data.ts";
 
 export interface SlotSource {
   readonly nodeId: string;
@@ -55,7 +63,13 @@ export interface SlotSource {
   /** The bind mounts that a restore would replace. */
   readonly paths: readonly string[];
   /** The archives. */
-  readonly files: readonly (FileHead & { readonly volume: string })[];
+  readonly files: readonly Archive[];
+}
+
+export interface Archive extends FileHead {
+  readonly volume: string;
+  /** The task's own volume, if that still has the files. */
+  readonly readFrom?: string;
 }
 
 export interface BackupPlan {
@@ -79,7 +93,8 @@ export function planBackup(
   if (method !== "command" && method !== "live" && method !== "pause") return obstacle(noMethod);
   if (method !== "command" && listSavedData(view, service, 1).length === 0)
     return obstacle(
-      "the service has no volume without driver options, and no data directory without another service's inside it; use --backup-command",
+      describeObstacle(view, service, () => true) ??
+        "the service has no data that a backup could save; mount a volume where it writes, or remove its backup settings",
     );
   const holds = new RestoreHolds();
   holds.refresh(view);
@@ -122,22 +137,23 @@ function planSlot(
   const isDump = words.length > 0;
   const key = keyOfSlot(service, slot);
   const saved = listSavedData(view, service, slot);
-  const source = findSourceNode(view, saved);
-  if (!source.ok) return source;
-  const other = describeOtherDirectory(view, service.spec.annotations.name, slot);
-  if (other !== undefined) return obstacle(other);
   const task = view
     .find("task", { by: "slot", serviceId: service.id, slot })
     .find((it) => isWanted(it) && it.status.state === "RUNNING" && !isHeld(it));
-  const anonymous = listWritableMounts({
-    ...service.spec,
-    task: task?.spec ?? service.spec.task,
-  }).find((it) => it.source === "" && isRequired(view, service, it.target));
-  if (task && anonymous) return obstacle(describeTaskVolume(service, task, anonymous.target));
-  const node = isDump ? task && view.get("node", task.nodeId) : source.value;
+  const archived = isDump ? listBesideDump(view, service, slot) : saved;
+  const outdated = task && checkTaskMounts(view, service, task, archived);
+  if (outdated !== undefined) return obstacle(outdated);
+  // A kept volume that is not in the index yet has its files with the running task.
+  const indexed = saved.filter((it) => it.location || !(task && serviceOfKeptVolume(it.name)));
+  const source = findSourceNode(view, indexed);
+  if (!source.ok) return source;
+  const other = describeOtherDirectory(view, service.spec.annotations.name, slot);
+  if (other !== undefined) return obstacle(other);
+  const node =
+    isDump || indexed.length === 0 ? task && view.get("node", task.nodeId) : source.value;
   if (node === undefined) return obstacle(`${key} has no ${isDump ? "running task" : "data yet"}`);
   const head = { slot, hostname: hostOf(node) };
-  const files = (isDump ? listBesideDump(view, service, saved) : saved).map((it) => ({
+  const files = archived.map((it) => ({
     ...head,
     path: toArchivePath(key, it.name),
     source: it.source,
@@ -150,13 +166,11 @@ function planSlot(
   return checkNode(node) ?? succeed({ ...head, nodeId: node.id, task, paths, files, ...dump });
 }
 
-function listBesideDump(
-  view: ReadView,
-  service: Service,
-  saved: readonly Binding[],
-): readonly Binding[] {
+function listBesideDump(view: ReadView, service: Service, slot: number): readonly Binding[] {
+  const saved = listSavedData(view, service, slot);
+  const version = findVersionFor(view, service, { slot, nodeId: "" });
   const isProtected = protectsData(view, service.spec);
-  const dumped = isProtected && hasUnclearServer(service) ? [] : listDumped(service, saved);
+  const dumped = isProtected && hasUnclearServer(version) ? [] : listDumped(version, saved);
   return saved.filter(
     (it) => !dumped.includes(it) && (isProtected || wasArchived(view, service, it.name)),
   );
@@ -188,7 +202,7 @@ function describeUnplaced(service: Service, slots: readonly number[]): string {
 
 function listDataIds(view: ReadView, service: Service): DataIds {
   const entries = listSlots(view, service).flatMap((slot) =>
-    bindingsOf(view, slotOfService(service, slot)).flatMap(({ isWritable, location, name }) =>
+    bindingsOf(view, userOfSlot(view, service, slot)).flatMap(({ isWritable, location, name }) =>
       isWritable && location ? [[`${name}/${slot}`, location.current.record.dataId]] : [],
     ),
   );
@@ -205,7 +219,7 @@ function listUnrelated(
   sources: readonly SlotSource[],
 ): readonly string[] {
   const slots = listSlots(view, service);
-  const mounted = slots.flatMap((slot) => bindingsOf(view, slotOfService(service, slot)));
+  const mounted = slots.flatMap((slot) => bindingsOf(view, userOfSlot(view, service, slot)));
   const isUnwanted = ({ role, targets }: Binding): boolean =>
     role === "scratch" || targets.every((it) => isExcluded(service.spec, it));
   const saved = slots.flatMap((slot) => listSavedData(view, service, slot));
@@ -220,12 +234,11 @@ export function describeOmissions(view: ReadView, service: Service): string {
   const isDump = savesDump(service.spec);
   const omitted = listOmissions(view, service).filter((it) => !isExcluded(service.spec, it.target));
   const saved = isDump ? listSavedData(view, service, 1) : [];
-  const covered = [...listDumped(service, saved), ...listBesideDump(view, service, saved)];
+  const version = findVersionFor(view, service, { slot: 1, nodeId: "" });
+  const covered = [...listDumped(version, saved), ...listBesideDump(view, service, 1)];
+  const isCovered = ({ name }: Binding): boolean => covered.some((it) => it.name === name);
   const names = [
-    ...new Set([
-      ...saved.filter((it) => !covered.includes(it)).map(({ source }) => source),
-      ...omitted.map(nameMount),
-    ]),
+    ...new Set([...saved.filter((it) => !isCovered(it)).map(nameData), ...omitted.map(nameMount)]),
   ];
   if (names.length === 0) return "";
   return isDump

@@ -6,9 +6,10 @@ import {
   backupExcludePolicy,
   findPreset,
   isExcluded,
-  toContainerPath,
+  listWritableMounts,
+  nameMount,
 } from "@swarmkit/spec/backups";
-import { listSlots, protectsData, roleOf } from "@swarmkit/spec/data-model";
+import { type Binding, listSlots, protectsData, roleOf } from "@swarmkit/spec/data-model";
 import { hostPathOf } from "@swarmkit/spec/directories";
 import { formatShellLine } from "@swarmkit/spec/parse";
 import { readPolicy } from "@swarmkit/spec/policies";
@@ -91,11 +92,22 @@ export function isRequired(view: ReadView, { spec }: Service, target: string): b
   );
 }
 
-/** A task that has started before its service's data was protected still has volumes of its own. */
-export function describeTaskVolume(service: Service, task: Task, target: string): string {
-  const path = toContainerPath(target);
-  const update = `'swarmctl service update ${service.spec.annotations.name} --force'`;
-  return `task ${taskName(task)} has its files at ${path} in a volume of its own, which cannot be saved; restart it with ${update}, which moves them to a kept volume; ${adviseExclusion(service, path)}`;
+/** An update that has not reached the task would make the backup save data that the task does not use. */
+export function checkTaskMounts(
+  view: ReadView,
+  service: Service,
+  task: Task,
+  archived: readonly Binding[],
+): string | undefined {
+  const other = listWritableMounts({ ...service.spec, task: task.spec }).find(
+    ({ source, target }) =>
+      source !== "" &&
+      isRequired(view, service, target) &&
+      archived.some((it) => it.targets.includes(target)) &&
+      !archived.some((it) => it.source === source),
+  );
+  if (other === undefined) return undefined;
+  return `task ${taskName(task)} still writes to ${nameMount(other)}, which an update has replaced; let the update finish, or roll it back`;
 }
 
 function adviseExclusion({ spec }: Service, path: string): string {

@@ -1,8 +1,8 @@
 // Pairs a replica's archives with the mounts that it has now, and names what has no counterpart.
 
 import type { BackupFile } from "@swarmkit/proto/types";
-import { toContainerPath } from "@swarmkit/spec/backups";
-import { type Binding, listMounted, protectsData } from "@swarmkit/spec/data-model";
+import { nameMount, toContainerPath } from "@swarmkit/spec/backups";
+import { type Binding, listMounted, protectsData, userOfSlot } from "@swarmkit/spec/data-model";
 import { toDistinctName } from "@swarmkit/spec/directories";
 import { slotOfService } from "@swarmkit/spec/local-data";
 import { nameSome } from "@swarmkit/spec/parse";
@@ -67,8 +67,9 @@ function pairArchives(
       ? undefined
       : findRenamed(file, archives, saved);
   // A source that the service still mounts has not been renamed.
+  const { container } = userOfSlot(view, service, slot).spec;
   const left = archives.filter(
-    ({ source }) => !service.spec.task.container?.mounts.some((it) => it.source === source),
+    ({ source }) => !container?.mounts.some((it) => it.source === source),
   );
   const pairs = new Map<BackupFile, Wanted>();
   for (const find of [findNamed, findAtTarget, findGuessed])
@@ -94,6 +95,10 @@ function findRenamed(
   return alike.length === 1 && files.filter(isAlike).length === 1 ? alike[0] : undefined;
 }
 
+function nameArchive(file: Pick<BackupFile, "source" | "target">): string {
+  return nameMount(file) === file.source ? `volume ${file.source}` : nameMount(file);
+}
+
 export function describeUnmatched(
   { view, service, restore }: RestoreRequest,
   slot: number,
@@ -101,12 +106,12 @@ export function describeUnmatched(
   matched: readonly Wanted[],
 ): readonly string[] {
   const isCopy = restore.volumePrefix !== "";
-  const describeSkipped = ({ source }: BackupFile): string =>
+  const describeSkipped = ({ source, target }: BackupFile): string =>
     isCopy &&
     listMounted(slotOfService(service, slot)).some((it) => it.name === source && it.kind === "path")
       ? `${source} was skipped, so the copy reads the live one; a single file needs Docker Engine 26 on all nodes`
       : (describeObstacle(view, service, (it) => it === source) ??
-        `volume ${source} was skipped: the service does not write to it`);
+        `${nameArchive({ source, target })} was skipped: the service does not write to it`);
   const lacking = [
     ...listSavedData(view, service, slot).map(({ name }) => name),
     ...listOmissions(view, service, slot).flatMap(({ source }) =>
@@ -121,7 +126,7 @@ export function describeUnmatched(
       .filter(({ archive, source }) => archive && archive.source !== source && !isCopy)
       .map(
         ({ archive, name }) =>
-          `volume ${name} was restored from the backup of ${archive?.source}, which the service no longer mounts`,
+          `volume ${name} was restored from the backup of ${archive && nameMount(archive)}, which the service no longer mounts`,
       ),
     ...lacking.map((name) => `volume ${name} is not in the backup`),
   ];

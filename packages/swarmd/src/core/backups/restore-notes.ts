@@ -1,7 +1,7 @@
 // Tells the user what a restore has replaced, where the previous data is, and who else is affected.
 
 import type { BackupEntry, Service } from "@swarmkit/proto/types";
-import type { RestoreRecord, SlotHost } from "@swarmkit/spec/backups";
+import type { RestoreRecord, RestoreStep, SlotHost } from "@swarmkit/spec/backups";
 import { formatBackupTime } from "@swarmkit/spec/backups";
 import { type Copy, keyOfSlot, overlaps, sharersOf } from "@swarmkit/spec/data-model";
 import type { HostName } from "@swarmkit/spec/directories";
@@ -15,7 +15,7 @@ import { listHistory } from "./lineage.ts";
 import { listStranded } from "./restore-nodes.ts";
 import type { RestoreRequest } from "./restore-types.ts";
 import { locateReplaced } from "./restored-copies.ts";
-import { listReplaceable } from "./saved-data.ts";
+import { listReplaceable, nameData } from "./saved-data.ts";
 
 /** Says for each copy where its previous data is. Its files may have changed between attempts, so every kept volume is named. */
 export function describeKept({ kept, loadedVolumes, steps }: RestoreRecord): readonly string[] {
@@ -65,7 +65,7 @@ export function describeOtherBackups(
       files.some(({ source, target }) => source === data.source || data.targets.includes(target));
     const other = history.findLast((it) => it.service === backup.service && has(it));
     if (other === undefined || has(backup) || dumped.includes(data)) return [];
-    return `backup ${other.id} from ${formatBackupTime(other.timeMs)} has ${data.source}, which this one lacks; select it with --id`;
+    return `backup ${other.id} from ${formatBackupTime(other.timeMs)} has ${nameData(data)}, which this one lacks; select it with --id`;
   });
 }
 
@@ -82,6 +82,7 @@ export function describeReplacement({ view, service, restore }: RestoreRequest):
     const target = view.get("node", nodeId);
     const stays = current && current.onNodes.length > 0 && !isOnNode(current, nodeId);
     return [
+      describeAnonymous(view, service, step),
       ...sharers.map(({ spec }) => `${spec.annotations.name} also uses volume ${name}`),
       stays && `the previous data of volume ${name} stays on ${current.record.hostname}`,
       stays && !step.isUnfilled && offerRevert(name, current.record.hostname),
@@ -95,6 +96,17 @@ export function describeReplacement({ view, service, restore }: RestoreRequest):
     ];
   });
   return [...new Set(notes.flatMap((it) => it || []))];
+}
+
+/** The other notes have the volume's name, because commands take that. */
+function describeAnonymous(
+  view: ReadView,
+  service: Service,
+  { name, slot }: RestoreStep,
+): string | undefined {
+  const data = listReplaceable(view, service, slot).find((it) => it.name === name);
+  const known = data && nameData(data);
+  return known === data?.source ? undefined : `volume ${name} is ${known}`;
 }
 
 function describeLeftDirectory(

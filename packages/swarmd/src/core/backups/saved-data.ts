@@ -135,6 +135,10 @@ export function listOmissions(view: ReadView, service: Service, slot = 1): reado
   });
 }
 
+export function nameData({ source, targets: [target = ""] }: Binding): string {
+  return nameMount({ source, target });
+}
+
 export function listUnsaved(view: ReadView, service: Service): readonly string[] {
   return [...new Set(listOmissions(view, service).map(nameMount))];
 }

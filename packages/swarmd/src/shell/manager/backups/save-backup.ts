@@ -3,8 +3,9 @@
 import { mkdir } from "node:fs/promises";
 import { copyOn, protectsData, toData } from "@swarmkit/spec/data-model";
 import { toRequestName } from "@swarmkit/spec/directories";
+import { serviceOfKeptVolume } from "@swarmkit/spec/kept-mounts";
 import { slotKey } from "@swarmkit/spec/local-data";
-import { type SlotSource, toArchivePath } from "../../../core/backups/backup-plan.ts";
+import { type Archive, type SlotSource, toArchivePath } from "../../../core/backups/backup-plan.ts";
 import { type BackupOutcome, findServiceOfKey } from "../../../core/backups/backup-status.ts";
 import {
   type BackupHead,
@@ -14,11 +15,7 @@ import {
   toWarningTags,
 } from "../../../core/backups/catalog.ts";
 import { damageWarning, findCheck } from "../../../core/backups/check-job.ts";
-import {
-  checkInnerMounts,
-  describeTaskVolume,
-  isRequired,
-} from "../../../core/backups/completeness.ts";
+import { checkInnerMounts } from "../../../core/backups/completeness.ts";
 import {
   checkNested,
   checkSize,
@@ -30,6 +27,7 @@ import {
 import { checkWriter, listHistory, recordWriter } from "../../../core/backups/lineage.ts";
 import { describeRuleLimit, isRepetition } from "../../../core/backups/retention.ts";
 import type { SaveJob } from "../../../core/backups/save-job.ts";
+import { checkTaskStayed, withTaskVolumes } from "../../../core/backups/task-volumes.ts";
 import { formatReceipt, orderTree } from "../../../core/backups/trees.ts";
 import { listBlobs } from "../../../core/images/pushed-images.ts";
 import { isEqual } from "../../../core/lib/equal.ts";
@@ -70,11 +68,12 @@ export class BackupRun {
     if (refusal !== undefined) throw new Error(refusal.message);
     if (isRepetition(catalog, head))
       this.#job = { ...this.#job, head: { ...head, isUnscheduled: true } };
+    const sources: SlotSource[] = [];
     for (const slot of plan?.slots ?? []) {
       await this.#checkMounts(slot);
-      await this.#checkTaskVolumes(slot);
+      sources.push(await this.#addTaskVolumes(slot));
     }
-    const slots = await this.#mergeSharers(plan?.slots ?? []);
+    const slots = await this.#mergeSharers(sources);
     const files = slots.flatMap((slot) => slot.files);
     this.#fileCount = files.length + slots.filter(({ dump }) => dump).length;
     const earlier = listHistory(store.view(), catalog).filter((it) => it.service === head.service);
@@ -113,18 +112,14 @@ export class BackupRun {
     }
   }
 
-  /** Only the node knows the volumes that an image declares. */
-  async #checkTaskVolumes(slot: SlotSource): Promise<void> {
-    const { signal, store } = this.#context;
-    const { task } = slot;
-    const service = task && store.view().get("service", task.serviceId);
-    if (!task || !service || !protectsData(store.view(), service.spec)) return;
-    const node = volumesOn(this.#context, slot);
-    for (const { target, volume } of await listTaskVolumes(this.#context, task)) {
-      if (!isRequired(store.view(), service, target)) continue;
-      if ((await node.ask({ volume, operation: "inspect" }, signal)).hasFiles)
-        throw new Error(describeTaskVolume(service, task, target));
-    }
+  /** Only the node knows the names of a task's own volumes. */
+  async #addTaskVolumes(slot: SlotSource): Promise<SlotSource> {
+    const view = this.#context.store.view();
+    const service = findServiceOfKey(view, this.#job.key);
+    if (slot.task === undefined || service === undefined) return slot;
+    const hasKept = slot.files.some(({ volume }) => serviceOfKeptVolume(volume));
+    if (!hasKept && !protectsData(view, service.spec)) return slot;
+    return withTaskVolumes(view, service, slot, await listTaskVolumes(this.#context, slot.task));
   }
 
   async #mergeSharers(slots: readonly SlotSource[]): Promise<readonly SlotSource[]> {
@@ -201,38 +196,40 @@ export class BackupRun {
       await this.#saveFile(dump.file, command.dump(), { command });
       this.#warnings.add(describeErrorOutput(dump.file.path, command.errorOutput));
     }
-    const [volume = "", ...others] = files.map((file) => file.volume);
+    const names = files.map((file) => file.readFrom ?? file.volume);
+    const [volume = "", ...others] = names;
     const isPaused = this.#job.head.method === "pause";
     const query = { also: others.map(toRequestName) };
     try {
       const { stagings } = isPaused
         ? await node.ask({ volume, operation: "snapshot", query }, signal)
-        : { stagings: [volume, ...others] };
+        : { stagings: names };
       for (const [index, file] of files.entries()) {
         const call = { volume: stagings[index] ?? "", operation: "inspect" } as const;
         const inspect = { ...call, query: { outer: toRequestName(file.volume) } };
         const inspection = await node.ask(inspect, signal);
         const { hasFiles, idShift = "", nestedPaths = [] } = inspection;
-        const problem = checkNested(store.view(), file.volume, nestedPaths);
+        const unsaved = nestedPaths.filter((path) => !files.some((it) => it.target === path));
+        const problem = checkNested(store.view(), file.volume, unsaved);
         if (problem !== undefined) throw new Error(problem);
-        if (await this.#saveTree(slot, { ...file, idShift }, catalog)) continue;
+        if (!file.readFrom && (await this.#saveTree(slot, { ...file, idShift }, catalog))) continue;
         const trailer = new Trailer();
         const options = { trailer: trailer.success, strict: isPaused, report: !isPaused };
         const archive = node.stream({ ...call, operation: "export", query: options }, signal);
-        const data = confirm(trailer, archive, slot, (report) => this.#saveWarning(file, report));
+        const data = confirm(trailer, archive, slot, async (report) => {
+          const stop = checkTaskStayed(store.view(), slot, file);
+          if (stop !== undefined) throw new Error(stop);
+          await this.#saveWarning(file, report);
+        });
         await this.#saveFile({ ...file, idShift }, data, { hasFiles });
       }
     } finally {
-      if (isPaused) await removeStaged(node, [volume, ...others]);
+      if (isPaused) await removeStaged(node, names);
     }
   }
 
   /** Returns false if the volume must be saved as an archive. The receipt commits the tree, so a failure leaves no backup. */
-  async #saveTree(
-    slot: SlotSource,
-    file: SlotSource["files"][number],
-    catalog: Catalog,
-  ): Promise<boolean> {
+  async #saveTree(slot: SlotSource, file: Archive, catalog: Catalog): Promise<boolean> {
     const { restic, signal, store } = this.#context;
     const { path, volume } = file;
     const order = orderTree(store.view(), this.#job, catalog, { ...file, nodeId: slot.nodeId });
@@ -263,7 +260,7 @@ export class BackupRun {
   }
 
   /** Must finish before the file is committed, so that the backup never exists without its warning. */
-  async #saveWarning(file: SlotSource["files"][number], report: string): Promise<void> {
+  async #saveWarning(file: Archive, report: string): Promise<void> {
     const text = describeMoved(file.volume, report);
     if (text === "") return;
     const { head } = this.#job;

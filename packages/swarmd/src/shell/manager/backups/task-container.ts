@@ -2,8 +2,12 @@
 
 import { splitFrames } from "@swarmkit/proto/engine-frames";
 import type { Task } from "@swarmkit/proto/types";
+import { otherMarkers } from "@swarmkit/spec/labels";
 import { anonymousVolumeName } from "@swarmkit/spec/local-data";
 import { type ListedContainer, taskIdOfContainer } from "@swarmkit/spec/local-data-operations";
+import { listContainers } from "@swarmkit/spec/pods";
+import type { TaskVolume } from "../../../core/backups/task-volumes.ts";
+import { toTarget } from "../../../core/container/keep-volumes.ts";
 import { maskOutput } from "../../../core/control/mask-output.ts";
 import type { Millis } from "../../../core/lib/time.ts";
 import { readBody } from "../../base/read-body.ts";
@@ -15,21 +19,36 @@ const logBytesMax = 1024 * 1024;
 const quotedLinesMax = 5;
 const quotedCharactersMax = 1000;
 
-/** Returns the writable volumes that end with the task, each with its path in the container. */
+/** Returns the writable volumes that end with the task. */
 export async function listTaskVolumes(
   context: JobContext,
   task: Task,
-): Promise<readonly { readonly volume: string; readonly target: string }[]> {
+): Promise<readonly TaskVolume[]> {
   const body = await get(context, task, "/containers/json", context.signal);
   const containers: ListedContainer[] = JSON.parse(String(await readBody(body, listBytesMax)));
   const declared = task.spec.container?.mounts.map(({ source }) => source) ?? [];
-  return containers
-    .filter((it) => taskIdOfContainer(it) === task.id)
-    .flatMap(({ Mounts }) => Mounts ?? [])
-    .flatMap(({ Destination: target, Name: volume = "", RW }) => {
-      const isOwn = volume.includes(`.${task.id}.`) || anonymousVolumeName.test(volume);
-      return RW && isOwn && !declared.includes(volume) ? { volume, target } : [];
-    });
+  const all = listTaskMounts(task, containers).filter(({ isWritable, volume }) => {
+    const isOwn = volume.includes(`.${task.id}.`) || anonymousVolumeName.test(volume);
+    return isWritable && isOwn && !declared.includes(volume);
+  });
+  // `volumes_from` shows a volume in the later containers too.
+  return all.filter((it) => it === all.find(({ volume }) => volume === it.volume));
+}
+
+function listTaskMounts(
+  task: Task,
+  containers: readonly ListedContainer[],
+): readonly (TaskVolume & { readonly isWritable: boolean })[] {
+  const own = containers.filter((it) => taskIdOfContainer(it) === task.id);
+  return listContainers(task.spec).flatMap((member) => {
+    const name = member.kind === "MAIN" ? undefined : member.name;
+    const container = own.find(({ Labels }) => Labels?.[otherMarkers.member] === name);
+    return (container?.Mounts ?? []).map(({ Destination, Name = "", RW }) => ({
+      volume: Name,
+      target: toTarget(member, Destination),
+      isWritable: RW,
+    }));
+  });
 }
 
 /** Returns the end of an error, with the task's secrets masked. It is empty if the log cannot be read. */

@@ -24,6 +24,9 @@ interface TargetOptions
   readonly log: Logger;
 }
 
+/** These neither read nor replace the volume's files. */
+const operationsWithoutFiles: readonly VolumeOperation[] = ["inspect", "restore", "unstage"];
+
 export function volumeTarget(volumes: LocalVolumes, options: TargetOptions): ExchangeTarget {
   const { checkFilled, links, log, openRepository, signal: stopping } = options;
   // A paused container must not wait for a manager.
@@ -82,7 +85,7 @@ async function serve<Name extends VolumeOperation>(
 ): Promise<VolumeResponse> {
   const query = readVolumeQuery(operation, (parameter) => request.query.getAll(parameter));
   if (!query.ok) throw new VolumeError(400, query.message);
-  if (operation !== "inspect" && operation !== "unstage") await request.checkFilled?.(request.name);
+  if (!operationsWithoutFiles.includes(operation)) await request.checkFilled?.(request.name);
   const reply = await handlers[operation]({ ...request, query: query.value, body });
   return toResponse(200, reply ?? {});
 }
