@@ -182,7 +182,8 @@ export class Engine {
 
   async listChanges(id: string): Promise<readonly FileChange[]> {
     const changes = await this.#api.find({}, () => this.#api.short.getContainer(id).changes());
-    return changes ?? [];
+    // Without changes, the engine answers `null`, which dockerode turns into a buffer.
+    return Array.isArray(changes) ? changes : [];
   }
 
   /** Returns 0 unless the container has a regular file at the path. */
