@@ -179,6 +179,18 @@ test("the page applies the risks that its plan has shown, and no others", async 
   expect((await page.apply(action, plan.basis)).ok).toBe(true);
 });
 
+test("the page names the risk of a stack's rollback, and accepts it", async () => {
+  const accepting = deploy({ db: db("other:/d") }, "--accept-risk drop:shop_db:/d");
+  const world = await prepare([deploy({ db: db("data:/d") }), accepting]);
+  const page = await observeSession(world.connect());
+  onTestFinished(page.close);
+  const action = { kind: "rollback-stack", stack: "shop", revision: 1 };
+  const { value: plan } = await page.plan(action);
+  expect(plan.risks).toEqual(["drop:shop_db:/d"]);
+  expect(plan.command).toContain("--accept-risk drop:shop_db:/d");
+  expect((await page.apply(action, plan.basis)).ok).toBe(true);
+});
+
 test("the audit log names the risks that were accepted and taken", async () => {
   const world = await prepare([create(data)]);
   const [{ id: serviceId, meta, spec }] = world.view.find("service", { by: "all" });

@@ -81,6 +81,8 @@ export interface ActionPlan {
   readonly warnings: readonly string[];
   /** Whether it removes a service, or separates tasks from their data. */
   readonly isDestructive: boolean;
+  /** The names of the risks to data that applying the plan accepts. */
+  readonly risks?: readonly string[];
   /** Identifies the configuration that was planned against. */
   readonly basis: string;
 }

@@ -26,13 +26,16 @@ export async function planAction(context: SessionContext, action: Action): Promi
     notes.push(error.message);
     return "The effect on the tasks is unknown";
   });
+  const names = [...new Set(risks)];
+  const accepting = names.flatMap((it) => ["--accept-risk", it]);
   const head = {
     title: change.title,
-    command: formatShellLine(["swarmctl", ...change.words]),
+    command: formatShellLine(["swarmctl", ...accepting, ...change.words]),
     changes: change.fields ?? [],
-    isDestructive: change.isDestructive === true || risks.length > 0,
+    isDestructive: change.isDestructive === true || names.length > 0,
+    ...(names.length > 0 && { risks: names }),
     // Whoever applies the plan has accepted the risks that it has shown, and no others.
-    basis: [basis, ...risks].join("\n"),
+    basis: [basis, ...names].join("\n"),
   };
   if (typeof plan === "string") return { ...head, summary: plan, steps: [], warnings: notes };
   return {

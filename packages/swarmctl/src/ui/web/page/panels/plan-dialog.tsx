@@ -210,7 +210,8 @@ function Progress({ isValid, answer, isApplying }: ProgressProps) {
   );
 }
 
-function Plan({ plan: { changes, summary, steps, warnings, command } }: { plan: ActionPlan }) {
+function Plan({ plan }: { plan: ActionPlan }) {
+  const { basis, changes, summary, steps, warnings, risks = [], command } = plan;
   const rows = steps.map((step, index) => ({ ...step, id: String(index) }));
   return (
     <>
@@ -230,6 +231,11 @@ function Plan({ plan: { changes, summary, steps, warnings, command } }: { plan: 
         <Notice key={warning} tone="warning">
           {markCommands(warning)}
         </Notice>
+      ))}
+      {risks.map((risk) => (
+        <label key={`${basis} ${risk}`} className="row">
+          <input type="checkbox" required /> Accept the risk to data <code>{risk}</code>
+        </label>
       ))}
       <p className="muted">
         Same as <code>{command}</code>
