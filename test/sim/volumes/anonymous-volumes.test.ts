@@ -307,6 +307,8 @@ test.each([
   { create: "--volume /srv/a:/a box", image: "nested", wayOn: "--mount-role /a/db=scratch" },
   { create: "store-a", image: "nested", wayOn: "--volume /a/db --accept-risk drop:db:/a" },
   { create: "store-a", image: "moved", wayOn: "--volume /b" },
+  { create: "--volume data:/a store-a", image: "moved", wayOn: "--volume /b" },
+  { create: "--volume /srv/a:/a store-a", image: "moved", wayOn: "--volume /b" },
 ])("a new VOLUME does not take the place of files: $create to $image", async (given) => {
   const world = new AnonymousWorld();
   await world.ctl(safe, `service create --name db ${given.create}`);

@@ -41,7 +41,7 @@ import type { VolumeEngine } from "../executor/volume-engine.ts";
 import type { Disk } from "./disk.ts";
 import { type LocalVolumes, taskVolumeName } from "./local-volumes.ts";
 import { hasFiles } from "./marker-file.ts";
-import { admitNewVolumes } from "./new-volumes.ts";
+import { admitNewVolumes, type Declarations } from "./new-volumes.ts";
 import { setAside } from "./old-copies.ts";
 import { replaceFiles } from "./take-over.ts";
 import { VolumeError } from "./volume-error.ts";
@@ -117,7 +117,7 @@ export class AnonymousVolumes {
         const why = `volume ${awaited} gets its files when task ${pledges.get(awaited)?.taskId} has stopped`;
         throw new ExecutorError("unavailable", why);
       }
-      await admitNewVolumes(this.#volumes, kept, () => this.#listDeclared(task, signal), signal);
+      await admitNewVolumes(this.#volumes, kept, () => this.#compareImages(task, signal), signal);
       // The leader must not learn of a rejected task's volumes, because they would stay mounted after a rollback.
       this.#seen.set(task.id, { label: readKeepLabel(task), targets });
       return kept;
@@ -256,6 +256,14 @@ export class AnonymousVolumes {
       }
     }
     return mounted;
+  }
+
+  async #compareImages(task: Task, signal: AbortSignal): Promise<Declarations> {
+    const earlier = this.#options.tasks().filter((it) => it.id !== task.id && isSameSlot(task, it));
+    const [declared = [], ...former] = await Promise.all(
+      [task, ...earlier].map((it) => this.#listDeclared(it, signal)),
+    );
+    return { declared, former: former.flat() };
   }
 
   async #listDeclared(task: Task, signal: AbortSignal): Promise<readonly string[]> {

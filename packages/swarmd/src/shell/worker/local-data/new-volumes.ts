@@ -5,7 +5,7 @@ import { join } from "node:path";
 import type { Mount, Task } from "@swarmkit/proto/types";
 import { mountRolesPolicy } from "@swarmkit/spec/data-policies";
 import { hostPathOf, isDataPath, isWithin } from "@swarmkit/spec/directories";
-import { keptOriginOf, pathKeyOf, takenOverBy } from "@swarmkit/spec/kept-mounts";
+import { isKeptMount, keptOriginOf, pathKeyOf, takenOverBy } from "@swarmkit/spec/kept-mounts";
 import { isLocalVolume } from "@swarmkit/spec/local-data";
 import { splitMark } from "@swarmkit/spec/pods";
 import { wireTexts } from "@swarmkit/spec/text";
@@ -14,25 +14,36 @@ import { ExecutorError } from "../executor/port.ts";
 import type { DataPlace } from "./disk.ts";
 import { locateSubpath } from "./host-paths.ts";
 import type { LocalVolumes } from "./local-volumes.ts";
+import { hasFiles } from "./marker-file.ts";
 import { copyFiles } from "./take-over.ts";
 import { VolumeError } from "./volume-error.ts";
 
-/** `task` has its kept mounts, and `listDeclared` returns the targets of its images' volumes. Throws an `ExecutorError`. */
+/** The targets of the volumes that the images of a task declare, and those of its slot's earlier tasks. */
+export interface Declarations {
+  readonly declared: readonly string[];
+  readonly former: readonly string[];
+}
+
+/** `task` has its kept mounts. Throws an `ExecutorError`. */
 export async function admitNewVolumes(
   volumes: LocalVolumes,
   task: Task,
-  listDeclared: () => Promise<readonly string[]>,
+  listDeclared: () => Promise<Declarations>,
   signal: AbortSignal,
 ): Promise<void> {
   if (readKeepLabel(task) === undefined) return;
   const mounts = task.spec.container?.mounts ?? [];
-  const [fresh, used]: [Mount[], Mount[]] = [[], []];
+  const fresh: Mount[] = [];
   for (const mount of mounts.filter((it) => keptOriginOf(it) === "image")) {
     const { state, usedBy } = (await volumes.markers.find(mount.source, signal)).marker;
-    (state === "blank" || usedBy === "" ? fresh : used).push(mount);
+    if (state === "blank" || usedBy === "") fresh.push(mount);
   }
   if (fresh.length === 0) return;
-  const declared = await listDeclared();
+  const { declared, former } = await listDeclared();
+  const abandoned = mounts
+    .filter((it) => !fresh.includes(it) && !it.readonly && !isScratch(task, it))
+    .filter((it) => keptOriginOf(it) === "image" || former.includes(pathKeyOf(it.target)))
+    .filter((it) => !declared.includes(pathKeyOf(it.target)));
   for (const mount of fresh) {
     const { source, target } = mount;
     const outer = findOuterMount(task, mount);
@@ -44,17 +55,26 @@ export async function admitNewVolumes(
       continue;
     }
     if (hidden) throw refuse(target, `would hide the files that ${outer.source} has there`);
-    for (const left of used) {
+    for (const left of abandoned) {
       const isSameImage = splitMark(left.target)[0] === splitMark(target)[0];
-      if (!isSameImage || declared.includes(left.target)) continue;
-      if (await volumes.hasData(left.source, signal))
-        throw refuse(
-          target,
-          `would replace ${left.target}, whose files are in ${left.source}`,
-          `; to take them along, first mount a new volume at ${splitMark(left.target)[1]} with that image, which gets the files, and then change its path with the image`,
-        );
+      if (!isSameImage || !(await hasOwnFiles(volumes, left, signal))) continue;
+      const carry = isKeptMount(left)
+        ? `first mount a new volume at ${splitMark(left.target)[1]} with that image, which gets the files, and then change its path with the image`
+        : `mount ${left.source} where this image expects them`;
+      const effect = `would replace ${left.target}, whose files are in ${left.source}`;
+      throw refuse(target, effect, `; to take them along, ${carry}`);
     }
   }
+}
+
+async function hasOwnFiles(
+  volumes: LocalVolumes,
+  mount: Mount,
+  signal: AbortSignal,
+): Promise<boolean> {
+  const path = hostPathOf(mount);
+  if (isDataPath(path)) return await hasFiles(volumes.disk, path).catch(() => false);
+  return isLocalVolume(mount) && (await volumes.hasData(mount.source, signal));
 }
 
 /** Returns the nearest mount around this one, if it is data. */
