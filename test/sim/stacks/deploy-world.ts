@@ -106,6 +106,8 @@ export class DeployWorld {
   isCauseFixed = false;
   /** The digests of the pushed images whose data no manager has. */
   missing: string[] = [];
+  /** The nodes that have not answered the leader before its last review. */
+  protected silentNodeIds: readonly string[] = [];
   /** Called each time the clock advances. */
   onStep: () => void = () => undefined;
   onCommit: (commit: Commit) => void = () => undefined;
@@ -159,6 +161,10 @@ export class DeployWorld {
 
   get view(): ReadView {
     return this.swarm.view;
+  }
+
+  get #facts() {
+    return { missingImages: this.missing, silentNodeIds: this.silentNodeIds };
   }
 
   advance(spanMs: number): void {
@@ -324,7 +330,7 @@ export class DeployWorld {
           return unwrap(run(request, swarm.view, asLocal(swarm.controlContext())));
         const response = unwrap(
           swarm.write((tx) =>
-            run(request, tx, asLocal({ ...swarm.controlContext(), missingImages: this.missing })),
+            run(request, tx, asLocal({ ...swarm.controlContext(), ...this.#facts })),
           ),
         );
         writes.push(...listWrites(method, request));
@@ -339,7 +345,7 @@ export class DeployWorld {
         unwrap(
           this.swarm.plan(request.changes, request.serviceIds, {
             intent: readIntent(request),
-            missingImages: this.missing,
+            ...this.#facts,
           }),
         ),
     };
@@ -366,7 +372,7 @@ export class DeployWorld {
     });
     const findings = reviewChanges(this.view, changes, {
       intent: readIntent(request),
-      missingImages: this.missing,
+      ...this.#facts,
     });
     return { refusals, findings, isReviewed: true };
   }

@@ -21,7 +21,14 @@ import { ownerIdOf } from "../releases/runs.ts";
 import { isJob } from "../service-mode.ts";
 import { stackOf } from "../stack/labels.ts";
 import { cacheByIdentity } from "../swarm-state.ts";
-import { describeSource, isOnHost, listLastingMounts, sourceOf, targetOf } from "./mounted-data.ts";
+import {
+  describeSource,
+  hasKnownData,
+  isOnHost,
+  listLastingMounts,
+  sourceOf,
+  targetOf,
+} from "./mounted-data.ts";
 import type { Proposal, ProposedService } from "./proposal.ts";
 import type { DataChange } from "./risks.ts";
 import { areApart, comparedServicesMax, nameBoth } from "./volume-rules.ts";
@@ -202,11 +209,14 @@ function judgeCowriter(
   const isAdded = !wrote(before?.spec) || comeTogether || (areRivals && !isActive(before?.spec));
   const isSameStack = stackOf({ spec: after }) === stackOf(other);
   const warning = describeWarning(after, mount, other, { areRivals, isSameStack }, proposal);
-  // Different programs that arrive in one file are meant to share. A client without an intent sends a file in pieces.
+  // Different programs that arrive in one file, or get new data in one, are meant to share.
+  // A client without an intent sends a file in pieces.
   const arriveTogether =
     proposal.facts.intent === undefined
       ? isSameStack && stackOf(other) !== undefined && before === undefined
-      : partner !== undefined && !wrote(partner.before?.spec);
+      : partner !== undefined &&
+        !wrote(partner.before?.spec) &&
+        ((!before && !partner.before) || !hasKnownData(proposal.state, after, mount, 1));
   const isRisk = isAdded && (areRivals || !arriveTogether);
   // A deployment repeats the warning, since its file is still at fault.
   if (!isRisk && !(warning && (isAdded || proposal.isDeployment))) return undefined;

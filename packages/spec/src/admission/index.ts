@@ -25,4 +25,5 @@ export { findDownProxies } from "./route-rules.ts";
 export { admissionRules } from "./rule-table.ts";
 export { checkLeaderNeeds, checkServiceSettings } from "./setting-rules.ts";
 export { describeAnonymousLoss, namePlannedTasks } from "./task-rules.ts";
+export { listUnusedData, type UnusedData } from "./unused-data.ts";
 export { isUnprotected, unprotectedRisk } from "./volume-rules.ts";

@@ -2,7 +2,7 @@
 
 import type { Mount, Service, ServiceSpec } from "@swarmkit/proto/types";
 import { statusRecords } from "../backups/records.ts";
-import { isEqual } from "../equal.ts";
+import { meetsConstraints } from "../constraint.ts";
 import { type Binding, bindingsOf } from "../local-data/bindings.ts";
 import { toData } from "../local-data/data.ts";
 import {
@@ -19,7 +19,7 @@ import { isLocalVolume, localVolumesOf } from "../local-data/local-volumes.ts";
 import { roleOf } from "../local-data/protection.ts";
 import { unmountedRecords } from "../local-data/records.ts";
 import { listSlotRecords, listSlots } from "../local-data/slot-locator.ts";
-import { currentOf, meantBy } from "../local-data/volume-index.ts";
+import { currentOf } from "../local-data/volume-index.ts";
 import { listVolumeMounts, slotOfService } from "../local-data/volume-mounts.ts";
 import { formatShellLine } from "../parse/index.ts";
 import { listMembers, splitMark } from "../pods/members.ts";
@@ -43,14 +43,18 @@ import {
 } from "./lost-anonymous.ts";
 import {
   describeSource,
+  hasKnownData,
   isOnHost,
   listLastingMounts,
+  mayLoseData,
+  mountsOf,
   sourceAt,
   sourceOf,
   targetOf,
 } from "./mounted-data.ts";
 import type { Proposal, ProposedService } from "./proposal.ts";
 import type { DataChange } from "./risks.ts";
+import { isKnownUnused, maySplit } from "./unused-data.ts";
 import { comparedServicesMax } from "./volume-rules.ts";
 
 /** One mount of one replica, which has or may have files. */
@@ -68,25 +72,15 @@ export function findLostData(change: ProposedService, proposal: Proposal): reado
     ...former
       .filter(({ spec }) => mayLoseData(spec, change.after))
       .flatMap((service) =>
-        listOwned(proposal.state, service).flatMap(
+        listOwned(proposal, service).flatMap(
           (owned) => findLoss(service, owned, change, proposal) ?? [],
         ),
       ),
     ...(former.length === 0 ? findLeftByNamesake(change, proposal) : []),
-    ...findEmptyReplicas(change, proposal.state),
+    ...findEmptyReplicas(change, proposal),
     ...findDiscardedVolumes(change, proposal),
     ...findEmptyStart(change, proposal.state),
   ];
-}
-
-/** Spares most updates the search for each replica's copies, which grows with replicas times nodes. */
-function mayLoseData(before: ServiceSpec, after: ServiceSpec): boolean {
-  const describe = (spec: ServiceSpec): unknown => [
-    mountsOf(spec).map((mount) => [mount, sourceOf(spec, mount, 1)]),
-    spec.task.placement?.constraints,
-    stackOf({ spec }),
-  ];
-  return !isEqual(describe(before), describe(after));
 }
 
 const groupRemoved = cacheByIdentity(({ removedServices }: Proposal) =>
@@ -106,7 +100,7 @@ function listPredecessors({ after }: ProposedService, proposal: Proposal): reado
   return [...new Set(found)];
 }
 
-function listOwned(state: SwarmState, service: Service): readonly OwnedData[] {
+function listOwned({ facts, state }: Proposal, service: Service): readonly OwnedData[] {
   const mounts = listLastingMounts(state, service.spec);
   if (mounts.length === 0) return [];
   const tasks = state.find("task", { by: "service", serviceId: service.id });
@@ -120,7 +114,8 @@ function listOwned(state: SwarmState, service: Service): readonly OwnedData[] {
       const binding = bindings.find(({ source }) => source === mount.source);
       const isKnown = binding?.location ?? binding?.directory ?? binding?.place;
       const mayHaveFiles = binding === undefined || isKnown || mounted.has(mount.source);
-      return mayHaveFiles && !binding?.isUnused ? { mount, slot, binding } : [];
+      const isUnused = binding !== undefined && isKnownUnused(binding, facts);
+      return mayHaveFiles && !isUnused ? { mount, slot, binding } : [];
     });
   });
   // Replicas that share a copy are alike.
@@ -158,20 +153,34 @@ function findLoss(
   }
   if (passesFilesOn(mount, after, proposal)) return undefined;
   // That of a renamed service, or of a sidecar that leaves, can pass to any service of the deployment.
-  if (!stays && proposal.findSpecs(listSources, mount.source).some(sees)) return undefined;
+  // If other data takes its path, it is not enough that a service keeps it.
+  const isReplaced =
+    before === undefined && mountsOf(after).some((it) => it.target === mount.target);
+  const inherits = (spec: ServiceSpec): boolean => {
+    const [stored] = proposal.state.find("service", { by: "name", name: spec.annotations.name });
+    return sees(spec) && !(isReplaced && stored && sees(stored.spec));
+  };
+  if (!stays && proposal.findSpecs(listSources, mount.source).some(inherits)) return undefined;
   const who = before ? name : `${name}, which replaces ${service.spec.annotations.name},`;
   const loss: Loss = isAnonymous(mount)
     ? explainAnonymousLoss(mount, after, proposal)
-    : describeLoss(proposal.state, mount, after, stackOf(service) !== undefined);
+    : describeLoss(proposal.state, owned, after, stackOf(service) !== undefined);
   const isOnlyRisk = before === undefined || !isOnHost(mount) || loss.isOnlyRisk;
-  const remedy = [loss.remedy, !mountsAt(after, slot, old) && offerRevert(owned, proposal)]
+  const remedy = [loss.remedy, !mountsAt(after, slot, old) && offerOldCopy(owned, after, proposal)]
     .filter(Boolean)
     .join("; ");
   return { ...found, ...loss, reason: `service ${who} ${loss.reason}`, remedy, isOnlyRisk };
 }
 
-function offerRevert({ binding }: OwnedData, proposal: Proposal): string | undefined {
+/** A revert fills whatever has taken the data's path in the container. */
+function offerOldCopy(
+  { binding, mount }: OwnedData,
+  spec: ServiceSpec,
+  proposal: Proposal,
+): string | undefined {
   if (!binding?.isWritable || !binding.node || binding.kind === "anonymous") return undefined;
+  if (!mountsOf(spec).some((it) => it.target === mount.target && it.source !== "" && isOnHost(it)))
+    return "the files stay as an old copy";
   const revert = formatRevertCommand(binding.name, nodeName(binding.node));
   const who = proposal.sees(undefined) ? "" : " if an administrator runs it";
   return `the files stay as an old copy, which '${revert}' puts back${who}`;
@@ -179,7 +188,12 @@ function offerRevert({ binding }: OwnedData, proposal: Proposal): string | undef
 
 type Loss = Pick<DataChange, "reason" | "remedy" | "isOnlyRisk">;
 
-function describeLoss(state: SwarmState, old: Mount, spec: ServiceSpec, isStack: boolean): Loss {
+function describeLoss(
+  state: SwarmState,
+  { mount: old, slot }: OwnedData,
+  spec: ServiceSpec,
+  isStack: boolean,
+): Loss {
   const [path, target] = [hostPathOf(old), targetOf(old)];
   const reason = `will no longer see the files in ${describeSource(old)}`;
   const next = mountsOf(spec).find(
@@ -188,8 +202,7 @@ function describeLoss(state: SwarmState, old: Mount, spec: ServiceSpec, isStack:
   const keep = `to keep them, mount ${path || old.source} at ${target} as before`;
   if (next === undefined) return { reason: `${reason} at ${target}`, remedy: keep };
   const to = hostPathOf(next);
-  const hasData = (to ? listDirectories(state, to) : meantBy(state, next.source)).length > 0;
-  if (hasData) {
+  if (hasKnownData(state, spec, next, slot)) {
     const remedy = `${describeSource(next)} already has data, so compare the two before you copy anything`;
     // A volume that already has data has probably been filled for this purpose.
     return { reason, remedy, isOnlyRisk: path !== "" && to === "" };
@@ -254,38 +267,39 @@ function findHidden(old: ServiceSpec, mount: Mount, spec: ServiceSpec): Loss | u
 
 function findOutOfReach(
   service: Service,
-  { binding, mount, slot }: OwnedData,
+  { binding, slot }: OwnedData,
   spec: ServiceSpec,
   proposal: Proposal,
 ): Loss | undefined {
   const node = binding?.place && binding.node;
   if (!node || !spec.replicated || proposal.eligibleNodes(spec).has(node)) return undefined;
-  if (!proposal.eligibleNodes(service.spec).has(node)) return undefined;
+  if (!proposal.wasEligible(service, node)) return undefined;
   if (binding.role === "shared" && !binding.place?.isRequired) return undefined;
   const key = `${service.spec.annotations.name}.${slot}`;
   const move = `'swarmctl service move ${key} NODE${binding.kind === "path" ? " --no-copy" : ""}'`;
+  const reason = `${key} may no longer run on ${toHostName(node).hostname}, which has its data in ${binding.kind === "path" ? "" : "volume "}${binding.name}`;
+  const home = meetsConstraints(spec.task, node) && findHomeOf(proposal.state, spec);
   const copy =
     binding.kind === "path" ? "stop the writes, copy the directory to the new one, " : "";
-  return {
-    reason: `${key} may no longer run on ${toHostName(node).hostname}, which has its data in ${describeSource(mount)}`,
-    remedy: `allow both nodes first, ${copy}run ${move}, and then change the constraints`,
-  };
+  const remedy = home
+    ? `the stack's directories are on ${home.hostname}, so first ${copy}run ${move.replace("NODE", home.hostname)}`
+    : `allow both nodes first, ${copy}run ${move}, and then change the constraints`;
+  return { reason, remedy };
 }
 
 /** Unless a volume's name asks for data per replica, the only replica's files are those of the whole service. */
 function findEmptyReplicas(
   { after, before, name }: ProposedService,
-  state: SwarmState,
+  proposal: Proposal,
 ): readonly DataChange[] {
-  const isSeveral = after.global !== undefined || (after.replicated?.replicas ?? 0) > 1;
-  if (before?.spec.replicated?.replicas !== 1 || !isSeveral) return [];
+  if (before === undefined || !maySplit(before.spec, after)) return [];
   const staysBehind = ({ binding, mount }: OwnedData): boolean => {
     const next = mountsOf(after).find(({ source }) => source === mount.source);
     if (!binding || !next || roleOf(after, next) === "scratch") return false;
     if (isKeptMount(next)) return true;
     return !binding.isPerSlot && !fitsOnOneNode(after) && !isOnShare(binding.directory);
   };
-  return listOwned(state, before)
+  return listOwned(proposal, before)
     .filter(staysBehind)
     .map(({ mount }) => targetOf(mount))
     .map((place) => ({
@@ -378,10 +392,6 @@ function findEmptyStart(
     reason: `${name} will start with an empty volume ${volume}: no node has its data, but backup ${backup.backupId} does`,
     remedy: `to get the data back, run 'swarmctl backup restore ${name}'`,
   }));
-}
-
-function mountsOf({ task }: ServiceSpec): readonly Mount[] {
-  return task.container?.mounts ?? [];
 }
 
 function hasContainer({ task }: ServiceSpec, member: string): boolean {

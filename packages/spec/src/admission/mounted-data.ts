@@ -1,8 +1,9 @@
 // Describes what a spec's mounts show to its containers, in a form that can be compared with another spec's.
 
 import type { Mount, ServiceSpec } from "@swarmkit/proto/types";
+import { isEqual } from "../equal.ts";
 import { hostPathOf, isDataPath, isWithin } from "../local-data/directories.ts";
-import { isProjectPath } from "../local-data/directory-locator.ts";
+import { isProjectPath, listDirectories } from "../local-data/directory-locator.ts";
 import {
   isLocalVolume,
   isScratchPath,
@@ -10,10 +11,16 @@ import {
   perTaskTemplate,
 } from "../local-data/local-volumes.ts";
 import { roleOf } from "../local-data/protection.ts";
+import { meantBy } from "../local-data/volume-index.ts";
 import { slotOfService, toVolumeMount } from "../local-data/volume-mounts.ts";
 import { splitMark } from "../pods/members.ts";
 import { normalizeTarget } from "../policies/data-policies.ts";
+import { stackOf } from "../stack/labels.ts";
 import type { SwarmState } from "../swarm-state.ts";
+
+export function mountsOf({ task }: ServiceSpec): readonly Mount[] {
+  return task.container?.mounts ?? [];
+}
 
 /** A mount's path in its container. */
 export function targetOf({ target }: Pick<Mount, "target">): string {
@@ -44,6 +51,28 @@ export function sourceAt(
 function join(root: string, below: string): string {
   const rest = normalizeTarget(below);
   return rest === "/" ? root : root.replace(/\/$/, "") + rest;
+}
+
+/** Spares most updates the search for each replica's copies, which grows with replicas times nodes. */
+export function mayLoseData(before: ServiceSpec, after: ServiceSpec): boolean {
+  const describe = (spec: ServiceSpec): unknown => [
+    mountsOf(spec).map((mount) => [mount, sourceOf(spec, mount, 1)]),
+    spec.task.placement?.constraints,
+    stackOf({ spec }),
+  ];
+  return !isEqual(describe(before), describe(after));
+}
+
+/** Whether the records show a copy of the volume or path that the slot would have there. */
+export function hasKnownData(
+  state: SwarmState,
+  spec: ServiceSpec,
+  mount: Mount,
+  slot: number,
+): boolean {
+  const path = hostPathOf(mount);
+  if (path !== "") return listDirectories(state, path).length > 0;
+  return meantBy(state, sourceOf(spec, { ...mount, volumeOptions: undefined }, slot)).length > 0;
 }
 
 /** Returns the writable mounts whose contents outlive a task, on any kind of storage, without the scratch space. */

@@ -21,7 +21,7 @@ import type {
   UserGrant,
 } from "@swarmkit/proto/types";
 import type { SpecRefusal } from "../checks/refusal.ts";
-import { NodeSelector } from "../constraint.ts";
+import { meetsConstraints, NodeSelector } from "../constraint.ts";
 import { withKeptMounts } from "../local-data/anonymous-volumes.ts";
 import { findHomeOf, homeRecords } from "../local-data/directories.ts";
 import { hasMarkedMounts } from "../local-data/kept-mounts.ts";
@@ -50,6 +50,8 @@ export interface AdmissionFacts {
   readonly intent?: ChangeIntent | undefined;
   /** The digests of pushed images whose data no manager has. Needed only for rollbacks. */
   readonly missingImages?: readonly string[] | undefined;
+  /** The nodes that have not answered when asked whether their unused mounts are still empty. */
+  readonly silentNodeIds?: readonly string[] | undefined;
   /** A deployer's stacks. Its findings must not name the services of any other. */
   readonly stacks?: readonly string[] | undefined;
   /** The leader's time. */
@@ -176,6 +178,12 @@ export class Proposal {
     const nodes = new Set(this.#selector.select(constraints).filter((node) => !isPending(node)));
     this.#eligible.set(constraints.join(), nodes);
     return nodes;
+  }
+
+  /** Unlike `eligibleNodes`, ignores the home that a deployment is about to record. */
+  wasEligible({ spec }: Service, node: Node): boolean {
+    const home = findHomeOf(this.#wholeState, spec);
+    return meetsConstraints(spec.task, node) && (home?.nodeId ?? node.id) === node.id;
   }
 
   isOrphan({ annotations }: ServiceSpec): boolean {

@@ -166,7 +166,13 @@ export function findSuccessor(state: SwarmState, name: string, nodeId: string): 
     (it) => it.name === name && it.nodeId === nodeId && it.reason === "unmounted",
   );
   if (!isUnmounted && all.some((it) => it.name === name)) return name;
-  return listUnmountings(state, name, nodeId).flatMap((it) => findHeir(state, it, all) ?? [])[0];
+  // The only copy of a volume has been that of all its users.
+  const others =
+    listCopies(state, name).length === 1
+      ? findResources(state, unmountedRecords, unmountedKey(name))
+      : [];
+  const unmountings = [...listUnmountings(state, name, nodeId), ...others];
+  return unmountings.flatMap((it) => findHeir(state, it, all) ?? [])[0];
 }
 
 function findHeir(

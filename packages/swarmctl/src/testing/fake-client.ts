@@ -100,7 +100,7 @@ export function fakeClient(handlers: Handlers): FakeClient {
     calls.push({ method: name, request: fields });
     const handler = handlers[name] as ((request: object) => object) | undefined;
     if (handler === undefined) throw new RpcError("UNIMPLEMENTED", `${name} is not built yet`);
-    return transfer(getCodec<MessageName>(method.response), handler(request));
+    return transfer(getCodec<MessageName>(method.response), await handler(request));
   };
   async function* listTasks(
     parts: DeepPartial<ListTasksInPagesRequest>,

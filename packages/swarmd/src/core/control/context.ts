@@ -38,6 +38,8 @@ export interface ControlContext {
   readonly signatures?: Outcome<FoundSignatures> | undefined;
   /** The digests of the pushed images whose data no manager has. Only a rollback has them. */
   readonly missingImages?: readonly string[] | undefined;
+  /** The nodes that have not answered when asked whether their unused mounts are still empty. */
+  readonly silentNodeIds?: readonly string[] | undefined;
   /** What was prepared for each change of a transaction. */
   readonly steps?: readonly Prepared[] | undefined;
   /**
@@ -64,8 +66,8 @@ export type Need =
   | { readonly kind: "driver"; readonly driver: Driver }
   /** Fetch and verify the signatures of a service's image, if the swarm requires them. */
   | { readonly kind: "signatures"; readonly spec: ServiceSpec; readonly serviceId: string }
-  /** The same, and find out whether the managers still have the images of the earlier version. */
-  | { readonly kind: "rollback"; readonly change: Partial<PlannedChange> }
+  /** The same, and find out what the admission rules must know beyond the store. */
+  | { readonly kind: "change"; readonly change: Partial<PlannedChange> }
   /** Do what each change of a transaction needs. */
   | { readonly kind: "steps"; readonly request: ApplyChangesRequest }
   /** Carry out the plan for the swarm's root CA. */
@@ -74,5 +76,5 @@ export type Need =
 /** The result of the work described by a `Need`. */
 export type Prepared = Pick<
   ControlContext,
-  "preparedRoot" | "driverRefusal" | "signatures" | "missingImages" | "steps"
+  "preparedRoot" | "driverRefusal" | "signatures" | "missingImages" | "silentNodeIds" | "steps"
 >;

@@ -52,6 +52,7 @@ const requests = {
   },
   unused: {},
   track: {},
+  report: {},
   scratch: { query: { bytes: "number" } },
   inert: {},
   witness: { query: { token: "text?" } },

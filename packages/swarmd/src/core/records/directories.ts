@@ -1,6 +1,13 @@
 // Records the host directories that tasks have had, and keeps the tasks with them.
 
-import type { Message, ReportCopiesRequest, Resource, Task } from "@swarmkit/proto/types";
+import type {
+  Message,
+  Mount,
+  ReportCopiesRequest,
+  Resource,
+  Service,
+  Task,
+} from "@swarmkit/proto/types";
 import { isEqual, isWanted, meetsConstraints } from "@swarmkit/spec";
 import { type AdmittedChange, readIntent } from "@swarmkit/spec/admission";
 import {
@@ -38,13 +45,16 @@ import {
   type DirectoryRecord,
   directoryRecords,
   explainOtherDirectory,
+  findHome,
   findHost,
   type HostName,
+  homeRecords,
   hostPathOf,
   isOnOwnDisk,
   isOtherDirectory,
   toHostName,
   unknownDirectory,
+  usesHome,
   withConfirmedCopies,
 } from "@swarmkit/spec/directories";
 import { taskMarkers } from "@swarmkit/spec/labels";
@@ -57,8 +67,9 @@ import {
 } from "@swarmkit/spec/local-data";
 import { splitMark } from "@swarmkit/spec/pods";
 import { ownerIdOf } from "@swarmkit/spec/releases";
+import { stackOf } from "@swarmkit/spec/stack";
 import { cacheByIdentity, findResources, keyOf } from "@swarmkit/spec/swarm-state";
-import type { ReadView, StoreEvent, WriteTransaction } from "../store/types.ts";
+import type { Batch, ReadView, StoreEvent, WriteTransaction } from "../store/types.ts";
 import { changedKey, changeRecord, findRecord, listRecords, putRecord } from "./records.ts";
 
 /** Returns one outdated directory of the project for each host on which the task must therefore not start. */
@@ -155,6 +166,26 @@ export function recordDirectories(
       isWritable: !mount.readonly || old?.isWritable === true,
     });
   }
+}
+
+/** A volume ties its users to the stack's home only while a service mounts it together with one of the home's paths. */
+export function releaseHomeVolumes(store: Batch, before: Service, after: Service): void {
+  const stack = stackOf(after) ?? "";
+  const home = findHome(store, stack);
+  if (home === undefined) return;
+  const mountsOf = ({ spec }: Service): readonly Mount[] => spec.task.container?.mounts ?? [];
+  const hasPath = (it: Service): boolean => usesHome({ ...home, volumes: [] }, mountsOf(it));
+  if (!hasPath(before) || hasPath(after)) return;
+  const tied = store
+    .find("service", { by: "all" })
+    .filter((it) => stackOf(it) === stack && hasPath(it))
+    .flatMap(mountsOf);
+  const isReleased = (volume: string): boolean =>
+    mountsOf(before).some(({ source }) => source === volume) &&
+    !tied.some(({ source }) => source === volume);
+  const volumes = home.volumes.filter((it) => !isReleased(it));
+  if (volumes.length < home.volumes.length)
+    store.update((tx) => changeRecord(tx, homeRecords, stack, { volumes }));
 }
 
 /** The records of removed services and replicas follow a project's path, so that every name leads to the copy last in use. */

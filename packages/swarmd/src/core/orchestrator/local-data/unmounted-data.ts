@@ -13,6 +13,7 @@ import { unmountedKey, unmountedRecords } from "@swarmkit/spec/local-data-operat
 import { programOf } from "@swarmkit/spec/pods";
 import { stackOf } from "@swarmkit/spec/stack";
 import { isEqual } from "../../lib/equal.ts";
+import { releaseHomeVolumes } from "../../records/directories.ts";
 import { findRecord, listRecords, putRecord, removeRecord } from "../../records/records.ts";
 import type { Batch, ReadView, StoreEvent } from "../../store/types.ts";
 
@@ -21,7 +22,9 @@ export function followMounts(store: Batch, event: StoreEvent): void {
   const before = event.kind === "update" ? event.old : event.object;
   if (!mountsOf(before)?.length && !mountsOf(event.object)?.length) return;
   if (event.kind === "update" && isEqual(mountsOf(before), mountsOf(event.object))) return;
-  compareMounts(store, before, store.get("service", before.id));
+  const after = store.get("service", before.id);
+  compareMounts(store, before, after);
+  if (after !== undefined) releaseHomeVolumes(store, before, after);
 }
 
 /** Catches up with the updates that the previous leader has not handled, and forgets the data that is gone. */

@@ -1,8 +1,10 @@
 import { getCodec, type RpcRequest, type UnaryRpc } from "@swarmkit/proto";
+import { blankMarker } from "@swarmkit/spec/records";
 import { beforeEach, expect, test } from "vitest";
 import { type Outcome, refuse, succeed } from "../../../core/lib/outcome.ts";
+import { putCopy } from "../../../core/local-data/volume-copies.ts";
 import type { ReplicatedStore } from "../../../core/replica/replicated-store.ts";
-import { aCluster, aNode } from "../../../testing/builders.ts";
+import { aCluster, aNode, aService } from "../../../testing/builders.ts";
 import { aControlContext, localCaller } from "../../../testing/control-caller.ts";
 import { createLedStore } from "../../../testing/led-store.ts";
 import type { ManualLog } from "../../../testing/manual-log.ts";
@@ -32,6 +34,10 @@ beforeEach(() => {
     images: new ImageApi(() => store.view()),
     store: new StoreClient(store, systemClock),
     context: () => context,
+    requestReports: async (unused) => {
+      asked.push(...unused.map(({ name }) => name));
+      return unused.map(({ node }) => node.id);
+    },
     roots: {
       prepare: async () => {
         asked.push("root");
@@ -123,6 +129,32 @@ test("a new secret's driver is looked up first, and only if it has one", async (
   const plain = create({ spec: { annotations, data: Buffer.from("secret") } });
   expect((await outcomeOf(call("CreateSecret", plain))).ok).toBe(true);
   expect(asked).toEqual(["vault"]);
+});
+
+test("an unused volume is dropped only if its node confirms that it is still empty", async () => {
+  const annotations = { name: "db", labels: { "swarmkit.ts.protect-data": "true" } };
+  const toSpec = (mounts: object[]) => ({
+    annotations,
+    task: { container: { image: "db", mounts } },
+    replicated: { replicas: 1 },
+  });
+  const spec = toSpec([{ type: "VOLUME", source: "data", target: "/data" }]);
+  const marker = { ...blankMarker, dataId: "one", generation: 1, state: "current" } as const;
+  const place = { name: "data", nodeId: "worker1", hostname: "worker1", basedOn: "" };
+  const written = new StoreClient(store, systemClock).write((transaction) => {
+    transaction.create("service", aService({ id: "db", spec }));
+    putCopy(transaction, { ...marker, ...place, presence: "reported", isUnused: true });
+    return succeed(undefined);
+  });
+  await outcomeOf(written);
+  const request = getCodec("UpdateServiceRequest").create({
+    serviceId: "db",
+    serviceVersion: store.view().get("service", "db")?.meta.version,
+    spec: toSpec([]),
+  });
+  const answer = await outcomeOf(call("UpdateService", request));
+  expect(answer).toMatchObject({ ok: false, message: expect.stringContaining("drop:db:/data") });
+  expect(asked).toEqual(["data"]);
 });
 
 test("the root certificate is prepared before an update of the cluster", async () => {

@@ -13,9 +13,11 @@ import type {
 import {
   type AdmissionFacts,
   type AdmittedChange,
+  listUnusedData,
   readIntent,
   restoresPushedImage,
   reviewInSteps,
+  type UnusedData,
 } from "@swarmkit/spec/admission";
 import { transactionChangesMax } from "@swarmkit/spec/deployments";
 import { deny } from "../../../core/access/scope.ts";
@@ -49,12 +51,13 @@ export interface ControlApiOptions {
   readonly secrets: Pick<SecretProvider, "check">;
   readonly images: Pick<ImageApi, "findSignatures">;
   readonly blobs: Pick<BlobApi, "findMissingImages">;
+  /** Returns the IDs of the nodes that have not reported. */
+  requestReports(unused: readonly UnusedData[]): Promise<readonly string[]>;
   /** Returns the current context. Called for each request. */
   context(): ControlContext;
 }
 
 interface Trial {
-  readonly before: ReadView;
   /** The changes as their handlers have received them. */
   readonly changes: readonly PlannedChange[];
   readonly refusals: readonly RefusedChange[];
@@ -132,12 +135,10 @@ export class ControlApi {
   ): Promise<Outcome<CheckChangesResponse>> {
     const tried = await this.tryChanges(request.changes, principal);
     if (!tried.ok) return tried;
-    const { before, changes, refusals } = tried.value;
-    const review = reviewInSteps(
-      before,
-      changes,
-      await this.factsFor(changes, factsOf(request, principal)),
-    );
+    const { changes, refusals } = tried.value;
+    const facts = await this.factsFor(changes, factsOf(request, principal));
+    // The nodes may have reported meanwhile.
+    const review = reviewInSteps(this.#options.store.view(), changes, facts);
     for (;;) {
       const step = review.next();
       if (step.done) {
@@ -152,7 +153,6 @@ export class ControlApi {
   async tryChanges(planned: readonly PlannedChange[], user?: Principal): Promise<Outcome<Trial>> {
     const scratch = checkChangeCount(planned) ?? (await this.#options.store.scratch());
     if (!scratch.ok) return scratch;
-    const before = this.#options.store.view();
     const scope = isRestricted(user) ? { user, gzip, isDryRun: true } : undefined;
     const principal = user ?? localPrincipal;
     const changes: PlannedChange[] = [];
@@ -175,15 +175,17 @@ export class ControlApi {
       if (refusal !== undefined) refusals.push({ ...refusal, index });
     }
     if (scope && problems.length > 0) return deny(scope.user, problems);
-    return succeed({ before, changes, refusals });
+    return succeed({ changes, refusals });
   }
 
   async factsFor(
     changes: readonly AdmittedChange[],
     given: AdmissionFacts,
   ): Promise<AdmissionFacts> {
-    const { blobs, context, store } = this.#options;
-    const known = { ...given, nowMs: context().now };
+    const { blobs, context, requestReports, store } = this.#options;
+    const unused = given.intent?.isReviewed ? [] : listUnusedData(store.view(), changes);
+    const silentNodeIds = unused.length === 0 ? [] : await requestReports(unused);
+    const known = { ...given, nowMs: context().now, silentNodeIds };
     if (!restoresPushedImage(store.view(), changes, known.intent)) return known;
     return { ...known, missingImages: (await blobs.findMissingImages()).digests };
   }
@@ -201,20 +203,21 @@ export class ControlApi {
         return { preparedRoot: await roots.prepare(need.request, context()) };
       case "signatures":
         return { signatures: await images.findSignatures(need.spec, need.serviceId) };
-      case "rollback": {
+      case "change": {
         const signatures = findNeed(need.change);
         const intent = readIntent(need.change.restoreService ?? {});
-        const { missingImages } = await this.factsFor([need.change], { intent });
-        return { ...(signatures && (await this.#prepare(signatures))), missingImages };
+        const prepared = signatures && (await this.#prepare(signatures));
+        const { missingImages, silentNodeIds } = await this.factsFor([need.change], { intent });
+        return { ...prepared, missingImages, silentNodeIds };
       }
       case "steps": {
         const changes = need.request.changes.slice(0, transactionChangesMax);
         const steps: Prepared[] = [];
         for (const step of changes.map(findNeed)) steps.push(step ? await this.#prepare(step) : {});
-        const { missingImages } = await this.factsFor(changes, {
+        const { missingImages, silentNodeIds } = await this.factsFor(changes, {
           intent: readIntent(need.request),
         });
-        return { steps, missingImages };
+        return { steps, missingImages, silentNodeIds };
       }
       case "driver":
         return { driverRefusal: await secrets.check(need.driver) };

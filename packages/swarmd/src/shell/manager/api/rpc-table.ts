@@ -135,7 +135,10 @@ export const rpcTable: RpcTable = {
   ),
   GetNode: inView("read", "node", getNode),
   ListNodes: inView("read", "node", listNodes),
-  UpdateNode: inTransaction("update", "node", admitted("UpdateNode", updateNode)),
+  UpdateNode: inTransaction("update", "node", admitted("UpdateNode", updateNode), (request) => ({
+    kind: "change",
+    change: { updateNode: request },
+  })),
   RemoveNode: inTransaction("delete", "node", admitted("RemoveNode", removeNode)),
 
   // Services and tasks.
@@ -155,22 +158,19 @@ export const rpcTable: RpcTable = {
     "update",
     "service",
     admitted("UpdateService", updateService),
-    (request) =>
-      request.rollback === "PREVIOUS"
-        ? { kind: "rollback", change: { updateService: request } }
-        : needSignatures(request),
+    (request) => ({ kind: "change", change: { updateService: request } }),
   ),
   RestoreService: inTransaction(
     "update",
     "service",
     admitted("RestoreService", restoreService),
-    (request) => ({ kind: "rollback", change: { restoreService: request } }),
+    (request) => ({ kind: "change", change: { restoreService: request } }),
   ),
   StageService: inTransaction(
     "update",
     "service",
     admitted("StageService", stageService),
-    needSignatures,
+    (request) => ({ kind: "change", change: { stageService: request } }),
   ),
   PauseUpdate: inTransaction("update", "service", pauseUpdate),
   ResumeUpdate: inTransaction("update", "service", admitted("ResumeUpdate", resumeUpdate)),

@@ -89,11 +89,12 @@ export class DirectoryGuard {
     if (paths.some((path) => path in this.localPaths)) this.#options.changed();
   }
 
-  /** Describes the directories on the host's own disk as they are now, and the others as they were last seen. */
+  /** Describes the directories on the host's own disk and the empty ones as they are now, and the others as they were last seen. */
   async describe(): Promise<DirectoryReport> {
     const { identities: directories, localPaths } = this;
-    const local = Object.keys(localPaths).filter((path) => localPaths[path]);
-    const probes = local.map((path) => this.#probe(path, localIdentityPrefix));
+    const probes = Object.entries(localPaths)
+      .filter(([path, isLocal]) => isLocal || this.#empty.has(path))
+      .map(([path, isLocal]) => this.#probe(path, isLocal ? localIdentityPrefix : ""));
     if (probes.length > 0) await waitAtMost(this.#options.clock, reportMsMax, Promise.all(probes));
     return { directories, localPaths, empty: [...this.#empty] };
   }

@@ -25,7 +25,12 @@ interface TargetOptions
 }
 
 /** These neither read nor replace the volume's files. */
-const operationsWithoutFiles: readonly VolumeOperation[] = ["inspect", "restore", "unstage"];
+const operationsWithoutFiles: readonly VolumeOperation[] = [
+  "inspect",
+  "report",
+  "restore",
+  "unstage",
+];
 
 export function volumeTarget(volumes: LocalVolumes, options: TargetOptions): ExchangeTarget {
   const { checkFilled, links, log, openRepository, signal: stopping } = options;

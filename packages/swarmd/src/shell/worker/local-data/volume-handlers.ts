@@ -63,6 +63,9 @@ export const handlers: Handlers = {
     return { ...inspection, nestedPaths, idShift: await volumes.idShift() };
   },
 
+  /** Brings the index and the directory records up to date. */
+  report: ({ volumes }) => volumes.reports.report(),
+
   freeze: async ({ volumes, name, query }) => volumes.markers.freeze(name, query.move),
 
   /** The moment at which a move takes effect. */
