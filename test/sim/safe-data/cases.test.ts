@@ -178,7 +178,58 @@ test.each([
     "safe; file accept db /a=spare host=h3; file accept web /a=./data:ro; file yes web /a=none; file yes db /b=./data",
     { started: 4 },
   ],
+  [
+    "an old copy of two services returns to the one that has a mount in its place",
+    "safe; file accept web /a=spare; file accept db /a=anonymous /c=own; flags accept web /a=own; wait 6; crash db; wait 4; file accept db remove; wait 6",
+    { reverted: 1 },
+  ],
+  [
+    "a first directory needs consent if the replica's data is not in the home",
+    "safe; file accept web /c=spare:ro image=store host=h3; file accept web host=any; file script web /a=./media",
+    { refused: 1 },
+  ],
+  [
+    "a rollback of a replica's only directory ends its tie to the home",
+    "safe; file accept web /c=spare:ro image=store host=h3; file accept web host=any; file accept web /a=./media; file accept web rollback",
+    { accepted: 2 },
+  ],
+  [
+    "a rollback that returns two programs to their data needs consent",
+    "safe; file accept web /a=own image=store; file accept db /a=own; wait 6; file accept db /a=none; file accept web /a=none; wait 6; ctl script stack rollback -d shop --to 2",
+    { refused: 4 },
+  ],
+  [
+    "files that a node has yet to report need consent",
+    "safe; file accept db /c=own; wait 6; writing docker db /c=none",
+    { refused: 1 },
+  ],
+  [
+    "an unused mount needs no consent",
+    "safe; file accept db /c=own /b=./data; wait 6; file script db /c=./media; wait 6; file script db /c=none",
+    { refused: 0 },
+  ],
+  [
+    "an unused mount needs consent while its node does not answer",
+    "safe; file accept db /c=own host=h2; wait 6; power-off h2; docker db /c=none",
+    { refused: 1 },
+  ],
+  [
+    "a renamed service needs consent to replace data that another service keeps",
+    "safe; file accept db /a=own; file accept web /a=spare; flags accept db /a=spare; wait 6; file script db rename=store",
+    { refused: 2 },
+  ],
 ])("%s", async (_, steps, counts) => {
   const scenario = await runSequence({ seed: 1, steps: steps.split("; ") });
   expect(scenario.counts).toMatchObject(counts);
+});
+
+test.each([
+  ["/a=part", "file script db /a=part", "already has data", "starts empty"],
+  ["/a=spare", "file script db /a=none", "stay as an old copy", "volume revert"],
+])("after %s, the warning about '%s' says '%s'", async (first, step, said, unsaid) => {
+  const steps = ["safe", `file accept db ${first}`, "file accept db /a=own", step];
+  const { world } = await runSequence({ seed: 1, steps });
+  const warning = world.log[world.log.indexOf(`$ ${step}`) + 1];
+  expect(warning).toContain(said);
+  expect(warning).not.toContain(unsaid);
 });

@@ -70,6 +70,7 @@ export class DataCommands {
     let reply = await this.#user.run(line, manner);
     const isForced = reply.exitCode !== 0 && manner === "accept" && reply.text.includes("--force");
     if (isForced) reply = await this.#user.run(`${line} --force`, manner);
+    if (reply.isRefused) return;
     const isSaved = ({ path, source }: Sight) =>
       backup.paths.includes(path) || backup.sights.some((it) => overlaps(it.source, source));
     const filled = world.listMounts(service).filter(({ path }) => backup.paths.includes(path));
@@ -98,7 +99,9 @@ export class DataCommands {
         .filter((it) => it.location === location)
         .map(({ replica }) => replica)
         .sort()[0];
-      if (location === undefined || (isForced && first !== saved.replica)) return false;
+      if (isForced && first !== saved.replica) return false;
+      // An archive for which the service has no mount stays in the backup, and the command must say so.
+      if (location === undefined) return own.length > 0 && !reply.text.includes("was skipped");
       return saved.writes.some((it) => !seen.includes(it));
     });
     if (missed.length > 0)
@@ -121,21 +124,24 @@ export class DataCommands {
   /** Rule: whatever was displaced is listed as an old copy, unless a service still has it. Then puts the last one back. */
   async undo(): Promise<void> {
     const { disks, replicas } = this.#world;
-    if (replicas.displaced.length === 0 || !this.#isCalm()) return;
+    const current = replicas.sights.filter((it) => this.#world.isMounted(it));
+    const unmounted = replicas.sights.filter((it) => it.isWritable && !current.includes(it));
+    const displaced = [...unmounted, ...replicas.displaced];
+    if (displaced.length === 0 || !this.#isCalm()) return;
     const { stdout } = await this.#user.run("volume ls --old --format '{{.Name}} {{.Node}}'");
     const copies = [...stdout.matchAll(/^(\S+) (\S+)$/gm)].map(([, Name = "", Node = ""]) => ({
       Name,
       Node,
     }));
-    const inUse = new Set(replicas.sights.flatMap(({ writes }) => writes));
+    const inUse = new Set(current.flatMap(({ writes }) => writes));
     let last: readonly [Sight, OldCopy] | undefined;
     // A directory that contains data in use must not be offered for removal.
     const isAround = ({ host, source }: Sight) =>
-      replicas.sights.some(
+      current.some(
         (it) =>
           it.host === host && it.isWritable && source !== "" && it.source.startsWith(`${source}/`),
       );
-    for (const sight of replicas.displaced.filter((it) => !this.#isAwaited(it) && !isAround(it))) {
+    for (const sight of displaced.filter((it) => !this.#isAwaited(it) && !isAround(it))) {
       const writes = sight.writes.filter((it) => replicas.isKept(it) && !inUse.has(it));
       const has = ({ Name, Node }: OldCopy, write: string) =>
         disks.read(Node, Name).includes(write);
@@ -158,11 +164,8 @@ export class DataCommands {
     const isThere = (it: Sight) => keyOf(it) === keyOf(displaced) && it.serviceId === serviceId;
     // The command waits for the data's other users too.
     if (!this.#world.services.every((it) => this.#world.isSettled(it))) return;
-    const { source } = this.#listWritable(service).find(isThere) ?? {};
-    // The data that the service also mounts at another path does not stand in the old copy's place.
-    const isElsewhere = (it: Sight) =>
-      it.service === service && it.path !== displaced.path && overlaps(it.source, source ?? "");
-    if (source === undefined || replicas.sights.some(isElsewhere)) return;
+    const { location } = this.#listWritable(service).find(isThere) ?? {};
+    if (location === undefined) return;
     // The data returns to a volume of its name, where the oracle does not see it if that is now scratch space.
     const isScratch = (name: string) =>
       this.#world
@@ -171,7 +174,10 @@ export class DataCommands {
           (it) => it.source === displaced.source && this.#world.roleOf(name, it.path) === "scratch",
         );
     if (this.#world.services.some(({ spec }) => isScratch(spec.annotations.name))) return;
-    const line = `volume revert ${Name} --node ${Node}`;
+    // Data that has been mounted at another path since then returns there by default.
+    const lastPath = this.#world.lastPaths.get(`${service} ${displaced.source}`) ?? displaced.path;
+    const to = lastPath === displaced.path ? "" : ` --to ${location}`;
+    const line = `volume revert ${Name} --node ${Node}${to}`;
     const { exitCode, stdout } = await this.#user.run(line, "accept");
     if (exitCode !== 0) throw new Violation("undo", `${describe(displaced)} cannot be put back`);
     replicas.giveUp((it) => overlaps(it.location, stdout.trim()) || isThere(it));

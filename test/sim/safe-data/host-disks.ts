@@ -9,8 +9,6 @@ const roots = ["/srv", sharePath];
 export class HostDisks implements Disks {
   readonly hosts: readonly string[];
   readonly placeOf = placeOf;
-  /** Set by a write to a place that had no files. */
-  hasFirstFiles = false;
   readonly #nodes: ReadonlyMap<string, SimulatedNode>;
   #writeCount = 0;
 
@@ -25,7 +23,6 @@ export class HostDisks implements Disks {
 
   write(host: string, source: string): string {
     const write = this.create();
-    this.hasFirstFiles ||= this.read(host, source).length === 0;
     this.#nodes.get(host)?.write(source, { [write]: write });
     return write;
   }

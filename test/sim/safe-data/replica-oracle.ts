@@ -74,7 +74,7 @@ export class ReplicaOracle {
   readonly #sights = new Map<string, Sight>();
   /** The last container of each replica. */
   readonly #latest = new Map<string, Container>();
-  /** `REPLICA:PATH` may lose its data, and `SERVICE` or `SERVICE SOURCE` may have further writers. */
+  /** `REPLICA:PATH` may lose its data, and `SERVICE`, `SERVICE/PATH` or `SERVICE SOURCE` may have further writers. */
   readonly #consents = new Set<string>();
   /** The writes that must stay on some disk. */
   readonly #kept = new Set<string>();
@@ -158,19 +158,20 @@ export class ReplicaOracle {
         if (isBelow(mount.location, from)) mount.location = to + mount.location.slice(from.length);
   }
 
-  /** Nobody can ask about a mount that gets its first files during a change. They must still become an old copy. */
+  /** Nobody can ask about a mount that gets its first files after a change has begun. They must still become an old copy. */
   async during(change: () => unknown): Promise<void> {
     const before = this.#disks.listStored();
     await change();
     this.#concurrent = [...this.#disks.listStored()].filter((it) => !before.has(it));
   }
 
-  acceptWriters(service: string): void {
-    this.#consents.add(service);
+  /** Without a path, for all of the service's mounts. */
+  acceptWriters(service: string, path = ""): void {
+    this.#consents.add(service + path);
   }
 
-  acceptLoss(service: string, path: string): void {
-    for (let slot = 1; slot <= slotsMax; slot += 1)
+  acceptLoss(service: string, path: string, firstSlot: number): void {
+    for (let slot = firstSlot; slot <= slotsMax; slot += 1)
       this.#consents.add(keyOf({ replica: `${service}.${slot}`, path }));
   }
 
@@ -201,7 +202,7 @@ export class ReplicaOracle {
     for (const key of this.#consents) if (!/^\S+\.\d+:/.test(key)) this.#consents.delete(key);
     for (const container of this.#running)
       for (const mount of container.mounts)
-        if (this.#listOtherWriters(container, mount, overlaps).length > 0)
+        if (this.#listOtherWriters(container, mount).length > 0)
           this.#consents.add(this.#writerKey(container, mount));
   }
 
@@ -254,8 +255,8 @@ export class ReplicaOracle {
         (before.host === owner.host
           ? !this.#isWritten(before)
           : !before.isWritable &&
-            (owner.isPinned ||
-              (writes.length > 0 && mount.source.startsWith("/") && !this.#isWritten(before))));
+            mount.source.startsWith("/") &&
+            (owner.isPinned || (writes.length > 0 && !this.#isWritten(before))));
       if (before !== undefined && !isInput) this.#compare(before, sight);
       if (this.#roleOf(owner.service, mount.path) === "scratch") {
         this.#sights.delete(keyOf(sight));
@@ -306,7 +307,7 @@ export class ReplicaOracle {
     const seen = this.#disks.read(host, location);
     // A slot may return to its separate copy, also under a new name, and any host's files will do if no replica writes to them.
     const isOwn = this.#visited.has(`${replica.slice(-1)} ${host} ${source}`);
-    if (seen.length > 0 ? isOwn || !this.#isWritten(mount) : isOwn && !mount.isWritable) return;
+    if (seen.length > 0 && (isOwn || !this.#isWritten(mount))) return;
     if (expected.length === 0 || isHeir || expected.some((write) => seen.includes(write))) return;
     const whose = used.length > 0 ? "its other users have" : "another host has";
     const message = `${replica}:${path} starts on ${host} without the files that ${whose} in ${source}`;
@@ -333,23 +334,23 @@ export class ReplicaOracle {
       for (const [one, its] of [own, other])
         if (this.#roleOf(one.service, its.path) !== undefined)
           this.#consents.add(this.#writerKey(one, its));
-      const keys = [own, other].flatMap(([one, its]) => [one.service, this.#writerKey(one, its)]);
+      const keys = [own, other].flatMap(([one, its]) => [
+        one.service,
+        one.service + its.path,
+        this.#writerKey(one, its),
+      ]);
       const message = `${container.replica} and ${other[0].replica} both write to ${mount.location}`;
       this.#doubt({ rule: "one writer", keys, message });
     }
   }
 
-  #listOtherWriters(
-    container: Container,
-    mount: Mounted,
-    isSame = (one: string, other: string) => one === other,
-  ): (readonly [Container, Mounted])[] {
+  #listOtherWriters(container: Container, mount: Mounted): (readonly [Container, Mounted])[] {
     const place = this.#disks.placeOf(container.host, mount.location);
     const others = [...this.#running].filter((it) => it !== container && mount.isWritable);
     return others.flatMap((other) =>
       other.mounts
         .filter(
-          (it) => it.isWritable && isSame(this.#disks.placeOf(other.host, it.location), place),
+          (it) => it.isWritable && overlaps(this.#disks.placeOf(other.host, it.location), place),
         )
         .map((it) => [other, it] as const),
     );

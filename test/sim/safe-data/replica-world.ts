@@ -1,14 +1,24 @@
 // The hosts of the volume sequences and a backup repository, with containers that tell the replica oracle what they see.
-import type { Service, Task } from "../../../packages/proto/gen/types.ts";
+
+import type { CheckChangesRequest, Service, Task } from "../../../packages/proto/gen/types.ts";
+import {
+  type AdmittedRpc,
+  listUnusedData,
+  readIntent,
+  toAdmittedChange,
+} from "../../../packages/spec/src/admission/index.ts";
 import type { Handlers } from "../../../packages/swarmctl/src/testing/fake-client.ts";
 import { enableBackups } from "../../../packages/swarmd/src/core/backups/backup-status.ts";
 import type { RepositoryJob } from "../../../packages/swarmd/src/core/backups/repository-planner.ts";
+import type { Clock } from "../../../packages/swarmd/src/shell/base/clock.ts";
 import type {
   EngineCall,
   EngineReply,
 } from "../../../packages/swarmd/src/shell/manager/api/engine-api.ts";
+import { requestReports } from "../../../packages/swarmd/src/shell/manager/local-data/request-reports.ts";
 import { present } from "../engine/present.ts";
 import { Random } from "../engine/random.ts";
+import { LeaderLink } from "../volumes/leader-link.ts";
 import { RepositoryHost, type RepositoryWorld } from "../volumes/repository-host.ts";
 import { TaskCommands } from "../volumes/task-commands.ts";
 import { isStaging, projectDirs } from "../volumes/task-mounts.ts";
@@ -16,12 +26,22 @@ import type { VolumeHost } from "../volumes/volume-host.ts";
 import { VolumeWorld } from "../volumes/volume-world.ts";
 import { checkoutHost, imageVolume, isNamedByUser, rolesLabel, stack } from "./changes.ts";
 import { HostDisks } from "./host-disks.ts";
-import { type Container, ReplicaOracle, slotsMax } from "./replica-oracle.ts";
+import { type Container, ReplicaOracle, type Sight, slotsMax } from "./replica-oracle.ts";
 
 /** Containers write here only when a step says so, and to their other paths all the time. */
 const quietPath = "/c";
 /** A dump has the files at this path, and fails unless they are data. */
 const databasePath = "/a";
+
+const reviewedMethods = [
+  "ApplyChanges",
+  "CheckChanges",
+  "PlanChanges",
+  "RestoreService",
+  "StageService",
+  "UpdateNode",
+  "UpdateService",
+] as const;
 
 export class ReplicaWorld extends VolumeWorld implements RepositoryWorld {
   readonly disks = new HostDisks(this.hosts.map(({ node }) => node));
@@ -29,6 +49,8 @@ export class ReplicaWorld extends VolumeWorld implements RepositoryWorld {
   readonly repository: RepositoryHost;
   /** Every archive that the repository has received. */
   readonly archives: { readonly service: string; readonly data: string }[] = [];
+  /** By `SERVICE SOURCE`, the path at which a spec has last mounted it. */
+  readonly lastPaths = new Map<string, string>();
   startCount = 0;
   readonly #commands = new TaskCommands({
     dump: (host, task) => {
@@ -86,6 +108,15 @@ export class ReplicaWorld extends VolumeWorld implements RepositoryWorld {
     );
   }
 
+  /** Whether the replica runs, or its service still has the mount. */
+  isMounted({ path, replica, service, source }: Sight): boolean {
+    const mounts = this.listMounts(service);
+    return (
+      this.replicas.isRunning(replica) ||
+      mounts.some((it) => (source === "" ? it.path === path : it.source === source))
+    );
+  }
+
   roleOf(service: string, path: string): string | undefined {
     const marks = this.findService(service)?.spec.annotations.labels[rolesLabel] ?? "";
     return marks.startsWith(`${path}=`) ? marks.slice(path.length + 1) : undefined;
@@ -98,22 +129,13 @@ export class ReplicaWorld extends VolumeWorld implements RepositoryWorld {
       this.replicas.write(container, (path) => isEverywhere || path !== quietPath);
   }
 
-  /** Until its node's next look and report, a mount with its first files counts as unused. These two seconds have no late timers. */
-  async awaitFirstFiles(): Promise<void> {
-    while (this.disks.hasFirstFiles) {
-      this.disks.hasFirstFiles = false;
-      for (let left = 2; left > 0; left -= 1) {
-        await this.wait(1000);
-        for (const { node } of this.hosts) node.tick();
-        await this.swarm.catchUp();
-      }
-    }
-  }
-
   /** Throws a violation, or else ends the consents to the changes that are complete. */
   judge(): void {
     this.#noteExits();
     this.replicas.judge();
+    for (const { spec } of this.services)
+      for (const { path, source } of this.listMounts(spec.annotations.name))
+        this.lastPaths.set(`${spec.annotations.name} ${source}`, path);
     for (const service of this.services)
       for (const task of this.#listSettled(service)) this.replicas.settle(replicaOf(task));
     const isComplete = (it: Service) => this.isSettled(it) && it.spec.replicated?.replicas !== 0;
@@ -145,7 +167,7 @@ export class ReplicaWorld extends VolumeWorld implements RepositoryWorld {
   }
 
   protected override extendHandlers(handlers: Handlers): Handlers {
-    return super.extendHandlers({
+    const all = super.extendHandlers({
       ...handlers,
       ListBackups: ({ service }) => ({
         backups: this.repository.catalog.complete.filter(
@@ -153,6 +175,30 @@ export class ReplicaWorld extends VolumeWorld implements RepositoryWorld {
         ),
       }),
     });
+    const reviewed = reviewedMethods.map((name) => [
+      name,
+      async (request: never) => {
+        await this.#prepare(name, request);
+        return all[name]?.(request);
+      },
+    ]);
+    return { ...all, ...Object.fromEntries(reviewed) };
+  }
+
+  /** Does what ControlApi does before a review. A simulated node that has not answered at once never will. */
+  async #prepare(
+    name: (typeof reviewedMethods)[number],
+    request: CheckChangesRequest,
+  ): Promise<void> {
+    const changes = request.changes ?? [toAdmittedChange(name as AdmittedRpc, request)];
+    const unused = readIntent(request)?.isReviewed ? [] : listUnusedData(this.view, changes);
+    const setTimer: Clock["setTimer"] = (_, fire) => {
+      const timer = setImmediate(fire);
+      return () => clearImmediate(timer);
+    };
+    const clock = { now: () => this.swarm.now, setTimer };
+    const callNode = new LeaderLink(this, () => false).connect();
+    this.silentNodeIds = await requestReports({ callNode, clock }, unused);
   }
 
   /** Returns the running tasks, unless the service is being updated. */

@@ -4,6 +4,7 @@
 //   In place of a change, `rollback` returns to the previous spec, and in the file `remove` and `rename=NAME` work too.
 // - `ctl MANNER COMMAND...` runs any other command, and `deploy MANNER` deploys the file again.
 // - `backup SERVICE`, `restore MANNER SERVICE first|last`, `import MANNER VOLUME` and `undo`.
+// - `writing STEP` lets all containers write everywhere immediately before that step.
 // - `safe` switches the defaults, `crash SERVICE` ends its containers, and `write` lets all containers write everywhere.
 // - `files HOST PATH` puts files on a host. `exchange PATH` puts another directory in its place, until `return`.
 import type { Service } from "../../../packages/proto/gen/types.ts";
@@ -32,16 +33,17 @@ export class Scenario {
   }
 
   async do(step: string): Promise<void> {
-    const [kind = "", ...words] = step.split(" ").filter(Boolean);
+    const [kind = "", ...words] = step
+      .replace(/^writing /, "")
+      .split(" ")
+      .filter(Boolean);
     const perform = this.#steps[kind];
     if (perform === undefined) await this.world.do(step);
     else {
       this.world.log.push(`$ ${step}`);
-      this.world.work(kind === "write");
-      if (/^(file|flags|grpc|docker|deploy|ctl)$/.test(kind)) {
-        await this.world.awaitFirstFiles();
-        await this.world.replicas.during(() => perform(words));
-      } else await perform(words);
+      this.world.work(kind === "write" || step.startsWith("writing "));
+      const isChange = /^(file|flags|grpc|docker|deploy|ctl)$/.test(kind);
+      await (isChange ? this.world.replicas.during(() => perform(words)) : perform(words));
       // A consent must outlast the moment in which the leader has yet to act on its change.
       await this.world.wait(2000);
     }
@@ -122,9 +124,13 @@ export class Scenario {
     const now = sights.filter(
       (it) => it.service === service && this.world.replicas.isRunning(it.replica),
     );
+    const others = sights.filter(
+      (it) => it.service !== service && this.world.replicas.isRunning(it.replica),
+    );
     for (const { isWritable, path, replica, writes } of isProtecting ? before : []) {
       const own = now.filter((it) => it.replica.endsWith(replica.slice(-2)));
-      const seen = own.find((it) => it.path === path)?.writes ?? [];
+      // Without a mount at the path, the new service may be another one, and the data stays with its other users.
+      const seen = own.find((it) => it.path === path)?.writes ?? others.flatMap((it) => it.writes);
       if (isWritable && own.length > 0 && writes.some((it) => !seen.includes(it)))
         throw new Violation("sight", `${service} lacks the data of ${replica}:${path}`);
     }
@@ -194,7 +200,8 @@ export class Scenario {
   /** As after a new clone of a project, or with a disk that is not mounted. */
   async #exchange(path: string): Promise<void> {
     await this.world.wait(2000);
-    await this.world.awaitFirstFiles();
+    // A node cannot recognize a directory in which it has yet to see files.
+    for (const host of this.world.hosts) if (host.isConnected) await host.node.report();
     if (this.#exchanged.length > 0) return;
     for (const { name: host, node } of this.world.hosts) {
       if (this.world.disks.read(host, path).length === 0) continue;

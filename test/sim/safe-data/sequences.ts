@@ -108,6 +108,8 @@ export function generateSequence(seed: number): Sequence {
     (_, at) => at === 0 || random.chance(0.6),
   );
   const wait = () => `wait ${random.pick([1, 3, 6, 6, 12])}`;
+  const addFirstFiles = (step: string) =>
+    /^(file|flags|grpc|docker|ctl) /.test(step) && random.chance(0.15) ? `writing ${step}` : step;
   const switchesLater = random.chance(0.25);
   const steps = ["wait 1", ...(switchesLater ? [] : ["safe"])];
   for (let count = random.pick([0, 1, 1, 2]); count > 0; count -= 1)
@@ -118,7 +120,7 @@ export function generateSequence(seed: number): Sequence {
   if (switchesLater)
     steps.push(...(random.chance(0.5) ? random.pick(changes)() : []), "wait 12", "safe");
   for (let count = random.whole(5, 10); count > 0; count -= 1)
-    steps.push(...random.pick(kinds)(), wait());
+    steps.push(...random.pick(kinds)().map(addFirstFiles), wait());
   return { seed, steps };
 }
 

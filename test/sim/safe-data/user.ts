@@ -133,8 +133,9 @@ export class User {
   /** The user accepts only the risks that the text names. */
   #accept(text: string): void {
     for (const [, kind, service = "", path = ""] of text.matchAll(/\b(\w+):(\w+):(\/\w+)/g)) {
-      if (kind === "share") this.#world.replicas.acceptWriters(service);
-      else this.#world.replicas.acceptLoss(service, path);
+      if (kind === "share") this.#world.replicas.acceptWriters(service, path);
+      // A split leaves the first replica its files.
+      else this.#world.replicas.acceptLoss(service, path, kind === "split" ? 2 : 1);
       this.counts.accepted += 1;
     }
   }
