@@ -67,6 +67,8 @@ const risky = [
   ["share:job:/data", [create(data), create(`${data} --mode replicated-job`, "job")]],
   ["drop:db:/data", [create(data), update("--volume other:/data")]],
   ["drop:db:/data", [create(data), "service scale -d db=0", update("--volume other:/data")]],
+  ["drop:db:/data", [create(data), update(`${data}:ro`), update("--volume other:/data")]],
+  ["drop:shop_pg:/d", [deploy({ db: db("/d") }), deploy({ pg: db("/d") })]],
   ["drop:db:/data", [create(data), update("--mount-rm /data --volume data:/data/18")]],
   ["drop:db:/data", [create(data), update("--volume data-{{.Task.Slot}}:/data")]],
   ["drop:db:/data", [create(data), update("--volume other:/data/uploads")]],

@@ -23,6 +23,20 @@ test("a renamed sidecar loses its image's volume only with consent", async () =>
   expect(exitCode).toBe(1);
 });
 
+test.each([
+  ["stack rm -y shop", "stack deploy --resolve-image never shop"],
+  ["service rm shop_db", "service create --name pg --volume shop_data:/a nested"],
+])("after %s, a service with a new name lacks the image's volume", async (removal, line) => {
+  const db = { image: "nested", volumes: ["data:/a"] };
+  const world = await start({ db });
+  world.write("row", "/a/db");
+  await world.crash();
+  await world.ctl(removal);
+  const files = { "compose.yaml": JSON.stringify({ services: { pg: db }, volumes: { data: {} } }) };
+  expect((await world.run({ line, files })).stderr).toMatch(/--accept-risk drop:\w+:shop_db-anon/);
+  await world.deploy({ db, second: { image: "nested" } });
+});
+
 test("two containers swap their data only with consent", async () => {
   const other = { image: "box", volumes: ["/srv/other:/a"] };
   const world = await start({ db: withVolume("data"), side: sidecar(other) });

@@ -14,7 +14,9 @@ const compare = cacheByIdentity((proposal: Proposal) =>
     // These release a version that was compared when it was written.
     if (change.action === "resume" || change.action === "promote") return [];
     const specs = [change.after, change.before?.spec];
-    const mayBeRenamed = change.before === undefined && proposal.removedServices.size > 0;
+    const mayBeRenamed =
+      change.before === undefined &&
+      (proposal.removedServices.size > 0 || !proposal.facts.skipsWarnings);
     if (!mayBeRenamed && !specs.some((spec) => spec?.task.container?.mounts.length)) return [];
     // One change cannot both lift the protection and take the data away.
     const isProtected = specs.some((spec) => spec && protectsData(proposal.state, spec));

@@ -4,7 +4,6 @@ import type { Mount, Service, ServiceSpec } from "@swarmkit/proto/types";
 import { statusRecords } from "../backups/records.ts";
 import { meetsConstraints } from "../constraint.ts";
 import { type Binding, bindingsOf } from "../local-data/bindings.ts";
-import { toData } from "../local-data/data.ts";
 import {
   findHomeOf,
   fitsOnOneNode,
@@ -13,26 +12,17 @@ import {
   isWithin,
   toHostName,
 } from "../local-data/directories.ts";
-import { listDirectories } from "../local-data/directory-locator.ts";
-import { isKeptMount, takenOverBy, toAnonymousMount } from "../local-data/kept-mounts.ts";
+import { isKeptMount } from "../local-data/kept-mounts.ts";
 import { isLocalVolume, localVolumesOf } from "../local-data/local-volumes.ts";
 import { roleOf } from "../local-data/protection.ts";
-import { unmountedRecords } from "../local-data/records.ts";
-import { listSlotRecords, listSlots } from "../local-data/slot-locator.ts";
+import { unmountedKey, unmountedRecords } from "../local-data/records.ts";
+import { listSlots } from "../local-data/slot-locator.ts";
 import { currentOf } from "../local-data/volume-index.ts";
 import { listVolumeMounts, slotOfService } from "../local-data/volume-mounts.ts";
 import { formatShellLine } from "../parse/index.ts";
 import { listMembers, splitMark } from "../pods/members.ts";
-import { programOf } from "../pods/writers.ts";
-import { isUnusedCopy } from "../records/volume-copies.ts";
 import { stackOf } from "../stack/labels.ts";
-import {
-  cacheByIdentity,
-  findRecord,
-  groupByEach,
-  listRecords,
-  type SwarmState,
-} from "../swarm-state.ts";
+import { findRecord, type SwarmState } from "../swarm-state.ts";
 import { nodeName } from "../text/names.ts";
 import { formatRevertCommand } from "../text/restore-command.ts";
 import {
@@ -47,15 +37,16 @@ import {
   isOnHost,
   listLastingMounts,
   mayLoseData,
+  mountsAt,
   mountsOf,
   sourceAt,
   sourceOf,
   targetOf,
 } from "./mounted-data.ts";
+import { findLeftByNamesake, listPredecessors } from "./predecessors.ts";
 import type { Proposal, ProposedService } from "./proposal.ts";
 import type { DataChange } from "./risks.ts";
 import { isKnownUnused, maySplit } from "./unused-data.ts";
-import { comparedServicesMax } from "./volume-rules.ts";
 
 /** One mount of one replica, which has or may have files. */
 interface OwnedData {
@@ -83,25 +74,15 @@ export function findLostData(change: ProposedService, proposal: Proposal): reado
   ];
 }
 
-const groupRemoved = cacheByIdentity(({ removedServices }: Proposal) =>
-  groupByEach([...removedServices.values()], ({ spec }) => listTraits(spec)),
-);
-
-function listTraits(spec: ServiceSpec): readonly string[] {
-  const written = mountsOf(spec).filter((it) => !it.readonly && isOnHost(it));
-  return [`image ${programOf(spec.task)}`, ...written.map(({ source }) => source)];
-}
-
-/** A deployment that removes a service, and adds one with its image or with some of its data, has renamed it. */
-function listPredecessors({ after }: ProposedService, proposal: Proposal): readonly Service[] {
-  const found = listTraits(after).flatMap(
-    (it) => groupRemoved(proposal).get(it)?.slice(0, comparedServicesMax) ?? [],
-  );
-  return [...new Set(found)];
-}
-
 function listOwned({ facts, state }: Proposal, service: Service): readonly OwnedData[] {
-  const mounts = listLastingMounts(state, service.spec);
+  const { spec: own } = service;
+  const keyOfWritten = (it: Mount): string =>
+    unmountedKey(sourceOf(own, it, 1), own.annotations.name);
+  // What a service has written stays its data while it only reads it.
+  const read = mountsOf(own).filter(
+    (it) => it.readonly && findRecord(state, unmountedRecords, keyOfWritten(it)),
+  );
+  const mounts = [...listLastingMounts(state, own), ...read];
   if (mounts.length === 0) return [];
   const tasks = state.find("task", { by: "service", serviceId: service.id });
   const placed = tasks.filter(({ nodeId }) => nodeId !== "");
@@ -158,7 +139,7 @@ function findLoss(
     before === undefined && mountsOf(after).some((it) => it.target === mount.target);
   const inherits = (spec: ServiceSpec): boolean => {
     const [stored] = proposal.state.find("service", { by: "name", name: spec.annotations.name });
-    return sees(spec) && !(isReplaced && stored && sees(stored.spec));
+    return sees(spec) && !proposal.isOrphan(spec) && !(isReplaced && stored && sees(stored.spec));
   };
   if (!stays && proposal.findSpecs(listSources, mount.source).some(inherits)) return undefined;
   const who = before ? name : `${name}, which replaces ${service.spec.annotations.name},`;
@@ -313,60 +294,6 @@ function findEmptyReplicas(
     }));
 }
 
-const groupUnmounted = cacheByIdentity(({ state }: Proposal) =>
-  Map.groupBy(listRecords(state, unmountedRecords).values(), ({ stack }) => stack),
-);
-
-/** `docker stack deploy --prune` removes a renamed service before it sends the new one. */
-function listLeftByRename({ after }: ProposedService, proposal: Proposal): readonly string[] {
-  const stack = stackOf({ spec: after });
-  if (!stack || proposal.facts.intent !== undefined) return [];
-  return (groupUnmounted(proposal).get(stack) ?? [])
-    .filter(({ program }) => program === programOf(after.task))
-    .filter(({ target }) => mountsOf(after).some((it) => it.target === target))
-    .filter(
-      ({ service: name }) => proposal.state.find("service", { by: "name", name }).length === 0,
-    )
-    .map(({ name }) => name);
-}
-
-const groupDirectories = cacheByIdentity(({ state }: Proposal) =>
-  Map.groupBy(listDirectories(state), ({ service }) => service),
-);
-
-/** A service that is removed and created again is the same service to its user. */
-function findLeftByNamesake(change: ProposedService, proposal: Proposal): readonly DataChange[] {
-  const { after, name } = change;
-  const { state } = proposal;
-  if (listLastingMounts(state, after).length === 0) return [];
-  const volumes = listSlotRecords(state, name).flatMap(({ slot, volumes: sources }) =>
-    sources
-      .filter((source) => !mountsOf(after).some((it) => takenOverBy(it) === source))
-      .map((source) => sourceOf(after, { ...toAnonymousMount(""), source }, slot))
-      // A deployer must not learn of the data that the name has had outside its stack.
-      .filter((it) => proposal.sees(undefined) || it.startsWith(`${stackOf({ spec: after })}_`))
-      .filter((it) => slot <= (after.replicated?.replicas ?? 0) && !mountsAt(after, slot, it))
-      .filter((it) => currentOf(state, it).some(({ record }) => !isUnusedCopy(record))),
-  );
-  const paths = (groupDirectories(proposal).get(name) ?? [])
-    .filter((it) => it.isWritable && it.identity !== "" && proposal.sees(it.stack))
-    .filter((it) => mountsOf(after).some((one) => targetOf(one) === targetOf(it)))
-    .filter(
-      ({ path }) => !mountsAt(after, 1, findHomeOf(state, after)?.movedPaths.get(path) ?? path),
-    )
-    .map(({ path }) => path);
-  return [...new Set([...volumes, ...paths, ...listLeftByRename(change, proposal)])]
-    .filter((source) => !proposal.specs.some((spec) => mountsAt(spec, 1, source)))
-    .map((source) => ({
-      kind: "drop",
-      code: toData(source).kind === "path" ? "dropped-directory" : "dropped-volume",
-      place: source,
-      reason: `service ${name} will not see the data that it had in ${source} before its removal`,
-      remedy: `to keep it, mount ${source} as before`,
-      isOnlyRisk: true,
-    }));
-}
-
 /** While the service that wrote a lost volume exists, the index remembers the volume, and the scheduler reports it. */
 function findEmptyStart(
   { after, before, name }: ProposedService,
@@ -400,10 +327,4 @@ function hasContainer({ task }: ServiceSpec, member: string): boolean {
 
 function listSources(spec: ServiceSpec): readonly string[] {
   return mountsOf(spec).map(({ source }) => source);
-}
-
-function mountsAt(spec: ServiceSpec, slot: number, source: string): boolean {
-  return mountsOf(spec).some(
-    (it) => it.source !== "" && isWithin(sourceOf(spec, it, slot), source),
-  );
 }

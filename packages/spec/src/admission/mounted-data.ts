@@ -109,3 +109,10 @@ export function isOnHost(mount: Mount): boolean {
 export function describeSource(mount: Mount): string {
   return hostPathOf(mount) || `volume ${mount.source}`;
 }
+
+/** Whether the slot mounts the source, or a part of it. */
+export function mountsAt(spec: ServiceSpec, slot: number, source: string): boolean {
+  return mountsOf(spec).some(
+    (it) => it.source !== "" && isWithin(sourceOf(spec, it, slot), source),
+  );
+}

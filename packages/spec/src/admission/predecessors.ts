@@ -1,0 +1,116 @@
+// Finds the earlier service that a new one continues, under the same name or another, and the data that it has left.
+
+import type { Service, ServiceSpec } from "@swarmkit/proto/types";
+import { toData } from "../local-data/data.ts";
+import { findHomeOf } from "../local-data/directories.ts";
+import { listDirectories } from "../local-data/directory-locator.ts";
+import { serviceOfKeptVolume, takenOverBy, toAnonymousMount } from "../local-data/kept-mounts.ts";
+import { type UnmountedRecord, unmountedRecords } from "../local-data/records.ts";
+import { listSlotRecords } from "../local-data/slot-locator.ts";
+import { currentOf } from "../local-data/volume-index.ts";
+import { programOf } from "../pods/writers.ts";
+import { isUnusedCopy } from "../records/volume-copies.ts";
+import { stackOf } from "../stack/labels.ts";
+import { cacheByIdentity, groupByEach, listRecords, type SwarmState } from "../swarm-state.ts";
+import {
+  isOnHost,
+  listLastingMounts,
+  mountsAt,
+  mountsOf,
+  sourceOf,
+  targetOf,
+} from "./mounted-data.ts";
+import type { Proposal, ProposedService } from "./proposal.ts";
+import type { DataChange } from "./risks.ts";
+import { comparedServicesMax } from "./volume-rules.ts";
+
+const groupRemoved = cacheByIdentity(({ facts, removedServices, state }: Proposal) => {
+  const orphans = (facts.intent?.orphans ?? []).flatMap((name) =>
+    state.find("service", { by: "name", name }),
+  );
+  return groupByEach([...removedServices.values(), ...orphans], ({ spec }) => listTraits(spec));
+});
+
+function listTraits(spec: ServiceSpec): readonly string[] {
+  const written = mountsOf(spec).filter((it) => !it.readonly && isOnHost(it));
+  return [`image ${programOf(spec.task)}`, ...written.map(({ source }) => source)];
+}
+
+/** A deployment whose files lack a service, and have a new one with its image or with some of its data, has renamed it. */
+export function listPredecessors(
+  { after }: ProposedService,
+  proposal: Proposal,
+): readonly Service[] {
+  const found = listTraits(after).flatMap(
+    (it) => groupRemoved(proposal).get(it)?.slice(0, comparedServicesMax) ?? [],
+  );
+  return [...new Set(found)];
+}
+
+const groupUnmounted = cacheByIdentity(({ state }: Proposal) =>
+  Map.groupBy(listRecords(state, unmountedRecords).values(), ({ program }) => program),
+);
+
+/** A service may also be removed first, and then come back under another name: in its stack, or on one of its volumes. */
+function listLeftByRename({ after }: ProposedService, proposal: Proposal): readonly string[] {
+  const stack = stackOf({ spec: after }) || undefined;
+  const isGone = (name: string): boolean =>
+    !proposal.services.has(name) &&
+    proposal.state.find("service", { by: "name", name }).length === 0;
+  const left = (groupUnmounted(proposal).get(programOf(after.task) ?? "") ?? []).filter(
+    (it) => proposal.sees(it.stack || undefined) && isGone(it.service),
+  );
+  const continued = left.filter((it) => mountsAt(after, it.slot, it.name)).map((it) => it.service);
+  // The new service's image declares the same volumes, which its spec does not show.
+  const isNeeded = ({ name, target }: UnmountedRecord): boolean =>
+    serviceOfKeptVolume(name) !== undefined || mountsOf(after).some((it) => it.target === target);
+  return left
+    .filter((it) => (it.stack === stack || continued.includes(it.service)) && isNeeded(it))
+    .filter(({ name }) => name.startsWith("/") || hasFiles(proposal.state, name))
+    .map(({ name }) => name);
+}
+
+function hasFiles(state: SwarmState, volume: string): boolean {
+  return currentOf(state, volume).some(({ record }) => !isUnusedCopy(record));
+}
+
+const groupDirectories = cacheByIdentity(({ state }: Proposal) =>
+  Map.groupBy(listDirectories(state), ({ service }) => service),
+);
+
+/** A service that is removed and created again is the same service to its user. */
+export function findLeftByNamesake(
+  change: ProposedService,
+  proposal: Proposal,
+): readonly DataChange[] {
+  const { after, name } = change;
+  const { state } = proposal;
+  const isStateless = listLastingMounts(state, after).length === 0;
+  const volumes = (isStateless ? [] : listSlotRecords(state, name)).flatMap(
+    ({ slot, volumes: sources }) =>
+      sources
+        .filter((source) => !mountsOf(after).some((it) => takenOverBy(it) === source))
+        .map((source) => sourceOf(after, { ...toAnonymousMount(""), source }, slot))
+        // A deployer must not learn of the data that the name has had outside its stack.
+        .filter((it) => proposal.sees(undefined) || it.startsWith(`${stackOf({ spec: after })}_`))
+        .filter((it) => slot <= (after.replicated?.replicas ?? 0) && !mountsAt(after, slot, it))
+        .filter((it) => hasFiles(state, it)),
+  );
+  const paths = (groupDirectories(proposal).get(name) ?? [])
+    .filter((it) => it.isWritable && it.identity !== "" && proposal.sees(it.stack))
+    .filter((it) => mountsOf(after).some((one) => targetOf(one) === targetOf(it)))
+    .filter(
+      ({ path }) => !mountsAt(after, 1, findHomeOf(state, after)?.movedPaths.get(path) ?? path),
+    )
+    .map(({ path }) => path);
+  return [...new Set([...volumes, ...paths, ...listLeftByRename(change, proposal)])]
+    .filter((source) => !proposal.specs.some((spec) => mountsAt(spec, 1, source)))
+    .map((source) => ({
+      kind: "drop",
+      code: toData(source).kind === "path" ? "dropped-directory" : "dropped-volume",
+      place: source,
+      reason: `service ${name} will not see the data that it had in ${source} before its removal`,
+      remedy: `to keep it, mount ${source} as before`,
+      isOnlyRisk: true,
+    }));
+}
