@@ -66,7 +66,7 @@ function listLeftByRename({ after }: ProposedService, proposal: Proposal): reado
     serviceOfKeptVolume(name) !== undefined || mountsOf(after).some((it) => it.target === target);
   return left
     .filter((it) => (it.stack === stack || continued.includes(it.service)) && isNeeded(it))
-    .filter(({ name }) => name.startsWith("/") || hasFiles(proposal.state, name))
+    .filter(({ name }) => toData(name).kind === "path" || hasFiles(proposal.state, name))
     .map(({ name }) => name);
 }
 

@@ -50,14 +50,14 @@ export function listPendingData(view: ReadView): readonly PendingData[] {
       bindingsOf(view, userOfSlot(view, service, slot)),
     );
     return restore.heldVolumes.flatMap((name) => {
-      const isPath = toData(name).kind === "path";
-      if (filled.has(name) || (isDrill && isPath)) return [];
+      const { kind } = toData(name);
+      if (filled.has(name) || (isDrill && kind === "path")) return [];
       return {
         service: key,
         name,
         risk: nameRisk("replace", key, bindings.find((it) => it.name === name)?.targets[0] ?? name),
         isProtected: protectsData(view, service.spec),
-        nodes: nodes.filter((it) => !isPath || hasFeature(it, "host-paths")),
+        nodes: nodes.filter((it) => kind !== "path" || hasFeature(it, "host-paths")),
       };
     });
   });

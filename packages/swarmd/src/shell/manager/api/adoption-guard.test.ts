@@ -17,7 +17,7 @@ const database = { containerId: "web", path: "/app/a&b?", bytesMin: 2 ** 20, isD
 function suspend(defaults: string, files: object[] | undefined, accepted: string[] = []) {
   const annotations = { name: "default", labels: { "swarmkit.ts.defaults": defaults } };
   const view = toSwarmState({ cluster: [aCluster({ spec: { annotations } })] });
-  const ask = async ({ path }) => {
+  const ask = async (_, path) => {
     const isList = path.startsWith("/containers/json");
     if (!isList && !files) throw new RefusalError("permission-denied", "not proxied");
     const value = isList ? [{ Id: "web", State: "running", Names: ["/web"], Labels }] : { files };

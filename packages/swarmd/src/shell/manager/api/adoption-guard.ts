@@ -14,11 +14,13 @@ import { refuseWith } from "../../../core/lib/outcome.ts";
 import type { ReadView } from "../../../core/store/types.ts";
 import { readBody } from "../../base/read-body.ts";
 import { RefusalError, unwrap } from "../../base/refusal-error.ts";
-import type { EngineCall, EngineReply } from "./engine-api.ts";
 
 const answerBytesMax = 16 * 1024 * 1024;
 
-type Ask = (call: EngineCall) => Promise<EngineReply>;
+type Ask = (
+  method: string,
+  path: string,
+) => Promise<{ readonly status: number; readonly body: AsyncIterable<Uint8Array> }>;
 
 /**
  * `path` is that of the request to suspend the project. The stack's services do not exist yet, so the swarm's default
@@ -49,7 +51,7 @@ export async function checkSuspension(
 }
 
 async function read<T>(ask: Ask, method: string, path: string): Promise<T> {
-  const { body, status } = await ask({ method, path, headers: {} });
+  const { body, status } = await ask(method, path);
   const text = (await readBody(body, answerBytesMax)).toString();
   if (status !== 200)
     throw new RefusalError("unavailable", `cannot examine the project's containers: ${text}`);

@@ -174,8 +174,8 @@ export class EngineApi {
           ? await this.#users.admit({ ...request, action, user: principal })
           : {};
       if (action.projectOperation === "suspend")
-        await checkSuspension(view(), { path, project: target }, (call) =>
-          this.exchange(nodeId, call, caller),
+        await checkSuspension(view(), { path, project: target }, (verb, asked) =>
+          this.exchange(nodeId, { method: verb, path: asked, headers: {} }, caller),
         );
       if (action.forwardedPort !== undefined) {
         // A client's source port changes whenever it reconnects.

@@ -20,15 +20,15 @@ import {
   volumeNames,
 } from "../../../../core/docker-api/host-dependencies.ts";
 import type { FieldVersion } from "../../../../core/docker-api/read-fields.ts";
-import { checkSecondWriter } from "../../../../core/docker-api/second-writer.ts";
 import { measureNodes } from "../../../../core/docker-api/store-usage.ts";
 import { diagnoseConfigFrom } from "../../../../core/model/network-plugins.ts";
-import { ApiProblem, take, toProblem } from "../../http/api-problem.ts";
+import { take, toProblem } from "../../http/api-problem.ts";
 import { type Engines, NodeProblem } from "../engines.ts";
 import { type EngineContainer, findContainer } from "../find-container.ts";
 import { inspectContainer, projectLabel } from "../inspected-container.ts";
 import { listNetworkAttachments } from "./attachments.ts";
 import { type ContainerRecord, createRecord, isRecent, listRecords } from "./container-records.ts";
+import { checkSecondWriter } from "./second-writer.ts";
 import { checkCopies } from "./volume-copies.ts";
 import { locateProject, locateVolumes } from "./volume-locations.ts";
 
@@ -116,8 +116,7 @@ export async function placeContainer(
     const { node, warnings } = take(chooseNode(nodes, needs, usage));
     // Engines reject a name of one character, which earlier releases accepted.
     if (node === undefined || name.length === 1) return undefined;
-    const refusal = engines.swarm.measure((view) => checkSecondWriter(view, node.id, body));
-    if (refusal !== undefined) throw new ApiProblem(409, refusal.message);
+    engines.swarm.measure((view) => checkSecondWriter(view, node.id, body));
     const record = await createRecord(engines.detached(), { ...facts, nodeId: node.id });
     const distant = warnOfDistance(node.id, links, bridgeNodeIds);
     const all = [...(relaxed?.warnings ?? []), ...warnings, ...distant];

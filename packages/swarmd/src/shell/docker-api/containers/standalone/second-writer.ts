@@ -7,15 +7,15 @@ import { mayBeRunning } from "@swarmkit/spec";
 import { protectsData, roleOf } from "@swarmkit/spec/data-model";
 import { listSharedWrites } from "@swarmkit/spec/local-data-operations";
 import { splitShortMount } from "@swarmkit/spec/parse";
-import { type Refusal, refuse } from "../lib/outcome.ts";
-import type { ReadView } from "../store/types.ts";
-import type { CreateBody, HostConfig } from "./create-body.ts";
+import type { CreateBody, HostConfig } from "../../../../core/docker-api/create-body.ts";
+import type { ReadView } from "../../../../core/store/types.ts";
+import { ApiProblem } from "../../http/api-problem.ts";
 
 export function checkSecondWriter(
   view: ReadView,
   nodeId: string,
   { Cmd, Entrypoint, HostConfig = {}, Image }: CreateBody,
-): Refusal | undefined {
+): void {
   const container = { image: Image, command: Entrypoint, args: Cmd, mounts: toMounts(HostConfig) };
   const own = getCodec("ServiceSpec").create({ task: { container } });
   for (const task of view.find("task", { by: "node", nodeId }).filter(mayBeRunning)) {
@@ -27,12 +27,11 @@ export function checkSecondWriter(
       )?.own ?? {};
     if (mount === undefined) continue;
     const { name } = spec.annotations;
-    return refuse(
-      "failed-precondition",
+    throw new ApiProblem(
+      409,
       `service ${name} runs the same program on ${mount.source}, and two writers can corrupt the data; mount it read-only, run another command, or first stop ${name}`,
     );
   }
-  return undefined;
 }
 
 function toMounts({ Binds = [], Mounts = [] }: HostConfig): readonly Partial<Mount>[] {
