@@ -68,3 +68,23 @@ test("the archive of a removed volume does not replace a library at its path", a
   expect(await hosts.ctl("backup restore shop_app")).toContain("volume shop_b was skipped");
   expect(hosts.host.read("/mnt/library")).toEqual({ file: "library" });
 });
+
+test.each([true, false])(
+  "a preset saves and restores a database in its image's volume (protected from the start: %s)",
+  async (isNew) => {
+    const hosts = await start([], {}, []);
+    hosts.host.imageVolumes.set("app", [hosts.dataPath]);
+    await hosts.ctl("stack rm shop");
+    await hosts.deploy([], isNew ? mysql : {});
+    await hosts.deploy([], mysql);
+    await hosts.wait(5000);
+    const find = (): string => hosts.host.dataOf(hosts.tasks[0])[0].source;
+    expect(find().includes("-anon.")).toBe(isNew);
+    hosts.fill([find()], "saved");
+    await hosts.backUp();
+    hosts.fill([find()], "later");
+    await hosts.ctl("backup verify shop_app");
+    await hosts.ctl("backup restore shop_app");
+    expect(hosts.host.read(find())).toEqual({ file: "saved" });
+  },
+);

@@ -98,16 +98,49 @@ test("a held canary is saved and restored with the mounts that it runs with", as
   }
 });
 
-test("a backup fails while a task still runs on a volume that an update has replaced", async () => {
+test.each([
+  "--mount-add source=new-{{.Task.Slot}},target=/a",
+  "--mount-rm /a --accept-risk drop:shop_db:/a",
+])("a backup follows the task that an update with %s has not reached", async (change) => {
   const world = new AnonymousWorld();
-  const db = withMethod({ image: "box", volumes: ["/a"] });
+  const db = withMethod({ image: "box", scale: 2, volumes: ["/a", "/b"] });
   await world.ctl(safe);
-  await world.deploy({ db: { ...db, scale: 2 } });
+  await world.deploy({ db });
   world.write("row");
-  await world.ctl(
-    "service update -d shop_db --update-delay 1h --mount-add source=new-{{.Task.Slot}},target=/a",
-  );
+  await world.ctl(`service update -d shop_db --update-delay 1h ${change}`);
   await world.wait(20_000);
-  const { stderr } = await world.run({ line: "backup run shop_db" });
-  expect(stderr).toContain("still writes to the anonymous volume at /a");
+  await world.ctl("backup run shop_db");
+  const backup = world.repository.catalog.complete.findLast((it) => it.service === "shop_db");
+  const saved = backup.files.filter(({ target }) => target === "/a");
+  const mounted = world.list().filter(({ source }) => source !== "");
+  expect(mounted.filter(({ source }) => source.includes("-anon."))).toHaveLength(1);
+  expect(saved.map(({ path }) => path).sort()).toEqual(
+    mounted.map(({ source, task }) => `/shop_db.${task.slot}.${source}.tar`),
+  );
+});
+
+test("backups continue when a named volume has taken over the files of an anonymous one", async () => {
+  const world = new AnonymousWorld();
+  await world.ctl(safe);
+  await world.deploy({ db: withMethod({ image: "store-a" }) });
+  const files = world.write("row");
+  await world.ctl("backup run shop_db");
+  await world.deploy({ db: withMethod({ image: "store-a", volumes: ["data:/a"] }) });
+  await world.ctl("backup run shop_db");
+  world.write("later");
+  await world.ctl("backup restore shop_db");
+  expect(world.read()).toEqual(files);
+});
+
+test("a restore does not skip an image's volume that no task has shown yet", async () => {
+  const world = new AnonymousWorld();
+  await world.ctl(safe);
+  await world.deploy({ db: withMethod(fromImage) });
+  const files = world.write("row");
+  const create = "service create --name new --replicas 0 --volume other:/b store-a";
+  await world.ctl("backup run shop_db", "stack rm shop", create);
+  const line = "backup restore new --from shop_db";
+  expect((await world.run({ line })).stderr).toContain("add /a to the service's volumes");
+  await world.ctl("service update new --mount-add target=/a", "service scale new=1", line);
+  expect(world.read()).toEqual(files);
 });

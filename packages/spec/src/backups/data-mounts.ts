@@ -31,11 +31,13 @@ export function isExcluded(spec: Labeled, target: string): boolean {
   return readPolicy(backupExcludePolicy, spec).includes(toContainerPath(target));
 }
 
-/** Users know an anonymous volume only by its path in the container, even if it is kept or adopted. */
+/** Includes the sources of kept and adopted anonymous volumes. */
+export function isAnonymousSource(source: string): boolean {
+  const name = source.replace("{{.Task.Slot}}", "1");
+  return name === "" || anonymousVolumeName.test(name) || serviceOfKeptVolume(name) !== undefined;
+}
+
+/** Users know an anonymous volume only by its path in the container. */
 export function nameMount({ source, target }: Pick<Mount, "source" | "target">): string {
-  const isAnonymous =
-    source === "" ||
-    anonymousVolumeName.test(source) ||
-    serviceOfKeptVolume(source.replace("{{.Task.Slot}}", "1")) !== undefined;
-  return isAnonymous ? `the anonymous volume at ${toContainerPath(target)}` : source;
+  return isAnonymousSource(source) ? `the anonymous volume at ${toContainerPath(target)}` : source;
 }

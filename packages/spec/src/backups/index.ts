@@ -17,7 +17,13 @@ export {
 export { supportsBackups } from "../policies/mixed-managers.ts";
 export { describeCheckChange, describeRestoreChange, describeStatusChange } from "./changes.ts";
 export { type CheckRecord, checkPhases, checkRecords, dataPartCount, newCheck } from "./checks.ts";
-export { isExcluded, listWritableMounts, nameMount, toContainerPath } from "./data-mounts.ts";
+export {
+  isAnonymousSource,
+  isExcluded,
+  listWritableMounts,
+  nameMount,
+  toContainerPath,
+} from "./data-mounts.ts";
 export {
   describeDumpRestore,
   isPresetRestore,

@@ -26,8 +26,8 @@ import {
 } from "@swarmkit/spec/data-model";
 import { toRequestName } from "@swarmkit/spec/directories";
 import { findVersionFor } from "@swarmkit/spec/in-force";
-import { serviceOfKeptVolume } from "@swarmkit/spec/kept-mounts";
-import { isHeld, slotOfService } from "@swarmkit/spec/local-data";
+import { serviceOfKeptVolume, takenOverBy } from "@swarmkit/spec/kept-mounts";
+import { slotOfService, toVolumeMount } from "@swarmkit/spec/local-data";
 import { describeHolder, findHolder } from "@swarmkit/spec/local-data-operations";
 import { nameSome } from "@swarmkit/spec/parse";
 import { readPolicy } from "@swarmkit/spec/policies";
@@ -37,11 +37,13 @@ import { hostOf } from "../model/engine-support.ts";
 import { describeOtherDirectory } from "../records/directories.ts";
 import type { ReadView } from "../store/types.ts";
 import type { FileHead } from "./catalog.ts";
-import { checkTaskMounts, describeUnmountedServer } from "./completeness.ts";
+import { describeUnmountedServer } from "./completeness.ts";
 import { checkDataIds, type DataIds, listHandedOver, omitVolumes } from "./data-checks.ts";
 import { hasUnclearServer, isWrittenByMain, listDumped } from "./dump-mounts.ts";
 import {
+  asRunning,
   describeObstacle,
+  findRunningTask,
   listOmissions,
   listSavedData,
   nameData,
@@ -91,7 +93,7 @@ export function planBackup(
   const words = resolveDumpCommands(service.spec).dump;
   const method = words.length > 0 ? "command" : readPolicy(backupMethodPolicy, service.spec);
   if (method !== "command" && method !== "live" && method !== "pause") return obstacle(noMethod);
-  if (method !== "command" && listSavedData(view, service, 1).length === 0)
+  if (method !== "command" && listSavedData(view, asRunning(view, service, 1), 1).length === 0)
     return obstacle(
       describeObstacle(view, service, () => true) ??
         "the service has no data that a backup could save; mount a volume where it writes, or remove its backup settings",
@@ -102,13 +104,15 @@ export function planBackup(
   const unplaced = listUnplacedSlots(view, service);
   for (const slot of listSlots(view, service).filter((it) => !unplaced.includes(it))) {
     const hold = holds.explainData(view, slotOfService(service, slot));
-    const source = hold === undefined ? planSlot(view, service, slot, words) : obstacle(hold);
+    if (hold !== undefined) return obstacle(hold);
+    const source = planSlot(view, asRunning(view, service, slot), slot, words);
     if (!source.ok) return source;
     slots.push(source.value);
   }
   const allIds = listDataIds(view, service);
   const unrelated = [
     ...listUnrelated(view, service, slots),
+    ...listTakenOver(view, service),
     ...(method === "command" ? [] : listHandedOver(view, previousIds, allIds)),
   ];
   const dataIds = omitVolumes(allIds, unrelated);
@@ -137,12 +141,7 @@ function planSlot(
   const isDump = words.length > 0;
   const key = keyOfSlot(service, slot);
   const saved = listSavedData(view, service, slot);
-  const task = view
-    .find("task", { by: "slot", serviceId: service.id, slot })
-    .find((it) => isWanted(it) && it.status.state === "RUNNING" && !isHeld(it));
-  const archived = isDump ? listBesideDump(view, service, slot) : saved;
-  const outdated = task && checkTaskMounts(view, service, task, archived);
-  if (outdated !== undefined) return obstacle(outdated);
+  const task = findRunningTask(view, service, slot);
   // A kept volume that is not in the index yet has its files with the running task.
   const indexed = saved.filter((it) => it.location || !(task && serviceOfKeptVolume(it.name)));
   const source = findSourceNode(view, indexed);
@@ -153,7 +152,7 @@ function planSlot(
     isDump || indexed.length === 0 ? task && view.get("node", task.nodeId) : source.value;
   if (node === undefined) return obstacle(`${key} has no ${isDump ? "running task" : "data yet"}`);
   const head = { slot, hostname: hostOf(node) };
-  const files = archived.map((it) => ({
+  const files = (isDump ? listBesideDump(view, service, slot) : saved).map((it) => ({
     ...head,
     path: toArchivePath(key, it.name),
     source: it.source,
@@ -200,9 +199,13 @@ function describeUnplaced(service: Service, slots: readonly number[]): string {
   return `the backup omits ${names}, for which there is no node and no data yet`;
 }
 
+function listRunningData(view: ReadView, service: Service, slot: number): readonly Binding[] {
+  return bindingsOf(view, userOfSlot(view, asRunning(view, service, slot), slot));
+}
+
 function listDataIds(view: ReadView, service: Service): DataIds {
   const entries = listSlots(view, service).flatMap((slot) =>
-    bindingsOf(view, userOfSlot(view, service, slot)).flatMap(({ isWritable, location, name }) =>
+    listRunningData(view, service, slot).flatMap(({ isWritable, location, name }) =>
       isWritable && location ? [[`${name}/${slot}`, location.current.record.dataId]] : [],
     ),
   );
@@ -219,7 +222,7 @@ function listUnrelated(
   sources: readonly SlotSource[],
 ): readonly string[] {
   const slots = listSlots(view, service);
-  const mounted = slots.flatMap((slot) => bindingsOf(view, userOfSlot(view, service, slot)));
+  const mounted = slots.flatMap((slot) => listRunningData(view, service, slot));
   const isUnwanted = ({ role, targets }: Binding): boolean =>
     role === "scratch" || targets.every((it) => isExcluded(service.spec, it));
   const saved = slots.flatMap((slot) => listSavedData(view, service, slot));
@@ -228,6 +231,15 @@ function listUnrelated(
   const undumped =
     ofSidecars.length === saved.length ? [] : ofSidecars.filter(({ name }) => !archived.has(name));
   return [...mounted.filter(isUnwanted), ...undumped].map(({ name }) => name);
+}
+
+/** Returns the anonymous volumes whose files a named volume has now. */
+function listTakenOver(view: ReadView, service: Service): readonly string[] {
+  return listSlots(view, service).flatMap((slot) => {
+    const user = userOfSlot(view, asRunning(view, service, slot), slot);
+    const sources = (user.spec.container?.mounts ?? []).flatMap((it) => takenOverBy(it) ?? []);
+    return sources.flatMap((source) => toVolumeMount(source, true, user)?.name ?? []);
+  });
 }
 
 export function describeOmissions(view: ReadView, service: Service): string {

@@ -1,15 +1,8 @@
 // A backup has all of a service's data, or fails. Each function returns the error.
 
-import type { Service, Task } from "@swarmkit/proto/types";
-import { taskName } from "@swarmkit/spec";
-import {
-  backupExcludePolicy,
-  findPreset,
-  isExcluded,
-  listWritableMounts,
-  nameMount,
-} from "@swarmkit/spec/backups";
-import { type Binding, listSlots, protectsData, roleOf } from "@swarmkit/spec/data-model";
+import type { Service } from "@swarmkit/proto/types";
+import { backupExcludePolicy, findPreset, isExcluded } from "@swarmkit/spec/backups";
+import { listSlots, protectsData, roleOf } from "@swarmkit/spec/data-model";
 import { hostPathOf } from "@swarmkit/spec/directories";
 import { formatShellLine } from "@swarmkit/spec/parse";
 import { readPolicy } from "@swarmkit/spec/policies";
@@ -17,6 +10,7 @@ import type { ReadView } from "../store/types.ts";
 import type { FileHead } from "./catalog.ts";
 import { listPossibleData, listServerData } from "./dump-mounts.ts";
 import {
+  asRunning,
   hasBackupMethod,
   listOmissions,
   listReplaceable,
@@ -35,7 +29,7 @@ export function describeDropped(
   const isProtected = protectsData(view, spec);
   // An obstacle can depend on a replica's node.
   const omitted = [...new Set([1, ...(isProtected ? listSlots(view, service) : [])])]
-    .flatMap((slot) => listOmissions(view, service, slot))
+    .flatMap((slot) => listOmissions(view, asRunning(view, service, slot), slot))
     .filter(({ target }) => !isExcluded(spec, target));
   const [first] = omitted;
   if (first !== undefined && isProtected)
@@ -90,24 +84,6 @@ export function isRequired(view: ReadView, { spec }: Service, target: string): b
   return (
     protectsData(view, spec) && !isExcluded(spec, target) && roleOf(spec, { target }) !== "scratch"
   );
-}
-
-/** An update that has not reached the task would make the backup save data that the task does not use. */
-export function checkTaskMounts(
-  view: ReadView,
-  service: Service,
-  task: Task,
-  archived: readonly Binding[],
-): string | undefined {
-  const other = listWritableMounts({ ...service.spec, task: task.spec }).find(
-    ({ source, target }) =>
-      source !== "" &&
-      isRequired(view, service, target) &&
-      archived.some((it) => it.targets.includes(target)) &&
-      !archived.some((it) => it.source === source),
-  );
-  if (other === undefined) return undefined;
-  return `task ${taskName(task)} still writes to ${nameMount(other)}, which an update has replaced; let the update finish, or roll it back`;
 }
 
 function adviseExclusion({ spec }: Service, path: string): string {

@@ -1,16 +1,29 @@
 // Pairs a replica's archives with the mounts that it has now, and names what has no counterpart.
 
 import type { BackupFile } from "@swarmkit/proto/types";
-import { nameMount, toContainerPath } from "@swarmkit/spec/backups";
-import { type Binding, listMounted, protectsData, userOfSlot } from "@swarmkit/spec/data-model";
+import { isAnonymousSource, nameMount, toContainerPath } from "@swarmkit/spec/backups";
+import {
+  type Binding,
+  canKeepVolumes,
+  listMounted,
+  protectsData,
+  userOfSlot,
+} from "@swarmkit/spec/data-model";
 import { toDistinctName } from "@swarmkit/spec/directories";
 import { slotOfService } from "@swarmkit/spec/local-data";
 import { nameSome } from "@swarmkit/spec/parse";
 import { type Outcome, succeed } from "../lib/outcome.ts";
 import { obstacle } from "./backup-plan.ts";
+import { isRequired } from "./completeness.ts";
 import { acceptsGaps } from "./restore-requests.ts";
 import type { RestoreRequest, Wanted } from "./restore-types.ts";
-import { describeObstacle, listOmissions, listReplaceable, listSavedData } from "./saved-data.ts";
+import {
+  describeObstacle,
+  findRunningTask,
+  listOmissions,
+  listReplaceable,
+  listSavedData,
+} from "./saved-data.ts";
 
 /** Beside a dump, no archive is required, and the mounts without one may be the dump's. */
 export function matchArchives(
@@ -25,7 +38,13 @@ export function matchArchives(
     .filter((file) => !matched.some(({ archive }) => archive === file))
     .map(({ source }) => source);
   if (skipped.length === 0) return succeed(matched);
-  const blocked = describeObstacle(view, service, (source) => skipped.includes(source));
+  const blocked =
+    describeObstacle(view, service, (source) => skipped.includes(source)) ??
+    describeUnknownVolume(
+      request,
+      slot,
+      archives.filter(({ source }) => skipped.includes(source)),
+    );
   const what = `the backup has volume ${nameSome(skipped)}, which the service does not write to`;
   if (matched.length === 0 && !hasDump)
     return obstacle(blocked ?? `${what}; mount it again, and repeat the restore`);
@@ -39,6 +58,24 @@ export function matchArchives(
   return obstacle(
     `${what}, and lacks ${lacking.name}; add --force to restore only the other volumes`,
   );
+}
+
+/** A service has the volumes of its image only once a node that keeps them has started its task. */
+function describeUnknownVolume(
+  { view, service }: RestoreRequest,
+  slot: number,
+  skipped: readonly BackupFile[],
+): string | undefined {
+  const node = view.get("node", findRunningTask(view, service, slot)?.nodeId ?? "");
+  const mounted = userOfSlot(view, service, slot).spec.container?.mounts ?? [];
+  const file = skipped.find(
+    (it) =>
+      isAnonymousSource(it.source) &&
+      isRequired(view, service, it.target) &&
+      !mounted.some(({ target }) => toContainerPath(target) === it.target),
+  );
+  if (file === undefined || (node && canKeepVolumes(node))) return undefined;
+  return `the backup has ${nameMount(file)}, which the service's image may still declare; add ${file.target} to the service's volumes`;
 }
 
 /** An archive goes to the mount with its source, or else to the one that has taken its place. No mount gets two. */
@@ -96,7 +133,7 @@ function findRenamed(
 }
 
 function nameArchive(file: Pick<BackupFile, "source" | "target">): string {
-  return nameMount(file) === file.source ? `volume ${file.source}` : nameMount(file);
+  return isAnonymousSource(file.source) ? nameMount(file) : `volume ${file.source}`;
 }
 
 export function describeUnmatched(

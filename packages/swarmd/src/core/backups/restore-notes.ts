@@ -1,17 +1,13 @@
 // Tells the user what a restore has replaced, where the previous data is, and who else is affected.
 
-import type { BackupEntry, Service } from "@swarmkit/proto/types";
+import type { Service } from "@swarmkit/proto/types";
 import type { RestoreRecord, RestoreStep, SlotHost } from "@swarmkit/spec/backups";
-import { formatBackupTime } from "@swarmkit/spec/backups";
 import { type Copy, keyOfSlot, overlaps, sharersOf } from "@swarmkit/spec/data-model";
 import type { HostName } from "@swarmkit/spec/directories";
 import { isOnNode, slotOfService } from "@swarmkit/spec/local-data";
 import { formatRevertCommand } from "@swarmkit/spec/text";
 import { isHeldFor } from "../local-data/restore-holds.ts";
 import type { ReadView } from "../store/types.ts";
-import type { Catalog } from "./catalog.ts";
-import { listDumped } from "./dump-mounts.ts";
-import { listHistory } from "./lineage.ts";
 import { listStranded } from "./restore-nodes.ts";
 import type { RestoreRequest } from "./restore-types.ts";
 import { locateReplaced } from "./restored-copies.ts";
@@ -45,27 +41,6 @@ export function describeKept({ kept, loadedVolumes, steps }: RestoreRecord): rea
       ...(first ? [offerRevert(swaps[0].keptAs, swaps[0].hostname)] : []),
       ...others.map((it) => `volume ${it} has whatever a later attempt found in ${name}`),
     ];
-  });
-}
-
-/** Names the newest backups that have the data that this one lacks. The data of a dump has no archive in either. */
-export function describeOtherBackups(
-  view: ReadView,
-  { serviceId }: RestoreRecord,
-  backup: BackupEntry,
-  catalog: Catalog,
-): readonly string[] {
-  const service = view.get("service", serviceId);
-  if (service === undefined) return [];
-  const all = listReplaceable(view, service, 1);
-  const dumped = backup.method === "command" ? listDumped(service, all) : [];
-  const history = listHistory(view, catalog);
-  return all.flatMap((data) => {
-    const has = ({ files }: BackupEntry): boolean =>
-      files.some(({ source, target }) => source === data.source || data.targets.includes(target));
-    const other = history.findLast((it) => it.service === backup.service && has(it));
-    if (other === undefined || has(backup) || dumped.includes(data)) return [];
-    return `backup ${other.id} from ${formatBackupTime(other.timeMs)} has ${nameData(data)}, which this one lacks; select it with --id`;
   });
 }
 

@@ -1,7 +1,7 @@
 // Selects the data of a replica that backups save and that restores replace, and explains what is left out.
 
-import type { Mount, Service } from "@swarmkit/proto/types";
-import { meetsConstraints } from "@swarmkit/spec";
+import type { Mount, Service, Task } from "@swarmkit/proto/types";
+import { isWanted, meetsConstraints } from "@swarmkit/spec";
 import {
   backupMethodPolicy,
   isExcluded,
@@ -18,6 +18,7 @@ import {
   listData,
   type MountedData,
   protectsData,
+  userOfSlot,
 } from "@swarmkit/spec/data-model";
 import {
   hostPathOf,
@@ -28,7 +29,9 @@ import {
   toRequestName,
 } from "@swarmkit/spec/directories";
 import { findVersionFor } from "@swarmkit/spec/in-force";
+import { addKeptMounts, ignoreKeptMounts } from "@swarmkit/spec/kept-mounts";
 import {
+  isHeld,
   isLocalVolume,
   localVolumesOf,
   slotOfService,
@@ -37,6 +40,7 @@ import {
 import { hasFeature, isPolicySet } from "@swarmkit/spec/policies";
 import { ownerIdOf } from "@swarmkit/spec/releases";
 import { cacheByIdentity, findRecord, groupByEach } from "@swarmkit/spec/swarm-state";
+import { isEqual } from "../lib/equal.ts";
 import { hostOf } from "../model/engine-support.ts";
 import type { ReadView } from "../store/types.ts";
 import { listServerData } from "./dump-mounts.ts";
@@ -52,6 +56,23 @@ export interface Omission {
   readonly target: string;
   /** `CAUSE; REMEDY`. Undefined if the data could be saved. */
   readonly obstacle: string | undefined;
+}
+
+export function findRunningTask(view: ReadView, { id }: Service, slot: number): Task | undefined {
+  return view
+    .find("task", { by: "slot", serviceId: id, slot })
+    .find((it) => isWanted(it) && it.status.state === "RUNNING" && !isHeld(it));
+}
+
+/** A backup follows the mounts of the slot's running task, which an update may not have reached. A restore replaces the task. */
+export function asRunning(view: ReadView, service: Service, slot: number): Service {
+  const task = findRunningTask(view, service, slot);
+  if (task === undefined) return service;
+  const [own, next] = ignoreKeptMounts(task.spec, userOfSlot(view, service, slot).spec);
+  if (isEqual(own.container?.mounts, next.container?.mounts)) return service;
+  const spec = { ...service.spec, task: task.spec };
+  const kept = protectsData(view, spec) ? addKeptMounts(spec, []) : task.spec;
+  return { ...service, spec: { ...spec, task: kept } };
 }
 
 /** Returns the data that a node can read and replace. A restore fills any of it, whatever the backups select now. */
@@ -147,9 +168,9 @@ export function listUnsaved(view: ReadView, service: Service): readonly string[]
 export function describeObstacle(
   view: ReadView,
   service: Service,
-  isWanted: (source: string) => boolean = isDataPath,
+  isSelected: (source: string) => boolean = isDataPath,
 ): string | undefined {
-  return listOmissions(view, service).find((it) => it.obstacle && isWanted(it.source))?.obstacle;
+  return listOmissions(view, service).find((it) => it.obstacle && isSelected(it.source))?.obstacle;
 }
 
 function findObstacle(

@@ -9,7 +9,7 @@ import { toKeptSource } from "@swarmkit/spec/kept-mounts";
 import type { ReadView } from "../store/types.ts";
 import { type Archive, type SlotSource, toArchivePath } from "./backup-plan.ts";
 import { isRequired } from "./completeness.ts";
-import { listSavedData } from "./saved-data.ts";
+import { asRunning, listSavedData } from "./saved-data.ts";
 
 export interface TaskVolume {
   readonly volume: string;
@@ -25,7 +25,7 @@ export function withTaskVolumes(
   taskVolumes: readonly TaskVolume[],
 ): SlotSource {
   const { hostname, slot } = planned;
-  const saved = listSavedData(view, service, slot);
+  const saved = listSavedData(view, asRunning(view, service, slot), slot);
   const own = taskVolumes.flatMap(({ target, volume: readFrom }): Archive | readonly [] => {
     const source = toKeptSource(service.spec.annotations.name, target, true);
     const volume = source.replace("{{.Task.Slot}}", String(slot));

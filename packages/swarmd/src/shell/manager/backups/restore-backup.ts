@@ -34,7 +34,7 @@ import {
   selectLoaded,
   startLoader,
 } from "../../../core/backups/restore-dumps.ts";
-import { describeOtherBackups, describeReplacement } from "../../../core/backups/restore-notes.ts";
+import { describeReplacement } from "../../../core/backups/restore-notes.ts";
 import { describeLease, planRestore } from "../../../core/backups/restore-plan.ts";
 import {
   abandonSteps,
@@ -168,13 +168,7 @@ export class RestoreRun {
     await waitWhile(this.#context, (view) => describeLease(view, this.#job.restore));
     await this.#change(() => ({ savedAt: backup.timeMs }));
     const plan = unwrap(await this.#write((_, request) => planRestore(request, backup)));
-    const others = describeOtherBackups(
-      this.#context.store.view(),
-      this.#job.restore,
-      backup,
-      catalog,
-    );
-    this.#notes.push(...listWarnings(backup), ...plan.notes, ...others);
+    this.#notes.push(...listWarnings(backup), ...plan.notes);
     for (const load of plan.loads) await this.#protectProduction(load);
     await this.#protectProjects(plan.loads);
     return await this.#stageAll(await this.#mergeSharers(plan.loads, backup));
