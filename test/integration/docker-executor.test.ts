@@ -288,6 +288,8 @@ async function testStagingGuard(): Promise<void> {
   }
 }
 
+async function idle(): Promise<void> {}
+
 /** Each task appends its name to a file in an image's volume, in both of its containers. */
 async function testKeptVolumes(): Promise<void> {
   const name = "swarmkit-test:declares";
@@ -332,6 +334,7 @@ async function testKeptVolumes(): Promise<void> {
     await controller.start(unaborted);
     guard.watch(task, Promise.resolve());
     await controller.shutdown(unaborted);
+    guard.stopped(task);
     await guard.release(task.id);
     await controller.remove(unaborted);
   };
@@ -353,6 +356,11 @@ async function testKeptVolumes(): Promise<void> {
     ]);
     expect([...reported].sort()).toEqual(["/data", "/kept", "@side:/data", "@side:/kept"]);
     expect(await engine.listVolumes(`swarmkit.${longNodeId}.`)).toEqual([]);
+    const named = { ...toAnonymousMount("/data"), source: "keeps-named" };
+    // This waits for the note of the last stop.
+    await guard.prepare(aKeepingTask("idle", name, [named]), unaborted, idle, idle);
+    rmSync(`${(await engine.findVolume(named.source))?.Mountpoint}/log`);
+    await expect(run("fourth", true, [named])).rejects.toThrow("empty, but has had files");
   } finally {
     for (const volume of await engine.listVolumes("keeps-")) await engine.removeVolume(volume);
   }

@@ -63,6 +63,7 @@ export class NodeProcess {
       disk: mortal(disk),
       engine: mortal(engine),
       hostname: () => disk.hostname(),
+      notesDirectory: "/var/lib/swarmd/worker/directories",
       log: silentLogger,
       signal,
     });

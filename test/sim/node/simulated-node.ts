@@ -101,6 +101,7 @@ export class SimulatedNode implements MemoryHost {
     this.#disk = createMemoryDisk(this.#files, this);
     this.#containers = new TaskContainers(this.#engine, this.#files, hostname);
     this.#engine.refresh = () => this.#agent && this.#containers.follow(this.#agent.tasks);
+    this.#containers.stopped = (task) => this.#process.volumes.guard.stopped(task);
     this.#containers.release = (taskId) => this.#release(taskId);
     this.#engine.onEvent = (name) => this.#process.volumes.changed(name);
     this.#process = this.#start();
@@ -214,23 +215,23 @@ export class SimulatedNode implements MemoryHost {
 
   /** `source` is a volume's name, or a path of the host. Returns undefined if it does not exist. */
   read(source: string): Files | undefined {
-    const path = this.#pathOf(source);
+    const path = this.pathOf(source);
     if (this.#files.find(path) !== undefined) return this.#files.read(path);
     return this.#engine.volumes.has(source) ? {} : undefined;
   }
 
   /** Adds or overwrites files, even on a full disk, and creates the volume or the directory if necessary. */
   write(source: string, files: Files): void {
-    const system = this.#files.fileSystemOf(this.#pathOf(source));
+    const system = this.#files.fileSystemOf(this.pathOf(source));
     const { isFull } = system;
     system.isFull = false;
     if (!source.startsWith("/")) this.#engine.add(source);
-    this.#files.write(this.#pathOf(source), files);
+    this.#files.write(this.pathOf(source), files);
     system.isFull = isFull;
   }
 
   clear(source: string): void {
-    this.#files.list(this.#pathOf(source)).clear();
+    this.#files.list(this.pathOf(source)).clear();
   }
 
   remove(source: string): void {
@@ -296,7 +297,7 @@ export class SimulatedNode implements MemoryHost {
   /** Starts a container that the swarm does not manage. */
   runContainer(name: string, source: string, isWritable = true): void {
     if (this.read(source) === undefined) this.write(source, {});
-    const mount = { Source: this.#pathOf(source), Destination: "/data", RW: isWritable };
+    const mount = { Source: this.pathOf(source), Destination: "/data", RW: isWritable };
     const Mounts = [source.startsWith("/") ? mount : { ...mount, Name: source }];
     this.#engine.addContainer({
       Id: name,
@@ -349,7 +350,7 @@ export class SimulatedNode implements MemoryHost {
     this.#isConnected = false;
   }
 
-  #pathOf(source: string): string {
+  pathOf(source: string): string {
     return source.startsWith("/") ? source : this.#engine.pathOf(source);
   }
 

@@ -37,6 +37,7 @@ export class TaskContainers {
 
   /** By image, the paths that its VOLUME instructions declare. */
   readonly imageVolumes = new Map<string, readonly string[]>();
+  stopped: (task: Task) => void = () => undefined;
   /** Runs before a task's own volumes are removed. */
   release: (taskId: string) => Promise<void> = async () => undefined;
 
@@ -97,9 +98,11 @@ export class TaskContainers {
   }
 
   remove(taskId: string): void {
-    this.#containers.get(taskId)?.exit.resolve();
+    const container = this.#containers.get(taskId);
+    container?.exit.resolve();
     this.#containers.delete(taskId);
     this.#engine.removeContainer(taskId);
+    if (container !== undefined) this.stopped(container.task);
   }
 
   follow(tasks: FakeAgent["tasks"]): void {

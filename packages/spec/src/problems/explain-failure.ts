@@ -4,10 +4,12 @@ import type { Node, Task } from "@swarmkit/proto/types";
 import { isHostFailure } from "../fitness/index.ts";
 import { isGatewayTask } from "../gateway/index.ts";
 import { restartCondition, restartDelay } from "../index.ts";
+import { formatShellLine } from "../parse/shell-line.ts";
 import { backOffOf } from "../releases/index.ts";
 import { stackLabel } from "../stack/labels.ts";
 import { nodeName } from "../text/names.ts";
 import { formatPast, formatRelative, formatSpan, toMs } from "../text/time.ts";
+import { wireTexts } from "../text/wire-texts.ts";
 import type { Reason } from "./reason.ts";
 
 /** A task that has run this long has recovered from earlier failures, unless those spanned a longer time. */
@@ -272,6 +274,18 @@ export function adviseAfter(task: Task): string {
   if (name !== undefined) return adviseOnMember(task, kind === "step", name);
   if (isGatewayTask(task) && portTaken.test(words))
     return "stop the process or container that uses the port, or run 'swarmctl gateway enable --http-port PORT --https-port PORT'";
+  const [, emptied] = wireTexts.dataEmptied.parse(words) ?? [];
+  if (emptied !== undefined) {
+    const choose = formatShellLine([
+      "swarmctl",
+      "volume",
+      "choose",
+      emptied,
+      "--node",
+      task.nodeId,
+    ]);
+    return `mount its disk or put the files back, or restore a backup; to start without the files, run '${choose} --force'`;
+  }
   const setting = suggestSetting(task);
   if (setting !== undefined) return `${setting}; run 'swarmctl task logs ${id}' to see the logs`;
   const known = remedies.find(([pattern]) => pattern.test(words))?.[1];

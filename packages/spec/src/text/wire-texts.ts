@@ -24,6 +24,7 @@ export const wireTexts = {
   volumeInUse: define("volume {} is in use by container {}") as WireText,
   displacesFiles: define("the image's new VOLUME {} starts empty") as WireText,
   linkedWriter: define("a symbolic link joins {} with {}") as WireText,
+  dataEmptied: define("^{} is empty, but has had files: {}") as WireText,
   withRemedy: define("{}; {}") as WireText,
   connectionFailed: define("^connection {}") as WireText,
   proxyInvalid: define("^HTTPS_PROXY is invalid: {}") as WireText,

@@ -94,6 +94,7 @@ export async function createAgent(parts: NodeParts, options: NodeAgentOptions): 
     exchangeTargets: await listTargets(parts, options),
     openRepository: supervisor.openRepository,
     links: parts.links,
+    notesDirectory: join(paths.worker, "directories"),
     openLeases: () => openLeases(parts, log),
     callForVolume: (request) => storage.perform(request),
     log,

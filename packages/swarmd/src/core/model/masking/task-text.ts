@@ -25,6 +25,7 @@ const phrases = new RegExp(
     "toomanyrequests|too many requests|pull rate limit|failed to resolve",
     "unauthorized|denied:|: denied|403 forbidden|token has expired",
     "port is already allocated|address already in use|ports are not available",
+    "(?:volume|bind source path) is empty, but has had files",
     "bind source path (?:does not exist|is empty|is not the directory)|invalid mount config",
     "executable file not found|command not found|no such file or directory|permission denied",
     `${unhealthy}| with output|non-zero exit \\(\\d+\\)`,

@@ -61,6 +61,8 @@ export interface AgentOptions {
   readonly openRepository?: OpenRepository;
   readonly openLeases?: () => Promise<LeaseRunner>;
   readonly links?: DirectLinks;
+  /** If omitted, an emptied host directory is not noticed. */
+  readonly notesDirectory?: string;
   readonly exchangeTargets?: readonly ExchangeTarget[];
   readonly log: Logger;
   readonly observer?: AgentObserver;
@@ -197,6 +199,7 @@ export class Agent {
       names: executor.nameKeeper,
       openRepository: this.#options.openRepository,
       links: this.#options.links,
+      notesDirectory: this.#options.notesDirectory,
       tasks: () => this.tasks(),
       hostname: () => this.#hostname,
       clock,

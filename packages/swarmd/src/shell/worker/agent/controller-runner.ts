@@ -42,6 +42,8 @@ export interface VolumeGuard {
   start(task: Task, signal: AbortSignal): Promise<void>;
   /** Called for each running task, including one that an earlier process has started. */
   watch(task: Task, exit: Promise<unknown>): void;
+  /** Called whenever the task's containers may have stopped. A program can still write or delete files when it is told to stop. */
+  stopped(task: Task): void;
   /** Must succeed before the task's containers and volumes are removed. */
   release(taskId: string): Promise<void>;
 }
@@ -137,6 +139,8 @@ export class ControllerRunner {
       // A task for which no controller can be created has nothing to remove, so the removal must not fail forever.
       if (controller === undefined && call === "remove") return { type: "done" };
       return this.#toFailure(error, { task, call, controller, mask });
+    } finally {
+      if (!specCalls.has(call) && !signal.aborted) this.#options.volumes?.stopped(task);
     }
   }
 

@@ -161,17 +161,20 @@ export class AnonymousVolumes {
     this.#seen.delete(taskId);
   }
 
-  /** Throws unless the volume has its own files. */
-  async checkFilled(name: string): Promise<void> {
-    const service = serviceOfKeptVolume(name);
-    if (service === undefined) return;
-    const isPledged = await this.#withPledges(async (pledges) => {
+  /** Whether the volume still waits for the files of a running task. */
+  async isPledged(name: string): Promise<boolean> {
+    if (serviceOfKeptVolume(name) === undefined) return false;
+    return await this.#withPledges(async (pledges) => {
       await this.#redeemStopped(pledges);
       return pledges.has(name);
     });
-    if (!isPledged) return;
+  }
+
+  /** Throws unless the volume has its own files. */
+  async checkFilled(name: string): Promise<void> {
+    if (!(await this.isPledged(name))) return;
     const why = `the files of volume ${name} are still in the anonymous volume of a task that started before they were protected`;
-    const remedy = `restart it once with 'swarmctl service update --force ${service}', which keeps them`;
+    const remedy = `restart it once with 'swarmctl service update --force ${serviceOfKeptVolume(name)}', which keeps them`;
     throw new VolumeError(409, `${why}; ${remedy}`);
   }
 

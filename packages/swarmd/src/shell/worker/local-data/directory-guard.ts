@@ -75,6 +75,11 @@ export class DirectoryGuard {
     }
   }
 
+  /** Whether the task is protected, and the managers expect files at the path. */
+  isClaimed(task: Task, path: string): boolean {
+    return path in readClaims(task, taskMarkers.strictDirectoryClaims);
+  }
+
   /** Looks for the first files in the task's directories, for the last time after its exit. Never rejects. */
   async watch(task: Task, exit: Promise<unknown>): Promise<void> {
     const paths = listPaths(task);
@@ -87,6 +92,11 @@ export class DirectoryGuard {
     for (const path of paths) if (!this.localPaths[path]) this.#empty.delete(path);
     // The slot's record may be newer than the last report.
     if (paths.some((path) => path in this.localPaths)) this.#options.changed();
+  }
+
+  /** Makes the next reports describe these paths too. */
+  include(paths: readonly string[]): void {
+    for (const path of paths.filter(isDataPath)) void this.#probe(path);
   }
 
   /** Describes the directories on the host's own disk and the empty ones as they are now, and the others as they were last seen. */

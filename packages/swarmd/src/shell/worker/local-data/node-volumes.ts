@@ -2,8 +2,8 @@
 
 import type { Task } from "@swarmkit/proto/types";
 import { isHeld } from "@swarmkit/spec/local-data";
+import { writesLocalData } from "@swarmkit/spec/local-data-operations";
 import type { Clock } from "../../base/clock.ts";
-import type { Logger } from "../../base/log.ts";
 import { messageOf } from "../../base/message-of.ts";
 import type { OpenRepository } from "../../base/tree-repository.ts";
 import type { DirectLinks } from "../../grpc/direct-links.ts";
@@ -15,6 +15,7 @@ import { AnonymousVolumes } from "./anonymous-volumes.ts";
 import { CopyReporter } from "./copy-reporter.ts";
 import { DirectoryGuard } from "./directory-guard.ts";
 import type { Disk } from "./disk.ts";
+import { EmptiedData, type EmptiedDataOptions } from "./emptied-data.ts";
 import { admitLinkedPaths } from "./linked-writers.ts";
 import { LocalVolumes } from "./local-volumes.ts";
 import { sweepAfterWithdrawal, sweepStaging } from "./staging-sweeper.ts";
@@ -22,7 +23,7 @@ import { takeOverVolumes } from "./take-over.ts";
 import { volumeTarget } from "./volume-connection.ts";
 import { isTrackedVolume } from "./volume-markers.ts";
 
-export interface NodeVolumesOptions {
+export interface NodeVolumesOptions extends EmptiedDataOptions {
   readonly engine: VolumeEngine;
   readonly disk: Disk;
   readonly keeper?: VolumeKeeper | undefined;
@@ -32,8 +33,6 @@ export interface NodeVolumesOptions {
   readonly tasks: () => readonly Task[];
   readonly hostname: () => string;
   readonly clock: Clock;
-  readonly log: Logger;
-  readonly signal: AbortSignal;
 }
 
 export interface NodeVolumes {
@@ -45,7 +44,7 @@ export interface NodeVolumes {
 }
 
 export function createNodeVolumes(options: NodeVolumesOptions): NodeVolumes {
-  const { engine, clock, signal } = options;
+  const { engine } = options;
   const volumes: LocalVolumes = new LocalVolumes({
     ...options,
     sweep: (staging, use) =>
@@ -60,8 +59,7 @@ export function createNodeVolumes(options: NodeVolumesOptions): NodeVolumes {
     reports: { report: () => reporter.report(), changed: () => reporter.changed() },
   });
   const { markers } = volumes;
-  const watching = { ...options, changed: () => reporter.changed() };
-  const directories = new DirectoryGuard(watching);
+  const directories = new DirectoryGuard({ ...options, changed: () => reporter.changed() });
   const anonymous = new AnonymousVolumes(volumes, options);
   const reporter: CopyReporter = new CopyReporter({
     ...options,
@@ -69,56 +67,81 @@ export function createNodeVolumes(options: NodeVolumesOptions): NodeVolumes {
     markers,
     directories,
   });
-  /** The held tasks for which the engine has created volumes, until they start. */
-  const unstarted = new Set<string>();
   return {
     target: volumeTarget(volumes, {
       ...options,
       checkFilled: (name) => anonymous.checkFilled(name),
     }),
     reporter,
-    guard: {
-      prepare: (task, callSignal, create, remove) =>
-        markers.prepare(task, callSignal, async (missing) => {
-          await directories.admit(task);
-          if (missing.length === 0 || !isHeld(task)) return create();
-          unstarted.add(task.id);
-          const cleanUp = async (): Promise<void> => {
-            // The container of a task that has started has its logs.
-            if (unstarted.has(task.id)) await remove(signal);
-            for (const name of missing) await markers.removeIfEmpty(name, signal);
-          };
-          // The engine finishes `create` even if it is canceled, so the sweep begins first.
-          void sweepAfterWithdrawal(task.id, missing, cleanUp, options).finally(() =>
-            unstarted.delete(task.id),
-          );
-          return create();
-        }),
-      // The engine's mount event then triggers the report.
-      start: async (task, callSignal) => {
-        await directories.admit(task);
-        await admitLinkedPaths(options, task, callSignal);
-        unstarted.delete(task.id);
-        const kept = await anonymous.admit(task, callSignal);
-        await takeOverVolumes(volumes, kept, callSignal);
-        await markers.start(kept, clock.now(), callSignal);
-        // Until the leader knows of an image's volume, it would replace the task on any node.
-        if (anonymous.listUnknown().some(({ taskId }) => taskId === task.id))
-          await reporter.report().catch((error: unknown) => {
-            const why = `cannot report the volumes of the task's image: ${messageOf(error)}`;
-            throw new ExecutorError("unavailable", why);
-          });
-      },
-      watch: (task, exit) => {
-        void directories.watch(task, exit);
-        void anonymous
-          .watch(task)
-          .then(() => markers.watch(anonymous.withKept(task), exit, watching));
-      },
-      release: (taskId) => anonymous.release(taskId),
-    },
+    guard: createGuard({ volumes, directories, anonymous, reporter }, options),
     changed: (name) => {
       if (name === undefined || isTrackedVolume(name)) reporter.changed();
     },
+  };
+}
+
+interface Parts {
+  readonly volumes: LocalVolumes;
+  readonly directories: DirectoryGuard;
+  readonly anonymous: AnonymousVolumes;
+  readonly reporter: CopyReporter;
+}
+
+function createGuard(parts: Parts, options: NodeVolumesOptions): VolumeGuard {
+  const { anonymous, directories, reporter, volumes } = parts;
+  const { clock, signal } = options;
+  const { markers } = volumes;
+  const emptied = new EmptiedData(parts, options);
+  const lookAgain = (task: Task): void => {
+    const kept = anonymous.withKept(task);
+    void emptied.note(kept);
+    if (writesLocalData(kept.spec)) reporter.changed();
+  };
+  /** The held tasks for which the engine has created volumes, until they start. */
+  const unstarted = new Set<string>();
+  return {
+    prepare: (task, callSignal, create, remove) =>
+      markers.prepare(task, callSignal, async (missing) => {
+        await directories.admit(task);
+        await emptied.admit(task);
+        if (missing.length === 0 || !isHeld(task)) return create();
+        unstarted.add(task.id);
+        const cleanUp = async (): Promise<void> => {
+          // The container of a task that has started has its logs.
+          if (unstarted.has(task.id)) await remove(signal);
+          for (const name of missing) await markers.removeIfEmpty(name, signal);
+        };
+        // The engine finishes `create` even if it is canceled, so the sweep begins first.
+        void sweepAfterWithdrawal(task.id, missing, cleanUp, options).finally(() =>
+          unstarted.delete(task.id),
+        );
+        return create();
+      }),
+    // The engine's mount event then triggers the report.
+    start: async (task, callSignal) => {
+      await directories.admit(task);
+      await admitLinkedPaths(options, task, callSignal);
+      unstarted.delete(task.id);
+      const kept = await anonymous.admit(task, callSignal);
+      await emptied.admit(kept);
+      await takeOverVolumes(volumes, kept, callSignal);
+      await markers.start(kept, clock.now(), callSignal);
+      await emptied.note(kept, { isStarting: true });
+      // Until the leader knows of an image's volume, it would replace the task on any node.
+      if (anonymous.listUnknown().some(({ taskId }) => taskId === task.id))
+        await reporter.report().catch((error: unknown) => {
+          const why = `cannot report the volumes of the task's image: ${messageOf(error)}`;
+          throw new ExecutorError("unavailable", why);
+        });
+    },
+    watch: (task, exit) => {
+      void directories.watch(task, exit);
+      const watching = { clock, changed: () => lookAgain(task) };
+      void anonymous
+        .watch(task)
+        .then(() => markers.watch(anonymous.withKept(task), exit, watching));
+    },
+    stopped: lookAgain,
+    release: (taskId) => anonymous.release(taskId),
   };
 }

@@ -137,9 +137,9 @@ export class VolumeMarkers {
     const watching = mounts
       .filter((it) => it.isWritable)
       .map(async ({ name }) => {
-        const volume = await this.#engine.findVolume(name);
-        if (volume === undefined || !isPlain(volume)) return;
-        await pollDuring(exit, options, async () => !(await this.#isEmpty(volume.Mountpoint)));
+        const found = await this.findPlain(name);
+        if (found === undefined) return;
+        await pollDuring(exit, options, async () => !(await this.#isEmpty(found.directory)));
         options.changed();
       });
     await Promise.allSettled(watching);
@@ -170,6 +170,17 @@ export class VolumeMarkers {
       const volume = await this.#engine.findVolume(name, signal);
       return { marker: await read(this.#disk, volume), directory: volume?.Mountpoint ?? "" };
     });
+  }
+
+  /** Returns undefined unless the volume's directory shows its files. */
+  async findPlain(
+    name: string,
+    signal?: AbortSignal,
+  ): Promise<{ marker: CopyMarker; directory: string } | undefined> {
+    if (!isTrackedVolume(name) || !(await this.#disk.keepsMarkers(this.#engine))) return undefined;
+    const volume = await this.#engine.findVolume(name, signal);
+    if (volume === undefined || !isPlain(volume)) return undefined;
+    return { marker: await read(this.#disk, volume), directory: volume.Mountpoint };
   }
 
   /** Stores and returns what `decide` makes of the marker. A volume that does not exist has a blank one. */
