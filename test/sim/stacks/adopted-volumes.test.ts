@@ -21,6 +21,12 @@ test("an adopted anonymous volume stays with its service, and only its stack may
     const { exitCode, stderr } = await world.run({ line: "stack rm shop", user: shop });
     expect([exitCode, stderr]).toEqual([0, expect.stringContaining(`true, name: ${name}`)]);
   }
+  await world.deploy("shop", { web: {} }, shop);
+  const declined = await world.run({ line: "stack rm shop", user: shop, answer: false });
+  expect([sources(), declined.stderr]).toEqual([[name], expect.stringContaining("empty /state")]);
+  const detached = await world.run({ line: "stack rm --detach shop", user: shop });
+  expect(detached.stderr).toContain("mount 'shop_web-state:/state'");
+  await world.wait(10_000);
   const named = { app: { volumes: ["kept:/state"] } };
   const volumes = { kept: { external: true, name } };
   await expect(world.deploy("bank", named, bank, { volumes })).rejects.toThrow(name);

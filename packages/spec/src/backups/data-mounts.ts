@@ -1,10 +1,8 @@
 // Says which of a service's mounts its backups are meant to have. It needs only the spec, so clients use it too.
 import type { Mount, ServiceSpec } from "@swarmkit/proto/types";
 import { hostPathOf } from "../local-data/directories.ts";
-import { serviceOfKeptVolume } from "../local-data/kept-mounts.ts";
-import { isSystemPath } from "../local-data/local-volumes.ts";
+import { isAnonymousSource, isSystemPath } from "../local-data/local-volumes.ts";
 import { roleOf } from "../local-data/protection.ts";
-import { anonymousVolumeName } from "../local-data/volume-mounts.ts";
 import { splitMark } from "../pods/members.ts";
 import { backupExcludePolicy } from "../policies/backup-policies.ts";
 import { normalizeTarget } from "../policies/data-policies.ts";
@@ -31,13 +29,7 @@ export function isExcluded(spec: Labeled, target: string): boolean {
   return readPolicy(backupExcludePolicy, spec).includes(toContainerPath(target));
 }
 
-/** Includes the sources of kept and adopted anonymous volumes. */
-export function isAnonymousSource(source: string): boolean {
-  const name = source.replace("{{.Task.Slot}}", "1");
-  return name === "" || anonymousVolumeName.test(name) || serviceOfKeptVolume(name) !== undefined;
-}
-
-/** Users know an anonymous volume only by its path in the container. */
+/** Users know an anonymous volume only by its path in the container, even if it is kept or adopted. */
 export function nameMount({ source, target }: Pick<Mount, "source" | "target">): string {
   return isAnonymousSource(source) ? `the anonymous volume at ${toContainerPath(target)}` : source;
 }

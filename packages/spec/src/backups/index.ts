@@ -18,7 +18,6 @@ export { supportsBackups } from "../policies/mixed-managers.ts";
 export { describeCheckChange, describeRestoreChange, describeStatusChange } from "./changes.ts";
 export { type CheckRecord, checkPhases, checkRecords, dataPartCount, newCheck } from "./checks.ts";
 export {
-  isAnonymousSource,
   isExcluded,
   listWritableMounts,
   nameMount,

@@ -2,6 +2,7 @@
 import type { ClusterSpec, Mount, ServiceSpec, TaskSpec } from "@swarmkit/proto/types";
 import { readLabel } from "../labels.ts";
 import { nameSome } from "../parse/name-some.ts";
+import { splitMark } from "../pods/members.ts";
 import { backupPolicy } from "../policies/backup-policies.ts";
 import { defaultStickyVolumesPolicy } from "../policies/cluster-policies.ts";
 import { protectDataRow, readSetting } from "../policies/defaults.ts";
@@ -131,5 +132,14 @@ export function replaceAfterMs(spec: ServiceSpec, cluster?: ClusterSpec): number
 export function nameVolumes({ task }: { readonly task: TaskSpec }): string {
   const written = localVolumesOf(task);
   const names = written.length > 0 ? written : readOnlyVolumesOf(task);
-  return `${names.length === 1 ? "volume" : "volumes"} ${nameSome(names)}`;
+  const shown = names.map((name) => {
+    const { target = "" } = task.container?.mounts.find(({ source }) => source === name) ?? {};
+    return isAnonymousSource(name) ? `${splitMark(target)[1]} (anonymous)` : name;
+  });
+  return `${names.length === 1 ? "volume" : "volumes"} ${nameSome(shown)}`;
+}
+
+/** Whether the engine or the leader has named the volume, which the user therefore knows only by its path. */
+export function isAnonymousSource(source: string): boolean {
+  return /^$|^[0-9a-f]{64}$|^[\w-]+-anon\..*\.[0-9a-f]{8}$/.test(source);
 }

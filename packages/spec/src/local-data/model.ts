@@ -55,7 +55,7 @@ export {
   type Mounting,
 } from "./displaced.ts";
 export { findLeftPath } from "./left-data.ts";
-export { isScratchPath, listDataMounts } from "./local-volumes.ts";
+export { isAnonymousSource, isScratchPath, listDataMounts } from "./local-volumes.ts";
 export { listDataOn } from "./node-data.ts";
 export { findOutdatedHosts, listOldCopies, type OldCopy } from "./old-copies.ts";
 export { listPathPeers } from "./path-peers.ts";

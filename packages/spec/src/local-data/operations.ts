@@ -12,6 +12,7 @@ export {
   containerName,
   formatProjectRequest,
   isActive,
+  isAdoptedMount,
   listAdoptedVolumes,
   type OwnFiles,
   type ProjectOperation,

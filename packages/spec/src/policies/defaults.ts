@@ -37,7 +37,7 @@ export const protectDataRow: DefaultsRow<boolean> = {
     },
     {
       safe: "Anonymous volumes and an image's VOLUME stay with their replica",
-      docker: "Anonymous volumes start empty with every task",
+      docker: "Anonymous volumes start empty with every task, except those that are kept already",
     },
     {
       safe: "A service starts on the node that has files at its absolute paths",
@@ -45,7 +45,7 @@ export const protectDataRow: DefaultsRow<boolean> = {
     },
     {
       safe: "A change that takes data away or adds a writer needs your consent",
-      docker: "Such a change proceeds with a warning, unless it would destroy data",
+      docker: "A change that risks data proceeds with a warning, unless it would destroy data",
     },
     {
       safe: "A backup saves every writable mount",

@@ -33,6 +33,8 @@ import {
 } from "../local-data/task-moves.ts";
 import { formatShellLine } from "../parse/index.ts";
 import { adviseOnReason, hasReason } from "../placement/reasons.ts";
+import { readPolicy } from "../policies/policy.ts";
+import { stickyVolumesPolicy } from "../policies/service-policies.ts";
 import { writerObstacles } from "../records/one-offs.ts";
 import { isGlobal } from "../service-mode.ts";
 import { nodeName } from "../text/names.ts";
@@ -48,7 +50,7 @@ export function explainAwaitedNode(task: Task, siblings: readonly Task[] = []): 
     return {
       why,
       remedy:
-        "check that the node can reach a manager; if it goes down, only a service with --sticky-volumes keeps waiting",
+        "check that the node can reach a manager; if it goes down, only a service with protected data or --sticky-volumes keeps waiting",
     };
   if (err.endsWith(movingObstacle)) return { why, remedy: "wait for the move to finish" };
   if (err.endsWith(writerObstacles.awaited))
@@ -237,9 +239,10 @@ export function explainKeptTask(
       },
     ];
   if (!isDelayed && listDataMounts(service.spec).length === 0) return [];
-  const flag =
-    isDelayed && !hasStickyVolumes(service.spec) ? "--replace-after" : "--sticky-volumes";
-  const cause = isDelayed ? `the service has ${flag}` : "its data is there";
+  const isStated = readPolicy(stickyVolumesPolicy, service.spec);
+  const hasFlag = isDelayed && (isStated || !hasStickyVolumes(service.spec));
+  const flag = isStated ? "--sticky-volumes" : "--replace-after";
+  const cause = hasFlag ? `the service has ${flag}` : "its data is there";
   return [
     {
       why: `it waits for ${nodeName(node)} because ${cause}`,

@@ -1,7 +1,8 @@
 // Describes what a change of the swarm's defaults means for its services.
 
 import type { Cluster, ClusterSpec, Service } from "@swarmkit/proto/types";
-import { isSticky, keepsAnonymousVolumes } from "@swarmkit/spec/data-model";
+import { bindingsOf, isSticky, keepsAnonymousVolumes, userOfSlot } from "@swarmkit/spec/data-model";
+import { isOnShare } from "@swarmkit/spec/directories";
 import { addKeptMounts } from "@swarmkit/spec/kept-mounts";
 import {
   type Defaults,
@@ -44,9 +45,9 @@ export function describeSwitch(
     return task === spec.task ? [] : { ...service, spec: { ...spec, task } };
   });
   const amended = new Map(anonymous.map((it) => [it.id, it]));
-  const waiting = services.filter(
-    (it) => isSticky(before, it) !== isSticky(after, amended.get(it.id) ?? it),
-  );
+  const waiting = services
+    .filter((it) => isSticky(before, it) !== isSticky(after, amended.get(it.id) ?? it))
+    .filter((it) => defaults === "safe" || !writesOnlyToShares(before, it));
   const placement =
     defaults === "safe"
       ? "Services that will wait for the node with their data, instead of failing over"
@@ -74,6 +75,12 @@ export function describeOverride(spec: ClusterSpec): string {
   const isOff = showPolicy(defaultStickyVolumesPolicy, spec) === "false";
   if (!isOff || readPolicy(defaultsPolicy, spec) !== "safe") return "";
   return "Warning: the swarm's --sticky-volumes=false has no effect with safe defaults; to let a service start without its data, run 'swarmctl service update SERVICE --sticky-volumes=false'\n";
+}
+
+function writesOnlyToShares(state: SwarmState, service: Service): boolean {
+  return bindingsOf(state, userOfSlot(state, service, 1))
+    .filter(({ isWritable, role }) => isWritable && role !== "scratch")
+    .every(({ directory }) => isOnShare(directory));
 }
 
 function listServices(title: string, services: readonly Service[]): string {

@@ -18,6 +18,7 @@ import {
   type Replacement,
   toTarget,
 } from "../../operations/local-data/discarded-volumes.ts";
+import { describeNewWaits } from "../../stack/check/describe-waits.ts";
 import type { Prepared } from "../../stack/check/plan-and-check.ts";
 import type { StackPlan } from "../../stack/plan/plan.ts";
 
@@ -65,6 +66,7 @@ export async function findNewImageVolumes(
     context,
     specs.map(({ annotations }) => annotations.name),
   );
+  context.tell(describeNewWaits(specs, before.keeping, after.keeping));
   return specs.flatMap((spec) => {
     const { name } = spec.annotations;
     const listTargets = (volumes: Sample["volumes"]): readonly string[] =>

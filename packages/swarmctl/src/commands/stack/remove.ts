@@ -9,7 +9,7 @@ import {
   defineCommand,
   type FlagRecords,
 } from "../../operations/command/define-command.ts";
-import { releaseNames } from "../../stack/adopt/release-names.ts";
+import { prepareRelease } from "../../stack/adopt/release-names.ts";
 import { DeploymentLease } from "../../stack/apply/deployment-lease.ts";
 import { removeParts } from "../../stack/apply/remove-parts.ts";
 import { removeStackHistory } from "../../stack/history/stack-history.ts";
@@ -35,10 +35,11 @@ export const stackRemove: AnyCommand = defineCommand<Flags>({
     const parts = await findParts(context, [...new Set(names)], present);
     const removals = [...parts.values()].flat();
     await checkRemovals(context, removals);
+    const releases: (() => Promise<void>)[] = [];
+    for (const stack of parts.keys()) releases.push(await prepareRelease(context, stack, present));
     if (removals.length > 0 && flags.yes !== true) await confirmRemoval(context, names);
     await removeStacks(context, parts, flags.detach !== true);
-    if (flags.detach !== true)
-      for (const stack of parts.keys()) await releaseNames(context, stack, present);
+    if (flags.detach !== true) for (const release of releases) await release();
     for (const [stack, removed] of parts) {
       const services = removed.filter(({ kind }) => kind === "service").map(({ name }) => name);
       await adviseRestore(context, stack, services);

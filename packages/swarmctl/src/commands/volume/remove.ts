@@ -1,6 +1,6 @@
 import type { Node } from "@swarmkit/proto/types";
 import { isTerminal } from "@swarmkit/spec";
-import { findCopy, findVolumeLoss, successorsOf } from "@swarmkit/spec/data-model";
+import { findCopy, findVolumeLoss, successorsOf, toData } from "@swarmkit/spec/data-model";
 import {
   containerName,
   findBindWriters,
@@ -39,6 +39,13 @@ export const volumeRemove: AnyCommand = defineCommand<Flags>({
   },
   async run(context, { names, flags: { force = false, node } }) {
     await removeEach(context, names, async (wanted) => {
+      if (toData(wanted).kind === "path")
+        throw new CliError("failed", {
+          what: `cannot remove ${wanted}`,
+          why: "it is a host directory, which the swarm never deletes",
+          remedy:
+            "if 'swarmctl volume ls --old' lists it and you do not need its files, delete it on the node that is listed",
+        });
       if (node !== undefined) return await removeLocalVolume(context, wanted, node, force);
       const { id: volumeId } = await findVolume(context, wanted).catch(suggestNode);
       await context.client.call("RemoveVolume", { volumeId, force });

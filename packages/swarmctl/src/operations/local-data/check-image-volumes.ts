@@ -2,7 +2,9 @@
 
 import type { Finding, Node, ServiceSpec, Task } from "@swarmkit/proto/types";
 import { isWanted } from "@swarmkit/spec";
-import { isTemplated, localVolumesOf } from "@swarmkit/spec/local-data";
+import { isWithin } from "@swarmkit/spec/directories";
+import { isKeptMount, keptOriginOf, pathKeyOf } from "@swarmkit/spec/kept-mounts";
+import { isLocalVolume, isTemplated, localVolumesOf } from "@swarmkit/spec/local-data";
 import {
   containerName,
   describePath,
@@ -14,6 +16,7 @@ import {
   volumeNamesOf,
 } from "@swarmkit/spec/local-data-operations";
 import { formatShellLine } from "@swarmkit/spec/parse";
+import { splitMark } from "@swarmkit/spec/pods";
 import { placeName } from "@swarmkit/spec/problems";
 import { CliError } from "../../base/errors.ts";
 import { nameSome } from "../../format/names.ts";
@@ -99,15 +102,33 @@ export async function findNestedVolumes(
   const sample = await sampleImageVolumes(context, names).catch(() => undefined);
   const nested = (sample?.volumes ?? []).filter(({ outerVolume }) => outerVolume !== undefined);
   // The tasks of a service have the same image and mounts.
-  return nested
+  const lost = nested
     .filter(({ task }) => task === nested.find((it) => it.task.serviceId === task.serviceId)?.task)
     .map((volume) => toFinding(describeTask(volume.task), volume));
+  const keeping = new Map(sample?.keeping.map((task) => [task.serviceId, task]));
+  return [...lost, ...[...keeping.values()].flatMap(findKeptInside)];
+}
+
+/** Such files are safe, but they follow the service's name, and the user expects them to follow the volume. */
+function findKeptInside({ serviceAnnotations: { name }, spec }: Task): readonly Finding[] {
+  const mounts = spec.container?.mounts ?? [];
+  const named = mounts.filter((it) => isLocalVolume(it) && !isKeptMount(it) && !it.readonly);
+  return mounts.flatMap((inner) => {
+    const outer = named.find(({ target }) => isWithin(inner.target, pathKeyOf(target)));
+    if (outer === undefined || keptOriginOf(inner) !== "image") return [];
+    const path = describePath(...splitMark(inner.target));
+    const reason = `the files of ${name} in ${path} are not in volume ${outer.source}, but in an anonymous volume that the image declares, which only a service of this name gets`;
+    const remedy = "mount a new named volume at exactly that path, which gets the files";
+    return toWarning("nested-volume", name, reason, remedy);
+  });
 }
 
 export interface Sample {
   readonly volumes: readonly ImageVolume[];
   /** The tasks whose node did not answer. */
   readonly unasked: readonly Task[];
+  /** The tasks whose specs show their images' volumes, because they keep them. */
+  readonly keeping: readonly Task[];
 }
 
 /** Examines the named services' running tasks. */
@@ -119,7 +140,7 @@ export async function sampleImageVolumes(
   const running = names.length === 0 ? [] : await listRunningTasks(context, names);
   const tasks = running.filter((task) => selection?.isThorough || !keepsVolumes(task));
   const samples = [...Map.groupBy(tasks, ({ nodeId }) => nodeId)].map(
-    async ([nodeId, own]): Promise<Sample> => {
+    async ([nodeId, own]): Promise<Omit<Sample, "keeping">> => {
       try {
         const listed = await listRunningContainers(context, nodeId);
         return { volumes: selectImageVolumes(own, listed, selection), unasked: [] };
@@ -130,7 +151,11 @@ export async function sampleImageVolumes(
     },
   );
   const all = await Promise.all(samples);
-  return { volumes: all.flatMap((it) => it.volumes), unasked: all.flatMap((it) => it.unasked) };
+  return {
+    volumes: all.flatMap((it) => it.volumes),
+    unasked: all.flatMap((it) => it.unasked),
+    keeping: running.filter(keepsVolumes),
+  };
 }
 
 export function toUnaskedWarning(service: string): Finding {

@@ -28,6 +28,8 @@ export interface Progress {
   readonly instances: Instances | undefined;
   /** All tasks by slot, or by node for a global service. */
   readonly places: TasksByPlace;
+  /** Says which node or choice the rollout waits for. */
+  readonly obstacle?: string | undefined;
 }
 
 /** Maximum number of lines remembered for deduplication. */
@@ -68,7 +70,8 @@ export class Rollout {
     });
     const verdict = this.#stranded.judge(view, judged, nowMs, awaitsOthers);
     const places = Map.groupBy(tasks, placeOf);
-    return { verdict, instances, places, events: this.#takeEvents(view, places) };
+    const { obstacle } = this.#stranded;
+    return { verdict, instances, obstacle, places, events: this.#takeEvents(view, places) };
   }
 
   #noteStarts(tasks: readonly Task[], nowMs: number): void {

@@ -19,7 +19,7 @@ import {
   placeName,
 } from "@swarmkit/spec/problems";
 import { findHoldReason } from "@swarmkit/spec/releases";
-import { nodeName } from "../../format/names.ts";
+import { nodeName, serviceName } from "../../format/names.ts";
 import type { Verdict } from "./judge.ts";
 import type { ServiceView } from "./service-view.ts";
 
@@ -31,20 +31,24 @@ const healthIntervalMs = 30_000;
 export class StrandedTasks {
   /** When the wait ends, by task ID. The empty ID stands for a global service. */
   #deadlines: ReadonlyMap<string, number> = new Map();
+  /** Why the last verdict waits for a node or for a choice. */
+  obstacle: string | undefined;
 
   judge(view: ServiceView, verdict: Verdict, nowMs: number, awaitsOthers: boolean): Verdict {
     const { service } = view;
     const known = this.#deadlines;
     const deadlines = new Map<string, number>();
     this.#deadlines = deadlines;
+    this.obstacle = undefined;
     // A global service has no tasks for the nodes that are down, so it looks complete.
     const nowhere =
       verdict.kind === "done" && service?.spec.global !== undefined
         ? findDownNodes(view.nodes, service.spec.task)
         : undefined;
-    if (nowhere !== undefined) {
+    if (service !== undefined && nowhere !== undefined) {
       const checkAtMs = known.get("") ?? nowMs + graceMs;
       deadlines.set("", checkAtMs);
+      this.obstacle = `${serviceName(service)} ${nowhere}`;
       return nowMs < checkAtMs
         ? { kind: "under-way", checkAtMs }
         : { kind: "stranded", why: `it ${nowhere}` };
@@ -67,6 +71,7 @@ export class StrandedTasks {
       if (nowMs >= deadlineMs || awaitsChoice(task))
         return { kind: obstacle ? "stranded" : "unhealthy", why, ...(remedy && { remedy }) };
       deadlines.set(task.id, deadlineMs);
+      if (obstacle) this.obstacle ??= why;
       checkAtMs = Math.min(checkAtMs, deadlineMs);
     }
     return deadlines.size === 0 ? verdict : { kind: "under-way", checkAtMs };

@@ -2,6 +2,7 @@ import type { Service } from "@swarmkit/proto/types";
 import { isCronJob } from "@swarmkit/spec/releases";
 import type { NamesById } from "../../format/names.ts";
 import { describeNextRun } from "../../format/next-run.ts";
+import { toPrintable } from "../../format/printable.ts";
 import { formatCounts, formatLive } from "../../format/rollout.ts";
 import type { CommandContext } from "../command/context.ts";
 import { LiveArea } from "../live-area.ts";
@@ -27,6 +28,7 @@ export class RolloutOutput {
   #lasting: string[] = [];
   #frameDueMs = Infinity;
   #isHinted = false;
+  readonly #warned = new Set<string>();
 
   constructor(
     context: CommandContext,
@@ -50,8 +52,11 @@ export class RolloutOutput {
   }
 
   /** Prints new task events. On a terminal, only problems are printed, with the next frame. */
-  report({ events }: Progress): void {
-    if (this.#options.isQuiet) return;
+  report({ events, obstacle, verdict }: Progress): void {
+    if (this.#options.isQuiet) {
+      if (verdict.kind === "under-way" && obstacle !== undefined) this.#warnOnce(obstacle);
+      return;
+    }
     const shown = this.#live === undefined ? events : events.filter(({ isProblem }) => isProblem);
     this.#print([...shown.map(({ text }) => text), ...this.#takeHint(events)]);
   }
@@ -79,6 +84,12 @@ export class RolloutOutput {
   /** Clears the live area. */
   finish(): void {
     if (!this.#options.isQuiet) this.#flush([]);
+  }
+
+  /** Such a wait is no progress, and would look like a command that hangs. */
+  #warnOnce(obstacle: string): void {
+    if (!this.#warned.has(obstacle)) this.#context.tell(`Warning: ${toPrintable(obstacle)}\n`);
+    this.#warned.add(obstacle);
   }
 
   #print(lines: readonly string[]): void {

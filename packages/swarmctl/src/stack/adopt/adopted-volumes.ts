@@ -38,7 +38,7 @@ export async function keepAdoptedVolumes(
     problems.warn(undefined, {
       what: `the data of ${service} at ${path} is no longer used`,
       why: "it is in an anonymous volume, and that service is not in the files",
-      remedy: `if you have renamed the service, ${adviseName(name, path)}; otherwise, delete it with 'swarmctl volume rm ${name}'`,
+      remedy: `if you have renamed the service, ${adviseName({ name, path, service })}; otherwise, delete it with 'swarmctl volume rm ${name}'`,
     });
   }
   return { ...stack, services };
@@ -104,6 +104,8 @@ function withVolume(
   };
 }
 
-function adviseName(name: string, path: string): string {
-  return `mount 'kept:${path}' and declare 'volumes: {kept: {external: true, name: ${name}}}'`;
+/** Each volume gets its own key, because one file may have to declare several. */
+export function adviseName({ name, path, service }: AdoptedVolume): string {
+  const key = `${service}${path}`.replace(/\W+/g, "-");
+  return `mount '${key}:${path}' and declare 'volumes: {${key}: {external: true, name: ${name}}}'`;
 }

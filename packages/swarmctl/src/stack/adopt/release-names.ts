@@ -2,7 +2,14 @@
 
 import { currentOf, listLeftCopies } from "@swarmkit/spec/data-model";
 import { toHostName } from "@swarmkit/spec/directories";
-import { formatProjectRequest, listAdoptedVolumes } from "@swarmkit/spec/local-data-operations";
+import { isKeptMount } from "@swarmkit/spec/kept-mounts";
+import { slotOfService, toVolumeMount } from "@swarmkit/spec/local-data";
+import {
+  formatProjectRequest,
+  isAdoptedMount,
+  listAdoptedVolumes,
+} from "@swarmkit/spec/local-data-operations";
+import { listWriters } from "@swarmkit/spec/pods";
 import { inTurns } from "../../base/in-turns.ts";
 import { ignoring } from "../../client/rpc-error.ts";
 import { askEngine } from "../../operations/ask-engine.ts";
@@ -12,23 +19,34 @@ import { readLocalData } from "../../operations/local-data/requests.ts";
 import { hasEngine } from "../../operations/node/engine-nodes.ts";
 import { printFindings } from "../../operations/print-findings.ts";
 import { ofStack, type Present } from "../present.ts";
+import { adviseName } from "./adopted-volumes.ts";
 
 const askedAtOnceMax = 30;
 /** A busy engine takes seconds to remove each container. */
 const answerMsMax = 15_000;
 
-export async function releaseNames(
+/** Says which data Compose would lack, while the user can still keep the stack. Returns the step that follows its removal. */
+export async function prepareRelease(
   context: CommandContext,
   stack: string,
   before: Present,
-): Promise<void> {
+): Promise<() => Promise<void>> {
   // A node reserves names for any data, even in a directory such as /tmp for which no task waits.
   const mounts = ofStack(before.services, stack).flatMap(
     ({ spec }) => spec.task.container?.mounts ?? [],
   );
-  if (mounts.every((it) => it.readonly)) return;
-  warnOfAdoptedVolumes(context, stack, before);
+  if (mounts.every((it) => it.readonly)) return async () => undefined;
+  warnOfAnonymousVolumes(context, stack, before);
   const blocked = await warnOfOldCopies(context, stack);
+  return () => releaseNames(context, stack, before, blocked);
+}
+
+async function releaseNames(
+  context: CommandContext,
+  stack: string,
+  before: Present,
+  blocked: readonly string[],
+): Promise<void> {
   if (((await identifyUser(context))?.grant?.role ?? "admin") !== "admin") return;
   const nodes = before.nodes
     .filter((node) => hasEngine(node) && node.status.state === "READY")
@@ -43,12 +61,21 @@ export async function releaseNames(
   );
 }
 
-/** Compose has forgotten the anonymous volumes of the containers that the stack has replaced. */
-function warnOfAdoptedVolumes(context: CommandContext, stack: string, before: Present): void {
-  const volumes = ofStack(before.services, stack).flatMap(({ spec }) => listAdoptedVolumes(spec));
-  const warnings = volumes.map(({ name, path, service }) => ({
-    reason: `Compose would start ${service} with an empty ${path}, because its files are in an anonymous volume`,
-    remedy: `before you return to Compose, mount 'kept:${path}' and declare 'volumes: {kept: {external: true, name: ${name}}}'`,
+/** Compose finds an anonymous volume only through its own container. A stack that has never been a project needs no warning. */
+function warnOfAnonymousVolumes(context: CommandContext, stack: string, present: Present): void {
+  const services = ofStack(present.services, stack);
+  if (services.every(({ spec }) => listAdoptedVolumes(spec).length === 0)) return;
+  const volumes = services.flatMap((service) =>
+    listWriters(service.spec)
+      .filter(({ mount }) => isAdoptedMount(mount) || isKeptMount(mount))
+      .map(({ mount: { source, target }, name: owner }) => {
+        const name = toVolumeMount(source, true, slotOfService(service, 1))?.name ?? source;
+        return { name, path: target, service: owner };
+      }),
+  );
+  const warnings = volumes.map((volume) => ({
+    reason: `Compose would start ${volume.service} with an empty ${volume.path}, because its files are in an anonymous volume`,
+    remedy: `before you return to Compose, ${adviseName(volume)}`,
   }));
   printFindings(context, warnings);
 }

@@ -1,14 +1,18 @@
 // Tells which of a stack's services have no failover, because their data is protected.
 
-import type { ClusterSpec, Mount, ServiceSpec } from "@swarmkit/proto/types";
+import type { ClusterSpec, Mount, ServiceSpec, Task } from "@swarmkit/proto/types";
+import { listWritableMounts } from "@swarmkit/spec/backups";
 import { listDataMounts, roleOf } from "@swarmkit/spec/data-model";
 import { mountRolesPolicy } from "@swarmkit/spec/data-policies";
 import { protectDataRow, readSetting } from "@swarmkit/spec/defaults";
 import { declinesStickyVolumes } from "@swarmkit/spec/directories";
+import { hasMarkedMounts } from "@swarmkit/spec/kept-mounts";
 import { isCronJob } from "@swarmkit/spec/releases";
 import { toPrintable } from "@swarmkit/spec/text";
 import type { StackPlan } from "../plan/plan.ts";
 import { toPlannedSpec } from "../plan/service-plan.ts";
+
+const markAdvice = `To mark a mount as disposable, or as storage that the hosts share, add '${mountRolesPolicy.label}: /cache=scratch,/uploads=shared' to deploy.labels`;
 
 export function describeWaits({ services }: StackPlan, cluster: ClusterSpec | undefined): string {
   const waiting = services.filter((step) => listTies(toPlannedSpec(step), cluster).length > 0);
@@ -20,7 +24,24 @@ export function describeWaits({ services }: StackPlan, cluster: ClusterSpec | un
     );
     return `${step.wanted.key}${mayBeShare ? " (unless it is on a share)" : ""}`;
   });
-  return `Note: if the host with their data fails, these services wait for it: ${toPrintable(names.join(", "))}. To mark a mount as disposable, or as storage that the hosts share, add '${mountRolesPolicy.label}: /cache=scratch,/uploads=shared' to deploy.labels\n`;
+  return `Note: if the host with their data fails, these services wait for it: ${toPrintable(names.join(", "))}. ${markAdvice}\n`;
+}
+
+/** Names the services that the plan could not, because only their nodes know their images' volumes. */
+export function describeNewWaits(
+  planned: readonly ServiceSpec[],
+  before: readonly Task[],
+  after: readonly Task[],
+): string {
+  const keepsAny = (tasks: readonly Task[], name: string): boolean =>
+    tasks.some((it) => it.serviceAnnotations.name === name && hasMarkedMounts(it.spec));
+  const names = planned
+    .filter((spec) => spec.replicated && !declinesStickyVolumes(spec.annotations))
+    .filter((spec) => listWritableMounts(spec).length === 0)
+    .map(({ annotations }) => annotations.name)
+    .filter((name) => keepsAny(after, name) && !keepsAny(before, name));
+  if (names.length === 0) return "";
+  return `Note: these services have data in a VOLUME of their image, and wait for its host if that fails: ${toPrintable(names.join(", "))}. ${markAdvice}\n`;
 }
 
 /** The leader turns the anonymous volumes into named ones. */

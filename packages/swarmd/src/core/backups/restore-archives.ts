@@ -1,10 +1,11 @@
 // Pairs a replica's archives with the mounts that it has now, and names what has no counterpart.
 
 import type { BackupFile } from "@swarmkit/proto/types";
-import { isAnonymousSource, nameMount, toContainerPath } from "@swarmkit/spec/backups";
+import { nameMount, toContainerPath } from "@swarmkit/spec/backups";
 import {
   type Binding,
   canKeepVolumes,
+  isAnonymousSource,
   listMounted,
   protectsData,
   userOfSlot,
