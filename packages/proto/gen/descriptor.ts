@@ -2109,7 +2109,8 @@ export const messages: Readonly<Record<string, string>> = {
 2 is_incomplete bool
 3 kept string repeated
 4 released string repeated
-5 stacks bool map`,
+5 stacks bool map
+6 left_paths string repeated`,
   ReportDrainedRequest: `swarmkit.extension.v1.ReportDrainedRequest
 1 task_ids string repeated`,
   ReportDrainedResponse: `swarmkit.extension.v1.ReportDrainedResponse`,
@@ -2168,11 +2169,13 @@ export const messages: Readonly<Record<string, string>> = {
   ResumeRecoveryResponse: `swarmkit.extension.v1.ResumeRecoveryResponse`,
   ResumeUpdateRequest: `swarmkit.extension.v1.ResumeUpdateRequest
 1 service_id string`,
-  RevertCopyRequest: `swarmkit.extension.v1.RevertCopyRequest
+  Revert: `swarmkit.extension.v1.Revert
 1 name string
 2 node_id string
 3 subpath string
 4 target string`,
+  RevertCopyRequest: `swarmkit.extension.v1.RevertCopyRequest
+1 reverts Revert repeated`,
   RevertCopyResponse: `swarmkit.extension.v1.RevertCopyResponse
 1 service string
 2 restore_id string`,

@@ -4284,6 +4284,8 @@ export interface ReportCopiesResponse extends Message {
   readonly released: readonly string[];
   /** Whether each of the request's stacks has a service, or has left an old copy on the node. Older managers leave this empty. */
   readonly stacks: Readonly<Record<string, boolean>>;
+  /** The host directories that a replica has left while they had no files, and that the next report must describe. */
+  readonly leftPaths: readonly string[];
 }
 
 /** Identifies draining tasks. */
@@ -4420,7 +4422,7 @@ export interface ResumeUpdateRequest extends Message {
 }
 
 /** Names an old copy, and the data that it replaces. */
-export interface RevertCopyRequest extends Message {
+export interface Revert extends Message {
   /** A volume's name, or a path of the host. */
   readonly name: string;
   readonly nodeId: string;
@@ -4428,6 +4430,11 @@ export interface RevertCopyRequest extends Message {
   readonly subpath: string;
   /** A volume or a path that a service mounts. */
   readonly target: string;
+}
+
+/** Replaces data of one service, which stops only once. */
+export interface RevertCopyRequest extends Message {
+  readonly reverts: readonly Revert[];
 }
 
 /** Identifies the queued restore. */
@@ -6071,6 +6078,7 @@ export interface MessageTypes {
   readonly ResumeRecoveryRequest: ResumeRecoveryRequest;
   readonly ResumeRecoveryResponse: ResumeRecoveryResponse;
   readonly ResumeUpdateRequest: ResumeUpdateRequest;
+  readonly Revert: Revert;
   readonly RevertCopyRequest: RevertCopyRequest;
   readonly RevertCopyResponse: RevertCopyResponse;
   readonly RevokeJoinTokenRequest: RevokeJoinTokenRequest;

@@ -1,7 +1,10 @@
 // Whatever displaces data leaves an old copy, which `volume ls --old` lists and `volume revert` puts back.
 import { expect, test } from "vitest";
 import { getCodec } from "../../../packages/proto/src/index.ts";
+import { copyKey, copyRecords } from "../../../packages/spec/src/records/index.ts";
+import { succeed } from "../../../packages/swarmd/src/core/lib/outcome.ts";
 import { reportCopies } from "../../../packages/swarmd/src/core/local-data/copy-reports.ts";
+import { removeRecord } from "../../../packages/swarmd/src/core/records/records.ts";
 import { toArchive } from "../node/memory-programs.ts";
 import { backupLabels } from "./backup-hosts.ts";
 import { server } from "./directory-hosts.ts";
@@ -271,4 +274,42 @@ test("a removed stack keeps Compose blocked on the host that has only an old cop
   expect([isBlocked(own), isBlocked(other)]).toEqual([true, false]);
   await hosts.ctl(`volume rm shop_a --node ${own}`);
   expect(isBlocked(own)).toBe(false);
+});
+
+test("several volumes are put back in one stop, without a word about earlier failures", async () => {
+  const hosts = new OldCopyHosts();
+  const node = hosts.node("node-2");
+  const deploy = { labels: backupLabels, placement: { constraints: ["node.hostname==node-2"] } };
+  const db = { image: "db", volumes: ["a:/a", "b:/b"], deploy };
+  const names = ["shop_a", "shop_b"];
+  for (const name of names) node.write(name, first);
+  await hosts.ctl("stack deploy", JSON.stringify({ services: { db }, volumes: { a: {}, b: {} } }));
+  await hosts.enableBackups();
+  for (const name of names) node.write(name, second);
+  hosts.requestRestore("shop_db");
+  await hosts.work(() => hosts.restoreOf("shop_db").phase === "done");
+  hosts.agent("node-2").loseAll();
+  await hosts.wait(20_000);
+  const seen = new Set<string>();
+  const { onStep } = hosts;
+  hosts.onStep = () => {
+    onStep();
+    if (hosts.runningOn.length > 0) seen.add(names.map((it) => node.read(it)?.["file"]).join());
+  };
+  expect(await follow(hosts, hosts.restoreOf("shop_db").notes)).not.toContain("failed");
+  expect([...seen]).toEqual(["first,first", "second,second"]);
+  const ofA = (await hosts.loadOld()).filter((it) => it.copyOf === "shop_a").map((it) => it.name);
+  expect(await hosts.ctl(`volume revert ${ofA.join(" ")}`, "", server, 1)).toContain(
+    "would both replace shop_a",
+  );
+});
+
+test("the date of a moved volume's old copy outlasts its record", async () => {
+  const { hosts, own } = await afterMove();
+  const [{ atMs }] = await hosts.loadOld();
+  await hosts.wait(60_000);
+  const key = copyKey({ name: "data", nodeId: own });
+  hosts.swarm.write((tx) => succeed(removeRecord(tx, copyRecords, key)));
+  await hosts.node(own).report();
+  expect(await hosts.loadOld()).toMatchObject([{ atMs }]);
 });

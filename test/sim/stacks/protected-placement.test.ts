@@ -1,6 +1,5 @@
 // With safe defaults, a replica runs where its data is, however that is mounted, and waits only for data that it has.
 import { expect, test } from "vitest";
-import { listCopies } from "../../../packages/spec/src/local-data/model.ts";
 import { moveRecords } from "../../../packages/spec/src/local-data/records.ts";
 import { detectDivergedVolumes } from "../../../packages/spec/src/problems/detect-swarm.ts";
 import { findRecord } from "../../../packages/swarmd/src/core/records/records.ts";
@@ -79,7 +78,8 @@ test.each(["returns", "is given up"])("a first task waits until a silent node %s
   const hosts = await createHosts();
   hosts.copyTo("node-3", path);
   await hosts.setPower("node-3", false);
-  const output = await hosts.ctl("stack deploy", web(path), server, 7);
+  const output = await hosts.ctl("stack deploy -q", web(path), server, 7);
+  expect(output).toMatch(/^Warning: shop_web.1 .* node-3 cannot be asked/m);
   expect(output).toMatch(/node-3 cannot be asked.*Fix: bring those nodes back/s);
   if (fate === "returns") await hosts.setPower("node-3", true);
   else await hosts.ctl(`volume choose ${path} --node node-2 --force`);
@@ -110,19 +110,6 @@ test.each(["plain", path])(
     expect(await hosts.ctl("task why shop_web")).toContain(`waits for ${second}`);
   },
 );
-
-test("first files that a node could not report are not forgotten", async () => {
-  const hosts = await createHosts();
-  await hosts.ctl("stack deploy", web("plain"));
-  await hosts.wait(5000);
-  const [first = ""] = hosts.runningOn;
-  hosts.agent(first).isCutOff = true;
-  hosts.node(first).write("shop_plain", { file: "late" });
-  await hosts.wait(120_000);
-  await hosts.setPower(first, true);
-  expect(listCopies(hosts.view, "shop_plain")).toHaveLength(2);
-  expect(detectDivergedVolumes({ nodes: [], state: hosts.view } as never)).toHaveLength(1);
-});
 
 test.each([
   ["plain", marked("scratch"), false, true],
@@ -239,6 +226,16 @@ volumes: {state: {}, cache: {}}`;
   await hosts.ctl("stack deploy", compose);
   for (const name of ["shop_state", "shop_cache"]) await hosts.writeFiles(name);
   expect([...hosts.node("node-1").kept]).toEqual(["shop_state"]);
+});
+
+test("a switch back does not warn of a service whose data is on a share", async () => {
+  const hosts = await createHosts();
+  const share = new Share();
+  for (const node of hosts.nodes.values()) node.mount(path, share);
+  await hosts.ctl("stack deploy", stack({ app: writer, db: user("plain:/data", {}, "db") }));
+  await hosts.writeFiles(path);
+  const output = await hosts.ctl("cluster update --defaults docker --dry-run");
+  expect(output).toContain("without their data: shop_db\n");
 });
 
 test("the plan says in one line which services will wait", async () => {

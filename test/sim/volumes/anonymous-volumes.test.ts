@@ -409,3 +409,32 @@ test("a service gains a mount after a named volume has got its files", async () 
   await world.deploy({ db: { ...fromImage, volumes: ["data:/a", "/b"] } });
   expect(world.read()).toEqual(files);
 });
+
+test.each(kinds)(
+  "the volume of $image is no old copy until its successor has the files",
+  async (db) => {
+    const world = new AnonymousWorld();
+    await world.ctl(safe);
+    await world.deploy({ db });
+    const files = world.write("row");
+    await world.deploy({ db: { ...db, volumes: ["data:/a"], scale: 0 } });
+    expect(await world.ctl("volume ls --old")).not.toContain("shop_db");
+    await world.ctl("service create --name other --replicas 2 box");
+    await world.deploy({ db });
+    await world.ctl("service rm other");
+    expect(world.read()).toEqual(files);
+    await world.deploy({ db: { ...db, volumes: ["data:/a"] } });
+    expect(await world.ctl("volume ls --old")).toMatch(/ shop_db:\/a +unmounted/);
+  },
+);
+
+test("a deployment says what only the nodes know about its images' volumes", async () => {
+  const world = new AnonymousWorld();
+  await world.ctl(safe);
+  const services = { cache: fromImage, db: { image: "nested", volumes: ["data:/a"] } };
+  const output = await world.deploy(services);
+  expect(output).toContain("wait for its host if that fails: shop_cache.");
+  expect(output).toContain("the files of shop_db in /a/db are not in volume shop_data");
+  const next = await world.deploy({ ...services, cache: { ...fromImage, user: "al" } });
+  expect(next).not.toContain("wait for its host");
+});

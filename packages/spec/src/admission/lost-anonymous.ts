@@ -3,7 +3,7 @@
 
 import type { Mount, ServiceSpec } from "@swarmkit/proto/types";
 import { mayBeRunning } from "../liveness.ts";
-import { findTakeoverObstacle } from "../local-data/anonymous-volumes.ts";
+import { awaitsFiles, findTakeoverObstacle } from "../local-data/anonymous-volumes.ts";
 import { isAdoptedMount } from "../local-data/compose-projects.ts";
 import { canKeep, isKeptMount, pathKeyOf, takenOverBy } from "../local-data/kept-mounts.ts";
 import { describePath } from "../local-data/left-data.ts";
@@ -66,6 +66,7 @@ export function isAnonymous(mount: Mount): boolean {
 /** Whether the volume that takes the mount's path starts with its files. */
 export function passesFilesOn(mount: Mount, spec: ServiceSpec, proposal: Proposal): boolean {
   const next = findSuccessor(mount, spec);
+  if (next && next.source === takenOverBy(mount)) return awaitsFiles(proposal.state, spec, mount);
   const source = next && takenOverBy(next);
   if (!next || !source || (source !== mount.source && source !== takenOverBy(mount))) return false;
   return findTakeoverObstacle(proposal.state, spec, next, proposal.specs) === undefined;

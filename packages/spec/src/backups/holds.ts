@@ -18,7 +18,7 @@ export function formatVolumeHold(
 ): string {
   return hasFailed
     ? `the restore of ${service} is incomplete; fix the cause that 'swarmctl backup status' shows and run '${formatRestoreCommand(service, scope)}' again; ${offerCancel(service)}`
-    : `waiting for volume ${volume} to be restored from ${scope.oldCopy ? "an old copy" : "a backup"}`;
+    : `waiting for volume ${volume} to be restored from ${scope.reverts?.length ? "an old copy" : "a backup"}`;
 }
 
 export interface RestoreHold {

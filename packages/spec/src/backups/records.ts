@@ -1,6 +1,6 @@
 // The records of backups and restores. The repository has the backups themselves. Times are Unix milliseconds.
 
-import type { Service } from "@swarmkit/proto/types";
+import type { Revert, Service } from "@swarmkit/proto/types";
 import { type Labels, resourceKinds } from "../labels.ts";
 import { json, selectLike, toNumberMap, toStringMap } from "../records/json-fields.ts";
 import { defineRecordKind, phaseOf, type RecordKind } from "../records/record-kind.ts";
@@ -202,12 +202,8 @@ export interface RestoreRecord {
   readonly serviceId: string;
   /** Empty for the service's latest backup. */
   readonly backupId: string;
-  /** For a revert: the old copy that takes the place of a backup, its node, and the directory in it that has the data. */
-  readonly oldCopy: string;
-  readonly oldCopyNodeId: string;
-  readonly subpath: string;
-  /** For a revert: the volume or path that gets the data. */
-  readonly target: string;
+  /** The old copies that take the place of a backup. */
+  readonly reverts: readonly Revert[];
   /** Empty if the leader chooses. */
   readonly nodeId: string;
   /** Empty for the service's own restore command. */
@@ -258,10 +254,7 @@ export const newRestore: RestoreRecord = {
   id: "",
   serviceId: "",
   backupId: "",
-  oldCopy: "",
-  oldCopyNodeId: "",
-  subpath: "",
-  target: "",
+  reverts: [],
   nodeId: "",
   command: "",
   chosenVolumes: [],
@@ -294,6 +287,7 @@ export const restoreRecords: RecordKind<RestoreRecord> = defineRecordKind<Restor
   {
     ...newRestore,
     phase: phaseOf(restorePhases),
+    reverts: json((list) => selectLike(list, { name: "", nodeId: "", subpath: "", target: "" })),
     heldCopies: copiesCodec,
     steps: stepsCodec,
     kept: keptCodec,

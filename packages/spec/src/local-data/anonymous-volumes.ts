@@ -7,6 +7,7 @@ import { hasPreDeployHook } from "../pods/steps.ts";
 import { isCronJob } from "../policies/cron-policies.ts";
 import { listFeatures } from "../policies/mixed-managers.ts";
 import { hasFeature } from "../policies/node-features.ts";
+import { type CopyRecord, isUnusedCopy } from "../records/volume-copies.ts";
 import { ownerIdOf } from "../releases/runs.ts";
 import { isGlobal, isJob } from "../service-mode.ts";
 import { findCluster, type SwarmState } from "../swarm-state.ts";
@@ -49,7 +50,7 @@ export function withKeptMounts(state: SwarmState, spec: ServiceSpec): ServiceSpe
   const given = spec.task.container?.mounts ?? [];
   const earlier = listEarlierMounts(state, spec);
   if (given.length === 0 && earlier.length === 0) return spec;
-  const kept = [...earlier, ...given].filter(isKeptMount);
+  const kept = [...earlier.map((it) => findOrigin(state, spec, it)), ...given].filter(isKeptMount);
   const written = toWrittenMounts(given).map((it) => withTakeover(state, spec, it, earlier));
   const plain = { ...spec, task: withMounts(spec.task, written) };
   const imagePaths = kept.filter((it) => keptOriginOf(it) === "image").map(keyOf);
@@ -76,7 +77,8 @@ export function findTakeoverObstacle(
   if (isGlobal(spec) && volume.isPerSlot) return "a global service has no slots";
   if ((spec.replicated?.replicas ?? 1) > 1 && !volume.isPerSlot)
     return "each replica has its own files, so the volume's name must contain {{.Task.Slot}}";
-  if (hasCopies(state, spec, mount)) return `volume ${mount.source} already has data`;
+  if (listSlotCopies(state, spec, mount).length > 0)
+    return `volume ${mount.source} already has data, if only from a failed update, and the service would start on that`;
   const sharer = others.find(
     (other) =>
       other.annotations.name !== name &&
@@ -95,6 +97,21 @@ export function findTakeoverObstacle(
   return unable && `node ${nodeName(unable)} cannot copy the files`;
 }
 
+/** Whether the mount's volume has yet to get the files of an anonymous one, which therefore still has the data. */
+export function awaitsFiles(state: SwarmState, spec: ServiceSpec, mount: Mount): boolean {
+  if (takenOverBy(mount) === undefined) return false;
+  return listSlotCopies(state, spec, mount).every(
+    (it) => it.presence === "reserved" || isUnusedCopy(it),
+  );
+}
+
+/** A service that drops such a mount again returns to its kept volume. */
+function findOrigin(state: SwarmState, spec: ServiceSpec, mount: Mount): Mount {
+  const source = toKeptSource(spec.annotations.name, mount.target, !spec.global);
+  if (takenOverBy(mount) !== source || !awaitsFiles(state, spec, mount)) return mount;
+  return toKeptMount(toAnonymousMount(mount.target), source, "image");
+}
+
 /** Marks a named volume that takes the path of an anonymous one. The mark stays, because a replica may start much later. */
 function withTakeover(
   state: SwarmState,
@@ -109,7 +126,7 @@ function withTakeover(
     return pending === undefined ? mount : withTakeoverOf(mount, pending);
   const isAnonymous = (isKeptMount(old) || isAdoptedMount(old)) && isWhole(old);
   const source = isAnonymous ? old.source : pending;
-  if (source === undefined || (!isAnonymous && hasCopies(state, spec, old))) return mount;
+  if (source === undefined || (!isAnonymous && !awaitsFiles(state, spec, old))) return mount;
   return findTakeoverObstacle(state, spec, mount) === undefined
     ? withTakeoverOf(mount, source)
     : mount;
@@ -135,11 +152,18 @@ function isWhole(mount: Mount): boolean {
   return !hasDriverSettings(mount) && !mount.volumeOptions?.subpath;
 }
 
-function hasCopies(state: SwarmState, spec: ServiceSpec, { source }: Mount): boolean {
+/** Omits the copies that are gone. */
+function listSlotCopies(
+  state: SwarmState,
+  spec: ServiceSpec,
+  { source }: Mount,
+): readonly CopyRecord[] {
   const slots = listSlotRecords(state, spec.annotations.name).map(({ slot }) => slot);
-  return [1, ...slots].some((slot) => {
+  return [1, ...slots].flatMap((slot) => {
     const volume = toVolumeMount(source, true, slotOfService({ id: "", spec }, slot));
-    return listCopies(state, volume?.name ?? source).some(({ presence }) => presence !== "missing");
+    return listCopies(state, volume?.name ?? source).filter(
+      ({ presence }) => presence !== "missing",
+    );
   });
 }
 

@@ -24,6 +24,8 @@ export interface VolumeInspection {
   readonly bytes?: number;
   /** Whether something has written to the copy since it became outdated. */
   readonly isModified: boolean;
+  /** When the copy became outdated or discarded, in Unix milliseconds. Earlier releases do not say. */
+  readonly supersededAt?: number;
   /** Where containers have an anonymous volume with files inside the request's `outer` volume. */
   readonly nestedPaths?: readonly string[];
   /** The host's `UID.GID` of a container's root. Set with `nestedPaths`. */

@@ -95,6 +95,10 @@ export interface DirectoryRecord extends HostName {
   readonly isUnused?: boolean;
   /** The hosts on whose own disks the slot has left files. */
   readonly formerHostnames: readonly string[];
+  /** The hosts that the slot has left while it had no files there. One that has some after all is a former host too. */
+  readonly unusedOn?: readonly string[];
+  /** Set from the discovery of such files until the user has decided which directory is the data. */
+  readonly isDiverged?: boolean;
 }
 
 /** Begins the identity of a directory on a host's own disk. */
@@ -117,6 +121,8 @@ export const directoryRecords: RecordKind<DirectoryRecord> = defineRecordKind<Di
     localOn: "",
     isUnused: false,
     formerHostnames: [],
+    unusedOn: [],
+    isDiverged: false,
   },
 );
 
@@ -129,7 +135,12 @@ export function isOnShare(record: DirectoryRecord | undefined): boolean {
 }
 
 /** Makes a record accept whichever directory its node reports next. */
-export const unknownDirectory = { identity: "", foundIdentity: "", isUnused: false } as const;
+export const unknownDirectory = {
+  identity: "",
+  foundIdentity: "",
+  isUnused: false,
+  isDiverged: false,
+} as const;
 
 /** Compares two identities from one host, which may have been renamed in between. */
 export function isSameDirectory(one: string, other: string): boolean {

@@ -4,7 +4,7 @@ import type { Resource, Service } from "@swarmkit/proto/types";
 import { isWanted } from "../liveness.ts";
 import { programOf } from "../pods/writers.ts";
 import { isOneOff } from "../records/one-offs.ts";
-import type { CopyRecord } from "../records/volume-copies.ts";
+import { type CopyRecord, isUnusedCopy } from "../records/volume-copies.ts";
 import { inForce, listVersions } from "../releases/in-force.ts";
 import { ownerIdOf } from "../releases/runs.ts";
 import { isGlobal } from "../service-mode.ts";
@@ -12,8 +12,10 @@ import { stackOf } from "../stack/labels.ts";
 import { findResources, type SwarmState } from "../swarm-state.ts";
 import { toMs } from "../text/time.ts";
 import { type Displacement, replacedName } from "./activation.ts";
+import { awaitsFiles } from "./anonymous-volumes.ts";
 import { findDataNode } from "./bindings.ts";
-import { copyOn, reaches } from "./copy-users.ts";
+import { copyOn, reaches, usersOf } from "./copy-users.ts";
+import { isOnNode } from "./current-copies.ts";
 import {
   type Data,
   listMounted,
@@ -21,6 +23,7 @@ import {
   mountsData,
   sharedSite,
   toData,
+  volumeOn,
 } from "./data.ts";
 import { type HostName, hostPathOf, toVolumeName } from "./directories.ts";
 import {
@@ -29,11 +32,13 @@ import {
   listDirectories,
   listDirectoryCopies,
 } from "./directory-locator.ts";
+import { takenOverBy } from "./kept-mounts.ts";
+import { isAnonymousSource } from "./local-volumes.ts";
 import { findOutdatedHosts, type OldCopy, toOldDirectories, toOldVolume } from "./old-copies.ts";
 import { unmountedKey, unmountedRecords } from "./records.ts";
-import { listSlots } from "./slot-locator.ts";
-import { findCopy, findCopyResource, listCopies, statusOf } from "./volume-index.ts";
-import { slotOfService, type VolumeUser } from "./volume-mounts.ts";
+import { findSlotNodeId, listSlots } from "./slot-locator.ts";
+import { currentOf, findCopy, findCopyResource, listCopies, statusOf } from "./volume-index.ts";
+import { slotOfService, toVolumeMount, type VolumeUser } from "./volume-mounts.ts";
 
 export interface DisplacedCopy extends Data, HostName, Displacement {}
 
@@ -53,9 +58,13 @@ export function listDisplaced(state: SwarmState): readonly DisplacedCopy[] {
     .flatMap((version) => listMountings(state, version));
   const findUnmounting = (data: Data, nodeId: string): Resource | undefined => {
     const resource = listUnmountings(state, data.name, nodeId)[0];
-    return resource && !mounted.some((it) => mayUse(state, it, data, nodeId))
-      ? resource
-      : undefined;
+    if (resource === undefined) return undefined;
+    // A paused update leaves the previous version's task running.
+    if (usersOf(state, copyOn(state, data, nodeId)).some((it) => it.nodeId === nodeId))
+      return undefined;
+    const isNeeded = (it: Mounting): boolean =>
+      mayUse(state, it, data, nodeId) || awaitsFilesOf(state, it, data);
+    return mounted.some(isNeeded) ? undefined : resource;
   };
   const volumes = listCopies(state).flatMap((copy) => {
     const { hostname, name, nodeId } = copy;
@@ -68,12 +77,13 @@ export function listDisplaced(state: SwarmState): readonly DisplacedCopy[] {
     const nodeId = findNodeOf(state, record)?.id ?? "";
     const unmounting = findUnmounting(toData(path), nodeId);
     if (!isLeft && unmounting === undefined) return [];
+    const reason = record.unusedOn?.includes(hostname) ? "failover" : "move";
     const displacement = isLeft
-      ? { reason: "move", atMs: changedAt(findDirectoryResource(state, record)) }
+      ? { reason, atMs: changedAt(findDirectoryResource(state, record)) }
       : { reason: "unmounted", atMs: changedAt(unmounting) };
     return { ...toData(path), hostname, nodeId, copyOf: path, ...displacement };
   });
-  return [...volumes.filter(({ nodeId }) => state.get("node", nodeId)), ...directories];
+  return [...volumes, ...directories].filter(({ nodeId }) => state.get("node", nodeId));
 }
 
 /** Several services may have had the name, each with its own copy. That copy's writers stand for the others. */
@@ -103,6 +113,17 @@ function mayUse(state: SwarmState, mounting: Mounting, data: Data, nodeId: strin
   return reaches(state, user, own, copy);
 }
 
+function awaitsFilesOf(
+  state: SwarmState,
+  { service, source, user }: Mounting,
+  data: Data,
+): boolean {
+  const mount = user.spec.container?.mounts.find((it) => it.source === source);
+  const origin = mount && takenOverBy(mount);
+  if (!mount || !origin || toVolumeMount(origin, true, user)?.name !== data.name) return false;
+  return awaitsFiles(state, service.spec, mount);
+}
+
 function describeVolume(
   state: SwarmState,
   copy: CopyRecord,
@@ -115,7 +136,24 @@ function describeVolume(
   if (status === "outdated") return { copyOf, reason: "move", atMs };
   if (status === "discarded") return { copyOf, reason: "choice", atMs };
   if (status === "replaced") return { copyOf, reason: "replaced", atMs };
+  if (findUsedInstead(state, copy)) return { copyOf, reason: "failover", atMs };
   return unmounting && { copyOf: copy.name, reason: "unmounted", atMs: changedAt(unmounting) };
+}
+
+/** Returns the copy on which the writer of this one has continued without its files. */
+export function findUsedInstead(state: SwarmState, copy: CopyRecord): CopyRecord | undefined {
+  const { dataId, name, writer } = copy;
+  const all = currentOf(state, name);
+  const winner = all.find(({ rivals }) => rivals.some((it) => isOnNode(it, copy.nodeId)));
+  if (winner !== undefined) return winner.record;
+  // The copies of replicas that each have their own node are separate, and never rivals.
+  if (all.length < 2 || isUnusedCopy(copy) || statusOf(state, copy) !== "per-node")
+    return undefined;
+  const service = state.get("service", copy.serviceId);
+  const nodeId = service && findSlotNodeId(state, service, Number(writer.split(".").at(-1)));
+  const own = findCopy(state, name, nodeId ?? "");
+  const isIdle = usersOf(state, volumeOn(name, copy.nodeId)).length === 0;
+  return own?.writer === writer && own.dataId !== dataId && isIdle ? own : undefined;
 }
 
 /** Several paths can have the same volume name, which then tells nothing. */
@@ -130,6 +168,21 @@ function findOriginal(state: SwarmState, name: string): string {
 function changedAt(resource: Resource | undefined): number {
   const { updatedAt } = resource?.meta ?? {};
   return updatedAt === undefined ? 0 : toMs(updatedAt);
+}
+
+/** Returns `SERVICE:PATH` for a volume that the user knows only by its path. */
+export function nameAnonymousVolume(state: SwarmState, name: string): string | undefined {
+  if (!isAnonymousSource(name)) return undefined;
+  const [former] = findResources(state, unmountedRecords, unmountedKey(name)).map(
+    unmountedRecords.read,
+  );
+  if (former !== undefined) return `${former.service}:${former.target}`;
+  const { service, target } =
+    state
+      .find("service", { by: "all" })
+      .flatMap((it) => listMountings(state, it))
+      .find((it) => it.name === name) ?? {};
+  return service && `${service.spec.annotations.name}:${target}`;
 }
 
 /** Returns the named volumes and paths of each slot of this version. Its owner stands for a run or a one-off task. */

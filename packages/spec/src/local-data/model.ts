@@ -53,6 +53,7 @@ export {
   listLeftCopies,
   listMountings,
   type Mounting,
+  nameAnonymousVolume,
 } from "./displaced.ts";
 export { findLeftPath } from "./left-data.ts";
 export { isAnonymousSource, isScratchPath, listDataMounts } from "./local-volumes.ts";

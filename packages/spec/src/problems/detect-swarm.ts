@@ -23,10 +23,13 @@ import {
   maySwitchCopies,
 } from "../local-data/directories.ts";
 import { listDirectories } from "../local-data/directory-locator.ts";
+import { findUsedInstead } from "../local-data/displaced.ts";
 import { backupKey, backupRecords, dataLeftOn, withRivals } from "../local-data/index.ts";
 import { hasStickyVolumes } from "../local-data/local-volumes.ts";
+import { protectsPlace } from "../local-data/protection.ts";
 import { currentOf, listCopies } from "../local-data/volume-index.ts";
 import { slotOfService } from "../local-data/volume-mounts.ts";
+import { formatShellLine } from "../parse/shell-line.ts";
 import {
   backupIntervalPolicy,
   findUnawareManagers,
@@ -36,9 +39,10 @@ import {
 import { indexesVolumes } from "../policies/mixed-managers.ts";
 import { findCluster, findRecord, type SwarmState } from "../swarm-state.ts";
 import { nameSome } from "../text/names.ts";
+import { formatRevertCommand } from "../text/restore-command.ts";
 import { formatSpan } from "../text/time.ts";
 import { describeProblems } from "./explain-certificates.ts";
-import { type Verdicts, warning } from "./problem.ts";
+import { type Detection, type Verdicts, warning } from "./problem.ts";
 import { parseReason } from "./reason.ts";
 import type { SwarmFacts } from "./swarm-facts.ts";
 
@@ -88,12 +92,14 @@ export function detectMissedSnapshot(facts: SwarmFacts): Verdicts<"snapshot-miss
   return [{ ...found, id: "snapshot" }];
 }
 
+type Divergence = Detection<"volume-diverged">;
+
 export function detectDivergedVolumes({ nodes, state }: SwarmFacts): Verdicts<"volume-diverged"> {
   // An older leader ignores the nodes' reports, so any records are outdated.
   if (nodes.some((node) => node.managerStatus?.leader && !indexesVolumes(node))) return [];
-  return [...new Set(listCopies(state).map(({ name }) => name))].flatMap((name) => {
+  const volumes = [...new Set(listCopies(state).map(({ name }) => name))].flatMap((name) => {
     const current = currentOf(state, name).find(({ rivals }) => rivals.length > 0);
-    if (current === undefined) return [];
+    if (current === undefined) return describeLeftVolume(state, name);
     const hosts = nameSome(withRivals(current).map(({ record }) => record.hostname));
     const found = warning(
       "volume-diverged",
@@ -102,12 +108,46 @@ export function detectDivergedVolumes({ nodes, state }: SwarmFacts): Verdicts<"v
       `Volume ${name} has diverged on ${hosts}`,
       {
         why: `a task started on ${current.record.hostname} without the volume's data, and each copy has writes that the other lacks`,
-        remedy: `compare them, and run 'swarmctl volume choose ${name} --node NODE'`,
+        remedy: `compare them, and run 'swarmctl volume choose ${name} --node NODE' for the one to keep; the other stays as an old copy`,
       },
     );
     // A task that runs without its data has a notification with the same remedy.
     const tasks = state.find("task", { by: "service", serviceId: current.record.serviceId });
     return { ...found, isQuiet: tasks.some((task) => isWanted(task) && dataLeftOn(task)) };
+  });
+  const directories = listDirectories(state).flatMap((it) => describeLeftDirectory(state, it));
+  return [...volumes, ...new Map(directories.map((it) => [it.name, it])).values()];
+}
+
+/** Replicas that each have their own node have separate copies, between which there is nothing to choose. */
+function describeLeftVolume(state: SwarmState, name: string): readonly Divergence[] {
+  const found = listCopies(state, name).flatMap((copy) => {
+    const used = findUsedInstead(state, copy);
+    const service = state.get("service", copy.serviceId);
+    if (!used || !service || !protectsPlace(state, service.spec) || !writes(state, service, name))
+      return [];
+    const remove = formatShellLine(["swarmctl", "volume", "rm", name, "--node", copy.hostname]);
+    return warnOfLeftFiles(name, [copy.hostname, used.hostname], `${remove} --force`);
+  });
+  return found.slice(0, 1);
+}
+
+function describeLeftDirectory(state: SwarmState, record: DirectoryRecord): readonly Divergence[] {
+  const { formerHostnames, hostname, isDiverged, path, unusedOn } = record;
+  const left = isDiverged && unusedOn?.findLast((it) => formerHostnames.includes(it));
+  if (!left || !isWritten(state, record)) return [];
+  const choose = formatShellLine(["swarmctl", "volume", "choose", path, "--node", hostname]);
+  return [warnOfLeftFiles(path, [left, hostname], `${choose} --force`)];
+}
+
+function warnOfLeftFiles(
+  name: string,
+  [left, used]: readonly [left: string, used: string],
+  giveUp: string,
+): Divergence {
+  return warning("volume-diverged", "volume", name, `${name} has diverged on ${left} and ${used}`, {
+    why: `a replica has continued on ${used} without the files that it had written on ${left}`,
+    remedy: `put them back with '${formatRevertCommand(name, left)}', which keeps the present ones as an old copy, or give them up with '${giveUp}'`,
   });
 }
 
@@ -120,10 +160,13 @@ export function detectOtherDirectories({ state }: SwarmFacts): Verdicts<"directo
 }
 
 function isWritten(state: SwarmState, { path, service }: DirectoryRecord): boolean {
-  return state
-    .find("service", { by: "name", name: service })
-    .flatMap((it) => bindingsOf(state, slotOfService(it, 1)))
-    .some(({ isWritable, name, role }) => name === path && isWritable && role !== "scratch");
+  return state.find("service", { by: "name", name: service }).some((it) => writes(state, it, path));
+}
+
+function writes(state: SwarmState, service: Service, data: string): boolean {
+  return bindingsOf(state, slotOfService(service, 1)).some(
+    ({ isWritable, name, role }) => name === data && isWritable && role !== "scratch",
+  );
 }
 
 export function detectUnprotectedData({ nodes, state }: SwarmFacts): Verdicts<"data-unprotected"> {

@@ -93,7 +93,7 @@ export const detectors: readonly (Row<"node"> | Row<"service"> | Row<"swarm">)[]
       "A task could start without its local data, and sticky volumes have not been explicitly enabled or disabled.",
   }),
   row("swarm", detectDivergedVolumes, {
-    "volume-diverged": "Copies of a local volume have different writes.",
+    "volume-diverged": "Copies of a local volume or a host directory have different writes.",
   }),
   row("swarm", detectOtherDirectories, {
     "directory-replaced":

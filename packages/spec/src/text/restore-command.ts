@@ -1,22 +1,22 @@
+import type { Revert } from "@swarmkit/proto/types";
 import { formatShellLine } from "../parse/shell-line.ts";
 import { wireTexts } from "./wire-texts.ts";
 
 export interface RestoreScope {
   readonly nodeId?: string;
   readonly chosenVolumes?: readonly string[];
-  /** Set for a revert. */
-  readonly oldCopy?: string;
-  readonly oldCopyNodeId?: string;
-  readonly target?: string;
+  readonly reverts?: readonly Revert[];
 }
 
 /** A repeated restore does not inherit its node and volumes, and could replace other files without them. */
 export function formatRestoreCommand(
   service: string,
-  { chosenVolumes = [], nodeId, oldCopy, oldCopyNodeId = "", target = "" }: RestoreScope,
+  { chosenVolumes = [], nodeId, reverts = [] }: RestoreScope,
 ): string {
-  if (oldCopy)
-    return `${formatRevertCommand(oldCopy, oldCopyNodeId)} --to ${formatShellLine([target])}`;
+  const [first, second] = reverts;
+  if (second) return `swarmctl volume revert ${formatShellLine(reverts.map(({ name }) => name))}`;
+  if (first)
+    return `${formatRevertCommand(first.name, first.nodeId)} --to ${formatShellLine([first.target])}`;
   const node = nodeId ? ["--node", nodeId] : [];
   const volumes = chosenVolumes.flatMap((name) => ["--volume", name]);
   return `swarmctl backup restore ${formatShellLine([service, ...node, ...volumes])}`;

@@ -170,12 +170,13 @@ export function describeRestore(
   name: string,
   restore: RestoreRecord,
 ): { readonly text: string; readonly detail: string } {
-  const { phase, loadedBytes, error, oldCopy } = restore;
+  const { phase, loadedBytes, error, reverts } = restore;
   if (isRestoreWatched(restore))
     return { text: `${name}: waiting for the service to stay up`, detail: "" };
   if (phase === "waiting") return { text: `${name}: waiting for its turn`, detail: "" };
   if (phase === "replacing") return { text: `${name}: replacing the volumes`, detail: "" };
-  if (oldCopy !== "") return { text: `${name}: copying ${oldCopy}`, detail: "" };
+  if (reverts.length > 0)
+    return { text: `${name}: copying ${reverts.map((it) => it.name).join(", ")}`, detail: "" };
   const retry = error && ` again, because ${error}`;
   return { text: `${name}: loading the backup${retry}`, detail: formatBytes(loadedBytes) };
 }

@@ -186,7 +186,7 @@ class FakeConnection implements DispatcherConnection {
   async updateVolumeStatus(): Promise<void> {}
 
   async reportCopies(): ReturnType<DispatcherConnection["reportCopies"]> {
-    return { changes: [], isIncomplete: false, kept: [], released: [], stacks: {} };
+    return { changes: [], isIncomplete: false, kept: [], released: [], stacks: {}, leftPaths: [] };
   }
 
   async announceShutdown(): Promise<void> {}

@@ -359,7 +359,9 @@ function findRepeated(
   { as, at, from, id }: FlagValues<Flags>,
 ): RestoreRecord | undefined {
   if ((as ?? at ?? from ?? id) !== undefined) return undefined;
-  return record?.phase === "failed" && record.isIncomplete && !record.oldCopy ? record : undefined;
+  return record?.phase === "failed" && record.isIncomplete && record.reverts.length === 0
+    ? record
+    : undefined;
 }
 
 async function chooseBackup(

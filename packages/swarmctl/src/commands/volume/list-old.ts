@@ -1,6 +1,6 @@
 import type { Node } from "@swarmkit/proto/types";
 import { compareText } from "@swarmkit/spec";
-import { type DisplacedCopy, listDisplaced } from "@swarmkit/spec/data-model";
+import { type DisplacedCopy, listDisplaced, nameAnonymousVolume } from "@swarmkit/spec/data-model";
 import { readDisplacement } from "@swarmkit/spec/local-data-operations";
 import { filterObjects } from "../../cli/filters/filter-key.ts";
 import { commonKeys } from "../../cli/filters/keys/common.ts";
@@ -14,7 +14,7 @@ import type { FlagValues } from "../../operations/command/define-command.ts";
 import { findNode } from "../../operations/find-object.ts";
 import { loadLocalVolumes } from "../../operations/local-data/local-volumes.ts";
 import { readLocalData } from "../../operations/local-data/requests.ts";
-import { inspectPath } from "../../operations/local-data/volume-index.ts";
+import { inspectCopy, inspectPath } from "../../operations/local-data/volume-index.ts";
 import { checkLocalFilters } from "./list-local.ts";
 
 interface ListedCopy extends Omit<DisplacedCopy, "hostname"> {
@@ -47,13 +47,16 @@ export async function listOld(
   const copies = filterObjects(commonKeys, flags.filter, described)
     .map(({ copy }) => copy)
     .sort((left, right) => right.atMs - left.atMs || compareText(left.name, right.name));
-  const rows = copies.map(({ atMs, bytes, copyOf, labels, name, node, reason }) => {
+  const originals = await readLocalData(context.client, (state) =>
+    copies.map(({ copyOf }) => nameAnonymousVolume(state, copyOf) ?? copyOf),
+  );
+  const rows = copies.map(({ atMs, bytes, labels, name, node, reason }, index) => {
     const date = atMs === 0 ? "" : formatRelative(atMs, context.nowMs);
     const size = bytes === undefined ? "" : formatBytes(bytes);
     const values = {
       Name: name,
       Node: node,
-      CopyOf: copyOf,
+      CopyOf: originals[index] ?? "",
       Reason: reason,
       Date: date,
       Size: size,
@@ -94,12 +97,23 @@ async function loadOldCopies(
     const bytes = kind === "path" ? await measurePath(context, node, name) : volume?.bytes;
     const displacement = copy.reason !== "unmounted" && readDisplacement(labels);
     const shown = context.resolvesNames ? hostname : nodeId;
-    return { ...copy, ...displacement, node: shown, bytes, labels };
+    const atMs = (volume && (await askForDate(context, node, copy))) ?? copy.atMs;
+    return { ...copy, atMs, ...displacement, node: shown, bytes, labels };
   });
   // The engine measures a volume with only empty files as 0 bytes, and those can be data too.
   return (await Promise.all(listed)).filter(
     ({ bytes, kind, reason }) => bytes !== 0 || (kind === "volume" && reason !== "unmounted"),
   );
+}
+
+/** A recovery writes all records again, so only the copy's marker has a lasting date. */
+async function askForDate(
+  { client }: CommandContext,
+  node: Node | undefined,
+  { name, reason }: Pick<DisplacedCopy, "name" | "reason">,
+): Promise<number | undefined> {
+  if (node === undefined || (reason !== "move" && reason !== "choice")) return undefined;
+  return (await inspectCopy(client, node, name).catch(() => undefined))?.supersededAt;
 }
 
 /** Measuring a large directory may take longer than the client waits, so the first request only looks for files. */

@@ -1,5 +1,5 @@
 import { listRecords } from "@swarmkit/proto/records";
-import type { RevertCopyRequest } from "@swarmkit/proto/types";
+import type { Revert } from "@swarmkit/proto/types";
 import { isRestoreActive, restoreRecords } from "@swarmkit/spec/backups";
 import {
   type DisplacedCopy,
@@ -11,7 +11,7 @@ import { isWithin } from "@swarmkit/spec/directories";
 import type { Labels } from "@swarmkit/spec/labels";
 import { readDisplacement } from "@swarmkit/spec/local-data-operations";
 import type { SwarmState } from "@swarmkit/spec/swarm-state";
-import { CliError } from "../../base/errors.ts";
+import { CliError, usageError } from "../../base/errors.ts";
 import { textFlag } from "../../cli/flags/flag-records.ts";
 import { isUnknownCall } from "../../client/rpc-error.ts";
 import { nameSome } from "../../format/names.ts";
@@ -29,54 +29,62 @@ interface Flags {
   readonly to: string;
 }
 
-type Target = Pick<RevertCopyRequest, "subpath" | "target">;
+type Target = Pick<Revert, "subpath" | "target">;
 
 export const volumeRevert: AnyCommand = defineCommand<Flags>({
-  summary: "Put an old copy back, and keep the present data as an old copy",
+  summary: "Put old copies back, and keep the present data as old copies",
   examples: [
     ["Undo a restore", "swarmctl volume revert shop_db.replaced-1f0c9a3e"],
+    ["Undo it for two volumes at once", "swarmctl volume revert a.replaced-1f0c b.replaced-9a3e"],
     ["Fill a renamed volume with its former data", "swarmctl volume revert shop_old --to shop_new"],
   ],
-  argument: { name: "old-copy" },
+  argument: { name: "old-copy", isVariadic: true },
   flags: {
-    node: nodeFlag("node that has the old copy, if several have one of that name"),
+    node: nodeFlag("node that has the old copies, if several have one of that name"),
     to: textFlag(
       "target",
       "volume or host path that gets the data (default: the one that has taken its place)",
     ),
   },
-  async run(context, { names: [name], flags }) {
+  async run(context, { names, flags }) {
+    const all = names.join(", ");
+    if (flags.to !== undefined && names.length > 1)
+      throw usageError(`cannot put ${all} back`, "--to takes one old copy", "name only one");
     const nodeId = flags.node === undefined ? undefined : (await findNode(context, flags.node)).id;
-    const request =
-      (await findUnfinished(context, name, nodeId, flags.to)) ??
-      (await toRequest(context, await findOldCopy(context, name, nodeId), flags.to));
+    const plan = async (name: string): Promise<Revert> =>
+      await toRevert(context, await findOldCopy(context, name, nodeId), flags.to);
+    const reverts =
+      (await findUnfinished(context, names, nodeId, flags.to)) ??
+      (await Promise.all([...new Set(names)].map(plan)));
     const { restoreId, service } = await context.client
-      .call("RevertCopy", request)
+      .call("RevertCopy", { reverts })
       .catch((error: unknown) => {
         if (!isUnknownCall(error)) throw error;
-        throw cannotRevert(name, "the leader's release cannot do that", "upgrade the managers");
+        throw cannotRevert(all, "the leader's release cannot do that", "upgrade the managers");
       });
-    context.tell(`${service}: replacing ${request.target} with the old copy ${name}\n`);
+    for (const { name, target } of reverts)
+      context.tell(`${service}: replacing ${target} with the old copy ${name}\n`);
     await awaitRestored({ ...context, write: context.tell }, new Map([[service, restoreId]]), []);
-    context.write(`${request.target}\n`);
+    for (const { target } of reverts) context.write(`${target}\n`);
   },
 });
 
-/** A revert that has begun may have changed what the old copy is, and a repeated command must still continue it. */
+/** A revert that has begun may have changed what the old copies are, and a repeated command must still continue it. */
 async function findUnfinished(
   { client }: CommandContext,
-  name: string,
+  names: readonly string[],
   nodeId: string | undefined,
   to: string | undefined,
-): Promise<RevertCopyRequest | undefined> {
-  const records = await listRecords(client, restoreRecords, { fields: { oldCopy: name } });
-  const found = records
+): Promise<readonly Revert[] | undefined> {
+  const isMeant = (it: Revert): boolean =>
+    names.includes(it.name) &&
+    it.nodeId === (nodeId ?? it.nodeId) &&
+    it.target === (to ?? it.target);
+  return (await listRecords(client, restoreRecords))
     .map(({ record }) => record)
-    .filter((it) => it.oldCopyNodeId === (nodeId ?? it.oldCopyNodeId))
-    .find((it) => it.target === (to ?? it.target) && (isRestoreActive(it) || it.isIncomplete));
-  return (
-    found && { name, nodeId: found.oldCopyNodeId, subpath: found.subpath, target: found.target }
-  );
+    .filter((it) => isRestoreActive(it) || it.isIncomplete)
+    .map(({ reverts }) => reverts)
+    .find((reverts) => reverts.length === new Set(names).size && reverts.every(isMeant));
 }
 
 async function findOldCopy(
@@ -99,11 +107,11 @@ async function findOldCopy(
   throw cannotRevert(name, `${hosts} each have an old copy of that name`, "choose one with --node");
 }
 
-async function toRequest(
+async function toRevert(
   context: CommandContext,
   copy: DisplacedCopy,
   to: string | undefined,
-): Promise<RevertCopyRequest> {
+): Promise<Revert> {
   const { name, nodeId } = copy;
   const isSetAside = copy.copyOf !== name;
   const volume = isSetAside

@@ -1,6 +1,7 @@
 // Follows restores to their end, and reports their results.
 
 import { findRecord } from "@swarmkit/proto/records";
+import { isTerminal } from "@swarmkit/spec";
 import {
   isRestoreActive,
   isRestoreWatched,
@@ -38,13 +39,25 @@ export async function awaitRestored(
   }
   if (errors.length > 0) throw errors.length > 1 ? new AggregateError(errors) : errors[0];
   const services = await Promise.all([...ids].map((id) => findService(context, id)));
-  await awaitServices(context, services, { isScaling: true });
+  const sinceIndex = await findLastEnd(context, [...ids]);
+  await awaitServices(context, services, { isScaling: true, sinceIndex });
   for (const name of restores.keys()) await awaitBackupOfRestored(context, name);
   for (const name of new Set([
     ...restores.keys(),
     ...services.filter(({ id }) => otherIds.includes(id)).map(serviceName),
   ]))
     context.write(`${name}\n`);
+}
+
+/** A restore does not change the service, whose version therefore does not tell its earlier tasks from the new ones. */
+async function findLastEnd(
+  { client }: CommandContext,
+  serviceIds: readonly string[],
+): Promise<number> {
+  const { tasks } = await client.call("ListTasks", { filters: { serviceIds } });
+  return tasks
+    .filter(({ status }) => isTerminal(status.state))
+    .reduce((last, { meta }) => Math.max(last, meta.version.index), 0);
 }
 
 /** A leader of 0.5.0 repeats the swaps of its predecessor, and neither reports nor removes their record. */

@@ -16,6 +16,8 @@ export interface Awaited {
   readonly isRollback?: boolean;
   readonly isScaling?: boolean;
   readonly isQuiet?: boolean | undefined;
+  /** Tasks that have not changed since this version are not reported. By default, it is each service's own. */
+  readonly sinceIndex?: number;
 }
 
 /** Resolves when the service has converged. Throws CliError on failure or timeout. */
@@ -27,7 +29,7 @@ export async function awaitService(context: CommandContext, awaited: Awaited): P
 export async function awaitServices(
   context: CommandContext,
   services: readonly Service[],
-  { isQuiet = false, isRollback = false, isScaling = false }: Omit<Awaited, "service">,
+  { isQuiet = false, isRollback = false, isScaling = false, sinceIndex }: Omit<Awaited, "service">,
 ): Promise<void> {
   const names = services.map(({ spec }) => spec.annotations.name);
   if (names[0] === undefined) return;
@@ -36,7 +38,12 @@ export async function awaitServices(
     const detectsCrashLoops = services.every(({ spec }) => isGateway(spec.annotations));
     const watch = await ServicesWatch.open(context, { isQuiet, detectsCrashLoops });
     for (const service of services)
-      watch.add({ service, sinceIndex: service.meta.version.index, isRollback, isScaling });
+      watch.add({
+        service,
+        sinceIndex: sinceIndex ?? service.meta.version.index,
+        isRollback,
+        isScaling,
+      });
     const failure = await watch.until(new Set(names));
     if (failure === undefined) return;
     const { verdict, watched } = failure;

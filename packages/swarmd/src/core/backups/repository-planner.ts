@@ -202,7 +202,7 @@ export class RepositoryPlanner implements JobPlanner<RepositoryJob, RepositoryRe
       return { kind: "images", kit: kit.value, backupId: recovery.backupId };
     const [key, restore] = findNextRestore(store) ?? [];
     if (key !== undefined && restore !== undefined) {
-      if (restore.oldCopy !== "") return { kind: "restore", kit: {}, key, restore };
+      if (restore.reverts.length > 0) return { kind: "restore", kit: {}, key, restore };
       if (kit.ok) return { kind: "restore", kit: kit.value, key, restore };
       store.update((tx) => finishRestore(tx, key, { error: kit.message }));
       return wallNow;

@@ -5,6 +5,7 @@ import type { RestoreRecord, RestoreStep, SlotHost } from "@swarmkit/spec/backup
 import { type Copy, keyOfSlot, overlaps, sharersOf } from "@swarmkit/spec/data-model";
 import type { HostName } from "@swarmkit/spec/directories";
 import { isOnNode, slotOfService } from "@swarmkit/spec/local-data";
+import { formatShellLine } from "@swarmkit/spec/parse";
 import { formatRevertCommand } from "@swarmkit/spec/text";
 import { isHeldFor } from "../local-data/restore-holds.ts";
 import type { ReadView } from "../store/types.ts";
@@ -13,11 +14,18 @@ import type { RestoreRequest } from "./restore-types.ts";
 import { locateReplaced } from "./restored-copies.ts";
 import { listReplaceable, nameData } from "./saved-data.ts";
 
+const jointRevertsMax = 50;
+
 /** Says for each copy where its previous data is. Its files may have changed between attempts, so every kept volume is named. */
 export function describeKept({ kept, loadedVolumes, steps }: RestoreRecord): readonly string[] {
   const isSameCopy = (one: Copy & HostName, other: Copy & HostName): boolean =>
     one.name === other.name && (overlaps(one, other) || one.hostname === other.hostname);
-  return kept.flatMap((last) => {
+  const previous = kept.filter(
+    (it) => it.isCertain && it.keptAs !== "" && it === kept.find((one) => isSameCopy(one, it)),
+  );
+  // Separate commands would let the service run on data of different times in between.
+  const isJoint = previous.length > 1 && previous.length <= jointRevertsMax;
+  const lines = kept.flatMap((last) => {
     const swaps = kept.filter((it) => isSameCopy(it, last));
     if (last !== swaps.at(-1) || last.nodeId === "") return [];
     const { hostname, isCertain, name, nodeId } = last;
@@ -38,10 +46,17 @@ export function describeKept({ kept, loadedVolumes, steps }: RestoreRecord): rea
       ];
     return [
       first ? `${subject}, and its previous data is in volume ${first}` : subject,
-      ...(first ? [offerRevert(swaps[0].keptAs, swaps[0].hostname)] : []),
+      ...(first && !isJoint ? [offerRevert(swaps[0].keptAs, swaps[0].hostname)] : []),
       ...others.map((it) => `volume ${it} has whatever a later attempt found in ${name}`),
     ];
   });
+  const revert = formatShellLine([
+    "swarmctl",
+    "volume",
+    "revert",
+    ...previous.map((it) => it.keptAs),
+  ]);
+  return isJoint ? [...lines, `to put all of that data back, run '${revert}'`] : lines;
 }
 
 /** Returns who else is affected by the steps, and the nodes on which replaced data stays. */

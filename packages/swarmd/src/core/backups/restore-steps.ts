@@ -138,7 +138,7 @@ export function storeSteps(
 export function checkMounts({ view, service, restore }: RestoreRequest): Refusal | undefined {
   const writes = (slot: number, name: string): boolean =>
     listMounted(userOfSlot(view, service, slot)).some(
-      (it) => it.name === name && (it.isWritable || restore.oldCopy !== ""),
+      (it) => it.name === name && (it.isWritable || restore.reverts.length > 0),
     );
   const dropped = restore.steps.find(({ name, users }) =>
     users.some(({ slot }) => !writes(slot, name)),

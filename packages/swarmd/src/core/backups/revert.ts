@@ -1,19 +1,20 @@
-// Puts an old copy back. A revert is a restore of one copy that reads the old copy instead of a backup, so it has the
+// Puts old copies back. A revert is a restore that reads old copies instead of a backup, so it has the
 // same record, holds and steps.
 
-import type { Node, RevertCopyRequest, RevertCopyResponse, Service } from "@swarmkit/proto/types";
-import { isWanted, meetsConstraints } from "@swarmkit/spec";
-import {
-  isRestoreActive,
-  newRestore,
-  offerCancel,
-  type RestoreRecord,
-  restoreRecords,
-} from "@swarmkit/spec/backups";
+import type {
+  Node,
+  Revert,
+  RevertCopyRequest,
+  RevertCopyResponse,
+  Service,
+} from "@swarmkit/proto/types";
+import { isEqual, isWanted, meetsConstraints } from "@swarmkit/spec";
+import { isRestoreActive, newRestore, offerCancel, restoreRecords } from "@swarmkit/spec/backups";
 import {
   bindingsOf,
   copyOn,
   findCopy,
+  findDirectory,
   keyOfSlot,
   listMountings,
   type Mounting,
@@ -26,23 +27,23 @@ import { nameSome } from "@swarmkit/spec/parse";
 import { formatRestoreCommand } from "@swarmkit/spec/text";
 import type { ControlContext } from "../control/context.ts";
 import { notFound } from "../control/refusals.ts";
-import { type Outcome, type Refusal, succeed } from "../lib/outcome.ts";
+import { type Outcome, type Refusal, refuse, succeed } from "../lib/outcome.ts";
 import { hostOf } from "../model/engine-support.ts";
 import { checkFirstUse } from "../records/manager-support.ts";
 import { findRecord, putRecord } from "../records/records.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
 import { checkNode, obstacle } from "./backup-plan.ts";
 import { checkNoRecovery } from "./repository.ts";
-import type { Load } from "./restore-types.ts";
+import type { Fill, Load } from "./restore-types.ts";
 import { isPlainVolume } from "./saved-data.ts";
 
-type Revert = Pick<RestoreRecord, "oldCopy" | "oldCopyNodeId" | "subpath" | "target">;
-
 export interface RevertPlan {
+  readonly revert: Revert;
   readonly service: Service;
   readonly source: Node;
-  /** Has one fill. */
   readonly load: Load;
+  /** The load's only fill. */
+  readonly fill: Fill;
 }
 
 /** A slot that mounts the target, and the node that gets its data. */
@@ -52,60 +53,106 @@ interface Candidate extends Mounting {
 
 /** No backup has this ID. An earlier release's leader therefore fails the restore, and does not load the latest backup. */
 const noBackupId = "of-an-old-copy";
+/** The restore's record must fit into one transaction. */
+const revertsMax = 200;
 
 export function revertCopy(
-  { name: oldCopy, nodeId: oldCopyNodeId, subpath, target }: RevertCopyRequest,
+  { reverts }: RevertCopyRequest,
   tx: WriteTransaction,
   { ids }: Pick<ControlContext, "ids">,
 ): Outcome<RevertCopyResponse> {
-  const revert = { oldCopy, oldCopyNodeId, subpath, target };
-  const plan = checkFirstUse(tx, "backups") ?? checkNoRecovery(tx) ?? planRevert(tx, revert);
-  if (!plan.ok) return plan;
-  const { id: serviceId, spec } = plan.value.service;
+  const plans = checkFirstUse(tx, "backups") ?? checkNoRecovery(tx) ?? planReverts(tx, reverts);
+  if (!plans.ok) return plans;
+  const [first] = plans.value;
+  if (first === undefined || reverts.length > revertsMax)
+    return refuse("invalid-argument", `name between 1 and ${revertsMax} old copies`);
+  const { id: serviceId, spec } = first.service;
   const service = spec.annotations.name;
   const found = findRecord(tx, restoreRecords, service);
   const old = found?.serviceId === serviceId ? found : newRestore;
-  const isRepeated = old.oldCopy !== "" && old.target === target;
   if (found !== undefined && isRestoreActive(found))
-    return isRepeated && old.oldCopy === oldCopy && old.oldCopyNodeId === oldCopyNodeId
+    return isEqual(old.reverts, reverts)
       ? succeed({ service, restoreId: old.id })
       : obstacle(`service ${service} is being restored; wait for that to finish`);
+  const isReplaced = ({ target }: Revert): boolean => reverts.some((it) => it.target === target);
   // Its end would release the data that the other restore has left incomplete.
-  if (old.isIncomplete && !isRepeated)
+  if (old.isIncomplete && !(old.reverts.length > 0 && old.reverts.every(isReplaced)))
     return obstacle(
       `the restore of ${service} is incomplete; finish it with '${formatRestoreCommand(service, old)}'; ${offerCancel(service)}`,
     );
   const { heldCopies, heldVolumes, isIncomplete, kept } = old.isIncomplete ? old : newRestore;
   const held = { heldCopies, heldVolumes, isIncomplete, kept, loaderId: found?.loaderId ?? "" };
-  const request = { id: ids(), serviceId, backupId: noBackupId, ...revert };
+  const request = { id: ids(), serviceId, backupId: noBackupId, reverts };
   putRecord(tx, restoreRecords, service, { ...newRestore, ...request, ...held });
   return succeed({ service, restoreId: request.id });
 }
 
+/** The plans are all of one service. A directory precedes those inside it, which it would otherwise overwrite. */
+export function planReverts(
+  view: ReadView,
+  reverts: readonly Revert[],
+  services: readonly Service[] = view.find("service", { by: "all" }),
+): Outcome<readonly RevertPlan[]> {
+  const mountings = services.flatMap((service) => listMountings(view, inForce(view, service)));
+  const unmounted = reverts.find(({ target }) => !mountings.some(({ name }) => name === target));
+  if (unmounted !== undefined)
+    return obstacle(
+      `no service mounts ${unmounted.target}; mount it, or name another target with --to`,
+    );
+  let eligible = [...Map.groupBy(mountings, ({ service }) => service.id).values()]
+    .filter((own) => reverts.every(({ target }) => own.some(({ name }) => name === target)))
+    .flat();
+  const plans: RevertPlan[] = [];
+  for (const revert of reverts.toSorted(
+    (left, right) => left.target.length - right.target.length,
+  )) {
+    const plan = planRevert(view, revert, eligible);
+    if (!plan.ok) return plan;
+    const conflict = plans.flatMap((it) => describeConflict(it, plan.value) ?? [])[0];
+    if (conflict !== undefined) return obstacle(conflict);
+    plans.push(plan.value);
+    eligible = eligible.filter(({ service }) => service.id === plan.value.service.id);
+  }
+  return succeed(plans);
+}
+
+function describeConflict(one: RevertPlan, other: RevertPlan): string | undefined {
+  const both = `${one.revert.name} and ${other.revert.name}`;
+  const isOneNode = one.load.nodeId === other.load.nodeId;
+  if (isOneNode && one.fill.name === other.fill.name)
+    return `${both} would both replace ${one.fill.name}; name only one of them`;
+  if (!isOneNode && one.load.slot === other.load.slot && one.load.slot > 0)
+    return `${both} would take one replica to different nodes; revert them one after the other`;
+  return undefined;
+}
+
 /** Decides which copy of the target gets the data. */
-export function planRevert(
+function planRevert(
   view: ReadView,
   revert: Revert,
-  services: readonly Service[] = view.find("service", { by: "all" }),
+  eligible: readonly Mounting[],
 ): Outcome<RevertPlan> {
-  const { oldCopy, oldCopyNodeId, target } = revert;
-  const source = view.get("node", oldCopyNodeId);
-  if (source === undefined) return notFound("node", oldCopyNodeId);
-  const mountings = services
-    .flatMap((service) => listMountings(view, inForce(view, service)))
-    .filter(({ name }) => name === target);
+  const { nodeId, target } = revert;
+  const source = view.get("node", nodeId);
+  if (source === undefined) return notFound("node", nodeId);
+  const mountings = eligible.filter(({ name }) => name === target);
   const writers = mountings.filter((it) => it.isWritable);
   const all = (writers.length > 0 ? writers : mountings)
     .map((it) => ({ ...it, node: findTargetNode(view, it, source) }))
     .sort((left, right) => rank(left) - rank(right));
   const siteOf = (it: Candidate): string => copyOn(view, it, it.node.id).site;
-  const { writer } = findCopy(view, oldCopy, source.id) ?? {};
+  const { writer } = findCopy(view, revert.name, source.id) ?? {};
   const own =
     all.find((it) => keyOfSlot(it.service, it.user.slot) === writer) ??
+    all.find((it) =>
+      findDirectory(view, it.user, revert.name)?.formerHostnames.includes(hostOf(source)),
+    ) ??
     all.find(({ node }) => node.id === source.id);
   const chosen = own ?? all[0];
   if (chosen === undefined)
-    return obstacle(`no service mounts ${target}; mount it, or name another target with --to`);
+    return obstacle(
+      "no one service mounts all of that data; revert each service's copies separately",
+    );
   if (own === undefined && new Set(all.map(siteOf)).size > 1)
     return obstacle(
       `${target} has separate copies on ${nameSome([...new Set(all.map(({ node }) => hostOf(node)))])}, and nothing says which one to replace; use 'swarmctl volume export' and 'swarmctl volume import'`,
@@ -119,7 +166,8 @@ export function planRevert(
   );
   const users = [chosen, ...sharers].map(toHost);
   const fill = { kind, name, source: chosen.source, archive: undefined, users };
-  return succeed({ service, source, load: { ...toHost(chosen), fills: [fill], dump: undefined } });
+  const load = { ...toHost(chosen), fills: [fill], dump: undefined };
+  return succeed({ revert, service, source, load, fill });
 }
 
 /** A replica decides where data is, and a job or a global task only follows. */

@@ -28,6 +28,7 @@ import { recordReportedPaths } from "../records/directories.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
 import { recordImageVolumes } from "./anonymous-volumes.ts";
 import { listKeptVolumes } from "./kept-volumes.ts";
+import { listLeftPaths, recordLeftPaths } from "./left-paths.ts";
 import { canReplace, hasReached } from "./markers.ts";
 import { putCopy, removeCopy } from "./volume-copies.ts";
 import { isVolumeName } from "./volume-request.ts";
@@ -36,13 +37,15 @@ export const reportedCopiesMax = 5000;
 const copyCharactersMax = 4096;
 /** Each can take two writes, and a transaction has room for 200. */
 const changedCopiesMax = 90;
+const incomplete = { isIncomplete: true, kept: [], released: [], stacks: {}, leftPaths: [] };
 
 export function reportCopies(
   { copies, directories, empty, imageVolumes, localPaths, hostname, stacks }: ReportCopiesRequest,
   transaction: WriteTransaction,
   nodeId: string,
 ): Outcome<ReportCopiesResponse> {
-  if (transaction.get("node", nodeId) === undefined) return refuse("not-found", "node not found");
+  const node = transaction.get("node", nodeId);
+  if (node === undefined) return refuse("not-found", "node not found");
   const place = { nodeId, hostname, presence: "reported", basedOn: "" } as const;
   const known = new Map(listRecordsOn(transaction, copyRecords, nodeId).map((it) => [it.name, it]));
   const emptyNames = new Set(empty);
@@ -60,9 +63,15 @@ export function reportCopies(
     return refuse("invalid-argument", "the report has an invalid volume of an image");
   if (
     recordImageVolumes(transaction, nodeId, imageVolumes, changedCopiesMax) ||
-    recordReportedPaths(transaction, nodeId, { directories, empty, localPaths }, changedCopiesMax)
+    recordReportedPaths(
+      transaction,
+      nodeId,
+      { directories, empty, localPaths },
+      changedCopiesMax,
+    ) ||
+    recordLeftPaths(transaction, node, { directories, localPaths }, changedCopiesMax)
   )
-    return succeed({ changes: [], isIncomplete: true, kept: [], released: [], stacks: {} });
+    return succeed({ ...incomplete, changes: [] });
   const actual = new Map<string, CopyRecord>(reported.map((copy) => [copy.name, copy]));
   const changes: MarkerChange[] = [];
   let changedCount = 0;
@@ -73,8 +82,7 @@ export function reportCopies(
     const next = correct(transaction, choice ?? old, copy);
     if (!isEqual(next, old)) {
       changedCount += 1;
-      if (changedCount > changedCopiesMax)
-        return succeed({ changes, isIncomplete: true, kept: [], released: [], stacks: {} });
+      if (changedCount > changedCopiesMax) return succeed({ ...incomplete, changes });
       if (next !== undefined) putCopy(transaction, { ...old, ...next });
       else if (old !== undefined) removeCopy(transaction, old);
       if (old === undefined && next !== undefined) recognizeHost(transaction, next);
@@ -87,6 +95,7 @@ export function reportCopies(
     isIncomplete: false,
     ...listKeptVolumes(transaction, reported),
     stacks: findStacks(transaction, stacks, hostname),
+    leftPaths: listLeftPaths(transaction, node),
   });
 }
 

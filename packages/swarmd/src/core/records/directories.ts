@@ -210,13 +210,15 @@ function moveIdleRecords(
 function describeMove(
   old: DirectoryRecord | undefined,
   { hostname }: HostName,
-): Pick<DirectoryRecord, keyof typeof unknownDirectory | "formerHostnames"> {
+): Pick<DirectoryRecord, keyof typeof unknownDirectory | "formerHostnames" | "unusedOn"> {
   if (old === undefined) return { ...unknownDirectory, formerHostnames: [] };
   if (old.hostname === hostname) return old;
-  const others = old.formerHostnames.filter((it) => it !== hostname);
+  const leave = (hosts: readonly string[], isAdded: boolean): readonly string[] =>
+    [...hosts, ...(isAdded ? [old.hostname] : [])].filter((it) => it !== hostname);
   return {
     ...unknownDirectory,
-    formerHostnames: isOnOwnDisk(old) ? [...others, old.hostname] : others,
+    formerHostnames: leave(old.formerHostnames, isOnOwnDisk(old)),
+    unusedOn: leave(old.unusedOn ?? [], old.isWritable && old.isUnused === true),
   };
 }
 

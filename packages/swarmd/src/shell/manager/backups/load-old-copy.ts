@@ -1,16 +1,13 @@
 // Copies an old copy into a staging volume, with requests that every node with backups serves. The old copy stays as it is.
 
-import type { RestoreRecord } from "@swarmkit/spec/backups";
 import { toHostName } from "@swarmkit/spec/directories";
-import type { Fill, StagedFill } from "../../../core/backups/restore-types.ts";
+import type { StagedFill } from "../../../core/backups/restore-types.ts";
 import type { RevertPlan } from "../../../core/backups/revert.ts";
 import { type JobContext, volumesOn } from "./job-context.ts";
 
 export async function loadOldCopy(
   context: JobContext,
-  { oldCopy: volume, subpath }: RestoreRecord,
-  { load, source }: RevertPlan,
-  fill: Fill,
+  { fill, load, revert: { name: volume, subpath }, source }: RevertPlan,
 ): Promise<StagedFill> {
   const { signal } = context;
   const [from, to] = [volumesOn(context, toHostName(source)), volumesOn(context, load)];

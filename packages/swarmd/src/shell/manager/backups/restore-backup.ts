@@ -50,7 +50,7 @@ import {
 } from "../../../core/backups/restore-steps.ts";
 import type { Load, RestoreRequest, StagedFill } from "../../../core/backups/restore-types.ts";
 import { locateReplaced, prepareSteps } from "../../../core/backups/restored-copies.ts";
-import { planRevert } from "../../../core/backups/revert.ts";
+import { planReverts } from "../../../core/backups/revert.ts";
 import {
   describeSharingRefusal,
   listFilledPaths,
@@ -144,8 +144,8 @@ export class RestoreRun {
     this.#hasLoaded = true;
     this.#loader.loadedBytes = 0;
     await this.#change((_, { restore }) => beginLoad(restore));
-    const { oldCopy } = this.#job.restore;
-    const { loaded, surviving } = await (oldCopy ? this.#stageOldCopy() : this.#stageBackup());
+    const isRevert = this.#job.restore.reverts.length > 0;
+    const { loaded, surviving } = await (isRevert ? this.#stageOldCopies() : this.#stageBackup());
     const superseded = [...surviving, ...(await this.#findSuperseded(loaded))];
     const steps = loaded.filter((it) => !superseded.includes(it));
     const targets = await this.#toHeld(loaded);
@@ -174,13 +174,15 @@ export class RestoreRun {
     return await this.#stageAll(await this.#mergeSharers(plan.loads, backup));
   }
 
-  async #stageOldCopy(): Promise<Staged> {
-    const { restore } = this.#job;
-    const plan = unwrap(await this.#write((tx, { service }) => planRevert(tx, restore, [service])));
-    const { load } = plan;
-    this.#staged.push({ ...load, name: restore.target });
-    const fills = load.fills.map((fill) => loadOldCopy(this.#context, restore, plan, fill));
-    return { loaded: await this.#toSteps(load, await Promise.all(fills)), surviving: [] };
+  async #stageOldCopies(): Promise<Staged> {
+    const { reverts } = this.#job.restore;
+    const plans = unwrap(await this.#write((tx, it) => planReverts(tx, reverts, [it.service])));
+    const loaded: RestoreStep[] = [];
+    for (const plan of plans) {
+      this.#staged.push({ ...plan.load, name: plan.fill.name });
+      loaded.push(...(await this.#toSteps(plan.load, [await loadOldCopy(this.#context, plan)])));
+    }
+    return { loaded, surviving: [] };
   }
 
   /** Returns undefined only in a recovery. */
@@ -380,7 +382,7 @@ export class RestoreRun {
 
   async #swap(step: RestoreStep): Promise<void> {
     const { marker, name: volume, staging } = step;
-    const reason = this.#job.restore.oldCopy ? "revert" : "restore";
+    const reason = this.#job.restore.reverts.length > 0 ? "revert" : "restore";
     const call = { volume, operation: "activate", query: { staging, marker, reason } } as const;
     const answer = await volumesOn(this.#context, step)
       .ask(call, this.#context.signal)

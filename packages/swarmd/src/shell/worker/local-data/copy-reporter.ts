@@ -38,7 +38,7 @@ export interface CopyIndex {
 
 export interface CopyReporterOptions {
   readonly markers: Pick<VolumeMarkers, "list" | "apply">;
-  readonly directories: Pick<DirectoryGuard, "describe">;
+  readonly directories: Pick<DirectoryGuard, "describe" | "include">;
   readonly listImageVolumes: () => readonly ImageVolumes[];
   readonly keeper?: Pick<VolumeKeeper, "update"> | undefined;
   readonly names?: NameKeeper | undefined;
@@ -166,6 +166,7 @@ export class CopyReporter {
       for (const change of response.changes) await markers.apply(change, signal);
       if (response.changes.length > 0 || response.isIncomplete) continue;
       this.#reportedCount = copies.length;
+      directories.include(response.leftPaths);
       if (stacks.length > 0) void names?.update(response.stacks);
       if (count > 0) this.#protect(response);
       return;

@@ -1,6 +1,7 @@
 // What a node does for each volume request. docs/inside/stateful.md explains how they fit together.
 
 import { readRequestName } from "@swarmkit/spec/directories";
+import { isSuperseded } from "@swarmkit/spec/local-data";
 import { blankMarker } from "@swarmkit/spec/records";
 import { wireTexts } from "@swarmkit/spec/text";
 import { findPressures } from "../../../core/agent/pressure.ts";
@@ -54,10 +55,13 @@ export const handlers: Handlers = {
     await volumes.reports.report();
     const { marker, directory } = await volumes.markers.find(name, signal);
     // A container that the swarm does not manage can write to an outdated copy.
-    const markerInfo = marker.state === "outdated" && (await disk.stat(markerPath(directory)));
+    const markerInfo = isSuperseded(marker) && (await disk.stat(markerPath(directory)));
     const isModified =
-      markerInfo && (await disk.isChangedSince(directory, markerInfo.mtimeMs, signal));
-    const inspection = { hasFiles: await hasFiles(disk, directory), isModified };
+      markerInfo &&
+      marker.state === "outdated" &&
+      (await disk.isChangedSince(directory, markerInfo.mtimeMs, signal));
+    const since = markerInfo && { supersededAt: Math.floor(markerInfo.mtimeMs) };
+    const inspection = { hasFiles: await hasFiles(disk, directory), isModified, ...since };
     if (query.outer === undefined) return inspection;
     const nestedPaths = await volumes.listNestedPaths(query.outer, signal);
     return { ...inspection, nestedPaths, idShift: await volumes.idShift() };

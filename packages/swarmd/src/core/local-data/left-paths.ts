@@ -1,0 +1,67 @@
+// A slot leaves a directory that has never had files, but its task may have written the first one too late for a report.
+// The host that it has left therefore looks again, until none of its tasks can write there any more.
+
+import type { Node, ReportCopiesRequest, Resource } from "@swarmkit/proto/types";
+import { isTerminal } from "@swarmkit/spec";
+import { listDirectories } from "@swarmkit/spec/data-model";
+import {
+  type DirectoryRecord,
+  directoryRecords,
+  hostPathOf,
+  toHostName,
+} from "@swarmkit/spec/directories";
+import { cacheByIdentity, findResources, groupByEach, keyOf } from "@swarmkit/spec/swarm-state";
+import { changeRecord } from "../records/records.ts";
+import type { ReadView, WriteTransaction } from "../store/types.ts";
+
+type PathReport = Pick<ReportCopiesRequest, "directories" | "localPaths">;
+
+const groupByLeftHost = cacheByIdentity((resources: readonly Resource[]) =>
+  groupByEach(resources, (it) => directoryRecords.read(it).unusedOn ?? []),
+);
+
+/** Returns the paths that the node must report although none of its tasks may mount them. */
+export function listLeftPaths(view: ReadView, node: Node): readonly string[] {
+  return [...new Set(listUnsettled(view, node).map((it) => directoryRecords.read(it).path))];
+}
+
+/** Stores what the node has found at those paths, up to `countMax` changes. Returns whether there were any. */
+export function recordLeftPaths(
+  tx: WriteTransaction,
+  node: Node,
+  report: PathReport,
+  countMax: number,
+): boolean {
+  const changes = listUnsettled(tx, node).flatMap((resource) => {
+    const change = judge(tx, node, directoryRecords.read(resource), report);
+    return change ? { key: keyOf(directoryRecords, resource), change } : [];
+  });
+  for (const { change, key } of changes.slice(0, countMax))
+    changeRecord(tx, directoryRecords, key, change);
+  return changes.length > 0;
+}
+
+function listUnsettled(view: ReadView, node: Node): readonly Resource[] {
+  const { hostname } = toHostName(node);
+  const left = groupByLeftHost(findResources(view, directoryRecords, "")).get(hostname) ?? [];
+  return left.filter((it) => !directoryRecords.read(it).formerHostnames.includes(hostname));
+}
+
+/** Returns undefined while the node cannot tell. */
+function judge(
+  view: ReadView,
+  node: Node,
+  { formerHostnames, path, unusedOn = [] }: DirectoryRecord,
+  { directories, localPaths }: PathReport,
+): Partial<DirectoryRecord> | undefined {
+  const { hostname } = toHostName(node);
+  if (!(path in localPaths)) return undefined;
+  const isTaken = listDirectories(view, path).some((it) => it.isWritable && it.nodeId === node.id);
+  if (path in directories && localPaths[path] && !isTaken)
+    return { formerHostnames: [...formerHostnames, hostname], isDiverged: true };
+  const mayBeWritten = view
+    .find("task", { by: "node", nodeId: node.id })
+    .filter(({ status }) => !isTerminal(status.state))
+    .some(({ spec }) => spec.container?.mounts.some((it) => hostPathOf(it) === path));
+  return mayBeWritten ? undefined : { unusedOn: unusedOn.filter((it) => it !== hostname) };
+}
