@@ -262,27 +262,24 @@ async function testStagingGuard(): Promise<void> {
   const options = { engine, keeper, reports, disk: hostDisk, tasks: () => [], sweep: () => {} };
   const volumes = new LocalVolumes(options);
   const { directory, staging } = await volumes.stage("guarded", "job", unaborted);
-  const prune = async (kind: string, filters: object): Promise<unknown> => {
-    const path = `/v1.41/${kind}/prune?filters=${encodeURIComponent(JSON.stringify(filters))}`;
-    return await callEngine(socketPath, { method: "POST", path });
-  };
-  const filters = { label: [`${otherMarkers.stagingFor}=guarded`] };
+  const filters = JSON.stringify({ label: [`${otherMarkers.stagingFor}=guarded`] });
+  // Up to this version of the API, a prune includes named volumes.
+  const path = `/v1.41/volumes/prune?filters=${encodeURIComponent(filters)}`;
   try {
     writeFileSync(join(directory, "file"), "loaded");
     await engine.createVolume({
       Name: "guarded-not",
       Labels: { [otherMarkers.stagingFor]: "guarded" },
     });
-    await prune("containers", filters);
-    await prune("volumes", filters);
+    await callEngine(socketPath, { method: "POST", path });
     expect(await engine.listVolumes("guarded")).toEqual([staging]);
     await activate({ volumes, name: "guarded", query: { staging }, signal: unaborted });
     expect(await engine.listVolumes("guarded")).toEqual(["guarded"]);
     expect(readFileSync(`${await volumes.locate("guarded", unaborted)}/file`, "utf8")).toBe(
       "loaded",
     );
-    const guards = [otherMarkers.volumeKeeper, ...filters.label];
-    expect(await engine.listContainers(guards, unaborted)).toEqual([]);
+    const sleepers = await engine.listContainers([otherMarkers.volumeKeeper], unaborted);
+    expect(JSON.stringify(sleepers)).not.toContain("guarded");
   } finally {
     for (const name of await engine.listVolumes("guarded")) await volumes.removeStaging(name);
   }

@@ -34,7 +34,6 @@ import type { VolumeKeeper } from "../../../packages/swarmd/src/shell/worker/exe
 import type { CopyIndex } from "../../../packages/swarmd/src/shell/worker/local-data/copy-reporter.ts";
 import type { Disk } from "../../../packages/swarmd/src/shell/worker/local-data/disk.ts";
 import { markerPath } from "../../../packages/swarmd/src/shell/worker/local-data/marker-file.ts";
-import { isTrackedVolume } from "../../../packages/swarmd/src/shell/worker/local-data/volume-markers.ts";
 import type { FakeAgent } from "../../../packages/swarmd/src/testing/fake-agent.ts";
 import type { SwarmWorld } from "../../../packages/swarmd/src/testing/swarm-world.ts";
 import { createMemoryDisk, type MemoryHost } from "./memory-disk.ts";
@@ -74,6 +73,8 @@ export class SimulatedNode implements MemoryHost {
   onRemove: (name: string, files: Files) => void = () => undefined;
   /** The volumes that the keeper protects from a prune. */
   readonly kept = new Set<string>();
+  /** Those that it protects during an operation. */
+  readonly guarded = new Set<string>();
   moved = "";
   staleTaskIds: readonly string[] = [];
   readonly #files: MemoryFiles;
@@ -236,6 +237,7 @@ export class SimulatedNode implements MemoryHost {
 
   remove(source: string): void {
     this.kept.delete(source);
+    this.guarded.delete(source);
     if (source.startsWith("/")) this.#files.remove(source);
     else this.#engine.delete(source);
   }
@@ -287,7 +289,7 @@ export class SimulatedNode implements MemoryHost {
   /** The host's own `docker volume prune --all`. Returns what it has removed. */
   prune(): ReadonlyMap<string, Files> {
     const unused = this.listVolumes().filter(
-      (it) => !this.kept.has(it) && !this.#engine.isUsed(it),
+      (it) => !this.kept.has(it) && !this.guarded.has(it) && !this.#engine.isUsed(it),
     );
     const removed = new Map(unused.map((name) => [name, this.read(name) ?? {}]));
     for (const name of unused) this.remove(name);
@@ -317,7 +319,7 @@ export class SimulatedNode implements MemoryHost {
       disk: this.#disk,
       engine: this.#engine,
       clock: this.clock,
-      keeper: createKeeper(this.kept),
+      keeper: createKeeper(this.kept, this.guarded),
       tasks: () => [...(this.#agent?.tasks.values() ?? [])].map(({ task }) => task),
       beforeChange: () => {
         if (--this.#changesUntilCrash === 0) this.restart();
@@ -404,16 +406,17 @@ export class SimulatedNode implements MemoryHost {
   }
 }
 
-function createKeeper(kept: Set<string>): VolumeKeeper {
+function createKeeper(kept: Set<string>, guarded: Set<string>): VolumeKeeper {
   return {
     async update(names, released) {
       for (const name of names) kept.add(name);
       for (const name of released) kept.delete(name);
     },
     inherit: async (name, heir) => void (kept.has(name) && kept.add(heir)),
-    guardStaging: async (staging) => void kept.add(staging),
+    guard: async (name) => void guarded.add(name),
+    unguard: async (name) => void guarded.delete(name),
     without: async (name, remove) => {
-      if (!isTrackedVolume(name)) kept.delete(name);
+      guarded.delete(name);
       await remove();
     },
     remove: async () => kept.clear(),

@@ -261,7 +261,8 @@ test.each(["restore", "activate"] as const)(
     host.after[moment] = () => void host.prune();
     await hosts.ctl("backup restore shop_app");
     expect([host.read("shop_a"), host.read("/srv/x")]).toEqual([saved, saved]);
-    expect([...host.kept, ...host.listVolumes()].join()).not.toContain(".incoming-");
+    expect(host.listVolumes().filter((it) => it.includes(".replaced-"))).toHaveLength(2);
+    expect(host.guarded).toEqual(new Set());
   },
 );
 

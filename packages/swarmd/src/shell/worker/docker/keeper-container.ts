@@ -1,6 +1,6 @@
 // The engine prunes every volume that no container refers to, and every container that is not running. One sleeping
 // container therefore mounts the kept volumes. A file beside each volume's data records that it is kept.
-// A staging volume gets a container of its own, so that a transfer never has to replace that of the kept volumes.
+// A volume that an operation is filling gets a *guard*: a container of its own, so that the shared one is not replaced.
 import { execFile } from "node:child_process";
 import { createHash } from "node:crypto";
 import { access, readdir, rm, writeFile } from "node:fs/promises";
@@ -18,6 +18,7 @@ import { taskLabels } from "./container-config.ts";
 import type { Engine } from "./engine.ts";
 
 const keeperName = "swarmkit-volume-keeper";
+const guardSuffix = "-guard";
 const imageBytesMax = 64 * 1024 * 1024;
 /** A failed start causes volume events, which would cause the next attempt at once. */
 const retryDelayMs: Millis = 10_000;
@@ -70,16 +71,21 @@ export class KeeperContainer implements VolumeKeeper {
     if (await this.#isKept(name)) await this.update([heir], []);
   }
 
-  guardStaging(staging: string, labels: Record<string, string>): Promise<void> {
+  /** The engine creates the volume with the container, so no prune finds it unused. */
+  guard(volume: string, labels: Record<string, string>): Promise<void> {
     return this.#exclusively(async () => {
       if (this.#nodeId === undefined) return;
-      const name = toContainerName([staging]);
-      await this.#run(name, toKeeperConfig(name, [staging], this.#nodeId, labels));
+      const name = `${toContainerName([volume])}${guardSuffix}`;
+      await this.#run(name, toKeeperConfig(name, [volume], this.#nodeId, labels));
     });
   }
 
+  unguard(volume: string): Promise<void> {
+    return this.#removeGuards(({ Mounts }) => Mounts.some(({ Name }) => Name === volume));
+  }
+
   async without(name: string, remove: () => Promise<void>): Promise<void> {
-    await this.#removeGuards(({ Mounts }) => Mounts.some(({ Name }) => Name === name));
+    await this.unguard(name);
     this.#removing.add(name);
     const isKept = await this.#lock.run(() => this.#isKept(name));
     try {
@@ -189,9 +195,8 @@ function toContainerName(volumes: readonly string[]): string {
   return `${keeperName}-${hash.slice(0, 12)}`;
 }
 
-/** Whether the container is that of a staging volume. */
-function isGuard({ Labels }: ContainerInfo): boolean {
-  return otherMarkers.stagingFor in Labels;
+function isGuard({ Names }: ContainerInfo): boolean {
+  return Names.some((name) => name.endsWith(guardSuffix));
 }
 
 /** Packs the host's `sleep` and its libraries, which needs no registry and suits every architecture. */
@@ -212,7 +217,7 @@ export async function ensureImage(
   ]);
 }
 
-/** The container gets the `labels`, and so does a volume that the engine has to create again. */
+/** A volume that the engine has to create gets the `labels`. */
 export function toKeeperConfig(
   name: string,
   volumes: readonly string[],
@@ -236,7 +241,6 @@ export function toKeeperConfig(
     StopSignal: "SIGKILL",
     // An older release could not release a volume. It takes this for an orphaned task, and removes it.
     Labels: {
-      ...labels,
       [taskLabels.mark]: "",
       [taskLabels.taskId]: "volumekeeper",
       [taskLabels.nodeId]: nodeId,

@@ -35,9 +35,10 @@ export interface VolumeKeeper {
   update(kept: readonly string[], released: readonly string[]): Promise<void>;
   /** Keeps `heir` if `name` is kept. */
   inherit(name: string, heir: string): Promise<void>;
-  /** Keeps a staging volume, which has these labels, until `without` releases it. */
-  guardStaging(staging: string, labels: Record<string, string>): Promise<void>;
-  /** Releases the volume while `remove` runs. A staging volume stays released. */
+  /** Keeps a volume during an operation. Call it before the volume is created with these labels. */
+  guard(name: string, labels: Record<string, string>): Promise<void>;
+  unguard(name: string): Promise<void>;
+  /** Ends the volume's guard, and releases it while `remove` runs. */
   without(name: string, remove: () => Promise<void>): Promise<void>;
   /** Releases all volumes when the node leaves the swarm. */
   remove(): Promise<void>;

@@ -51,7 +51,8 @@ export function activate(request: Activation): Promise<VolumeResult<"activate">>
       isKept = await (path === undefined ? swapVolume(swap) : swapPath(swap, path));
     }
     // The data is in place, so nothing below may fail the request.
-    if (path === undefined) await finishVolume(request, staged, isKept ? keptName : undefined);
+    if (isKept) await keepPrevious(request, keptName);
+    if (path === undefined) await finishVolume(request, staged);
     volumes.reports.changed();
     return { keptAs: isKept ? keptName : undefined };
   });
@@ -128,13 +129,21 @@ function swapVolume(swap: Swap): Promise<boolean> {
   });
 }
 
+/** Makes the previous data as safe from a prune as it was before. No prune takes the files of a path. */
+async function keepPrevious(
+  { volumes: { keeper }, name }: Activation,
+  keptAs: string,
+): Promise<void> {
+  if (readRequestName(name) === undefined) await keeper?.inherit(name, keptAs);
+  else await keeper?.update([keptAs], []);
+  await keeper?.unguard(keptAs);
+}
+
 /** The marker proves the swap from now on, so the staging volume can go. */
 async function finishVolume(
-  { volumes, name, query }: Activation,
+  { volumes, query }: Activation,
   staged: string | undefined,
-  keptAs: string | undefined,
 ): Promise<void> {
-  if (keptAs !== undefined) await volumes.keeper?.inherit(name, keptAs);
   if (staged === undefined) return;
   await volumes.disk.makeDirectory(staged).catch(() => undefined);
   await volumes.discard(query.staging);

@@ -127,8 +127,13 @@ export class LocalVolumes {
     return await this.locate(name, signal);
   }
 
+  /** The caller must end the volume's guard. */
   provideOldCopy(name: string, origin: Omit<Displacement, "atMs">): Promise<string> {
-    return provideOldCopy({ disk: this.disk, engine: this.#engine }, name, origin);
+    return provideOldCopy(
+      { disk: this.disk, engine: this.#engine, guardian: this.keeper },
+      name,
+      origin,
+    );
   }
 
   /** Returns the directory in which the engine creates volumes. */
@@ -256,9 +261,9 @@ export class LocalVolumes {
 
   async #createStaging(name: string, staging: string): Promise<void> {
     const labels = { [otherMarkers.stagingFor]: name };
+    await this.keeper?.guard(staging, labels);
     // The engine would finish a canceled request after the caller has looked for what to remove.
     await this.#engine.createVolume({ Name: staging, Labels: labels });
-    await this.keeper?.guardStaging(staging, labels);
   }
 
   /**

@@ -2,7 +2,7 @@
 import { toKeptName } from "@swarmkit/spec/local-data";
 import { type Displacement, toDisplacementLabel } from "@swarmkit/spec/local-data-operations";
 import type { CopyMarker } from "@swarmkit/spec/records";
-import type { VolumeEngine } from "../executor/volume-engine.ts";
+import type { VolumeEngine, VolumeKeeper } from "../executor/volume-engine.ts";
 import type { Disk } from "./disk.ts";
 import { hasFiles, markerPath } from "./marker-file.ts";
 import { VolumeError } from "./volume-error.ts";
@@ -10,15 +10,18 @@ import { VolumeError } from "./volume-error.ts";
 export interface VolumeHost {
   readonly engine: Pick<VolumeEngine, "createVolume" | "findVolume">;
   readonly disk: Disk;
+  /** Guards each new old copy. */
+  readonly guardian?: Pick<VolumeKeeper, "guard"> | undefined;
 }
 
 /** Returns the directory of the volume, which an interrupted attempt may have created. */
 export async function provideOldCopy(
-  { disk, engine }: VolumeHost,
+  { disk, engine, guardian }: VolumeHost,
   name: string,
   origin: Omit<Displacement, "atMs">,
 ): Promise<string> {
   const Labels = toDisplacementLabel({ ...origin, atMs: Math.floor(disk.now()) });
+  await guardian?.guard(name, Labels);
   if ((await engine.findVolume(name)) === undefined)
     await engine.createVolume({ Name: name, Labels });
   const volume = await engine.findVolume(name);
