@@ -239,8 +239,13 @@ function findHeir(
     isRemoved
       ? stackOf({ spec }) === former.stack && programOf(spec.task) === former.program
       : spec.annotations.name === former.service;
+  // A service can mount the same data at several paths.
+  const isAtTarget = ({ name, source, user }: Mounting): boolean =>
+    (user.spec.container?.mounts ?? []).some(
+      (it) => it.target === former.target && (it.source === source || hostPathOf(it) === name),
+    );
   const [heir, other] = all.filter(
-    (it) => it.user.slot === former.slot && it.target === former.target && isHeir(it.service),
+    (it) => it.user.slot === former.slot && isAtTarget(it) && isHeir(it.service),
   );
   // A volume with `o: bind` is listed twice, and as a path last.
   return other === undefined || other.service === heir?.service ? (other ?? heir)?.name : undefined;

@@ -135,7 +135,8 @@ function judgePath(state: SwarmState, task: Task, open: OpenPath): Omit<PathVerd
   const found = [...local, ...shared];
   const isPerNode = !fitsOnOneNode(state.get("service", task.serviceId)?.spec ?? {});
   if (isPerNode && binding.isWritable) return { nodeIds: orAny(omitTaken(state, task, found)) };
-  const ownIds = local.filter((id) => id === findOwnCopy(state, binding)?.id);
+  const ownId = findOwnCopy(state, task, binding)?.id;
+  const ownIds = local.filter((id) => id === ownId);
   if (ownIds.length > 0) return { nodeIds: ownIds };
   const users = isPerNode ? [] : listUsers(state, task, binding);
   const writerIds = among(users.flatMap((it) => (it.isWritable ? it.nodeId : [])));
@@ -160,12 +161,15 @@ function judgePath(state: SwarmState, task: Task, open: OpenPath): Omit<PathVerd
   );
 }
 
-/** A reader continues with the files that it has written itself, unless another writer has taken them to a new host. */
-function findOwnCopy(state: SwarmState, { directory, isUnused, name }: Binding): Node | undefined {
-  if (!directory?.isWritable || isUnused) return undefined;
-  const { hostname } = directory;
-  const hasMoved = listDirectories(state, name).some((it) => it.formerHostnames.includes(hostname));
-  return hasMoved ? undefined : findNodeOf(state, directory);
+/** A reader continues with the files that it has had, unless a writer has taken them to a new host. */
+function findOwnCopy(state: SwarmState, task: Task, binding: Binding): Node | undefined {
+  const node = state.get("node", findLastNodeId(state, task, binding) ?? "");
+  if (node === undefined || binding.isWritable || binding.isUnused) return undefined;
+  const { hostname } = toHostName(node);
+  const hasMoved = listDirectories(state, binding.name).some((it) =>
+    it.formerHostnames.includes(hostname),
+  );
+  return hasMoved ? undefined : node;
 }
 
 function omit(nodeIds: readonly string[], others: readonly string[]): readonly string[] {
@@ -248,7 +252,7 @@ function findLastNodeId(
   if (binding.directory !== undefined) return findNodeOf(state, binding.directory)?.id;
   const [last] = state
     .find("task", { by: "slot", serviceId, slot })
-    .filter((it) => hasStarted(it) || it.status.state === "SHUTDOWN")
+    .filter((it) => it.nodeId !== "" && (hasStarted(it) || it.status.state === "SHUTDOWN"))
     .filter((it) => it.spec.container?.mounts.some((one) => hostPathOf(one) === binding.name))
     .sort(newestFirst);
   return last?.nodeId;

@@ -76,7 +76,10 @@ function claim(
   };
   const isAway = location !== undefined && !isOnNode(location.current, node.id);
   if (isAway && !mount.isWritable) return undefined;
-  if (isAway && !isPerNodeWriter(service.spec, mount, view)) {
+  // Scratch space must not outrank the copy that it leaves, which may be another service's data.
+  const isScratch =
+    isAway && bindingsOf(view, task).some((it) => it.name === mount.name && it.role === "scratch");
+  if (isAway && !isScratch && !isPerNodeWriter(service.spec, mount, view)) {
     const { dataId, divergedFrom, divergence } = location.current.record;
     return reserve({
       ...(own ? { ...toMarker(own), generation: own.generation + 1 } : { dataId: task.id }),
