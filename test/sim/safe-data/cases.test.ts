@@ -218,6 +218,26 @@ test.each([
     "safe; file accept db /a=own; file accept web /a=spare; flags accept db /a=spare; wait 6; file script db rename=store",
     { refused: 2 },
   ],
+  [
+    "a scratch volume on another node does not take the place of the data",
+    "safe; file accept db /a=own; file accept web /a=own roles=/a=scratch host=h2; flags script db version=2; wait 6",
+    { started: 3 },
+  ],
+  [
+    "a reader keeps its files although writers have others",
+    "files h1 /srv/files; file accept db /a=own /c=/srv/files:ro; file accept web /a=/srv/files host=h2; safe; file yes db /a=none; wait 6",
+    { started: 3 },
+  ],
+  [
+    "an update does not end the wait for a node that may have the files",
+    "safe; files h2 /srv/files; power-off h2; file accept db /a=/srv/files; flags script db version=2; wait 6",
+    { started: 1 },
+  ],
+  [
+    "an old copy returns to a volume that is also mounted at another path",
+    "safe; file accept db /a=own /b=spare; file accept db /b=own; wait 6",
+    { reverted: 1 },
+  ],
 ])("%s", async (_, steps, counts) => {
   const scenario = await runSequence({ seed: 1, steps: steps.split("; ") });
   expect(scenario.counts).toMatchObject(counts);

@@ -3,7 +3,7 @@
 // - `/a=SOURCE` or `/a=SOURCE:ro` mounts one of `sources` at a container path, and `/a=none` removes the mount.
 // - `replicas=2`, `image=store`, `host=h1` (a constraint) or `host=any`, and `order=start-first`.
 // - `roles=/a=shared` or `roles=none` marks the mounts.
-// - `method=live`, `pause` or `dump` is the backup method of a new service.
+// - `method=live`, `pause` or `dump` is the backup method of a new service, and `mode=global` its mode.
 // - `version=2` changes a variable, which replaces the tasks.
 import { posix } from "node:path";
 import type { ServiceSpec } from "../../../packages/proto/gen/types.ts";
@@ -66,7 +66,7 @@ export function toComposeFile(project: Readonly<Record<string, Change>>): string
         ...(roles !== "none" && { [rolesLabel]: roles }),
       },
       placement: { constraints: toConstraints(all) },
-      replicas: Number(replicas),
+      ...(all["mode"] ? { mode: all["mode"] } : { replicas: Number(replicas) }),
       restart_policy: { delay: "1s" },
       ...(order && { update_config: { order } }),
     };
@@ -101,6 +101,7 @@ export function toCommand(name: string, change: Change, spec: ServiceSpec | unde
     ...(host ? (spec?.task.placement?.constraints ?? []) : []).map((it) => `--constraint-rm ${it}`),
     ...toConstraints(change).map((it) => `--constraint${add} ${it}`),
     replicas && `--replicas ${replicas}`,
+    change["mode"] && !spec && `--mode ${change["mode"]}`,
     order && `--update-order ${order}`,
     roles && (roles === "none" ? spec && `--label-rm ${rolesLabel}` : `--mount-role ${roles}`),
     version && spec && "--force",
@@ -143,7 +144,7 @@ export function editSpec(spec: ServiceSpec, change: Change): ServiceSpec {
       },
       ...(host && { placement: { ...task.placement, constraints: toConstraints(change) } }),
     },
-    ...(replicas && { replicated: { replicas: Number(replicas) } }),
+    ...(replicas && spec.replicated && { replicated: { replicas: Number(replicas) } }),
     ...(order && {
       update: { ...update, order: order === "start-first" ? "START_FIRST" : "STOP_FIRST" },
     }),

@@ -8,8 +8,8 @@ import type { Manner, User } from "./user.ts";
 interface Backup {
   readonly id: string;
   readonly service: string;
-  /** The container paths of the service's data, whether or not a replica was running. */
-  readonly paths: readonly string[];
+  /** The service's mounts, whether or not a replica was running. */
+  readonly mounts: readonly Pick<Sight, "path" | "source">[];
   readonly sights: readonly Sight[];
 }
 
@@ -45,8 +45,8 @@ export class DataCommands {
     const missed = sights.filter(({ writes }) => writes.some((it) => !saved.join().includes(it)));
     if (missed.length > 0)
       throw new Violation("backup", `it succeeds without ${missed.map(describe).join(", ")}`);
-    const paths = [...this.#world.listMounts(service), ...sights].map(({ path }) => path);
-    this.#backups.push({ id: stdout.trim(), service, paths, sights });
+    const mounts = [...this.#world.listMounts(service), ...sights];
+    this.#backups.push({ id: stdout.trim(), service, mounts, sights });
     this.counts.saved += 1;
   }
 
@@ -71,9 +71,9 @@ export class DataCommands {
     const isForced = reply.exitCode !== 0 && manner === "accept" && reply.text.includes("--force");
     if (isForced) reply = await this.#user.run(`${line} --force`, manner);
     if (reply.isRefused) return;
-    const isSaved = ({ path, source }: Sight) =>
-      backup.paths.includes(path) || backup.sights.some((it) => overlaps(it.source, source));
-    const filled = world.listMounts(service).filter(({ path }) => backup.paths.includes(path));
+    const isSaved = ({ path, source }: Pick<Sight, "path" | "source">) =>
+      backup.mounts.some((it) => it.path === path || overlaps(it.source, source));
+    const filled = world.listMounts(service).filter(isSaved);
     world.replicas.giveUp(
       (it) =>
         (it.service === service && (isForced || isSaved(it))) ||
@@ -100,6 +100,7 @@ export class DataCommands {
         .map(({ replica }) => replica)
         .sort()[0];
       if (isForced && first !== saved.replica) return false;
+      if (world.roleOf(service, saved.path) === "scratch") return false;
       // An archive for which the service has no mount stays in the backup, and the command must say so.
       if (location === undefined) return own.length > 0 && !reply.text.includes("was skipped");
       return saved.writes.some((it) => !seen.includes(it));

@@ -30,8 +30,9 @@ export interface Container {
   readonly serviceId: string;
   readonly replica: string;
   readonly host: string;
-  /** Whether the user has chosen the host with a constraint. */
+  /** Whether the user has chosen the host with a constraint, or with global mode. */
   readonly isPinned: boolean;
+  readonly isGlobal: boolean;
   readonly mounts: readonly Mounted[];
 }
 
@@ -331,6 +332,13 @@ export class ReplicaOracle {
   #checkWriters(container: Container, mount: Mounted): void {
     const own = [container, mount] as const;
     for (const other of this.#listOtherWriters(container, mount)) {
+      // Global mode asks for a writer on each host, even if the hosts turn out to share the path.
+      if (
+        container.isGlobal &&
+        other[0].service === container.service &&
+        other[0].host !== container.host
+      )
+        continue;
       for (const [one, its] of [own, other])
         if (this.#roleOf(one.service, its.path) !== undefined)
           this.#consents.add(this.#writerKey(one, its));

@@ -71,6 +71,7 @@ export class ReplicaWorld extends VolumeWorld implements RepositoryWorld {
   });
   /** By task ID. */
   readonly #containers = new Map<string, Container>();
+  #scheduled: { readonly atMs: number; readonly event: string }[] = [];
 
   constructor(seed: number) {
     super(seed);
@@ -82,6 +83,9 @@ export class ReplicaWorld extends VolumeWorld implements RepositoryWorld {
     };
     this.onStep = () => {
       onStep();
+      const due = this.#scheduled.filter(({ atMs }) => atMs <= this.swarm.now);
+      this.#scheduled = this.#scheduled.filter((it) => !due.includes(it));
+      for (const { event } of due) void this.happen(event);
       this.repository.step();
       this.swarm.settle();
     };
@@ -137,13 +141,27 @@ export class ReplicaWorld extends VolumeWorld implements RepositoryWorld {
       for (const { path, source } of this.listMounts(spec.annotations.name))
         this.lastPaths.set(`${spec.annotations.name} ${source}`, path);
     for (const service of this.services)
-      for (const task of this.#listSettled(service)) this.replicas.settle(replicaOf(task));
+      for (const task of this.#listSettled(service)) this.replicas.settle(this.#replicaOf(task));
     const isComplete = (it: Service) => this.isSettled(it) && it.spec.replicated?.replicas !== 0;
     if (this.services.every(isComplete)) this.replicas.settleWriters();
   }
 
   isSettled(service: Service): boolean {
-    return this.#listSettled(service).length === service.spec.replicated?.replicas;
+    return this.#listSettled(service).length === this.countReplicas(service);
+  }
+
+  countReplicas({ spec }: Service): number {
+    const [constraint] = spec.task.placement?.constraints ?? [];
+    return spec.replicated?.replicas ?? (constraint === undefined ? this.hosts.length : 1);
+  }
+
+  /** Lets the event happen after some seconds, whichever command is running then. */
+  schedule(seconds: number, event: string): void {
+    this.#scheduled.push({ atMs: this.swarm.now + seconds * 1000, event });
+  }
+
+  get hasScheduled(): boolean {
+    return this.#scheduled.length > 0;
   }
 
   override callNode(nodeId: string, call: EngineCall, signal: AbortSignal): Promise<EngineReply> {
@@ -161,9 +179,10 @@ export class ReplicaWorld extends VolumeWorld implements RepositoryWorld {
   override noteDisturbances(): void {}
 
   protected override async happen(step: string): Promise<boolean> {
-    const isEvent = await super.happen(step);
+    const isEvent = super.happen(step);
     if (step === "new-leader") this.repository.changeLeader();
-    return isEvent;
+    for (const host of this.hosts) if (step === `rejoin ${host.name}`) this.#watch(host);
+    return await isEvent;
   }
 
   protected override extendHandlers(handlers: Handlers): Handlers {
@@ -237,12 +256,14 @@ export class ReplicaWorld extends VolumeWorld implements RepositoryWorld {
       isInCheckout:
         host === checkoutHost && isOfStack && source.startsWith(`${projectDirs.local}/`),
     }));
+    const isGlobal = this.view.get("service", task.serviceId)?.spec.global !== undefined;
     // The job that loads a backup is no replica.
-    if (task.slot === 0 || mounts.some(({ location }) => isStaging(location))) return;
+    if ((task.slot === 0 && !isGlobal) || mounts.some(({ location }) => isStaging(location)))
+      return;
     const { serviceAnnotations, serviceId, spec } = task;
-    const isPinned = (spec.placement?.constraints.length ?? 0) > 0;
-    const owner = { service: serviceAnnotations.name, serviceId, replica: replicaOf(task) };
-    const container = { ...owner, host, isPinned, mounts };
+    const isPinned = isGlobal || (spec.placement?.constraints.length ?? 0) > 0;
+    const owner = { service: serviceAnnotations.name, serviceId, replica: this.#replicaOf(task) };
+    const container = { ...owner, host, isPinned, isGlobal, mounts };
     this.#noteExits();
     this.#containers.set(task.id, container);
     this.startCount += 1;
@@ -258,8 +279,9 @@ export class ReplicaWorld extends VolumeWorld implements RepositoryWorld {
       this.replicas.stop(container);
     }
   }
-}
 
-function replicaOf({ serviceAnnotations, slot }: Task): string {
-  return `${serviceAnnotations.name}.${slot}`;
+  /** The number of a global task's host stands in for its slot. */
+  #replicaOf({ nodeId, serviceAnnotations, slot }: Task): string {
+    return `${serviceAnnotations.name}.${slot || this.hostOf(nodeId)?.name.slice(-1)}`;
+  }
 }

@@ -4,6 +4,7 @@
 //   In place of a change, `rollback` returns to the previous spec, and in the file `remove` and `rename=NAME` work too.
 // - `ctl MANNER COMMAND...` runs any other command, and `deploy MANNER` deploys the file again.
 // - `backup SERVICE`, `restore MANNER SERVICE first|last`, `import MANNER VOLUME` and `undo`.
+// - `after SECONDS EVENT` lets an event of VolumeWorld interrupt the next steps.
 // - `writing STEP` lets all containers write everywhere immediately before that step.
 // - `safe` switches the defaults, `crash SERVICE` ends its containers, and `write` lets all containers write everywhere.
 // - `files HOST PATH` puts files on a host. `exchange PATH` puts another directory in its place, until `return`.
@@ -38,7 +39,8 @@ export class Scenario {
       .split(" ")
       .filter(Boolean);
     const perform = this.#steps[kind];
-    if (perform === undefined) await this.world.do(step);
+    if (kind === "after") this.world.schedule(Number(words[0]), words.slice(1).join(" "));
+    else if (perform === undefined) await this.world.do(step);
     else {
       this.world.log.push(`$ ${step}`);
       this.world.work(kind === "write" || step.startsWith("writing "));
@@ -54,6 +56,7 @@ export class Scenario {
   async finish(): Promise<void> {
     const { world } = this;
     await this.do("return");
+    while (world.hasScheduled) await this.do("wait 1");
     for (const { agent, name } of world.hosts)
       if (agent.isCutOff) await this.do(`power-on ${name}`);
     await this.do("wait 10");
@@ -88,6 +91,7 @@ export class Scenario {
     write: () => undefined,
     files: ([host = "", path = ""]) => this.#provide(host, resolveSource(path)),
     exchange: ([path = ""]) => this.#exchange(resolveSource(path)),
+    rejoin: ([host]) => this.#rejoin(`rejoin ${host}`),
     return: () => this.#return(),
   };
 
@@ -185,6 +189,11 @@ export class Scenario {
     if (isSettled && world.startCount > before) throw new Violation("switch", "it restarts a task");
   }
 
+  /** A task that waits for a node's files stops waiting once the user has removed that node. */
+  async #rejoin(event: string): Promise<void> {
+    if (this.world.services.every((it) => this.world.isSettled(it))) await this.world.do(event);
+  }
+
   #crash(service: string): void {
     for (const host of this.world.hosts)
       for (const { id, serviceAnnotations } of host.listRunning())
@@ -228,15 +237,15 @@ export class Scenario {
     const isOpen = (id: string) => this.world.view.get("node", id)?.spec.availability === "ACTIVE";
     return (
       this.#exchanged.length === 0 &&
+      !this.world.hasScheduled &&
       this.world.hosts.every((it) => it.isConnected && isOpen(it.agent.nodeId))
     );
   }
 
-  #isRunning({ id, spec }: Service): boolean {
+  #isRunning(service: Service): boolean {
     const tasks = this.world.hosts.flatMap((host) => host.listRunning());
-    return (
-      tasks.filter(({ serviceId }) => serviceId === id).length >= (spec.replicated?.replicas ?? 0)
-    );
+    const own = tasks.filter(({ serviceId }) => serviceId === service.id);
+    return own.length >= this.world.countReplicas(service);
   }
 
   /** Whether the constraints and the local data of the service, and of those that share data with it, name at most one host. */

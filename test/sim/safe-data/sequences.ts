@@ -21,6 +21,7 @@ class Words {
   readonly services: readonly string[];
   /** What the steps so far have tried to mount, by `SERVICE PATH`. */
   readonly #mounted = new Map<string, string>();
+  readonly #globalService: string | undefined;
   #version = 1;
 
   constructor(random: Random) {
@@ -32,6 +33,7 @@ class Words {
       ),
     ];
     this.services = random.pick([["db"], ["db"], ["db", "web"], ["db", "web"], ["db", "solo"]]);
+    this.#globalService = random.chance(0.15) ? this.service() : undefined;
   }
 
   readonly service = () => this.#random.pick(this.services);
@@ -53,7 +55,8 @@ class Words {
       .map((it) => this.#mounted.get(`${service} ${it}`) ?? "none");
     const isFree = (one: string) =>
       one === "anonymous" || !others.some((it) => it.startsWith(one) || one.startsWith(it));
-    const source = this.#random.pick(this.#sources.filter(isFree)) ?? "anonymous";
+    const usable = this.#sources.filter((it) => it !== "part" || service !== this.#globalService);
+    const source = this.#random.pick(usable.filter(isFree)) ?? "anonymous";
     this.#mounted.set(`${service} ${path}`, source);
     return `${path}=${source}${source !== "anonymous" && this.#random.chance(0.15) ? ":ro" : ""}`;
   }
@@ -80,7 +83,7 @@ class Words {
       maybe(0.2, () => "image=store"),
       maybe(0.35, () => `method=${this.#random.pick(["dump", "dump", "pause"])}`),
       maybe(0.15, () => this.role()),
-      maybe(0.1, () => "replicas=2"),
+      service === this.#globalService ? "mode=global" : maybe(0.1, () => "replicas=2"),
       maybe(0.15, () => `host=${this.host()}`),
     ];
     return `${service === "solo" ? "flags" : "file"} accept ${service} ${words.filter(Boolean).join(" ")}`;
@@ -119,9 +122,24 @@ export function generateSequence(seed: number): Sequence {
   for (const service of words.services) steps.push(words.create(service), "wait 4");
   if (switchesLater)
     steps.push(...(random.chance(0.5) ? random.pick(changes)() : []), "wait 12", "safe");
-  for (let count = random.whole(5, 10); count > 0; count -= 1)
-    steps.push(...random.pick(kinds)().map(addFirstFiles), wait());
+  for (let count = random.whole(5, 10); count > 0; count -= 1) {
+    const own = random.pick(kinds)().map(addFirstFiles);
+    steps.push(...(random.chance(0.12) ? interrupt(own, random, words) : own), wait());
+  }
   return { seed, steps };
+}
+
+/** Lets a fault strike during one of the steps, or while the swarm carries it out. */
+function interrupt(steps: readonly string[], random: Random, words: Words): readonly string[] {
+  const [host, seconds] = [words.host(), random.pick([1, 1, 2, 3, 5, 8])];
+  const faults = random.pick([
+    [`after ${seconds} new-leader`],
+    [
+      `after ${seconds} power-off ${host}`,
+      `after ${seconds + random.pick([3, 25])} power-on ${host}`,
+    ],
+  ]);
+  return steps.toSpliced(random.whole(0, steps.length - 1), 0, ...faults);
 }
 
 function listChanges(random: Random, words: Words): readonly MakeSteps[] {
@@ -173,6 +191,7 @@ function listEvents(random: Random, words: Words): readonly MakeSteps[] {
     () => ["write"],
     () => ["new-leader"],
     () => ["undo"],
+    () => [`rejoin ${host()}`],
     () => [`deploy ${manner()}`],
     () => [`ctl yes stack rm ${stack}`, "wait 6", `deploy ${manner()}`],
     () => [`file ${manner()} db rename=store`, "wait 6", `file ${manner()} store rename=db`],
