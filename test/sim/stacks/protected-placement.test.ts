@@ -228,6 +228,33 @@ volumes: {state: {}, cache: {}}`;
   expect([...hosts.node("node-1").kept]).toEqual(["shop_state"]);
 });
 
+test("a reader waits with the writer for a host that rejoins, and both find their files", async () => {
+  const hosts = await createHosts();
+  hosts.copyTo("node-3", path);
+  await hosts.ctl("stack deploy", stack({ app: writer, backup: reader }));
+  await hosts.setPower("node-3", false);
+  hosts.swarm.removeNode("node-3");
+  await hosts.wait(60_000);
+  expect(hosts.runningOn).toEqual([]);
+  expect(await hosts.ctl("task why shop_backup")).toContain("node-3 cannot be asked");
+  hosts.nodes.set("again", hosts.node("node-3"));
+  hosts.join("again", 3);
+  await hosts.wait(60_000);
+  expect(hosts.runningOn).toEqual(["again", "again"]);
+  expect(await hosts.ctl("task why shop_app")).not.toContain("without");
+});
+
+test("constraints that exclude the data's node say that the replica stays stopped", async () => {
+  const hosts = await createHosts();
+  await hosts.ctl("stack deploy", web("plain"));
+  await hosts.writeFiles("shop_plain");
+  const moved = web("plain", `deploy: {placement: {constraints: [node.id==${otherThan(hosts)}]}}`);
+  expect(await hosts.ctl("stack deploy", moved, server, 1)).toContain("would stay stopped");
+  const line = "stack deploy -q --timeout 20s --accept-risk drop:shop_web:/data";
+  const { stderr } = await hosts.run({ line, checkout: server, files: { "compose.yaml": moved } });
+  expect(stderr).toMatch(/^Warning: shop_web.1 waits for node-/m);
+});
+
 test("a switch back does not warn of a service whose data is on a share", async () => {
   const hosts = await createHosts();
   const share = new Share();

@@ -54,7 +54,7 @@ export function findLeftByRemoval(node: Node, { state }: Proposal): Objections {
   const found: Objection[] = [];
   if (volumes.length > 0)
     found.push({
-      reason: `${nodeName(node)} still has local volumes (${nameSome(volumes)}); services start elsewhere without that data unless they have --sticky-volumes`,
+      reason: `${nodeName(node)} still has local volumes (${nameSome(volumes)}); services start elsewhere without that data unless it is protected or they have --sticky-volumes`,
       remedy: "to get it back, join that host again and follow 'swarmctl task why SERVICE'",
     });
   if (paths.length > 0)

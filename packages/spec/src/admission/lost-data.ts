@@ -258,7 +258,7 @@ function findOutOfReach(
   if (binding.role === "shared" && !binding.place?.isRequired) return undefined;
   const key = `${service.spec.annotations.name}.${slot}`;
   const move = `'swarmctl service move ${key} NODE${binding.kind === "path" ? " --no-copy" : ""}'`;
-  const reason = `${key} may no longer run on ${toHostName(node).hostname}, which has its data in ${binding.kind === "path" ? "" : "volume "}${binding.name}`;
+  const reason = `${key} may no longer run on ${toHostName(node).hostname}, which has its data in ${binding.kind === "path" ? "" : "volume "}${binding.name}${binding.place?.isRequired ? ", so it would stay stopped until you move it" : ""}`;
   const home = meetsConstraints(spec.task, node) && findHomeOf(proposal.state, spec);
   const copy =
     binding.kind === "path" ? "stop the writes, copy the directory to the new one, " : "";

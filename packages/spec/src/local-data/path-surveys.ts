@@ -17,6 +17,7 @@ import {
   fitsOnOneNode,
   hostPathOf,
   isDataPath,
+  isOnOwnDisk,
   isOnShare,
   isWithin,
   toHostName,
@@ -99,7 +100,7 @@ export function listOpenPaths(state: SwarmState, task: Task): readonly OpenPath[
   const nodes = state
     .find("node", { by: "all" })
     .filter((it) => !isPending(it) && meetsConstraints(task.spec, it));
-  if (nodes.length < 2) return [];
+  if (nodes.length === 0) return [];
   const { service } = findServiceAndStack(state, task);
   const own = findDataNode(state, task);
   const isStaying = own?.isRequired === true && moveMarkerOf(task) !== "planned";
@@ -108,6 +109,7 @@ export function listOpenPaths(state: SwarmState, task: Task): readonly OpenPath[
     const { directory, isFree, kind, name: path, role } = binding;
     if (kind !== "path" || role === "scratch" || !isDataPath(path)) return [];
     if (homePaths.includes(path)) return [];
+    if (nodes.length === 1 && listRemovedHosts(state, binding).length === 0) return [];
     if (binding.isWritable && directory !== undefined && !(isFree && binding.isUnused)) return [];
     // A replica that its other data keeps on its node continues with what it has had there.
     if (isStaying && own.nodeId === findLastNodeId(state, task, binding)) return [];
@@ -150,15 +152,24 @@ function judgePath(state: SwarmState, task: Task, open: OpenPath): Omit<PathVerd
   const isWritten = binding.isWritable || (!isPerNode && listPathPeers(state, binding).length > 0);
   const havingIds = among([...found, ...withFiles]);
   if (isWritten && local.length > 0 && havingIds.length > 1)
-    return toDoubt(open, havingIds, (names) => `${names} ${rivalFilesDoubt}`);
+    return {
+      doubt: formatDoubt(survey.path, `${nameSome(nameNodes(open, havingIds))} ${rivalFilesDoubt}`),
+    };
   const nodeIds = orAny(found) ?? orAny(writerIds) ?? orAny(among(users.map((it) => it.nodeId)));
-  const silentIds = nodeIds === undefined ? listSilent(state, task, open) : [];
-  if (silentIds.length === 0) return { nodeIds };
-  return toDoubt(
-    open,
-    silentIds,
-    (names) => `no node has reported files there, but ${names} ${silentNodesDoubt}`,
+  const removed = isPerNode || havingIds.length > 0 ? [] : listRemovedHosts(state, binding);
+  const silent = [...removed, ...(nodeIds ? [] : nameNodes(open, listSilent(state, task, open)))];
+  if (silent.length === 0) return { nodeIds };
+  const why = `no node has reported files there, but ${nameSome(silent)} ${silentNodesDoubt}`;
+  return { doubt: formatDoubt(survey.path, why) };
+}
+
+/** Returns the hosts on which the path's writers have files, and which are no longer in the swarm. */
+function listRemovedHosts(state: SwarmState, binding: Binding): readonly string[] {
+  const records = listPathPeers(state, binding).flatMap(({ mount, service }) =>
+    listDirectories(state, mount.name).filter((it) => it.service === service.spec.annotations.name),
   );
+  const lost = records.filter((it) => it.isWritable && isOnOwnDisk(it) && !findNodeOf(state, it));
+  return [...new Set(lost.map(({ hostname }) => hostname))];
 }
 
 /** A reader continues with the files that it has had, unless a writer has taken them to a new host. */
@@ -181,14 +192,9 @@ function orAny(nodeIds: readonly string[]): readonly string[] | undefined {
   return nodeIds.length > 0 ? nodeIds : undefined;
 }
 
-function toDoubt(
-  { nodes, survey }: OpenPath,
-  nodeIds: readonly string[],
-  describe: (names: string) => string,
-): Pick<PathVerdict, "doubt"> {
+function nameNodes({ nodes }: OpenPath, nodeIds: readonly string[]): readonly string[] {
   const named = new Set(nodeIds);
-  const names = nodes.filter(({ id }) => named.has(id)).map((it) => toHostName(it).hostname);
-  return { doubt: formatDoubt(survey.path, describe(nameSome(names.sort()))) };
+  return nodes.flatMap((it) => (named.has(it.id) ? toHostName(it).hostname : [])).sort();
 }
 
 /** Replicas that each have their own node take those with files first. */

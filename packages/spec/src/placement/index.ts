@@ -24,6 +24,7 @@ export {
   formatNoNode,
   formatReason,
   hasDiagnosis,
+  hasReason,
   joinReasons,
   parseReasons,
   type ReasonCode,

@@ -8,10 +8,12 @@ import { judgeFitness } from "@swarmkit/spec/fitness";
 import { isUnrouted } from "@swarmkit/spec/health";
 import {
   isAwaitingLostNode,
+  isAwaitingNode,
   readAwaitedVolume,
   readUnfitWait,
   replaceAfterMs,
 } from "@swarmkit/spec/local-data";
+import { hasReason } from "@swarmkit/spec/placement";
 import {
   awaitsChoice,
   explainAwaitedVolume,
@@ -62,6 +64,8 @@ export class StrandedTasks {
       const volume = readAwaitedVolume(task);
       const remedy = volume && explainAwaitedVolume(task, volume).remedy;
       const obstacle = findObstacle(view, task) ?? findUnfitNode(view, task, service);
+      if (isAwaitingNode(task) && hasReason(task.status.err, "constraints"))
+        this.obstacle ??= `${placeName(task, isByNode)} ${task.status.err}`;
       // An update in progress reaches its own result.
       const isUnhealthy = isUnrouted(task) && view.isUpToDate(task) && !isUpdateUnderWay(service);
       if (obstacle === undefined && (!isUnhealthy || awaitsOthers)) continue;

@@ -53,7 +53,10 @@ export function claimVolumes(view: ReadView, task: Task, node: Node): Claims {
   const lastNodeId = located.length > 0 ? undefined : findSlotNodeId(view, service, task.slot);
   const bindings = bindingsOf(view, task);
   const kept = bindings.filter((it) => !it.isFree);
-  const isAway = lastNodeId !== node.id && (kept.length > 0 || bindings.length === 0);
+  const written = kept.filter((it) => it.isWritable);
+  // A host that has rejoined has its directories under a new node ID.
+  const isBack = written.length > 0 && written.every((it) => it.node?.id === node.id);
+  const isAway = lastNodeId !== node.id && !isBack && (kept.length > 0 || bindings.length === 0);
   const [leftOn = isAway ? lastNodeId : undefined] = kept.flatMap(
     ({ location }) => (location && findUnseenDataNode(location, node)) ?? [],
   );
