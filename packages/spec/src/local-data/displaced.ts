@@ -34,7 +34,7 @@ import {
 } from "./directory-locator.ts";
 import { takenOverBy } from "./kept-mounts.ts";
 import { isAnonymousSource } from "./local-volumes.ts";
-import { findOutdatedHosts, type OldCopy, toOldDirectories, toOldVolume } from "./old-copies.ts";
+import { findOutdatedHosts, type OldCopy } from "./old-copies.ts";
 import { unmountedKey, unmountedRecords } from "./records.ts";
 import { findSlotNodeId, listSlots } from "./slot-locator.ts";
 import { currentOf, findCopy, findCopyResource, listCopies, statusOf } from "./volume-index.ts";
@@ -259,10 +259,10 @@ export function listLeftCopies(state: SwarmState, stack: string): readonly OldCo
   };
   const volumes = listCopies(state)
     .filter((copy) => isOwn(copy) && !replacedName.test(copy.name))
-    .flatMap((copy) => toOldVolume(state, copy) ?? []);
+    .filter((copy) => ["outdated", "discarded"].includes(statusOf(state, copy)));
   const paths = listDirectories(state).flatMap((it) => (it.stack === stack ? it.path : []));
-  const directories = [...new Set(paths)].flatMap((path) =>
-    toOldDirectories(path, findOutdatedHosts(state, path, stack)),
+  const directories = [...new Set(paths)].flatMap((name) =>
+    [...findOutdatedHosts(state, name, stack)].map(([hostname, successor]) => ({ name, hostname, successor })),
   );
   return [...volumes, ...directories];
 }

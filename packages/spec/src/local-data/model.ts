@@ -58,7 +58,7 @@ export {
 export { findLeftPath } from "./left-data.ts";
 export { isAnonymousSource, isScratchPath, listDataMounts } from "./local-volumes.ts";
 export { listDataOn } from "./node-data.ts";
-export { findOutdatedHosts, listOldCopies, type OldCopy } from "./old-copies.ts";
+export { findOutdatedHosts, type OldCopy } from "./old-copies.ts";
 export { listPathPeers } from "./path-peers.ts";
 export {
   awaitsPaths,

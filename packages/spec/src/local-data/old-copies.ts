@@ -1,61 +1,15 @@
-// Decides which copies the data has left. No task may start on one, unless the user has confirmed it.
+// Decides which directories the data has left. No task may start on one, unless the user has confirmed it.
 
-import type { CopyRecord } from "../records/volume-copies.ts";
 import type { SwarmState } from "../swarm-state.ts";
-import type { Data } from "./data.ts";
-import type { DirectoryRecord, HostName } from "./directories.ts";
-import {
-  type DirectoryUser,
-  findDirectory,
-  findServiceAndStack,
-  listDirectories,
-} from "./directory-locator.ts";
-import { listCopies, statusOf } from "./volume-index.ts";
+import type { DirectoryRecord } from "./directories.ts";
+import { listDirectories } from "./directory-locator.ts";
 
-/** An old directory is known only by its host's name, so its node ID is empty. */
-export interface OldCopy extends Data, HostName {
-  /**
-   * - `outdated`: the data has moved to another host.
-   * - `discarded`: the user has chosen another copy.
-   */
-  readonly reason: "outdated" | "discarded";
+/** A volume or a directory that its data has left. */
+export interface OldCopy {
+  readonly name: string;
+  readonly hostname: string;
   /** The host that the data went to. Empty if that is not known. */
   readonly successor: string;
-}
-
-/** Returns the old copies that have the name of one of a replica's bindings. */
-export function listOldCopies(
-  state: SwarmState,
-  data: Data,
-  user: DirectoryUser,
-): readonly OldCopy[] {
-  const { kind, name } = data;
-  if (kind !== "path") return listCopies(state, name).flatMap((it) => toOldVolume(state, it) ?? []);
-  const { stack } = findServiceAndStack(state, user);
-  const own = findDirectory(state, user, name);
-  return toOldDirectories(name, findOutdatedHosts(state, name, stack, own));
-}
-
-export function toOldVolume(state: SwarmState, copy: CopyRecord): OldCopy | undefined {
-  const { hostname, name, nodeId, successor } = copy;
-  const reason = statusOf(state, copy);
-  if (reason !== "outdated" && reason !== "discarded") return undefined;
-  return { kind: "volume", name, nodeId, hostname, reason, successor };
-}
-
-/** `hosts` is a result of `findOutdatedHosts`. */
-export function toOldDirectories(
-  name: string,
-  hosts: ReadonlyMap<string, string>,
-): readonly OldCopy[] {
-  return [...hosts].map(([hostname, successor]) => ({
-    kind: "path",
-    name,
-    nodeId: "",
-    hostname,
-    reason: "outdated",
-    successor,
-  }));
 }
 
 /**

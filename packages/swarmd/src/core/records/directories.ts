@@ -19,6 +19,7 @@ import {
   findDirectory,
   findLabels,
   findNodeOf,
+  findOutdatedHosts,
   findServiceAndStack,
   findStackHome,
   isLeftOver,
@@ -27,7 +28,6 @@ import {
   listDirectories,
   listDirectoryMounts,
   listOfStack,
-  listOldCopies,
   listPathPeers,
   type OldCopy,
   overlaps,
@@ -36,7 +36,6 @@ import {
   protectsPlace,
   roleOf,
   surveyRecords,
-  toData,
   toKey,
   toPathPrefix,
   userOfSlot,
@@ -77,11 +76,12 @@ export function listOutdatedDirectories(view: ReadView, task: Task): readonly Ol
   const paths = listProjectPaths(view, task).filter((it) => hasMoved(view, it));
   // Only a deployment chooses the home, and it has checked that copy.
   if (paths.length === 0 || findStackHome(view, task) || movesWithoutData(view, task)) return [];
+  const { stack } = findServiceAndStack(view, task);
   const outdated = paths.flatMap((path) => {
     const readOn = listReaderHosts(view, task, path);
-    return listOldCopies(view, toData(path), task).filter(
-      (it) => it.reason === "outdated" && !readOn.includes(it.hostname),
-    );
+    return [...findOutdatedHosts(view, path, stack, findDirectory(view, task, path))]
+      .filter(([hostname]) => !readOn.includes(hostname))
+      .map(([hostname, successor]) => ({ name: path, hostname, successor }));
   });
   return [...new Map(outdated.map((it) => [it.hostname, it])).values()];
 }
