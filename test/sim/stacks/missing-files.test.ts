@@ -72,6 +72,20 @@ test.each([
   expect(hosts.runningOn).toEqual([own]);
 });
 
+test("a global service's choice accepts one node's emptied volume, and leaves the others", async () => {
+  const { hosts, own } = await deploy(web("plain", "deploy: {mode: global}"));
+  const all = hosts.runningOn;
+  await hosts.writeFiles("shop_plain");
+  await hosts.ctl(`node drain ${own}`);
+  await hosts.wait(10_000);
+  hosts.node(own).clear("shop_plain");
+  await hosts.ctl(`node activate ${own}`);
+  await hosts.wait(10_000);
+  expect(hosts.runningOn).toEqual(all.slice(1));
+  await follow(hosts, await hosts.ctl("task why shop_web"), "volume choose");
+  expect([hosts.runningOn, await hosts.listOld()]).toEqual([all, []]);
+});
+
 test("a volume whose disk is not mounted after a power cut is missing until it is", async () => {
   const { hosts, own } = await deploy(web("plain"));
   const directory = hosts.node(own).pathOf("shop_plain");

@@ -313,3 +313,11 @@ test("the date of a moved volume's old copy outlasts its record", async () => {
   await hosts.node(own).report();
   expect(await hosts.loadOld()).toMatchObject([{ atMs }]);
 });
+
+test("a volume that is mounted twice gets the old copy of either path", async () => {
+  const { hosts, own } = await withVolume("--sticky-volumes --volume other:/other");
+  hosts.node(own).write("other", second);
+  await hosts.ctl("service update db --mount-add type=volume,source=other,target=/data");
+  await hosts.ctl("volume revert data");
+  expect(hosts.node(own).read("other")).toEqual(first);
+});

@@ -252,7 +252,7 @@ test("constraints that exclude the data's node say that the replica stays stoppe
   expect(await hosts.ctl("stack deploy", moved, server, 1)).toContain("would stay stopped");
   const line = "stack deploy -q --timeout 20s --accept-risk drop:shop_web:/data";
   const { stderr } = await hosts.run({ line, checkout: server, files: { "compose.yaml": moved } });
-  expect(stderr).toMatch(/^Warning: shop_web.1 waits for node-/m);
+  expect(stderr).toMatch(/^Warning: shop_web.1 waits for node node-/m);
 });
 
 test("a switch back does not warn of a service whose data is on a share", async () => {

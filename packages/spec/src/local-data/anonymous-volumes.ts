@@ -78,7 +78,7 @@ export function findTakeoverObstacle(
   if ((spec.replicated?.replicas ?? 1) > 1 && !volume.isPerSlot)
     return "each replica has its own files, so the volume's name must contain {{.Task.Slot}}";
   if (listSlotCopies(state, spec, mount).length > 0)
-    return `volume ${mount.source} already has data, if only from a failed update, and the service would start on that`;
+    return `volume ${mount.source} already has other data, on which the service would start`;
   const sharer = others.find(
     (other) =>
       other.annotations.name !== name &&

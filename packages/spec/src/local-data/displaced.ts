@@ -262,7 +262,11 @@ export function listLeftCopies(state: SwarmState, stack: string): readonly OldCo
     .filter((copy) => ["outdated", "discarded"].includes(statusOf(state, copy)));
   const paths = listDirectories(state).flatMap((it) => (it.stack === stack ? it.path : []));
   const directories = [...new Set(paths)].flatMap((name) =>
-    [...findOutdatedHosts(state, name, stack)].map(([hostname, successor]) => ({ name, hostname, successor })),
+    [...findOutdatedHosts(state, name, stack)].map(([hostname, successor]) => ({
+      name,
+      hostname,
+      successor,
+    })),
   );
   return [...volumes, ...directories];
 }
