@@ -13,17 +13,22 @@ export interface MemoryHost {
   readonly moved: string;
   /** The tasks whose bind source has been mounted over. */
   readonly staleTaskIds: readonly string[];
+  /** While set, a copy of a directory fails with this text. */
+  readonly copyError: string;
 }
 
 const capacity = { bsize: 4096, blocks: 2 ** 25, files: 2 ** 20 };
 
 export function createMemoryDisk(files: MemoryFiles, host: MemoryHost): Disk {
   const { clock, hostname } = host;
+  const copier = createCopier(files);
   let randomCount = 0;
   return {
     ...createFinder(files),
     ...createArchiver(files, () => host.moved),
-    ...createCopier(files),
+    ...copier,
+    copy: (from, to, signal) =>
+      host.copyError ? Promise.reject(new Error(host.copyError)) : copier.copy(from, to, signal),
     hostname: () => hostname,
     now: () => clock.now(),
     sleep: (durationMs) => new Promise((wake) => clock.setTimer(clock.now() + durationMs, wake)),

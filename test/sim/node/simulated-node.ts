@@ -76,6 +76,7 @@ export class SimulatedNode implements MemoryHost {
   /** Those that it protects during an operation. */
   readonly guarded = new Set<string>();
   moved = "";
+  copyError = "";
   staleTaskIds: readonly string[] = [];
   readonly #files: MemoryFiles;
   readonly #engine: MemoryEngine;

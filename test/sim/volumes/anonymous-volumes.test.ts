@@ -438,3 +438,18 @@ test("a deployment says what only the nodes know about its images' volumes", asy
   const next = await world.deploy({ ...services, cache: { ...fromImage, user: "al" } });
   expect(next).not.toContain("wait for its host");
 });
+
+test("no task starts on a named volume until the copy of the anonymous one has succeeded", async () => {
+  const world = new AnonymousWorld();
+  await world.ctl(safe);
+  await world.deploy({ db: fromImage });
+  const files = world.write("row");
+  const { node } = present(world.list()[0], "the replica");
+  node.copyError = "no space left";
+  await world.attempt({ db: { ...fromImage, volumes: ["data:/a"] } });
+  await world.wait(30_000);
+  expect(world.taskIds).toEqual([]);
+  node.copyError = "";
+  await world.wait(120_000);
+  expect([world.list()[0]?.source, world.read()]).toEqual(["shop_data", files]);
+});

@@ -3,6 +3,7 @@
 import type { Task } from "@swarmkit/proto/types";
 import { isTerminal, isWanted } from "@swarmkit/spec";
 import { findCopy, findMount, listCopies } from "@swarmkit/spec/data-model";
+import { takenOverBy } from "@swarmkit/spec/kept-mounts";
 import {
   hasStarted,
   isPerNodeWriter,
@@ -69,13 +70,21 @@ function findUsedCopy(
     return isWriting ? assumeCopy(view, mount, task, {}) : undefined;
   }
   if (old?.dataId !== claim.dataId || old.state !== "current") return undefined;
-  // A task can still be shut down before its container starts, and its node's report will tell.
-  const node = task.status.state === "STARTING" ? view.get("node", task.nodeId) : undefined;
+  const node = mayNotHaveRun(task) ? view.get("node", task.nodeId) : undefined;
   if (node !== undefined && hasFeature(node, "volume-markers")) return undefined;
   if (old.presence === "reserved" || old.presence === "chosen")
     return { ...old, presence: "assumed" };
   const isLater = task.status.state === "RUNNING" && statusTime(task) > old.usedAt;
   return old.presence === "assumed" && isLater ? old : undefined;
+}
+
+/**
+ * A task can still be shut down before its container starts, or fail while a volume gets the files of an anonymous one.
+ * That volume must stay blank, so that the next task repeats the copy. A node with markers reports what has happened.
+ */
+function mayNotHaveRun({ spec, status: { state } }: Task): boolean {
+  const takesOver = spec.container?.mounts.some((it) => takenOverBy(it) !== undefined) === true;
+  return state === "STARTING" || (state === "FAILED" && takesOver);
 }
 
 /** A report can skip states, so a task that had a container may have run. */
