@@ -1,6 +1,7 @@
 // No backup silently lacks a mount, and the advice of a refused restore leads to the data.
 import { expect, test } from "vitest";
 import { listAllVolumes } from "../../../packages/swarmd/src/core/backups/restore-requests.ts";
+import { Share } from "../node/memory-files.ts";
 import { DatabaseHosts } from "./database-hosts.ts";
 
 const live = { "backup-method": "live", "protect-data": "true" };
@@ -88,3 +89,18 @@ test.each([true, false])(
     expect(hosts.host.read(find())).toEqual({ file: "saved" });
   },
 );
+
+test("a directory's restore is refused before the service stops if its disk lacks room", async () => {
+  const hosts = await start([], {}, []);
+  const disk = new Share();
+  hosts.host.mount("/mnt/x", disk);
+  hosts.fill(["/mnt/x"], "saved".repeat(100));
+  await hosts.deploy(["/mnt/x:/x"], live);
+  await hosts.backUp();
+  hosts.fill(["/mnt/x"], "later");
+  disk.isFull = true;
+  const ids = hosts.tasks.map(({ id }) => id);
+  expect(await hosts.fail("backup restore shop_app")).toMatch(/lacks about \d+ B.*is unchanged/s);
+  expect(hosts.tasks.map(({ id }) => id)).toEqual(ids);
+  expect(hosts.host.read("/mnt/x")).toEqual({ file: "later" });
+});

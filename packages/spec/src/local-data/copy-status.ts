@@ -22,6 +22,8 @@ export interface VolumeInspection {
   readonly hasFiles: boolean;
   /** For a path of the host and the query `size`: its disk usage. Earlier releases do not say. */
   readonly bytes?: number;
+  /** For a directory of the host: the free space on its file system. Earlier releases do not say. */
+  readonly freeBytes?: number | undefined;
   /** Whether something has written to the copy since it became outdated. */
   readonly isModified: boolean;
   /** When the copy became outdated or discarded, in Unix milliseconds. Earlier releases do not say. */

@@ -39,10 +39,15 @@ export function describeKept({ kept, loadedVolumes, steps }: RestoreRecord): rea
         : `${it.keptAs} on ${it.hostname}`,
     );
     const others = later.filter(Boolean);
+    if (swaps.length === 1 && !isCertain)
+      return [
+        `${subject}; if volume ${first} has files, they are its previous data`,
+        offerRevert(last.keptAs, hostname),
+      ];
     if (!swaps[0]?.isCertain)
       return [
         `${subject}; an attempt was interrupted, so its previous data is in the first of these volumes that has files, but check all before you remove any: ${[first, ...others].join(", ")}`,
-        offerRevert("VOLUME", hostname),
+        `to put that data back, run 'swarmctl volume revert' with that volume`,
       ];
     return [
       first ? `${subject}, and its previous data is in volume ${first}` : subject,

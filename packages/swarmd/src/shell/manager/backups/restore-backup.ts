@@ -15,7 +15,7 @@ import type { Data } from "@swarmkit/spec/data-model";
 import { sharedSite, usersOf } from "@swarmkit/spec/data-model";
 import { type HostName, toHostName } from "@swarmkit/spec/directories";
 import { inForce } from "@swarmkit/spec/in-force";
-import { formatRestoreCommand } from "@swarmkit/spec/text";
+import { formatBytes, formatRestoreCommand } from "@swarmkit/spec/text";
 import type { Catalog } from "../../../core/backups/catalog.ts";
 import { listWarnings } from "../../../core/backups/catalog.ts";
 import { findCheck } from "../../../core/backups/check-job.ts";
@@ -285,10 +285,23 @@ export class RestoreRun {
     // A directory is replaced before those inside it, which it would otherwise overwrite.
     const depthOf = ({ name }: Data): number => name.split("/").length;
     for (const fill of staged.toSorted((left, right) => depthOf(left) - depthOf(right))) {
-      const { isLocal } = await inspectOn(this.#context, load, fill.name);
+      const { freeBytes = Infinity, isLocal } = await inspectOn(this.#context, load, fill.name);
+      if (fill.archive && !this.#job.restore.isForced) await this.#checkRoom(load, fill, freeBytes);
       steps.push(toStep(this.#context.store.view(), this.#job.key, load, fill, isLocal));
     }
     return steps;
+  }
+
+  /** A directory is filled in place, so a full disk would leave it partly replaced. Its present files make room. */
+  async #checkRoom(load: Load, { bytes = 0, name }: StagedFill, freeBytes: number): Promise<void> {
+    if (bytes <= freeBytes) return;
+    const call = { volume: name, operation: "inspect", query: { size: true } } as const;
+    const present = await volumesOn(this.#context, load).ask(call, this.#context.signal);
+    const lackingBytes = bytes - freeBytes - (present.bytes ?? 0);
+    if (lackingBytes > 0)
+      throw new Error(
+        `the disk of ${name} on ${load.hostname} lacks about ${formatBytes(lackingBytes)} for the backup; free that much, or add --force if it compresses files`,
+      );
   }
 
   /** Returns the steps whose copy has another service's newer backup, on their node or through a share. */

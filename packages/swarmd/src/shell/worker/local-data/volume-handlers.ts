@@ -14,7 +14,7 @@ import {
 } from "../../../core/local-data/volume-request.ts";
 import type { TreeFailure } from "../../../core/model/backup-trees.ts";
 import { activate } from "./activation.ts";
-import type { Bytes } from "./disk.ts";
+import type { Bytes, Disk } from "./disk.ts";
 import { identifyDirectory, inspectPath, isLocalPath, locateSubpath } from "./host-paths.ts";
 import type { LocalVolumes, VolumeRequest } from "./local-volumes.ts";
 import { hasFiles, markerPath } from "./marker-file.ts";
@@ -50,7 +50,8 @@ export const handlers: Handlers = {
       };
       const found = await inspectPath(disk, path);
       const identity = found.pathType === "directory" ? await identifyDirectory(disk, path) : "";
-      return { ...found, ...size, ...inner, identity, idShift, isLocal, staleTaskIds };
+      const freeBytes = found.pathType === "directory" ? await findRoom(disk, path) : undefined;
+      return { ...found, ...size, ...inner, freeBytes, identity, idShift, isLocal, staleTaskIds };
     }
     await volumes.reports.report();
     const { marker, directory } = await volumes.markers.find(name, signal);
@@ -244,6 +245,12 @@ async function unpackTree(
   const failure = await repository.restore(directory, query.tree ?? "");
   if (failure === undefined) await volumes.disk.sync(directory, signal);
   return failure;
+}
+
+/** Returns undefined for a file system that reports no size. */
+async function findRoom(disk: Disk, path: string): Promise<number | undefined> {
+  const space = await disk.statfs(path).catch(() => undefined);
+  return space?.blocks ? space.bavail * space.bsize : undefined;
 }
 
 async function checkRoom(volumes: LocalVolumes, bytes: number, remedy: string): Promise<void> {
