@@ -101,7 +101,7 @@ test("a switch names the services whose image has a VOLUME, and says when it can
   const line = "cluster update --defaults safe --dry-run";
   const { stdout } = await world.run({ line });
   expect(stdout).toContain("instead of failing over: shop_web\n");
-  expect(stdout).toMatch(/be kept: shop_web\nBackups .* 'swarmctl service update SERVICE --force'/);
+  expect(stdout).toMatch(/be kept: shop_web\nMoves .* 'swarmctl service update SERVICE --force'/);
   world.isSilent = true;
   expect((await world.run({ line })).stdout).toMatch(/may lack services.*\nBackups /);
 });
