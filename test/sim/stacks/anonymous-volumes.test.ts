@@ -103,5 +103,5 @@ test("a switch names the services whose image has a VOLUME, and says when it can
   expect(stdout).toContain("instead of failing over: shop_web\n");
   expect(stdout).toMatch(/be kept: shop_web\nMoves .* 'swarmctl service update SERVICE --force'/);
   world.isSilent = true;
-  expect((await world.run({ line })).stdout).toMatch(/may lack services.*\nBackups /);
+  expect((await world.run({ line })).stdout).toMatch(/may lack services.*\nMoves /);
 });

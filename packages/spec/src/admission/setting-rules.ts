@@ -10,6 +10,7 @@ import { replaceAfterMs } from "../local-data/local-volumes.ts";
 import { driverOf, overlayDriver } from "../networks.ts";
 import { findLeaderNeeds } from "../pods/leader-support.ts";
 import { findManualScaling } from "../policies/autoscale-policy.ts";
+import { backupMethodPolicy, restoreCommandPolicy } from "../policies/backup-policies.ts";
 import {
   checkNodePolicies,
   checkServicePolicies,
@@ -18,6 +19,7 @@ import {
 import { stopAfterPolicy } from "../policies/container-policies.ts";
 import type { LeaderNeed } from "../policies/mixed-managers.ts";
 import { nodePolicies } from "../policies/node-policies.ts";
+import { isPolicySet } from "../policies/policy.ts";
 import { explainLostUnfenced } from "../problems/explain-fencing.ts";
 import { readRevisionSpec, revisionRecords } from "../releases/revisions.ts";
 import { isSameVersion } from "../releases/versions.ts";
@@ -36,8 +38,11 @@ export function checkServiceSettings(
 
 export function findInvalidService(change: ProposedService, { state }: Proposal): Objections {
   const { after, before } = change;
+  // A client has to fetch the swarm's defaults, which only these policies depend on.
+  const needsData = [backupMethodPolicy, restoreCommandPolicy].some((it) => isPolicySet(it, after));
+  const cluster = needsData ? findCluster(state)?.spec : undefined;
   const check = (earlier: ServiceSpec | undefined): SpecRefusal | undefined =>
-    checkServiceSettings(after, earlier, findCluster(state)?.spec);
+    checkServiceSettings(after, earlier, cluster);
   const refusal = hasNewSpec(change) ? check(keptSpecOf(change)) : undefined;
   if (refusal === undefined || before === undefined) return toObjection(refusal);
   // A revision that an earlier release has accepted stays restorable. A stack's dry run sends it as an update.

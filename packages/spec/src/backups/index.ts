@@ -17,12 +17,7 @@ export {
 export { supportsBackups } from "../policies/mixed-managers.ts";
 export { describeCheckChange, describeRestoreChange, describeStatusChange } from "./changes.ts";
 export { type CheckRecord, checkPhases, checkRecords, dataPartCount, newCheck } from "./checks.ts";
-export {
-  isExcluded,
-  listWritableMounts,
-  nameMount,
-  toContainerPath,
-} from "./data-mounts.ts";
+export { isExcluded, listWritableMounts, nameMount, toContainerPath } from "./data-mounts.ts";
 export {
   describeDumpRestore,
   isPresetRestore,
