@@ -175,12 +175,12 @@ export class SimulatedNode implements MemoryHost {
 
   /** Creates or starts the task's container. Returns why the node refuses. */
   async enter(given: Task, state: TaskState): Promise<string | undefined> {
-    const task = this.#containers.expand(given);
     const { signal, volumes } = this.#process;
     const containers = this.#containers;
-    const create = async () => containers.create(task);
-    const remove = async () => containers.remove(task.id);
     try {
+      const task = await orAborted(volumes.guard.redirect(containers.expand(given)), signal);
+      const create = async () => containers.create(task);
+      const remove = async () => containers.remove(task.id);
       if (state === "READY")
         await orAborted(volumes.guard.prepare(task, signal, create, remove), signal);
       if (state !== "RUNNING") return undefined;
@@ -190,7 +190,7 @@ export class SimulatedNode implements MemoryHost {
       return undefined;
     } catch (error) {
       if (error instanceof TypeError) throw error;
-      if (error instanceof ExecutorError && error.retryable && this.#agent?.tasks.has(task.id)) {
+      if (error instanceof ExecutorError && error.retryable && this.#agent?.tasks.has(given.id)) {
         await new Promise<void>((fire) => this.clock.setTimer(0, fire));
         return await this.enter(given, state);
       }

@@ -1,6 +1,6 @@
 // Decides which anonymous volumes a service keeps, and which named volumes start with the files of one.
 
-import type { Mount, Node, ServiceSpec } from "@swarmkit/proto/types";
+import type { Mount, Node, Service, ServiceSpec } from "@swarmkit/proto/types";
 import { isEqual } from "../equal.ts";
 import { isWanted } from "../liveness.ts";
 import { hasPreDeployHook } from "../pods/steps.ts";
@@ -21,6 +21,7 @@ import {
   takenOverBy,
   toAnonymousMount,
   toKeptMount,
+  toKeptPrefix,
   toKeptSource,
   toWrittenMounts,
   withMounts,
@@ -29,7 +30,7 @@ import {
 import { hasDriverSettings, hasStickyVolumes, isLocalVolume } from "./local-volumes.ts";
 import { protectsData } from "./protection.ts";
 import { listSlotRecords } from "./slot-locator.ts";
-import { listCopies } from "./volume-index.ts";
+import { listCopies, listCopiesLike } from "./volume-index.ts";
 import { listVolumeMounts, slotOfService, toVolumeMount } from "./volume-mounts.ts";
 
 /** Whether the service's new anonymous volumes stay with their replica. Those that it already keeps always do. */
@@ -103,6 +104,25 @@ export function awaitsFiles(state: SwarmState, spec: ServiceSpec, mount: Mount):
   return listSlotCopies(state, spec, mount).every(
     (it) => it.presence === "reserved" || isUnusedCopy(it),
   );
+}
+
+/**
+ * Returns the node on which an earlier service of this name has kept a volume for the slot. Without that service's
+ * records, only a node that has the image can tell whether the slot mounts it.
+ */
+export function findKeptNodeId(
+  state: SwarmState,
+  { id, spec }: Service,
+  slot: number,
+): string | undefined {
+  if (spec.replicated === undefined || !keepsAnonymousVolumes(state, spec)) return undefined;
+  const prefix = toKeptPrefix(spec.annotations.name);
+  const [last] = listCopiesLike(state, prefix)
+    .filter(({ name, serviceId }) => name.startsWith(`${prefix}${slot}.`) && serviceId !== id)
+    .filter((it) => it.state === "current" && it.presence === "reported" && !isUnusedCopy(it))
+    .filter(({ nodeId }) => state.get("node", nodeId))
+    .sort((left, right) => right.usedAt - left.usedAt);
+  return last?.nodeId;
 }
 
 /** A service that drops such a mount again returns to its kept volume. */

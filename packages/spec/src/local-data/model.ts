@@ -2,6 +2,7 @@
 
 export {
   canKeepVolumes,
+  findKeptNodeId,
   findTakeoverObstacle,
   keepsAnonymousVolumes,
   withKeptMounts,

@@ -1,6 +1,7 @@
 // Reads the index of volume copies, and answers what the removal of a copy would lose.
 
 import type { Resource } from "@swarmkit/proto/types";
+import { escapeKey } from "../records/record-kind.ts";
 import {
   type CopyRecord,
   copyKey,
@@ -39,6 +40,11 @@ export function listCopies(state: SwarmState, name?: string): readonly CopyRecor
   return decodeAll(
     findResources(state, copyRecords, name === undefined ? "" : copyKeyPrefix(name)),
   );
+}
+
+/** Lists the copies of the volumes whose names begin with the prefix. */
+export function listCopiesLike(state: SwarmState, prefix: string): readonly CopyRecord[] {
+  return decodeAll(findResources(state, copyRecords, escapeKey(prefix)));
 }
 
 export function findCopy(state: SwarmState, name: string, nodeId: string): CopyRecord | undefined {

@@ -7,6 +7,7 @@ import {
   type DataNode,
   failsOver,
   findDataNode,
+  findKeptNodeId,
   findSlotNodeId,
   isSticky,
   locateDirectories,
@@ -71,6 +72,7 @@ export function mayHaveOwnNode(task: Task, view: ReadView): boolean {
     findReplaceAfterMs(view, service, task) > 0 ||
     moveMarkerOf(task) === "planned" ||
     findSharedNode(task, view) !== undefined ||
+    findKeptNodeId(view, service, task.slot) !== undefined ||
     listPathVerdicts(view, task).length > 0
   );
 }
@@ -187,6 +189,8 @@ function findOwnNode(task: Task, service: Service, view: ReadView): DataNode | u
     return at(readLabel(task.annotations.labels, taskMarkers.moveTarget), false, true);
   const own = findDataNode(view, task);
   if (own !== undefined) return own;
+  const keptOn = findKeptNodeId(view, service, task.slot);
+  if (keptOn !== undefined) return at(keptOn, true, false);
   if (!tracksSlots(view, service.spec)) return at(findSharedNode(task, view), false, false);
   // A first task may have started and written data without having reported that yet.
   return at(findPredecessor(task, view)?.nodeId, true, waitsForNode(view, task));

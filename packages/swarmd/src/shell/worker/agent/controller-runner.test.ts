@@ -76,7 +76,12 @@ test("the output is omitted if the task's secret files are gone", async () => {
 
 test("an unexpected error is logged with its causes masked", async () => {
   const fail = () => Promise.reject(new Error("outer", { cause: new Error("inner of-host") }));
-  const { call, logged } = setUp("true", { prepare: fail, start: fail, stopped: () => undefined });
+  const { call, logged } = setUp("true", {
+    redirect: fail,
+    prepare: fail,
+    start: fail,
+    stopped: () => undefined,
+  });
   await call("prepare");
   expect(logged).toMatchObject([{ cause: { stack: expect.stringContaining("inner ***") } }]);
 });

@@ -32,6 +32,8 @@ type TaskMask = (text: string) => Promise<string>;
 
 /** `prepare` and `start` throw an `ExecutorError` if the task would not run on the right copies of its local volumes. */
 export interface VolumeGuard {
+  /** Returns the task with the mounts that its containers get. `task` has no templates. */
+  redirect(task: Task): Promise<Task>;
   /** `remove` undoes `create`, and may be called once the task has been withdrawn. */
   prepare(
     task: Task,
@@ -168,7 +170,8 @@ export class ControllerRunner {
     // A pod can run `pre_stop` steps in any call, but an invalid template must not keep it from stopping.
     if (!specCalls.has(call) && isPod(task.spec))
       await controller.update(await expandTask(task, describe).catch(() => task));
-    const parsed = specCalls.has(call) ? await expandTask(task, describe) : task;
+    const written = specCalls.has(call) ? await expandTask(task, describe) : task;
+    const parsed = specCalls.has(call) && volumes ? await volumes.redirect(written) : written;
     if (specCalls.has(call)) {
       const expanded = dependencies ? mountVolumes(task, parsed, dependencies) : parsed;
       if (call === "update" || expanded !== task) await controller.update(expanded);

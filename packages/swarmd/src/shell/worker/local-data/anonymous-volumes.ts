@@ -59,6 +59,7 @@ interface Pledge {
 export interface AnonymousVolumesOptions {
   readonly engine: VolumeEngine;
   readonly disk: Disk;
+  readonly notesDirectory?: string | undefined;
   readonly tasks: () => readonly Task[];
   readonly clock: Clock;
   readonly log: Logger;
@@ -89,6 +90,21 @@ export class AnonymousVolumes {
       return targets.length > 0 && areValidImageVolumes(targets)
         ? { taskId: task.id, targets }
         : [];
+    });
+  }
+
+  /** A hook or a one-off task runs beside its replica, so it mounts the volumes that still have that replica's files. */
+  async redirect(task: Task): Promise<Task> {
+    if (task.jobIteration === undefined || !hasMarkedMounts(task.spec)) return task;
+    return await this.#withPledges(async (pledges) => {
+      await this.#redeemStopped(pledges);
+      const given = task.spec.container?.mounts ?? [];
+      if (!given.some(({ source }) => pledges.has(source))) return task;
+      const own = given.map((it) => ({
+        ...it,
+        source: pledges.get(it.source)?.volume ?? it.source,
+      }));
+      return { ...task, spec: withMounts(task.spec, own) };
     });
   }
 
@@ -132,10 +148,13 @@ export class AnonymousVolumes {
   /** Called for a running task, and again after each change to it. Never rejects. */
   async watch(task: Task): Promise<void> {
     const { clock, log, signal, tasks } = this.#options;
-    if (readKeepLabel(task) === this.#seen.get(task.id)?.label) return;
+    if (readKeepLabel(task) === undefined) return;
     try {
-      await this.#withPledges((pledges) => this.#examine(task, pledges, signal));
-      this.#volumes.reports.changed();
+      if (readKeepLabel(task) !== this.#seen.get(task.id)?.label) {
+        await this.#withPledges((pledges) => this.#examine(task, pledges, signal));
+        this.#volumes.reports.changed();
+      }
+      await this.#noteDeclared(task, signal);
     } catch (error) {
       if (signal.aborted) return;
       log.warn("cannot keep a task's anonymous volumes", {
@@ -262,11 +281,26 @@ export class AnonymousVolumes {
   }
 
   async #compareImages(task: Task, signal: AbortSignal): Promise<Declarations> {
-    const earlier = this.#options.tasks().filter((it) => it.id !== task.id && isSameSlot(task, it));
-    const [declared = [], ...former] = await Promise.all(
-      [task, ...earlier].map((it) => this.#listDeclared(it, signal)),
-    );
-    return { declared, former: former.flat() };
+    const path = this.#locateNote(task);
+    const bytes = path && (await this.#options.disk.readFileIfAny(path));
+    const former = Object.values(parseObject(Buffer.from(bytes || [])) ?? []);
+    return { declared: await this.#listDeclared(task, signal), former };
+  }
+
+  /** The slot's next image is compared with this one, also after its task has been removed. */
+  async #noteDeclared(task: Task, signal: AbortSignal): Promise<void> {
+    const { disk } = this.#options;
+    const path = this.#locateNote(task);
+    if (path === undefined || !this.withKept(task).spec.container?.mounts.length) return;
+    const declared = await this.#listDeclared(task, signal);
+    if (declared.length === 0) return;
+    await disk.makeDirectory(dirname(path));
+    await disk.writeFile(path, JSON.stringify(declared));
+  }
+
+  #locateNote({ serviceAnnotations, slot }: Task): string | undefined {
+    const { notesDirectory } = this.#options;
+    return notesDirectory && join(notesDirectory, `${serviceAnnotations.name}.${slot}.json`);
   }
 
   async #listDeclared(task: Task, signal: AbortSignal): Promise<readonly string[]> {

@@ -18,7 +18,7 @@ import { hasFiles } from "./marker-file.ts";
 import { copyFiles } from "./take-over.ts";
 import { VolumeError } from "./volume-error.ts";
 
-/** The targets of the volumes that the images of a task declare, and those of its slot's earlier tasks. */
+/** The targets of the volumes that the images of a task declare, and those of the last task that has run in its slot. */
 export interface Declarations {
   readonly declared: readonly string[];
   readonly former: readonly string[];
@@ -74,7 +74,13 @@ async function hasOwnFiles(
 ): Promise<boolean> {
   const path = hostPathOf(mount);
   if (isDataPath(path)) return await hasFiles(volumes.disk, path).catch(() => false);
-  return isLocalVolume(mount) && (await volumes.hasData(mount.source, signal));
+  for (const name of listSources(mount)) if (await volumes.hasData(name, signal)) return true;
+  return false;
+}
+
+/** A volume may be about to get the files of an anonymous one. */
+function listSources(mount: Mount): readonly string[] {
+  return isLocalVolume(mount) ? [mount.source, takenOverBy(mount) ?? []].flat() : [];
 }
 
 /** Returns the nearest mount around this one, if it is data. */
@@ -102,14 +108,14 @@ async function findHidden(
   });
 }
 
-/** A blank volume has only the image's files, but may be about to get those of an anonymous one. */
+/** A blank volume has only the image's files. */
 async function locateFiles(
   { markers }: LocalVolumes,
   mount: Mount,
   signal: AbortSignal,
 ): Promise<string | undefined> {
   if (isDataPath(hostPathOf(mount))) return hostPathOf(mount);
-  for (const name of isLocalVolume(mount) ? [mount.source, takenOverBy(mount) ?? []].flat() : []) {
+  for (const name of listSources(mount)) {
     const { directory, marker } = await markers.find(name, signal);
     if (marker.state !== "blank") return directory;
   }

@@ -100,6 +100,7 @@ function createGuard(parts: Parts, options: NodeVolumesOptions): VolumeGuard {
   /** The held tasks for which the engine has created volumes, until they start. */
   const unstarted = new Set<string>();
   return {
+    redirect: (task) => anonymous.redirect(task),
     prepare: (task, callSignal, create, remove) =>
       markers.prepare(task, callSignal, async (missing) => {
         await directories.admit(task);

@@ -1,0 +1,72 @@
+// A replica keeps its files through changes that are made while none of its tasks runs, or that begin beside its task.
+
+import { expect, test } from "vitest";
+import { present } from "../engine/present.ts";
+import { AnonymousWorld } from "./anonymous-world.ts";
+
+const safe = "cluster update --defaults safe";
+
+test.each([
+  {
+    mount: "--volume data:/a",
+    stop: "service scale db=0",
+    start: "update db --replicas 1 --image",
+  },
+  {
+    mount: "--volume /s/a:/a",
+    stop: "service scale db=0",
+    start: "update db --replicas 1 --image",
+  },
+  { mount: "--volume data:/a", stop: "service rm db", start: "create --name db --volume data:/a" },
+  { mount: "", stop: "service ls", start: "update db --volume data:/a --image" },
+])("a VOLUME does not move away from files: $mount, $stop, $start", async (given) => {
+  const world = new AnonymousWorld();
+  await world.ctl(safe, `service create --name db ${given.mount} store-a`.replace("  ", " "));
+  world.write("row");
+  await world.ctl(given.stop);
+  await world.wait(20_000);
+  await world.run({ line: `service ${given.start.replace(" ", " -d ")} moved` });
+  await world.wait(20_000);
+  expect(world.list().map(({ task }) => task.spec.container?.image)).not.toContain("moved");
+  expect(await world.ctl("service ps db --no-trunc")).toContain("would replace /a");
+});
+
+test("a hook does not wait for a task that has run since before the switch", async () => {
+  const world = new AnonymousWorld();
+  await world.ctl("service create --name db store-a");
+  const files = world.write("row");
+  await world.ctl(safe);
+  const [before] = world.taskIds;
+  await world.ctl("service update db -d --pre-deploy migrate --force");
+  await world.wait(60_000);
+  expect(world.taskIds).not.toContain(before);
+  expect(world.read()).toEqual(files);
+});
+
+test("a volume that has yet to get its files keeps its replica on their node", async () => {
+  const world = new AnonymousWorld();
+  await world.ctl(safe, "service create --name db --volume logs:/l store-a");
+  const files = world.write("row");
+  const { host, node } = present(world.list()[0], "db");
+  await node.report();
+  await world.ctl("service scale db=0", "service update db --volume data:/a");
+  await world.ctl(`node update --availability pause ${host}`, "service scale -d db=1");
+  await world.wait(20_000);
+  expect(world.read()).toEqual([]);
+  await world.ctl(`node update --availability active ${host}`);
+  expect(world.read()).toEqual(files);
+});
+
+test("a recreated service finds its image's volume on a host that has rejoined", async () => {
+  const world = new AnonymousWorld();
+  await world.ctl(safe, "service create --name db store-a");
+  const files = world.write("row");
+  const { host, node } = present(world.list()[0], "db");
+  await node.report();
+  await world.ctl("service rm db");
+  for (const step of [`leave ${host}`, "wait 30", `rejoin ${host}`, "wait 10"])
+    await world.do(step);
+  await world.ctl(`service create --name other --constraint node.hostname==${host} box`);
+  await world.ctl("service create --name db store-a", "service rm other");
+  expect(world.read()).toMatchObject(files);
+});
