@@ -2175,7 +2175,11 @@ export const messages: Readonly<Record<string, string>> = {
 3 subpath string
 4 target string`,
   RevertCopyRequest: `swarmkit.extension.v1.RevertCopyRequest
-1 reverts Revert repeated`,
+1 name string
+2 node_id string
+3 subpath string
+4 target string
+5 several Revert repeated`,
   RevertCopyResponse: `swarmkit.extension.v1.RevertCopyResponse
 1 service string
 2 restore_id string`,

@@ -4434,7 +4434,13 @@ export interface Revert extends Message {
 
 /** Replaces data of one service, which stops only once. */
 export interface RevertCopyRequest extends Message {
-  readonly reverts: readonly Revert[];
+  /** The fields of the only Revert. */
+  readonly name: string;
+  readonly nodeId: string;
+  readonly subpath: string;
+  readonly target: string;
+  /** In place of those fields, so that a leader that can revert only one copy refuses the request. */
+  readonly several: readonly Revert[];
 }
 
 /** Identifies the queued restore. */

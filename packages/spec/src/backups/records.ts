@@ -281,7 +281,7 @@ export const newRestore: RestoreRecord = {
   error: "",
 };
 
-export const restoreRecords: RecordKind<RestoreRecord> = defineRecordKind<RestoreRecord>(
+const storedRestores = defineRecordKind<RestoreRecord>(
   resourceKinds.restore,
   "Restores from backups",
   {
@@ -293,6 +293,25 @@ export const restoreRecords: RecordKind<RestoreRecord> = defineRecordKind<Restor
     kept: keptCodec,
   },
 );
+
+/** The only old copy of a revert is also stored in four labels of its own, which is all that some releases know. */
+export const restoreRecords: RecordKind<RestoreRecord> = {
+  ...storedRestores,
+  read: (resource) => {
+    const record = storedRestores.read(resource);
+    const { labels } = resource.annotations;
+    const { oldCopy: name, oldCopyNodeId: nodeId = "", subpath = "", target = "" } = labels;
+    return name ? { ...record, reverts: [{ name, nodeId, subpath, target }] } : record;
+  },
+  write: (key, record) => {
+    const annotations = storedRestores.write(key, record);
+    const [only, other] = record.reverts;
+    if (only === undefined || other !== undefined) return annotations;
+    const { name: oldCopy, nodeId: oldCopyNodeId, subpath, target } = only;
+    const labels = { ...annotations.labels, oldCopy, oldCopyNodeId, subpath, target };
+    return { ...annotations, labels };
+  },
+};
 
 /** Whether the restore may still change data. */
 export function isRestoreActive(restore: RestoreRecord): boolean {

@@ -57,7 +57,7 @@ export const volumeRevert: AnyCommand = defineCommand<Flags>({
       (await findUnfinished(context, names, nodeId, flags.to)) ??
       (await Promise.all([...new Set(names)].map(plan)));
     const { restoreId, service } = await context.client
-      .call("RevertCopy", { reverts })
+      .call("RevertCopy", reverts.length === 1 ? { ...reverts[0] } : { several: reverts })
       .catch((error: unknown) => {
         if (!isUnknownCall(error)) throw error;
         throw cannotRevert(all, "the leader's release cannot do that", "upgrade the managers");

@@ -57,10 +57,11 @@ const noBackupId = "of-an-old-copy";
 const revertsMax = 200;
 
 export function revertCopy(
-  { reverts }: RevertCopyRequest,
+  { name, nodeId, several, subpath, target }: RevertCopyRequest,
   tx: WriteTransaction,
   { ids }: Pick<ControlContext, "ids">,
 ): Outcome<RevertCopyResponse> {
+  const reverts = several.length > 0 ? several : [{ name, nodeId, subpath, target }];
   const plans = checkFirstUse(tx, "backups") ?? checkNoRecovery(tx) ?? planReverts(tx, reverts);
   if (!plans.ok) return plans;
   const [first] = plans.value;
@@ -74,7 +75,7 @@ export function revertCopy(
     return isEqual(old.reverts, reverts)
       ? succeed({ service, restoreId: old.id })
       : obstacle(`service ${service} is being restored; wait for that to finish`);
-  const isReplaced = ({ target }: Revert): boolean => reverts.some((it) => it.target === target);
+  const isReplaced = (one: Revert): boolean => reverts.some((it) => it.target === one.target);
   // Its end would release the data that the other restore has left incomplete.
   if (old.isIncomplete && !(old.reverts.length > 0 && old.reverts.every(isReplaced)))
     return obstacle(
