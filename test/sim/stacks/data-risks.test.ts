@@ -10,11 +10,19 @@ import { Swarm } from "./user-swarm.ts";
 const create = (flags, name = "db", image = "db:1") =>
   `service create -d --name ${name} ${flags} ${image}`;
 const update = (flags) => `service update -d db ${flags}`;
+const volumes = {
+  data: {},
+  other: {},
+  slots: { name: "data-{{.Task.Slot}}" },
+  nfs: { driver_opts: { type: "nfs", device: ":/data" } },
+};
 const deploy = (services, flags = "") => ({
   line: `stack deploy -c compose.yaml ${flags} shop`,
-  files: { "compose.yaml": JSON.stringify({ services, volumes: { data: {}, other: {} } }) },
+  files: { "compose.yaml": JSON.stringify({ services, volumes }) },
 });
-const db = (...volumes) => ({ image: "db:1", volumes });
+const db = (...mounts) => ({ image: "db:1", volumes: mounts });
+const everywhere = (mount) => ({ db: { ...db(mount), deploy: { mode: "global" } } });
+const withCanary = create("--volume data-1:/data --update-canary 1");
 const data = "--volume data:/data";
 const bind = "--bind /srv/app/data:/app/data";
 const perSlot = "--volume data-{{.Task.Slot}}:/data";
@@ -88,6 +96,39 @@ const risky = [
   ["drop:shop_db:/d", [deploy({ db: db("data:/d") }), deploy({ db: db("other:/d") })]],
   ["drop:shop_pg:/d", [deploy({ db: db("/d") }), deploy({ pg: db("/d") }, "--prune --yes")]],
   ["drop:shop_db:/d", [deploy({ db: db() }), deploy({ db: db("data:/d") }), "stack rollback shop"]],
+  ["split:db:/data", [create("--volume /data"), "service scale -d db=0", "service scale -d db=2"]],
+  [
+    "split:db:/data",
+    [create("--volume /data --reserve-cpu 0.1"), update("--autoscale min=1,max=3,cpu=70")],
+  ],
+  ["share:db:/data", [withCanary, update(`${perSlot} --replicas 3`)]],
+  ["share:db:/data", [withCanary, update(perSlot), "service scale -d db=3"]],
+  [
+    "share:pg:/data",
+    [
+      create(`${data} --replicas 2 --update-delay 1h --accept-risk share:db:/data`),
+      update(`${data}:ro`),
+      create(data, "pg"),
+    ],
+  ],
+  [
+    "share:shop_b:/d",
+    [
+      deploy({ a: db("data:/d"), b: { ...db("data:/d"), command: ["work"] } }),
+      deploy({ a: db("data:/d"), b: db("data:/d") }),
+    ],
+  ],
+  ["share:shop_db:/d", [deploy({ db: db("nfs:/d") }), deploy(everywhere("nfs:/d"))]],
+  ["drop:shop_db:/d", [deploy({ db: db("slots:/d") }), deploy(everywhere("slots:/d"))]],
+  [
+    "drop:db:/app/data",
+    [
+      create(`--bind /srv/app:/app ${bind} --constraint node.id==node-1`),
+      update("--volume other:/app/data"),
+    ],
+  ],
+  ["drop:db:data", [create(data), "service rm db", create("--volume data:/store")]],
+  ["drop:db:data", [create(data), "service rm db", create("--volume other:/data --replicas 0")]],
 ];
 
 test.each(risky)("%s needs consent in case %#", async (risk, steps) => {
@@ -110,6 +151,8 @@ const role = (text) => `--mount-role ${text}`;
 
 test.each([
   [[create(data), update("--image db:2")]],
+  [[create("--volume /data --replicas 2"), "service scale -d db=0", "service scale -d db=2"]],
+  [[withCanary, update(perSlot), "service promote -d --force db", "service scale -d db=3"]],
   [["db", "pg"].map((name) => create("--bind /srv/{{.Service.Name}}:/data", name))],
   [[create(`--mount ${ofType("tmpfs")} --mount target=/ro,readonly`), update("--image db:2")]],
   [[create(data), update("--volume cache:/cache")]],

@@ -1,6 +1,7 @@
 // Whatever displaces data leaves an old copy, which `volume ls --old` lists and `volume revert` puts back.
 import { expect, test } from "vitest";
 import { getCodec } from "../../../packages/proto/src/index.ts";
+import { newRestore, restoreRecords } from "../../../packages/spec/src/backups/index.ts";
 import { copyKey, copyRecords } from "../../../packages/spec/src/records/index.ts";
 import { succeed } from "../../../packages/swarmd/src/core/lib/outcome.ts";
 import { reportCopies } from "../../../packages/swarmd/src/core/local-data/copy-reports.ts";
@@ -321,3 +322,32 @@ test("a volume that is mounted twice gets the old copy of either path", async ()
   await hosts.ctl("volume revert data");
   expect(hosts.node(own).read("other")).toEqual(first);
 });
+
+test("a single revert has the request and the labels that releases without a list know", () => {
+  const revert = { name: "old", nodeId: "node-1", subpath: "part", target: "data" };
+  const sent = getCodec("Revert").encode(revert);
+  expect(getCodec("RevertCopyRequest").decode(sent)).toEqual({ ...revert, several: [] });
+  const labels = { oldCopy: "old", oldCopyNodeId: "node-1", subpath: "part", target: "data" };
+  const written = restoreRecords.write("db", { ...newRestore, reverts: [revert] });
+  expect(written.labels).toMatchObject(labels);
+  const stored = getCodec("Resource").create({ annotations: { labels } });
+  expect(restoreRecords.read(stored).reverts).toEqual([revert]);
+});
+
+test.each(["global", "replicated"])(
+  "a global service needs consent to run as a %s one only on nodes without its data",
+  async (mode) => {
+    const hosts = new OldCopyHosts();
+    const on = (host: string) => ({ constraints: [`node.hostname==${host}`] });
+    await hosts.ctl("cluster update --defaults safe");
+    await hosts.ctl("stack deploy", compose("a", { mode: "global", placement: on("node-2") }));
+    hosts.node("node-2").write("shop_a", first);
+    await hosts.wait(10_000);
+    const moved = compose("a", { mode, placement: on("node-3") });
+    expect(await hosts.ctl("stack deploy", moved, server, 1)).toContain("drop:shop_db:/data");
+    await hosts.ctl(
+      "stack deploy",
+      compose("a", { mode, placement: { constraints: ["node.hostname!=node-3"] } }),
+    );
+  },
+);

@@ -2,6 +2,7 @@
 
 import type { Mount, ServiceSpec } from "@swarmkit/proto/types";
 import { savesDump } from "../backups/dump-commands.ts";
+import { mayBeRunning } from "../liveness.ts";
 import {
   findHomeOf,
   hostPathOf,
@@ -14,14 +15,18 @@ import { isLocalVolume } from "../local-data/local-volumes.ts";
 import { protectsData, roleOf } from "../local-data/protection.ts";
 import { slotTemplate } from "../local-data/volume-mounts.ts";
 import { listSharedWrites } from "../local-data/writers.ts";
-import { autoscaleOf } from "../policies/autoscale-policy.ts";
 import { isCronJob } from "../policies/cron-policies.ts";
 import { mountRolesPolicy } from "../policies/data-policies.ts";
+import { isPolicySet } from "../policies/policy.ts";
+import { canaryPolicy } from "../policies/release-policies.ts";
+import { findInForce } from "../releases/in-force.ts";
 import { ownerIdOf } from "../releases/runs.ts";
 import { isJob } from "../service-mode.ts";
 import { stackOf } from "../stack/labels.ts";
 import { cacheByIdentity } from "../swarm-state.ts";
+import { isUpdatePaused, isUpdateUnderWay } from "../update-state.ts";
 import {
+  countReplicas,
   describeSource,
   hasKnownData,
   isOnHost,
@@ -40,15 +45,14 @@ export function findAddedWriters(
   change: ProposedService,
   proposal: Proposal,
 ): readonly DataChange[] {
-  // A cluster volume states its own sharing.
-  const mounts = listUnshared(change.after, proposal).filter(({ type }) => type !== "CLUSTER");
-  return mounts.flatMap((mount) => [
+  const found = listUnshared(change.after, proposal).flatMap((mount) => [
     ...findAddedReplicas(change, mount, proposal),
     ...listCowriters(change, mount, proposal).flatMap(
       (other) => judgeCowriter(change, mount, other, proposal) ?? [],
     ),
     ...findLeavingWriters(change, mount, proposal),
   ]);
+  return [...found, ...findPinnedWriters(change, proposal)];
 }
 
 /** Jobs, hooks and one-off commands exist to work on a service's data, so only one that runs its program is a risk. */
@@ -56,8 +60,11 @@ function isRun(spec: ServiceSpec): boolean {
   return isJob(spec) || isCronJob(spec) || ownerIdOf(spec) !== undefined;
 }
 
+/** A cluster volume states its own sharing. */
 function listUnshared(spec: ServiceSpec, { state }: Proposal): readonly Mount[] {
-  return listLastingMounts(state, spec).filter((it) => roleOf(spec, it) !== "shared");
+  return listLastingMounts(state, spec).filter(
+    (it) => it.type !== "CLUSTER" && roleOf(spec, it) !== "shared",
+  );
 }
 
 function listWritten(spec: ServiceSpec, proposal: Proposal): readonly Mount[] {
@@ -66,10 +73,6 @@ function listWritten(spec: ServiceSpec, proposal: Proposal): readonly Mount[] {
 
 function adviseSharing(mount: Mount): string {
   return `if the program is made for that, set the label ${mountRolesPolicy.label}=${targetOf(mount)}=shared`;
-}
-
-function countReplicas(spec: ServiceSpec): number {
-  return autoscaleOf(spec)?.max ?? spec.replicated?.replicas ?? 0;
 }
 
 function isPerSlot(mount: Mount): boolean {
@@ -87,7 +90,13 @@ function isPerNode(spec: ServiceSpec, mount: Mount, { state }: Proposal): boolea
 }
 
 /** Returns how many of the service's replicas can write to one copy. */
-function countWriters(spec: ServiceSpec, mount: Mount, isLocal: boolean): number {
+function countWriters(
+  spec: ServiceSpec,
+  mount: Mount,
+  isLocal: boolean,
+  proposal: Proposal,
+): number {
+  if (spec.global) return isLocal || isPerSlot(mount) ? 1 : proposal.eligibleNodes(spec).size;
   const replicas = isRun(spec) ? 0 : countReplicas(spec);
   if (isPerSlot(mount)) return Math.min(1, replicas);
   return isLocal ? Math.min(replicas, replicasPerNodeMax(spec)) : replicas;
@@ -104,8 +113,8 @@ function findAddedReplicas(
     (it) => !it.readonly && sourceOf(before.spec, it, 1) === source,
   );
   const [count, countBefore] = [
-    countWriters(after, mount, isLocal),
-    before && old ? countWriters(before.spec, old, isLocal) : 0,
+    countWriters(after, mount, isLocal, proposal),
+    before && old ? countWriters(before.spec, old, isLocal, proposal) : 0,
   ];
   if (count <= Math.max(1, countBefore)) return [];
   const own = `${hostPathOf(mount) ? "a volume such as data" : mount.source}-{{.Task.Slot}}`;
@@ -123,6 +132,24 @@ function findAddedReplicas(
       isOnlyRisk: countBefore !== 1,
     },
   ];
+}
+
+/** While a canary is held, the replicas that are added run the previous version, with its mounts. */
+function findPinnedWriters(change: ProposedService, proposal: Proposal): readonly DataChange[] {
+  const { action, after, before } = change;
+  const isHeld = (action === "write" || action === "stage") && isPolicySet(canaryPolicy, after);
+  if (!before || !isHeld) return [];
+  const { pinned = before } = findInForce(proposal.state, before);
+  const old = { ...after, task: pinned.spec.task };
+  const written = listUnshared(after, proposal).map(({ source }) => source);
+  return listUnshared(old, proposal)
+    .filter(({ source }) => !written.includes(source))
+    .flatMap((it) => findAddedReplicas({ ...change, after: old, before: pinned }, it, proposal))
+    .map((it) => ({
+      ...it,
+      remedy:
+        "a canary keeps the others on the previous version, so add replicas after its promotion",
+    }));
 }
 
 interface Cowriter {
@@ -189,24 +216,24 @@ function judgeCowriter(
 ): DataChange | undefined {
   const wrote = (spec: ServiceSpec | undefined): boolean =>
     spec !== undefined && overlaps(other.source, listWrittenSources(spec));
-  const areRivals =
-    isActive(after) &&
-    isActive(other.spec) &&
-    listSharedWrites(after, other.spec).some(
-      (it) => it.areRivals && it.own.mount.source === mount.source,
-    );
+  const compete = (one: ServiceSpec, its: ServiceSpec): boolean =>
+    isActive(one) &&
+    listSharedWrites(one, its).some((it) => it.areRivals && it.own.mount.source === mount.source);
+  const areRivals = isActive(other.spec) && compete(after, other.spec);
   if (isRun(after) && !areRivals) return undefined;
   const partner = proposal.services.get(other.spec.annotations.name);
   const canMeet = (one: ServiceSpec, its: ServiceSpec): boolean => {
     const nodes = proposal.eligibleNodes(its);
     return [...proposal.eligibleNodes(one)].some((node) => nodes.has(node));
   };
+  const otherBefore = partner?.before?.spec ?? other.spec;
   const comeTogether =
     before !== undefined &&
     isPerNode(after, mount, proposal) &&
     canMeet(after, other.spec) &&
-    !canMeet(before.spec, partner?.before?.spec ?? other.spec);
-  const isAdded = !wrote(before?.spec) || comeTogether || (areRivals && !isActive(before?.spec));
+    !canMeet(before.spec, otherBefore);
+  const becomeRivals = areRivals && !(before && compete(before.spec, otherBefore));
+  const isAdded = !wrote(before?.spec) || comeTogether || becomeRivals;
   const isSameStack = stackOf({ spec: after }) === stackOf(other);
   const warning = describeWarning(after, mount, other, { areRivals, isSameStack }, proposal);
   // Different programs that arrive in one file, or get new data in one, are meant to share.
@@ -229,14 +256,31 @@ function judgeCowriter(
   return { ...found, kind: isRisk ? "share" : undefined, place: targetOf(mount) };
 }
 
-/** Returns what each updated service stops writing to. A pod that hands its data over is removed first. */
+/**
+ * Returns what each service stops writing to, through this change or through an update that has not reached all of its
+ * tasks. A pod that hands its data over is removed first.
+ */
 const listLeft = cacheByIdentity((proposal: Proposal) =>
-  [...proposal.services.values()].flatMap(({ after, before, isReplaced }) => {
-    if (before === undefined || isReplaced || !isActive(before.spec)) return [];
-    const kept = listWrittenSources(after);
-    return listWritten(before.spec, proposal)
-      .flatMap(listSources(before.spec))
-      .flatMap((source) => (overlaps(source, kept) ? [] : { spec: before.spec, source }));
+  proposal.state.find("service", { by: "all" }).flatMap((service) => {
+    const { name } = service.spec.annotations;
+    const change = proposal.services.get(name);
+    if (change?.isReplaced || proposal.removedServices.has(name)) return [];
+    const isUpdating = isUpdateUnderWay(service) || isUpdatePaused(service);
+    const tasks = isUpdating
+      ? proposal.state.find("task", { by: "service", serviceId: service.id }).filter(mayBeRunning)
+      : [];
+    const versions = [
+      ...(change && isActive(service.spec) ? [service.spec] : []),
+      ...new Map(
+        tasks.map((it) => [it.specVersion?.index, { ...service.spec, task: it.spec }]),
+      ).values(),
+    ];
+    return versions.flatMap((spec) => {
+      const kept = listWrittenSources(change?.after ?? service.spec);
+      return listWritten(spec, proposal)
+        .flatMap(listSources(spec))
+        .flatMap((source) => (overlaps(source, kept) ? [] : { spec, source }));
+    });
   }),
 );
 
@@ -248,7 +292,10 @@ function findLeavingWriters(
 ): readonly DataChange[] {
   const written = before ? listWrittenSources(before.spec) : [];
   const added = listSources(after)(mount).filter((it) => !overlaps(it, written));
-  const other = listLeft(proposal).find(({ source }) => overlaps(source, added))?.spec;
+  if (added.length === 0) return [];
+  const other = listLeft(proposal).find(
+    ({ source, spec }) => spec.annotations.name !== name && overlaps(source, added),
+  )?.spec;
   if (
     !other ||
     !isActive(after) ||
@@ -262,7 +309,7 @@ function findLeavingWriters(
       code: "second-writer",
       place: targetOf(mount),
       reason: `service ${name} could start to write to ${describeSource(mount)} before ${other.annotations.name} has stopped, and two writers can corrupt the data`,
-      remedy: `first deploy only the change of ${other.annotations.name}`,
+      remedy: `first change only ${other.annotations.name}, and let its update finish`,
       isOnlyRisk: true,
     },
   ];

@@ -36,6 +36,7 @@ import {
   hasKnownData,
   isOnHost,
   listLastingMounts,
+  listSeenAt,
   mayLoseData,
   mountsAt,
   mountsOf,
@@ -43,7 +44,7 @@ import {
   sourceOf,
   targetOf,
 } from "./mounted-data.ts";
-import { findLeftByNamesake, listPredecessors } from "./predecessors.ts";
+import { findLeftByNamesake, findMovedByNamesake, listPredecessors } from "./predecessors.ts";
 import type { Proposal, ProposedService } from "./proposal.ts";
 import type { DataChange } from "./risks.ts";
 import { isKnownUnused, maySplit } from "./unused-data.ts";
@@ -68,6 +69,7 @@ export function findLostData(change: ProposedService, proposal: Proposal): reado
         ),
       ),
     ...(former.length === 0 ? findLeftByNamesake(change, proposal) : []),
+    ...(former.length === 0 ? findMovedByNamesake(change, proposal) : []),
     ...findEmptyReplicas(change, proposal),
     ...findDiscardedVolumes(change, proposal),
     ...findEmptyStart(change, proposal.state),
@@ -119,9 +121,9 @@ function findLoss(
   // The data of a container that stays must stay with that container.
   const stays = before !== undefined && hasContainer(after, member);
   const sees = (spec: ServiceSpec): boolean =>
-    mountsOf(spec)
-      .filter((it) => !stays || splitMark(it.target)[0] === member)
-      .some((it) => [old, source].includes(sourceAt(spec, it, slot, place) ?? ""));
+    listSeenAt(spec, spec.global ? 0 : slot || 1, place)
+      .filter((it) => !stays || it.member === member)
+      .some((it) => it.source === old || it.source === source);
   const code = hostPathOf(mount) === "" ? "dropped-volume" : "dropped-directory";
   const found = { kind: "drop", code, place } as const;
   if (sees(after)) {
@@ -274,6 +276,9 @@ function findEmptyReplicas(
   proposal: Proposal,
 ): readonly DataChange[] {
   if (before === undefined || !maySplit(before.spec, after)) return [];
+  // A service that is scaled to 0 may have had several replicas.
+  if (before.spec.replicated?.replicas === 0 && listSlots(proposal.state, before).length > 1)
+    return [];
   const staysBehind = ({ binding, mount }: OwnedData): boolean => {
     const next = mountsOf(after).find(({ source }) => source === mount.source);
     if (!binding || !next || roleOf(after, next) === "scratch") return false;

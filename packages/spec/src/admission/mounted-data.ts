@@ -14,6 +14,7 @@ import { roleOf } from "../local-data/protection.ts";
 import { meantBy } from "../local-data/volume-index.ts";
 import { slotOfService, toVolumeMount } from "../local-data/volume-mounts.ts";
 import { splitMark } from "../pods/members.ts";
+import { autoscaleOf } from "../policies/autoscale-policy.ts";
 import { normalizeTarget } from "../policies/data-policies.ts";
 import { stackOf } from "../stack/labels.ts";
 import type { SwarmState } from "../swarm-state.ts";
@@ -48,6 +49,27 @@ export function sourceAt(
   return join(sourceOf(spec, mount, slot), path.slice(target.length));
 }
 
+/** Returns the sources that the spec's containers see at a path, each through its innermost mount there. */
+export function listSeenAt(
+  spec: ServiceSpec,
+  slot: number,
+  path: string,
+): readonly { readonly member: string; readonly source: string | undefined }[] {
+  const around = mountsOf(spec)
+    .filter((it) => isWithin(path, targetOf(it)))
+    .sort((left, right) => targetOf(left).length - targetOf(right).length);
+  const innermost = new Map(around.map((it) => [splitMark(it.target)[0], it]));
+  return Array.from(innermost, ([member, it]) => ({
+    member,
+    source: sourceAt(spec, it, slot, path),
+  }));
+}
+
+/** Includes those that an autoscaler may add. */
+export function countReplicas(spec: ServiceSpec): number {
+  return autoscaleOf(spec)?.max ?? spec.replicated?.replicas ?? 0;
+}
+
 function join(root: string, below: string): string {
   const rest = normalizeTarget(below);
   return rest === "/" ? root : root.replace(/\/$/, "") + rest;
@@ -58,6 +80,7 @@ export function mayLoseData(before: ServiceSpec, after: ServiceSpec): boolean {
   const describe = (spec: ServiceSpec): unknown => [
     mountsOf(spec).map((mount) => [mount, sourceOf(spec, mount, 1)]),
     spec.task.placement?.constraints,
+    spec.global,
     stackOf({ spec }),
   ];
   return !isEqual(describe(before), describe(after));

@@ -70,6 +70,29 @@ function listLeftByRename({ after }: ProposedService, proposal: Proposal): reado
     .map(({ name }) => name);
 }
 
+/** Returns the data that the service mounts again, but where its program has not had it. */
+export function findMovedByNamesake(
+  { after, name }: ProposedService,
+  proposal: Proposal,
+): readonly DataChange[] {
+  const left = groupUnmounted(proposal).get(programOf(after.task) ?? "") ?? [];
+  return left.flatMap((old) => {
+    if (old.service !== name || !proposal.sees(old.stack || undefined)) return [];
+    const isPath = toData(old.name).kind === "path";
+    const mounts = mountsOf(after).filter((it) => sourceOf(after, it, old.slot) === old.name);
+    const isMoved = mounts.length > 0 && mounts.every((it) => targetOf(it) !== targetOf(old));
+    if (!isMoved || !(isPath || hasFiles(proposal.state, old.name))) return [];
+    return {
+      kind: "drop",
+      code: isPath ? "dropped-directory" : "dropped-volume",
+      place: old.name,
+      reason: `service ${name} will not see the data in ${old.name} at ${targetOf(old)}, where it was before its removal`,
+      remedy: `to keep it, mount ${old.name} at ${targetOf(old)} as before`,
+      isOnlyRisk: true,
+    };
+  });
+}
+
 function hasFiles(state: SwarmState, volume: string): boolean {
   return currentOf(state, volume).some(({ record }) => !isUnusedCopy(record));
 }
@@ -93,7 +116,7 @@ export function findLeftByNamesake(
         .map((source) => sourceOf(after, { ...toAnonymousMount(""), source }, slot))
         // A deployer must not learn of the data that the name has had outside its stack.
         .filter((it) => proposal.sees(undefined) || it.startsWith(`${stackOf({ spec: after })}_`))
-        .filter((it) => slot <= (after.replicated?.replicas ?? 0) && !mountsAt(after, slot, it))
+        .filter((it) => slot <= (after.replicated?.replicas || 1) && !mountsAt(after, slot, it))
         .filter((it) => hasFiles(state, it)),
   );
   const paths = (groupDirectories(proposal).get(name) ?? [])

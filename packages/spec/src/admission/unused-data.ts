@@ -8,7 +8,7 @@ import { type Binding, bindingsOf } from "../local-data/bindings.ts";
 import { listSlots } from "../local-data/slot-locator.ts";
 import { slotOfService, type VolumeUser } from "../local-data/volume-mounts.ts";
 import type { SwarmState } from "../swarm-state.ts";
-import { listLastingMounts, mayLoseData } from "./mounted-data.ts";
+import { countReplicas, listLastingMounts, mayLoseData } from "./mounted-data.ts";
 import { type AdmissionFacts, type AdmittedChange, Proposal } from "./proposal.ts";
 
 export interface UnusedData {
@@ -42,8 +42,8 @@ export function isKnownUnused({ isUnused, node }: Binding, facts: AdmissionFacts
 }
 
 export function maySplit(before: ServiceSpec, after: ServiceSpec): boolean {
-  const isSeveral = after.global !== undefined || (after.replicated?.replicas ?? 0) > 1;
-  return before.replicated?.replicas === 1 && isSeveral;
+  const isSeveral = after.global !== undefined || countReplicas(after) > 1;
+  return before.replicated !== undefined && countReplicas(before) <= 1 && isSeveral;
 }
 
 function listReplicas(state: SwarmState, service: Service): readonly VolumeUser[] {
