@@ -238,6 +238,31 @@ test.each([
     "safe; file accept db /a=own /b=spare; file accept db /b=own; wait 6",
     { reverted: 1 },
   ],
+  [
+    "a renamed service needs consent if it could join another service's separate copy",
+    "file accept db /a=own host=h1; flags accept solo /a=own roles=/a=shared host=h3; safe; file accept db host=any; wait 6; file script db rename=store",
+    { refused: 1 },
+  ],
+  [
+    "another stack's former use does not hide the directory that a move has left",
+    "safe; file accept db /a=/srv/files roles=/a=scratch; flags accept solo /a=/srv/files; file accept db /a=none; ctl accept service move solo.1 h3 --no-copy",
+    { reverted: 1 },
+  ],
+  [
+    "an old copy returns to the service that has had it last",
+    "safe; file accept db /a=/srv/files; file accept web /a=/srv/files; file accept db /a=own; file accept db replicas=0; file accept web /a=spare; wait 6",
+    { reverted: 1 },
+  ],
+  [
+    "an old copy stays one while its name is scratch space on another node",
+    "safe; file accept db /a=own host=h1; file accept db /a=none; file accept db /a=own roles=/a=scratch host=h2; wait 6",
+    { started: 3 },
+  ],
+  [
+    "a restore fills a directory although the service no longer has a backup method",
+    "safe; file accept db /a=own image=store host=h1; backup db; file accept db /a=none; docker db /a=/srv/photos; wait 6; restore accept db last",
+    { restored: 1 },
+  ],
 ])("%s", async (_, steps, counts) => {
   const scenario = await runSequence({ seed: 1, steps: steps.split("; ") });
   expect(scenario.counts).toMatchObject(counts);

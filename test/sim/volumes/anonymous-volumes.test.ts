@@ -355,7 +355,7 @@ test("both lists, and a deployer, tell the truth about a volume that is no longe
   await world.deploy({ db: { image: "box", volumes: ["data:/a"] } });
   world.write("row");
   await world.list()[0]?.node.report();
-  const { stderr } = await world.attempt({ db: { image: "box" } }, {}, user);
+  const { stderr } = await world.attempt({ db: { image: "box", volumes: ["/a"] } }, {}, user);
   expect(stderr).toContain("if an administrator runs it");
   await world.ctl("stack rm shop");
   expect(await world.ctl("volume ls --local")).toMatch(/shop_data .* unmounted /);

@@ -17,7 +17,7 @@ import { isLocalVolume, localVolumesOf } from "../local-data/local-volumes.ts";
 import { roleOf } from "../local-data/protection.ts";
 import { unmountedKey, unmountedRecords } from "../local-data/records.ts";
 import { listSlots } from "../local-data/slot-locator.ts";
-import { currentOf } from "../local-data/volume-index.ts";
+import { currentOf, meantBy } from "../local-data/volume-index.ts";
 import { listVolumeMounts, slotOfService } from "../local-data/volume-mounts.ts";
 import { formatShellLine } from "../parse/index.ts";
 import { listMembers, splitMark } from "../pods/members.ts";
@@ -62,7 +62,7 @@ export function findLostData(change: ProposedService, proposal: Proposal): reado
   const former = before === undefined ? listPredecessors(change, proposal) : [before];
   return [
     ...former
-      .filter(({ spec }) => mayLoseData(spec, change.after))
+      .filter(({ spec }) => before === undefined || mayLoseData(spec, change.after))
       .flatMap((service) =>
         listOwned(proposal, service).flatMap(
           (owned) => findLoss(service, owned, change, proposal) ?? [],
@@ -131,6 +131,7 @@ function findLoss(
     const loss =
       findOtherStorage(mount, after) ??
       findHidden(service.spec, mount, after) ??
+      (before ? undefined : findRivalCopy(service, owned, after, proposal)) ??
       (source === old ? findOutOfReach(service, owned, after, proposal) : undefined);
     return loss && { ...found, ...loss, isOnlyRisk: true };
   }
@@ -245,6 +246,28 @@ function findHidden(old: ServiceSpec, mount: Mount, spec: ServiceSpec): Loss | u
   return {
     reason: `the new mount at ${path} hides any files that service ${spec.annotations.name} has there in ${describeSource(mount)}`,
     remedy: "to keep them, first add that mount at another path, and copy the files into it",
+  };
+}
+
+/** A renamed service has no copy of its own, so it joins the one to which another service writes. */
+function findRivalCopy(
+  service: Service,
+  { binding }: OwnedData,
+  spec: ServiceSpec,
+  proposal: Proposal,
+): Loss | undefined {
+  if (binding?.location === undefined) return undefined;
+  const rival = meantBy(proposal.state, binding.name).find(({ record }) => {
+    const node = proposal.state.get("node", record.nodeId);
+    const isUsed =
+      record.serviceId !== service.id && proposal.state.get("service", record.serviceId);
+    return isUsed && node && node !== binding.node && proposal.eligibleNodes(spec).has(node);
+  });
+  if (rival === undefined) return undefined;
+  const own = binding.location.current.record.hostname;
+  return {
+    reason: `service ${spec.annotations.name} may start on the copy of volume ${binding.name} on ${rival.record.hostname}, but ${service.spec.annotations.name} has its data on ${own}`,
+    remedy: `keep the service's name, or add the constraint node.hostname==${own}`,
   };
 }
 

@@ -73,8 +73,12 @@ export function listDisplaced(state: SwarmState): readonly DisplacedCopy[] {
   });
   const directories = listDirectoryCopies(state).flatMap((record) => {
     const { hostname, path, stack } = record;
-    const isLeft = findOutdatedHosts(state, path, stack).has(hostname);
     const nodeId = findNodeOf(state, record)?.id ?? "";
+    // The record may be that of another stack, which no longer uses the copy either.
+    const isLeft =
+      findOutdatedHosts(state, path, stack).has(hostname) ||
+      (findDirectoryResource(state, record) !== undefined &&
+        !mounted.some((it) => mayUse(state, it, toData(path), nodeId)));
     const unmounting = findUnmounting(toData(path), nodeId);
     if (!isLeft && unmounting === undefined) return [];
     const reason = record.unusedOn?.includes(hostname) ? "failover" : "move";
@@ -210,7 +214,7 @@ export function listMountings(
   });
 }
 
-/** Returns the data that services now have in place of a node's volume or path: itself, or what is at its former path in the container. */
+/** Returns the data that services now have in place of a node's volume or path: itself, or what is at its last path in a container. */
 export function findSuccessor(state: SwarmState, name: string, nodeId: string): string | undefined {
   const all = state
     .find("service", { by: "all" })
@@ -224,7 +228,9 @@ export function findSuccessor(state: SwarmState, name: string, nodeId: string): 
     listCopies(state, name).length === 1
       ? findResources(state, unmountedRecords, unmountedKey(name))
       : [];
-  const unmountings = [...listUnmountings(state, name, nodeId), ...others];
+  const unmountings = [...listUnmountings(state, name, nodeId), ...others].sort(
+    (left, right) => changedAt(right) - changedAt(left),
+  );
   return unmountings.flatMap((it) => findHeir(state, it, all) ?? [])[0];
 }
 

@@ -21,6 +21,7 @@ import type { RestoreRequest, Wanted } from "./restore-types.ts";
 import {
   describeObstacle,
   findRunningTask,
+  listExpectedData,
   listOmissions,
   listReplaceable,
   listSavedData,
@@ -52,7 +53,7 @@ export function matchArchives(
   if (blocked !== undefined && !acceptsGaps(restore))
     return obstacle(`${blocked}, or add --force to restore only the other data`);
   // The skipped volume may have been renamed, and its data would then not match the restored volumes.
-  const lacking = listSavedData(view, service, slot).find(
+  const lacking = listExpectedData(view, service, slot).find(
     ({ name }) => !matched.some((it) => it.name === name),
   );
   if (lacking === undefined || hasDump || acceptsGaps(restore)) return succeed(matched);
@@ -87,7 +88,7 @@ function pairArchives(
   hasDump: boolean,
 ): readonly Wanted[] {
   const mounts = listReplaceable(view, service, slot);
-  const saved = listSavedData(view, service, slot);
+  const saved = listExpectedData(view, service, slot);
   const sources = archives.map(({ source }) => source);
   const findNamed = ({ source }: BackupFile): Binding | undefined =>
     mounts.find((it) =>

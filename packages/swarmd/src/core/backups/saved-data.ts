@@ -93,12 +93,26 @@ export function listReplaceable(
   );
 }
 
+function listIncluded(view: ReadView, service: Service, slot: number): readonly Binding[] {
+  return listReplaceable(view, service, slot).filter(
+    ({ role, targets }) =>
+      role !== "scratch" && !targets.every((it) => isExcluded(service.spec, it)),
+  );
+}
+
+/** Returns the data that a restore is expected to fill. Protected paths count even if the service has lost its method. */
+export function listExpectedData(
+  view: ReadView,
+  service: Service,
+  slot: number,
+): readonly Binding[] {
+  return (protectsData(view, service.spec) ? listIncluded : listSavedData)(view, service, slot);
+}
+
 /** Returns the data that the next backup has, in a dump or in archives. */
 export function listSavedData(view: ReadView, service: Service, slot: number): readonly Binding[] {
   const { spec } = service;
-  const all = listReplaceable(view, service, slot).filter(
-    ({ role, targets }) => role !== "scratch" && !targets.every((it) => isExcluded(spec, it)),
-  );
+  const all = listIncluded(view, service, slot);
   if (!hasBackupMethod(service)) return all.filter(({ kind }) => kind === "volume");
   if (protectsData(view, spec)) return all;
   // Without protection, an absolute path counts only if there is no other data, and a dump has only its own data.

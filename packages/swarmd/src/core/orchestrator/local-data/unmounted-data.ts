@@ -46,7 +46,10 @@ function compareMounts(store: Batch, before: Service, after: Service | undefined
   const mounted = new Set(written.map(({ name }) => name));
   // An image's volume returns only after its task has been placed, which may be on another node than the data.
   const ofImages = (after && mountsOf(after))?.filter((it) => keptOriginOf(it) === "image") ?? [];
-  const returned = written.filter(({ source }) => !ofImages.some((it) => it.source === source));
+  // So may scratch space.
+  const returned = written
+    .filter(({ source }) => !ofImages.some((it) => it.source === source))
+    .filter((it) => roleOf(it.service.spec, it) !== "scratch");
   for (const key of returned.map(({ name }) => unmountedKey(name, service)))
     if (findRecord(store, unmountedRecords, key))
       store.update((tx) => removeRecord(tx, unmountedRecords, key));
