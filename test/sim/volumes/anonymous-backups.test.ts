@@ -144,3 +144,18 @@ test("a restore does not skip an image's volume that no task has shown yet", asy
   await world.ctl("service update new --mount-add target=/a", "service scale new=1", line);
   expect(world.read()).toEqual(files);
 });
+
+test("a restore is refused while a task runs on the mounts from before an update", async () => {
+  const world = new AnonymousWorld();
+  await world.ctl(safe);
+  await world.deploy({ db: withMethod({ image: "box", scale: 2, volumes: ["/a"] }) });
+  const files = world.write("row");
+  const change = "--update-delay 1h --mount-add source=new-{{.Task.Slot}},target=/a";
+  await world.ctl("backup run shop_db", `service update -d shop_db ${change}`);
+  await world.wait(20_000);
+  world.write("later");
+  const line = "backup restore shop_db";
+  expect((await world.run({ line })).stderr).toContain("finish that update or roll it back");
+  await world.ctl("service update shop_db --update-delay 0s", line);
+  expect(world.read()).toEqual(files);
+});

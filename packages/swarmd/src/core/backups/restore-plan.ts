@@ -7,7 +7,7 @@ import {
   type SlotHost,
   splitCommand,
 } from "@swarmkit/spec/backups";
-import { listSlots } from "@swarmkit/spec/data-model";
+import { listMounted, listSlots } from "@swarmkit/spec/data-model";
 import { slotKey } from "@swarmkit/spec/local-data";
 import { describeHolder, findHolder } from "@swarmkit/spec/local-data-operations";
 import { type Outcome, succeed } from "../lib/outcome.ts";
@@ -19,7 +19,7 @@ import { listStandIns, matchDump } from "./restore-dumps.ts";
 import { NodeChoice } from "./restore-nodes.ts";
 import { listAllVolumes } from "./restore-requests.ts";
 import type { Load, RestoreRequest, Wanted } from "./restore-types.ts";
-import { describeObstacle } from "./saved-data.ts";
+import { asRunning, describeObstacle, findRunningTask } from "./saved-data.ts";
 
 export interface RestorePlan {
   readonly loads: readonly Load[];
@@ -204,8 +204,27 @@ export function planRestore(request: RestoreRequest, backup: BackupEntry): Outco
     return obstacle(
       `a restore can replace ${copiesMax} volumes, and the service has ${volumes.length}; scale it down first`,
     );
+  const unreached = describeUnreached(request, plan.value.loads);
+  if (unreached !== undefined) return obstacle(unreached);
   const holder = findHolder(request.view, { operation: "restore", volumes: [...new Set(volumes)] });
   return holder === undefined ? plan : obstacle(describeHolder(holder));
+}
+
+/** A restore stops only the tasks that mount its data. Any other would keep running on the data of an earlier version. */
+function describeUnreached(
+  { view, service }: RestoreRequest,
+  loads: readonly Load[],
+): string | undefined {
+  const fills = loads.flatMap((load) => load.fills);
+  const filled = new Set(fills.map(({ name }) => name));
+  const slots = new Set(fills.flatMap(({ users }) => users.map(({ slot }) => slot)));
+  const slot = [...slots].find((it) => {
+    const task = findRunningTask(view, service, it);
+    if (task === undefined || asRunning(view, service, it) === service) return false;
+    return !listMounted(task).some(({ name }) => filled.has(name));
+  });
+  if (slot === undefined) return undefined;
+  return `${slotKey(service.spec.annotations.name, slot)} still has the mounts from before the last update, and would not see the restored data; finish that update or roll it back, and restore again`;
 }
 
 /** No new lease is granted during a restore, so it can wait for those that exist. */

@@ -64,7 +64,7 @@ export function findRunningTask(view: ReadView, { id }: Service, slot: number): 
     .find((it) => isWanted(it) && it.status.state === "RUNNING" && !isHeld(it));
 }
 
-/** A backup follows the mounts of the slot's running task, which an update may not have reached. A restore replaces the task. */
+/** A backup follows the mounts of the slot's running task, which an update may not have reached. */
 export function asRunning(view: ReadView, service: Service, slot: number): Service {
   const task = findRunningTask(view, service, slot);
   if (task === undefined) return service;
