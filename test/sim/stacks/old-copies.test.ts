@@ -351,3 +351,16 @@ test.each(["global", "replicated"])(
     );
   },
 );
+
+test.each([
+  ["--mode global", "--mode global --volume other:/data"],
+  ["", ""],
+])("a service with '%s' that returns with '%s' needs consent", async (before, after) => {
+  const { hosts } = await withVolume(`--protect-data ${before}`.trim());
+  await hosts.wait(10_000);
+  await hosts.ctl("service rm db");
+  await hosts.wait(10_000);
+  const again = (flags: string) => `${`${create} --protect-data ${flags}`.trim()} box`;
+  expect(await hosts.ctl(again(after), "", server, 1)).toContain("--accept-risk drop:db:data");
+  await hosts.ctl(again(`--volume data:/data ${before}`));
+});

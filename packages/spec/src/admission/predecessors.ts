@@ -70,14 +70,22 @@ function listLeftByRename({ after }: ProposedService, proposal: Proposal): reado
     .map(({ name }) => name);
 }
 
-/** Returns the data that the service mounts again, but where its program has not had it. */
-export function findMovedByNamesake(
+/** Returns what a removed service with the same name and program has left. */
+function listOwnLeft(
   { after, name }: ProposedService,
   proposal: Proposal,
-): readonly DataChange[] {
+): readonly UnmountedRecord[] {
   const left = groupUnmounted(proposal).get(programOf(after.task) ?? "") ?? [];
-  return left.flatMap((old) => {
-    if (old.service !== name || !proposal.sees(old.stack || undefined)) return [];
+  return left.filter((it) => it.service === name && proposal.sees(it.stack || undefined));
+}
+
+/** Returns the data that the service mounts again, but where its program has not had it. */
+export function findMovedByNamesake(
+  change: ProposedService,
+  proposal: Proposal,
+): readonly DataChange[] {
+  const { after, name } = change;
+  return listOwnLeft(change, proposal).flatMap((old) => {
     const isPath = toData(old.name).kind === "path";
     const mounts = mountsOf(after).filter((it) => sourceOf(after, it, old.slot) === old.name);
     const isMoved = mounts.length > 0 && mounts.every((it) => targetOf(it) !== targetOf(old));
@@ -108,8 +116,10 @@ export function findLeftByNamesake(
 ): readonly DataChange[] {
   const { after, name } = change;
   const { state } = proposal;
-  const isStateless = listLastingMounts(state, after).length === 0;
-  const volumes = (isStateless ? [] : listSlotRecords(state, name)).flatMap(
+  const own = listOwnLeft(change, proposal);
+  // A service without mounts may be another one under the same name, unless it has the same program.
+  const isOther = own.length === 0 && listLastingMounts(state, after).length === 0;
+  const volumes = (isOther ? [] : listSlotRecords(state, name)).flatMap(
     ({ slot, volumes: sources }) =>
       sources
         .filter((source) => !mountsOf(after).some((it) => takenOverBy(it) === source))
@@ -126,7 +136,13 @@ export function findLeftByNamesake(
       ({ path }) => !mountsAt(after, 1, findHomeOf(state, after)?.movedPaths.get(path) ?? path),
     )
     .map(({ path }) => path);
-  return [...new Set([...volumes, ...paths, ...listLeftByRename(change, proposal)])]
+  // A global service has no slots, so only these records have its volumes.
+  const ofNodes = own
+    .filter((it) => it.slot === 0 && !serviceOfKeptVolume(it.name) && hasFiles(state, it.name))
+    .filter((it) => mountsOf(after).some((one) => one.target === it.target))
+    .filter((it) => !own.some((one) => one.target === it.target && mountsAt(after, 0, one.name)))
+    .map((it) => it.name);
+  return [...new Set([...volumes, ...ofNodes, ...paths, ...listLeftByRename(change, proposal)])]
     .filter((source) => !proposal.specs.some((spec) => mountsAt(spec, 1, source)))
     .map((source) => ({
       kind: "drop",
