@@ -70,3 +70,64 @@ test("a recreated service finds its image's volume on a host that has rejoined",
   await world.ctl("service create --name db store-a", "service rm other");
   expect(world.read()).toMatchObject(files);
 });
+
+test("a replica moves with the files that its new volume has yet to get", async () => {
+  const world = new AnonymousWorld();
+  await world.ctl(safe, "service create --name db store-a");
+  const files = world.write("row");
+  await world.ctl(`node update --availability drain ${world.list()[0]?.host}`);
+  await world.ctl("service update -d db --volume data:/a", "service move db.1 h3");
+  expect(world.list()).toMatchObject([{ host: "h3", source: "data" }]);
+  expect(world.read()).toEqual(files);
+});
+
+test("a stack that is removed after a failed copy repeats it when it returns", async () => {
+  const world = new AnonymousWorld();
+  await world.ctl(safe);
+  await world.deploy({ db: { image: "store-a" } });
+  const files = world.write("row");
+  const { node } = present(world.list()[0], "db");
+  const named = { db: { image: "store-a", volumes: ["data:/a"] } };
+  node.copyError = "no space left";
+  await world.attempt(named);
+  await world.ctl("stack rm shop");
+  node.copyError = "";
+  await world.deploy(named);
+  expect(world.read()).toEqual(files);
+});
+
+test("a replica that has refused a VOLUME after another one has accepted it keeps its files", async () => {
+  const world = new AnonymousWorld();
+  await world.ctl(safe, "service create --name db --replicas 2 --volume d{{.Task.Slot}}:/a box");
+  world.list()[1]?.node.write("d2", { "db/row": "2" });
+  await world.run({ line: "service update db --image nested --update-delay 5s" });
+  await world.wait(30_000);
+  expect(world.read("/a/db")).toEqual([{}, { row: "2" }]);
+});
+
+test("a recreated service does not return to the node of volumes that have been removed", async () => {
+  const world = new AnonymousWorld();
+  await world.ctl(safe, "service create --name db both");
+  const { host } = present(world.list()[0], "db");
+  const names = ["/a", "/b"].map((target) => world.list(target)[0]?.source).join(" ");
+  world.write("row");
+  await world.ctl("service rm db", `volume rm --force --node ${host} ${names}`);
+  await world.ctl(`service create -d --name db --constraint node.hostname!=${host} both`);
+  expect(world.read()).toEqual([{}]);
+});
+
+test("the switch names a service that would not start again in its replaced directory", async () => {
+  const world = new AnonymousWorld();
+  await world.ctl("service create --name db --volume /s/a:/a box");
+  world.write("row");
+  const { node } = present(world.list()[0], "db");
+  await world.wait(3000);
+  await world.ctl("service scale db=0");
+  node.rename("/s/a", "/s/old");
+  node.write("/s/a", { row: "new" });
+  await world.ctl("service scale db=1");
+  const [, advice = ""] = /db will not start.*'swarmctl (.*)'/.exec(await world.ctl(safe)) ?? [];
+  await world.ctl(advice);
+  await world.crash();
+  expect(world.read()).toEqual([{ row: "new" }]);
+});

@@ -19,7 +19,6 @@ import {
   isProjectPath,
   listDirectoryMounts,
 } from "./directory-locator.ts";
-import { takenOverBy } from "./kept-mounts.ts";
 import { isSystemPath, isTemplated } from "./local-volumes.ts";
 import { listPathPeers } from "./path-peers.ts";
 import {
@@ -40,9 +39,9 @@ import {
 import { findLabels, findRole, listMountsOf } from "./roles.ts";
 import { isSticky } from "./slot-locator.ts";
 import { formatDoubt, splitDataDoubt } from "./task-moves.ts";
-import { type Location, locateVolume, locateVolumes, sharersOf } from "./volume-locator.ts";
+import { type Location, locateOrigin, locateVolumes, sharersOf } from "./volume-locator.ts";
 import type { VolumeUser } from "./volume-mounts.ts";
-import { staysTogether, toVolumeMount } from "./volume-mounts.ts";
+import { staysTogether } from "./volume-mounts.ts";
 
 /** One piece of a replica's data. */
 export interface Binding extends MountedData {
@@ -193,26 +192,12 @@ function locateAll(state: SwarmState, user: VolumeUser): readonly Located[] {
         node: location.node,
         place: placeVolume(state, user, location),
       };
-    const origin = locateOrigin(state, user, mounted);
+    const origin = locateOrigin(state, user, mounted.source);
     if (origin !== undefined) return { ...mounted, place: placeVolume(state, user, origin) };
     // Once the index has one of the slot's volumes, it lacks only new ones, and those that are named after their node.
     const isUnindexed = isWritable && (located.length === 0 || isTemplated(name));
     return { ...mounted, place: isUnindexed ? slot : undefined };
   });
-}
-
-/** Returns the anonymous volume whose files a new volume has yet to get. */
-function locateOrigin(
-  state: SwarmState,
-  user: VolumeUser,
-  data: MountedData,
-): Location | undefined {
-  const [source] = listMountsOf(user, data).flatMap((it) => takenOverBy(it) ?? []);
-  const mount = source === undefined ? undefined : toVolumeMount(source, true, user);
-  const origin = mount && locateVolume(state, user, mount);
-  return origin?.current.onNodes.length && !isUnusedCopy(origin.current.record)
-    ? origin
-    : undefined;
 }
 
 export interface DataNode extends Place {

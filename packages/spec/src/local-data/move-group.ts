@@ -11,8 +11,20 @@ import { findHolder, type Holder } from "./holders.ts";
 import { localVolumesOf } from "./local-volumes.ts";
 import { slotKey } from "./records.ts";
 import { currentOn } from "./volume-index.ts";
-import { findMount, locateVolume, locateVolumes, sharersOf } from "./volume-locator.ts";
-import { isSpread, listVolumeMounts, slotOfService, type VolumeUser } from "./volume-mounts.ts";
+import {
+  findMount,
+  locateOrigin,
+  locateVolume,
+  locateVolumes,
+  sharersOf,
+} from "./volume-locator.ts";
+import {
+  isSpread,
+  listVolumeMounts,
+  slotOfService,
+  type VolumeMount,
+  type VolumeUser,
+} from "./volume-mounts.ts";
 
 export interface MoveGroup {
   /** Names that depend on the node are still templates. */
@@ -83,7 +95,9 @@ export function hasOtherData(state: SwarmState, name: string, nodeId: string): b
 
 function listMoved(state: SwarmState, user: VolumeUser, sourceId: string): readonly string[] {
   const mounts = listVolumeMounts(user);
-  const moved = mounts.filter((mount) => {
+  const toPresent = (mount: VolumeMount): VolumeMount =>
+    (locateVolume(state, user, mount) ?? locateOrigin(state, user, mount.source))?.mount ?? mount;
+  const moved = mounts.map(toPresent).filter((mount) => {
     const current = locateVolume(state, user, mount)?.current;
     if (current === undefined) return mount.isWritable && user.slot > 0;
     return isOnNode(current, sourceId) && (mount.isWritable || !current.record.isPerNode);

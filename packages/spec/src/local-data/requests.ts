@@ -29,7 +29,13 @@ import {
   slotRecords,
   splitList,
 } from "./records.ts";
-import { currentOf, findCopy, listCopies, listVolumeOwners } from "./volume-index.ts";
+import {
+  currentOf,
+  findCopy,
+  hasOtherVolume,
+  listCopies,
+  listVolumeOwners,
+} from "./volume-index.ts";
 import { sharersOf } from "./volume-locator.ts";
 
 /** A transaction has room for 200 changes. */
@@ -255,9 +261,13 @@ function releaseCopy(
   if (completed === "removal") {
     // No service waits for data that the user has removed, or returns to its node when it is created again.
     if (old !== undefined) writes.push(writeCopy({ ...old, presence: "missing", serviceId: "" }));
-    for (const [key, slot] of listVolumeOwners(state, name))
-      if (slot.nodeId === nodeId && slot.volumes.join() === name)
-        writes.push(write(slotRecords, key, undefined));
+    for (const [key, slot] of listVolumeOwners(state, name)) {
+      if (slot.nodeId !== nodeId || hasOtherVolume(state, key, slot, name)) continue;
+      // A restore into a recreated service needs the paths that it keeps.
+      writes.push(
+        write(slotRecords, key, slot.keptPaths.length > 0 ? { ...slot, volumes: [] } : undefined),
+      );
+    }
   }
   const isKnown =
     old?.state === "current" &&

@@ -165,10 +165,33 @@ export function listVolumeOwners(
   volume: string,
 ): readonly (readonly [string, SlotRecord])[] {
   return [...listRecords(state, slotRecords)].filter(([key, slot]) =>
-    slot.volumes.some((source) =>
-      source.includes("{{") ? toPattern(source, key, slot).test(volume) : source === volume,
-    ),
+    slot.volumes.some((source) => standsFor(source, key, slot, volume)),
   );
+}
+
+/** Whether the slot's node may have another of its volumes. The index lacks those that are named after their node. */
+export function hasOtherVolume(
+  state: SwarmState,
+  key: string,
+  slot: SlotRecord,
+  volume: string,
+): boolean {
+  const others = slot.volumes.filter(
+    (it) => it.includes(".Node") || !standsFor(it, key, slot, volume),
+  );
+  const copies = listCopies(state).filter(
+    (it) => it.nodeId === slot.nodeId && it.presence !== "missing",
+  );
+  return others.some(
+    (it) =>
+      !slot.isIndexed ||
+      it.includes(".Node") ||
+      copies.some(({ name }) => standsFor(it, key, slot, name)),
+  );
+}
+
+function standsFor(source: string, key: string, slot: SlotRecord, volume: string): boolean {
+  return source.includes("{{") ? toPattern(source, key, slot).test(volume) : source === volume;
 }
 
 /** Templates that the record cannot expand match any text. */

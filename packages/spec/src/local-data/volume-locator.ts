@@ -2,7 +2,7 @@
 
 import type { Node, Service } from "@swarmkit/proto/types";
 import { meetsConstraints } from "../constraint.ts";
-import type { CopyRecord } from "../records/volume-copies.ts";
+import { type CopyRecord, isUnusedCopy } from "../records/volume-copies.ts";
 import { findServiceOf, inForce, listVersions } from "../releases/in-force.ts";
 import { ownerIdOf } from "../releases/runs.ts";
 import { isGlobal } from "../service-mode.ts";
@@ -11,6 +11,7 @@ import { usersOf } from "./copy-users.ts";
 import { type CurrentCopy, followData } from "./current-copies.ts";
 import { volumeOn } from "./data.ts";
 import { fitsOnOneNode } from "./directories.ts";
+import { takenOverBy } from "./kept-mounts.ts";
 import { slotRecords } from "./records.ts";
 import { keyOfSlot } from "./slot-locator.ts";
 import { findCurrent, listCopies } from "./volume-index.ts";
@@ -105,6 +106,21 @@ export function locateVolume(
   if (current === undefined) return undefined;
   const node = chooseNode(request, current, last);
   return { mount, current, alternatives, node, isOwn: own !== undefined };
+}
+
+/** Returns the anonymous volume whose files the volume with this source gets before its first use. */
+export function locateOrigin(
+  state: SwarmState,
+  user: VolumeUser,
+  source: string,
+): Location | undefined {
+  const own = user.spec.container?.mounts.find((it) => it.source === source);
+  const from = own && takenOverBy(own);
+  const mount = from === undefined ? undefined : toVolumeMount(from, true, user);
+  const origin = mount && locateVolume(state, user, mount);
+  return origin?.current.onNodes.length && !isUnusedCopy(origin.current.record)
+    ? origin
+    : undefined;
 }
 
 /** A volume that was reserved for a task that never started yields to data that has arrived since. */

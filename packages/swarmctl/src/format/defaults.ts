@@ -1,8 +1,20 @@
 // Describes what a change of the swarm's defaults means for its services.
 
 import type { Cluster, ClusterSpec, Service } from "@swarmkit/proto/types";
-import { bindingsOf, isSticky, keepsAnonymousVolumes, userOfSlot } from "@swarmkit/spec/data-model";
-import { isOnShare } from "@swarmkit/spec/directories";
+import {
+  bindingsOf,
+  isSticky,
+  keepsAnonymousVolumes,
+  listDirectories,
+  protectsData,
+  userOfSlot,
+} from "@swarmkit/spec/data-model";
+import {
+  type DirectoryRecord,
+  explainOtherDirectory,
+  isOnShare,
+  isOtherDirectory,
+} from "@swarmkit/spec/directories";
 import { addKeptMounts } from "@swarmkit/spec/kept-mounts";
 import {
   type Defaults,
@@ -66,6 +78,7 @@ export function describeSwitch(
     anonymous.length > 0 || (keeping.length > 0 && !isComplete)
       ? "Moves of such a service fail until you restart it with 'swarmctl service update SERVICE --force', which keeps its files.\n"
       : "",
+    ...(defaults === "safe" ? warnOfReplaced(after) : []),
     "The switch restarts no task.\n",
   ].join("");
 }
@@ -75,6 +88,19 @@ export function describeOverride(spec: ClusterSpec): string {
   const isOff = showPolicy(defaultStickyVolumesPolicy, spec) === "false";
   if (!isOff || readPolicy(defaultsPolicy, spec) !== "safe") return "";
   return "Warning: the swarm's --sticky-volumes=false has no effect with safe defaults; to let a service start without its data, run 'swarmctl service update SERVICE --sticky-volumes=false'\n";
+}
+
+/** Docker's defaults let a task start in any directory that has files. */
+function warnOfReplaced(state: SwarmState): readonly string[] {
+  const isProtected = ({ service: name }: DirectoryRecord): boolean =>
+    state.find("service", { by: "name", name }).some(({ spec }) => protectsData(state, spec));
+  const warnings = listDirectories(state)
+    .filter((it) => isOtherDirectory(it) && isProtected(it))
+    .map((it) => {
+      const { remedy, why } = explainOtherDirectory(it);
+      return `Warning: ${toPrintable(`${it.service} will not start again, because ${why}; ${remedy}`)}\n`;
+    });
+  return [...new Set(warnings)];
 }
 
 function writesOnlyToShares(state: SwarmState, service: Service): boolean {

@@ -3,7 +3,7 @@
 import type { Task } from "@swarmkit/proto/types";
 import { isTerminal, isWanted } from "@swarmkit/spec";
 import { findCopy, findMount, listCopies } from "@swarmkit/spec/data-model";
-import { takenOverBy } from "@swarmkit/spec/kept-mounts";
+import { hasMarkedMounts } from "@swarmkit/spec/kept-mounts";
 import {
   hasStarted,
   isPerNodeWriter,
@@ -79,12 +79,11 @@ function findUsedCopy(
 }
 
 /**
- * A task can still be shut down before its container starts, or fail while a volume gets the files of an anonymous one.
- * That volume must stay blank, so that the next task repeats the copy. A node with markers reports what has happened.
+ * A task can still be shut down before its container starts, or fail while a volume gets its first files. That volume
+ * must stay blank, so that the next task repeats the copy. A node with markers reports what has happened.
  */
-function mayNotHaveRun({ spec, status: { state } }: Task): boolean {
-  const takesOver = spec.container?.mounts.some((it) => takenOverBy(it) !== undefined) === true;
-  return state === "STARTING" || (state === "FAILED" && takesOver);
+export function mayNotHaveRun({ spec, status: { state } }: Task): boolean {
+  return state === "STARTING" || (state === "FAILED" && hasMarkedMounts(spec));
 }
 
 /** A report can skip states, so a task that had a container may have run. */

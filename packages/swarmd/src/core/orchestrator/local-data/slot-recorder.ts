@@ -12,7 +12,7 @@ import {
 } from "@swarmkit/spec/data-model";
 import { directoryRecords, findMissingBind } from "@swarmkit/spec/directories";
 import { findVersionFor, listVersions } from "@swarmkit/spec/in-force";
-import { listKeptPaths } from "@swarmkit/spec/kept-mounts";
+import { listKeptPaths, takenOverBy } from "@swarmkit/spec/kept-mounts";
 import {
   hasStarted,
   isStateful,
@@ -27,6 +27,7 @@ import { findRecord, listRecords, putRecord, removeRecord } from "../../records/
 import { changesReplaceAfter, recordDataNode } from "../../records/slot-data.ts";
 import type { Component } from "../../store/component.ts";
 import type { Batch, Commit, StoreEvent } from "../../store/types.ts";
+import { mayNotHaveRun } from "./infer-copies.ts";
 import { followMounts, reviewMounts } from "./unmounted-data.ts";
 
 /** A removed service's volumes stay on their nodes, and so do its records, up to this number. */
@@ -82,6 +83,9 @@ function recordTask(store: Batch, service: Service, task: Task): void {
     store.update((transaction) => recordDirectories(transaction, task, nodeId));
   if (!tracksSlots(store, findVersionFor(store, service, task).spec)) return;
   const known = findSlotNodeId(store, service, slot);
+  // The record says which anonymous volumes a recreated service takes over, so it stays until the copy is certain.
+  const takesOver = task.spec.container?.mounts.some((it) => takenOverBy(it) !== undefined);
+  if (known === nodeId && takesOver && mayNotHaveRun(task)) return;
   const mayOverrule = isWanted(task) && moveMarkerOf(task) !== "planned";
   if (known !== undefined && known !== nodeId && !mayOverrule) return;
   if (!isOutdated(store, task))
