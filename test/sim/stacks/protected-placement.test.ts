@@ -1,7 +1,10 @@
 // With safe defaults, a replica runs where its data is, however that is mounted, and waits only for data that it has.
 import { expect, test } from "vitest";
+import { withHostFaults } from "../../../packages/spec/src/fitness/index.ts";
 import { moveRecords } from "../../../packages/spec/src/local-data/records.ts";
+import { readUnfitWait } from "../../../packages/spec/src/local-data/task-moves.ts";
 import { detectDivergedVolumes } from "../../../packages/spec/src/problems/detect-swarm.ts";
+import { succeed } from "../../../packages/swarmd/src/core/lib/outcome.ts";
 import { findRecord } from "../../../packages/swarmd/src/core/records/records.ts";
 import { Share } from "../node/memory-files.ts";
 import { AnsweringHosts as Hosts, server, web } from "./directory-hosts.ts";
@@ -253,6 +256,26 @@ test("constraints that exclude the data's node say that the replica stays stoppe
   const line = "stack deploy -q --timeout 20s --accept-risk drop:shop_web:/data";
   const { stderr } = await hosts.run({ line, checkout: server, files: { "compose.yaml": moved } });
   expect(stderr).toMatch(/^Warning: shop_web.1 waits for node node-/m);
+});
+
+test.each([
+  ["", false],
+  ["deploy: {labels: {swarmkit.ts.protect-data: 'false'}}", true],
+])("the drain of an unfit node warns of a task with %j: %s", async (more, isWarned) => {
+  const hosts = await createHosts();
+  await hosts.ctl("stack deploy", web("plain", more));
+  await hosts.writeFiles("shop_plain");
+  const [own = ""] = hosts.runningOn;
+  hosts.swarm.write((tx) => {
+    const { description, ...node } = tx.get("node", own);
+    const engine = withHostFaults(description.engine, [{ kind: "engine-hung", detail: "" }]);
+    return succeed(tx.update("node", { ...node, description: { ...description, engine } }));
+  });
+  hosts.agent(own).loseAll();
+  await hosts.wait(10_000);
+  expect(hosts.tasks.map(readUnfitWait)).toMatchObject([{ name: own }]);
+  const output = await hosts.ctl(`node drain ${own} --dry-run`);
+  expect(output.includes("will start on another node without it")).toBe(isWarned);
 });
 
 test("a switch back does not warn of a service whose data is on a share", async () => {

@@ -10,7 +10,7 @@ import { describeUncopied, findLeftPath, listProvidedSources } from "../local-da
 import { isScratchPath, localVolumesOf, nameVolumes } from "../local-data/local-volumes.ts";
 import { listDataOn } from "../local-data/node-data.ts";
 import { keyOfSlot, tracksSlots } from "../local-data/slot-locator.ts";
-import { readUnfitWait } from "../local-data/task-moves.ts";
+import { readUnfitWait, repairObstacle } from "../local-data/task-moves.ts";
 import { statusOf } from "../local-data/volume-index.ts";
 import { listVolumeMounts, slotOfService } from "../local-data/volume-mounts.ts";
 import { nameSome } from "../parse/name-some.ts";
@@ -106,8 +106,10 @@ function findWaiting(node: Node, state: SwarmState): readonly Objection[] {
   return state.find("task", { by: "task-state", state: "PENDING" }).flatMap((task) => {
     const wait = readUnfitWait(task);
     if (!wait?.hasData || !isWanted(task) || wait.name !== node.description?.hostname) return [];
+    // Any other wait has no limit, and outlasts the drain.
+    if (!wait.isLimited && !task.status.err.endsWith(repairObstacle)) return [];
     return {
-      reason: `${placeName(task, false)} is waiting for the data in ${nameVolumes({ task: task.spec })} on ${nodeName(node)}; unless its service has --sticky-volumes, it will start on another node without that data`,
+      reason: `${placeName(task, false)} is waiting for the data in ${nameVolumes({ task: task.spec })} on ${nodeName(node)}, and will start on another node without it`,
     };
   });
 }

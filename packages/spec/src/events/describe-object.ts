@@ -2,12 +2,9 @@ import type { Object as AnyObject, Node, Service, Task } from "@swarmkit/proto/t
 import { formatTime } from "../docker/time.ts";
 import { judgeFitness } from "../fitness/index.ts";
 import { type CertificateRecord, certificateRecords } from "../gateway/records.ts";
-import { listWrittenPaths } from "../local-data/directories.ts";
 import { nameVolumes } from "../local-data/local-volumes.ts";
 import { pressuresOf } from "../local-data/pressure.ts";
 import { dataLeftOn } from "../local-data/task-moves.ts";
-import { listVolumeMounts } from "../local-data/volume-mounts.ts";
-import { nameSome } from "../parse/name-some.ts";
 import { ownerIdOf } from "../releases/runs.ts";
 import type { EventKind } from "./kinds.ts";
 
@@ -50,9 +47,7 @@ export function describeLeftData(task: Task, nodeNames: EventNames): string | un
   if (nodeId === undefined) return undefined;
   const node = nodeNames.get(nodeId) ?? nodeId;
   const where = nodeId === task.nodeId ? `${node} no longer has` : `is on ${node}`;
-  const paths = listVolumeMounts(task).length > 0 ? [] : listWrittenPaths(task.spec);
-  const data = paths.length > 0 ? nameSome(paths) : nameVolumes({ task: task.spec });
-  return `without the current data in ${data}, which ${where}`;
+  return `without the current data in ${nameVolumes({ task: task.spec })}, which ${where}`;
 }
 
 function describeTask(task: Task, nodeNames: EventNames): ObjectDescription {

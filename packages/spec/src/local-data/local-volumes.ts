@@ -128,10 +128,12 @@ export function replaceAfterMs(spec: ServiceSpec, cluster?: ClusterSpec): number
     : readPolicy(replaceAfterPolicy, spec);
 }
 
-/** Returns `volume a` or `volumes a, b`. */
+/** Returns `volume a` or `volumes a, b`. The host paths stand in for a task without volumes. */
 export function nameVolumes({ task }: { readonly task: TaskSpec }): string {
   const written = localVolumesOf(task);
   const names = written.length > 0 ? written : readOnlyVolumesOf(task);
+  const paths = task.container?.mounts.filter(isWritableBind).map(({ source }) => source) ?? [];
+  if (names.length === 0 && paths.length > 0) return nameSome(paths);
   const shown = names.map((name) => {
     const { target = "" } = task.container?.mounts.find(({ source }) => source === name) ?? {};
     return isAnonymousSource(name) ? `${splitMark(target)[1]} (anonymous)` : name;
