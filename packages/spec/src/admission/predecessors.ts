@@ -86,13 +86,13 @@ export function findMovedByNamesake(
 ): readonly DataChange[] {
   const { after, name } = change;
   return listOwnLeft(change, proposal).flatMap((old) => {
-    const isPath = toData(old.name).kind === "path";
+    const { kind } = toData(old.name);
     const mounts = mountsOf(after).filter((it) => sourceOf(after, it, old.slot) === old.name);
     const isMoved = mounts.length > 0 && mounts.every((it) => targetOf(it) !== targetOf(old));
-    if (!isMoved || !(isPath || hasFiles(proposal.state, old.name))) return [];
+    if (!isMoved || (kind !== "path" && !hasFiles(proposal.state, old.name))) return [];
     return {
       kind: "drop",
-      code: isPath ? "dropped-directory" : "dropped-volume",
+      code: kind === "path" ? "dropped-directory" : "dropped-volume",
       place: old.name,
       reason: `service ${name} will not see the data in ${old.name} at ${targetOf(old)}, where it was before its removal`,
       remedy: `to keep it, mount ${old.name} at ${targetOf(old)} as before`,
