@@ -112,6 +112,12 @@ test("a copy keeps its identity when the node loses its state, until the engine 
   expect(engine.contents()).toEqual({});
 });
 
+test("an image's files are not data, even if the task's creation fails after they have arrived", async () => {
+  const create = () => fill().then(() => Promise.reject(new Error("no such image")));
+  await expect(node.guard.prepare(aUser(reservation), signal, create)).rejects.toThrow("image");
+  expect(await reported()).toBeUndefined();
+});
+
 /** Starts a request, and closes the session while its report is under way. */
 async function inspectWhileDisconnecting() {
   await fill();

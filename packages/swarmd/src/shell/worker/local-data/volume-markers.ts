@@ -83,9 +83,17 @@ export class VolumeMarkers {
       if (isEmptied || marker.state === "blank") blank.push(mount.name);
       if (volume === undefined) missing.push(mount.name);
     }
-    await create(missing);
-    for (const name of blank) {
-      // The image's files are not data.
+    // A pod's first container fills its volumes even if the next one cannot be created.
+    await create(missing).catch(async (error: unknown) => {
+      await this.#keepBlank(blank, signal).catch(() => undefined);
+      throw error;
+    });
+    await this.#keepBlank(blank, signal);
+  }
+
+  /** The image's files are not data. */
+  async #keepBlank(names: readonly string[], signal: AbortSignal): Promise<void> {
+    for (const name of names) {
       await this.change(name, signal, async (marker, directory) =>
         marker.generation === 0 && (await hasFiles(this.#disk, directory))
           ? { ...marker, generation: 1, state: "blank" }
