@@ -9,7 +9,7 @@
 // - `safe` switches the defaults, `crash SERVICE` ends its containers, and `write` lets all containers write everywhere.
 // - `files HOST PATH` puts files on a host. `exchange PATH` puts another directory in its place, until `return`.
 import type { Service } from "../../../packages/proto/gen/types.ts";
-import { readChange, resolveSource, stack, toCommand } from "./changes.ts";
+import { imageVolume, readChange, resolveSource, stack, toCommand } from "./changes.ts";
 import { DataCommands } from "./data-commands.ts";
 import { overlaps, type Sight, Violation } from "./replica-oracle.ts";
 import { ReplicaWorld } from "./replica-world.ts";
@@ -63,6 +63,7 @@ export class Scenario {
     for (const { agent, name } of world.hosts)
       if (world.view.get("node", agent.nodeId)?.spec.availability !== "ACTIVE")
         await this.do(`ctl script node activate ${name}`);
+    for (const service of world.services) await this.#declareVolume(service);
     const findStuck = () =>
       world.services.find((it) => !this.#isRunning(it) && this.#hasOneHost(it));
     for (let left = 30; left > 0 && findStuck() !== undefined; left -= 1) await this.do("wait 10");
@@ -72,6 +73,16 @@ export class Scenario {
       throw new Violation("progress", `${stuck} does not run`);
     }
     await this.do("undo");
+  }
+
+  /** A node rejects an image's VOLUME that may take the place of other files, until the user mounts a volume there. */
+  async #declareVolume(service: Service): Promise<void> {
+    const { id: serviceId, spec } = service;
+    const tasks = this.world.view.find("task", { by: "service", serviceId });
+    const isRejected = tasks.some(({ status }) => status.err.includes("the image's new VOLUME"));
+    if (!isRejected || this.#isRunning(service)) return;
+    const line = toCommand(spec.annotations.name, { [imageVolume]: "anonymous" }, spec);
+    await this.#user.run(line, "accept");
   }
 
   readonly #steps: Readonly<Record<string, (words: readonly string[]) => unknown>> = {
@@ -210,7 +221,8 @@ export class Scenario {
   async #exchange(path: string): Promise<void> {
     await this.world.wait(2000);
     // A node cannot recognize a directory in which it has yet to see files.
-    for (const host of this.world.hosts) if (host.isConnected) await host.node.report();
+    for (const { node } of this.world.hosts) node.report().catch(() => undefined);
+    await this.world.wait(1000);
     if (this.#exchanged.length > 0) return;
     for (const { name: host, node } of this.world.hosts) {
       if (this.world.disks.read(host, path).length === 0) continue;
