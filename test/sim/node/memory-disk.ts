@@ -46,6 +46,7 @@ export function createMemoryDisk(files: MemoryFiles, host: MemoryHost): Disk {
       const { birthtimeMs, changedAt: mtimeMs, content, ino } = files.get(path);
       return { ino, birthtimeMs, mtimeMs, isDirectory: () => typeof content === "object" };
     },
+    isReadOnly: async (path) => files.fileSystemOf(path).isReadOnly,
     async statfs(path) {
       files.get(path);
       const { isFull, type } = files.fileSystemOf(path);

@@ -14,6 +14,8 @@ export interface Entry {
 
 class FileSystem {
   isFull = false;
+  /** Is only reported. Writes still succeed. */
+  isReadOnly = false;
   readonly type: number;
   readonly root: Entry = { ino: 2, birthtimeMs: 0, changedAt: 0, content: new Map() };
   /** All file systems number their inodes alike, as the disks of cloned hosts do. */

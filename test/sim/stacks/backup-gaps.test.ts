@@ -90,7 +90,10 @@ test.each([true, false])(
   },
 );
 
-test("a directory's restore is refused before the service stops if its disk lacks room", async () => {
+test.each([
+  [{ isFull: true }, /lacks about \d+ B.*is unchanged/s],
+  [{ isReadOnly: true }, /is read-only.*is unchanged/s],
+])("a restore onto a disk with %j is refused before the service stops", async (fault, error) => {
   const hosts = await start([], {}, []);
   const disk = new Share();
   hosts.host.mount("/mnt/x", disk);
@@ -98,9 +101,9 @@ test("a directory's restore is refused before the service stops if its disk lack
   await hosts.deploy(["/mnt/x:/x"], live);
   await hosts.backUp();
   hosts.fill(["/mnt/x"], "later");
-  disk.isFull = true;
+  Object.assign(disk, fault);
   const ids = hosts.tasks.map(({ id }) => id);
-  expect(await hosts.fail("backup restore shop_app")).toMatch(/lacks about \d+ B.*is unchanged/s);
+  expect(await hosts.fail("backup restore shop_app")).toMatch(error);
   expect(hosts.tasks.map(({ id }) => id)).toEqual(ids);
   expect(hosts.host.read("/mnt/x")).toEqual({ file: "later" });
 });

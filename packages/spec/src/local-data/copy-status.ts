@@ -24,6 +24,8 @@ export interface VolumeInspection {
   readonly bytes?: number;
   /** For a directory of the host: the free space on its file system. Earlier releases do not say. */
   readonly freeBytes?: number | undefined;
+  /** For a path of the host: whether its file system is mounted read-only. Earlier releases do not say. */
+  readonly isReadOnly?: boolean;
   /** Whether something has written to the copy since it became outdated. */
   readonly isModified: boolean;
   /** When the copy became outdated or discarded, in Unix milliseconds. Earlier releases do not say. */

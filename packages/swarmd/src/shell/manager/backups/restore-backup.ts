@@ -285,7 +285,12 @@ export class RestoreRun {
     // A directory is replaced before those inside it, which it would otherwise overwrite.
     const depthOf = ({ name }: Data): number => name.split("/").length;
     for (const fill of staged.toSorted((left, right) => depthOf(left) - depthOf(right))) {
-      const { freeBytes = Infinity, isLocal } = await inspectOn(this.#context, load, fill.name);
+      const found = await inspectOn(this.#context, load, fill.name);
+      const { freeBytes = Infinity, isLocal, isReadOnly } = found;
+      if (isReadOnly && !isSurvivor(this.#job.restore, fill, load))
+        throw new Error(
+          `the disk of ${fill.name} on ${load.hostname} is read-only; check the kernel log, and mount it for writing`,
+        );
       if (fill.archive && !this.#job.restore.isForced) await this.#checkRoom(load, fill, freeBytes);
       steps.push(toStep(this.#context.store.view(), this.#job.key, load, fill, isLocal));
     }

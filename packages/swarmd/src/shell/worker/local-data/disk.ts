@@ -47,6 +47,8 @@ export interface Files {
   stat(
     path: string,
   ): Promise<Record<"ino" | "birthtimeMs" | "mtimeMs", number> & { isDirectory(): boolean }>;
+  /** Whether the path's file system is mounted read-only. */
+  isReadOnly(path: string): Promise<boolean>;
   statfs(
     path: string,
   ): Promise<Record<"type" | "bsize" | "blocks" | "bavail" | "files" | "ffree", number>>;

@@ -63,6 +63,11 @@ export const hostDisk: Disk = {
     await syncDirectory(dirname(to));
   },
 
+  isReadOnly: (path) =>
+    fs.access(path, fs.constants.W_OK).then(
+      () => false,
+      (error: NodeJS.ErrnoException) => error.code === "EROFS",
+    ),
   async copyOwner(from, to) {
     const info = await fs.stat(from).catch(() => undefined);
     if (info === undefined) return;

@@ -50,8 +50,11 @@ export const handlers: Handlers = {
       };
       const found = await inspectPath(disk, path);
       const identity = found.pathType === "directory" ? await identifyDirectory(disk, path) : "";
-      const freeBytes = found.pathType === "directory" ? await findRoom(disk, path) : undefined;
-      return { ...found, ...size, ...inner, freeBytes, identity, idShift, isLocal, staleTaskIds };
+      const space = {
+        freeBytes: found.pathType === "directory" ? await findRoom(disk, path) : undefined,
+        isReadOnly: await disk.isReadOnly(path),
+      };
+      return { ...found, ...size, ...inner, ...space, identity, idShift, isLocal, staleTaskIds };
     }
     await volumes.reports.report();
     const { marker, directory } = await volumes.markers.find(name, signal);
