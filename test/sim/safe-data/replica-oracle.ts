@@ -210,6 +210,11 @@ export class ReplicaOracle {
   /** Call it after each step, since the user's answer is known only when the command has ended. */
   judge(): void {
     for (const container of this.#running) this.#look(container);
+    // A deployment can start the new writer before it has stored the other one's mark.
+    for (const container of this.#running)
+      for (const mount of container.mounts)
+        if (this.#listOtherWriters(container, mount).length > 0)
+          this.#acceptMarked(container, mount);
     for (const sight of this.sights)
       if (this.#roleOf(sight.service, sight.path) === "scratch")
         this.#consents.add(`${keyOf(sight)} scratch`);
@@ -339,9 +344,8 @@ export class ReplicaOracle {
         other[0].host !== container.host
       )
         continue;
-      for (const [one, its] of [own, other])
-        if (this.#roleOf(one.service, its.path) !== undefined)
-          this.#consents.add(this.#writerKey(one, its));
+      this.#acceptMarked(...own);
+      this.#acceptMarked(...other);
       const keys = [own, other].flatMap(([one, its]) => [
         one.service,
         one.service + its.path,
@@ -350,6 +354,11 @@ export class ReplicaOracle {
       const message = `${container.replica} and ${other[0].replica} both write to ${mount.location}`;
       this.#doubt({ rule: "one writer", keys, message });
     }
+  }
+
+  #acceptMarked(container: Container, mount: Mounted): void {
+    if (this.#roleOf(container.service, mount.path) !== undefined)
+      this.#consents.add(this.#writerKey(container, mount));
   }
 
   #listOtherWriters(container: Container, mount: Mounted): (readonly [Container, Mounted])[] {

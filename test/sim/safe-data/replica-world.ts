@@ -51,6 +51,8 @@ export class ReplicaWorld extends VolumeWorld implements RepositoryWorld {
   readonly archives: { readonly service: string; readonly data: string }[] = [];
   /** By `SERVICE SOURCE`, the path at which a spec has last mounted it. */
   readonly lastPaths = new Map<string, string>();
+  /** The host that the last deployment has named for relative paths. */
+  homeHost = checkoutHost;
   startCount = 0;
   readonly #commands = new TaskCommands({
     dump: (host, task) => {
@@ -254,7 +256,9 @@ export class ReplicaWorld extends VolumeWorld implements RepositoryWorld {
       location: source,
       isWritable,
       isInCheckout:
-        host === checkoutHost && isOfStack && source.startsWith(`${projectDirs.local}/`),
+        [checkoutHost, this.homeHost].includes(host) &&
+        isOfStack &&
+        source.startsWith(`${projectDirs.local}/`),
     }));
     const isGlobal = this.view.get("service", task.serviceId)?.spec.global !== undefined;
     // The job that loads a backup is no replica.

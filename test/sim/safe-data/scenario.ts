@@ -267,6 +267,11 @@ export class Scenario {
       (spec.task.container?.mounts ?? []).map(({ source }) =>
         source.replace("{{.Task.Slot}}", "1"),
       );
+    // Replicas that share a local volume or path must bring their own data to its host.
+    const listOwn = (one: Service) =>
+      sourcesOf(one).every((it) => !/^shop_(own|spare)$|^\/srv\//.test(it))
+        ? sourcesOf(one)
+        : this.world.listMounts(one.spec.annotations.name).map(({ source }) => source);
     const group = new Set([service]);
     for (const one of group)
       for (const other of services)
@@ -277,14 +282,14 @@ export class Scenario {
       ...replicas.sights
         .filter(({ service: name }) => name === one.spec.annotations.name)
         .map(({ host }) => host),
-      ...sourcesOf(one).flatMap((source) =>
+      ...listOwn(one).flatMap((source) =>
         disks.hosts.filter(
           (it) => disks.placeOf(it, source).startsWith(it) && disks.read(it, source).length > 0,
         ),
       ),
       // Relative paths are on the host that the deployment has named.
       ...sourcesOf(one).flatMap((it) =>
-        it.startsWith(resolveSource(".")) ? this.#user.homeHost : [],
+        it.startsWith(resolveSource(".")) ? this.world.homeHost : [],
       ),
     ]);
     return new Set(hosts).size <= 1;

@@ -37,7 +37,6 @@ const apiVersion = 47;
 
 export class User {
   readonly counts = { accepted: 0, refused: 0 };
-  homeHost = checkoutHost;
   readonly #world: ReplicaWorld;
   /** The Compose file that was last deployed. */
   #project: Readonly<Record<string, Change>> = {};
@@ -57,7 +56,8 @@ export class User {
     const added = Object.keys(project).filter((it) => !this.#world.findService(`${stack}_${it}`));
     const { exitCode, text } = await this.run(line, manner, files);
     if (exitCode !== 0) return;
-    this.homeHost = /Relative bind mounts refer to \S+ on (\w+)/.exec(text)?.[1] ?? this.homeHost;
+    this.#world.homeHost =
+      /Relative bind mounts refer to \S+ on (\w+)/.exec(text)?.[1] ?? this.#world.homeHost;
     this.#project = project;
     // A file that introduces different programs together with their common data states that they share it.
     if (new Set(added.map((it) => project[it]?.["image"] ?? "box")).size > 1)
