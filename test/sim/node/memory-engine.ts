@@ -18,8 +18,6 @@ export class MemoryEngine implements VolumeEngine {
   /** Called before each look at the containers. */
   refresh: () => void = () => undefined;
   readonly #containers = new Map<string, Container>();
-  /** What swarmd can still see of the containers of finished tasks: their images' volumes. */
-  readonly exited = new Map<string, Container>();
   readonly #files: MemoryFiles;
 
   constructor(files: MemoryFiles) {
@@ -74,9 +72,6 @@ export class MemoryEngine implements VolumeEngine {
   }
 
   removeContainer(id: string): void {
-    const container = this.#containers.get(id);
-    if (container?.Config !== undefined && container.State !== "created")
-      this.exited.set(id, { ...container, State: "exited", Mounts: [] });
     this.#containers.delete(id);
   }
 
@@ -101,13 +96,12 @@ export class MemoryEngine implements VolumeEngine {
   }
 
   async listContainers() {
-    return [...this.containers, ...this.exited.values()];
+    return this.containers;
   }
 
   async findContainer(id: string) {
-    const container = (await this.listContainers()).find(({ Id }) => Id === id);
-    const Running = container?.State !== "created" && container?.State !== "exited";
-    return container && { ...container, State: { Running } };
+    const container = this.containers.find(({ Id }) => Id === id);
+    return container && { ...container, State: { Running: container.State !== "created" } };
   }
 
   async setPaused(id: string, isPaused: boolean) {

@@ -113,7 +113,6 @@ export class TaskContainers {
   }
 
   async #removeVolumes(taskId: string, mounts: readonly Mount[]): Promise<void> {
-    this.#engine.exited.delete(taskId);
     await this.release(taskId);
     for (const { source } of mounts)
       if (taskVolumeName.test(source) && !this.#engine.isUsed(source)) this.#engine.delete(source);
