@@ -263,6 +263,11 @@ test.each([
     "safe; file accept db /a=own image=store host=h1; backup db; file accept db /a=none; docker db /a=/srv/photos; wait 6; restore accept db last",
     { restored: 1 },
   ],
+  [
+    "scratch space that becomes data beside another writer needs consent",
+    "safe; file accept db /a=own; file accept web /a=own roles=/a=scratch; file script web roles=none",
+    { refused: 1 },
+  ],
 ])("%s", async (_, steps, counts) => {
   const scenario = await runSequence({ seed: 1, steps: steps.split("; ") });
   expect(scenario.counts).toMatchObject(counts);

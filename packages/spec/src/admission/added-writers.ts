@@ -233,7 +233,8 @@ function judgeCowriter(
     canMeet(after, other.spec) &&
     !canMeet(before.spec, otherBefore);
   const becomeRivals = areRivals && !(before && compete(before.spec, otherBefore));
-  const isAdded = !wrote(before?.spec) || comeTogether || becomeRivals;
+  const becomesData = before !== undefined && roleOf(before.spec, mount) === "scratch";
+  const isAdded = !wrote(before?.spec) || comeTogether || becomeRivals || becomesData;
   const isSameStack = stackOf({ spec: after }) === stackOf(other);
   const warning = describeWarning(after, mount, other, { areRivals, isSameStack }, proposal);
   // Different programs that arrive in one file, or get new data in one, are meant to share.
