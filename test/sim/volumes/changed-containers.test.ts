@@ -47,6 +47,24 @@ test("two containers swap their data only with consent", async () => {
   await world.deploy({ db: withVolume("data"), renamed: sidecar(other) });
 });
 
+test("the advice for a sidecar's data does not name that of the main container", async () => {
+  const [db, bound] = [withVolume("data"), (it: string) => sidecar(withVolume(`/srv/${it}`))];
+  const world = await start({ db, side: bound("one") });
+  world.write("main");
+  world.write("side", "@side:/a");
+  const { stderr } = await world.attempt({ db, side: bound("two") });
+  expect(stderr).toContain("unless /srv/two already has them");
+});
+
+test("a removed stack comes back without its directory only with consent", async () => {
+  const world = await start({ db: { image: "store-a", volumes: ["/srv/files:/a"] } });
+  world.write("row");
+  await world.crash();
+  await world.ctl("stack rm -y shop");
+  const { stderr } = await world.attempt({ db: { image: "store-a" } });
+  expect(stderr).toContain("--accept-risk drop:shop_db:/srv/files");
+});
+
 test("a global service becomes a replicated one only when its copy is known", async () => {
   const world = await start({ db: { ...withVolume("data"), deploy: { mode: "global" } } });
   const [, files] = world.write("row");

@@ -12,7 +12,8 @@ import {
   isWithin,
   toHostName,
 } from "../local-data/directories.ts";
-import { isKeptMount } from "../local-data/kept-mounts.ts";
+import { isKeptMount, pathKeyOf } from "../local-data/kept-mounts.ts";
+import { describePath } from "../local-data/left-data.ts";
 import { isLocalVolume, localVolumesOf } from "../local-data/local-volumes.ts";
 import { roleOf } from "../local-data/protection.ts";
 import { unmountedKey, unmountedRecords } from "../local-data/records.ts";
@@ -163,6 +164,9 @@ function offerOldCopy(
   proposal: Proposal,
 ): string | undefined {
   if (!binding?.isWritable || !binding.node || binding.kind === "anonymous") return undefined;
+  const [user] = proposal.findSpecs(listSources, mount.source).filter((it) => it !== spec);
+  if (user && !proposal.isOrphan(user) && !binding.isPerSlot)
+    return `the files stay, and ${user.annotations.name} still mounts them`;
   if (!mountsOf(spec).some((it) => it.target === mount.target && it.source !== "" && isOnHost(it)))
     return "the files stay as an old copy";
   const revert = formatRevertCommand(binding.name, nodeName(binding.node));
@@ -181,10 +185,11 @@ function describeLoss(
   const [path, target] = [hostPathOf(old), targetOf(old)];
   const reason = `will no longer see the files in ${describeSource(old)}`;
   const next = mountsOf(spec).find(
-    (it) => targetOf(it) === target && it.source !== "" && !isAnonymous(it),
+    (it) => pathKeyOf(it.target) === pathKeyOf(old.target) && it.source !== "" && !isAnonymous(it),
   );
   const keep = `to keep them, mount ${path || old.source} at ${target} as before`;
-  if (next === undefined) return { reason: `${reason} at ${target}`, remedy: keep };
+  const where = describePath(splitMark(old.target)[0], target);
+  if (next === undefined) return { reason: `${reason} at ${where}`, remedy: keep };
   const to = hostPathOf(next);
   if (hasKnownData(state, spec, next, slot)) {
     const remedy = `${describeSource(next)} already has data, so compare the two before you copy anything`;

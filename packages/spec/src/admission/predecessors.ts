@@ -131,7 +131,11 @@ export function findLeftByNamesake(
   );
   const paths = (groupDirectories(proposal).get(name) ?? [])
     .filter((it) => it.isWritable && it.identity !== "" && proposal.sees(it.stack))
-    .filter((it) => mountsOf(after).some((one) => targetOf(one) === targetOf(it)))
+    .filter(
+      (it) =>
+        own.some((one) => one.name === it.path) ||
+        mountsOf(after).some((one) => targetOf(one) === targetOf(it)),
+    )
     .filter(
       ({ path }) => !mountsAt(after, 1, findHomeOf(state, after)?.movedPaths.get(path) ?? path),
     )
@@ -139,7 +143,6 @@ export function findLeftByNamesake(
   // A global service has no slots, so only these records have its volumes.
   const ofNodes = own
     .filter((it) => it.slot === 0 && !serviceOfKeptVolume(it.name) && hasFiles(state, it.name))
-    .filter((it) => mountsOf(after).some((one) => one.target === it.target))
     .filter((it) => !own.some((one) => one.target === it.target && mountsAt(after, 0, one.name)))
     .map((it) => it.name);
   return [...new Set([...volumes, ...ofNodes, ...paths, ...listLeftByRename(change, proposal)])]

@@ -3,6 +3,7 @@
 import type { Finding } from "@swarmkit/proto/types";
 import { adviseAcceptance, formatFinding } from "@swarmkit/spec/admission";
 import { CliError } from "../base/errors.ts";
+import { toPrintable } from "../format/printable.ts";
 import type { CommandContext } from "./command/context.ts";
 import { printFindings } from "./print-findings.ts";
 
@@ -32,7 +33,8 @@ export async function confirmRisks(
   const [last, names] = [open.at(-1), [...new Set(open.map(({ risk = "" }) => risk))]];
   if (last === undefined) return acceptedRisks;
   if (confirm === undefined) {
-    printFindings(context, open.slice(0, -1));
+    // A warning would say that the change has gone ahead.
+    for (const it of open.slice(0, -1)) context.tell(`Risk: ${toPrintable(formatFinding(it))}\n`);
     const remedy = [last.remedy, adviseAcceptance(names)].filter(Boolean).join("; ");
     throw new CliError("failed", { what, why: last.reason, remedy });
   }
