@@ -268,6 +268,11 @@ test.each([
     "safe; file accept db /a=own; file accept web /a=own roles=/a=scratch; file script web roles=none",
     { refused: 1 },
   ],
+  [
+    "one consent covers the writers of data that is mounted twice",
+    "safe; flags accept solo /a=own /b=own; flags yes solo replicas=2",
+    { accepted: 1 },
+  ],
 ])("%s", async (_, steps, counts) => {
   const scenario = await runSequence({ seed: 1, steps: steps.split("; ") });
   expect(scenario.counts).toMatchObject(counts);

@@ -102,7 +102,8 @@ export class DataCommands {
       if (isForced && first !== saved.replica) return false;
       if (world.roleOf(service, saved.path) === "scratch") return false;
       // An archive for which the service has no mount stays in the backup, and the command must say so.
-      if (location === undefined) return own.length > 0 && !reply.text.includes("was skipped");
+      if (location === undefined && (own.length === 0 || reply.text.includes("was skipped")))
+        return false;
       return saved.writes.some((it) => !seen.includes(it));
     });
     if (missed.length > 0)

@@ -348,7 +348,9 @@ export class ReplicaOracle {
       this.#acceptMarked(...other);
       const keys = [own, other].flatMap(([one, its]) => [
         one.service,
-        one.service + its.path,
+        ...one.mounts
+          .filter((it) => it.location === its.location)
+          .map((it) => one.service + it.path),
         this.#writerKey(one, its),
       ]);
       const message = `${container.replica} and ${other[0].replica} both write to ${mount.location}`;

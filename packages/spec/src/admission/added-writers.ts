@@ -45,8 +45,13 @@ export function findAddedWriters(
   change: ProposedService,
   proposal: Proposal,
 ): readonly DataChange[] {
-  const found = listUnshared(change.after, proposal).flatMap((mount) => [
-    ...findAddedReplicas(change, mount, proposal),
+  const mounts = listUnshared(change.after, proposal);
+  const toSource = (mount: Mount): string => sourceOf(change.after, mount, 1);
+  const isFirst = (mount: Mount): boolean =>
+    mounts.find((it) => toSource(it) === toSource(mount)) === mount;
+  const found = mounts.flatMap((mount) => [
+    // The same data at a further path has the same writers.
+    ...(isFirst(mount) ? findAddedReplicas(change, mount, proposal) : []),
     ...listCowriters(change, mount, proposal).flatMap(
       (other) => judgeCowriter(change, mount, other, proposal) ?? [],
     ),
