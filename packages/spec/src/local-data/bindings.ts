@@ -17,6 +17,7 @@ import {
   findNodeOf,
   findStackHome,
   isProjectPath,
+  listDirectories,
   listDirectoryMounts,
 } from "./directory-locator.ts";
 import { isSystemPath, isTemplated } from "./local-volumes.ts";
@@ -39,6 +40,7 @@ import {
 import { findLabels, findRole, listMountsOf } from "./roles.ts";
 import { isSticky } from "./slot-locator.ts";
 import { formatDoubt, splitDataDoubt } from "./task-moves.ts";
+import { findCurrent, listCopies } from "./volume-index.ts";
 import { type Location, locateOrigin, locateVolumes, sharersOf } from "./volume-locator.ts";
 import type { VolumeUser } from "./volume-mounts.ts";
 import { staysTogether } from "./volume-mounts.ts";
@@ -122,9 +124,25 @@ function hasPartner(
     !staysTogether(state, spec, it)
   )
     return false;
-  // The replicas leave together only if their node is gone, and none of them has data of its own.
+  // The replicas leave together only if their node is gone, and none of them has data or a copy of its own.
   const hasOwnData = all.some((one) => one.isPerSlot && one.isWritable && one.role !== "scratch");
-  return hasOwnData || !isNodeInvalid(it.node);
+  return hasOwnData || !isNodeInvalid(it.node) || hasSeparateCopy(state, user, it);
+}
+
+/** Whether the service has another copy under this name, apart from one that its replicas have left this one for. */
+function hasSeparateCopy(
+  state: SwarmState,
+  { serviceId }: VolumeUser,
+  { directory: own, location, name }: Described,
+): boolean {
+  if (own === undefined)
+    return findCurrent(state, listCopies(state, name)).some(
+      ({ record }) =>
+        record.serviceId === serviceId && record.dataId !== location?.current.record.dataId,
+    );
+  return listDirectories(state, name)
+    .filter((it) => it.service === own.service && it.isWritable && !isOnShare(it))
+    .some((it) => ![it.hostname, ...(it.unusedOn ?? [])].includes(own.hostname));
 }
 
 /** Whether the replica waits for its node without a limit. */

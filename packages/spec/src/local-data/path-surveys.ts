@@ -109,13 +109,14 @@ export function listOpenPaths(state: SwarmState, task: Task): readonly OpenPath[
     const { directory, isFree, kind, name: path, role } = binding;
     if (kind !== "path" || role === "scratch" || !isDataPath(path)) return [];
     if (homePaths.includes(path)) return [];
-    if (nodes.length === 1 && listRemovedHosts(state, binding).length === 0) return [];
+    const subject = { service, path };
+    const stored = findRecord(state, surveyRecords, toSurveyKey(subject));
+    const open = { binding, nodes, survey: stored ?? { ...noSurvey, ...subject } };
+    if (nodes.length === 1 && listRemovedHosts(state, task, open).length === 0) return [];
     if (binding.isWritable && directory !== undefined && !(isFree && binding.isUnused)) return [];
     // A replica that its other data keeps on its node continues with what it has had there.
     if (isStaying && own.nodeId === findLastNodeId(state, task, binding)) return [];
-    const subject = { service, path };
-    const survey = findRecord(state, surveyRecords, toSurveyKey(subject));
-    return { binding, nodes, survey: survey ?? { ...noSurvey, ...subject } };
+    return open;
   });
 }
 
@@ -148,7 +149,8 @@ function judgePath(state: SwarmState, task: Task, open: OpenPath): Omit<PathVerd
   // A writer inside the path says nothing about the rest of it.
   const isDecided = users.some((it) => it.isWritable && isWithin(binding.name, it.path));
   const rivalIds = isDecided ? [] : omit(local, withFiles);
-  if (withFiles.length > 0 && rivalIds.length === 0) return { nodeIds: withFiles };
+  if (withFiles.length > 0 && rivalIds.length === 0)
+    return { nodeIds: keepClosest(withFiles, users, task, binding) };
   const isWritten = binding.isWritable || (!isPerNode && listPathPeers(state, binding).length > 0);
   const havingIds = among([...found, ...withFiles]);
   if (isWritten && local.length > 0 && havingIds.length > 1)
@@ -156,20 +158,40 @@ function judgePath(state: SwarmState, task: Task, open: OpenPath): Omit<PathVerd
       doubt: formatDoubt(survey.path, `${nameSome(nameNodes(open, havingIds))} ${rivalFilesDoubt}`),
     };
   const nodeIds = orAny(found) ?? orAny(writerIds) ?? orAny(among(users.map((it) => it.nodeId)));
-  const removed = isPerNode || havingIds.length > 0 ? [] : listRemovedHosts(state, binding);
+  const removed = isPerNode || havingIds.length > 0 ? [] : listRemovedHosts(state, task, open);
   const silent = [...removed, ...(nodeIds ? [] : nameNodes(open, listSilent(state, task, open)))];
   if (silent.length === 0) return { nodeIds };
   const why = `no node has reported files there, but ${nameSome(silent)} ${silentNodesDoubt}`;
   return { doubt: formatDoubt(survey.path, why) };
 }
 
-/** Returns the hosts on which the path's writers have files, and which are no longer in the swarm. */
-function listRemovedHosts(state: SwarmState, binding: Binding): readonly string[] {
+/** Of writers with separate files, a replica joins those of its own service, or else those of the very same path. */
+function keepClosest(
+  nodeIds: readonly string[],
+  users: readonly PathUser[],
+  { serviceId }: Task,
+  { name }: Binding,
+): readonly string[] {
+  const same = users.filter((it) => it.isWritable && it.path === name);
+  const keep = (some: readonly PathUser[]): readonly string[] | undefined =>
+    orAny(nodeIds.filter((id) => some.some(({ nodeId }) => nodeId === id)));
+  return keep(same.filter((it) => it.serviceId === serviceId)) ?? keep(same) ?? nodeIds;
+}
+
+/** Returns the hosts on which the path's writers or the slot itself have had files, and which are no longer in the swarm. */
+function listRemovedHosts(
+  state: SwarmState,
+  task: Task,
+  { binding, survey }: OpenPath,
+): readonly string[] {
   const records = listPathPeers(state, binding).flatMap(({ mount, service }) =>
     listDirectories(state, mount.name).filter((it) => it.service === service.spec.annotations.name),
   );
   const lost = records.filter((it) => it.isWritable && isOnOwnDisk(it) && !findNodeOf(state, it));
-  return [...new Set(lost.map(({ hostname }) => hostname))];
+  if (lost.length > 0) return [...new Set(lost.map(({ hostname }) => hostname))];
+  return survey.local.filter(
+    (id) => !state.get("node", id) && id === findLastNodeId(state, task, binding),
+  );
 }
 
 /** A reader continues with the files that it has had, unless a writer has taken them to a new host. */
@@ -208,12 +230,15 @@ function omitTaken(state: SwarmState, task: Task, nodeIds: readonly string[]): r
   );
 }
 
+interface PathUser {
+  readonly serviceId: string;
+  readonly nodeId: string;
+  readonly path: string;
+  readonly isWritable: boolean;
+}
+
 /** Returns where the path's other users are: by their records, and by their tasks, which may not have started yet. */
-function listUsers(
-  state: SwarmState,
-  task: Task,
-  binding: Binding,
-): readonly { readonly nodeId: string; readonly path: string; readonly isWritable: boolean }[] {
+function listUsers(state: SwarmState, task: Task, binding: Binding): readonly PathUser[] {
   const isOwnSlot = (it: Task): boolean => it.serviceId === task.serviceId && it.slot === task.slot;
   return listPathPeers(state, binding).flatMap(({ mount: { isWritable, name }, service }) => {
     const recorded = listDirectories(state, name)
@@ -226,13 +251,19 @@ function listUsers(
         (it) => isWanted(it) && !isOwnSlot(it) && !isNodeInvalid(state.get("node", it.nodeId)),
       )
       .map(({ nodeId }) => nodeId);
-    return [...recorded, ...assigned].map((nodeId) => ({ nodeId, path: name, isWritable }));
+    return [...recorded, ...assigned].map((nodeId) => ({
+      serviceId: service.id,
+      nodeId,
+      path: name,
+      isWritable,
+    }));
   });
 }
 
 /**
  * Returns the nodes that may have the files, but have never answered. A node that is unable to answer holds up only a
- * writer that it could run, and a slot that has run before waits only for the node on which it has.
+ * writer that it could run, and a slot that has run before waits only for the node on which it has, unless that may have
+ * rejoined under another ID.
  */
 function listSilent(
   state: SwarmState,
@@ -240,7 +271,7 @@ function listSilent(
   { binding, nodes, survey }: OpenPath,
 ): readonly string[] {
   if (binding.isUnused) return [];
-  const lastId = findLastNodeId(state, task, binding);
+  const lastId = state.get("node", findLastNodeId(state, task, binding) ?? "")?.id;
   const mayHave = (node: Node): boolean =>
     hasFeature(node, "host-paths") || (binding.isWritable && node.spec.availability === "ACTIVE");
   const asked = nodes.filter((it) => mayHave(it) && it.id === (lastId ?? it.id));
@@ -258,7 +289,10 @@ function findLastNodeId(
   if (binding.directory !== undefined) return findNodeOf(state, binding.directory)?.id;
   const [last] = state
     .find("task", { by: "slot", serviceId, slot })
-    .filter((it) => it.nodeId !== "" && (hasStarted(it) || it.status.state === "SHUTDOWN"))
+    .filter(
+      (it) =>
+        it.nodeId !== "" && (hasStarted(it) || ["SHUTDOWN", "ORPHANED"].includes(it.status.state)),
+    )
     .filter((it) => it.spec.container?.mounts.some((one) => hostPathOf(one) === binding.name))
     .sort(newestFirst);
   return last?.nodeId;

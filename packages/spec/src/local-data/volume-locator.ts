@@ -151,7 +151,8 @@ function findLastCopy(
       it === mount.source || [undefined, mount.name].includes(toVolumeMount(it, true, user)?.name),
   );
   const recorded = hasUsed ? copies.find((copy) => copy.nodeId === nodeId) : undefined;
-  const written = copies.filter(({ writer }) => writer === key);
+  // A copy without files draws a slot back only if it was meant to be separate.
+  const written = copies.filter((it) => it.writer === key && (it.isPerNode || !isUnusedCopy(it)));
   return recorded ?? written.sort((left, right) => right.usedAt - left.usedAt)[0];
 }
 

@@ -85,9 +85,13 @@ export class PathSurveyor implements JobPlanner<SurveyJob, SurveyAnswers> {
     const { now, store } = world;
     const key = toSurveyKey(survey);
     const old = findRecord(store, surveyRecords, key) ?? survey;
+    // A removed node's files are remembered until another node has some.
+    const isMissed = [...answers.values()].every((it) => classify(it) === "empty");
+    const stands = (id: string, kind: Answer): boolean =>
+      store.get("node", id) ? !answers.has(id) : kind === "local" && isMissed;
     const list = (kind: Answer): readonly string[] =>
       [
-        ...old[kind].filter((id) => !answers.has(id) && store.get("node", id)),
+        ...old[kind].filter((id) => stands(id, kind)),
         ...[...answers].flatMap(([id, it]) => (classify(it) === kind ? id : [])),
       ].sort();
     const lists = { local: list("local"), shared: list("shared"), empty: list("empty") };
