@@ -273,6 +273,46 @@ test.each([
     "safe; flags accept solo /a=own /b=own; flags yes solo replicas=2",
     { accepted: 1 },
   ],
+  [
+    "an unused directory is not left for another replica's separate one",
+    "file accept web /c=/srv/photos replicas=2; wait 6; safe; power-off h3; power-off h2; wait 45",
+    { started: 3 },
+  ],
+  [
+    "an unused volume is not left for another replica's separate one",
+    "file accept web /c=own replicas=2; wait 6; safe; ctl yes node drain h3; power-off h2; wait 45",
+    { started: 3 },
+  ],
+  [
+    "a reader waits for its host to rejoin",
+    "files h1 /srv/files; file accept db /a=/srv/files:ro host=h1; file accept db host=any; wait 6; flags yes db version=2; wait 12; safe; rejoin h1",
+    { started: 3 },
+  ],
+  [
+    "a reader waits for the removed node that has had its files",
+    "safe; files h1 /srv/files; file accept db /a=/srv/files:ro; wait 6; leave h1; wait 30; after 1 rejoin h1; wait 12",
+    { started: 2 },
+  ],
+  [
+    "an unused copy does not draw its former writer away from the data",
+    "safe; file accept web /c=own; wait 6; power-off h1; wait 45; power-on h1; file accept db /a=own; wait 6; backup db; restore yes db last; file accept web /c=none /a=anonymous; wait 6; file accept web /b=own:ro; wait 6",
+    { restored: 1, started: 9 },
+  ],
+  [
+    "a new replica joins its own service rather than a writer around its path",
+    "files h2 /srv/files/sub; file accept db /a=/srv/files/sub; file accept web /a=/srv/files; safe; file yes db replicas=3",
+    { started: 4 },
+  ],
+  [
+    "a reader follows a writer that has moved without its directory",
+    "safe; file accept web /a=/srv/files:ro; flags yes solo /a=/srv/files; wait 18; ctl yes service move solo.1 h3 --no-copy; wait 6; crash web; wait 6",
+    { reverted: 1 },
+  ],
+  [
+    "a replica's host keeps its files when the service becomes global",
+    "safe; file accept db /a=own host=h3; wait 6; file accept db /a=own:ro host=any mode=global; wait 6",
+    { started: 4 },
+  ],
 ])("%s", async (_, steps, counts) => {
   const scenario = await runSequence({ seed: 1, steps: steps.split("; ") });
   expect(scenario.counts).toMatchObject(counts);

@@ -81,6 +81,8 @@ export class ReplicaOracle {
   readonly #kept = new Set<string>();
   /** `SLOT HOST SOURCE` for each copy that a replica has mounted. */
   readonly #visited = new Set<string>();
+  /** By `REPLICA:PATH`, the writer that a reader may follow to another host. */
+  readonly #followed = new Map<string, string>();
   readonly #doubts: Doubt[] = [];
   /** The writes that were made while the last change was under way. */
   #concurrent: readonly string[] = [];
@@ -184,6 +186,15 @@ export class ReplicaOracle {
         this.#consents.add(keyOf(sight));
   }
 
+  /** The user has moved a replica without its data. The readers of its directories follow it only when they start again. */
+  moveWithoutData(replica: string): void {
+    this.giveUp((it) => it.replica === replica);
+    const own = this.sights.filter((it) => it.replica === replica && it.isWritable);
+    for (const sight of this.sights.filter((it) => !it.isWritable && it.source.startsWith("/")))
+      if (own.some((it) => overlaps(it.source, sight.source)))
+        this.#followed.set(keyOf(sight), replica);
+  }
+
   /** The user has replaced the files of a volume with one write, which its users must see from now on. */
   replace(source: string, write: string, isMounted: (sight: Sight) => boolean): void {
     for (const [key, sight] of this.#sights) {
@@ -263,7 +274,8 @@ export class ReplicaOracle {
           : !before.isWritable &&
             mount.source.startsWith("/") &&
             (owner.isPinned || (writes.length > 0 && !this.#isWritten(before))));
-      if (before !== undefined && !isInput) this.#compare(before, sight);
+      if (before !== undefined && !isInput && !this.#follows(before, sight))
+        this.#compare(before, sight);
       if (this.#roleOf(owner.service, mount.path) === "scratch") {
         this.#sights.delete(keyOf(sight));
         this.#consents.add(`${keyOf(sight)} scratch`);
@@ -273,6 +285,14 @@ export class ReplicaOracle {
       this.#sights.set(keyOf(sight), sight);
       if (this.#isProtecting && mount.isWritable) for (const write of writes) this.#kept.add(write);
     }
+  }
+
+  /** Uses up the reader's consent. */
+  #follows(before: Sight, after: Sight): boolean {
+    if (before.host === after.host || before.isWritable) return false;
+    const writer = this.#latest.get(this.#followed.get(keyOf(before)) ?? "");
+    this.#followed.delete(keyOf(before));
+    return writer?.host === after.host;
   }
 
   #isWritten({ isWritable, source }: Mounted): boolean {

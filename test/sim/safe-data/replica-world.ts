@@ -73,6 +73,8 @@ export class ReplicaWorld extends VolumeWorld implements RepositoryWorld {
   });
   /** By task ID. */
   readonly #containers = new Map<string, Container>();
+  /** By service name, the hosts in the order of the slots that their global tasks stand in for. */
+  readonly #standIns = new Map<string, readonly string[]>();
   #scheduled: { readonly atMs: number; readonly event: string }[] = [];
 
   constructor(seed: number) {
@@ -268,6 +270,7 @@ export class ReplicaWorld extends VolumeWorld implements RepositoryWorld {
     const isPinned = isGlobal || (spec.placement?.constraints.length ?? 0) > 0;
     const owner = { service: serviceAnnotations.name, serviceId, replica: this.#replicaOf(task) };
     const container = { ...owner, host, isPinned, isGlobal, mounts };
+    if (!isGlobal) this.#noteSlot(owner.service, task.slot, host);
     this.#noteExits();
     this.#containers.set(task.id, container);
     this.startCount += 1;
@@ -284,8 +287,16 @@ export class ReplicaWorld extends VolumeWorld implements RepositoryWorld {
     }
   }
 
-  /** The number of a global task's host stands in for its slot. */
-  #replicaOf({ nodeId, serviceAnnotations, slot }: Task): string {
-    return `${serviceAnnotations.name}.${slot || this.hostOf(nodeId)?.name.slice(-1)}`;
+  /** If the service becomes global, the task on this host succeeds the slot, unless it succeeds a lower one. */
+  #noteSlot(service: string, slot: number, host: string): void {
+    const hosts = this.#standIns.get(service) ?? this.disks.hosts;
+    const [at, other] = [hosts.indexOf(host), hosts[slot - 1]];
+    if (at >= slot && other)
+      this.#standIns.set(service, hosts.with(at, other).with(slot - 1, host));
+  }
+
+  #replicaOf({ nodeId, serviceAnnotations: { name }, slot }: Task): string {
+    const hosts = this.#standIns.get(name) ?? this.disks.hosts;
+    return `${name}.${slot || hosts.indexOf(this.hostOf(nodeId)?.name ?? "") + 1}`;
   }
 }

@@ -179,8 +179,7 @@ export class Scenario {
     const { exitCode } = await this.#user.run(line, manner);
     const [, replica] = /^service move (\S+) .*--no-copy/.exec(line) ?? [];
     // After a timeout, the move continues.
-    if (exitCode === 0 || exitCode === 9)
-      this.world.replicas.giveUp((it) => it.replica === replica);
+    if (replica && (exitCode === 0 || exitCode === 9)) this.world.replicas.moveWithoutData(replica);
   }
 
   /** Rule: the switch restarts nothing. */
