@@ -1,11 +1,12 @@
 // The user of the sequences, who reads what a command prints, and consents or not.
-import type { ServiceSpec } from "../../../packages/proto/gen/types.ts";
+import type { Mount, ServiceSpec } from "../../../packages/proto/gen/types.ts";
 import { getCodec } from "../../../packages/proto/src/index.ts";
 import {
   parseJson,
   readServiceSpec,
   toDockerService,
 } from "../../../packages/spec/src/docker/index.ts";
+import { keptOriginOf } from "../../../packages/spec/src/local-data/kept-mounts.ts";
 import { writeJson } from "../../../packages/spec/src/template/index.ts";
 import { RpcError } from "../../../packages/swarmctl/src/client/rpc-error.ts";
 import type { Command } from "../stacks/deploy-world.ts";
@@ -146,8 +147,14 @@ export class User {
       throw new Violation("refusal", `${what} is refused, but has changed a service`);
   }
 
+  /** Omits an image's VOLUME, which the leader adds whenever a node reports it, whatever command is running. */
   #describeServices(): string {
-    return JSON.stringify(this.#world.services.map(({ id, spec }) => [id, spec]));
+    const omit = (key: string, value: readonly Mount[]) =>
+      key === "mounts" ? value.filter((it) => keptOriginOf(it) !== "image") : value;
+    return JSON.stringify(
+      this.#world.services.map(({ id, spec }) => [id, spec]),
+      omit,
+    );
   }
 }
 
