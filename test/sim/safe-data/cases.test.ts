@@ -313,6 +313,11 @@ test.each([
     "safe; file accept db /a=own host=h3; wait 6; file accept db /a=own:ro host=any mode=global; wait 6",
     { started: 4 },
   ],
+  [
+    "a move without a copy stands although its target fails",
+    "wait 1; safe; file accept db /a=anonymous image=store; after 1 power-off h2; ctl script service move shop_db.1 h2 --no-copy",
+    { reverted: 1 },
+  ],
 ])("%s", async (_, steps, counts) => {
   const scenario = await runSequence({ seed: 1, steps: steps.split("; ") });
   expect(scenario.counts).toMatchObject(counts);

@@ -176,10 +176,11 @@ export class Scenario {
   }
 
   async #runCommand(manner: Manner, line: string): Promise<void> {
-    const { exitCode } = await this.#user.run(line, manner);
+    const { exitCode, text } = await this.#user.run(line, manner);
     const [, replica] = /^service move (\S+) .*--no-copy/.exec(line) ?? [];
-    // After a timeout, the move continues.
-    if (replica && (exitCode === 0 || exitCode === 9)) this.world.replicas.moveWithoutData(replica);
+    // After a timeout, the move continues. It also stands if the task then fails to run on the target.
+    const isMoved = exitCode === 0 || exitCode === 9 || text.includes(`${replica} moved to `);
+    if (replica && isMoved) this.world.replicas.moveWithoutData(replica);
   }
 
   /** Rule: the switch restarts nothing. */
