@@ -318,6 +318,11 @@ test.each([
     "wait 1; safe; file accept db /a=anonymous image=store; after 1 power-off h2; ctl script service move shop_db.1 h2 --no-copy",
     { reverted: 1 },
   ],
+  [
+    "a move's task that fails before its release leaves no copy on the target",
+    "wait 1; safe; file accept db /a=./media; flags accept solo /a=own replicas=2; backup db; file accept db /c=own; restore no db last; after 8 power-off h1; after 11 power-on h1; flags accept solo /b=none; wait 6; after 2 power-off h1; ctl no service move solo.2 h1",
+    { started: 3 },
+  ],
 ])("%s", async (_, steps, counts) => {
   const scenario = await runSequence({ seed: 1, steps: steps.split("; ") });
   expect(scenario.counts).toMatchObject(counts);

@@ -110,8 +110,8 @@ export function readUnfitWait(
   return { name, hasData: data !== undefined, isLimited: limit !== "" };
 }
 
-/** A report can skip states, so a task that has exited may never have been seen starting. */
+/** A report can skip states, so a task that has exited may never have been seen starting. A move's task cannot start before its release. */
 export function hasStarted(task: Task): boolean {
   const isStarted = ["STARTING", "RUNNING", "COMPLETE", "FAILED"].includes(task.status.state);
-  return isStarted && moveMarkerOf(task) !== "abandoned";
+  return isStarted && moveMarkerOf(task) !== "abandoned" && !isHeld(task);
 }
