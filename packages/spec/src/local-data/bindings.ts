@@ -20,6 +20,7 @@ import {
   listDirectories,
   listDirectoryMounts,
 } from "./directory-locator.ts";
+import { placeLaterData } from "./later-data.ts";
 import { isSystemPath, isTemplated } from "./local-volumes.ts";
 import { listPathPeers } from "./path-peers.ts";
 import {
@@ -226,6 +227,8 @@ export interface DataNode extends Place {
 /** Returns the one node on which the task belongs, or undefined if it has no data yet. */
 export function findDataNode(state: SwarmState, user: VolumeUser): DataNode | undefined {
   const bindings = bindingsOf(state, user).filter(({ kind }) => kind !== "anonymous");
+  const later = bindings.length > 0 ? placeLaterData(state, user) : undefined;
+  if (later !== undefined) return { ...later, hasData: true };
   const all = listDeciding(state, user, bindings);
   const deciding = all.filter(
     ({ doubt, isRequired, nodeId }) =>

@@ -199,12 +199,14 @@ export interface UnmountedRecord {
   readonly slot: number;
   /** Where the container had the data. A sidecar's path has its mark. */
   readonly target: string;
+  /** Set if a later spec than the swarm knows has mounted the data: the spec under which the slot must not start. */
+  readonly staleSpec: string;
 }
 
 export const unmountedRecords: RecordKind<UnmountedRecord> = defineRecordKind<UnmountedRecord>(
   resourceKinds.unmounted,
   "The volumes and directories that services no longer mount",
-  { name: "", service: "", stack: "", program: "", slot: 0, target: "" },
+  { name: "", service: "", stack: "", program: "", slot: 0, target: "", staleSpec: "" },
 );
 
 /** Without a service, returns the prefix of all keys of the data. */

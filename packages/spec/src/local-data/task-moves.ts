@@ -63,6 +63,8 @@ export function formatDoubt(volume: string, doubt: string): string {
 
 export const splitDataDoubt = "but the task's other data is on";
 export const rivalFilesDoubt = "each have files there";
+export const laterDataDoubt =
+  "the replica has written there since the snapshot from which its service was restored";
 export const silentNodesDoubt = "cannot be asked";
 export const reconnectingObstacle = "it is reconnecting";
 export const movingObstacle = "the data is being moved";

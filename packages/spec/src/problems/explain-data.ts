@@ -27,6 +27,7 @@ import { listDataMounts } from "../local-data/local-volumes.ts";
 import { findRebootWaitMs } from "../local-data/reboots.ts";
 import {
   awaitsData,
+  laterDataDoubt,
   readAwaitedPath,
   rivalFilesDoubt,
   silentNodesDoubt,
@@ -108,6 +109,11 @@ export function explainAwaitedVolume(task: Task, volume: string): Reason {
     const how = task.jobIteration === undefined ? `'${move}'` : "'swarmctl service move'";
     return { why, remedy: `bring its volumes together on one of those nodes with ${how}` };
   }
+  if (task.status.err.endsWith(laterDataDoubt))
+    return {
+      why,
+      remedy: `deploy the configuration that mounts it again; to start without it, run 'swarmctl service update --force ${task.serviceAnnotations.name}'`,
+    };
   const choose = `swarmctl volume choose ${formatShellLine([volume])} --node NODE`;
   if (task.status.err.endsWith(silentNodesDoubt))
     return {
@@ -153,7 +159,10 @@ export function hasLostData(task: Task, nodes: readonly Node[]): boolean {
   if (isAwaitingNode(task)) return isAwaitingLostNode(task);
   const volume = readAwaitedVolume(task);
   if (volume !== undefined)
-    return !volume.startsWith("/") && !task.status.err.includes(splitDataDoubt);
+    return (
+      !volume.startsWith("/") &&
+      ![splitDataDoubt, laterDataDoubt].some((it) => task.status.err.includes(it))
+    );
   const leftOn = dataLeftOn(task);
   const nodeId = leftOn ?? task.nodeId;
   if (nodeId === "" || listVolumeMounts(task).length === 0) return false;

@@ -27,6 +27,7 @@ import { type Outcome, refuse, succeed } from "../lib/outcome.ts";
 import { recordReportedPaths } from "../records/directories.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
 import { recordImageVolumes } from "./anonymous-volumes.ts";
+import { noteForgottenCopy } from "./forgotten-copies.ts";
 import { listKeptVolumes } from "./kept-volumes.ts";
 import { listLeftPaths, recordLeftPaths } from "./left-paths.ts";
 import { canReplace, hasReached } from "./markers.ts";
@@ -85,7 +86,10 @@ export function reportCopies(
       if (changedCount > changedCopiesMax) return succeed({ ...incomplete, changes });
       if (next !== undefined) putCopy(transaction, { ...old, ...next });
       else if (old !== undefined) removeCopy(transaction, old);
-      if (old === undefined && next !== undefined) recognizeHost(transaction, next);
+      if (old === undefined && next !== undefined) {
+        recognizeHost(transaction, next);
+        if (noteForgottenCopy(transaction, next)) changedCount += 1;
+      }
     }
     const marker = copy && next && findWantedMarker(transaction, next);
     if (copy && marker) changes.push({ name, marker, basedOn: versionOf(copy) });

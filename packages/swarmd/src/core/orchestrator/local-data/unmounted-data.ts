@@ -68,7 +68,7 @@ function compareMounts(store: Batch, before: Service, after: Service | undefined
       (it) => it.target === target && roleOf(before.spec, it) === "scratch",
     );
     if (!isWritable || isScratch || mounted.has(name) || !hasCopies(store, name)) continue;
-    const record = { name, ...owner, slot: user.slot, target };
+    const record = { name, ...owner, slot: user.slot, target, staleSpec: "" };
     store.update((tx) => putRecord(tx, unmountedRecords, unmountedKey(name, service), record));
   }
 }

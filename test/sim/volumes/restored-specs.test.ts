@@ -1,0 +1,34 @@
+// A snapshot brings back the mounts of its time, which must not take a replica back to its earlier data unasked.
+
+import { expect, test } from "vitest";
+import { AnonymousWorld } from "./anonymous-world.ts";
+
+async function restoreEarlierSpec() {
+  const world = new AnonymousWorld();
+  await world.ctl("cluster update --defaults safe", "service create --name db store-a");
+  const earlier = world.write("first");
+  await world.crash();
+  const snapshot = world.swarm.save();
+  await world.ctl("service update db --volume data:/a");
+  const later = world.write("second");
+  await world.wait(5000);
+  world.swarm.restore(snapshot);
+  for (const { node } of world.hosts) node.restart();
+  await world.crash();
+  expect(world.read()).toEqual([]);
+  expect(await world.ctl("volume ls --old")).toMatch(/^data .*unmounted/m);
+  expect((await world.run({ line: "task why db" })).stdout).toMatch(/since the snapshot.*--force/s);
+  return { earlier, later, world };
+}
+
+test("the replica waits until its later volume is mounted again", async () => {
+  const { later, world } = await restoreEarlierSpec();
+  await world.ctl("service update db --volume data:/a --accept-risk drop:db:/a");
+  expect(world.read()).toEqual(later);
+});
+
+test("a forced update starts it on the earlier data", async () => {
+  const { earlier, world } = await restoreEarlierSpec();
+  await world.ctl("service update db --force");
+  expect(world.read()).toEqual(earlier);
+});
