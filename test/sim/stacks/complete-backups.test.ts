@@ -43,6 +43,12 @@ test.each([[{}], [safe]])(
   },
 );
 
+test("the status names a temporary directory that no backup has", async () => {
+  const hosts = await start(["/var/cache/up:/up", "a:/a"], { ...live, ...safe }, ["shop_a"]);
+  await hosts.backUp();
+  expect(await hosts.ctl("backup status")).toContain("temporary directories: /var/cache/up");
+});
+
 test("a recovery names an excluded path, whose earlier backup can still be restored", async () => {
   const volumes = ["/srv/photos:/photos", "a:/a"];
   const hosts = await start(volumes, { ...live, ...safe }, ["/srv/photos", "shop_a"]);

@@ -108,17 +108,30 @@ function listDataMounts(state: SwarmState, service: Service): readonly Mount[] {
   );
 }
 
+/** Nobody has marked these as scratch space, so the user may expect them in a backup. */
+function describeTemporary({ spec }: Service, data: readonly Mount[]): readonly string[] {
+  const left = listWritableMounts(spec).filter((it) => !data.includes(it));
+  if (left.length === 0) return [];
+  const names = [...new Set(left.map(nameMount))].join(", ");
+  return [
+    `not in backups, as temporary directories: ${names}; keep data elsewhere, or mark them as scratch`,
+  ];
+}
+
 /** Names the data that no backup is meant to have. The leader reports what a service's backups omit against the user's wish. */
 function describeUnsaved(
-  { spec }: Service,
+  service: Service,
   mounts: readonly Mount[],
   { backupId, schedule }: ListedStatus,
 ): readonly string[] {
   const list = (some: readonly Mount[]): string => [...new Set(some.map(nameMount))].join(", ");
   if (schedule === "" && backupId === "")
     return mounts.length > 0 ? [unsavedPrefix + list(mounts)] : [];
-  const excluded = mounts.filter(({ target }) => isExcluded(spec, target));
-  return excluded.length > 0 ? [`excluded from backups: ${list(excluded)}`] : [];
+  const excluded = mounts.filter(({ target }) => isExcluded(service.spec, target));
+  return [
+    ...(excluded.length > 0 ? [`excluded from backups: ${list(excluded)}`] : []),
+    ...describeTemporary(service, mounts),
+  ];
 }
 
 /** The services without backups share a line, because the table has a row for each already. */
