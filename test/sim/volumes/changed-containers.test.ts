@@ -4,6 +4,7 @@ import { expect, test } from "vitest";
 import { AnonymousWorld } from "./anonymous-world.ts";
 
 const sidecar = (more: object) => ({ ...more, network_mode: "service:db" });
+const protectData = "swarmkit.ts.protect-data";
 const withVolume = (name: string) => ({ image: "box", volumes: [`${name}:/a`] });
 
 async function start(services: object) {
@@ -63,6 +64,25 @@ test("a removed stack comes back without its directory only with consent", async
   await world.ctl("stack rm -y shop");
   const { stderr } = await world.attempt({ db: { image: "store-a" } });
   expect(stderr).toContain("--accept-risk drop:shop_db:/srv/files");
+});
+
+const elsewhere = { placement: { constraints: ["node.hostname==h3"] } };
+
+test.each([
+  ["--accept-risk drop:shop_db:/a", { volumes: ["data:/a", "/srv/new:/a/db"] }],
+  ["--accept-risk split:shop_db:/a", { deploy: { mode: "global" } }],
+  ["--accept-risk split:shop_db:/b", { deploy: { replicas: 2 }, volumes: ["data:/a:ro"] }],
+  ["--accept-risk drop:shop_db:/a", { deploy: elsewhere }],
+  ["may no longer run on h1", { deploy: { ...elsewhere, labels: { [protectData]: "false" } } }],
+])("a removed stack's return is compared as an update: %s", async (expected, change) => {
+  const db = { image: "moved", volumes: ["data:/a", "/a/cache"], tmpfs: ["/a/tmp"] };
+  const world = await start({ db });
+  expect([world.write("row"), world.write("row", "/b"), world.list()[0]?.host]).toContain("h1");
+  await world.crash();
+  await world.ctl("stack rm -y shop");
+  await world.deploy({ db });
+  await world.ctl("stack rm -y shop");
+  expect((await world.attempt({ db: { ...db, ...change } })).stderr).toContain(expected);
 });
 
 test("a global service becomes a replicated one only when its copy is known", async () => {

@@ -23,7 +23,7 @@ import { listVolumeMounts, slotOfService } from "../local-data/volume-mounts.ts"
 import { formatShellLine } from "../parse/index.ts";
 import { listMembers, splitMark } from "../pods/members.ts";
 import { stackOf } from "../stack/labels.ts";
-import { findRecord, type SwarmState } from "../swarm-state.ts";
+import { findRecord, type SwarmState, toSwarmState } from "../swarm-state.ts";
 import { nodeName } from "../text/names.ts";
 import { formatRevertCommand } from "../text/restore-command.ts";
 import {
@@ -45,7 +45,12 @@ import {
   sourceOf,
   targetOf,
 } from "./mounted-data.ts";
-import { findLeftByNamesake, findMovedByNamesake, listPredecessors } from "./predecessors.ts";
+import {
+  findLeftByNamesake,
+  findMovedByNamesake,
+  listPredecessors,
+  rebuildNamesake,
+} from "./predecessors.ts";
 import type { Proposal, ProposedService } from "./proposal.ts";
 import type { DataChange } from "./risks.ts";
 import { isKnownUnused, maySplit } from "./unused-data.ts";
@@ -58,10 +63,14 @@ interface OwnedData {
   readonly binding: Binding | undefined;
 }
 
+type Knowledge = Pick<Proposal, "facts" | "state">;
+
 export function findLostData(change: ProposedService, proposal: Proposal): readonly DataChange[] {
   const { before } = change;
   const former = before === undefined ? listPredecessors(change, proposal) : [before];
+  const namesake = former.length === 0 ? rebuildNamesake(change, proposal) : undefined;
   return [
+    ...(namesake ? findLostByReturn(namesake, change, proposal) : []),
     ...former
       .filter(({ spec }) => before === undefined || mayLoseData(spec, change.after))
       .flatMap((service) =>
@@ -77,7 +86,35 @@ export function findLostData(change: ProposedService, proposal: Proposal): reado
   ];
 }
 
-function listOwned({ facts, state }: Proposal, service: Service): readonly OwnedData[] {
+/** The removal may have hidden that the protection ends too, so a constraint away from the data is always reported. */
+function findLostByReturn(
+  before: Service,
+  change: ProposedService,
+  proposal: Proposal,
+): readonly DataChange[] {
+  const { after } = change;
+  const own = toSwarmState({ service: [before] });
+  const state: SwarmState = {
+    get: (table, id) => own.get(table, id) ?? proposal.state.get(table, id),
+    find: (table, query) => proposal.state.find(table, query),
+  };
+  const known = { facts: proposal.facts, state };
+  const losses = listOwned(known, before).flatMap((owned) => {
+    const hidden = findHidden(before.spec, owned.mount, after);
+    const loss = hidden
+      ? { ...hidden, isOnlyRisk: true }
+      : findOutOfReach(before, owned, after, proposal);
+    return loss ? { ...toDrop(owned.mount), ...loss } : [];
+  });
+  return [...losses, ...findEmptyReplicas({ ...change, before }, known)];
+}
+
+function toDrop(mount: Mount): Pick<DataChange, "code" | "kind" | "place"> {
+  const code = hostPathOf(mount) === "" ? "dropped-volume" : "dropped-directory";
+  return { kind: "drop", code, place: targetOf(mount) };
+}
+
+function listOwned({ facts, state }: Knowledge, service: Service): readonly OwnedData[] {
   const { spec: own } = service;
   const keyOfWritten = (it: Mount): string =>
     unmountedKey(sourceOf(own, it, 1), own.annotations.name);
@@ -125,8 +162,7 @@ function findLoss(
     listSeenAt(spec, spec.global ? 0 : slot || 1, place)
       .filter((it) => !stays || it.member === member)
       .some((it) => it.source === old || it.source === source);
-  const code = hostPathOf(mount) === "" ? "dropped-volume" : "dropped-directory";
-  const found = { kind: "drop", code, place } as const;
+  const found = toDrop(mount);
   if (sees(after)) {
     if (roleOf(after, mount) === "scratch") return undefined;
     const loss =
@@ -301,7 +337,7 @@ function findOutOfReach(
 /** Unless a volume's name asks for data per replica, the only replica's files are those of the whole service. */
 function findEmptyReplicas(
   { after, before, name }: ProposedService,
-  proposal: Proposal,
+  proposal: Knowledge,
 ): readonly DataChange[] {
   if (before === undefined || !maySplit(before.spec, after)) return [];
   // A service that is scaled to 0 may have had several replicas.

@@ -1,14 +1,21 @@
 // Finds the earlier service that a new one continues, under the same name or another, and the data that it has left.
 
+import { getCodec } from "@swarmkit/proto";
 import type { Service, ServiceSpec } from "@swarmkit/proto/types";
 import { toData } from "../local-data/data.ts";
 import { findHomeOf } from "../local-data/directories.ts";
 import { listDirectories } from "../local-data/directory-locator.ts";
-import { serviceOfKeptVolume, takenOverBy, toAnonymousMount } from "../local-data/kept-mounts.ts";
+import {
+  serviceOfKeptVolume,
+  takenOverBy,
+  toAnonymousMount,
+  withMounts,
+} from "../local-data/kept-mounts.ts";
 import { type UnmountedRecord, unmountedRecords } from "../local-data/records.ts";
 import { listSlotRecords } from "../local-data/slot-locator.ts";
 import { currentOf } from "../local-data/volume-index.ts";
 import { programOf } from "../pods/writers.ts";
+import { autoscalePolicy } from "../policies/autoscale-policy.ts";
 import { isUnusedCopy } from "../records/volume-copies.ts";
 import { stackOf } from "../stack/labels.ts";
 import { cacheByIdentity, groupByEach, listRecords, type SwarmState } from "../swarm-state.ts";
@@ -77,6 +84,33 @@ function listOwnLeft(
 ): readonly UnmountedRecord[] {
   const left = groupUnmounted(proposal).get(programOf(after.task) ?? "") ?? [];
   return left.filter((it) => it.service === name && proposal.sees(it.stack || undefined));
+}
+
+/**
+ * Rebuilds a removed replicated service from its records, so that its return is compared as an update would be. It is the
+ * new spec without constraints and without the mounts that it has not had, and with as many replicas as had data.
+ */
+export function rebuildNamesake(change: ProposedService, proposal: Proposal): Service | undefined {
+  const { after, name } = change;
+  const own = listOwnLeft(change, proposal);
+  const slots = listSlotRecords(proposal.state, name);
+  if (own.length === 0 || slots[0] === undefined) return undefined;
+  const added = listLastingMounts(proposal.state, after).filter(
+    (it) => isOnHost(it) && !own.some((old) => old.name === sourceOf(after, it, old.slot)),
+  );
+  const mounts = mountsOf(after).filter((it) => !added.includes(it));
+  const task = { ...withMounts(after.task, mounts), placement: undefined };
+  const labels = Object.entries(after.annotations.labels).filter(
+    ([key]) => key !== autoscalePolicy.label,
+  );
+  const spec = {
+    ...after,
+    annotations: { ...after.annotations, labels: Object.fromEntries(labels) },
+    task,
+    global: undefined,
+    replicated: { replicas: slots.length },
+  };
+  return getCodec("Service").create({ id: slots[0].serviceId, spec });
 }
 
 /** Returns the data that the service mounts again, but where its program has not had it. */
