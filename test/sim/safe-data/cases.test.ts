@@ -323,6 +323,16 @@ test.each([
     "wait 1; safe; file accept db /a=./media; flags accept solo /a=own replicas=2; backup db; file accept db /c=own; restore no db last; after 8 power-off h1; after 11 power-on h1; flags accept solo /b=none; wait 6; after 2 power-off h1; ctl no service move solo.2 h1",
     { started: 3 },
   ],
+  [
+    "a reader that returns from no replicas joins the writer of its path",
+    "files h1 /srv/photos; file accept db /a=/srv/photos:ro host=h1; flags accept solo /a=/srv/photos host=h2; file accept db host=any; wait 6; safe; flags script db replicas=0; wait 6; flags script db replicas=1; wait 6",
+    { started: 3 },
+  ],
+  [
+    "a directory that returns to a reader's path is no old copy",
+    "safe; file accept db /a=/srv/photos; wait 6; file yes db /a=own; wait 6; docker db /b=/srv/photos:ro; wait 6; exchange /srv/photos; flags script db version=2; wait 8",
+    { reverted: 0 },
+  ],
 ])("%s", async (_, steps, counts) => {
   const scenario = await runSequence({ seed: 1, steps: steps.split("; ") });
   expect(scenario.counts).toMatchObject(counts);

@@ -135,7 +135,10 @@ export class DataCommands {
       Name,
       Node,
     }));
-    const inUse = new Set(current.flatMap(({ writes }) => writes));
+    // A directory that has returned to a mounted path is in use, although a running container still has its stand-in.
+    const listReturned = ({ host, location, source }: Sight) =>
+      source.startsWith("/") && location !== source ? disks.read(host, source) : [];
+    const inUse = new Set(current.flatMap((it) => [...it.writes, ...listReturned(it)]));
     let last: readonly [Sight, OldCopy] | undefined;
     // A directory that contains data in use must not be offered for removal.
     const isAround = ({ host, source }: Sight) =>

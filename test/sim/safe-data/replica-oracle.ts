@@ -81,8 +81,8 @@ export class ReplicaOracle {
   readonly #kept = new Set<string>();
   /** `SLOT HOST SOURCE` for each copy that a replica has mounted. */
   readonly #visited = new Set<string>();
-  /** By `REPLICA:PATH`, the writer that a reader may follow to another host. */
-  readonly #followed = new Map<string, string>();
+  /** `REPLICA:PATH` for each reader of a directory that may join a writer on another host. */
+  readonly #followers = new Set<string>();
   readonly #doubts: Doubt[] = [];
   /** The writes that were made while the last change was under way. */
   #concurrent: readonly string[] = [];
@@ -191,8 +191,13 @@ export class ReplicaOracle {
     this.giveUp((it) => it.replica === replica);
     const own = this.sights.filter((it) => it.replica === replica && it.isWritable);
     for (const sight of this.sights.filter((it) => !it.isWritable && it.source.startsWith("/")))
-      if (own.some((it) => overlaps(it.source, sight.source)))
-        this.#followed.set(keyOf(sight), replica);
+      if (own.some((it) => overlaps(it.source, sight.source))) this.#followers.add(keyOf(sight));
+  }
+
+  /** A replica that the user has removed or scaled away returns as a new reader of its directories, and so joins their writers. */
+  keepOnly(replicas: ReadonlySet<string>): void {
+    for (const sight of this.sights.filter((it) => !it.isWritable && it.source.startsWith("/")))
+      if (!replicas.has(sight.replica)) this.#followers.add(keyOf(sight));
   }
 
   /** The user has replaced the files of a volume with one write, which its users must see from now on. */
@@ -290,9 +295,12 @@ export class ReplicaOracle {
   /** Uses up the reader's consent. */
   #follows(before: Sight, after: Sight): boolean {
     if (before.host === after.host || before.isWritable) return false;
-    const writer = this.#latest.get(this.#followed.get(keyOf(before)) ?? "");
-    this.#followed.delete(keyOf(before));
-    return writer?.host === after.host;
+    return (
+      this.#followers.delete(keyOf(before)) &&
+      this.sights.some(
+        (it) => it.isWritable && it.host === after.host && overlaps(it.source, after.source),
+      )
+    );
   }
 
   #isWritten({ isWritable, source }: Mounted): boolean {

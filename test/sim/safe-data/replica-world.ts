@@ -141,6 +141,10 @@ export class ReplicaWorld extends VolumeWorld implements RepositoryWorld {
   judge(): void {
     this.#noteExits();
     this.replicas.judge();
+    const tasks = this.view
+      .find("task", { by: "all" })
+      .filter((it) => it.desiredState !== "REMOVE");
+    this.replicas.keepOnly(new Set(tasks.map((it) => this.#replicaOf(it))));
     for (const { spec } of this.services)
       for (const { path, source } of this.listMounts(spec.annotations.name))
         this.lastPaths.set(`${spec.annotations.name} ${source}`, path);
