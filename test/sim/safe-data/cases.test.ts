@@ -333,6 +333,11 @@ test.each([
     "safe; file accept db /a=/srv/photos; wait 6; file yes db /a=own; wait 6; docker db /b=/srv/photos:ro; wait 6; exchange /srv/photos; flags script db version=2; wait 8",
     { reverted: 0 },
   ],
+  [
+    "a move without a copy continues after its command has timed out",
+    "wait 1; file accept web /a=part replicas=2; wait 6; safe; power-off h1; wait 36; ctl accept service move shop_web.2 h3 --no-copy; wait 6",
+    { reverted: 1 },
+  ],
 ])("%s", async (_, steps, counts) => {
   const scenario = await runSequence({ seed: 1, steps: steps.split("; ") });
   expect(scenario.counts).toMatchObject(counts);

@@ -7,6 +7,8 @@ import {
   readIntent,
   toAdmittedChange,
 } from "../../../packages/spec/src/admission/index.ts";
+import { isMoveOver, moveRecords } from "../../../packages/spec/src/local-data/index.ts";
+import { findRecord } from "../../../packages/spec/src/swarm-state.ts";
 import type { Handlers } from "../../../packages/swarmctl/src/testing/fake-client.ts";
 import { enableBackups } from "../../../packages/swarmd/src/core/backups/backup-status.ts";
 import type { RepositoryJob } from "../../../packages/swarmd/src/core/backups/repository-planner.ts";
@@ -149,7 +151,8 @@ export class ReplicaWorld extends VolumeWorld implements RepositoryWorld {
       for (const { path, source } of this.listMounts(spec.annotations.name))
         this.lastPaths.set(`${spec.annotations.name} ${source}`, path);
     for (const service of this.services)
-      for (const task of this.#listSettled(service)) this.replicas.settle(this.#replicaOf(task));
+      for (const replica of this.#listSettled(service).map((it) => this.#replicaOf(it)))
+        if (!this.#awaitsMoveWithoutData(replica)) this.replicas.settle(replica);
     const isComplete = (it: Service) => this.isSettled(it) && it.spec.replicated?.replicas !== 0;
     if (this.services.every(isComplete)) this.replicas.settleWriters();
   }
@@ -234,6 +237,12 @@ export class ReplicaWorld extends VolumeWorld implements RepositoryWorld {
     return this.view
       .find("task", { by: "service", serviceId })
       .filter((it) => it.desiredState === "RUNNING" && this.#containers.has(it.id));
+  }
+
+  /** Such a move continues after its command has timed out. */
+  #awaitsMoveWithoutData(replica: string): boolean {
+    const move = findRecord(this.view, moveRecords, replica);
+    return move?.skipsCopy === true && !move.isDrain && !isMoveOver(move);
   }
 
   #findDatabase({ node }: VolumeHost, task: Task): string | undefined {
