@@ -102,3 +102,25 @@ test("a global service becomes a replicated one only when its copy is known", as
   expect(exitCode, stderr).toBe(0);
   expect(world.read()).toEqual([files]);
 });
+
+test("a removed stack's return is not asked about a directory that it had given up before", async () => {
+  const world = await start({ db: { image: "box", volumes: ["/srv/files:/a"] } });
+  world.write("row");
+  await world.crash();
+  await world.ctl(
+    "service update shop_db --volume shop_data:/a --accept-risk drop:shop_db:/a",
+    "stack rm -y shop",
+  );
+  expect(await world.deploy({ db: withVolume("data") })).not.toContain("/srv/files");
+});
+
+test("a removed stack returns without a question after its inner volume has been removed", async () => {
+  const db = { image: "box", volumes: ["/srv/files:/a", "data:/a/cache"] };
+  const world = await start({ db });
+  world.write("row");
+  await world.crash();
+  await world.ctl("stack rm -y shop", "volume rm --force --node h1 shop_data");
+  world.repository.changeLeader();
+  await world.wait(5000);
+  expect(await world.deploy({ db })).not.toContain("hides");
+});

@@ -3,11 +3,7 @@
 import { expect, test } from "vitest";
 import { AnonymousWorld } from "./anonymous-world.ts";
 
-async function restoreEarlierSpec() {
-  const world = new AnonymousWorld();
-  await world.ctl("cluster update --defaults safe", "service create --name db store-a");
-  const earlier = world.write("first");
-  await world.crash();
+async function restoreAfterUpdate(world: AnonymousWorld) {
   const snapshot = world.swarm.save();
   await world.ctl("service update db --volume data:/a");
   const later = world.write("second");
@@ -15,6 +11,15 @@ async function restoreEarlierSpec() {
   world.swarm.restore(snapshot);
   for (const { node } of world.hosts) node.restart();
   await world.crash();
+  return later;
+}
+
+async function restoreEarlierSpec() {
+  const world = new AnonymousWorld();
+  await world.ctl("cluster update --defaults safe", "service create --name db store-a");
+  const earlier = world.write("first");
+  await world.crash();
+  const later = await restoreAfterUpdate(world);
   expect(world.read()).toEqual([]);
   expect(await world.ctl("volume ls --old")).toMatch(/^data .*unmounted/m);
   expect((await world.run({ line: "task why db" })).stdout).toMatch(/since the snapshot.*--force/s);
@@ -23,7 +28,7 @@ async function restoreEarlierSpec() {
 
 test("the replica waits until its later volume is mounted again", async () => {
   const { later, world } = await restoreEarlierSpec();
-  await world.ctl("service update db --volume data:/a --accept-risk drop:db:/a");
+  await world.ctl("service update db --volume data:/a");
   expect(world.read()).toEqual(later);
 });
 
@@ -31,4 +36,28 @@ test("a forced update starts it on the earlier data", async () => {
   const { earlier, world } = await restoreEarlierSpec();
   await world.ctl("service update db --force");
   expect(world.read()).toEqual(earlier);
+});
+
+test("scaling and other updates do not end the wait", async () => {
+  const { world } = await restoreEarlierSpec();
+  await world.ctl("service update -d db --replicas 0", "service update -d db --replicas 1");
+  await world.ctl("service update -d db --env A=1");
+  await world.wait(10_000);
+  expect(world.read()).toEqual([]);
+});
+
+test("a removal does not hide the later volume, which the service may mount again", async () => {
+  const { later, world } = await restoreEarlierSpec();
+  await world.ctl("service rm db");
+  const { stderr } = await world.run({ line: "service create --name db store-a" });
+  expect(stderr).toContain("--accept-risk drop:db:data");
+  await world.ctl("service create --name db --volume data:/a store-a");
+  expect(world.read()).toEqual(later);
+});
+
+test("a replica that had no mount in the snapshot waits too", async () => {
+  const world = new AnonymousWorld();
+  await world.ctl("cluster update --defaults safe", "service create --name db box");
+  await restoreAfterUpdate(world);
+  expect(world.list()).toEqual([]);
 });

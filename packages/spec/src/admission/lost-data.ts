@@ -41,6 +41,7 @@ import {
   mayLoseData,
   mountsAt,
   mountsOf,
+  returnsToLaterData,
   sourceAt,
   sourceOf,
   targetOf,
@@ -173,6 +174,7 @@ function findLoss(
     return loss && { ...found, ...loss, isOnlyRisk: true };
   }
   if (passesFilesOn(mount, after, proposal)) return undefined;
+  if (returnsToLaterData(proposal.state, after, { slot, target: mount.target })) return undefined;
   // That of a renamed service, or of a sidecar that leaves, can pass to any service of the deployment.
   // If other data takes its path, it is not enough that a service keeps it.
   const isReplaced =

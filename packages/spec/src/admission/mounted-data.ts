@@ -4,6 +4,7 @@ import type { Mount, ServiceSpec } from "@swarmkit/proto/types";
 import { isEqual } from "../equal.ts";
 import { hostPathOf, isDataPath, isWithin } from "../local-data/directories.ts";
 import { isProjectPath, listDirectories } from "../local-data/directory-locator.ts";
+import { listLaterData } from "../local-data/later-data.ts";
 import {
   isLocalVolume,
   isScratchPath,
@@ -96,6 +97,18 @@ export function hasKnownData(
   const path = hostPathOf(mount);
   if (path !== "") return listDirectories(state, path).length > 0;
   return meantBy(state, sourceOf(spec, { ...mount, volumeOptions: undefined }, slot)).length > 0;
+}
+
+/** Whether the slot gets at this target the data for which it had left a restored spec's, which is then no loss. */
+export function returnsToLaterData(
+  state: SwarmState,
+  spec: ServiceSpec,
+  { slot, target }: { readonly slot: number; readonly target: string },
+): boolean {
+  const next = mountsOf(spec).find((it) => it.target === target);
+  return listLaterData(state, spec.annotations.name).some(
+    (it) => it.slot === slot && next !== undefined && it.name === sourceOf(spec, next, slot),
+  );
 }
 
 /** Returns the writable mounts whose contents outlive a task, on any kind of storage, without the scratch space. */

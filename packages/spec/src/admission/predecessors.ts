@@ -11,19 +11,27 @@ import {
   toAnonymousMount,
   withMounts,
 } from "../local-data/kept-mounts.ts";
-import { type UnmountedRecord, unmountedRecords } from "../local-data/records.ts";
+import { isAnonymousSource } from "../local-data/local-volumes.ts";
+import { type UnmountedRecord, unmountedKey, unmountedRecords } from "../local-data/records.ts";
 import { listSlotRecords } from "../local-data/slot-locator.ts";
 import { currentOf } from "../local-data/volume-index.ts";
 import { programOf } from "../pods/writers.ts";
 import { autoscalePolicy } from "../policies/autoscale-policy.ts";
 import { isUnusedCopy } from "../records/volume-copies.ts";
 import { stackOf } from "../stack/labels.ts";
-import { cacheByIdentity, groupByEach, listRecords, type SwarmState } from "../swarm-state.ts";
+import {
+  cacheByIdentity,
+  findRecord,
+  groupByEach,
+  listRecords,
+  type SwarmState,
+} from "../swarm-state.ts";
 import {
   isOnHost,
   listLastingMounts,
   mountsAt,
   mountsOf,
+  returnsToLaterData,
   sourceOf,
   targetOf,
 } from "./mounted-data.ts";
@@ -96,7 +104,10 @@ export function rebuildNamesake(change: ProposedService, proposal: Proposal): Se
   const slots = listSlotRecords(proposal.state, name);
   if (own.length === 0 || slots[0] === undefined) return undefined;
   const added = listLastingMounts(proposal.state, after).filter(
-    (it) => isOnHost(it) && !own.some((old) => old.name === sourceOf(after, it, old.slot)),
+    (it) =>
+      isOnHost(it) &&
+      !own.some((old) => old.name === sourceOf(after, it, old.slot)) &&
+      !slots.some(({ volumes }) => volumes.includes(it.source)),
   );
   const mounts = mountsOf(after).filter((it) => !added.includes(it));
   const task = { ...withMounts(after.task, mounts), placement: undefined };
@@ -123,6 +134,8 @@ export function findMovedByNamesake(
     const { kind } = toData(old.name);
     const mounts = mountsOf(after).filter((it) => sourceOf(after, it, old.slot) === old.name);
     const isMoved = mounts.length > 0 && mounts.every((it) => targetOf(it) !== targetOf(old));
+    // The path of a volume that a restored swarm has learned from its node is unknown.
+    if (old.target === "") return [];
     if (!isMoved || (kind !== "path" && !hasFiles(proposal.state, old.name))) return [];
     return {
       kind: "drop",
@@ -165,6 +178,7 @@ export function findLeftByNamesake(
   );
   const paths = (groupDirectories(proposal).get(name) ?? [])
     .filter((it) => it.isWritable && it.identity !== "" && proposal.sees(it.stack))
+    .filter((it) => !findRecord(state, unmountedRecords, unmountedKey(it.path, name))?.isDropped)
     .filter(
       (it) =>
         own.some((one) => one.name === it.path) ||
@@ -179,14 +193,23 @@ export function findLeftByNamesake(
     .filter((it) => it.slot === 0 && !serviceOfKeptVolume(it.name) && hasFiles(state, it.name))
     .filter((it) => !own.some((one) => one.target === it.target && mountsAt(after, 0, one.name)))
     .map((it) => it.name);
-  return [...new Set([...volumes, ...ofNodes, ...paths, ...listLeftByRename(change, proposal)])]
+  const later = own
+    .filter((it) => it.staleSpec !== "" && !mountsAt(after, it.slot, it.name))
+    .flatMap((it) => (hasFiles(state, it.name) ? it.name : []));
+  const renamed = listLeftByRename(change, proposal);
+  return [...new Set([...volumes, ...ofNodes, ...paths, ...later, ...renamed])]
+    .filter(
+      (source) => !own.some((it) => it.name === source && returnsToLaterData(state, after, it)),
+    )
     .filter((source) => !proposal.specs.some((spec) => mountsAt(spec, 1, source)))
     .map((source) => ({
       kind: "drop",
       code: toData(source).kind === "path" ? "dropped-directory" : "dropped-volume",
       place: source,
       reason: `service ${name} will not see the data that it had in ${source} before its removal`,
-      remedy: `to keep it, mount ${source} as before`,
+      remedy: isAnonymousSource(source)
+        ? "to keep it, first deploy the service as it was before its removal, and then change it"
+        : `to keep it, mount ${source} as before`,
       isOnlyRisk: true,
     }));
 }

@@ -227,7 +227,7 @@ export interface DataNode extends Place {
 /** Returns the one node on which the task belongs, or undefined if it has no data yet. */
 export function findDataNode(state: SwarmState, user: VolumeUser): DataNode | undefined {
   const bindings = bindingsOf(state, user).filter(({ kind }) => kind !== "anonymous");
-  const later = bindings.length > 0 ? placeLaterData(state, user) : undefined;
+  const later = placeLaterData(state, user);
   if (later !== undefined) return { ...later, hasData: true };
   const all = listDeciding(state, user, bindings);
   const deciding = all.filter(

@@ -201,12 +201,23 @@ export interface UnmountedRecord {
   readonly target: string;
   /** Set if a later spec than the swarm knows has mounted the data: the spec under which the slot must not start. */
   readonly staleSpec: string;
+  /** Whether an update has taken the mount away, so that the service did not have it at its removal. */
+  readonly isDropped?: boolean;
 }
 
 export const unmountedRecords: RecordKind<UnmountedRecord> = defineRecordKind<UnmountedRecord>(
   resourceKinds.unmounted,
   "The volumes and directories that services no longer mount",
-  { name: "", service: "", stack: "", program: "", slot: 0, target: "", staleSpec: "" },
+  {
+    name: "",
+    service: "",
+    stack: "",
+    program: "",
+    slot: 0,
+    target: "",
+    staleSpec: "",
+    isDropped: false,
+  },
 );
 
 /** Without a service, returns the prefix of all keys of the data. */

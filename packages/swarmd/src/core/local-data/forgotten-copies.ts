@@ -1,6 +1,6 @@
 // A restored or recovered swarm learns from its nodes of volumes that its services do not mount. They become old copies.
 
-import { listMountings, protectsData, toSpecKey } from "@swarmkit/spec/data-model";
+import { listCopies, listMountings, protectsData, toSpecKey } from "@swarmkit/spec/data-model";
 import { listVersions } from "@swarmkit/spec/in-force";
 import { serviceOfKeptVolume } from "@swarmkit/spec/kept-mounts";
 import { unmountedKey, unmountedRecords } from "@swarmkit/spec/local-data-operations";
@@ -13,7 +13,7 @@ import type { WriteTransaction } from "../store/types.ts";
 
 /** `copy` is new to the index. Returns whether a record was written. */
 export function noteForgottenCopy(tx: WriteTransaction, copy: CopyRecord): boolean {
-  const { isUnused, name, serviceId, state, usedAt, writer } = copy;
+  const { isUnused, name, nodeId, serviceId, state, usedAt, writer } = copy;
   const service = tx.get("service", serviceId);
   if (service === undefined || state !== "current" || isUnused || !protectsData(tx, service.spec))
     return false;
@@ -25,8 +25,11 @@ export function noteForgottenCopy(tx: WriteTransaction, copy: CopyRecord): boole
   );
   if (!spec.replicated || !(slot > 0) || isMounted || findRecord(tx, unmountedRecords, key))
     return false;
+  // A host that rejoins reports the uses that the index has under its former node ID.
+  const isKnown = listCopies(tx, name).some((it) => it.nodeId !== nodeId && it.usedAt === usedAt);
   // The node reports an image's volume only for a task that the swarm knows.
   const isLater =
+    !isKnown &&
     serviceOfKeptVolume(name) === undefined &&
     usedAt > (meta.updatedAt ? fromTimestamp(meta.updatedAt) : 0);
   putRecord(tx, unmountedRecords, key, {

@@ -10,6 +10,7 @@ import {
   findKeptNodeId,
   findSlotNodeId,
   isSticky,
+  listLaterData,
   locateDirectories,
   locateVolume,
   type PathVerdict,
@@ -73,6 +74,7 @@ export function mayHaveOwnNode(task: Task, view: ReadView): boolean {
     moveMarkerOf(task) === "planned" ||
     findSharedNode(task, view) !== undefined ||
     findKeptNodeId(view, service, task.slot) !== undefined ||
+    listLaterData(view, service.spec.annotations.name).length > 0 ||
     listPathVerdicts(view, task).length > 0
   );
 }

@@ -4,9 +4,11 @@ import type { Mount, Service } from "@swarmkit/proto/types";
 import {
   listCopies,
   listDirectories,
+  listLaterData,
   listMountings,
   listSlotRecords,
   roleOf,
+  toSpecKey,
 } from "@swarmkit/spec/data-model";
 import { keptOriginOf } from "@swarmkit/spec/kept-mounts";
 import { unmountedKey, unmountedRecords } from "@swarmkit/spec/local-data-operations";
@@ -19,12 +21,24 @@ import type { Batch, ReadView, StoreEvent } from "../../store/types.ts";
 
 export function followMounts(store: Batch, event: StoreEvent): void {
   if (event.table !== "service") return;
+  releaseLaterData(store, event.object.id);
   const before = event.kind === "update" ? event.old : event.object;
   if (!mountsOf(before)?.length && !mountsOf(event.object)?.length) return;
   if (event.kind === "update" && isEqual(mountsOf(before), mountsOf(event.object))) return;
   const after = store.get("service", before.id);
   compareMounts(store, before, after);
   if (after !== undefined) releaseHomeVolumes(store, before, after);
+}
+
+/** Once the user has decided against the data that a restored spec lacks, it is an ordinary old copy. */
+function releaseLaterData(store: Batch, serviceId: string): void {
+  const service = store.get("service", serviceId);
+  if (service === undefined) return;
+  for (const record of listLaterData(store, service.spec.annotations.name)) {
+    if (record.staleSpec === toSpecKey(service)) continue;
+    const key = unmountedKey(record.name, record.service);
+    store.update((tx) => putRecord(tx, unmountedRecords, key, { ...record, staleSpec: "" }));
+  }
 }
 
 /** Catches up with the updates that the previous leader has not handled, and forgets the data that is gone. */
@@ -42,7 +56,8 @@ function compareMounts(store: Batch, before: Service, after: Service | undefined
   // A slot that has been scaled away returns to its data, for as long as the mounts stay.
   const slots = listSlotRecords(store, service).map(({ slot }) => slot);
   // Data that is only read stays noted, because nothing notes the end of a read-only mount.
-  const written = after ? listMountings(store, after, slots).filter((it) => it.isWritable) : [];
+  const remaining = after ? listMountings(store, after, slots) : [];
+  const written = remaining.filter((it) => it.isWritable);
   const mounted = new Set(written.map(({ name }) => name));
   // An image's volume returns only after its task has been placed, which may be on another node than the data.
   const ofImages = (after && mountsOf(after))?.filter((it) => keptOriginOf(it) === "image") ?? [];
@@ -68,7 +83,8 @@ function compareMounts(store: Batch, before: Service, after: Service | undefined
       (it) => it.target === target && roleOf(before.spec, it) === "scratch",
     );
     if (!isWritable || isScratch || mounted.has(name) || !hasCopies(store, name)) continue;
-    const record = { name, ...owner, slot: user.slot, target, staleSpec: "" };
+    const isDropped = after !== undefined && !remaining.some((it) => it.name === name);
+    const record = { name, ...owner, slot: user.slot, target, staleSpec: "", isDropped };
     store.update((tx) => putRecord(tx, unmountedRecords, unmountedKey(name, service), record));
   }
 }
