@@ -124,3 +124,35 @@ test("a removed stack returns without a question after its inner volume has been
   await world.wait(5000);
   expect(await world.deploy({ db })).not.toContain("hides");
 });
+
+const reader = { image: "store-a", volumes: ["data:/a:ro", "/srv/files:/b:ro"] };
+
+test.each([
+  ["--accept-risk drop:shop_db:shop_data", { volumes: ["/srv/new:/a", "/srv/files:/b"] }],
+  ["--accept-risk drop:shop_db:/srv/files", { volumes: ["data:/a"] }],
+  ["--accept-risk drop:shop_db:/srv/files", { volumes: ["data:/a", "/srv/files/part:/b"] }],
+  ["will not see", { volumes: ["data:/a"], deploy: { labels: { [protectData]: "false" } } }],
+])(
+  "a reader does not stand for the writer that returns without its data: %s",
+  async (expected, change) => {
+    const db = { image: "box", volumes: ["data:/a", "/srv/files:/b"] };
+    const world = await start({ db });
+    world.write("row");
+    world.write("row", "/b");
+    await world.crash();
+    await world.ctl("stack rm -y shop");
+    expect((await world.attempt({ db: { ...db, ...change }, reader })).stderr).toContain(expected);
+  },
+);
+
+test("a service that has returned without its directory is not asked again", async () => {
+  const world = new AnonymousWorld();
+  await world.ctl(
+    "cluster update --defaults safe",
+    "service create --name db --bind /srv/files:/a box",
+  );
+  world.write("row");
+  await world.crash();
+  await world.ctl("service rm db", "service create --name db --accept-risk drop:db:/srv/files box");
+  expect(await world.ctl("service rm db", "service create --name db box")).not.toContain("/srv");
+});

@@ -15,7 +15,7 @@ import {
 import { isKeptMount, pathKeyOf } from "../local-data/kept-mounts.ts";
 import { describePath } from "../local-data/left-data.ts";
 import { isLocalVolume, localVolumesOf } from "../local-data/local-volumes.ts";
-import { roleOf } from "../local-data/protection.ts";
+import { protectsData, roleOf } from "../local-data/protection.ts";
 import { unmountedKey, unmountedRecords } from "../local-data/records.ts";
 import { listSlots } from "../local-data/slot-locator.ts";
 import { currentOf, meantBy } from "../local-data/volume-index.ts";
@@ -69,9 +69,7 @@ type Knowledge = Pick<Proposal, "facts" | "state">;
 export function findLostData(change: ProposedService, proposal: Proposal): readonly DataChange[] {
   const { before } = change;
   const former = before === undefined ? listPredecessors(change, proposal) : [before];
-  const namesake = former.length === 0 ? rebuildNamesake(change, proposal) : undefined;
   return [
-    ...(namesake ? findLostByReturn(namesake, change, proposal) : []),
     ...former
       .filter(({ spec }) => before === undefined || mayLoseData(spec, change.after))
       .flatMap((service) =>
@@ -79,15 +77,26 @@ export function findLostData(change: ProposedService, proposal: Proposal): reado
           (owned) => findLoss(service, owned, change, proposal) ?? [],
         ),
       ),
-    ...(former.length === 0 ? findLeftByNamesake(change, proposal) : []),
-    ...(former.length === 0 ? findMovedByNamesake(change, proposal) : []),
+    ...(former.length === 0 ? compareWithNamesake(change, proposal) : []),
     ...findEmptyReplicas(change, proposal),
     ...findDiscardedVolumes(change, proposal),
     ...findEmptyStart(change, proposal.state),
   ];
 }
 
-/** The removal may have hidden that the protection ends too, so a constraint away from the data is always reported. */
+/** The removal may hide that the protection ends too, so a swarm that protects by default reports every loss. */
+function compareWithNamesake(change: ProposedService, proposal: Proposal): readonly DataChange[] {
+  const namesake = rebuildNamesake(change, proposal);
+  const found = [
+    ...(namesake ? findLostByReturn(namesake, change, proposal) : []),
+    ...findLeftByNamesake(change, proposal),
+    ...findMovedByNamesake(change, proposal),
+  ];
+  const unlabeled = { annotations: { labels: {} } };
+  if (found.length === 0 || !protectsData(proposal.state, unlabeled)) return found;
+  return found.map((it) => ({ ...it, isOnlyRisk: false }));
+}
+
 function findLostByReturn(
   before: Service,
   change: ProposedService,

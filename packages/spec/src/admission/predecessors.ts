@@ -15,6 +15,7 @@ import { isAnonymousSource } from "../local-data/local-volumes.ts";
 import { type UnmountedRecord, unmountedKey, unmountedRecords } from "../local-data/records.ts";
 import { listSlotRecords } from "../local-data/slot-locator.ts";
 import { currentOf } from "../local-data/volume-index.ts";
+import { splitMark } from "../pods/members.ts";
 import { programOf } from "../pods/writers.ts";
 import { autoscalePolicy } from "../policies/autoscale-policy.ts";
 import { isUnusedCopy } from "../records/volume-copies.ts";
@@ -133,9 +134,12 @@ export function findMovedByNamesake(
   return listOwnLeft(change, proposal).flatMap((old) => {
     const { kind } = toData(old.name);
     const mounts = mountsOf(after).filter((it) => sourceOf(after, it, old.slot) === old.name);
-    const isMoved = mounts.length > 0 && mounts.every((it) => targetOf(it) !== targetOf(old));
+    // A part of a directory is not all that the program has had.
+    const isMoved =
+      (mounts.length > 0 && mounts.every((it) => targetOf(it) !== targetOf(old))) ||
+      (kind === "path" && mounts.length === 0 && mountsAt(after, old.slot, old.name));
     // The path of a volume that a restored swarm has learned from its node is unknown.
-    if (old.target === "") return [];
+    if (old.target === "" || (kind === "path" && old.isDropped)) return [];
     if (!isMoved || (kind !== "path" && !hasFiles(proposal.state, old.name))) return [];
     return {
       kind: "drop",
@@ -196,12 +200,17 @@ export function findLeftByNamesake(
   const later = own
     .filter((it) => it.staleSpec !== "" && !mountsAt(after, it.slot, it.name))
     .flatMap((it) => (hasFiles(state, it.name) ? it.name : []));
+  // The data of the main container must return with it. Any other can pass to another service.
+  const listHeirs = (source: string): readonly ServiceSpec[] =>
+    own.some((it) => it.name === source && !it.isDropped && splitMark(it.target)[0] === "")
+      ? [after]
+      : proposal.specs;
   const renamed = listLeftByRename(change, proposal);
   return [...new Set([...volumes, ...ofNodes, ...paths, ...later, ...renamed])]
     .filter(
       (source) => !own.some((it) => it.name === source && returnsToLaterData(state, after, it)),
     )
-    .filter((source) => !proposal.specs.some((spec) => mountsAt(spec, 1, source)))
+    .filter((source) => !listHeirs(source).some((spec) => mountsAt(spec, 1, source)))
     .map((source) => ({
       kind: "drop",
       code: toData(source).kind === "path" ? "dropped-directory" : "dropped-volume",

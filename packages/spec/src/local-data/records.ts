@@ -201,7 +201,7 @@ export interface UnmountedRecord {
   readonly target: string;
   /** Set if a later spec than the swarm knows has mounted the data: the spec under which the slot must not start. */
   readonly staleSpec: string;
-  /** Whether an update has taken the mount away, so that the service did not have it at its removal. */
+  /** Whether the service has gone on without the mount, so that it did not have it at its last removal. */
   readonly isDropped?: boolean;
 }
 

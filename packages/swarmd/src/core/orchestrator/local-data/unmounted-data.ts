@@ -1,6 +1,6 @@
 // Notes the data that a change has taken from a service, whichever client or rollback has caused it.
 
-import type { Mount, Service } from "@swarmkit/proto/types";
+import type { Mount, Resource, Service } from "@swarmkit/proto/types";
 import {
   listCopies,
   listDirectories,
@@ -8,12 +8,14 @@ import {
   listMountings,
   listSlotRecords,
   roleOf,
+  toData,
   toSpecKey,
 } from "@swarmkit/spec/data-model";
 import { keptOriginOf } from "@swarmkit/spec/kept-mounts";
 import { unmountedKey, unmountedRecords } from "@swarmkit/spec/local-data-operations";
 import { programOf } from "@swarmkit/spec/pods";
 import { stackOf } from "@swarmkit/spec/stack";
+import { cacheByIdentity, findResources } from "@swarmkit/spec/swarm-state";
 import { isEqual } from "../../lib/equal.ts";
 import { releaseHomeVolumes } from "../../records/directories.ts";
 import { findRecord, listRecords, putRecord, removeRecord } from "../../records/records.ts";
@@ -22,6 +24,7 @@ import type { Batch, ReadView, StoreEvent } from "../../store/types.ts";
 export function followMounts(store: Batch, event: StoreEvent): void {
   if (event.table !== "service") return;
   releaseLaterData(store, event.object.id);
+  if (event.kind === "create") dropLeftPaths(store, event.object);
   const before = event.kind === "update" ? event.old : event.object;
   if (!mountsOf(before)?.length && !mountsOf(event.object)?.length) return;
   if (event.kind === "update" && isEqual(mountsOf(before), mountsOf(event.object))) return;
@@ -40,6 +43,23 @@ function releaseLaterData(store: Batch, serviceId: string): void {
     store.update((tx) => putRecord(tx, unmountedRecords, key, { ...record, staleSpec: "" }));
   }
 }
+
+/** A service that has returned without a directory is not asked about it again. */
+function dropLeftPaths(store: Batch, service: Service): void {
+  const left = groupByService(findResources(store, unmountedRecords, "")).get(
+    service.spec.annotations.name,
+  );
+  for (const record of left ?? []) {
+    if (record.isDropped || toData(record.name).kind !== "path") continue;
+    if (listMountings(store, service).some(({ name }) => name === record.name)) continue;
+    const key = unmountedKey(record.name, record.service);
+    store.update((tx) => putRecord(tx, unmountedRecords, key, { ...record, isDropped: true }));
+  }
+}
+
+const groupByService = cacheByIdentity((resources: readonly Resource[]) =>
+  Map.groupBy(resources.map(unmountedRecords.read), ({ service }) => service),
+);
 
 /** Catches up with the updates that the previous leader has not handled, and forgets the data that is gone. */
 export function reviewMounts(store: Batch): void {
