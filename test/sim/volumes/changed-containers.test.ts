@@ -156,3 +156,19 @@ test("a service that has returned without its directory is not asked again", asy
   await world.ctl("service rm db", "service create --name db --accept-risk drop:db:/srv/files box");
   expect(await world.ctl("service rm db", "service create --name db box")).not.toContain("/srv");
 });
+
+test.each([
+  ["data:/a", { driver_opts: { type: "none", o: "bind", device: "/srv/files" } }],
+  ["/srv/files/:/a", {}],
+])("a removed stack returns unchanged without a question: %s", async (volume, data) => {
+  const world = new AnonymousWorld();
+  await world.ctl("cluster update --defaults safe");
+  for (const { node } of world.hosts) node.write("/srv/files", {});
+  const db = { image: "box", volumes: [volume] };
+  await world.deploy({ db }, data);
+  const files = world.write("row");
+  await world.crash();
+  await world.ctl("stack rm -y shop");
+  await world.deploy({ db }, data);
+  expect(world.read()).toEqual(files);
+});

@@ -32,6 +32,7 @@ import {
   listLastingMounts,
   mountsAt,
   mountsOf,
+  normalizeSource,
   returnsToLaterData,
   sourceOf,
   targetOf,
@@ -107,7 +108,7 @@ export function rebuildNamesake(change: ProposedService, proposal: Proposal): Se
   const added = listLastingMounts(proposal.state, after).filter(
     (it) =>
       isOnHost(it) &&
-      !own.some((old) => old.name === sourceOf(after, it, old.slot)) &&
+      !own.some((old) => normalizeSource(old.name) === sourceOf(after, it, old.slot)) &&
       !slots.some(({ volumes }) => volumes.includes(it.source)),
   );
   const mounts = mountsOf(after).filter((it) => !added.includes(it));
@@ -133,7 +134,9 @@ export function findMovedByNamesake(
   const { after, name } = change;
   return listOwnLeft(change, proposal).flatMap((old) => {
     const { kind } = toData(old.name);
-    const mounts = mountsOf(after).filter((it) => sourceOf(after, it, old.slot) === old.name);
+    const mounts = mountsOf(after).filter(
+      (it) => sourceOf(after, it, old.slot) === normalizeSource(old.name),
+    );
     // A part of a directory is not all that the program has had.
     const isMoved =
       (mounts.length > 0 && mounts.every((it) => targetOf(it) !== targetOf(old))) ||
