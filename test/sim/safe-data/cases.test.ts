@@ -338,6 +338,11 @@ test.each([
     "wait 1; file accept web /a=part replicas=2; wait 6; safe; power-off h1; wait 36; ctl accept service move shop_web.2 h3 --no-copy; wait 6",
     { reverted: 1 },
   ],
+  [
+    "a directory around a reader's mount is no old copy",
+    "safe; file accept db /a=/srv/files; wait 6; file accept web /a=/srv/files/sub:ro; wait 6; file accept db /a=own; wait 6",
+    { reverted: 0 },
+  ],
 ])("%s", async (_, steps, counts) => {
   const scenario = await runSequence({ seed: 1, steps: steps.split("; ") });
   expect(scenario.counts).toMatchObject(counts);

@@ -140,12 +140,9 @@ export class DataCommands {
       source.startsWith("/") && location !== source ? disks.read(host, source) : [];
     const inUse = new Set(current.flatMap((it) => [...it.writes, ...listReturned(it)]));
     let last: readonly [Sight, OldCopy] | undefined;
-    // A directory that contains data in use must not be offered for removal.
+    // A directory that contains a mount, even a read-only one, must not be offered for removal.
     const isAround = ({ host, source }: Sight) =>
-      current.some(
-        (it) =>
-          it.host === host && it.isWritable && source !== "" && it.source.startsWith(`${source}/`),
-      );
+      current.some((it) => it.host === host && source !== "" && it.source.startsWith(`${source}/`));
     for (const sight of displaced.filter((it) => !this.#isAwaited(it) && !isAround(it))) {
       const writes = sight.writes.filter((it) => replicas.isKept(it) && !inUse.has(it));
       const has = ({ Name, Node }: OldCopy, write: string) =>
