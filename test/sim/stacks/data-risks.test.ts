@@ -92,7 +92,7 @@ const risky = [
     "drop:db:/app/data",
     [create(`${bind} --constraint node.id==node-1`), update("--bind /srv/new:/app/data")],
   ],
-  ["drop:db:data", [create(data), "service rm db", create("--volume other:/data")]],
+  ["drop:db:/data", [create(data), "service rm db", create("--volume other:/data")]],
   ["drop:shop_db:/d", [deploy({ db: db("data:/d") }), deploy({ db: db("other:/d") })]],
   ["drop:shop_pg:/d", [deploy({ db: db("/d") }), deploy({ pg: db("/d") }, "--prune --yes")]],
   ["drop:shop_db:/d", [deploy({ db: db() }), deploy({ db: db("data:/d") }), "stack rollback shop"]],
@@ -127,8 +127,8 @@ const risky = [
       update("--volume other:/app/data"),
     ],
   ],
-  ["drop:db:data", [create(data), "service rm db", create("--volume data:/store")]],
-  ["drop:db:data", [create(data), "service rm db", create("--volume other:/data --replicas 0")]],
+  ["drop:db:/data", [create(data), "service rm db", create("--volume data:/store")]],
+  ["drop:db:/data", [create(data), "service rm db", create("--volume other:/data --replicas 0")]],
 ];
 
 test.each(risky)("%s needs consent in case %#", async (risk, steps) => {
@@ -180,6 +180,14 @@ test.each([
   [[deploy({ db: db("data:/d") }), deploy({ web: { image: "web:1" } }, "--prune --yes")]],
 ])("harmless change %# needs no consent", async (steps) => {
   await prepare(steps);
+});
+
+test("a removed service's risk is also accepted under the name of its data", async () => {
+  await prepare([
+    create(data),
+    "service rm db",
+    create("--volume other:/data --accept-risk drop:db:data"),
+  ]);
 });
 
 test("a refusal names every risk, and a dry run shows them without failing", async () => {
@@ -265,7 +273,7 @@ test("a Docker client cannot rename a service and its volume together", async ()
   await world.ctl("service rm shop_db");
   const renamed = JSON.parse(JSON.stringify(spec).replace(/shop_d(b|ata)/g, "shop_new"));
   expect(await sendToDockerApi(world, "CreateService", { spec: renamed })).toContain(
-    "--accept-risk drop:shop_new:shop_data",
+    "--accept-risk drop:shop_new:/d",
   );
 });
 

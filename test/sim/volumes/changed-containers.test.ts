@@ -34,7 +34,7 @@ test.each([
   await world.crash();
   await world.ctl(removal);
   const files = { "compose.yaml": JSON.stringify({ services: { pg: db }, volumes: { data: {} } }) };
-  expect((await world.run({ line, files })).stderr).toMatch(/--accept-risk drop:\w+:shop_db-anon/);
+  expect((await world.run({ line, files })).stderr).toMatch(/--accept-risk drop:\w+:\/a\/db/);
   await world.deploy({ db, second: { image: "nested" } });
 });
 
@@ -63,7 +63,7 @@ test("a removed stack comes back without its directory only with consent", async
   await world.crash();
   await world.ctl("stack rm -y shop");
   const { stderr } = await world.attempt({ db: { image: "store-a" } });
-  expect(stderr).toContain("--accept-risk drop:shop_db:/srv/files");
+  expect(stderr).toContain("--accept-risk drop:shop_db:/a");
 });
 
 const elsewhere = { placement: { constraints: ["node.hostname==h3"] } };
@@ -83,6 +83,47 @@ test.each([
   await world.deploy({ db });
   await world.ctl("stack rm -y shop");
   expect((await world.attempt({ db: { ...db, ...change } })).stderr).toContain(expected);
+});
+
+test.each([
+  ["drop:shop_pg:/a", { volumes: ["data:/a", "/srv/new:/a/db"] }],
+  ["split:shop_pg:/a", { deploy: { mode: "global" } }],
+])("a removed service that returns under another name has the risk %s", async (risk, change) => {
+  const world = await start({ db: withVolume("data") });
+  world.write("row");
+  await world.ctl("stack rm -y shop");
+  const { stderr } = await world.attempt({ pg: { ...withVolume("data"), ...change } });
+  expect(stderr).toContain(`--accept-risk ${risk}`);
+  await world.deploy({ pg: withVolume("data") });
+  await world.deploy({ pg: withVolume("data"), more: withVolume("/srv/more") });
+});
+
+test("an unchanged service returns without a question, whatever has become of the others", async () => {
+  const db = { image: "store-a", deploy: { replicas: 2 } };
+  const world = await start({ db, other: { image: "store-a" } });
+  world.write("row");
+  await world.crash();
+  await world.ctl("service scale shop_db=1");
+  await world.deploy({ db, other: { image: "store-a" } });
+  await world.ctl("stack rm -y shop");
+  await world.deploy({ db });
+  expect(world.read().map((it) => Object.keys(it ?? {}))).toEqual([["row"], ["row"]]);
+});
+
+test("a failed deployment in between does not hide a dropped directory", async () => {
+  const db = { image: "store-a", volumes: ["/srv/files:/a"] };
+  const world = await start({ db });
+  world.write("row");
+  await world.ctl("stack rm -y shop");
+  await world.deploy({ db: { ...db, image: "typo", deploy: { replicas: 0 } } });
+  await world.ctl("stack rm -y shop");
+  const { stderr } = await world.attempt({ db: { image: "store-a" } });
+  expect(stderr).toContain("--accept-risk drop:shop_db:/a");
+});
+
+test("a running program is said to leave its empty mount", async () => {
+  const world = await start({ db: withVolume("data") });
+  expect(await world.deploy({ db: withVolume("/srv/other") })).toContain("as it stops");
 });
 
 test("a global service becomes a replicated one only when its copy is known", async () => {
@@ -128,10 +169,13 @@ test("a removed stack returns without a question after its inner volume has been
 const reader = { image: "store-a", volumes: ["data:/a:ro", "/srv/files:/b:ro"] };
 
 test.each([
-  ["--accept-risk drop:shop_db:shop_data", { volumes: ["/srv/new:/a", "/srv/files:/b"] }],
-  ["--accept-risk drop:shop_db:/srv/files", { volumes: ["data:/a"] }],
-  ["--accept-risk drop:shop_db:/srv/files", { volumes: ["data:/a", "/srv/files/part:/b"] }],
-  ["will not see", { volumes: ["data:/a"], deploy: { labels: { [protectData]: "false" } } }],
+  ["--accept-risk drop:shop_db:/a", { volumes: ["/srv/new:/a", "/srv/files:/b"] }],
+  ["--accept-risk drop:shop_db:/b", { volumes: ["data:/a"] }],
+  ["--accept-risk drop:shop_db:/b", { volumes: ["data:/a", "/srv/files/part:/b"] }],
+  [
+    "--accept-risk drop:shop_db:/b",
+    { volumes: ["data:/a"], deploy: { labels: { [protectData]: "false" } } },
+  ],
 ])(
   "a reader does not stand for the writer that returns without its data: %s",
   async (expected, change) => {

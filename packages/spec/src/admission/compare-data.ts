@@ -5,9 +5,9 @@ import { protectsData } from "../local-data/protection.ts";
 import { cacheByIdentity } from "../swarm-state.ts";
 import { findAddedWriters } from "./added-writers.ts";
 import { findLostData } from "./lost-data.ts";
-import { findLeftCopies } from "./per-node-data.ts";
+import { listPredecessors } from "./predecessors.ts";
 import type { Objection, Proposal, ProposedService } from "./proposal.ts";
-import { type DataChange, nameRisk } from "./risks.ts";
+import { type DataChange, nameRisk, type RiskKind } from "./risks.ts";
 
 const compare = cacheByIdentity((proposal: Proposal) =>
   cacheByIdentity((change: ProposedService): readonly (DataChange & Objection)[] => {
@@ -19,18 +19,31 @@ const compare = cacheByIdentity((proposal: Proposal) =>
       (proposal.removedServices.size > 0 || !proposal.facts.skipsWarnings);
     if (!mayBeRenamed && !specs.some((spec) => spec?.task.container?.mounts.length)) return [];
     // One change cannot both lift the protection and take the data away.
-    const isProtected = specs.some((spec) => spec && protectsData(proposal.state, spec));
+    const former = mayBeRenamed ? listPredecessors(change, proposal).map(({ spec }) => spec) : [];
+    const isProtected = [...specs, ...former].some(
+      (spec) => spec && protectsData(proposal.state, spec),
+    );
     if (proposal.facts.skipsWarnings && !isProtected) return [];
-    return [findLostData, findLeftCopies, findAddedWriters]
+    return [findLostData, findAddedWriters]
       .flatMap((find) => find(change, proposal))
       .filter(({ isOnlyRisk }) => isProtected || !isOnlyRisk)
       .map((it) =>
         it.kind !== undefined && (isProtected || it.destroys)
-          ? { ...it, risk: nameRisk(it.kind, change.name, it.place) }
+          ? { ...it, risk: chooseName(it.kind, change.name, it, proposal) }
           : it,
       );
   }),
 );
+
+function chooseName(
+  kind: RiskKind,
+  service: string,
+  { formerPlace, place }: DataChange,
+  { facts }: Proposal,
+): string {
+  const former = nameRisk(kind, service, formerPlace ?? place);
+  return facts.intent?.acceptedRisks.includes(former) ? former : nameRisk(kind, service, place);
+}
 
 /** Returns the check that reports the comparison's results under one of its codes. */
 export function compareData(

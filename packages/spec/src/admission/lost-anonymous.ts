@@ -84,7 +84,7 @@ export function explainAnonymousLoss(
   const label = protectsData(state, spec) ? "" : `, the label ${protectDataPolicy.label}=true`;
   return {
     reason: why === undefined ? reason : `${reason}: ${why}`,
-    remedy: `to keep them, first deploy the service with its present name${label} and, at that path, a volume whose name has not been used, which gets the files`,
+    remedy: `to keep them, first deploy the service with its earlier name${label} and, at that path, a volume whose name has not been used, which gets the files`,
   };
 }
 

@@ -3,7 +3,6 @@
 import type { Mount, Service, ServiceSpec } from "@swarmkit/proto/types";
 import { statusRecords } from "../backups/records.ts";
 import { meetsConstraints } from "../constraint.ts";
-import { type Binding, bindingsOf } from "../local-data/bindings.ts";
 import {
   findHomeOf,
   fitsOnOneNode,
@@ -12,18 +11,18 @@ import {
   isWithin,
   toHostName,
 } from "../local-data/directories.ts";
-import { isKeptMount, pathKeyOf } from "../local-data/kept-mounts.ts";
+import { addKeptMounts, isKeptMount, keptOriginOf, pathKeyOf } from "../local-data/kept-mounts.ts";
+import { listLaterData } from "../local-data/later-data.ts";
 import { describePath } from "../local-data/left-data.ts";
 import { isLocalVolume, localVolumesOf } from "../local-data/local-volumes.ts";
-import { protectsData, roleOf } from "../local-data/protection.ts";
-import { unmountedKey, unmountedRecords } from "../local-data/records.ts";
-import { listSlots } from "../local-data/slot-locator.ts";
+import { roleOf } from "../local-data/protection.ts";
+import { listSlotRecords, listSlots } from "../local-data/slot-locator.ts";
 import { currentOf, meantBy } from "../local-data/volume-index.ts";
 import { listVolumeMounts, slotOfService } from "../local-data/volume-mounts.ts";
 import { formatShellLine } from "../parse/index.ts";
 import { listMembers, splitMark } from "../pods/members.ts";
 import { stackOf } from "../stack/labels.ts";
-import { findRecord, type SwarmState, toSwarmState } from "../swarm-state.ts";
+import { findRecord, type SwarmState } from "../swarm-state.ts";
 import { nodeName } from "../text/names.ts";
 import { formatRevertCommand } from "../text/restore-command.ts";
 import {
@@ -33,10 +32,10 @@ import {
   passesFilesOn,
 } from "./lost-anonymous.ts";
 import {
+  countReplicas,
   describeSource,
   hasKnownData,
   isOnHost,
-  listLastingMounts,
   listSeenAt,
   mayLoseData,
   mountsAt,
@@ -46,77 +45,66 @@ import {
   sourceOf,
   targetOf,
 } from "./mounted-data.ts";
-import {
-  findLeftByNamesake,
-  findMovedByNamesake,
-  listPredecessors,
-  rebuildNamesake,
-} from "./predecessors.ts";
+import { isRemoved, listOwned, type OwnedData } from "./owned-data.ts";
+import { findLeftCopies } from "./per-node-data.ts";
+import { listPredecessors } from "./predecessors.ts";
 import type { Proposal, ProposedService } from "./proposal.ts";
 import type { DataChange } from "./risks.ts";
-import { isKnownUnused, maySplit } from "./unused-data.ts";
-
-/** One mount of one replica, which has or may have files. */
-interface OwnedData {
-  readonly mount: Mount;
-  readonly slot: number;
-  /** Undefined for storage that is not on a host. */
-  readonly binding: Binding | undefined;
-}
-
-type Knowledge = Pick<Proposal, "facts" | "state">;
+import { maySplit } from "./unused-data.ts";
 
 export function findLostData(change: ProposedService, proposal: Proposal): readonly DataChange[] {
-  const { before } = change;
+  const { after, before } = change;
   const former = before === undefined ? listPredecessors(change, proposal) : [before];
   return [
-    ...former
-      .filter(({ spec }) => before === undefined || mayLoseData(spec, change.after))
-      .flatMap((service) =>
-        listOwned(proposal, service).flatMap(
-          (owned) => findLoss(service, owned, change, proposal) ?? [],
-        ),
-      ),
-    ...(former.length === 0 ? compareWithNamesake(change, proposal) : []),
-    ...findEmptyReplicas(change, proposal),
+    ...former.flatMap((service) => compareWith(service, change, proposal)),
+    ...(before === undefined ? findLaterData(after, proposal.state) : []),
     ...findDiscardedVolumes(change, proposal),
     ...findEmptyStart(change, proposal.state),
   ];
 }
 
-/** The removal may hide that the protection ends too, so a swarm that protects by default reports every loss. */
-function compareWithNamesake(change: ProposedService, proposal: Proposal): readonly DataChange[] {
-  const namesake = rebuildNamesake(change, proposal);
-  const found = [
-    ...(namesake ? findLostByReturn(namesake, change, proposal) : []),
-    ...findLeftByNamesake(change, proposal),
-    ...findMovedByNamesake(change, proposal),
-  ];
-  const unlabeled = { annotations: { labels: {} } };
-  if (found.length === 0 || !protectsData(proposal.state, unlabeled)) return found;
-  return found.map((it) => ({ ...it, isOnlyRisk: false }));
-}
-
-function findLostByReturn(
-  before: Service,
-  change: ProposedService,
+function compareWith(
+  service: Service,
+  given: ProposedService,
   proposal: Proposal,
 ): readonly DataChange[] {
-  const { after } = change;
-  const own = toSwarmState({ service: [before] });
-  const state: SwarmState = {
-    get: (table, id) => own.get(table, id) ?? proposal.state.get(table, id),
-    find: (table, query) => proposal.state.find(table, query),
-  };
-  const known = { facts: proposal.facts, state };
-  const losses = listOwned(known, before).flatMap((owned) => {
-    const hidden = findHidden(before.spec, owned.mount, after);
-    const loss = hidden
-      ? { ...hidden, isOnlyRisk: true }
-      : findOutOfReach(before, owned, after, proposal);
-    return loss ? { ...toDrop(owned.mount), ...loss } : [];
+  const isGone = isRemoved(proposal, service);
+  const isNamesake = isGone && service.spec.annotations.name === given.name;
+  const change = isNamesake ? toReturn(service, given) : given;
+  const { after, before } = change;
+  // Another service may have continued with the data long ago.
+  const isTaken = ({ mount }: OwnedData): boolean =>
+    isGone &&
+    !isNamesake &&
+    proposal
+      .findSpecs(listSources, mount.source)
+      .some(({ annotations: { name } }) => proposal.state.find("service", { by: "name", name })[0]);
+  const mayLose = before === undefined || mayLoseData(service.spec, after);
+  const isCompared = mayLose || maySplit(service.spec, after);
+  const owned = isCompared ? listOwned(proposal, service).filter((it) => !isTaken(it)) : [];
+  const losses = (mayLose ? owned : []).flatMap((it) => {
+    const loss = findLoss(service, it, change, proposal);
+    if (loss === undefined) return [];
+    if (isGone) return { ...loss, formerPlace: sourceOf(service.spec, it.mount, it.slot) };
+    return it.isEmpty ? describeLastWrite(it, change) : loss;
   });
-  return [...losses, ...findEmptyReplicas({ ...change, before }, known)];
+  const filled = owned.filter(({ isEmpty }) => !isEmpty);
+  const found = [
+    ...losses,
+    ...findEmptyReplicas(service, filled, change, proposal.state),
+    ...findLeftCopies(change, proposal),
+  ];
+  // Docker's users remove a service in order to start afresh.
+  return isGone ? found.map((it) => ({ ...it, isOnlyRisk: true })) : found;
+}
+
+/** A service that is removed and created again is the same one to its user. Its image brings its volumes back. */
+function toReturn(before: Service, change: ProposedService): ProposedService {
+  const paths = mountsOf(before.spec)
+    .filter((it) => keptOriginOf(it) === "image")
+    .map(({ target }) => target);
+  const after = { ...change.after, task: addKeptMounts(change.after, paths, () => false) };
+  return { ...change, before, after };
 }
 
 function toDrop(mount: Mount): Pick<DataChange, "code" | "kind" | "place"> {
@@ -124,35 +112,30 @@ function toDrop(mount: Mount): Pick<DataChange, "code" | "kind" | "place"> {
   return { kind: "drop", code, place: targetOf(mount) };
 }
 
-function listOwned({ facts, state }: Knowledge, service: Service): readonly OwnedData[] {
-  const { spec: own } = service;
-  const keyOfWritten = (it: Mount): string =>
-    unmountedKey(sourceOf(own, it, 1), own.annotations.name);
-  // What a service has written stays its data while it only reads it.
-  const read = mountsOf(own).filter(
-    (it) => it.readonly && findRecord(state, unmountedRecords, keyOfWritten(it)),
-  );
-  const mounts = [...listLastingMounts(state, own), ...read];
-  if (mounts.length === 0) return [];
-  const tasks = state.find("task", { by: "service", serviceId: service.id });
-  const placed = tasks.filter(({ nodeId }) => nodeId !== "");
-  const mounted = new Set(
-    placed.flatMap(({ spec }) => spec.container?.mounts.map(({ source }) => source) ?? []),
-  );
-  const all = listSlots(state, service).flatMap((slot) => {
-    const bindings = bindingsOf(state, slotOfService(service, slot));
-    return mounts.flatMap((mount) => {
-      const binding = bindings.find(({ source }) => source === mount.source);
-      const isKnown = binding?.location ?? binding?.directory ?? binding?.place;
-      const mayHaveFiles = binding === undefined || isKnown || mounted.has(mount.source);
-      const isUnused = binding !== undefined && isKnownUnused(binding, facts);
-      return mayHaveFiles && !isUnused ? { mount, slot, binding } : [];
-    });
-  });
-  // Replicas that share a copy are alike.
-  const keyOf = ({ binding, mount, slot }: OwnedData): string =>
-    [mount.target, sourceOf(service.spec, mount, slot), binding?.node?.id].join();
-  return [...Map.groupBy(all, keyOf).values()].flatMap((alike) => alike[0] ?? []);
+/** An empty mount needs no consent, but a program such as Redis may have all of its data in memory. */
+function describeLastWrite({ mount }: OwnedData, { name }: ProposedService): DataChange {
+  return {
+    ...toDrop(mount),
+    kind: undefined,
+    reason: `service ${name} leaves its empty mount at ${targetOf(mount)}, so it will lack any files that it writes there as it stops`,
+    remedy: "'swarmctl volume ls --old' then lists them",
+    isOnlyRisk: true,
+  };
+}
+
+/** A restored spec, which has since been removed, has not had the data that its replicas had written last. */
+function findLaterData(spec: ServiceSpec, state: SwarmState): readonly DataChange[] {
+  const { name } = spec.annotations;
+  return listLaterData(state, name)
+    .filter((it) => !mountsAt(spec, it.slot, it.name) && currentOf(state, it.name).length > 0)
+    .map((it) => ({
+      kind: "drop",
+      code: "dropped-volume",
+      place: it.name,
+      reason: `service ${name} will not see the data that it had in ${it.name} before its removal`,
+      remedy: `to keep it, mount ${it.name} as before`,
+      isOnlyRisk: true,
+    }));
 }
 
 function findLoss(
@@ -347,20 +330,23 @@ function findOutOfReach(
 
 /** Unless a volume's name asks for data per replica, the only replica's files are those of the whole service. */
 function findEmptyReplicas(
-  { after, before, name }: ProposedService,
-  proposal: Knowledge,
+  before: Service,
+  owned: readonly OwnedData[],
+  { after, name }: ProposedService,
+  state: SwarmState,
 ): readonly DataChange[] {
-  if (before === undefined || !maySplit(before.spec, after)) return [];
+  if (!maySplit(before.spec, after)) return [];
+  const slotCount = listSlotRecords(state, name).length;
   // A service that is scaled to 0 may have had several replicas.
-  if (before.spec.replicated?.replicas === 0 && listSlots(proposal.state, before).length > 1)
-    return [];
+  if (before.spec.replicated?.replicas === 0 && listSlots(state, before).length > 1) return [];
   const staysBehind = ({ binding, mount }: OwnedData): boolean => {
     const next = mountsOf(after).find(({ source }) => source === mount.source);
     if (!binding || !next || roleOf(after, next) === "scratch") return false;
-    if (isKeptMount(next)) return true;
+    // Replicas that have been scaled away return to their own files.
+    if (isKeptMount(next)) return after.global !== undefined || countReplicas(after) > slotCount;
     return !binding.isPerSlot && !fitsOnOneNode(after) && !isOnShare(binding.directory);
   };
-  return listOwned(proposal, before)
+  return owned
     .filter(staysBehind)
     .map(({ mount }) => targetOf(mount))
     .map((place) => ({

@@ -2,7 +2,6 @@
 
 import type { Mount, ServiceSpec } from "@swarmkit/proto/types";
 import { isEqual } from "../equal.ts";
-import { toData } from "../local-data/data.ts";
 import { hostPathOf, isDataPath, isWithin } from "../local-data/directories.ts";
 import { isProjectPath, listDirectories } from "../local-data/directory-locator.ts";
 import { listLaterData } from "../local-data/later-data.ts";
@@ -151,12 +150,6 @@ export function describeSource(mount: Mount): string {
 export function mountsAt(spec: ServiceSpec, slot: number, source: string): boolean {
   return mountsOf(spec).some(
     (it) =>
-      it.source !== "" &&
-      (it.source === source || isWithin(sourceOf(spec, it, slot), normalizeSource(source))),
+      it.source !== "" && (it.source === source || isWithin(sourceOf(spec, it, slot), source)),
   );
-}
-
-/** A record has a path as its mount has spelled it, unlike `sourceOf`. */
-export function normalizeSource(name: string): string {
-  return toData(name).kind === "path" ? normalizeTarget(name) : name;
 }

@@ -17,6 +17,8 @@ export interface DataChange {
     | "second-writer"
     | "shared-directory";
   readonly place: string;
+  /** An earlier release has named the risk of a removed service by its data, so that name accepts it too. */
+  readonly formerPlace?: string;
   readonly reason: string;
   readonly remedy: string;
   /** Nothing could bring the data back, so even a service without protection needs consent. */

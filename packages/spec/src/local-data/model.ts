@@ -73,6 +73,7 @@ export {
 } from "./path-surveys.ts";
 export { describeDoubt, type Place } from "./places.ts";
 export { protectsData, protectsPlace, roleOf } from "./protection.ts";
+export { formatRemovedService } from "./removed-services.ts";
 export { findLabels, findRole } from "./roles.ts";
 export { listSeparateWriters, type SeparateWriter } from "./separate-writers.ts";
 export {

@@ -201,8 +201,8 @@ export interface UnmountedRecord {
   readonly target: string;
   /** Set if a later spec than the swarm knows has mounted the data: the spec under which the slot must not start. */
   readonly staleSpec: string;
-  /** Whether the service has gone on without the mount, so that it did not have it at its last removal. */
-  readonly isDropped?: boolean;
+  /** Set if the service had the data at its removal: what `formatRemovedService` has made of it. */
+  readonly removed?: string;
 }
 
 export const unmountedRecords: RecordKind<UnmountedRecord> = defineRecordKind<UnmountedRecord>(
@@ -216,7 +216,7 @@ export const unmountedRecords: RecordKind<UnmountedRecord> = defineRecordKind<Un
     slot: 0,
     target: "",
     staleSpec: "",
-    isDropped: false,
+    removed: "",
   },
 );
 

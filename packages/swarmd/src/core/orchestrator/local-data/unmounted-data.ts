@@ -2,13 +2,13 @@
 
 import type { Mount, Resource, Service } from "@swarmkit/proto/types";
 import {
+  formatRemovedService,
   listCopies,
   listDirectories,
   listLaterData,
   listMountings,
   listSlotRecords,
   roleOf,
-  toData,
   toSpecKey,
 } from "@swarmkit/spec/data-model";
 import { keptOriginOf } from "@swarmkit/spec/kept-mounts";
@@ -24,7 +24,7 @@ import type { Batch, ReadView, StoreEvent } from "../../store/types.ts";
 export function followMounts(store: Batch, event: StoreEvent): void {
   if (event.table !== "service") return;
   releaseLaterData(store, event.object.id);
-  if (event.kind === "create") dropLeftPaths(store, event.object);
+  if (event.kind === "create") forgetRemoval(store, event.object);
   const before = event.kind === "update" ? event.old : event.object;
   if (!mountsOf(before)?.length && !mountsOf(event.object)?.length) return;
   if (event.kind === "update" && isEqual(mountsOf(before), mountsOf(event.object))) return;
@@ -44,16 +44,15 @@ function releaseLaterData(store: Batch, serviceId: string): void {
   }
 }
 
-/** A service that has returned without a directory is not asked about it again. */
-function dropLeftPaths(store: Batch, service: Service): void {
+/** A service that has returned without some of its data is not asked about it again. */
+function forgetRemoval(store: Batch, service: Service): void {
   const left = groupByService(findResources(store, unmountedRecords, "")).get(
     service.spec.annotations.name,
   );
   for (const record of left ?? []) {
-    if (record.isDropped || toData(record.name).kind !== "path") continue;
-    if (listMountings(store, service).some(({ name }) => name === record.name)) continue;
+    if (!record.removed) continue;
     const key = unmountedKey(record.name, record.service);
-    store.update((tx) => putRecord(tx, unmountedRecords, key, { ...record, isDropped: true }));
+    store.update((tx) => putRecord(tx, unmountedRecords, key, { ...record, removed: "" }));
   }
 }
 
@@ -76,8 +75,7 @@ function compareMounts(store: Batch, before: Service, after: Service | undefined
   // A slot that has been scaled away returns to its data, for as long as the mounts stay.
   const slots = listSlotRecords(store, service).map(({ slot }) => slot);
   // Data that is only read stays noted, because nothing notes the end of a read-only mount.
-  const remaining = after ? listMountings(store, after, slots) : [];
-  const written = remaining.filter((it) => it.isWritable);
+  const written = after ? listMountings(store, after, slots).filter((it) => it.isWritable) : [];
   const mounted = new Set(written.map(({ name }) => name));
   // An image's volume returns only after its task has been placed, which may be on another node than the data.
   const ofImages = (after && mountsOf(after))?.filter((it) => keptOriginOf(it) === "image") ?? [];
@@ -92,6 +90,7 @@ function compareMounts(store: Batch, before: Service, after: Service | undefined
     service,
     stack: stackOf(before) ?? "",
     program: programOf(before.spec.task) ?? "",
+    removed: after === undefined ? formatRemovedService(before) : "",
   };
   // Data that several slots have had is noted for the first, since the idle ones come last.
   for (const { isWritable, name, target, user } of listMountings(
@@ -102,10 +101,11 @@ function compareMounts(store: Batch, before: Service, after: Service | undefined
     const isScratch = mountsOf(before)?.some(
       (it) => it.target === target && roleOf(before.spec, it) === "scratch",
     );
-    if (!isWritable || isScratch || mounted.has(name) || !hasCopies(store, name)) continue;
-    const isDropped = after !== undefined && !remaining.some((it) => it.name === name);
-    const record = { name, ...owner, slot: user.slot, target, staleSpec: "", isDropped };
-    store.update((tx) => putRecord(tx, unmountedRecords, unmountedKey(name, service), record));
+    const key = unmountedKey(name, service);
+    const isOwn = isWritable || (after === undefined && findRecord(store, unmountedRecords, key));
+    if (!isOwn || isScratch || mounted.has(name) || !hasCopies(store, name)) continue;
+    const record = { name, ...owner, slot: user.slot, target, staleSpec: "" };
+    store.update((tx) => putRecord(tx, unmountedRecords, key, record));
   }
 }
 

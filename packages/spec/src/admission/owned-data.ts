@@ -1,0 +1,88 @@
+// Lists the data that the replicas of a service have before a change. The service may have been removed already.
+
+import type { Mount, Service, ServiceSpec } from "@swarmkit/proto/types";
+import { mayBeRunning } from "../liveness.ts";
+import { type Binding, bindingsOf } from "../local-data/bindings.ts";
+import { hostPathOf } from "../local-data/directories.ts";
+import { listDirectories } from "../local-data/directory-locator.ts";
+import { unmountedKey, unmountedRecords } from "../local-data/records.ts";
+import { listSlots } from "../local-data/slot-locator.ts";
+import { currentOf } from "../local-data/volume-index.ts";
+import { slotOfService } from "../local-data/volume-mounts.ts";
+import { isUnusedCopy } from "../records/volume-copies.ts";
+import { findRecord, type SwarmState, toSwarmState } from "../swarm-state.ts";
+import { listLastingMounts, mountsOf, sourceOf } from "./mounted-data.ts";
+import type { Proposal } from "./proposal.ts";
+import { isKnownUnused } from "./unused-data.ts";
+
+/** One mount of one replica, which has or may have files. */
+export interface OwnedData {
+  readonly mount: Mount;
+  readonly slot: number;
+  /** Undefined for storage that is not on a host. */
+  readonly binding: Binding | undefined;
+  /** It has no files yet, but a running program may write its first ones as it stops. */
+  readonly isEmpty: boolean;
+}
+
+export function isRemoved({ state }: Proposal, { id }: Service): boolean {
+  return state.get("service", id) === undefined;
+}
+
+export function listOwned(proposal: Proposal, service: Service): readonly OwnedData[] {
+  const { spec } = service;
+  const isGone = isRemoved(proposal, service);
+  const state = isGone ? withService(proposal.state, service) : proposal.state;
+  const mounts = listOwnMounts(state, spec);
+  if (mounts.length === 0) return [];
+  const tasks = state.find("task", { by: "service", serviceId: service.id });
+  const placed = tasks.filter(({ nodeId }) => nodeId !== "");
+  const mounted = new Set(
+    placed.flatMap((it) => it.spec.container?.mounts.map(({ source }) => source) ?? []),
+  );
+  const isRunning = !isGone && placed.some(mayBeRunning);
+  const all = listSlots(state, service).flatMap((slot) => {
+    const bindings = bindingsOf(state, slotOfService(service, slot));
+    return mounts.flatMap((mount) => {
+      const binding = bindings.find(({ source }) => source === mount.source);
+      const isKnown = binding?.location ?? binding?.directory ?? binding?.place;
+      const mayHaveFiles = isGone
+        ? hasLeftFiles(state, spec, mount, spec.global ? 0 : slot)
+        : binding === undefined || isKnown || mounted.has(mount.source);
+      const isEmpty = binding !== undefined && isKnownUnused(binding, proposal.facts);
+      return mayHaveFiles && (isRunning || !isEmpty) ? { mount, slot, binding, isEmpty } : [];
+    });
+  });
+  // Replicas that share a copy are alike.
+  const keyOf = ({ binding, mount, slot }: OwnedData): string =>
+    [mount.target, sourceOf(spec, mount, slot), binding?.node?.id].join();
+  return [...Map.groupBy(all, keyOf).values()].flatMap((alike) => alike[0] ?? []);
+}
+
+/** What a service has written stays its data while it only reads it. */
+function listOwnMounts(state: SwarmState, spec: ServiceSpec): readonly Mount[] {
+  const keyOf = (it: Mount): string => unmountedKey(sourceOf(spec, it, 1), spec.annotations.name);
+  const read = mountsOf(spec).filter(
+    (it) => it.readonly && findRecord(state, unmountedRecords, keyOf(it)),
+  );
+  return [...listLastingMounts(state, spec), ...read];
+}
+
+/** The user may have deleted a removed service's data since. */
+function hasLeftFiles(state: SwarmState, spec: ServiceSpec, mount: Mount, slot: number): boolean {
+  const name = sourceOf(spec, { ...mount, volumeOptions: undefined }, slot);
+  if (hostPathOf(mount) === "")
+    return currentOf(state, name).some(({ record }) => !isUnusedCopy(record));
+  return listDirectories(state, sourceOf(spec, mount, slot)).some(
+    (it) => it.service === spec.annotations.name && it.identity !== "",
+  );
+}
+
+/** Data is located only for a service that exists. */
+function withService(state: SwarmState, service: Service): SwarmState {
+  const own = toSwarmState({ service: [service] });
+  return {
+    get: (table, id) => own.get(table, id) ?? state.get(table, id),
+    find: (table, query) => state.find(table, query),
+  };
+}
