@@ -343,6 +343,11 @@ test.each([
     "safe; file accept db /a=/srv/files; wait 6; file accept web /a=/srv/files/sub:ro; wait 6; file accept db /a=own; wait 6",
     { reverted: 0 },
   ],
+  [
+    "a new replica knows its directory before its node has reported",
+    "safe; file accept db /a=/srv/files; wait 6; file accept db replicas=2; after 1 power-off h1; wait 1; exchange /srv/files; power-on h1; wait 20",
+    { started: 4 },
+  ],
 ])("%s", async (_, steps, counts) => {
   const scenario = await runSequence({ seed: 1, steps: steps.split("; ") });
   expect(scenario.counts).toMatchObject(counts);

@@ -159,6 +159,7 @@ export function recordDirectories(
       localOn: "",
       ...old,
       ...describeMove(last, toHostName(node)),
+      ...(last === undefined && !mount.readonly && describeJoined(tx, { ...user, nodeId }, path)),
       ...toHostName(node),
       ...findServiceAndStack(tx, user),
       path,
@@ -166,6 +167,18 @@ export function recordDirectories(
       isWritable: !mount.readonly || old?.isWritable === true,
     });
   }
+}
+
+/** A slot that is new to a path has been admitted to its other users' directory, which may be exchanged before the next report. */
+function describeJoined(
+  view: ReadView,
+  user: DirectoryUser,
+  path: string,
+): Pick<DirectoryRecord, "identity"> | undefined {
+  if (!protectsData(view, findLabels(view, user)) || movesWithoutData(view, user)) return undefined;
+  const joined = findExpected(view, user, path);
+  if (joined === undefined || joined.nodeId !== user.nodeId) return undefined;
+  return joined.isFile || joined.foundIdentity ? undefined : { identity: joined.identity };
 }
 
 /** A volume ties its users to the stack's home only while a service mounts it together with one of the home's paths. */
@@ -263,7 +276,11 @@ export function recordReportedPaths(
 }
 
 /** A slot that is new to a path joins its stack's other users: those on its node, or else those of its home. Any directory will do for scratch space. */
-function findExpected(view: ReadView, task: Task, path: string): DirectoryRecord | undefined {
+function findExpected(
+  view: ReadView,
+  task: DirectoryUser,
+  path: string,
+): DirectoryRecord | undefined {
   const labels = findLabels(view, task);
   const mounts = task.spec.container?.mounts.filter((it) => hostPathOf(it) === path) ?? [];
   if (mounts.every((it) => roleOf(labels, it) === "scratch")) return undefined;
@@ -280,7 +297,7 @@ function findExpected(view: ReadView, task: Task, path: string): DirectoryRecord
 }
 
 /** A directory that has never had files is created again on the slot's next host. */
-function isLeftUnused(view: ReadView, task: Task, own: DirectoryRecord): boolean {
+function isLeftUnused(view: ReadView, task: DirectoryUser, own: DirectoryRecord): boolean {
   if (!own.isUnused || findNodeOf(view, own)?.id === task.nodeId) return false;
   return protectsPlace(view, findLabels(view, task));
 }
@@ -339,7 +356,7 @@ export function guardDirectories(view: ReadView, task: Task): Task {
   return { ...task, spec, annotations: { ...task.annotations, labels } };
 }
 
-function movesWithoutData(view: ReadView, { serviceAnnotations, slot }: Task): boolean {
+function movesWithoutData(view: ReadView, { serviceAnnotations, slot }: DirectoryUser): boolean {
   const move = findRecord(view, moveRecords, slotKey(serviceAnnotations.name, slot));
   return move !== undefined && !isMoveOver(move) && move.skipsCopy && !move.isDrain;
 }
