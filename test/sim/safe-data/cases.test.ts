@@ -348,6 +348,11 @@ test.each([
     "safe; file accept db /a=/srv/files; wait 6; file accept db replicas=2; after 1 power-off h1; wait 1; exchange /srv/files; power-on h1; wait 20",
     { started: 4 },
   ],
+  [
+    "a new service joins a writer that a constraint has just placed",
+    "wait 1; safe; files h3 /srv/files; file accept db /a=/srv/files:ro /b=./media host=h2; writing file accept db /a=own /b=./media image=store; after 5 new-leader; wait 6; file accept web /a=/srv/files method=dump; file yes db /a=/srv/files",
+    { accepted: 2 },
+  ],
 ])("%s", async (_, steps, counts) => {
   const scenario = await runSequence({ seed: 1, steps: steps.split("; ") });
   expect(scenario.counts).toMatchObject(counts);

@@ -22,6 +22,8 @@ export interface Mounted {
   readonly isWritable: boolean;
   /** Whether it is the directory that a relative path in the Compose file names, which chooses the host too. */
   readonly isInCheckout: boolean;
+  /** Whether a constraint has sent another writer of it to this host, even if that one has yet to start. */
+  readonly hasPinnedWriter: boolean;
 }
 
 export interface Container {
@@ -329,7 +331,8 @@ export class ReplicaOracle {
     if (source === "" || isPinned || isInCheckout || this.#hasSeparateCopies(service)) return;
     const others = this.sights.filter((it) => it.source === source && it.replica !== replica);
     const used = others.filter((it) => this.isRunning(it.replica));
-    const hosts = isFirst && source.startsWith("/") ? this.#disks.hosts : [];
+    const isOpen = isFirst && source.startsWith("/") && !mount.hasPinnedWriter;
+    const hosts = isOpen ? this.#disks.hosts : [];
     const expected =
       used.length > 0
         ? used.flatMap(({ writes }) => writes)

@@ -274,6 +274,12 @@ export class ReplicaWorld extends VolumeWorld implements RepositoryWorld {
         [checkoutHost, this.homeHost].includes(host) &&
         isOfStack &&
         source.startsWith(`${projectDirs.local}/`),
+      hasPinnedWriter: this.view
+        .find("task", { by: "node", nodeId: task.nodeId })
+        .filter((it) => it.desiredState === "RUNNING" && it.spec.placement?.constraints.length)
+        .some((it) =>
+          it.spec.container?.mounts.some((one) => one.source === source && !one.readonly),
+        ),
     }));
     const isGlobal = this.view.get("service", task.serviceId)?.spec.global !== undefined;
     // The job that loads a backup is no replica.
