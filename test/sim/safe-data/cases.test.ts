@@ -353,6 +353,11 @@ test.each([
     "wait 1; safe; files h3 /srv/files; file accept db /a=/srv/files:ro /b=./media host=h2; writing file accept db /a=own /b=./media image=store; after 5 new-leader; wait 6; file accept web /a=/srv/files method=dump; file yes db /a=/srv/files",
     { accepted: 2 },
   ],
+  [
+    "a restore does not replace another service's directory beside a common volume",
+    "wait 1; file accept db /a=spare /c=/srv/files/sub image=store replicas=2; flags accept solo /a=/srv/files/sub /c=own image=store; safe; backup db; restore yes db last; file accept db /a=own method=dump; restore no db last",
+    { saved: 1 },
+  ],
 ])("%s", async (_, steps, counts) => {
   const scenario = await runSequence({ seed: 1, steps: steps.split("; ") });
   expect(scenario.counts).toMatchObject(counts);

@@ -132,7 +132,8 @@ export class NodeChoice {
     const user = userOfSlot(view, service, slot);
     const isNew = !present.includes(node);
     const other = isNew && foreign.find((it) => isOnNode(it, node.id))?.record;
-    const writer = isNew && separate.find(({ nodeId }) => nodeId === node.id);
+    // The slot's volumes can be on a node on which the directory is another service's.
+    const writer = separate.find(({ nodeId }) => nodeId === node.id);
     const home = findStackHome(view, user);
     const why =
       (node.spec.availability !== "ACTIVE" && "is drained or paused") ||
