@@ -358,6 +358,11 @@ test.each([
     "wait 1; file accept db /a=spare /c=/srv/files/sub image=store replicas=2; flags accept solo /a=/srv/files/sub /c=own image=store; safe; backup db; restore yes db last; file accept db /a=own method=dump; restore no db last",
     { saved: 1 },
   ],
+  [
+    "a task that fails before it has a container leaves its directory to be created",
+    "wait 1; file accept db /a=own method=pause; safe; after 1 power-off h1; file accept db /c=./media",
+    { started: 2 },
+  ],
 ])("%s", async (_, steps, counts) => {
   const scenario = await runSequence({ seed: 1, steps: steps.split("; ") });
   expect(scenario.counts).toMatchObject(counts);

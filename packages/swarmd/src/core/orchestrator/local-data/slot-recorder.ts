@@ -8,6 +8,7 @@ import {
   findSlotNodeId,
   isLeftOver,
   listDirectoryMounts,
+  protectsData,
   tracksSlots,
 } from "@swarmkit/spec/data-model";
 import { directoryRecords, findMissingBind } from "@swarmkit/spec/directories";
@@ -75,7 +76,10 @@ function recordService(store: Batch, service: Service): void {
 
 function recordTask(store: Batch, service: Service, task: Task): void {
   const { nodeId, slot } = task;
-  const hasDirectories = listDirectoryMounts(store, task).length > 0 && !findMissingBind(task);
+  const hasDirectories =
+    listDirectoryMounts(store, task).length > 0 &&
+    !findMissingBind(task) &&
+    !hadNoContainer(store, service, task);
   if (
     hasDirectories &&
     (isGlobal(service.spec) || !(isOutdated(store, task) || isLeftBehind(store, task)))
@@ -90,6 +94,11 @@ function recordTask(store: Batch, service: Service, task: Task): void {
   if (known !== undefined && known !== nodeId && !mayOverrule) return;
   if (!isOutdated(store, task))
     store.update((transaction) => recordDataNode(transaction, service, slot, nodeId, task.spec));
+}
+
+/** Such a task has not created its directories, and a record would forbid the next one to. */
+function hadNoContainer(store: Batch, { spec }: Service, { status }: Task): boolean {
+  return status.state === "FAILED" && !status.container?.containerId && protectsData(store, spec);
 }
 
 function hasMounts({ task }: ServiceSpec): boolean {
