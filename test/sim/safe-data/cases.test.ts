@@ -363,6 +363,11 @@ test.each([
     "wait 1; file accept db /a=own method=pause; safe; after 1 power-off h1; file accept db /c=./media",
     { started: 2 },
   ],
+  [
+    "a later replica waits if a rollback gives it volumes on two hosts",
+    "wait 1; safe; file script db replicas=3; file accept db /c=anonymous; docker db /a=anonymous; wait 12; file yes db /b=own; wait 6; writing file accept db rollback",
+    { reverted: 0 },
+  ],
 ])("%s", async (_, steps, counts) => {
   const scenario = await runSequence({ seed: 1, steps: steps.split("; ") });
   expect(scenario.counts).toMatchObject(counts);

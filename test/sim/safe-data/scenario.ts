@@ -65,7 +65,9 @@ export class Scenario {
         await this.do(`ctl script node activate ${name}`);
     for (const service of world.services) await this.#declareVolume(service);
     const findStuck = () =>
-      world.services.find((it) => !this.#isRunning(it) && this.#hasOneHost(it));
+      world.services.find(
+        (it) => !this.#isRunning(it) && this.#hasOneHost(it) && !this.#hasSplitSlot(it),
+      );
     for (let left = 30; left > 0 && findStuck() !== undefined; left -= 1) await this.do("wait 10");
     const stuck = findStuck()?.spec.annotations.name;
     if (stuck !== undefined && world.replicas.isProtecting) {
@@ -258,6 +260,18 @@ export class Scenario {
     const tasks = this.world.hosts.flatMap((host) => host.listRunning());
     const own = tasks.filter(({ serviceId }) => serviceId === service.id);
     return own.length >= this.world.countReplicas(service);
+  }
+
+  /** Whether a replica has files in volumes of its own, and no host has all of those. */
+  #hasSplitSlot({ spec }: Service): boolean {
+    const { disks } = this.world;
+    const mounts = spec.task.container?.mounts.filter((it) => it.source.includes("{{")) ?? [];
+    const has = (host: string, name: string) => disks.read(host, name).length > 0;
+    return Array.from({ length: spec.replicated?.replicas ?? 0 }, (_, at) =>
+      mounts
+        .map(({ source }) => source.replace("{{.Task.Slot}}", String(at + 1)))
+        .filter((name) => disks.hosts.some((host) => has(host, name))),
+    ).some((names) => !disks.hosts.some((host) => names.every((name) => has(host, name))));
   }
 
   /** Whether the constraints and the local data of the service, and of those that share data with it, name at most one host. */
