@@ -60,6 +60,7 @@ import { taskMarkers } from "@swarmkit/spec/labels";
 import {
   hasStarted,
   isMoveOver,
+  moveMarkerOf,
   moveRecords,
   slotKey,
   slotOfService,
@@ -99,10 +100,11 @@ function listReaderHosts(view: ReadView, task: Task, path: string): readonly str
     .flatMap(({ nodeId }) => view.get("node", nodeId)?.description?.hostname ?? []);
 }
 
-/** A move without a copy takes whatever its target has. */
+/** A move without a copy takes whatever its target has. The task that it replaces goes on waiting. */
 export function listPathVerdicts(view: ReadView, task: Task): readonly PathVerdict[] {
   const verdicts = judgePaths(view, task);
-  return verdicts.length > 0 && movesWithoutData(view, task) ? [] : verdicts;
+  const isMoved = verdicts.length > 0 && moveMarkerOf(task) === "planned";
+  return isMoved && movesWithoutData(view, task) ? [] : verdicts;
 }
 
 function hasMoved(view: ReadView, path: string): boolean {
