@@ -368,6 +368,16 @@ test.each([
     "wait 1; safe; file script db replicas=3; file accept db /c=anonymous; docker db /a=anonymous; wait 12; file yes db /b=own; wait 6; writing file accept db rollback",
     { reverted: 0 },
   ],
+  [
+    "a task that waits for a choice does not start while a move replaces it",
+    "safe; files h3 /srv/files; files h1 /srv/files; file accept db /a=own:ro /c=/srv/files; wait 6; ctl script service move shop_db.1 h3 --no-copy; wait 6",
+    { started: 1 },
+  ],
+  [
+    "the user accepts the risks of two questions",
+    "wait 1; safe; after 5 new-leader; file yes db replicas=3; wait 3; flags yes db /b=own",
+    { accepted: 2 },
+  ],
 ])("%s", async (_, steps, counts) => {
   const scenario = await runSequence({ seed: 1, steps: steps.split("; ") });
   expect(scenario.counts).toMatchObject(counts);

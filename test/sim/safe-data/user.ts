@@ -77,10 +77,16 @@ export class User {
     if (reply.exitCode === 0)
       throw new Violation("refusal", `'${line}' is declined, but exits with 0`);
     if (manner === "script" || manner === "no") return reply;
-    const flags = listFlags(reply.text).join(" ");
-    const repeated = isTerminal
-      ? await this.#type({ line, files }, () => true)
+    let flags = listFlags(reply.text).join(" ");
+    let repeated = isTerminal
+      ? await this.#type({ line, files }, acceptFirst())
       : await this.#type({ line: `${flags} ${line}`, files });
+    // swarmctl asks about the risks that it finds itself before it asks about the leader's.
+    if (isTerminal && repeated.isRefused) {
+      this.#noteRefusal(before, line);
+      flags += ` ${listFlags(repeated.text).join(" ")}`;
+      repeated = await this.#type({ line, files }, () => true);
+    }
     // A command that waits can still fail later, for example because a host is down.
     if (repeated.isRefused || (/ -d /.test(line) && repeated.exitCode !== 0))
       throw new Violation("remedy", `'${line}' fails although its risks are accepted`);
@@ -156,6 +162,12 @@ export class User {
       omit,
     );
   }
+}
+
+/** Answers yes, except to a second question about risks. */
+function acceptFirst(): (question: string) => boolean {
+  let count = 0;
+  return (question) => !/\brisks?\b/.test(question) || ++count === 1;
 }
 
 function listFlags(text: string): readonly string[] {
