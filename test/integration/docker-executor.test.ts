@@ -262,9 +262,11 @@ async function testStagingGuard(): Promise<void> {
   const options = { engine, keeper, reports, disk: hostDisk, tasks: () => [], sweep: () => {} };
   const volumes = new LocalVolumes(options);
   const { directory, staging } = await volumes.stage("guarded", "job", unaborted);
-  const filters = JSON.stringify({ label: [`${otherMarkers.stagingFor}=guarded`] });
-  // Up to this version of the API, a prune includes named volumes.
-  const path = `/v1.41/volumes/prune?filters=${encodeURIComponent(filters)}`;
+  const version = JSON.parse(await callEngine(socketPath, { method: "GET", path: "/version" }));
+  // Earlier versions of the API lack this filter, and always prune named volumes.
+  const named = Number(version.ApiVersion) >= 1.42 && { all: ["true"] };
+  const filters = JSON.stringify({ label: [`${otherMarkers.stagingFor}=guarded`], ...named });
+  const path = `/volumes/prune?filters=${encodeURIComponent(filters)}`;
   try {
     writeFileSync(join(directory, "file"), "loaded");
     await engine.createVolume({
