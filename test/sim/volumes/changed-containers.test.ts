@@ -110,6 +110,28 @@ test("an unchanged service returns without a question, whatever has become of th
   expect(world.read().map((it) => Object.keys(it ?? {}))).toEqual([["row"], ["row"]]);
 });
 
+test("a service that is renamed back is compared with its successor", async () => {
+  const world = await start({ db: withVolume("data") });
+  world.write("row");
+  await world.ctl("stack rm -y shop");
+  await world.deploy({ pg: { image: "box", volumes: ["data:/a", "/srv/up:/up"] } });
+  world.write("upload", "/up");
+  await world.crash();
+  await world.ctl("stack rm -y shop");
+  const { stderr } = await world.attempt({ db: withVolume("data") });
+  expect(stderr).toContain("--accept-risk drop:shop_db:/up");
+});
+
+test("a renamed service continues the one whose data it mounts, with any image", async () => {
+  const world = await start({ db: withVolume("data"), other: withVolume("/srv/other") });
+  world.write("row");
+  await world.crash();
+  await world.ctl("stack rm -y shop");
+  const { stderr } = await world.attempt({ pg: { image: "both", volumes: ["data:/typo"] } });
+  expect(stderr).toContain("--accept-risk drop:shop_pg:/a");
+  await world.deploy({ pg: withVolume("data") });
+});
+
 test("a failed deployment in between does not hide a dropped directory", async () => {
   const db = { image: "store-a", volumes: ["/srv/files:/a"] };
   const world = await start({ db });

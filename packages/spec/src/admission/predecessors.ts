@@ -7,6 +7,7 @@ import { programOf } from "../pods/writers.ts";
 import { parseJson } from "../records/json-fields.ts";
 import { stackOf } from "../stack/labels.ts";
 import { cacheByIdentity, findResources, groupByEach } from "../swarm-state.ts";
+import { toMs } from "../text/time.ts";
 import { isOnHost, listLastingMounts, mountsOf } from "./mounted-data.ts";
 import type { Proposal, ProposedService } from "./proposal.ts";
 import { comparedServicesMax } from "./volume-rules.ts";
@@ -20,19 +21,38 @@ const cacheByChange = cacheByIdentity((proposal: Proposal) =>
     const replaced = listReplaced(change.after, proposal);
     if (replaced.length > 0) return replaced;
     const namesake = findNamesake(change.after, proposal);
-    return namesake ? [namesake] : listRenamed(change.after, proposal);
+    const renamed = listRenamed(change.after, proposal);
+    if (namesake === undefined) return preferSharers(change.after, renamed);
+    // A service that has been renamed in between has the newer data.
+    const removedAt = toMs(namesake.meta.updatedAt ?? never);
+    const later = renamed.filter(({ meta }) => toMs(meta.createdAt ?? never) > removedAt);
+    return later.length > 0 ? preferSharers(change.after, later) : [namesake];
   }),
 );
+
+const never = { seconds: 0, nanos: 0 };
+
+/** Of several like services, a new one continues those whose data it mounts. */
+function preferSharers(spec: ServiceSpec, services: readonly Service[]): readonly Service[] {
+  const sharers = services.filter((it) => sharesData(spec, it.spec));
+  return sharers.length > 0 ? sharers : services;
+}
+
+function sharesData(spec: ServiceSpec, other: ServiceSpec): boolean {
+  const written = listWritten(spec);
+  return listWritten(other).some((it) => written.includes(it));
+}
 
 const groupLeaving = cacheByIdentity(({ facts, removedServices, state }: Proposal) => {
   const orphans = (facts.intent?.orphans ?? []).flatMap((name) =>
     state.find("service", { by: "name", name }),
   );
-  return groupByEach([...removedServices.values(), ...orphans], ({ spec }) => [
-    `image ${programOf(spec.task)}`,
-    ...listWritten(spec),
-  ]);
+  return groupByEach([...removedServices.values(), ...orphans], ({ spec }) => listTraits(spec));
 });
+
+function listTraits(spec: ServiceSpec): readonly string[] {
+  return [`image ${programOf(spec.task)}`, ...listWritten(spec)];
+}
 
 function listWritten(spec: ServiceSpec): readonly string[] {
   return mountsOf(spec).flatMap((it) => (!it.readonly && isOnHost(it) ? it.source : []));
@@ -40,25 +60,29 @@ function listWritten(spec: ServiceSpec): readonly string[] {
 
 /** A deployment whose files lack a service, and have a new one with its image or with some of its data, has renamed it. */
 function listReplaced(spec: ServiceSpec, proposal: Proposal): readonly Service[] {
-  const found = [`image ${programOf(spec.task)}`, ...listWritten(spec)].flatMap(
+  const found = listTraits(spec).flatMap(
     (it) => groupLeaving(proposal).get(it)?.slice(0, comparedServicesMax) ?? [],
   );
   return [...new Set(found)];
 }
 
-/** Each name's last removal that has left data, by name and by program. */
+/** Each name's last removal that has left data. The time of that removal stands for the service's last update. */
 const indexRemoved = cacheByIdentity((resources: readonly Resource[]) => {
-  const texts = resources
-    .toSorted((left, right) => left.meta.version.index - right.meta.version.index)
-    .map(unmountedRecords.read)
-    .flatMap(({ removed = "", service }) => (removed === "" ? [] : [[service, removed] as const]));
-  const all = [...new Map(texts).values()].flatMap((text) => {
-    const value = parseJson(text);
-    return value ? getCodec("Service").create(value) : [];
+  const last = new Map(
+    resources
+      .filter((it) => unmountedRecords.read(it).removed)
+      .toSorted((left, right) => left.meta.version.index - right.meta.version.index)
+      .map((it) => [unmountedRecords.read(it).service, it]),
+  );
+  const all = [...last.values()].flatMap((resource) => {
+    const value = parseJson(unmountedRecords.read(resource).removed ?? "");
+    if (!value) return [];
+    const service = getCodec("Service").create(value);
+    return { ...service, meta: { ...service.meta, updatedAt: resource.meta.updatedAt } };
   });
   return {
     byName: new Map(all.map((it) => [it.spec.annotations.name, it])),
-    byProgram: Map.groupBy(all, ({ spec }) => programOf(spec.task)),
+    byTrait: groupByEach(all, ({ spec }) => listTraits(spec)),
   };
 });
 
@@ -74,17 +98,17 @@ function findNamesake(spec: ServiceSpec, proposal: Proposal): Service | undefine
     : undefined;
 }
 
-/** A program may also be removed first, and then come back under another name: in its stack, or on its data. */
+/** A service may also be removed first, and come back under another name. Two of its stack, program and data must stay. */
 function listRenamed(spec: ServiceSpec, proposal: Proposal): readonly Service[] {
   const { services, state } = proposal;
-  const { byProgram } = indexRemoved(findResources(state, unmountedRecords));
-  const [stack, written] = [stackOf({ spec }), listWritten(spec)];
+  const { byTrait } = indexRemoved(findResources(state, unmountedRecords));
+  const stack = stackOf({ spec });
   const isGone = ({ annotations: { name } }: ServiceSpec): boolean =>
     !services.has(name) && state.find("service", { by: "name", name }).length === 0;
   const isRelated = (old: ServiceSpec): boolean =>
     (Boolean(stack) && stackOf({ spec: old }) === stack) ||
-    listWritten(old).some((it) => written.includes(it));
-  return (byProgram.get(programOf(spec.task)) ?? [])
+    (programOf(old.task) === programOf(spec.task) && sharesData(spec, old));
+  return [...new Set(listTraits(spec).flatMap((it) => byTrait.get(it) ?? []))]
     .filter((it) => isRelated(it.spec) && isGone(it.spec))
     .filter((it) => proposal.sees(stackOf(it) || undefined))
     .slice(0, comparedServicesMax);

@@ -16,13 +16,14 @@ const keptLabels: readonly string[] = [
   ),
 ];
 
-export function formatRemovedService({ id, spec }: Service): string {
+export function formatRemovedService({ id, meta, spec }: Service): string {
   const { annotations, global, replicated, task } = spec;
   const labels = Object.entries(annotations.labels).filter(([key]) => keptLabels.includes(key));
   const container = { image: programOf(task), mounts: task.container?.mounts.map(withoutSecrets) };
   const { constraints, maxReplicas } = task.placement ?? {};
   return JSON.stringify({
     id,
+    meta: { createdAt: meta.createdAt },
     spec: {
       annotations: { name: annotations.name, labels: Object.fromEntries(labels) },
       task: { container, placement: { constraints, maxReplicas } },
