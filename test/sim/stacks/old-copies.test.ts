@@ -361,6 +361,6 @@ test.each([
   await hosts.ctl("service rm db");
   await hosts.wait(10_000);
   const again = (flags: string) => `${`${create} --protect-data ${flags}`.trim()} box`;
-  expect(await hosts.ctl(again(after), "", server, 1)).toContain("--accept-risk drop:db:data");
+  expect(await hosts.ctl(again(after), "", server, 1)).toContain("--accept-risk drop:db:/data");
   await hosts.ctl(again(`--volume data:/data ${before}`));
 });
