@@ -205,7 +205,7 @@ test.each([
   ],
   [
     "an unused mount needs no consent",
-    "safe; file accept db /c=own /b=./data; wait 6; file script db /c=./media; wait 6; file script db /c=none",
+    "safe; file accept db /c=own /b=./data; wait 6; file script db /c=none",
     { refused: 0 },
   ],
   [
@@ -266,7 +266,7 @@ test.each([
   [
     "scratch space that becomes data beside another writer needs consent",
     "safe; file accept db /a=own; file accept web /a=own roles=/a=scratch; file script web roles=none",
-    { refused: 1 },
+    { accepted: 1, refused: 2 },
   ],
   [
     "one consent covers the writers of data that is mounted twice",

@@ -145,7 +145,7 @@ test("a failed deployment in between does not hide a dropped directory", async (
 
 test("a running program is said to leave its empty mount", async () => {
   const world = await start({ db: withVolume("data") });
-  expect(await world.deploy({ db: withVolume("/srv/other") })).toContain("as it stops");
+  expect(await world.deploy({ db: { image: "box" } })).toContain("as it stops");
 });
 
 test("a global service becomes a replicated one only when its copy is known", async () => {

@@ -45,10 +45,10 @@ export function findAddedWriters(
   change: ProposedService,
   proposal: Proposal,
 ): readonly DataChange[] {
-  const mounts = listUnshared(change.after, proposal);
+  const mounts = listWritable(change.after, proposal);
   const toSource = (mount: Mount): string => sourceOf(change.after, mount, 1);
   const isFirst = (mount: Mount): boolean =>
-    mounts.find((it) => toSource(it) === toSource(mount)) === mount;
+    mounts.find((it) => toSource(it) === toSource(mount) && !isScratch(change.after, it)) === mount;
   const found = mounts.flatMap((mount) => [
     // The same data at a further path has the same writers.
     ...(isFirst(mount) ? findAddedReplicas(change, mount, proposal) : []),
@@ -65,11 +65,21 @@ function isRun(spec: ServiceSpec): boolean {
   return isJob(spec) || isCronJob(spec) || ownerIdOf(spec) !== undefined;
 }
 
-/** A cluster volume states its own sharing. */
-function listUnshared(spec: ServiceSpec, { state }: Proposal): readonly Mount[] {
-  return listLastingMounts(state, spec).filter(
+/** Includes scratch space, which may be another service's data. A cluster volume states its own sharing. */
+function listWritable(spec: ServiceSpec, { state }: Proposal): readonly Mount[] {
+  const labels = { ...spec.annotations.labels, [mountRolesPolicy.label]: "" };
+  const unmarked = { ...spec, annotations: { ...spec.annotations, labels } };
+  return listLastingMounts(state, unmarked).filter(
     (it) => it.type !== "CLUSTER" && roleOf(spec, it) !== "shared",
   );
+}
+
+function isScratch(spec: ServiceSpec, mount: Mount): boolean {
+  return roleOf(spec, mount) === "scratch";
+}
+
+function listUnshared(spec: ServiceSpec, proposal: Proposal): readonly Mount[] {
+  return listWritable(spec, proposal).filter((it) => !isScratch(spec, it));
 }
 
 function listWritten(spec: ServiceSpec, proposal: Proposal): readonly Mount[] {
@@ -180,7 +190,8 @@ function listCowriters(
   return [...candidates]
     .filter((other) => other.annotations.name !== spec.annotations.name)
     .flatMap((other) => {
-      const common = listWritten(other, proposal)
+      const common = (isRun(other) ? [] : listWritable(other, proposal))
+        .filter((it) => !isScratch(spec, mount) || !isScratch(other, it))
         .flatMap((it) => listSources(other)(it).map((source) => ({ mount: it, source })))
         .filter(({ source }) => overlaps(source, own));
       // A further replica can meet the other service's on a volume of its slot.
@@ -238,7 +249,7 @@ function judgeCowriter(
     canMeet(after, other.spec) &&
     !canMeet(before.spec, otherBefore);
   const becomeRivals = areRivals && !(before && compete(before.spec, otherBefore));
-  const becomesData = before !== undefined && roleOf(before.spec, mount) === "scratch";
+  const becomesData = before && isScratch(before.spec, mount) && !isScratch(after, mount);
   const isAdded = !wrote(before?.spec) || comeTogether || becomeRivals || becomesData;
   const isSameStack = stackOf({ spec: after }) === stackOf(other);
   const warning = describeWarning(after, mount, other, { areRivals, isSameStack }, proposal);
@@ -259,7 +270,11 @@ function judgeCowriter(
     remedy: `mount it read-only; ${adviseSharing(mount)}`,
     isOnlyRisk: true,
   };
-  return { ...found, kind: isRisk ? "share" : undefined, place: targetOf(mount) };
+  const change = { ...found, place: targetOf(mount) };
+  if (!isRisk) return { ...change, kind: undefined };
+  // A service cannot give up the protection of another one's data.
+  const isGuarded = protectsData(proposal.state, other.spec);
+  return { ...change, kind: "share", ...(isGuarded && { destroys: true, isOnlyRisk: false }) };
 }
 
 /**

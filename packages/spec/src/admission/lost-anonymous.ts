@@ -76,15 +76,20 @@ export function explainAnonymousLoss(
   mount: Mount,
   spec: ServiceSpec,
   { specs, state }: Proposal,
+  isRenamed: boolean,
 ): Pick<DataChange, "reason" | "remedy"> {
   const next = findSuccessor(mount, spec);
   const isOther = next !== undefined && next.source !== "" && !isKeptMount(next);
   const why = isOther ? findTakeoverObstacle(state, spec, next, specs) : undefined;
   const reason = `will no longer see the files in the anonymous volume at ${describePath(...splitMark(mount.target))}`;
-  const label = protectsData(state, spec) ? "" : `, the label ${protectDataPolicy.label}=true`;
+  const needs = [
+    isRenamed && "its earlier name",
+    !protectsData(state, spec) && `the label ${protectDataPolicy.label}=true`,
+  ].filter(Boolean);
+  const how = needs.length > 0 ? ` ${needs.join(", ")} and` : "";
   return {
     reason: why === undefined ? reason : `${reason}: ${why}`,
-    remedy: `to keep them, first deploy the service with its earlier name${label} and, at that path, a volume whose name has not been used, which gets the files`,
+    remedy: `to keep them, first deploy the service with${how}, at that path, a volume whose name has not been used, which gets the files`,
   };
 }
 

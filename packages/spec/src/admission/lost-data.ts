@@ -21,6 +21,10 @@ import { currentOf, meantBy } from "../local-data/volume-index.ts";
 import { listVolumeMounts, slotOfService } from "../local-data/volume-mounts.ts";
 import { formatShellLine } from "../parse/index.ts";
 import { listMembers, splitMark } from "../pods/members.ts";
+import { hasPreDeployHook } from "../pods/steps.ts";
+import { programOf } from "../pods/writers.ts";
+import { isPolicySet } from "../policies/policy.ts";
+import { canaryPolicy } from "../policies/release-policies.ts";
 import { stackOf } from "../stack/labels.ts";
 import { findRecord, type SwarmState } from "../swarm-state.ts";
 import { nodeName } from "../text/names.ts";
@@ -43,11 +47,12 @@ import {
   returnsToLaterData,
   sourceAt,
   sourceOf,
+  storageOf,
   targetOf,
 } from "./mounted-data.ts";
 import { isRemoved, listOwned, type OwnedData } from "./owned-data.ts";
 import { findLeftCopies } from "./per-node-data.ts";
-import { listPredecessors } from "./predecessors.ts";
+import { createdAt, listPredecessors } from "./predecessors.ts";
 import type { Proposal, ProposedService } from "./proposal.ts";
 import type { DataChange } from "./risks.ts";
 import { maySplit } from "./unused-data.ts";
@@ -72,13 +77,15 @@ function compareWith(
   const isNamesake = isGone && service.spec.annotations.name === given.name;
   const change = isNamesake ? toReturn(service, given) : given;
   const { after, before } = change;
-  // Another service may have continued with the data long ago.
+  // The program may have continued with the data long ago, under a third name.
   const isTaken = ({ mount }: OwnedData): boolean =>
     isGone &&
     !isNamesake &&
     proposal
-      .findSpecs(listSources, mount.source)
-      .some(({ annotations: { name } }) => proposal.state.find("service", { by: "name", name })[0]);
+      .findSpecs(listSources, storageOf(mount))
+      .flatMap(({ annotations: { name } }) => proposal.state.find("service", { by: "name", name }))
+      .filter(({ spec }) => programOf(spec.task) === programOf(service.spec.task))
+      .some((it) => createdAt(it) > createdAt(service));
   const mayLose = before === undefined || mayLoseData(service.spec, after);
   const isCompared = mayLose || maySplit(service.spec, after);
   const owned = isCompared ? listOwned(proposal, service).filter((it) => !isTaken(it)) : [];
@@ -86,7 +93,7 @@ function compareWith(
     const loss = findLoss(service, it, change, proposal);
     if (loss === undefined) return [];
     if (isGone) return { ...loss, formerPlace: sourceOf(service.spec, it.mount, it.slot) };
-    return it.isEmpty ? describeLastWrite(it, change) : loss;
+    return it.isEmpty ? judgeEmpty(service, it, change, loss) : loss;
   });
   const filled = owned.filter(({ isEmpty }) => !isEmpty);
   const found = [
@@ -112,8 +119,28 @@ function toDrop(mount: Mount): Pick<DataChange, "code" | "kind" | "place"> {
   return { kind: "drop", code, place: targetOf(mount) };
 }
 
-/** An empty mount needs no consent, but a program such as Redis may have all of its data in memory. */
-function describeLastWrite({ mount }: OwnedData, { name }: ProposedService): DataChange {
+/**
+ * A program such as Redis has all of its data in memory until it stops. Its empty mount needs no consent only if nothing
+ * else takes the path, and the program stops now: nobody is asked when an update continues.
+ */
+function judgeEmpty(
+  { spec }: Service,
+  { mount, slot }: OwnedData,
+  { action, after, name }: ProposedService,
+  loss: DataChange,
+): DataChange {
+  const isReplaced = mountsOf(after).some((it) => pathKeyOf(it.target) === pathKeyOf(mount.target));
+  const isHeld = action === "stage" || isPolicySet(canaryPolicy, after) || hasPreDeployHook(after);
+  const isGradual = isHeld || spec.replicated?.replicas !== 1;
+  const isSeen = listSeenAt(after, slot, targetOf(mount)).some(
+    ({ source }) => source === sourceOf(spec, mount, slot),
+  );
+  if (!isSeen && (isReplaced || isGradual))
+    return {
+      ...loss,
+      reason: `${loss.reason}; it has no files yet, but the program may write them before it stops`,
+      isOnlyRisk: true,
+    };
   return {
     ...toDrop(mount),
     kind: undefined,
@@ -175,10 +202,10 @@ function findLoss(
     const [stored] = proposal.state.find("service", { by: "name", name: spec.annotations.name });
     return sees(spec) && !proposal.isOrphan(spec) && !(isReplaced && stored && sees(stored.spec));
   };
-  if (!stays && proposal.findSpecs(listSources, mount.source).some(inherits)) return undefined;
+  if (!stays && proposal.findSpecs(listSources, storageOf(mount)).some(inherits)) return undefined;
   const who = before ? name : `${name}, which replaces ${service.spec.annotations.name},`;
   const loss: Loss = isAnonymous(mount)
-    ? explainAnonymousLoss(mount, after, proposal)
+    ? explainAnonymousLoss(mount, after, proposal, before === undefined)
     : describeLoss(proposal.state, owned, after, stackOf(service) !== undefined);
   const isOnlyRisk = before === undefined || !isOnHost(mount) || loss.isOnlyRisk;
   const remedy = [loss.remedy, !mountsAt(after, slot, old) && offerOldCopy(owned, after, proposal)]
@@ -194,7 +221,7 @@ function offerOldCopy(
   proposal: Proposal,
 ): string | undefined {
   if (!binding?.isWritable || !binding.node || binding.kind === "anonymous") return undefined;
-  const [user] = proposal.findSpecs(listSources, mount.source).filter((it) => it !== spec);
+  const [user] = proposal.findSpecs(listSources, storageOf(mount)).filter((it) => it !== spec);
   if (user && !proposal.isOrphan(user) && !binding.isPerSlot)
     return `the files stay, and ${user.annotations.name} still mounts them`;
   if (!mountsOf(spec).some((it) => it.target === mount.target && it.source !== "" && isOnHost(it)))
@@ -248,12 +275,12 @@ function describeLoss(
 
 /** An engine ignores the options of a volume that it has, so the same name would have other files on each other node. */
 function findOtherStorage(old: Mount, spec: ServiceSpec): Loss | undefined {
-  const storageOf = ({ volumeOptions }: Mount): string => {
+  const driverOf = ({ volumeOptions }: Mount): string => {
     const { name = "", options = {} } = volumeOptions?.driverConfig ?? {};
     return `${name || "local"} ${options["device"] ?? ""}`;
   };
   const next = mountsOf(spec).find((it) => it.source === old.source && it.target === old.target);
-  if (next === undefined || hostPathOf(old) !== "" || storageOf(next) === storageOf(old))
+  if (next === undefined || hostPathOf(old) !== "" || driverOf(next) === driverOf(old))
     return undefined;
   return {
     reason: `service ${spec.annotations.name} would see other files in volume ${old.source} on any node that has yet to create it, because its driver or device changes`,
@@ -392,5 +419,5 @@ function hasContainer({ task }: ServiceSpec, member: string): boolean {
 }
 
 function listSources(spec: ServiceSpec): readonly string[] {
-  return mountsOf(spec).map(({ source }) => source);
+  return mountsOf(spec).map(storageOf);
 }

@@ -142,6 +142,11 @@ export function isOnHost(mount: Mount): boolean {
   return isLocalVolume(mount) || isDataPath(hostPathOf(mount));
 }
 
+/** A volume with `o: bind` has the same files under any name. */
+export function storageOf(mount: Mount): string {
+  return hostPathOf(mount) || mount.source;
+}
+
 export function describeSource(mount: Mount): string {
   return hostPathOf(mount) || `volume ${mount.source}`;
 }

@@ -11,7 +11,7 @@ import { currentOf } from "../local-data/volume-index.ts";
 import { slotOfService } from "../local-data/volume-mounts.ts";
 import { isUnusedCopy } from "../records/volume-copies.ts";
 import { findRecord, type SwarmState, toSwarmState } from "../swarm-state.ts";
-import { listLastingMounts, mountsOf, sourceOf } from "./mounted-data.ts";
+import { isOnHost, listLastingMounts, mountsOf, sourceOf } from "./mounted-data.ts";
 import type { Proposal } from "./proposal.ts";
 import { isKnownUnused } from "./unused-data.ts";
 
@@ -47,7 +47,7 @@ export function listOwned(proposal: Proposal, service: Service): readonly OwnedD
       const binding = bindings.find(({ source }) => source === mount.source);
       const isKnown = binding?.location ?? binding?.directory ?? binding?.place;
       const mayHaveFiles = isGone
-        ? hasLeftFiles(state, spec, mount, spec.global ? 0 : slot)
+        ? !isOnHost(mount) || hasLeftFiles(state, spec, mount, spec.global ? 0 : slot)
         : binding === undefined || isKnown || mounted.has(mount.source);
       const isEmpty = binding !== undefined && isKnownUnused(binding, proposal.facts);
       return mayHaveFiles && (isRunning || !isEmpty) ? { mount, slot, binding, isEmpty } : [];

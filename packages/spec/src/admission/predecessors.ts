@@ -8,7 +8,7 @@ import { parseJson } from "../records/json-fields.ts";
 import { stackOf } from "../stack/labels.ts";
 import { cacheByIdentity, findResources, groupByEach } from "../swarm-state.ts";
 import { toMs } from "../text/time.ts";
-import { isOnHost, listLastingMounts, mountsOf } from "./mounted-data.ts";
+import { isOnHost, listLastingMounts, mountsOf, storageOf } from "./mounted-data.ts";
 import type { Proposal, ProposedService } from "./proposal.ts";
 import { comparedServicesMax } from "./volume-rules.ts";
 
@@ -17,25 +17,38 @@ export function listPredecessors(change: ProposedService, proposal: Proposal): r
 }
 
 const cacheByChange = cacheByIdentity((proposal: Proposal) =>
-  cacheByIdentity((change: ProposedService): readonly Service[] => {
-    const replaced = listReplaced(change.after, proposal);
-    if (replaced.length > 0) return replaced;
-    const namesake = findNamesake(change.after, proposal);
-    const renamed = listRenamed(change.after, proposal);
-    if (namesake === undefined) return preferSharers(change.after, renamed);
+  cacheByIdentity(({ after }: ProposedService): readonly Service[] => {
+    const replaced = listReplaced(after, proposal);
+    const like = [...replaced, ...listRenamed(after, proposal)];
+    const namesake = findNamesake(after, proposal);
+    // Of several like services, a new one continues that of its name, or else those whose data it mounts.
+    const own = namesake ? [namesake] : like.filter((it) => sharesData(after, it.spec));
+    if (own.length === 0) return like;
     // A service that has been renamed in between has the newer data.
-    const removedAt = toMs(namesake.meta.updatedAt ?? never);
-    const later = renamed.filter(({ meta }) => toMs(meta.createdAt ?? never) > removedAt);
-    return later.length > 0 ? preferSharers(change.after, later) : [namesake];
+    const later = like.filter((it) => own.some((old) => maySucceed(it, old, proposal)));
+    const isSuperseded = (old: Service): boolean =>
+      later.some((it) => createdAt(it) > removedAt(old, proposal));
+    return [...new Set([...replaced, ...later, ...own.filter((it) => !isSuperseded(it))])];
   }),
 );
 
-const never = { seconds: 0, nanos: 0 };
+/** The services of a stack are removed in any order, within this time. */
+const removalMsMax = 60_000;
 
-/** Of several like services, a new one continues those whose data it mounts. */
-function preferSharers(spec: ServiceSpec, services: readonly Service[]): readonly Service[] {
-  const sharers = services.filter((it) => sharesData(spec, it.spec));
-  return sharers.length > 0 ? sharers : services;
+/** A renamed service is created before the old one is removed, which may not happen until the stack is. */
+function maySucceed(service: Service, old: Service, proposal: Proposal): boolean {
+  return (
+    createdAt(service) > createdAt(old) &&
+    removedAt(service, proposal) >= removedAt(old, proposal) - removalMsMax
+  );
+}
+
+export function createdAt({ meta }: Service): number {
+  return meta.createdAt ? toMs(meta.createdAt) : 0;
+}
+
+function removedAt({ id, meta }: Service, { state }: Proposal): number {
+  return meta.updatedAt && !state.get("service", id) ? toMs(meta.updatedAt) : Infinity;
 }
 
 function sharesData(spec: ServiceSpec, other: ServiceSpec): boolean {
@@ -55,7 +68,7 @@ function listTraits(spec: ServiceSpec): readonly string[] {
 }
 
 function listWritten(spec: ServiceSpec): readonly string[] {
-  return mountsOf(spec).flatMap((it) => (!it.readonly && isOnHost(it) ? it.source : []));
+  return mountsOf(spec).flatMap((it) => (!it.readonly && isOnHost(it) ? storageOf(it) : []));
 }
 
 /** A deployment whose files lack a service, and have a new one with its image or with some of its data, has renamed it. */
@@ -98,18 +111,34 @@ function findNamesake(spec: ServiceSpec, proposal: Proposal): Service | undefine
     : undefined;
 }
 
-/** A service may also be removed first, and come back under another name. Two of its stack, program and data must stay. */
-function listRenamed(spec: ServiceSpec, proposal: Proposal): readonly Service[] {
+/** Returns the removed services that have the spec's program or some of its data. */
+function listLike(spec: ServiceSpec, proposal: Proposal): readonly Service[] {
   const { services, state } = proposal;
   const { byTrait } = indexRemoved(findResources(state, unmountedRecords));
-  const stack = stackOf({ spec });
   const isGone = ({ annotations: { name } }: ServiceSpec): boolean =>
     !services.has(name) && state.find("service", { by: "name", name }).length === 0;
-  const isRelated = (old: ServiceSpec): boolean =>
-    (Boolean(stack) && stackOf({ spec: old }) === stack) ||
-    (programOf(old.task) === programOf(spec.task) && sharesData(spec, old));
-  return [...new Set(listTraits(spec).flatMap((it) => byTrait.get(it) ?? []))]
-    .filter((it) => isRelated(it.spec) && isGone(it.spec))
-    .filter((it) => proposal.sees(stackOf(it) || undefined))
+  return [...new Set(listTraits(spec).flatMap((it) => byTrait.get(it) ?? []))].filter(
+    (it) => isGone(it.spec) && proposal.sees(stackOf(it) || undefined),
+  );
+}
+
+function continues(spec: ServiceSpec, old: Service): boolean {
+  return programOf(old.spec.task) === programOf(spec.task) && sharesData(spec, old.spec);
+}
+
+/** A stack has been renamed if one of its new services continues a service of another. */
+const listFormerStacks = cacheByIdentity((proposal: Proposal) =>
+  [...proposal.services.values()]
+    .filter(({ before }) => before === undefined)
+    .flatMap(({ after }) => listLike(after, proposal).filter((it) => continues(after, it)))
+    .map(stackOf),
+);
+
+/** A service may also be removed first, and come back under another name. Two of its stack, program and data must stay. */
+function listRenamed(spec: ServiceSpec, proposal: Proposal): readonly Service[] {
+  const stack = stackOf({ spec });
+  const stacks = stack ? [stack, ...listFormerStacks(proposal)].filter(Boolean) : [];
+  return listLike(spec, proposal)
+    .filter((it) => stacks.includes(stackOf(it)) || continues(spec, it))
     .slice(0, comparedServicesMax);
 }

@@ -1,0 +1,142 @@
+// However a service comes back, and under whichever name, it starts on older data or on none only with consent.
+
+import { expect, test } from "vitest";
+import { AnonymousWorld } from "./anonymous-world.ts";
+
+const box = (...volumes: string[]) => ({ image: "box", volumes });
+const app = (...volumes: string[]) => ({ image: "app", volumes });
+const device = (path: string) => ({ driver_opts: { type: "none", o: "bind", device: path } });
+const deploy = (services: object, rest = "--prune shop", more = {}) => ({
+  line: `stack deploy --yes --resolve-image never ${rest}`,
+  files: {
+    "compose.yaml": JSON.stringify({ services, volumes: { one: {}, two: {}, ...more } }),
+  },
+});
+const remove = (stack = "shop") => ({ line: `stack rm -y ${stack}` });
+const ctl = (line: string) => ({ line });
+
+/** Accepts the risks of all steps but the last, whose result it returns. The replicas write after each step. */
+async function play(steps: readonly { line: string }[], isWritten = true) {
+  const world = new AnonymousWorld();
+  await world.ctl("cluster update --defaults safe");
+  for (const { node } of world.hosts) for (const it of ["/srv/x", "/srv/y"]) node.write(it, {});
+  for (const [index, step] of steps.slice(0, -1).entries()) {
+    const { exitCode, stderr } = await world.run({ ...step, answer: true });
+    expect(exitCode, stderr).toBe(0);
+    await world.wait(3000);
+    for (const { node, source } of isWritten ? [...world.list(), ...world.list("/b")] : [])
+      if (source !== "") node.write(source, { [`row${index}`]: "1" });
+    await world.wait(3000);
+  }
+  return await world.run(steps.at(-1));
+}
+
+const [first, second] = [{ db: box("one:/a") }, { store: box("two:/a") }];
+
+test.each([
+  ["renamed back", "shop_db", [deploy(first), deploy(second), deploy(first)]],
+  ["removed after a rename", "shop_db", [deploy(first), deploy(second), remove(), deploy(first)]],
+  [
+    "removed after a rename without --prune",
+    "shop_db",
+    [deploy(first), deploy(second, "shop"), remove(), deploy(first)],
+  ],
+  [
+    "removed after a rename, with an anonymous volume",
+    "shop_db",
+    [deploy({ db: box("/a") }), deploy({ store: box("/a") }), remove(), deploy({ db: box("/a") })],
+  ],
+  [
+    "given a third name and its first volume",
+    "shop_pg",
+    [deploy(first), deploy(second), remove(), deploy({ pg: box("one:/a") })],
+  ],
+  [
+    "back while a like service leaves",
+    "shop_db",
+    [deploy({ ...first, tool: box() }), deploy({ tool: box() }), deploy({ db: box("two:/a") })],
+  ],
+  [
+    "renamed with a volume that another service reads",
+    "shop_store",
+    [
+      deploy({ ...first, saver: app("one:/c:ro") }),
+      ctl("service rm shop_db"),
+      deploy({ ...second, saver: app("one:/c:ro") }),
+    ],
+  ],
+  [
+    "in a renamed stack that keeps another service's directory",
+    "mall_db",
+    [
+      deploy({ ...first, web: app("/srv/x:/b") }),
+      remove(),
+      deploy({ ...first, web: app("/srv/x:/b") }, "mall"),
+    ],
+  ],
+  [
+    "in a renamed stack that keeps a volume's device",
+    "mall_db",
+    [
+      deploy({ db: box("one:/a", "two:/b") }, "shop", { two: device("/srv/x") }),
+      remove(),
+      deploy({ db: box("one:/a", "two:/b") }, "mall", { two: device("/srv/x") }),
+    ],
+  ],
+  [
+    "given another device",
+    "shop_db",
+    [
+      deploy(first, "shop", { one: device("/srv/x") }),
+      deploy({ db: box("two:/a") }, "shop", { two: device("/srv/y") }),
+    ],
+  ],
+])("a service that is %s needs consent", async (_, service, steps) => {
+  const { exitCode, stderr } = await play(steps);
+  expect(stderr.match(/--accept-risk \S+/g), stderr).toEqual([`--accept-risk drop:${service}:/a`]);
+  expect(exitCode).toBe(1);
+});
+
+test.each([
+  ["its last name", [deploy(first), deploy(second), remove(), deploy(second)]],
+  ["its first name", [deploy(first), deploy({ store: box("one:/a") }), remove(), deploy(first)]],
+  ["another stack, with nothing in common", [deploy(first), remove(), deploy(first, "mall")]],
+])("a service needs no consent to return with %s", async (_, steps) => {
+  const { exitCode, stderr } = await play(steps);
+  expect(exitCode, stderr).toBe(0);
+});
+
+test("the advice asks for the earlier name only after a rename", async () => {
+  const advise = async (services: object) =>
+    (await play([deploy({ db: box("/a") }), deploy(services)])).stderr;
+  expect(await advise({ db: box("/srv/x:/a") })).toContain("first deploy the service with, at");
+  expect(await advise({ pg: box("/a") })).toContain("with its earlier name and, at");
+});
+
+const canary = "--volume one-{{.Task.Slot}}:/a --replicas 2 --update-canary 1";
+
+test.each([
+  ["is replaced", [deploy(first), deploy({ db: box("two:/a") })]],
+  ["is replaced in a rename", [deploy(first), deploy(second)]],
+  [
+    "stays in use during the update",
+    [ctl(`service create --name db ${canary} box`), ctl("service update -d db --mount-rm /a")],
+  ],
+])("a running program's empty volume is data if it %s", async (_, steps) => {
+  expect((await play(steps, false)).stderr).toMatch(/no files yet.*--accept-risk drop:\w+:\/a/s);
+});
+
+const scratch = "--mount-role /a=scratch";
+
+test.each([
+  ["", scratch, 1],
+  [scratch, "", 1],
+  ["", "--protect-data=false", 1],
+  [scratch, scratch, 0],
+])("a writer with '%s' gets a second one with '%s': exit code %i", async (own, other, code) => {
+  const { exitCode, stderr } = await play([
+    ctl(`service create --name db --volume one:/a ${own} box`),
+    ctl(`service create --name web --volume one:/a ${other} app`),
+  ]);
+  expect([exitCode, stderr.includes("share:web:/a")], stderr).toEqual([code, code === 1]);
+});
