@@ -1302,6 +1302,12 @@ export const messages: Readonly<Record<string, string>> = {
 1 worker_join_token bool
 2 manager_join_token bool
 3 manager_unlock_key bool`,
+  LastMounts: `swarmkit.extension.v1.LastMounts
+1 service string
+2 slot uint32
+3 task_id string
+4 created_at double
+5 targets string map`,
   LeaseCopyRequest: `swarmkit.extension.v1.LeaseCopyRequest
 1 lease_id string
 2 name string
@@ -2103,7 +2109,8 @@ export const messages: Readonly<Record<string, string>> = {
 4 stacks string repeated
 5 local_paths bool map
 6 empty string repeated
-10 image_volumes ImageVolumes repeated`,
+10 image_volumes ImageVolumes repeated
+11 last_mounts LastMounts repeated`,
   ReportCopiesResponse: `swarmkit.extension.v1.ReportCopiesResponse
 1 changes MarkerChange repeated
 2 is_incomplete bool

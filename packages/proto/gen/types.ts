@@ -2519,6 +2519,18 @@ export interface KeyRotation extends Message {
   readonly managerUnlockKey: boolean;
 }
 
+/** The data that one task could write to. It shows a restored swarm the changes of mounts that its snapshot lacks. */
+export interface LastMounts extends Message {
+  /** The service's name. */
+  readonly service: string;
+  readonly slot: number;
+  readonly taskId: string;
+  /** When the leader created the task, in Unix milliseconds. */
+  readonly createdAt: number;
+  /** By volume name or host path, the mount's target. */
+  readonly targets: Readonly<Record<string, string>>;
+}
+
 /** The copy to hold. */
 export interface LeaseCopyRequest extends Message {
   /** Chosen by the caller, which makes the request idempotent. Up to 64 letters, digits and dashes. */
@@ -4269,6 +4281,8 @@ export interface ReportCopiesRequest extends Message {
   readonly empty: readonly string[];
   /** The volumes that the images of the node's tasks declare, and that the tasks keep although their specs lack them. */
   readonly imageVolumes: readonly ImageVolumes[];
+  /** The data of the last protected task of each slot that has run on the node. */
+  readonly lastMounts: readonly LastMounts[];
 }
 
 /** The node must report again if there are changes, or if the response is incomplete. */
@@ -5851,6 +5865,7 @@ export interface MessageTypes {
   readonly JudgeLeftoversRequest: JudgeLeftoversRequest;
   readonly JudgeLeftoversResponse: JudgeLeftoversResponse;
   readonly KeyRotation: KeyRotation;
+  readonly LastMounts: LastMounts;
   readonly LeaseCopyRequest: LeaseCopyRequest;
   readonly LeaveRequest: LeaveRequest;
   readonly LeaveResponse: LeaveResponse;

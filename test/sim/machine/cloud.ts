@@ -85,7 +85,15 @@ export class Cloud {
     const marker = { ...blankMarker, dataId: nodeId, generation: 1, state: "current" };
     const copies = this.#check.withData.has(nodeId) ? [{ name: `data-${nodeId}`, marker }] : [];
     return reportCopies(
-      { hostname: nodeId, copies, directories: {}, localPaths: {}, stacks: [], imageVolumes: [] },
+      {
+        hostname: nodeId,
+        copies,
+        directories: {},
+        localPaths: {},
+        stacks: [],
+        imageVolumes: [],
+        lastMounts: [],
+      },
       tx,
       nodeId,
     );

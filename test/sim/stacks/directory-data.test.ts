@@ -67,7 +67,11 @@ test("the files that a restore has replaced are kept from a prune", async () => 
   }));
   const request = { hostname: "node-2", copies, directories: {} };
   const response = hosts.swarm.write((tx) =>
-    reportCopies({ ...request, localPaths: {}, stacks: [], imageVolumes: [] }, tx, "node-2"),
+    reportCopies(
+      { ...request, localPaths: {}, stacks: [], imageVolumes: [], lastMounts: [] },
+      tx,
+      "node-2",
+    ),
   );
   expect(response).toMatchObject({ value: { kept: [names[0]] } });
 });

@@ -21,7 +21,7 @@ async function restoreEarlierSpec() {
   await world.crash();
   const later = await restoreAfterUpdate(world);
   expect(world.read()).toEqual([]);
-  expect(await world.ctl("volume ls --old")).toMatch(/^data .*unmounted/m);
+  expect(await world.ctl("volume ls --old")).not.toMatch(/^data /m);
   expect((await world.run({ line: "task why db" })).stdout).toMatch(/since the snapshot.*--force/s);
   return { earlier, later, world };
 }
@@ -36,6 +36,7 @@ test("a forced update starts it on the earlier data", async () => {
   const { earlier, world } = await restoreEarlierSpec();
   await world.ctl("service update db --force");
   expect(world.read()).toEqual(earlier);
+  expect(await world.ctl("volume ls --old")).toMatch(/^data .*unmounted/m);
 });
 
 test("scaling and other updates do not end the wait", async () => {
@@ -60,4 +61,36 @@ test("a replica that had no mount in the snapshot waits too", async () => {
   await world.ctl("cluster update --defaults safe", "service create --name db box");
   await restoreAfterUpdate(world);
   expect(world.list()).toEqual([]);
+});
+
+test.each([
+  { kind: "a directory", first: "/s/a", second: "/s/b", isKnown: false },
+  { kind: "a known directory", first: "/s/a", second: "/s/b", isKnown: true },
+  { kind: "a known volume", first: "one", second: "two", isKnown: true },
+  { kind: "a volume in place of a directory", first: "/s/a", second: "two", isKnown: false },
+])("a replica waits if it has since written to $kind", async ({ first, isKnown, second }) => {
+  const world = new AnonymousWorld();
+  const mount = (source: string) => `service update db --volume ${source}:/a`;
+  const accept = " --accept-risk drop:db:/a";
+  const initial = isKnown ? second : first;
+  await world.ctl("cluster update --defaults safe");
+  await world.ctl(`service create --name db --volume ${initial}:/a box`);
+  world.write("first");
+  if (isKnown) await world.ctl(mount(first) + accept);
+  world.write("earlier");
+  await world.wait(5000);
+  const snapshot = world.swarm.save();
+  await world.ctl(mount(second) + accept);
+  const later = world.write("later");
+  await world.wait(5000);
+  world.swarm.restore(snapshot);
+  for (const { node } of world.hosts) node.restart();
+  await world.crash();
+  expect(world.read()).toEqual([]);
+  expect(await world.ctl("volume ls --old")).not.toContain(second);
+  const { stdout } = await world.run({ line: "task why db" });
+  expect(stdout).toContain(`waits for volume ${second}`);
+  await world.ctl(mount(second));
+  expect(world.read()).toEqual(later);
+  expect(await world.ctl("volume ls --old")).toContain(first);
 });

@@ -12,7 +12,7 @@ import {
   toHostName,
 } from "../local-data/directories.ts";
 import { addKeptMounts, isKeptMount, keptOriginOf, pathKeyOf } from "../local-data/kept-mounts.ts";
-import { listLaterData } from "../local-data/later-data.ts";
+import { findHostOf, listLaterData } from "../local-data/later-data.ts";
 import { describePath } from "../local-data/left-data.ts";
 import { isLocalVolume, localVolumesOf } from "../local-data/local-volumes.ts";
 import { roleOf } from "../local-data/protection.ts";
@@ -154,7 +154,7 @@ function judgeEmpty(
 function findLaterData(spec: ServiceSpec, state: SwarmState): readonly DataChange[] {
   const { name } = spec.annotations;
   return listLaterData(state, name)
-    .filter((it) => !mountsAt(spec, it.slot, it.name) && currentOf(state, it.name).length > 0)
+    .filter((it) => !mountsAt(spec, it.slot, it.name) && findHostOf(state, it.name))
     .map((it) => ({
       kind: "drop",
       code: "dropped-volume",

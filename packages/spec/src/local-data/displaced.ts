@@ -59,6 +59,10 @@ export function listDisplaced(state: SwarmState): readonly DisplacedCopy[] {
   const findUnmounting = (data: Data, nodeId: string): Resource | undefined => {
     const resource = listUnmountings(state, data.name, nodeId)[0];
     if (resource === undefined) return undefined;
+    // The data for which a restored spec waits is the newest.
+    const { service, staleSpec } = unmountedRecords.read(resource);
+    if (staleSpec !== "" && state.find("service", { by: "name", name: service }).length > 0)
+      return undefined;
     // A paused update leaves the previous version's task running.
     if (usersOf(state, copyOn(state, data, nodeId)).some((it) => it.nodeId === nodeId))
       return undefined;

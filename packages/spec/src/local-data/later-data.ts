@@ -4,11 +4,13 @@
 import type { Resource, Service } from "@swarmkit/proto/types";
 import { hashId } from "../fnv.ts";
 import { cacheByIdentity, findResources, type SwarmState } from "../swarm-state.ts";
+import type { HostName } from "./directories.ts";
+import { listDirectories } from "./directory-locator.ts";
 import { toWrittenMounts } from "./kept-mounts.ts";
 import type { Place } from "./places.ts";
 import { type UnmountedRecord, unmountedRecords } from "./records.ts";
 import { formatDoubt, laterDataDoubt } from "./task-moves.ts";
-import { currentOf } from "./volume-index.ts";
+import { listCopies } from "./volume-index.ts";
 import type { VolumeUser } from "./volume-mounts.ts";
 
 /** Only a forced update or other mounts are a decision about the data. Scaling or a new image is not. */
@@ -32,10 +34,17 @@ export function listLaterData(state: SwarmState, service: string): readonly Unmo
 export function placeLaterData(state: SwarmState, user: VolumeUser): Place | undefined {
   const service = state.get("service", user.serviceId);
   if (service === undefined) return undefined;
-  const [copy] = listLaterData(state, service.spec.annotations.name)
-    .filter(({ slot, staleSpec }) => slot === user.slot && staleSpec === toSpecKey(service))
-    .flatMap(({ name }) => currentOf(state, name).filter(({ onNodes }) => onNodes.length > 0));
-  if (copy === undefined) return undefined;
-  const { hostname, name, nodeId } = copy.record;
-  return { hostname, nodeId, isRequired: true, doubt: formatDoubt(name, laterDataDoubt) };
+  for (const { name, slot, staleSpec } of listLaterData(state, service.spec.annotations.name)) {
+    const isHeld = slot === user.slot && staleSpec === toSpecKey(service);
+    const host = isHeld ? findHostOf(state, name) : undefined;
+    if (host === undefined) continue;
+    const { hostname, nodeId } = host;
+    return { hostname, nodeId, isRequired: true, doubt: formatDoubt(name, laterDataDoubt) };
+  }
+  return undefined;
+}
+
+/** Returns undefined once the volume or the path has been removed. */
+export function findHostOf(state: SwarmState, name: string): HostName | undefined {
+  return listCopies(state, name)[0] ?? listDirectories(state, name)[0];
 }

@@ -2,6 +2,7 @@
 
 import type {
   AnnounceShutdownResponse,
+  LastMounts,
   MarkerChange,
   ReportCopiesRequest,
   ReportCopiesResponse,
@@ -27,7 +28,7 @@ import { type Outcome, refuse, succeed } from "../lib/outcome.ts";
 import { recordReportedPaths } from "../records/directories.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
 import { recordImageVolumes } from "./anonymous-volumes.ts";
-import { noteForgottenCopy } from "./forgotten-copies.ts";
+import { lastMountsMax, noteForgottenCopy, recordLaterData } from "./forgotten-copies.ts";
 import { listKeptVolumes } from "./kept-volumes.ts";
 import { listLeftPaths, recordLeftPaths } from "./left-paths.ts";
 import { canReplace, hasReached } from "./markers.ts";
@@ -41,10 +42,11 @@ const changedCopiesMax = 90;
 const incomplete = { isIncomplete: true, kept: [], released: [], stacks: {}, leftPaths: [] };
 
 export function reportCopies(
-  { copies, directories, empty, imageVolumes, localPaths, hostname, stacks }: ReportCopiesRequest,
+  request: ReportCopiesRequest,
   transaction: WriteTransaction,
   nodeId: string,
 ): Outcome<ReportCopiesResponse> {
+  const { copies, directories, empty, imageVolumes, lastMounts, hostname, stacks } = request;
   const node = transaction.get("node", nodeId);
   if (node === undefined) return refuse("not-found", "node not found");
   const place = { nodeId, hostname, presence: "reported", basedOn: "" } as const;
@@ -62,15 +64,13 @@ export function reportCopies(
     return refuse("invalid-argument", "the report has an invalid directory");
   if (!imageVolumes.every(({ targets }) => areValidImageVolumes(targets)))
     return refuse("invalid-argument", "the report has an invalid volume of an image");
+  if (lastMounts.length > lastMountsMax || !lastMounts.every(areValidMounts))
+    return refuse("invalid-argument", "the report has too many tasks, or an invalid mount");
   if (
     recordImageVolumes(transaction, nodeId, imageVolumes, changedCopiesMax) ||
-    recordReportedPaths(
-      transaction,
-      nodeId,
-      { directories, empty, localPaths },
-      changedCopiesMax,
-    ) ||
-    recordLeftPaths(transaction, node, { directories, localPaths }, changedCopiesMax)
+    recordLaterData(transaction, nodeId, request, changedCopiesMax / 3) ||
+    recordReportedPaths(transaction, nodeId, request, changedCopiesMax) ||
+    recordLeftPaths(transaction, node, request, changedCopiesMax)
   )
     return succeed({ ...incomplete, changes: [] });
   const actual = new Map<string, CopyRecord>(reported.map((copy) => [copy.name, copy]));
@@ -143,6 +143,12 @@ function isValid(copy: CopyRecord): boolean {
   const { name, state, dataId } = copy;
   const isSmall = JSON.stringify(copy).length <= copyCharactersMax;
   return isSmall && isVolumeName(name) && copyStates.includes(state) && dataId !== "";
+}
+
+function areValidMounts({ targets }: LastMounts): boolean {
+  return Object.entries(targets).every((it) =>
+    it.every((text) => text.length <= copyCharactersMax),
+  );
 }
 
 /** `copy` is undefined if the node has no such volume. */

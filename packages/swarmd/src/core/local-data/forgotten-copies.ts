@@ -1,45 +1,110 @@
-// A restored or recovered swarm learns from its nodes of volumes that its services do not mount. They become old copies.
+// A restored or recovered swarm learns from its nodes of data that its services do not mount. A replica waits if its last
+// task has had that data. Any other volume becomes an old copy.
 
-import { listCopies, listMountings, protectsData, toSpecKey } from "@swarmkit/spec/data-model";
+import type { LastMounts, ReportCopiesRequest, Service } from "@swarmkit/proto/types";
+import { listMountings, protectsData, toSpecKey } from "@swarmkit/spec/data-model";
 import { listVersions } from "@swarmkit/spec/in-force";
-import { serviceOfKeptVolume } from "@swarmkit/spec/kept-mounts";
+import {
+  pathKeyOf,
+  serviceOfKeptVolume,
+  toAnonymousMount,
+  withMounts,
+} from "@swarmkit/spec/kept-mounts";
+import { slotOfService } from "@swarmkit/spec/local-data";
 import { unmountedKey, unmountedRecords } from "@swarmkit/spec/local-data-operations";
 import { programOf } from "@swarmkit/spec/pods";
 import type { CopyRecord } from "@swarmkit/spec/records";
 import { stackOf } from "@swarmkit/spec/stack";
 import { fromTimestamp } from "../lib/time.ts";
+import { recordDirectories } from "../records/directories.ts";
 import { findRecord, putRecord } from "../records/records.ts";
-import type { WriteTransaction } from "../store/types.ts";
+import type { ReadView, WriteTransaction } from "../store/types.ts";
+
+/** The number of slots that a node remembers. */
+export const lastMountsMax = 1000;
+
+interface Forgotten {
+  readonly service: Service;
+  readonly slot: number;
+  /** A volume's name, or a host path. */
+  readonly name: string;
+  readonly target: string;
+}
 
 /** `copy` is new to the index. Returns whether a record was written. */
 export function noteForgottenCopy(tx: WriteTransaction, copy: CopyRecord): boolean {
-  const { isUnused, name, nodeId, serviceId, state, usedAt, writer } = copy;
+  const { isUnused, name, serviceId, state, writer } = copy;
   const service = tx.get("service", serviceId);
-  if (service === undefined || state !== "current" || isUnused || !protectsData(tx, service.spec))
-    return false;
-  const { meta, spec } = service;
-  const slot = Number(writer.split(".").at(-1));
-  const key = unmountedKey(name, spec.annotations.name);
-  const isMounted = listVersions(tx, service).some((version) =>
-    listMountings(tx, version, [slot]).some((it) => it.name === name),
-  );
-  if (!spec.replicated || !(slot > 0) || isMounted || findRecord(tx, unmountedRecords, key))
-    return false;
-  // A host that rejoins reports the uses that the index has under its former node ID.
-  const isKnown = listCopies(tx, name).some((it) => it.nodeId !== nodeId && it.usedAt === usedAt);
-  // The node reports an image's volume only for a task that the swarm knows.
-  const isLater =
-    !isKnown &&
-    serviceOfKeptVolume(name) === undefined &&
-    usedAt > (meta.updatedAt ? fromTimestamp(meta.updatedAt) : 0);
-  putRecord(tx, unmountedRecords, key, {
-    name,
-    service: spec.annotations.name,
-    stack: stackOf(service) ?? "",
-    program: programOf(spec.task) ?? "",
-    slot,
-    target: "",
-    staleSpec: isLater ? toSpecKey(service) : "",
-  });
+  if (service === undefined || state !== "current" || isUnused) return false;
+  const data = { service, slot: Number(writer.split(".").at(-1)), name, target: "" };
+  if (!isUnmounted(tx, data) || findRecord(tx, unmountedRecords, toKey(data))) return false;
+  putUnmounted(tx, data, "");
   return true;
+}
+
+/** Notes the data that replicas have had under later specs than the swarm's, up to `countMax` mounts. Returns whether there was any. */
+export function recordLaterData(
+  tx: WriteTransaction,
+  nodeId: string,
+  { copies, empty, lastMounts }: Pick<ReportCopiesRequest, "copies" | "empty" | "lastMounts">,
+  countMax: number,
+): boolean {
+  const mayHaveFiles = ({ name }: Forgotten): boolean =>
+    name.startsWith("/") || (copies.some((it) => it.name === name) && !empty.includes(name));
+  const later = lastMounts
+    .flatMap((it) => listUnknownMounts(tx, it))
+    .filter((it) => isUnmounted(tx, it) && mayHaveFiles(it))
+    .filter((it) => !findRecord(tx, unmountedRecords, toKey(it))?.staleSpec);
+  for (const data of later.slice(0, countMax)) {
+    const { name: source, service, slot, target } = data;
+    putUnmounted(tx, data, toSpecKey(service));
+    if (!source.startsWith("/")) continue;
+    // The slot returns to this node's directory when it gets the mount again.
+    const bind = { ...toAnonymousMount(target), type: "BIND", source } as const;
+    const spec = withMounts(service.spec.task, [bind]);
+    recordDirectories(tx, { ...slotOfService(service, slot), spec }, nodeId);
+  }
+  return later.length > 0;
+}
+
+/** Only a task from the history that the swarm has lost can be newer than its service, and yet have other mounts. */
+function listUnknownMounts(view: ReadView, last: LastMounts): readonly Forgotten[] {
+  const { createdAt, slot, targets, taskId } = last;
+  const [service] = view.find("service", { by: "name", name: last.service });
+  const updatedAt = service?.meta.updatedAt;
+  if (!service || !updatedAt || createdAt <= fromTimestamp(updatedAt)) return [];
+  if (view.get("task", taskId) !== undefined) return [];
+  const mounted = (service.spec.task.container?.mounts ?? [])
+    .filter(({ source }) => source !== "")
+    .map(({ target }) => pathKeyOf(target));
+  return (
+    Object.entries(targets)
+      // The next task finds a kept volume by itself, unless other data has its path.
+      .filter(([name, target]) => !serviceOfKeptVolume(name) || mounted.includes(pathKeyOf(target)))
+      .map(([name, target]) => ({ service, slot, name, target }))
+  );
+}
+
+function isUnmounted(view: ReadView, { name, service, slot }: Forgotten): boolean {
+  if (!service.spec.replicated || !(slot > 0) || !protectsData(view, service.spec)) return false;
+  return !listVersions(view, service).some((version) =>
+    listMountings(view, version, [slot]).some((it) => it.name === name),
+  );
+}
+
+function toKey({ name, service }: Forgotten): string {
+  return unmountedKey(name, service.spec.annotations.name);
+}
+
+function putUnmounted(tx: WriteTransaction, data: Forgotten, staleSpec: string): void {
+  const { name, service, slot, target } = data;
+  putRecord(tx, unmountedRecords, toKey(data), {
+    name,
+    service: service.spec.annotations.name,
+    stack: stackOf(service) ?? "",
+    program: programOf(service.spec.task) ?? "",
+    slot,
+    target,
+    staleSpec,
+  });
 }

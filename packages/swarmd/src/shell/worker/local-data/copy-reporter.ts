@@ -15,6 +15,7 @@ import { messageOf } from "../../base/message-of.ts";
 import { waitAtMost } from "../../base/pause.ts";
 import type { NameKeeper, VolumeKeeper } from "../executor/volume-engine.ts";
 import type { DirectoryGuard } from "./directory-guard.ts";
+import type { LastMountsFile } from "./last-mounts.ts";
 import type { VolumeMarkers } from "./volume-markers.ts";
 
 /** Starting a task changes its volumes several times, and one report covers them all. */
@@ -39,6 +40,7 @@ export interface CopyIndex {
 export interface CopyReporterOptions {
   readonly markers: Pick<VolumeMarkers, "list" | "apply">;
   readonly directories: Pick<DirectoryGuard, "describe" | "include">;
+  readonly lastMounts: Pick<LastMountsFile, "list">;
   readonly listImageVolumes: () => readonly ImageVolumes[];
   readonly keeper?: Pick<VolumeKeeper, "update"> | undefined;
   readonly names?: NameKeeper | undefined;
@@ -150,10 +152,12 @@ export class CopyReporter {
       if (all === undefined) return;
       const stacks = names?.stacks ?? [];
       const paths = await directories.describe();
-      const count = all.length + stacks.length + Object.keys(paths.localPaths).length;
+      const lastMounts = await this.#options.lastMounts.list();
+      const dataCount = all.length + lastMounts.length;
+      const count = dataCount + stacks.length + Object.keys(paths.localPaths).length;
       if (count === 0 && this.#reportedCount === 0) return;
       // Most nodes have no volumes, and must not slow down the registrations after a failover.
-      if (all.length === 0 && this.#isRegistering) return this.changed(retryDelayMs);
+      if (dataCount === 0 && this.#isRegistering) return this.changed(retryDelayMs);
       if (index === undefined) throw new Error("the node is not connected to a manager");
       const copies = all
         .toSorted((left, right) => (right.marker?.usedAt ?? 0) - (left.marker?.usedAt ?? 0))
@@ -161,7 +165,7 @@ export class CopyReporter {
       const imageVolumes = this.#options.listImageVolumes();
       const empty = [...paths.empty, ...copies.flatMap((it) => (it.isEmpty ? it.name : []))];
       const request = { ...paths, hostname: hostname(), copies, empty, imageVolumes, stacks };
-      const response = await index.reportCopies(request).catch(unlessOld);
+      const response = await index.reportCopies({ ...request, lastMounts }).catch(unlessOld);
       if (response === undefined) return;
       for (const change of response.changes) await markers.apply(change, signal);
       if (response.changes.length > 0 || response.isIncomplete) continue;

@@ -16,6 +16,7 @@ import { CopyReporter } from "./copy-reporter.ts";
 import { DirectoryGuard } from "./directory-guard.ts";
 import type { Disk } from "./disk.ts";
 import { EmptiedData, type EmptiedDataOptions } from "./emptied-data.ts";
+import { LastMountsFile } from "./last-mounts.ts";
 import { admitLinkedPaths } from "./linked-writers.ts";
 import { LocalVolumes } from "./local-volumes.ts";
 import { sweepAfterWithdrawal, sweepStaging } from "./staging-sweeper.ts";
@@ -61,9 +62,11 @@ export function createNodeVolumes(options: NodeVolumesOptions): NodeVolumes {
   const { markers } = volumes;
   const directories = new DirectoryGuard({ ...options, changed: () => reporter.changed() });
   const anonymous = new AnonymousVolumes(volumes, options);
+  const lastMounts = new LastMountsFile(volumes, options.log);
   const reporter: CopyReporter = new CopyReporter({
     ...options,
     listImageVolumes: () => anonymous.listUnknown(),
+    lastMounts,
     markers,
     directories,
   });
@@ -73,7 +76,7 @@ export function createNodeVolumes(options: NodeVolumesOptions): NodeVolumes {
       checkFilled: (name) => anonymous.checkFilled(name),
     }),
     reporter,
-    guard: createGuard({ volumes, directories, anonymous, reporter }, options),
+    guard: createGuard({ volumes, directories, anonymous, lastMounts, reporter }, options),
     changed: (name) => {
       if (name === undefined || isTrackedVolume(name)) reporter.changed();
     },
@@ -84,11 +87,12 @@ interface Parts {
   readonly volumes: LocalVolumes;
   readonly directories: DirectoryGuard;
   readonly anonymous: AnonymousVolumes;
+  readonly lastMounts: LastMountsFile;
   readonly reporter: CopyReporter;
 }
 
 function createGuard(parts: Parts, options: NodeVolumesOptions): VolumeGuard {
-  const { anonymous, directories, reporter, volumes } = parts;
+  const { anonymous, directories, lastMounts, reporter, volumes } = parts;
   const { clock, signal } = options;
   const { markers } = volumes;
   const emptied = new EmptiedData(parts, options);
@@ -138,9 +142,10 @@ function createGuard(parts: Parts, options: NodeVolumesOptions): VolumeGuard {
     watch: (task, exit) => {
       void directories.watch(task, exit);
       const watching = { clock, changed: () => lookAgain(task) };
-      void anonymous
-        .watch(task)
-        .then(() => markers.watch(anonymous.withKept(task), exit, watching));
+      void anonymous.watch(task).then(() => {
+        void lastMounts.note(anonymous.withKept(task));
+        return markers.watch(anonymous.withKept(task), exit, watching);
+      });
     },
     stopped: lookAgain,
     release: (taskId) => anonymous.release(taskId),

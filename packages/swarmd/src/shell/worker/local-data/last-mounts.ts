@@ -1,0 +1,80 @@
+// Remembers the data of each slot's last task, which managers that are restored from a snapshot may not know. The file is
+// beside the volumes, so that it outlives the task's container and the node's state directory.
+
+import { join } from "node:path";
+import type { LastMounts, Task } from "@swarmkit/proto/types";
+import { listData } from "@swarmkit/spec/data-model";
+import { hostPathOf } from "@swarmkit/spec/directories";
+import { slotKey } from "@swarmkit/spec/local-data";
+import { isScratch, readKeepLabel } from "../../../core/container/keep-volumes.ts";
+import { isEqual } from "../../../core/lib/equal.ts";
+import { fromTimestamp } from "../../../core/lib/time.ts";
+import { lastMountsMax } from "../../../core/local-data/forgotten-copies.ts";
+import { parseObject } from "../../base/json-fields.ts";
+import type { Logger } from "../../base/log.ts";
+import { messageOf } from "../../base/message-of.ts";
+import { Semaphore } from "../../base/semaphore.ts";
+import type { LocalVolumes } from "./local-volumes.ts";
+
+/** No volume's name starts with a dot, and the engine ignores files. */
+const fileName = ".swarmkit-last-mounts.json";
+
+export class LastMountsFile {
+  readonly #volumes: LocalVolumes;
+  readonly #log: Logger;
+  readonly #lock = new Semaphore(1);
+  /** By slot. Undefined until the file has been read. */
+  #slots: Readonly<Record<string, LastMounts>> | undefined;
+
+  constructor(volumes: LocalVolumes, log: Logger) {
+    this.#volumes = volumes;
+    this.#log = log;
+  }
+
+  async list(): Promise<readonly LastMounts[]> {
+    return Object.values(await this.#load());
+  }
+
+  /** `task` is running, and has its kept mounts. Never rejects. */
+  async note(task: Task): Promise<void> {
+    const { id: taskId, jobIteration, meta, serviceAnnotations, slot } = task;
+    if (readKeepLabel(task) === undefined || slot === 0 || jobIteration !== undefined) return;
+    const createdAt = meta.createdAt ? fromTimestamp(meta.createdAt) : 0;
+    const service = serviceAnnotations.name;
+    await this.#lock
+      .run(() => this.#store({ service, slot, taskId, createdAt, targets: listTargets(task) }))
+      .catch((error: unknown) =>
+        this.#log.warn("cannot note a task's mounts", { taskId, error: messageOf(error) }),
+      );
+  }
+
+  async #store(mounts: LastMounts): Promise<void> {
+    const key = slotKey(mounts.service, mounts.slot);
+    const { [key]: old, ...others } = await this.#load();
+    const own = Object.keys(mounts.targets).length > 0 ? mounts : undefined;
+    if (isEqual(own, old)) return;
+    const entries = Object.entries({ ...others, ...(own && { [key]: own }) });
+    this.#slots = Object.fromEntries(entries.slice(-lastMountsMax));
+    await this.#volumes.disk.writeFile(await this.#locate(), JSON.stringify(this.#slots));
+  }
+
+  async #load(): Promise<Readonly<Record<string, LastMounts>>> {
+    if (this.#slots !== undefined) return this.#slots;
+    const bytes = await this.#volumes.disk.readFileIfAny(await this.#locate());
+    this.#slots ??= (parseObject(Buffer.from(bytes ?? [])) ?? {}) as Record<string, LastMounts>;
+    return this.#slots;
+  }
+
+  async #locate(): Promise<string> {
+    return join(await this.#volumes.locateRoot(), fileName);
+  }
+}
+
+function listTargets(task: Task): LastMounts["targets"] {
+  const mounts = (task.spec.container?.mounts ?? []).filter((it) => !isScratch(task, it));
+  const entries = listData(task).flatMap(({ isWritable, name, source }) => {
+    const mount = mounts.find((it) => it.source === source || hostPathOf(it) === name);
+    return mount && isWritable ? [[name, mount.target] as const] : [];
+  });
+  return Object.fromEntries(entries);
+}
