@@ -9,6 +9,8 @@ import type { LocalNode } from "../../scripts/lib/swarm/local-node.ts";
 
 const victims = ["the leader", "the node", "MinIO"] as const;
 const slowLink = "root tbf rate 8mbit burst 64kb latency 100ms".split(" ");
+/** Passes 1 MiB and then almost nothing. With what its sockets buffer, MinIO cannot send the payload, however late it is killed. */
+const stalledLink = "root tbf rate 32kbit burst 1mb limit 1mb".split(" ");
 
 const isPossible = hasBackupLabFor("interrupted backups");
 let lab: BackupLab;
@@ -78,9 +80,14 @@ describe.runIf(isPossible)("a service's data", () => {
     const saved = await readPayload();
     await ctl("backup run db");
     const current = writePayload();
-    await lab.hosts.runOutside("tc", "qdisc", "add", "dev", "eth0", ...slowLink);
+    await lab.hosts.runOutside("tc", "qdisc", "add", "dev", "eth0", ...stalledLink);
     const restore = lab.hosts.local.ctlOn(follower, "backup", "restore", "db");
-    await untilSent(() => lab.hosts.runOutside("tc", "-s", "qdisc", "show", "dev", "eth0"));
+    const readStatistics = () => lab.hosts.runOutside("tc", "-s", "qdisc", "show", "dev", "eth0");
+    await lab.hosts.until(
+      "the transfer to begin",
+      readStatistics,
+      /Sent ([5-9]\d{5}|\d{7,}) bytes/,
+    );
     const undo = await kill(victim, leader);
     await lab.hosts.runOutside("tc", "qdisc", "del", "dev", "eth0", "root");
     const { status, stderr } = await restore;
