@@ -19,7 +19,7 @@ import { EmptiedData, type EmptiedDataOptions } from "./emptied-data.ts";
 import { LastMountsFile } from "./last-mounts.ts";
 import { admitLinkedPaths } from "./linked-writers.ts";
 import { LocalVolumes } from "./local-volumes.ts";
-import { sweepAfterWithdrawal, sweepStaging } from "./staging-sweeper.ts";
+import { MoveVolumes, sweepStaging } from "./staging-sweeper.ts";
 import { takeOverVolumes } from "./take-over.ts";
 import { volumeTarget } from "./volume-connection.ts";
 import { isTrackedVolume } from "./volume-markers.ts";
@@ -93,7 +93,7 @@ interface Parts {
 
 function createGuard(parts: Parts, options: NodeVolumesOptions): VolumeGuard {
   const { anonymous, directories, lastMounts, reporter, volumes } = parts;
-  const { clock, signal } = options;
+  const { clock } = options;
   const { markers } = volumes;
   const emptied = new EmptiedData(parts, options);
   const lookAgain = (task: Task): void => {
@@ -101,32 +101,22 @@ function createGuard(parts: Parts, options: NodeVolumesOptions): VolumeGuard {
     void emptied.note(kept);
     if (writesLocalData(kept.spec)) reporter.changed();
   };
-  /** The held tasks for which the engine has created volumes, until they start. */
-  const unstarted = new Set<string>();
+  const moves = new MoveVolumes(markers, options);
   return {
     redirect: (task) => anonymous.redirect(task),
     prepare: (task, callSignal, create, remove) =>
       markers.prepare(task, callSignal, async (missing) => {
         await directories.admit(task);
         await emptied.admit(task);
-        if (missing.length === 0 || !isHeld(task)) return create();
-        unstarted.add(task.id);
-        const cleanUp = async (): Promise<void> => {
-          // The container of a task that has started has its logs.
-          if (unstarted.has(task.id)) await remove(signal);
-          for (const name of missing) await markers.removeIfEmpty(name, signal);
-        };
         // The engine finishes `create` even if it is canceled, so the sweep begins first.
-        void sweepAfterWithdrawal(task.id, missing, cleanUp, options).finally(() =>
-          unstarted.delete(task.id),
-        );
+        if (isHeld(task)) void moves.sweep(task, missing, remove);
         return create();
       }),
     // The engine's mount event then triggers the report.
     start: async (task, callSignal) => {
       await directories.admit(task);
       await admitLinkedPaths(options, task, callSignal);
-      unstarted.delete(task.id);
+      moves.started(task.id);
       const kept = await anonymous.admit(task, callSignal);
       await emptied.admit(kept);
       await takeOverVolumes(volumes, kept, callSignal);
