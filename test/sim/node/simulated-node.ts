@@ -71,6 +71,8 @@ export class SimulatedNode implements MemoryHost {
   readonly after: After = {};
   /** Called when a client removes a volume through the engine's API. */
   onRemove: (name: string, files: Files) => void = () => undefined;
+  /** Called before each change that swarmd makes to the disk or the engine. */
+  beforeChange: () => void = () => undefined;
   /** The volumes that the keeper protects from a prune. */
   readonly kept = new Set<string>();
   /** Those that it protects during an operation. */
@@ -323,6 +325,7 @@ export class SimulatedNode implements MemoryHost {
       keeper: createKeeper(this.kept, this.guarded),
       tasks: () => [...(this.#agent?.tasks.values() ?? [])].map(({ task }) => task),
       beforeChange: () => {
+        this.beforeChange();
         if (--this.#changesUntilCrash === 0) this.restart();
       },
     });

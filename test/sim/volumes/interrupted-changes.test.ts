@@ -131,3 +131,71 @@ test("the switch names a service that would not start again in its replaced dire
   await world.crash();
   expect(world.read()).toEqual([{ row: "new" }]);
 });
+
+/** `docker system prune --all --volumes`, after the host's tasks have stopped. */
+function pruneHost(world: AnonymousWorld, name: string): void {
+  const { agent, node } = present(
+    world.hosts.find((it) => it.name === name),
+    name,
+  );
+  agent.loseAll();
+  node.prune();
+}
+
+test("a prune at any step of the copy into a named volume loses no files", async () => {
+  for (let step = 1, count = step; count >= step; step += 1) {
+    const world = new AnonymousWorld();
+    await world.ctl(safe, "service create --name db store-a");
+    const files = world.write("row");
+    await world.wait(3000);
+    const { host, node } = present(world.list()[0], "db");
+    count = 0;
+    node.beforeChange = () => ++count === step && pruneHost(world, host);
+    await world.ctl("service update -d db --volume data:/a");
+    await world.wait(30_000);
+    expect(world.read(), `step ${step}`).toEqual(files);
+    count += 1;
+  }
+});
+
+test("a prune spares the files of a task that has run since before the switch", async () => {
+  const world = new AnonymousWorld();
+  await world.ctl("service create --name db store-a");
+  const files = world.write("row");
+  const { host } = present(world.list()[0], "db");
+  await world.ctl(safe);
+  pruneHost(world, host);
+  await world.wait(30_000);
+  expect(world.read()).toEqual(files);
+});
+
+test("a replica does not start empty if the files of its earlier task have been deleted", async () => {
+  const world = new AnonymousWorld();
+  await world.ctl("service create --name db store-a");
+  world.write("row");
+  const { node, source } = present(world.list()[0], "db");
+  await world.ctl(safe);
+  node.remove(source);
+  await world.crash();
+  expect(world.read()).toEqual([]);
+});
+
+test("moves that fail in quick succession leave no empty volumes", async () => {
+  const world = new AnonymousWorld();
+  await world.ctl(safe, "service create --name db store-a");
+  world.write("row");
+  const { host, node } = present(world.list()[0], "db");
+  const target = present(
+    world.hosts.find(({ name }) => name !== host),
+    "target",
+  );
+  const second = Promise.withResolvers<void>();
+  node.before.send = () => Promise.reject(new Error("canceled"));
+  await world.ctl(`service move -d db.1 ${target.name}`);
+  node.before.send = () => second.promise;
+  await world.ctl(`service move -d db.1 ${target.name}`);
+  await world.wait(20_000);
+  second.reject(new Error("canceled"));
+  await world.wait(30_000);
+  expect(target.node.listVolumes()).toEqual([]);
+});

@@ -40,7 +40,7 @@ import { ExecutorError } from "../executor/port.ts";
 import type { VolumeEngine } from "../executor/volume-engine.ts";
 import type { Disk } from "./disk.ts";
 import { type LocalVolumes, taskVolumeName } from "./local-volumes.ts";
-import { hasFiles } from "./marker-file.ts";
+import { hasFiles, markerPath } from "./marker-file.ts";
 import { admitNewVolumes, type Declarations } from "./new-volumes.ts";
 import { setAside } from "./old-copies.ts";
 import { replaceFiles } from "./take-over.ts";
@@ -335,6 +335,9 @@ export class AnonymousVolumes {
   ): Promise<void> {
     const { clock, disk, signal } = this.#options;
     const { source: name } = mount;
+    await this.#volumes.provide(name, signal);
+    // No container has the kept volume, and a prune removes the task's container as soon as that has stopped.
+    await this.#volumes.keeper?.update([name, volume], []);
     const directory = await this.#volumes.provide(name, signal);
     if (!pledges.has(name)) {
       await this.#volumes.checkUnused(name, "any", signal);
@@ -367,8 +370,12 @@ export class AnonymousVolumes {
     const hasArrived =
       (await hasFiles(disk, directory)) &&
       !(await disk.readFileIfAny(join(directory, placeholder)));
-    if (!hasArrived && (await engine.findVolume(volume, signal)) !== undefined)
+    const isLost = !hasArrived && (await engine.findVolume(volume, signal)) === undefined;
+    // Without its marker, the empty volume does not pass for the replica's data.
+    if (isLost) await disk.removeFileIfAny(markerPath(directory));
+    else if (!hasArrived)
       await replaceFiles(disk, directory, await this.#volumes.locate(volume, signal));
+    await this.#volumes.keeper?.update([], [volume]);
     await disk.removeFileIfAny(join(directory, placeholder));
     await disk.removeFileIfAny(pledgePath(directory));
     pledges.delete(name);

@@ -71,6 +71,8 @@ export async function copyFiles(
   signal: AbortSignal,
 ): Promise<void> {
   const { disk } = volumes;
+  // The task's container holds the volume too, but a prune can take both before the leader has learned of the files.
+  await volumes.keeper?.update([to], []);
   await volumes.withStaging(to, async (staging) => {
     const directory = await volumes.locateStaging(staging, signal);
     await disk.copy(from, { directory }, signal);
