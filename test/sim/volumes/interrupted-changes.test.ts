@@ -199,3 +199,29 @@ test("moves that fail in quick succession leave no empty volumes", async () => {
   await world.wait(30_000);
   expect(target.node.listVolumes()).toEqual([]);
 });
+
+test("an adopted stack is removed once its file names the volumes that Compose would lack", async () => {
+  const world = new AnonymousWorld();
+  const stack = "com.docker.stack.namespace=shop";
+  const mount = `type=volume,source=${"ab".repeat(32)},target=/a,volume-label=${stack}`;
+  await world.ctl(safe, `service create --name shop_db --label ${stack} --mount ${mount} both`);
+  await world.deploy({ db: { image: "both" } });
+  const files = [world.write("row"), world.write("row", "/b")];
+  const { exitCode, stderr } = await world.run({ line: "stack rm --yes shop" });
+  expect([exitCode, stderr]).toEqual([1, expect.stringContaining("--accept-risk drop:shop_db:/a")]);
+  const advice = [...stderr.matchAll(/mount '(.*?):(.*?)' .*?name: (.*?)}}'/g)];
+  const db = { image: "both", volumes: advice.map(([, key, path]) => `${key}:${path}`) };
+  const volumes = Object.fromEntries(
+    advice.map(([, key, , name]) => [key, { external: true, name }]),
+  );
+  const file = { "compose.yaml": JSON.stringify({ services: { db }, volumes }) };
+  const deployed = await world.run({
+    line: "stack deploy --resolve-image never shop",
+    files: file,
+  });
+  expect(deployed.exitCode, deployed.stderr).toBe(0);
+  const { node } = present(world.list()[0], "db");
+  expect(await world.ctl("stack rm shop")).not.toContain("Compose");
+  node.prune();
+  expect(advice.map(([, , , name = ""]) => [node.read(name)])).toEqual(files);
+});

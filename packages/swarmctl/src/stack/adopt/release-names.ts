@@ -1,6 +1,7 @@
 // Lets `docker compose up` work as soon as `stack rm` returns. A node that is not asked frees the names by itself, but later.
 
-import { currentOf, listLeftCopies } from "@swarmkit/spec/data-model";
+import { nameRisk } from "@swarmkit/spec/admission";
+import { currentOf, listLeftCopies, protectsData } from "@swarmkit/spec/data-model";
 import { toHostName } from "@swarmkit/spec/directories";
 import { isKeptMount } from "@swarmkit/spec/kept-mounts";
 import { slotOfService, toVolumeMount } from "@swarmkit/spec/local-data";
@@ -18,6 +19,7 @@ import type { CommandContext } from "../../operations/command/context.ts";
 import { readLocalData } from "../../operations/local-data/requests.ts";
 import { hasEngine } from "../../operations/node/engine-nodes.ts";
 import { printFindings } from "../../operations/print-findings.ts";
+import { confirmRisks } from "../../operations/risks.ts";
 import { ofStack, type Present } from "../present.ts";
 import { adviseName } from "./adopted-volumes.ts";
 
@@ -36,7 +38,7 @@ export async function prepareRelease(
     ({ spec }) => spec.task.container?.mounts ?? [],
   );
   if (mounts.every((it) => it.readonly)) return async () => undefined;
-  warnOfAnonymousVolumes(context, stack, before);
+  await checkAnonymousVolumes(context, stack, before);
   const blocked = await warnOfOldCopies(context, stack);
   return () => releaseNames(context, stack, before, blocked);
 }
@@ -61,23 +63,32 @@ async function releaseNames(
   );
 }
 
-/** Compose finds an anonymous volume only through its own container. A stack that has never been a project needs no warning. */
-function warnOfAnonymousVolumes(context: CommandContext, stack: string, present: Present): void {
+/** Compose finds an anonymous volume only through its own container. A stack that has never been a project risks nothing. */
+async function checkAnonymousVolumes(
+  context: CommandContext,
+  stack: string,
+  present: Present,
+): Promise<void> {
   const services = ofStack(present.services, stack);
   if (services.every(({ spec }) => listAdoptedVolumes(spec).length === 0)) return;
-  const volumes = services.flatMap((service) =>
+  const guarded = await readLocalData(context.client, (state) =>
+    services.filter(({ spec }) => protectsData(state, spec)),
+  ).catch(ignoring("UNIMPLEMENTED"));
+  const findings = services.flatMap((service) =>
     listWriters(service.spec)
       .filter(({ mount }) => isAdoptedMount(mount) || isKeptMount(mount))
-      .map(({ mount: { source, target }, name: owner }) => {
+      .map(({ mount: { source, target: path }, name: owner }) => {
         const name = toVolumeMount(source, true, slotOfService(service, 1))?.name ?? source;
-        return { name, path: target, service: owner };
+        const reason = `Compose would start ${owner} with an empty ${path}, because its files are in an anonymous volume`;
+        const remedy = `before you return to Compose, ${adviseName({ name, path, service: owner })}`;
+        if (!guarded?.includes(service)) return { reason, remedy };
+        const deploy = `in its file, in place of any other mount at that path, and run 'swarmctl stack deploy ${stack}'`;
+        return { reason, remedy: `${remedy} ${deploy}`, risk: nameRisk("drop", owner, path) };
       }),
   );
-  const warnings = volumes.map((volume) => ({
-    reason: `Compose would start ${volume.service} with an empty ${volume.path}, because its files are in an anonymous volume`,
-    remedy: `before you return to Compose, ${adviseName(volume)}`,
-  }));
+  const [risks, warnings] = [findings.filter((it) => it.risk), findings.filter((it) => !it.risk)];
   printFindings(context, warnings);
+  await confirmRisks(context, risks, "nothing was removed");
 }
 
 /** Returns the hosts on which Compose would start with an old copy. They keep the names that they have reserved. */
