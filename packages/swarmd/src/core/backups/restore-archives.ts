@@ -52,6 +52,9 @@ export function matchArchives(
     return obstacle(blocked ?? `${what}; mount it again, and repeat the restore`);
   if (blocked !== undefined && !acceptsGaps(restore))
     return obstacle(`${blocked}, or add --force to restore only the other data`);
+  const merged = describeMerged(request, slot, archives, matched);
+  if (merged !== undefined && !acceptsGaps(restore))
+    return obstacle(`${merged}; give each path a mount of its own again, or add --force`);
   // The skipped volume may have been renamed, and its data would then not match the restored volumes.
   const lacking = listExpectedData(view, service, slot).find(
     ({ name }) => !matched.some((it) => it.name === name),
@@ -60,6 +63,21 @@ export function matchArchives(
   return obstacle(
     `${what}, and lacks ${lacking.name}; add --force to restore only the other volumes`,
   );
+}
+
+/** A mount that is now at the paths of two archives can get only one of them. */
+function describeMerged(
+  { view, service }: RestoreRequest,
+  slot: number,
+  archives: readonly BackupFile[],
+  matched: readonly Wanted[],
+): string | undefined {
+  return listReplaceable(view, service, slot).flatMap(({ name, targets }) => {
+    const own = archives.filter(({ target }) => targets.map(toContainerPath).includes(target));
+    const isFilled = matched.some((it) => it.name === name);
+    if (!isFilled || new Set(own.map(({ source }) => source)).size < 2) return [];
+    return `${nameSome(own.map(({ target }) => target))} had separate data, but share ${name} now`;
+  })[0];
 }
 
 /** A service has the volumes of its image only once a node that keeps them has started its task. */

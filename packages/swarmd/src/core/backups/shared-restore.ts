@@ -102,6 +102,7 @@ function listMerges(groups: Sharers): readonly SharingConflict[] {
         // A backup records that replicas share their data only if they share all of it, and it is not a dump.
         isCertain:
           other.fill.isSoleDump === true ||
+          (other.fill.archive?.source ?? other.fill.name) !== other.fill.name ||
           (other.dump === undefined && other.fills.every((it) => merged.includes(it))),
       })),
   );
