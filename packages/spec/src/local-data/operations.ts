@@ -32,6 +32,7 @@ export {
   copyLeaseMs,
   copyLeaseRecords,
   lostSourceErrors,
+  type UnmountedRecord,
   unmountedKey,
   unmountedRecords,
 } from "./records.ts";

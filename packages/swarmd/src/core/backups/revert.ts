@@ -22,7 +22,13 @@ import {
 import { isDataPath, toHostName } from "@swarmkit/spec/directories";
 import { isNodeLost } from "@swarmkit/spec/fitness";
 import { inForce } from "@swarmkit/spec/in-force";
-import { describeHolder, findHolder } from "@swarmkit/spec/local-data-operations";
+import {
+  describeHolder,
+  findHolder,
+  type UnmountedRecord,
+  unmountedKey,
+  unmountedRecords,
+} from "@swarmkit/spec/local-data-operations";
 import { nameSome } from "@swarmkit/spec/parse";
 import { formatRestoreCommand } from "@swarmkit/spec/text";
 import type { ControlContext } from "../control/context.ts";
@@ -148,7 +154,8 @@ function planRevert(
     all.find((it) =>
       findDirectory(view, it.user, revert.name)?.formerHostnames.includes(hostOf(source)),
     ) ??
-    all.find(({ node }) => node.id === source.id);
+    all.find(({ node }) => node.id === source.id) ??
+    all.find((it) => findUnmounted(view, revert.name, it)?.slot === it.user.slot);
   const chosen = own ?? all[0];
   if (chosen === undefined)
     return obstacle(
@@ -169,6 +176,14 @@ function planRevert(
   const fill = { kind, name, source: chosen.source, archive: undefined, users };
   const load = { ...toHost(chosen), fills: [fill], dump: undefined };
   return succeed({ revert, service, source, load, fill });
+}
+
+function findUnmounted(
+  view: ReadView,
+  name: string,
+  { service }: Mounting,
+): UnmountedRecord | undefined {
+  return findRecord(view, unmountedRecords, unmountedKey(name, service.spec.annotations.name));
 }
 
 /** A replica decides where data is, and a job or a global task only follows. */
