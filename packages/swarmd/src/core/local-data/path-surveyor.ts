@@ -120,9 +120,9 @@ export class PathSurveyor implements JobPlanner<SurveyJob, SurveyAnswers> {
 type Answer = "local" | "shared" | "empty";
 
 /** A release that does not tell shares apart counts as having its own files. */
-function classify({ hasFiles, isLocal }: VolumeInspection): Answer {
+function classify({ hasFiles, isBare, isLocal }: VolumeInspection): Answer {
   if (isLocal === false) return "shared";
-  return hasFiles ? "local" : "empty";
+  return hasFiles && !isBare ? "local" : "empty";
 }
 
 function awaitsNode(task: Task): boolean {

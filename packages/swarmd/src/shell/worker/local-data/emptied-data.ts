@@ -18,6 +18,7 @@ import { Semaphore } from "../../base/semaphore.ts";
 import { ExecutorError } from "../executor/port.ts";
 import type { AnonymousVolumes } from "./anonymous-volumes.ts";
 import type { DirectoryGuard } from "./directory-guard.ts";
+import { inspectPath } from "./host-paths.ts";
 import type { LocalVolumes } from "./local-volumes.ts";
 import { hasFiles } from "./marker-file.ts";
 
@@ -125,10 +126,10 @@ export class EmptiedData {
     const [name, notePath] = [hostPathOf(mount), this.#locatePathNote(mount)];
     if (name === "") return await this.#lookAtVolume(task, mount);
     if (notePath === undefined || !directories.localPaths[name]) return undefined;
-    return await hasFiles(volumes.disk, name).then(
-      (hasAny) => ({ name, notePath, isEmpty: !hasAny, version: "", identity: "" }),
-      () => undefined,
-    );
+    const found = await inspectPath(volumes.disk, name).catch(() => undefined);
+    // The engine rejects a missing path, which needs another remedy than an empty one.
+    if (found?.pathType !== "directory") return undefined;
+    return { name, notePath, isEmpty: !found.hasFiles, version: "", identity: "" };
   }
 
   #locatePathNote(mount: Mount): string | undefined {

@@ -55,6 +55,19 @@ export async function inspectPath(disk: Disk, path: string): Promise<VolumeInspe
   };
 }
 
+const bareEntriesMax = 100;
+
+/** Whether the directory has only empty directories, which is what an engine leaves where a container's path was missing. */
+export async function isBareTree(disk: Disk, root: string): Promise<boolean> {
+  const paths = [root];
+  for (const path of paths)
+    for await (const { name } of await disk.opendir(path)) {
+      const isDirectory = (await disk.stat(join(path, name))).isDirectory();
+      if (!isDirectory || paths.push(join(path, name)) > bareEntriesMax) return false;
+    }
+  return true;
+}
+
 /** Returns the real path, which need not exist. `mounted` are the paths that containers can write to. */
 export async function resolvePath(
   disk: Disk,

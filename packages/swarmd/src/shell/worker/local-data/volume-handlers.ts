@@ -15,7 +15,13 @@ import {
 import type { TreeFailure } from "../../../core/model/backup-trees.ts";
 import { activate } from "./activation.ts";
 import type { Bytes, Disk } from "./disk.ts";
-import { identifyDirectory, inspectPath, isLocalPath, locateSubpath } from "./host-paths.ts";
+import {
+  identifyDirectory,
+  inspectPath,
+  isBareTree,
+  isLocalPath,
+  locateSubpath,
+} from "./host-paths.ts";
 import type { LocalVolumes, VolumeRequest } from "./local-volumes.ts";
 import { hasFiles, markerPath } from "./marker-file.ts";
 import { VolumeError } from "./volume-error.ts";
@@ -50,11 +56,12 @@ export const handlers: Handlers = {
       };
       const found = await inspectPath(disk, path);
       const identity = found.pathType === "directory" ? await identifyDirectory(disk, path) : "";
-      const space = {
+      const contents = {
+        isBare: found.pathType === "directory" && (await isBareTree(disk, path).catch(() => false)),
         freeBytes: found.pathType === "directory" ? await findRoom(disk, path) : undefined,
         isReadOnly: await disk.isReadOnly(path),
       };
-      return { ...found, ...size, ...inner, ...space, identity, idShift, isLocal, staleTaskIds };
+      return { ...found, ...size, ...inner, ...contents, identity, idShift, isLocal, staleTaskIds };
     }
     await volumes.reports.report();
     const { marker, directory } = await volumes.markers.find(name, signal);
