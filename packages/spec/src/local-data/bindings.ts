@@ -33,12 +33,13 @@ import {
 } from "./places.ts";
 import {
   declinesStickyVolumes,
+  findLabels,
   isStickyByProtection,
   protectsData,
   protectsPlace,
   roleOf,
 } from "./protection.ts";
-import { findLabels, findRole, listMountsOf } from "./roles.ts";
+import { findRole, listMountsOf } from "./roles.ts";
 import { isSticky } from "./slot-locator.ts";
 import { formatDoubt, splitDataDoubt } from "./task-moves.ts";
 import { findCurrent, listCopies } from "./volume-index.ts";

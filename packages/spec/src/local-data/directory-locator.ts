@@ -26,6 +26,7 @@ import {
   toHostName,
 } from "./directories.ts";
 import { isScratchPath } from "./local-volumes.ts";
+import { findLabels, protectsPlace } from "./protection.ts";
 import type { VolumeUser } from "./volume-mounts.ts";
 
 export type DirectoryUser = VolumeUser & Partial<Pick<Task, "nodeId">>;
@@ -50,12 +51,15 @@ export function findStackHome(state: SwarmState, user: DirectoryUser): StackHome
   return findHomeOf(state, { annotations: findAnnotations(state, user), task: user.spec });
 }
 
-/** Returns the mounts of the host paths that hold data or the project's files. */
+/** Returns the mounts of the host paths that hold data, the project's files, or files that a protected replica reads. */
 export function listDirectoryMounts(state: SwarmState, user: DirectoryUser): readonly Mount[] {
   const mounts = user.spec.container?.mounts.filter((it) => isDataPath(hostPathOf(it))) ?? [];
+  const isRecorded = (read: Mount): boolean =>
+    findStackHome(state, user)?.paths.includes(hostPathOf(read)) ||
+    (user.slot > 0 && protectsPlace(state, findLabels(state, user)));
   return mounts
     .filter((it) => !isScratchPath(hostPathOf(it)) || isProjectPath(state, user, hostPathOf(it)))
-    .filter((it) => !it.readonly || findStackHome(state, user)?.paths.includes(hostPathOf(it)));
+    .filter((it) => !it.readonly || isRecorded(it));
 }
 
 export function isProjectPath(state: SwarmState, user: DirectoryUser, path: string): boolean {
@@ -166,17 +170,22 @@ export function findDirectoryNode(state: SwarmState, user: DirectoryUser): Node 
   return state.get("node", locateDirectories(state, user)?.nodeId ?? "");
 }
 
-/** Whether a node has reported that the path is on its own disk. */
+/** Whether the node's host has reported that the path is on its own disk, even before it rejoined. */
 export function isOnDiskOf(state: SwarmState, path: string, nodeId: string): boolean {
-  return listOwnDisks(findResources(state, directoryRecords, toPathPrefix(path))).has(nodeId);
+  const { byHostname, byNodeId } = groupLocal(
+    findResources(state, directoryRecords, toPathPrefix(path)),
+  );
+  if (byNodeId.has(nodeId)) return true;
+  const namesakes = byHostname.get(state.get("node", nodeId)?.description?.hostname ?? "") ?? [];
+  return namesakes.some((it) => findNodeOf(state, it)?.id === nodeId);
 }
 
-const listOwnDisks = cacheByIdentity(
-  (resources: readonly Resource[]) =>
-    new Set(
-      resources
-        .map(directoryRecords.read)
-        .filter((it) => isOnOwnDisk(it) || it.localOn === it.hostname)
-        .map(({ nodeId }) => nodeId),
-    ),
-);
+const groupLocal = cacheByIdentity((resources: readonly Resource[]) => {
+  const local = resources
+    .map(directoryRecords.read)
+    .filter((it) => isOnOwnDisk(it) || it.localOn === it.hostname);
+  return {
+    byHostname: Map.groupBy(local, ({ hostname }) => hostname),
+    byNodeId: Map.groupBy(local, ({ nodeId }) => nodeId),
+  };
+});

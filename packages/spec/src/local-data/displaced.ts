@@ -1,6 +1,7 @@
 // Lists the old copies of the whole swarm, and finds the mount that has taken the place of each.
 
 import type { Resource, Service } from "@swarmkit/proto/types";
+import { meetsConstraints } from "../constraint.ts";
 import { isWanted } from "../liveness.ts";
 import { programOf } from "../pods/writers.ts";
 import { isOneOff } from "../records/one-offs.ts";
@@ -106,15 +107,17 @@ function listUnmountings(state: SwarmState, name: string, nodeId: string): reado
   return own.length > 0 ? own : all;
 }
 
-/** A slot that has no node yet may come to any copy. No record says where a reader's path is, so it counts as local. */
+/** A slot that has no node yet may come to any copy. A reader's path counts as local until its node says otherwise. */
 function mayUse(state: SwarmState, mounting: Mounting, data: Data, nodeId: string): boolean {
   if (!mountsData(mounting, data)) return false;
   const { user } = mounting;
   if (user.slot === 0) return true;
   const { serviceId, slot } = user;
-  const own =
-    findDataNode(state, user)?.nodeId ??
-    state.find("task", { by: "slot", serviceId, slot }).find(isWanted)?.nodeId;
+  const running = state.find("task", { by: "slot", serviceId, slot }).find(isWanted)?.nodeId;
+  const dataNodeId = findDataNode(state, user)?.nodeId;
+  const dataNode = state.get("node", dataNodeId ?? "");
+  const isExcluded = dataNode !== undefined && !meetsConstraints(user.spec, dataNode);
+  const own = (isExcluded && running) || (dataNodeId ?? running);
   if (!own) return true;
   const copy = copyOn(state, data, nodeId);
   if (!mounting.isWritable) return own === nodeId || copy.site === sharedSite;

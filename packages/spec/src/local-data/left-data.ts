@@ -19,9 +19,8 @@ import {
   readOnlyVolumesOf,
 } from "./local-volumes.ts";
 import type { MoveGroup } from "./move-group.ts";
-import { protectsPlace } from "./protection.ts";
+import { findLabels, protectsPlace } from "./protection.ts";
 import { slotKey } from "./records.ts";
-import { findLabels } from "./roles.ts";
 import { findCopy, listCopies, meantBy } from "./volume-index.ts";
 import { listVolumeMounts, slotOfService, type VolumeUser } from "./volume-mounts.ts";
 

@@ -72,9 +72,9 @@ export {
   toSurveyKey,
 } from "./path-surveys.ts";
 export { describeDoubt, type Place } from "./places.ts";
-export { protectsData, protectsPlace, roleOf } from "./protection.ts";
+export { findLabels, protectsData, protectsPlace, roleOf } from "./protection.ts";
 export { formatRemovedService } from "./removed-services.ts";
-export { findLabels, findRole } from "./roles.ts";
+export { findRole } from "./roles.ts";
 export { listSeparateWriters, type SeparateWriter } from "./separate-writers.ts";
 export {
   findSlotNodeId,

@@ -29,8 +29,7 @@ import {
   listDirectories,
 } from "./directory-locator.ts";
 import { listPathPeers } from "./path-peers.ts";
-import { protectsPlace } from "./protection.ts";
-import { findLabels } from "./roles.ts";
+import { findLabels, protectsPlace } from "./protection.ts";
 import {
   formatDoubt,
   hasStarted,

@@ -7,7 +7,16 @@ import { type MountRole, mountRolesPolicy, normalizeTarget } from "../policies/d
 import { protectDataRow, readSetting } from "../policies/defaults.ts";
 import { type Labeled, readPolicy } from "../policies/policy.ts";
 import { stickyVolumesPolicy } from "../policies/service-policies.ts";
+import { ownerIdOf } from "../releases/runs.ts";
 import { findCluster, type SwarmState } from "../swarm-state.ts";
+import type { VolumeUser } from "./volume-mounts.ts";
+
+/** Returns the labels that apply to the user's data. A task's copy is never updated, and a run stands for its owner. */
+export function findLabels(state: SwarmState, user: VolumeUser): Labeled {
+  const own = { annotations: user.serviceAnnotations };
+  const serviceId = ownerIdOf(own) ?? ("status" in user ? user.serviceId : "");
+  return state.get("service", serviceId)?.spec ?? own;
+}
 
 /** Pass the service's current spec: a task's copy of the labels is not updated. */
 export function protectsData(state: SwarmState, spec: Labeled): boolean {

@@ -2,21 +2,12 @@
 
 import type { Mount } from "@swarmkit/proto/types";
 import type { MountRole } from "../policies/data-policies.ts";
-import type { Labeled } from "../policies/policy.ts";
-import { ownerIdOf } from "../releases/runs.ts";
 import type { SwarmState } from "../swarm-state.ts";
 import type { MountedData } from "./data.ts";
 import { isProjectPath } from "./directory-locator.ts";
 import { isScratchPath, isSystemPath } from "./local-volumes.ts";
-import { roleOf } from "./protection.ts";
+import { findLabels, roleOf } from "./protection.ts";
 import type { VolumeUser } from "./volume-mounts.ts";
-
-/** Returns the labels that apply to the user's data. A task's copy is never updated, and a run stands for its owner. */
-export function findLabels(state: SwarmState, user: VolumeUser): Labeled {
-  const own = { annotations: user.serviceAnnotations };
-  const serviceId = ownerIdOf(own) ?? ("status" in user ? user.serviceId : "");
-  return state.get("service", serviceId)?.spec ?? own;
-}
 
 export function listMountsOf(
   { spec }: VolumeUser,

@@ -232,7 +232,7 @@ function describeMove(
     [...hosts, ...(isAdded ? [old.hostname] : [])].filter((it) => it !== hostname);
   return {
     ...unknownDirectory,
-    formerHostnames: leave(old.formerHostnames, isOnOwnDisk(old)),
+    formerHostnames: leave(old.formerHostnames, old.isWritable && isOnOwnDisk(old)),
     unusedOn: leave(old.unusedOn ?? [], old.isWritable && old.isUnused === true),
   };
 }

@@ -103,7 +103,7 @@ function compareMounts(store: Batch, before: Service, after: Service | undefined
     );
     const key = unmountedKey(name, service);
     const isOwn = isWritable || (after === undefined && findRecord(store, unmountedRecords, key));
-    if (!isOwn || isScratch || mounted.has(name) || !hasCopies(store, name)) continue;
+    if (!isOwn || isScratch || mounted.has(name)) continue;
     const record = { name, ...owner, slot: user.slot, target, staleSpec: "" };
     store.update((tx) => putRecord(tx, unmountedRecords, key, record));
   }
