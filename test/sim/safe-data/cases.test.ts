@@ -9,6 +9,46 @@ test.each([
     { reverted: 0, accepted: 2 },
   ],
   [
+    "a reader does not take another host's empty directories for its files",
+    "files h1 /srv/files; file accept db /a=/srv/files/sub:ro mode=global; file accept web /b=/srv/files:ro; safe; power-off h1; wait 45",
+    { started: 6 },
+  ],
+  [
+    "a reader that was moved without its data starts again on the target",
+    "files h3 /srv/files/sub; file accept db /a=/srv/files/sub image=store; safe; file accept db /a=own; file yes db /c=/srv/files/sub:ro; ctl yes service move shop_db.1 h3 --no-copy",
+    { reverted: 1 },
+  ],
+  [
+    "a reader that its constraints keep away does not hide an old copy",
+    "safe; file accept db /a=./data host=h2; flags accept solo /a=./data roles=/a=shared host=h3; flags no solo /b=spare:ro; file accept db /b=spare; flags yes db rollback",
+    { accepted: 1 },
+  ],
+  [
+    "an old copy returns to the service that has had it",
+    "file accept db /a=own image=store host=h2; file yes web /a=/srv/files/sub; safe; file accept web host=h3; docker db /c=spare; new-leader; file accept web /a=spare; docker db rollback",
+    { reverted: 1 },
+  ],
+  [
+    "two replicas' dumps do not go onto one share without --force",
+    "safe; file accept db /a=anonymous /b=anonymous method=dump replicas=2; backup db; flags accept db /a=/mnt/share/files; restore yes db first",
+    { saved: 1, restored: 0 },
+  ],
+  [
+    "two paths' archives do not go into one volume without --force",
+    "safe; file accept db /a=/srv/photos /b=own method=dump; backup db; flags accept db /a=own; restore yes db last",
+    { saved: 1, restored: 0 },
+  ],
+  [
+    "the advice for a directory that a restore has displaced starts the replica",
+    "safe; file accept db /a=/srv/files/sub /b=own method=dump; backup db; file accept db /a=/srv/files; restore accept db first; file yes db rollback",
+    { restored: 1 },
+  ],
+  [
+    "a rejoined host's directory is an old copy although another host has a reader",
+    "safe; file accept db /b=./media; flags accept solo /a=./media:ro host=h2; file accept db /b=anonymous; wait 6; rejoin h1",
+    { accepted: 1 },
+  ],
+  [
     "an old copy returns to the replica that runs, and not to an idle slot",
     "file accept db /a=anonymous; flags yes db replicas=2; safe; file accept db /b=own; file accept db /b=part; wait 6",
     { reverted: 1 },
@@ -80,7 +120,7 @@ test.each([
   ],
   [
     "a writer inside a directory does not outweigh another host's files in it",
-    "safe; files h3 /srv/files; flags accept solo /c=/srv/files/sub host=h1; file accept web /a=/srv/files",
+    "safe; files h3 /srv/files; flags accept solo /a=/srv/files/sub host=h1; file accept web /a=/srv/files",
     { started: 1 },
   ],
   [
@@ -126,7 +166,7 @@ test.each([
   [
     "data that was last only read becomes an old copy",
     "safe; file accept db /a=/srv/files; file accept db /a=/srv/files:ro; file accept db /a=own",
-    { accepted: 0 },
+    { accepted: 1 },
   ],
   [
     "a second writer of a share needs consent on any host",

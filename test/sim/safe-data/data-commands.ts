@@ -100,6 +100,7 @@ export class DataCommands {
         .map(({ replica }) => replica)
         .sort()[0];
       if (isForced && first !== saved.replica) return false;
+      if (isForced && own.filter((it) => it.location === location).length > 1) return false;
       if (world.roleOf(service, saved.path) === "scratch") return false;
       // An archive for which the service has no mount stays in the backup, and the command must say so.
       if (location === undefined && (own.length === 0 || reply.text.includes("was skipped")))
@@ -180,7 +181,12 @@ export class DataCommands {
     const lastPath = this.#world.lastPaths.get(`${service} ${displaced.source}`) ?? displaced.path;
     const to = lastPath === displaced.path ? "" : ` --to ${location}`;
     const line = `volume revert ${Name} --node ${Node}${to}`;
-    const { exitCode, stdout } = await this.#user.run(line, "accept");
+    const first = await this.#user.run(line, "accept");
+    // Nothing records which mount has replaced scratch space.
+    const asksForTarget = first.text.includes("with --to") && replicas.wasScratch(displaced);
+    const { exitCode, stdout } = asksForTarget
+      ? await this.#user.run(`${line} --to ${location}`, "accept")
+      : first;
     if (exitCode !== 0) throw new Violation("undo", `${describe(displaced)} cannot be put back`);
     replicas.giveUp((it) => overlaps(it.location, stdout.trim()) || isThere(it));
     await this.#awaitTasks();

@@ -10,6 +10,7 @@ export class HostDisks implements Disks {
   readonly hosts: readonly string[];
   readonly placeOf = placeOf;
   readonly #nodes: ReadonlyMap<string, SimulatedNode>;
+  readonly #written = new Set<string>();
   #writeCount = 0;
 
   constructor(nodes: readonly SimulatedNode[]) {
@@ -23,8 +24,14 @@ export class HostDisks implements Disks {
 
   write(host: string, source: string): string {
     const write = this.create();
+    this.#written.add(`${host} ${source}`);
     this.#nodes.get(host)?.write(source, { [write]: write });
     return write;
+  }
+
+  /** Whether all writes have disappeared from the volume or path. */
+  isEmptied(host: string, source: string): boolean {
+    return this.#written.has(`${host} ${source}`) && this.read(host, source).length === 0;
   }
 
   /** Returns a write that is on no disk yet. */

@@ -72,6 +72,7 @@ export class ReplicaOracle {
   readonly displaced: Sight[] = [];
   readonly #disks: Disks;
   readonly #roleOf: RoleOf;
+  readonly #exists: (service: string) => boolean;
   readonly #running = new Set<Container>();
   /** By `REPLICA:PATH`. */
   readonly #sights = new Map<string, Sight>();
@@ -85,12 +86,15 @@ export class ReplicaOracle {
   readonly #visited = new Set<string>();
   /** `REPLICA:PATH` for each reader of a directory that may join a writer on another host. */
   readonly #followers = new Set<string>();
+  /** `REPLICA:PATH` for each mount that has ever been marked as scratch. */
+  readonly #formerScratch = new Set<string>();
   readonly #doubts: Doubt[] = [];
   /** The writes that were made while the last change was under way. */
   #concurrent: readonly string[] = [];
   #isProtecting = false;
 
-  constructor(disks: Disks, roleOf: RoleOf) {
+  constructor(disks: Disks, roleOf: RoleOf, exists: (service: string) => boolean) {
+    this.#exists = exists;
     this.#disks = disks;
     this.#roleOf = roleOf;
   }
@@ -216,9 +220,12 @@ export class ReplicaOracle {
     for (const key of this.#consents) if (key.startsWith(`${replica}:`)) this.#consents.delete(key);
   }
 
-  /** Once all replicas have settled, only the further writers that exist remain accepted. */
+  /** Once all replicas have settled, only the further writers that exist remain accepted, and those of removed services. */
   settleWriters(): void {
-    for (const key of this.#consents) if (!/^\S+\.\d+:/.test(key)) this.#consents.delete(key);
+    const services = new Set([...this.#running].map(({ service }) => service));
+    const isRemoved = (key: string) => key.includes(" ") && !services.has(key.split(" ")[0] ?? "");
+    for (const key of this.#consents)
+      if (!/^\S+\.\d+:/.test(key) && !isRemoved(key)) this.#consents.delete(key);
     for (const container of this.#running)
       for (const mount of container.mounts)
         if (this.#listOtherWriters(container, mount).length > 0)
@@ -254,6 +261,10 @@ export class ReplicaOracle {
     return this.#kept.has(write);
   }
 
+  wasScratch(sight: Sight): boolean {
+    return this.#formerScratch.has(keyOf(sight));
+  }
+
   #isUnforeseen({ displaced, isRemounted }: Doubt): boolean {
     return (
       isRemounted === true &&
@@ -286,6 +297,7 @@ export class ReplicaOracle {
       if (this.#roleOf(owner.service, mount.path) === "scratch") {
         this.#sights.delete(keyOf(sight));
         this.#consents.add(`${keyOf(sight)} scratch`);
+        this.#formerScratch.add(keyOf(sight));
         for (const write of writes) this.#kept.delete(write);
         continue;
       }
@@ -306,7 +318,8 @@ export class ReplicaOracle {
   }
 
   #isWritten({ isWritable, source }: Mounted): boolean {
-    return isWritable || this.sights.some((it) => it.isWritable && overlaps(it.source, source));
+    const writers = this.sights.filter((it) => it.isWritable && this.#exists(it.service));
+    return isWritable || writers.some((it) => overlaps(it.source, source));
   }
 
   #compare(before: Sight, after: Sight | undefined): void {
@@ -345,6 +358,11 @@ export class ReplicaOracle {
     // A slot may return to its separate copy, also under a new name, and any host's files will do if no replica writes to them.
     const isOwn = this.#visited.has(`${replica.slice(-1)} ${host} ${source}`);
     if (seen.length > 0 && (isOwn || !this.#isWritten(mount))) return;
+    // So may one whose copy is still empty, if its other data is on this host.
+    const isStaying = this.sights.some(
+      (it) => it.replica === replica && it.host === host && it.isWritable && it.writes.length > 0,
+    );
+    if (isOwn && isStaying) return;
     if (expected.length === 0 || isHeir || expected.some((write) => seen.includes(write))) return;
     const whose = used.length > 0 ? "its other users have" : "another host has";
     const message = `${replica}:${path} starts on ${host} without the files that ${whose} in ${source}`;

@@ -47,7 +47,11 @@ const reviewedMethods = [
 
 export class ReplicaWorld extends VolumeWorld implements RepositoryWorld {
   readonly disks = new HostDisks(this.hosts.map(({ node }) => node));
-  readonly replicas = new ReplicaOracle(this.disks, (service, path) => this.roleOf(service, path));
+  readonly replicas = new ReplicaOracle(
+    this.disks,
+    (service, path) => this.roleOf(service, path),
+    (service) => this.findService(service) !== undefined,
+  );
   readonly repository: RepositoryHost;
   /** Every archive that the repository has received. */
   readonly archives: { readonly service: string; readonly data: string }[] = [];

@@ -64,6 +64,7 @@ export class Scenario {
       if (world.view.get("node", agent.nodeId)?.spec.availability !== "ACTIVE")
         await this.do(`ctl script node activate ${name}`);
     for (const service of world.services) await this.#declareVolume(service);
+    for (const service of world.services) await this.#acceptEmptied(service);
     const findStuck = () =>
       world.services.find(
         (it) => !this.#isRunning(it) && this.#hasOneHost(it) && !this.#hasSplitSlot(it),
@@ -85,6 +86,20 @@ export class Scenario {
     if (!isRejected || this.#isRunning(service)) return;
     const line = toCommand(spec.annotations.name, { [imageVolume]: "anonymous" }, spec);
     await this.#user.run(line, "accept");
+  }
+
+  /** A restore of a directory displaces those inside it, and a replica that mounts one later waits for the user. */
+  async #acceptEmptied(service: Service): Promise<void> {
+    const { disks, replicas, view } = this.world;
+    for (const { nodeId, status } of view.find("task", { by: "service", serviceId: service.id })) {
+      const [, path = ""] = /^bind source path [^:]*: (\S+)/.exec(status.err) ?? [];
+      const { name: host = "", node } = this.world.hostOf(nodeId) ?? {};
+      if (this.#isRunning(service) || !disks.isEmptied(host, path)) continue;
+      replicas.giveUp((it) => it.source === path);
+      node?.write(path, { ".gitkeep": "none" });
+      await this.#user.run(`volume choose ${path} --node ${host} --force`, "accept");
+      return;
+    }
   }
 
   readonly #steps: Readonly<Record<string, (words: readonly string[]) => unknown>> = {

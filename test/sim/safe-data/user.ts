@@ -140,11 +140,19 @@ export class User {
   /** The user accepts only the risks that the text names. */
   #accept(text: string): void {
     for (const [, kind, service = "", path = ""] of text.matchAll(/\b(\w+):(\w+):(\/\w+)/g)) {
-      if (kind === "share") this.#world.replicas.acceptWriters(service, path);
+      if (kind === "share") this.#acceptWriters(service, path);
       // A split leaves the first replica its files.
       else this.#world.replicas.acceptLoss(service, path, kind === "split" ? 2 : 1);
       this.counts.accepted += 1;
     }
+  }
+
+  /** The consent is for the data, which may move to another path before its writers have started. */
+  #acceptWriters(service: string, path: string): void {
+    const { replicas } = this.#world;
+    replicas.acceptWriters(service, path);
+    for (const mount of this.#world.listMounts(service))
+      if (mount.path === path) replicas.acceptWriters(service, ` ${mount.source}`);
   }
 
   #noteRefusal(before: string, what: string): void {
