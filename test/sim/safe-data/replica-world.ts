@@ -3,6 +3,7 @@
 import type { CheckChangesRequest, Service, Task } from "../../../packages/proto/gen/types.ts";
 import {
   type AdmittedRpc,
+  listNewPaths,
   listUnusedData,
   readIntent,
   toAdmittedChange,
@@ -17,7 +18,10 @@ import type {
   EngineCall,
   EngineReply,
 } from "../../../packages/swarmd/src/shell/manager/api/engine-api.ts";
-import { requestReports } from "../../../packages/swarmd/src/shell/manager/local-data/request-reports.ts";
+import {
+  inspectPaths,
+  requestReports,
+} from "../../../packages/swarmd/src/shell/manager/local-data/request-reports.ts";
 import { present } from "../engine/present.ts";
 import { Random } from "../engine/random.ts";
 import { LeaderLink } from "../volumes/leader-link.ts";
@@ -233,6 +237,8 @@ export class ReplicaWorld extends VolumeWorld implements RepositoryWorld {
     const clock = { now: () => this.swarm.now, setTimer };
     const callNode = new LeaderLink(this, () => false).connect();
     this.silentNodeIds = await requestReports({ callNode, clock }, unused);
+    const paths = readIntent(request)?.isReviewed ? [] : listNewPaths(this.view, changes);
+    this.pathAnswers = await inspectPaths({ callNode, clock }, paths);
   }
 
   /** Returns the running tasks, unless the service is being updated. */

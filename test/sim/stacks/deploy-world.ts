@@ -10,6 +10,7 @@ import type {
   WatchMessage,
 } from "../../../packages/proto/gen/types.ts";
 import { getCodec } from "../../../packages/proto/src/index.ts";
+import type { PathAnswer } from "../../../packages/spec/src/admission/index.ts";
 import { readIntent, reviewChanges } from "../../../packages/spec/src/admission/index.ts";
 import { ownerIdOf } from "../../../packages/spec/src/releases/index.ts";
 import type {
@@ -108,6 +109,7 @@ export class DeployWorld {
   missing: string[] = [];
   /** The nodes that have not answered the leader before its last review. */
   protected silentNodeIds: readonly string[] = [];
+  protected pathAnswers: readonly PathAnswer[] = [];
   /** Called each time the clock advances. */
   onStep: () => void = () => undefined;
   onCommit: (commit: Commit) => void = () => undefined;
@@ -164,7 +166,8 @@ export class DeployWorld {
   }
 
   get #facts() {
-    return { missingImages: this.missing, silentNodeIds: this.silentNodeIds };
+    const { missing: missingImages, pathAnswers, silentNodeIds } = this;
+    return { missingImages, pathAnswers, silentNodeIds };
   }
 
   advance(spanMs: number): void {

@@ -45,24 +45,6 @@ test.each([
   expect(hosts.listHostsWith(path)).toEqual(["node-3"]);
 });
 
-test("a replica is not stopped for a project's files that its node lacks", async () => {
-  const hosts = await createHosts();
-  const app = user("plain:/data", { placement: { constraints: ["node.hostname==node-3"] } });
-  await hosts.ctl("stack deploy shop", stack({ app }), server);
-  hosts.node("node-3").write("shop_plain", { row: "1" });
-  hosts.node("node-2").write("/srv/shop/conf", { file: "1" });
-  const configured = stack({ app: { image: "app", volumes: ["plain:/data", "./conf:/conf:ro"] } });
-  const files = { "compose.yaml": configured, "conf/file": "1" };
-  await hosts.wait(10_000);
-  const { exitCode, stderr } = await hosts.run({
-    line: "stack deploy shop",
-    files,
-    checkout: server,
-  });
-  expect([exitCode, hosts.runningOn], stderr).toEqual([1, ["node-3"]]);
-  expect(stderr).toMatch(/conf has no files on node-3.*data keeps it there/s);
-});
-
 test("the users of a new path start together, on a node that suits them all", async () => {
   const hosts = await createHosts();
   const constrained = { placement: { constraints: ["node.hostname != node-1"] } };

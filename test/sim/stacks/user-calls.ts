@@ -45,6 +45,7 @@ export async function callAs(
   // No simulated request needs the other parts of a manager.
   const control = new ControlApi({
     store,
+    inspectPaths: async () => [],
     requestReports: async () => [],
     images: { findSignatures: async () => undefined },
     context: () => swarm.controlContext(),

@@ -1,5 +1,6 @@
 // The rules that judge a change, and how their findings reach a client.
 export { formatFinding } from "../text/wire-texts.ts";
+export { listNewPaths, type NewPath } from "./distant-data.ts";
 export {
   admissionFeature,
   readFindings,
@@ -16,6 +17,7 @@ export {
   type AdmittedChange,
   type AdmittedRpc,
   findProposedHome,
+  type PathAnswer,
   toAdmittedChange,
 } from "./proposal.ts";
 export { explainLostImage, restoresPushedImage } from "./release-rules.ts";

@@ -29,6 +29,7 @@ import { stackOf } from "../stack/labels.ts";
 import { findRecord, type SwarmState } from "../swarm-state.ts";
 import { nodeName } from "../text/names.ts";
 import { formatRevertCommand } from "../text/restore-command.ts";
+import { findDistantData } from "./distant-data.ts";
 import {
   explainAnonymousLoss,
   findDiscardedVolumes,
@@ -100,6 +101,7 @@ function compareWith(
     ...losses,
     ...findEmptyReplicas(service, filled, change, proposal.state),
     ...findLeftCopies(change, proposal),
+    ...findDistantData(service, filled, change, proposal),
   ];
   // Docker's users remove a service in order to start afresh.
   return isGone ? found.map((it) => ({ ...it, isOnlyRisk: true })) : found;

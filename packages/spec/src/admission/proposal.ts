@@ -52,6 +52,8 @@ export interface AdmissionFacts {
   readonly missingImages?: readonly string[] | undefined;
   /** The nodes that have not answered when asked whether their unused mounts are still empty. */
   readonly silentNodeIds?: readonly string[] | undefined;
+  /** What the nodes have at the paths that services gain. */
+  readonly pathAnswers?: readonly PathAnswer[] | undefined;
   /** A deployer's stacks. Its findings must not name the services of any other. */
   readonly stacks?: readonly string[] | undefined;
   /** The leader's time. */
@@ -60,6 +62,12 @@ export interface AdmissionFacts {
   readonly skipsWarnings?: boolean;
   /** The effect on tasks, which takes too long to compute for every write. */
   readonly tasks?: readonly PlannedTask[] | undefined;
+}
+
+export interface PathAnswer {
+  readonly path: string;
+  readonly nodeId: string;
+  readonly files: "empty" | "local" | "shared";
 }
 
 export interface ProposedService {

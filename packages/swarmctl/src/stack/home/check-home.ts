@@ -4,7 +4,7 @@ import { posix } from "node:path";
 import type { Node, Task } from "@swarmkit/proto/types";
 import { isWanted } from "@swarmkit/spec";
 import type { Problems } from "@swarmkit/spec/compose";
-import { findOutdatedHosts, protectsData, waitsForNode } from "@swarmkit/spec/data-model";
+import { findOutdatedHosts } from "@swarmkit/spec/data-model";
 import {
   findHost,
   fitsOnOneNode,
@@ -16,7 +16,6 @@ import {
 import { featureTable, isRefused } from "@swarmkit/spec/features";
 import { formatShellLine, nameSome } from "@swarmkit/spec/parse";
 import { findUnawareManagers } from "@swarmkit/spec/policies";
-import { readSwarm } from "../../client/load-state.ts";
 import { nodeName } from "../../format/names.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
 import { inspectPath } from "../../operations/local-data/volume-index.ts";
@@ -185,14 +184,6 @@ async function checkFiles(
   const lacking = others.filter(
     (_, at) => !(answers[at]?.hasFiles ?? (had.length > 0 && !leavesData)),
   );
-  const empty = others.filter((_, at) => answers[at]?.hasFiles === false);
-  const own = await findWaitingNode(context, { mount, path, nodes: empty }, facts);
-  if (own !== undefined)
-    return problems.refuse(mount.place, {
-      what: `${nameMount(mount)} has no files on ${nodeName(own)}`,
-      why: "the service's data keeps it there, so it would stop and wait for them",
-      remedy: `${offerUpload(mount)}copy them: ${formatCopy(mount.path, nodeName(own), path)}`,
-    });
   const [first] = lacking.map(nodeName);
   if (first === undefined) return;
   const isCertain = answers.some((it) => it?.hasFiles === false);
@@ -208,25 +199,6 @@ async function checkFiles(
     why: `the service mounts ${path} there, and the files are on ${leavesData ? nodeName(last) : "this host"}`,
     remedy: `${hint}${offerUpload(mount)}copy them while nothing writes to them: ${copy}${isFatal ? "; --lenient deploys without them" : ""}`,
   });
-}
-
-/** Returns the one of these nodes that a running, protected replica cannot leave, if the mount is new to it. */
-async function findWaitingNode(
-  { client }: CommandContext,
-  { mount: { owner }, nodes, path }: Destination,
-  { present }: HomeFacts,
-): Promise<Node | undefined> {
-  const tasks = present.tasks
-    .filter((it) => it.serviceAnnotations.name === owner.name && it.status.state === "RUNNING")
-    .filter((it) => nodes.some(({ id }) => id === it.nodeId) && !mountsPath(it, path));
-  if (tasks.length === 0) return undefined;
-  const task = await readSwarm(client, (state) =>
-    tasks.find((it) => {
-      const spec = state.get("service", it.serviceId)?.spec;
-      return spec !== undefined && protectsData(state, spec) && waitsForNode(state, it);
-    }),
-  );
-  return nodes.find(({ id }) => id === task?.nodeId);
 }
 
 /** Keeps owners and modes, and refuses a target with files, which would mix with the copied ones. */

@@ -54,7 +54,9 @@ export function admit<Response extends Message>(
   change: AdmittedChange,
   request: Message,
   tx: WriteTransaction,
-  context: Partial<Pick<RequestContext, "missingImages" | "now" | "principal" | "silentNodeIds">>,
+  context: Partial<
+    Pick<RequestContext, "missingImages" | "now" | "pathAnswers" | "principal" | "silentNodeIds">
+  >,
   handle: () => Outcome<Response>,
 ): Outcome<Response> {
   const invalid = checkSpec(change);
@@ -63,6 +65,7 @@ export function admit<Response extends Message>(
     ...factsOf(request, context.principal),
     missingImages: context.missingImages,
     nowMs: context.now,
+    pathAnswers: context.pathAnswers,
     silentNodeIds: context.silentNodeIds,
   };
   // The Docker API's response to a node update has no body, so its own warnings must become events too.

@@ -7,6 +7,7 @@ import type {
   UpdateClusterRequest,
   Version,
 } from "@swarmkit/proto/types";
+import type { PathAnswer } from "@swarmkit/spec/admission";
 import type { IdSource } from "../lib/ids.ts";
 import type { Outcome, Refusal } from "../lib/outcome.ts";
 import type { Millis } from "../lib/time.ts";
@@ -40,6 +41,8 @@ export interface ControlContext {
   readonly missingImages?: readonly string[] | undefined;
   /** The nodes that have not answered when asked whether their unused mounts are still empty. */
   readonly silentNodeIds?: readonly string[] | undefined;
+  /** What the nodes have at the paths that services gain. */
+  readonly pathAnswers?: readonly PathAnswer[] | undefined;
   /** What was prepared for each change of a transaction. */
   readonly steps?: readonly Prepared[] | undefined;
   /**
@@ -76,5 +79,11 @@ export type Need =
 /** The result of the work described by a `Need`. */
 export type Prepared = Pick<
   ControlContext,
-  "preparedRoot" | "driverRefusal" | "signatures" | "missingImages" | "silentNodeIds" | "steps"
+  | "preparedRoot"
+  | "driverRefusal"
+  | "signatures"
+  | "missingImages"
+  | "pathAnswers"
+  | "silentNodeIds"
+  | "steps"
 >;

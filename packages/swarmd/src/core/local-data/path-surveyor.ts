@@ -120,7 +120,7 @@ export class PathSurveyor implements JobPlanner<SurveyJob, SurveyAnswers> {
 type Answer = "local" | "shared" | "empty";
 
 /** A release that does not tell shares apart counts as having its own files. */
-function classify({ hasFiles, isBare, isLocal }: VolumeInspection): Answer {
+export function classify({ hasFiles, isBare, isLocal }: VolumeInspection): Answer {
   if (isLocal === false) return "shared";
   return hasFiles && !isBare ? "local" : "empty";
 }
@@ -129,7 +129,7 @@ function awaitsNode(task: Task): boolean {
   return isWanted(task) && awaitsPaths(task);
 }
 
-function canAnswer(node: Node): boolean {
+export function canAnswer(node: Node): boolean {
   return node.status.state !== "DOWN" && hasFeature(node, "host-paths");
 }
 

@@ -32,8 +32,17 @@ export function assembleServices(options: ManagerOptions, parts: ManagerParts): 
   core.store.onCommit((commit) => counter.observe(commit, core.store.view()));
   const images = new ImageApi(view, mayHaveEngine ? engineSocketOf(flags) : undefined);
   const blobs = new BlobApi({ ...parts.blobs, view });
-  const { exchanges, requestReports } = leaderServices;
-  const control = new ControlApi({ store, roots, secrets, images, blobs, requestReports, context });
+  const { exchanges, inspectPaths, requestReports } = leaderServices;
+  const control = new ControlApi({
+    store,
+    roots,
+    secrets,
+    images,
+    blobs,
+    inspectPaths,
+    requestReports,
+    context,
+  });
   const apis: Apis = {
     ...leaderServices,
     audit: parts.audit,

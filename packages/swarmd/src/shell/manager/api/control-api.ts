@@ -13,7 +13,10 @@ import type {
 import {
   type AdmissionFacts,
   type AdmittedChange,
+  listNewPaths,
   listUnusedData,
+  type NewPath,
+  type PathAnswer,
   readIntent,
   restoresPushedImage,
   reviewInSteps,
@@ -53,6 +56,7 @@ export interface ControlApiOptions {
   readonly blobs: Pick<BlobApi, "findMissingImages">;
   /** Returns the IDs of the nodes that have not reported. */
   requestReports(unused: readonly UnusedData[]): Promise<readonly string[]>;
+  inspectPaths(paths: readonly NewPath[]): Promise<readonly PathAnswer[]>;
   /** Returns the current context. Called for each request. */
   context(): ControlContext;
 }
@@ -182,10 +186,12 @@ export class ControlApi {
     changes: readonly AdmittedChange[],
     given: AdmissionFacts,
   ): Promise<AdmissionFacts> {
-    const { blobs, context, requestReports, store } = this.#options;
+    const { blobs, context, inspectPaths, requestReports, store } = this.#options;
     const unused = given.intent?.isReviewed ? [] : listUnusedData(store.view(), changes);
     const silentNodeIds = unused.length === 0 ? [] : await requestReports(unused);
-    const known = { ...given, nowMs: context().now, silentNodeIds };
+    const paths = given.intent?.isReviewed ? [] : listNewPaths(store.view(), changes);
+    const pathAnswers = paths.length === 0 ? [] : await inspectPaths(paths);
+    const known = { ...given, nowMs: context().now, pathAnswers, silentNodeIds };
     if (!restoresPushedImage(store.view(), changes, known.intent)) return known;
     return { ...known, missingImages: (await blobs.findMissingImages()).digests };
   }
@@ -207,17 +213,19 @@ export class ControlApi {
         const signatures = findNeed(need.change);
         const intent = readIntent(need.change.restoreService ?? {});
         const prepared = signatures && (await this.#prepare(signatures));
-        const { missingImages, silentNodeIds } = await this.factsFor([need.change], { intent });
-        return { ...prepared, missingImages, silentNodeIds };
+        const { missingImages, pathAnswers, silentNodeIds } = await this.factsFor([need.change], {
+          intent,
+        });
+        return { ...prepared, missingImages, pathAnswers, silentNodeIds };
       }
       case "steps": {
         const changes = need.request.changes.slice(0, transactionChangesMax);
         const steps: Prepared[] = [];
         for (const step of changes.map(findNeed)) steps.push(step ? await this.#prepare(step) : {});
-        const { missingImages, silentNodeIds } = await this.factsFor(changes, {
+        const { missingImages, pathAnswers, silentNodeIds } = await this.factsFor(changes, {
           intent: readIntent(need.request),
         });
-        return { steps, missingImages, silentNodeIds };
+        return { steps, missingImages, pathAnswers, silentNodeIds };
       }
       case "driver":
         return { driverRefusal: await secrets.check(need.driver) };

@@ -1,10 +1,12 @@
-// Brings the leader's knowledge of unused mounts up to date before it judges a change.
-import type { UnusedData } from "@swarmkit/spec/admission";
+// Brings the leader's knowledge of unused mounts and new paths up to date before it judges a change.
+import type { NewPath, PathAnswer, UnusedData } from "@swarmkit/spec/admission";
 import type { Millis } from "../../../core/lib/time.ts";
+import { canAnswer, classify } from "../../../core/local-data/path-surveyor.ts";
 import { hostOf } from "../../../core/model/engine-support.ts";
 import type { Clock } from "../../base/clock.ts";
 import { waitAtMost } from "../../base/pause.ts";
 import { type CallNode, NodeVolumes } from "./node-volumes.ts";
+import { inspectOnNodes } from "./survey-paths.ts";
 
 const answerMsMax: Millis = 3000;
 
@@ -25,4 +27,22 @@ export async function requestReports(
   await waitAtMost(clock, answerMsMax, Promise.allSettled(calls));
   over.abort();
   return [...silent];
+}
+
+/** Omits the nodes that have not answered in time. */
+export async function inspectPaths(
+  link: { readonly callNode: CallNode; readonly clock: Clock },
+  paths: readonly NewPath[],
+): Promise<readonly PathAnswer[]> {
+  const { signal } = new AbortController();
+  const surveys = paths.map(async ({ nodes: all, path }) => {
+    const nodes = all.filter(canAnswer);
+    const answers = await inspectOnNodes(link, { name: path, nodes, answerMsMax }, signal);
+    return [...answers].map(([nodeId, it]) => ({
+      path,
+      nodeId,
+      files: classify(it),
+    }));
+  });
+  return (await Promise.all(surveys)).flat();
 }

@@ -1,0 +1,121 @@
+// Finds the new mounts that would stop a replica for good: its data keeps it on one node, and their files are on another.
+
+import type { Mount, Node, Service, ServiceSpec } from "@swarmkit/proto/types";
+import { bindingsOf } from "../local-data/bindings.ts";
+import {
+  fitsOnOneNode,
+  hostPathOf,
+  isDataPath,
+  isOnShare,
+  toHostName,
+} from "../local-data/directories.ts";
+import { isLeftOver, listDirectories } from "../local-data/directory-locator.ts";
+import { protectsPlace } from "../local-data/protection.ts";
+import { slotOfService } from "../local-data/volume-mounts.ts";
+import { nameSome } from "../parse/index.ts";
+import type { SwarmState } from "../swarm-state.ts";
+import {
+  describeSource,
+  listLastingMounts,
+  mountsOf,
+  storageOf,
+  targetOf,
+} from "./mounted-data.ts";
+import type { OwnedData } from "./owned-data.ts";
+import { listPredecessors } from "./predecessors.ts";
+import { type AdmittedChange, Proposal, type ProposedService } from "./proposal.ts";
+import type { DataChange } from "./risks.ts";
+
+export interface NewPath {
+  readonly path: string;
+  readonly nodes: readonly Node[];
+}
+
+/** Returns the paths that services with data gain. The leader asks the nodes about them before it judges the change. */
+export function listNewPaths(
+  state: SwarmState,
+  changes: readonly AdmittedChange[],
+): readonly NewPath[] {
+  const proposal = new Proposal(state, changes, {});
+  return [...proposal.services.values()].flatMap((change) => {
+    const { after, before } = change;
+    const paths = (before ? [before] : listPredecessors(change, proposal))
+      .filter(({ spec }) => listLastingMounts(state, spec).length > 0)
+      .flatMap(({ spec }) => listNewMounts(state, spec, after).map(hostPathOf))
+      .filter(isDataPath);
+    const nodes = paths.length > 0 ? [...proposal.eligibleNodes(after)] : [];
+    return nodes.length > 1 ? [...new Set(paths)].map((path) => ({ path, nodes })) : [];
+  });
+}
+
+function listNewMounts(state: SwarmState, old: ServiceSpec, spec: ServiceSpec): readonly Mount[] {
+  if (!spec.replicated?.replicas || !protectsPlace(state, spec)) return [];
+  const known = mountsOf(old).map(storageOf);
+  return mountsOf(spec).filter((it) => it.source !== "" && !known.includes(storageOf(it)));
+}
+
+export function findDistantData(
+  service: Service,
+  owned: readonly OwnedData[],
+  { after, name }: ProposedService,
+  proposal: Proposal,
+): readonly DataChange[] {
+  const added = listNewMounts(proposal.state, service.spec, after);
+  const kept = mountsOf(after).map(storageOf);
+  return owned.flatMap(({ binding, mount: own, slot }) => {
+    const node = binding?.place?.isRequired && kept.includes(storageOf(own)) && binding.node;
+    if (!node || isOnShare(binding.directory)) return [];
+    if (!proposal.eligibleNodes(after).has(node)) return [];
+    const { hostname } = toHostName(node);
+    return added.flatMap((mount): DataChange | readonly [] => {
+      const hosts = listOtherHosts({ ...service, spec: after }, { mount, node, slot }, proposal);
+      if (hosts.length === 0) return [];
+      const isPath = hostPathOf(mount) !== "";
+      return {
+        kind: "drop",
+        code: isPath ? "dropped-directory" : "dropped-volume",
+        place: targetOf(mount),
+        reason: `${name}.${slot} would stay stopped: its data keeps it on ${hostname}, but ${describeSource(mount)} has files on ${nameSome(hosts)}`,
+        remedy: `first bring the replica there with 'swarmctl service move'${isPath ? `, or ${mount.readonly ? "copy" : "move"} the files to ${hostname}` : ""}`,
+        isOnlyRisk: true,
+      };
+    });
+  });
+}
+
+/** Returns the other hosts whose files keep the replica from starting on its node. */
+function listOtherHosts(
+  service: Service,
+  { mount, node, slot }: { readonly mount: Mount; readonly node: Node; readonly slot: number },
+  proposal: Proposal,
+): readonly string[] {
+  const { facts, state } = proposal;
+  const binding = bindingsOf(state, slotOfService(service, slot)).findLast(
+    ({ source }) => source === mount.source,
+  );
+  if (binding === undefined || binding.role === "scratch") return [];
+  const path = hostPathOf(mount);
+  if (path === "")
+    return binding.place?.isRequired && binding.node && binding.node.id !== node.id
+      ? [binding.place.hostname]
+      : [];
+  const eligible = [...proposal.eligibleNodes(service.spec)];
+  const answers = facts.pathAnswers?.filter((it) => it.path === path) ?? [];
+  const own = answers.find(({ nodeId }) => nodeId === node.id)?.files;
+  if (own === undefined) return [];
+  // A replica follows the path's writer, even if the path is still empty.
+  const writers = listDirectories(state, path)
+    .filter((it) => it.isWritable && !isOnShare(it) && !isLeftOver(state, it))
+    .filter((it) => it.service !== service.spec.annotations.name);
+  if (writers.some(({ nodeId }) => nodeId === node.id)) return [];
+  // A new writer waits for a choice between separate files.
+  const isChoosy = binding.isWritable && fitsOnOneNode(service.spec);
+  const rivals = answers.filter(
+    ({ files }) =>
+      files !== "empty" && (own === "empty" || (isChoosy && [own, files].includes("local"))),
+  );
+  const ids = new Set([...rivals, ...writers].map(({ nodeId }) => nodeId));
+  return eligible
+    .filter((it) => it !== node && ids.has(it.id))
+    .map((it) => toHostName(it).hostname);
+}

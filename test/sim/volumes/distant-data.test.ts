@@ -1,0 +1,61 @@
+// A replica that its data keeps on one node is not stopped for a new mount whose files are on another.
+
+import { expect, test } from "vitest";
+import { AnonymousWorld } from "./anonymous-world.ts";
+
+const db = (...more: string[]) => ({ db: { image: "box", volumes: ["data:/a", ...more] } });
+
+async function start() {
+  const world = new AnonymousWorld();
+  await world.ctl("cluster update --defaults safe");
+  await world.deploy(db());
+  world.write("row");
+  await world.wait(3000);
+  const [own] = world.list();
+  const other = world.hosts.find(({ name }) => name !== own.host);
+  other.node.write("/srv/conf", { file: "1" });
+  return { other, own, world };
+}
+
+test.each([
+  ["/srv/conf:/b:ro", []],
+  ["/srv/conf:/b", []],
+  ["/srv/conf:/b:ro", ["stack rm -y shop"]],
+])("%s needs consent until the replica's node has the files, after %j", async (mount, lines) => {
+  const { other, own, world } = await start();
+  await world.ctl(...lines);
+  const { taskIds } = world;
+  const { exitCode, stderr } = await world.attempt(db(mount));
+  expect(stderr).toContain(`keeps it on ${own.host}, but /srv/conf has files on ${other.name}`);
+  expect([exitCode, world.taskIds]).toEqual([1, taskIds]);
+  own.node.write("/srv/conf", { file: "1" });
+  if (!mount.endsWith(":ro")) {
+    expect((await world.attempt(db(mount))).stderr).toContain("move the files");
+    other.node.clear("/srv/conf");
+  }
+  await world.deploy(db(mount, "/srv/new:/c"));
+});
+
+test("a project's files need consent too", async () => {
+  const { other, world } = await start();
+  other.node.write("/srv/shop/conf", { file: "1" });
+  const { taskIds } = world;
+  const compose = JSON.stringify({ services: db("./conf:/b:ro"), volumes: { data: {} } });
+  const { exitCode, stderr } = await world.run({
+    line: "stack deploy --resolve-image never shop",
+    files: { "compose.yaml": compose, "conf/file": "1" },
+    checkout: { dir: "/srv/shop", hostname: other.name, addresses: [`10.9.0.${other.name[1]}`] },
+  });
+  expect(stderr).toContain("--accept-risk drop:shop_db:/");
+  expect([exitCode, world.taskIds]).toEqual([1, taskIds]);
+});
+
+test.each(["--bind /srv/conf:/b:ro", "--volume far:/b:ro"])("so does %s", async (flag) => {
+  const { other, world } = await start();
+  const constraint = `--constraint node.hostname==${other.name}`;
+  await world.ctl(`service create --name web ${constraint} --volume far:/a box`);
+  world.write("row");
+  await world.wait(3000);
+  const { stderr } = await world.run({ line: `service update -d shop_db ${flag}` });
+  expect(stderr).toMatch(/would stay stopped.*--accept-risk drop:shop_db:\/b/s);
+});
