@@ -154,6 +154,11 @@ test.each([
     { accepted: 1 },
   ],
   [
+    "a service that waits for its data's node is still that data's writer",
+    "safe; file accept web /a=own; file accept db host=h1; wait 6; flags accept web host=h3; flags script db /a=own",
+    { accepted: 1, refused: 2 },
+  ],
+  [
     "a new writer needs consent while the old one is being updated",
     "safe; file accept db /a=spare; file accept web /a=spare; file yes db rollback; file accept db /a=spare:ro",
     { accepted: 2 },

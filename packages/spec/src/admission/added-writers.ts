@@ -13,6 +13,7 @@ import {
 import { isOnDiskOf, listDirectories } from "../local-data/directory-locator.ts";
 import { isLocalVolume } from "../local-data/local-volumes.ts";
 import { protectsData, roleOf } from "../local-data/protection.ts";
+import { currentOf } from "../local-data/volume-index.ts";
 import { slotTemplate } from "../local-data/volume-mounts.ts";
 import { listSharedWrites } from "../local-data/writers.ts";
 import { isCronJob } from "../policies/cron-policies.ts";
@@ -197,8 +198,23 @@ function listCowriters(
       // A further replica can meet the other service's on a volume of its slot.
       const found = common.find(({ source }) => !overlaps(source, written)) ?? common[0];
       const isApart = found && isPerNode(spec, mount, proposal) && areApart(spec, other, proposal);
-      return found && !isApart ? { spec: other, ...found } : [];
+      const meets = found && (!isApart || isStranded(other, found.source, proposal));
+      return meets ? { spec: other, ...found } : [];
     });
+}
+
+/** A service whose constraints exclude its data's node waits for that data, wherever the constraints would put it. */
+function isStranded(spec: ServiceSpec, source: string, proposal: Proposal): boolean {
+  const { state } = proposal;
+  const { name } = spec.annotations;
+  const nodeIds = [
+    ...listDirectories(state, source).filter((it) => it.service === name),
+    ...currentOf(state, source.split("/")[0] ?? "")
+      .map(({ record }) => record)
+      .filter((it) => state.get("service", it.serviceId)?.spec.annotations.name === name),
+  ].map(({ nodeId }) => nodeId);
+  const eligible = [...proposal.eligibleNodes(spec)];
+  return nodeIds.length > 0 && !eligible.some(({ id }) => nodeIds.includes(id));
 }
 
 function overlaps(source: string, others: readonly string[]): boolean {
