@@ -105,3 +105,12 @@ test("a switch names the services whose image has a VOLUME, and says when it can
   world.isSilent = true;
   expect((await world.run({ line })).stdout).toMatch(/may lack services.*\nMoves /);
 });
+
+test("a restart needs consent if the node cannot keep a protected service's volume", async () => {
+  const world = new World();
+  await world.run({ line: "cluster update --defaults safe" });
+  await world.deploy("", { web: fromImage });
+  const { exitCode, stderr } = await world.run({ line: "service update shop_web --force" });
+  expect(stderr).toContain("--accept-risk drop:shop_web:/state");
+  expect(exitCode).toBe(1);
+});

@@ -22,7 +22,7 @@ async function start() {
   ])
     await run(`service create -d --name ${words} box`);
   const listTasks = () => world.view.find("task", { by: "all" }).map(({ id }) => id);
-  return { listTasks, run };
+  return { listTasks, node: world.view.find("node", { by: "all" }), run };
 }
 
 test("a switch names the affected services, and replaces no task", async () => {
@@ -52,10 +52,10 @@ test("the older setting is reported when safe defaults override it", async () =>
 });
 
 test("up can describe a switch from what a host's commands print", async () => {
-  const { run } = await start();
+  const { node, run } = await start();
   const [cluster] = readObjects((await run("cluster ls --format json")).stdout);
   const service = readObjects((await run("service ls --format json")).stdout);
   const { stdout } = await run("cluster update --defaults safe --dry-run");
   const answers = { isComplete: true, volumes: [] };
-  expect(describeSwitch(toSwarmState({ service }), cluster, "safe", answers)).toBe(stdout);
+  expect(describeSwitch(toSwarmState({ node, service }), cluster, "safe", answers)).toBe(stdout);
 });

@@ -53,3 +53,17 @@ test("a manager is not downgraded to 0.4.0 while a service needs its home", asyn
     { why: expect.stringContaining("does not support stack homes") },
   ]);
 });
+
+test("safe defaults are refused while a worker runs an earlier release, and name a Docker node", async () => {
+  const hosts = new Hosts();
+  hosts.addNode({ id: "old", engineLabels: { "swarmkit.ts.version": "0.5.0" } });
+  hosts.addNode({ id: "docker" });
+  await hosts.wait(10_000);
+  expect(await hosts.ctl("cluster update --defaults safe", "", server, 1)).toContain(
+    "anonymous volumes end with their task: old",
+  );
+  await hosts.ctl("node rm --force old");
+  expect(await hosts.ctl("cluster update --defaults safe")).toMatch(
+    /anonymous volumes still end with their task on .*docker/,
+  );
+});

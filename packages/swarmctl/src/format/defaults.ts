@@ -3,6 +3,7 @@
 import type { Cluster, ClusterSpec, Service } from "@swarmkit/proto/types";
 import {
   bindingsOf,
+  canKeepVolumes,
   isSticky,
   keepsAnonymousVolumes,
   listDirectories,
@@ -27,7 +28,7 @@ import {
 } from "@swarmkit/spec/policies";
 import { ownerIdOf } from "@swarmkit/spec/releases";
 import { type SwarmState, toSwarmState } from "@swarmkit/spec/swarm-state";
-import { serviceName } from "./names.ts";
+import { nameSome, nodeName, serviceName } from "./names.ts";
 import { toPrintable } from "./printable.ts";
 
 /** What the nodes have said about their tasks' anonymous volumes, which include those of images. */
@@ -78,7 +79,7 @@ export function describeSwitch(
     anonymous.length > 0 || (keeping.length > 0 && !isComplete)
       ? "Moves of such a service fail until you restart it with 'swarmctl service update SERVICE --force', which keeps its files.\n"
       : "",
-    ...(defaults === "safe" ? warnOfReplaced(after) : []),
+    ...(defaults === "safe" ? [warnOfNodes(after), ...warnOfReplaced(after)] : []),
     "The switch restarts no task.\n",
   ].join("");
 }
@@ -88,6 +89,14 @@ export function describeOverride(spec: ClusterSpec): string {
   const isOff = showPolicy(defaultStickyVolumesPolicy, spec) === "false";
   if (!isOff || readPolicy(defaultsPolicy, spec) !== "safe") return "";
   return "Warning: the swarm's --sticky-volumes=false has no effect with safe defaults; to let a service start without its data, run 'swarmctl service update SERVICE --sticky-volumes=false'\n";
+}
+
+function warnOfNodes(state: SwarmState): string {
+  const unable = state
+    .find("node", { by: "all" })
+    .filter((it) => it.description && !canKeepVolumes(it));
+  if (unable.length === 0) return "";
+  return `Warning: anonymous volumes still end with their task on ${toPrintable(nameSome(unable.map(nodeName)))}; run a current swarmd as root there, or drain those nodes\n`;
 }
 
 /** Docker's defaults let a task start in any directory that has files. */

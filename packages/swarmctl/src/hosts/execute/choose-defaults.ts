@@ -16,7 +16,6 @@ import { HostError } from "./host-error.ts";
 import type { NetworkPlan } from "./network-checks.ts";
 import { orWarn } from "./release-checks.ts";
 import { checkInterruption } from "./survey-hosts.ts";
-import type { SwarmAccess } from "./swarm-access.ts";
 
 /** Whatever is undefined stays as it is. */
 export interface DefaultsChoice {
@@ -55,7 +54,7 @@ export async function chooseDefaults(
     return given;
   const cluster = await orWarn(context, swarm.loadCluster());
   if (given.defaults !== undefined) {
-    if (cluster !== undefined) await showSwitch(context, swarm, cluster, given.defaults);
+    if (cluster !== undefined) await showSwitch(context, prepared, cluster, given.defaults);
     return given;
   }
   const policies = [defaultsPolicy, defaultStickyVolumesPolicy];
@@ -65,7 +64,7 @@ export async function chooseDefaults(
     return given;
   }
   tell(`With this swarm's defaults, ${risk}.\n`);
-  await showSwitch(context, swarm, cluster, "safe");
+  await showSwitch(context, prepared, cluster, "safe");
   const answer = await confirm("Switch to safe defaults?", true);
   checkInterruption(context);
   return { defaults: answer ? "safe" : "docker" };
@@ -105,12 +104,12 @@ export async function applyDefaults(
 /** Records are left out, because no command on a host lists them. */
 async function showSwitch(
   context: CommandContext,
-  swarm: SwarmAccess,
+  { nodes: node, swarm }: NetworkPlan,
   cluster: Cluster,
   defaults: Defaults,
 ): Promise<void> {
   const service = (await orWarn(context, swarm.loadServices())) ?? [];
-  context.tell(describeSwitch(toSwarmState({ service }), cluster, defaults));
+  context.tell(describeSwitch(toSwarmState({ node, service }), cluster, defaults));
 }
 
 function supportsDefaults(nodes: readonly Node[]): boolean {

@@ -8,6 +8,7 @@ import { pathKeyOf, toWrittenMounts } from "@swarmkit/spec/kept-mounts";
 import { isLocalVolume, slotOfService, toVolumeMount } from "@swarmkit/spec/local-data";
 import { describePath, toWarning } from "@swarmkit/spec/local-data-operations";
 import { splitMark } from "@swarmkit/spec/pods";
+import { isSameVersion } from "@swarmkit/spec/releases";
 import type { SwarmState } from "@swarmkit/spec/swarm-state";
 import { readSwarm } from "../../client/load-state.ts";
 import type { CommandContext } from "../command/context.ts";
@@ -76,15 +77,17 @@ export async function findDiscards(
   return { ...sample, ...found };
 }
 
-/** Returns the risks of mounting a named volume in place of an image's own, which the leader cannot see. */
+/** Returns the risks to an image's own volumes, which the leader cannot see: a node cannot keep one, or a named volume hides it. */
 export async function findHiddenFiles(
   context: CommandContext,
   change: Replacement,
 ): Promise<readonly Risk[]> {
-  const { name } = change.before.annotations;
-  const declared = (change.before.task.container?.mounts ?? []).map(({ target }) =>
-    pathKeyOf(target),
-  );
+  const { after, before } = change;
+  const { name } = before.annotations;
+  const replacesTasks = after !== undefined && !isSameVersion(before.task, after.task);
+  if (replacesTasks && (await hasUnkeptVolumes(context, before)))
+    return (await findDiscards(context, [change], { canCancel: true })).risks;
+  const declared = (before.task.container?.mounts ?? []).map(({ target }) => pathKeyOf(target));
   const names = listNamedMounts(change)
     .map(({ target }) => pathKeyOf(target))
     .filter((target) => !declared.includes(target))
@@ -92,6 +95,11 @@ export async function findHiddenFiles(
   if (names.length === 0) return [];
   const { risks } = await findDiscards(context, [change], { canCancel: true });
   return risks.filter(({ risk = "" }) => names.includes(risk));
+}
+
+async function hasUnkeptVolumes(context: CommandContext, spec: ServiceSpec): Promise<boolean> {
+  if (!(await isProtected(context, spec))) return false;
+  return (await sampleImageVolumes(context, [spec.annotations.name])).volumes.length > 0;
 }
 
 function nameDrop(service: string, target: string): string {

@@ -2,12 +2,16 @@
 
 import type { ClusterSpec, NodeSpec } from "@swarmkit/proto/types";
 import { checkLeaderNeeds } from "@swarmkit/spec/admission";
+import { listFeatures } from "@swarmkit/spec/features";
 import { floatingIpPolicy } from "@swarmkit/spec/floating-ip";
+import { readLabel, reportedLabels } from "@swarmkit/spec/labels";
 import { encryptsNetworks, findEncryptionNeed, knownAddressesOf } from "@swarmkit/spec/overlay";
+import { nameSome } from "@swarmkit/spec/parse";
 import {
   checkClusterPolicies,
   checkNodePolicies,
   clusterPolicies,
+  defaultsPolicy,
   findNewPolicies,
   nodePolicies,
   readPolicy,
@@ -38,7 +42,22 @@ export function checkClusterLabels(
     checkClusterPolicies(spec, before) ??
     checkEncryption(spec, before, view) ??
     checkFloatingIp(spec, before, view) ??
-    checkLeaderNeeds(view, findNewPolicies(clusterPolicies, spec, before))
+    checkLeaderNeeds(view, findNewPolicies(clusterPolicies, spec, before)) ??
+    checkWorkers(spec, before, view)
+  );
+}
+
+/** Refuses safe defaults while a worker's swarmd would discard the volumes that they promise to keep. */
+function checkWorkers(spec: ClusterSpec, before: ClusterSpec, view: ReadView): Refusal | undefined {
+  if (findNewPolicies([defaultsPolicy], spec, before).length === 0) return undefined;
+  const earlier = view
+    .find("node", { by: "all" })
+    .filter((it) => it.role === "WORKER" && !listFeatures(it).includes("safe-defaults"))
+    .filter((it) => readLabel(it.description?.engine?.labels, reportedLabels.version));
+  if (earlier.length === 0) return undefined;
+  return refuse(
+    "failed-precondition",
+    `these workers run an earlier release, on which anonymous volumes end with their task: ${nameSome(earlier.map(hostOf))}; upgrade or remove them first`,
   );
 }
 
