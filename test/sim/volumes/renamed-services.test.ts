@@ -12,6 +12,7 @@ const deploy = (services: object, rest = "--prune shop", more = {}) => ({
     "compose.yaml": JSON.stringify({ services, volumes: { one: {}, two: {}, ...more } }),
   },
 });
+const joined = (service: object) => ({ ...service, network_mode: "service:vpn" });
 const remove = (stack = "shop") => ({ line: `stack rm -y ${stack}` });
 const ctl = (line: string) => ({ line });
 
@@ -84,6 +85,53 @@ test.each([
     ],
   ],
   [
+    "rolled back to its name",
+    "shop_db",
+    [deploy(first), deploy(second), ctl("stack rollback shop")],
+  ],
+  ["renamed with its image and volume", "shop_pg", [deploy(first), deploy({ pg: app("two:/a") })]],
+  [
+    "made a sidecar",
+    "shop_vpn",
+    [deploy({ db: box("/a"), vpn: app() }), deploy({ db: joined(box("/a")), vpn: app() })],
+  ],
+  [
+    "made the sidecar of a new service",
+    "shop_vpn",
+    [
+      deploy({ db: { image: "store-a" } }),
+      deploy({ db: joined({ image: "store-a" }), vpn: app() }),
+    ],
+  ],
+  [
+    "made a sidecar with another volume",
+    "shop_vpn",
+    [deploy({ ...first, vpn: app() }), deploy({ db: joined(box("two:/a")), vpn: app() })],
+  ],
+  [
+    "made a sidecar after its removal",
+    "shop_vpn",
+    [
+      deploy({ db: box("/a"), vpn: app() }),
+      remove(),
+      deploy({ db: joined(box("/a")), vpn: app() }),
+    ],
+  ],
+  [
+    "merged into another one",
+    "shop_web",
+    [deploy({ ...first, web: app() }), deploy({ web: app("two:/a") })],
+  ],
+  [
+    "made the sidecar of a removed service with data",
+    "shop_vpn",
+    [
+      deploy({ db: box("/a"), vpn: app("two:/b") }),
+      remove(),
+      deploy({ db: joined(box("/a")), vpn: app("two:/b") }),
+    ],
+  ],
+  [
     "given another device",
     "shop_db",
     [
@@ -100,6 +148,10 @@ test.each([
 test.each([
   ["its last name", [deploy(first), deploy(second), remove(), deploy(second)]],
   ["its first name", [deploy(first), deploy({ store: box("one:/a") }), remove(), deploy(first)]],
+  [
+    "its volume, as a sidecar",
+    [deploy({ ...first, vpn: app() }), deploy({ db: joined(first.db), vpn: app() })],
+  ],
   ["another stack, with nothing in common", [deploy(first), remove(), deploy(first, "mall")]],
 ])("a service needs no consent to return with %s", async (_, steps) => {
   const { exitCode, stderr } = await play(steps);
@@ -139,4 +191,43 @@ test.each([
     ctl(`service create --name web --volume one:/a ${other} app`),
   ]);
   expect([exitCode, stderr.includes("share:web:/a")], stderr).toEqual([code, code === 1]);
+});
+
+const labels = { "swarmkit.ts.mounts": "/a=shared" };
+const sharing = (more: object) => deploy({ db: { ...first.db, deploy: { labels, ...more } } });
+
+test.each([{ mode: "global" }, { replicas: 2, placement: { max_replicas_per_node: 1 } }])(
+  "replicas that share a volume need consent to part: %j",
+  async (more) => {
+    const { stderr } = await play([sharing({ replicas: 2 }), sharing(more)]);
+    expect(stderr).toContain("--accept-risk split:shop_db:/a");
+  },
+);
+
+test.each([[[]], [[remove()]]])(
+  "two images swap their names only with consent (%#)",
+  async (between) => {
+    const [one, other] = [{ image: "store-a" }, { image: "both" }];
+    const steps = [deploy({ x: one, y: other }), ...between, deploy({ x: other, y: one })];
+    expect((await play(steps)).stderr).toMatch(/--accept-risk drop:shop_x:.* drop:shop_y:\/a/);
+  },
+);
+
+test("a project whose directory is renamed loses its volumes only with consent", async () => {
+  const world = new AnonymousWorld();
+  const deployFrom = (name: string, more = {}) =>
+    world.run({
+      ...deploy({ db: box("one:/a", "./files:/b") }, "", more),
+      checkout: { dir: `/srv/${name}`, hostname: "h1", addresses: ["10.9.0.1"] },
+    });
+  await world.ctl("cluster update --defaults safe");
+  await deployFrom("shop");
+  const files = [world.write("row"), world.write("row", "/b")];
+  await world.wait(3000);
+  await world.ctl("stack rm -y shop");
+  world.hosts[0].node.rename("/srv/shop", "/srv/mall");
+  const { stderr } = await deployFrom("mall");
+  expect(stderr.match(/--accept-risk \S+/g), stderr).toEqual(["--accept-risk drop:mall_db:/a"]);
+  const advised = await deployFrom("mall", { one: { name: "shop_one" } });
+  expect([world.read(), world.read("/b")], advised.stderr).toEqual(files);
 });

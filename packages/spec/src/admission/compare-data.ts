@@ -13,16 +13,13 @@ const compare = cacheByIdentity((proposal: Proposal) =>
   cacheByIdentity((change: ProposedService): readonly (DataChange & Objection)[] => {
     // These release a version that was compared when it was written.
     if (change.action === "resume" || change.action === "promote") return [];
-    const specs = [change.after, change.before?.spec];
-    const mayBeRenamed =
-      change.before === undefined &&
-      (proposal.removedServices.size > 0 || !proposal.facts.skipsWarnings);
-    if (!mayBeRenamed && !specs.some((spec) => spec?.task.container?.mounts.length)) return [];
-    // One change cannot both lift the protection and take the data away.
+    const mayBeRenamed = proposal.removedServices.size > 0 || !proposal.facts.skipsWarnings;
     const former = mayBeRenamed ? listPredecessors(change, proposal).map(({ spec }) => spec) : [];
-    const isProtected = [...specs, ...former].some(
-      (spec) => spec && protectsData(proposal.state, spec),
-    );
+    // One change cannot both lift the protection and take the data away.
+    const specs = [change.after, change.before?.spec, ...former];
+    const mayReturn = mayBeRenamed && change.before === undefined;
+    if (!mayReturn && !specs.some((spec) => spec?.task.container?.mounts.length)) return [];
+    const isProtected = specs.some((spec) => spec && protectsData(proposal.state, spec));
     if (proposal.facts.skipsWarnings && !isProtected) return [];
     return [findLostData, findAddedWriters]
       .flatMap((find) => find(change, proposal))

@@ -22,9 +22,11 @@ import {
   targetOf,
 } from "./mounted-data.ts";
 import type { OwnedData } from "./owned-data.ts";
-import { listPredecessors } from "./predecessors.ts";
+import { listLike, listPredecessors } from "./predecessors.ts";
 import { type AdmittedChange, Proposal, type ProposedService } from "./proposal.ts";
 import type { DataChange } from "./risks.ts";
+
+const askedPathsMax = 200;
 
 export interface NewPath {
   readonly path: string;
@@ -37,15 +39,21 @@ export function listNewPaths(
   changes: readonly AdmittedChange[],
 ): readonly NewPath[] {
   const proposal = new Proposal(state, changes, {});
-  return [...proposal.services.values()].flatMap((change) => {
-    const { after, before } = change;
-    const paths = (before ? [before] : listPredecessors(change, proposal))
-      .filter(({ spec }) => listLastingMounts(state, spec).length > 0)
-      .flatMap(({ spec }) => listNewMounts(state, spec, after).map(hostPathOf))
-      .filter(isDataPath);
-    const nodes = paths.length > 0 ? [...proposal.eligibleNodes(after)] : [];
-    return nodes.length > 1 ? [...new Set(paths)].map((path) => ({ path, nodes })) : [];
-  });
+  return [...proposal.services.values()]
+    .flatMap((change) => {
+      const { after, before } = change;
+      const paths = (
+        before ? [before] : [...listPredecessors(change, proposal), ...listLike(after, proposal)]
+      )
+        .filter(({ spec }) => listLastingMounts(state, spec).length > 0)
+        .flatMap(({ spec }) => listNewMounts(state, spec, after).map(hostPathOf))
+        .filter(isDataPath);
+      return [...new Set(paths)].map((path) => ({
+        path,
+        nodes: [...proposal.eligibleNodes(after)],
+      }));
+    })
+    .slice(0, askedPathsMax);
 }
 
 function listNewMounts(state: SwarmState, old: ServiceSpec, spec: ServiceSpec): readonly Mount[] {

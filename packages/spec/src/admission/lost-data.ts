@@ -53,16 +53,17 @@ import {
 } from "./mounted-data.ts";
 import { isRemoved, listOwned, type OwnedData } from "./owned-data.ts";
 import { findLeftCopies } from "./per-node-data.ts";
-import { createdAt, listPredecessors } from "./predecessors.ts";
+import { createdAt, findMovedPath, listPredecessors } from "./predecessors.ts";
 import type { Proposal, ProposedService } from "./proposal.ts";
 import type { DataChange } from "./risks.ts";
 import { maySplit } from "./unused-data.ts";
 
 export function findLostData(change: ProposedService, proposal: Proposal): readonly DataChange[] {
   const { after, before } = change;
-  const former = before === undefined ? listPredecessors(change, proposal) : [before];
+  const asNew = { ...change, before: undefined };
   return [
-    ...former.flatMap((service) => compareWith(service, change, proposal)),
+    ...(before ? compareWith(before, change, proposal) : []),
+    ...listPredecessors(change, proposal).flatMap((it) => compareWith(it, asNew, proposal)),
     ...(before === undefined ? findLaterData(after, proposal.state) : []),
     ...findDiscardedVolumes(change, proposal),
     ...findEmptyStart(change, proposal.state),
@@ -176,7 +177,10 @@ function findLoss(
   const { mount, slot } = owned;
   const place = targetOf(mount);
   const old = sourceOf(service.spec, mount, slot);
-  const source = findHomeOf(proposal.state, after)?.movedPaths.get(old) ?? old;
+  const source =
+    findHomeOf(proposal.state, after)?.movedPaths.get(old) ??
+    (isRemoved(proposal, service) ? findMovedPath(old, proposal) : undefined) ??
+    old;
   const [member] = splitMark(mount.target);
   // The data of a container that stays must stay with that container.
   const stays = before !== undefined && hasContainer(after, member);
@@ -202,7 +206,8 @@ function findLoss(
     before === undefined && mountsOf(after).some((it) => it.target === mount.target);
   const inherits = (spec: ServiceSpec): boolean => {
     const [stored] = proposal.state.find("service", { by: "name", name: spec.annotations.name });
-    return sees(spec) && !proposal.isOrphan(spec) && !(isReplaced && stored && sees(stored.spec));
+    const keeps = isAnonymous(mount) || (stored !== undefined && sees(stored.spec));
+    return sees(spec) && !proposal.isOrphan(spec) && !(isReplaced && keeps);
   };
   if (!stays && proposal.findSpecs(listSources, storageOf(mount)).some(inherits)) return undefined;
   const who = before ? name : `${name}, which replaces ${service.spec.annotations.name},`;
@@ -368,11 +373,15 @@ function findEmptyReplicas(
   const slotCount = listSlotRecords(state, name).length;
   // A service that is scaled to 0 may have had several replicas.
   if (before.spec.replicated?.replicas === 0 && listSlots(state, before).length > 1) return [];
+  const isSingle = countReplicas(before.spec) <= 1;
   const staysBehind = ({ binding, mount }: OwnedData): boolean => {
     const next = mountsOf(after).find(({ source }) => source === mount.source);
     if (!binding || !next || roleOf(after, next) === "scratch") return false;
     // Replicas that have been scaled away return to their own files.
-    if (isKeptMount(next)) return after.global !== undefined || countReplicas(after) > slotCount;
+    if (isKeptMount(next))
+      return isSingle && (after.global !== undefined || countReplicas(after) > slotCount);
+    // Replicas with separate copies keep them.
+    if (owned.filter((it) => it.mount === mount).length > 1) return false;
     return !binding.isPerSlot && !fitsOnOneNode(after) && !isOnShare(binding.directory);
   };
   return owned
@@ -382,7 +391,7 @@ function findEmptyReplicas(
       kind: "split",
       code: "dropped-volume",
       place,
-      reason: `the new tasks of ${name} would serve requests without the files that its only replica has at ${place}`,
+      reason: `the new tasks of ${name} would serve requests without the files that its ${isSingle ? "only" : "first"} replica has at ${place}`,
       remedy:
         "run one replica, unless each is meant to have files of its own; the first one keeps its files in either case",
       isOnlyRisk: true,

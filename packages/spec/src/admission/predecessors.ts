@@ -1,14 +1,16 @@
-// Finds the earlier services that a new one continues, under the same name or another.
+// Finds the earlier services that a new service or container continues, under the same name or another.
 
 import { getCodec } from "@swarmkit/proto";
-import type { Resource, Service, ServiceSpec } from "@swarmkit/proto/types";
+import type { Resource, Service, ServiceSpec, TaskSpec } from "@swarmkit/proto/types";
+import { listDirectories } from "../local-data/directory-locator.ts";
 import { unmountedRecords } from "../local-data/records.ts";
+import { listContainers } from "../pods/members.ts";
 import { programOf } from "../pods/writers.ts";
 import { parseJson } from "../records/json-fields.ts";
 import { stackOf } from "../stack/labels.ts";
 import { cacheByIdentity, findResources, groupByEach } from "../swarm-state.ts";
 import { toMs } from "../text/time.ts";
-import { isOnHost, listLastingMounts, mountsOf, storageOf } from "./mounted-data.ts";
+import { isOnHost, listLastingMounts, mountsOf, storageOf, targetOf } from "./mounted-data.ts";
 import type { Proposal, ProposedService } from "./proposal.ts";
 import { comparedServicesMax } from "./volume-rules.ts";
 
@@ -17,30 +19,42 @@ export function listPredecessors(change: ProposedService, proposal: Proposal): r
 }
 
 const cacheByChange = cacheByIdentity((proposal: Proposal) =>
-  cacheByIdentity(({ after }: ProposedService): readonly Service[] => {
-    const replaced = listReplaced(after, proposal);
+  cacheByIdentity((change: ProposedService): readonly Service[] => {
+    const { after, before } = change;
+    const replaced = listReplaced(change, proposal);
+    const old = before ?? findNamesake(after, proposal);
+    const gained = omit(listPrograms(after), old ? listPrograms(old.spec) : []);
+    if (before && gained.length === 0) return replaced;
     const like = [...replaced, ...listRenamed(after, proposal)];
-    const namesake = findNamesake(after, proposal);
+    const joined = like.filter((it) => gained.includes(listPrograms(it.spec)[0] ?? ""));
+    if (before) return [...new Set([...replaced, ...joined])];
     // Of several like services, a new one continues that of its name, or else those whose data it mounts.
-    const own = namesake ? [namesake] : like.filter((it) => sharesData(after, it.spec));
+    const own = old ? [old] : like.filter((it) => sharesData(after, it.spec, proposal));
     if (own.length === 0) return like;
-    // A service that has been renamed in between has the newer data.
-    const later = like.filter((it) => own.some((old) => maySucceed(it, old, proposal)));
-    const isSuperseded = (old: Service): boolean =>
-      later.some((it) => createdAt(it) > removedAt(old, proposal));
-    return [...new Set([...replaced, ...later, ...own.filter((it) => !isSuperseded(it))])];
+    // A service that has been renamed in between has the newer data. It is created before the old one is removed.
+    const later = like.filter((it) =>
+      own.some((one) => createdAt(it) > createdAt(one) && outlives(it, one, proposal)),
+    );
+    const isCurrent = (one: Service): boolean =>
+      !later.some((it) => createdAt(it) > removedAt(one, proposal));
+    const isOwnProgram = ({ spec }: Service): boolean =>
+      own.some((one) => programOf(one.spec.task) === programOf(spec.task));
+    const others = joined.filter(
+      (it) => !isOwnProgram(it) && own.some((one) => outlives(it, one, proposal)),
+    );
+    return [...new Set([...replaced, ...later, ...others, ...own.filter(isCurrent)])];
   }),
 );
+
+function omit(all: readonly string[], others: readonly string[]): readonly string[] {
+  return all.filter((it) => !others.includes(it));
+}
 
 /** The services of a stack are removed in any order, within this time. */
 const removalMsMax = 60_000;
 
-/** A renamed service is created before the old one is removed, which may not happen until the stack is. */
-function maySucceed(service: Service, old: Service, proposal: Proposal): boolean {
-  return (
-    createdAt(service) > createdAt(old) &&
-    removedAt(service, proposal) >= removedAt(old, proposal) - removalMsMax
-  );
+function outlives(service: Service, other: Service, proposal: Proposal): boolean {
+  return removedAt(service, proposal) >= removedAt(other, proposal) - removalMsMax;
 }
 
 export function createdAt({ meta }: Service): number {
@@ -51,29 +65,60 @@ function removedAt({ id, meta }: Service, { state }: Proposal): number {
   return meta.updatedAt && !state.get("service", id) ? toMs(meta.updatedAt) : Infinity;
 }
 
-function sharesData(spec: ServiceSpec, other: ServiceSpec): boolean {
+function sharesData(spec: ServiceSpec, other: ServiceSpec, proposal: Proposal): boolean {
   const written = listWritten(spec);
-  return listWritten(other).some((it) => written.includes(it));
+  return listWritten(other).some((it) => written.includes(findMovedPath(it, proposal) ?? it));
 }
 
-const groupLeaving = cacheByIdentity(({ facts, removedServices, state }: Proposal) => {
+/** Returns the new path at which a node has found the very directory that it has had at this one. */
+export function findMovedPath(path: string, { facts, state }: Proposal): string | undefined {
+  return facts.pathAnswers?.find(
+    ({ files, identity, nodeId }) =>
+      files === "local" &&
+      identity &&
+      listDirectories(state, path).some((it) => it.nodeId === nodeId && it.identity === identity),
+  )?.path;
+}
+
+/** A service that changes its image may have given its program to another name. */
+const groupLeaving = cacheByIdentity(({ facts, removedServices, services, state }: Proposal) => {
   const orphans = (facts.intent?.orphans ?? []).flatMap((name) =>
     state.find("service", { by: "name", name }),
   );
-  return groupByEach([...removedServices.values(), ...orphans], ({ spec }) => listTraits(spec));
+  const changed = [...services.values()].flatMap(({ before }) => before ?? []);
+  return groupByEach([...removedServices.values(), ...orphans, ...changed], ({ spec }) => {
+    const after = services.get(spec.annotations.name)?.after;
+    if (after === undefined) return [...listTraits(spec), ...listTargets(spec)];
+    return omit(listPrograms(spec), listPrograms(after));
+  });
 });
 
+function listPrograms({ task }: ServiceSpec): readonly string[] {
+  return listContainers(task).map(({ spec }) => `image ${programOf(spec)}`);
+}
+
+function listTargets(spec: ServiceSpec): readonly string[] {
+  return mountsOf(spec).flatMap((it) => (!it.readonly && isOnHost(it) ? `at ${targetOf(it)}` : []));
+}
+
 function listTraits(spec: ServiceSpec): readonly string[] {
-  return [`image ${programOf(spec.task)}`, ...listWritten(spec)];
+  return [...listPrograms(spec), ...listWritten(spec)];
 }
 
 function listWritten(spec: ServiceSpec): readonly string[] {
   return mountsOf(spec).flatMap((it) => (!it.readonly && isOnHost(it) ? storageOf(it) : []));
 }
 
-/** A deployment whose files lack a service, and have a new one with its image or with some of its data, has renamed it. */
-function listReplaced(spec: ServiceSpec, proposal: Proposal): readonly Service[] {
-  const found = listTraits(spec).flatMap(
+/** A deployment has renamed a service that it lacks, if another one gains its image, its data, or data at the same path. */
+function listReplaced({ after, before }: ProposedService, proposal: Proposal): readonly Service[] {
+  const describe = (spec: ServiceSpec): readonly string[] => [
+    ...listPrograms(spec),
+    ...listTargets(spec),
+  ];
+  const traits = before
+    ? omit(describe(after), describe(before.spec))
+    : [...describe(after), ...listWritten(after)];
+  const found = traits.flatMap(
     (it) => groupLeaving(proposal).get(it)?.slice(0, comparedServicesMax) ?? [],
   );
   return [...new Set(found)];
@@ -112,25 +157,31 @@ function findNamesake(spec: ServiceSpec, proposal: Proposal): Service | undefine
 }
 
 /** Returns the removed services that have the spec's program or some of its data. */
-function listLike(spec: ServiceSpec, proposal: Proposal): readonly Service[] {
+export function listLike(spec: ServiceSpec, proposal: Proposal): readonly Service[] {
   const { services, state } = proposal;
   const { byTrait } = indexRemoved(findResources(state, unmountedRecords));
-  const isGone = ({ annotations: { name } }: ServiceSpec): boolean =>
-    !services.has(name) && state.find("service", { by: "name", name }).length === 0;
+  const returns = (change: ProposedService | undefined, task: TaskSpec): boolean =>
+    change !== undefined && programOf(change.after.task) === programOf(task);
+  const isGone = ({ annotations: { name }, task }: ServiceSpec): boolean =>
+    name !== spec.annotations.name &&
+    !returns(services.get(name), task) &&
+    state.find("service", { by: "name", name }).length === 0;
   return [...new Set(listTraits(spec).flatMap((it) => byTrait.get(it) ?? []))].filter(
     (it) => isGone(it.spec) && proposal.sees(stackOf(it) || undefined),
   );
 }
 
-function continues(spec: ServiceSpec, old: Service): boolean {
-  return programOf(old.spec.task) === programOf(spec.task) && sharesData(spec, old.spec);
+function continues(spec: ServiceSpec, old: Service, proposal: Proposal): boolean {
+  return programOf(old.spec.task) === programOf(spec.task) && sharesData(spec, old.spec, proposal);
 }
 
 /** A stack has been renamed if one of its new services continues a service of another. */
 const listFormerStacks = cacheByIdentity((proposal: Proposal) =>
   [...proposal.services.values()]
     .filter(({ before }) => before === undefined)
-    .flatMap(({ after }) => listLike(after, proposal).filter((it) => continues(after, it)))
+    .flatMap(({ after }) =>
+      listLike(after, proposal).filter((it) => continues(after, it, proposal)),
+    )
     .map(stackOf),
 );
 
@@ -139,6 +190,6 @@ function listRenamed(spec: ServiceSpec, proposal: Proposal): readonly Service[] 
   const stack = stackOf({ spec });
   const stacks = stack ? [stack, ...listFormerStacks(proposal)].filter(Boolean) : [];
   return listLike(spec, proposal)
-    .filter((it) => stacks.includes(stackOf(it)) || continues(spec, it))
+    .filter((it) => stacks.includes(stackOf(it)) || continues(spec, it, proposal))
     .slice(0, comparedServicesMax);
 }

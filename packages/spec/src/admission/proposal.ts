@@ -68,6 +68,7 @@ export interface PathAnswer {
   readonly path: string;
   readonly nodeId: string;
   readonly files: "empty" | "local" | "shared";
+  readonly identity?: string | undefined;
 }
 
 export interface ProposedService {

@@ -5,6 +5,7 @@ import type { Node, Service, ServiceSpec } from "@swarmkit/proto/types";
 import { isEqual } from "../equal.ts";
 import { isWanted } from "../liveness.ts";
 import { type Binding, bindingsOf } from "../local-data/bindings.ts";
+import { fitsOnOneNode } from "../local-data/directories.ts";
 import { listSlots } from "../local-data/slot-locator.ts";
 import { slotOfService, type VolumeUser } from "../local-data/volume-mounts.ts";
 import type { SwarmState } from "../swarm-state.ts";
@@ -43,7 +44,8 @@ export function isKnownUnused({ isUnused, node }: Binding, facts: AdmissionFacts
 
 export function maySplit(before: ServiceSpec, after: ServiceSpec): boolean {
   const isSeveral = after.global !== undefined || countReplicas(after) > 1;
-  return before.replicated !== undefined && countReplicas(before) <= 1 && isSeveral;
+  const parts = fitsOnOneNode(before) && !fitsOnOneNode(after);
+  return before.replicated !== undefined && isSeveral && (countReplicas(before) <= 1 || parts);
 }
 
 function listReplicas(state: SwarmState, service: Service): readonly VolumeUser[] {

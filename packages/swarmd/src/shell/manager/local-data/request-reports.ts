@@ -42,6 +42,7 @@ export async function inspectPaths(
       path,
       nodeId,
       files: classify(it),
+      identity: it.identity,
     }));
   });
   return (await Promise.all(surveys)).flat();
