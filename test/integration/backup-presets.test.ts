@@ -184,22 +184,25 @@ test.runIf(isPossible)(
     const flags = "--init --volume vol:/v --backup-method pause --backup-verify never";
     await ctl(`service create --name db --update-monitor 1ms ${flags} ${image} sleep 1000`);
     await write("saved");
-    await ctl("cluster update --defaults safe");
-    await hosts.until("the volume to be kept", () => ctl("volume ls --local"), /db-anon\.1\./);
-    await ctl("backup run db");
-    await write("later");
 
     // Up to API 1.41, a prune includes named volumes, and has no such filter.
     const api = Number(await engine.docker("version", "--format", "{{.Client.APIVersion}}"));
     const prune = ["volume", "prune", "--force", ...(api > 1.41 ? ["--filter=all=1"] : [])];
-    let isRestoring = true;
-    const restore = ctl("backup restore db").finally(() => {
-      isRestoring = false;
-    });
-    const pruneMeanwhile = async (): Promise<void> => {
-      while (isRestoring) await engine.docker(...prune);
+    const pruneDuring = async (work: Promise<unknown>): Promise<void> => {
+      let isOver = false;
+      const ended = Promise.allSettled([work]).then(() => (isOver = true));
+      while (!isOver) await engine.docker(...prune);
+      await Promise.all([ended, work]);
     };
-    await Promise.all([restore, pruneMeanwhile()]);
+    const isKept = /db-anon\.1\..* current/;
+    await pruneDuring(
+      ctl("cluster update --defaults safe").then(() =>
+        hosts.until("the volume to be kept", () => ctl("volume ls --local"), isKept),
+      ),
+    );
+    await ctl("backup run db");
+    await write("later");
+    await pruneDuring(ctl("backup restore db"));
     expect(await hosts.exec("db", "cat", "/data/f", "/v/f")).toBe("saved\nsaved\n");
     const volumes = await engine.docker("volume", "ls", "-q");
     expect(volumes).not.toContain(".incoming-");

@@ -335,9 +335,11 @@ export class AnonymousVolumes {
   ): Promise<void> {
     const { clock, disk, signal } = this.#options;
     const { source: name } = mount;
-    await this.#volumes.provide(name, signal);
+    const { keeper } = this.#volumes;
     // No container has the kept volume, and a prune removes the task's container as soon as that has stopped.
-    await this.#volumes.keeper?.update([name, volume], []);
+    if (!pledges.has(name)) await keeper?.guard(name, {});
+    await keeper?.update([name, volume], []);
+    await keeper?.unguard(name);
     const directory = await this.#volumes.provide(name, signal);
     if (!pledges.has(name)) {
       await this.#volumes.checkUnused(name, "any", signal);
