@@ -225,3 +225,44 @@ test("an adopted stack is removed once its file names the volumes that Compose w
   node.prune();
   expect(advice.map(([, , , name = ""]) => [node.read(name)])).toEqual(files);
 });
+
+test("the files that an interrupted task's image has left do not pass for a finished copy", async () => {
+  const world = new AnonymousWorld();
+  await world.ctl(safe, "service create --name db store-a");
+  const files = world.write("row");
+  const { node } = present(world.list()[0], "db");
+  await world.ctl("service scale db=0", "service update db --volume data:/a");
+  node.write("data", { template: "image" });
+  // Nothing but a guard holds the volume to which those files are moved.
+  node.beforeChange = () => node.listVolumes().join().includes(".replaced-") && node.prune();
+  await world.ctl("service scale db=1");
+  expect(world.read()).toEqual(files);
+  const old = node.listVolumes().filter((it) => it.includes(".replaced-"));
+  expect(old.map((it) => node.read(it))).toEqual([{ template: "image" }]);
+});
+
+test("a pledge counts although its disk was mounted after swarmd had started", async () => {
+  const world = new AnonymousWorld();
+  await world.ctl("service create --name db store-a");
+  const files = world.write("row");
+  const { host, node } = present(world.list()[0], "db");
+  await world.ctl(safe, `node update --availability pause ${host}`);
+  const kept = present(
+    node.listVolumes().find((it) => it.startsWith("db-anon")),
+    "volume",
+  );
+  const pledge = node.pathOf(kept).replace("_data", "swarmkit-pledge.json");
+  node.rename(pledge, "/unmounted");
+  present(
+    world.hosts.find(({ name }) => name === host),
+    host,
+  ).agent.loseAll();
+  node.listContainers();
+  node.restart();
+  // Any request for a kept volume makes the node read its pledges.
+  await node.call({ method: "POST", path: `/swarmd/volumes/${kept}/measure` });
+  node.rename("/unmounted", pledge);
+  await world.ctl(`node update --availability active ${host}`);
+  await world.wait(30_000);
+  expect(world.read()).toEqual(files);
+});

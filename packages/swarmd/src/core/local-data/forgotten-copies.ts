@@ -2,7 +2,7 @@
 // task has had that data. Any other volume becomes an old copy.
 
 import type { LastMounts, ReportCopiesRequest, Service } from "@swarmkit/proto/types";
-import { listMountings, protectsData, toSpecKey } from "@swarmkit/spec/data-model";
+import { listMountings, protectsData, toData, toSpecKey } from "@swarmkit/spec/data-model";
 import { listVersions } from "@swarmkit/spec/in-force";
 import {
   pathKeyOf,
@@ -50,7 +50,8 @@ export function recordLaterData(
   countMax: number,
 ): boolean {
   const mayHaveFiles = ({ name }: Forgotten): boolean =>
-    name.startsWith("/") || (copies.some((it) => it.name === name) && !empty.includes(name));
+    toData(name).kind === "path" ||
+    (copies.some((it) => it.name === name) && !empty.includes(name));
   const later = lastMounts
     .flatMap((it) => listUnknownMounts(tx, it))
     .filter((it) => isUnmounted(tx, it) && mayHaveFiles(it))
@@ -58,7 +59,7 @@ export function recordLaterData(
   for (const data of later.slice(0, countMax)) {
     const { name: source, service, slot, target } = data;
     putUnmounted(tx, data, toSpecKey(service));
-    if (!source.startsWith("/")) continue;
+    if (toData(source).kind !== "path") continue;
     // The slot returns to this node's directory when it gets the mount again.
     const bind = { ...toAnonymousMount(target), type: "BIND", source } as const;
     const spec = withMounts(service.spec.task, [bind]);

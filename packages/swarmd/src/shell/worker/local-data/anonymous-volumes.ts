@@ -42,7 +42,6 @@ import type { Disk } from "./disk.ts";
 import { type LocalVolumes, taskVolumeName } from "./local-volumes.ts";
 import { hasFiles, markerPath } from "./marker-file.ts";
 import { admitNewVolumes, type Declarations } from "./new-volumes.ts";
-import { setAside } from "./old-copies.ts";
 import { replaceFiles } from "./take-over.ts";
 import { VolumeError } from "./volume-error.ts";
 
@@ -116,6 +115,9 @@ export class AnonymousVolumes {
       for (const other of this.#options.tasks())
         if (!isWanted(other) && isSameSlot(task, other))
           await this.#examine(other, pledges, signal);
+      // The engine's disk may have been mounted since the pledges were read.
+      if (await this.#options.disk.keepsMarkers(this.#options.engine))
+        await this.#read(listNeeded(task), pledges);
       await this.#redeemStopped(pledges);
       const targets = await this.#pledgeAll(task, pledges, signal);
       if (!areValidImageVolumes(targets)) {
@@ -127,8 +129,9 @@ export class AnonymousVolumes {
         );
       }
       const kept = keepVolumes(task, targets);
-      const needed = (kept.spec.container?.mounts ?? []).map((it) => takenOverBy(it) ?? it.source);
-      const awaited = needed.find((name) => (pledges.get(name)?.taskId ?? task.id) !== task.id);
+      const awaited = listNeeded(kept).find(
+        (name) => (pledges.get(name)?.taskId ?? task.id) !== task.id,
+      );
       if (awaited !== undefined) {
         const why = `volume ${awaited} gets its files when task ${pledges.get(awaited)?.taskId} has stopped`;
         throw new ExecutorError("unavailable", why);
@@ -211,8 +214,14 @@ export class AnonymousVolumes {
   async #load(): Promise<Map<string, Pledge>> {
     const { disk, engine, signal } = this.#options;
     const pledges = new Map<string, Pledge>();
-    if (!(await disk.keepsMarkers(engine))) return pledges;
-    for (const name of (await engine.listVolumes("", signal)).filter(serviceOfKeptVolume)) {
+    if (await disk.keepsMarkers(engine))
+      await this.#read(await engine.listVolumes("", signal), pledges);
+    return pledges;
+  }
+
+  async #read(names: readonly string[], pledges: Map<string, Pledge>): Promise<void> {
+    const { disk, engine, signal } = this.#options;
+    for (const name of names.filter(serviceOfKeptVolume)) {
       const directory = (await engine.findVolume(name, signal))?.Mountpoint;
       const bytes = directory && (await disk.readFileIfAny(pledgePath(directory)));
       const pledge = parseObject(Buffer.from(bytes || []));
@@ -220,7 +229,6 @@ export class AnonymousVolumes {
       if (typeof taskId === "string" && typeof volume === "string")
         pledges.set(name, { taskId, volume });
     }
-    return pledges;
   }
 
   #checkLater(): void {
@@ -343,9 +351,7 @@ export class AnonymousVolumes {
     const directory = await this.#volumes.provide(name, signal);
     if (!pledges.has(name)) {
       await this.#volumes.checkUnused(name, "any", signal);
-      await this.#volumes.markers.exclusively(() =>
-        setAside(this.#options, name, directory, "unmounted"),
-      );
+      await this.#volumes.markers.setAside(name, directory);
       await disk.writeFile(pledgePath(directory), JSON.stringify({ taskId: task.id, volume }));
       pledges.set(name, { taskId: task.id, volume });
     }
@@ -392,4 +398,9 @@ function pledgePath(directory: string): string {
 
 function mounts({ spec }: Task, target: string): boolean {
   return spec.container?.mounts.some((it) => pathKeyOf(it.target) === target) === true;
+}
+
+/** Returns the volumes whose files the task starts with. */
+function listNeeded({ spec }: Task): readonly string[] {
+  return (spec.container?.mounts ?? []).map((it) => takenOverBy(it) ?? it.source);
 }

@@ -95,7 +95,7 @@ export class LocalVolumes {
     this.#sweep = sweep;
     this.disk = disk;
     this.keeper = keeper;
-    this.markers = new VolumeMarkers(engine, disk);
+    this.markers = new VolumeMarkers(engine, disk, keeper);
     this.reports = reports;
     this.#engine = engine;
     this.#tasks = tasks;

@@ -11,7 +11,7 @@ export interface VolumeHost {
   readonly engine: Pick<VolumeEngine, "createVolume" | "findVolume">;
   readonly disk: Disk;
   /** Guards each new old copy. */
-  readonly guardian?: Pick<VolumeKeeper, "guard"> | undefined;
+  readonly guardian?: Pick<VolumeKeeper, "guard" | "inherit" | "unguard"> | undefined;
 }
 
 /** Returns the directory of the volume, which an interrupted attempt may have created. */
@@ -36,13 +36,15 @@ export async function setAside(
   directory: string,
   reason: string,
 ): Promise<void> {
-  const { disk } = host;
+  const { disk, guardian } = host;
   if (await hasFiles(disk, directory)) {
     const keptName = toKeptName(name, disk.randomHex(4));
     const kept = await provideOldCopy(host, keptName, { copyOf: name, reason });
     await disk.rename(directory, kept);
     if (await disk.readFileIfAny(markerPath(directory)))
       await disk.rename(markerPath(directory), markerPath(kept));
+    await guardian?.inherit(name, keptName);
+    await guardian?.unguard(keptName);
   }
   await disk.makeDirectory(directory);
 }

@@ -46,16 +46,22 @@ async function takeOver(
   signal: AbortSignal,
 ): Promise<void> {
   const what = `volume ${to} cannot get the files of the anonymous volume ${from}`;
-  const { state, writer } = (await volumes.markers.find(to, signal)).marker;
+  const { directory, marker } = await volumes.markers.find(to, signal);
+  const { generation, state, writer } = marker;
   if (writer !== "" && writer !== slotKey(task.serviceAnnotations.name, task.slot)) {
     const remedy = "roll the service back, and then mount a volume that nothing else uses";
     throw new ExecutorError("rejected", `${what}, because ${writer} has written to it; ${remedy}`);
   }
-  await volumes.checkUnused(from, "write", signal).catch((error: unknown) => {
-    throw new ExecutorError("unavailable", `${what} yet: ${messageOf(error)}`);
-  });
-  // Any other files come from an import, a restore or an interrupted attempt that has finished its copy.
-  if (state === "blank")
+  for (const name of [from, to])
+    await volumes.checkUnused(name, "write", signal).catch((error: unknown) => {
+      throw new ExecutorError("unavailable", `${what} yet: ${messageOf(error)}`);
+    });
+  // The task's container holds the volume too, but a prune can take both before the leader has learned of the files.
+  await volumes.keeper?.update([to], []);
+  // Files without a marker may be those of an interrupted attempt's image. Any others come from an import or a restore.
+  const isUnmarked = state === "current" && generation === 0;
+  if (isUnmarked) await volumes.markers.setAside(to, directory);
+  if (state === "blank" || isUnmarked)
     await copyFiles(volumes, { directory: await volumes.locate(from, signal) }, to, signal).catch(
       (error: unknown) => {
         throw new ExecutorError("rejected", `${what}: ${messageOf(error)}`, { cause: error });
@@ -71,8 +77,6 @@ export async function copyFiles(
   signal: AbortSignal,
 ): Promise<void> {
   const { disk } = volumes;
-  // The task's container holds the volume too, but a prune can take both before the leader has learned of the files.
-  await volumes.keeper?.update([to], []);
   await volumes.withStaging(to, async (staging) => {
     const directory = await volumes.locateStaging(staging, signal);
     await disk.copy(from, { directory }, signal);

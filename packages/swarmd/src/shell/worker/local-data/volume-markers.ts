@@ -15,11 +15,11 @@ import type { Millis } from "../../../core/lib/time.ts";
 import { admitTask, reusesOldCopy } from "../../../core/local-data/markers.ts";
 import { Semaphore } from "../../base/semaphore.ts";
 import { ExecutorError } from "../executor/port.ts";
-import type { EngineVolume, VolumeEngine } from "../executor/volume-engine.ts";
+import type { EngineVolume, VolumeEngine, VolumeKeeper } from "../executor/volume-engine.ts";
 import type { Disk } from "./disk.ts";
 import { pollDuring } from "./first-files.ts";
 import { hasFiles, readMarker, writeMarker } from "./marker-file.ts";
-import { findEarlierReason, setAside } from "./old-copies.ts";
+import { findEarlierReason, setAside, type VolumeHost } from "./old-copies.ts";
 
 /** The volumes of one task, and the staging volumes of transfers. */
 const temporaryName = /^swarmkit\.|\.incoming-[0-9a-f]{8}$/;
@@ -35,11 +35,13 @@ interface ListedCopy extends VolumeCopy {
 export class VolumeMarkers {
   readonly #engine: VolumeEngine;
   readonly #disk: Disk;
+  readonly #keeper: VolumeKeeper | undefined;
   readonly #lock = new Semaphore(1);
   /** By volume, the move that has begun its last copy. The start of a task cancels it, and so does new data. */
   readonly #frozenFor = new Map<string, string>();
 
-  constructor(engine: VolumeEngine, disk: Disk) {
+  constructor(engine: VolumeEngine, disk: Disk, keeper?: VolumeKeeper) {
+    this.#keeper = keeper;
     this.#disk = disk;
     this.#engine = engine;
   }
@@ -104,15 +106,23 @@ export class VolumeMarkers {
 
   /** New data begins empty, and the old copy keeps its files under another name. Another task may have been first. */
   #vacate(task: Task, mount: VolumeMount, signal: AbortSignal): Promise<boolean> {
-    const host = { disk: this.#disk, engine: this.#engine };
     return this.exclusively(async () => {
       const volume = await this.#engine.findVolume(mount.name, signal);
       const marker = await read(this.#disk, volume);
       const reason = reusesOldCopy(marker, task, mount) ? findEarlierReason(marker) : undefined;
       if (volume === undefined || reason === undefined) return false;
-      await setAside(host, mount.name, volume.Mountpoint, reason);
+      await setAside(this.#host, mount.name, volume.Mountpoint, reason);
       return true;
     });
+  }
+
+  /** Moves the volume's files to an old copy. */
+  setAside(name: string, directory: string): Promise<void> {
+    return this.exclusively(() => setAside(this.#host, name, directory, "unmounted"));
+  }
+
+  get #host(): VolumeHost {
+    return { disk: this.#disk, engine: this.#engine, guardian: this.#keeper };
   }
 
   /** Removes a volume that has never held data and has no files. The engine keeps one that a container uses. */
