@@ -79,11 +79,12 @@ function findUsedCopy(
 }
 
 /**
- * A task can still be shut down before its container starts, or fail while a volume gets its first files. That volume
- * must stay blank, so that the next task repeats the copy. A node with markers reports what has happened.
+ * A task can still be shut down before its container starts, or fail without one, or while a volume gets its first files.
+ * That volume must stay blank, so that the next task repeats the copy. A node with markers reports what has happened.
  */
-export function mayNotHaveRun({ spec, status: { state } }: Task): boolean {
-  return state === "STARTING" || (state === "FAILED" && hasMarkedMounts(spec));
+export function mayNotHaveRun({ spec, status: { container, state } }: Task): boolean {
+  if (state === "FAILED") return !container?.containerId || hasMarkedMounts(spec);
+  return state === "STARTING";
 }
 
 /** A report can skip states, so a task that had a container may have run. */
