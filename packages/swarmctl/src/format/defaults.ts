@@ -94,7 +94,7 @@ export function describeOverride(spec: ClusterSpec): string {
 function warnOfNodes(state: SwarmState): string {
   const unable = state
     .find("node", { by: "all" })
-    .filter((it) => it.description && !canKeepVolumes(it));
+    .filter((it) => it.description && it.spec.availability === "ACTIVE" && !canKeepVolumes(it));
   if (unable.length === 0) return "";
   return `Warning: anonymous volumes still end with their task on ${toPrintable(nameSome(unable.map(nodeName)))}; run a current swarmd as root there, or drain those nodes\n`;
 }
