@@ -49,6 +49,11 @@ test.each([
     { accepted: 1 },
   ],
   [
+    "a task that a power loss has kept from starting leaves no volume to wait for",
+    "safe; file script db replicas=1; after 1 power-off h1; after 26 power-on h1; file accept db /b=part; wait 12; file accept db /a=anonymous; file accept db version=2; wait 6; flags script db replicas=0; wait 8; flags accept db replicas=1",
+    { started: 2 },
+  ],
+  [
     "an old copy returns to the replica that runs, and not to an idle slot",
     "file accept db /a=anonymous; flags yes db replicas=2; safe; file accept db /b=own; file accept db /b=part; wait 6",
     { reverted: 1 },

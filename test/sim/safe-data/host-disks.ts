@@ -11,9 +11,12 @@ export class HostDisks implements Disks {
   readonly placeOf = placeOf;
   readonly #nodes: ReadonlyMap<string, SimulatedNode>;
   readonly #written = new Set<string>();
+  readonly #times: { readonly atMs: number; readonly host: string; readonly write: string }[] = [];
+  readonly #now: () => number;
   #writeCount = 0;
 
-  constructor(nodes: readonly SimulatedNode[]) {
+  constructor(nodes: readonly SimulatedNode[], now: () => number) {
+    this.#now = now;
     this.hosts = nodes.map(({ hostname }) => hostname);
     this.#nodes = new Map(nodes.map((node) => [node.hostname, node]));
   }
@@ -25,8 +28,15 @@ export class HostDisks implements Disks {
   write(host: string, source: string): string {
     const write = this.create();
     this.#written.add(`${host} ${source}`);
+    this.#times.push({ atMs: this.#now(), host, write });
     this.#nodes.get(host)?.write(source, { [write]: write });
     return write;
+  }
+
+  /** Returns the host's writes of the last second, within which its node looks for a mount's first file. */
+  listLatest(host: string): readonly string[] {
+    const own = this.#times.filter((it) => it.host === host && it.atMs >= this.#now() - 1000);
+    return own.map(({ write }) => write);
   }
 
   /** Whether all writes have disappeared from the volume or path. */

@@ -91,6 +91,7 @@ export class ReplicaOracle {
   readonly #doubts: Doubt[] = [];
   /** The writes that were made while the last change was under way. */
   #concurrent: readonly string[] = [];
+  readonly #unreported = new Set<string>();
   #isProtecting = false;
 
   constructor(disks: Disks, roleOf: RoleOf, exists: (service: string) => boolean) {
@@ -172,6 +173,11 @@ export class ReplicaOracle {
     const before = this.#disks.listStored();
     await change();
     this.#concurrent = [...this.#disks.listStored()].filter((it) => !before.has(it));
+  }
+
+  /** Nobody learns of a mount's first files if their host fails at once. They must still become an old copy. */
+  cutOff(writes: readonly string[]): void {
+    for (const write of writes) this.#unreported.add(write);
   }
 
   /** Without a path, for all of the service's mounts. */
@@ -257,6 +263,10 @@ export class ReplicaOracle {
     if (gone.length > 0) throw new Violation("kept", `${gone.join(", ")} is on no disk`);
   }
 
+  hasVisited(host: string, source: string): boolean {
+    return [...this.#visited].some((it) => it.endsWith(` ${host} ${source}`));
+  }
+
   isKept(write: string): boolean {
     return this.#kept.has(write);
   }
@@ -266,10 +276,9 @@ export class ReplicaOracle {
   }
 
   #isUnforeseen({ displaced, isRemounted }: Doubt): boolean {
-    return (
-      isRemounted === true &&
-      displaced?.writes.every((it) => this.#concurrent.includes(it)) === true
-    );
+    const isUnknown = (write: string) =>
+      this.#unreported.has(write) || (isRemounted === true && this.#concurrent.includes(write));
+    return displaced?.writes.every(isUnknown) === true;
   }
 
   #listData({ mounts, service }: Container): readonly Mounted[] {

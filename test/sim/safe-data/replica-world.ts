@@ -50,7 +50,10 @@ const reviewedMethods = [
 ] as const;
 
 export class ReplicaWorld extends VolumeWorld implements RepositoryWorld {
-  readonly disks = new HostDisks(this.hosts.map(({ node }) => node));
+  readonly disks = new HostDisks(
+    this.hosts.map(({ node }) => node),
+    () => this.swarm.now,
+  );
   readonly replicas = new ReplicaOracle(
     this.disks,
     (service, path) => this.roleOf(service, path),
@@ -198,6 +201,8 @@ export class ReplicaWorld extends VolumeWorld implements RepositoryWorld {
   override noteDisturbances(): void {}
 
   protected override async happen(step: string): Promise<boolean> {
+    for (const { name } of this.hosts)
+      if (step === `power-off ${name}`) this.replicas.cutOff(this.disks.listLatest(name));
     const isEvent = super.happen(step);
     if (step === "new-leader") this.repository.changeLeader();
     for (const host of this.hosts) if (step === `rejoin ${host.name}`) this.#watch(host);

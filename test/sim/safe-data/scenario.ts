@@ -9,6 +9,7 @@
 // - `safe` switches the defaults, `crash SERVICE` ends its containers, and `write` lets all containers write everywhere.
 // - `files HOST PATH` puts files on a host. `exchange PATH` puts another directory in its place, until `return`.
 import type { Service } from "../../../packages/proto/gen/types.ts";
+import { sharePath } from "../volumes/task-mounts.ts";
 import { imageVolume, readChange, resolveSource, stack, toCommand } from "./changes.ts";
 import { DataCommands } from "./data-commands.ts";
 import { overlaps, type Sight, Violation } from "./replica-oracle.ts";
@@ -316,6 +317,10 @@ export class Scenario {
           (it) => disks.placeOf(it, source).startsWith(it) && disks.read(it, source).length > 0,
         ),
       ),
+      // A share that is not marked as one keeps a replica on its host too.
+      ...(one.spec.task.placement?.constraints.length ? sourcesOf(one) : [])
+        .filter((it) => it.startsWith(sharePath))
+        .flatMap((source) => disks.hosts.filter((it) => replicas.hasVisited(it, source))),
       // Relative paths are on the host that the deployment has named.
       ...sourcesOf(one).flatMap((it) =>
         it.startsWith(resolveSource(".")) ? this.world.homeHost : [],
