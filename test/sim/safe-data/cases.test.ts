@@ -54,6 +54,11 @@ test.each([
     { started: 2 },
   ],
   [
+    "a refusal names each risk, even of two with the same reason",
+    "safe; file accept db /b=/mnt/share/files image=store; flags accept solo /a=/mnt/share/files; flags accept solo /c=/mnt/share/files; flags yes solo image=store",
+    { accepted: 3 },
+  ],
+  [
     "an old copy returns to the replica that runs, and not to an idle slot",
     "file accept db /a=anonymous; flags yes db replicas=2; safe; file accept db /b=own; file accept db /b=part; wait 6",
     { reverted: 1 },

@@ -39,7 +39,7 @@ export function* reviewInSteps(
 ): Generator<void, readonly ReviewFinding[]> {
   const { intent } = facts;
   const proposal = new Proposal(state, changes, facts);
-  // By reason, because two objects can lead to the same finding.
+  // Two objects can lead to the same finding. Each risk stays, so that one repetition can accept them all.
   const found = {
     error: new Map<string, ReviewFinding>(),
     warning: new Map<string, ReviewFinding>(),
@@ -51,10 +51,10 @@ export function* reviewInSteps(
       if (objections === undefined) continue;
       for (const objection of [objections].flat()) {
         const finding = toFinding(code, { subject: name, ...objection }, intent);
-        const { reason, severity } = finding;
+        const { reason, risk = "", severity } = finding;
         if (rule.refuses === "always") return [finding];
-        if (found[severity].size < findingsMax && !found[severity].has(reason))
-          found[severity].set(reason, finding);
+        if (found[severity].size < findingsMax && !found[severity].has(risk + reason))
+          found[severity].set(risk + reason, finding);
       }
     }
     yield;
