@@ -231,3 +231,14 @@ test("a project whose directory is renamed loses its volumes only with consent",
   const advised = await deployFrom("mall", { one: { name: "shop_one" } });
   expect([world.read(), world.read("/b")], advised.stderr).toEqual(files);
 });
+
+test("the advice fits a new subpath, and a service that no longer exists", async () => {
+  const part = { type: "volume", source: "one", target: "/a", volume: { subpath: "part" } };
+  const narrowed = await play([deploy(first), deploy({ db: { image: "box", volumes: [part] } })]);
+  expect(narrowed.stderr).toContain("stop the service, and move them");
+  const on = (host: string) =>
+    deploy({
+      db: { ...first.db, deploy: { placement: { constraints: [`node.hostname==${host}`] } } },
+    });
+  expect((await play([on("h1"), remove(), on("h2")])).stderr).toContain("create the service as");
+});

@@ -255,6 +255,8 @@ function describeLoss(
   const where = describePath(splitMark(old.target)[0], target);
   if (next === undefined) return { reason: `${reason} at ${where}`, remedy: keep };
   const to = hostPathOf(next);
+  if (storageOf(next) === storageOf(old))
+    return { reason, remedy: "to keep them, stop the service, and move them to the new subpath" };
   if (hasKnownData(state, spec, next, slot)) {
     const remedy = `${describeSource(next)} already has data, so compare the two before you copy anything`;
     // A volume that already has data has probably been filled for this purpose.
@@ -359,7 +361,8 @@ function findOutOfReach(
   const remedy = home
     ? `the stack's directories are on ${home.hostname}, so first ${copy}run ${move.replace("NODE", home.hostname)}`
     : `allow both nodes first, ${copy}run ${move}, and then change the constraints`;
-  return { reason, remedy };
+  const create = isRemoved(proposal, service) ? "create the service as it was; then " : "";
+  return { reason, remedy: create + remedy };
 }
 
 /** Unless a volume's name asks for data per replica, the only replica's files are those of the whole service. */
