@@ -232,10 +232,13 @@ test("a project whose directory is renamed loses its volumes only with consent",
   expect([world.read(), world.read("/b")], advised.stderr).toEqual(files);
 });
 
-test("the advice fits a new subpath, and a service that no longer exists", async () => {
+test("the advice fits a new subpath or device, and a service that no longer exists", async () => {
   const part = { type: "volume", source: "one", target: "/a", volume: { subpath: "part" } };
   const narrowed = await play([deploy(first), deploy({ db: { image: "box", volumes: [part] } })]);
   expect(narrowed.stderr).toContain("stop the service, and move them");
+  const bound = (path: string) => deploy(first, "shop", { one: device(path) });
+  const rebound = await play([bound("/srv/x"), remove(), bound("/srv/y")]);
+  expect(rebound.stderr).toMatch(/keeps its device.*--accept-risk drop:shop_db:\/a/s);
   const on = (host: string) =>
     deploy({
       db: { ...first.db, deploy: { placement: { constraints: [`node.hostname==${host}`] } } },

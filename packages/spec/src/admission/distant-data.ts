@@ -78,13 +78,13 @@ export function findDistantData(
     return added.flatMap((mount): DataChange | readonly [] => {
       const hosts = listOtherHosts({ ...service, spec: after }, { mount, node, slot }, proposal);
       if (hosts.length === 0) return [];
-      const isPath = hostPathOf(mount) !== "";
+      const path = hostPathOf(mount);
       return {
         kind: "drop",
-        code: isPath ? "dropped-directory" : "dropped-volume",
+        code: path ? "dropped-directory" : "dropped-volume",
         place: targetOf(mount),
         reason: `${name}.${slot} would stay stopped: its data keeps it on ${hostname}, but ${describeSource(mount)} has files on ${nameSome(hosts)}`,
-        remedy: `first bring the replica there with 'swarmctl service move'${isPath ? `, or ${mount.readonly ? "copy" : "move"} the files to ${hostname}` : ""}`,
+        remedy: `first bring the replica there with 'swarmctl service move'${path ? `, or ${mount.readonly ? "copy" : "move"} the files to ${hostname}` : ""}`,
         isOnlyRisk: true,
       };
     });

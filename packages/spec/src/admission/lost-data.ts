@@ -257,6 +257,8 @@ function describeLoss(
   const to = hostPathOf(next);
   if (storageOf(next) === storageOf(old))
     return { reason, remedy: "to keep them, stop the service, and move them to the new subpath" };
+  if (next.source === old.source)
+    return { reason, remedy: "a volume keeps its device, so copy them to one with a new name" };
   if (hasKnownData(state, spec, next, slot)) {
     const remedy = `${describeSource(next)} already has data, so compare the two before you copy anything`;
     // A volume that already has data has probably been filled for this purpose.
