@@ -94,3 +94,22 @@ test.each([
   expect(world.read()).toEqual(later);
   expect(await world.ctl("volume ls --old")).toContain(first);
 });
+
+test("a replica that has started without its later data stops when that host returns", async () => {
+  const world = new AnonymousWorld();
+  await world.ctl("cluster update --defaults safe", "service create --name db box");
+  const snapshot = world.swarm.save();
+  await world.ctl("service update db --volume data:/a");
+  const later = world.write("second");
+  const host = world.list()[0]?.host;
+  await world.wait(5000);
+  await world.do(`power-off ${host}`);
+  world.swarm.restore(snapshot);
+  await world.wait(120_000);
+  expect(world.list()).toHaveLength(1);
+  await world.do(`power-on ${host}`);
+  await world.wait(30_000);
+  expect(world.list()).toEqual([]);
+  await world.ctl("service update db --volume data:/a");
+  expect(world.read()).toEqual(later);
+});

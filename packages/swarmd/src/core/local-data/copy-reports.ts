@@ -68,7 +68,6 @@ export function reportCopies(
     return refuse("invalid-argument", "the report has too many tasks, or an invalid mount");
   if (
     recordImageVolumes(transaction, nodeId, imageVolumes, changedCopiesMax) ||
-    recordLaterData(transaction, nodeId, request, changedCopiesMax / 3) ||
     recordReportedPaths(transaction, nodeId, request, changedCopiesMax) ||
     recordLeftPaths(transaction, node, request, changedCopiesMax)
   )
@@ -94,6 +93,8 @@ export function reportCopies(
     const marker = copy && next && findWantedMarker(transaction, next);
     if (copy && marker) changes.push({ name, marker, basedOn: versionOf(copy) });
   }
+  if (recordLaterData(transaction, nodeId, lastMounts, (changedCopiesMax - changedCount) / 3))
+    return succeed({ ...incomplete, changes });
   return succeed({
     changes,
     isIncomplete: false,

@@ -1,8 +1,15 @@
 // A restored or recovered swarm learns from its nodes of data that its services do not mount. A replica waits if its last
 // task has had that data. Any other volume becomes an old copy.
 
-import type { LastMounts, ReportCopiesRequest, Service } from "@swarmkit/proto/types";
-import { listMountings, protectsData, toData, toSpecKey } from "@swarmkit/spec/data-model";
+import type { LastMounts, Service } from "@swarmkit/proto/types";
+import { isTerminal, isWanted } from "@swarmkit/spec";
+import {
+  findCopy,
+  listMountings,
+  protectsData,
+  toData,
+  toSpecKey,
+} from "@swarmkit/spec/data-model";
 import { listVersions } from "@swarmkit/spec/in-force";
 import {
   pathKeyOf,
@@ -46,12 +53,13 @@ export function noteForgottenCopy(tx: WriteTransaction, copy: CopyRecord): boole
 export function recordLaterData(
   tx: WriteTransaction,
   nodeId: string,
-  { copies, empty, lastMounts }: Pick<ReportCopiesRequest, "copies" | "empty" | "lastMounts">,
+  lastMounts: readonly LastMounts[],
   countMax: number,
 ): boolean {
-  const mayHaveFiles = ({ name }: Forgotten): boolean =>
-    toData(name).kind === "path" ||
-    (copies.some((it) => it.name === name) && !empty.includes(name));
+  const mayHaveFiles = ({ name }: Forgotten): boolean => {
+    const copy = findCopy(tx, name, nodeId);
+    return copy === undefined ? toData(name).kind === "path" : !copy.isUnused;
+  };
   const later = lastMounts
     .flatMap((it) => listUnknownMounts(tx, it))
     .filter((it) => isUnmounted(tx, it) && mayHaveFiles(it))
@@ -59,6 +67,7 @@ export function recordLaterData(
   for (const data of later.slice(0, countMax)) {
     const { name: source, service, slot, target } = data;
     putUnmounted(tx, data, toSpecKey(service));
+    rejectTasks(tx, data);
     if (toData(source).kind !== "path") continue;
     // The slot returns to this node's directory when it gets the mount again.
     const bind = { ...toAnonymousMount(target), type: "BIND", source } as const;
@@ -66,6 +75,14 @@ export function recordLaterData(
     recordDirectories(tx, { ...slotOfService(service, slot), spec }, nodeId);
   }
   return later.length > 0;
+}
+
+/** The slot may have started while the node was away. Its next task waits. */
+function rejectTasks(tx: WriteTransaction, { name, service, slot }: Forgotten): void {
+  const rejection = { state: "REJECTED", err: `the replica has newer data in ${name}` } as const;
+  for (const task of tx.find("task", { by: "slot", serviceId: service.id, slot }))
+    if (isWanted(task) && task.nodeId !== "" && !isTerminal(task.status.state))
+      tx.update("task", { ...task, status: { ...task.status, ...rejection } });
 }
 
 /** Only a task from the history that the swarm has lost can be newer than its service, and yet have other mounts. */
