@@ -30,7 +30,7 @@ import type { ReadView, WriteTransaction } from "../store/types.ts";
 import { recordImageVolumes } from "./anonymous-volumes.ts";
 import { lastMountsMax, noteForgottenCopy, recordLaterData } from "./forgotten-copies.ts";
 import { listKeptVolumes } from "./kept-volumes.ts";
-import { listLeftPaths, recordLeftPaths } from "./left-paths.ts";
+import { listLeftPaths, recordBriefWriters, recordLeftPaths } from "./left-paths.ts";
 import { canReplace, hasReached } from "./markers.ts";
 import { putCopy, removeCopy } from "./volume-copies.ts";
 import { isVolumeName } from "./volume-request.ts";
@@ -68,6 +68,7 @@ export function reportCopies(
     return refuse("invalid-argument", "the report has too many tasks, or an invalid mount");
   if (
     recordImageVolumes(transaction, nodeId, imageVolumes, changedCopiesMax) ||
+    recordBriefWriters(transaction, nodeId, request) ||
     recordReportedPaths(transaction, nodeId, request, changedCopiesMax) ||
     recordLeftPaths(transaction, node, request, changedCopiesMax)
   )

@@ -3,7 +3,12 @@
 
 import type { Node, ReportCopiesRequest, Resource } from "@swarmkit/proto/types";
 import { isTerminal } from "@swarmkit/spec";
-import { listDirectories } from "@swarmkit/spec/data-model";
+import {
+  findLabels,
+  listDirectories,
+  listDirectoryMounts,
+  protectsData,
+} from "@swarmkit/spec/data-model";
 import {
   type DirectoryRecord,
   directoryRecords,
@@ -11,6 +16,7 @@ import {
   toHostName,
 } from "@swarmkit/spec/directories";
 import { cacheByIdentity, findResources, groupByEach, keyOf } from "@swarmkit/spec/swarm-state";
+import { recordDirectories } from "../records/directories.ts";
 import { changeRecord } from "../records/records.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
 
@@ -39,6 +45,26 @@ export function recordLeftPaths(
   for (const { change, key } of changes.slice(0, countMax))
     changeRecord(tx, directoryRecords, key, change);
   return changes.length > 0;
+}
+
+/** A task can stop before its start has been reported. Records the directories with files that only such a task has had. */
+export function recordBriefWriters(
+  tx: WriteTransaction,
+  nodeId: string,
+  { directories }: PathReport,
+): boolean {
+  for (const task of tx.find("task", { by: "node", nodeId })) {
+    if (task.status.state !== "SHUTDOWN" || !task.status.container?.containerId) continue;
+    const isRecorded = (path: string): boolean =>
+      listDirectories(tx, path).some(({ isWritable }) => isWritable);
+    const paths = listDirectoryMounts(tx, task)
+      .flatMap((mount) => (mount.readonly ? [] : hostPathOf(mount)))
+      .filter((path) => path in directories && !isRecorded(path));
+    if (paths.length === 0 || !protectsData(tx, findLabels(tx, task))) continue;
+    recordDirectories(tx, task, nodeId, (path) => paths.includes(path));
+    if (paths.every(isRecorded)) return true;
+  }
+  return false;
 }
 
 function listUnsettled(view: ReadView, node: Node): readonly Resource[] {
