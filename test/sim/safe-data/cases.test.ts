@@ -59,6 +59,11 @@ test.each([
     { accepted: 3 },
   ],
   [
+    "a reader returns to the copy on its node",
+    "file accept db /a=own:ro /b=/mnt/share/files replicas=2; flags accept solo /a=own replicas=2; safe; ctl yes stack rm shop; deploy accept",
+    { started: 6 },
+  ],
+  [
     "an old copy returns to the replica that runs, and not to an idle slot",
     "file accept db /a=anonymous; flags yes db replicas=2; safe; file accept db /b=own; file accept db /b=part; wait 6",
     { reverted: 1 },

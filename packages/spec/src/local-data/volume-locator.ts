@@ -173,8 +173,10 @@ function findCandidates(request: Request, all: readonly CurrentCopy[]): readonly
   candidates = candidates.filter(
     (current) => !current.record.isPerNode || (!isOneOfMany && nodesOf(state, current).length > 0),
   );
+  const lastNodeId = findRecord(state, slotRecords, keyOfSlot(owner, user.slot))?.nodeId;
   const preferences: readonly ((current: CurrentCopy) => boolean)[] = [
     (current) => nodesOf(state, current).some(({ id }) => hasWriter(state, id, mount.name)),
+    ({ record }) => !mount.isWritable && record.nodeId === lastNodeId,
     ({ record }) => record.serviceId === owner.id,
     ({ record }) => state.get("service", record.serviceId) !== undefined,
     (current) => nodesOf(state, current).some((node) => meetsConstraints(user.spec, node)),
