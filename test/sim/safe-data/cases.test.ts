@@ -174,6 +174,11 @@ test.each([
     { accepted: 1, refused: 2 },
   ],
   [
+    "a new service that its home keeps from another's volume is still its second writer",
+    "safe; file accept db /a=own host=h2; wait 6; file script web /a=own /c=./media",
+    { refused: 1 },
+  ],
+  [
     "a new writer needs consent while the old one is being updated",
     "safe; file accept db /a=spare; file accept web /a=spare; file yes db rollback; file accept db /a=spare:ro",
     { accepted: 2 },

@@ -50,12 +50,15 @@ test("a project's files need consent too", async () => {
   expect([exitCode, world.taskIds]).toEqual([1, taskIds]);
 });
 
-test.each(["--bind /srv/conf:/b:ro", "--volume far:/b:ro"])("so does %s", async (flag) => {
-  const { other, world } = await start();
-  const constraint = `--constraint node.hostname==${other.name}`;
-  await world.ctl(`service create --name web ${constraint} --volume far:/a box`);
-  world.write("row");
-  await world.wait(3000);
-  const { stderr } = await world.run({ line: `service update -d shop_db ${flag}` });
-  expect(stderr).toMatch(/would stay stopped.*--accept-risk drop:shop_db:\/b/s);
-});
+test.each(["--bind /srv/conf:/b:ro", "--volume far:/b:ro"])(
+  "%s needs consent if its files are distant",
+  async (flag) => {
+    const { other, world } = await start();
+    const constraint = `--constraint node.hostname==${other.name}`;
+    await world.ctl(`service create --name web ${constraint} --volume far:/a box`);
+    world.write("row");
+    await world.wait(3000);
+    const { stderr } = await world.run({ line: `service update -d shop_db ${flag}` });
+    expect(stderr).toMatch(/would stay stopped.*--accept-risk drop:shop_db:\/b/s);
+  },
+);

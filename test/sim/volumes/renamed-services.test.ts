@@ -161,8 +161,8 @@ test.each([
 test("the advice asks for the earlier name only after a rename", async () => {
   const advise = async (services: object) =>
     (await play([deploy({ db: box("/a") }), deploy(services)])).stderr;
-  expect(await advise({ db: box("/srv/x:/a") })).toContain("first deploy the service with, at");
-  expect(await advise({ pg: box("/a") })).toContain("with its earlier name and, at");
+  expect(await advise({ db: box("/srv/x:/a") })).toContain("deploy the service with a new named");
+  expect(await advise({ pg: box("/a") })).toContain("with its earlier name and with");
 });
 
 const canary = "--volume one-{{.Task.Slot}}:/a --replicas 2 --update-canary 1";

@@ -13,7 +13,6 @@ import {
 import { isOnDiskOf, listDirectories } from "../local-data/directory-locator.ts";
 import { isLocalVolume } from "../local-data/local-volumes.ts";
 import { protectsData, roleOf } from "../local-data/protection.ts";
-import { currentOf } from "../local-data/volume-index.ts";
 import { slotTemplate } from "../local-data/volume-mounts.ts";
 import { listSharedWrites } from "../local-data/writers.ts";
 import { isCronJob } from "../policies/cron-policies.ts";
@@ -35,6 +34,7 @@ import {
   sourceOf,
   targetOf,
 } from "./mounted-data.ts";
+import { listProposedBindings } from "./owned-data.ts";
 import type { Proposal, ProposedService } from "./proposal.ts";
 import type { DataChange } from "./risks.ts";
 import { areApart, comparedServicesMax, nameBoth } from "./volume-rules.ts";
@@ -197,24 +197,26 @@ function listCowriters(
         .filter(({ source }) => overlaps(source, own));
       // A further replica can meet the other service's on a volume of its slot.
       const found = common.find(({ source }) => !overlaps(source, written)) ?? common[0];
-      const isApart = found && isPerNode(spec, mount, proposal) && areApart(spec, other, proposal);
-      const meets = found && (!isApart || isStranded(other, found.source, proposal));
-      return meets ? { spec: other, ...found } : [];
+      if (found === undefined) return [];
+      const isApart =
+        isPerNode(spec, mount, proposal) &&
+        areApart(spec, other, proposal) &&
+        !isStranded(spec, mount, proposal) &&
+        !isStranded(other, found.mount, proposal);
+      return isApart ? [] : { spec: other, ...found };
     });
 }
 
-/** A service whose constraints exclude its data's node waits for that data, wherever the constraints would put it. */
-function isStranded(spec: ServiceSpec, source: string, proposal: Proposal): boolean {
-  const { state } = proposal;
-  const { name } = spec.annotations;
-  const nodeIds = [
-    ...listDirectories(state, source).filter((it) => it.service === name),
-    ...currentOf(state, source.split("/")[0] ?? "")
-      .map(({ record }) => record)
-      .filter((it) => state.get("service", it.serviceId)?.spec.annotations.name === name),
-  ].map(({ nodeId }) => nodeId);
-  const eligible = [...proposal.eligibleNodes(spec)];
-  return nodeIds.length > 0 && !eligible.some(({ id }) => nodeIds.includes(id));
+/** A replica whose constraints exclude its data's node waits for that very copy, which a move or a restore can bring. */
+function isStranded(spec: ServiceSpec, mount: Mount, proposal: Proposal): boolean {
+  return listProposedBindings(proposal, spec, 1).some(
+    ({ node, place, source }) =>
+      source === mount.source &&
+      spec.replicated &&
+      place?.isRequired &&
+      node &&
+      !proposal.eligibleNodes(spec).has(node),
+  );
 }
 
 function overlaps(source: string, others: readonly string[]): boolean {

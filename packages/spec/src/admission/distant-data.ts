@@ -1,7 +1,6 @@
 // Finds the new mounts that would stop a replica for good: its data keeps it on one node, and their files are on another.
 
 import type { Mount, Node, Service, ServiceSpec } from "@swarmkit/proto/types";
-import { bindingsOf } from "../local-data/bindings.ts";
 import {
   fitsOnOneNode,
   hostPathOf,
@@ -11,7 +10,6 @@ import {
 } from "../local-data/directories.ts";
 import { isLeftOver, listDirectories } from "../local-data/directory-locator.ts";
 import { protectsPlace } from "../local-data/protection.ts";
-import { slotOfService } from "../local-data/volume-mounts.ts";
 import { nameSome } from "../parse/index.ts";
 import type { SwarmState } from "../swarm-state.ts";
 import {
@@ -21,7 +19,7 @@ import {
   storageOf,
   targetOf,
 } from "./mounted-data.ts";
-import type { OwnedData } from "./owned-data.ts";
+import { listProposedBindings, type OwnedData } from "./owned-data.ts";
 import { listLike, listPredecessors } from "./predecessors.ts";
 import { type AdmittedChange, Proposal, type ProposedService } from "./proposal.ts";
 import type { DataChange } from "./risks.ts";
@@ -76,7 +74,7 @@ export function findDistantData(
     if (!proposal.eligibleNodes(after).has(node)) return [];
     const { hostname } = toHostName(node);
     return added.flatMap((mount): DataChange | readonly [] => {
-      const hosts = listOtherHosts({ ...service, spec: after }, { mount, node, slot }, proposal);
+      const hosts = listOtherHosts(after, { mount, node, slot }, proposal);
       if (hosts.length === 0) return [];
       const path = hostPathOf(mount);
       return {
@@ -93,12 +91,12 @@ export function findDistantData(
 
 /** Returns the other hosts whose files keep the replica from starting on its node. */
 function listOtherHosts(
-  service: Service,
+  spec: ServiceSpec,
   { mount, node, slot }: { readonly mount: Mount; readonly node: Node; readonly slot: number },
   proposal: Proposal,
 ): readonly string[] {
   const { facts, state } = proposal;
-  const binding = bindingsOf(state, slotOfService(service, slot)).findLast(
+  const binding = listProposedBindings(proposal, spec, slot).findLast(
     ({ source }) => source === mount.source,
   );
   if (binding === undefined || binding.role === "scratch") return [];
@@ -107,17 +105,17 @@ function listOtherHosts(
     return binding.place?.isRequired && binding.node && binding.node.id !== node.id
       ? [binding.place.hostname]
       : [];
-  const eligible = [...proposal.eligibleNodes(service.spec)];
+  const eligible = [...proposal.eligibleNodes(spec)];
   const answers = facts.pathAnswers?.filter((it) => it.path === path) ?? [];
   const own = answers.find(({ nodeId }) => nodeId === node.id)?.files;
   if (own === undefined) return [];
   // A replica follows the path's writer, even if the path is still empty.
   const writers = listDirectories(state, path)
     .filter((it) => it.isWritable && !isOnShare(it) && !isLeftOver(state, it))
-    .filter((it) => it.service !== service.spec.annotations.name);
+    .filter((it) => it.service !== spec.annotations.name);
   if (writers.some(({ nodeId }) => nodeId === node.id)) return [];
   // A new writer waits for a choice between separate files.
-  const isChoosy = binding.isWritable && fitsOnOneNode(service.spec);
+  const isChoosy = binding.isWritable && fitsOnOneNode(spec);
   const rivals = answers.filter(
     ({ files }) =>
       files !== "empty" && (own === "empty" || (isChoosy && [own, files].includes("local"))),

@@ -86,10 +86,10 @@ export function explainAnonymousLoss(
     isRenamed && "its earlier name",
     !protectsData(state, spec) && `the label ${protectDataPolicy.label}=true`,
   ].filter(Boolean);
-  const how = needs.length > 0 ? ` ${needs.join(", ")} and` : "";
+  const how = needs.length > 0 ? ` with ${needs.join(", ")} and` : "";
   return {
     reason: why === undefined ? reason : `${reason}: ${why}`,
-    remedy: `to keep them, first deploy the service with${how}, at that path, a volume whose name has not been used, which gets the files`,
+    remedy: `to keep them, first deploy the service${how} with a new named volume at that path, which gets the files`,
   };
 }
 

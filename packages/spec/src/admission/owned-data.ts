@@ -1,5 +1,6 @@
 // Lists the data that the replicas of a service have before a change. The service may have been removed already.
 
+import { getCodec } from "@swarmkit/proto";
 import type { Mount, Service, ServiceSpec } from "@swarmkit/proto/types";
 import { mayBeRunning } from "../liveness.ts";
 import { type Binding, bindingsOf } from "../local-data/bindings.ts";
@@ -76,6 +77,18 @@ function hasLeftFiles(state: SwarmState, spec: ServiceSpec, mount: Mount, slot: 
   return listDirectories(state, sourceOf(spec, mount, slot)).some(
     (it) => it.service === spec.annotations.name && it.identity !== "",
   );
+}
+
+/** Returns the data that a slot would have under a spec that is not stored yet. */
+export function listProposedBindings(
+  { state }: Proposal,
+  spec: ServiceSpec,
+  slot: number,
+): readonly Binding[] {
+  const { name } = spec.annotations;
+  const [stored] = state.find("service", { by: "name", name });
+  const service = { ...getCodec("Service").create({ id: stored?.id ?? name }), spec };
+  return bindingsOf(withService(state, service), slotOfService(service, slot));
 }
 
 /** Data is located only for a service that exists. */
