@@ -2,6 +2,7 @@
 
 import { expect, test } from "vitest";
 import { present } from "../engine/present.ts";
+import { Share } from "../node/memory-files.ts";
 import { AnonymousWorld } from "./anonymous-world.ts";
 
 const safe = "cluster update --defaults safe";
@@ -265,4 +266,25 @@ test("a pledge counts although its disk was mounted after swarmd had started", a
   await world.ctl(`node update --availability active ${host}`);
   await world.wait(30_000);
   expect(world.read()).toEqual(files);
+});
+
+test.each([
+  ["full", /lacks about \d+ B/],
+  ["frozen", /does not accept writes/],
+])("a revert onto a %s disk is refused before the service stops", async (fault, error) => {
+  const world = new AnonymousWorld();
+  const disk = new Share();
+  for (const { node } of world.hosts) node.mount("/s/b", disk);
+  await world.ctl(safe, "service create --name db --volume /s/a:/a box");
+  world.write("row");
+  const { host, node } = present(world.list()[0], "db");
+  await world.wait(3000);
+  await world.ctl("service update db --volume /s/b:/a --accept-risk drop:db:/a");
+  const [files, ids] = [world.write("a later row"), world.taskIds];
+  disk.isFull = fault === "full";
+  if (fault === "frozen")
+    for (const it of world.hosts) it.node.before.witness = () => new Promise(() => undefined);
+  const { stderr } = await world.run({ line: `volume revert /s/a --node ${host}` });
+  expect([stderr, world.taskIds]).toEqual([expect.stringMatching(error), ids]);
+  expect([node.read("/s/b")]).toEqual(files);
 });

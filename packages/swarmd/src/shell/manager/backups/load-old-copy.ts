@@ -20,16 +20,22 @@ export async function loadOldCopy(
   if (types.includes("file") && types.includes("directory"))
     throw new Error(`only one of ${volume} and ${fill.name} is a single file`);
   const query = { strict: true, subpath: subpath || undefined };
-  const body = from.stream({ volume, operation: "export", query }, signal);
+  let bytes = 0;
+  async function* read(): AsyncGenerator<Uint8Array> {
+    for await (const chunk of from.stream({ volume, operation: "export", query }, signal)) {
+      bytes += chunk.length;
+      yield chunk;
+    }
+  }
   const reply = await to.ask(
     {
       volume: fill.name,
       operation: "restore",
       query: { archive: true, idShift: old.idShift },
-      body,
+      body: read(),
     },
     signal,
   );
   if ("error" in reply) throw new Error(reply.error);
-  return { ...fill, staging: reply.staging, bytes: undefined, isUnfilled: false };
+  return { ...fill, staging: reply.staging, bytes, isUnfilled: false };
 }

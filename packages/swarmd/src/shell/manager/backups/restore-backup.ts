@@ -15,7 +15,7 @@ import type { Data } from "@swarmkit/spec/data-model";
 import { sharedSite, usersOf } from "@swarmkit/spec/data-model";
 import { type HostName, toHostName } from "@swarmkit/spec/directories";
 import { inForce } from "@swarmkit/spec/in-force";
-import { formatBytes, formatRestoreCommand } from "@swarmkit/spec/text";
+import { formatRestoreCommand } from "@swarmkit/spec/text";
 import type { Catalog } from "../../../core/backups/catalog.ts";
 import { listWarnings } from "../../../core/backups/catalog.ts";
 import { findCheck } from "../../../core/backups/check-job.ts";
@@ -75,6 +75,7 @@ import { pause } from "../../base/pause.ts";
 import { unwrap } from "../../base/refusal-error.ts";
 import { NodeError } from "../local-data/node-volumes.ts";
 import { BackupLoader, waitWhile } from "./backup-loader.ts";
+import { checkRoom, checkWritable } from "./check-disk.ts";
 import { type JobContext, removeStaged, toJobError, volumesOn } from "./job-context.ts";
 import { loadOldCopy } from "./load-old-copy.ts";
 import { groupSharers, inspectOn, selectSharing } from "./shared-directories.ts";
@@ -286,27 +287,14 @@ export class RestoreRun {
     const depthOf = ({ name }: Data): number => name.split("/").length;
     for (const fill of staged.toSorted((left, right) => depthOf(left) - depthOf(right))) {
       const found = await inspectOn(this.#context, load, fill.name);
-      const { freeBytes = Infinity, isLocal, isReadOnly } = found;
-      if (isReadOnly && !isSurvivor(this.#job.restore, fill, load))
-        throw new Error(
-          `the disk of ${fill.name} on ${load.hostname} is read-only; check the kernel log, and mount it for writing`,
-        );
-      if (fill.archive && !this.#job.restore.isForced) await this.#checkRoom(load, fill, freeBytes);
-      steps.push(toStep(this.#context.store.view(), this.#job.key, load, fill, isLocal));
+      const { isForced, reverts } = this.#job.restore;
+      if (!isSurvivor(this.#job.restore, fill, load))
+        await checkWritable(this.#context, load, fill.name, found);
+      if ((fill.archive || reverts.length > 0) && !isForced)
+        await checkRoom(this.#context, load, fill, { ...found, canForce: reverts.length === 0 });
+      steps.push(toStep(this.#context.store.view(), this.#job.key, load, fill, found.isLocal));
     }
     return steps;
-  }
-
-  /** A directory is filled in place, so a full disk would leave it partly replaced. Its present files make room. */
-  async #checkRoom(load: Load, { bytes = 0, name }: StagedFill, freeBytes: number): Promise<void> {
-    if (bytes <= freeBytes) return;
-    const call = { volume: name, operation: "inspect", query: { size: true } } as const;
-    const present = await volumesOn(this.#context, load).ask(call, this.#context.signal);
-    const lackingBytes = bytes - freeBytes - (present.bytes ?? 0);
-    if (lackingBytes > 0)
-      throw new Error(
-        `the disk of ${name} on ${load.hostname} lacks about ${formatBytes(lackingBytes)} for the backup; free that much, or add --force if it compresses files`,
-      );
   }
 
   /** Returns the steps whose copy has another service's newer backup, on their node or through a share. */

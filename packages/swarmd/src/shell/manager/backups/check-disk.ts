@@ -1,0 +1,57 @@
+// A directory is filled in place while its service is stopped, so its disk is checked before the stop.
+
+import type { VolumeInspection } from "@swarmkit/spec/local-data";
+import { formatBytes } from "@swarmkit/spec/text";
+import type { StagedFill } from "../../../core/backups/restore-types.ts";
+import type { Millis } from "../../../core/lib/time.ts";
+import { waitAtMost } from "../../base/pause.ts";
+import { type JobContext, type NodePlace, volumesOn } from "./job-context.ts";
+
+const writeMsMax: Millis = 30_000;
+
+export async function checkWritable(
+  context: JobContext,
+  place: NodePlace,
+  path: string,
+  { isReadOnly, pathType }: VolumeInspection,
+): Promise<void> {
+  const disk = `the disk of ${path} on ${place.hostname}`;
+  if (isReadOnly)
+    throw new Error(`${disk} is read-only; check the kernel log, and mount it for writing`);
+  if (pathType !== "directory") return;
+  const [node, abort] = [volumesOn(context, place), new AbortController()];
+  const signal = AbortSignal.any([context.signal, abort.signal]);
+  const call = { volume: path, operation: "witness" } as const;
+  let hasAnswered = false;
+  // Any answer shows that the disk does not hang.
+  const probe = node
+    .ask({ ...call, query: { token: context.ids() } }, signal)
+    .then(() => node.ask(call, signal))
+    .catch(() => undefined)
+    .then(() => (hasAnswered = true));
+  await waitAtMost(context.clock, writeMsMax, probe);
+  if (hasAnswered) return;
+  abort.abort();
+  throw new Error(`${disk} does not accept writes; check whether it hangs or is frozen`);
+}
+
+/** The present files make room, but each is deleted only after its replacement has been written. */
+export async function checkRoom(
+  context: JobContext,
+  place: NodePlace,
+  { bytes = 0, name }: StagedFill,
+  { canForce, freeBytes = Infinity }: VolumeInspection & { readonly canForce: boolean },
+): Promise<void> {
+  if (bytes <= freeBytes) return;
+  const call = { volume: name, operation: "inspect", query: { size: true } } as const;
+  const present =
+    freeBytes > 0 ? await volumesOn(context, place).ask(call, context.signal) : undefined;
+  const lackingBytes = bytes - freeBytes - (present?.bytes ?? 0);
+  if (lackingBytes <= 0) return;
+  const lack = `the disk of ${name} on ${place.hostname} lacks about ${formatBytes(lackingBytes)}`;
+  throw new Error(
+    canForce
+      ? `${lack} for the backup; free that much, or add --force if it compresses files`
+      : `${lack} for the old copy; free that much`,
+  );
+}
