@@ -152,6 +152,10 @@ test.each([
     "its volume, as a sidecar",
     [deploy({ ...first, vpn: app() }), deploy({ db: joined(first.db), vpn: app() })],
   ],
+  [
+    "a new name and its nested directories",
+    ["db", "pg"].map((name) => deploy({ [name]: box("/srv/x:/a", "/srv/x/sub:/b") })),
+  ],
   ["another stack, with nothing in common", [deploy(first), remove(), deploy(first, "mall")]],
 ])("a service needs no consent to return with %s", async (_, steps) => {
   const { exitCode, stderr } = await play(steps);
@@ -244,4 +248,11 @@ test("the advice fits a new subpath or device, and a service that no longer exis
       db: { ...first.db, deploy: { placement: { constraints: [`node.hostname==${host}`] } } },
     });
   expect((await play([on("h1"), remove(), on("h2")])).stderr).toContain("create the service as");
+});
+
+test.each([
+  ["runs the same program", [deploy({ db: box("/srv/x/sub:/a"), web: box("/srv/x:/b") })]],
+  ["is being removed", [deploy({ db: box("/srv/x/sub:/a") }), deploy({ web: app("/srv/x:/b") })]],
+])("a writer needs consent if the one inside its directory %s", async (_, steps) => {
+  expect((await play(steps)).stderr).toContain("--accept-risk share:shop_web:/b");
 });

@@ -14,7 +14,8 @@ import { isOnDiskOf, listDirectories } from "../local-data/directory-locator.ts"
 import { isLocalVolume } from "../local-data/local-volumes.ts";
 import { protectsData, roleOf } from "../local-data/protection.ts";
 import { slotTemplate } from "../local-data/volume-mounts.ts";
-import { listSharedWrites } from "../local-data/writers.ts";
+import { runSameProgram } from "../local-data/writers.ts";
+import { listWriters, type Writer } from "../pods/writers.ts";
 import { isCronJob } from "../policies/cron-policies.ts";
 import { mountRolesPolicy } from "../policies/data-policies.ts";
 import { isPolicySet } from "../policies/policy.ts";
@@ -242,6 +243,10 @@ const listKeys = cacheByIdentity((spec: ServiceSpec): readonly string[] =>
   listWrittenSources(spec).flatMap((it) => [it, ...listParents(it).map((parent) => `${parent}/`)]),
 );
 
+function listWritersOf(spec: ServiceSpec, { source }: Mount): readonly Writer[] {
+  return listWriters(spec).filter((it) => it.mount.source === source);
+}
+
 function judgeCowriter(
   { after, before, name }: ProposedService,
   mount: Mount,
@@ -252,7 +257,9 @@ function judgeCowriter(
     spec !== undefined && overlaps(other.source, listWrittenSources(spec));
   const compete = (one: ServiceSpec, its: ServiceSpec): boolean =>
     isActive(one) &&
-    listSharedWrites(one, its).some((it) => it.areRivals && it.own.mount.source === mount.source);
+    listWritersOf(one, mount).some((own) =>
+      listWritersOf(its, other.mount).some((it) => runSameProgram(own, it)),
+    );
   const areRivals = isActive(other.spec) && compete(after, other.spec);
   if (isRun(after) && !areRivals) return undefined;
   const partner = proposal.services.get(other.spec.annotations.name);
@@ -303,22 +310,23 @@ const listLeft = cacheByIdentity((proposal: Proposal) =>
   proposal.state.find("service", { by: "all" }).flatMap((service) => {
     const { name } = service.spec.annotations;
     const change = proposal.services.get(name);
-    if (change?.isReplaced || proposal.removedServices.has(name)) return [];
+    if (change?.isReplaced) return [];
+    const isRemoved = proposal.removedServices.has(name);
     const isUpdating = isUpdateUnderWay(service) || isUpdatePaused(service);
     const tasks = isUpdating
       ? proposal.state.find("task", { by: "service", serviceId: service.id }).filter(mayBeRunning)
       : [];
     const versions = [
-      ...(change && isActive(service.spec) ? [service.spec] : []),
+      ...((change || isRemoved) && isActive(service.spec) ? [service.spec] : []),
       ...new Map(
         tasks.map((it) => [it.specVersion?.index, { ...service.spec, task: it.spec }]),
       ).values(),
     ];
     return versions.flatMap((spec) => {
-      const kept = listWrittenSources(change?.after ?? service.spec);
+      const kept = isRemoved ? [] : listWrittenSources(change?.after ?? service.spec);
       return listWritten(spec, proposal)
         .flatMap(listSources(spec))
-        .flatMap((source) => (overlaps(source, kept) ? [] : { spec, source }));
+        .flatMap((source) => (overlaps(source, kept) ? [] : { isRemoved, spec, source }));
     });
   }),
 );
@@ -332,9 +340,13 @@ function findLeavingWriters(
   const written = before ? listWrittenSources(before.spec) : [];
   const added = listSources(after)(mount).filter((it) => !overlaps(it, written));
   if (added.length === 0) return [];
-  const other = listLeft(proposal).find(
-    ({ source, spec }) => spec.annotations.name !== name && overlaps(source, added),
-  )?.spec;
+  // A service whose very data another one takes over is removed first.
+  const taken = listWrittenSources(after);
+  const other = listLeft(proposal)
+    .filter(
+      ({ isRemoved, source }) => overlaps(source, added) && !(isRemoved && taken.includes(source)),
+    )
+    .find(({ spec }) => spec.annotations.name !== name)?.spec;
   if (
     !other ||
     !isActive(after) ||
@@ -348,7 +360,7 @@ function findLeavingWriters(
       code: "second-writer",
       place: targetOf(mount),
       reason: `service ${name} could start to write to ${describeSource(mount)} before ${other.annotations.name} has stopped, and two writers can corrupt the data`,
-      remedy: `first change only ${other.annotations.name}, and let its update finish`,
+      remedy: `first change or remove only ${other.annotations.name}, and let its tasks stop`,
       isOnlyRisk: true,
     },
   ];

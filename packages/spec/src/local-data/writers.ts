@@ -26,11 +26,11 @@ export function listSharedWrites(
   return listWriters(spec).flatMap((own) =>
     others
       .filter(({ mount }) => mount.source === own.mount.source)
-      .map((other) => ({ own, other, areRivals: areRivals(own, other) })),
+      .map((other) => ({ own, other, areRivals: runSameProgram(own, other) })),
   );
 }
 
-function areRivals(one: Writer, other: Writer): boolean {
+export function runSameProgram(one: Writer, other: Writer): boolean {
   const kinds = [one.member.kind, other.member.kind];
   if (kinds.includes("PRE_START") || subpathOf(one) !== subpathOf(other)) return false;
   if (one.name === other.name) return true;
