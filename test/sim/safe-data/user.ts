@@ -81,11 +81,13 @@ export class User {
     let repeated = isTerminal
       ? await this.#type({ line, files }, acceptFirst())
       : await this.#type({ line: `${flags} ${line}`, files });
-    // swarmctl asks about the risks that it finds itself before it asks about the leader's.
-    if (isTerminal && repeated.isRefused) {
+    // swarmctl names the risks that it finds itself before the leader's.
+    if (repeated.isRefused && (isTerminal || reply.text.includes("did not answer"))) {
       this.#noteRefusal(before, line);
       flags += ` ${listFlags(repeated.text).join(" ")}`;
-      repeated = await this.#type({ line, files }, () => true);
+      repeated = isTerminal
+        ? await this.#type({ line, files }, () => true)
+        : await this.#type({ line: `${flags} ${line}`, files });
     }
     // A command that waits can still fail later, for example because a host is down.
     if (repeated.isRefused || (/ -d /.test(line) && repeated.exitCode !== 0))
