@@ -1,6 +1,6 @@
 // Says whether a service's data is protected, and which of its mounts are data.
 
-import type { Mount } from "@swarmkit/proto/types";
+import type { Mount, Task } from "@swarmkit/proto/types";
 import { readLabel } from "../labels.ts";
 import { splitMark } from "../pods/members.ts";
 import { type MountRole, mountRolesPolicy, normalizeTarget } from "../policies/data-policies.ts";
@@ -9,10 +9,12 @@ import { type Labeled, readPolicy } from "../policies/policy.ts";
 import { stickyVolumesPolicy } from "../policies/service-policies.ts";
 import { ownerIdOf } from "../releases/runs.ts";
 import { findCluster, type SwarmState } from "../swarm-state.ts";
-import type { VolumeUser } from "./volume-mounts.ts";
 
 /** Returns the labels that apply to the user's data. A task's copy is never updated, and a run stands for its owner. */
-export function findLabels(state: SwarmState, user: VolumeUser): Labeled {
+export function findLabels(
+  state: SwarmState,
+  user: Pick<Task, "serviceAnnotations" | "serviceId">,
+): Labeled {
   const own = { annotations: user.serviceAnnotations };
   const serviceId = ownerIdOf(own) ?? ("status" in user ? user.serviceId : "");
   return state.get("service", serviceId)?.spec ?? own;
