@@ -6,6 +6,9 @@ import type { Disks } from "./replica-oracle.ts";
 /** All host paths of the sequences are below these. */
 const roots = ["/srv", sharePath];
 
+/** The look for a mount's first file, the report's delay and its delivery each take one step of the simulator. */
+const reportMs = 3000;
+
 export class HostDisks implements Disks {
   readonly hosts: readonly string[];
   readonly placeOf = placeOf;
@@ -33,9 +36,9 @@ export class HostDisks implements Disks {
     return write;
   }
 
-  /** Returns the host's writes of the last second, within which its node looks for a mount's first file. */
+  /** Returns the host's writes that its node cannot have reported yet. */
   listLatest(host: string): readonly string[] {
-    const own = this.#times.filter((it) => it.host === host && it.atMs >= this.#now() - 1000);
+    const own = this.#times.filter((it) => it.host === host && it.atMs >= this.#now() - reportMs);
     return own.map(({ write }) => write);
   }
 
