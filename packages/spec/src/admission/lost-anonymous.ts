@@ -93,6 +93,17 @@ export function explainAnonymousLoss(
   };
 }
 
+/** No node has the volume, so nothing can get its files. */
+export function explainLostAnonymous(
+  mount: Mount,
+  service: string,
+): Pick<DataChange, "reason" | "remedy"> {
+  return {
+    reason: `the anonymous volume at ${describePath(...splitMark(mount.target))} is lost, so service ${service} would start without its files`,
+    remedy: `to keep them, first bring them back as 'swarmctl task why ${service}' describes`,
+  };
+}
+
 function findSuccessor({ target }: Mount, { task }: ServiceSpec): Mount | undefined {
   return task.container?.mounts.find((it) => pathKeyOf(it.target) === pathKeyOf(target));
 }

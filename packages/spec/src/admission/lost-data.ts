@@ -32,6 +32,7 @@ import { formatRevertCommand } from "../text/restore-command.ts";
 import { findDistantData } from "./distant-data.ts";
 import {
   explainAnonymousLoss,
+  explainLostAnonymous,
   findDiscardedVolumes,
   isAnonymous,
   passesFilesOn,
@@ -198,6 +199,8 @@ function findLoss(
       (source === old ? findOutOfReach(service, owned, after, proposal) : undefined);
     return loss && { ...found, ...loss, isOnlyRisk: true };
   }
+  if (isAnonymous(mount) && owned.binding?.location?.current.onNodes.length === 0)
+    return { ...found, ...explainLostAnonymous(mount, name), isOnlyRisk: true };
   if (passesFilesOn(mount, after, proposal)) return undefined;
   if (returnsToLaterData(proposal.state, after, { slot, target: mount.target })) return undefined;
   // That of a renamed service, or of a sidecar that leaves, can pass to any service of the deployment.
