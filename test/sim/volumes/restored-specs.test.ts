@@ -113,3 +113,21 @@ test("a replica that has started without its later data stops when that host ret
   await world.ctl("service update db --volume data:/a");
   expect(world.read()).toEqual(later);
 });
+
+test("an update before its host has reported does not hide the later volume", async () => {
+  const world = new AnonymousWorld();
+  await world.ctl("cluster update --defaults safe", "service create --name db box");
+  const snapshot = world.swarm.save();
+  await world.ctl("service update db --volume data:/a");
+  const later = world.write("second");
+  const host = world.list()[0]?.host;
+  await world.wait(5000);
+  await world.do(`power-off ${host}`);
+  world.swarm.restore(snapshot);
+  await world.ctl("service update -d db --env A=1");
+  await world.do(`power-on ${host}`);
+  await world.wait(60_000);
+  expect(world.list()).toEqual([]);
+  await world.ctl("service update db --volume data:/a");
+  expect(world.read()).toEqual(later);
+});

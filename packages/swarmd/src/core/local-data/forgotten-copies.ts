@@ -85,13 +85,18 @@ function rejectTasks(tx: WriteTransaction, { name, service, slot }: Forgotten): 
       tx.update("task", { ...task, status: { ...task.status, ...rejection } });
 }
 
-/** Only a task from the history that the swarm has lost can be newer than its service, and yet have other mounts. */
+/**
+ * Only a task from the history that the swarm has lost can be newer than its service, and yet have other mounts. A volume
+ * that the swarm knows only from its node is from that history too, however often the service has been updated since.
+ */
 function listUnknownMounts(view: ReadView, last: LastMounts): readonly Forgotten[] {
   const { createdAt, slot, targets, taskId } = last;
   const [service] = view.find("service", { by: "name", name: last.service });
   const updatedAt = service?.meta.updatedAt;
-  if (!service || !updatedAt || createdAt <= fromTimestamp(updatedAt)) return [];
-  if (view.get("task", taskId) !== undefined) return [];
+  if (!service || !updatedAt || view.get("task", taskId) !== undefined) return [];
+  const isLater = (data: Forgotten): boolean =>
+    createdAt > fromTimestamp(updatedAt) ||
+    findRecord(view, unmountedRecords, toKey(data))?.target === "";
   const mounted = (service.spec.task.container?.mounts ?? [])
     .filter(({ source }) => source !== "")
     .map(({ target }) => pathKeyOf(target));
@@ -100,6 +105,7 @@ function listUnknownMounts(view: ReadView, last: LastMounts): readonly Forgotten
       // The next task finds a kept volume by itself, unless other data has its path.
       .filter(([name, target]) => !serviceOfKeptVolume(name) || mounted.includes(pathKeyOf(target)))
       .map(([name, target]) => ({ service, slot, name, target }))
+      .filter(isLater)
   );
 }
 
