@@ -1,6 +1,6 @@
 // Finds the risks of a recovery: the data that has survived the loss of its swarm, and that a backup would replace.
 
-import type { BackupEntry, Finding, Node } from "@swarmkit/proto/types";
+import type { BackupEntry, Finding, Node, Service } from "@swarmkit/proto/types";
 import { nameRisk } from "@swarmkit/spec/admission";
 import {
   currentKey,
@@ -9,11 +9,22 @@ import {
   restoreRecords,
   supportsBackups,
 } from "@swarmkit/spec/backups";
-import { bindingsOf, listSlots, protectsData, toData, userOfSlot } from "@swarmkit/spec/data-model";
+import {
+  bindingsOf,
+  findCopy,
+  findOutdatedHosts,
+  listSlots,
+  protectsData,
+  statusOf,
+  toData,
+  userOfSlot,
+} from "@swarmkit/spec/data-model";
 import { nameSome } from "@swarmkit/spec/parse";
 import { hasFeature } from "@swarmkit/spec/policies";
 import { describeBackupTime } from "@swarmkit/spec/problems";
+import { stackOf } from "@swarmkit/spec/stack";
 import { nodeName } from "@swarmkit/spec/text";
+import { hostOf } from "../model/engine-support.ts";
 import { findRecord, listRecords } from "../records/records.ts";
 import type { ReadView } from "../store/types.ts";
 import { findLineage } from "./lineage.ts";
@@ -24,7 +35,7 @@ export interface PendingData {
   readonly name: string;
   readonly risk: string;
   readonly isProtected: boolean;
-  /** The nodes on which it can be restored. */
+  /** The nodes on which it can have survived. */
   readonly nodes: readonly Node[];
 }
 
@@ -57,10 +68,20 @@ export function listPendingData(view: ReadView): readonly PendingData[] {
         name,
         risk: nameRisk("replace", key, bindings.find((it) => it.name === name)?.targets[0] ?? name),
         isProtected: protectsData(view, service.spec),
-        nodes: nodes.filter((it) => kind !== "path" || hasFeature(it, "host-paths")),
+        nodes: nodes
+          .filter((it) => kind !== "path" || hasFeature(it, "host-paths"))
+          .filter((it) => !hasOldCopy(view, service, name, it)),
       };
     });
   });
+}
+
+/** A copy that the data has left has not survived in its place, even if the current one is lost. */
+function hasOldCopy(view: ReadView, service: Service, name: string, node: Node): boolean {
+  if (toData(name).kind === "path")
+    return findOutdatedHosts(view, name, stackOf(service) ?? "").has(hostOf(node));
+  const copy = findCopy(view, name, node.id);
+  return copy !== undefined && ["outdated", "discarded", "incoming"].includes(statusOf(view, copy));
 }
 
 /** The replacement of protected data is an error until the user accepts it. */

@@ -23,7 +23,7 @@ import { revokeLogins } from "../users/restore.ts";
 
 /**
  * - `snapshot`: `--restore` with a snapshot file. The hosts and their data may still exist.
- * - `kit`: `--restore` with a recovery kit. Every host is lost.
+ * - `kit`: `--restore` with a recovery kit. Every node is lost, but a host may return with its disks.
  * - `quorum`: `--force-new-cluster`. The surviving manager may lack the latest writes.
  */
 type RestoreKind = "snapshot" | "kit" | "quorum";
@@ -54,7 +54,8 @@ const fates: Readonly<Record<keyof typeof resourceKinds, Fates>> = {
   volumeLocation: kept,
   volumeCopy: onLostHosts,
   copyLease: onLostHosts,
-  unmounted: onLostHosts,
+  // These name no node, and apply again to any copy that a host brings back.
+  unmounted: kept,
   slot: onLostHosts,
   pathSurvey: onLostHosts,
   slotLease: always(distrustLeases),

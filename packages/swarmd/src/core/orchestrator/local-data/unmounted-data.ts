@@ -1,6 +1,7 @@
 // Notes the data that a change has taken from a service, whichever client or rollback has caused it.
 
 import type { Mount, Resource, Service } from "@swarmkit/proto/types";
+import { currentKey, recoveryRecords } from "@swarmkit/spec/backups";
 import {
   formatRemovedService,
   listCopies,
@@ -17,8 +18,9 @@ import { programOf } from "@swarmkit/spec/pods";
 import { stackOf } from "@swarmkit/spec/stack";
 import { cacheByIdentity, findResources } from "@swarmkit/spec/swarm-state";
 import { isEqual } from "../../lib/equal.ts";
+import { fromTimestamp } from "../../lib/time.ts";
 import { releaseHomeVolumes } from "../../records/directories.ts";
-import { findRecord, listRecords, putRecord, removeRecord } from "../../records/records.ts";
+import { findRecord, putRecord, removeRecord } from "../../records/records.ts";
 import type { Batch, ReadView, StoreEvent } from "../../store/types.ts";
 
 export function followMounts(store: Batch, event: StoreEvent): void {
@@ -66,8 +68,14 @@ export function reviewMounts(store: Batch): void {
     const before = { ...service, spec: service.previousSpec ?? service.spec };
     if (!isEqual(mountsOf(before), mountsOf(service))) compareMounts(store, before, service);
   }
-  for (const [key, { name }] of listRecords(store, unmountedRecords))
-    if (!hasCopies(store, name)) store.update((tx) => removeRecord(tx, unmountedRecords, key));
+  // A recovered swarm cannot tell which copies are gone until their hosts return.
+  const { savedAt = -1 } = findRecord(store, recoveryRecords, currentKey) ?? {};
+  for (const resource of findResources(store, unmountedRecords, "")) {
+    const { name, service } = unmountedRecords.read(resource);
+    const { updatedAt } = resource.meta;
+    if (hasCopies(store, name) || (updatedAt && fromTimestamp(updatedAt) <= savedAt)) continue;
+    store.update((tx) => removeRecord(tx, unmountedRecords, unmountedKey(name, service)));
+  }
 }
 
 function compareMounts(store: Batch, before: Service, after: Service | undefined): void {

@@ -71,7 +71,11 @@ async function survey(
     const answers = await turns.run(() =>
       inspectOnNodes(context, { name, nodes, answerMsMax }, signal),
     );
-    const found = nodes.filter(({ id }) => answers.get(id)?.hasFiles);
+    // A node that has only just joined may not have reported yet that its copy is outdated.
+    const found = nodes.filter(({ id }) => {
+      const { hasFiles, supersededAt } = answers.get(id) ?? {};
+      return hasFiles && supersededAt === undefined;
+    });
     const having = found.filter(({ id }) => !isKept(toCopyKey(name, id)));
     const silent = nodes.filter(({ id }) => !answers.has(id));
     const backup = backups.findLast((it) => it.service === service);

@@ -1,0 +1,104 @@
+// What a swarm knows about its data means the same after a recovery from the kit, on hosts that return with their disks.
+
+import { expect, test } from "vitest";
+import { currentKey, recoveryRecords } from "../../../packages/spec/src/backups/index.ts";
+import { succeedNodes } from "../../../packages/swarmd/src/core/backups/successors.ts";
+import { listPendingData } from "../../../packages/swarmd/src/core/backups/survivor-risks.ts";
+import { succeed } from "../../../packages/swarmd/src/core/lib/outcome.ts";
+import { changeRecord, findRecord } from "../../../packages/swarmd/src/core/records/records.ts";
+import { prepareRecovery } from "../../../packages/swarmd/src/core/restore/prepare-recovery.ts";
+import { AnonymousWorld } from "../volumes/anonymous-world.ts";
+
+async function start(...lines: readonly string[]): Promise<AnonymousWorld> {
+  const world = new AnonymousWorld();
+  await world.ctl("cluster update --defaults safe", ...lines);
+  world.write("file");
+  await world.crash();
+  return world;
+}
+
+/** Leaves the recovery waiting for `backup recover`. */
+async function recover(world: AnonymousWorld, lostHost = ""): Promise<void> {
+  const { swarm } = world;
+  const nodes = world.view.find("node", { by: "all" });
+  const backup = { id: "b", service: "", method: "swarm", timeMs: swarm.now, epoch: 0, files: [] };
+  const catalog = { complete: [], incomplete: [] };
+  const context = { ...swarm.controlContext(), kit: {}, backup, catalog, index: 1, until: 1 };
+  for (const { name } of world.hosts) await world.do(`power-off ${name}`);
+  swarm.restore(prepareRecovery(swarm.save(), context));
+  await world.wait(5000);
+  for (const node of nodes.filter((it) => it.description?.hostname !== lostHost)) {
+    swarm.write((tx) => succeed(tx.create("node", node)));
+    await world.do(`power-on ${node.description?.hostname}`);
+  }
+  await world.wait(30_000);
+}
+
+async function finish(world: AnonymousWorld): Promise<void> {
+  const { formerNodes = [] } = findRecord(world.view, recoveryRecords, currentKey) ?? {};
+  world.swarm.batch((store) => void succeedNodes(store, formerNodes));
+  world.swarm.write((tx) =>
+    succeed(changeRecord(tx, recoveryRecords, currentKey, { phase: "done" })),
+  );
+  await world.wait(10_000);
+}
+
+test.each(["data", "/s/data"])(
+  "the copy of %s that a move has left is no survivor",
+  async (name) => {
+    const world = await start(
+      `service create --name db --backup @daily --backup-method live --volume ${name}:/a box`,
+    );
+    const left = world.list()[0]?.host;
+    const target = world.hosts.find((it) => it.name !== left)?.name;
+    const isPath = name.startsWith("/");
+    if (isPath) world.hosts.find((it) => it.name === target)?.node.write(name, { file: "copied" });
+    await world.ctl(`service move db ${target}${isPath ? " --no-copy" : ""}`);
+    await recover(world);
+    const hosts = listPendingData(world.view).flatMap(({ nodes }) =>
+      nodes.map((it) => it.description?.hostname),
+    );
+    expect(hosts).toContain(target);
+    expect(hosts).not.toContain(left);
+  },
+);
+
+test.each([
+  ["an image's volume", "store-a"],
+  ["a volume", "--volume data:/a box"],
+  ["a directory", "--volume /s/data:/a box"],
+])("%s of a removed service stays an old copy, and stays protected", async (_, rest) => {
+  const world = await start(`service create --name db ${rest}`);
+  const files = world.read();
+  await world.ctl("service rm db");
+  await recover(world);
+  await finish(world);
+  expect(await world.ctl("volume ls --old")).toContain("unmounted");
+  const { stderr } = await world.run({ line: "service create --name db --volume /s/new:/a box" });
+  expect(stderr).toContain("--accept-risk drop:db:/a");
+  await world.ctl(`service create --name db ${rest}`);
+  expect(world.read()).toEqual(files);
+});
+
+test("a removed service whose volume was lost with its host returns unasked", async () => {
+  const world = await start("service create --name db --volume data:/a box");
+  const host = world.list()[0]?.host;
+  await world.ctl("service rm db");
+  await recover(world, host);
+  await finish(world);
+  expect(await world.ctl("volume ls --old")).not.toContain("unmounted");
+  await world.ctl("service create --name db --volume other:/a box");
+});
+
+test("a volume that an accepted change has dropped keeps its path", async () => {
+  const world = await start("service create --name db --volume one:/a box");
+  await world.ctl("service update db --volume two:/a --accept-risk drop:db:/a");
+  const before = await world.ctl("volume ls --old -q");
+  const listRecords = () =>
+    world.view.find("resource", { by: "all" }).filter(({ kind }) => kind.includes("unmounted"));
+  const records = listRecords().map(({ annotations }) => annotations);
+  await recover(world);
+  await finish(world);
+  expect(await world.ctl("volume ls --old -q")).toEqual(before);
+  expect(listRecords().map(({ annotations }) => annotations)).toEqual(records);
+});
