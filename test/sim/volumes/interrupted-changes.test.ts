@@ -268,6 +268,26 @@ test("a pledge counts although its disk was mounted after swarmd had started", a
   expect(world.read()).toEqual(files);
 });
 
+test("a revert that fails after the stop names its node, and no drill", async () => {
+  const world = new AnonymousWorld();
+  const disk = new Share();
+  for (const { node } of world.hosts) node.mount("/s/b", disk);
+  await world.ctl(safe, "service create --name db --volume /s/a:/a box");
+  world.write("row");
+  const { host, node } = present(world.list()[0], "db");
+  await world.wait(3000);
+  await world.ctl("service update db --volume /s/b:/a --accept-risk drop:db:/a");
+  node.before.activate = () => {
+    disk.isFull = true;
+  };
+  const { stderr } = await world.run({ line: `volume revert /s/a --node ${host}` });
+  const { stdout } = await world.run({ line: "task why db" });
+  for (const output of [stderr, stdout]) {
+    expect(output).toContain(`volume revert /s/a --node ${host} `);
+    expect(output).not.toContain("drill");
+  }
+});
+
 test.each([
   ["full", /lacks about \d+ B/],
   ["frozen", /does not accept writes/],

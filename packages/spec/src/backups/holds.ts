@@ -6,8 +6,8 @@ export const recoveryHold: string =
   "waiting for the recovery of the swarm; 'swarmctl backup recover' continues it";
 
 /** The hosts of a drill may have mounted production's share, to which the tasks would then write. */
-export function offerCancel(service: string): string {
-  return `to start it on whatever its mounts contain, unless this is a drill, run 'swarmctl backup restore ${service} --cancel'`;
+export function offerCancel(service: string, mayBeDrill = true): string {
+  return `to start it on whatever its mounts contain, ${mayBeDrill ? "unless this is a drill, " : ""}run 'swarmctl backup restore ${service} --cancel'`;
 }
 
 export function formatVolumeHold(
@@ -15,9 +15,10 @@ export function formatVolumeHold(
   service: string,
   hasFailed: boolean,
   scope: RestoreScope = {},
+  mayBeDrill = true,
 ): string {
   return hasFailed
-    ? `the restore of ${service} is incomplete; fix the cause that 'swarmctl backup status' shows and run '${formatRestoreCommand(service, scope)}' again; ${offerCancel(service)}`
+    ? `the restore of ${service} is incomplete; fix the cause that 'swarmctl backup status' shows and run '${formatRestoreCommand(service, scope)}' again; ${offerCancel(service, mayBeDrill)}`
     : `waiting for volume ${volume} to be restored from ${scope.reverts?.length ? "an old copy" : "a backup"}`;
 }
 

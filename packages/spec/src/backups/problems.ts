@@ -14,6 +14,7 @@ import {
   type BackupStatus,
   currentKey,
   hasLostSchedule,
+  lineageRecords,
   overdueMs,
   type RecoveryRecord,
   type RepositoryRecord,
@@ -74,7 +75,7 @@ export function findBackupProblems(state: SwarmState, nowMs: number): readonly B
     ...(repository === undefined ? [] : checkUse(repository)),
     ...(recovery === undefined ? [] : checkRecovery(recovery)),
     ...[...listRecords(state, restoreRecords)].flatMap(([name, restore]) =>
-      checkRestore(name, restore),
+      checkRestore(name, restore, findRecord(state, lineageRecords, currentKey)?.isDrill === true),
     ),
     ...expected.flatMap(([name, status]) => checkStatus(name, status, isEnabled, nowMs)),
     ...expected.flatMap(([name]) => checkVerification(state, name)),
@@ -183,14 +184,18 @@ function checkVerification(state: SwarmState, name: string): readonly BackupProb
   return [{ code: "verification-failed", name, serviceId, what, why, remedy }];
 }
 
-function checkRestore(name: string, restore: RestoreRecord): readonly BackupProblem[] {
+function checkRestore(
+  name: string,
+  restore: RestoreRecord,
+  isDrill: boolean,
+): readonly BackupProblem[] {
   const { error, isIncomplete, isRecovery, phase, serviceId } = restore;
   if (phase !== "failed" || !isIncomplete) return [];
   const again =
     isRecovery && restore.backupId === ""
       ? "swarmctl backup recover"
       : formatRestoreCommand(name, restore);
-  const remedy = adviseRetry(error, `run '${again}'; ${offerCancel(name)}`);
+  const remedy = adviseRetry(error, `run '${again}'; ${offerCancel(name, isDrill)}`);
   const what = `${name} is stopped because its restore has failed`;
   return [{ code: "restore-failed", name, serviceId, what, why: error, remedy }];
 }

@@ -22,7 +22,7 @@ export interface VolumeInspection {
   readonly hasFiles: boolean;
   /** For a directory of the host: whether it has nothing but empty directories. Earlier releases do not say. */
   readonly isBare?: boolean;
-  /** For a path of the host and the query `size`: its disk usage. Earlier releases do not say. */
+  /** For the query `size`: the disk usage. Earlier releases do not say. */
   readonly bytes?: number;
   /** For a directory of the host: the free space on its file system. Earlier releases do not say. */
   readonly freeBytes?: number | undefined;

@@ -6,17 +6,20 @@ export interface RestoreScope {
   readonly nodeId?: string;
   readonly chosenVolumes?: readonly string[];
   readonly reverts?: readonly Revert[];
+  /** Tells the names of nodes. */
+  readonly kept?: readonly { readonly nodeId: string; readonly hostname: string }[];
 }
 
 /** A repeated restore does not inherit its node and volumes, and could replace other files without them. */
 export function formatRestoreCommand(
   service: string,
-  { chosenVolumes = [], nodeId, reverts = [] }: RestoreScope,
+  { chosenVolumes = [], kept = [], nodeId, reverts = [] }: RestoreScope,
 ): string {
+  const nameOf = (id: string): string => kept.find((it) => it.nodeId === id)?.hostname || id;
   const [first, second] = reverts;
   if (second) return `swarmctl volume revert ${formatShellLine(reverts.map(({ name }) => name))}`;
   if (first)
-    return `${formatRevertCommand(first.name, first.nodeId)} --to ${formatShellLine([first.target])}`;
+    return `${formatRevertCommand(first.name, nameOf(first.nodeId))} --to ${formatShellLine([first.target])}`;
   const node = nodeId ? ["--node", nodeId] : [];
   const volumes = chosenVolumes.flatMap((name) => ["--volume", name]);
   return `swarmctl backup restore ${formatShellLine([service, ...node, ...volumes])}`;

@@ -115,7 +115,7 @@ export const backupRecover: AnyCommand = defineCommand<
       ...(swarm.imagesError === "" ? [] : [`pushed images: ${swarm.imagesError}`]),
       ...failed.map(
         ({ key, record }) =>
-          `${key}: ${record.error}${lineage.isDrill || !record.isIncomplete ? "" : `; ${offerCancel(key)}`}`,
+          `${key}: ${record.error}${lineage.isDrill || !record.isIncomplete ? "" : `; ${offerCancel(key, false)}`}`,
       ),
       ...[...stopped].flatMap(([name, cause]) =>
         failed.some(({ key }) => key === name) ? [] : cause,

@@ -3,8 +3,10 @@
 import { findRecord } from "@swarmkit/proto/records";
 import { isTerminal } from "@swarmkit/spec";
 import {
+  currentKey,
   isRestoreActive,
   isRestoreWatched,
+  lineageRecords,
   listPossiblyKept,
   offerCancel,
   type RestoreRecord,
@@ -33,7 +35,7 @@ export async function awaitRestored(
     const restore = await awaitRestore(context, name, id);
     context.tell(formatNotes(name, restore.notes));
     if (restore.phase === "done") warnOfKeptData(context, name, restore);
-    else errors.push(toFailure(name, restore));
+    else errors.push(toFailure(name, restore, await mayBeDrill(context)));
     if (hasNotStayedUp(restore)) await showFailedTask(context, restore.serviceId);
     ids.add(restore.serviceId);
   }
@@ -103,7 +105,14 @@ async function showFailedTask(context: CommandContext, serviceId: string): Promi
   if (task !== undefined) await showLastLines(context, task);
 }
 
-function toFailure(name: string, restore: RestoreRecord): CliError {
+function mayBeDrill({ client }: CommandContext): Promise<boolean> {
+  return findRecord(client, lineageRecords, currentKey).then(
+    (found) => found?.record.isDrill === true,
+    () => true,
+  );
+}
+
+function toFailure(name: string, restore: RestoreRecord, isDrill: boolean): CliError {
   if (restore.phase === "unknown")
     return new CliError("failed", {
       what: `cannot follow the restore of ${name}`,
@@ -119,7 +128,7 @@ function toFailure(name: string, restore: RestoreRecord): CliError {
       "correct the service's settings, restore another backup with --id, or put the previous data back with 'swarmctl volume revert'",
     );
   const remedy = restore.isIncomplete
-    ? `the service stays stopped; ${adviseRetry(restore.error, `run '${formatRestoreCommand(name, restore)}'`)}; ${offerCancel(name)}`
+    ? `the service stays stopped; ${adviseRetry(restore.error, `run '${formatRestoreCommand(name, restore)}'`)}; ${offerCancel(name, isDrill)}`
     : `its data is unchanged${restore.openRisks.length > 0 ? "" : `; ${adviseRetry(restore.error, "run the command again")}`}`;
   return cannotRestore(name, restore.error, remedy);
 }

@@ -39,6 +39,7 @@ import { checkFirstUse } from "../records/manager-support.ts";
 import { findRecord, putRecord } from "../records/records.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
 import { checkNode, obstacle } from "./backup-plan.ts";
+import { findLineage } from "./lineage.ts";
 import { checkNoRecovery } from "./repository.ts";
 import type { Fill, Load } from "./restore-types.ts";
 import { isPlainVolume } from "./saved-data.ts";
@@ -85,7 +86,7 @@ export function revertCopy(
   // Its end would release the data that the other restore has left incomplete.
   if (old.isIncomplete && !(old.reverts.length > 0 && old.reverts.every(isReplaced)))
     return obstacle(
-      `the restore of ${service} is incomplete; finish it with '${formatRestoreCommand(service, old)}'; ${offerCancel(service)}`,
+      `the restore of ${service} is incomplete; finish it with '${formatRestoreCommand(service, old)}'; ${offerCancel(service, findLineage(tx).isDrill)}`,
     );
   const { heldCopies, heldVolumes, isIncomplete, kept } = old.isIncomplete ? old : newRestore;
   const held = { heldCopies, heldVolumes, isIncomplete, kept, loaderId: found?.loaderId ?? "" };

@@ -5,6 +5,7 @@ import {
   currentKey,
   formatVolumeHold,
   type HeldCopy,
+  lineageRecords,
   type RestoreRecord,
   recoveryHold,
   recoveryRecords,
@@ -46,7 +47,10 @@ export class RestoreHolds {
   /** Returns true if anything has changed. */
   refresh(view: ReadView): boolean {
     const before = [this.#holds, this.#holdsAll];
-    this.#holds = [...listRecords(view, restoreRecords)].flatMap(([key, it]) => listHolds(key, it));
+    const { isDrill = false } = findRecord(view, lineageRecords, currentKey) ?? {};
+    this.#holds = [...listRecords(view, restoreRecords)].flatMap(([key, it]) =>
+      listHolds(key, it, isDrill),
+    );
     const { phase = "done" } = findRecord(view, recoveryRecords, currentKey) ?? {};
     this.#holdsAll = phase !== "data" && phase !== "done";
     return !isEqual(before, [this.#holds, this.#holdsAll]);
@@ -68,14 +72,14 @@ export class RestoreHolds {
   }
 }
 
-function listHolds(key: string, restore: RestoreRecord): readonly HeldData[] {
+function listHolds(key: string, restore: RestoreRecord, isDrill = false): readonly HeldData[] {
   const { heldCopies, heldVolumes, phase, serviceId } = restore;
   const byName = Map.groupBy(heldCopies, ({ name }) => name);
   return heldVolumes.map((name) => ({
     ...toData(name),
     serviceId,
     copies: byName.get(name) ?? [toHeld({ ...toData(name), site: sharedSite })],
-    reason: formatVolumeHold(name, key, phase === "failed", restore),
+    reason: formatVolumeHold(name, key, phase === "failed", restore, isDrill),
   }));
 }
 

@@ -35,18 +35,22 @@ export async function checkWritable(
   throw new Error(`${disk} does not accept writes; check whether it hangs or is frozen`);
 }
 
-/** The present files make room, but each is deleted only after its replacement has been written. */
+/** The present files make room, unless the disk is so full that something else is filling it. */
 export async function checkRoom(
   context: JobContext,
   place: NodePlace,
-  { bytes = 0, name }: StagedFill,
-  { canForce, freeBytes = Infinity }: VolumeInspection & { readonly canForce: boolean },
+  { bytes: archiveBytes = 0, name, staging }: StagedFill,
+  { canForce, freeBytes }: VolumeInspection & { readonly canForce: boolean },
 ): Promise<void> {
+  if (freeBytes === undefined) return;
+  const measure = async (volume: string): Promise<number> => {
+    const call = { volume, operation: "inspect", query: { size: true } } as const;
+    return (await volumesOn(context, place).ask(call, context.signal)).bytes ?? 0;
+  };
+  // Small files take whole blocks, and so several times their size in an archive.
+  const bytes = Math.max(archiveBytes, await measure(staging));
   if (bytes <= freeBytes) return;
-  const call = { volume: name, operation: "inspect", query: { size: true } } as const;
-  const present =
-    freeBytes > 0 ? await volumesOn(context, place).ask(call, context.signal) : undefined;
-  const lackingBytes = bytes - freeBytes - (present?.bytes ?? 0);
+  const lackingBytes = bytes - freeBytes - (freeBytes > 0 ? await measure(name) : 0);
   if (lackingBytes <= 0) return;
   const lack = `the disk of ${name} on ${place.hostname} lacks about ${formatBytes(lackingBytes)}`;
   throw new Error(

@@ -1,7 +1,9 @@
+import { execFileSync } from "node:child_process";
 import {
   mkdirSync,
   mkdtempSync,
   readdirSync,
+  readFileSync,
   realpathSync,
   rmSync,
   symlinkSync,
@@ -104,3 +106,16 @@ test.each(["/etc/app", "/etc/hosts", "/dev/dri", "/", "/srv/a", "/srv/a.sock"])(
     expect(data.has("/a")).toBe(isDataPath(Source));
   },
 );
+
+test.runIf(process.getuid?.() === 0)("a copy needs only the room of the new files", async () => {
+  const [from, to] = [at("private"), at("disk/inner")];
+  execFileSync("mount", ["-t", "tmpfs", "-o", "size=1m", "small", to]);
+  try {
+    writeFileSync(`${from}/rows`, Buffer.alloc(800_000, "new"));
+    writeFileSync(`${to}/rows`, Buffer.alloc(800_000, "old"));
+    await hostDisk.copy({ directory: from }, { directory: to }, new AbortController().signal);
+    expect(readFileSync(`${to}/rows`).equals(readFileSync(`${from}/rows`))).toBe(true);
+  } finally {
+    execFileSync("umount", [to]);
+  }
+});

@@ -50,8 +50,19 @@ copy() { rsync --archive --acls --xattrs --sparse --numeric-ids --delete --force
 if [ "$2" = paused ]; then copy --hard-links; else copy || [ $? = 23 -o $? = 24 ]; fi
 `;
 
-const copyScript = `rsync --archive --hard-links --acls --xattrs --sparse --numeric-ids \\
-  --ignore-times --delete --force "/original/$1" "./$2" && sync -f .`;
+/** rsync deletes a file only after it has written its replacement, so on a full disk the files go first. */
+const copyScript = `copy() {
+  rsync --archive --hard-links --acls --xattrs --sparse --numeric-ids \\
+    --ignore-times --delete --force "/original/$1" "./$2"
+}
+errors=$(copy "$@" 2>&1) || {
+  status=$?
+  case $errors in
+    *"No space left"* | *"quota exceeded"*) find "./$2" -type f -delete; copy "$@" || exit ;;
+    *) printf '%s\\n' "$errors" >&2; exit $status ;;
+  esac
+}
+sync -f .`;
 
 export const copier: Copier = {
   async copy(from, to, signal) {

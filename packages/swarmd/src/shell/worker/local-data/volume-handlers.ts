@@ -72,7 +72,8 @@ export const handlers: Handlers = {
       marker.state === "outdated" &&
       (await disk.isChangedSince(directory, markerInfo.mtimeMs, signal));
     const since = markerInfo && { supersededAt: Math.floor(markerInfo.mtimeMs) };
-    const inspection = { hasFiles: await hasFiles(disk, directory), isModified, ...since };
+    const size = query.size && { bytes: await disk.measureUsage({ directory }, signal) };
+    const inspection = { hasFiles: await hasFiles(disk, directory), isModified, ...since, ...size };
     if (query.outer === undefined) return inspection;
     const nestedPaths = await volumes.listNestedPaths(query.outer, signal);
     return { ...inspection, nestedPaths, idShift: await volumes.idShift() };
