@@ -2,6 +2,7 @@
 
 import { expect, test } from "vitest";
 import { currentKey, recoveryRecords } from "../../../packages/spec/src/backups/index.ts";
+import { resumeRecovery } from "../../../packages/swarmd/src/core/backups/recovery.ts";
 import { succeedNodes } from "../../../packages/swarmd/src/core/backups/successors.ts";
 import { listPendingData } from "../../../packages/swarmd/src/core/backups/survivor-risks.ts";
 import { succeed } from "../../../packages/swarmd/src/core/lib/outcome.ts";
@@ -22,8 +23,9 @@ async function recover(world: AnonymousWorld, lostHost = ""): Promise<void> {
   const { swarm } = world;
   const nodes = world.view.find("node", { by: "all" });
   const backup = { id: "b", service: "", method: "swarm", timeMs: swarm.now, epoch: 0, files: [] };
+  const kit = { RESTIC_REPOSITORY: "/r", RESTIC_PASSWORD: "p" };
   const catalog = { complete: [], incomplete: [] };
-  const context = { ...swarm.controlContext(), kit: {}, backup, catalog, index: 1, until: 1 };
+  const context = { ...swarm.controlContext(), kit, backup, catalog, index: 1, until: swarm.now };
   for (const { name } of world.hosts) await world.do(`power-off ${name}`);
   swarm.restore(prepareRecovery(swarm.save(), context));
   await world.wait(5000);
@@ -101,4 +103,28 @@ test("a volume that an accepted change has dropped keeps its path", async () => 
   await finish(world);
   expect(await world.ctl("volume ls --old -q")).toEqual(before);
   expect(listRecords().map(({ annotations }) => annotations)).toEqual(records);
+});
+
+test("a removed service is protected if only a later replica's volume has survived", async () => {
+  const world = await start("service create --name db --replicas 2 store-a");
+  const host = world.list()[0]?.host;
+  await world.ctl("service rm db");
+  await recover(world, host);
+  await finish(world);
+  const { stderr } = await world.run({ line: "service create --name db --volume /s/new:/a box" });
+  expect(stderr).toContain("--accept-risk drop:db:/a");
+});
+
+test("every replica of a service that is scaled to zero is checked and restored", async () => {
+  const world = await start(
+    "service create --name db --backup @daily --backup-method live --replicas 2 --volume d{{.Task.Slot}}:/a box",
+  );
+  const [files, host] = [world.read(), world.list()[1]?.host];
+  await world.ctl("backup run db", "service scale db=0");
+  await recover(world, host);
+  expect(listPendingData(world.view).map(({ name }) => name)).toEqual(["d1", "d2"]);
+  world.swarm.write((tx) => resumeRecovery({}, tx, world.swarm));
+  await world.wait(120_000);
+  await world.ctl("service scale db=2");
+  expect(world.read()).toEqual(files);
 });

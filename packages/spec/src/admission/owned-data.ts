@@ -1,7 +1,7 @@
 // Lists the data that the replicas of a service have before a change. The service may have been removed already.
 
 import { getCodec } from "@swarmkit/proto";
-import type { Mount, Service, ServiceSpec } from "@swarmkit/proto/types";
+import type { Mount, Resource, Service, ServiceSpec } from "@swarmkit/proto/types";
 import { mayBeRunning } from "../liveness.ts";
 import { type Binding, bindingsOf } from "../local-data/bindings.ts";
 import { hostPathOf } from "../local-data/directories.ts";
@@ -11,7 +11,13 @@ import { listSlots } from "../local-data/slot-locator.ts";
 import { currentOf } from "../local-data/volume-index.ts";
 import { slotOfService } from "../local-data/volume-mounts.ts";
 import { isUnusedCopy } from "../records/volume-copies.ts";
-import { findRecord, type SwarmState, toSwarmState } from "../swarm-state.ts";
+import {
+  cacheByIdentity,
+  findRecord,
+  findResources,
+  type SwarmState,
+  toSwarmState,
+} from "../swarm-state.ts";
 import { isOnHost, listLastingMounts, mountsOf, sourceOf } from "./mounted-data.ts";
 import type { Proposal } from "./proposal.ts";
 import { isKnownUnused } from "./unused-data.ts";
@@ -42,7 +48,11 @@ export function listOwned(proposal: Proposal, service: Service): readonly OwnedD
     placed.flatMap((it) => it.spec.container?.mounts.map(({ source }) => source) ?? []),
   );
   const isRunning = !isGone && placed.some(mayBeRunning);
-  const all = listSlots(state, service).flatMap((slot) => {
+  const slots = new Set([
+    ...listSlots(state, service),
+    ...(isGone ? listLeftSlots(state, spec) : []),
+  ]);
+  const all = [...slots].flatMap((slot) => {
     const bindings = bindingsOf(state, slotOfService(service, slot));
     return mounts.flatMap((mount) => {
       const binding = bindings.find(({ source }) => source === mount.source);
@@ -59,6 +69,19 @@ export function listOwned(proposal: Proposal, service: Service): readonly OwnedD
     [mount.target, sourceOf(spec, mount, slot), binding?.node?.id].join();
   return [...Map.groupBy(all, keyOf).values()].flatMap((alike) => alike[0] ?? []);
 }
+
+/** A removed service's slot records end with their nodes, but a host can return with its data. */
+function listLeftSlots(state: SwarmState, spec: ServiceSpec): readonly number[] {
+  const left = groupRemoved(findResources(state, unmountedRecords)).get(spec.annotations.name);
+  return spec.replicated ? (left ?? []).map(({ slot }) => slot) : [];
+}
+
+const groupRemoved = cacheByIdentity((resources: readonly Resource[]) =>
+  Map.groupBy(
+    resources.map(unmountedRecords.read).filter(({ removed }) => removed),
+    ({ service }) => service,
+  ),
+);
 
 /** What a service has written stays its data while it only reads it. */
 function listOwnMounts(state: SwarmState, spec: ServiceSpec): readonly Mount[] {

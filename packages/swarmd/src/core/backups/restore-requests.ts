@@ -23,6 +23,7 @@ import {
   findDirectoryNode,
   listCopies,
   listData,
+  listSlots,
   sharedSite,
   sharersOf,
   toData,
@@ -166,12 +167,12 @@ export function listUnrecordedSwaps({
   return names.map((name) => ({ ...toData(name), ...anywhere, keptAs: toKeptName(name, "*") }));
 }
 
-/** Includes the slots that have no task yet. */
+/** Includes the slots that have no task yet, and those of a service that is scaled to zero. */
 export function listAllSlots(view: ReadView, service: Service): readonly number[] {
   const tasks = view.find("task", { by: "service", serviceId: service.id });
   const count = Math.max(1, service.spec.replicated?.replicas ?? 0);
   const numbered = Array.from({ length: count }, (_, index) => index + 1);
-  return [...new Set([...numbered, ...tasks.map((it) => it.slot)])];
+  return [...new Set([...numbered, ...tasks.map((it) => it.slot), ...listSlots(view, service)])];
 }
 
 export function listAllVolumes(view: ReadView, service: Service): readonly string[] {
