@@ -2,7 +2,7 @@
 
 import type { Service, Task, TaskSpec } from "@swarmkit/proto/types";
 import { backupPolicy } from "@swarmkit/spec/backups";
-import { keyOfSlot, tracksSlots, waitsForNode } from "@swarmkit/spec/data-model";
+import { keyOfSlot, protectsData, tracksSlots, waitsForNode } from "@swarmkit/spec/data-model";
 import { mountRolesPolicy, protectDataPolicy } from "@swarmkit/spec/data-policies";
 import { defaultsPolicy } from "@swarmkit/spec/defaults";
 import { findVersionFor, inForce } from "@swarmkit/spec/in-force";
@@ -18,7 +18,7 @@ import {
 } from "@swarmkit/spec/policies";
 import { isCronJob, ownerIdOf } from "@swarmkit/spec/releases";
 import type { ReadView, StoreEvent, WriteTransaction } from "../store/types.ts";
-import { putRecord } from "./records.ts";
+import { listRecords, putRecord, removeRecord } from "./records.ts";
 
 export function findReplaceAfterMs(view: ReadView, service: Service, task: Task): number {
   const owner = view.get("service", ownerIdOf(service.spec) ?? "");
@@ -72,4 +72,13 @@ export function recordDataNode(
   const keptPaths = listKeptPaths(ran ?? spec.task);
   const record = { serviceId: service.id, slot, nodeId, volumes, keptPaths, isIndexed: true };
   putRecord(transaction, slotRecords, keyOfSlot(service, slot), record);
+}
+
+/** For a recovery. Only these records tell which replicas a protected service has had before it was scaled to zero. */
+export function forgetSlots(tx: WriteTransaction): void {
+  for (const [key, { serviceId }] of listRecords(tx, slotRecords)) {
+    const { spec } = tx.get("service", serviceId) ?? {};
+    if (spec?.replicated?.replicas !== 0 || !protectsData(tx, spec))
+      removeRecord(tx, slotRecords, key);
+  }
 }

@@ -1,8 +1,6 @@
 // What happens to each kind of record when the store goes back in time. A kind without a row does not compile.
 import type { StoreSnapshot } from "@swarmkit/proto/types";
-import { protectsData } from "@swarmkit/spec/data-model";
 import { resourceKinds } from "@swarmkit/spec/labels";
-import { slotRecords } from "@swarmkit/spec/local-data";
 import { isPolicySet, stopAfterPolicy } from "@swarmkit/spec/policies";
 import { recheckDamage } from "../backups/check-job.ts";
 import {
@@ -17,7 +15,7 @@ import { distrustMachines, pauseGroups } from "../node-groups/transitions.ts";
 import { announceRestore } from "../notify/restore.ts";
 import { skipRunsBeforeRestore } from "../orchestrator/releases/cron.ts";
 import { revokeJoinTokens } from "../records/join-tokens.ts";
-import { listRecords, removeRecord } from "../records/records.ts";
+import { forgetSlots } from "../records/slot-data.ts";
 import { distrustLeases } from "../records/slot-leases.ts";
 import { changeSnapshot } from "../store/change-snapshot.ts";
 import type { Stamp } from "../store/draft.ts";
@@ -105,15 +103,6 @@ const fates: Readonly<Record<keyof typeof resourceKinds, Fates>> = {
 const fatesByKind: ReadonlyMap<string, Fates> = new Map(
   Object.entries(fates).map(([name, row]) => [resourceKinds[name as keyof typeof fates], row]),
 );
-
-/** Only these records tell which replicas a protected service has had before it was scaled to zero. */
-function forgetSlots(tx: WriteTransaction): void {
-  for (const [key, { serviceId }] of listRecords(tx, slotRecords)) {
-    const { spec } = tx.get("service", serviceId) ?? {};
-    if (spec?.replicated?.replicas !== 0 || !protectsData(tx, spec))
-      removeRecord(tx, slotRecords, key);
-  }
-}
 
 export function restoreRecordsAfter(
   restore: RestoreKind,
