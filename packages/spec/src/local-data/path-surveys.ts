@@ -249,6 +249,7 @@ function listUsers(state: SwarmState, task: Task, binding: Binding): readonly Pa
       .filter(
         (it) => isWanted(it) && !isOwnSlot(it) && !isNodeInvalid(state.get("node", it.nodeId)),
       )
+      .filter(({ spec }) => spec.container?.mounts.some((it) => hostPathOf(it) === name))
       .map(({ nodeId }) => nodeId);
     return [...recorded, ...assigned].map((nodeId) => ({
       serviceId: service.id,

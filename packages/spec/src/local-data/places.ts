@@ -107,13 +107,13 @@ function mustWait(state: SwarmState, user: VolumeUser, location: Location): bool
   });
 }
 
-/** The only copy that a task or an import has written is data, even if it is only read now. A reader gives a copy no generation. */
+/** The only copy that a task or an import has written, or the slot's own, is data, even if it is only read now. A reader gives a copy no generation. */
 function keepsReadData(
   state: SwarmState,
   reader: Service | undefined,
-  { alternatives, current: { record } }: Location,
+  { alternatives, current: { record }, isOwn }: Location,
 ): boolean {
-  const isWritten = record.generation > 0 && !record.isPerNode && !isUnusedCopy(record);
+  const isWritten = record.generation > 0 && (isOwn || !record.isPerNode) && !isUnusedCopy(record);
   if (!isWritten || alternatives.length > 0 || reader === undefined) return false;
   return isStickyByProtection(state, reader.spec);
 }
