@@ -171,6 +171,16 @@ export function recordDirectories(
   }
 }
 
+/** A task is admitted to any directory as scratch space, and that one becomes the data if the mark is removed. */
+export function forgetScratchDirectories(store: Batch, task: Task): void {
+  for (const mount of listDirectoryMounts(store, task)) {
+    const key = toKey(store, task, hostPathOf(mount));
+    if (roleOf(findLabels(store, task), mount) !== "scratch") continue;
+    if (findRecord(store, directoryRecords, key)?.identity)
+      store.update((tx) => changeRecord(tx, directoryRecords, key, unknownDirectory));
+  }
+}
+
 /** A slot that is new to a path has been admitted to its other users' directory, which may be exchanged before the next report. */
 function describeJoined(
   view: ReadView,

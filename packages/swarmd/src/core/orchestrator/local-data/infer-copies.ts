@@ -3,7 +3,7 @@
 import type { Task } from "@swarmkit/proto/types";
 import { isTerminal, isWanted } from "@swarmkit/spec";
 import { findCopy, findMount, listCopies } from "@swarmkit/spec/data-model";
-import { hasMarkedMounts } from "@swarmkit/spec/kept-mounts";
+import { hasMarkedMounts, serviceOfKeptVolume } from "@swarmkit/spec/kept-mounts";
 import {
   hasStarted,
   isPerNodeWriter,
@@ -17,6 +17,7 @@ import {
 } from "@swarmkit/spec/local-data";
 import { hasFeature } from "@swarmkit/spec/policies";
 import type { CopyMarker, CopyRecord } from "@swarmkit/spec/records";
+import { readKeepLabel } from "../../container/keep-volumes.ts";
 import { putCopy, removeCopy } from "../../local-data/volume-copies.ts";
 import { emptyAnnotations } from "../../model/empty.ts";
 import { statusTime } from "../../model/task-time.ts";
@@ -66,7 +67,10 @@ function findUsedCopy(
 ): CopyRecord | undefined {
   const claim = readClaims(task).get(mount.name);
   if (claim === undefined) {
-    const isWriting = mount.isWritable && isWanted(task) && old === undefined;
+    // A running task's node creates a kept volume only once it has learned of it, and then reports it.
+    const isPledged =
+      serviceOfKeptVolume(mount.name) !== undefined && readKeepLabel(task) !== undefined;
+    const isWriting = mount.isWritable && isWanted(task) && old === undefined && !isPledged;
     return isWriting ? assumeCopy(view, mount, task, {}) : undefined;
   }
   if (old?.dataId !== claim.dataId || old.state !== "current") return undefined;

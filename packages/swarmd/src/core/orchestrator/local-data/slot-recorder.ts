@@ -23,7 +23,7 @@ import {
   slotRecords,
 } from "@swarmkit/spec/local-data";
 import { compareByCreation } from "../../model/task-time.ts";
-import { recordDirectories } from "../../records/directories.ts";
+import { forgetScratchDirectories, recordDirectories } from "../../records/directories.ts";
 import { findRecord, listRecords, putRecord, removeRecord } from "../../records/records.ts";
 import { changesReplaceAfter, recordDataNode } from "../../records/slot-data.ts";
 import type { Component } from "../../store/component.ts";
@@ -50,6 +50,8 @@ export class SlotRecorder implements Component {
         const service = store.get("service", event.object.serviceId);
         if (service === undefined) recordLeftover(store, event.object);
         else if (hasStarted(event.object)) recordTask(store, service, event.object);
+        if (hasStarted(event.object) && !hasStarted(event.old))
+          forgetScratchDirectories(store, event.object);
       } else if (event.table === "service" && event.kind === "update") {
         const service = store.get("service", event.object.id);
         if (service !== undefined && !tracksSlots(store, event.old.spec))

@@ -66,7 +66,8 @@ const groupByService = cacheByIdentity((resources: readonly Resource[]) =>
 export function reviewMounts(store: Batch): void {
   for (const service of store.find("service", { by: "all" })) {
     const before = { ...service, spec: service.previousSpec ?? service.spec };
-    if (!isEqual(mountsOf(before), mountsOf(service))) compareMounts(store, before, service);
+    if (!isEqual(mountsOf(before), mountsOf(service)))
+      compareMounts(store, before, service, { keepsRecords: true });
   }
   // A recovered swarm cannot tell which copies are gone until their hosts return.
   const { savedAt = -1 } = findRecord(store, recoveryRecords, currentKey) ?? {};
@@ -78,7 +79,13 @@ export function reviewMounts(store: Batch): void {
   }
 }
 
-function compareMounts(store: Batch, before: Service, after: Service | undefined): void {
+/** A previous spec can be several updates old, so it adds only the records that are missing. */
+function compareMounts(
+  store: Batch,
+  before: Service,
+  after: Service | undefined,
+  { keepsRecords = false } = {},
+): void {
   const service = before.spec.annotations.name;
   // A slot that has been scaled away returns to its data, for as long as the mounts stay.
   const slots = listSlotRecords(store, service).map(({ slot }) => slot);
@@ -100,19 +107,24 @@ function compareMounts(store: Batch, before: Service, after: Service | undefined
     program: programOf(before.spec.task) ?? "",
     removed: after === undefined ? formatRemovedService(before) : "",
   };
+  const noted = new Set<string>();
   // Data that several slots have had is noted for the first, since the idle ones come last.
-  for (const { isWritable, name, target, user } of listMountings(
-    store,
-    before,
-    slots,
-  ).toReversed()) {
+  for (const { isWritable, name, source, target, user } of listMountings(store, before, slots)) {
     const isScratch = mountsOf(before)?.some(
       (it) => it.target === target && roleOf(before.spec, it) === "scratch",
     );
     const key = unmountedKey(name, service);
-    const isOwn = isWritable || (after === undefined && findRecord(store, unmountedRecords, key));
-    if (!isOwn || isScratch || mounted.has(name)) continue;
-    const record = { name, ...owner, slot: user.slot, target, staleSpec: "" };
+    const old = findRecord(store, unmountedRecords, key);
+    const isOwn = isWritable || (after === undefined && old);
+    if (!isOwn || isScratch || mounted.has(name) || noted.has(key) || (keepsRecords && old))
+      continue;
+    noted.add(key);
+    // Of the data's paths, one that has another mount now tells where an old copy returns to.
+    const taken = mountsOf(before)?.find(
+      (it) => it.source === source && written.some((one) => one.target === it.target),
+    );
+    const place = { slot: user.slot, target: taken?.target ?? target };
+    const record = { name, ...owner, ...place, staleSpec: "" };
     store.update((tx) => putRecord(tx, unmountedRecords, key, record));
   }
 }
