@@ -125,6 +125,10 @@ export class SimulatedNode implements MemoryHost {
     return this.#containers.imageVolumes;
   }
 
+  keepExitedContainers(): void {
+    this.#containers.keepsExited = true;
+  }
+
   /** The host's own disk. */
   get disk(): { isFull: boolean } {
     return this.#files.own;

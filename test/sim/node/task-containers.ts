@@ -37,6 +37,8 @@ export class TaskContainers {
 
   /** By image, the paths that its VOLUME instructions declare. */
   readonly imageVolumes = new Map<string, readonly string[]>();
+  /** Whether a container stays until its task is removed. By default it is pruned at once, which is the harder case. */
+  keepsExited = false;
   stopped: (task: Task) => void = () => undefined;
   /** Runs before a task's own volumes are removed. */
   release: (taskId: string) => Promise<void> = async () => undefined;
@@ -101,7 +103,8 @@ export class TaskContainers {
     const container = this.#containers.get(taskId);
     container?.exit.resolve();
     this.#containers.delete(taskId);
-    this.#engine.removeContainer(taskId);
+    if (this.keepsExited) this.#engine.setState(taskId, "exited");
+    else this.#engine.removeContainer(taskId);
     if (container !== undefined) this.stopped(container.task);
   }
 
@@ -114,6 +117,7 @@ export class TaskContainers {
 
   async #removeVolumes(taskId: string, mounts: readonly Mount[]): Promise<void> {
     await this.release(taskId);
+    if (this.keepsExited) this.#engine.removeContainer(taskId);
     for (const { source } of mounts)
       if (taskVolumeName.test(source) && !this.#engine.isUsed(source)) this.#engine.delete(source);
   }

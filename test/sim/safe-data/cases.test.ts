@@ -64,6 +64,31 @@ test.each([
     { started: 6 },
   ],
   [
+    "a replica's task of an earlier version does not stand for a new path's files",
+    "safe; file accept db /a=own /c=/srv/photos:ro replicas=2; flags accept solo /a=/srv/files method=dump; new-leader; writing file accept db /c=/srv/files",
+    { accepted: 2 },
+  ],
+  [
+    "an old copy that had two paths returns to the one that still has a mount",
+    "safe; file accept web /a=/srv/files/sub host=h1; file yes web /b=/srv/files/sub; flags accept web /a=none /b=/mnt/share/files",
+    { reverted: 1 },
+  ],
+  [
+    "a replica that now only reads its separate copy waits for it",
+    "file accept db /a=own replicas=2; safe; flags yes db /a=own:ro; ctl accept node drain h1",
+    { accepted: 0 },
+  ],
+  [
+    "scratch space that becomes data is the directory last in use",
+    "safe; file accept db /a=/srv/files/sub roles=/a=scratch host=h1; exchange /srv/files/sub; crash db; docker db roles=none; flags script db version=3",
+    { accepted: 0 },
+  ],
+  [
+    "a new leader keeps the path at which data was last mounted",
+    "safe; file accept db /a=own image=store; flags script db version=2; flags accept db /a=none /b=own; flags yes db /b=/mnt/share/files; new-leader",
+    { reverted: 1 },
+  ],
+  [
     "an old copy returns to the replica that runs, and not to an idle slot",
     "file accept db /a=anonymous; flags yes db replicas=2; safe; file accept db /b=own; file accept db /b=part; wait 6",
     { reverted: 1 },
@@ -457,11 +482,4 @@ test.each([
   const warning = world.log[world.log.indexOf(`$ ${step}`) + 1];
   expect(warning).toContain(said);
   expect(warning).not.toContain(unsaid);
-});
-
-test("a task that stops before its start is reported leaves an old copy", async () => {
-  const steps =
-    "wait 1; safe; files h2 /srv/files; file accept db /a=own roles=none replicas=2 host=h3; file accept web /a=/srv/files:ro; wait 4; file accept web remove; wait 6; file accept web /a=/mnt/share/files:ro; wait 6; write; power-off h1; wait 30; wait 6; after 3 power-off h2; after 28 power-on h2; docker web replicas=3; wait 6; undo; wait 1; file yes web remove; wait 6; writing file accept web /a=/mnt/share/files:ro /b=/srv/files; wait 6; backup web; file accept web /b=own";
-  const { world } = await runSequence({ seed: 422147, steps: steps.split("; ") });
-  expect(world.log.join("\n")).toContain("\n/srv/files h2\n");
 });

@@ -8,6 +8,7 @@ import type { Manner, User } from "./user.ts";
 interface Backup {
   readonly id: string;
   readonly service: string;
+  readonly loader: string | undefined;
   /** The service's mounts, whether or not a replica was running. */
   readonly mounts: readonly Pick<Sight, "path" | "source">[];
   readonly sights: readonly Sight[];
@@ -46,7 +47,8 @@ export class DataCommands {
     if (missed.length > 0)
       throw new Violation("backup", `it succeeds without ${missed.map(describe).join(", ")}`);
     const mounts = [...this.#world.listMounts(service), ...sights];
-    this.#backups.push({ id: stdout.trim(), service, mounts, sights });
+    const loader = this.#findLoader(service);
+    this.#backups.push({ id: stdout.trim(), service, loader, mounts, sights });
     this.counts.saved += 1;
   }
 
@@ -64,6 +66,7 @@ export class DataCommands {
     const isDue =
       this.#isCalm() &&
       this.#isSettled(service) &&
+      [undefined, this.#findLoader(service)].includes(backup.loader) &&
       backup.sights.length > 0 &&
       backup.sights.every(isMounted);
     const line = `backup restore ${service} --id ${backup.id}`;
@@ -210,6 +213,11 @@ export class DataCommands {
           .listMounts(it.spec.annotations.name)
           .some((mount) => overlaps(mount.source, location) || isKept(mount)),
     );
+  }
+
+  /** Returns the command without which nothing can load the service's dump. */
+  #findLoader(service: string): string | undefined {
+    return this.#world.findService(service)?.spec.annotations.labels["swarmkit.ts.restore-command"];
   }
 
   async #awaitTasks(): Promise<void> {

@@ -198,6 +198,11 @@ export class ReplicaOracle {
         this.#consents.add(keyOf(sight));
   }
 
+  /** The user continues without files that something other than the swarm's placement has taken from the path. */
+  forget(path: string): void {
+    for (const [key, { source }] of this.#sights) if (source === path) this.#sights.delete(key);
+  }
+
   /** The user has moved a replica without its data. The readers of its directories follow it only when they start again. */
   moveWithoutData(replica: string): void {
     this.giveUp((it) => it.replica === replica);

@@ -140,7 +140,12 @@ export class ReplicaWorld extends VolumeWorld implements RepositoryWorld {
 
   roleOf(service: string, path: string): string | undefined {
     const marks = this.findService(service)?.spec.annotations.labels[rolesLabel] ?? "";
-    return marks.startsWith(`${path}=`) ? marks.slice(path.length + 1) : undefined;
+    const [marked, role] = marks.split("=");
+    const mounts = this.findService(service)?.spec.task.container?.mounts ?? [];
+    const [own, other] = [path, marked].map((one) => mounts.find(({ target }) => target === one));
+    // A read-only view of scratch space is no data either.
+    const isView = role === "scratch" && own?.readonly && own.source === other?.source;
+    return marked === path || isView ? role : undefined;
   }
 
   /** Lets every running container write. */

@@ -89,14 +89,17 @@ export class Scenario {
     await this.#user.run(line, "accept");
   }
 
-  /** A restore of a directory displaces those inside it, and a replica that mounts one later waits for the user. */
+  /** A replica whose files are no longer at its path, as after a restore of the directory around it, waits for the user. */
   async #acceptEmptied(service: Service): Promise<void> {
     const { disks, replicas, view } = this.world;
     for (const { nodeId, status } of view.find("task", { by: "service", serviceId: service.id })) {
       const [, path = ""] = /^bind source path [^:]*: (\S+)/.exec(status.err) ?? [];
       const { name: host = "", node } = this.world.hostOf(nodeId) ?? {};
-      if (this.#isRunning(service) || !disks.isEmptied(host, path)) continue;
-      replicas.giveUp((it) => it.source === path);
+      const isGone = ({ source, writes }: Sight) =>
+        source === path && writes.some((it) => !disks.read(host, path).includes(it));
+      const isMissing = disks.isEmptied(host, path) || replicas.sights.some(isGone);
+      if (this.#isRunning(service) || path === "" || !isMissing) continue;
+      replicas.forget(path);
       node?.write(path, { ".gitkeep": "none" });
       await this.#user.run(`volume choose ${path} --node ${host} --force`, "accept");
       return;

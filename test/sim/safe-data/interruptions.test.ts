@@ -1,0 +1,23 @@
+// Sequences in which a task ends at a moment that only a particular seed or host produces.
+import { expect, test } from "vitest";
+import { Scenario } from "./scenario.ts";
+import { runSequence } from "./sequences.ts";
+
+test("a task that stops before its start is reported leaves an old copy", async () => {
+  const steps =
+    "wait 1; safe; files h2 /srv/files; file accept db /a=own roles=none replicas=2 host=h3; file accept web /a=/srv/files:ro; wait 4; file accept web remove; wait 6; file accept web /a=/mnt/share/files:ro; wait 6; write; power-off h1; wait 30; wait 6; after 3 power-off h2; after 28 power-on h2; docker web replicas=3; wait 6; undo; wait 1; file yes web remove; wait 6; writing file accept web /a=/mnt/share/files:ro /b=/srv/files; wait 6; backup web; file accept web /b=own";
+  const { world } = await runSequence({ seed: 422147, steps: steps.split("; ") });
+  expect(world.log.join("\n")).toContain("\n/srv/files h2\n");
+});
+
+test("a host that is down at the switch passes its task's anonymous volume on", async () => {
+  const steps =
+    "wait 1; file accept db /a=anonymous /c=own; wait 5; power-off h1; safe; power-on h1";
+  const scenario = new Scenario(1);
+  const { world } = scenario;
+  for (const { node } of world.hosts) node.keepExitedContainers();
+  for (const step of steps.split("; ")) await scenario.do(step);
+  await scenario.finish();
+  const [sight] = world.replicas.sights.filter(({ path }) => path === "/a");
+  expect(sight.writes).toContain("w0001");
+});
