@@ -28,6 +28,7 @@ import {
   findStackHome,
   listDirectories,
 } from "./directory-locator.ts";
+import { listDataOn } from "./node-data.ts";
 import { listPathPeers } from "./path-peers.ts";
 import { findLabels, protectsPlace } from "./protection.ts";
 import {
@@ -193,10 +194,14 @@ function listRemovedHosts(
   );
 }
 
-/** A reader continues with the files that it has had, unless a writer has taken them to a new host. */
+/** A reader continues with the files that it has had, unless no service writes them, or a writer has taken them to a new host. */
 function findOwnCopy(state: SwarmState, task: Task, binding: Binding): Node | undefined {
   const node = state.get("node", findLastNodeId(state, task, binding) ?? "");
   if (node === undefined || binding.isWritable || binding.isUnused) return undefined;
+  const isWritten = listDataOn(state, binding.directory?.nodeId ?? node.id).directories.some(
+    (it) => it.isWritable && (isWithin(it.path, binding.name) || isWithin(binding.name, it.path)),
+  );
+  if (!isWritten && listPathPeers(state, binding).length === 0) return undefined;
   const { hostname } = toHostName(node);
   const hasMoved = listDirectories(state, binding.name).some((it) =>
     it.formerHostnames.includes(hostname),

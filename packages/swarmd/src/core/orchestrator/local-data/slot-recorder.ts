@@ -9,9 +9,15 @@ import {
   isLeftOver,
   listDirectoryMounts,
   protectsData,
+  toPathPrefix,
   tracksSlots,
 } from "@swarmkit/spec/data-model";
-import { directoryRecords, findMissingBind } from "@swarmkit/spec/directories";
+import {
+  directoryRecords,
+  findMissingBind,
+  hostPathOf,
+  isDataPath,
+} from "@swarmkit/spec/directories";
 import { findVersionFor, listVersions } from "@swarmkit/spec/in-force";
 import { listKeptPaths, takenOverBy } from "@swarmkit/spec/kept-mounts";
 import {
@@ -56,6 +62,7 @@ export class SlotRecorder implements Component {
         const service = store.get("service", event.object.id);
         if (service !== undefined && !tracksSlots(store, event.old.spec))
           recordService(store, service);
+        if (service !== undefined) removeUnread(store, event.old, service);
       } else if (event.table === "cluster" && changesReplaceAfter(event)) this.start(store);
     }
     if (events.some(mayFreeRecords)) removeUnused(store);
@@ -149,6 +156,21 @@ function recordLeftover(store: Batch, task: Task): void {
   );
 }
 
+/** A service may read another path with each release. The records last as long as a rollback can return to it. */
+function removeUnread(store: Batch, old: Service, service: Service): void {
+  const listPaths = (spec: ServiceSpec | undefined): readonly string[] =>
+    spec?.task.container?.mounts.map(hostPathOf).filter(isDataPath) ?? [];
+  const earlier = listPaths(old.previousSpec);
+  if (earlier.length === 0 || !protectsData(store, service.spec)) return;
+  const versions = listVersions(store, service).map(({ spec }) => spec);
+  const kept = [service.spec, service.previousSpec, ...versions].flatMap(listPaths);
+  for (const path of earlier.filter((it) => !kept.includes(it))) {
+    const prefix = `${toPathPrefix(path)}${service.spec.annotations.name}.`;
+    for (const [key, { isWritable }] of listRecords(store, directoryRecords, prefix))
+      if (!isWritable) store.update((tx) => removeRecord(tx, directoryRecords, key));
+  }
+}
+
 function mayFreeRecords(event: StoreEvent): boolean {
   if (event.kind !== "remove") return false;
   if (event.table !== "service") return event.table === "node";
@@ -158,7 +180,9 @@ function mayFreeRecords(event: StoreEvent): boolean {
 /** Removes the records of removed services whose nodes are gone too, and any beyond the limit. */
 function removeUnused(store: Batch): void {
   const directories = [...listRecords(store, directoryRecords)];
-  const leftOver = directories.filter(([, it]) => isLeftOver(store, it));
+  const leftOver = directories
+    .filter(([, it]) => isLeftOver(store, it))
+    .sort(([, left], [, right]) => Number(right.isWritable) - Number(left.isWritable));
   // A global task has no successor on another node.
   const ofGoneNodes = directories.filter(
     ([key, { nodeId }]) => key.endsWith(`.${nodeId}`) && !store.get("node", nodeId),
