@@ -1,6 +1,8 @@
 // A replica that its data keeps on one node is not stopped for a new mount whose files are on another.
 
 import { expect, test } from "vitest";
+import { listNewPaths } from "../../../packages/spec/src/admission/index.ts";
+import { withMounts } from "../../../packages/spec/src/local-data/kept-mounts.ts";
 import { AnonymousWorld } from "./anonymous-world.ts";
 
 const db = (...more: string[]) => ({ db: { image: "box", volumes: ["data:/a", ...more] } });
@@ -62,3 +64,15 @@ test.each(["--bind /srv/conf:/b:ro", "--volume far:/b:ro"])(
     expect(stderr).toMatch(/would stay stopped.*--accept-risk drop:shop_db:\/b/s);
   },
 );
+
+test("each node is asked once about a path that several services gain", async () => {
+  const { world } = await start();
+  await world.ctl("service create --name other --volume other:/a box");
+  const bind = { type: "BIND", source: "/srv/conf", target: "/b", readonly: true } as const;
+  const changes = world.services.map(({ id: serviceId, spec }) => {
+    const task = withMounts(spec.task, [...spec.task.container.mounts, bind]);
+    return { updateService: { serviceId, spec: { ...spec, task } } };
+  });
+  const asked = listNewPaths(world.view, changes).map(({ nodes, path }) => [path, nodes.length]);
+  expect(asked).toEqual([["/srv/conf", world.view.find("node", { by: "all" }).length]]);
+});

@@ -24,7 +24,8 @@ import { listLike, listPredecessors } from "./predecessors.ts";
 import { type AdmittedChange, Proposal, type ProposedService } from "./proposal.ts";
 import type { DataChange } from "./risks.ts";
 
-const askedPathsMax = 200;
+/** Paths times nodes, for one request. A replica whose path is beyond the limit waits, as it does for a silent node. */
+const questionsMax = 5000;
 
 export interface NewPath {
   readonly path: string;
@@ -37,21 +38,27 @@ export function listNewPaths(
   changes: readonly AdmittedChange[],
 ): readonly NewPath[] {
   const proposal = new Proposal(state, changes, {});
-  return [...proposal.services.values()]
-    .flatMap((change) => {
-      const { after, before } = change;
-      const paths = (
-        before ? [before] : [...listPredecessors(change, proposal), ...listLike(after, proposal)]
-      )
-        .filter(({ spec }) => listLastingMounts(state, spec).length > 0)
-        .flatMap(({ spec }) => listNewMounts(state, spec, after).map(hostPathOf))
-        .filter(isDataPath);
-      return [...new Set(paths)].map((path) => ({
-        path,
-        nodes: [...proposal.eligibleNodes(after)],
-      }));
-    })
-    .slice(0, askedPathsMax);
+  const byPath = new Map<string, Set<Node>>();
+  let count = 0;
+  for (const change of proposal.services.values())
+    for (const path of listGainedPaths(change, proposal)) {
+      if (count >= questionsMax) break;
+      const asked = byPath.get(path) ?? new Set();
+      const nodes = new Set([...asked, ...proposal.eligibleNodes(change.after)]);
+      byPath.set(path, nodes);
+      count += nodes.size - asked.size;
+    }
+  return Array.from(byPath, ([path, nodes]) => ({ path, nodes: [...nodes] }));
+}
+
+function listGainedPaths(change: ProposedService, proposal: Proposal): readonly string[] {
+  const { after, before } = change;
+  const { state } = proposal;
+  if (!protectsPlace(state, after) || !mountsOf(after).map(hostPathOf).some(isDataPath)) return [];
+  return (before ? [before] : [...listPredecessors(change, proposal), ...listLike(after, proposal)])
+    .filter(({ spec }) => listLastingMounts(state, spec).length > 0)
+    .flatMap(({ spec }) => listNewMounts(state, spec, after).map(hostPathOf))
+    .filter(isDataPath);
 }
 
 function listNewMounts(state: SwarmState, old: ServiceSpec, spec: ServiceSpec): readonly Mount[] {
