@@ -1,4 +1,5 @@
 import { getCodec, type RpcRequest, type UnaryRpc } from "@swarmkit/proto";
+import { withIntent } from "@swarmkit/spec/admission";
 import { blankMarker } from "@swarmkit/spec/records";
 import { beforeEach, expect, test } from "vitest";
 import { type Outcome, refuse, succeed } from "../../../core/lib/outcome.ts";
@@ -37,6 +38,10 @@ beforeEach(() => {
     requestReports: async (unused) => {
       asked.push(...unused.map(({ name }) => name));
       return unused.map(({ node }) => node.id);
+    },
+    inspectPaths: async (paths) => {
+      asked.push(...paths.map(({ path }) => path));
+      return [];
     },
     roots: {
       prepare: async () => {
@@ -195,4 +200,29 @@ test("a long dry run lets writes through, and one past the limit is refused", as
   await dryRun;
   expect(order).toEqual(["write", "dry run"]);
   expect(await api.checkChanges(request(20_001))).toMatchObject({ code: "invalid-argument" });
+});
+
+test("the nodes are asked about a new path, except for a reviewed step or a deployer", async () => {
+  const annotations = { name: "db", labels: { "swarmkit.ts.protect-data": "true" } };
+  const toSpec = (...more: object[]) => {
+    const mounts = [{ type: "VOLUME", source: "data", target: "/data" }, ...more];
+    return {
+      annotations,
+      task: { container: { image: "db", mounts } },
+      replicated: { replicas: 1 },
+    };
+  };
+  const written = new StoreClient(store, systemClock).write((transaction) =>
+    succeed(transaction.create("service", aService({ id: "db", spec: toSpec() }))),
+  );
+  await outcomeOf(written);
+  const spec = toSpec({ type: "BIND", source: "/srv/new", target: "/new" });
+  const request = getCodec("UpdateServiceRequest").create({ serviceId: "db", spec });
+  const prepare = (updateService: typeof request, caller = localCaller) =>
+    outcomeOf(api.write(succeed, {}, caller, { kind: "change", change: { updateService } }));
+  await prepare(withIntent(request, { isReviewed: true }));
+  await prepare(request, { ...localCaller, principal: { kind: "user", role: "deployer" } });
+  expect(asked).toEqual([]);
+  await prepare(request);
+  expect(asked).toEqual(["/srv/new"]);
 });

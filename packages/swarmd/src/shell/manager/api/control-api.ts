@@ -125,7 +125,7 @@ export class ControlApi {
     author = "",
   ): Promise<Outcome<Response>> {
     const { context, store } = this.#options;
-    const prepared = need === undefined ? {} : await this.#prepare(need);
+    const prepared = need === undefined ? {} : await this.#prepare(need, principal);
     return await store.write(
       (transaction) => run(request, transaction, { ...context(), ...prepared, nodeId, principal }),
       author,
@@ -185,11 +185,12 @@ export class ControlApi {
   async factsFor(
     changes: readonly AdmittedChange[],
     given: AdmissionFacts,
+    skipsPaths: boolean | undefined = given.intent?.isReviewed,
   ): Promise<AdmissionFacts> {
     const { blobs, context, inspectPaths, requestReports, store } = this.#options;
     const unused = given.intent?.isReviewed ? [] : listUnusedData(store.view(), changes);
     const silentNodeIds = unused.length === 0 ? [] : await requestReports(unused);
-    const paths = given.intent?.isReviewed ? [] : listNewPaths(store.view(), changes);
+    const paths = skipsPaths ? [] : listNewPaths(store.view(), changes);
     const pathAnswers = paths.length === 0 ? [] : await inspectPaths(paths);
     const known = { ...given, nowMs: context().now, pathAnswers, silentNodeIds };
     if (!restoresPushedImage(store.view(), changes, known.intent)) return known;
@@ -202,7 +203,8 @@ export class ControlApi {
     return { ...this.#options.context(), ...(need && (await this.#prepare(need))) };
   }
 
-  async #prepare(need: Need): Promise<Prepared> {
+  /** The write has yet to be authorized, and only an admin may mount a host path. */
+  async #prepare(need: Need, user?: Principal): Promise<Prepared> {
     const { context, images, roots, secrets } = this.#options;
     switch (need.kind) {
       case "root":
@@ -211,20 +213,27 @@ export class ControlApi {
         return { signatures: await images.findSignatures(need.spec, need.serviceId) };
       case "change": {
         const signatures = findNeed(need.change);
-        const intent = readIntent(need.change.restoreService ?? {});
+        const { restoreService, stageService, updateService } = need.change;
+        const intent = readIntent(restoreService ?? {});
         const prepared = signatures && (await this.#prepare(signatures));
-        const { missingImages, pathAnswers, silentNodeIds } = await this.factsFor([need.change], {
-          intent,
-        });
+        const { missingImages, pathAnswers, silentNodeIds } = await this.factsFor(
+          [need.change],
+          { intent },
+          isRestricted(user) ||
+            readIntent(stageService ?? updateService ?? restoreService ?? {})?.isReviewed,
+        );
         return { ...prepared, missingImages, pathAnswers, silentNodeIds };
       }
       case "steps": {
         const changes = need.request.changes.slice(0, transactionChangesMax);
         const steps: Prepared[] = [];
         for (const step of changes.map(findNeed)) steps.push(step ? await this.#prepare(step) : {});
-        const { missingImages, pathAnswers, silentNodeIds } = await this.factsFor(changes, {
-          intent: readIntent(need.request),
-        });
+        const intent = readIntent(need.request);
+        const { missingImages, pathAnswers, silentNodeIds } = await this.factsFor(
+          changes,
+          { intent },
+          isRestricted(user) || intent?.isReviewed,
+        );
         return { steps, missingImages, pathAnswers, silentNodeIds };
       }
       case "driver":
