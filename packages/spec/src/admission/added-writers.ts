@@ -36,8 +36,9 @@ import {
   targetOf,
 } from "./mounted-data.ts";
 import { listProposedBindings } from "./owned-data.ts";
-import type { Proposal, ProposedService } from "./proposal.ts";
-import type { DataChange } from "./risks.ts";
+import { findNamesake } from "./predecessors.ts";
+import type { Objection, Proposal, ProposedService } from "./proposal.ts";
+import { type DataChange, nameRisk } from "./risks.ts";
 import { areApart, comparedServicesMax, nameBoth } from "./volume-rules.ts";
 
 /** A spec can ask for any number of replicas. */
@@ -65,6 +66,24 @@ export function findAddedWriters(
 /** Jobs, hooks and one-off commands exist to work on a service's data, so only one that runs its program is a risk. */
 function isRun(spec: ServiceSpec): boolean {
   return isJob(spec) || isCronJob(spec) || ownerIdOf(spec) !== undefined;
+}
+
+/** Another stack may have begun to write to the same data since the step's deployment was reviewed. */
+export function findOtherStacks(change: ProposedService, proposal: Proposal): readonly Objection[] {
+  const { after, before, name } = change;
+  const { facts, state } = proposal;
+  if (!facts.mayBeOvertaken || ownerIdOf(after) || !protectsData(state, after)) return [];
+  const isNewTo = (old: ServiceSpec | undefined, mount: Mount): boolean =>
+    old === undefined || !overlaps(sourceOf(after, mount, 1), listWrittenSources(old));
+  return listWritable(after, proposal)
+    .filter((mount) => isNewTo((before ?? findNamesake(after, proposal))?.spec, mount))
+    .flatMap((mount) =>
+      listCowriters(change, mount, proposal)
+        .filter((other) => stackOf(other) !== stackOf({ spec: after }))
+        .flatMap((other) => judgeCowriter(change, mount, other, proposal) ?? []),
+    )
+    .flatMap((it) => (it.kind ? { ...it, risk: nameRisk(it.kind, name, it.place) } : []))
+    .filter(({ risk }) => !facts.intent?.acceptedRisks.includes(risk));
 }
 
 /** Includes scratch space, which may be another service's data. A cluster volume states its own sharing. */

@@ -145,7 +145,7 @@ const indexRemoved = cacheByIdentity((resources: readonly Resource[]) => {
 });
 
 /** A service without data may be another one under the same name, unless it has the same program or stack. */
-function findNamesake(spec: ServiceSpec, proposal: Proposal): Service | undefined {
+export function findNamesake(spec: ServiceSpec, proposal: Proposal): Service | undefined {
   const { state } = proposal;
   const { byName } = indexRemoved(findResources(state, unmountedRecords));
   const removed = byName.get(spec.annotations.name);

@@ -48,6 +48,8 @@ export function toAdmittedChange(name: AdmittedRpc, request: object): AdmittedCh
 export interface AdmissionFacts {
   /** Undefined for a client that does not know about findings. */
   readonly intent?: ChangeIntent | undefined;
+  /** Set for a reviewed step that is being written, unless its transaction replaces the service. */
+  readonly mayBeOvertaken?: boolean | undefined;
   /** The digests of pushed images whose data no manager has. Needed only for rollbacks. */
   readonly missingImages?: readonly string[] | undefined;
   /** The nodes that have not answered when asked whether their unused mounts are still empty. */

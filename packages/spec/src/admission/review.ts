@@ -4,6 +4,7 @@ import type { ChangeIntent, Finding } from "@swarmkit/proto/types";
 import type { SpecRefusal } from "../checks/refusal.ts";
 import type { SwarmState } from "../swarm-state.ts";
 import { nodeName } from "../text/names.ts";
+import { findOtherStacks } from "./added-writers.ts";
 import { type AdmissionFacts, type AdmittedChange, type Objection, Proposal } from "./proposal.ts";
 import { adviseConsent } from "./risks.ts";
 import { admissionRules, type RuleInputs } from "./rule-table.ts";
@@ -17,7 +18,10 @@ export interface ReviewFinding extends Finding {
 }
 
 const allRules = Object.entries(admissionRules);
-const validityRules = allRules.filter(([, { refuses }]) => refuses === "always");
+const stepRules: typeof allRules = allRules.flatMap(([code, rule]) => {
+  if (code === "second-writer") return [[code, { ...rule, service: findOtherStacks }]];
+  return rule.refuses === "always" ? [[code, rule]] : [];
+});
 
 export function reviewChanges(
   state: SwarmState,
@@ -45,7 +49,7 @@ export function* reviewInSteps(
     warning: new Map<string, ReviewFinding>(),
   };
   for (const [kind, name, input] of listInputs(proposal)) {
-    for (const [code, rule] of intent?.isReviewed && kind !== "tasks" ? validityRules : allRules) {
+    for (const [code, rule] of intent?.isReviewed && kind !== "tasks" ? stepRules : allRules) {
       if (facts.skipsWarnings && rule.refuses === undefined) continue;
       const objections = rule[kind]?.(input as never, proposal);
       if (objections === undefined) continue;

@@ -56,13 +56,14 @@ export function admit<Response extends Message>(
   tx: WriteTransaction,
   context: Partial<
     Pick<RequestContext, "missingImages" | "now" | "pathAnswers" | "principal" | "silentNodeIds">
-  >,
+  > & { readonly isReplacement?: boolean },
   handle: () => Outcome<Response>,
 ): Outcome<Response> {
   const invalid = checkSpec(change);
   if (invalid !== undefined) return invalid;
   const facts = {
     ...factsOf(request, context.principal),
+    mayBeOvertaken: !context.isReplacement,
     missingImages: context.missingImages,
     nowMs: context.now,
     pathAnswers: context.pathAnswers,

@@ -52,7 +52,9 @@ export function applyChanges(
     );
     const specVersion = before && (versions.get(before.id) ?? before.meta.version);
     const own = { ...context, ...context.steps?.[index], specVersion };
-    const outcome = admit(change.value, request, tx, own, () =>
+    const createdName = change.value.createService?.spec?.annotations.name;
+    const isReplacement = removed.some((it) => serviceName(it) === createdName);
+    const outcome = admit(change.value, request, tx, { ...own, isReplacement }, () =>
       runHandler(withIntentOf(request, change.value), tx, own),
     );
     if (!outcome.ok) return outcome;
