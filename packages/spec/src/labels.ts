@@ -83,6 +83,8 @@ export const taskMarkers = {
   awaitsVolumes: "swarmkit.ts.awaits-volumes",
   /** The node must keep the task's anonymous volumes for its slot. The value is the service's mount roles. */
   keepsVolumes: "swarmkit.ts.keeps-volumes",
+  /** On a service's first pre-deploy hook, the name of that service. The hook keeps its volumes for the first replica. */
+  keepsVolumesFor: "swarmkit.ts.keeps-volumes-for",
   dataLeftOn: "swarmkit.ts.data-left-on",
   volumeClaims: "swarmkit.ts.volume-claims",
   /** Only in assignments: by host path, the identity of the directory in which the slot has had files, as JSON. */

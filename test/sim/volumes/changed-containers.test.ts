@@ -238,3 +238,18 @@ test.each([
   await world.deploy({ db }, data);
   expect(world.read()).toEqual(files);
 });
+
+test("the first replica gets what a first hook writes to the image's VOLUME", async () => {
+  const world = new AnonymousWorld();
+  await world.ctl("cluster update --defaults safe");
+  for (const { agent } of world.hosts) agent.isJobRunning = () => true;
+  await world.ctl("service create -d --name db --pre-deploy migrate store-a");
+  const written = world.write("schema");
+  const [{ host, task }] = world.list();
+  expect(task.jobIteration).toBeDefined();
+  await world.wait(3000);
+  world.hosts.find(({ name }) => name === host).agent.exit(task.id, "COMPLETE");
+  await world.wait(10_000);
+  expect(world.list().map((it) => it.task.slot)).toEqual([1]);
+  expect(world.read()).toEqual(written);
+});

@@ -29,12 +29,14 @@ export function toTarget({ kind, name }: MemberRole, path: string): string {
 /** `imageTargets` are the volumes that the task's images declare. The sources of the kept mounts are not templates. */
 export function keepVolumes(task: Task, imageTargets: readonly string[]): Task {
   if (readKeepLabel(task) === undefined) return task;
-  const annotations = toRoleAnnotations(task);
-  const global = task.slot === 0 ? {} : undefined;
+  const owner = readLabel(task.annotations.labels, taskMarkers.keepsVolumesFor);
+  const [name, slot] = owner ? [owner, 1] : [task.serviceAnnotations.name, task.slot];
+  const annotations = { ...toRoleAnnotations(task), name };
+  const global = slot === 0 ? {} : undefined;
   const spec = addKeptMounts({ annotations, global, task: task.spec }, imageTargets);
   const mounts = (spec.container?.mounts ?? []).map((mount) =>
     isKeptMount(mount)
-      ? { ...mount, source: mount.source.replace("{{.Task.Slot}}", String(task.slot)) }
+      ? { ...mount, source: mount.source.replace("{{.Task.Slot}}", String(slot)) }
       : mount,
   );
   return { ...task, spec: withMounts(spec, mounts) };

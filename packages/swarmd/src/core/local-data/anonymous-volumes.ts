@@ -5,21 +5,42 @@ import { canKeepVolumes, keepsAnonymousVolumes } from "@swarmkit/spec/data-model
 import { mountRolesPolicy } from "@swarmkit/spec/data-policies";
 import { addKeptMounts } from "@swarmkit/spec/kept-mounts";
 import { readLabel, taskMarkers } from "@swarmkit/spec/labels";
+import { ownerIdOf, runKey, runRecords } from "@swarmkit/spec/releases";
 import { readKeepLabel } from "../container/keep-volumes.ts";
 import { withTaskLabels } from "../model/task-markers.ts";
+import { findRecord } from "../records/records.ts";
+import { expandInMounts } from "../records/run-spec.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
 
 /** Returns the task as its node must see it, or the same object. A task that has begun to keep its volumes goes on. */
 export function withKeepLabel(view: ReadView, task: Task, node: Node | undefined): Task {
-  const spec = view.get("service", task.serviceId)?.spec;
+  const owner = findFirstOwner(view, task);
+  const spec = (owner ?? view.get("service", task.serviceId))?.spec;
   const present = readKeepLabel(task);
   if (spec === undefined || node === undefined) return task;
   if (present === undefined && !(keepsAnonymousVolumes(view, spec) && canKeepVolumes(node)))
     return task;
   const roles = readLabel(spec.annotations.labels, mountRolesPolicy.label) ?? "";
-  const labeled =
-    roles === present ? task : withTaskLabels(task, { [taskMarkers.keepsVolumes]: roles });
-  return keepInTask(labeled, spec, []);
+  const labels = {
+    [taskMarkers.keepsVolumes]: roles,
+    ...(owner && { [taskMarkers.keepsVolumesFor]: spec.annotations.name }),
+  };
+  return keepInTask(roles === present ? task : withTaskLabels(task, labels), spec, []);
+}
+
+/** Returns the service of a pre-deploy hook that precedes the first replica, and is thus the first to meet its image's volumes. */
+function findFirstOwner(view: ReadView, task: Task): Service | undefined {
+  const ownerId = ownerIdOf({ annotations: task.serviceAnnotations });
+  const owner = ownerId === undefined ? undefined : view.get("service", ownerId);
+  if (owner?.spec.replicated === undefined) return undefined;
+  if (readLabel(task.annotations.labels, taskMarkers.keepsVolumesFor)) return owner;
+  const run = findRecord(
+    view,
+    runRecords,
+    runKey({ ownerId: owner.id, serviceId: task.serviceId }),
+  );
+  const isFirst = view.find("task", { by: "service", serviceId: owner.id }).length === 0;
+  return run?.trigger === "hook" && isFirst ? owner : undefined;
 }
 
 /** The previous spec gets the mounts too, because the slots of a held update still run it. */
@@ -48,7 +69,8 @@ export function recordImageVolumes(
   let count = 0;
   for (const { targets, taskId } of reported) {
     const task = transaction.get("task", taskId);
-    const service = task && transaction.get("service", task.serviceId);
+    const service =
+      task && (findFirstOwner(transaction, task) ?? transaction.get("service", task.serviceId));
     if (task?.nodeId !== nodeId || service === undefined || readKeepLabel(task) === undefined)
       continue;
     const kept = keepInTask(task, service.spec, targets);
@@ -63,5 +85,9 @@ export function recordImageVolumes(
 
 function keepInTask(task: Task, service: ServiceSpec, imageTargets: readonly string[]): Task {
   const spec = addKeptMounts({ ...service, task: task.spec }, imageTargets);
-  return spec === task.spec ? task : { ...task, spec };
+  if (spec === task.spec) return task;
+  // A hook has no slot of its own.
+  const isHook = task.jobIteration !== undefined;
+  const container = isHook && spec.container && expandInMounts(spec.container, "Task.Slot", "1");
+  return { ...task, spec: container ? { ...spec, container } : spec };
 }

@@ -166,7 +166,11 @@ function toRetries(policy: RestartPolicy | undefined): RestartPolicy {
 }
 
 /** A templated volume name must mean the owner's volume, not a new one for each run. */
-function expandInMounts(container: ContainerSpec, field: string, value: string): ContainerSpec {
+export function expandInMounts(
+  container: ContainerSpec,
+  field: string,
+  value: string,
+): ContainerSpec {
   const mounts = container.mounts.map((mount) => {
     const expanded = { ...mount, source: expandField(mount.source, field, value) };
     const from = takenOverBy(mount);

@@ -299,6 +299,7 @@ export class AnonymousVolumes {
   async #noteDeclared(task: Task, signal: AbortSignal): Promise<void> {
     const { disk } = this.#options;
     const path = this.#locateNote(task);
+    if (task.jobIteration !== undefined) return;
     if (path === undefined || !this.withKept(task).spec.container?.mounts.length) return;
     const declared = await this.#listDeclared(task, signal);
     if (declared.length === 0) return;
