@@ -10,7 +10,7 @@ import {
   protectsData,
   userOfSlot,
 } from "@swarmkit/spec/data-model";
-import { toDistinctName } from "@swarmkit/spec/directories";
+import { isWithin, toDistinctName } from "@swarmkit/spec/directories";
 import { slotOfService } from "@swarmkit/spec/local-data";
 import { nameSome } from "@swarmkit/spec/parse";
 import { type Outcome, succeed } from "../lib/outcome.ts";
@@ -52,32 +52,19 @@ export function matchArchives(
     return obstacle(blocked ?? `${what}; mount it again, and repeat the restore`);
   if (blocked !== undefined && !acceptsGaps(restore))
     return obstacle(`${blocked}, or add --force to restore only the other data`);
-  const merged = describeMerged(request, slot, archives, matched);
+  const expected = listExpectedData(view, service, slot);
+  const paths = expected.flatMap(({ targets }) => targets.map(toContainerPath));
+  const merged = archives.find((it) => skipped.includes(it.source) && paths.includes(it.target));
   if (merged !== undefined && !acceptsGaps(restore))
-    return obstacle(`${merged}; give each path a mount of its own again, or add --force`);
+    return obstacle(
+      `${merged.target} had separate data, but its mount now gets another part of the backup; give it a mount of its own again, or add --force`,
+    );
   // The skipped volume may have been renamed, and its data would then not match the restored volumes.
-  const lacking = listExpectedData(view, service, slot).find(
-    ({ name }) => !matched.some((it) => it.name === name),
-  );
+  const lacking = expected.find(({ name }) => !matched.some((it) => it.name === name));
   if (lacking === undefined || hasDump || acceptsGaps(restore)) return succeed(matched);
   return obstacle(
     `${what}, and lacks ${lacking.name}; add --force to restore only the other volumes`,
   );
-}
-
-/** A mount that is now at the paths of two archives can get only one of them. */
-function describeMerged(
-  { view, service }: RestoreRequest,
-  slot: number,
-  archives: readonly BackupFile[],
-  matched: readonly Wanted[],
-): string | undefined {
-  return listReplaceable(view, service, slot).flatMap(({ name, targets }) => {
-    const own = archives.filter(({ target }) => targets.map(toContainerPath).includes(target));
-    const isFilled = matched.some((it) => it.name === name);
-    if (!isFilled || new Set(own.map(({ source }) => source)).size < 2) return [];
-    return `${nameSome(own.map(({ target }) => target))} had separate data, but share ${name} now`;
-  })[0];
 }
 
 /** A service has the volumes of its image only once a node that keeps them has started its task. */
@@ -132,7 +119,10 @@ function pairArchives(
   for (const find of [findNamed, findAtTarget, findGuessed])
     for (const archive of find === findNamed ? archives : left) {
       const mount = pairs.has(archive) ? undefined : find(archive);
-      if (mount === undefined || [...pairs.values()].some((it) => it.name === mount.name)) continue;
+      // Another mount's archive would overwrite a part of the directory around it.
+      const isFilled = ({ name }: Wanted): boolean =>
+        name === mount?.name || (find !== findNamed && isWithin(mount?.name ?? "", name));
+      if (mount === undefined || [...pairs.values()].some(isFilled)) continue;
       pairs.set(archive, { kind: mount.kind, name: mount.name, source: mount.source, archive });
     }
   return archives.flatMap((archive) => pairs.get(archive) ?? []);

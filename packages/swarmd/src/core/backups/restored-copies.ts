@@ -9,10 +9,11 @@ import {
   keyOfSlot,
   type Location,
   listCopies,
+  listDirectories,
   locateVolume,
   userOfSlot,
 } from "@swarmkit/spec/data-model";
-import { unknownDirectory } from "@swarmkit/spec/directories";
+import { isWithin, unknownDirectory } from "@swarmkit/spec/directories";
 import { findVersionFor } from "@swarmkit/spec/in-force";
 import {
   chooseCopy,
@@ -107,6 +108,9 @@ export function recordUsers(tx: WriteTransaction, service: Service, step: Restor
       path === name || findDirectory(tx, user, path) !== undefined;
     if (kind === "path") recordDirectories(tx, user, nodeId, isOwn);
   }
-  // A restored or surviving directory is the data now, and only its node can tell its identity.
-  if (kind === "path") changeDirectories(tx, step, unknownDirectory);
+  if (kind !== "path") return;
+  // A restored or surviving directory is the data now, with those inside it, and only its node can tell their identities.
+  const inner = listDirectories(tx).filter(({ path }) => isWithin(path, name));
+  for (const path of new Set(inner.map((it) => it.path)))
+    changeDirectories(tx, { ...step, name: path }, unknownDirectory);
 }
