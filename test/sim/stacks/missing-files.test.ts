@@ -110,13 +110,32 @@ function listAdvice({ view }: OldCopyHosts): readonly string[] {
 }
 
 /** The task writes its first file while its node is cut off, and the node then loses its power. */
-async function failOver(source: string, name: string, more = "") {
+async function leaveFirstFile(source: string, name: string, more = "") {
   const { hosts, own } = await deploy(web(source, more));
   const before = hosts.runningOn;
   hosts.agent(own).isCutOff = true;
   hosts.node(own).write(name, { file: "late" });
   await hosts.setPower(own, false);
   const [next = ""] = hosts.runningOn.filter((it) => !before.includes(it));
+  return { hosts, next, own };
+}
+
+test.each(mounts)(
+  "a replica that has written nothing since returns to its first files in %s",
+  async (source, name) => {
+    const { hosts, own } = await leaveFirstFile(source, name);
+    await hosts.setPower(own, true);
+    await hosts.wait(10_000);
+    expect([hosts.runningOn, listAdvice(hosts)]).toEqual([[own], []]);
+    expect((await hosts.listOld()).join()).not.toContain(own);
+    expect(hosts.node(own).read(name)).toEqual({ file: "late" });
+  },
+);
+
+async function failOver(source: string, name: string, more = "") {
+  const { hosts, next, own } = await leaveFirstFile(source, name, more);
+  hosts.node(next).write(name, { other: "since" });
+  await hosts.wait(5000);
   await hosts.setPower(own, true);
   expect(await hosts.listOld()).toEqual([`${name} ${own} ${name} failover`]);
   expect(listAdvice(hosts)).toHaveLength(1);

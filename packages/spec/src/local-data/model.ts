@@ -50,6 +50,7 @@ export {
 export {
   type DisplacedCopy,
   findSuccessor,
+  findUsedInstead,
   listDisplaced,
   listLeftCopies,
   listMountings,

@@ -86,9 +86,10 @@ export function userOfSlot(state: SwarmState, service: Service, slot: number): V
 
 /**
  * Whether a replica's next task must not run beside its last one. Shared data is meant to have several writers, but a kept
- * volume may get its files only when the last task has stopped.
+ * volume may get its files only when the last task has stopped. The next image may declare one that the spec has dropped.
  */
 export function hasSoleWriter(state: SwarmState, service: Service): boolean {
+  if (service.previousSpec?.task.container?.mounts.some(isKeptMount)) return true;
   return listVersions(state, service).some(({ spec }) => {
     if (spec.task.container?.mounts.some(isKeptMount)) return true;
     if (!isStickyByProtection(state, spec)) return hasStickyVolumes(spec, findCluster(state)?.spec);

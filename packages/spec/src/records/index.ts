@@ -45,5 +45,6 @@ export {
   copyKeyPrefix,
   copyRecords,
   copyStates,
+  isUnusedCopy,
   toMarker,
 } from "./volume-copies.ts";

@@ -18,6 +18,7 @@ import { type Component, listInherited, type Term } from "../../store/component.
 import type { Batch, Commit, ReadView, StoreEvent } from "../../store/types.ts";
 import { enforceCopies } from "./enforce-copies.ts";
 import { adoptSlots, followTask } from "./infer-copies.ts";
+import { returnToFiles } from "./return-to-files.ts";
 
 export class CopyTracker implements Component {
   readonly name = "copy-tracker";
@@ -35,6 +36,7 @@ export class CopyTracker implements Component {
     let names: Set<string> | undefined;
     for (const event of events) {
       if (event.table === "task" && event.kind === "update") followTask(store, event.object);
+      returnToFiles(store, event, now);
       const name = findChangedVolume(event);
       if (name !== undefined) names = (names ?? new Set()).add(name);
     }

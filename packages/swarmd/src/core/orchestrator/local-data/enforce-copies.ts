@@ -41,13 +41,18 @@ export function enforceCopies(store: Batch, name: string, now: Millis): void {
     givenUp.size > 0 ||
     copies.some(({ divergence, presence }) => divergence > 0 || presence === "missing");
   for (const task of findUsers(store, name, hasConflict ? copies : [])) {
-    if (abandonedOn.includes(task.nodeId) || readsWithoutData(store, task, name)) {
-      const err = `the current copy of volume ${name} is on another node`;
-      const rejection = { state: "REJECTED", err, timestamp: toTimestamp(now) } as const;
-      const message = "task rejected by volume enforcer";
-      update(store, { ...task, status: { ...task.status, ...rejection, message } });
-    } else reviseWarning(store, task);
+    if (abandonedOn.includes(task.nodeId) || readsWithoutData(store, task, name))
+      rejectOnOtherCopy(store, task, `volume ${name}`, now);
+    else reviseWarning(store, task);
   }
+}
+
+export function rejectOnOtherCopy(store: Batch, task: Task, data: string, now: Millis): void {
+  if (isTerminal(task.status.state)) return;
+  const err = `the current copy of ${data} is on another node`;
+  const rejection = { state: "REJECTED", err, timestamp: toTimestamp(now) } as const;
+  const message = "task rejected by volume enforcer";
+  update(store, { ...task, status: { ...task.status, ...rejection, message } });
 }
 
 /** Returns the volume's readers, and all users of the given copies. */

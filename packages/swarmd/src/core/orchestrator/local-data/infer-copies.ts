@@ -4,6 +4,7 @@ import type { Task } from "@swarmkit/proto/types";
 import { isTerminal, isWanted } from "@swarmkit/spec";
 import { findCopy, findMount, listCopies } from "@swarmkit/spec/data-model";
 import { hasMarkedMounts, serviceOfKeptVolume } from "@swarmkit/spec/kept-mounts";
+import { readLabel, taskMarkers } from "@swarmkit/spec/labels";
 import {
   hasStarted,
   isPerNodeWriter,
@@ -17,7 +18,6 @@ import {
 } from "@swarmkit/spec/local-data";
 import { hasFeature } from "@swarmkit/spec/policies";
 import type { CopyMarker, CopyRecord } from "@swarmkit/spec/records";
-import { readKeepLabel } from "../../container/keep-volumes.ts";
 import { putCopy, removeCopy } from "../../local-data/volume-copies.ts";
 import { emptyAnnotations } from "../../model/empty.ts";
 import { statusTime } from "../../model/task-time.ts";
@@ -69,7 +69,8 @@ function findUsedCopy(
   if (claim === undefined) {
     // A running task's node creates a kept volume only once it has learned of it, and then reports it.
     const isPledged =
-      serviceOfKeptVolume(mount.name) !== undefined && readKeepLabel(task) !== undefined;
+      serviceOfKeptVolume(mount.name) !== undefined &&
+      readLabel(task.annotations.labels, taskMarkers.keepsVolumes) !== undefined;
     const isWriting = mount.isWritable && isWanted(task) && old === undefined && !isPledged;
     return isWriting ? assumeCopy(view, mount, task, {}) : undefined;
   }
