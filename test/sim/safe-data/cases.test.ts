@@ -89,6 +89,16 @@ test.each([
     { reverted: 1 },
   ],
   [
+    "an archive does not overwrite a part of another one's directory",
+    "safe; files h1 /srv/files/sub; file accept db /a=own /c=/srv/files image=store method=dump; wait 4; backup db; flags yes db /b=/srv/files/sub; restore accept db last",
+    { restored: 1 },
+  ],
+  [
+    "a start-first update does not overlap on a volume that only the image declares",
+    "safe; file accept db /a=spare image=store order=start-first; flags accept db /b=anonymous; file yes db roles=/a=shared",
+    { accepted: 1 },
+  ],
+  [
     "an old copy returns to the replica that runs, and not to an idle slot",
     "file accept db /a=anonymous; flags yes db replicas=2; safe; file accept db /b=own; file accept db /b=part; wait 6",
     { reverted: 1 },

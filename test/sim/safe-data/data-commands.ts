@@ -103,7 +103,10 @@ export class DataCommands {
         .map(({ replica }) => replica)
         .sort()[0];
       if (isForced && first !== saved.replica) return false;
-      if (isForced && own.filter((it) => it.location === location).length > 1) return false;
+      // It also accepts that a path whose mount now overlaps another gets that one's data.
+      const isMerged = (it: Sight) =>
+        it.path !== saved.path && overlaps(it.location, location ?? "");
+      if (isForced && own.some(isMerged)) return false;
       if (world.roleOf(service, saved.path) === "scratch") return false;
       // An archive for which the service has no mount stays in the backup, and the command must say so.
       if (location === undefined && (own.length === 0 || reply.text.includes("was skipped")))

@@ -252,8 +252,10 @@ export class ReplicaOracle {
         if (this.#listOtherWriters(container, mount).length > 0)
           this.#acceptMarked(container, mount);
     for (const sight of this.sights)
-      if (this.#roleOf(sight.service, sight.path) === "scratch")
+      if (this.#roleOf(sight.service, sight.path) === "scratch") {
         this.#consents.add(`${keyOf(sight)} scratch`);
+        for (const write of sight.writes) this.#kept.delete(write);
+      }
     const doubts = this.#doubts.splice(0);
     const open = doubts.filter(
       (it) => !it.keys.some((key) => this.#consents.has(key)) && !this.#isUnforeseen(it),
