@@ -48,7 +48,8 @@ export async function checkRoom(
     return (await volumesOn(context, place).ask(call, context.signal)).bytes ?? 0;
   };
   // Small files take whole blocks, and so several times their size in an archive.
-  const bytes = Math.max(archiveBytes, await measure(staging));
+  // The swap has the better message for a staging volume that is gone.
+  const bytes = Math.max(archiveBytes, await measure(staging).catch(() => 0));
   if (bytes <= freeBytes) return;
   const lackingBytes = bytes - freeBytes - (freeBytes > 0 ? await measure(name) : 0);
   if (lackingBytes <= 0) return;
