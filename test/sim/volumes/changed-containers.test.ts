@@ -239,17 +239,24 @@ test.each([
   expect(world.read()).toEqual(files);
 });
 
-test("the first replica gets what a first hook writes to the image's VOLUME", async () => {
+test.each([
+  ["the first", ["service create -d --name db --pre-deploy migrate store-a"]],
+  [
+    "a new",
+    [
+      "service create -d --name db box",
+      "service update -d db --pre-deploy migrate --image store-a",
+    ],
+  ],
+])("a replica gets what its hook writes to %s image's VOLUME", async (_, lines) => {
   const world = new AnonymousWorld();
-  await world.ctl("cluster update --defaults safe");
   for (const { agent } of world.hosts) agent.isJobRunning = () => true;
-  await world.ctl("service create -d --name db --pre-deploy migrate store-a");
-  const written = world.write("schema");
-  const [{ host, task }] = world.list();
-  expect(task.jobIteration).toBeDefined();
+  await world.ctl("cluster update --defaults safe", ...lines);
+  const { host, node, source, task } = world.list().find((it) => it.task.jobIteration);
+  node.write(source, { schema: "1" });
   await world.wait(3000);
   world.hosts.find(({ name }) => name === host).agent.exit(task.id, "COMPLETE");
   await world.wait(10_000);
   expect(world.list().map((it) => it.task.slot)).toEqual([1]);
-  expect(world.read()).toEqual(written);
+  expect(world.read()).toEqual([{ schema: "1" }]);
 });

@@ -21,6 +21,12 @@ export function readKeepLabel({ annotations }: Task): string | undefined {
   return readLabel(annotations.labels, taskMarkers.keepsVolumes);
 }
 
+/** Returns the replica whose volumes the task keeps. */
+export function findKeeper(task: Task): { readonly name: string; readonly slot: number } {
+  const owner = readLabel(task.annotations.labels, taskMarkers.keepsVolumesFor);
+  return owner ? { name: owner, slot: 1 } : { name: task.serviceAnnotations.name, slot: task.slot };
+}
+
 /** Returns the target that a mount at the path of this container has in the task's spec. */
 export function toTarget({ kind, name }: MemberRole, path: string): string {
   return kind === "MAIN" ? path : `@${name}:${path}`;
@@ -29,8 +35,7 @@ export function toTarget({ kind, name }: MemberRole, path: string): string {
 /** `imageTargets` are the volumes that the task's images declare. The sources of the kept mounts are not templates. */
 export function keepVolumes(task: Task, imageTargets: readonly string[]): Task {
   if (readKeepLabel(task) === undefined) return task;
-  const owner = readLabel(task.annotations.labels, taskMarkers.keepsVolumesFor);
-  const [name, slot] = owner ? [owner, 1] : [task.serviceAnnotations.name, task.slot];
+  const { name, slot } = findKeeper(task);
   const annotations = { ...toRoleAnnotations(task), name };
   const global = slot === 0 ? {} : undefined;
   const spec = addKeptMounts({ annotations, global, task: task.spec }, imageTargets);

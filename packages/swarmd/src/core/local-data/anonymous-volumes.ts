@@ -14,7 +14,7 @@ import type { ReadView, WriteTransaction } from "../store/types.ts";
 
 /** Returns the task as its node must see it, or the same object. A task that has begun to keep its volumes goes on. */
 export function withKeepLabel(view: ReadView, task: Task, node: Node | undefined): Task {
-  const owner = findFirstOwner(view, task);
+  const owner = findHookOwner(view, task);
   const spec = (owner ?? view.get("service", task.serviceId))?.spec;
   const present = readKeepLabel(task);
   if (spec === undefined || node === undefined) return task;
@@ -28,19 +28,17 @@ export function withKeepLabel(view: ReadView, task: Task, node: Node | undefined
   return keepInTask(roles === present ? task : withTaskLabels(task, labels), spec, []);
 }
 
-/** Returns the service of a pre-deploy hook that precedes the first replica, and is thus the first to meet its image's volumes. */
-function findFirstOwner(view: ReadView, task: Task): Service | undefined {
+/** A pre-deploy hook meets a new image's volumes before its service does, so it stands in for the first replica. */
+function findHookOwner(view: ReadView, task: Task): Service | undefined {
   const ownerId = ownerIdOf({ annotations: task.serviceAnnotations });
   const owner = ownerId === undefined ? undefined : view.get("service", ownerId);
   if (owner?.spec.replicated === undefined) return undefined;
-  if (readLabel(task.annotations.labels, taskMarkers.keepsVolumesFor)) return owner;
   const run = findRecord(
     view,
     runRecords,
     runKey({ ownerId: owner.id, serviceId: task.serviceId }),
   );
-  const isFirst = view.find("task", { by: "service", serviceId: owner.id }).length === 0;
-  return run?.trigger === "hook" && isFirst ? owner : undefined;
+  return run?.trigger === "hook" ? owner : undefined;
 }
 
 /** The previous spec gets the mounts too, because the slots of a held update still run it. */
@@ -70,7 +68,7 @@ export function recordImageVolumes(
   for (const { targets, taskId } of reported) {
     const task = transaction.get("task", taskId);
     const service =
-      task && (findFirstOwner(transaction, task) ?? transaction.get("service", task.serviceId));
+      task && (findHookOwner(transaction, task) ?? transaction.get("service", task.serviceId));
     if (task?.nodeId !== nodeId || service === undefined || readKeepLabel(task) === undefined)
       continue;
     const kept = keepInTask(task, service.spec, targets);

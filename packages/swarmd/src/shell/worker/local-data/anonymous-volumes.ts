@@ -26,6 +26,7 @@ import {
 import { listContainers } from "@swarmkit/spec/pods";
 import {
   areValidImageVolumes,
+  findKeeper,
   keepVolumes,
   readKeepLabel,
   toTarget,
@@ -307,9 +308,10 @@ export class AnonymousVolumes {
     await disk.writeFile(path, JSON.stringify(declared));
   }
 
-  #locateNote({ serviceAnnotations, slot }: Task): string | undefined {
+  #locateNote(task: Task): string | undefined {
     const { notesDirectory } = this.#options;
-    return notesDirectory && join(notesDirectory, `${serviceAnnotations.name}.${slot}.json`);
+    const { name, slot } = findKeeper(task);
+    return notesDirectory && join(notesDirectory, `${name}.${slot}.json`);
   }
 
   async #listDeclared(task: Task, signal: AbortSignal): Promise<readonly string[]> {

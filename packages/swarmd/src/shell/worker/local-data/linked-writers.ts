@@ -19,7 +19,7 @@ export async function admitLinkedPaths(
   task: Task,
   signal: AbortSignal,
 ): Promise<void> {
-  if (readKeepLabel(task) === undefined) return;
+  if (readKeepLabel(task) === undefined || task.jobIteration !== undefined) return;
   const labeled = { annotations: toRoleAnnotations(task) };
   const paths = (task.spec.container?.mounts ?? [])
     .filter((it) => !it.readonly && roleOf(labeled, it) === undefined)
