@@ -76,3 +76,19 @@ test("each node is asked once about a path that several services gain", async ()
   const asked = listNewPaths(world.view, changes).map(({ nodes, path }) => [path, nodes.length]);
   expect(asked).toEqual([["/srv/conf", world.view.find("node", { by: "all" }).length]]);
 });
+
+test.each(["data:/b", "/srv/new:/b"])(
+  "replicas on two nodes cannot start to share %s",
+  async (mount) => {
+    const world = new AnonymousWorld();
+    await world.ctl("cluster update --defaults safe");
+    const deploy = { replicas: 2, labels: { "swarmkit.ts.mounts": "/b=shared" } };
+    await world.deploy({ db: { image: "store-a", deploy } });
+    world.write("row");
+    await world.wait(3000);
+    const { taskIds } = world;
+    const { stderr } = await world.attempt({ db: { image: "store-a", volumes: [mount], deploy } });
+    expect(stderr).toContain("can be on only one node");
+    expect(world.taskIds).toEqual(taskIds);
+  },
+);

@@ -9,10 +9,12 @@ import {
   toHostName,
 } from "../local-data/directories.ts";
 import { isLeftOver, listDirectories } from "../local-data/directory-locator.ts";
+import { isLocalVolume, isTemplated } from "../local-data/local-volumes.ts";
 import { protectsPlace } from "../local-data/protection.ts";
 import { nameSome } from "../parse/index.ts";
 import type { SwarmState } from "../swarm-state.ts";
 import {
+  countReplicas,
   describeSource,
   listLastingMounts,
   mountsOf,
@@ -75,25 +77,50 @@ export function findDistantData(
 ): readonly DataChange[] {
   const added = listNewMounts(proposal.state, service.spec, after);
   const kept = mountsOf(after).map(storageOf);
-  return owned.flatMap(({ binding, mount: own, slot }) => {
+  const tied = owned.flatMap(({ binding, mount: own, slot }) => {
     const node = binding?.place?.isRequired && kept.includes(storageOf(own)) && binding.node;
     if (!node || isOnShare(binding.directory)) return [];
-    if (!proposal.eligibleNodes(after).has(node)) return [];
-    const { hostname } = toHostName(node);
-    return added.flatMap((mount): DataChange | readonly [] => {
+    return proposal.eligibleNodes(after).has(node) ? { node, slot } : [];
+  });
+  return added.flatMap((mount) => {
+    const path = hostPathOf(mount);
+    const risk = {
+      kind: "drop",
+      code: path ? "dropped-directory" : "dropped-volume",
+      place: targetOf(mount),
+      isOnlyRisk: true,
+    } as const;
+    const distant = tied.flatMap(({ node, slot }) => {
       const hosts = listOtherHosts(after, { mount, node, slot }, proposal);
       if (hosts.length === 0) return [];
-      const path = hostPathOf(mount);
+      const { hostname } = toHostName(node);
       return {
-        kind: "drop",
-        code: path ? "dropped-directory" : "dropped-volume",
-        place: targetOf(mount),
+        ...risk,
         reason: `${name}.${slot} would stay stopped: its data keeps it on ${hostname}, but ${describeSource(mount)} has files on ${nameSome(hosts)}`,
         remedy: `first bring the replica there with 'swarmctl service move'${path ? `, or ${mount.readonly ? "copy" : "move"} the files to ${hostname}` : ""}`,
-        isOnlyRisk: true,
       };
     });
+    const running = tied.filter(({ slot }) => slot <= countReplicas(after));
+    const hosts = [...new Set(running.map(({ node }) => toHostName(node).hostname))];
+    if (distant.length > 0 || hosts.length < 2 || !needsOneNode(after, mount, proposal))
+      return distant;
+    return {
+      ...risk,
+      reason: `replicas of ${name} would stay stopped: their data keeps them on ${nameSome(hosts)}, but ${describeSource(mount)} can be on only one node`,
+      remedy: "first bring them together with 'swarmctl service move', or use a network share",
+    };
   });
+}
+
+/** Whether all replicas must write to one node's copy. */
+function needsOneNode(spec: ServiceSpec, mount: Mount, proposal: Proposal): boolean {
+  const binding = listProposedBindings(proposal, spec, 1).findLast(
+    ({ source }) => source === mount.source,
+  );
+  if (!binding?.isWritable || binding.role === "scratch" || !fitsOnOneNode(spec)) return false;
+  const answers = proposal.facts.pathAnswers?.filter(({ path }) => path === binding.name) ?? [];
+  const isLocal = answers.length > 0 && answers.every(({ files }) => files !== "shared");
+  return !isTemplated(mount.source) && (binding.kind === "path" ? isLocal : isLocalVolume(mount));
 }
 
 /** Returns the other hosts whose files keep the replica from starting on its node. */

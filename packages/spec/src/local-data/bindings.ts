@@ -11,7 +11,7 @@ import { isPolicySet } from "../policies/policy.ts";
 import { isUnusedCopy } from "../records/volume-copies.ts";
 import type { SwarmState } from "../swarm-state.ts";
 import { listMounted, type MountedData } from "./data.ts";
-import { type DirectoryRecord, hostPathOf, isOnShare } from "./directories.ts";
+import { type DirectoryRecord, hostPathOf, isDataPath, isOnShare } from "./directories.ts";
 import {
   findDirectory,
   findNodeOf,
@@ -194,8 +194,9 @@ function locateAll(state: SwarmState, user: VolumeUser): readonly Located[] {
     const { isWritable, kind, name } = mounted;
     if (kind === "anonymous") return { ...mounted, place: placeAnonymous(state, user) };
     if (kind === "path") {
-      const isKept =
-        slot?.isRequired && isWritable && name === mounted.source && !isSystemPath(name);
+      // A protected path without a record is new to the slot.
+      const isUnrecorded = !isSystemPath(name) && !(isProtected && isDataPath(name));
+      const isKept = slot?.isRequired && isWritable && name === mounted.source && isUnrecorded;
       const directory = findDirectory(state, user, name);
       const own = isProtected && isWritable && directory && placeDirectory(state, directory);
       const place = own || (isKept ? slot : tracked.includes(name) ? directories : undefined);

@@ -298,6 +298,7 @@ function findLastNodeId(
       (it) =>
         it.nodeId !== "" && (hasStarted(it) || ["SHUTDOWN", "ORPHANED"].includes(it.status.state)),
     )
+    .filter(({ status }) => status.state !== "FAILED" || status.container?.containerId)
     .filter((it) => it.spec.container?.mounts.some((one) => hostPathOf(one) === binding.name))
     .sort(newestFirst);
   return last?.nodeId;
