@@ -144,8 +144,9 @@ export class ReplicaOracle {
           previous.mounts.some((it) => it.source === mount.source));
       if (!isKnown) this.#checkJoined(container, mount, isFirst);
       this.#checkWriters(container, mount);
-      this.#visited.add(`${replica.slice(-1)} ${container.host} ${mount.source}`);
     }
+    for (const { source } of container.mounts)
+      this.#visited.add(`${replica.slice(-1)} ${container.host} ${source}`);
     this.#running.add(container);
     this.#look(container);
   }
