@@ -283,6 +283,21 @@ test.each([
     "wait 1; safe; after 5 new-leader; file yes db replicas=3; wait 3; flags yes db /b=own",
     { accepted: 2 },
   ],
+  [
+    "a service on its own node does not outrank another one's separate copy",
+    "file accept db /a=own replicas=2; file accept web /a=own host=h3; safe; crash db",
+    { started: 5 },
+  ],
+  [
+    "a rollback asks about a named volume's files while its node is silent",
+    "safe; file no web /c=anonymous; grpc web /c=own; wait 6; new-leader; writing flags script web rollback",
+    { refused: 1 },
+  ],
+  [
+    "a share does not draw a replica back to its former node",
+    "files h3 /srv/files/sub; file accept db /a=/mnt/share/files; safe; file accept db /a=/srv/files/sub:ro /c=own; wait 3; flags yes db /b=/mnt/share/files",
+    { started: 3 },
+  ],
 ])("%s", async (_, steps, counts) => {
   const scenario = await runSequence({ seed: 1, steps: steps.split("; ") });
   expect(scenario.counts).toMatchObject(counts);

@@ -127,7 +127,11 @@ export class DataCommands {
     const isMounted = ({ service }: Sight) =>
       this.#world.findService(service) === undefined ||
       this.#world.listMounts(service).some(({ source }) => source === volume);
-    if (exitCode === 0) this.#world.replicas.replace(volume, write, isMounted);
+    // A replica that is pinned to another host has a separate copy.
+    const isReached = (it: Sight) =>
+      !it.isPinned || this.#world.disks.read(it.host, volume).includes(write);
+    if (exitCode === 0)
+      this.#world.replicas.replace(volume, write, (it) => isMounted(it) && isReached(it));
   }
 
   /** Rule: whatever was displaced is listed as an old copy, unless a service still has it. Then puts the last one back. */

@@ -66,7 +66,9 @@ export function isAnonymous(mount: Mount): boolean {
 /** Whether the volume that takes the mount's path starts with its files. */
 export function passesFilesOn(mount: Mount, spec: ServiceSpec, proposal: Proposal): boolean {
   const next = findSuccessor(mount, spec);
-  if (next && next.source === takenOverBy(mount)) return awaitsFiles(proposal.state, spec, mount);
+  // A silent node may have got the volume's first files since its last report.
+  if (next && next.source === takenOverBy(mount))
+    return awaitsFiles(proposal.state, spec, mount) && !proposal.facts.silentNodeIds?.length;
   const source = next && takenOverBy(next);
   if (!next || !source || (source !== mount.source && source !== takenOverBy(mount))) return false;
   return findTakeoverObstacle(proposal.state, spec, next, proposal.specs) === undefined;

@@ -11,7 +11,13 @@ import { isPolicySet } from "../policies/policy.ts";
 import { isUnusedCopy } from "../records/volume-copies.ts";
 import type { SwarmState } from "../swarm-state.ts";
 import { listMounted, type MountedData } from "./data.ts";
-import { type DirectoryRecord, hostPathOf, isDataPath, isOnShare } from "./directories.ts";
+import {
+  type DirectoryRecord,
+  hostPathOf,
+  isDataPath,
+  isOnShare,
+  toHostName,
+} from "./directories.ts";
 import {
   findDirectory,
   findNodeOf,
@@ -198,7 +204,10 @@ function locateAll(state: SwarmState, user: VolumeUser): readonly Located[] {
       const isUnrecorded = !isSystemPath(name) && !(isProtected && isDataPath(name));
       const isKept = slot?.isRequired && isWritable && name === mounted.source && isUnrecorded;
       const directory = findDirectory(state, user, name);
-      const own = isProtected && isWritable && directory && placeDirectory(state, directory);
+      // The slot may have moved on since it last mounted a share, which its new node can have too.
+      const lastNode = isOnShare(directory) ? state.get("node", last?.nodeId ?? "") : undefined;
+      const latest = directory && { ...directory, ...(lastNode && toHostName(lastNode)) };
+      const own = isProtected && isWritable && latest && placeDirectory(state, latest);
       const place = own || (isKept ? slot : tracked.includes(name) ? directories : undefined);
       // A path that the slot has not mounted for a while can be on another host than its others.
       const host = findStackHome(state, user) ?? directory ?? directories;

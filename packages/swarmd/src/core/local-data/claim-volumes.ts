@@ -82,7 +82,10 @@ function claim(
   // Scratch space must not outrank the copy that it leaves, which may be another service's data.
   const isScratch =
     isAway && bindingsOf(view, task).some((it) => it.name === mount.name && it.role === "scratch");
-  if (isAway && !isScratch && !isPerNodeWriter(service.spec, mount, view)) {
+  // Nor may a task outrank the separate copy of another service's replica.
+  const { isPerNode, serviceId = "" } = location?.current.record ?? {};
+  const isForeign = isPerNode && serviceId !== service.id && view.get("service", serviceId);
+  if (isAway && !isScratch && !isForeign && !isPerNodeWriter(service.spec, mount, view)) {
     const { dataId, divergedFrom, divergence } = location.current.record;
     return reserve({
       ...(own ? { ...toMarker(own), generation: own.generation + 1 } : { dataId: task.id }),
