@@ -305,7 +305,7 @@ export class ReplicaOracle {
       const isInput =
         before &&
         (before.host === owner.host
-          ? !this.#isWritten(before)
+          ? !this.#isWritten(before, owner.host)
           : !before.isWritable &&
             mount.source.startsWith("/") &&
             (owner.isPinned || (writes.length > 0 && !this.#isWritten(before))));
@@ -334,8 +334,12 @@ export class ReplicaOracle {
     );
   }
 
-  #isWritten({ isWritable, source }: Mounted): boolean {
-    const writers = this.sights.filter((it) => it.isWritable && this.#exists(it.service));
+  /** With a host, only the writers of its copy count. */
+  #isWritten({ isWritable, source }: Mounted, host?: string): boolean {
+    const placeOn = (it: string) => this.#disks.placeOf(it, source);
+    const writers = this.sights
+      .filter((it) => it.isWritable && this.#exists(it.service))
+      .filter((it) => placeOn(it.host) === placeOn(host ?? it.host));
     return isWritable || writers.some((it) => overlaps(it.source, source));
   }
 

@@ -203,6 +203,11 @@ test.each([
     "wait 1; safe; file script db replicas=3; file accept db /c=anonymous; docker db /a=anonymous; wait 12; file yes db /b=own; wait 6; writing file accept db rollback",
     { reverted: 0 },
   ],
+  [
+    "a reader starts again after a restore has removed its empty directory",
+    "safe; file accept db /b=/srv/files; backup db; file accept web /a=/srv/files/sub:ro; restore yes db first",
+    { restored: 1 },
+  ],
 ])("%s", async (_, steps, counts) => {
   const scenario = await runSequence({ seed: 1, steps: steps.split("; ") });
   expect(scenario.counts).toMatchObject(counts);

@@ -297,6 +297,9 @@ function findExpected(
   const mounts = task.spec.container?.mounts.filter((it) => hostPathOf(it) === path) ?? [];
   if (mounts.every((it) => roleOf(labels, it) === "scratch")) return undefined;
   const own = findDirectory(view, task, path);
+  // Outside its home, a reader that has found nothing has no directory to wait for.
+  const isBlank = own?.isWritable === false && own.identity === "";
+  if (isBlank && !findStackHome(view, task)?.paths.includes(path)) return undefined;
   if (own !== undefined) return isLeftUnused(view, task, own) ? undefined : own;
   const others = listOfStack(view, task, path).map(([, it]) => it);
   // An earlier home's directory in which a reader has found nothing is no data to wait for.
