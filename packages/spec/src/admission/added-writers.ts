@@ -267,7 +267,7 @@ function listWritersOf(spec: ServiceSpec, { source }: Mount): readonly Writer[] 
 }
 
 function judgeCowriter(
-  { after, before, name }: ProposedService,
+  { after, before, name, staged }: ProposedService,
   mount: Mount,
   other: Cowriter,
   proposal: Proposal,
@@ -305,7 +305,10 @@ function judgeCowriter(
       : partner !== undefined &&
         !wrote(partner.before?.spec) &&
         ((!before && !partner.before) || !hasKnownData(proposal.state, after, mount, 1));
-  const isRisk = isAdded && (areRivals || !arriveTogether);
+  // The file that has staged the service still has both.
+  const stayTogether =
+    wrote(staged) && proposal.isDeployment && isSameStack && !proposal.isOrphan(other.spec);
+  const isRisk = isAdded && (areRivals || !(arriveTogether || stayTogether));
   // A deployment repeats the warning, since its file is still at fault.
   if (!isRisk && !(warning && (isAdded || proposal.isDeployment))) return undefined;
   const found = warning ?? {

@@ -2,6 +2,9 @@
 // writer is a risk, which a service with protected data takes only with the user's consent.
 
 import { protectsData } from "../local-data/protection.ts";
+import { findHoldReason } from "../releases/holds.ts";
+import { findInForce } from "../releases/in-force.ts";
+import { stackOf } from "../stack/labels.ts";
 import { cacheByIdentity } from "../swarm-state.ts";
 import { findAddedWriters } from "./added-writers.ts";
 import { findLostData } from "./lost-data.ts";
@@ -11,18 +14,20 @@ import { type DataChange, nameRisk, type RiskKind } from "./risks.ts";
 
 const compare = cacheByIdentity((proposal: Proposal) =>
   cacheByIdentity((change: ProposedService): readonly (DataChange & Objection)[] => {
-    // These release a version that was compared when it was written.
-    if (change.action === "resume" || change.action === "promote") return [];
+    const running = findRunning(change, proposal);
+    // Any other version that these release was compared when it was written.
+    if (!running && (change.action === "resume" || change.action === "promote")) return [];
     const mayBeRenamed = proposal.removedServices.size > 0 || !proposal.facts.skipsWarnings;
     const former = mayBeRenamed ? listPredecessors(change, proposal).map(({ spec }) => spec) : [];
     // One change cannot both lift the protection and take the data away.
-    const specs = [change.after, change.before?.spec, ...former];
+    const specs = [change.after, change.before?.spec, running?.before?.spec, ...former];
     const mayReturn = mayBeRenamed && change.before === undefined;
     if (!mayReturn && !specs.some((spec) => spec?.task.container?.mounts.length)) return [];
     const isProtected = specs.some((spec) => spec && protectsData(proposal.state, spec));
     if (proposal.facts.skipsWarnings && !isProtected) return [];
-    return [findLostData, findAddedWriters]
-      .flatMap((find) => find(change, proposal))
+    // A staged version's hook may have written data too.
+    const lost = [change, running ?? []].flat().flatMap((it) => findLostData(it, proposal));
+    return [...lost, ...findAddedWriters(running ?? change, proposal)]
       .filter(({ isOnlyRisk }) => isProtected || !isOnlyRisk)
       .map((it) =>
         it.kind !== undefined && (isProtected || it.destroys)
@@ -31,6 +36,19 @@ const compare = cacheByIdentity((proposal: Proposal) =>
       );
   }),
 );
+
+/**
+ * A staged version was compared together with the later steps of its deployment, which may never have happened. Returns
+ * the change from the version that runs instead, if there is any.
+ */
+function findRunning(change: ProposedService, { state }: Proposal): ProposedService | undefined {
+  const { before } = change;
+  if (!before) return undefined;
+  const { hold, pinned } = findInForce(state, before);
+  if (hold?.stage !== "hook" || !hold.isStaged || !protectsData(state, before.spec))
+    return undefined;
+  return { ...change, before: before.previousSpec && pinned, staged: before.spec };
+}
 
 function chooseName(
   kind: RiskKind,
@@ -47,4 +65,19 @@ export function compareData(
   code: DataChange["code"],
 ): (change: ProposedService, proposal: Proposal) => readonly Objection[] {
   return (change, proposal) => compare(proposal)(change).filter((it) => it.code === code);
+}
+
+/** A deployment has no step for an unchanged service whose hook is still running, but releases it afterward. */
+export function findStagedWriters(stack: string, proposal: Proposal): readonly Objection[] {
+  const { removedServices, services, state } = proposal;
+  return state.find("service", { by: "all" }).flatMap((before) => {
+    const { spec: after } = before;
+    const { name } = after.annotations;
+    if (stackOf(before) !== stack || findHoldReason(before) !== "hook") return [];
+    if (services.has(name) || removedServices.has(name) || proposal.isOrphan(after)) return [];
+    const release = { action: "resume", isReplaced: false, displaced: [] } as const;
+    return compare(proposal)({ ...release, after, before, name })
+      .filter(({ kind }) => kind === "share")
+      .map((it) => ({ ...it, subject: name }));
+  });
 }

@@ -81,6 +81,8 @@ export interface ProposedService {
   readonly isReplaced: boolean;
   readonly before: Service | undefined;
   readonly after: ServiceSpec;
+  /** The stored spec, if that has not run yet and `before` is the version that does. */
+  readonly staged?: ServiceSpec;
   /** The services that are removed immediately before, to make room. */
   readonly displaced: readonly Service[];
 }

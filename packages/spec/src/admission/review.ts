@@ -19,7 +19,8 @@ export interface ReviewFinding extends Finding {
 
 const allRules = Object.entries(admissionRules);
 const stepRules: typeof allRules = allRules.flatMap(([code, rule]) => {
-  if (code === "second-writer") return [[code, { ...rule, service: findOtherStacks }]];
+  if (code === "second-writer")
+    return [[code, { ...rule, service: findOtherStacks, stack: () => [] }]];
   return rule.refuses === "always" ? [[code, rule]] : [];
 });
 

@@ -7,7 +7,7 @@ import {
   findUnsavedVolumes,
   findUnusableBackups,
 } from "./backup-rules.ts";
-import { compareData } from "./compare-data.ts";
+import { compareData, findStagedWriters } from "./compare-data.ts";
 import {
   findExpiringCredentials,
   findLostCredentials,
@@ -183,6 +183,7 @@ export const admissionRules: Readonly<Record<string, AdmissionRule>> = {
       ...compareData("second-writer")(...input),
       ...findDoubledSidecars(...input),
     ],
+    stack: findStagedWriters,
   },
   "shared-directory": {
     summary: "Two stacks write to one project's directory",

@@ -74,8 +74,10 @@ export async function submit<Name extends AdmittedRpc>(
     return await send(acceptedRisks);
   } catch (error) {
     if (!(error instanceof RpcError && error.finding && needsConsent(error.finding))) throw error;
-    // A refusal names only the first risk.
-    const { findings } = await checkChanges(client, [change], { acceptedCodes, acceptedRisks });
+    // A refusal names only the first risk. A promotion has no dry run.
+    const { findings } = change.promoteUpdate
+      ? { findings: [] }
+      : await checkChanges(client, [change], { acceptedCodes, acceptedRisks });
     throwFirstError(findings.filter((it) => !needsConsent(it)));
     const risks = findings.filter(needsConsent);
     return await send(await confirmRisks(context, risks.length > 0 ? risks : [error.finding]));

@@ -19,6 +19,7 @@ import { admissionRules, checkServiceSettings } from "@swarmkit/spec/admission";
 import type { Place, Problems, Stack, StackService } from "@swarmkit/spec/compose";
 import { routesOf } from "@swarmkit/spec/gateway";
 import { splitMark } from "@swarmkit/spec/pods";
+import { awaitsHook } from "@swarmkit/spec/releases";
 import { findRefusedField } from "@swarmkit/spec/stack";
 import { checkChanges, throwFirstError } from "../../operations/admission.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
@@ -85,8 +86,9 @@ export async function validateChanges(
 ): Promise<Consents> {
   const { home = {}, plan, present, stack } = planned;
   const all = listRequests(planned);
-  // The secrets and configs of an unchanged stack can still be outdated.
-  if (all.length + stack.secrets.length + stack.configs.length === 0) return {};
+  // The secrets and configs of an unchanged stack can still be outdated, and a service that is at its hook will be released.
+  const isIdle = !ofStack(present.services, stack.name).some(awaitsHook);
+  if (isIdle && all.length + stack.secrets.length + stack.configs.length === 0) return {};
   const changes = all.map(({ request }) => request);
   const known = new Set(
     [...stack.services, ...plan.removals.filter(({ kind }) => kind === "service")].map(
