@@ -54,3 +54,42 @@ test("only the paths of the present and the previous release have records", asyn
   }
   expect(listDirectories(world.view).map((it) => it.path)).toEqual(["/srv/3", "/srv/4"]);
 });
+
+async function startOnOneNode(): Promise<AnonymousWorld> {
+  const world = new AnonymousWorld();
+  await world.ctl("cluster update --defaults safe");
+  world.hosts.find(({ name }) => name === "h2").node.write(path, { file: "1" });
+  await world.deploy(web(`${path}:/a:ro`));
+  return world;
+}
+
+test("a drain warns about a reader of files that only its node has", async () => {
+  const world = await startOnOneNode();
+  expect(await world.ctl(drain("h2"))).toContain("shop_web.1 is bound to h2, so it stops");
+});
+
+test("a drain that moves volumes keeps that reader running, and fails", async () => {
+  const world = await startOnOneNode();
+  const { taskIds } = world;
+  const { exitCode, stderr } = await world.run({ line: "node drain h2 --move-volumes --wait" });
+  expect(stderr).toContain(`shop_web.1 needs ${path} on h2`);
+  expect(stderr).toContain("was not moved");
+  expect([exitCode > 0, world.taskIds]).toEqual([true, taskIds]);
+  world.hosts.find(({ name }) => name === "h3").node.write(path, { file: "1" });
+  await world.ctl("service move shop_web.1 h3 --no-copy");
+  expect(listHosts(world)).toEqual(["h3"]);
+});
+
+test("a reader of files that other nodes have is no obstacle to a drain", async () => {
+  const world = await start();
+  await world.deploy(web(`${path}:/a:ro`));
+  const [own] = listHosts(world);
+  expect(await world.ctl(`node drain ${own} --move-volumes --wait`)).not.toContain("Warning");
+  await world.wait(5000);
+  expect(listHosts(world)).toHaveLength(1);
+});
+
+test("a node's removal does not warn about a path that was only read", async () => {
+  const world = await startOnOneNode();
+  expect(await world.ctl("node rm --force h2")).not.toContain("still has directories");
+});

@@ -9,9 +9,11 @@ import { declinesStickyVolumes, findHomeOf, listWrittenPaths } from "../local-da
 import { describeUncopied, findLeftPath, listProvidedSources } from "../local-data/left-data.ts";
 import { isScratchPath, localVolumesOf, nameVolumes } from "../local-data/local-volumes.ts";
 import { listDataOn } from "../local-data/node-data.ts";
+import { protectsData } from "../local-data/protection.ts";
 import { keyOfSlot, tracksSlots } from "../local-data/slot-locator.ts";
 import { readUnfitWait, repairObstacle } from "../local-data/task-moves.ts";
 import { statusOf } from "../local-data/volume-index.ts";
+import { sharersOf } from "../local-data/volume-locator.ts";
 import { listVolumeMounts, slotOfService } from "../local-data/volume-mounts.ts";
 import { nameSome } from "../parse/name-some.ts";
 import { isCronJob } from "../policies/cron-policies.ts";
@@ -19,6 +21,7 @@ import { moveVolumesPolicy, nodePolicies } from "../policies/node-policies.ts";
 import { readPolicy } from "../policies/policy.ts";
 import { placeName } from "../problems/task-phase.ts";
 import type { CopyRecord } from "../records/volume-copies.ts";
+import { ownerIdOf } from "../releases/runs.ts";
 import { isGlobal, isJob } from "../service-mode.ts";
 import type { SwarmState } from "../swarm-state.ts";
 import { nodeName } from "../text/names.ts";
@@ -45,12 +48,30 @@ export function findLeftByDrain(
   return [
     ...tasks.flatMap((task) => findSeparated(task, node, state) ?? []),
     ...findWaiting(node, state),
+    ...findBoundJobs(node, state),
   ];
+}
+
+/** A job has no task between its runs. */
+function findBoundJobs(node: Node, state: SwarmState): readonly Objection[] {
+  return state
+    .find("service", { by: "all" })
+    .filter(({ spec }) => (isCronJob(spec) || isJob(spec)) && !isGlobal(spec) && !ownerIdOf(spec))
+    .filter(({ spec }) => protectsData(state, spec))
+    .filter((job) =>
+      bindingsOf(state, slotOfService(job, 0)).some(
+        (it) => it.isWritable && !it.isFree && it.node?.id === node.id,
+      ),
+    )
+    .map(({ spec }) => ({
+      reason: `job ${spec.annotations.name} has its data on ${nodeName(node)}, where its runs cannot start until the node is active again`,
+    }));
 }
 
 export function findLeftByRemoval(node: Node, { state }: Proposal): Objections {
   const volumes = listNeededVolumes(node, state).map(({ name }) => name);
-  const paths = [...new Set(listDataOn(state, node.id).directories.map(({ path }) => path))];
+  const written = listDataOn(state, node.id).directories.filter(({ isWritable }) => isWritable);
+  const paths = [...new Set(written.map(({ path }) => path))];
   const found: Objection[] = [];
   if (volumes.length > 0)
     found.push({
@@ -78,16 +99,16 @@ function findSeparated(task: Task, node: Node, state: SwarmState): Objection | u
   const need =
     paths.length > 0 &&
     `${name} needs ${nameSome(paths)}, so it stops until ${nodeName(node)} is active again, unless its next node has those files too`;
-  if (!tracksSlots(state, spec)) return need ? { reason: need } : undefined;
-  const left = findLeftPath(state, task);
+  const left = findLeftPath(state, task, true);
+  if (left === undefined && !tracksSlots(state, spec)) return need ? { reason: need } : undefined;
   const remedy =
     left === undefined
       ? "use --move-volumes to move the data with it"
       : `to move it, stop its writes, copy ${left} and its other data to another node, and run 'swarmctl service move ${name} NODE --no-copy'`;
   const data = bindingsOf(state, task).filter((it) => it.isWritable && it.kind !== "anonymous");
-  if (data.length > 0 && data.every((it) => it.isFree) && !waitsForNode(state, task))
-    return undefined;
-  if (waitsForNode(state, task))
+  const waits = left !== undefined || waitsForNode(state, task);
+  if (data.length > 0 && data.every((it) => it.isFree) && !waits) return undefined;
+  if (waits)
     return {
       reason: `${name} is bound to ${nodeName(node)}, so it stops until the node is active again`,
       remedy,
@@ -128,12 +149,13 @@ function findUnmoved(node: Node, tasks: readonly Task[], proposal: Proposal): re
     ...replicas.flatMap((task) => {
       const spec = state.get("service", task.serviceId)?.spec;
       const home = spec && findHomeOf(state, spec);
-      // Without a volume to move, a task is treated as in any other drain.
-      const stop = spec && !tracksSlots(state, spec) ? findSeparated(task, node, state) : undefined;
+      const left = findLeftPath(state, task, true);
+      // Without data to move, a task is treated as in any other drain.
+      const isPlain = spec && !tracksSlots(state, spec) && (home || left === undefined);
+      const stop = isPlain ? findSeparated(task, node, state) : undefined;
       if (stop !== undefined) return stop.reason;
       if (home !== undefined)
         return `${placeName(task, false)} needs directory ${home.directory} on ${nodeName(node)}, so it cannot be moved`;
-      const left = findLeftPath(state, task);
       if (left !== undefined)
         return `${placeName(task, false)} needs ${left} on ${nodeName(node)}, so it cannot be moved`;
       const shared = listProvidedSources(state, task);
@@ -163,7 +185,13 @@ function findUnmovedVolumes(
     .filter((copy) => !moved.has(copy.name) && !reported.includes(copy.writer))
     .map(({ name }) => name);
   const global = tasks.filter(({ slot }) => slot === 0).flatMap(({ spec }) => localVolumesOf(spec));
-  return [...new Set([...names, ...global.filter((name) => !moved.has(name))])].map(
+  const left = [...new Set([...names, ...global.filter((name) => !moved.has(name))])];
+  // Old copies can be many, and would bury the volumes that are in use.
+  const old = left.filter((name) => !global.includes(name) && sharersOf(state, name).length === 0);
+  return [
+    ...left.filter((name) => !old.includes(name)),
+    ...(old.length > 0 ? [nameSome(old)] : []),
+  ].map(
     (name) =>
       `the data in volume ${name} stays on ${nodeName(node)}, because no replica or job takes it along`,
   );

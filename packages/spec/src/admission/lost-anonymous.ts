@@ -9,6 +9,7 @@ import { canKeep, isKeptMount, pathKeyOf, takenOverBy } from "../local-data/kept
 import { describePath } from "../local-data/left-data.ts";
 import { protectsData } from "../local-data/protection.ts";
 import { splitMark } from "../pods/members.ts";
+import { hasPreDeployHook } from "../pods/steps.ts";
 import { mountRolesPolicy, protectDataPolicy } from "../policies/data-policies.ts";
 import { stackOf } from "../stack/labels.ts";
 import { listAnonymous, targetOf } from "./mounted-data.ts";
@@ -91,7 +92,7 @@ export function explainAnonymousLoss(
   const how = needs.length > 0 ? ` with ${needs.join(", ")} and` : "";
   return {
     reason: why === undefined ? reason : `${reason}: ${why}`,
-    remedy: `to keep them, first deploy the service${how} with a new named volume at that path, which gets the files`,
+    remedy: `to keep them, first deploy the service${how} with a new named volume at that path, which gets the files${hasPreDeployHook(spec) ? ", and without its hook" : ""}`,
   };
 }
 

@@ -19,6 +19,7 @@ import {
   readOnlyVolumesOf,
 } from "./local-volumes.ts";
 import type { MoveGroup } from "./move-group.ts";
+import { readsOnlyCopy } from "./path-surveys.ts";
 import { findLabels, protectsPlace } from "./protection.ts";
 import { slotKey } from "./records.ts";
 import { findCopy, listCopies, meantBy } from "./volume-index.ts";
@@ -126,16 +127,27 @@ export function findSplitData(state: SwarmState, volume: string, node: Node): re
     });
 }
 
-/** Returns a bind mount that a move cannot copy, and without which the replica must not start. */
-export function findLeftPath(state: SwarmState, user: VolumeUser): string | undefined {
+/**
+ * Returns a bind mount that a move cannot copy, and without which the replica must not start. One that is only read counts
+ * only for a drain that has no volume to move, because any other move asks the nodes again.
+ */
+export function findLeftPath(
+  state: SwarmState,
+  user: VolumeUser,
+  isDrain = false,
+): string | undefined {
   const labels = findLabels(state, user);
   const spec = state.get("service", user.serviceId)?.spec;
   if (spec === undefined || !(protectsPlace(state, labels) || hasStickyVolumes(spec)))
     return undefined;
   const binds = (user.spec.container?.mounts ?? []).filter(isWritableBind);
+  const countsRead =
+    isDrain && protectsPlace(state, labels) && localVolumesOf(user.spec).length === 0;
   const isLeft = ({ directory, isFree }: Binding): boolean =>
     !isFree && !(isOnShare(directory) && protectsPlace(state, labels));
   return bindingsOf(state, user).find(
-    (it) => binds.some(({ source }) => source === it.name) && isLeft(it),
+    (it) =>
+      (binds.some(({ source }) => source === it.name) && isLeft(it)) ||
+      (countsRead && readsOnlyCopy(state, user, it)),
   )?.name;
 }

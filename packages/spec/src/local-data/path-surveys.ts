@@ -38,6 +38,7 @@ import {
   rivalFilesDoubt,
   silentNodesDoubt,
 } from "./task-moves.ts";
+import type { VolumeUser } from "./volume-mounts.ts";
 
 /** What the nodes, by ID, have last said about one of a service's paths. A node that does not answer keeps its last answer. */
 export interface PathSurvey {
@@ -194,8 +195,23 @@ function listRemovedHosts(
   );
 }
 
+/** Whether, by the nodes' last answers, a replica would find the files that it only reads on no other node. */
+export function readsOnlyCopy(state: SwarmState, user: VolumeUser, binding: Binding): boolean {
+  if (binding.isWritable || binding.role === "scratch" || !binding.directory) return false;
+  const { service } = findServiceAndStack(state, user);
+  const key = toSurveyKey({ path: binding.name, service });
+  const { local, shared } = findRecord(state, surveyRecords, key) ?? noSurvey;
+  const ownId = findLastNodeId(state, user, binding) ?? "";
+  if (!local.includes(ownId)) return false;
+  const others = omit([...local, ...shared], [ownId]).flatMap((id) => state.get("node", id) ?? []);
+  return (
+    findOwnCopy(state, user, binding) !== undefined ||
+    !others.some((it) => meetsConstraints(user.spec, it))
+  );
+}
+
 /** A reader continues with the files that it has had, unless no service writes them, or a writer has taken them to a new host. */
-function findOwnCopy(state: SwarmState, task: Task, binding: Binding): Node | undefined {
+function findOwnCopy(state: SwarmState, task: VolumeUser, binding: Binding): Node | undefined {
   const node = state.get("node", findLastNodeId(state, task, binding) ?? "");
   if (node === undefined || binding.isWritable || binding.isUnused) return undefined;
   const isWritten = listDataOn(state, binding.directory?.nodeId ?? node.id).directories.some(
@@ -288,7 +304,7 @@ function listSilent(
 
 function findLastNodeId(
   state: SwarmState,
-  { serviceId, slot }: Task,
+  { serviceId, slot }: VolumeUser,
   binding: Binding,
 ): string | undefined {
   if (binding.directory !== undefined) return findNodeOf(state, binding.directory)?.id;

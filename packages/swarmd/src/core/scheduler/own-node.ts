@@ -11,6 +11,7 @@ import {
   findSlotNodeId,
   isSticky,
   listLaterData,
+  listMounted,
   locateDirectories,
   locateVolume,
   type PathVerdict,
@@ -140,7 +141,7 @@ export function chooseOwnNode(
   }
   if (isFull && countsEndedTask(node, task, view)) return { kind: "wait", reason: "" };
   const isTransient =
-    mayReturn(node.node) || (user !== undefined && node.node.status.state !== "DOWN");
+    mayReturn(node.node, task) || (user !== undefined && node.node.status.state !== "DOWN");
   if (own.isRequired || isTransient) return wait(obstacle);
   return findUnfitWait(view, task, own.hasData ? node.node : undefined, context) ?? elsewhere();
 }
@@ -258,13 +259,15 @@ function findPredecessor({ id, serviceId, slot }: Task, view: ReadView): Task | 
 
 /**
  * Whether it is worth waiting for the node's data. After a leader change every node is briefly UNKNOWN, and a drain
- * that moves volumes brings the data to the task.
+ * that moves volumes brings the data to the task, unless that only reads paths.
  */
-function mayReturn(node: Node): boolean {
+function mayReturn(node: Node, task: Task): boolean {
   const { spec, status } = node;
   if (status.state === "DOWN") return false;
-  if (spec.availability === "DRAIN") return readPolicy(moveVolumesPolicy, spec);
-  return judgeFitness(node).contact !== "connected";
+  if (spec.availability !== "DRAIN") return judgeFitness(node).contact !== "connected";
+  const data = listMounted(task);
+  const onlyReads = data.length > 0 && data.every((it) => it.kind === "path" && !it.isWritable);
+  return !onlyReads && readPolicy(moveVolumesPolicy, spec);
 }
 
 function isReconnecting({ status }: Node): boolean {

@@ -5,6 +5,8 @@ import type { Node, Service, Task } from "@swarmkit/proto/types";
 import { isGlobal, isJob, isWanted } from "@swarmkit/spec";
 import {
   findDataNode,
+  findLeftPath,
+  findStackHome,
   keyOfSlot,
   listDataOn,
   locateVolumes,
@@ -91,7 +93,15 @@ export function moveNextVolumes(store: Batch, node: Node): DrainedData {
 function findSlotsWithData(view: ReadView, { id: nodeId }: Node): readonly DataSlot[] {
   const { slots, volumes } = listDataOn(view, nodeId);
   const sharers = volumes.flatMap(({ name }) => sharersOf(view, name)).map((it) => it.service);
-  const recorded = [...slots, ...volumes].map((it) => it.serviceId);
+  // A replica that only reads a path has no slot record.
+  const readers = view
+    .find("task", { by: "node", nodeId })
+    .filter(
+      (it) =>
+        isWanted(it) && it.slot > 0 && it.spec.container?.mounts.some(({ readonly }) => readonly),
+    )
+    .filter((it) => !findStackHome(view, it) && findLeftPath(view, it, true) !== undefined);
+  const recorded = [...slots, ...volumes, ...readers].map((it) => it.serviceId);
   const services = [...new Set([...recorded, ...sharers.map(({ id }) => id)])]
     .flatMap((id) => view.get("service", id) ?? [])
     .filter(({ spec }) => !isGlobal(spec));
