@@ -1,7 +1,11 @@
 // What a swarm knows about its data means the same after a recovery from the kit, on hosts that return with their disks.
 
 import { expect, test } from "vitest";
-import { currentKey, recoveryRecords } from "../../../packages/spec/src/backups/index.ts";
+import {
+  currentKey,
+  recoveryRecords,
+  restoreRecords,
+} from "../../../packages/spec/src/backups/index.ts";
 import { resumeRecovery } from "../../../packages/swarmd/src/core/backups/recovery.ts";
 import { succeedNodes } from "../../../packages/swarmd/src/core/backups/successors.ts";
 import { listPendingData } from "../../../packages/swarmd/src/core/backups/survivor-risks.ts";
@@ -19,7 +23,7 @@ async function start(...lines: readonly string[]): Promise<AnonymousWorld> {
 }
 
 /** Leaves the recovery waiting for `backup recover`. */
-async function recover(world: AnonymousWorld, lostHost = ""): Promise<void> {
+async function recover(world: AnonymousWorld, lostHost = "", hasNewIds = false): Promise<void> {
   const { swarm } = world;
   const nodes = world.view.find("node", { by: "all" });
   const backup = { id: "b", service: "", method: "swarm", timeMs: swarm.now, epoch: 0, files: [] };
@@ -30,8 +34,10 @@ async function recover(world: AnonymousWorld, lostHost = ""): Promise<void> {
   swarm.restore(prepareRecovery(swarm.save(), context));
   await world.wait(5000);
   for (const node of nodes.filter((it) => it.description?.hostname !== lostHost)) {
-    swarm.write((tx) => succeed(tx.create("node", node)));
-    await world.do(`power-on ${node.description?.hostname}`);
+    const host = node.description?.hostname;
+    const rejoins = hasNewIds && host !== "leader";
+    if (!rejoins) swarm.write((tx) => succeed(tx.create("node", node)));
+    await world.do(`${rejoins ? "rejoin" : "power-on"} ${host}`);
   }
   await world.wait(30_000);
 }
@@ -127,4 +133,77 @@ test("every replica of a service that is scaled to zero is checked and restored"
   await world.wait(120_000);
   await world.ctl("service scale db=2");
   expect(world.read()).toEqual(files);
+});
+
+const backedUp = "service create --name db --backup @daily --backup-method live";
+
+async function resume(world: AnonymousWorld): Promise<void> {
+  world.swarm.write((tx) => resumeRecovery({}, tx, world.swarm));
+  await world.wait(120_000);
+}
+
+test.each([
+  { count: 1, rest: "--volume d{{.Task.Slot}}:/a box" },
+  { count: 0, rest: "--volume d{{.Task.Slot}}:/a box" },
+  { count: 1, rest: "store-a" },
+])("an idle replica waits for its lost data: $count replicas, $rest", async ({ count, rest }) => {
+  const world = await start(`${backedUp} --replicas 2 ${rest}`);
+  const [[first], host] = [world.read(), world.list()[1]?.host];
+  await world.ctl("backup run db", "service scale db=1");
+  expect(await world.ctl("backup run db")).toContain("omits the data of db.2");
+  await world.ctl(`service scale db=${count}`);
+  await recover(world, host);
+  await resume(world);
+  expect(findRecord(world.view, restoreRecords, "db")).toMatchObject({ phase: "done" });
+  await world.run({ line: "service scale -d db=2" });
+  await world.wait(30_000);
+  expect(world.read()).toEqual([first]);
+  expect((await world.run({ line: "task why db" })).stdout).toMatch(
+    /restore a backup|backup restore/,
+  );
+});
+
+test.each([
+  "store-a",
+  "--volume d{{.Task.Slot}}:/a box",
+  "--replicas-max-per-node 1 --volume /s/d:/a box",
+])("an idle replica returns to data that has survived under a new node ID: %s", async (rest) => {
+  const world = await start(`${backedUp} --replicas 2 ${rest}`);
+  const files = world.read();
+  await world.ctl("service scale db=1", "backup run db");
+  const earlierIds = world.hosts.map(({ agent }) => agent.nodeId);
+  await recover(world, "", true);
+  expect(earlierIds.filter((id) => world.view.get("node", id))).toEqual([]);
+  await resume(world);
+  await world.ctl("service scale db=2 --accept-risk split:db:/a");
+  expect(world.read()).toMatchObject(files);
+});
+
+test.each(["store-a", "--volume data:/a box"])(
+  "a removed service does not start without the data that only its backup has: %s",
+  async (rest) => {
+    const world = await start(`${backedUp} ${rest}`);
+    const host = world.list()[0]?.host;
+    await world.ctl("backup run db", "service rm db");
+    await recover(world, host);
+    await finish(world);
+    const { stderr } = await world.run({ line: `${backedUp} ${rest}` });
+    expect(stderr).toContain("--accept-risk drop:db:");
+  },
+);
+
+test("a copy that was given up while its host was down is no survivor", async () => {
+  const world = await start(`${backedUp} --volume data:/a box`);
+  const stale = world.list()[0]?.host;
+  await world.ctl("backup run db");
+  await world.do(`power-off ${stale}`);
+  await world.wait(60_000);
+  await world.ctl("backup restore db");
+  const files = world.write("later");
+  await world.ctl("backup run db");
+  await recover(world, world.list().find((it) => it.host !== stale)?.host, true);
+  const nodes = listPendingData(world.view).flatMap((it) => it.nodes);
+  expect(nodes.map((it) => it.description?.hostname)).not.toContain(stale);
+  await resume(world);
+  expect(world.read()).toMatchObject(files.slice(-1));
 });

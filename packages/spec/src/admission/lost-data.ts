@@ -11,11 +11,17 @@ import {
   isWithin,
   toHostName,
 } from "../local-data/directories.ts";
-import { addKeptMounts, isKeptMount, keptOriginOf, pathKeyOf } from "../local-data/kept-mounts.ts";
+import {
+  addKeptMounts,
+  isKeptMount,
+  keptOriginOf,
+  pathKeyOf,
+  serviceOfKeptVolume,
+} from "../local-data/kept-mounts.ts";
 import { findHostOf, listLaterData } from "../local-data/later-data.ts";
 import { describePath } from "../local-data/left-data.ts";
-import { isLocalVolume, localVolumesOf } from "../local-data/local-volumes.ts";
-import { roleOf } from "../local-data/protection.ts";
+import { isLocalVolume } from "../local-data/local-volumes.ts";
+import { protectsData, roleOf } from "../local-data/protection.ts";
 import { listSlotRecords, listSlots } from "../local-data/slot-locator.ts";
 import { currentOf, meantBy } from "../local-data/volume-index.ts";
 import { listVolumeMounts, slotOfService } from "../local-data/volume-mounts.ts";
@@ -411,7 +417,6 @@ function findEmptyStart(
   { after, before, name }: ProposedService,
   state: SwarmState,
 ): readonly DataChange[] {
-  if (localVolumesOf(after.task).length === 0) return [];
   const backup = findRecord(state, statusRecords, name);
   if (!backup?.savedAt) return [];
   const lost = Object.keys(backup.dataIds).flatMap((key) => {
@@ -421,7 +426,10 @@ function findEmptyStart(
       listVolumeMounts(slotOfService({ id: name, spec }, Number(slot))).some(
         (it) => it.name === volume,
       );
-    if (!uses(after) || (before && uses(before.spec))) return [];
+    // An image's volume is in the spec only once a task has had it.
+    const returns =
+      before === undefined && serviceOfKeptVolume(volume) === name && protectsData(state, after);
+    if (!(returns || uses(after)) || (before && uses(before.spec))) return [];
     return currentOf(state, volume).length === 0 ? volume : [];
   });
   return [...new Set(lost)].map((volume) => ({

@@ -37,7 +37,7 @@ import { hostOf } from "../model/engine-support.ts";
 import { describeOtherDirectory } from "../records/directories.ts";
 import type { ReadView } from "../store/types.ts";
 import type { FileHead } from "./catalog.ts";
-import { describeUnmountedServer } from "./completeness.ts";
+import { describeIdleData, describeUnmountedServer } from "./completeness.ts";
 import { checkDataIds, type DataIds, listHandedOver, omitVolumes } from "./data-checks.ts";
 import { hasUnclearServer, isWrittenByMain, listDumped } from "./dump-mounts.ts";
 import {
@@ -127,6 +127,7 @@ export function planBackup(
     describeUnmountedServer(view, service),
     describeOmissions(view, service),
     describeUnplaced(service, unplaced),
+    describeIdleData(view, service),
   ];
   return succeed({ method, slots, dataIds, warning: warnings.filter(Boolean).join("; ") });
 }

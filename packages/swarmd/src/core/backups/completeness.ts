@@ -1,10 +1,16 @@
-// A backup has all of a service's data, or fails. Each function returns the error.
+// A backup has all of a service's data, or fails. Each function returns the error, unless it says otherwise.
 
 import type { Service } from "@swarmkit/proto/types";
 import { backupExcludePolicy, findPreset, isExcluded } from "@swarmkit/spec/backups";
-import { listSlots, protectsData, roleOf } from "@swarmkit/spec/data-model";
-import { hostPathOf } from "@swarmkit/spec/directories";
-import { formatShellLine } from "@swarmkit/spec/parse";
+import {
+  keyOfSlot,
+  listSlotRecords,
+  listSlots,
+  protectsData,
+  roleOf,
+} from "@swarmkit/spec/data-model";
+import { hostPathOf, isOnShare } from "@swarmkit/spec/directories";
+import { formatShellLine, nameSome } from "@swarmkit/spec/parse";
 import { readPolicy } from "@swarmkit/spec/policies";
 import type { ReadView } from "../store/types.ts";
 import type { FileHead } from "./catalog.ts";
@@ -37,6 +43,25 @@ export function describeDropped(
   const dropped = omitted.find(({ source }) => wasArchived(view, service, source));
   if (isForced || dropped === undefined) return undefined;
   return `${dropped.obstacle}, or save only the other data with ${formatForced(service)}`;
+}
+
+/** Returns a warning. A replica that has been scaled away keeps its data, but backups have only that of the present ones. */
+export function describeIdleData(view: ReadView, service: Service): string {
+  if (!protectsData(view, service.spec)) return "";
+  const slots = listSlots(view, service);
+  const records = listSlotRecords(view, service.spec.annotations.name);
+  const idle = records.map(({ slot }) => slot).filter((slot) => !slots.includes(slot));
+  if (idle.length === 0) return "";
+  const listCopies = (slot: number): readonly string[] =>
+    listSavedData(view, service, slot)
+      .filter(({ isUnused, node }) => node !== undefined && !isUnused)
+      .map(({ directory, name, node }) => (isOnShare(directory) ? name : `${name} ${node?.id}`));
+  const saved = new Set(slots.flatMap(listCopies));
+  const names = idle
+    .filter((slot) => listCopies(slot).some((it) => !saved.has(it)))
+    .map((slot) => keyOfSlot(service, slot));
+  if (names.length === 0) return "";
+  return `the backup omits the data of ${nameSome(names)}, which the service has kept since it was scaled down; scale it up to save that too, or remove it with 'swarmctl volume rm'`;
 }
 
 export function checkServer(view: ReadView, service: Service): string | undefined {

@@ -1,7 +1,7 @@
 // A recovery restores each service separately, but services can share volumes. These rules span its restores.
 import type { Service } from "@swarmkit/proto/types";
 import { parseCopyKey, type RestoreRecord, restoreRecords } from "@swarmkit/spec/backups";
-import { listSlots } from "@swarmkit/spec/data-model";
+import { findSlotNodeId, listSlots } from "@swarmkit/spec/data-model";
 import { nameSome } from "@swarmkit/spec/parse";
 import { listRecords } from "../records/records.ts";
 import type { ReadView } from "../store/types.ts";
@@ -37,7 +37,13 @@ export function describeMissing(view: ReadView, service: Service): string | unde
     ...loaded.map((entry) => parseCopyKey(entry).name),
     ...others.flatMap(([, it]) => it.heldVolumes),
   ];
+  // A replica that the backup lacks waits for its lost node if it is ever needed again.
+  const waits = (slot: number): boolean => {
+    const nodeId = findSlotNodeId(view, service, slot);
+    return own.isRecovery && nodeId !== undefined && view.get("node", nodeId) === undefined;
+  };
   const missing = listSlots(view, service)
+    .filter((slot) => service.spec.replicated?.replicas !== 0 || !waits(slot))
     .flatMap((slot) => listSavedData(view, service, slot).map(({ name }) => name))
     .filter(
       (name) => !covered.includes(name) && (own.isRecovery || own.lostVolumes.includes(name)),

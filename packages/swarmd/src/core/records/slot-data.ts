@@ -1,6 +1,7 @@
 // Records the node on which a replicated service's slot has last run with local data, and says how long it waits for that node.
 
 import type { Service, Task, TaskSpec } from "@swarmkit/proto/types";
+import { isWanted } from "@swarmkit/spec";
 import { backupPolicy } from "@swarmkit/spec/backups";
 import { keyOfSlot, protectsData, tracksSlots, waitsForNode } from "@swarmkit/spec/data-model";
 import { mountRolesPolicy, protectDataPolicy } from "@swarmkit/spec/data-policies";
@@ -74,11 +75,14 @@ export function recordDataNode(
   putRecord(transaction, slotRecords, keyOfSlot(service, slot), record);
 }
 
-/** For a recovery. Only these records tell which replicas a protected service has had before it was scaled to zero. */
+/**
+ * For a recovery, which restores the replicas that have tasks. Only these records make a protected service's other replicas
+ * wait for their data, and tell which ones it has had before it was scaled to zero.
+ */
 export function forgetSlots(tx: WriteTransaction): void {
-  for (const [key, { serviceId }] of listRecords(tx, slotRecords)) {
+  for (const [key, { serviceId, slot }] of listRecords(tx, slotRecords)) {
     const { spec } = tx.get("service", serviceId) ?? {};
-    if (spec?.replicated?.replicas !== 0 || !protectsData(tx, spec))
-      removeRecord(tx, slotRecords, key);
+    const isIdle = !tx.find("task", { by: "slot", serviceId, slot }).some(isWanted);
+    if (!isIdle || !spec?.replicated || !protectsData(tx, spec)) removeRecord(tx, slotRecords, key);
   }
 }

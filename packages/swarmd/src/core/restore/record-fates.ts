@@ -11,6 +11,7 @@ import {
 } from "../backups/recovery.ts";
 import type { IdSource } from "../lib/ids.ts";
 import type { Millis } from "../lib/time.ts";
+import { forgetCopies } from "../local-data/volume-copies.ts";
 import { distrustMachines, pauseGroups } from "../node-groups/transitions.ts";
 import { announceRestore } from "../notify/restore.ts";
 import { skipRunsBeforeRestore } from "../orchestrator/releases/cron.ts";
@@ -53,7 +54,7 @@ const fates: Readonly<Record<keyof typeof resourceKinds, Fates>> = {
   ownership: kept,
   container: kept,
   volumeLocation: kept,
-  volumeCopy: onLostHosts,
+  volumeCopy: { ...kept, kit: forgetCopies },
   copyLease: onLostHosts,
   // These name no node, and apply again to any copy that a host brings back.
   unmounted: kept,

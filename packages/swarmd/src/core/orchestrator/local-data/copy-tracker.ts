@@ -104,12 +104,19 @@ function pruneCopies(
   let copies = listCopies(store, name);
   for (const copy of copies.filter((one) => isGone(store, one) && !isRemembered(one))) {
     const rest = copies.filter((other) => other !== copy);
+    if (awaitsGivenUp(copy, rest)) continue;
     const isIncidental = copy.generation === 0 || (copy.isPerNode && copy.writer === "");
     const isLast = !rest.some(({ dataId }) => dataId === copy.dataId) && copy.replaces === "";
     if (!(isIncidental && isLast) && summarize(store, rest) !== summarize(store, copies)) continue;
     store.update((transaction) => removeCopy(transaction, copy));
     copies = rest;
   }
+}
+
+/** A choice that a recovery has kept stays until a host has marked the data that it gives up. */
+function awaitsGivenUp(choice: CopyRecord, others: readonly CopyRecord[]): boolean {
+  if (choice.generation > 0 || choice.replaces === "") return false;
+  return !others.some(({ dataId, state }) => dataId === choice.replaces && state === "discarded");
 }
 
 function isGone(view: ReadView, { nodeId, presence }: CopyRecord): boolean {
