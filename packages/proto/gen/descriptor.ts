@@ -1307,7 +1307,8 @@ export const messages: Readonly<Record<string, string>> = {
 2 slot uint32
 3 task_id string
 4 created_at double
-5 targets string map`,
+5 targets string map
+6 subpaths string map`,
   LeaseCopyRequest: `swarmkit.extension.v1.LeaseCopyRequest
 1 lease_id string
 2 name string

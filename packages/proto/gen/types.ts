@@ -2529,6 +2529,8 @@ export interface LastMounts extends Message {
   readonly createdAt: number;
   /** By volume name or host path, the mount's target. */
   readonly targets: Readonly<Record<string, string>>;
+  /** By volume name, the mount's subpath, which may be empty. */
+  readonly subpaths: Readonly<Record<string, string>>;
 }
 
 /** The copy to hold. */

@@ -131,3 +131,57 @@ test("an update before its host has reported does not hide the later volume", as
   await world.ctl("service update db --volume data:/a");
   expect(world.read()).toEqual(later);
 });
+
+test.each([
+  { kind: "a global service", mode: "--mode global", first: "src=one", second: "src=two" },
+  {
+    kind: "a global service's directory",
+    mode: "--mode global",
+    first: "type=bind,src=/s/a",
+    second: "type=bind,src=/s/b",
+  },
+  {
+    kind: "a subpath",
+    mode: "--replicas 1",
+    first: "src=one",
+    second: "src=one,volume-subpath=new",
+  },
+])("$kind does not return to earlier data", async ({ first, mode, second }) => {
+  const world = new AnonymousWorld();
+  const update = `service update db --mount-add ${second},dst=/a --accept-risk drop:db:/a`;
+  for (const { node } of world.hosts) for (const path of ["/s/a", "/s/b"]) node.write(path, {});
+  await world.ctl("cluster update --defaults safe");
+  await world.ctl(`service create --name db ${mode} --mount ${first},dst=/a box`);
+  world.write("first");
+  await world.wait(5000);
+  const snapshot = world.swarm.save();
+  await world.ctl(update);
+  const later = world.write("later");
+  await world.wait(5000);
+  world.swarm.restore(snapshot);
+  for (const { node } of world.hosts) node.restart();
+  await world.crash();
+  expect(world.read()).toEqual([]);
+  expect((await world.run({ line: "task why db" })).stdout).toMatch(/since the snapshot.*--force/s);
+  await world.ctl(update);
+  expect(world.read()).toEqual(later);
+});
+
+test("an update before its host has reported does not hide a later directory", async () => {
+  const world = new AnonymousWorld();
+  await world.ctl("cluster update --defaults safe", "service create --name db box");
+  const snapshot = world.swarm.save();
+  await world.ctl("service update db --volume /s/b:/a");
+  world.write("second");
+  const host = world.list()[0]?.host;
+  await world.wait(5000);
+  await world.do(`power-off ${host}`);
+  world.swarm.restore(snapshot);
+  await world.ctl("service update -d db --env A=1");
+  await world.do(`power-on ${host}`);
+  await world.wait(60_000);
+  expect(world.list()).toEqual([]);
+  await world.ctl("service update db --force");
+  await world.crash();
+  expect(world.list()).toHaveLength(1);
+});

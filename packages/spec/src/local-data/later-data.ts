@@ -16,7 +16,11 @@ import type { VolumeUser } from "./volume-mounts.ts";
 /** Only a forced update or other mounts are a decision about the data. Scaling or a new image is not. */
 export function toSpecKey({ id, spec: { task } }: Service): string {
   const mounts = toWrittenMounts(task.container?.mounts ?? []);
-  const sources = mounts.map(({ source, target }) => `${source}:${target}`).sort();
+  const sources = mounts
+    .map(
+      ({ source, target, volumeOptions }) => `${source}:${target}${volumeOptions?.subpath ?? ""}`,
+    )
+    .sort();
   return `${id}/${task.forceUpdate}/${hashId(sources.join())}`;
 }
 

@@ -57,7 +57,7 @@ export {
   type Mounting,
   nameAnonymousVolume,
 } from "./displaced.ts";
-export { listLaterData, toSpecKey } from "./later-data.ts";
+export { listLaterData, placeLaterData, toSpecKey } from "./later-data.ts";
 export { findLeftPath } from "./left-data.ts";
 export { isAnonymousSource, isScratchPath, listDataMounts } from "./local-volumes.ts";
 export { listDataOn } from "./node-data.ts";

@@ -21,8 +21,11 @@ import { slotOfService } from "@swarmkit/spec/local-data";
 import { unmountedKey, unmountedRecords } from "@swarmkit/spec/local-data-operations";
 import { programOf } from "@swarmkit/spec/pods";
 import type { CopyRecord } from "@swarmkit/spec/records";
+import { readRevisionSpec, revisionRecords } from "@swarmkit/spec/releases";
 import { stackOf } from "@swarmkit/spec/stack";
-import { fromTimestamp } from "../lib/time.ts";
+import { findResources } from "@swarmkit/spec/swarm-state";
+import { toMs } from "@swarmkit/spec/text";
+import { fromTimestamp, type Millis } from "../lib/time.ts";
 import { recordDirectories } from "../records/directories.ts";
 import { findRecord, putRecord } from "../records/records.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
@@ -36,6 +39,8 @@ interface Forgotten {
   /** A volume's name, or a host path. */
   readonly name: string;
   readonly target: string;
+  /** Undefined if the node has not said. */
+  readonly subpath?: string | undefined;
 }
 
 /** `copy` is new to the index. Returns whether a record was written. */
@@ -80,8 +85,13 @@ export function recordLaterData(
 /** The slot may have started while the node was away. Its next task waits. */
 function rejectTasks(tx: WriteTransaction, { name, service, slot }: Forgotten): void {
   const rejection = { state: "REJECTED", err: `the replica has newer data in ${name}` } as const;
-  for (const task of tx.find("task", { by: "slot", serviceId: service.id, slot }))
-    if (isWanted(task) && task.nodeId !== "" && !isTerminal(task.status.state))
+  for (const task of tx.find("task", { by: "service", serviceId: service.id }))
+    if (
+      task.slot === slot &&
+      isWanted(task) &&
+      task.nodeId !== "" &&
+      !isTerminal(task.status.state)
+    )
       tx.update("task", { ...task, status: { ...task.status, ...rejection } });
 }
 
@@ -90,13 +100,14 @@ function rejectTasks(tx: WriteTransaction, { name, service, slot }: Forgotten): 
  * that the swarm knows only from its node is from that history too, however often the service has been updated since.
  */
 function listUnknownMounts(view: ReadView, last: LastMounts): readonly Forgotten[] {
-  const { createdAt, slot, targets, taskId } = last;
+  const { createdAt, slot, subpaths, targets, taskId } = last;
   const [service] = view.find("service", { by: "name", name: last.service });
   const updatedAt = service?.meta.updatedAt;
   if (!service || !updatedAt || view.get("task", taskId) !== undefined) return [];
   const isLater = (data: Forgotten): boolean =>
     createdAt > fromTimestamp(updatedAt) ||
-    findRecord(view, unmountedRecords, toKey(data))?.target === "";
+    findRecord(view, unmountedRecords, toKey(data))?.target === "" ||
+    isNewPath(view, data, createdAt);
   const mounted = (service.spec.task.container?.mounts ?? [])
     .filter(({ source }) => source !== "")
     .map(({ target }) => pathKeyOf(target));
@@ -104,15 +115,41 @@ function listUnknownMounts(view: ReadView, last: LastMounts): readonly Forgotten
     Object.entries(targets)
       // The next task finds a kept volume by itself, unless other data has its path.
       .filter(([name, target]) => !serviceOfKeptVolume(name) || mounted.includes(pathKeyOf(target)))
-      .map(([name, target]) => ({ service, slot, name, target }))
+      .map(([name, target]) => ({ service, slot, name, target, subpath: subpaths[name] }))
       .filter(isLater)
   );
 }
 
-function isUnmounted(view: ReadView, { name, service, slot }: Forgotten): boolean {
-  if (!service.spec.replicated || !(slot > 0) || !protectsData(view, service.spec)) return false;
-  return !listVersions(view, service).some((version) =>
-    listMountings(view, version, [slot]).some((it) => it.name === name),
+/** Whether the service's history, which goes back to the task's creation, has no trace of the path. */
+function isNewPath(view: ReadView, data: Forgotten, createdAt: Millis): boolean {
+  const { name, service } = data;
+  if (toData(name).kind !== "path" || findRecord(view, unmountedRecords, toKey(data))) return false;
+  const history = findResources(view, revisionRecords, `${service.id}/`)
+    .map((it) => ({ ...revisionRecords.read(it), spec: readRevisionSpec(it) }))
+    .sort((left, right) => left.number - right.number);
+  // The oldest revision may have been kept beyond a gap.
+  const isWhole = history.every(({ number }, at) => number === at + 1);
+  const since = isWhole ? toMs(service.meta.createdAt) : (history[1]?.nextAt ?? Infinity);
+  return (
+    createdAt > since &&
+    history.every(({ spec }) => spec && !hasMount({ ...service, spec }, view, data))
+  );
+}
+
+function isUnmounted(view: ReadView, data: Forgotten): boolean {
+  const { service, slot } = data;
+  const isReplica = service.spec.replicated ? slot > 0 : service.spec.global && slot === 0;
+  if (!isReplica || !protectsData(view, service.spec)) return false;
+  return !listVersions(view, service).some((version) => hasMount(version, view, data));
+}
+
+function hasMount(version: Service, view: ReadView, { name, slot, subpath }: Forgotten): boolean {
+  const hasSubpath = (source: string): boolean =>
+    (version.spec.task.container?.mounts ?? []).some(
+      (it) => it.source === source && (it.volumeOptions?.subpath ?? "") === subpath,
+    );
+  return listMountings(view, version, [slot]).some(
+    (it) => it.name === name && (subpath === undefined || hasSubpath(it.source)),
   );
 }
 

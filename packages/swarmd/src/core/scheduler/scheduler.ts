@@ -8,7 +8,7 @@
 
 import type { Task } from "@swarmkit/proto/types";
 import { compareTaskStates, isTerminal, isWanted } from "@swarmkit/spec";
-import { sharedSite, tracksSlots } from "@swarmkit/spec/data-model";
+import { placeLaterData, sharedSite, tracksSlots } from "@swarmkit/spec/data-model";
 import { moveMarkerOf } from "@swarmkit/spec/local-data";
 import { earliest, type Millis } from "../lib/time.ts";
 import { claimVolumes } from "../local-data/claim-volumes.ts";
@@ -356,8 +356,12 @@ export class Scheduler implements Component {
       if (task === undefined || node === undefined) continue;
       const filters = this.#filtersForOne(task, store);
       const verdict = judge(filters, node);
-      if (verdict === undefined) this.#assign(task, node, store, now);
-      else describeFailure(taskId, explainFailures(filters, [verdict]), store, now);
+      const obstacle =
+        verdict === undefined
+          ? placeLaterData(store, task)?.doubt
+          : explainFailures(filters, [verdict]);
+      if (obstacle === undefined) this.#assign(task, node, store, now);
+      else describeFailure(taskId, obstacle, store, now);
     }
   }
 

@@ -32,17 +32,17 @@ export class LastMountsFile {
   }
 
   async list(): Promise<readonly LastMounts[]> {
-    return Object.values(await this.#load());
+    return Object.values(await this.#load()).map((it) => ({ ...it, subpaths: it.subpaths ?? {} }));
   }
 
   /** `task` is running, and has its kept mounts. Never rejects. */
   async note(task: Task): Promise<void> {
     const { id: taskId, jobIteration, meta, serviceAnnotations, slot } = task;
-    if (readKeepLabel(task) === undefined || slot === 0 || jobIteration !== undefined) return;
+    if (readKeepLabel(task) === undefined || jobIteration !== undefined) return;
     const createdAt = meta.createdAt ? fromTimestamp(meta.createdAt) : 0;
     const service = serviceAnnotations.name;
     await this.#lock
-      .run(() => this.#store({ service, slot, taskId, createdAt, targets: listTargets(task) }))
+      .run(() => this.#store({ service, slot, taskId, createdAt, ...listMounts(task) }))
       .catch((error: unknown) =>
         this.#log.warn("cannot note a task's mounts", { taskId, error: messageOf(error) }),
       );
@@ -70,11 +70,14 @@ export class LastMountsFile {
   }
 }
 
-function listTargets(task: Task): LastMounts["targets"] {
+function listMounts(task: Task): Pick<LastMounts, "targets" | "subpaths"> {
   const mounts = (task.spec.container?.mounts ?? []).filter((it) => !isScratch(task, it));
-  const entries = listData(task).flatMap(({ isWritable, name, source }) => {
+  const [targets, subpaths]: [Record<string, string>, Record<string, string>] = [{}, {}];
+  for (const { isWritable, kind, name, source } of listData(task)) {
     const mount = mounts.find((it) => it.source === source || hostPathOf(it) === name);
-    return mount && isWritable ? [[name, mount.target] as const] : [];
-  });
-  return Object.fromEntries(entries);
+    if (mount === undefined || !isWritable) continue;
+    targets[name] = mount.target;
+    if (kind === "volume") subpaths[name] = mount.volumeOptions?.subpath ?? "";
+  }
+  return { targets, subpaths };
 }
