@@ -271,8 +271,8 @@ export class ReplicaOracle {
     if (gone.length > 0) throw new Violation("kept", `${gone.join(", ")} is on no disk`);
   }
 
-  hasVisited(host: string, source: string): boolean {
-    return [...this.#visited].some((it) => it.endsWith(` ${host} ${source}`));
+  hasVisited(host: string, source: string, slot = ""): boolean {
+    return [...this.#visited].some((it) => it.endsWith(`${slot} ${host} ${source}`));
   }
 
   isKept(write: string): boolean {

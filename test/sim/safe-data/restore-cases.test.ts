@@ -208,6 +208,16 @@ test.each([
     "safe; file accept db /b=/srv/files; backup db; file accept web /a=/srv/files/sub:ro; restore yes db first",
     { restored: 1 },
   ],
+  [
+    "first files that a restore on another node has passed over are an old copy",
+    "file accept web /a=/srv/files/sub; wait 4; file accept db /c=own; safe; write; power-off h2; wait 45; backup db; restore yes db last",
+    { restored: 1 },
+  ],
+  [
+    "a read-only scratch mount does not hide the old copy of a writable one",
+    "file accept db /a=part:ro roles=/a=scratch; safe; flags no db /b=part; file accept db /a=/srv/files",
+    { accepted: 1 },
+  ],
 ])("%s", async (_, steps, counts) => {
   const scenario = await runSequence({ seed: 1, steps: steps.split("; ") });
   expect(scenario.counts).toMatchObject(counts);

@@ -324,6 +324,15 @@ export class Scenario {
       ...(one.spec.task.placement?.constraints.length ? sourcesOf(one) : [])
         .filter((it) => it.startsWith(sharePath))
         .flatMap((source) => disks.hosts.filter((it) => replicas.hasVisited(it, source))),
+      // So does a copy that only a further replica has had, even without files.
+      ...((one.spec.replicated?.replicas ?? 0) > 1 ? sourcesOf(one) : []).flatMap((source) =>
+        disks.hosts.filter(
+          (it) =>
+            disks.placeOf(it, source).startsWith(it) &&
+            replicas.hasVisited(it, source) &&
+            !replicas.hasVisited(it, source, "1"),
+        ),
+      ),
       // Relative paths are on the host that the deployment has named.
       ...sourcesOf(one).flatMap((it) =>
         it.startsWith(resolveSource(".")) ? this.world.homeHost : [],

@@ -16,7 +16,7 @@ import { type Displacement, replacedName } from "./activation.ts";
 import { awaitsFiles } from "./anonymous-volumes.ts";
 import { findDataNode } from "./bindings.ts";
 import { copyOn, reaches, usersOf } from "./copy-users.ts";
-import { isOnNode } from "./current-copies.ts";
+import { isOnNode, isSuperseded } from "./current-copies.ts";
 import {
   type Data,
   listMounted,
@@ -157,9 +157,8 @@ export function findUsedInstead(state: SwarmState, copy: CopyRecord): CopyRecord
   const all = currentOf(state, name);
   const winner = all.find(({ rivals }) => rivals.some((it) => isOnNode(it, copy.nodeId)));
   if (winner !== undefined) return winner.record;
-  // The copies of replicas that each have their own node are separate, and never rivals.
-  if (all.length < 2 || isUnusedCopy(copy) || statusOf(state, copy) !== "per-node")
-    return undefined;
+  // The copies of replicas that each have their own node are never rivals, nor are those that seemed empty at a restore.
+  if (all.length < 2 || isUnusedCopy(copy) || isSuperseded(copy)) return undefined;
   const service = state.get("service", copy.serviceId);
   const nodeId = service && findSlotNodeId(state, service, Number(writer.split(".").at(-1)));
   const own = findCopy(state, name, nodeId ?? "");
@@ -203,7 +202,9 @@ export function listMountings(
   idleSlots: readonly number[] = [],
 ): readonly Mounting[] {
   const { spec } = service;
-  const mounts = spec.task.container?.mounts ?? [];
+  const mounts = (spec.task.container?.mounts ?? []).toSorted(
+    (left, right) => Number(left.readonly) - Number(right.readonly),
+  );
   if (mounts.length === 0 || ownerIdOf(spec) !== undefined || isOneOff(spec)) return [];
   const slots = spec.replicated
     ? [...new Set([...listSlots(state, service), ...idleSlots])]
