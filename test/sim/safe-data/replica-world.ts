@@ -42,6 +42,7 @@ const databasePath = "/a";
 const reviewedMethods = [
   "ApplyChanges",
   "CheckChanges",
+  "CreateService",
   "PlanChanges",
   "RestoreService",
   "StageService",

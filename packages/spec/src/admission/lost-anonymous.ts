@@ -9,13 +9,20 @@ import { canKeep, isKeptMount, pathKeyOf, takenOverBy } from "../local-data/kept
 import { describePath } from "../local-data/left-data.ts";
 import { protectsData } from "../local-data/protection.ts";
 import { splitMark } from "../pods/members.ts";
+
 import { hasPreDeployHook } from "../pods/steps.ts";
+
+import { isCronJob } from "../policies/cron-policies.ts";
+
 import { mountRolesPolicy, protectDataPolicy } from "../policies/data-policies.ts";
+import { ownerIdOf } from "../releases/runs.ts";
+import { isJob } from "../service-mode.ts";
 import { stackOf } from "../stack/labels.ts";
 import { listAnonymous, targetOf } from "./mounted-data.ts";
-import type { Proposal, ProposedService } from "./proposal.ts";
+import type { Objection, Proposal, ProposedService } from "./proposal.ts";
 import type { DataChange } from "./risks.ts";
 import { describeAnonymousLoss, replacesTasks } from "./task-rules.ts";
+import { selectCaused } from "./volume-rules.ts";
 
 /** A task has its own anonymous volumes if its service does not keep them, or its node cannot. */
 export function findDiscardedVolumes(
@@ -49,6 +56,21 @@ export function findDiscardedVolumes(
       destroys: isWanted,
     };
   });
+}
+
+/** A job has no replica that could keep an anonymous volume. */
+export function findVolumesOfRuns(
+  change: ProposedService,
+  proposal: Proposal,
+): readonly Objection[] {
+  return selectCaused(change, proposal, (spec) =>
+    (isJob(spec) || isCronJob(spec)) && !ownerIdOf(spec) && protectsData(proposal.state, spec)
+      ? listAnonymous(spec).map((mount) => ({
+          reason: `each run of ${change.name} discards its files in the anonymous volume at ${describePath(...splitMark(mount.target))}`,
+          remedy: `to keep them, mount a named volume there; if they do not matter, set the label ${mountRolesPolicy.label}=${targetOf(mount)}=scratch`,
+        }))
+      : [],
+  );
 }
 
 /** A deployment would remove a label that its file lacks. */

@@ -3,6 +3,7 @@
 import type { Mount, Service, ServiceSpec } from "@swarmkit/proto/types";
 import { statusRecords } from "../backups/records.ts";
 import { meetsConstraints } from "../constraint.ts";
+import { hasReplicas } from "../local-data/anonymous-volumes.ts";
 import {
   findHomeOf,
   fitsOnOneNode,
@@ -31,6 +32,7 @@ import { hasPreDeployHook } from "../pods/steps.ts";
 import { programOf } from "../pods/writers.ts";
 import { isPolicySet } from "../policies/policy.ts";
 import { canaryPolicy } from "../policies/release-policies.ts";
+import { isGlobal, isJob } from "../service-mode.ts";
 import { stackOf } from "../stack/labels.ts";
 import { findRecord, type SwarmState } from "../swarm-state.ts";
 import { nodeName } from "../text/names.ts";
@@ -108,7 +110,7 @@ function compareWith(
   const found = [
     ...losses,
     ...findEmptyReplicas(service, filled, change, proposal.state),
-    ...findLeftCopies(change, proposal),
+    ...findLeftCopies(service, change, proposal),
     ...findDistantData(service, filled, change, proposal),
   ];
   // Docker's users remove a service in order to start afresh.
@@ -117,6 +119,7 @@ function compareWith(
 
 /** A service that is removed and created again is the same one to its user. Its image brings its volumes back. */
 function toReturn(before: Service, change: ProposedService): ProposedService {
+  if (!hasReplicas(change.after)) return { ...change, before };
   const paths = mountsOf(before.spec)
     .filter((it) => keptOriginOf(it) === "image")
     .map(({ target }) => target);
@@ -355,14 +358,19 @@ function findRivalCopy(
 
 function findOutOfReach(
   service: Service,
-  { binding, slot }: OwnedData,
+  { binding, mount, slot }: OwnedData,
   spec: ServiceSpec,
   proposal: Proposal,
 ): Loss | undefined {
   const node = binding?.place && binding.node;
-  if (!node || !spec.replicated || proposal.eligibleNodes(spec).has(node)) return undefined;
+  if (!node || isGlobal(spec) || proposal.eligibleNodes(spec).has(node)) return undefined;
   if (!proposal.wasEligible(service, node)) return undefined;
   if (binding.role === "shared" && !binding.place?.isRequired) return undefined;
+  if (isJob(spec))
+    return {
+      reason: `job ${spec.annotations.name} may no longer run on ${toHostName(node).hostname}, which has its data in ${describeSource(mount)}`,
+      remedy: "allow that node, or first copy the files to the new one",
+    };
   const key = `${service.spec.annotations.name}.${slot}`;
   const move = `'swarmctl service move ${key} NODE${binding.kind === "path" ? " --no-copy" : ""}'`;
   const reason = `${key} may no longer run on ${toHostName(node).hostname}, which has its data in ${binding.kind === "path" ? "" : "volume "}${binding.name}${binding.place?.isRequired ? ", so it would stay stopped until you move it" : ""}`;

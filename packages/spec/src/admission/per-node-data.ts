@@ -1,45 +1,69 @@
 // Finds the copies that lose their task when a global service becomes a replicated one, or goes to other nodes. Each of its
 // nodes has had its own data under the same name.
 
-import type { Mount, ServiceSpec } from "@swarmkit/proto/types";
+import type { Mount, Service, ServiceSpec } from "@swarmkit/proto/types";
 import { fitsOnOneNode, hostPathOf, isOnShare, toHostName } from "../local-data/directories.ts";
 import { listDirectories } from "../local-data/directory-locator.ts";
 import { currentOf } from "../local-data/volume-index.ts";
 import { nameSome } from "../parse/index.ts";
+import { cronTasksPolicy } from "../policies/cron-policies.ts";
+import { readPolicy } from "../policies/policy.ts";
 import { isUnusedCopy } from "../records/volume-copies.ts";
+import { isGlobal } from "../service-mode.ts";
 import type { SwarmState } from "../swarm-state.ts";
 import { describeSource, listLastingMounts, mayLoseData, targetOf } from "./mounted-data.ts";
 import type { Proposal, ProposedService } from "./proposal.ts";
 import type { DataChange } from "./risks.ts";
 
+/** `old` is the service itself, or one that it replaces. */
 export function findLeftCopies(
-  { after, before, name }: ProposedService,
+  { spec: old }: Service,
+  { after, name }: ProposedService,
   proposal: Proposal,
 ): readonly DataChange[] {
-  if (before?.spec.global === undefined || !mayLoseData(before.spec, after)) return [];
+  const isSame = old.annotations.name === name && !mayLoseData(old, after);
+  if (!runsOnEachNode(old) || isSame) return [];
   const { state } = proposal;
-  const readers = after.replicated && (fitsOnOneNode(after) ? 1 : after.replicated.replicas);
-  const allows = (spec: ServiceSpec, hosts: readonly string[]): boolean =>
-    [...proposal.eligibleNodes(spec)].some((node) => hosts.includes(toHostName(node).hostname));
-  const earlier = listLastingMounts(state, before.spec).map(({ source }) => source);
+  const listAllowed = (spec: ServiceSpec): readonly string[] =>
+    Array.from(proposal.eligibleNodes(spec), (node) => toHostName(node).hostname);
+  const [allowedBefore, allowed] = [listAllowed(old), listAllowed(after)];
+  const earlier = listLastingMounts(state, old).map(({ source }) => source);
   return listLastingMounts(state, after).flatMap((mount): DataChange | readonly [] => {
-    const hosts = earlier.includes(mount.source) ? listHosts(state, after, mount) : [];
+    const hosts = earlier.includes(mount.source) ? listHosts(state, old, mount) : [];
     const code = hostPathOf(mount) === "" ? "dropped-volume" : "dropped-directory";
     const found = { kind: "drop", code, place: targetOf(mount), isOnlyRisk: true } as const;
-    if (allows(before.spec, hosts) && !allows(after, hosts))
+    const left = hosts.filter((it) => allowedBefore.includes(it) && !allowed.includes(it));
+    if (hosts.length > countCopiesInUse(after) && left.length < hosts.length)
       return {
         ...found,
-        reason: `${name} may no longer run on ${nameSome(hosts)}, and no other node has its data in ${describeSource(mount)}`,
+        reason: `${name} has different data in ${describeSource(mount)} on ${nameSome(hosts)}, and would no longer run on all of them`,
+        remedy:
+          "add a constraint for the node whose files you want, or else the service is down until you choose one; the other nodes keep their files",
+      };
+    if (left.length > 0)
+      return {
+        ...found,
+        reason: `${name} may no longer run on ${nameSome(left)}, and no other node has its data in ${describeSource(mount)}`,
         remedy: "allow a node that has the data, or first copy the files to the new one",
       };
-    if (readers === undefined || hosts.length <= Math.max(1, readers)) return [];
+    const isSingle = allowedBefore.length === 1 && hosts.some((it) => allowedBefore.includes(it));
+    if (!isSingle || !runsOnEachNode(after) || allowed.every((it) => hosts.includes(it))) return [];
     return {
       ...found,
-      reason: `${name} has different data in ${describeSource(mount)} on ${nameSome(hosts)}, and would no longer run on all of them`,
-      remedy:
-        "add a constraint for the node whose files you want, or else the service is down until you choose one; the other nodes keep their files",
+      kind: "split",
+      reason: `the new tasks of ${name} would run without the files that its only task has in ${describeSource(mount)}`,
+      remedy: "allow only its present node, unless each node is meant to have files of its own",
     };
   });
+}
+
+function runsOnEachNode(spec: ServiceSpec): boolean {
+  return isGlobal(spec) || readPolicy(cronTasksPolicy, spec) === "global";
+}
+
+function countCopiesInUse(spec: ServiceSpec): number {
+  if (runsOnEachNode(spec)) return Number.POSITIVE_INFINITY;
+  return fitsOnOneNode(spec) ? 1 : Math.max(1, spec.replicated?.replicas ?? 1);
 }
 
 function listHosts(state: SwarmState, spec: ServiceSpec, mount: Mount): readonly string[] {

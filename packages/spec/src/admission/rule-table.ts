@@ -17,6 +17,7 @@ import { findLeftByDrain, findLeftByRemoval } from "./drain-rules.ts";
 import { findOutdatedByStack, findOutdatedFiles } from "./file-rules.ts";
 import { findFailedHandovers } from "./handovers.ts";
 import { findOutdatedDirectory, findSwappedDirectories } from "./home-rules.ts";
+import { findVolumesOfRuns } from "./lost-anonymous.ts";
 import type { Objections, Proposal, ProposedNode, ProposedService } from "./proposal.ts";
 import {
   findEarlyRelease,
@@ -204,7 +205,7 @@ export const admissionRules: Readonly<Record<string, AdmissionRule>> = {
   "unprotected-volume": {
     summary: "A task could start on another node without its local volume",
     key: "volumes",
-    service: findUnprotectedVolumes,
+    service: (...input) => [...findUnprotectedVolumes(...input), ...findVolumesOfRuns(...input)],
   },
   "dropped-volume": {
     summary: "New tasks lack a volume that the old ones have",

@@ -189,10 +189,21 @@ export function isUnprotected(
   return nodes.find(isEligible) !== nodes.findLast(isEligible);
 }
 
-export function findUnprotectedVolumes(change: ProposedService, proposal: Proposal): Objections {
+export function findUnprotectedVolumes(
+  change: ProposedService,
+  proposal: Proposal,
+): readonly Objection[] {
   const { name } = change;
   const { state } = proposal;
   return selectCaused(change, proposal, (spec) => {
+    const isFreed = protectsData(state, spec) && !protectsPlace(state, spec);
+    if (isFreed && spec.replicated && listDataMounts(spec).some(isLocalVolume))
+      return [
+        {
+          reason: `service ${name} stores data in local ${nameVolumes(spec)}: ${unprotectedRisk}`,
+          remedy: `to make it wait, remove the label ${stickyVolumesPolicy.label}; if the files do not matter, mark the mount as scratch`,
+        },
+      ];
     if (!isUnprotected(spec, [...proposal.eligibleNodes(spec)], findCluster(state)?.spec))
       return [];
     const remedy = stackOf({ spec })

@@ -163,7 +163,7 @@ function listEarlierMounts(state: SwarmState, spec: ServiceSpec): readonly Mount
     .map((path) => toKeptMount(toAnonymousMount(path), toKeptSource(name, path, true), "image"));
 }
 
-function hasReplicas(spec: ServiceSpec): boolean {
+export function hasReplicas(spec: ServiceSpec): boolean {
   const isRun = isJob(spec) || isCronJob(spec) || ownerIdOf(spec) !== undefined;
   return spec.task.container !== undefined && !isRun;
 }

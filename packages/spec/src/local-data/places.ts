@@ -31,7 +31,7 @@ import {
   listDirectoryMounts,
   locateDirectories,
 } from "./directory-locator.ts";
-import { isStickyByProtection } from "./protection.ts";
+import { isStickyByProtection, protectsPlace } from "./protection.ts";
 import { awaitsSlotNode, findSlotNodeId, isSticky } from "./slot-locator.ts";
 import { formatDoubt } from "./task-moves.ts";
 import { type Location, ownerOf, sharersOf } from "./volume-locator.ts";
@@ -96,6 +96,7 @@ function mustWait(state: SwarmState, user: VolumeUser, location: Location): bool
   if ([owner, ...others].some((service) => service && isSticky(state, service))) return true;
   const isReplica = state.get("service", user.serviceId)?.spec.replicated !== undefined;
   const isHook = !isReplica && (owner?.spec.replicated?.replicas ?? 0) > 0;
+  if (!isReplica && owner !== undefined && protectsPlace(state, owner.spec)) return true;
   // Hooks, jobs and readers follow the data of other writers, and never lead them to a new copy.
   if (!isReplica) return isHook || !mount.isWritable || others.length > 0;
   if (!mount.isWritable) return others.length > 0 || keepsReadData(state, owner, location);

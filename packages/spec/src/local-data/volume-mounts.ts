@@ -1,7 +1,7 @@
 // The named local volumes of a task that have the same name on every node.
 
 import type { Service, ServiceSpec, Task } from "@swarmkit/proto/types";
-import { cronTasksPolicy, isCronJob } from "../policies/cron-policies.ts";
+import { cronTasksPolicy } from "../policies/cron-policies.ts";
 import { readPolicy } from "../policies/policy.ts";
 import { isGlobal } from "../service-mode.ts";
 import type { SwarmState } from "../swarm-state.ts";
@@ -59,13 +59,13 @@ export function slotOfService(
   return { serviceId: id, serviceAnnotations: spec.annotations, slot, spec: spec.task };
 }
 
-/** Whether the replicas that mount the data under one name all run on the node that has it. */
+/** Whether the tasks that mount the data under one name all run on the node that has it. */
 export function staysTogether(
   state: SwarmState,
   spec: ServiceSpec,
   { source }: VolumeMount,
 ): boolean {
-  if (spec.replicated === undefined || isCronJob(spec) || !fitsOnOneNode(spec)) return false;
+  if (readPolicy(cronTasksPolicy, spec) === "global" || !fitsOnOneNode(spec)) return false;
   const mounts = spec.task.container?.mounts ?? [];
   const isData = mounts.some((it) => it.source === source && roleOf(spec, it) !== "scratch");
   return isData && protectsPlace(state, spec);

@@ -14,7 +14,7 @@ import { checkDrift } from "./adopt/check-drift.ts";
 import { checkObstacles } from "./adopt/check-obstacles.ts";
 import { reviewOwnFiles } from "./adopt/own-files.ts";
 import { describeRestarts } from "./check/check-meaning.ts";
-import { describeWaits } from "./check/describe-waits.ts";
+import { describeRunVolumes, describeWaits } from "./check/describe-waits.ts";
 import { checkBeforeBuild, type Prepared, planAndCheck } from "./check/plan-and-check.ts";
 import { reportProblems } from "./check/report-problems.ts";
 import { compareSecrets } from "./check/validate-changes.ts";
@@ -182,7 +182,8 @@ async function prepareStack(
     context.tell(
       describePorts(prepared.plan) +
         describeRestarts(prepared.plan) +
-        describeWaits(prepared.plan, present.cluster),
+        describeWaits(prepared.plan, present.cluster) +
+        describeRunVolumes(prepared.plan, present.cluster),
     );
   // With this code, the leader would confirm every copy that a service can reach, named or not.
   const acceptedCodes = (prepared.acceptedCodes ?? []).filter(

@@ -27,6 +27,20 @@ export function describeWaits({ services }: StackPlan, cluster: ClusterSpec | un
   return `Note: if the host with their data fails, these services wait for it: ${toPrintable(names.join(", "))}. ${markAdvice}\n`;
 }
 
+/** Only a node knows whether an image declares a volume, so this names each cron job as it is added. */
+export function describeRunVolumes(
+  { services }: StackPlan,
+  cluster: ClusterSpec | undefined,
+): string {
+  const names = services
+    .filter((step) => step.kind === "create")
+    .filter((step) => isCronJob(toPlannedSpec(step)))
+    .filter((step) => readSetting(protectDataRow, toPlannedSpec(step), cluster))
+    .map(({ wanted }) => wanted.key);
+  if (names.length === 0) return "";
+  return `Note: each run of these cron jobs discards its files in anonymous volumes and in any VOLUME of its image: ${toPrintable(names.join(", "))}. To keep them, mount a named volume there\n`;
+}
+
 /** Names the services that the plan could not, because only their nodes know their images' volumes. */
 export function describeNewWaits(
   planned: readonly ServiceSpec[],

@@ -1,7 +1,7 @@
 import { getCodec, type RpcRequest, type UnaryRpc } from "@swarmkit/proto";
 import { withIntent } from "@swarmkit/spec/admission";
 import { blankMarker } from "@swarmkit/spec/records";
-import { beforeEach, expect, test } from "vitest";
+import { beforeEach, expect, test, vi } from "vitest";
 import { type Outcome, refuse, succeed } from "../../../core/lib/outcome.ts";
 import { putCopy } from "../../../core/local-data/volume-copies.ts";
 import type { ReplicatedStore } from "../../../core/replica/replicated-store.ts";
@@ -225,4 +225,11 @@ test("the nodes are asked about a new path, except for a reviewed step or a depl
   expect(asked).toEqual([]);
   await prepare(request);
   expect(asked).toEqual(["/srv/new"]);
+});
+
+test("a new service is judged with the nodes' answers, since it may continue a removed one", async () => {
+  const factsFor = vi.spyOn(api, "factsFor");
+  const spec = { annotations: { name: "db" }, task: { container: { image: "db" } } };
+  await outcomeOf(call("CreateService", getCodec("CreateServiceRequest").create({ spec })));
+  expect(factsFor).toHaveBeenCalledOnce();
 });

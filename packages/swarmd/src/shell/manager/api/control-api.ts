@@ -213,14 +213,15 @@ export class ControlApi {
         return { signatures: await images.findSignatures(need.spec, need.serviceId) };
       case "change": {
         const signatures = findNeed(need.change);
-        const { restoreService, stageService, updateService } = need.change;
+        const { createService, restoreService, stageService, updateService } = need.change;
         const intent = readIntent(restoreService ?? {});
         const prepared = signatures && (await this.#prepare(signatures));
         const { missingImages, pathAnswers, silentNodeIds } = await this.factsFor(
           [need.change],
           { intent },
           isRestricted(user) ||
-            readIntent(stageService ?? updateService ?? restoreService ?? {})?.isReviewed,
+            readIntent(createService ?? stageService ?? updateService ?? restoreService ?? {})
+              ?.isReviewed,
         );
         return { ...prepared, missingImages, pathAnswers, silentNodeIds };
       }

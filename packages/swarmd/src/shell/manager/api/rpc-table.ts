@@ -152,7 +152,7 @@ export const rpcTable: RpcTable = {
     "create",
     "service",
     admitted("CreateService", createService),
-    needSignatures,
+    (request) => ({ kind: "change", change: { createService: request } }),
   ),
   UpdateService: inTransaction(
     "update",

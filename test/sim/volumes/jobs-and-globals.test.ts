@@ -1,0 +1,78 @@
+// Jobs and global services have no slots, but their data is protected like that of a replica.
+
+import { expect, test } from "vitest";
+import { AnonymousWorld } from "./anonymous-world.ts";
+
+const job = { mode: "replicated-job" };
+const global = { mode: "global" };
+const cron = { labels: { "swarmkit.ts.cron": "* * * * *" } };
+const everywhere = { labels: { ...cron.labels, "swarmkit.ts.cron-tasks": "global" } };
+const on = (host: string) => ({ placement: { constraints: [`node.hostname==${host}`] } });
+const named = (deploy: object) => ({ image: "box", volumes: ["data:/a"], deploy });
+
+/** Each task writes a file as it starts, and `starts` gets its host. */
+async function start(db: object) {
+  const world = new AnonymousWorld();
+  const starts: string[] = [];
+  for (const { agent, name, node } of world.hosts) {
+    const { enter } = agent;
+    agent.enter = async (task, state) => {
+      const refusal = await enter(task, state);
+      if (state !== "RUNNING" || refusal !== undefined) return refusal;
+      starts.push(name);
+      for (const { source } of node.dataOf(task)) node.write(source, { row: name });
+      return undefined;
+    };
+  }
+  await world.ctl("cluster update --defaults safe");
+  const output = await world.deploy({ db });
+  await world.wait(70_000);
+  return { output, starts, world };
+}
+
+test("a job waits for the node that has its volume", async () => {
+  const { starts, world } = await start(named(job));
+  await world.ctl("node drain h1", "service update --detach --force shop_db");
+  await world.wait(400_000);
+  expect(starts).toEqual(["h1"]);
+  await world.ctl("node update h1 --availability active");
+  await world.wait(10_000);
+  expect(starts).toEqual(["h1", "h1"]);
+});
+
+test.each([job, cron])("the tasks of %j share one copy of a new volume", async (mode) => {
+  const { starts } = await start(named({ ...mode, replicas: 3 }));
+  expect(starts).toEqual(["h1", "h1", "h1"]);
+});
+
+test.each([
+  ["a job's node is excluded", { ...job, ...on("h1") }, "db", { ...job, ...on("h2") }, "drop"],
+  ["a global cron job loses nodes", everywhere, "db", { ...everywhere, ...on("h3") }, "drop"],
+  ["a global service loses nodes", global, "db", { ...global, ...on("h3") }, "drop"],
+  ["a global service leaves its only node", { ...global, ...on("h1") }, "db", global, "split"],
+  ["a renamed global service moves", { ...global, ...on("h1") }, "pg", on("h2"), "drop"],
+  ["a renamed global service becomes replicated", global, "pg", {}, "drop"],
+])("it is a risk if %s", async (_, before, name, after, kind) => {
+  const { world } = await start(named(before));
+  const services = { [name]: named(after) };
+  const files = { "compose.yaml": JSON.stringify({ services, volumes: { data: {} } }) };
+  const line = "stack deploy --prune --resolve-image never shop";
+  expect((await world.run({ line, files })).stderr).toContain(
+    `--accept-risk ${kind}:shop_${name}:/a`,
+  );
+});
+
+test("a removed service that returns as a job lacks its image's volume", async () => {
+  const { world } = await start({ image: "store-a" });
+  await world.ctl("stack rm -y shop");
+  const { stderr } = await world.attempt({ db: { image: "store-a", deploy: job } });
+  expect(stderr).toContain("--accept-risk drop:shop_db:/a");
+});
+
+test.each([
+  [{ image: "store-a", deploy: cron }, "in any VOLUME of its image: db"],
+  [{ image: "box", volumes: ["/a"], deploy: job }, "each run of shop_db discards its files"],
+  [named({ labels: { "swarmkit.ts.sticky-volumes": "false" } }), "another node without its data"],
+])("the plan of %j says which files are not kept", async (db, text) => {
+  expect((await start(db)).output).toContain(text);
+});
