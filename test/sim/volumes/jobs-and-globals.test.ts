@@ -48,6 +48,9 @@ test.each([job, cron])("the tasks of %j share one copy of a new volume", async (
 test.each([
   ["a job's node is excluded", { ...job, ...on("h1") }, "db", { ...job, ...on("h2") }, "drop"],
   ["a global cron job loses nodes", everywhere, "db", { ...everywhere, ...on("h3") }, "drop"],
+  ["a job becomes global", job, "db", { mode: "global-job" }, "split"],
+  ["a cron job becomes global", cron, "db", everywhere, "split"],
+  ["a global job becomes replicated", { mode: "global-job" }, "db", job, "drop"],
   ["a global service loses nodes", global, "db", { ...global, ...on("h3") }, "drop"],
   ["a global service leaves its only node", { ...global, ...on("h1") }, "db", global, "split"],
   ["a renamed global service moves", { ...global, ...on("h1") }, "pg", on("h2"), "drop"],
@@ -75,4 +78,31 @@ test.each([
   [named({ labels: { "swarmkit.ts.sticky-volumes": "false" } }), "another node without its data"],
 ])("the plan of %j says which files are not kept", async (db, text) => {
   expect((await start(db)).output).toContain(text);
+});
+
+test("a cron job that becomes a service is a further writer", async () => {
+  const db = named({});
+  const { world } = await start(db);
+  await world.deploy({ db, tidy: { ...named(cron), command: ["tidy"] } });
+  const twin = await world.attempt({ db, tidy: named(cron) });
+  expect(twin.stderr).toContain("--accept-risk share:shop_tidy:/a");
+  const { stderr } = await world.attempt({ db, tidy: { ...db, command: ["tidy"] } });
+  expect(stderr).toContain("--accept-risk share:shop_tidy:/a");
+});
+
+test("a service is a further writer beside a cron job only if it runs the same program", async () => {
+  const db = named(cron);
+  const { world } = await start(db);
+  const { stderr } = await world.attempt({ db, web: named({}) });
+  expect(stderr).toContain("--accept-risk share:shop_web:/a");
+  await world.deploy({ db, web: { ...named({}), command: ["serve"] } });
+});
+
+test("removing a node's label warns about the data of the global task that it stops", async () => {
+  const { world } = await start({ image: "box" });
+  await world.ctl("node update h1 --label-add db=1");
+  await world.deploy({
+    db: named({ ...global, placement: { constraints: ["node.labels.db==1"] } }),
+  });
+  expect(await world.ctl("node update h1 --label-rm db")).toContain("its data in volume shop_data");
 });

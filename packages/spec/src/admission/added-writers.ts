@@ -211,7 +211,9 @@ function listCowriters(
   return [...candidates]
     .filter((other) => other.annotations.name !== spec.annotations.name)
     .flatMap((other) => {
-      const common = (isRun(other) ? [] : listWritable(other, proposal))
+      const isIgnored =
+        isRun(other) && (isRun(spec) || ownerIdOf(other) || !protectsData(proposal.state, other));
+      const common = (isIgnored ? [] : listWritable(other, proposal))
         .filter((it) => !isScratch(spec, mount) || !isScratch(other, it))
         .flatMap((it) => listSources(other)(it).map((source) => ({ mount: it, source })))
         .filter(({ source }) => overlaps(source, own));
@@ -280,7 +282,7 @@ function judgeCowriter(
       listWritersOf(its, other.mount).some((it) => runSameProgram(own, it)),
     );
   const areRivals = isActive(other.spec) && compete(after, other.spec);
-  if (isRun(after) && !areRivals) return undefined;
+  if ((isRun(after) || isRun(other.spec)) && !areRivals) return undefined;
   const partner = proposal.services.get(other.spec.annotations.name);
   const canMeet = (one: ServiceSpec, its: ServiceSpec): boolean => {
     const nodes = proposal.eligibleNodes(its);
@@ -294,7 +296,9 @@ function judgeCowriter(
     !canMeet(before.spec, otherBefore);
   const becomeRivals = areRivals && !(before && compete(before.spec, otherBefore));
   const becomesData = before && isScratch(before.spec, mount) && !isScratch(after, mount);
-  const isAdded = !wrote(before?.spec) || comeTogether || becomeRivals || becomesData;
+  const becomesService = before && isRun(before.spec) && !isRun(after);
+  const isAdded =
+    !wrote(before?.spec) || comeTogether || becomeRivals || becomesData || becomesService;
   const isSameStack = stackOf({ spec: after }) === stackOf(other);
   const warning = describeWarning(after, mount, other, { areRivals, isSameStack }, proposal);
   // Different programs that arrive in one file, or get new data in one, are meant to share.
@@ -415,5 +419,5 @@ function describeWarning(
 }
 
 function isActive(spec: ServiceSpec | undefined): boolean {
-  return spec !== undefined && spec.replicated?.replicas !== 0;
+  return spec !== undefined && (spec.replicated?.replicas !== 0 || isCronJob(spec));
 }

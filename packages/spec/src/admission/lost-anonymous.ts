@@ -9,11 +9,8 @@ import { canKeep, isKeptMount, pathKeyOf, takenOverBy } from "../local-data/kept
 import { describePath } from "../local-data/left-data.ts";
 import { protectsData } from "../local-data/protection.ts";
 import { splitMark } from "../pods/members.ts";
-
 import { hasPreDeployHook } from "../pods/steps.ts";
-
 import { isCronJob } from "../policies/cron-policies.ts";
-
 import { mountRolesPolicy, protectDataPolicy } from "../policies/data-policies.ts";
 import { ownerIdOf } from "../releases/runs.ts";
 import { isJob } from "../service-mode.ts";

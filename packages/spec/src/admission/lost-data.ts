@@ -369,7 +369,7 @@ function findOutOfReach(
   if (isJob(spec))
     return {
       reason: `job ${spec.annotations.name} may no longer run on ${toHostName(node).hostname}, which has its data in ${describeSource(mount)}`,
-      remedy: "allow that node, or first copy the files to the new one",
+      remedy: `allow that node, or first ${binding.kind === "path" ? "copy the directory to the new one" : "allow both, and drain it with --move-volumes"}`,
     };
   const key = `${service.spec.annotations.name}.${slot}`;
   const move = `'swarmctl service move ${key} NODE${binding.kind === "path" ? " --no-copy" : ""}'`;

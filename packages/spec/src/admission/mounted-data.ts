@@ -13,7 +13,7 @@ import {
 } from "../local-data/local-volumes.ts";
 import { roleOf } from "../local-data/protection.ts";
 import { meantBy } from "../local-data/volume-index.ts";
-import { slotOfService, toVolumeMount } from "../local-data/volume-mounts.ts";
+import { runsOnEachNode, slotOfService, toVolumeMount } from "../local-data/volume-mounts.ts";
 import { splitMark } from "../pods/members.ts";
 import { autoscaleOf } from "../policies/autoscale-policy.ts";
 import { normalizeTarget } from "../policies/data-policies.ts";
@@ -82,6 +82,7 @@ export function mayLoseData(before: ServiceSpec, after: ServiceSpec): boolean {
     mountsOf(spec).map((mount) => [mount, sourceOf(spec, mount, 1)]),
     spec.task.placement?.constraints,
     spec.global,
+    runsOnEachNode(spec),
     stackOf({ spec }),
   ];
   return !isEqual(describe(before), describe(after));

@@ -5,11 +5,9 @@ import type { Mount, Service, ServiceSpec } from "@swarmkit/proto/types";
 import { fitsOnOneNode, hostPathOf, isOnShare, toHostName } from "../local-data/directories.ts";
 import { listDirectories } from "../local-data/directory-locator.ts";
 import { currentOf } from "../local-data/volume-index.ts";
+import { runsOnEachNode } from "../local-data/volume-mounts.ts";
 import { nameSome } from "../parse/index.ts";
-import { cronTasksPolicy } from "../policies/cron-policies.ts";
-import { readPolicy } from "../policies/policy.ts";
 import { isUnusedCopy } from "../records/volume-copies.ts";
-import { isGlobal } from "../service-mode.ts";
 import type { SwarmState } from "../swarm-state.ts";
 import { describeSource, listLastingMounts, mayLoseData, targetOf } from "./mounted-data.ts";
 import type { Proposal, ProposedService } from "./proposal.ts";
@@ -22,7 +20,9 @@ export function findLeftCopies(
   proposal: Proposal,
 ): readonly DataChange[] {
   const isSame = old.annotations.name === name && !mayLoseData(old, after);
-  if (!runsOnEachNode(old) || isSame) return [];
+  // The replicas of a service that becomes a global one are compared by slot.
+  const spreads = runsOnEachNode(after) && !(old.replicated && after.global);
+  if (isSame || !(runsOnEachNode(old) || spreads)) return [];
   const { state } = proposal;
   const listAllowed = (spec: ServiceSpec): readonly string[] =>
     Array.from(proposal.eligibleNodes(spec), (node) => toHostName(node).hostname);
@@ -46,19 +46,17 @@ export function findLeftCopies(
         reason: `${name} may no longer run on ${nameSome(left)}, and no other node has its data in ${describeSource(mount)}`,
         remedy: "allow a node that has the data, or first copy the files to the new one",
       };
-    const isSingle = allowedBefore.length === 1 && hosts.some((it) => allowedBefore.includes(it));
+    const isSingle =
+      (allowedBefore.length === 1 || !runsOnEachNode(old)) &&
+      hosts.some((it) => allowedBefore.includes(it));
     if (!isSingle || !runsOnEachNode(after) || allowed.every((it) => hosts.includes(it))) return [];
     return {
       ...found,
       kind: "split",
-      reason: `the new tasks of ${name} would run without the files that its only task has in ${describeSource(mount)}`,
+      reason: `the new tasks of ${name} would run without the files that it has on ${nameSome(hosts)} in ${describeSource(mount)}`,
       remedy: "allow only its present node, unless each node is meant to have files of its own",
     };
   });
-}
-
-function runsOnEachNode(spec: ServiceSpec): boolean {
-  return isGlobal(spec) || readPolicy(cronTasksPolicy, spec) === "global";
 }
 
 function countCopiesInUse(spec: ServiceSpec): number {

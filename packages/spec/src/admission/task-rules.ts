@@ -5,6 +5,7 @@ import type { Finding, Node, PlannedTask, Service } from "@swarmkit/proto/types"
 import { isOnNode } from "../local-data/current-copies.ts";
 import { describePath } from "../local-data/left-data.ts";
 import { isWritableBind, localVolumesOf } from "../local-data/local-volumes.ts";
+import { protectsData } from "../local-data/protection.ts";
 import { meantBy } from "../local-data/volume-index.ts";
 import { slotOfService, toVolumeMount } from "../local-data/volume-mounts.ts";
 import { nameSome } from "../parse/name-some.ts";
@@ -14,7 +15,7 @@ import { readPolicy } from "../policies/policy.ts";
 import { isSameVersion } from "../releases/versions.ts";
 import { isJob } from "../service-mode.ts";
 import { serviceName } from "../text/names.ts";
-import { listAnonymous } from "./mounted-data.ts";
+import { describeSource, isOnHost, listAnonymous, listLastingMounts } from "./mounted-data.ts";
 import {
   cachePerProposal,
   type Objections,
@@ -71,6 +72,7 @@ const listSharedCopies = cachePerProposal(({ state }, name: string) =>
 /** Describes the data that is not on the node of a replica's new task. */
 function findLeft(service: Service, step: PlannedTask, proposal: Proposal): readonly string[] {
   const { action, fromNode, slot, toNode } = step;
+  if (step.global && action === "STOP") return findLeftByGlobal(service, fromNode, proposal);
   if (step.global || action === "REPLACE" || action === "STOP") return [];
   const { task } = service.spec;
   const targetId = findHost(toNode, proposal)?.id ?? "";
@@ -92,6 +94,18 @@ function findLeft(service: Service, step: PlannedTask, proposal: Proposal): read
   });
   const binds = action === "MOVE" ? (task.container?.mounts ?? []).filter(isWritableBind) : [];
   return [...volumes, ...binds.map(({ source }) => describe(`bind mount ${source}`, fromNode))];
+}
+
+/** A change of the service itself is a risk, and a drain is expected to stop the task. */
+function findLeftByGlobal({ spec }: Service, host: string, proposal: Proposal): readonly string[] {
+  if (proposal.nodes.size === 0 || isDrain(proposal) || !protectsData(proposal.state, spec))
+    return [];
+  return listLastingMounts(proposal.state, spec)
+    .filter(isOnHost)
+    .map(
+      (it) =>
+        `will stop on ${host}, and no task on another node gets its data in ${describeSource(it)}`,
+    );
 }
 
 export function namePlannedTasks(steps: readonly PlannedTask[]): string {

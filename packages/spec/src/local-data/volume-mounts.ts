@@ -59,13 +59,17 @@ export function slotOfService(
   return { serviceId: id, serviceAnnotations: spec.annotations, slot, spec: spec.task };
 }
 
+export function runsOnEachNode(spec: ServiceSpec): boolean {
+  return isGlobal(spec) || readPolicy(cronTasksPolicy, spec) === "global";
+}
+
 /** Whether the tasks that mount the data under one name all run on the node that has it. */
 export function staysTogether(
   state: SwarmState,
   spec: ServiceSpec,
   { source }: VolumeMount,
 ): boolean {
-  if (readPolicy(cronTasksPolicy, spec) === "global" || !fitsOnOneNode(spec)) return false;
+  if (runsOnEachNode(spec) || !fitsOnOneNode(spec)) return false;
   const mounts = spec.task.container?.mounts ?? [];
   const isData = mounts.some((it) => it.source === source && roleOf(spec, it) !== "scratch");
   return isData && protectsPlace(state, spec);
