@@ -1,6 +1,7 @@
 // A snapshot brings back the mounts of its time, which must not take a replica back to its earlier data unasked.
 
 import { expect, test } from "vitest";
+import { recordLaterData } from "../../../packages/swarmd/src/core/local-data/forgotten-copies.ts";
 import { AnonymousWorld } from "./anonymous-world.ts";
 
 async function restoreAfterUpdate(world: AnonymousWorld) {
@@ -184,4 +185,18 @@ test("an update before its host has reported does not hide a later directory", a
   await world.ctl("service update db --force");
   await world.crash();
   expect(world.list()).toHaveLength(1);
+});
+
+test("a node that has had nothing of a service cannot stop its task on another node", async () => {
+  const world = new AnonymousWorld();
+  await world.ctl("cluster update --defaults safe", "service create --name db box");
+  const [{ task }] = world.list();
+  const other = world.view.find("node", { by: "all" }).find(({ id }) => id !== task.nodeId);
+  const targets = { "/srv/x": "/a" };
+  const report = { createdAt: Infinity, service: "db", slot: 1, targets, taskId: "unknown" };
+  const state = world.swarm.scratch()((tx) => {
+    recordLaterData(tx, other.id, [{ ...report, subpaths: {} }], 10);
+    return { ok: true, value: tx.get("task", task.id).status.state };
+  });
+  expect(state.value).toBe("RUNNING");
 });

@@ -14,11 +14,14 @@ export function formatVolumeHold(
   volume: string,
   service: string,
   hasFailed: boolean,
-  scope: RestoreScope = {},
+  scope: RestoreScope & { readonly error?: string } = {},
   mayBeDrill = true,
 ): string {
+  const remedy = scope.error?.includes("the service has no backup")
+    ? "it has no backup"
+    : `fix the cause that 'swarmctl backup status' shows and run '${formatRestoreCommand(service, scope)}' again`;
   return hasFailed
-    ? `the restore of ${service} is incomplete; fix the cause that 'swarmctl backup status' shows and run '${formatRestoreCommand(service, scope)}' again; ${offerCancel(service, mayBeDrill)}`
+    ? `the restore of ${service} is incomplete; ${remedy}; ${offerCancel(service, mayBeDrill)}`
     : `waiting for volume ${volume} to be restored from ${scope.reverts?.length ? "an old copy" : "a backup"}`;
 }
 

@@ -174,6 +174,7 @@ test("--keep-data starts a service without a backup on its surviving volume", as
   await site.fetch(kit);
   await site.start();
   expect(await run(site, "backup recover", 1)).toContain("only with --keep-data");
+  expect(await run(site, "task why notes")).toContain("it has no backup; to start it on whatever");
   expect(await run(site, "backup recover --keep-data")).toContain("notes: it has no backup");
   expect([site.read("pages"), site.listUsed().includes("pages")]).toEqual(["own", true]);
 });

@@ -5,6 +5,7 @@ import type { LastMounts, Service } from "@swarmkit/proto/types";
 import { isTerminal, isWanted } from "@swarmkit/spec";
 import {
   findCopy,
+  listDataOn,
   listMountings,
   protectsData,
   toData,
@@ -72,7 +73,7 @@ export function recordLaterData(
   for (const data of later.slice(0, countMax)) {
     const { name: source, service, slot, target } = data;
     putUnmounted(tx, data, toSpecKey(service));
-    rejectTasks(tx, data);
+    rejectTasks(tx, data, nodeId);
     if (toData(source).kind !== "path") continue;
     // The slot returns to this node's directory when it gets the mount again.
     const bind = { ...toAnonymousMount(target), type: "BIND", source } as const;
@@ -82,8 +83,19 @@ export function recordLaterData(
   return later.length > 0;
 }
 
-/** The slot may have started while the node was away. Its next task waits. */
-function rejectTasks(tx: WriteTransaction, { name, service, slot }: Forgotten): void {
+/**
+ * The slot may have started while the node was away. Its next task waits. Any node can name any service, so only one that
+ * has had a task or a volume of the service stops a task on another.
+ */
+function rejectTasks(
+  tx: WriteTransaction,
+  { name, service, slot }: Forgotten,
+  nodeId: string,
+): void {
+  const isInvolved =
+    listDataOn(tx, nodeId).volumes.some(({ serviceId }) => serviceId === service.id) ||
+    tx.find("task", { by: "service", serviceId: service.id }).some((it) => it.nodeId === nodeId);
+  if (!isInvolved) return;
   const rejection = { state: "REJECTED", err: `the replica has newer data in ${name}` } as const;
   for (const task of tx.find("task", { by: "service", serviceId: service.id }))
     if (
