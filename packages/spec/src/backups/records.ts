@@ -130,7 +130,7 @@ export interface BackupStatus {
   readonly repositoryId: string;
   /** What the latest backup lacks, or why old backups could not be removed. */
   readonly warning: string;
-  /** Says which data the next backup would lack. The warning of the latest one may not know of it yet. */
+  /** Says which data the next backup would lack, or else which has been added since the latest one. */
   readonly omissions: string;
   /** Why the latest attempt failed. Empty if it succeeded. */
   readonly error: string;

@@ -37,7 +37,7 @@ import { takenOverBy } from "./kept-mounts.ts";
 import { isAnonymousSource } from "./local-volumes.ts";
 import { findOutdatedHosts, type OldCopy } from "./old-copies.ts";
 import { unmountedKey, unmountedRecords } from "./records.ts";
-import { findSlotNodeId, listSlots } from "./slot-locator.ts";
+import { findSlotNodeId, listSlotRecords, listSlots } from "./slot-locator.ts";
 import { currentOf, findCopy, findCopyResource, listCopies, statusOf } from "./volume-index.ts";
 import { slotOfService, toVolumeMount, type VolumeUser } from "./volume-mounts.ts";
 
@@ -56,7 +56,10 @@ export function listDisplaced(state: SwarmState): readonly DisplacedCopy[] {
   const mounted = state
     .find("service", { by: "all" })
     .flatMap((service) => listVersions(state, service))
-    .flatMap((version) => listMountings(state, version));
+    .flatMap((version) => {
+      const slots = listSlotRecords(state, version.spec.annotations.name).map(({ slot }) => slot);
+      return listMountings(state, version, slots);
+    });
   const findUnmounting = (data: Data, nodeId: string): Resource | undefined => {
     const resource = listUnmountings(state, data.name, nodeId)[0];
     if (resource === undefined) return undefined;

@@ -3,6 +3,7 @@
 import type { Node, Service, Task } from "@swarmkit/proto/types";
 import { isWanted } from "@swarmkit/spec";
 import {
+  type BackupStatus,
   backupMethodPolicy,
   findPreset,
   isExcluded,
@@ -257,6 +258,22 @@ export function describeOmissions(view: ReadView, service: Service): string {
   return isDump
     ? `only the command's output is saved, not the files in ${nameSome(names)}; set --protect-data to save them too`
     : `the backup omits ${nameSome(names)}`;
+}
+
+/** Names the protected mounts that the service has gained since its latest backup. One replica stands for all. */
+export function describeNewData(view: ReadView, service: Service, status: BackupStatus): string {
+  const { savedAt, isOutdated, sizes } = status;
+  const files = Object.keys(sizes);
+  if (savedAt === 0 || isOutdated || files.length === 0 || !protectsData(view, service.spec))
+    return "";
+  const [slot = 1] = listSlots(view, service);
+  const list = savesDump(service.spec) ? listBesideDump : listSavedData;
+  const names = list(view, asRunning(view, service, slot), slot)
+    .filter(({ name }) => !files.some((it) => it.endsWith(`.${toRequestName(name)}.tar`)))
+    .filter(({ name }) => !wasArchived(view, service, name))
+    .map(nameData);
+  if (names.length === 0) return "";
+  return `the latest backup lacks ${nameSome(names)}; run 'swarmctl backup run ${service.spec.annotations.name}'`;
 }
 
 export function checkNode(node: Node): Refusal | undefined {

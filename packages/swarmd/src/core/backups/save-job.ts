@@ -23,6 +23,7 @@ import { changeRecord, listRecords } from "../records/records.ts";
 import type { Batch, ReadView, WriteTransaction } from "../store/types.ts";
 import {
   type BackupPlan,
+  describeNewData,
   describeOmissions,
   listUnplacedSlots,
   obstacle,
@@ -188,7 +189,9 @@ export function reportOmissions(store: Batch): void {
   for (const [key, status] of listRecords(store, statusRecords)) {
     const service = findServiceOfKey(store, key);
     if (service === undefined) continue;
-    const omissions = hasBackupMethod(service) ? describeOmissions(store, service) : "";
+    const omissions = hasBackupMethod(service)
+      ? describeOmissions(store, service) || describeNewData(store, service, status)
+      : "";
     if (omissions !== status.omissions)
       store.update((tx) => changeRecord(tx, statusRecords, key, { omissions }));
     const isOk = status.savedAt > 0 && status.error === "" && status.requested <= status.served;
