@@ -74,6 +74,7 @@ test("a removed service that returns as a job lacks its image's volume", async (
 
 test.each([
   [{ image: "store-a", deploy: cron }, "in any VOLUME of its image: db"],
+  [{ image: "store-a", deploy: job }, "in any VOLUME of its image: db"],
   [{ image: "box", volumes: ["/a"], deploy: job }, "each run of shop_db discards its files"],
   [named({ labels: { "swarmkit.ts.sticky-volumes": "false" } }), "another node without its data"],
 ])("the plan of %j says which files are not kept", async (db, text) => {

@@ -1,6 +1,7 @@
 // Tells which of a stack's services have no failover, because their data is protected.
 
 import type { ClusterSpec, Mount, ServiceSpec, Task } from "@swarmkit/proto/types";
+import { isJob } from "@swarmkit/spec";
 import { listWritableMounts } from "@swarmkit/spec/backups";
 import { listDataMounts, roleOf } from "@swarmkit/spec/data-model";
 import { mountRolesPolicy } from "@swarmkit/spec/data-policies";
@@ -27,18 +28,18 @@ export function describeWaits({ services }: StackPlan, cluster: ClusterSpec | un
   return `Note: if the host with their data fails, these services wait for it: ${toPrintable(names.join(", "))}. ${markAdvice}\n`;
 }
 
-/** Only a node knows whether an image declares a volume, so this names each cron job as it is added. */
+/** Only a node knows whether an image declares a volume, so this names each job as it is added. */
 export function describeRunVolumes(
   { services }: StackPlan,
   cluster: ClusterSpec | undefined,
 ): string {
   const names = services
     .filter((step) => step.kind === "create")
-    .filter((step) => isCronJob(toPlannedSpec(step)))
+    .filter((step) => isCronJob(toPlannedSpec(step)) || isJob(toPlannedSpec(step)))
     .filter((step) => readSetting(protectDataRow, toPlannedSpec(step), cluster))
     .map(({ wanted }) => wanted.key);
   if (names.length === 0) return "";
-  return `Note: each run of these cron jobs discards its files in anonymous volumes and in any VOLUME of its image: ${toPrintable(names.join(", "))}. To keep them, mount a named volume there\n`;
+  return `Note: each run of these jobs discards its files in anonymous volumes and in any VOLUME of its image: ${toPrintable(names.join(", "))}. To keep them, mount a named volume there\n`;
 }
 
 /** Names the services that the plan could not, because only their nodes know their images' volumes. */
