@@ -44,6 +44,7 @@ const writers = [
   "swarmd/core/orchestrator/local-data/copy-tracker.ts",
   "swarmd/core/orchestrator/local-data/infer-copies.ts",
   "swarmd/core/orchestrator/local-data/move-records.ts",
+  "swarmd/core/orchestrator/local-data/return-to-files.ts",
   "swarmd/core/orchestrator/local-data/slot-recorder.ts",
   "swarmd/core/plan/plan-request.ts",
   "swarmd/core/records/directories.ts",

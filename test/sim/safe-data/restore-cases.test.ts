@@ -210,7 +210,7 @@ test.each([
   ],
   [
     "first files that a restore on another node has passed over are an old copy",
-    "file accept web /a=/srv/files/sub; wait 4; file accept db /c=own; safe; write; power-off h2; wait 45; backup db; restore yes db last",
+    "wait 1; file accept db /c=own; wait 4; safe; wait 1; write; power-off h1; wait 45; backup db; restore yes db last",
     { restored: 1 },
   ],
   [

@@ -1,7 +1,7 @@
 // Finds the anonymous volumes whose files a change takes away: those that end with their task, and kept ones whose
 // successor cannot get the files.
 
-import type { Mount, ServiceSpec } from "@swarmkit/proto/types";
+import type { Mount, ServiceSpec, Task } from "@swarmkit/proto/types";
 import { mayBeRunning } from "../liveness.ts";
 import { awaitsFiles, findTakeoverObstacle } from "../local-data/anonymous-volumes.ts";
 import { isAdoptedMount } from "../local-data/compose-projects.ts";
@@ -86,12 +86,28 @@ export function isAnonymous(mount: Mount): boolean {
 /** Whether the volume that takes the mount's path starts with its files. */
 export function passesFilesOn(mount: Mount, spec: ServiceSpec, proposal: Proposal): boolean {
   const next = findSuccessor(mount, spec);
-  // A silent node may have got the volume's first files since its last report.
   if (next && next.source === takenOverBy(mount))
-    return awaitsFiles(proposal.state, spec, mount) && !proposal.facts.silentNodeIds?.length;
+    return (
+      awaitsFiles(proposal.state, spec, mount) && !mayHaveUnreportedFiles(mount, spec, proposal)
+    );
   const source = next && takenOverBy(next);
   if (!next || !source || (source !== mount.source && source !== takenOverBy(mount))) return false;
   return findTakeoverObstacle(proposal.state, spec, next, proposal.specs) === undefined;
+}
+
+/** A node may have started a task on the volume, or seen its first files, since its last report. */
+function mayHaveUnreportedFiles(
+  mount: Mount,
+  spec: ServiceSpec,
+  { facts, state }: Proposal,
+): boolean {
+  const [service] = state.find("service", { by: "name", name: spec.annotations.name });
+  const isUnheard = ({ nodeId, status }: Task): boolean =>
+    status.state === "ASSIGNED" || facts.silentNodeIds?.includes(nodeId) === true;
+  return state
+    .find("task", { by: "service", serviceId: service?.id ?? "" })
+    .filter((it) => it.spec.container?.mounts.some(({ source }) => source === mount.source))
+    .some(isUnheard);
 }
 
 export function explainAnonymousLoss(

@@ -16,6 +16,7 @@ import {
 import { isWithin, unknownDirectory } from "@swarmkit/spec/directories";
 import { findVersionFor } from "@swarmkit/spec/in-force";
 import {
+  type CurrentCopy,
   chooseCopy,
   isOnNode,
   isPerNodeWriter,
@@ -68,7 +69,16 @@ export function prepareSteps(
     const own = findCurrent(view, copies).filter(
       ({ record }) => writer !== "" && record.writer === writer,
     );
-    const givenUp = [current ?? [], alternatives, own].flat().flatMap(withRivals);
+    // The separate copy of another service's replica is not this slot's to give up.
+    const isForeign = ({ record }: CurrentCopy): boolean =>
+      record.isPerNode &&
+      record.nodeId !== nodeId &&
+      record.serviceId !== service.id &&
+      view.get("service", record.serviceId) !== undefined;
+    const givenUp = [current ?? [], alternatives, own]
+      .flat()
+      .flatMap(withRivals)
+      .filter((it) => !isForeign(it));
     const copy = chooseCopy(copies, { place: step, kept: undefined, givenUp, freshId: ids() });
     const replaces = current !== undefined && isOnNode(current, nodeId) ? copy.replaces : "";
     const marker = toMarker({
