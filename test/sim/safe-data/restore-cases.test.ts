@@ -218,6 +218,16 @@ test.each([
     "file accept db /a=part:ro roles=/a=scratch; safe; flags no db /b=part; file accept db /a=/srv/files",
     { accepted: 1 },
   ],
+  [
+    "a restore into fewer replicas needs --force",
+    "safe; file accept db /a=part replicas=2; wait 4; backup db; flags accept db replicas=1; wait 4; restore script db last",
+    { saved: 1, restored: 0 },
+  ],
+  [
+    "a forced restore fills the replicas that there are",
+    "safe; file accept db /a=part replicas=2; wait 4; backup db; flags accept db replicas=1; wait 4; restore accept db last",
+    { saved: 1, restored: 1 },
+  ],
 ])("%s", async (_, steps, counts) => {
   const scenario = await runSequence({ seed: 1, steps: steps.split("; ") });
   expect(scenario.counts).toMatchObject(counts);

@@ -7,7 +7,7 @@ import {
   type SlotHost,
   splitCommand,
 } from "@swarmkit/spec/backups";
-import { listMounted, listSlots } from "@swarmkit/spec/data-model";
+import { listMounted, listSlots, protectsData } from "@swarmkit/spec/data-model";
 import { slotKey } from "@swarmkit/spec/local-data";
 import { describeHolder, findHolder } from "@swarmkit/spec/local-data-operations";
 import { type Outcome, succeed } from "../lib/outcome.ts";
@@ -17,13 +17,15 @@ import { obstacle } from "./backup-plan.ts";
 import { describeUnmatched, matchArchives } from "./restore-archives.ts";
 import { listStandIns, matchDump } from "./restore-dumps.ts";
 import { NodeChoice } from "./restore-nodes.ts";
-import { listAllVolumes } from "./restore-requests.ts";
+import { acceptsGaps, listAllVolumes } from "./restore-requests.ts";
 import type { Load, RestoreRequest, Wanted } from "./restore-types.ts";
 import { asRunning, describeObstacle, findRunningTask } from "./saved-data.ts";
 
 export interface RestorePlan {
   readonly loads: readonly Load[];
   readonly notes: readonly string[];
+  /** Whether some saved data has no replica to go to. */
+  readonly lacksReplicas: boolean;
 }
 
 /** A replica in the backup, and the slot that gets its data. */
@@ -55,7 +57,7 @@ export function planLoad(request: RestoreRequest, backup: BackupEntry): Outcome<
     request,
     backup.files.map(({ source }) => source),
   );
-  const { replicas, notes: unpaired } = pairReplicas(request, backup, nodes);
+  const { lacksReplicas, replicas, notes: unpaired } = pairReplicas(request, backup, nodes);
   const assignments: Assignment[] = [];
   const notes: string[] = [];
   for (const replica of replicas) {
@@ -78,7 +80,7 @@ export function planLoad(request: RestoreRequest, backup: BackupEntry): Outcome<
       `${merges[0]}; give each replica a mount of its own again, or add --force to accept that`,
     );
   const all = new Set([...notes, ...merges, ...unpaired]);
-  return succeed({ loads: toLoads(assignments), notes: [...all] });
+  return succeed({ loads: toLoads(assignments), notes: [...all], lacksReplicas });
 }
 
 /** A copy gets one archive or dump. Replicas that had separate data on one node may mount the same copy now. */
@@ -115,7 +117,7 @@ function pairReplicas(
   { view, service }: RestoreRequest,
   backup: BackupEntry,
   nodes: NodeChoice,
-): { readonly replicas: readonly Replica[]; readonly notes: readonly string[] } {
+): Omit<RestorePlan, "loads"> & { readonly replicas: readonly Replica[] } {
   const { name } = service.spec.annotations;
   const slots = listSlots(view, service);
   const hasLeft = ({ savedOn, slot }: Replica): number => {
@@ -131,16 +133,14 @@ function pairReplicas(
     return slot === undefined ? [] : { ...replica, slot };
   });
   const used = new Set(replicas.flatMap(({ files }) => files).map(({ path }) => path));
+  const unused = backup.files.filter(({ path }) => !used.has(path));
   const notes = [
-    ...backup.files
-      .filter(({ path }) => !used.has(path))
-      .map(
-        ({ slot }) =>
-          `the data of replica ${slot} was not restored: ${name} has fewer replicas now`,
-      ),
+    ...unused.map(
+      ({ slot }) => `the data of replica ${slot} was not restored: ${name} has fewer replicas now`,
+    ),
     ...spare.map((slot) => `${slotKey(name, slot)} is not in the backup`),
   ];
-  return { replicas, notes };
+  return { replicas, notes, lacksReplicas: unused.length > 0 };
 }
 
 /** Replicas that shared a copy when they were saved share it again if they can. Otherwise different data needs different nodes. */
@@ -203,6 +203,12 @@ export function planRestore(request: RestoreRequest, backup: BackupEntry): Outco
   if (volumes.length > copiesMax)
     return obstacle(
       `a restore can replace ${copiesMax} volumes, and the service has ${volumes.length}; scale it down first`,
+    );
+  const { restore, service, view } = request;
+  const count = new Set(backup.files.map(({ slot }) => slot)).size;
+  if (plan.value.lacksReplicas && protectsData(view, service.spec) && !acceptsGaps(restore))
+    return obstacle(
+      `the backup has the data of ${count} replicas, and the service has fewer; scale it to ${count}, or add --force to restore only a part`,
     );
   const unreached = describeUnreached(request, plan.value.loads);
   if (unreached !== undefined) return obstacle(unreached);

@@ -16,7 +16,12 @@ function aState(second, { createdSecond = 1, backupId = "", identity = "", linea
   const directory = directoryRecords.read(getCodec("Resource").create({}));
   api.change((tx) => {
     putRecord(tx, statusRecords, "web", { ...newBackupStatus, backupId });
-    putRecord(tx, directoryRecords, "web.1", { ...directory, service: "web", identity });
+    putRecord(tx, directoryRecords, "web.1", {
+      ...directory,
+      service: "web",
+      identity,
+      isWritable: true,
+    });
   });
   return {
     ...aBackup(`state-${second}`, second, { service: swarmKey, lineage }),
