@@ -260,3 +260,12 @@ test.each([
   expect(world.list().map((it) => it.task.slot)).toEqual([1]);
   expect(world.read()).toEqual([{ schema: "1" }]);
 });
+
+test("the switch needs consent while a node cannot tell its tasks' volumes", async () => {
+  const world = new AnonymousWorld();
+  await world.ctl("service create -d --name db store-a");
+  await world.do(`power-off ${world.list()[0].host}`);
+  const { exitCode, stderr } = await world.run({ line: "cluster update --defaults safe" });
+  expect(stderr).toContain("did not answer, so db may fail over");
+  expect(exitCode).toBe(1);
+});

@@ -7,6 +7,8 @@ import type {
   Driver,
   Duration,
 } from "@swarmkit/proto/types";
+import { nameRisk } from "@swarmkit/spec/admission";
+import { canKeepVolumes } from "@swarmkit/spec/data-model";
 import { floatingIpPolicy } from "@swarmkit/spec/floating-ip";
 import {
   clusterPolicies,
@@ -22,7 +24,7 @@ import { readPolicyFiles } from "../../cli/flags/policy-files.ts";
 import { applyPolicyFlags, policyFlags } from "../../cli/flags/policy-flags.ts";
 import { readSwarm } from "../../client/load-state.ts";
 import { describeOverride, describeSwitch, type NodeAnswers } from "../../format/defaults.ts";
-import { serviceName } from "../../format/names.ts";
+import { nodeName, serviceName } from "../../format/names.ts";
 import { formatManagerLock } from "../../format/unlock-key.ts";
 import { changeCluster } from "../../operations/change-cluster.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
@@ -35,6 +37,7 @@ import {
 import { findCluster } from "../../operations/find-object.ts";
 import { sampleImageVolumes } from "../../operations/local-data/check-image-volumes.ts";
 import { toTarget } from "../../operations/local-data/discarded-volumes.ts";
+import { confirmRisks, type Risk, showRisks } from "../../operations/risks.ts";
 import { type AuthorityFlags, authorityFlags, readAuthorityFlags } from "./authority-flags.ts";
 import { awaitFloatingIp } from "./await-floating-ip.ts";
 import { writeJoinToken } from "./join-token.ts";
@@ -147,7 +150,11 @@ export const clusterUpdate: AnyCommand = defineCommand<Flags>({
     const effects = await readSwarm(context.client, (it) =>
       describeSwitch(it, cluster, defaults, answers),
     );
-    if (flags.dryRun === true) return context.write(effects);
+    if (flags.dryRun === true) {
+      showRisks(context, answers?.risks ?? []);
+      return context.write(effects);
+    }
+    await confirmRisks(context, answers?.risks ?? []);
     const updated = await changeCluster(context, cluster, { change, rotation });
     context.tell(effects);
     context.write(`${updated.id}\n`);
@@ -162,10 +169,23 @@ export const clusterUpdate: AnyCommand = defineCommand<Flags>({
   },
 });
 
-async function askForVolumes(context: CommandContext): Promise<NodeAnswers> {
+/** Until its node has reported an image's VOLUME, a replica would fail over without it. */
+async function askForVolumes(
+  context: CommandContext,
+): Promise<NodeAnswers & { readonly risks: readonly Risk[] }> {
   const { services } = await context.client.call("ListServices", {});
   const { unasked, volumes } = await sampleImageVolumes(context, services.map(serviceName));
+  const { nodes } = await context.client.call("ListNodes", {});
+  const silent = nodes.filter(canKeepVolumes).flatMap((node) => {
+    const tasks = unasked.filter(({ nodeId, slot }) => nodeId === node.id && slot > 0);
+    return tasks.map(({ serviceAnnotations: { name } }) => ({
+      reason: `node ${nodeName(node)} did not answer, so ${name} may fail over without its image's VOLUME`,
+      remedy: "try again when that node is back",
+      risk: nameRisk("drop", name, "/"),
+    }));
+  });
   return {
+    risks: [...new Map(silent.map((it) => [it.risk, it])).values()],
     volumes: volumes.map((it) => ({ serviceId: it.task.serviceId, target: toTarget(it) })),
     isComplete: unasked.length === 0,
   };
