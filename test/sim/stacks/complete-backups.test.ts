@@ -108,6 +108,15 @@ test("a share inside a saved directory fails the backup until it has a mount of 
   expect(listSources(hosts)).toEqual(["/srv/x", "/srv/x/media"]);
 });
 
+test("an excluded mount inside a saved directory fails the backup, unless it is another file system", async () => {
+  const policies = { ...live, ...safe, "backup-exclude": "/m" };
+  const hosts = await start(["/srv/x:/x", "/srv/x/media:/m"], policies, ["/srv/x", "/srv/x/media"]);
+  expect(await hosts.fail("backup run shop_app")).toContain("a restore would replace it too");
+  hosts.host.mount("/srv/x/media", new Share());
+  await hosts.backUp();
+  expect(listSources(hosts)).toEqual(["/srv/x"]);
+});
+
 test("a single file beside a dump is saved, shown to the loader, and restored", async () => {
   const hosts = await start([], {}, ["shop_a"]);
   hosts.host.write("/srv/my.cnf", { "": "saved" });

@@ -9,7 +9,7 @@ import {
   protectsData,
   roleOf,
 } from "@swarmkit/spec/data-model";
-import { hostPathOf, isOnShare } from "@swarmkit/spec/directories";
+import { hostPathOf, isOnShare, isWithin } from "@swarmkit/spec/directories";
 import { formatShellLine, nameSome } from "@swarmkit/spec/parse";
 import { readPolicy } from "@swarmkit/spec/policies";
 import type { ReadView } from "../store/types.ts";
@@ -88,14 +88,22 @@ export function describeUnmountedServer(view: ReadView, service: Service): strin
     : "the database is in no named volume or directory that a restore could fill, and is lost with its task";
 }
 
-/** An archive stops at the file systems that are mounted inside its directory. `inner` has their relative paths. */
+/** An archive stops at the file systems that are mounted inside its directory, and only there. `inner` has their relative paths. */
 export function checkInnerMounts(
   view: ReadView,
   service: Service,
   { hostname, source, target = "" }: FileHead,
   inner: readonly string[],
 ): string | undefined {
-  const sources = service.spec.task.container?.mounts.map((it) => hostPathOf(it)) ?? [];
+  const mounts = service.spec.task.container?.mounts ?? [];
+  const sources = mounts.map((it) => hostPathOf(it));
+  const excluded = mounts
+    .filter((it) => protectsData(view, service.spec) && isExcluded(service.spec, it.target))
+    .map(hostPathOf)
+    .filter((it) => it !== source && isWithin(it, source))
+    .find((it) => !inner.some((one) => isWithin(it, `${source}/${one}`)));
+  if (excluded !== undefined)
+    return `${excluded} is excluded, but lies inside ${source}, so a restore would replace it too; move it out of that directory, or do not exclude it`;
   const path = inner.find(
     (it) => !sources.includes(`${source}/${it}`) && isRequired(view, service, `${target}/${it}`),
   );

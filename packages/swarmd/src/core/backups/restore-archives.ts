@@ -164,7 +164,7 @@ export function describeUnmatched(
     ...listOmissions(view, service, slot).flatMap(({ source }) =>
       source === "" || archives.some((it) => it.source === source) ? [] : source,
     ),
-  ].filter((name) => !matched.some((it) => [it.name, it.source].includes(name)));
+  ].filter((name) => !matched.some((it) => it.source === name || isWithin(name, it.name)));
   return [
     ...archives
       .filter((file) => !matched.some(({ archive }) => archive === file))
