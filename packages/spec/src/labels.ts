@@ -83,7 +83,7 @@ export const taskMarkers = {
   awaitsVolumes: "swarmkit.ts.awaits-volumes",
   /** The node must keep the task's anonymous volumes for its slot. The value is the service's mount roles. */
   keepsVolumes: "swarmkit.ts.keeps-volumes",
-  /** On a pre-deploy hook, the name of its service. The hook keeps its volumes for the first replica. */
+  /** On a pre-deploy hook, the replica whose volumes it keeps, as `SERVICE.SLOT`. A global service has slot 0. */
   keepsVolumesFor: "swarmkit.ts.keeps-volumes-for",
   dataLeftOn: "swarmkit.ts.data-left-on",
   volumeClaims: "swarmkit.ts.volume-claims",

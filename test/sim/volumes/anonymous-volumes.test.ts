@@ -210,6 +210,7 @@ test("a removed stack comes back with the files of its backup", async () => {
     for (const volume of node.listVolumes())
       await world.ctl(`volume rm --force --node ${name} ${volume}`);
   await world.deploy({ db: { ...db, scale: 0 } });
+  expect((await world.run({ line: "service scale shop_db=1" })).stderr).toContain("anon.1.a.");
   await world.ctl("backup restore shop_db", "service scale shop_db=1");
   expect([world.read(), world.read("/b")]).toEqual(files);
   await world.ctl("backup restore shop_db --as drill", "service update --force drill");
@@ -244,7 +245,10 @@ test("a task that learns of the switch only when it must stop hands its files ov
     "host",
   );
   agent.isCutOff = true;
-  await world.ctl(safe, "service update --detach --force shop_db");
+  await world.ctl(
+    `--accept-risk drop:shop_db:/ ${safe}`,
+    "service update --detach --force shop_db",
+  );
   agent.isCutOff = false;
   await world.wait(30_000);
   expect([world.list()[0]?.source.includes("-anon."), world.read()]).toEqual([true, files]);

@@ -239,28 +239,6 @@ test.each([
   expect(world.read()).toEqual(files);
 });
 
-test.each([
-  ["the first", ["service create -d --name db --pre-deploy migrate store-a"]],
-  [
-    "a new",
-    [
-      "service create -d --name db box",
-      "service update -d db --pre-deploy migrate --image store-a",
-    ],
-  ],
-])("a replica gets what its hook writes to %s image's VOLUME", async (_, lines) => {
-  const world = new AnonymousWorld();
-  for (const { agent } of world.hosts) agent.isJobRunning = () => true;
-  await world.ctl("cluster update --defaults safe", ...lines);
-  const { host, node, source, task } = world.list().find((it) => it.task.jobIteration);
-  node.write(source, { schema: "1" });
-  await world.wait(3000);
-  world.hosts.find(({ name }) => name === host).agent.exit(task.id, "COMPLETE");
-  await world.wait(10_000);
-  expect(world.list().map((it) => it.task.slot)).toEqual([1]);
-  expect(world.read()).toEqual([{ schema: "1" }]);
-});
-
 test("the switch needs consent while a node cannot tell its tasks' volumes", async () => {
   const world = new AnonymousWorld();
   await world.ctl("service create -d --name db store-a");

@@ -435,8 +435,12 @@ function findEmptyStart(
         (it) => it.name === volume,
       );
     // An image's volume is in the spec only once a task has had it.
+    const starts = !before?.spec.replicated?.replicas && after.replicated?.replicas !== 0;
     const returns =
-      before === undefined && serviceOfKeptVolume(volume) === name && protectsData(state, after);
+      starts &&
+      !before?.spec.global &&
+      serviceOfKeptVolume(volume) === name &&
+      protectsData(state, after);
     if (!(returns || uses(after)) || (before && uses(before.spec))) return [];
     return currentOf(state, volume).length === 0 ? volume : [];
   });

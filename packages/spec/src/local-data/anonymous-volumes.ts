@@ -1,6 +1,6 @@
 // Decides which anonymous volumes a service keeps, and which named volumes start with the files of one.
 
-import type { Mount, Node, Service, ServiceSpec } from "@swarmkit/proto/types";
+import type { Mount, Node, Service, ServiceSpec, TaskSpec } from "@swarmkit/proto/types";
 import { isEqual } from "../equal.ts";
 import { isWanted } from "../liveness.ts";
 import { hasPreDeployHook } from "../pods/steps.ts";
@@ -157,10 +157,27 @@ function listEarlierMounts(state: SwarmState, spec: ServiceSpec): readonly Mount
   const { name } = spec.annotations;
   if (!hasReplicas(spec)) return [];
   const [stored] = state.find("service", { by: "name", name });
-  if (stored !== undefined) return stored.spec.task.container?.mounts ?? [];
+  if (stored !== undefined)
+    return (stored.spec.task.container?.mounts ?? []).filter(
+      (it) =>
+        spec.task.container?.image === stored.spec.task.container?.image ||
+        !isOnlyHooks(state, stored, it),
+    );
   return listSlotRecords(state, name)
     .flatMap(({ keptPaths }) => keptPaths.map(decodeURIComponent))
     .map((path) => toKeptMount(toAnonymousMount(path), toKeptSource(name, path, true), "image"));
+}
+
+/** An image's volume that only a pre-deploy hook has had is unmounted with that image, since no running task would see it. */
+function isOnlyHooks(state: SwarmState, { id, spec }: Service, mount: Mount): boolean {
+  if (keptOriginOf(mount) !== "image") return false;
+  const hasMount = ({ container }: TaskSpec): boolean =>
+    container?.mounts.some((it) => keyOf(it) === keyOf(mount)) === true;
+  const path = encodeURIComponent(keyOf(mount));
+  return (
+    !state.find("task", { by: "service", serviceId: id }).some((it) => hasMount(it.spec)) &&
+    !listSlotRecords(state, spec.annotations.name).some((it) => it.keptPaths.includes(path))
+  );
 }
 
 export function hasReplicas(spec: ServiceSpec): boolean {

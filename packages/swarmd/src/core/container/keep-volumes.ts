@@ -23,8 +23,10 @@ export function readKeepLabel({ annotations }: Task): string | undefined {
 
 /** Returns the replica whose volumes the task keeps. */
 export function findKeeper(task: Task): { readonly name: string; readonly slot: number } {
-  const owner = readLabel(task.annotations.labels, taskMarkers.keepsVolumesFor);
-  return owner ? { name: owner, slot: 1 } : { name: task.serviceAnnotations.name, slot: task.slot };
+  const owner = readLabel(task.annotations.labels, taskMarkers.keepsVolumesFor) ?? "";
+  const [, name = task.serviceAnnotations.name, slot = task.slot] =
+    /^(.+)\.(\d)$/.exec(owner) ?? [];
+  return { name, slot: Number(slot) };
 }
 
 /** Returns the target that a mount at the path of this container has in the task's spec. */

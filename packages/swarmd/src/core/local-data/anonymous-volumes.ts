@@ -23,7 +23,9 @@ export function withKeepLabel(view: ReadView, task: Task, node: Node | undefined
   const roles = readLabel(spec.annotations.labels, mountRolesPolicy.label) ?? "";
   const labels = {
     [taskMarkers.keepsVolumes]: roles,
-    ...(owner && { [taskMarkers.keepsVolumesFor]: spec.annotations.name }),
+    ...(owner && {
+      [taskMarkers.keepsVolumesFor]: `${spec.annotations.name}.${spec.global ? 0 : 1}`,
+    }),
   };
   return keepInTask(roles === present ? task : withTaskLabels(task, labels), spec, []);
 }
@@ -32,7 +34,7 @@ export function withKeepLabel(view: ReadView, task: Task, node: Node | undefined
 function findHookOwner(view: ReadView, task: Task): Service | undefined {
   const ownerId = ownerIdOf({ annotations: task.serviceAnnotations });
   const owner = ownerId === undefined ? undefined : view.get("service", ownerId);
-  if (owner?.spec.replicated === undefined) return undefined;
+  if (owner === undefined || !(owner.spec.replicated ?? owner.spec.global)) return undefined;
   const run = findRecord(
     view,
     runRecords,
@@ -41,11 +43,12 @@ function findHookOwner(view: ReadView, task: Task): Service | undefined {
   return run?.trigger === "hook" ? owner : undefined;
 }
 
-/** The previous spec gets the mounts too, because the slots of a held update still run it. */
+/** The previous spec gets the mounts too, because the slots of a held update still run it, unless only a hook has them. */
 export function keepInService(
   transaction: WriteTransaction,
   service: Service,
   imageTargets: readonly string[],
+  { isOfHook = false } = {},
 ): void {
   const keep = (version: ServiceSpec): ServiceSpec => {
     const task = addKeptMounts({ ...service.spec, task: version.task }, imageTargets);
@@ -53,7 +56,8 @@ export function keepInService(
   };
   const spec = keep(service.spec);
   if (spec === service.spec) return;
-  const previousSpec = service.previousSpec && keep(service.previousSpec);
+  const previousSpec =
+    service.previousSpec && (isOfHook ? service.previousSpec : keep(service.previousSpec));
   transaction.update("service", { ...service, spec, previousSpec });
 }
 
@@ -74,7 +78,7 @@ export function recordImageVolumes(
     const kept = keepInTask(task, service.spec, targets);
     if (kept === task) continue;
     transaction.update("task", kept);
-    keepInService(transaction, service, targets);
+    keepInService(transaction, service, targets, { isOfHook: service.id !== task.serviceId });
     count += 1;
     if (count === countMax) break;
   }

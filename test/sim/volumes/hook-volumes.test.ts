@@ -1,0 +1,53 @@
+// A pre-deploy hook meets a new image's VOLUME before its service does.
+import { expect, test } from "vitest";
+import { AnonymousWorld } from "./anonymous-world.ts";
+
+const hooked = { image: "store-a", "x-pre_deploy": { command: ["migrate"] } };
+const global = { deploy: { mode: "global", placement: { constraints: ["node.hostname==h2"] } } };
+
+/** Deploys the versions, and ends the last one's hook once it has written a file. */
+async function runHook(versions: readonly object[], state: "COMPLETE" | "FAILED") {
+  const world = new AnonymousWorld();
+  for (const { agent } of world.hosts) agent.isJobRunning = () => true;
+  await world.ctl("cluster update --defaults safe");
+  for (const db of versions) {
+    const files = { "compose.yaml": JSON.stringify({ services: { db } }) };
+    await world.run({ line: "stack deploy -d --resolve-image never shop", files });
+    await world.wait(5000);
+  }
+  const { host, node, source, task } = world.list().find((it) => it.task.jobIteration);
+  node.write(source, { schema: "1" });
+  await world.wait(3000);
+  world.hosts.find(({ name }) => name === host).agent.exit(task.id, state);
+  await world.wait(10_000);
+  return world;
+}
+
+test.each([
+  ["a new service", [hooked]],
+  ["a new image", [{ image: "box" }, hooked]],
+  ["a new global service", [{ ...hooked, ...global }]],
+  [
+    "a global service's new image",
+    [
+      { image: "box", ...global },
+      { ...hooked, ...global },
+    ],
+  ],
+])("the replica gets what the hook of %s writes there", async (_, versions) => {
+  const world = await runHook(versions, "COMPLETE");
+  expect(world.list().map(({ task }) => task.serviceAnnotations.name)).toEqual(["shop_db"]);
+  expect(world.read()).toEqual([{ schema: "1" }]);
+});
+
+test.each(["stack rollback shop", "service rollback shop_db"])(
+  "after a failed hook, '%s' needs consent, and leaves its files as an old copy",
+  async (line) => {
+    const world = await runHook([{ image: "box" }, hooked], "FAILED");
+    const { exitCode, stderr } = await world.run({ line });
+    expect(stderr).toContain("--accept-risk drop:shop_db:/a");
+    expect(exitCode).toBe(1);
+    await world.ctl(`--accept-risk drop:shop_db:/a ${line}`);
+    expect(await world.ctl("volume ls --old")).toMatch(/shop_db-anon.*unmounted/);
+  },
+);
