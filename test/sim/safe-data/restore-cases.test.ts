@@ -228,6 +228,16 @@ test.each([
     "safe; file accept db /a=part replicas=2; wait 4; backup db; flags accept db replicas=1; wait 4; restore accept db last",
     { saved: 1, restored: 1 },
   ],
+  [
+    "a restore does not replace a later mount inside its directory without --force",
+    "safe; file accept db /a=/srv/files; backup db; file accept db /b=/srv/files/sub; restore script db last",
+    { saved: 1, restored: 0 },
+  ],
+  [
+    "a forced restore lets a later mount inside its directory start empty",
+    "safe; file accept db /a=/srv/files; backup db; file accept db /b=/srv/files/sub; restore accept db last",
+    { restored: 1 },
+  ],
 ])("%s", async (_, steps, counts) => {
   const scenario = await runSequence({ seed: 1, steps: steps.split("; ") });
   expect(scenario.counts).toMatchObject(counts);

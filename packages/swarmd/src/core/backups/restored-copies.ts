@@ -9,11 +9,10 @@ import {
   keyOfSlot,
   type Location,
   listCopies,
-  listDirectories,
   locateVolume,
   userOfSlot,
 } from "@swarmkit/spec/data-model";
-import { isWithin, unknownDirectory } from "@swarmkit/spec/directories";
+import { unknownDirectory } from "@swarmkit/spec/directories";
 import { findVersionFor } from "@swarmkit/spec/in-force";
 import {
   type CurrentCopy,
@@ -27,7 +26,11 @@ import {
 import { type CopyRecord, toMarker } from "@swarmkit/spec/records";
 import type { IdSource } from "../lib/ids.ts";
 import { putCopy } from "../local-data/volume-copies.ts";
-import { changeDirectories, recordDirectories } from "../records/directories.ts";
+import {
+  changeDirectories,
+  forgetInnerDirectories,
+  recordDirectories,
+} from "../records/directories.ts";
 import { recordDataNode } from "../records/slot-data.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
 import type { RestoreRequest } from "./restore-types.ts";
@@ -119,8 +122,7 @@ export function recordUsers(tx: WriteTransaction, service: Service, step: Restor
     if (kind === "path") recordDirectories(tx, user, nodeId, isOwn);
   }
   if (kind !== "path") return;
-  // A restored or surviving directory is the data now, with those inside it, and only its node can tell their identities.
-  const inner = listDirectories(tx).filter(({ path }) => isWithin(path, name));
-  for (const path of new Set(inner.map((it) => it.path)))
-    changeDirectories(tx, { ...step, name: path }, unknownDirectory);
+  // A restored or surviving directory is the data now, and only its node can tell its identity.
+  changeDirectories(tx, step, unknownDirectory);
+  forgetInnerDirectories(tx, step);
 }

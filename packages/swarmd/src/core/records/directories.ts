@@ -51,6 +51,7 @@ import {
   hostPathOf,
   isOnOwnDisk,
   isOtherDirectory,
+  isWithin,
   toHostName,
   unknownDirectory,
   usesHome,
@@ -70,7 +71,14 @@ import { ownerIdOf } from "@swarmkit/spec/releases";
 import { stackOf } from "@swarmkit/spec/stack";
 import { cacheByIdentity, findResources, keyOf } from "@swarmkit/spec/swarm-state";
 import type { Batch, ReadView, StoreEvent, WriteTransaction } from "../store/types.ts";
-import { changedKey, changeRecord, findRecord, listRecords, putRecord } from "./records.ts";
+import {
+  changedKey,
+  changeRecord,
+  findRecord,
+  listRecords,
+  putRecord,
+  removeRecord,
+} from "./records.ts";
 
 /** Returns one outdated directory of the project for each host on which the task must therefore not start. */
 export function listOutdatedDirectories(view: ReadView, task: Task): readonly OldCopy[] {
@@ -385,6 +393,17 @@ export function changeDirectories(
   const records = [...listRecords(tx, directoryRecords, toPathPrefix(copy.name))];
   for (const [key] of records.filter(([, it]) => overlaps(copy, copyOn(tx, copy, it.nodeId))))
     changeRecord(tx, directoryRecords, key, changes);
+}
+
+/** The directories inside a replaced one are new to their slots, and may have to be created again. */
+export function forgetInnerDirectories(tx: WriteTransaction, outer: Copy): void {
+  for (const [key, { formerHostnames, nodeId, path }] of [...listRecords(tx, directoryRecords)]) {
+    if (path === outer.name || !isWithin(path, outer.name)) continue;
+    if (!overlaps(outer, copyOn(tx, outer, nodeId))) continue;
+    // Only the record knows of the copies that the data has left.
+    if (formerHostnames.length > 0) changeRecord(tx, directoryRecords, key, unknownDirectory);
+    else removeRecord(tx, directoryRecords, key);
+  }
 }
 
 /** Returns why a backup of the slot would not have its data. `found` has identities, by path, that are newer than the records. */
