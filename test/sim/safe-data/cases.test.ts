@@ -298,6 +298,16 @@ test.each([
     "files h3 /srv/files/sub; file accept db /a=/mnt/share/files; safe; file accept db /a=/srv/files/sub:ro /c=own; wait 3; flags yes db /b=/mnt/share/files",
     { started: 3 },
   ],
+  [
+    "marking an image's VOLUME as scratch needs no consent",
+    "safe; file accept db /a=own image=store; wait 5; file script db roles=/b=scratch",
+    { refused: 0 },
+  ],
+  [
+    "a named volume cannot get the files of a node that new constraints exclude",
+    "safe; file accept db /a=anonymous; file script db /a=part host=h3",
+    { refused: 1 },
+  ],
 ])("%s", async (_, steps, counts) => {
   const scenario = await runSequence({ seed: 1, steps: steps.split("; ") });
   expect(scenario.counts).toMatchObject(counts);

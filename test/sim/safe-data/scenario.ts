@@ -167,6 +167,7 @@ export class Scenario {
       const own = now.filter((it) => it.replica.endsWith(replica.slice(-2)));
       // Without a mount at the path, the new service may be another one, and the data stays with its other users.
       const seen = own.find((it) => it.path === path)?.writes ?? others.flatMap((it) => it.writes);
+      if (this.world.roleOf(service, path) === "scratch") continue;
       if (isWritable && own.length > 0 && writes.some((it) => !seen.includes(it)))
         throw new Violation("sight", `${service} lacks the data of ${replica}:${path}`);
     }

@@ -346,7 +346,7 @@ test.each(["global", "replicated"])(
     const moved = compose("a", { mode, placement: on("node-3") });
     expect(await hosts.ctl("stack deploy", moved, server, 1)).toContain("drop:shop_db:/data");
     await hosts.ctl(
-      "stack deploy",
+      `stack deploy ${mode === "global" ? "--accept-risk split:shop_db:/data" : ""}`,
       compose("a", { mode, placement: { constraints: ["node.hostname!=node-3"] } }),
     );
   },

@@ -208,9 +208,17 @@ function findLoss(
       (source === old ? findOutOfReach(service, owned, after, proposal) : undefined);
     return loss && { ...found, ...loss, isOnlyRisk: true };
   }
+  // Scratch space is not kept, so its mark unmounts the replica's volume.
+  const isDisposed =
+    isKeptMount(mount) && before !== undefined && roleOf(after, mount) === "scratch";
+  if (isDisposed && !mountsOf(after).some((it) => it.target === mount.target && it.source !== ""))
+    return undefined;
   if (isAnonymous(mount) && owned.binding?.location?.current.onNodes.length === 0)
     return { ...found, ...explainLostAnonymous(mount, name), isOnlyRisk: true };
-  if (passesFilesOn(mount, after, proposal)) return undefined;
+  if (passesFilesOn(mount, after, proposal)) {
+    const loss = findOutOfReach(service, owned, after, proposal);
+    return loss && { ...found, ...loss, isOnlyRisk: true };
+  }
   if (returnsToLaterData(proposal.state, after, { slot, target: mount.target })) return undefined;
   // That of a renamed service, or of a sidecar that leaves, can pass to any service of the deployment.
   // If other data takes its path, it is not enough that a service keeps it.
