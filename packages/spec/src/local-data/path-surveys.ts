@@ -140,7 +140,11 @@ function judgePath(state: SwarmState, task: Task, open: OpenPath): Omit<PathVerd
   const isPerNode = !fitsOnOneNode(state.get("service", task.serviceId)?.spec ?? {});
   if (isPerNode && binding.isWritable) return { nodeIds: orAny(omitTaken(state, task, found)) };
   const ownId = findOwnCopy(state, task, binding)?.id;
-  const ownIds = local.filter((id) => id === ownId);
+  // Its node is presumed to have the files that the record shows, until it says otherwise.
+  const presumed = isOnOwnDisk(binding.directory)
+    ? omit(among([ownId ?? ""]), survey.empty)
+    : local;
+  const ownIds = presumed.filter((id) => id === ownId);
   if (ownIds.length > 0) return { nodeIds: ownIds };
   const users = isPerNode ? [] : listUsers(state, task, binding);
   const writerIds = among(users.flatMap((it) => (it.isWritable ? it.nodeId : [])));

@@ -48,7 +48,7 @@ export function keepInService(
   transaction: WriteTransaction,
   service: Service,
   imageTargets: readonly string[],
-  { isOfHook = false } = {},
+  { isOfHook = false }: { readonly isOfHook?: boolean } = {},
 ): void {
   const keep = (version: ServiceSpec): ServiceSpec => {
     const task = addKeptMounts({ ...service.spec, task: version.task }, imageTargets);
