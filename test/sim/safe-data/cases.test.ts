@@ -308,6 +308,11 @@ test.each([
     "safe; file accept db /a=anonymous; file script db /a=part host=h3",
     { refused: 1 },
   ],
+  [
+    "a reader keeps its own files while the nodes reconnect",
+    "files h2 /srv/files; file accept db /a=/srv/files /c=own; file accept web /a=/srv/files:ro; safe; new-leader; docker web order=start-first version=2",
+    { started: 3 },
+  ],
 ])("%s", async (_, steps, counts) => {
   const scenario = await runSequence({ seed: 1, steps: steps.split("; ") });
   expect(scenario.counts).toMatchObject(counts);

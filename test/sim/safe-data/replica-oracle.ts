@@ -72,7 +72,7 @@ export class ReplicaOracle {
   readonly displaced: Sight[] = [];
   readonly #disks: Disks;
   readonly #roleOf: RoleOf;
-  readonly #exists: (service: string) => boolean;
+  readonly #stillWrites: (sight: Sight) => boolean;
   readonly #running = new Set<Container>();
   /** By `REPLICA:PATH`. */
   readonly #sights = new Map<string, Sight>();
@@ -94,8 +94,8 @@ export class ReplicaOracle {
   readonly #unreported = new Set<string>();
   #isProtecting = false;
 
-  constructor(disks: Disks, roleOf: RoleOf, exists: (service: string) => boolean) {
-    this.#exists = exists;
+  constructor(disks: Disks, roleOf: RoleOf, stillWrites: (sight: Sight) => boolean) {
+    this.#stillWrites = stillWrites;
     this.#disks = disks;
     this.#roleOf = roleOf;
   }
@@ -338,7 +338,7 @@ export class ReplicaOracle {
   #isWritten({ isWritable, source }: Mounted, host?: string): boolean {
     const placeOn = (it: string) => this.#disks.placeOf(it, source);
     const writers = this.sights
-      .filter((it) => it.isWritable && this.#exists(it.service))
+      .filter((it) => it.isWritable && this.#stillWrites(it))
       .filter((it) => placeOn(it.host) === placeOn(host ?? it.host));
     return isWritable || writers.some((it) => overlaps(it.source, source));
   }

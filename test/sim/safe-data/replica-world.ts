@@ -55,10 +55,10 @@ export class ReplicaWorld extends VolumeWorld implements RepositoryWorld {
     this.hosts.map(({ node }) => node),
     () => this.swarm.now,
   );
-  readonly replicas = new ReplicaOracle(
+  readonly replicas: ReplicaOracle = new ReplicaOracle(
     this.disks,
     (service, path) => this.roleOf(service, path),
-    (service) => this.findService(service) !== undefined,
+    (sight) => this.#stillWrites(sight),
   );
   readonly repository: RepositoryHost;
   /** Every archive that the repository has received. */
@@ -258,6 +258,14 @@ export class ReplicaWorld extends VolumeWorld implements RepositoryWorld {
     return this.view
       .find("task", { by: "service", serviceId })
       .filter((it) => it.desiredState === "RUNNING" && this.#containers.has(it.id));
+  }
+
+  /** Whether the replica runs, or its service has kept the mount writable. */
+  #stillWrites({ path, replica, service }: Sight): boolean {
+    const mounts = this.findService(service)?.spec.task.container?.mounts ?? [];
+    return (
+      this.replicas.isRunning(replica) || mounts.some((it) => it.target === path && !it.readonly)
+    );
   }
 
   /** Such a move continues after its command has timed out. */
