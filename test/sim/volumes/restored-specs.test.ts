@@ -200,3 +200,23 @@ test("a node that has had nothing of a service cannot stop its task on another n
   });
   expect(state.value).toBe("RUNNING");
 });
+
+test("each node's report stops only its own task of a global service", async () => {
+  const world = new AnonymousWorld();
+  await world.ctl("cluster update --defaults safe", "service create --name db --mode global box");
+  const tasks = world.list().map(({ task }) => task);
+  const targets = { "/srv/x": "/a" };
+  const report = { createdAt: Infinity, service: "db", slot: 0, targets, taskId: "unknown" };
+  const states = world.swarm.scratch()((tx) => {
+    const value = [0, 1, 1].map((at) => [
+      recordLaterData(tx, tasks[at].nodeId, [{ ...report, subpaths: {} }], 10),
+      ...tasks.map(({ id }) => tx.get("task", id).status.state),
+    ]);
+    return { ok: true, value };
+  });
+  expect(states.value).toEqual([
+    [true, "REJECTED", "RUNNING", "RUNNING"],
+    [true, "REJECTED", "REJECTED", "RUNNING"],
+    [false, "REJECTED", "REJECTED", "RUNNING"],
+  ]);
+});

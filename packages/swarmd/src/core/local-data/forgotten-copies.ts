@@ -1,8 +1,8 @@
 // A restored or recovered swarm learns from its nodes of data that its services do not mount. A replica waits if its last
 // task has had that data. Any other volume becomes an old copy.
 
-import type { LastMounts, Service } from "@swarmkit/proto/types";
-import { isTerminal, isWanted } from "@swarmkit/spec";
+import type { LastMounts, Service, Task } from "@swarmkit/proto/types";
+import { compareTaskStates, isTerminal, isWanted } from "@swarmkit/spec";
 import {
   findCopy,
   listDataOn,
@@ -69,11 +69,18 @@ export function recordLaterData(
   const later = lastMounts
     .flatMap((it) => listUnknownMounts(tx, it))
     .filter((it) => isUnmounted(tx, it) && mayHaveFiles(it))
-    .filter((it) => !findRecord(tx, unmountedRecords, toKey(it))?.staleSpec);
+    .filter(
+      (it) =>
+        !findRecord(tx, unmountedRecords, toKey(it))?.staleSpec ||
+        // The nodes of a global service share one record.
+        (it.slot === 0 && listStale(tx, it, nodeId).length > 0),
+    );
   for (const data of later.slice(0, countMax)) {
     const { name: source, service, slot, target } = data;
     putUnmounted(tx, data, toSpecKey(service));
-    rejectTasks(tx, data, nodeId);
+    const err = `the replica has newer data in ${source}`;
+    for (const task of listStale(tx, data, nodeId))
+      tx.update("task", { ...task, status: { ...task.status, state: "REJECTED", err } });
     if (toData(source).kind !== "path") continue;
     // The slot returns to this node's directory when it gets the mount again.
     const bind = { ...toAnonymousMount(target), type: "BIND", source } as const;
@@ -84,27 +91,18 @@ export function recordLaterData(
 }
 
 /**
- * The slot may have started while the node was away. Its next task waits. Any node can name any service, so only one that
- * has had a task or a volume of the service stops a task on another.
+ * The slot may have started while the node was away. Any node can name any service, so only one that has had a task or a
+ * volume of the service stops a replica on another, and none stops another node's global task.
  */
-function rejectTasks(
-  tx: WriteTransaction,
-  { name, service, slot }: Forgotten,
-  nodeId: string,
-): void {
+function listStale(view: ReadView, { service, slot }: Forgotten, nodeId: string): readonly Task[] {
+  const tasks = view.find("task", { by: "service", serviceId: service.id });
   const isInvolved =
-    listDataOn(tx, nodeId).volumes.some(({ serviceId }) => serviceId === service.id) ||
-    tx.find("task", { by: "service", serviceId: service.id }).some((it) => it.nodeId === nodeId);
-  if (!isInvolved) return;
-  const rejection = { state: "REJECTED", err: `the replica has newer data in ${name}` } as const;
-  for (const task of tx.find("task", { by: "service", serviceId: service.id }))
-    if (
-      task.slot === slot &&
-      isWanted(task) &&
-      task.nodeId !== "" &&
-      !isTerminal(task.status.state)
-    )
-      tx.update("task", { ...task, status: { ...task.status, ...rejection } });
+    listDataOn(view, nodeId).volumes.some(({ serviceId }) => serviceId === service.id) ||
+    tasks.some((it) => it.nodeId === nodeId);
+  return tasks
+    .filter((it) => isInvolved && it.slot === slot && (slot > 0 || it.nodeId === nodeId))
+    .filter((it) => isWanted(it) && !isTerminal(it.status.state))
+    .filter(({ status }) => compareTaskStates(status.state, "ASSIGNED") >= 0);
 }
 
 /**
