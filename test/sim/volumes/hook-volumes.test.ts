@@ -6,12 +6,12 @@ const hooked = { image: "store-a", "x-pre_deploy": { command: ["migrate"] } };
 const global = { deploy: { mode: "global", placement: { constraints: ["node.hostname==h2"] } } };
 
 /** Deploys the versions, and ends the last one's hook once it has written a file. */
-async function runHook(versions: readonly object[], state: "COMPLETE" | "FAILED") {
+async function runHook(versions: readonly object[], state: "COMPLETE" | "FAILED", others = {}) {
   const world = new AnonymousWorld();
   for (const { agent } of world.hosts) agent.isJobRunning = () => true;
   await world.ctl("cluster update --defaults safe");
   for (const db of versions) {
-    const files = { "compose.yaml": JSON.stringify({ services: { db } }) };
+    const files = { "compose.yaml": JSON.stringify({ services: { db, ...others } }) };
     await world.run({ line: "stack deploy -d --resolve-image never shop", files });
     await world.wait(5000);
   }
@@ -51,3 +51,13 @@ test.each(["stack rollback shop", "service rollback shop_db"])(
     expect(await world.ctl("volume ls --old")).toMatch(/shop_db-anon.*unmounted/);
   },
 );
+
+test("a hook writes where the first replica can run, if each node takes only one", async () => {
+  const deploy = { replicas: 3, placement: { max_replicas_per_node: 1 } };
+  const pad = { image: "box", deploy: { placement: { constraints: ["node.hostname==h1"] } } };
+  const versions = [{ image: "box" }, hooked].map((it) => ({ ...it, deploy }));
+  const world = await runHook(versions, "COMPLETE", { pad });
+  await world.wait(60_000);
+  const replicas = world.list().filter(({ task }) => task.spec.container.image === "store-a");
+  expect(replicas.map(({ node, source }) => node.read(source))).toEqual([{ schema: "1" }, {}, {}]);
+});

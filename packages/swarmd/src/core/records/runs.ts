@@ -1,6 +1,8 @@
 // Creates and finds the runs of cron jobs and pre-deploy hooks.
 import type { Service, ServiceSpec } from "@swarmkit/proto/types";
-import { findSlotNodeId } from "@swarmkit/spec/data-model";
+import { isWanted, meetsConstraints } from "@swarmkit/spec";
+import { findDataNode, findSlotNodeId, protectsPlace } from "@swarmkit/spec/data-model";
+import { fitsOnOneNode } from "@swarmkit/spec/directories";
 import { listVolumeMounts, slotOfService } from "@swarmkit/spec/local-data";
 import { isPod, listMembers } from "@swarmkit/spec/pods";
 import {
@@ -53,12 +55,23 @@ export function findHookNode(view: ReadView, owner: Service): string | undefined
   return hasMarkers || isFree ? undefined : findSlotNodeId(view, owner, 1);
 }
 
+/** What a hook writes to a new image's volume ties the first replica to the hook's node, which another one may fill. */
+function findFirstReplicaNode(view: ReadView, owner: Service): string | undefined {
+  const { id: serviceId, spec } = owner;
+  if (!spec.replicated || fitsOnOneNode(spec) || !protectsPlace(view, spec)) return undefined;
+  if (findDataNode(view, slotOfService(owner, 1)) !== undefined) return undefined;
+  const task = view.find("task", { by: "slot", serviceId, slot: 1 }).find(isWanted);
+  const node = view.get("node", task?.nodeId ?? "");
+  const isOpen = node?.spec.availability === "ACTIVE" && node.status.state === "READY";
+  return isOpen && meetsConstraints(spec.task, node) ? node.id : undefined;
+}
+
 export function startRun(tx: WriteTransaction, owner: Service, request: RunRequest): void {
   const { id, now, plannedAt, trigger } = request;
   const name = chooseName(tx, owner, request);
   const spec =
     trigger === "hook"
-      ? toPreDeploySpec(owner, name, findHookNode(tx, owner))
+      ? toPreDeploySpec(owner, name, findHookNode(tx, owner) ?? findFirstReplicaNode(tx, owner))
       : toCronSpec(owner, name);
   createJob(tx, id, spec, now);
   const number = (listRuns(tx, owner.id)[0]?.number ?? 0) + 1;
