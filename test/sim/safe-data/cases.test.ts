@@ -313,6 +313,11 @@ test.each([
     "files h2 /srv/files; file accept db /a=/srv/files /c=own; file accept web /a=/srv/files:ro; safe; new-leader; docker web order=start-first version=2",
     { started: 3 },
   ],
+  [
+    "a share that a replica has only read does not tie it",
+    "safe; file accept db /a=/mnt/share/files:ro; flags accept solo /a=/srv/files/sub; file accept db /a=/srv/files/sub; file yes db /b=/mnt/share/files",
+    { accepted: 1 },
+  ],
 ])("%s", async (_, steps, counts) => {
   const scenario = await runSequence({ seed: 1, steps: steps.split("; ") });
   expect(scenario.counts).toMatchObject(counts);

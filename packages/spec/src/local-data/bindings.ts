@@ -207,7 +207,8 @@ function locateAll(state: SwarmState, user: VolumeUser): readonly Located[] {
       // The slot may have moved on since it last mounted a share, which its new node can have too.
       const lastNode = isOnShare(directory) ? state.get("node", last?.nodeId ?? "") : undefined;
       const latest = directory && { ...directory, ...(lastNode && toHostName(lastNode)) };
-      const own = isProtected && isWritable && latest && placeDirectory(state, latest);
+      const isTied = isProtected && isWritable && placesWriter(latest);
+      const own = isTied && latest && placeDirectory(state, latest);
       const place = own || (isKept ? slot : tracked.includes(name) ? directories : undefined);
       // A path that the slot has not mounted for a while can be on another host than its others.
       const host = findStackHome(state, user) ?? directory ?? directories;

@@ -130,6 +130,11 @@ export function isOnOwnDisk(record: DirectoryRecord | undefined): boolean {
   return record?.identity.startsWith(localIdentityPrefix) === true;
 }
 
+/** Whether the record says where a writer's data is. A reader's does only if it has found files on that host's own disk. */
+export function placesWriter(record: DirectoryRecord | undefined): boolean {
+  return record?.isWritable === true || isOnOwnDisk(record);
+}
+
 export function isOnShare(record: DirectoryRecord | undefined): boolean {
   return record !== undefined && record.identity !== "" && !isOnOwnDisk(record);
 }

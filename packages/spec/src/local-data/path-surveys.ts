@@ -20,6 +20,7 @@ import {
   isOnOwnDisk,
   isOnShare,
   isWithin,
+  placesWriter,
   toHostName,
 } from "./directories.ts";
 import {
@@ -114,7 +115,7 @@ export function listOpenPaths(state: SwarmState, task: Task): readonly OpenPath[
     const stored = findRecord(state, surveyRecords, toSurveyKey(subject));
     const open = { binding, nodes, survey: stored ?? { ...noSurvey, ...subject } };
     if (nodes.length === 1 && listRemovedHosts(state, task, open).length === 0) return [];
-    if (binding.isWritable && directory !== undefined && !(isFree && binding.isUnused)) return [];
+    if (binding.isWritable && placesWriter(directory) && !(isFree && binding.isUnused)) return [];
     // A replica that its other data keeps on its node continues with what it has had there.
     if (isStaying && own.nodeId === findLastNodeId(state, task, binding)) return [];
     return open;
