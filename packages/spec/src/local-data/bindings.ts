@@ -16,6 +16,7 @@ import {
   hostPathOf,
   isDataPath,
   isOnShare,
+  placesWriter,
   toHostName,
 } from "./directories.ts";
 import {
