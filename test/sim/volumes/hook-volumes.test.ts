@@ -40,17 +40,20 @@ test.each([
   expect(world.read()).toEqual([{ schema: "1" }]);
 });
 
-test.each(["stack rollback shop", "service rollback shop_db"])(
-  "after a failed hook, '%s' needs consent, and leaves its files as an old copy",
-  async (line) => {
-    const world = await runHook([{ image: "box" }, hooked], "FAILED");
-    const { exitCode, stderr } = await world.run({ line });
-    expect(stderr).toContain("--accept-risk drop:shop_db:/a");
-    expect(exitCode).toBe(1);
-    await world.ctl(`--accept-risk drop:shop_db:/a ${line}`);
-    expect(await world.ctl("volume ls --old")).toMatch(/shop_db-anon.*unmounted/);
-  },
-);
+test.each([
+  "stack rollback shop",
+  "service rollback shop_db",
+  "stack deploy --resolve-image never shop",
+])("after a failed hook, '%s' needs consent, and leaves its files as an old copy", async (line) => {
+  const world = await runHook([{ image: "box" }, hooked], "FAILED");
+  const files = { "compose.yaml": JSON.stringify({ services: { db: { image: "box" } } }) };
+  const { exitCode, stderr } = await world.run({ line, files });
+  expect(stderr).toContain("--accept-risk drop:shop_db:/a");
+  expect(exitCode).toBe(1);
+  await world.run({ line: `--accept-risk drop:shop_db:/a ${line}`, files });
+  await world.wait(3000);
+  expect(await world.ctl("volume ls --old")).toMatch(/shop_db-anon.*unmounted/);
+});
 
 test("a hook writes where the first replica can run, if each node takes only one", async () => {
   const deploy = { replicas: 3, placement: { max_replicas_per_node: 1 } };

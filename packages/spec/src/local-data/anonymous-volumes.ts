@@ -54,7 +54,9 @@ export function withKeptMounts(state: SwarmState, spec: ServiceSpec): ServiceSpe
   const kept = [...earlier.map((it) => findOrigin(state, spec, it)), ...given].filter(isKeptMount);
   const written = toWrittenMounts(given).map((it) => withTakeover(state, spec, it, earlier));
   const plain = { ...spec, task: withMounts(spec.task, written) };
-  const imagePaths = kept.filter((it) => keptOriginOf(it) === "image").map(keyOf);
+  const imagePaths = kept
+    .filter((it) => keptOriginOf(it) === "image" && !isOnlyHooks(state, spec, it))
+    .map(keyOf);
   const isChosen = (mount: Mount): boolean =>
     kept.some((it) => keyOf(it) === keyOf(mount)) || protectsData(state, spec);
   const task = hasReplicas(spec) ? addKeptMounts(plain, imagePaths, isChosen) : plain.task;
@@ -157,25 +159,22 @@ function listEarlierMounts(state: SwarmState, spec: ServiceSpec): readonly Mount
   const { name } = spec.annotations;
   if (!hasReplicas(spec)) return [];
   const [stored] = state.find("service", { by: "name", name });
-  if (stored !== undefined)
-    return (stored.spec.task.container?.mounts ?? []).filter(
-      (it) =>
-        spec.task.container?.image === stored.spec.task.container?.image ||
-        !isOnlyHooks(state, stored, it),
-    );
+  if (stored !== undefined) return stored.spec.task.container?.mounts ?? [];
   return listSlotRecords(state, name)
     .flatMap(({ keptPaths }) => keptPaths.map(decodeURIComponent))
     .map((path) => toKeptMount(toAnonymousMount(path), toKeptSource(name, path, true), "image"));
 }
 
 /** An image's volume that only a pre-deploy hook has had is unmounted with that image, since no running task would see it. */
-function isOnlyHooks(state: SwarmState, { id, spec }: Service, mount: Mount): boolean {
-  if (keptOriginOf(mount) !== "image") return false;
+function isOnlyHooks(state: SwarmState, spec: ServiceSpec, mount: Mount): boolean {
+  const [stored] = state.find("service", { by: "name", name: spec.annotations.name });
+  if (!stored || stored.spec.task.container?.image === spec.task.container?.image) return false;
   const hasMount = ({ container }: TaskSpec): boolean =>
     container?.mounts.some((it) => keyOf(it) === keyOf(mount)) === true;
   const path = encodeURIComponent(keyOf(mount));
   return (
-    !state.find("task", { by: "service", serviceId: id }).some((it) => hasMount(it.spec)) &&
+    hasMount(stored.spec.task) &&
+    !state.find("task", { by: "service", serviceId: stored.id }).some((it) => hasMount(it.spec)) &&
     !listSlotRecords(state, spec.annotations.name).some((it) => it.keptPaths.includes(path))
   );
 }
