@@ -34,7 +34,6 @@ export interface Container {
   readonly host: string;
   /** Whether the user has chosen the host with a constraint, or with global mode. */
   readonly isPinned: boolean;
-  readonly isGlobal: boolean;
   readonly mounts: readonly Mounted[];
 }
 
@@ -407,13 +406,6 @@ export class ReplicaOracle {
   #checkWriters(container: Container, mount: Mounted): void {
     const own = [container, mount] as const;
     for (const other of this.#listOtherWriters(container, mount)) {
-      // Global mode asks for a writer on each host, even if the hosts turn out to share the path.
-      if (
-        container.isGlobal &&
-        other[0].service === container.service &&
-        other[0].host !== container.host
-      )
-        continue;
       this.#acceptMarked(...own);
       this.#acceptMarked(...other);
       const keys = [own, other].flatMap(([one, its]) => [

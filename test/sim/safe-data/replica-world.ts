@@ -317,7 +317,7 @@ export class ReplicaWorld extends VolumeWorld implements RepositoryWorld {
     const { serviceAnnotations, serviceId, spec } = task;
     const isPinned = isGlobal || (spec.placement?.constraints.length ?? 0) > 0;
     const owner = { service: serviceAnnotations.name, serviceId, replica: this.#replicaOf(task) };
-    const container = { ...owner, host, isPinned, isGlobal, mounts };
+    const container = { ...owner, host, isPinned, mounts };
     if (!isGlobal) this.#noteSlot(owner.service, task.slot, host);
     this.#noteExits();
     this.#containers.set(task.id, container);

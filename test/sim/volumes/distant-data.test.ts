@@ -92,3 +92,15 @@ test.each(["data:/b", "/srv/new:/b"])(
     expect(world.taskIds).toEqual(taskIds);
   },
 );
+
+test.each([
+  [{ mode: "global" }],
+  [{ mode: "global", placement: { constraints: ["node.hostname==h2"] } }],
+  [{ replicas: 2, placement: { max_replicas_per_node: 1 } }],
+])("tasks on separate nodes need consent to write to a share, with %j", async (deploy) => {
+  const world = new AnonymousWorld();
+  await world.ctl("cluster update --defaults safe");
+  const on = (path: string) => ({ db: { image: "box", volumes: [`${path}:/a`], deploy } });
+  expect((await world.attempt(on("/mnt/share/db"))).stderr).toContain("share:shop_db:/a");
+  await world.deploy(on("/srv/db"));
+});

@@ -116,8 +116,9 @@ function isPerSlot(mount: Mount): boolean {
 }
 
 /** Whether tasks on different nodes have separate data there. A protected path that is in use counts as a share until its node says otherwise. */
-function isPerNode(spec: ServiceSpec, mount: Mount, { state }: Proposal): boolean {
+function isPerNode(spec: ServiceSpec, mount: Mount, { facts, state }: Proposal): boolean {
   const path = hostPathOf(mount);
+  if (facts.pathAnswers?.some((it) => it.path === path && it.files === "shared")) return false;
   const records =
     path !== "" && protectsData(state, spec)
       ? listDirectories(state, path).filter((it) => it.isWritable)
@@ -132,7 +133,10 @@ function countWriters(
   isLocal: boolean,
   proposal: Proposal,
 ): number {
-  if (spec.global) return isLocal || isPerSlot(mount) ? 1 : proposal.eligibleNodes(spec).size;
+  if (spec.global && (isLocal || isPerSlot(mount))) return 1;
+  // A node can join or get a label without a change of the service.
+  if (spec.global)
+    return proposal.eligibleNodes(spec).size + Number(protectsData(proposal.state, spec));
   const replicas = isRun(spec) ? 0 : countReplicas(spec);
   if (isPerSlot(mount)) return Math.min(1, replicas);
   return isLocal ? Math.min(replicas, replicasPerNodeMax(spec)) : replicas;
@@ -160,7 +164,7 @@ function findAddedReplicas(
       kind: "share",
       code: "second-writer",
       place: targetOf(mount),
-      reason: `${count} replicas of ${name} would write to ${describeSource(mount)}, and two writers can corrupt the data`,
+      reason: `${after.global ? "each node's task" : `${count} replicas`} of ${name} would write to ${describeSource(mount)}, and two writers can corrupt the data`,
       remedy: `run one replica${isNew ? `, or give each its own with ${own}` : ""}; ${adviseSharing(mount)}`,
       // A service that is saved as a dump is a database server, which never survives that.
       destroys: countBefore === 1 && savesDump(after),

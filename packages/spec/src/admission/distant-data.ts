@@ -10,7 +10,7 @@ import {
 } from "../local-data/directories.ts";
 import { isLeftOver, listDirectories } from "../local-data/directory-locator.ts";
 import { isLocalVolume, isTemplated } from "../local-data/local-volumes.ts";
-import { protectsPlace } from "../local-data/protection.ts";
+import { protectsData, protectsPlace } from "../local-data/protection.ts";
 import { nameSome } from "../parse/index.ts";
 import type { SwarmState } from "../swarm-state.ts";
 import {
@@ -34,7 +34,7 @@ export interface NewPath {
   readonly nodes: readonly Node[];
 }
 
-/** Returns the paths that services with data gain. The leader asks the nodes about them before it judges the change. */
+/** Returns the paths that services with data gain, or that tasks on several nodes will write to. The leader asks the nodes about them before it judges the change. */
 export function listNewPaths(
   state: SwarmState,
   changes: readonly AdmittedChange[],
@@ -43,7 +43,7 @@ export function listNewPaths(
   const byPath = new Map<string, Set<Node>>();
   let count = 0;
   for (const change of proposal.services.values())
-    for (const path of listGainedPaths(change, proposal)) {
+    for (const path of [...listGainedPaths(change, proposal), ...listSpreadPaths(change, state)]) {
       if (count >= questionsMax) break;
       const asked = byPath.get(path) ?? new Set();
       const nodes = new Set([...asked, ...proposal.eligibleNodes(change.after)]);
@@ -61,6 +61,15 @@ function listGainedPaths(change: ProposedService, proposal: Proposal): readonly 
     .filter(({ spec }) => listLastingMounts(state, spec).length > 0)
     .flatMap(({ spec }) => listNewMounts(state, spec, after).map(hostPathOf))
     .filter(isDataPath);
+}
+
+/** Tasks on separate nodes have separate data only if the path is no share. */
+function listSpreadPaths({ after, before }: ProposedService, state: SwarmState): readonly string[] {
+  const listOf = (spec: ServiceSpec | undefined): readonly string[] =>
+    spec && !fitsOnOneNode(spec) ? listLastingMounts(state, spec).map(hostPathOf) : [];
+  const known = listOf(before?.spec);
+  const paths = protectsData(state, after) ? listOf(after) : [];
+  return paths.filter((it) => isDataPath(it) && !known.includes(it));
 }
 
 function listNewMounts(state: SwarmState, old: ServiceSpec, spec: ServiceSpec): readonly Mount[] {
