@@ -93,3 +93,15 @@ test("a node's removal does not warn about a path that was only read", async () 
   const world = await startOnOneNode();
   expect(await world.ctl("node rm --force h2")).not.toContain("still has directories");
 });
+
+test.each(["docker", "safe"])(
+  "with %s defaults, it warns about a project's files that were only read",
+  async (defaults) => {
+    const world = new AnonymousWorld();
+    await world.ctl(`cluster update --defaults ${defaults}`);
+    await world.deploy(web("./media:/a:ro"));
+    const [home] = listHosts(world);
+    const { stderr } = await world.run({ line: `node rm --force ${home}` });
+    expect(stderr).toContain("still has directories");
+  },
+);

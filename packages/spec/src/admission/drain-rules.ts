@@ -5,7 +5,12 @@ import { isEqual } from "../equal.ts";
 import { takesTasks } from "../fitness/judge-fitness.ts";
 import { isWanted } from "../liveness.ts";
 import { bindingsOf, waitsForNode } from "../local-data/bindings.ts";
-import { declinesStickyVolumes, findHomeOf, listWrittenPaths } from "../local-data/directories.ts";
+import {
+  declinesStickyVolumes,
+  findHome,
+  findHomeOf,
+  listWrittenPaths,
+} from "../local-data/directories.ts";
 import { describeUncopied, findLeftPath, listProvidedSources } from "../local-data/left-data.ts";
 import { isScratchPath, localVolumesOf, nameVolumes } from "../local-data/local-volumes.ts";
 import { listDataOn } from "../local-data/node-data.ts";
@@ -70,8 +75,13 @@ function findBoundJobs(node: Node, state: SwarmState): readonly Objection[] {
 
 export function findLeftByRemoval(node: Node, { state }: Proposal): Objections {
   const volumes = listNeededVolumes(node, state).map(({ name }) => name);
-  const written = listDataOn(state, node.id).directories.filter(({ isWritable }) => isWritable);
-  const paths = [...new Set(written.map(({ path }) => path))];
+  const isSafe = protectsData(state, { annotations: { labels: {} } });
+  // Safe defaults record every path that is read, but only a project's files belong to the swarm.
+  const needed = listDataOn(state, node.id).directories.filter(
+    ({ isWritable, path, stack }) =>
+      isWritable || !isSafe || findHome(state, stack)?.paths.includes(path),
+  );
+  const paths = [...new Set(needed.map(({ path }) => path))];
   const found: Objection[] = [];
   if (volumes.length > 0)
     found.push({
