@@ -64,3 +64,21 @@ test("a hook writes where the first replica can run, if each node takes only one
   const replicas = world.list().filter(({ task }) => task.spec.container.image === "store-a");
   expect(replicas.map(({ node, source }) => node.read(source))).toEqual([{ schema: "1" }, {}, {}]);
 });
+
+test("after a first hook has failed, the same file may still add two programs on one volume", async () => {
+  const world = new AnonymousWorld();
+  for (const { agent } of world.hosts) agent.isJobRunning = () => true;
+  await world.ctl("cluster update --defaults safe");
+  const db = { ...hooked, image: "box", volumes: ["data:/a"] };
+  const web = { image: "other", volumes: ["data:/a"] };
+  expect((await world.attempt({ db, web })).exitCode).toBe(7);
+  const twin = await world.attempt({ db, web: { ...web, image: "box" } });
+  expect(twin.stderr).toContain("--accept-risk share:shop_web:/a");
+  const alone = await world.attempt({ web });
+  expect(alone.stderr).toContain("--accept-risk share:shop_web:/a");
+  for (const services of [
+    { db, web },
+    { db: { ...db, image: "box:2" }, web },
+  ])
+    expect((await world.attempt(services)).stderr).toContain("pre-deploy hook failed");
+});

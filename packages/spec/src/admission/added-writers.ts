@@ -1,6 +1,6 @@
 // Finds the data that gets another writer through a change.
 
-import type { Mount, ServiceSpec } from "@swarmkit/proto/types";
+import type { Mount, Service, ServiceSpec } from "@swarmkit/proto/types";
 import { savesDump } from "../backups/dump-commands.ts";
 import { mayBeRunning } from "../liveness.ts";
 import {
@@ -272,6 +272,16 @@ function listWritersOf(spec: ServiceSpec, { source }: Mount): readonly Writer[] 
   return listWriters(spec).filter((it) => it.mount.source === source);
 }
 
+/** For a protected service that is staged at its hook, returns the version that runs instead, if there is any. */
+export function findUnreleased(
+  service: Service,
+  { state }: Proposal,
+): Pick<ProposedService, "before"> | undefined {
+  const { hold, pinned } = findInForce(state, service);
+  const isStaged = hold?.stage === "hook" && hold.isStaged && protectsData(state, service.spec);
+  return isStaged ? { before: service.previousSpec && pinned } : undefined;
+}
+
 function judgeCowriter(
   { after, before, name, staged }: ProposedService,
   mount: Mount,
@@ -305,17 +315,22 @@ function judgeCowriter(
     !wrote(before?.spec) || comeTogether || becomeRivals || becomesData || becomesService;
   const isSameStack = stackOf({ spec: after }) === stackOf(other);
   const warning = describeWarning(after, mount, other, { areRivals, isSameStack }, proposal);
+  const isInFile = proposal.isDeployment && isSameStack && !proposal.isOrphan(other.spec);
+  const [stored] = proposal.state.find("service", {
+    by: "name",
+    name: other.spec.annotations.name,
+  });
+  const arrival = (isInFile && stored && findUnreleased(stored, proposal)) || partner;
   // Different programs that arrive in one file, or get new data in one, are meant to share.
   // A client without an intent sends a file in pieces.
   const arriveTogether =
     proposal.facts.intent === undefined
       ? isSameStack && stackOf(other) !== undefined && before === undefined
-      : partner !== undefined &&
-        !wrote(partner.before?.spec) &&
-        ((!before && !partner.before) || !hasKnownData(proposal.state, after, mount, 1));
+      : arrival !== undefined &&
+        !wrote(arrival.before?.spec) &&
+        ((!before && !arrival.before) || !hasKnownData(proposal.state, after, mount, 1));
   // The file that has staged the service still has both.
-  const stayTogether =
-    wrote(staged) && proposal.isDeployment && isSameStack && !proposal.isOrphan(other.spec);
+  const stayTogether = wrote(staged) && isInFile;
   const isRisk = isAdded && (areRivals || !(arriveTogether || stayTogether));
   // A deployment repeats the warning, since its file is still at fault.
   if (!isRisk && !(warning && (isAdded || proposal.isDeployment))) return undefined;

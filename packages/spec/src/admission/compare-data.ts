@@ -3,10 +3,9 @@
 
 import { protectsData } from "../local-data/protection.ts";
 import { findHoldReason } from "../releases/holds.ts";
-import { findInForce } from "../releases/in-force.ts";
 import { stackOf } from "../stack/labels.ts";
 import { cacheByIdentity } from "../swarm-state.ts";
-import { findAddedWriters } from "./added-writers.ts";
+import { findAddedWriters, findUnreleased } from "./added-writers.ts";
 import { findLostData } from "./lost-data.ts";
 import { listPredecessors } from "./predecessors.ts";
 import type { Objection, Proposal, ProposedService } from "./proposal.ts";
@@ -41,13 +40,9 @@ const compare = cacheByIdentity((proposal: Proposal) =>
  * A staged version was compared together with the later steps of its deployment, which may never have happened. Returns
  * the change from the version that runs instead, if there is any.
  */
-function findRunning(change: ProposedService, { state }: Proposal): ProposedService | undefined {
-  const { before } = change;
-  if (!before) return undefined;
-  const { hold, pinned } = findInForce(state, before);
-  if (hold?.stage !== "hook" || !hold.isStaged || !protectsData(state, before.spec))
-    return undefined;
-  return { ...change, before: before.previousSpec && pinned, staged: before.spec };
+function findRunning(change: ProposedService, proposal: Proposal): ProposedService | undefined {
+  const running = change.before && findUnreleased(change.before, proposal);
+  return running && { ...change, ...running, staged: change.before?.spec };
 }
 
 function chooseName(
