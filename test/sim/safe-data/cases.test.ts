@@ -318,6 +318,11 @@ test.each([
     "safe; file accept db /a=/mnt/share/files:ro; flags accept solo /a=/srv/files/sub; file accept db /a=/srv/files/sub; file yes db /b=/mnt/share/files",
     { accepted: 1 },
   ],
+  [
+    "a move without a copy does not part replicas that share a volume",
+    "safe; file accept db /a=own replicas=2; wait 4; ctl accept service move shop_db.1 h3 --no-copy",
+    { started: 2 },
+  ],
 ])("%s", async (_, steps, counts) => {
   const scenario = await runSequence({ seed: 1, steps: steps.split("; ") });
   expect(scenario.counts).toMatchObject(counts);

@@ -238,6 +238,11 @@ test.each([
     "safe; file accept db /a=/srv/files; backup db; file accept db /b=/srv/files/sub; restore accept db last",
     { restored: 1 },
   ],
+  [
+    "a restore does not leave a later volume on a drained node",
+    "safe; file accept db /a=own; backup db; file accept db /b=spare; wait 4; ctl script node drain h1; restore accept db last",
+    { saved: 1, restored: 0 },
+  ],
 ])("%s", async (_, steps, counts) => {
   const scenario = await runSequence({ seed: 1, steps: steps.split("; ") });
   expect(scenario.counts).toMatchObject(counts);

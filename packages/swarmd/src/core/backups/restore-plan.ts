@@ -7,7 +7,14 @@ import {
   type SlotHost,
   splitCommand,
 } from "@swarmkit/spec/backups";
-import { listMounted, listSlots, protectsData } from "@swarmkit/spec/data-model";
+import {
+  bindingsOf,
+  listMounted,
+  listSlots,
+  protectsData,
+  userOfSlot,
+} from "@swarmkit/spec/data-model";
+import { isNodeLost } from "@swarmkit/spec/fitness";
 import { slotKey } from "@swarmkit/spec/local-data";
 import { describeHolder, findHolder } from "@swarmkit/spec/local-data-operations";
 import { type Outcome, succeed } from "../lib/outcome.ts";
@@ -70,6 +77,8 @@ export function planLoad(request: RestoreRequest, backup: BackupEntry): Outcome<
     if (!wanted.ok) return wanted;
     const host = assignNode(nodes, assignments, replica, wanted.value);
     if (!host.ok) return host;
+    const left = describeLeftVolume(request, host.value, wanted.value);
+    if (left !== undefined) return obstacle(left);
     const dump = file && { file, words, standIns: listStandIns(request, host.value, wanted.value) };
     assignments.push({ ...replica, host: host.value, wanted: wanted.value, dump });
     notes.push(...describeUnmatched(request, slot, archives, wanted.value));
@@ -81,6 +90,23 @@ export function planLoad(request: RestoreRequest, backup: BackupEntry): Outcome<
     );
   const all = new Set([...notes, ...merges, ...unpaired]);
   return succeed({ loads: toLoads(assignments), notes: [...all], lacksReplicas });
+}
+
+/** A replica cannot start with its restored data on one node, and the rest on another. */
+function describeLeftVolume(
+  { view, service, restore }: RestoreRequest,
+  { nodeId, slot }: SlotHost,
+  wanted: readonly Wanted[],
+): string | undefined {
+  if (restore.isRecovery || wanted.length === 0) return undefined;
+  const left = bindingsOf(view, userOfSlot(view, service, slot))
+    .filter(({ isWritable, location, place }) => isWritable && location && place?.isRequired)
+    .filter(({ node }) => !isNodeLost(node) && node?.id !== nodeId)
+    .find(({ name }) => !wanted.some((it) => it.name === name));
+  return (
+    left &&
+    `volume ${left.name} is not in the backup, and would stay on ${left.place?.hostname}; activate that node and restore there, or run 'swarmctl service move' first`
+  );
 }
 
 /** A copy gets one archive or dump. Replicas that had separate data on one node may mount the same copy now. */

@@ -9,16 +9,18 @@ import {
   restartCondition,
 } from "@swarmkit/spec";
 import {
+  bindingsOf,
   findCopy,
   findLeftPath,
   findMount,
   findNodeOf,
   findStackHome,
   listSeparateWriters,
+  protectsPlace,
   usersOf,
   volumeOn,
 } from "@swarmkit/spec/data-model";
-import { judgeFitness } from "@swarmkit/spec/fitness";
+import { isNodeInvalid, judgeFitness } from "@swarmkit/spec/fitness";
 import {
   localVolumesOf,
   type MoveRecord,
@@ -65,7 +67,9 @@ export function checkRequest(
     // Such a leader would start the held task on incomplete volumes.
     return `these managers do not support moves: ${unaware.join(", ")}; upgrade or demote them`;
   }
-  const merge = move.skipsCopy ? describeMerge(world, move) : undefined;
+  const merge = move.skipsCopy
+    ? (describeMerge(world, move) ?? describeSplit(world, move))
+    : undefined;
   return merge ?? checkNodes(world, move, members);
 }
 
@@ -81,6 +85,27 @@ function describeMerge(
     writer &&
     `${writer.key} writes to its own ${writer.own.name} on that node; choose another node or, if the program is made for several writers, mark the mount as shared`
   );
+}
+
+/** Nor may it leave a volume on which another protected replica of the service keeps running. */
+function describeSplit(
+  { transaction: view, service }: MoveWorld,
+  { isDrain, slot, sourceId }: MoveRecord,
+): string | undefined {
+  if (isDrain || !protectsPlace(view, service.spec) || isNodeInvalid(view.get("node", sourceId)))
+    return undefined;
+  for (const { isFree, isWritable, location, name } of bindingsOf(
+    view,
+    slotOfService(service, slot),
+  )) {
+    if (isFree || !isWritable || location === undefined) continue;
+    const other = usersOf(view, volumeOn(name, sourceId)).find(
+      (it) => it.serviceId === service.id && it.slot !== slot,
+    );
+    if (other !== undefined)
+      return `replica ${other.slot} would continue on its own copy of volume ${name}; omit --no-copy, which moves both, or scale the service to one replica first`;
+  }
+  return undefined;
 }
 
 /** Holds from the creation of the new task until its release. */
