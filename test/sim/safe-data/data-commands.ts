@@ -179,6 +179,8 @@ export class DataCommands {
     if (!this.#world.services.every((it) => this.#world.isSettled(it))) return;
     const { location } = this.#listWritable(service).find(isThere) ?? {};
     if (location === undefined) return;
+    // The command refuses to replace another mount's files with the directory around them.
+    if (this.#listWritable(service).some((it) => it.location.startsWith(`${location}/`))) return;
     // The data returns to a volume of its name, where the oracle does not see it if that is now scratch space.
     const isScratch = (name: string) =>
       this.#world

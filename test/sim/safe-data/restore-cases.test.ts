@@ -243,6 +243,11 @@ test.each([
     "safe; file accept db /a=own; backup db; file accept db /b=spare; wait 4; ctl script node drain h1; restore accept db last",
     { saved: 1, restored: 0 },
   ],
+  [
+    "a dump is restored into a mount inside another one",
+    "safe; file accept db /a=/srv/files/sub /b=/srv/files method=dump; wait 4; backup db; restore script db last",
+    { restored: 1 },
+  ],
 ])("%s", async (_, steps, counts) => {
   const scenario = await runSequence({ seed: 1, steps: steps.split("; ") });
   expect(scenario.counts).toMatchObject(counts);

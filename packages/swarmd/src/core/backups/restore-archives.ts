@@ -10,7 +10,7 @@ import {
   protectsData,
   userOfSlot,
 } from "@swarmkit/spec/data-model";
-import { isOnShare, isWithin, toDistinctName } from "@swarmkit/spec/directories";
+import { isWithin, toDistinctName } from "@swarmkit/spec/directories";
 import { slotOfService } from "@swarmkit/spec/local-data";
 import { nameSome } from "@swarmkit/spec/parse";
 import { type Outcome, succeed } from "../lib/outcome.ts";
@@ -39,8 +39,6 @@ export function matchArchives(
   const skipped = archives
     .filter((file) => !matched.some(({ archive }) => archive === file))
     .map(({ source }) => source);
-  const nested = describeNested(request, slot, matched);
-  if (nested !== undefined) return obstacle(nested);
   if (skipped.length === 0) return succeed(matched);
   const blocked =
     describeObstacle(view, service, (source) => skipped.includes(source)) ??
@@ -67,22 +65,6 @@ export function matchArchives(
   return obstacle(
     `${what}, and lacks ${lacking.name}; add --force to restore only the other volumes`,
   );
-}
-
-/** A directory is replaced with all that is inside it, including a mount that the backup does not know. */
-function describeNested(
-  { view, service, restore }: RestoreRequest,
-  slot: number,
-  matched: readonly Wanted[],
-): string | undefined {
-  if (acceptsGaps(restore) || !protectsData(view, service.spec)) return undefined;
-  return listReplaceable(view, service, slot)
-    .filter((it) => it.role !== "scratch" && !matched.some(({ name }) => name === it.name))
-    .flatMap(({ directory, name }) => {
-      const outer = matched.find((it) => isWithin(name, it.name));
-      if (outer === undefined || isOnShare(directory)) return [];
-      return `${name} has no backup of its own, but lies inside ${outer.name}, so its files would be replaced too; move it out of that directory, or add --force to keep them only in the old copy`;
-    })[0];
 }
 
 /** A service has the volumes of its image only once a node that keeps them has started its task. */

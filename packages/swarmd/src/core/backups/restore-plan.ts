@@ -26,7 +26,7 @@ import { listStandIns, matchDump } from "./restore-dumps.ts";
 import { NodeChoice } from "./restore-nodes.ts";
 import { acceptsGaps, listAllVolumes } from "./restore-requests.ts";
 import type { Load, RestoreRequest, Wanted } from "./restore-types.ts";
-import { asRunning, describeObstacle, findRunningTask } from "./saved-data.ts";
+import { asRunning, describeNested, describeObstacle, findRunningTask } from "./saved-data.ts";
 
 export interface RestorePlan {
   readonly loads: readonly Load[];
@@ -75,6 +75,12 @@ export function planLoad(request: RestoreRequest, backup: BackupEntry): Outcome<
     if (!matched.ok) return matched;
     const wanted = file ? matchDump(request, { ...file, slot }, matched.value) : matched;
     if (!wanted.ok) return wanted;
+    const names = wanted.value.map(({ name }) => name);
+    const nested = !acceptsGaps(restore) && describeNested(request.view, service, slot, names);
+    if (nested)
+      return obstacle(
+        `${nested}, although it has no backup of its own; move it out of that directory, or add --force to keep them only in the old copy`,
+      );
     const host = assignNode(nodes, assignments, replica, wanted.value);
     if (!host.ok) return host;
     const left = describeLeftVolume(request, host.value, wanted.value);

@@ -19,7 +19,7 @@ import {
   listMountings,
   type Mounting,
 } from "@swarmkit/spec/data-model";
-import { isDataPath, toHostName } from "@swarmkit/spec/directories";
+import { isDataPath, toHostName, toVolumeName } from "@swarmkit/spec/directories";
 import { isNodeLost } from "@swarmkit/spec/fitness";
 import { inForce } from "@swarmkit/spec/in-force";
 import {
@@ -42,7 +42,7 @@ import { checkNode, obstacle } from "./backup-plan.ts";
 import { findLineage } from "./lineage.ts";
 import { checkNoRecovery } from "./repository.ts";
 import type { Fill, Load } from "./restore-types.ts";
-import { isPlainVolume } from "./saved-data.ts";
+import { describeNested, isPlainVolume } from "./saved-data.ts";
 
 export interface RevertPlan {
   readonly revert: Revert;
@@ -118,6 +118,15 @@ export function planReverts(
     if (!plan.ok) return plan;
     const conflict = plans.flatMap((it) => describeConflict(it, plan.value) ?? [])[0];
     if (conflict !== undefined) return obstacle(conflict);
+    const { load, service } = plan.value;
+    // A directory's own old copy has the inner mounts' files too.
+    const isOwn = revert.name.startsWith(`${toVolumeName(revert.target)}.`);
+    const targets = reverts.map(({ target }) => target);
+    const nested = isOwn ? undefined : describeNested(view, service, load.slot, targets);
+    if (nested !== undefined)
+      return obstacle(
+        `${nested}; name an old copy of it too, or first move it out of that directory`,
+      );
     plans.push(plan.value);
     eligible = eligible.filter(({ service }) => service.id === plan.value.service.id);
   }

@@ -23,6 +23,7 @@ import {
 import {
   hostPathOf,
   isDataPath,
+  isOnShare,
   isWithin,
   listParents,
   listWrittenPaths,
@@ -91,6 +92,24 @@ export function listReplaceable(
         .filter(({ source }) => source === data.source)
         .every((mount) => mount.readonly || !findObstacle(view, version, slot, mount, data)),
   );
+}
+
+/** A directory is replaced with all that is inside it. Names a protected mount that would be replaced only in that way. */
+export function describeNested(
+  view: ReadView,
+  service: Service,
+  slot: number,
+  replaced: readonly string[],
+): string | undefined {
+  if (!protectsData(view, service.spec)) return undefined;
+  return listReplaceable(view, service, slot)
+    .filter(
+      (it) => it.role !== "scratch" && !isOnShare(it.directory) && !replaced.includes(it.name),
+    )
+    .flatMap(({ name }) => {
+      const outer = replaced.find((it) => isWithin(name, it));
+      return outer ? `${name} lies inside ${outer}, so its files would be replaced too` : [];
+    })[0];
 }
 
 function listIncluded(view: ReadView, service: Service, slot: number): readonly Binding[] {
