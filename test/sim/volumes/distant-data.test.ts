@@ -104,3 +104,40 @@ test.each([
   expect((await world.attempt(on("/mnt/share/db"))).stderr).toContain("share:shop_db:/a");
   await world.deploy(on("/srv/db"));
 });
+
+test("a global service does not start on the mount point of a node that lacks its share", async () => {
+  const world = new AnonymousWorld();
+  await world.ctl("cluster update --defaults safe", "node drain h3");
+  const [, h2, h3] = world.hosts;
+  h2.node.write("/mnt/share/up", { photo: "1" });
+  const labels = { "swarmkit.ts.mounts": "/a=shared" };
+  const on = (constraints: readonly string[]) => ({
+    db: {
+      image: "box",
+      volumes: ["/mnt/share/up:/a"],
+      deploy: { mode: "global", labels, placement: { constraints } },
+    },
+  });
+  h2.node.unmount("/mnt/share");
+  expect((await world.attempt(on([]))).stderr).toContain("is a share, but not on h2");
+  await world.deploy(on(["node.hostname!=h2"]));
+  h3.node.unmount("/mnt/share");
+  await world.ctl("node activate h3");
+  await world.wait(10_000);
+  expect(world.list().map(({ host }) => host)).toEqual(["h1"]);
+});
+
+test("a revert does not empty another mount inside its target", async () => {
+  const world = new AnonymousWorld();
+  await world.ctl(
+    "cluster update --defaults safe",
+    "service create -d --name db --volume /srv/a:/a box",
+  );
+  world.write("row");
+  await world.wait(3000);
+  const [{ host }] = world.list();
+  const mounts = "--volume /srv/data:/a --volume /srv/data/up:/u";
+  await world.ctl(`--accept-risk drop:db:/a service update -d db ${mounts}`);
+  const { stderr } = await world.run({ line: `volume revert /srv/a --node ${host}` });
+  expect(stderr).toContain("/srv/data/up lies inside /srv/data");
+});

@@ -6,6 +6,7 @@ import { findHoldReason } from "../releases/holds.ts";
 import { stackOf } from "../stack/labels.ts";
 import { cacheByIdentity } from "../swarm-state.ts";
 import { findAddedWriters, findUnreleased } from "./added-writers.ts";
+import { findMissingShares } from "./distant-data.ts";
 import { findLostData } from "./lost-data.ts";
 import { listPredecessors } from "./predecessors.ts";
 import type { Objection, Proposal, ProposedService } from "./proposal.ts";
@@ -26,7 +27,8 @@ const compare = cacheByIdentity((proposal: Proposal) =>
     if (proposal.facts.skipsWarnings && !isProtected) return [];
     // A staged version's hook may have written data too.
     const lost = [change, running ?? []].flat().flatMap((it) => findLostData(it, proposal));
-    return [...lost, ...findAddedWriters(running ?? change, proposal)]
+    const added = findAddedWriters(running ?? change, proposal);
+    return [...lost, ...findMissingShares(change, proposal), ...added]
       .filter(({ isOnlyRisk }) => isProtected || !isOnlyRisk)
       .map((it) =>
         it.kind !== undefined && (isProtected || it.destroys)

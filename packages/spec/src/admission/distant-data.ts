@@ -13,6 +13,7 @@ import { isLocalVolume, isTemplated } from "../local-data/local-volumes.ts";
 import { protectsData, protectsPlace } from "../local-data/protection.ts";
 import { nameSome } from "../parse/index.ts";
 import type { SwarmState } from "../swarm-state.ts";
+import { nodeName } from "../text/names.ts";
 import {
   countReplicas,
   describeSource,
@@ -61,6 +62,27 @@ function listGainedPaths(change: ProposedService, proposal: Proposal): readonly 
     .filter(({ spec }) => listLastingMounts(state, spec).length > 0)
     .flatMap(({ spec }) => listNewMounts(state, spec, after).map(hostPathOf))
     .filter(isDataPath);
+}
+
+/** A global task would start on the bare mount point of a node that lacks the share. */
+export function findMissingShares(
+  { after, name }: ProposedService,
+  { facts, state }: Proposal,
+): readonly DataChange[] {
+  return (after.global ? listLastingMounts(state, after) : []).flatMap((mount) => {
+    const answers = facts.pathAnswers?.filter(({ path }) => path === hostPathOf(mount)) ?? [];
+    const lacking = answers.filter(({ files }) => files !== "shared");
+    if (lacking.length === 0 || lacking.length === answers.length) return [];
+    const hosts = lacking.flatMap(({ nodeId }) => state.get("node", nodeId) ?? []).map(nodeName);
+    return {
+      kind: "split",
+      code: "dropped-directory",
+      place: targetOf(mount),
+      reason: `${hostPathOf(mount)} is a share, but not on ${nameSome(hosts)}, where ${name} would run without its files`,
+      remedy: "mount the share there, or exclude those nodes with a constraint",
+      isOnlyRisk: true,
+    };
+  });
 }
 
 /** Tasks on separate nodes have separate data only if the path is no share. */

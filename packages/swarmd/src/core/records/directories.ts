@@ -50,6 +50,7 @@ import {
   homeRecords,
   hostPathOf,
   isOnOwnDisk,
+  isOnShare,
   isOtherDirectory,
   isWithin,
   toHostName,
@@ -315,7 +316,9 @@ function findExpected(
     it.isWritable || it.identity !== "" || !protectsData(view, labels);
   return (
     others.find((it) => it.nodeId === task.nodeId) ??
-    (findStackHome(view, task) && others.find(isData))
+    (findStackHome(view, task) && others.find(isData)) ??
+    // A node that lacks the share would give its global task an empty directory.
+    (task.slot === 0 && protectsData(view, labels) ? others.find(isOnShare) : undefined)
   );
 }
 
