@@ -8,7 +8,10 @@ import {
 } from "../../../packages/spec/src/backups/index.ts";
 import { resumeRecovery } from "../../../packages/swarmd/src/core/backups/recovery.ts";
 import { succeedNodes } from "../../../packages/swarmd/src/core/backups/successors.ts";
-import { listPendingData } from "../../../packages/swarmd/src/core/backups/survivor-risks.ts";
+import {
+  findReplacedDirectory,
+  listPendingData,
+} from "../../../packages/swarmd/src/core/backups/survivor-risks.ts";
 import { succeed } from "../../../packages/swarmd/src/core/lib/outcome.ts";
 import { changeRecord, findRecord } from "../../../packages/swarmd/src/core/records/records.ts";
 import { prepareRecovery } from "../../../packages/swarmd/src/core/restore/prepare-recovery.ts";
@@ -206,4 +209,17 @@ test("a copy that was given up while its host was down is no survivor", async ()
   expect(nodes.map((it) => it.description?.hostname)).not.toContain(stale);
   await resume(world);
   expect(world.read()).toMatchObject(files.slice(-1));
+});
+
+test("another directory at the path is no survivor", async () => {
+  const world = await start(
+    "service create --name db --backup @daily --backup-method live --volume /s/data:/a box",
+  );
+  const [{ host }] = world.list();
+  await recover(world, "", true);
+  const [data] = listPendingData(world.view);
+  const node = data.nodes.find((it) => it.description?.hostname === host);
+  const record = findReplacedDirectory(world.view, data, node, `local:${host}:1:1`);
+  expect(record?.path).toBe("/s/data");
+  expect(findReplacedDirectory(world.view, data, node, record?.identity)).toBeUndefined();
 });

@@ -13,12 +13,18 @@ import {
   bindingsOf,
   findCopy,
   findOutdatedHosts,
+  listDirectories,
   listSlots,
   protectsData,
   statusOf,
   toData,
   userOfSlot,
 } from "@swarmkit/spec/data-model";
+import {
+  type DirectoryRecord,
+  explainOtherDirectory,
+  isOtherDirectory,
+} from "@swarmkit/spec/directories";
 import { nameSome } from "@swarmkit/spec/parse";
 import { hasFeature } from "@swarmkit/spec/policies";
 import { describeBackupTime } from "@swarmkit/spec/problems";
@@ -43,6 +49,8 @@ export interface PendingData {
 export interface Survivors {
   readonly having: readonly Node[];
   readonly silent: readonly Node[];
+  /** The directories in whose place a node has other files, which cannot be kept. */
+  readonly replaced: readonly DirectoryRecord[];
 }
 
 /** Omits the data that the recovery itself has put there. Returns nothing while its restores run. */
@@ -84,10 +92,25 @@ function hasOldCopy(view: ReadView, service: Service, name: string, node: Node):
   return copy !== undefined && ["outdated", "discarded", "incoming"].includes(statusOf(view, copy));
 }
 
+/** Returns the record of a protected directory for which the node has another one now, as under a disk that is not mounted. */
+export function findReplacedDirectory(
+  view: ReadView,
+  { isProtected, name, service }: PendingData,
+  node: Node,
+  identity: string | undefined,
+): DirectoryRecord | undefined {
+  return (isProtected ? listDirectories(view, name) : []).find(
+    (it) =>
+      it.service === service &&
+      it.hostname === hostOf(node) &&
+      isOtherDirectory(it, identity ?? ""),
+  );
+}
+
 /** The replacement of protected data is an error until the user accepts it. */
 export function describeReplacement(
   { isProtected, name, risk, service }: PendingData,
-  { having, silent }: Survivors,
+  { having, replaced, silent }: Survivors,
   backup: Pick<BackupEntry, "timeMs">,
   wallNow: number,
 ): readonly Finding[] {
@@ -96,7 +119,12 @@ export function describeReplacement(
   const severity = isProtected ? "error" : "warning";
   const finding = { code: "surviving-data", severity, subject: service, risk };
   const hosts = (nodes: readonly Node[]): string => nameSome(nodes.map(nodeName));
-  const findings: Finding[] = [];
+  const findings: Finding[] = replaced.map((record) => ({
+    ...finding,
+    reason: `${explainOtherDirectory(record).why}, and ${saved} would replace its files`,
+    remedy:
+      "mount its disk, and repeat the command; if these are the right files, 'swarmctl volume revert' puts them back after the recovery",
+  }));
   if (having.length > 0)
     findings.push({
       ...finding,

@@ -2,14 +2,17 @@
 import type {
   CheckRecoveryRequest,
   CheckRecoveryResponse,
+  Node,
   ResumeRecoveryRequest,
 } from "@swarmkit/proto/types";
 import { adviseConsent, readIntent } from "@swarmkit/spec/admission";
 import { toCopyKey } from "@swarmkit/spec/backups";
+import type { DirectoryRecord } from "@swarmkit/spec/directories";
 import { listHistory } from "../../../core/backups/lineage.ts";
 import { resumeRecovery } from "../../../core/backups/recovery.ts";
 import {
   describeReplacement,
+  findReplacedDirectory,
   listPendingData,
   type PendingData,
 } from "../../../core/backups/survivor-risks.ts";
@@ -72,16 +75,22 @@ async function survey(
       inspectOnNodes(context, { name, nodes, answerMsMax }, signal),
     );
     // A node that has only just joined may not have reported yet that its copy is outdated.
-    const found = nodes.filter(({ id }) => {
+    const filled = nodes.filter(({ id }) => {
       const { hasFiles, supersededAt } = answers.get(id) ?? {};
       return hasFiles && supersededAt === undefined;
     });
+    const findReplaced = (node: Node): DirectoryRecord | undefined =>
+      findReplacedDirectory(store.view(), data, node, answers.get(node.id)?.identity);
+    const replaced = filled.flatMap((node) => findReplaced(node) ?? []);
+    const found = filled.filter((node) => findReplaced(node) === undefined);
     const having = found.filter(({ id }) => !isKept(toCopyKey(name, id)));
     const silent = nodes.filter(({ id }) => !answers.has(id));
     const backup = backups.findLast((it) => it.service === service);
     return {
       keptCopies: found.map(({ id }) => toCopyKey(name, id)).filter(isKept),
-      findings: backup ? describeReplacement(data, { having, silent }, backup, wallNow()) : [],
+      findings: backup
+        ? describeReplacement(data, { having, replaced, silent }, backup, wallNow())
+        : [],
     };
   });
   const all = await Promise.all(surveys);
