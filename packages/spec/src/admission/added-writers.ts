@@ -165,7 +165,7 @@ function findAddedReplicas(
       code: "second-writer",
       place: targetOf(mount),
       reason: `${after.global ? "each node's task" : `${count} replicas`} of ${name} would write to ${describeSource(mount)}, and two writers can corrupt the data`,
-      remedy: `run one replica${isNew ? `, or give each its own with ${own}` : ""}; ${adviseSharing(mount)}`,
+      remedy: `run one replica${isNew ? `, or give each its own with ${own}` : ""}${savesDump(after) ? "" : `; ${adviseSharing(mount)}`}`,
       // A service that is saved as a dump is a database server, which never survives that.
       destroys: countBefore === 1 && savesDump(after),
       // Under Docker's defaults, a service that starts with several replicas usually means each node to have its own data.
@@ -205,7 +205,9 @@ function listCowriters(
   mount: Mount,
   proposal: Proposal,
 ): readonly Cowriter[] {
-  const own = listSources(spec)(mount);
+  const own = listSources(spec)(mount).filter(
+    (it) => it !== exportOf(mount) || protectsData(proposal.state, spec),
+  );
   const written = before ? listWrittenSources(before.spec) : [];
   const candidates = new Set(
     own
@@ -253,9 +255,19 @@ function overlaps(source: string, others: readonly string[]): boolean {
 const listSources = cacheByIdentity((spec: ServiceSpec) =>
   cacheByIdentity((mount: Mount): readonly string[] => {
     const count = isPerSlot(mount) ? Math.min(countReplicas(spec), comparedSlotsMax) : 1;
-    return Array.from({ length: count || 1 }, (_, index) => sourceOf(spec, mount, index + 1));
+    const own = Array.from({ length: count || 1 }, (_, index) => sourceOf(spec, mount, index + 1));
+    return own.concat(exportOf(mount) ?? []);
   }),
 );
+
+/** Volumes with different names can lead to the same directory of a file server. */
+function exportOf({ volumeOptions }: Mount): string | undefined {
+  const { device = "", o = "", type = "" } = volumeOptions?.driverConfig?.options ?? {};
+  if (!/^(nfs4?|cifs)$/.test(type) || device === "" || device.includes("{{")) return undefined;
+  const [, server = ""] = device.startsWith(":") ? (/(?:^|,)addr=([^,]*)/.exec(o) ?? []) : [];
+  const segments = `${server}${device}/${volumeOptions?.subpath ?? ""}`.split("/");
+  return `${type.slice(0, 3)}:${segments.filter(Boolean).join("/")}`;
+}
 
 function listWrittenSources(spec: ServiceSpec): readonly string[] {
   return (spec.task.container?.mounts ?? [])

@@ -1,14 +1,16 @@
 // Rules about backups that will not work, or that end without the user asking for it.
 
 import type { Service, ServiceSpec } from "@swarmkit/proto/types";
+import { isExcluded, listWritableMounts } from "../backups/data-mounts.ts";
 import { savesDump } from "../backups/dump-commands.ts";
 import { hiddenPasswordRemedy, hiddenPasswordVariables } from "../backups/preset-scripts.ts";
 import { lacksRestoreCommand } from "../backups/problems.ts";
 import { currentKey, repositoryRecords, restoreRecords } from "../backups/records.ts";
+import { hostPathOf, isWithin } from "../local-data/directories.ts";
 import { localVolumesOf } from "../local-data/local-volumes.ts";
 import { protectsData } from "../local-data/protection.ts";
 import { listMembers } from "../pods/members.ts";
-import { backupPolicy, findPreset } from "../policies/backup-policies.ts";
+import { backupMethodPolicy, backupPolicy, findPreset } from "../policies/backup-policies.ts";
 import { isPolicySet, showPolicy } from "../policies/policy.ts";
 import { findRecord, findResource, type SwarmState } from "../swarm-state.ts";
 import { formatRestoreCommand } from "../text/restore-command.ts";
@@ -36,7 +38,26 @@ export function findUnusableBackups(
       reason: `the backups of ${name} will fail: ${findHiddenPassword(after)} hides the root password`,
       remedy: hiddenPasswordRemedy,
     });
+  const nested = protectsData(state, after) ? describeNestedExclusion(after) : undefined;
+  if (nested && isNew((spec) => describeNestedExclusion(spec) === nested))
+    found.push({
+      reason: `the backups of ${name} will fail: ${nested}`,
+      remedy:
+        "unless it is another file system, move it out of that directory, or do not exclude it",
+    });
   return found;
+}
+
+function describeNestedExclusion(spec: ServiceSpec): string | undefined {
+  if (!isPolicySet(backupMethodPolicy, spec) || savesDump(spec)) return undefined;
+  const binds = listWritableMounts(spec).filter(({ type }) => type === "BIND");
+  const saved = binds.filter(({ target }) => !isExcluded(spec, target)).map(hostPathOf);
+  return binds
+    .filter(({ source }) => !saved.includes(source))
+    .flatMap(({ source }) => {
+      const outer = saved.find((it) => isWithin(source, it));
+      return outer ? `${source} is excluded, but lies inside ${outer}` : [];
+    })[0];
 }
 
 function findHiddenPassword(spec: ServiceSpec): string | undefined {

@@ -10,9 +10,10 @@ import {
 } from "../local-data/directories.ts";
 import { isLeftOver, listDirectories } from "../local-data/directory-locator.ts";
 import { isLocalVolume, isTemplated } from "../local-data/local-volumes.ts";
-import { protectsData, protectsPlace } from "../local-data/protection.ts";
+import { protectsData, protectsPlace, roleOf } from "../local-data/protection.ts";
 import { nameSome } from "../parse/index.ts";
-import type { SwarmState } from "../swarm-state.ts";
+import { isGlobal } from "../service-mode.ts";
+import { cacheByIdentity, type SwarmState } from "../swarm-state.ts";
 import { nodeName } from "../text/names.ts";
 import {
   countReplicas,
@@ -44,7 +45,10 @@ export function listNewPaths(
   const byPath = new Map<string, Set<Node>>();
   let count = 0;
   for (const change of proposal.services.values())
-    for (const path of [...listGainedPaths(change, proposal), ...listSpreadPaths(change, state)]) {
+    for (const path of [
+      ...listGainedPaths(change, proposal),
+      ...listSpreadPaths(change, proposal),
+    ]) {
       if (count >= questionsMax) break;
       const asked = byPath.get(path) ?? new Set();
       const nodes = new Set([...asked, ...proposal.eligibleNodes(change.after)]);
@@ -64,16 +68,18 @@ function listGainedPaths(change: ProposedService, proposal: Proposal): readonly 
     .filter(isDataPath);
 }
 
-/** A global task would start on the bare mount point of a node that lacks the share. */
+/** A task that has no choice of nodes would start on the bare mount point of one that lacks the share. */
 export function findMissingShares(
   { after, name }: ProposedService,
-  { facts, state }: Proposal,
+  proposal: Proposal,
 ): readonly DataChange[] {
-  return (after.global ? listLastingMounts(state, after) : []).flatMap((mount) => {
-    const answers = facts.pathAnswers?.filter(({ path }) => path === hostPathOf(mount)) ?? [];
-    const lacking = answers.filter(({ files }) => files !== "shared");
-    if (lacking.length === 0 || lacking.length === answers.length) return [];
-    const hosts = lacking.flatMap(({ nodeId }) => state.get("node", nodeId) ?? []).map(nodeName);
+  return listDataBinds(after).flatMap((mount) => {
+    const answers = proposal.facts.pathAnswers?.filter((it) => it.path === hostPathOf(mount)) ?? [];
+    if (!answers.some(({ files }) => files === "shared")) return [];
+    const lackingIds = new Set(answers.flatMap((it) => (it.files === "shared" ? [] : it.nodeId)));
+    const nodes = [...proposal.eligibleNodes(after)];
+    const hosts = nodes.filter(({ id }) => lackingIds.has(id)).map(nodeName);
+    if (hosts.length === 0 || (!isGlobal(after) && hosts.length < nodes.length)) return [];
     return {
       kind: "split",
       code: "dropped-directory",
@@ -85,14 +91,33 @@ export function findMissingShares(
   });
 }
 
-/** Tasks on separate nodes have separate data only if the path is no share. */
-function listSpreadPaths({ after, before }: ProposedService, state: SwarmState): readonly string[] {
-  const listOf = (spec: ServiceSpec | undefined): readonly string[] =>
-    spec && !fitsOnOneNode(spec) ? listLastingMounts(state, spec).map(hostPathOf) : [];
-  const known = listOf(before?.spec);
-  const paths = protectsData(state, after) ? listOf(after) : [];
-  return paths.filter((it) => isDataPath(it) && !known.includes(it));
+function listDataBinds(spec: ServiceSpec): readonly Mount[] {
+  return mountsOf(spec).filter(
+    (it) => isDataPath(hostPathOf(it)) && roleOf(spec, it) !== "scratch",
+  );
 }
+
+/** Tasks on separate nodes, of one service or of several, have separate data only if the path is no share. */
+function listSpreadPaths(
+  { after, before }: ProposedService,
+  proposal: Proposal,
+): readonly string[] {
+  if (!protectsData(proposal.state, after)) return [];
+  const toUse = (mount: Mount): string => `${mount.readonly} ${hostPathOf(mount)}`;
+  const isSpreading = before && fitsOnOneNode(before.spec) && !fitsOnOneNode(after);
+  const known = before && !isSpreading ? listDataBinds(before.spec).map(toUse) : [];
+  const isJoint = (path: string): boolean =>
+    Boolean(after.task.placement?.constraints.length) &&
+    proposal.findSpecs(listBoundPaths, path).length > 1;
+  return listDataBinds(after)
+    .filter((it) => !known.includes(toUse(it)))
+    .map(hostPathOf)
+    .filter((path) => !fitsOnOneNode(after) || isJoint(path));
+}
+
+const listBoundPaths = cacheByIdentity((spec: ServiceSpec): readonly string[] => [
+  ...new Set(listDataBinds(spec).map(hostPathOf)),
+]);
 
 function listNewMounts(state: SwarmState, old: ServiceSpec, spec: ServiceSpec): readonly Mount[] {
   if (!spec.replicated?.replicas || !protectsPlace(state, spec)) return [];

@@ -380,11 +380,11 @@ function findOutOfReach(
       remedy: `allow that node, or first ${binding.kind === "path" ? "copy the directory to the new one" : "allow both, and drain it with --move-volumes"}`,
     };
   const key = `${service.spec.annotations.name}.${slot}`;
-  const move = `'swarmctl service move ${key} NODE${binding.kind === "path" ? " --no-copy" : ""}'`;
+  const isOwnPath = binding.kind === "path" && !isOnShare(binding.directory);
+  const move = `'swarmctl service move ${key} NODE${isOwnPath ? " --no-copy" : ""}'`;
   const reason = `${key} may no longer run on ${toHostName(node).hostname}, which has its data in ${binding.kind === "path" ? "" : "volume "}${binding.name}${binding.place?.isRequired ? ", so it would stay stopped until you move it" : ""}`;
   const home = meetsConstraints(spec.task, node) && findHomeOf(proposal.state, spec);
-  const copy =
-    binding.kind === "path" ? "stop the writes, copy the directory to the new one, " : "";
+  const copy = isOwnPath ? "stop the writes, copy the directory to the new one, " : "";
   const remedy = home
     ? `the stack's directories are on ${home.hostname}, so first ${copy}run ${move.replace("NODE", home.hostname)}`
     : `allow both nodes first, ${copy}run ${move}, and then change the constraints`;

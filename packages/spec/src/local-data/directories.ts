@@ -149,8 +149,11 @@ export const unknownDirectory = {
 
 /** Compares two identities from one host, which may have been renamed in between. */
 export function isSameDirectory(one: string, other: string): boolean {
-  const hostPrefix = /^(local|fuse):[^:]*:/;
-  return one.replace(hostPrefix, "") === other.replace(hostPrefix, "");
+  return withoutHost(one) === withoutHost(other);
+}
+
+export function withoutHost(identity: string): string {
+  return identity.replace(/^(local|fuse):[^:]*:/, "");
 }
 
 /** Whether the node has another directory at the path than the one to which the slot has written. */

@@ -26,7 +26,7 @@ import {
   toData,
   volumeOn,
 } from "./data.ts";
-import { type HostName, hostPathOf, toVolumeName } from "./directories.ts";
+import { type HostName, hostPathOf, isOnShare, toVolumeName, withoutHost } from "./directories.ts";
 import {
   findDirectoryResource,
   findNodeOf,
@@ -79,6 +79,7 @@ export function listDisplaced(state: SwarmState): readonly DisplacedCopy[] {
     const displacement = describeVolume(state, copy, findUnmounting(toData(name), nodeId));
     return displacement ? { ...toData(name), hostname, nodeId, ...displacement } : [];
   });
+  const shares = new Set<string>();
   const directories = listDirectoryCopies(state).flatMap((record) => {
     const { hostname, path, stack } = record;
     const nodeId = findNodeOf(state, record)?.id ?? "";
@@ -89,6 +90,12 @@ export function listDisplaced(state: SwarmState): readonly DisplacedCopy[] {
         !mounted.some((it) => mayUse(state, it, toData(path), nodeId)));
     const unmounting = findUnmounting(toData(path), nodeId);
     if (!isLeft && unmounting === undefined) return [];
+    // A share is one copy, however many nodes have mounted it.
+    if (!isLeft && nodeId !== "" && isOnShare(record)) {
+      const share = `${path} ${withoutHost(record.identity)}`;
+      if (shares.has(share)) return [];
+      shares.add(share);
+    }
     const reason = record.unusedOn?.includes(hostname) ? "failover" : "move";
     const displacement = isLeft
       ? { reason, atMs: changedAt(findDirectoryResource(state, record)) }

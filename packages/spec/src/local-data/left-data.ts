@@ -53,13 +53,17 @@ export function findUnmovedData(
 }
 
 /**
- * Returns the sources that a task does not miss after a move: those that tie nothing, and the volumes with one current
+ * Returns the sources that a task does not miss after a move: those that tie nothing, shares, and the volumes with one current
  * copy, which a move takes along even if the task only reads it.
  */
 export function listProvidedSources(state: SwarmState, task: Task): readonly string[] {
+  const isProtected = protectsPlace(state, findLabels(state, task));
   return bindingsOf(state, task)
     .filter(
-      ({ isFree, name }) => isFree || meantBy(state, name).some(({ record }) => !record.isPerNode),
+      ({ directory, isFree, name }) =>
+        isFree ||
+        (isProtected && isOnShare(directory)) ||
+        meantBy(state, name).some(({ record }) => !record.isPerNode),
     )
     .map(({ source }) => source);
 }

@@ -139,7 +139,10 @@ function judgePath(state: SwarmState, task: Task, open: OpenPath): Omit<PathVerd
   const [local, shared] = [among(survey.local), among(survey.shared)];
   const found = [...local, ...shared];
   const isPerNode = !fitsOnOneNode(state.get("service", task.serviceId)?.spec ?? {});
-  if (isPerNode && binding.isWritable) return { nodeIds: orAny(omitTaken(state, task, found)) };
+  // Any other node would give the replica the share's bare mount point.
+  const isShare = shared.length > 0 && (binding.role === "shared" || local.length === 0);
+  if (isPerNode && binding.isWritable)
+    return { nodeIds: isShare ? shared : orAny(omitTaken(state, task, found)) };
   const ownId = findOwnCopy(state, task, binding)?.id;
   // Its node is presumed to have the files that the record shows, until it says otherwise.
   const presumed = isOnOwnDisk(binding.directory)

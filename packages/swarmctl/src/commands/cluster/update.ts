@@ -179,7 +179,7 @@ async function askForVolumes(
   const silent = nodes.filter(canKeepVolumes).flatMap((node) => {
     const tasks = unasked.filter(({ nodeId, slot }) => nodeId === node.id && slot > 0);
     return tasks.map(({ serviceAnnotations: { name } }) => ({
-      reason: `node ${nodeName(node)} did not answer, so ${name} may fail over without its image's VOLUME`,
+      reason: `node ${nodeName(node)} did not answer, so ${name} may fail over without the files in a VOLUME, if its image has one`,
       remedy: "try again when that node is back",
       risk: nameRisk("drop", name, "/"),
     }));

@@ -102,12 +102,15 @@ export function describeNested(
   replaced: readonly string[],
 ): string | undefined {
   if (!protectsData(view, service.spec)) return undefined;
-  return listReplaceable(view, service, slot)
-    .filter(
-      (it) => it.role !== "scratch" && !isOnShare(it.directory) && !replaced.includes(it.name),
-    )
+  const all = listReplaceable(view, service, slot);
+  const shares = all.filter(({ directory }) => isOnShare(directory)).map(({ name }) => name);
+  return all
+    .filter((it) => it.role !== "scratch" && !replaced.includes(it.name))
     .flatMap(({ name }) => {
-      const outer = replaced.find((it) => isWithin(name, it));
+      // A share that is mounted inside a host's own directory stays as it is.
+      const outer = replaced.find(
+        (it) => isWithin(name, it) && (shares.includes(it) || !shares.includes(name)),
+      );
       return outer ? `${name} lies inside ${outer}, so its files would be replaced too` : [];
     })[0];
 }

@@ -317,9 +317,25 @@ function findExpected(
   return (
     others.find((it) => it.nodeId === task.nodeId) ??
     (findStackHome(view, task) && others.find(isData)) ??
-    // A node that lacks the share would give its global task an empty directory.
-    (task.slot === 0 && protectsData(view, labels) ? others.find(isOnShare) : undefined)
+    (protectsData(view, labels) ? findShare(view, task, mounts, others) : undefined)
   );
+}
+
+/** A node that lacks the share would give the task an empty directory. Only a mark says that other stacks mean the same one. */
+function findShare(
+  view: ReadView,
+  task: DirectoryUser,
+  mounts: readonly Mount[],
+  ofStack: readonly DirectoryRecord[],
+): DirectoryRecord | undefined {
+  const marked = mounts.find((it) => roleOf(findLabels(view, task), it) === "shared");
+  if (marked === undefined)
+    return task.slot === 0 || mounts.every((it) => it.readonly)
+      ? ofStack.find(isOnShare)
+      : undefined;
+  const all = [...ofStack, ...listDirectories(view, hostPathOf(marked))];
+  // A directory has no identity until it has files.
+  return all.find(isOnShare) ?? ofStack.find((it) => it.isUnused && it.localOn === "");
 }
 
 /** A directory that has never had files is created again on the slot's next host. */

@@ -1,0 +1,121 @@
+// Whatever the shape of a service, it neither runs on a share's bare mount point nor becomes a second writer unasked.
+
+import { expect, test } from "vitest";
+import { AnonymousWorld } from "./anonymous-world.ts";
+
+const path = "/mnt/share/up";
+const labels = { "swarmkit.ts.mounts": "/a=shared" };
+const writer = (deploy: object) => ({ image: "box", volumes: [`${path}:/a`], deploy });
+const reader = (deploy: object) => ({ image: "other", volumes: [`${path}:/a:ro`], deploy });
+const on = (host: string) => ({ placement: { constraints: [`node.hostname==${host}`] } });
+const hostsOf = (world: AnonymousWorld) => world.list().map(({ host }) => host);
+
+/** h3 lacks the share. */
+async function start() {
+  const world = new AnonymousWorld();
+  await world.ctl("cluster update --defaults safe");
+  world.hosts[0].node.write(path, { photo: "1" });
+  world.hosts[2].node.unmount("/mnt/share");
+  return world;
+}
+
+async function submit(world: AnonymousWorld, services: object, volumes = {}, stack = "shop") {
+  const files = { "compose.yaml": JSON.stringify({ services, volumes }) };
+  const line = `stack deploy -d --resolve-image never ${stack}`;
+  const { stderr } = await world.run({ line, files });
+  await world.wait(10_000);
+  return stderr;
+}
+
+test.each([
+  [{ web: reader({ mode: "global" }) }],
+  [{ web: writer({ mode: "global-job", labels }) }],
+  [{ db: writer({ labels, ...on("h1") }), web: writer({ labels, ...on("h3") }) }],
+])("a task that must run on a node without the share needs consent: %j", async (services) => {
+  expect(await submit(await start(), services)).toContain("--accept-risk split:shop_web:/a");
+});
+
+test("a replica per node waits for a node with the share", async () => {
+  const world = await start();
+  const placement = { max_replicas_per_node: 1 };
+  await submit(world, { db: writer({ replicas: 3, labels, placement }) });
+  expect(hostsOf(world).sort()).toEqual(["h1", "h2"]);
+});
+
+test.each([[writer({ labels, ...on("h3") })], [reader(on("h3"))]])(
+  "a later service does not start on the mount point: %j",
+  async (web) => {
+    const world = await start();
+    const db = writer({ labels, ...on("h1") });
+    await submit(world, { db });
+    expect(await submit(world, { db, web })).not.toContain("Error");
+    expect(hostsOf(world)).toEqual(["h1"]);
+  },
+);
+
+test("a later node does not create a share's directory that has no files yet", async () => {
+  const world = new AnonymousWorld();
+  await world.ctl("cluster update --defaults safe", "node drain h3");
+  await submit(world, { db: writer({ mode: "global", labels }) });
+  world.hosts[2].node.unmount("/mnt/share");
+  await world.ctl("node activate h3");
+  await world.wait(10_000);
+  expect(hostsOf(world)).toEqual(["h1", "h2"]);
+});
+
+test("new services on separate nodes need consent to write to one share", async () => {
+  const services = { db: writer(on("h1")), web: writer(on("h2")) };
+  expect(await submit(await start(), services)).toContain("--accept-risk share:shop_db:/a");
+});
+
+test("so do two stacks whose volumes lead to one export", async () => {
+  const world = await start();
+  const services = { db: { image: "box", volumes: ["data:/a"] } };
+  const at = (device: string) => ({
+    data: { driver_opts: { type: "nfs", o: "addr=nas", device } },
+  });
+  await submit(world, services, at(":/x"));
+  expect(await submit(world, services, at(":/x/"), "two")).toContain("share:two_db:/a");
+  expect(await submit(world, services, at(":/y"), "two")).not.toContain("Error");
+});
+
+test("nobody is told to copy a share, which is one old copy", async () => {
+  const world = await start();
+  await submit(world, { db: writer({}) });
+  const other = hostsOf(world)[0] === "h1" ? "h2" : "h1";
+  expect(await submit(world, { db: writer(on(other)) })).toContain("allow both nodes first, run");
+  expect(await world.ctl(`service move shop_db.1 ${other}`)).not.toContain("without the data");
+  await world.ctl("stack rm -y shop", "node drain h3");
+  await submit(world, {
+    db: writer({ mode: "global", labels, placement: { constraints: ["node.hostname!=h3"] } }),
+  });
+  expect(hostsOf(world)).toEqual(["h1", "h2"]);
+  await world.ctl("stack rm -y shop");
+  expect((await world.ctl("volume ls --old")).match(/unmounted/g)).toHaveLength(1);
+});
+
+test("a revert does not empty another mount inside its target on a share", async () => {
+  const world = await start();
+  await world.ctl(`service create -d --name db --volume ${path}:/a box`);
+  const [host] = hostsOf(world);
+  const mounts = "--volume /mnt/share/data:/a --volume /mnt/share/data/up:/u";
+  await world.ctl(`--accept-risk drop:db:/a service update -d db ${mounts}`);
+  world.write("row", "/u");
+  await world.wait(70_000);
+  const { stderr } = await world.run({ line: `volume revert ${path} --node ${host}` });
+  expect(stderr).toContain("/mnt/share/data/up lies inside /mnt/share/data");
+});
+
+test("a database is not offered the mark", async () => {
+  const deploy = { replicas: 2, labels: { "swarmkit.ts.backup-method": "postgres" } };
+  const stderr = await submit(await start(), { db: writer(deploy) });
+  expect(stderr).toContain("share:shop_db:/a");
+  expect(stderr).not.toContain("/a=shared");
+});
+
+test("an exclusion inside a saved directory gets a warning", async () => {
+  const policies = { "swarmkit.ts.backup-method": "live", "swarmkit.ts.backup-exclude": "/m" };
+  const volumes = ["/srv/x:/a", "/srv/x/media:/m"];
+  const db = { image: "box", volumes, deploy: { labels: policies } };
+  expect(await submit(await start(), { db })).toContain("is excluded, but lies inside /srv/x");
+});
