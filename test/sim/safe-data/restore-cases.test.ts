@@ -263,3 +263,12 @@ test.each([
   expect(warning).toContain(said);
   expect(warning).not.toContain(unsaid);
 });
+
+test.each([
+  ["/b=/srv/photos", "backup restore shop_db", "/srv/photos is not in the backup, and would stay"],
+  ["/a=spare", "volume revert shop_own --node h1", "h1 is paused, so shop_db could not start"],
+])("after %s, '%s' is refused on a paused node", async (change, line, said) => {
+  const steps = `safe; file accept db /a=own; wait 4; backup db; file accept db ${change}; wait 4; ctl script node update h1 --availability pause; ctl script ${line}`;
+  const { world } = await runSequence({ seed: 1, steps: steps.split("; ") });
+  expect(world.log.join("\n")).toContain(said);
+});

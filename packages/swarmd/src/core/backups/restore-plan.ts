@@ -14,6 +14,7 @@ import {
   protectsData,
   userOfSlot,
 } from "@swarmkit/spec/data-model";
+import { isOnOwnDisk, isWithin } from "@swarmkit/spec/directories";
 import { isNodeLost } from "@swarmkit/spec/fitness";
 import { slotKey } from "@swarmkit/spec/local-data";
 import { describeHolder, findHolder } from "@swarmkit/spec/local-data-operations";
@@ -105,13 +106,15 @@ function describeLeftVolume(
   wanted: readonly Wanted[],
 ): string | undefined {
   if (restore.isRecovery || wanted.length === 0) return undefined;
+  const isProtected = protectsData(view, service.spec);
   const left = bindingsOf(view, userOfSlot(view, service, slot))
-    .filter(({ isWritable, location, place }) => isWritable && location && place?.isRequired)
+    .filter(({ isWritable, place }) => isWritable && place?.isRequired)
+    .filter(({ directory, location }) => location || (isProtected && isOnOwnDisk(directory)))
     .filter(({ node }) => !isNodeLost(node) && node?.id !== nodeId)
-    .find(({ name }) => !wanted.some((it) => it.name === name));
+    .find(({ name }) => !wanted.some((it) => isWithin(name, it.name)));
   return (
     left &&
-    `volume ${left.name} is not in the backup, and would stay on ${left.place?.hostname}; activate that node and restore there, or run 'swarmctl service move' first`
+    `volume ${left.name} is not in the backup, and would stay on ${left.place?.hostname}; activate that node and restore there${left.location ? ", or run 'swarmctl service move' first" : ""}`
   );
 }
 

@@ -18,6 +18,7 @@ import {
   keyOfSlot,
   listMountings,
   type Mounting,
+  protectsData,
 } from "@swarmkit/spec/data-model";
 import { isDataPath, toHostName, toVolumeName } from "@swarmkit/spec/directories";
 import { isNodeLost } from "@swarmkit/spec/fitness";
@@ -225,6 +226,13 @@ function checkTarget(view: ReadView, target: Candidate): Refusal | undefined {
   if (!meetsConstraints(user.spec, node))
     return obstacle(
       `the data would go to ${hostOf(node)}, which the constraints of ${service.spec.annotations.name} exclude; change them first`,
+    );
+  const isRunning = view
+    .find("task", { by: "service", serviceId: service.id })
+    .some((it) => it.nodeId === node.id && isWanted(it) && it.status.state === "RUNNING");
+  if (isRunning && node.spec.availability === "PAUSE" && protectsData(view, service.spec))
+    return obstacle(
+      `${hostOf(node)} is paused, so ${service.spec.annotations.name} could not start again; activate it first`,
     );
   const holder = findHolder(view, { operation: "restore", volumes: [name] });
   return holder === undefined ? checkReachable(node) : obstacle(describeHolder(holder));
