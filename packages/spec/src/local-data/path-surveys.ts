@@ -105,9 +105,19 @@ export function listOpenPaths(state: SwarmState, task: Task): readonly OpenPath[
   if (nodes.length === 0) return [];
   const { service } = findServiceAndStack(state, task);
   const own = findDataNode(state, task);
-  const isStaying = own?.isRequired === true && moveMarkerOf(task) !== "planned";
+  const bindings = bindingsOf(state, task);
+  // A volume that seems unused may be getting its first files from the task that is being replaced.
+  const hasVolume = bindings.some(
+    (it) =>
+      it.isWritable &&
+      it.location &&
+      it.role !== "scratch" &&
+      !isNodeInvalid(it.node) &&
+      it.node?.id === own?.nodeId,
+  );
+  const isStaying = (own?.isRequired || hasVolume) && moveMarkerOf(task) !== "planned";
   const homePaths = findStackHome(state, task)?.paths ?? [];
-  return bindingsOf(state, task).flatMap((binding) => {
+  return bindings.flatMap((binding) => {
     const { directory, isFree, kind, name: path, role } = binding;
     if (kind !== "path" || role === "scratch" || !isDataPath(path)) return [];
     if (homePaths.includes(path)) return [];
@@ -117,7 +127,7 @@ export function listOpenPaths(state: SwarmState, task: Task): readonly OpenPath[
     if (nodes.length === 1 && listRemovedHosts(state, task, open).length === 0) return [];
     if (binding.isWritable && placesWriter(directory) && !(isFree && binding.isUnused)) return [];
     // A replica that its other data keeps on its node continues with what it has had there.
-    if (isStaying && own.nodeId === findLastNodeId(state, task, binding)) return [];
+    if (isStaying && own?.nodeId === findLastNodeId(state, task, binding)) return [];
     return open;
   });
 }

@@ -4,7 +4,7 @@
 import type { Service } from "@swarmkit/proto/types";
 import type { SwarmState } from "../swarm-state.ts";
 import { type Binding, bindingsOf } from "./bindings.ts";
-import { isOnShare } from "./directories.ts";
+import { isOnShare, isWithin } from "./directories.ts";
 import { listPathPeers } from "./path-peers.ts";
 import { findLabels, protectsData } from "./protection.ts";
 import { keyOfSlot, listSlots, userOfSlot } from "./slot-locator.ts";
@@ -50,6 +50,7 @@ function isLocalWrite({ directory, isWritable, location, role }: Binding): boole
 
 /** A directory that has moved away from the replica's host is the replica's own data. */
 function isApart(own: Binding, other: Binding): boolean {
-  if (other.name !== own.name || !isLocalWrite(other) || other.node === own.node) return false;
+  const overlaps = isWithin(other.name, own.name) || isWithin(own.name, other.name);
+  if (!overlaps || !isLocalWrite(other) || other.node === own.node) return false;
   return !other.directory?.formerHostnames.includes(own.directory?.hostname ?? "");
 }

@@ -116,6 +116,8 @@ export function chooseNode(
       here.some(({ name }) => paths.includes(name)),
       sharedWrites.every(({ owner }) => isEligible(owner, node) && !hasDataElsewhere(owner, node)),
       takesTasks(node),
+      // After a leader change, no node takes tasks for a moment.
+      node.spec.availability === "ACTIVE" && node.status.state !== "DOWN",
       relative.some(({ owner }) => isEligible(owner, node)),
       node === self,
       here.length,

@@ -4,9 +4,12 @@ import type { Task } from "@swarmkit/proto/types";
 import { isGlobal, isTerminal, isWanted, meetsConstraints } from "@swarmkit/spec";
 import {
   currentOf,
+  findCopy,
+  findLabels,
   findMount,
   listCopies,
   locateVolume,
+  protectsPlace,
   sharersOf,
   usersOf,
   volumeOn,
@@ -79,6 +82,11 @@ function readsWithoutData(view: ReadView, task: Task, name: string): boolean {
   // A rejection frees the volumes that the task has reserved, but on a lost node it may have written to them unseen.
   const writes = listVolumeMounts(task).some(({ isWritable }) => isWritable);
   if (writes && isNodeLost(view.get("node", task.nodeId))) return false;
+  // Nor does a reader give up a separate copy of one volume for another.
+  const hasOwn = listVolumeMounts(task).some(
+    (it) => it.name !== name && findCopy(view, it.name, task.nodeId)?.isPerNode,
+  );
+  if (hasOwn && protectsPlace(view, findLabels(view, task))) return false;
   const { current, node } = locateVolume(view, task, mount) ?? {};
   if (current === undefined || node === undefined || isOnNode(current, task.nodeId)) return false;
   const { generation, isPerNode } = current.record;
