@@ -168,10 +168,15 @@ export class SimulatedNode implements MemoryHost {
     return this.#process.volumes.reporter.report();
   }
 
-  /** Fires the timers that are due, and notices what has become of the agent and its tasks. */
-  tick(): void {
+  /** An agent acts on its assignments at once, even if the node's timers are late. */
+  followTasks(): void {
     this.#engine.refresh();
     this.#watchChanged();
+  }
+
+  /** Fires the timers that are due, and notices what has become of the agent and its tasks. */
+  tick(): void {
+    this.followTasks();
     if (this.#agent?.isCutOff) this.#disconnect();
     else if (this.#agent?.sessionId && !this.#isConnected) void this.connect();
     const now = this.clock.now();

@@ -323,6 +323,16 @@ test.each([
     "safe; file accept db /a=own replicas=2; wait 4; ctl accept service move shop_db.1 h3 --no-copy",
     { started: 2 },
   ],
+  [
+    "an update does not take a replica from a volume's first files",
+    "file accept db /a=./data; flags accept solo /a=./data:ro /c=own; safe; writing docker solo version=2",
+    { started: 3 },
+  ],
+  [
+    "a move without a copy does not enter another service's directory",
+    "files h1 /srv/files/sub; file accept db /a=/srv/files host=h1; file accept web /b=/srv/files/sub; safe; ctl accept service move shop_web.1 h1 --no-copy",
+    { started: 2 },
+  ],
 ])("%s", async (_, steps, counts) => {
   const scenario = await runSequence({ seed: 1, steps: steps.split("; ") });
   expect(scenario.counts).toMatchObject(counts);

@@ -21,3 +21,16 @@ test("a host that is down at the switch passes its task's anonymous volume on", 
   const [sight] = world.replicas.sights.filter(({ path }) => path === "/a");
   expect(sight.writes).toContain("w0001");
 });
+
+test("a task that learns of the switch only with its removal leaves its files", async () => {
+  const scenario = new Scenario(1);
+  const { world } = scenario;
+  const [{ agent, node }] = world.hosts;
+  node.keepExitedContainers();
+  await scenario.do("file accept db /a=own image=store host=h1");
+  agent.isCutOff = true;
+  for (const step of ["safe", "flags script db replicas=0"]) await scenario.do(step);
+  agent.isCutOff = false;
+  await scenario.do("wait 20");
+  expect(world.disks.read("h1", "shop_db-anon.1.b.b49cd414")).not.toEqual([]);
+});

@@ -90,6 +90,7 @@ export class ReplicaOracle {
   readonly #doubts: Doubt[] = [];
   /** The writes that were made while the last change was under way. */
   #concurrent: readonly string[] = [];
+  readonly #rejoined = new Set<string>();
   readonly #unreported = new Set<string>();
   #isProtecting = false;
 
@@ -178,6 +179,10 @@ export class ReplicaOracle {
   /** Nobody learns of a mount's first files if their host fails at once. They must still become an old copy. */
   cutOff(writes: readonly string[]): void {
     for (const write of writes) this.#unreported.add(write);
+  }
+
+  noteRejoin(host: string): void {
+    this.#rejoined.add(host);
   }
 
   /** Without a path, for all of the service's mounts. */
@@ -325,6 +330,12 @@ export class ReplicaOracle {
   /** Uses up the reader's consent. */
   #follows(before: Sight, after: Sight): boolean {
     if (before.host === after.host || before.isWritable) return false;
+    // Any of the copies that a service's replicas have apart will do for a reader whose host has left.
+    const writers = this.sights.filter((it) => it.isWritable && it.source === before.source);
+    const isApart = writers.some(
+      (it) => it.host === after.host && this.#hasSeparateCopies(it.service),
+    );
+    if (isApart && this.#rejoined.has(before.host)) return true;
     return (
       this.#followers.delete(keyOf(before)) &&
       this.sights.some(

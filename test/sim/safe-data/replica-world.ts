@@ -209,6 +209,7 @@ export class ReplicaWorld extends VolumeWorld implements RepositoryWorld {
   protected override async happen(step: string): Promise<boolean> {
     for (const { name } of this.hosts)
       if (step === `power-off ${name}`) this.replicas.cutOff(this.disks.listLatest(name));
+    if (step.startsWith("rejoin ")) this.replicas.noteRejoin(step.slice(-2));
     const isEvent = super.happen(step);
     if (step === "new-leader") this.repository.changeLeader();
     for (const host of this.hosts) if (step === `rejoin ${host.name}`) this.#watch(host);

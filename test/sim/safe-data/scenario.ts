@@ -334,6 +334,12 @@ export class Scenario {
             !replicas.hasVisited(it, source, "1"),
         ),
       ),
+      // And an empty volume that another service uses too.
+      ...sourcesOf(one)
+        .filter((it) => /^shop_(own|spare)$/.test(it))
+        .filter((it) => services.some((other) => other !== one && sourcesOf(other).includes(it)))
+        .filter((source) => disks.hosts.every((it) => disks.read(it, source).length === 0))
+        .flatMap((source) => disks.hosts.filter((it) => replicas.hasVisited(it, source))),
       // Relative paths are on the host that the deployment has named.
       ...sourcesOf(one).flatMap((it) =>
         it.startsWith(resolveSource(".")) ? this.world.homeHost : [],

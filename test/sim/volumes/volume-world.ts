@@ -426,6 +426,7 @@ export class VolumeWorld extends DeployWorld implements HostWorld {
       if (this.#random.chance(0.2)) host.work();
       // The node's report of a change can be late.
       if (this.#random.chance(0.6)) host.node.tick();
+      else host.node.followTasks();
     }
     this.#moves.step();
     this.#surveys.step();
