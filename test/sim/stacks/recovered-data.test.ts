@@ -211,7 +211,7 @@ test("a copy that was given up while its host was down is no survivor", async ()
   expect(world.read()).toMatchObject(files.slice(-1));
 });
 
-test("another directory at the path is no survivor", async () => {
+test("an earlier directory at the path is no survivor, unlike a later copy", async () => {
   const world = await start(
     "service create --name db --backup @daily --backup-method live --volume /s/data:/a box",
   );
@@ -221,5 +221,6 @@ test("another directory at the path is no survivor", async () => {
   const node = data.nodes.find((it) => it.description?.hostname === host);
   const record = findReplacedDirectory(world.view, data, node, `local:${host}:1:1`);
   expect(record?.path).toBe("/s/data");
-  expect(findReplacedDirectory(world.view, data, node, record?.identity)).toBeUndefined();
+  for (const identity of [record?.identity, `local:${host}:1:${world.swarm.now}`])
+    expect(findReplacedDirectory(world.view, data, node, identity)).toBeUndefined();
 });

@@ -165,6 +165,12 @@ export function isOtherDirectory(
   return isWritable && !isFile && identity !== "" && !!found && !isSameDirectory(identity, found);
 }
 
+/** Whether the found directory was created before the recorded one, so that it cannot be a copy of it. */
+export function isEarlierDirectory(record: DirectoryRecord, found: string): boolean {
+  const bornAt = (identity: string): number => Number(/:\d+:(\d+)$/.exec(identity)?.[1]);
+  return isOtherDirectory(record, found) && bornAt(found) < bornAt(record.identity);
+}
+
 export function explainOtherDirectory({ hostname, path }: DirectoryRecord): {
   readonly why: string;
   readonly remedy: string;

@@ -23,7 +23,7 @@ import {
 import {
   type DirectoryRecord,
   explainOtherDirectory,
-  isOtherDirectory,
+  isEarlierDirectory,
 } from "@swarmkit/spec/directories";
 import { nameSome } from "@swarmkit/spec/parse";
 import { hasFeature } from "@swarmkit/spec/policies";
@@ -92,7 +92,7 @@ function hasOldCopy(view: ReadView, service: Service, name: string, node: Node):
   return copy !== undefined && ["outdated", "discarded", "incoming"].includes(statusOf(view, copy));
 }
 
-/** Returns the record of a protected directory for which the node has another one now, as under a disk that is not mounted. */
+/** Returns the record of a protected directory for which the node has an earlier one now, as under a disk that is not mounted. */
 export function findReplacedDirectory(
   view: ReadView,
   { isProtected, name, service }: PendingData,
@@ -103,7 +103,7 @@ export function findReplacedDirectory(
     (it) =>
       it.service === service &&
       it.hostname === hostOf(node) &&
-      isOtherDirectory(it, identity ?? ""),
+      isEarlierDirectory(it, identity ?? ""),
   );
 }
 
