@@ -107,7 +107,9 @@ export class DataCommands {
       const isMerged = (it: Sight) =>
         it.path !== saved.path && overlaps(it.location, location ?? "");
       if (isForced && own.some(isMerged)) return false;
-      if (world.roleOf(service, saved.path) === "scratch") return false;
+      const paths = world.listMounts(service).filter((it) => it.source === saved.source);
+      if ([saved, ...paths].some(({ path }) => world.roleOf(service, path) === "scratch"))
+        return false;
       // An archive for which the service has no mount stays in the backup, and the command must say so.
       if (location === undefined && (own.length === 0 || reply.text.includes("was skipped")))
         return false;

@@ -90,6 +90,8 @@ export class ReplicaOracle {
   readonly #doubts: Doubt[] = [];
   /** The writes that were made while the last change was under way. */
   #concurrent: readonly string[] = [];
+  /** The sources of which replicas had separate copies at the switch. */
+  readonly #separate = new Set<string>();
   readonly #rejoined = new Set<string>();
   readonly #unreported = new Set<string>();
   #isProtecting = false;
@@ -119,6 +121,8 @@ export class ReplicaOracle {
     for (const [key, { replica }] of this.#sights)
       if (!this.isRunning(replica)) this.#sights.delete(key);
     this.#isProtecting = true;
+    for (const { service, source } of this.sights)
+      if (this.#hasSeparateCopies(service)) this.#separate.add(source);
     this.settleWriters();
   }
 
@@ -330,12 +334,8 @@ export class ReplicaOracle {
   /** Uses up the reader's consent. */
   #follows(before: Sight, after: Sight): boolean {
     if (before.host === after.host || before.isWritable) return false;
-    // Any of the copies that a service's replicas have apart will do for a reader whose host has left.
-    const writers = this.sights.filter((it) => it.isWritable && it.source === before.source);
-    const isApart = writers.some(
-      (it) => it.host === after.host && this.#hasSeparateCopies(it.service),
-    );
-    if (isApart && this.#rejoined.has(before.host)) return true;
+    // Any of the copies that a service's replicas have had apart will do for a reader whose host has left.
+    if (this.#separate.has(before.source) && this.#rejoined.has(before.host)) return true;
     return (
       this.#followers.delete(keyOf(before)) &&
       this.sights.some(
