@@ -48,7 +48,9 @@ test.each([[writer({ labels, ...on("h3") })], [reader(on("h3"))]])(
     const world = await start();
     const db = writer({ labels, ...on("h1") });
     await submit(world, { db });
-    expect(await submit(world, { db, web })).not.toContain("Error");
+    expect(await submit(world, { db, web })).toContain("split:shop_web:/a");
+    const accepted = await submit(world, { db, web }, {}, "--accept-risk split:shop_web:/a shop");
+    expect(accepted).not.toContain("Error");
     expect(hostsOf(world)).toEqual(["h1"]);
   },
 );
@@ -118,4 +120,19 @@ test("an exclusion inside a saved directory gets a warning", async () => {
   const volumes = ["/srv/x:/a", "/srv/x/media:/m"];
   const db = { image: "box", volumes, deploy: { labels: policies } };
   expect(await submit(await start(), { db })).toContain("is excluded, but lies inside /srv/x");
+});
+
+test("a service that is pinned to a node without its share needs consent", async () => {
+  const world = new AnonymousWorld();
+  await world.ctl("cluster update --defaults safe");
+  world.hosts[2].node.unmount("/mnt/share");
+  const on = (host: string) => ({
+    db: {
+      image: "box",
+      volumes: ["/mnt/share/db:/a"],
+      deploy: { placement: { constraints: [`node.hostname==${host}`] } },
+    },
+  });
+  expect((await world.attempt(on("h3"))).stderr).toContain("is a share, but not on h3");
+  await world.deploy(on("h2"));
 });

@@ -13,7 +13,7 @@ import { isLocalVolume, isTemplated } from "../local-data/local-volumes.ts";
 import { protectsData, protectsPlace, roleOf } from "../local-data/protection.ts";
 import { nameSome } from "../parse/index.ts";
 import { isGlobal } from "../service-mode.ts";
-import { cacheByIdentity, type SwarmState } from "../swarm-state.ts";
+import type { SwarmState } from "../swarm-state.ts";
 import { nodeName } from "../text/names.ts";
 import {
   countReplicas,
@@ -31,6 +31,8 @@ import type { DataChange } from "./risks.ts";
 /** Paths times nodes, for one request. A replica whose path is beyond the limit waits, as it does for a silent node. */
 const questionsMax = 5000;
 
+const witnessesMax = 10;
+
 export interface NewPath {
   readonly path: string;
   readonly nodes: readonly Node[];
@@ -43,6 +45,7 @@ export function listNewPaths(
 ): readonly NewPath[] {
   const proposal = new Proposal(state, changes, {});
   const byPath = new Map<string, Set<Node>>();
+  const ready = state.find("node", { by: "all" }).filter((it) => it.status.state === "READY");
   let count = 0;
   for (const change of proposal.services.values())
     for (const path of [
@@ -51,7 +54,10 @@ export function listNewPaths(
     ]) {
       if (count >= questionsMax) break;
       const asked = byPath.get(path) ?? new Set();
-      const nodes = new Set([...asked, ...proposal.eligibleNodes(change.after)]);
+      const eligible = proposal.eligibleNodes(change.after);
+      // Only other nodes can tell that a share is missing on all of the eligible ones.
+      const witnesses = isPinned(change.after) ? ready.slice(0, witnessesMax) : [];
+      const nodes = new Set([...asked, ...eligible, ...witnesses]);
       byPath.set(path, nodes);
       count += nodes.size - asked.size;
     }
@@ -102,22 +108,18 @@ function listSpreadPaths(
   { after, before }: ProposedService,
   proposal: Proposal,
 ): readonly string[] {
-  if (!protectsData(proposal.state, after)) return [];
+  if (!protectsData(proposal.state, after) || (fitsOnOneNode(after) && !isPinned(after))) return [];
   const toUse = (mount: Mount): string => `${mount.readonly} ${hostPathOf(mount)}`;
   const isSpreading = before && fitsOnOneNode(before.spec) && !fitsOnOneNode(after);
   const known = before && !isSpreading ? listDataBinds(before.spec).map(toUse) : [];
-  const isJoint = (path: string): boolean =>
-    Boolean(after.task.placement?.constraints.length) &&
-    proposal.findSpecs(listBoundPaths, path).length > 1;
   return listDataBinds(after)
     .filter((it) => !known.includes(toUse(it)))
-    .map(hostPathOf)
-    .filter((path) => !fitsOnOneNode(after) || isJoint(path));
+    .map(hostPathOf);
 }
 
-const listBoundPaths = cacheByIdentity((spec: ServiceSpec): readonly string[] => [
-  ...new Set(listDataBinds(spec).map(hostPathOf)),
-]);
+function isPinned({ task }: ServiceSpec): boolean {
+  return Boolean(task.placement?.constraints.length);
+}
 
 function listNewMounts(state: SwarmState, old: ServiceSpec, spec: ServiceSpec): readonly Mount[] {
   if (!spec.replicated?.replicas || !protectsPlace(state, spec)) return [];
