@@ -395,6 +395,9 @@ export class ReplicaOracle {
     );
     if (isOwn && isStaying) return;
     if (expected.length === 0 || isHeir || expected.some((write) => seen.includes(write))) return;
+    // Of users that constraints keep apart, one inside the path will do too.
+    const isInner = (it: Sight) => it.isPinned && it.host === host && isBelow(it.source, source);
+    if (used.every((it) => it.isPinned) && this.sights.some(isInner)) return;
     const whose = used.length > 0 ? "its other users have" : "another host has";
     const message = `${replica}:${path} starts on ${host} without the files that ${whose} in ${source}`;
     this.#doubt({ rule: "same data", keys: [keyOf({ replica, path })], message });
