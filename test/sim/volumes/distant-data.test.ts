@@ -96,13 +96,14 @@ test.each(["data:/b", "/srv/new:/b"])(
 test.each([
   [{ mode: "global" }],
   [{ mode: "global", placement: { constraints: ["node.hostname==h2"] } }],
+  [{ mode: "global", placement: { constraints: ["node.labels.db==1"] } }],
   [{ replicas: 2, placement: { max_replicas_per_node: 1 } }],
 ])("tasks on separate nodes need consent to write to a share, with %j", async (deploy) => {
   const world = new AnonymousWorld();
   await world.ctl("cluster update --defaults safe");
   const on = (path: string) => ({ db: { image: "box", volumes: [`${path}:/a`], deploy } });
   expect((await world.attempt(on("/mnt/share/db"))).stderr).toContain("share:shop_db:/a");
-  await world.deploy(on("/srv/db"));
+  expect((await world.attempt(on("/srv/db"))).stderr).not.toContain("share:");
 });
 
 test("a global service does not start on the mount point of a node that lacks its share", async () => {
@@ -140,4 +141,14 @@ test("a revert does not empty another mount inside its target", async () => {
   await world.ctl(`--accept-risk drop:db:/a service update -d db ${mounts}`);
   const { stderr } = await world.run({ line: `volume revert /srv/a --node ${host}` });
   expect(stderr).toContain("/srv/data/up lies inside /srv/data");
+});
+
+test("an update does not stop a replica that its paused node would not start again", async () => {
+  const { own, world } = await start();
+  const { taskIds } = world;
+  await world.ctl(`node pause ${own.host}`);
+  const { exitCode, stderr } = await world.run({ line: "service update --force shop_db" });
+  expect(stderr).toContain("which is paused");
+  expect([exitCode, world.taskIds]).toEqual([1, taskIds]);
+  await world.ctl(`node activate ${own.host}`, "service update --force shop_db");
 });

@@ -136,3 +136,13 @@ test("a service that is pinned to a node without its share needs consent", async
   expect((await world.attempt(on("h3"))).stderr).toContain("is a share, but not on h3");
   await world.deploy(on("h2"));
 });
+
+test("a global service may have a directory for each node on a share", async () => {
+  const world = await start();
+  const db = {
+    image: "box",
+    volumes: [`${path}/{{.Node.Hostname}}:/a`],
+    deploy: { mode: "global" },
+  };
+  expect(await submit(world, { db })).not.toContain("share:");
+});

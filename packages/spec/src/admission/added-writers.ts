@@ -133,10 +133,11 @@ function countWriters(
   isLocal: boolean,
   proposal: Proposal,
 ): number {
-  if (spec.global && (isLocal || isPerSlot(mount))) return 1;
-  // A node can join or get a label without a change of the service.
+  const isNamedByNode = /\{\{\s*\.Node\.(ID|Hostname)\b/.test(hostPathOf(mount) || mount.source);
+  if (spec.global && (isLocal || isPerSlot(mount) || isNamedByNode)) return 1;
+  // Nodes can join or get a label without a change of the service.
   if (spec.global)
-    return proposal.eligibleNodes(spec).size + Number(protectsData(proposal.state, spec));
+    return proposal.eligibleNodes(spec).size + (protectsData(proposal.state, spec) ? 2 : 0);
   const replicas = isRun(spec) ? 0 : countReplicas(spec);
   if (isPerSlot(mount)) return Math.min(1, replicas);
   return isLocal ? Math.min(replicas, replicasPerNodeMax(spec)) : replicas;

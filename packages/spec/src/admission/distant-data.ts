@@ -1,6 +1,7 @@
 // Finds the new mounts that would stop a replica for good: its data keeps it on one node, and their files are on another.
 
 import type { Mount, Node, Service, ServiceSpec } from "@swarmkit/proto/types";
+import { isWanted } from "../liveness.ts";
 import {
   fitsOnOneNode,
   hostPathOf,
@@ -11,7 +12,7 @@ import {
 import { isLeftOver, listDirectories } from "../local-data/directory-locator.ts";
 import { isLocalVolume, isTemplated } from "../local-data/local-volumes.ts";
 import { protectsData, protectsPlace, roleOf } from "../local-data/protection.ts";
-import { nameSome } from "../parse/index.ts";
+import { formatShellLine, nameSome } from "../parse/index.ts";
 import { isGlobal } from "../service-mode.ts";
 import type { SwarmState } from "../swarm-state.ts";
 import { nodeName } from "../text/names.ts";
@@ -27,6 +28,7 @@ import { listProposedBindings, type OwnedData } from "./owned-data.ts";
 import { listLike, listPredecessors } from "./predecessors.ts";
 import { type AdmittedChange, Proposal, type ProposedService } from "./proposal.ts";
 import type { DataChange } from "./risks.ts";
+import { replacesTasks } from "./task-rules.ts";
 
 /** Paths times nodes, for one request. A replica whose path is beyond the limit waits, as it does for a silent node. */
 const questionsMax = 5000;
@@ -130,17 +132,19 @@ function listNewMounts(state: SwarmState, old: ServiceSpec, spec: ServiceSpec): 
 export function findDistantData(
   service: Service,
   owned: readonly OwnedData[],
-  { after, name }: ProposedService,
+  change: ProposedService,
   proposal: Proposal,
 ): readonly DataChange[] {
+  const { after, name } = change;
   const added = listNewMounts(proposal.state, service.spec, after);
   const kept = mountsOf(after).map(storageOf);
   const tied = owned.flatMap(({ binding, mount: own, slot }) => {
     const node = binding?.place?.isRequired && kept.includes(storageOf(own)) && binding.node;
     if (!node || isOnShare(binding.directory)) return [];
-    return proposal.eligibleNodes(after).has(node) ? { node, slot } : [];
+    return proposal.eligibleNodes(after).has(node) ? { node, own, slot } : [];
   });
-  return added.flatMap((mount) => {
+  const paused = replacesTasks(change) ? findPausedReplicas(service, tied, proposal) : [];
+  const stranded = added.flatMap((mount) => {
     const path = hostPathOf(mount);
     const risk = {
       kind: "drop",
@@ -168,6 +172,41 @@ export function findDistantData(
       remedy: "first bring them together with 'swarmctl service move', or use a network share",
     };
   });
+  return [...paused, ...stranded];
+}
+
+export function stopsOnPausedNode(change: ProposedService, { state }: Proposal): boolean {
+  if (!replacesTasks(change)) return false;
+  return state
+    .find("task", { by: "service", serviceId: change.before?.id ?? "" })
+    .some((it) => isWanted(it) && state.get("node", it.nodeId)?.spec.availability === "PAUSE");
+}
+
+/** A paused node keeps its tasks, but would not start their replacements. */
+function findPausedReplicas(
+  { id: serviceId, spec }: Service,
+  tied: readonly { readonly node: Node; readonly own: Mount; readonly slot: number }[],
+  { state }: Proposal,
+): readonly DataChange[] {
+  const isRunning = (slot: number): boolean =>
+    state
+      .find("task", { by: "slot", serviceId, slot })
+      .some((it) => isWanted(it) && it.status.state === "RUNNING");
+  const first = tied.find(
+    ({ node, slot }) => node.spec.availability === "PAUSE" && isRunning(slot),
+  );
+  if (first === undefined) return [];
+  const { node, own, slot } = first;
+  return [
+    {
+      kind: "drop",
+      code: "dropped-volume",
+      place: targetOf(own),
+      reason: `${spec.annotations.name}.${slot} would stay stopped: its data keeps it on ${nodeName(node)}, which is paused`,
+      remedy: `first run '${formatShellLine(["swarmctl", "node", "activate", nodeName(node)])}'`,
+      isOnlyRisk: true,
+    },
+  ];
 }
 
 /** Whether all replicas must write to one node's copy. */

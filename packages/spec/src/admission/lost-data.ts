@@ -37,7 +37,7 @@ import { stackOf } from "../stack/labels.ts";
 import { findRecord, type SwarmState } from "../swarm-state.ts";
 import { nodeName } from "../text/names.ts";
 import { formatRevertCommand } from "../text/restore-command.ts";
-import { findDistantData } from "./distant-data.ts";
+import { findDistantData, stopsOnPausedNode } from "./distant-data.ts";
 import {
   explainAnonymousLoss,
   explainLostAnonymous,
@@ -98,7 +98,8 @@ function compareWith(
       .filter(({ spec }) => programOf(spec.task) === programOf(service.spec.task))
       .some((it) => createdAt(it) > createdAt(service));
   const mayLose = before === undefined || mayLoseData(service.spec, after);
-  const isCompared = mayLose || maySplit(service.spec, after);
+  const isCompared =
+    mayLose || maySplit(service.spec, after) || stopsOnPausedNode(change, proposal);
   const owned = isCompared ? listOwned(proposal, service).filter((it) => !isTaken(it)) : [];
   const losses = (mayLose ? owned : []).flatMap((it) => {
     const loss = findLoss(service, it, change, proposal);
