@@ -209,7 +209,7 @@ test.each([
     { restored: 1 },
   ],
   [
-    "first files that a restore on another node has passed over are an old copy",
+    "first files that a restore on another node has skipped are an old copy",
     "wait 1; file accept db /c=own; wait 4; safe; wait 1; write; power-off h1; wait 45; backup db; restore yes db last",
     { restored: 1 },
   ],
