@@ -2111,7 +2111,9 @@ export const messages: Readonly<Record<string, string>> = {
 5 local_paths bool map
 6 empty string repeated
 10 image_volumes ImageVolumes repeated
-11 last_mounts LastMounts repeated`,
+11 last_mounts LastMounts repeated
+12 files string map
+13 written_files string repeated`,
   ReportCopiesResponse: `swarmkit.extension.v1.ReportCopiesResponse
 1 changes MarkerChange repeated
 2 is_incomplete bool

@@ -4277,7 +4277,7 @@ export interface ReportCopiesRequest extends Message {
   readonly directories: Readonly<Record<string, string>>;
   /** The stacks that have replaced a Compose project on this node. */
   readonly stacks: readonly string[];
-  /** By host path, whether it is on the node's own disk. Unlike an identity, this is also known of a file or an empty directory. */
+  /** By host path, whether it is on the node's own disk. Unlike an identity, this is also known of an empty directory. */
   readonly localPaths: Readonly<Record<string, boolean>>;
   /** The volumes and host directories that have no files. The node reports again when a task has written the first one. */
   readonly empty: readonly string[];
@@ -4285,6 +4285,10 @@ export interface ReportCopiesRequest extends Message {
   readonly imageVolumes: readonly ImageVolumes[];
   /** The data of the last protected task of each slot that has run on the node. */
   readonly lastMounts: readonly LastMounts[];
+  /** By host path, the identity of each single file that the node's tasks have mounted. */
+  readonly files: Readonly<Record<string, string>>;
+  /** Those of the files that have content, and were written to while a task could write to them. */
+  readonly writtenFiles: readonly string[];
 }
 
 /** The node must report again if there are changes, or if the response is incomplete. */

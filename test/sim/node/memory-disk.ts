@@ -44,7 +44,9 @@ export function createMemoryDisk(files: MemoryFiles, host: MemoryHost): Disk {
     listStaleTasks: async () => host.staleTaskIds,
     async stat(path) {
       const { birthtimeMs, changedAt: mtimeMs, content, ino } = files.get(path);
-      return { ino, birthtimeMs, mtimeMs, isDirectory: () => typeof content === "object" };
+      const size = typeof content === "string" ? content.length : 0;
+      const isDirectory = (): boolean => typeof content === "object";
+      return { ino, size, birthtimeMs, ctimeMs: mtimeMs, mtimeMs, isDirectory };
     },
     isReadOnly: async (path) => files.fileSystemOf(path).isReadOnly,
     async statfs(path) {

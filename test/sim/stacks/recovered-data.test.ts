@@ -15,6 +15,7 @@ import {
 import { succeed } from "../../../packages/swarmd/src/core/lib/outcome.ts";
 import { changeRecord, findRecord } from "../../../packages/swarmd/src/core/records/records.ts";
 import { prepareRecovery } from "../../../packages/swarmd/src/core/restore/prepare-recovery.ts";
+import { inspectPaths } from "../../../packages/swarmd/src/shell/manager/local-data/request-reports.ts";
 import { AnonymousWorld } from "../volumes/anonymous-world.ts";
 
 async function start(...lines: readonly string[]): Promise<AnonymousWorld> {
@@ -223,4 +224,27 @@ test("an earlier directory at the path is no survivor, unlike a later copy", asy
   expect(record?.path).toBe("/s/data");
   for (const identity of [record?.identity, `local:${host}:1:${world.swarm.now}`])
     expect(findReplacedDirectory(world.view, data, node, identity)).toBeUndefined();
+});
+
+test("a file in an earlier directory is no survivor", async () => {
+  const world = new AnonymousWorld();
+  for (const { node } of world.hosts) node.write("/under/db", { "": "older" });
+  await world.wait(1000);
+  const [{ name: host, node: disk }] = world.hosts;
+  disk.write("/s/db", { "": "" });
+  await world.ctl(
+    "cluster update --defaults safe",
+    "service create --name db --backup @daily --backup-method live --volume /s/db:/a box",
+  );
+  disk.write("/s/db", { "": "rows" });
+  await world.wait(4000);
+  await world.ctl("backup run db");
+  await recover(world, "", true);
+  disk.remove("/s");
+  disk.rename("/under", "/s");
+  const [data] = listPendingData(world.view);
+  const node = data.nodes.find((it) => it.description?.hostname === host);
+  const link = { callNode: (_, call) => disk.call(call), clock: disk.clock };
+  const [{ identity }] = await inspectPaths(link, [{ path: "/s/db", nodes: [node] }]);
+  expect(findReplacedDirectory(world.view, data, node, identity)?.path).toBe("/s/db");
 });

@@ -123,6 +123,102 @@ test("a mounted file and a read-only directory may be replaced", async () => {
   expect(listProblems(hosts)).toEqual([]);
 });
 
+const file = "/srv/shop/db";
+const withFile = (more = "") =>
+  web("./db", `deploy: {labels: ${JSON.stringify(backupLabels)}}, ${more}`);
+
+function cloneWithFile(hosts: Hosts, content: string): void {
+  const node = hosts.node("node-2");
+  if (node.read(file)) node.rename("/srv/shop", `/srv/shop.${hosts.swarm.now}`);
+  node.write(file, { "": content });
+}
+
+async function deployFile<T extends Hosts>(hosts: T, defaults: string, isWritten = true) {
+  cloneWithFile(hosts, "seed");
+  await hosts.wait(1000);
+  await hosts.ctl(`cluster update --defaults ${defaults}`);
+  await hosts.ctl("stack deploy", withFile());
+  if (isWritten) hosts.node("node-2").write(file, { "": "rows" });
+  await hosts.wait(4000);
+  return hosts;
+}
+
+test.each(["", "seed"])("a written file does not give way to a new clone's %j", async (content) => {
+  const hosts = await deployFile(new Hosts(), "safe");
+  await hosts.ctl("stack rm shop");
+  cloneWithFile(hosts, content);
+  expect(await hosts.ctl("stack deploy", withFile(), server, 1)).toContain("is not the directory");
+  await hosts.ctl(`volume choose ${file} --node node-2 --force`);
+  await hosts.ctl("stack deploy", withFile());
+  await hosts.wait(4000);
+  // The chosen file has not been written to.
+  cloneWithFile(hosts, content);
+  await hosts.ctl("stack deploy", withFile("command: new"));
+});
+
+test("a task waits for its written file, and not for an edited one", async () => {
+  const hosts = await deployFile(new Hosts(), "safe");
+  const node = hosts.node("node-2");
+  await hosts.setPower("node-2", false);
+  node.rename("/srv/shop", "/srv/disk");
+  node.write(file, { "": "older" });
+  await hosts.setPower("node-2", true);
+  expect(hosts.runningOn).toEqual([]);
+  expect(listProblems(hosts)).toEqual([`node-2:${file}`]);
+  node.remove("/srv/shop");
+  node.rename("/srv/disk", "/srv/shop");
+  node.write(`${file}.tmp`, { "": "edited" });
+  node.rename(`${file}.tmp`, file);
+  await hosts.wait(300_000);
+  expect(hosts.runningOn).toEqual(["node-2"]);
+  expect(listProblems(hosts)).toEqual([]);
+});
+
+test("a written file that is emptied while its task is stopped is missing", async () => {
+  const hosts = await deployFile(new Hosts(), "safe");
+  await hosts.ctl("service scale shop_web=0");
+  await hosts.wait(4000);
+  hosts.node("node-2").write(file, { "": "" });
+  await hosts.ctl("service scale --detach shop_web=1");
+  await hosts.wait(20_000);
+  expect(hosts.runningOn).toEqual([]);
+  expect(await hosts.ctl("task why shop_web")).toContain(`volume choose ${file} --node node-2`);
+  await hosts.ctl(`volume choose ${file} --node node-2 --force`);
+  await hosts.wait(300_000);
+  expect(hosts.runningOn).toEqual(["node-2"]);
+});
+
+test.each([
+  ["safe", true, true],
+  ["safe", false, false],
+  ["docker", true, false],
+])(
+  "with %s defaults and a write: %s, a new clone's file is refused and not backed up: %s",
+  async (defaults, isWritten, isRefused) => {
+    const hosts = await deployFile(new AnsweringBackupHosts(), defaults, isWritten);
+    cloneWithFile(hosts, "seed");
+    await hosts.wait(4000);
+    const output = await hosts.ctl("stack deploy", withFile("command: new"), server, +isRefused);
+    expect(output.includes("is not the directory")).toBe(isRefused);
+    const findStatus = () => findRecord(hosts.view, statusRecords, "shop_web");
+    await hosts.enableBackups();
+    hosts.swarm.write((tx) =>
+      succeed(changeRecord(tx, statusRecords, "shop_web", { requested: 1 })),
+    );
+    await hosts.work(() => Boolean(findStatus()?.error || findStatus()?.savedAt));
+    expect(findStatus()?.error).toMatch(isRefused ? "is not the directory" : /^$/);
+  },
+);
+
+test("a write counts although it precedes the protection and a restart of swarmd", async () => {
+  const hosts = await deployFile(new Hosts(), "docker");
+  hosts.node("node-2").restart();
+  await hosts.ctl("cluster update --defaults safe");
+  await hosts.wait(4000);
+  cloneWithFile(hosts, "seed");
+  await hosts.ctl("stack deploy", withFile("command: new"), server, 1);
+});
+
 test.each(["docker", "safe"])("a renamed project needs only --home (%s)", async (defaults) => {
   const hosts = await deploy(new Hosts(), defaults);
   const { tasks } = hosts;

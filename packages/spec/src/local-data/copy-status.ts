@@ -40,7 +40,7 @@ export interface VolumeInspection {
   readonly pathType?: "directory" | "file" | "missing";
   /** For a path of the host: whether it, or else its nearest parent, is on the host's own disk. Earlier releases do not say. */
   readonly isLocal?: boolean;
-  /** For a directory of the host: what a directory record would have. Earlier releases do not say. */
+  /** For a directory or a file of the host: what a directory record would have. Earlier releases do not say. */
   readonly identity?: string;
   /** Set for a directory of the host, if the node serves `witness` requests. */
   readonly inode?: number;

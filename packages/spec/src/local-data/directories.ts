@@ -85,7 +85,7 @@ export interface DirectoryRecord extends HostName {
   readonly isWritable: boolean;
   /** Set once a backup has found that the path is a single file. */
   readonly isFile: boolean;
-  /** Tells the directory from another one at its path. Empty until the node has seen files in it. */
+  /** Tells the directory from another one at its path. Empty until the node has seen files in it, or a write to a protected single file. */
   readonly identity: string;
   /** The other directory in which the node has last seen files at the path. Empty once the original is back. */
   readonly foundIdentity?: string;
@@ -103,6 +103,8 @@ export interface DirectoryRecord extends HostName {
 
 /** Begins the identity of a directory on a host's own disk. */
 export const localIdentityPrefix = "local:";
+/** Follows the host in the identity of a single file, which is that of its name and its directory, because editors replace files. */
+export const fileIdentityPrefix = "file-";
 
 export const directoryRecords: RecordKind<DirectoryRecord> = defineRecordKind<DirectoryRecord>(
   resourceKinds.directory,
@@ -161,8 +163,15 @@ export function isOtherDirectory(
   record: DirectoryRecord,
   found: string | undefined = record.foundIdentity,
 ): boolean {
-  const { identity, isFile, isWritable } = record;
-  return isWritable && !isFile && identity !== "" && !!found && !isSameDirectory(identity, found);
+  const { identity, isWritable } = record;
+  return isWritable && identity !== "" && !!found && isReplacement(found, identity);
+}
+
+/** A file in the place of a local directory is no stand-in for it, and earlier releases have kept that directory's identity. */
+export function isReplacement(found: string, expected: string): boolean {
+  const isFile = (it: string): boolean => withoutHost(it).startsWith(fileIdentityPrefix);
+  if (isFile(found) && !isFile(expected) && expected.startsWith(localIdentityPrefix)) return false;
+  return !isSameDirectory(expected, found);
 }
 
 /** Whether the found directory was created before the recorded one, so that it cannot be a copy of it. */

@@ -278,9 +278,7 @@ function* findDataIds(
     const { backupId, dataIds } = findStatus(state, data.service);
     if (backupId !== data.id) continue;
     const directories = listDirectories(state)
-      .filter(
-        (it) => it.service === data.service && it.isWritable && !it.isFile && it.identity !== "",
-      )
+      .filter((it) => it.service === data.service && it.isWritable && it.identity !== "")
       .map((it) => it.identity);
     return [...Object.values(dataIds), ...directories];
   }

@@ -25,13 +25,13 @@ import { cacheByIdentity, listRecordsOn } from "@swarmkit/spec/swarm-state";
 import { areValidImageVolumes } from "../container/keep-volumes.ts";
 import { isEqual } from "../lib/equal.ts";
 import { type Outcome, refuse, succeed } from "../lib/outcome.ts";
-import { recordReportedPaths } from "../records/directories.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
 import { recordImageVolumes } from "./anonymous-volumes.ts";
 import { lastMountsMax, noteForgottenCopy, recordLaterData } from "./forgotten-copies.ts";
 import { listKeptVolumes } from "./kept-volumes.ts";
 import { listLeftPaths, recordBriefWriters, recordLeftPaths } from "./left-paths.ts";
 import { canReplace, hasReached } from "./markers.ts";
+import { recordReportedPaths } from "./path-reports.ts";
 import { putCopy, removeCopy } from "./volume-copies.ts";
 import { isVolumeName } from "./volume-request.ts";
 
@@ -60,7 +60,9 @@ export function reportCopies(
   }));
   if (reported.length > reportedCopiesMax || !reported.every(isValid))
     return refuse("invalid-argument", "the report has too many volumes, or an invalid one");
-  if (Object.values(directories).some((it) => it.length > copyCharactersMax))
+  if (
+    Object.values({ ...directories, ...request.files }).some((it) => it.length > copyCharactersMax)
+  )
     return refuse("invalid-argument", "the report has an invalid directory");
   if (!imageVolumes.every(({ targets }) => areValidImageVolumes(targets)))
     return refuse("invalid-argument", "the report has an invalid volume of an image");

@@ -1,7 +1,7 @@
 // A slot leaves a directory that has never had files, but its task may have written the first one too late for a report.
 // The host that it has left therefore looks again, until none of its tasks can write there any more.
 
-import type { Node, ReportCopiesRequest, Resource } from "@swarmkit/proto/types";
+import type { Node, Resource } from "@swarmkit/proto/types";
 import { isTerminal } from "@swarmkit/spec";
 import {
   findLabels,
@@ -19,8 +19,7 @@ import { cacheByIdentity, findResources, groupByEach, keyOf } from "@swarmkit/sp
 import { recordDirectories } from "../records/directories.ts";
 import { changeRecord } from "../records/records.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
-
-type PathReport = Pick<ReportCopiesRequest, "directories" | "localPaths">;
+import type { PathReport } from "./path-reports.ts";
 
 const groupByLeftHost = cacheByIdentity((resources: readonly Resource[]) =>
   groupByEach(resources, (it) => directoryRecords.read(it).unusedOn ?? []),
@@ -51,7 +50,7 @@ export function recordLeftPaths(
 export function recordBriefWriters(
   tx: WriteTransaction,
   nodeId: string,
-  { directories }: PathReport,
+  { directories, writtenFiles }: PathReport,
 ): boolean {
   for (const task of tx.find("task", { by: "node", nodeId })) {
     if (task.status.state !== "SHUTDOWN" || !task.status.container?.containerId) continue;
@@ -59,7 +58,7 @@ export function recordBriefWriters(
       listDirectories(tx, path).some(({ isWritable }) => isWritable);
     const paths = listDirectoryMounts(tx, task)
       .flatMap((mount) => (mount.readonly ? [] : hostPathOf(mount)))
-      .filter((path) => path in directories && !isRecorded(path));
+      .filter((path) => (path in directories || writtenFiles.includes(path)) && !isRecorded(path));
     if (paths.length === 0 || !protectsData(tx, findLabels(tx, task))) continue;
     recordDirectories(tx, task, nodeId, (path) => paths.includes(path));
     if (paths.every(isRecorded)) return true;

@@ -1,14 +1,7 @@
 // Records the host directories that tasks have had, and keeps the tasks with them.
 
-import type {
-  Message,
-  Mount,
-  ReportCopiesRequest,
-  Resource,
-  Service,
-  Task,
-} from "@swarmkit/proto/types";
-import { isEqual, isWanted, meetsConstraints } from "@swarmkit/spec";
+import type { Message, Mount, Service, Task } from "@swarmkit/proto/types";
+import { isWanted, meetsConstraints } from "@swarmkit/spec";
 import { type AdmittedChange, readIntent } from "@swarmkit/spec/admission";
 import {
   type Binding,
@@ -70,7 +63,6 @@ import {
 import { splitMark } from "@swarmkit/spec/pods";
 import { ownerIdOf } from "@swarmkit/spec/releases";
 import { stackOf } from "@swarmkit/spec/stack";
-import { cacheByIdentity, findResources, keyOf } from "@swarmkit/spec/swarm-state";
 import type { Batch, ReadView, StoreEvent, WriteTransaction } from "../store/types.ts";
 import {
   changedKey,
@@ -199,7 +191,7 @@ function describeJoined(
   if (!protectsData(view, findLabels(view, user)) || movesWithoutData(view, user)) return undefined;
   const joined = findExpected(view, user, path);
   if (joined === undefined || joined.nodeId !== user.nodeId) return undefined;
-  return joined.isFile || joined.foundIdentity ? undefined : { identity: joined.identity };
+  return joined.foundIdentity ? undefined : { identity: joined.identity };
 }
 
 /** A volume ties its users to the stack's home only while a service mounts it together with one of the home's paths. */
@@ -254,46 +246,6 @@ function describeMove(
     formerHostnames: leave(old.formerHostnames, old.isWritable && isOnOwnDisk(old)),
     unusedOn: leave(old.unusedOn ?? [], old.isWritable && old.isUnused === true),
   };
-}
-
-const groupByNode = cacheByIdentity((resources: readonly Resource[]) =>
-  Map.groupBy(resources, (it) => directoryRecords.read(it).nodeId),
-);
-
-/** Stores a node's report, up to `countMax` changes. Returns whether there were any. */
-export function recordReportedPaths(
-  tx: WriteTransaction,
-  nodeId: string,
-  {
-    directories,
-    empty,
-    localPaths,
-  }: Pick<ReportCopiesRequest, "directories" | "empty" | "localPaths">,
-  countMax: number,
-): boolean {
-  const emptyPaths = new Set(empty);
-  const changes = Object.keys({ ...directories, ...localPaths }).flatMap((path) => {
-    const resources = groupByNode(findResources(tx, directoryRecords, toPathPrefix(path))).get(
-      nodeId,
-    );
-    return (resources ?? []).flatMap((resource) => {
-      const old = directoryRecords.read(resource);
-      const found = directories[path] ?? "";
-      const isOther = isOtherDirectory(old, found || old.foundIdentity);
-      const identity = isOther ? old.identity : found || old.identity;
-      const reported = {
-        identity,
-        foundIdentity: (isOther && (found || old.foundIdentity)) || "",
-        isUnused: emptyPaths.has(path) && identity === "" && old.formerHostnames.length === 0,
-        localOn: localPaths[path] ? old.hostname : "",
-      };
-      if (isEqual({ ...old, ...reported }, old)) return [];
-      return { key: keyOf(directoryRecords, resource), ...reported };
-    });
-  });
-  for (const { key, ...reported } of changes.slice(0, countMax))
-    changeRecord(tx, directoryRecords, key, reported);
-  return changes.length > 0;
 }
 
 /** A slot that is new to a path joins its stack's other users: those on its node, or else those of its home. Any directory will do for scratch space. */
@@ -360,7 +312,7 @@ function listStrictClaims(view: ReadView, task: Task): readonly (readonly string
     const { isWritable, kind, name } = binding;
     if (kind !== "path") return [];
     const expected = isWritable ? findExpected(view, task, name) : findWritten(view, task, binding);
-    if (!expected || expected.identity === "" || expected.isFile) return [];
+    if (!expected || expected.identity === "") return [];
     const isHere = !isOnOwnDisk(expected) || findNodeOf(view, expected)?.id === task.nodeId;
     return isHere ? [[name, expected.identity]] : [];
   });

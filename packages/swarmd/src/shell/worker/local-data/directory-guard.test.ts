@@ -16,6 +16,7 @@ import { DirectoryEngine } from "../../../testing/directory-engine.ts";
 import { ManualClock } from "../../../testing/manual-clock.ts";
 import { DirectoryGuard } from "./directory-guard.ts";
 import { hostDisk } from "./host-disk.ts";
+import { identifyDirectory } from "./host-paths.ts";
 
 const cases = [false, true].flatMap((isOther) => [false, true].map((it) => [isOther, it]));
 
@@ -62,6 +63,19 @@ test.each(cases)(
     expect(readdirSync(source)).toEqual(isEmpty ? [] : ["file"]);
   },
 );
+
+test("a single file keeps its identity through an editor's rename, and behind a link", async () => {
+  const root = mkdtempSync("/var/tmp/swarmkit-");
+  onTestFinished(() => rmSync(root, { recursive: true }));
+  const identify = (name) => identifyDirectory(hostDisk, `${root}/${name}`);
+  mkdirSync(`${root}/clone`);
+  for (const name of ["db", "other", "clone/db"]) writeFileSync(`${root}/${name}`, "");
+  const identity = await identify("db");
+  for (const name of ["other", "clone/db", "."]) expect(await identify(name)).not.toBe(identity);
+  renameSync(`${root}/other`, `${root}/db`);
+  symlinkSync("../db", `${root}/clone/link`);
+  for (const name of ["db", "clone/link"]) expect(await identify(name)).toBe(identity);
+});
 
 test("a file system of an unknown type does not count as shared storage", async () => {
   const engine = new DirectoryEngine();

@@ -1,21 +1,23 @@
 // Keeps a task from starting on a directory that is not the one in which its slot has had files. Unless the task's data is
 // protected, any directory with files will do.
-import type { ReportCopiesRequest, Task } from "@swarmkit/proto/types";
+import type { Task } from "@swarmkit/proto/types";
 import {
   hostPathOf,
   isDataPath,
-  isSameDirectory,
+  isReplacement,
   localIdentityPrefix,
 } from "@swarmkit/spec/directories";
 import { readLabel, taskMarkers } from "@swarmkit/spec/labels";
 import { parseJson, toStringMap } from "@swarmkit/spec/records";
+import { toMs } from "@swarmkit/spec/text";
 import type { Millis } from "../../../core/lib/time.ts";
+import type { PathReport } from "../../../core/local-data/path-reports.ts";
 import type { Clock } from "../../base/clock.ts";
 import { waitAtMost } from "../../base/pause.ts";
 import { Semaphore } from "../../base/semaphore.ts";
 import { ExecutorError } from "../executor/port.ts";
 import type { VolumeEngine } from "../executor/volume-engine.ts";
-import type { Disk } from "./disk.ts";
+import type { Disk, FileInfo } from "./disk.ts";
 import { pollDuring } from "./first-files.ts";
 import { identifyDirectory } from "./host-paths.ts";
 import { hasFiles } from "./marker-file.ts";
@@ -24,11 +26,11 @@ const answerMsMax: Millis = 5000;
 /** A disk that hangs must not hold up the report of the volumes. */
 const reportMsMax: Millis = 500;
 
-export type DirectoryReport = Pick<ReportCopiesRequest, "directories" | "empty" | "localPaths">;
-
 interface Sighting {
   readonly identity: string;
+  /** Never set for a single file, which the engine cannot create again. */
   readonly isEmpty: boolean;
+  readonly file?: FileInfo;
 }
 
 interface DirectoryGuardOptions {
@@ -44,6 +46,12 @@ export class DirectoryGuard {
   /** By path, whether it is on the host's own disk. */
   readonly localPaths: Record<string, boolean> = {};
   readonly #empty = new Set<string>();
+  /** By path, the single files as they were last seen. */
+  readonly #files = new Map<string, Sighting>();
+  /** By path, the identity that a single file had when a task wrote to it. */
+  readonly #written = new Map<string, string>();
+  /** By path, when a writer was last about to start, by the clock of the files. */
+  readonly #admittedAt = new Map<string, Millis>();
   readonly #options: DirectoryGuardOptions;
   /** A probe that hangs keeps one of libuv's four threads, so each path has at most one. */
   readonly #probes = new Map<string, Promise<Sighting | undefined>>();
@@ -69,10 +77,12 @@ export class DirectoryGuard {
       const { identity = expected, isEmpty } = (await probe) ?? {};
       // An earlier release has recorded only the type of some file systems.
       if (identity === expected || identity.endsWith(`:${expected}`)) continue;
-      if (path in strict ? isSameDirectory(identity, expected) : !isEmpty) continue;
+      if (path in strict ? !isReplacement(identity, expected) : !isEmpty) continue;
       const what = `is ${isEmpty ? "empty, and is " : ""}not the directory that has had the files`;
       throw new ExecutorError("rejected", `bind source path ${what}: ${path}`);
     }
+    for (const path of listWritablePaths(task))
+      this.#admittedAt.set(path, this.#options.disk.now());
   }
 
   /** Whether the task is protected, and the managers expect files at the path. */
@@ -87,11 +97,31 @@ export class DirectoryGuard {
       const found = await Promise.all(paths.map((it) => this.#probe(it, readClaims(task)[it])));
       return !found.some((it) => it?.isEmpty);
     };
+    const files = listWritablePaths(task).map((path) => this.#watchFile(task, path, exit));
     await pollDuring(exit, this.#options, isOver);
     // Only a watch shows that no other host writes to a share.
     for (const path of paths) if (!this.localPaths[path]) this.#empty.delete(path);
     // The slot's record may be newer than the last report.
     if (paths.some((path) => path in this.localPaths)) this.#options.changed();
+    await Promise.all(files);
+  }
+
+  /** Looks for the first write to a single file on the host's own disk. A file that is newer than the task is not the one that it has. */
+  async #watchFile({ meta }: Task, path: string, exit: Promise<unknown>): Promise<void> {
+    // The task may be older than this process.
+    const since = this.#admittedAt.get(path) ?? toMs(meta.createdAt);
+    let expected = "";
+    await pollDuring(exit, this.#options, async () => {
+      const { file, identity = "" } = (await this.#probe(path, expected)) ?? {};
+      if (file === undefined || !this.localPaths[path]) return true;
+      expected = identity;
+      // An archive can bring an mtime from the future, and a change of the owner sets the ctime.
+      const writtenAt = Math.min(file.mtimeMs, file.ctimeMs);
+      if (file.size === 0 || file.birthtimeMs >= since || writtenAt < since) return false;
+      this.#written.set(path, identity);
+      this.#options.changed();
+      return true;
+    });
   }
 
   /** Makes the next reports describe these paths too. */
@@ -100,16 +130,20 @@ export class DirectoryGuard {
   }
 
   /** Describes the directories on the host's own disk and the empty ones as they are now, and the others as they were last seen. */
-  async describe(): Promise<DirectoryReport> {
+  async describe(): Promise<PathReport> {
     const { identities: directories, localPaths } = this;
     const probes = Object.entries(localPaths)
       .filter(([path, isLocal]) => isLocal || this.#empty.has(path))
       .map(([path, isLocal]) => this.#probe(path, isLocal ? localIdentityPrefix : ""));
     if (probes.length > 0) await waitAtMost(this.#options.clock, reportMsMax, Promise.all(probes));
-    return { directories, localPaths, empty: [...this.#empty] };
+    const files = Object.fromEntries([...this.#files].map(([path, it]) => [path, it.identity]));
+    const writtenFiles = [...this.#files]
+      .filter(([path, it]) => it.file?.size && this.#written.get(path) === it.identity)
+      .map(([path]) => path);
+    return { directories, localPaths, empty: [...this.#empty], files, writtenFiles };
   }
 
-  /** Returns undefined for a file. A path that cannot be read is left to the engine. */
+  /** A path that cannot be read is left to the engine. */
   #probe(path: string, expected = ""): Promise<Sighting | undefined> {
     const look = (): Promise<Sighting | undefined> => this.#threads.run(() => this.#look(path));
     const probe =
@@ -130,12 +164,17 @@ export class DirectoryGuard {
       this.localPaths[path] = isLocal;
       this.#options.changed();
     }
+    const info = await disk.stat(path);
+    if (!info.isDirectory()) return this.#note(path, { identity, isEmpty: false, file: info });
     return this.#note(path, { identity, isEmpty: !(await hasFiles(disk, path)) });
   }
 
   #note(path: string, found: Sighting | undefined): Sighting | undefined {
-    const { identity, isEmpty = false } = found ?? {};
-    const withFiles = isEmpty ? undefined : identity;
+    const { file, identity, isEmpty = false } = found ?? {};
+    if (this.#files.get(path)?.identity !== (file && identity)) this.#options.changed();
+    if (found?.file) this.#files.set(path, found);
+    else this.#files.delete(path);
+    const withFiles = isEmpty || file ? undefined : identity;
     if (this.identities[path] !== withFiles || this.#empty.has(path) !== isEmpty)
       this.#options.changed();
     if (withFiles === undefined) delete this.identities[path];
@@ -152,6 +191,11 @@ export function readClaims(
   label: string = taskMarkers.directoryClaims,
 ): Readonly<Record<string, string>> {
   return toStringMap(parseJson(readLabel(annotations.labels, label) ?? "{}"));
+}
+
+function listWritablePaths({ spec }: Task): readonly string[] {
+  const mounts = spec.container?.mounts.filter((it) => !it.readonly) ?? [];
+  return mounts.map(hostPathOf).filter(isDataPath);
 }
 
 function listPaths({ spec }: Task): readonly string[] {

@@ -42,11 +42,13 @@ export interface Disk extends Files, Finder, Archiver, Copier, Scanner {
   listAliasUsers(containers: readonly ListedContainer[], real: string): readonly ListedContainer[];
 }
 
+export type FileInfo = Record<"ino" | "size" | "birthtimeMs" | "ctimeMs" | "mtimeMs", number> & {
+  isDirectory(): boolean;
+};
+
 /** Unless noted, these behave like those of `node:fs`. */
 export interface Files {
-  stat(
-    path: string,
-  ): Promise<Record<"ino" | "birthtimeMs" | "mtimeMs", number> & { isDirectory(): boolean }>;
+  stat(path: string): Promise<FileInfo>;
   /** Whether the path's file system is mounted read-only. */
   isReadOnly(path: string): Promise<boolean>;
   statfs(

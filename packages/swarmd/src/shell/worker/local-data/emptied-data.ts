@@ -1,5 +1,5 @@
 // Data that had files when its last task stopped, and has none now, is missing. An application may empty its own mount,
-// so only the node can tell: it keeps a note for each protected volume and directory in which a task has had files.
+// so only the node can tell: it keeps a note for each protected volume, directory and single file that a task has left with contents.
 
 import { createHash } from "node:crypto";
 import { dirname, join } from "node:path";
@@ -18,7 +18,6 @@ import { Semaphore } from "../../base/semaphore.ts";
 import { ExecutorError } from "../executor/port.ts";
 import type { AnonymousVolumes } from "./anonymous-volumes.ts";
 import type { DirectoryGuard } from "./directory-guard.ts";
-import { inspectPath } from "./host-paths.ts";
 import type { LocalVolumes } from "./local-volumes.ts";
 import { hasFiles } from "./marker-file.ts";
 
@@ -126,10 +125,15 @@ export class EmptiedData {
     const [name, notePath] = [hostPathOf(mount), this.#locatePathNote(mount)];
     if (name === "") return await this.#lookAtVolume(task, mount);
     if (notePath === undefined || !directories.localPaths[name]) return undefined;
-    const found = await inspectPath(volumes.disk, name).catch(() => undefined);
+    const isEmpty = await volumes.disk
+      .stat(name)
+      .then(async (it) =>
+        it.isDirectory() ? !(await hasFiles(volumes.disk, name)) : it.size === 0,
+      )
+      .catch(() => undefined);
     // The engine rejects a missing path, which needs another remedy than an empty one.
-    if (found?.pathType !== "directory") return undefined;
-    return { name, notePath, isEmpty: !found.hasFiles, version: "", identity: "" };
+    if (isEmpty === undefined) return undefined;
+    return { name, notePath, isEmpty, version: "", identity: "" };
   }
 
   #locatePathNote(mount: Mount): string | undefined {

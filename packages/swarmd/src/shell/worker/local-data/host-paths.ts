@@ -1,7 +1,14 @@
 // Reads and replaces the sources of bind mounts for backups. A source can be a single file, or a mount point, and is
 // often on another file system than the staging volumes, so it is copied and never renamed.
+import { hash } from "node:crypto";
 import { basename, dirname, isAbsolute, join } from "node:path";
-import { fileEntry, isDataPath, isWithin, localIdentityPrefix } from "@swarmkit/spec/directories";
+import {
+  fileEntry,
+  fileIdentityPrefix,
+  isDataPath,
+  isWithin,
+  localIdentityPrefix,
+} from "@swarmkit/spec/directories";
 import type { VolumeInspection } from "@swarmkit/spec/local-data";
 import { withoutLinks } from "./confined.ts";
 import type { DataPlace, Disk } from "./disk.ts";
@@ -31,7 +38,12 @@ export async function identifyDirectory(disk: Disk, path: string): Promise<strin
   if (sharedTypes.includes(type)) return `type:${type}`;
   if (type === fuseType) return `fuse:${disk.hostname()}:type:${type}`;
   const host = `${localIdentityPrefix}${disk.hostname()}`;
-  return `${host}:${stableInodeTypes.includes(type) ? await disk.identify(path) : `type:${type}`}`;
+  const identify = async (directory: string): Promise<string> =>
+    stableInodeTypes.includes(type) ? await disk.identify(directory) : `type:${type}`;
+  if ((await disk.stat(path)).isDirectory()) return `${host}:${await identify(path)}`;
+  const real = await disk.realpath(path);
+  const name = hash("sha256", basename(real)).slice(0, 12);
+  return `${host}:${fileIdentityPrefix}${name}:${await identify(dirname(real))}`;
 }
 
 /** Whether the path is on the host's own disk, or would be if it were created. */

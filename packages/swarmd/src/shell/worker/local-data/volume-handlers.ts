@@ -55,7 +55,7 @@ export const handlers: Handlers = {
         innerMounts: disk.listInnerMounts(await disk.realpath(path).catch(() => path)),
       };
       const found = await inspectPath(disk, path);
-      const identity = found.pathType === "directory" ? await identifyDirectory(disk, path) : "";
+      const identity = found.pathType === "missing" ? "" : await identifyDirectory(disk, path);
       const contents = {
         isBare: found.pathType === "directory" && (await isBareTree(disk, path).catch(() => false)),
         freeBytes: found.pathType === "directory" ? await findRoom(disk, path) : undefined,

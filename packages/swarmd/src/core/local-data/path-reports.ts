@@ -1,0 +1,70 @@
+// Stores what a node has found at the host paths that its tasks have mounted.
+
+import type { ReportCopiesRequest, Resource } from "@swarmkit/proto/types";
+import { isEqual } from "@swarmkit/spec";
+import { protectsData, toPathPrefix } from "@swarmkit/spec/data-model";
+import {
+  type DirectoryRecord,
+  directoryRecords,
+  isOtherDirectory,
+} from "@swarmkit/spec/directories";
+import { cacheByIdentity, findResources, keyOf } from "@swarmkit/spec/swarm-state";
+import { changeRecord } from "../records/records.ts";
+import type { ReadView, WriteTransaction } from "../store/types.ts";
+
+export type PathReport = Pick<
+  ReportCopiesRequest,
+  "directories" | "empty" | "files" | "localPaths" | "writtenFiles"
+>;
+
+const groupByNode = cacheByIdentity((resources: readonly Resource[]) =>
+  Map.groupBy(resources, (it) => directoryRecords.read(it).nodeId),
+);
+
+/** Stores a node's report, up to `countMax` changes. Returns whether there were any. */
+export function recordReportedPaths(
+  tx: WriteTransaction,
+  nodeId: string,
+  report: PathReport,
+  countMax: number,
+): boolean {
+  const { directories, empty, localPaths } = report;
+  const emptyPaths = new Set(empty);
+  const changes = Object.keys({ ...directories, ...localPaths }).flatMap((path) => {
+    const resources = groupByNode(findResources(tx, directoryRecords, toPathPrefix(path))).get(
+      nodeId,
+    );
+    return (resources ?? []).flatMap((resource) => {
+      const old = directoryRecords.read(resource);
+      const found = directories[path] ?? identifyFile(tx, old, report);
+      const isOther = isOtherDirectory(old, found || old.foundIdentity);
+      const identity = isOther ? old.identity : found || old.identity;
+      const reported = {
+        identity,
+        foundIdentity: (isOther && (found || old.foundIdentity)) || "",
+        isUnused: emptyPaths.has(path) && identity === "" && old.formerHostnames.length === 0,
+        localOn: localPaths[path] ? old.hostname : "",
+      };
+      if (isEqual({ ...old, ...reported }, old)) return [];
+      return { key: keyOf(directoryRecords, resource), ...reported };
+    });
+  });
+  for (const { key, ...reported } of changes.slice(0, countMax))
+    changeRecord(tx, directoryRecords, key, reported);
+  return changes.length > 0;
+}
+
+/** A local file is configuration, which any checkout may bring, until a task has written to it. */
+function identifyFile(
+  view: ReadView,
+  { identity, isWritable, path, service }: DirectoryRecord,
+  { files, localPaths, writtenFiles }: PathReport,
+): string {
+  const found = files[path];
+  if (found === undefined) return "";
+  const [user] = view.find("service", { by: "name", name: service });
+  if (!protectsData(view, user?.spec ?? { annotations: { labels: {} } })) return "";
+  const isData =
+    identity !== "" || !localPaths[path] || (isWritable && writtenFiles.includes(path));
+  return isData ? found : "";
+}
