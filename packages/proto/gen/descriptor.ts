@@ -1308,7 +1308,8 @@ export const messages: Readonly<Record<string, string>> = {
 3 task_id string
 4 created_at double
 5 targets string map
-6 subpaths string map`,
+6 subpaths string map
+7 service_id string`,
   LeaseCopyRequest: `swarmkit.extension.v1.LeaseCopyRequest
 1 lease_id string
 2 name string

@@ -2531,6 +2531,8 @@ export interface LastMounts extends Message {
   readonly targets: Readonly<Record<string, string>>;
   /** By volume name, the mount's subpath, which may be empty. */
   readonly subpaths: Readonly<Record<string, string>>;
+  /** Shows that the node has had a task of this very service. Empty if it was not recorded. */
+  readonly serviceId: string;
 }
 
 /** The copy to hold. */

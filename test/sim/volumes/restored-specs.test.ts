@@ -187,18 +187,65 @@ test("an update before its host has reported does not hide a later directory", a
   expect(world.list()).toHaveLength(1);
 });
 
-test("a node that has had nothing of a service cannot stop its task on another node", async () => {
+test.each([
+  { kind: "a known directory", first: "/s/a", second: "/s/b" },
+  { kind: "a known volume", first: "one", second: "two" },
+])("an update before its host has reported does not hide $kind", async ({ first, second }) => {
+  const world = new AnonymousWorld();
+  const mount = (it: string) => `service update db --volume ${it}:/a --accept-risk drop:db:/a`;
+  await world.ctl("cluster update --defaults safe");
+  await world.ctl(`service create --name db --volume ${second}:/a box`);
+  world.write("first");
+  await world.ctl(mount(first));
+  const earlier = world.write("earlier");
+  await world.wait(5000);
+  const snapshot = world.swarm.save();
+  await world.ctl(mount(second));
+  world.write("later");
+  const host = world.list()[0]?.host;
+  await world.wait(5000);
+  await world.do(`power-off ${host}`);
+  world.swarm.restore(snapshot);
+  await world.ctl("service update -d db --env A=1");
+  await world.do(`power-on ${host}`);
+  await world.wait(60_000);
+  expect(world.read()).toEqual([]);
+  await world.ctl("service update db --force");
+  await world.crash();
+  expect(world.read()).toEqual(earlier);
+});
+
+test("a replica waits if it has since written to a directory on another node", async () => {
+  const world = new AnonymousWorld();
+  const on = (host: string) => `node.hostname==${host}`;
+  await world.ctl("cluster update --defaults safe");
+  await world.ctl(`service create --name db --constraint ${on("h1")} box`);
+  const snapshot = world.swarm.save();
+  await world.ctl(
+    `service update db --constraint-rm ${on("h1")} --constraint-add ${on("h2")} --volume /s/b:/a`,
+  );
+  world.write("later");
+  await world.wait(5000);
+  world.swarm.restore(snapshot);
+  for (const { node } of world.hosts) node.restart();
+  await world.crash();
+  expect(world.list()).toEqual([]);
+});
+
+test("a node that has had nothing of a service neither stops nor holds its slot", async () => {
   const world = new AnonymousWorld();
   await world.ctl("cluster update --defaults safe", "service create --name db box");
   const [{ task }] = world.list();
   const other = world.view.find("node", { by: "all" }).find(({ id }) => id !== task.nodeId);
   const targets = { "/srv/x": "/a" };
   const report = { createdAt: Infinity, service: "db", slot: 1, targets, taskId: "unknown" };
-  const state = world.swarm.scratch()((tx) => {
-    recordLaterData(tx, other.id, [{ ...report, subpaths: {} }], 10);
-    return { ok: true, value: tx.get("task", task.id).status.state };
+  world.swarm.write((tx) => {
+    const namesake = { ...report, serviceId: "of-another-swarm", subpaths: {} };
+    return { ok: true, value: recordLaterData(tx, other.id, [namesake], 10) };
   });
-  expect(state.value).toBe("RUNNING");
+  expect(world.view.get("task", task.id).status.state).toBe("RUNNING");
+  await world.crash();
+  expect(world.list()).toHaveLength(1);
 });
 
 test("each node's report stops only its own task of a global service", async () => {

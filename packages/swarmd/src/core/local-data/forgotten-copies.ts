@@ -24,7 +24,7 @@ import { programOf } from "@swarmkit/spec/pods";
 import type { CopyRecord } from "@swarmkit/spec/records";
 import { readRevisionSpec, revisionRecords } from "@swarmkit/spec/releases";
 import { stackOf } from "@swarmkit/spec/stack";
-import { findResources } from "@swarmkit/spec/swarm-state";
+import { findResources, keyOf } from "@swarmkit/spec/swarm-state";
 import { toMs } from "@swarmkit/spec/text";
 import { fromTimestamp, type Millis } from "../lib/time.ts";
 import { recordDirectories } from "../records/directories.ts";
@@ -67,7 +67,7 @@ export function recordLaterData(
     return copy === undefined ? toData(name).kind === "path" : !copy.isUnused;
   };
   const later = lastMounts
-    .flatMap((it) => listUnknownMounts(tx, it))
+    .flatMap((it) => listUnknownMounts(tx, it, nodeId))
     .filter((it) => isUnmounted(tx, it) && mayHaveFiles(it))
     .filter(
       (it) =>
@@ -90,34 +90,54 @@ export function recordLaterData(
   return later.length > 0;
 }
 
-/**
- * The slot may have started while the node was away. Any node can name any service, so only one that has had a task or a
- * volume of the service stops a replica on another, and none stops another node's global task.
- */
-function listStale(view: ReadView, { service, slot }: Forgotten, nodeId: string): readonly Task[] {
-  const tasks = view.find("task", { by: "service", serviceId: service.id });
-  const isInvolved =
-    listDataOn(view, nodeId).volumes.some(({ serviceId }) => serviceId === service.id) ||
-    tasks.some((it) => it.nodeId === nodeId);
-  return tasks
-    .filter((it) => isInvolved && it.slot === slot && (slot > 0 || it.nodeId === nodeId))
+/** A node speaks only for its own task of a global service. */
+function listSlotTasks(
+  view: ReadView,
+  { service, slot }: Forgotten,
+  nodeId: string,
+): readonly Task[] {
+  return view
+    .find("task", { by: "service", serviceId: service.id })
+    .filter((it) => it.slot === slot && (slot > 0 || it.nodeId === nodeId));
+}
+
+/** The slot may have started while the node was away. */
+function listStale(view: ReadView, data: Forgotten, nodeId: string): readonly Task[] {
+  return listSlotTasks(view, data, nodeId)
     .filter((it) => isWanted(it) && !isTerminal(it.status.state))
     .filter(({ status }) => compareTaskStates(status.state, "ASSIGNED") >= 0);
+}
+
+/**
+ * Any node can name any service, and a host may come from another swarm that has one of that name. Only a node that has had
+ * a task of the service knows its ID. A service that the lost history has recreated counts where the slot has been before.
+ */
+function mayHaveRun(view: ReadView, last: LastMounts, service: Service, nodeId: string): boolean {
+  if (last.serviceId === service.id) return true;
+  const { slots, volumes } = listDataOn(view, nodeId);
+  const isOfSlot = (it: Pick<Task, "serviceId" | "slot">): boolean =>
+    it.serviceId === service.id && it.slot === last.slot;
+  return (
+    [...slots, ...view.find("task", { by: "node", nodeId })].some(isOfSlot) ||
+    volumes.some((it) => it.serviceId === service.id && it.name in last.targets)
+  );
 }
 
 /**
  * Only a task from the history that the swarm has lost can be newer than its service, and yet have other mounts. A volume
  * that the swarm knows only from its node is from that history too, however often the service has been updated since.
  */
-function listUnknownMounts(view: ReadView, last: LastMounts): readonly Forgotten[] {
+function listUnknownMounts(view: ReadView, last: LastMounts, nodeId: string): readonly Forgotten[] {
   const { createdAt, slot, subpaths, targets, taskId } = last;
   const [service] = view.find("service", { by: "name", name: last.service });
   const updatedAt = service?.meta.updatedAt;
   if (!service || !updatedAt || view.get("task", taskId) !== undefined) return [];
+  if (!mayHaveRun(view, last, service, nodeId)) return [];
   const isLater = (data: Forgotten): boolean =>
     createdAt > fromTimestamp(updatedAt) ||
     findRecord(view, unmountedRecords, toKey(data))?.target === "" ||
-    isNewPath(view, data, createdAt);
+    isNewPath(view, data, createdAt) ||
+    followsKnownTask(view, data, createdAt, nodeId);
   const mounted = (service.spec.task.container?.mounts ?? [])
     .filter(({ source }) => source !== "")
     .map(({ target }) => pathKeyOf(target));
@@ -127,6 +147,30 @@ function listUnknownMounts(view: ReadView, last: LastMounts): readonly Forgotten
       .filter(([name, target]) => !serviceOfKeptVolume(name) || mounted.includes(pathKeyOf(target)))
       .map(([name, target]) => ({ service, slot, name, target, subpath: subpaths[name] }))
       .filter(isLater)
+  );
+}
+
+/**
+ * A slot's oldest tasks are deleted first, so an unknown one that is newer than a known one is from the lost history. The
+ * swarm would also have noted the end of a mount that it had added in between.
+ */
+function followsKnownTask(
+  view: ReadView,
+  data: Forgotten,
+  createdAt: Millis,
+  nodeId: string,
+): boolean {
+  const [key, { service }] = [toKey(data), data];
+  const isNotedSince = findResources(view, unmountedRecords, key).some(
+    (it) => keyOf(unmountedRecords, it) === key && toMs(it.meta.updatedAt) >= createdAt,
+  );
+  return (
+    !isNotedSince &&
+    listSlotTasks(view, data, nodeId).some(
+      ({ meta, spec: task }) =>
+        toMs(meta.createdAt) < createdAt &&
+        !hasMount({ ...service, spec: { ...service.spec, task } }, view, data),
+    )
   );
 }
 

@@ -32,17 +32,21 @@ export class LastMountsFile {
   }
 
   async list(): Promise<readonly LastMounts[]> {
-    return Object.values(await this.#load()).map((it) => ({ ...it, subpaths: it.subpaths ?? {} }));
+    return Object.values(await this.#load()).map((it) => ({
+      ...it,
+      serviceId: it.serviceId ?? "",
+      subpaths: it.subpaths ?? {},
+    }));
   }
 
   /** `task` is running, and has its kept mounts. Never rejects. */
   async note(task: Task): Promise<void> {
-    const { id: taskId, jobIteration, meta, serviceAnnotations, slot } = task;
+    const { id: taskId, jobIteration, meta, serviceAnnotations, serviceId, slot } = task;
     if (readKeepLabel(task) === undefined || jobIteration !== undefined) return;
     const createdAt = meta.createdAt ? fromTimestamp(meta.createdAt) : 0;
     const service = serviceAnnotations.name;
     await this.#lock
-      .run(() => this.#store({ service, slot, taskId, createdAt, ...listMounts(task) }))
+      .run(() => this.#store({ service, serviceId, slot, taskId, createdAt, ...listMounts(task) }))
       .catch((error: unknown) =>
         this.#log.warn("cannot note a task's mounts", { taskId, error: messageOf(error) }),
       );
