@@ -1,5 +1,7 @@
 // The node's `Disk`, in memory and in virtual time.
 import { hash } from "node:crypto";
+import { relative } from "node:path";
+import { isWithin } from "../../../packages/spec/src/local-data/directories.ts";
 import type { Clock } from "../../../packages/swarmd/src/shell/base/clock.ts";
 import type { Disk } from "../../../packages/swarmd/src/shell/worker/local-data/disk.ts";
 import { fail, type MemoryFiles } from "./memory-files.ts";
@@ -39,7 +41,7 @@ export function createMemoryDisk(files: MemoryFiles, host: MemoryHost): Disk {
     listAliasUsers: () => [],
     listInnerMounts: (real) =>
       [...files.mounts.keys()].flatMap((it) =>
-        it.startsWith(`${real}/`) ? it.slice(real.length + 1) : [],
+        it !== real && isWithin(it, real) ? relative(real, it) : [],
       ),
     listStaleTasks: async () => host.staleTaskIds,
     async stat(path) {

@@ -33,6 +33,14 @@ export class Share extends FileSystem {
   }
 }
 
+/** A further ext4 disk of one host. */
+export class DataDisk extends FileSystem {
+  constructor() {
+    super(0xef53);
+    this.lastInode = 1000;
+  }
+}
+
 export class MemoryFiles {
   /** The host's ext4 disk. */
   readonly own = new FileSystem(0xef53);

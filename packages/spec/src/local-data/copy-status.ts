@@ -19,6 +19,7 @@ export type CopyStatus =
 
 /** What a node can tell about its copy beyond the marker. */
 export interface VolumeInspection {
+  /** For the query `subpath`, only that part of the volume counts. Earlier releases ignore it. */
   readonly hasFiles: boolean;
   /** For a directory of the host: whether it has nothing but empty directories. Earlier releases do not say. */
   readonly isBare?: boolean;
@@ -40,6 +41,8 @@ export interface VolumeInspection {
   readonly pathType?: "directory" | "file" | "missing";
   /** For a path of the host: whether it, or else its nearest parent, is on the host's own disk. Earlier releases do not say. */
   readonly isLocal?: boolean;
+  /** For a path of the host: where its file system is mounted, or empty for the root. Earlier releases do not say. */
+  readonly mountPoint?: string;
   /** For a directory or a file of the host: what a directory record would have. Earlier releases do not say. */
   readonly identity?: string;
   /** Set for a directory of the host, if the node serves `witness` requests. */

@@ -85,6 +85,8 @@ export interface DirectoryRecord extends HostName {
   readonly isWritable: boolean;
   /** Set once a backup has found that the path is a single file. */
   readonly isFile: boolean;
+  /** Where the last backup has found its disk mounted. Empty for the root file system. */
+  readonly mountPoint?: string;
   /** Tells the directory from another one at its path. Empty until the node has seen files in it, or a write to a protected single file. */
   readonly identity: string;
   /** The other directory in which the node has last seen files at the path. Empty once the original is back. */
@@ -118,6 +120,7 @@ export const directoryRecords: RecordKind<DirectoryRecord> = defineRecordKind<Di
     stack: "",
     isWritable: false,
     isFile: false,
+    mountPoint: "",
     identity: "",
     foundIdentity: "",
     localOn: "",
@@ -143,6 +146,7 @@ export function isOnShare(record: DirectoryRecord | undefined): boolean {
 
 /** Makes a record accept whichever directory its node reports next. */
 export const unknownDirectory = {
+  mountPoint: "",
   identity: "",
   foundIdentity: "",
   isUnused: false,

@@ -5,6 +5,7 @@ import { succeed } from "../../../../packages/swarmd/src/core/lib/outcome.ts";
 import { makeTempDir } from "../../../../packages/swarmd/src/shell/manager/raft/testing/temp-dir.ts";
 import { aUser } from "../../../../packages/swarmd/src/testing/access-world.ts";
 import { aCluster } from "../../../../packages/swarmd/src/testing/builders.ts";
+import { DataDisk, Share } from "../../node/memory-files.ts";
 import type { Command } from "../../stacks/deploy-world.ts";
 import { callAs } from "../../stacks/user-calls.ts";
 import { MemoryRestic } from "./memory-restic.ts";
@@ -177,4 +178,49 @@ test("--keep-data starts a service without a backup on its surviving volume", as
   expect(await run(site, "task why notes")).toContain("it has no backup; to start it on whatever");
   expect(await run(site, "backup recover --keep-data")).toContain("notes: it has no backup");
   expect([site.read("pages"), site.listUsed().includes("pages")]).toEqual(["own", true]);
+});
+
+test.each([
+  { place: "a share", system: new Share() },
+  { place: "the disk at /mnt/x", system: new DataDisk() },
+])("a recovery waits until $place is mounted", async ({ place, system }) => {
+  const { kit, lost, next } = await start();
+  lost.node.mount("/mnt/x", system);
+  lost.write("/mnt/x/files", "saved");
+  const create = "service create --protect-data --backup-method live --name files";
+  await run(lost, `${create} --volume /mnt/x/files:/files box`);
+  await run(lost, "backup run files");
+  await run(lost, "backup run");
+  lost.write("/mnt/x/files", "newer");
+  const site = next();
+  site.node.write("/mnt/x", {});
+  await site.fetch(kit);
+  await site.start();
+  const refusal = (await run(site, "backup recover", 1)).replace(/\s+/g, " ");
+  expect(refusal).toContain(`belongs on ${place}, which is not mounted on host`);
+  expect(refusal).toContain("split:files:/files to 'swarmctl backup restore files'");
+  expect(site.read("/mnt/x/files")).toBeUndefined();
+  site.node.mount("/mnt/x", system);
+  await run(site, "backup recover --keep-data");
+  expect(site.read("/mnt/x/files")).toBe("newer");
+});
+
+test.each([
+  { system: new Share(), line: "backup restore files --accept-risk split:files:/files" },
+  { system: new DataDisk(), line: "" },
+])("a recovery can do without the lost host's mounts: $line", async ({ line, system }) => {
+  const { kit, lost, next } = await start();
+  lost.node.mount("/mnt/x", system);
+  lost.write("/mnt/x/files", "saved");
+  const create = "service create --protect-data --backup-method live --name files";
+  await run(lost, `${create} --volume /mnt/x/files:/files box`);
+  await run(lost, "backup run files");
+  await run(lost, "backup run");
+  const site = next();
+  await site.fetch(kit);
+  await site.start();
+  await run(site, "backup recover", line ? 1 : 0);
+  if (line) await run(site, line);
+  await run(site, "backup recover");
+  expect(site.read("/mnt/x/files")).toBe("saved");
 });

@@ -21,7 +21,7 @@ export interface Project extends Pick<Fill, "name" | "source"> {
   readonly entries: readonly string[];
 }
 
-interface Review {
+export interface Review {
   readonly notes: readonly string[];
   /** The risks that need the user's consent, and the error if there are any. */
   readonly openRisks: readonly string[];

@@ -26,11 +26,7 @@ import {
 import { type CopyRecord, toMarker } from "@swarmkit/spec/records";
 import type { IdSource } from "../lib/ids.ts";
 import { putCopy } from "../local-data/volume-copies.ts";
-import {
-  changeDirectories,
-  forgetInnerDirectories,
-  recordDirectories,
-} from "../records/directories.ts";
+import { changeDirectories, recordDirectories } from "../records/directories.ts";
 import { recordDataNode } from "../records/slot-data.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
 import type { RestoreRequest } from "./restore-types.ts";
@@ -124,5 +120,4 @@ export function recordUsers(tx: WriteTransaction, service: Service, step: Restor
   if (kind !== "path") return;
   // A restored or surviving directory is the data now, and only its node can tell its identity.
   changeDirectories(tx, step, unknownDirectory);
-  forgetInnerDirectories(tx, step);
 }

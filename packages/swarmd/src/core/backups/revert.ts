@@ -120,10 +120,10 @@ export function planReverts(
     const conflict = plans.flatMap((it) => describeConflict(it, plan.value) ?? [])[0];
     if (conflict !== undefined) return obstacle(conflict);
     const { load, service } = plan.value;
-    // A directory's own old copy has the inner mounts' files too.
-    const isOwn = revert.name.startsWith(`${toVolumeName(revert.target)}.`);
     const targets = reverts.map(({ target }) => target);
-    const nested = isOwn ? undefined : describeNested(view, service, load.slot, targets);
+    const nested = isOwnOldCopy(revert)
+      ? undefined
+      : describeNested(view, service, load.slot, targets);
     if (nested !== undefined)
       return obstacle(
         `${nested}; name an old copy of it too, or first move it out of that directory`,
@@ -132,6 +132,11 @@ export function planReverts(
     eligible = eligible.filter(({ service }) => service.id === plan.value.service.id);
   }
   return succeed(plans);
+}
+
+/** A directory's own old copy has the inner mounts' files too. */
+export function isOwnOldCopy({ name, target }: Revert): boolean {
+  return name.startsWith(`${toVolumeName(target)}.`);
 }
 
 function describeConflict(one: RevertPlan, other: RevertPlan): string | undefined {

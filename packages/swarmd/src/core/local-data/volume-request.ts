@@ -38,7 +38,7 @@ const requests = {
   manifest: { isScan: true, isStream: true },
   repair: { isScan: true },
   activate: { query: { staging: "text", marker: "marker?", reason: "text?" }, isAudited: true },
-  inspect: { query: { outer: "text?", size: "flag?", tasks: "flag?" } },
+  inspect: { query: { outer: "text?", size: "flag?", subpath: "text?", tasks: "flag?" } },
   freeze: { query: { move: "text" } },
   handover: {
     query: { move: "text", successor: "text", marker: "marker", basedOn: "text?" },

@@ -1,7 +1,7 @@
 // Records the host directories that tasks have had, and keeps the tasks with them.
 
 import type { Message, Mount, Service, Task } from "@swarmkit/proto/types";
-import { isWanted, meetsConstraints } from "@swarmkit/spec";
+import { isEqual, isWanted, meetsConstraints } from "@swarmkit/spec";
 import { type AdmittedChange, readIntent } from "@swarmkit/spec/admission";
 import {
   type Binding,
@@ -63,6 +63,7 @@ import {
 import { splitMark } from "@swarmkit/spec/pods";
 import { ownerIdOf } from "@swarmkit/spec/releases";
 import { stackOf } from "@swarmkit/spec/stack";
+import { changesPerTransactionMax } from "../store/limits.ts";
 import type { Batch, ReadView, StoreEvent, WriteTransaction } from "../store/types.ts";
 import {
   changedKey,
@@ -366,15 +367,17 @@ export function changeDirectories(
     changeRecord(tx, directoryRecords, key, changes);
 }
 
-/** The directories inside a replaced one are new to their slots, and may have to be created again. */
-export function forgetInnerDirectories(tx: WriteTransaction, outer: Copy): void {
-  for (const [key, { formerHostnames, nodeId, path }] of [...listRecords(tx, directoryRecords)]) {
-    if (path === outer.name || !isWithin(path, outer.name)) continue;
-    if (!overlaps(outer, copyOn(tx, outer, nodeId))) continue;
-    // Only the record knows of the copies that the data has left.
+/** The directories inside a replaced one are new to their slots, and may have to be created again. Returns whether more remain. */
+export function forgetInnerDirectories(tx: WriteTransaction, outer: Copy): boolean {
+  const inner = [...listRecords(tx, directoryRecords)]
+    .filter(([, { path }]) => path !== outer.name && isWithin(path, outer.name))
+    .filter(([, it]) => overlaps(outer, copyOn(tx, outer, it.nodeId)))
+    .filter(([, it]) => !it.formerHostnames.length || !isEqual(it, { ...it, ...unknownDirectory }));
+  // Only the record knows of the copies that the data has left.
+  for (const [key, { formerHostnames }] of inner.slice(0, changesPerTransactionMax))
     if (formerHostnames.length > 0) changeRecord(tx, directoryRecords, key, unknownDirectory);
     else removeRecord(tx, directoryRecords, key);
-  }
+  return inner.length > changesPerTransactionMax;
 }
 
 /** Returns why a backup of the slot would not have its data. `found` has identities, by path, that are newer than the records. */

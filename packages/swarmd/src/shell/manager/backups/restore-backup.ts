@@ -24,6 +24,7 @@ import { listRestorable } from "../../../core/backups/other-swarms.ts";
 import {
   type Project,
   projectEntries,
+  type Review,
   reviewProjects,
 } from "../../../core/backups/project-directory.ts";
 import { listNewerCopies } from "../../../core/backups/recovered-volumes.ts";
@@ -35,6 +36,7 @@ import {
   startLoader,
 } from "../../../core/backups/restore-dumps.ts";
 import { describeReplacement } from "../../../core/backups/restore-notes.ts";
+import { judgeEmptied, reviewMissingMounts } from "../../../core/backups/restore-paths.ts";
 import { describeLease, planRestore } from "../../../core/backups/restore-plan.ts";
 import {
   abandonSteps,
@@ -68,6 +70,7 @@ import {
 import { refuse, succeed } from "../../../core/lib/outcome.ts";
 import type { Millis } from "../../../core/lib/time.ts";
 import { findHeldTask, toHeld } from "../../../core/local-data/restore-holds.ts";
+import { forgetInnerDirectories } from "../../../core/records/directories.ts";
 import { changeRecord, findRecord } from "../../../core/records/records.ts";
 import type { WriteTransaction } from "../../../core/store/types.ts";
 import { messageOf } from "../../base/message-of.ts";
@@ -76,6 +79,7 @@ import { unwrap } from "../../base/refusal-error.ts";
 import { NodeError } from "../local-data/node-volumes.ts";
 import { BackupLoader, waitWhile } from "./backup-loader.ts";
 import { checkRoom, checkWritable } from "./check-disk.ts";
+import { listEmptiedReaders, listMissingMounts } from "./check-paths.ts";
 import { type JobContext, removeStaged, toJobError, volumesOn } from "./job-context.ts";
 import { loadOldCopy } from "./load-old-copy.ts";
 import { groupSharers, inspectOn, selectSharing } from "./shared-directories.ts";
@@ -149,7 +153,9 @@ export class RestoreRun {
     const { loaded, surviving } = await (isRevert ? this.#stageOldCopies() : this.#stageBackup());
     const superseded = [...surviving, ...(await this.#findSuperseded(loaded))];
     const steps = loaded.filter((it) => !superseded.includes(it));
+    await this.#protectReaders(steps);
     const targets = await this.#toHeld(loaded);
+    for (const step of superseded) await this.#forgetInner(step);
     await this.#change((tx, request) => ({
       ...storeSteps(tx, request, { steps, superseded, targets }),
       notes: addNotes(request.restore, this.#notes),
@@ -171,6 +177,7 @@ export class RestoreRun {
     const plan = unwrap(await this.#write((_, request) => planRestore(request, backup)));
     this.#notes.push(...listWarnings(backup), ...plan.notes);
     for (const load of plan.loads) await this.#protectProduction(load);
+    await this.#requireMounts(plan.loads);
     await this.#protectProjects(plan.loads);
     return await this.#stageAll(await this.#mergeSharers(plan.loads, backup));
   }
@@ -178,6 +185,7 @@ export class RestoreRun {
   async #stageOldCopies(): Promise<Staged> {
     const { reverts } = this.#job.restore;
     const plans = unwrap(await this.#write((tx, it) => planReverts(tx, reverts, [it.service])));
+    await this.#requireMounts(plans.map(({ load }) => load));
     const loaded: RestoreStep[] = [];
     for (const plan of plans) {
       this.#staged.push({ ...plan.load, name: plan.fill.name });
@@ -229,8 +237,26 @@ export class RestoreRun {
         const entries = projectEntries.filter((_, at) => found[at]?.pathType !== "missing");
         if (entries.length > 0) projects.push({ ...fill, entries });
       }
-    if (projects.length === 0) return;
-    const { error, notes, openRisks } = await this.#write((_, it) => reviewProjects(it, projects));
+    if (projects.length > 0) await this.#review((it) => reviewProjects(it, projects));
+  }
+
+  async #requireMounts(loads: readonly Load[]): Promise<void> {
+    const request = { ...(await this.#write((_, it) => it)), view: this.#context.store.view() };
+    const missing = await listMissingMounts(this.#context, request, loads);
+    if (missing.length > 0) await this.#review((it) => reviewMissingMounts(it, missing));
+  }
+
+  async #protectReaders(steps: readonly RestoreStep[]): Promise<void> {
+    for (const step of steps)
+      for (const reader of await listEmptiedReaders(this.#context, step, steps)) {
+        const { remedy, what } = judgeEmptied(this.#job.restore, step.name, reader);
+        if (remedy !== undefined) throw new Error(`${what}; ${remedy}`);
+        this.#notes.push(`${what}, so its files are only in the old copy`);
+      }
+  }
+
+  async #review(review: (request: RestoreRequest) => Review): Promise<void> {
+    const { error, notes, openRisks } = await this.#write((_, request) => review(request));
     this.#notes.push(...notes);
     if (openRisks.length === 0) return;
     await this.#change(() => ({ openRisks }));
@@ -396,9 +422,15 @@ export class RestoreRun {
         // A node removes its staging volumes when it restarts. Only those of an earlier leader are loaded again.
         if (this.#hasLoaded || !(error instanceof NodeError && error.status === 404)) throw error;
       });
+    if (answer) await this.#forgetInner(step);
     await this.#change((tx, request) =>
       answer ? recordSwap(tx, request, answer.keptAs ?? "") : abandonSteps(request.restore),
     );
+  }
+
+  /** Precedes the record of the step, so that a new leader repeats it. */
+  async #forgetInner(step: RestoreStep): Promise<void> {
+    while (step.kind === "path" && (await this.#write((tx) => forgetInnerDirectories(tx, step))));
   }
 
   /** The next leader needs the staging volumes, unless the record tells it that the steps are over. */

@@ -181,12 +181,13 @@ export class BackupRun {
     const { dump, files } = slot;
     const node = volumesOn(this.#context, slot);
     for (const path of slot.paths) {
-      const { identity, pathType } = await node.ask({ volume: path, operation: "inspect" }, signal);
+      const found = await node.ask({ volume: path, operation: "inspect" }, signal);
+      const { identity, isLocal, mountPoint = "", pathType } = found;
       const other = describeOtherDirectory(store.view(), this.#job.head.service, slot.slot, {
         [path]: identity,
       });
       if (other !== undefined) throw new Error(other);
-      const changes = { isFile: pathType === "file" };
+      const changes = { isFile: pathType === "file", ...(isLocal && { mountPoint }) };
       await store.write((tx) =>
         succeed(changeDirectories(tx, copyOn(tx, toData(path), slot.nodeId), changes)),
       );

@@ -67,6 +67,22 @@ export async function inspectPath(disk: Disk, path: string): Promise<VolumeInspe
   };
 }
 
+/** Returns an empty string for the root file system. */
+export function findMountPoint(disk: Disk, real: string): string {
+  const points = disk.listInnerMounts("/").map((it) => `/${it}`);
+  return points.filter((it) => isWithin(real, it)).sort((a, b) => b.length - a.length)[0] ?? "";
+}
+
+/** A container has made the links in a volume, so one counts as a file and is not followed. */
+export async function hasFilesAt(disk: Disk, volume: string, subpath: string): Promise<boolean> {
+  let path = volume;
+  for (const name of join("/", subpath).split("/").filter(Boolean)) {
+    path = join(path, name);
+    if (await disk.readlink(path).catch(() => undefined)) return true;
+  }
+  return (await inspectPath(disk, path).catch(() => undefined))?.hasFiles === true;
+}
+
 const bareEntriesMax = 100;
 
 /** Whether the directory has only empty directories, which is what an engine leaves where a container's path was missing. */

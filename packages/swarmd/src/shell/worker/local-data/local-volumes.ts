@@ -39,6 +39,8 @@ export interface VolumeRequest<Name extends VolumeOperation> extends Call<Name> 
 export interface VolumeReports {
   report(): Promise<void>;
   changed(): void;
+  /** Reports describe a share as it was last seen, which must end once it is known to be gone. */
+  foundLocal?(path: string): void;
 }
 
 /** swarmd names a task's anonymous volumes after its node and the task. */

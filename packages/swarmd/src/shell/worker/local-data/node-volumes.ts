@@ -57,7 +57,12 @@ export function createNodeVolumes(options: NodeVolumesOptions): NodeVolumes {
         },
         findLease: () => volumes.scratchLease,
       }),
-    reports: { report: () => reporter.report(), changed: () => reporter.changed() },
+    reports: {
+      report: () => reporter.report(),
+      changed: () => reporter.changed(),
+      foundLocal: (path) =>
+        directories.include(directories.localPaths[path] === false ? [path] : []),
+    },
   });
   const { markers } = volumes;
   const directories = new DirectoryGuard({ ...options, changed: () => reporter.changed() });

@@ -82,7 +82,9 @@ export function listInnerMounts(
   mountinfo: string = readProcessFile(process.pid, "mountinfo"),
 ): readonly string[] {
   return parseMounts(mountinfo)
-    .filter(({ point, type }) => isWithin(point, real) && !volatileTypes.includes(type))
+    .filter(
+      ({ point, type }) => point !== "" && isWithin(point, real) && !volatileTypes.includes(type),
+    )
     .map(({ point }) => relative(real, point))
     .filter((path) => path !== "" && !path.includes(".zfs/snapshot/"));
 }

@@ -16,6 +16,8 @@ import type { TreeFailure } from "../../../core/model/backup-trees.ts";
 import { activate } from "./activation.ts";
 import type { Bytes, Disk } from "./disk.ts";
 import {
+  findMountPoint,
+  hasFilesAt,
   identifyDirectory,
   inspectPath,
   isBareTree,
@@ -48,18 +50,19 @@ export const handlers: Handlers = {
     if (path !== undefined) {
       const staleTaskIds = query.tasks ? await volumes.listStaleTasks(path, signal) : [];
       const [idShift, isLocal] = [await volumes.idShift(), await isLocalPath(disk, path)];
+      if (isLocal) volumes.reports.foundLocal?.(path);
       const size = query.size && {
         bytes: await disk.measureUsage(await volumes.locateData(name, signal), signal),
       };
-      const inner = query.tasks && {
-        innerMounts: disk.listInnerMounts(await disk.realpath(path).catch(() => path)),
-      };
+      const real = await disk.realpath(path).catch(() => path);
+      const inner = query.tasks && { innerMounts: disk.listInnerMounts(real) };
       const found = await inspectPath(disk, path);
       const identity = found.pathType === "missing" ? "" : await identifyDirectory(disk, path);
       const contents = {
         isBare: found.pathType === "directory" && (await isBareTree(disk, path).catch(() => false)),
         freeBytes: found.pathType === "directory" ? await findRoom(disk, path) : undefined,
         isReadOnly: await disk.isReadOnly(path),
+        mountPoint: findMountPoint(disk, real),
       };
       return { ...found, ...size, ...inner, ...contents, identity, idShift, isLocal, staleTaskIds };
     }
@@ -73,7 +76,10 @@ export const handlers: Handlers = {
       (await disk.isChangedSince(directory, markerInfo.mtimeMs, signal));
     const since = markerInfo && { supersededAt: Math.floor(markerInfo.mtimeMs) };
     const size = query.size && { bytes: await disk.measureUsage({ directory }, signal) };
-    const inspection = { hasFiles: await hasFiles(disk, directory), isModified, ...since, ...size };
+    const isFilled = await (query.subpath
+      ? hasFilesAt(disk, directory, query.subpath)
+      : hasFiles(disk, directory));
+    const inspection = { hasFiles: isFilled, isModified, ...since, ...size };
     if (query.outer === undefined) return inspection;
     const nestedPaths = await volumes.listNestedPaths(query.outer, signal);
     return { ...inspection, nestedPaths, idShift: await volumes.idShift() };

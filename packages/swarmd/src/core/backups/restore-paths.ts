@@ -1,0 +1,134 @@
+// Says what the swarm knows about a host path that a restore or a revert is about to fill. The shell asks the nodes for the rest.
+
+import { meetsConstraints } from "@swarmkit/spec";
+import { adviseAcceptance, nameRisk } from "@swarmkit/spec/admission";
+import { type RestoreRecord, toContainerPath } from "@swarmkit/spec/backups";
+import {
+  findDirectory,
+  findDirectoryNode,
+  findNodeOf,
+  listDirectories,
+  listMountings,
+  protectsData,
+  roleOf,
+} from "@swarmkit/spec/data-model";
+import { type HostName, isOnShare, isSameDirectory, isWithin } from "@swarmkit/spec/directories";
+import { inForce } from "@swarmkit/spec/in-force";
+import { slotOfService, type VolumeInspection } from "@swarmkit/spec/local-data";
+import { formatShellLine } from "@swarmkit/spec/parse";
+import { formatRestoreCommand } from "@swarmkit/spec/text";
+import type { ReadView } from "../store/types.ts";
+import { findLineage } from "./lineage.ts";
+import type { Review } from "./project-directory.ts";
+import { acceptsGaps } from "./restore-requests.ts";
+import type { Fill, Load, RestoreRequest } from "./restore-types.ts";
+import { isOwnOldCopy } from "./revert.ts";
+
+/** Where the slot's files have been, if that is not where the node has the path now. */
+export type Expectation =
+  | { readonly kind: "share" }
+  /** `isSameHost` is false if the host may have had another layout of disks all along. */
+  | { readonly kind: "disk"; readonly mountPoint: string; readonly isSameHost: boolean }
+  /** Only other nodes can tell whether the path is a share. */
+  | { readonly kind: "unknown" };
+
+export function findExpectation(
+  { view, service, restore }: RestoreRequest,
+  { nodeId, slot }: Load,
+  path: string,
+  { identity, isLocal }: VolumeInspection,
+): Expectation | undefined {
+  // A drill must do without production's shares and disks.
+  if (!isLocal || !protectsData(view, service.spec) || findLineage(view).isDrill) return undefined;
+  const own = findDirectory(view, { ...slotOfService(service, slot), nodeId }, path);
+  if ((own?.identity ? [own] : listDirectories(view, path)).some(isOnShare))
+    return { kind: "share" };
+  if (own?.mountPoint && !(identity && isSameDirectory(own.identity, identity))) {
+    const isSameHost = !restore.isRecovery && findNodeOf(view, own)?.id === nodeId;
+    return { kind: "disk", mountPoint: own.mountPoint, isSameHost };
+  }
+  // Other nodes would overrule the `volume choose` that precedes a revert.
+  return own?.identity || restore.reverts.length > 0 ? undefined : { kind: "unknown" };
+}
+
+export interface MissingMount extends Pick<Fill, "name" | "source">, HostName {
+  /** Undefined for a share. */
+  readonly mountPoint: string | undefined;
+}
+
+export function reviewMissingMounts(
+  { service, restore }: RestoreRequest,
+  missing: readonly MissingMount[],
+): Review {
+  const { annotations, task } = service.spec;
+  const risks = missing.map(({ hostname, mountPoint, name, source }) => {
+    const { target = "" } = task.container?.mounts.find((it) => it.source === source) ?? {};
+    const place = mountPoint ? `the disk at ${mountPoint}` : "a share";
+    return {
+      risk: nameRisk("split", annotations.name, toContainerPath(target)),
+      reason: `${name} belongs on ${place}, which is not mounted on ${hostname}`,
+      choice: formatShellLine([
+        "swarmctl",
+        "volume",
+        "choose",
+        name,
+        "--node",
+        hostname,
+        "--force",
+      ]),
+    };
+  });
+  const open = risks.filter(({ risk }) => !restore.acceptedRisks.includes(risk));
+  const openRisks = [...new Set(open.map(({ risk }) => risk))];
+  const command = formatRestoreCommand(annotations.name, restore);
+  const ifGone =
+    restore.reverts.length > 0
+      ? `if it is gone for good, first run '${open[0]?.choice}'`
+      : `${adviseAcceptance(openRisks)}${restore.isRecovery ? ` to '${command}'` : ""}`;
+  const reasons = [...new Set(open.map(({ reason }) => reason))];
+  return {
+    notes: risks.map(({ reason }) => `${reason}, so the files are on that host's own disk now`),
+    openRisks,
+    error: [...reasons, "mount it there", ifGone].join("; "),
+  };
+}
+
+export interface InnerReader {
+  readonly service: string;
+  readonly path: string;
+}
+
+/** Returns the protected read-only mounts inside the directory, which no backup or old copy needs to have. */
+export function listInnerReaders(
+  view: ReadView,
+  { name, site }: { readonly name: string; readonly site: string },
+): readonly InnerReader[] {
+  const node = view.get("node", site);
+  const readers = view
+    .find("service", { by: "all" })
+    .flatMap((service) => listMountings(view, inForce(view, service)))
+    .filter((it) => !it.isWritable && isWithin(it.name, name) && !isWithin(name, it.name))
+    .filter(
+      (it) => protectsData(view, it.service.spec) && roleOf(it.service.spec, it) !== "scratch",
+    )
+    .filter(
+      ({ user }) =>
+        node === undefined ||
+        (meetsConstraints(user.spec, node) && (findDirectoryNode(view, user) ?? node) === node),
+    )
+    .map((it) => ({ service: it.service.spec.annotations.name, path: it.name }));
+  return [...new Map(readers.map((it) => [it.path, it])).values()];
+}
+
+/** Returns the note, and the remedy unless the restore may go ahead. A directory's own old copy undoes a replacement of all of it. */
+export function judgeEmptied(
+  restore: RestoreRecord,
+  outer: string,
+  { path, service }: InnerReader,
+): { readonly what: string; readonly remedy: string | undefined } {
+  const revert = restore.reverts.find(({ target }) => target === outer);
+  const what = `${service} reads ${path}, which lies inside ${outer}, and the ${revert ? "old copy" : "backup"} has no files for it`;
+  if (revert ? isOwnOldCopy(revert) : acceptsGaps(restore)) return { what, remedy: undefined };
+  const forced = revert ? "" : ", or add --force to keep its files only in the old copy";
+  return { what, remedy: `first move it out of that directory${forced}` };
+}

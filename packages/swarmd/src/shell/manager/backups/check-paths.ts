@@ -1,0 +1,77 @@
+// Asks the nodes whether a restore would fill the wrong directory, or empty one that it does not name.
+
+import { relative } from "node:path/posix";
+import type { RestoreStep } from "@swarmkit/spec/backups";
+import { isWithin } from "@swarmkit/spec/directories";
+import {
+  findExpectation,
+  type InnerReader,
+  listInnerReaders,
+  type MissingMount,
+} from "../../../core/backups/restore-paths.ts";
+import type { Load, RestoreRequest } from "../../../core/backups/restore-types.ts";
+import type { Millis } from "../../../core/lib/time.ts";
+import { inspectOnNodes } from "../local-data/survey-paths.ts";
+import { type JobContext, volumesOn } from "./job-context.ts";
+import { inspectOn } from "./shared-directories.ts";
+
+const witnessesMax = 10;
+const answerMsMax: Millis = 5000;
+
+/** Returns the paths that would be filled below the bare mount point of a share or a disk. */
+export async function listMissingMounts(
+  context: JobContext,
+  request: RestoreRequest,
+  loads: readonly Load[],
+): Promise<readonly MissingMount[]> {
+  const missing: MissingMount[] = [];
+  for (const load of loads)
+    for (const fill of load.fills.filter(({ kind }) => kind === "path")) {
+      const { name } = fill;
+      const expected = findExpectation(request, load, name, await inspectOn(context, load, name));
+      if (expected === undefined) continue;
+      if (expected.kind === "unknown" && !(await isShareElsewhere(context, load, name))) continue;
+      if (expected.kind === "disk") {
+        const { isBare, mountPoint } = await inspectOn(context, load, expected.mountPoint);
+        const isMounted = (mountPoint ?? expected.mountPoint) === expected.mountPoint;
+        if (isMounted || !(expected.isSameHost || isBare)) continue;
+      }
+      const mountPoint = expected.kind === "disk" ? expected.mountPoint : undefined;
+      missing.push({ ...load, ...fill, mountPoint });
+    }
+  return missing;
+}
+
+async function isShareElsewhere(context: JobContext, load: Load, name: string): Promise<boolean> {
+  const nodes = context.store
+    .view()
+    .find("node", { by: "all" })
+    .filter(({ id, status }) => id !== load.nodeId && status.state === "READY")
+    .slice(0, witnessesMax);
+  const answers = await inspectOnNodes(context, { name, nodes, answerMsMax }, context.signal);
+  return [...answers.values()].some(({ isLocal }) => isLocal === false);
+}
+
+/** Returns the read-only mounts inside the step's directory that have files, of which its staging volume has none. */
+export async function listEmptiedReaders(
+  context: JobContext,
+  step: RestoreStep,
+  steps: readonly RestoreStep[],
+): Promise<readonly InnerReader[]> {
+  const readers = step.kind === "path" ? listInnerReaders(context.store.view(), step) : [];
+  const filled = steps.filter(({ site }) => site === step.site).map(({ name }) => name);
+  const emptied: InnerReader[] = [];
+  for (const reader of readers) {
+    // Of nested directories, the innermost decides what the reader gets.
+    if (filled.some((it) => it.length > step.name.length && isWithin(reader.path, it))) continue;
+    const query = { subpath: relative(step.name, reader.path) };
+    const call = { volume: step.staging, operation: "inspect", query } as const;
+    if ((await volumesOn(context, step).ask(call, context.signal)).hasFiles) continue;
+    const outer = await inspectOn(context, step, step.name);
+    const inner = await inspectOn(context, step, reader.path);
+    // A file system that is mounted inside the directory stays as it is.
+    if (inner.hasFiles && !inner.isBare && inner.mountPoint === outer.mountPoint)
+      emptied.push(reader);
+  }
+  return emptied;
+}
