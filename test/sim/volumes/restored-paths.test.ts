@@ -75,7 +75,7 @@ test.each([
   const { node, refuse, world } = await start("/srv/db");
   node.write("/srv/db/media", { photo: "1" });
   await world.ctl(line);
-  expect(await refuse(restore)).toContain("reads /srv/db/media, which lies inside /srv/db");
+  expect(await refuse(restore)).toContain("mounts /srv/db/media, which lies inside /srv/db");
   expect(node.read("/srv/db/media")).toEqual({ photo: "1" });
   expect(await world.ctl(`${restore} --force`)).toMatch(/media.* only in the old copy/);
 });
@@ -95,7 +95,7 @@ test("another directory's old copy does not empty a reader's mount", async () =>
   await world.ctl("service update db --volume /srv/db:/a --accept-risk drop:db:/a");
   await world.ctl("service create --name web --volume /srv/db/media:/b:ro other");
   const refusal = await refuse("--timeout 120s volume revert /srv/old --node h1");
-  expect(refusal).toContain("web reads /srv/db/media");
+  expect(refusal).toContain("web mounts /srv/db/media");
 });
 
 test("the records of a directory's inner paths may exceed a transaction", async () => {
@@ -109,4 +109,24 @@ test("the records of a directory's inner paths may exceed a transaction", async 
   });
   await world.ctl(restore);
   expect(listRecords(world.view, directoryRecords).size).toBe(1);
+});
+
+test("a revert does not overwrite the directory to which another service writes", async () => {
+  const { node, refuse, world } = await start("/srv/db");
+  const [copy] = /\S+\.replaced[\w-]+/.exec(await world.ctl(restore));
+  await world.ctl(
+    "service create --name web --volume /srv/db/up:/b --accept-risk share:web:/b other",
+  );
+  node.write("/srv/db/up", { photo: "1" });
+  const refusal = await refuse(`--timeout 120s volume revert ${copy} --node h1`);
+  expect(refusal).toContain("another service writes to /srv/db/up");
+});
+
+test("a revert names the service's own mount that it empties", async () => {
+  const { node, world } = await start("/srv/db");
+  const [copy] = /\S+\.replaced[\w-]+/.exec(await world.ctl(restore));
+  await world.ctl("service update db --volume /srv/db/up:/b");
+  node.write("/srv/db/up", { photo: "1" });
+  const report = await world.ctl(`--timeout 120s volume revert ${copy} --node h1`);
+  expect(report).toMatch(/db.up, .* only in the old copy/);
 });

@@ -93,21 +93,21 @@ export function reviewMissingMounts(
   };
 }
 
-export interface InnerReader {
+export interface InnerMount {
   readonly service: string;
   readonly path: string;
 }
 
-/** Returns the protected read-only mounts inside the directory, which no backup or old copy needs to have. */
-export function listInnerReaders(
+/** Returns the protected mounts inside the directory, which may have been added since its backup or old copy. */
+export function listInnerMounts(
   view: ReadView,
   { name, site }: { readonly name: string; readonly site: string },
-): readonly InnerReader[] {
+): readonly InnerMount[] {
   const node = view.get("node", site);
-  const readers = view
+  const mounts = view
     .find("service", { by: "all" })
     .flatMap((service) => listMountings(view, inForce(view, service)))
-    .filter((it) => !it.isWritable && isWithin(it.name, name) && !isWithin(name, it.name))
+    .filter((it) => isWithin(it.name, name) && !isWithin(name, it.name))
     .filter(
       (it) => protectsData(view, it.service.spec) && roleOf(it.service.spec, it) !== "scratch",
     )
@@ -117,17 +117,17 @@ export function listInnerReaders(
         (meetsConstraints(user.spec, node) && (findDirectoryNode(view, user) ?? node) === node),
     )
     .map((it) => ({ service: it.service.spec.annotations.name, path: it.name }));
-  return [...new Map(readers.map((it) => [it.path, it])).values()];
+  return [...new Map(mounts.map((it) => [it.path, it])).values()];
 }
 
 /** Returns the note, and the remedy unless the restore may go ahead. A directory's own old copy undoes a replacement of all of it. */
 export function judgeEmptied(
   restore: RestoreRecord,
   outer: string,
-  { path, service }: InnerReader,
+  { path, service }: InnerMount,
 ): { readonly what: string; readonly remedy: string | undefined } {
   const revert = restore.reverts.find(({ target }) => target === outer);
-  const what = `${service} reads ${path}, which lies inside ${outer}, and the ${revert ? "old copy" : "backup"} has no files for it`;
+  const what = `${service} mounts ${path}, which lies inside ${outer}, and the ${revert ? "old copy" : "backup"} has no files for it`;
   if (revert ? isOwnOldCopy(revert) : acceptsGaps(restore)) return { what, remedy: undefined };
   const forced = revert ? "" : ", or add --force to keep its files only in the old copy";
   return { what, remedy: `first move it out of that directory${forced}` };

@@ -43,7 +43,7 @@ import { checkNode, obstacle } from "./backup-plan.ts";
 import { findLineage } from "./lineage.ts";
 import { checkNoRecovery } from "./repository.ts";
 import type { Fill, Load } from "./restore-types.ts";
-import { describeNested, isPlainVolume } from "./saved-data.ts";
+import { describeNested, findInner, isPlainVolume } from "./saved-data.ts";
 
 export interface RevertPlan {
   readonly revert: Revert;
@@ -228,6 +228,11 @@ function checkTarget(view: ReadView, target: Candidate): Refusal | undefined {
       : mounts.some((it) => it.source === source && isPlainVolume(it));
   if (!isReplaceable)
     return obstacle(`the swarm cannot replace the files of ${name}; copy them by hand`);
+  const inner = findInner(view, service, target);
+  if (inner !== undefined)
+    return obstacle(
+      `another service writes to ${inner}, which lies inside ${name}; first move that directory elsewhere`,
+    );
   if (!meetsConstraints(user.spec, node))
     return obstacle(
       `the data would go to ${hostOf(node)}, which the constraints of ${service.spec.annotations.name} exclude; change them first`,

@@ -259,10 +259,10 @@ const groupByOuterPath = cacheByIdentity((services: readonly Service[]) =>
 );
 
 /** Returns a path inside the directory to which another service may write on its node. A restore would overwrite it. */
-function findInner(
+export function findInner(
   view: ReadView,
   { id, spec }: Service,
-  { name, node }: Binding,
+  { name, node }: Pick<Binding, "name" | "node">,
 ): string | undefined {
   const own = listWrittenPaths(spec.task);
   const isInner = (it: MountedData): boolean =>

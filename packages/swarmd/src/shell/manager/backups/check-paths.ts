@@ -5,8 +5,8 @@ import type { RestoreStep } from "@swarmkit/spec/backups";
 import { isWithin } from "@swarmkit/spec/directories";
 import {
   findExpectation,
-  type InnerReader,
-  listInnerReaders,
+  type InnerMount,
+  listInnerMounts,
   type MissingMount,
 } from "../../../core/backups/restore-paths.ts";
 import type { Load, RestoreRequest } from "../../../core/backups/restore-types.ts";
@@ -52,26 +52,26 @@ async function isShareElsewhere(context: JobContext, load: Load, name: string): 
   return [...answers.values()].some(({ isLocal }) => isLocal === false);
 }
 
-/** Returns the read-only mounts inside the step's directory that have files, of which its staging volume has none. */
-export async function listEmptiedReaders(
+/** Returns the mounts inside the step's directory that have files, of which its staging volume has none. */
+export async function listEmptiedMounts(
   context: JobContext,
   step: RestoreStep,
   steps: readonly RestoreStep[],
-): Promise<readonly InnerReader[]> {
-  const readers = step.kind === "path" ? listInnerReaders(context.store.view(), step) : [];
+): Promise<readonly InnerMount[]> {
+  const mounts = step.kind === "path" ? listInnerMounts(context.store.view(), step) : [];
   const filled = steps.filter(({ site }) => site === step.site).map(({ name }) => name);
-  const emptied: InnerReader[] = [];
-  for (const reader of readers) {
-    // Of nested directories, the innermost decides what the reader gets.
-    if (filled.some((it) => it.length > step.name.length && isWithin(reader.path, it))) continue;
-    const query = { subpath: relative(step.name, reader.path) };
+  const emptied: InnerMount[] = [];
+  for (const mount of mounts) {
+    // Of nested directories, the innermost decides what the mount gets.
+    if (filled.some((it) => it.length > step.name.length && isWithin(mount.path, it))) continue;
+    const query = { subpath: relative(step.name, mount.path) };
     const call = { volume: step.staging, operation: "inspect", query } as const;
     if ((await volumesOn(context, step).ask(call, context.signal)).hasFiles) continue;
     const outer = await inspectOn(context, step, step.name);
-    const inner = await inspectOn(context, step, reader.path);
+    const inner = await inspectOn(context, step, mount.path);
     // A file system that is mounted inside the directory stays as it is.
     if (inner.hasFiles && !inner.isBare && inner.mountPoint === outer.mountPoint)
-      emptied.push(reader);
+      emptied.push(mount);
   }
   return emptied;
 }

@@ -79,7 +79,7 @@ import { unwrap } from "../../base/refusal-error.ts";
 import { NodeError } from "../local-data/node-volumes.ts";
 import { BackupLoader, waitWhile } from "./backup-loader.ts";
 import { checkRoom, checkWritable } from "./check-disk.ts";
-import { listEmptiedReaders, listMissingMounts } from "./check-paths.ts";
+import { listEmptiedMounts, listMissingMounts } from "./check-paths.ts";
 import { type JobContext, removeStaged, toJobError, volumesOn } from "./job-context.ts";
 import { loadOldCopy } from "./load-old-copy.ts";
 import { groupSharers, inspectOn, selectSharing } from "./shared-directories.ts";
@@ -153,7 +153,7 @@ export class RestoreRun {
     const { loaded, surviving } = await (isRevert ? this.#stageOldCopies() : this.#stageBackup());
     const superseded = [...surviving, ...(await this.#findSuperseded(loaded))];
     const steps = loaded.filter((it) => !superseded.includes(it));
-    await this.#protectReaders(steps);
+    await this.#protectInnerMounts(steps);
     const targets = await this.#toHeld(loaded);
     for (const step of superseded) await this.#forgetInner(step);
     await this.#change((tx, request) => ({
@@ -246,10 +246,10 @@ export class RestoreRun {
     if (missing.length > 0) await this.#review((it) => reviewMissingMounts(it, missing));
   }
 
-  async #protectReaders(steps: readonly RestoreStep[]): Promise<void> {
+  async #protectInnerMounts(steps: readonly RestoreStep[]): Promise<void> {
     for (const step of steps)
-      for (const reader of await listEmptiedReaders(this.#context, step, steps)) {
-        const { remedy, what } = judgeEmptied(this.#job.restore, step.name, reader);
+      for (const mount of await listEmptiedMounts(this.#context, step, steps)) {
+        const { remedy, what } = judgeEmptied(this.#job.restore, step.name, mount);
         if (remedy !== undefined) throw new Error(`${what}; ${remedy}`);
         this.#notes.push(`${what}, so its files are only in the old copy`);
       }
