@@ -55,6 +55,17 @@ test.each([
   expect(await world.ctl("volume ls --old")).toMatch(/shop_db-anon.*unmounted/);
 });
 
+test("after a failed hook and a removal, only the hook's image returns without consent", async () => {
+  const world = await runHook([{ image: "store-a:1" }, hooked], "FAILED");
+  await world.ctl("stack rm -y shop");
+  const attempt = (image: string) => {
+    const files = { "compose.yaml": JSON.stringify({ services: { db: { image } } }) };
+    return world.run({ line: "stack deploy --dry-run --resolve-image never shop", files });
+  };
+  expect((await attempt("store-a:1")).stderr).toContain("--accept-risk drop:shop_db:/a");
+  expect((await attempt("store-a")).stderr).not.toContain("--accept-risk");
+});
+
 test("a hook writes where the first replica can run, if each node takes only one", async () => {
   const deploy = { replicas: 3, placement: { max_replicas_per_node: 1 } };
   const pad = { image: "box", deploy: { placement: { constraints: ["node.hostname==h1"] } } };

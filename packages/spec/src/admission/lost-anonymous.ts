@@ -3,11 +3,17 @@
 
 import type { Mount, ServiceSpec, Task } from "@swarmkit/proto/types";
 import { mayBeRunning } from "../liveness.ts";
-import { awaitsFiles, findTakeoverObstacle } from "../local-data/anonymous-volumes.ts";
+import {
+  awaitsFiles,
+  findTakeoverObstacle,
+  listSlotCopies,
+} from "../local-data/anonymous-volumes.ts";
 import { isAdoptedMount } from "../local-data/compose-projects.ts";
 import { canKeep, isKeptMount, pathKeyOf, takenOverBy } from "../local-data/kept-mounts.ts";
 import { describePath } from "../local-data/left-data.ts";
 import { protectsData } from "../local-data/protection.ts";
+import { unmountedKey, unmountedRecords } from "../local-data/records.ts";
+import { nameSome } from "../parse/index.ts";
 import { splitMark } from "../pods/members.ts";
 import { hasPreDeployHook } from "../pods/steps.ts";
 import { isCronJob } from "../policies/cron-policies.ts";
@@ -15,6 +21,7 @@ import { mountRolesPolicy, protectDataPolicy } from "../policies/data-policies.t
 import { ownerIdOf } from "../releases/runs.ts";
 import { isJob } from "../service-mode.ts";
 import { stackOf } from "../stack/labels.ts";
+import { findRecord } from "../swarm-state.ts";
 import { listAnonymous, targetOf } from "./mounted-data.ts";
 import type { Objection, Proposal, ProposedService } from "./proposal.ts";
 import type { DataChange } from "./risks.ts";
@@ -124,10 +131,21 @@ export function explainAnonymousLoss(
     isRenamed && "its earlier name",
     !protectsData(state, spec) && `the label ${protectDataPolicy.label}=true`,
   ].filter(Boolean);
+  // A rollback leaves the named volume with the files as they were then.
+  const copies = isOther && !isRenamed ? listSlotCopies(state, spec, next) : [];
+  const removals = copies
+    .filter(({ name }) =>
+      findRecord(state, unmountedRecords, unmountedKey(name, spec.annotations.name)),
+    )
+    .map(({ hostname, name }) => `'swarmctl volume rm --force --node ${hostname} ${name}'`);
+  const retry =
+    removals.length > 0
+      ? `; to reuse this name, discard what it has with ${nameSome(removals)}`
+      : "";
   const how = needs.length > 0 ? ` with ${needs.join(", ")} and` : "";
   return {
     reason: why === undefined ? reason : `${reason}: ${why}`,
-    remedy: `to keep them, first deploy the service${how} with a new named volume at that path, which gets the files${hasPreDeployHook(spec) ? ", and without its hook" : ""}`,
+    remedy: `to keep them, first deploy the service${how} with a new named volume at that path, which gets the files${hasPreDeployHook(spec) ? ", and without its hook" : ""}${retry}`,
   };
 }
 

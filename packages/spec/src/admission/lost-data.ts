@@ -1,7 +1,6 @@
 // Finds the data that a replica has before a change, and does not see after it.
 
 import type { Mount, Service, ServiceSpec } from "@swarmkit/proto/types";
-import { statusRecords } from "../backups/records.ts";
 import { meetsConstraints } from "../constraint.ts";
 import { hasReplicas } from "../local-data/anonymous-volumes.ts";
 import {
@@ -12,20 +11,13 @@ import {
   isWithin,
   toHostName,
 } from "../local-data/directories.ts";
-import {
-  addKeptMounts,
-  isKeptMount,
-  keptOriginOf,
-  pathKeyOf,
-  serviceOfKeptVolume,
-} from "../local-data/kept-mounts.ts";
+import { addKeptMounts, isKeptMount, keptOriginOf, pathKeyOf } from "../local-data/kept-mounts.ts";
 import { findHostOf, listLaterData } from "../local-data/later-data.ts";
 import { describePath } from "../local-data/left-data.ts";
 import { isLocalVolume } from "../local-data/local-volumes.ts";
-import { protectsData, roleOf } from "../local-data/protection.ts";
+import { roleOf } from "../local-data/protection.ts";
 import { listSlotRecords, listSlots } from "../local-data/slot-locator.ts";
-import { currentOf, meantBy } from "../local-data/volume-index.ts";
-import { listVolumeMounts, slotOfService } from "../local-data/volume-mounts.ts";
+import { listCopies, meantBy } from "../local-data/volume-index.ts";
 import { formatShellLine } from "../parse/index.ts";
 import { listMembers, splitMark } from "../pods/members.ts";
 import { hasPreDeployHook } from "../pods/steps.ts";
@@ -34,10 +26,11 @@ import { isPolicySet } from "../policies/policy.ts";
 import { canaryPolicy } from "../policies/release-policies.ts";
 import { isGlobal, isJob } from "../service-mode.ts";
 import { stackOf } from "../stack/labels.ts";
-import { findRecord, type SwarmState } from "../swarm-state.ts";
+import type { SwarmState } from "../swarm-state.ts";
 import { nodeName } from "../text/names.ts";
 import { formatRevertCommand } from "../text/restore-command.ts";
 import { findDistantData, stopsOnPausedNode } from "./distant-data.ts";
+import { findEmptyStarts } from "./empty-starts.ts";
 import {
   explainAnonymousLoss,
   explainLostAnonymous,
@@ -75,7 +68,7 @@ export function findLostData(change: ProposedService, proposal: Proposal): reado
     ...listPredecessors(change, proposal).flatMap((it) => compareWith(it, asNew, proposal)),
     ...(before === undefined ? findLaterData(after, proposal.state) : []),
     ...findDiscardedVolumes(change, proposal),
-    ...findEmptyStart(change, proposal.state),
+    ...findEmptyStarts(change, proposal),
   ];
 }
 
@@ -86,7 +79,7 @@ function compareWith(
 ): readonly DataChange[] {
   const isGone = isRemoved(proposal, service);
   const isNamesake = isGone && service.spec.annotations.name === given.name;
-  const change = isNamesake ? toReturn(service, given) : given;
+  const change = isNamesake ? toReturn(service, given, proposal.state) : given;
   const { after, before } = change;
   // The program may have continued with the data long ago, under a third name.
   const isTaken = ({ mount }: OwnedData): boolean =>
@@ -118,11 +111,20 @@ function compareWith(
   return isGone ? found.map((it) => ({ ...it, isOnlyRisk: true })) : found;
 }
 
-/** A service that is removed and created again is the same one to its user. Its image brings its volumes back. */
-function toReturn(before: Service, change: ProposedService): ProposedService {
-  if (!hasReplicas(change.after)) return { ...change, before };
+/**
+ * A service that is removed and created again is the same one to its user. Its program brings its image's volumes back, but
+ * one that only a hook has had may be new to the hook's version.
+ */
+function toReturn(before: Service, change: ProposedService, state: SwarmState): ProposedService {
+  const [old, next] = [before.spec.task, change.after.task];
+  if (!hasReplicas(change.after) || programOf(old) !== programOf(next))
+    return { ...change, before };
+  const returns = (mount: Mount): boolean =>
+    old.container?.image === next.container?.image ||
+    before.spec.global !== undefined ||
+    listCopies(state, sourceOf(before.spec, mount, 1)).every(({ writer }) => writer !== "");
   const paths = mountsOf(before.spec)
-    .filter((it) => keptOriginOf(it) === "image")
+    .filter((it) => keptOriginOf(it) === "image" && returns(it))
     .map(({ target }) => target);
   const after = { ...change.after, task: addKeptMounts(change.after, paths, () => false) };
   return { ...change, before, after };
@@ -427,39 +429,6 @@ function findEmptyReplicas(
         "run one replica, unless each is meant to have files of its own; the first one keeps its files in either case",
       isOnlyRisk: true,
     }));
-}
-
-/** While the service that wrote a lost volume exists, the index remembers the volume, and the scheduler reports it. */
-function findEmptyStart(
-  { after, before, name }: ProposedService,
-  state: SwarmState,
-): readonly DataChange[] {
-  const backup = findRecord(state, statusRecords, name);
-  if (!backup?.savedAt) return [];
-  const lost = Object.keys(backup.dataIds).flatMap((key) => {
-    const [volume = "", slot] = key.split("/");
-    const uses = (spec: ServiceSpec): boolean =>
-      Number(slot) <= (spec.replicated?.replicas ?? 0) &&
-      listVolumeMounts(slotOfService({ id: name, spec }, Number(slot))).some(
-        (it) => it.name === volume,
-      );
-    // An image's volume is in the spec only once a task has had it.
-    const starts = !before?.spec.replicated?.replicas && after.replicated?.replicas !== 0;
-    const returns =
-      starts &&
-      !before?.spec.global &&
-      serviceOfKeptVolume(volume) === name &&
-      protectsData(state, after);
-    if (!(returns || uses(after)) || (before && uses(before.spec))) return [];
-    return currentOf(state, volume).length === 0 ? volume : [];
-  });
-  return [...new Set(lost)].map((volume) => ({
-    kind: "drop",
-    code: "empty-start",
-    place: volume,
-    reason: `${name} will start with an empty volume ${volume}: no node has its data, but backup ${backup.backupId} does`,
-    remedy: `to get the data back, run 'swarmctl backup restore ${name}'`,
-  }));
 }
 
 function hasContainer({ task }: ServiceSpec, member: string): boolean {

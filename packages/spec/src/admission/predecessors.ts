@@ -7,6 +7,7 @@ import { unmountedRecords } from "../local-data/records.ts";
 import { listContainers } from "../pods/members.ts";
 import { programOf } from "../pods/writers.ts";
 import { parseJson } from "../records/json-fields.ts";
+import { stackRecords } from "../releases/stack-revisions.ts";
 import { stackOf } from "../stack/labels.ts";
 import { cacheByIdentity, findResources, groupByEach } from "../swarm-state.ts";
 import { toMs } from "../text/time.ts";
@@ -26,11 +27,12 @@ const cacheByChange = cacheByIdentity((proposal: Proposal) =>
     const gained = omit(listPrograms(after), old ? listPrograms(old.spec) : []);
     if (before && gained.length === 0) return replaced;
     const like = [...replaced, ...listRenamed(after, proposal)];
-    const joined = like.filter((it) => gained.includes(listPrograms(it.spec)[0] ?? ""));
+    const unsettled = like.filter((it) => !isPruned(it, proposal));
+    const joined = unsettled.filter((it) => gained.includes(listPrograms(it.spec)[0] ?? ""));
     if (before) return [...new Set([...replaced, ...joined])];
     // Of several like services, a new one continues that of its name, or else those whose data it mounts.
     const own = old ? [old] : like.filter((it) => sharesData(after, it.spec, proposal));
-    if (own.length === 0) return like;
+    if (own.length === 0) return unsettled;
     // A service that has been renamed in between has the newer data. It is created before the old one is removed.
     const later = like.filter((it) =>
       own.some((one) => createdAt(it) > createdAt(one) && outlives(it, one, proposal)),
@@ -45,6 +47,18 @@ const cacheByChange = cacheByIdentity((proposal: Proposal) =>
     return [...new Set([...replaced, ...later, ...others, ...own.filter(isCurrent)])];
   }),
 );
+
+/** Once the rest of its stack has been deployed without it, a removed service's image alone identifies no successor. */
+function isPruned(service: Service, proposal: Proposal): boolean {
+  const [{ state }, stack, at] = [proposal, stackOf(service), removedAt(service, proposal)];
+  const isDeployed = findResources(state, stackRecords, `${stack}/`).some(
+    (it) => stackRecords.read(it).outcome === "deployed" && toMs(it.meta.updatedAt) >= at,
+  );
+  return (
+    isDeployed &&
+    state.find("service", { by: "all" }).some((it) => stackOf(it) === stack && createdAt(it) < at)
+  );
+}
 
 function omit(all: readonly string[], others: readonly string[]): readonly string[] {
   return all.filter((it) => !others.includes(it));

@@ -230,7 +230,8 @@ export const admissionRules: Readonly<Record<string, AdmissionRule>> = {
     tasks: findLeftByPlan,
   },
   "empty-start": {
-    summary: "A service starts with an empty volume whose data is in a backup",
+    summary:
+      "A service starts with an empty volume whose data is in a backup, has disappeared, or may belong to a renamed service",
     refuses: "risks",
     key: "volumes",
     service: compareData("empty-start"),

@@ -189,7 +189,7 @@ function isWhole(mount: Mount): boolean {
 }
 
 /** Omits the copies that are gone. */
-function listSlotCopies(
+export function listSlotCopies(
   state: SwarmState,
   spec: ServiceSpec,
   { source }: Mount,

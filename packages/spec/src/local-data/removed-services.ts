@@ -2,12 +2,15 @@
 // as an update is.
 
 import type { Mount, Service } from "@swarmkit/proto/types";
-import { programOf } from "../pods/writers.ts";
 import { autoscalePolicy } from "../policies/autoscale-policy.ts";
 import { mountRolesPolicy, protectDataPolicy } from "../policies/data-policies.ts";
 import { stickyVolumesPolicy } from "../policies/service-policies.ts";
+import { parseJson } from "../records/json-fields.ts";
+import type { CopyRecord } from "../records/volume-copies.ts";
 import { stackLabel } from "../stack/labels.ts";
+import { findResources, type SwarmState } from "../swarm-state.ts";
 import { hostPathOf } from "./directories.ts";
+import { unmountedKey, unmountedRecords } from "./records.ts";
 
 const keptLabels: readonly string[] = [
   stackLabel,
@@ -19,7 +22,10 @@ const keptLabels: readonly string[] = [
 export function formatRemovedService({ id, meta, spec }: Service): string {
   const { annotations, global, replicated, task } = spec;
   const labels = Object.entries(annotations.labels).filter(([key]) => keptLabels.includes(key));
-  const container = { image: programOf(task), mounts: task.container?.mounts.map(withoutSecrets) };
+  const container = {
+    image: task.container?.image,
+    mounts: task.container?.mounts.map(withoutSecrets),
+  };
   const { constraints, maxReplicas } = task.placement ?? {};
   return JSON.stringify({
     id,
@@ -31,6 +37,14 @@ export function formatRemovedService({ id, meta, spec }: Service): string {
       replicated,
     },
   });
+}
+
+/** Whether a removed service's files are gone without a request to the swarm, which would have cleared the copy's service. */
+export function hasVanished(state: SwarmState, copy: CopyRecord): boolean {
+  if (copy.presence !== "missing" || copy.state !== "current" || copy.isUnused) return false;
+  return findResources(state, unmountedRecords, unmountedKey(copy.name))
+    .map((it) => parseJson(unmountedRecords.read(it).removed ?? "") as Partial<Service> | undefined)
+    .some((it) => it?.id === copy.serviceId);
 }
 
 /** A driver's other options can have a password. */

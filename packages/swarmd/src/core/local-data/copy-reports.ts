@@ -9,7 +9,15 @@ import type {
   Service,
 } from "@swarmkit/proto/types";
 import { isTerminal, isWanted } from "@swarmkit/spec";
-import { findMount, listCopies, listLeftCopies } from "@swarmkit/spec/data-model";
+import {
+  currentOf,
+  findMount,
+  listCopies,
+  listLeftCopies,
+  protectsData,
+  roleOf,
+  sharersOf,
+} from "@swarmkit/spec/data-model";
 import { reportedLabels } from "@swarmkit/spec/labels";
 import { findChooser, isMoveCommitted, versionOf } from "@swarmkit/spec/local-data";
 import {
@@ -173,7 +181,23 @@ function correct(
     const { replaces } = old;
     return { ...truth, replaces, generation: 2, presence: "chosen", basedOn: versionOf(truth) };
   }
-  return truth ?? { ...old, presence: "missing", basedOn: "" };
+  return truth ?? { ...old, presence: "missing", basedOn: "", serviceId: findOwnerId(view, old) };
+}
+
+/** A protected service that was created for a removed one's data must wait for it too, although it has yet to start there. */
+function findOwnerId(view: ReadView, copy: CopyRecord): string {
+  const { isUnused, name, presence, serviceId, state } = copy;
+  const hasFiles = presence === "reported" && state === "current" && !isUnused;
+  const isLeft = serviceId !== "" && view.get("service", serviceId) === undefined;
+  if (!hasFiles || !isLeft || currentOf(view, name).length > 1) return serviceId;
+  const heir = sharersOf(view, name).find(
+    ({ mount, service: { spec } }) =>
+      protectsData(view, spec) &&
+      spec.task.container?.mounts.some(
+        (it) => it.source === mount.source && !it.readonly && roleOf(spec, it) !== "scratch",
+      ),
+  );
+  return heir?.service.id ?? serviceId;
 }
 
 /** An import gives a chosen copy new data before the node has written the choice. What the user has given up stays given up. */

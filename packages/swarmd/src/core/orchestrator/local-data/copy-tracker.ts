@@ -1,7 +1,7 @@
 // Keeps the index of volume copies in step with the tasks, services and nodes. The nodes' reports do the rest.
 // Writes copy records, slot records that it has adopted, and the status and labels of tasks on superseded copies.
 
-import { findCurrent, listCopies } from "@swarmkit/spec/data-model";
+import { findCurrent, hasVanished, listCopies } from "@swarmkit/spec/data-model";
 import {
   type CurrentCopy,
   isMoveCommitted,
@@ -129,12 +129,13 @@ function isGone(view: ReadView, { nodeId, presence }: CopyRecord): boolean {
  */
 function findRemembered(view: ReadView): (copy: CopyRecord) => boolean {
   const byNode = new Map<string, ReadonlySet<string>>();
-  return ({ nodeId, serviceId }) => {
+  return (copy) => {
+    const { nodeId, serviceId } = copy;
     const serviceIds =
       byNode.get(nodeId) ??
       new Set(listRecordsOn(view, slotRecords, nodeId).map((slot) => slot.serviceId));
     byNode.set(nodeId, serviceIds);
-    return serviceIds.has(serviceId);
+    return serviceIds.has(serviceId) || hasVanished(view, copy);
   };
 }
 

@@ -1,0 +1,135 @@
+// Finds the volumes on which a service would start empty, although it may have had data.
+
+import type { ServiceSpec } from "@swarmkit/proto/types";
+import { statusRecords } from "../backups/records.ts";
+import { hasReplicas } from "../local-data/anonymous-volumes.ts";
+import { serviceOfKeptVolume } from "../local-data/kept-mounts.ts";
+import { protectsData } from "../local-data/protection.ts";
+import { hasVanished } from "../local-data/removed-services.ts";
+import { currentOf, listCopies } from "../local-data/volume-index.ts";
+import { listVolumeMounts, slotOfService } from "../local-data/volume-mounts.ts";
+import { programOf } from "../pods/writers.ts";
+import { stackOf } from "../stack/labels.ts";
+import { findRecord, type SwarmState } from "../swarm-state.ts";
+import {
+  countReplicas,
+  describeSource,
+  hasKnownData,
+  isOnHost,
+  listLastingMounts,
+  mountsOf,
+  sourceOf,
+  storageOf,
+  targetOf,
+} from "./mounted-data.ts";
+import { listOwned } from "./owned-data.ts";
+import type { Proposal, ProposedService } from "./proposal.ts";
+import type { DataChange } from "./risks.ts";
+import { comparedServicesMax } from "./volume-rules.ts";
+
+/** While the service that wrote a lost volume exists, the index remembers the volume, and the scheduler reports it. */
+export function findEmptyStarts(
+  change: ProposedService,
+  proposal: Proposal,
+): readonly DataChange[] {
+  const saved = findSavedVolumes(change, proposal.state);
+  return [
+    ...(saved.length > 0 ? saved : findVanishedVolumes(change, proposal.state)),
+    ...findLikeService(change, proposal),
+  ];
+}
+
+function findSavedVolumes(
+  { after, before, name }: ProposedService,
+  state: SwarmState,
+): readonly DataChange[] {
+  const backup = findRecord(state, statusRecords, name);
+  if (!backup?.savedAt) return [];
+  const lost = Object.keys(backup.dataIds).flatMap((key) => {
+    const [volume = "", slot] = key.split("/");
+    const uses = (spec: ServiceSpec): boolean =>
+      Number(slot) <= (spec.replicated?.replicas ?? 0) &&
+      listVolumeMounts(slotOfService({ id: name, spec }, Number(slot))).some(
+        (it) => it.name === volume,
+      );
+    // An image's volume is in the spec only once a task has had it.
+    const starts = !before?.spec.replicated?.replicas && after.replicated?.replicas !== 0;
+    const returns =
+      starts &&
+      !before?.spec.global &&
+      serviceOfKeptVolume(volume) === name &&
+      protectsData(state, after);
+    if (!(returns || uses(after)) || (before && uses(before.spec))) return [];
+    return currentOf(state, volume).length === 0 ? volume : [];
+  });
+  return [...new Set(lost)].map((volume) => ({
+    kind: "drop",
+    code: "empty-start",
+    place: volume,
+    reason: `${name} will start with an empty volume ${volume}: no node has its data, but backup ${backup.backupId} does`,
+    remedy: `to get the data back, run 'swarmctl backup restore ${name}'`,
+  }));
+}
+
+function findVanishedVolumes(
+  { after, before, name }: ProposedService,
+  state: SwarmState,
+): readonly DataChange[] {
+  if (!hasReplicas(after)) return [];
+  const known = before ? mountsOf(before.spec).map(storageOf) : [];
+  const added = listLastingMounts(state, after).filter((it) => !known.includes(storageOf(it)));
+  return added.flatMap((mount) => {
+    const count = mount.source.includes("{{") ? countReplicas(after) || 1 : 1;
+    const whole = { ...mount, volumeOptions: undefined };
+    const copy = Array.from({ length: count }, (_, at) => sourceOf(after, whole, at + 1))
+      .flatMap((volume) => (currentOf(state, volume).length > 0 ? [] : listCopies(state, volume)))
+      .find((it) => hasVanished(state, it));
+    if (copy === undefined) return [];
+    return {
+      kind: "drop",
+      code: "empty-start",
+      place: targetOf(mount),
+      reason: `${name} will start with an empty volume ${copy.name}: its data has disappeared from ${copy.hostname}`,
+      remedy: `to keep it, first mount that node's disk, or load an archive with 'swarmctl volume import'`,
+      isOnlyRisk: true,
+    };
+  });
+}
+
+/** A client that sends one service at a time does not say whether a new one joins a like service, or replaces it. */
+function findLikeService(
+  { after, before, name }: ProposedService,
+  proposal: Proposal,
+): readonly DataChange[] {
+  const { isDeployment, state } = proposal;
+  if (before || isDeployment || !stackOf({ spec: after }) || !hasReplicas(after)) return [];
+  const empty = listLastingMounts(state, after)
+    .filter((it) => isOnHost(it) && !hasKnownData(state, after, it, 1))
+    .map(({ target }) => target);
+  if (empty.length === 0) return [];
+  const [like] = proposal
+    .findSpecs(listKind, listKind(after)[0] ?? "")
+    .slice(0, comparedServicesMax)
+    .flatMap(({ annotations }) => state.find("service", { by: "name", name: annotations.name }))
+    .flatMap((service) =>
+      listOwned(proposal, service)
+        .filter(({ isEmpty, mount }) => !isEmpty && empty.includes(mount.target))
+        .map(({ mount }) => ({ mount, other: service.spec.annotations.name })),
+    );
+  if (like === undefined) return [];
+  const { mount, other } = like;
+  return [
+    {
+      kind: undefined,
+      code: "empty-start",
+      place: targetOf(mount),
+      reason: `${name} starts without the files that ${other}, which runs the same image, has at ${targetOf(mount)} in ${describeSource(mount)}`,
+      remedy: `if it replaces ${other}, remove it again, and rename the service with 'swarmctl stack deploy --prune'`,
+      isOnlyRisk: true,
+    },
+  ];
+}
+
+function listKind(spec: ServiceSpec): readonly string[] {
+  return [`${stackOf({ spec })} ${programOf(spec.task)}`];
+}
