@@ -146,3 +146,33 @@ test("a global service may have a directory for each node on a share", async () 
   };
   expect(await submit(world, { db })).not.toContain("share:");
 });
+
+const nfs = { driver_opts: { type: "nfs", o: "addr=nas", device: ":/x" } };
+
+test.each([
+  ["{{.Task.Slot}}", { replicas: 2 }],
+  ["{{.Node.Hostname}}", { mode: "global" }],
+])("volumes with %s in their names share their one export", async (template, deploy) => {
+  const db = { image: "box", volumes: ["data:/a"], deploy };
+  const stderr = await submit(await start(), { db }, { data: { ...nfs, name: `d-${template}` } });
+  expect(stderr).toContain("--accept-risk share:shop_db:/a");
+  expect(stderr).not.toContain("give each its own");
+});
+
+const everywhere = (more: object) => ({
+  db: { image: "box", volumes: ["data:/a"], deploy: { mode: "global", ...more } },
+});
+
+test("a global service that is pinned to one node is an export's only writer", async () => {
+  const world = await start();
+  expect(await submit(world, everywhere(on("h1")), { data: nfs })).not.toContain("Error");
+  const constraints = ["node.hostname!=h2", "node.hostname!=h3"];
+  const open = everywhere({ placement: { constraints } });
+  expect(await submit(world, open, { data: nfs })).toContain("share:shop_db:/a");
+});
+
+test("protection adds no writer to a global service's export", async () => {
+  const world = new AnonymousWorld();
+  await submit(world, everywhere({}), { data: nfs });
+  await world.ctl("service update -d shop_db --protect-data");
+});

@@ -43,6 +43,8 @@ import { areApart, comparedServicesMax, nameBoth } from "./volume-rules.ts";
 
 /** A spec can ask for any number of replicas. */
 const comparedSlotsMax = 32;
+const nodeTemplate = /\{\{\s*\.Node\.(ID|Hostname)\b/;
+const oneNode = /^\s*node\.(id|hostname)\s*==/i;
 
 export function findAddedWriters(
   change: ProposedService,
@@ -130,16 +132,17 @@ function isPerNode(spec: ServiceSpec, mount: Mount, { facts, state }: Proposal):
 function countWriters(
   spec: ServiceSpec,
   mount: Mount,
-  isLocal: boolean,
+  { isLocal, isProtected }: { readonly isLocal: boolean; readonly isProtected: boolean },
   proposal: Proposal,
 ): number {
-  const isNamedByNode = /\{\{\s*\.Node\.(ID|Hostname)\b/.test(hostPathOf(mount) || mount.source);
-  if (spec.global && (isLocal || isPerSlot(mount) || isNamedByNode)) return 1;
+  // Volumes with one export have the same files under any name.
+  const name = isProtected && exportOf(mount) ? "" : hostPathOf(mount) || mount.source;
+  if (spec.global && (isLocal || slotTemplate.test(name) || nodeTemplate.test(name))) return 1;
   // Nodes can join or get a label without a change of the service.
-  if (spec.global)
-    return proposal.eligibleNodes(spec).size + (protectsData(proposal.state, spec) ? 2 : 0);
+  const mayGrow = isProtected && !spec.task.placement?.constraints.some((it) => oneNode.test(it));
+  if (spec.global) return proposal.eligibleNodes(spec).size + (mayGrow ? 2 : 0);
   const replicas = isRun(spec) ? 0 : countReplicas(spec);
-  if (isPerSlot(mount)) return Math.min(1, replicas);
+  if (slotTemplate.test(name)) return Math.min(1, replicas);
   return isLocal ? Math.min(replicas, replicasPerNodeMax(spec)) : replicas;
 }
 
@@ -149,17 +152,18 @@ function findAddedReplicas(
   proposal: Proposal,
 ): readonly DataChange[] {
   const source = sourceOf(after, mount, 1);
-  const isLocal = isPerNode(after, mount, proposal);
+  const isProtected = protectsData(proposal.state, after);
+  const kind = { isLocal: isPerNode(after, mount, proposal), isProtected };
   const old = before?.spec.task.container?.mounts.find(
     (it) => !it.readonly && sourceOf(before.spec, it, 1) === source,
   );
   const [count, countBefore] = [
-    countWriters(after, mount, isLocal, proposal),
-    before && old ? countWriters(before.spec, old, isLocal, proposal) : 0,
+    countWriters(after, mount, kind, proposal),
+    before && old ? countWriters(before.spec, old, kind, proposal) : 0,
   ];
   if (count <= Math.max(1, countBefore)) return [];
   const own = `${hostPathOf(mount) ? "a volume such as data" : mount.source}-{{.Task.Slot}}`;
-  const isNew = old === undefined;
+  const isNew = old === undefined && !(isProtected && exportOf(mount));
   return [
     {
       kind: "share",
