@@ -152,3 +152,13 @@ test("an update does not stop a replica that its paused node would not start aga
   expect([exitCode, world.taskIds]).toEqual([1, taskIds]);
   await world.ctl(`node activate ${own.host}`, "service update --force shop_db");
 });
+
+test("a volume's first writer needs consent if its running reader could not follow it", async () => {
+  const world = new AnonymousWorld();
+  const create = (name: string, mount: string, host: string) =>
+    `service create --name ${name} --volume ${mount} --constraint node.hostname==${host} box`;
+  await world.ctl("cluster update --defaults safe", create("web", "data:/a:ro", "h2"));
+  const { exitCode, stderr } = await world.run({ line: create("db", "data:/b", "h1") });
+  expect([exitCode, stderr]).toEqual([1, expect.stringContaining("web could not start again")]);
+  await world.ctl(create("db", "data:/b", "h2"));
+});

@@ -6,7 +6,7 @@ import { findHoldReason } from "../releases/holds.ts";
 import { stackOf } from "../stack/labels.ts";
 import { cacheByIdentity } from "../swarm-state.ts";
 import { findAddedWriters, findUnreleased } from "./added-writers.ts";
-import { findMissingShares } from "./distant-data.ts";
+import { findMissingShares, findStrandedReaders } from "./distant-data.ts";
 import { findLostData } from "./lost-data.ts";
 import { listPredecessors } from "./predecessors.ts";
 import type { Objection, Proposal, ProposedService } from "./proposal.ts";
@@ -28,7 +28,8 @@ const compare = cacheByIdentity((proposal: Proposal) =>
     // A staged version's hook may have written data too.
     const lost = [change, running ?? []].flat().flatMap((it) => findLostData(it, proposal));
     const added = findAddedWriters(running ?? change, proposal);
-    return [...lost, ...findMissingShares(change, proposal), ...added]
+    const distant = [findMissingShares, findStrandedReaders].flatMap((it) => it(change, proposal));
+    return [...lost, ...distant, ...added]
       .filter(({ isOnlyRisk }) => isProtected || !isOnlyRisk)
       .map((it) =>
         it.kind !== undefined && (isProtected || it.destroys)

@@ -12,6 +12,7 @@ import {
 import { isLeftOver, listDirectories } from "../local-data/directory-locator.ts";
 import { isLocalVolume, isTemplated } from "../local-data/local-volumes.ts";
 import { protectsData, protectsPlace, roleOf } from "../local-data/protection.ts";
+import { listCopies } from "../local-data/volume-index.ts";
 import { formatShellLine, nameSome } from "../parse/index.ts";
 import { isGlobal } from "../service-mode.ts";
 import type { SwarmState } from "../swarm-state.ts";
@@ -29,6 +30,7 @@ import { listLike, listPredecessors } from "./predecessors.ts";
 import { type AdmittedChange, Proposal, type ProposedService } from "./proposal.ts";
 import type { DataChange } from "./risks.ts";
 import { replacesTasks } from "./task-rules.ts";
+import { areApart, comparedServicesMax, listSharedVolumes } from "./volume-rules.ts";
 
 /** Paths times nodes, for one request. A replica whose path is beyond the limit waits, as it does for a silent node. */
 const questionsMax = 5000;
@@ -94,6 +96,31 @@ export function findMissingShares(
       place: targetOf(mount),
       reason: `${hostPathOf(mount)} is a share, but not on ${nameSome(hosts)}, where ${name} would run without its files`,
       remedy: "mount the share there, or exclude those nodes with a constraint",
+      isOnlyRisk: true,
+    };
+  });
+}
+
+/** A reader follows a volume's first writer once it restarts, which its constraints may forbid. */
+export function findStrandedReaders(
+  { after, name }: ProposedService,
+  proposal: Proposal,
+): readonly DataChange[] {
+  const { state } = proposal;
+  if (!after.replicated?.replicas) return [];
+  return listSharedVolumes(after, proposal, comparedServicesMax).flatMap((shared) => {
+    const { mount, other, otherMount } = shared;
+    const reader = other.annotations.name;
+    const own = mountsOf(after).find(({ source }) => source === mount.source);
+    const exists = state.find("service", { by: "name", name: reader }).length > 0;
+    if (!own || !exists || otherMount.isWritable || !other.replicated?.replicas) return [];
+    if (listCopies(state, mount.name).length > 0 || !areApart(after, other, proposal)) return [];
+    return {
+      kind: "split",
+      code: "dropped-volume",
+      place: targetOf(own),
+      reason: `${reader} could not start again: it reads volume ${mount.name}, which ${name} would create on a node that the constraints of ${reader} exclude`,
+      remedy: "give both services the same constraints, or use an NFS or cluster volume",
       isOnlyRisk: true,
     };
   });

@@ -32,7 +32,7 @@ import { stackOf } from "../stack/labels.ts";
 import { cacheByIdentity, findCluster, type SwarmState } from "../swarm-state.ts";
 import type { Objection, Objections, Proposal, ProposedService } from "./proposal.ts";
 
-interface SharedVolume {
+export interface SharedVolume {
   readonly other: ServiceSpec;
   readonly mount: VolumeMount;
   readonly otherMount: VolumeMount;
@@ -230,10 +230,10 @@ export function selectCaused(
 }
 
 /** Returns the volumes that the service has in common with another, and that one of the two writes to. */
-function listSharedVolumes(
+export function listSharedVolumes(
   spec: ServiceSpec,
   proposal: Proposal,
-  countMax = Number.POSITIVE_INFINITY,
+  countMax: number = Number.POSITIVE_INFINITY,
 ): readonly SharedVolume[] {
   const shared: SharedVolume[] = [];
   for (const mount of volumeMountsOf(spec)) {
