@@ -12,6 +12,7 @@ import { type CurrentCopy, followData } from "./current-copies.ts";
 import { volumeOn } from "./data.ts";
 import { fitsOnOneNode } from "./directories.ts";
 import { takenOverBy } from "./kept-mounts.ts";
+import { protectsPlace } from "./protection.ts";
 import { slotRecords } from "./records.ts";
 import { keyOfSlot } from "./slot-locator.ts";
 import { findCurrent, listCopies } from "./volume-index.ts";
@@ -101,7 +102,8 @@ export function locateVolume(
   const request = { state, user, mount, service, owner };
   const all = withoutIdleReservations(state, findCurrent(state, copies));
   const last = findLastCopy(request, copies);
-  const own = last && followData(copies, all, last);
+  const followed = last && followData(copies, all, last);
+  const own = followed && (findOwnRival(request, followed, last) ?? followed);
   const [current, ...alternatives] = own ? [own] : findCandidates(request, all);
   if (current === undefined) return undefined;
   const node = chooseNode(request, current, last);
@@ -121,6 +123,18 @@ export function locateOrigin(
   return origin?.current.onNodes.length && !isUnusedCopy(origin.current.record)
     ? origin
     : undefined;
+}
+
+/** A protected writer does not follow another service that has left their common copy without its files. */
+function findOwnRival(
+  { mount, owner, state }: Request,
+  { record, rivals }: CurrentCopy,
+  last: CopyRecord,
+): CurrentCopy | undefined {
+  const other = state.get("service", record.serviceId);
+  if (!mount.isWritable || other === undefined || other.id === owner.id) return undefined;
+  const own = rivals.find((it) => it.record.dataId === last.dataId);
+  return own && protectsPlace(state, owner.spec) ? own : undefined;
 }
 
 /** A volume that was reserved for a task that never started yields to data that has arrived since. */
