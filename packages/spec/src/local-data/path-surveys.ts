@@ -115,7 +115,10 @@ export function listOpenPaths(state: SwarmState, task: Task): readonly OpenPath[
       !isNodeInvalid(it.node) &&
       it.node?.id === own?.nodeId,
   );
-  const isStaying = (own?.isRequired || hasVolume) && moveMarkerOf(task) !== "planned";
+  // Such a node is only preferred, so the files that the replica has read there still limit the alternatives.
+  const isStaying = ({ directory, isUnused, isWritable }: Binding): boolean =>
+    (own?.isRequired || (hasVolume && (isWritable || isUnused || !directory?.identity))) &&
+    moveMarkerOf(task) !== "planned";
   const homePaths = findStackHome(state, task)?.paths ?? [];
   return bindings.flatMap((binding) => {
     const { directory, isFree, kind, name: path, role } = binding;
@@ -127,7 +130,7 @@ export function listOpenPaths(state: SwarmState, task: Task): readonly OpenPath[
     if (nodes.length === 1 && listRemovedHosts(state, task, open).length === 0) return [];
     if (binding.isWritable && placesWriter(directory) && !(isFree && binding.isUnused)) return [];
     // A replica that its other data keeps on its node continues with what it has had there.
-    if (isStaying && own?.nodeId === findLastNodeId(state, task, binding)) return [];
+    if (isStaying(binding) && own?.nodeId === findLastNodeId(state, task, binding)) return [];
     return open;
   });
 }
