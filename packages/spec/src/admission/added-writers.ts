@@ -179,13 +179,17 @@ function findAddedReplicas(
   ];
 }
 
-/** While a canary is held, the replicas that are added run the previous version, with its mounts. */
+/** While a canary or a hook holds an update, the replicas that are added run the previous version, with its mounts. */
 function findPinnedWriters(change: ProposedService, proposal: Proposal): readonly DataChange[] {
   const { action, after, before } = change;
-  const isHeld = (action === "write" || action === "stage") && isPolicySet(canaryPolicy, after);
-  if (!before || !isHeld) return [];
+  if (!before || (action !== "write" && action !== "stage")) return [];
+  const stored = proposal.state.get("service", before.id);
+  const awaitsHook =
+    action === "write" && stored && findInForce(proposal.state, stored).hold?.stage === "hook";
+  if (!awaitsHook && !isPolicySet(canaryPolicy, after)) return [];
   const { pinned = before } = findInForce(proposal.state, before);
-  const old = { ...after, task: pinned.spec.task };
+  const { annotations } = awaitsHook ? pinned.spec : after;
+  const old = { ...after, annotations, task: pinned.spec.task };
   const written = listUnshared(after, proposal).map(({ source }) => source);
   return listUnshared(old, proposal)
     .filter(({ source }) => !written.includes(source))
@@ -193,7 +197,7 @@ function findPinnedWriters(change: ProposedService, proposal: Proposal): readonl
     .map((it) => ({
       ...it,
       remedy:
-        "a canary keeps the others on the previous version, so add replicas after its promotion",
+        "the held update keeps the others on the previous version, so add replicas once it has continued",
     }));
 }
 
