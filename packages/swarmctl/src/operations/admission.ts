@@ -70,17 +70,21 @@ export async function submit<Name extends AdmittedRpc>(
     printFindings(context, (own ?? readFindings(response)).filter(isNews));
     return response;
   };
-  try {
-    return await send(acceptedRisks);
-  } catch (error) {
-    if (!(error instanceof RpcError && error.finding && needsConsent(error.finding))) throw error;
-    // A refusal names only the first risk. A promotion has no dry run.
-    const { findings } = change.promoteUpdate
-      ? { findings: [] }
-      : await checkChanges(client, [change], { acceptedCodes, acceptedRisks });
-    throwFirstError(findings.filter((it) => !needsConsent(it)));
-    const risks = findings.filter(needsConsent);
-    return await send(await confirmRisks(context, risks.length > 0 ? risks : [error.finding]));
+  // A refusal names only the first risk, and a promotion has no dry run that would name the others.
+  for (let risks = acceptedRisks; ; ) {
+    try {
+      return await send(risks);
+    } catch (error) {
+      const finding = error instanceof RpcError ? error.finding : undefined;
+      if (!finding || !needsConsent(finding) || risks.includes(finding.risk ?? "")) throw error;
+      const { findings } = change.promoteUpdate
+        ? { findings: [] }
+        : await checkChanges(client, [change], { acceptedCodes, acceptedRisks: risks });
+      throwFirstError(findings.filter((it) => !needsConsent(it)));
+      const named = findings.filter(needsConsent);
+      const open = named.some(({ risk }) => risk === finding.risk) ? named : [...named, finding];
+      risks = await confirmRisks({ ...context, acceptedRisks: risks }, open);
+    }
   }
 }
 
