@@ -333,6 +333,26 @@ test.each([
     "files h1 /srv/files/sub; file accept db /a=/srv/files host=h1; file accept web /b=/srv/files/sub; safe; ctl accept service move shop_web.1 h1 --no-copy",
     { started: 2 },
   ],
+  [
+    "a writer keeps the copy that another service left before the switch",
+    "wait 1; file accept db /a=own replicas=2; flags accept solo /a=own; flags accept solo host=h3; safe; file accept db version=2",
+    { refused: 0 },
+  ],
+  [
+    "a scale during a failed hook counts the writers of the version that runs",
+    "safe; file accept db /a=own; file accept db hook=fail /a=own:ro; flags script db replicas=2",
+    { refused: 1 },
+  ],
+  [
+    "a reader with an unused volume does not leave its files on a paused node",
+    "wait 1; safe; files h2 /srv/files; flags accept solo /a=/srv/files:ro; grpc solo /c=own; ctl no node update h2 --availability pause; flags yes solo version=2",
+    { started: 3 },
+  ],
+  [
+    "a terminal asks about each risk of a promotion",
+    "safe; file accept db /a=own /c=/srv/files; file accept db hook=fail; file accept db rename=store; ctl yes service promote -d --force shop_store",
+    { accepted: 2 },
+  ],
 ])("%s", async (_, steps, counts) => {
   const scenario = await runSequence({ seed: 1, steps: steps.split("; ") });
   expect(scenario.counts).toMatchObject(counts);

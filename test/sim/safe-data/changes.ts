@@ -4,6 +4,7 @@
 // - `replicas=2`, `image=store`, `host=h1` (a constraint) or `host=any`, and `order=start-first`.
 // - `roles=/a=shared` or `roles=none` marks the mounts.
 // - `method=live`, `pause` or `dump` is the backup method of a new service, and `mode=global` its mode.
+// - `hook=ok`, `hook=fail` or `hook=none` sets a pre-deploy hook, and `canary=1` holds each update after one task.
 // - `version=2` changes a variable, which replaces the tasks.
 import { posix } from "node:path";
 import type { ServiceSpec } from "../../../packages/proto/gen/types.ts";
@@ -52,6 +53,18 @@ function listMounts(change: Change) {
     });
 }
 
+/** Returns the labels that control a release, with "" for those that the change removes. */
+function toReleaseLabels({ canary, hook }: Change): Readonly<Record<string, string>> {
+  return {
+    ...(canary && { "swarmkit.ts.update-canary": canary === "0" ? "" : canary }),
+    ...(hook && { "swarmkit.ts.pre-deploy": hook === "none" ? "" : hook }),
+  };
+}
+
+function withoutEmpty(labels: Readonly<Record<string, string>>): Readonly<Record<string, string>> {
+  return Object.fromEntries(Object.entries(labels).filter(([, value]) => value !== ""));
+}
+
 function toConstraints({ host = "any" }: Change): string[] {
   return host === "any" ? [] : [`node.hostname==${host}`];
 }
@@ -64,6 +77,7 @@ export function toComposeFile(project: Readonly<Record<string, Change>>): string
       labels: {
         ...(listMounts(all).some((it) => !it.readonly) && methodLabels[all["method"] ?? "live"]),
         ...(roles !== "none" && { [rolesLabel]: roles }),
+        ...withoutEmpty(toReleaseLabels(all)),
       },
       placement: { constraints: toConstraints(all) },
       ...(all["mode"] ? { mode: all["mode"] } : { replicas: Number(replicas) }),
@@ -105,6 +119,9 @@ export function toCommand(name: string, change: Change, spec: ServiceSpec | unde
     order && `--update-order ${order}`,
     roles && (roles === "none" ? spec && `--label-rm ${rolesLabel}` : `--mount-role ${roles}`),
     version && spec && "--force",
+    ...Object.entries(toReleaseLabels(change)).map(([key, value]) =>
+      value === "" ? spec && `--label-rm ${key}` : `--label${add} ${key}=${value}`,
+    ),
   ].filter(Boolean);
   if (spec)
     return `service update -d ${name} ${flags.join(" ")} ${image ? `--image ${image}` : ""}`;
@@ -132,7 +149,10 @@ export function editSpec(spec: ServiceSpec, change: Change): ServiceSpec {
     ...spec,
     annotations: {
       ...annotations,
-      labels: { ...labels, ...(marks !== "none" && { [rolesLabel]: marks }) },
+      labels: {
+        ...withoutEmpty({ ...labels, ...toReleaseLabels(change) }),
+        ...(marks !== "none" && { [rolesLabel]: marks }),
+      },
     },
     task: {
       ...task,

@@ -155,6 +155,16 @@ export class ReplicaOracle {
     this.#look(container);
   }
 
+  /** Rule: a hook has the files that its service's first replica has in the same mount. */
+  checkHook(service: string, host: string, mounts: readonly Mounted[]): void {
+    for (const mount of mounts) {
+      const before = this.#sights.get(keyOf({ replica: `${service}.1`, ...mount }));
+      const writes = this.#disks.read(host, mount.location);
+      if (before?.source === mount.source && before.isWritable && this.isRunning(before.replica))
+        this.#compare(before, { ...before, host, writes });
+    }
+  }
+
   stop(container: Container): void {
     this.#running.delete(container);
   }

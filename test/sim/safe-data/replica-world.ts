@@ -9,6 +9,7 @@ import {
   toAdmittedChange,
 } from "../../../packages/spec/src/admission/index.ts";
 import { isMoveOver, moveRecords } from "../../../packages/spec/src/local-data/index.ts";
+import { ownerIdOf } from "../../../packages/spec/src/releases/runs.ts";
 import { findRecord } from "../../../packages/spec/src/swarm-state.ts";
 import type { Handlers } from "../../../packages/swarmctl/src/testing/fake-client.ts";
 import { enableBackups } from "../../../packages/swarmd/src/core/backups/backup-status.ts";
@@ -112,7 +113,9 @@ export class ReplicaWorld extends VolumeWorld implements RepositoryWorld {
   }
 
   get services(): readonly Service[] {
-    return this.view.find("service", { by: "all" });
+    return this.view
+      .find("service", { by: "all" })
+      .filter((it) => it.spec.replicatedJob === undefined);
   }
 
   findService(name: string): Service | undefined {
@@ -283,6 +286,7 @@ export class ReplicaWorld extends VolumeWorld implements RepositoryWorld {
   #watch(host: VolumeHost): void {
     host.unwatch();
     host.node.imageVolumes.set("store", [imageVolume]);
+    host.agent.isJobBroken = ({ spec }) => spec.container?.args[0] === "fail";
     const { enter } = host.agent;
     host.agent.enter = async (task, state) => {
       const refusal = await enter(task, state);
@@ -312,14 +316,20 @@ export class ReplicaWorld extends VolumeWorld implements RepositoryWorld {
         ),
     }));
     const isGlobal = this.view.get("service", task.serviceId)?.spec.global !== undefined;
+    const owner = this.view.get(
+      "service",
+      ownerIdOf({ annotations: task.serviceAnnotations }) ?? "",
+    );
+    if (owner && task.spec.container?.args[0] === "ok")
+      this.replicas.checkHook(owner.spec.annotations.name, host, mounts);
     // The job that loads a backup is no replica.
     if ((task.slot === 0 && !isGlobal) || mounts.some(({ location }) => isStaging(location)))
       return;
     const { serviceAnnotations, serviceId, spec } = task;
     const isPinned = isGlobal || (spec.placement?.constraints.length ?? 0) > 0;
-    const owner = { service: serviceAnnotations.name, serviceId, replica: this.#replicaOf(task) };
-    const container = { ...owner, host, isPinned, mounts };
-    if (!isGlobal) this.#noteSlot(owner.service, task.slot, host);
+    const [service, replica] = [serviceAnnotations.name, this.#replicaOf(task)];
+    const container = { service, serviceId, replica, host, isPinned, mounts };
+    if (!isGlobal) this.#noteSlot(service, task.slot, host);
     this.#noteExits();
     this.#containers.set(task.id, container);
     this.startCount += 1;

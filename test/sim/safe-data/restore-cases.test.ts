@@ -16,7 +16,7 @@ test.each([
   [
     "a reader that its constraints keep away does not hide an old copy",
     "safe; file accept db /a=./data host=h2; flags accept solo /a=./data roles=/a=shared host=h3; flags no solo /b=spare:ro; file accept db /b=spare; flags yes db rollback",
-    { accepted: 1 },
+    { accepted: 2 },
   ],
   [
     "an old copy returns to the service that has had it",

@@ -7,11 +7,16 @@
 // - `after SECONDS EVENT` lets an event of VolumeWorld interrupt the next steps.
 // - `writing STEP` lets all containers write everywhere immediately before that step.
 // - `safe` switches the defaults, `crash SERVICE` ends its containers, and `write` lets all containers write everywhere.
+// - `recover same|new` rebuilds the swarm from its kit, and the hosts return with the same or with new node IDs.
 // - `files HOST PATH` puts files on a host. `exchange PATH` puts another directory in its place, until `return`.
 import type { Service } from "../../../packages/proto/gen/types.ts";
+import { restoreRecords } from "../../../packages/spec/src/backups/index.ts";
+import { findHoldReason } from "../../../packages/spec/src/releases/holds.ts";
+import { listRecords } from "../../../packages/swarmd/src/core/records/records.ts";
 import { sharePath } from "../volumes/task-mounts.ts";
 import { imageVolume, readChange, resolveSource, stack, toCommand } from "./changes.ts";
 import { DataCommands } from "./data-commands.ts";
+import { keepData, recover } from "./recovery.ts";
 import { overlaps, type Sight, Violation } from "./replica-oracle.ts";
 import { ReplicaWorld } from "./replica-world.ts";
 import { type Manner, User } from "./user.ts";
@@ -64,6 +69,8 @@ export class Scenario {
     for (const { agent, name } of world.hosts)
       if (world.view.get("node", agent.nodeId)?.spec.availability !== "ACTIVE")
         await this.do(`ctl script node activate ${name}`);
+    for (const { spec } of world.services.filter((it) => findHoldReason(it) !== undefined))
+      await this.do(`ctl accept service promote -d --force ${spec.annotations.name}`);
     for (const service of world.services) await this.#declareVolume(service);
     for (const service of world.services) await this.#acceptEmptied(service);
     const findStuck = () =>
@@ -124,6 +131,7 @@ export class Scenario {
     files: ([host = "", path = ""]) => this.#provide(host, resolveSource(path)),
     exchange: ([path = ""]) => this.#exchange(resolveSource(path)),
     rejoin: ([host]) => this.#rejoin(`rejoin ${host}`),
+    recover: ([ids]) => this.#recover(ids === "new"),
     return: () => this.#return(),
   };
 
@@ -140,9 +148,12 @@ export class Scenario {
     );
     const service = this.world.findService(fullName(name));
     // Without its image or any of its named data, the service in the file is another one.
+    const inFile = Object.values(earlier ?? {}).flatMap((it) =>
+      [1, 2, 3].map((slot) => resolveSource(it).replace("{{.Task.Slot}}", String(slot))),
+    );
     const isAlike =
       service?.spec.task.container?.image === (earlier?.["image"] ?? "box") ||
-      sights.some((it) => it.isWritable && it.source !== "");
+      sights.some((it) => it.isWritable && it.source !== "" && inFile.includes(it.source));
     const isFollowed =
       isAlike &&
       !this.world.findService(fullName(rename)) &&
@@ -185,7 +196,11 @@ export class Scenario {
         : toCommand(name, readChange(words), spec);
     const { isRefused } = await this.#user.run(line, manner);
     const isHarmless = spec !== undefined && /^(version=\d+|replicas=0)$/.test(words.join(" "));
-    if (isHarmless && this.world.replicas.isProtecting && isRefused)
+    // A paused node would not start the replacement.
+    const hasPaused = this.world.view
+      .find("node", { by: "all" })
+      .some((it) => it.role === "WORKER" && it.spec.availability === "PAUSE");
+    if (isHarmless && !hasPaused && this.world.replicas.isProtecting && isRefused)
       throw new Violation("needless", `'${line}' needs consent`);
   }
 
@@ -225,6 +240,18 @@ export class Scenario {
   /** A task that waits for a node's files stops waiting once the user has removed that node. */
   async #rejoin(event: string): Promise<void> {
     if (this.world.services.every((it) => this.world.isSettled(it))) await this.world.do(event);
+  }
+
+  /** The hosts return with their disks, so the recovery keeps all data. */
+  async #recover(hasNewIds: boolean): Promise<void> {
+    const { world } = this;
+    if (!this.#isCalm() || !world.services.every((it) => world.isSettled(it))) return;
+    await world.wait(4000);
+    await recover(world, "", hasNewIds);
+    await keepData(world);
+    // A service without a backup or any files waits for the user's word.
+    for (const [name, { isIncomplete }] of listRecords(world.view, restoreRecords))
+      if (isIncomplete) await this.#user.run(`backup restore ${name} --cancel`);
   }
 
   #crash(service: string): void {

@@ -159,6 +159,19 @@ function listChanges(random: Random, words: Words): readonly MakeSteps[] {
     () => words.change(() => words.role()),
     () => words.change(() => `order=start-first ${words.version()}`),
     () => words.change(() => "rollback"),
+    (service = words.service()) => {
+      const gate = random.pick(["hook=ok", "hook=ok", "hook=fail", "canary=1", "canary=1"]);
+      const change = (make: (it: string) => string) => words.change(make, service);
+      const promote = `ctl ${words.manner()} service promote -d --force ${fullName(service)}`;
+      return [
+        ...change((it) => `${gate} ${random.pick([words.mount(it), "image=store"])}`),
+        "wait 6",
+        ...(random.chance(0.4) ? change((it) => words.mount(it)) : []),
+        ...random.pick([[promote], [promote], change(() => "rollback"), [`crash ${service}`]]),
+        "wait 6",
+        ...change(() => "hook=none canary=0"),
+      ];
+    },
     () => [...mount(), "wait 6", ...words.change(() => "rollback")],
     () => {
       const service = words.service();
@@ -192,6 +205,13 @@ function listEvents(random: Random, words: Words): readonly MakeSteps[] {
     () => ["new-leader"],
     () => ["undo"],
     () => [`rejoin ${host()}`],
+    () => [`recover ${random.pick(["same", "new"])}`],
+    (name = host()) => [
+      `ctl ${manner()} node update ${name} --availability pause`,
+      ...words.change(random.pick([words.version, (it: string) => words.mount(it)])),
+      "wait 6",
+      `ctl script node activate ${name}`,
+    ],
     () => [`deploy ${manner()}`],
     () => [`ctl yes stack rm ${stack}`, "wait 6", `deploy ${manner()}`],
     () => [`file ${manner()} db rename=store`, "wait 6", `file ${manner()} store rename=db`],

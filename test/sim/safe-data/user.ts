@@ -35,6 +35,8 @@ const checkout = {
   addresses: [addressOf(checkoutHost)],
 };
 const apiVersion = 47;
+/** Two kinds for each path. */
+const risksMax = 6;
 
 export class User {
   readonly counts = { accepted: 0, refused: 0 };
@@ -55,8 +57,9 @@ export class User {
     const line = `stack deploy -d --prune --resolve-image never ${stack}`;
     const files = { "compose.yaml": toComposeFile(project) };
     const added = Object.keys(project).filter((it) => !this.#world.findService(`${stack}_${it}`));
-    const { exitCode, text } = await this.run(line, manner, files);
-    if (exitCode !== 0) return;
+    const reply = await this.run(line, manner, files);
+    if (!isApplied(reply)) return;
+    const { text } = reply;
     this.#world.homeHost =
       /Relative bind mounts refer to \S+ on (\w+)/.exec(text)?.[1] ?? this.#world.homeHost;
     this.#project = project;
@@ -79,18 +82,19 @@ export class User {
     if (manner === "script" || manner === "no") return reply;
     let flags = listFlags(reply.text).join(" ");
     let repeated = isTerminal
-      ? await this.#type({ line, files }, acceptFirst())
+      ? await this.#type({ line, files }, acceptFirst(1))
       : await this.#type({ line: `${flags} ${line}`, files });
-    // swarmctl names the risks that it finds itself before the leader's.
-    if (repeated.isRefused && (isTerminal || reply.text.includes("did not answer"))) {
+    // swarmctl names the risks that it finds itself before the leader's, and a promotion names them one by one.
+    const isGradual = isTerminal || /did not answer|service promote/.test(reply.text + line);
+    for (let count = 1; repeated.isRefused && isGradual && count <= risksMax; count += 1) {
       this.#noteRefusal(before, line);
       flags += ` ${listFlags(repeated.text).join(" ")}`;
       repeated = isTerminal
-        ? await this.#type({ line, files }, () => true)
+        ? await this.#type({ line, files }, acceptFirst(count + 1))
         : await this.#type({ line: `${flags} ${line}`, files });
     }
     // A command that waits can still fail later, for example because a host is down.
-    if (repeated.isRefused || (/ -d /.test(line) && repeated.exitCode !== 0))
+    if (repeated.isRefused || (/ -d /.test(line) && !isApplied(repeated)))
       throw new Violation("remedy", `'${line}' fails although its risks are accepted`);
     this.#accept(flags);
     return repeated;
@@ -174,10 +178,18 @@ export class User {
   }
 }
 
-/** Answers yes, except to a second question about risks. */
-function acceptFirst(): (question: string) => boolean {
+/** A version whose hook has failed, or cannot start, stays staged. */
+function isApplied({ exitCode, text }: Reply): boolean {
+  return (
+    exitCode === 0 ||
+    /pre-deploy hook( failed|, which cannot start)|waiting for its pre-deploy hook/.test(text)
+  );
+}
+
+/** Answers yes, except to further questions about risks. */
+function acceptFirst(countMax: number): (question: string) => boolean {
   let count = 0;
-  return (question) => !/\brisks?\b/.test(question) || ++count === 1;
+  return (question) => !/\brisks?\b/.test(question) || ++count <= countMax;
 }
 
 function listFlags(text: string): readonly string[] {
