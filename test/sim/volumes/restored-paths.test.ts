@@ -32,6 +32,7 @@ test.each([
 ])("%s is not restored while %s is not mounted", async (path, point, place) => {
   const { node, refuse, world } = await start(path, place === "a share" ? "" : point);
   node.unmount(point);
+  await refuse("backup run db");
   const refusal = await refuse(`${restore} --force`);
   expect(refusal).toContain(`${path} belongs on ${place}, which is not mounted on h1`);
   expect(refusal).toContain("add --accept-risk split:db:/a");

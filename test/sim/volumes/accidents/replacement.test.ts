@@ -193,7 +193,7 @@ test.each([
   await run(lost, "backup run");
   lost.write("/mnt/x/files", "newer");
   const site = next();
-  site.node.write("/mnt/x", {});
+  site.node.write("/mnt/x", { stray: "file" });
   await site.fetch(kit);
   await site.start();
   const refusal = (await run(site, "backup recover", 1)).replace(/\s+/g, " ");

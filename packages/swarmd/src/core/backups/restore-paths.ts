@@ -51,6 +51,19 @@ export function findExpectation(
   return own?.identity || restore.reverts.length > 0 ? undefined : { kind: "unknown" };
 }
 
+/** Every host has these, whether or not they are mount points. */
+const standardDirectories = ["/home", "/opt", "/root", "/srv", "/usr", "/var"];
+
+/** `found` describes the mount point. Another host has been prepared for the disk only if it has that directory. */
+export function isUnmounted(
+  { isSameHost, mountPoint }: Extract<Expectation, { kind: "disk" }>,
+  found: VolumeInspection,
+): boolean {
+  if ((found.mountPoint ?? mountPoint) === mountPoint) return false;
+  if (isSameHost || found.isBare) return true;
+  return found.pathType === "directory" && !standardDirectories.includes(mountPoint);
+}
+
 export interface MissingMount extends Pick<Fill, "name" | "source">, HostName {
   /** Undefined for a share. */
   readonly mountPoint: string | undefined;

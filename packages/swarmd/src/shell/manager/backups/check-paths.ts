@@ -6,6 +6,7 @@ import { isWithin } from "@swarmkit/spec/directories";
 import {
   findExpectation,
   type InnerMount,
+  isUnmounted,
   listInnerMounts,
   type MissingMount,
 } from "../../../core/backups/restore-paths.ts";
@@ -31,13 +32,9 @@ export async function listMissingMounts(
       const expected = findExpectation(request, load, name, await inspectOn(context, load, name));
       if (expected === undefined) continue;
       if (expected.kind === "unknown" && !(await isShareElsewhere(context, load, name))) continue;
-      if (expected.kind === "disk") {
-        const { isBare, mountPoint } = await inspectOn(context, load, expected.mountPoint);
-        const isMounted = (mountPoint ?? expected.mountPoint) === expected.mountPoint;
-        if (isMounted || !(expected.isSameHost || isBare)) continue;
-      }
-      const mountPoint = expected.kind === "disk" ? expected.mountPoint : undefined;
-      missing.push({ ...load, ...fill, mountPoint });
+      const disk = expected.kind === "disk" ? expected : undefined;
+      if (disk && !isUnmounted(disk, await inspectOn(context, load, disk.mountPoint))) continue;
+      missing.push({ ...load, ...fill, mountPoint: disk?.mountPoint });
     }
   return missing;
 }

@@ -187,6 +187,8 @@ export class BackupRun {
         [path]: identity,
       });
       if (other !== undefined) throw new Error(other);
+      // The restore of a missing path needs what an earlier backup has found.
+      if (pathType === "missing") continue;
       const changes = { isFile: pathType === "file", ...(isLocal && { mountPoint }) };
       await store.write((tx) =>
         succeed(changeDirectories(tx, copyOn(tx, toData(path), slot.nodeId), changes)),
