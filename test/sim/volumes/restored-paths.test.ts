@@ -78,7 +78,7 @@ test.each([
   await world.ctl(line);
   expect(await refuse(restore)).toContain("mounts /srv/db/media, which lies inside /srv/db");
   expect(node.read("/srv/db/media")).toEqual({ photo: "1" });
-  expect(await world.ctl(`${restore} --force`)).toMatch(/media.* only in the old copy/);
+  expect(await world.ctl(`${restore} --force`)).toMatch(/media.* only in the previous data/);
 });
 
 test("a reader's directory that the backup has is set back with the rest", async () => {
@@ -86,7 +86,7 @@ test("a reader's directory that the backup has is set back with the rest", async
   node.write("/srv/db/media", { photo: "1" });
   await world.ctl("service update db --volume /srv/db/media:/b:ro", "backup run db");
   node.write("/srv/db/media", { photo: "2" });
-  await world.ctl(restore);
+  expect(await world.ctl(restore)).toMatch(/db mounts .srv.db.media, .* replaced too/);
   expect(world.read("/b")).toEqual([{ photo: "1" }]);
 });
 
@@ -129,5 +129,5 @@ test("a revert names the service's own mount that it empties", async () => {
   await world.ctl("service update db --volume /srv/db/up:/b");
   node.write("/srv/db/up", { photo: "1" });
   const report = await world.ctl(`--timeout 120s volume revert ${copy} --node h1`);
-  expect(report).toMatch(/db.up, .* only in the old copy/);
+  expect(report).toMatch(/db.up, .* only in the previous data/);
 });

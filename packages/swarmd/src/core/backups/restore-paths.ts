@@ -17,7 +17,9 @@ import { inForce } from "@swarmkit/spec/in-force";
 import { slotOfService, type VolumeInspection } from "@swarmkit/spec/local-data";
 import { formatShellLine } from "@swarmkit/spec/parse";
 import { formatRestoreCommand } from "@swarmkit/spec/text";
+import { type Outcome, succeed } from "../lib/outcome.ts";
 import type { ReadView } from "../store/types.ts";
+import { obstacle } from "./backup-plan.ts";
 import { findLineage } from "./lineage.ts";
 import type { Review } from "./project-directory.ts";
 import { acceptsGaps } from "./restore-requests.ts";
@@ -106,7 +108,7 @@ export function reviewMissingMounts(
   };
 }
 
-export interface InnerMount {
+interface InnerMount {
   readonly service: string;
   readonly path: string;
 }
@@ -133,15 +135,22 @@ export function listInnerMounts(
   return [...new Map(mounts.map((it) => [it.path, it])).values()];
 }
 
-/** Returns the note, and the remedy unless the restore may go ahead. A directory's own old copy undoes a replacement of all of it. */
-export function judgeEmptied(
+export interface ReplacedMount extends InnerMount {
+  readonly isEmptied: boolean;
+}
+
+/** Returns a note. A directory's own old copy may empty a mount, because it undoes a replacement of all of that directory. */
+export function judgeReplaced(
   restore: RestoreRecord,
   outer: string,
-  { path, service }: InnerMount,
-): { readonly what: string; readonly remedy: string | undefined } {
+  { isEmptied, path, service }: ReplacedMount,
+): Outcome<string> {
+  const inside = `${service} mounts ${path}, which lies inside ${outer}`;
+  if (!isEmptied) return succeed(`${inside}, so its files were replaced too`);
   const revert = restore.reverts.find(({ target }) => target === outer);
-  const what = `${service} mounts ${path}, which lies inside ${outer}, and the ${revert ? "old copy" : "backup"} has no files for it`;
-  if (revert ? isOwnOldCopy(revert) : acceptsGaps(restore)) return { what, remedy: undefined };
+  const what = `${inside}, and the ${revert ? "old copy" : "backup"} has no files for it`;
+  if (revert ? isOwnOldCopy(revert) : acceptsGaps(restore))
+    return succeed(`${what}, so they are only in the previous data of ${outer}`);
   const forced = revert ? "" : ", or add --force to keep its files only in the old copy";
-  return { what, remedy: `first move it out of that directory${forced}` };
+  return obstacle(`${what}; first move it out of that directory${forced}`);
 }

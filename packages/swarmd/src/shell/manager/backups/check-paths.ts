@@ -1,14 +1,14 @@
-// Asks the nodes whether a restore would fill the wrong directory, or empty one that it does not name.
+// Asks the nodes whether a restore would fill the wrong directory, or replace one that it does not name.
 
 import { relative } from "node:path/posix";
 import type { RestoreStep } from "@swarmkit/spec/backups";
 import { isWithin } from "@swarmkit/spec/directories";
 import {
   findExpectation,
-  type InnerMount,
   isUnmounted,
   listInnerMounts,
   type MissingMount,
+  type ReplacedMount,
 } from "../../../core/backups/restore-paths.ts";
 import type { Load, RestoreRequest } from "../../../core/backups/restore-types.ts";
 import type { Millis } from "../../../core/lib/time.ts";
@@ -49,26 +49,27 @@ async function isShareElsewhere(context: JobContext, load: Load, name: string): 
   return [...answers.values()].some(({ isLocal }) => isLocal === false);
 }
 
-/** Returns the mounts inside the step's directory that have files, of which its staging volume has none. */
-export async function listEmptiedMounts(
+/** Returns the mounts with files that the step replaces only because they lie inside its directory. */
+export async function listReplacedMounts(
   context: JobContext,
   step: RestoreStep,
   steps: readonly RestoreStep[],
-): Promise<readonly InnerMount[]> {
+): Promise<readonly ReplacedMount[]> {
   const mounts = step.kind === "path" ? listInnerMounts(context.store.view(), step) : [];
+  if (mounts.length === 0) return [];
   const filled = steps.filter(({ site }) => site === step.site).map(({ name }) => name);
-  const emptied: InnerMount[] = [];
+  const outer = await inspectOn(context, step, step.name);
+  const replaced: ReplacedMount[] = [];
   for (const mount of mounts) {
     // Of nested directories, the innermost decides what the mount gets.
     if (filled.some((it) => it.length > step.name.length && isWithin(mount.path, it))) continue;
-    const query = { subpath: relative(step.name, mount.path) };
-    const call = { volume: step.staging, operation: "inspect", query } as const;
-    if ((await volumesOn(context, step).ask(call, context.signal)).hasFiles) continue;
-    const outer = await inspectOn(context, step, step.name);
     const inner = await inspectOn(context, step, mount.path);
     // A file system that is mounted inside the directory stays as it is.
-    if (inner.hasFiles && !inner.isBare && inner.mountPoint === outer.mountPoint)
-      emptied.push(mount);
+    if (!inner.hasFiles || inner.isBare || inner.mountPoint !== outer.mountPoint) continue;
+    const query = { subpath: relative(step.name, mount.path) };
+    const call = { volume: step.staging, operation: "inspect", query } as const;
+    const { hasFiles } = await volumesOn(context, step).ask(call, context.signal);
+    replaced.push({ ...mount, isEmptied: !hasFiles });
   }
-  return emptied;
+  return replaced;
 }

@@ -36,7 +36,7 @@ import {
   startLoader,
 } from "../../../core/backups/restore-dumps.ts";
 import { describeReplacement } from "../../../core/backups/restore-notes.ts";
-import { judgeEmptied, reviewMissingMounts } from "../../../core/backups/restore-paths.ts";
+import { judgeReplaced, reviewMissingMounts } from "../../../core/backups/restore-paths.ts";
 import { describeLease, planRestore } from "../../../core/backups/restore-plan.ts";
 import {
   abandonSteps,
@@ -79,7 +79,7 @@ import { unwrap } from "../../base/refusal-error.ts";
 import { NodeError } from "../local-data/node-volumes.ts";
 import { BackupLoader, waitWhile } from "./backup-loader.ts";
 import { checkRoom, checkWritable } from "./check-disk.ts";
-import { listEmptiedMounts, listMissingMounts } from "./check-paths.ts";
+import { listMissingMounts, listReplacedMounts } from "./check-paths.ts";
 import { type JobContext, removeStaged, toJobError, volumesOn } from "./job-context.ts";
 import { loadOldCopy } from "./load-old-copy.ts";
 import { groupSharers, inspectOn, selectSharing } from "./shared-directories.ts";
@@ -248,11 +248,8 @@ export class RestoreRun {
 
   async #protectInnerMounts(steps: readonly RestoreStep[]): Promise<void> {
     for (const step of steps)
-      for (const mount of await listEmptiedMounts(this.#context, step, steps)) {
-        const { remedy, what } = judgeEmptied(this.#job.restore, step.name, mount);
-        if (remedy !== undefined) throw new Error(`${what}; ${remedy}`);
-        this.#notes.push(`${what}, so its files are only in the old copy`);
-      }
+      for (const mount of await listReplacedMounts(this.#context, step, steps))
+        this.#notes.push(unwrap(judgeReplaced(this.#job.restore, step.name, mount)));
   }
 
   async #review(review: (request: RestoreRequest) => Review): Promise<void> {
