@@ -312,3 +312,20 @@ test.each([
   const output = await new Hosts().ctl("stack diff", compose);
   expect(output.includes("sees the containers of an arbitrary one")).toBe(isWarned);
 });
+
+test.each([path, `${path}/file`])("a global reader of %s waits for the share", async (source) => {
+  const hosts = await createHosts();
+  const share = new Share();
+  for (const node of hosts.nodes.values()) node.mount(path, share);
+  hosts.copyTo("node-1", path);
+  await hosts.ctl("stack deploy", stack({ web: user(`${source}:/data:ro`, { mode: "global" }) }));
+  await hosts.wait(5000);
+  hosts.node("node-4").write(path, {});
+  hosts.join("node-4", 4);
+  hosts.join("node-5", 5);
+  await hosts.wait(60_000);
+  expect(hosts.runningOn).toEqual(["node-1", "node-2", "node-3"]);
+  for (const host of ["node-4", "node-5"]) hosts.node(host).mount(path, share);
+  await hosts.wait(300_000);
+  expect(hosts.runningOn).toHaveLength(5);
+});

@@ -3,6 +3,7 @@
 import type { Annotations, Mount, Node, Resource, Task } from "@swarmkit/proto/types";
 import { escapeKey } from "../records/record-kind.ts";
 import { ownerIdOf } from "../releases/runs.ts";
+import { isGlobal } from "../service-mode.ts";
 import { stackOf } from "../stack/labels.ts";
 import {
   cacheByIdentity,
@@ -51,12 +52,14 @@ export function findStackHome(state: SwarmState, user: DirectoryUser): StackHome
   return findHomeOf(state, { annotations: findAnnotations(state, user), task: user.spec });
 }
 
-/** Returns the mounts of the host paths that hold data, the project's files, or files that a protected replica reads. */
+/** Returns the mounts of the host paths that hold data, the project's files, or files that a protected replica or global task reads. */
 export function listDirectoryMounts(state: SwarmState, user: DirectoryUser): readonly Mount[] {
   const mounts = user.spec.container?.mounts.filter((it) => isDataPath(hostPathOf(it))) ?? [];
+  const spec = state.get("service", user.serviceId)?.spec;
+  const isLasting = user.slot > 0 || (spec !== undefined && isGlobal(spec));
   const isRecorded = (read: Mount): boolean =>
     findStackHome(state, user)?.paths.includes(hostPathOf(read)) ||
-    (user.slot > 0 && protectsPlace(state, findLabels(state, user)));
+    (isLasting && protectsPlace(state, findLabels(state, user)));
   return mounts
     .filter((it) => !isScratchPath(hostPathOf(it)) || isProjectPath(state, user, hostPathOf(it)))
     .filter((it) => !it.readonly || isRecorded(it));
