@@ -4291,6 +4291,8 @@ export interface ReportCopiesRequest extends Message {
   readonly files: Readonly<Record<string, string>>;
   /** Those of the files that have content, and were written to while a task could write to them. */
   readonly writtenFiles: readonly string[];
+  /** By host path, its place on a file server, as `//SERVER/PATH`. */
+  readonly exports: Readonly<Record<string, string>>;
 }
 
 /** The node must report again if there are changes, or if the response is incomplete. */

@@ -43,6 +43,7 @@ export function createMemoryDisk(files: MemoryFiles, host: MemoryHost): Disk {
       [...files.mounts.keys()].flatMap((it) =>
         it !== real && isWithin(it, real) ? relative(real, it) : [],
       ),
+    locate: (real) => files.originOf(real),
     listStaleTasks: async () => host.staleTaskIds,
     async stat(path) {
       const { birthtimeMs, changedAt: mtimeMs, content, ino } = files.get(path);

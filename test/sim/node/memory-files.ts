@@ -12,7 +12,11 @@ export interface Entry {
   content: string | Map<string, Entry>;
 }
 
+const nfsType = 0x6969;
+let systemCount = 0;
+
 class FileSystem {
+  readonly name = `system-${++systemCount}`;
   isFull = false;
   /** Is only reported. Writes still succeed. */
   isReadOnly = false;
@@ -29,7 +33,7 @@ class FileSystem {
 /** An NFS export, which several hosts can mount. */
 export class Share extends FileSystem {
   constructor() {
-    super(0x6969);
+    super(nfsType);
   }
 }
 
@@ -132,6 +136,12 @@ export class MemoryFiles {
     const entry = { ino: system.lastInode, birthtimeMs: now, changedAt: now, content };
     this.list(dirname(path)).set(basename(path), entry);
     return entry;
+  }
+
+  /** Each share is the only export of its own server. */
+  originOf(path: string): string {
+    const { rest, system } = this.#locate(path);
+    return `${system.type === nfsType ? "//" : ""}${system.name}${rest}`;
   }
 
   #locate(path: string): { readonly system: FileSystem; readonly rest: string } {

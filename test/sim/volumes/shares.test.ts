@@ -1,6 +1,7 @@
 // Whatever the shape of a service, it neither runs on a share's bare mount point nor becomes a second writer unasked.
 
 import { expect, test } from "vitest";
+import { Share } from "../node/memory-files.ts";
 import { AnonymousWorld } from "./anonymous-world.ts";
 
 const path = "/mnt/share/up";
@@ -175,4 +176,24 @@ test("protection adds no writer to a global service's export", async () => {
   const world = new AnonymousWorld();
   await submit(world, everywhere({}), { data: nfs });
   await world.ctl("service update -d shop_db --protect-data");
+});
+
+test.each([
+  ["h1", "/mnt/b/db", true],
+  ["h2", "/mnt/b/db/new", true],
+  ["h2", "/mnt/b", true],
+  ["h2", "/mnt/b/apart", false],
+])("a writer on %s of one export at %s is a second one: %s", async (host, source, isRisk) => {
+  const world = await start();
+  const share = new Share();
+  world.hosts[0].node.mount("/mnt/a", share);
+  world.hosts.find(({ name }) => name === host)?.node.mount("/mnt/b", share);
+  world.hosts[0].node.write("/mnt/a/db", { rows: "1" });
+  const db = { image: "box", volumes: ["/mnt/a/db:/a"] };
+  await submit(world, { db });
+  const both = { db, web: { image: "box", volumes: [`${source}:/a`], deploy: on(host) } };
+  expect((await submit(world, both)).includes("--accept-risk share:shop_web:/a")).toBe(isRisk);
+  if (isRisk) await submit(world, both, {}, "--accept-risk share:shop_web:/a shop");
+  expect(await submit(world, both)).not.toContain("--accept-risk");
+  expect(hostsOf(world)).toHaveLength(2);
 });

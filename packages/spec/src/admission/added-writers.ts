@@ -26,6 +26,7 @@ import { isJob } from "../service-mode.ts";
 import { stackOf } from "../stack/labels.ts";
 import { cacheByIdentity } from "../swarm-state.ts";
 import { isUpdatePaused, isUpdateUnderWay } from "../update-state.ts";
+import { listAliases } from "./export-aliases.ts";
 import {
   countReplicas,
   describeSource,
@@ -210,13 +211,14 @@ interface Cowriter {
 
 /** Returns the other services that write to the mount's data, to a part of it, or to a directory around it. */
 function listCowriters(
-  { after: spec, before }: ProposedService,
+  change: ProposedService,
   mount: Mount,
   proposal: Proposal,
 ): readonly Cowriter[] {
-  const own = listSources(spec)(mount).filter(
-    (it) => it !== exportOf(mount) || protectsData(proposal.state, spec),
-  );
+  const { after: spec, before } = change;
+  const own = listSources(spec)(mount)
+    .filter((it) => it !== exportOf(mount) || protectsData(proposal.state, spec))
+    .concat(listAliases(hostPathOf(mount), change, proposal));
   const written = before ? listWrittenSources(before.spec) : [];
   const candidates = new Set(
     own

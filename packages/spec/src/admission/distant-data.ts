@@ -17,6 +17,7 @@ import { formatShellLine, nameSome } from "../parse/index.ts";
 import { isGlobal } from "../service-mode.ts";
 import type { SwarmState } from "../swarm-state.ts";
 import { nodeName } from "../text/names.ts";
+import { listPossibleAliases } from "./export-aliases.ts";
 import {
   countReplicas,
   describeSource,
@@ -42,7 +43,7 @@ export interface NewPath {
   readonly nodes: readonly Node[];
 }
 
-/** Returns the paths that services with data gain, or that tasks on several nodes will write to. The leader asks the nodes about them before it judges the change. */
+/** Returns the paths that services with data gain, or that may have several writers. The leader asks the nodes about them before it judges the change. */
 export function listNewPaths(
   state: SwarmState,
   changes: readonly AdmittedChange[],
@@ -55,6 +56,7 @@ export function listNewPaths(
     for (const path of [
       ...listGainedPaths(change, proposal),
       ...listSpreadPaths(change, proposal),
+      ...listPossibleAliases(change, proposal),
     ]) {
       if (count >= questionsMax) break;
       const asked = byPath.get(path) ?? new Set();

@@ -71,6 +71,7 @@ export interface PathAnswer {
   readonly nodeId: string;
   readonly files: "empty" | "local" | "shared";
   readonly identity?: string | undefined;
+  readonly exportPath?: string | undefined;
 }
 
 export interface ProposedService {

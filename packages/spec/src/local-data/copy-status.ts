@@ -45,6 +45,8 @@ export interface VolumeInspection {
   readonly mountPoint?: string;
   /** For a directory or a file of the host: what a directory record would have. Earlier releases do not say. */
   readonly identity?: string;
+  /** For a path of the host that is on a file server: its place there, as `//SERVER/PATH`. Earlier releases do not say. */
+  readonly exportPath?: string | undefined;
   /** Set for a directory of the host, if the node serves `witness` requests. */
   readonly inode?: number;
   /** For a path of the host and the query `tasks`: the tasks that still write to an earlier directory at that path. */

@@ -91,6 +91,8 @@ export interface DirectoryRecord extends HostName {
   readonly identity: string;
   /** The other directory in which the node has last seen files at the path. Empty once the original is back. */
   readonly foundIdentity?: string;
+  /** Where the node has last found the path on a file server, as `//SERVER/PATH`. */
+  readonly exportPath?: string;
   /** The host that has last reported the path on its own disk, with or without files. */
   readonly localOn: string;
   /** Set while the node reports that the directory has never had files. */
@@ -123,6 +125,7 @@ export const directoryRecords: RecordKind<DirectoryRecord> = defineRecordKind<Di
     mountPoint: "",
     identity: "",
     foundIdentity: "",
+    exportPath: "",
     localOn: "",
     isUnused: false,
     formerHostnames: [],

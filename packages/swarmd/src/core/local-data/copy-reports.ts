@@ -69,7 +69,9 @@ export function reportCopies(
   if (reported.length > reportedCopiesMax || !reported.every(isValid))
     return refuse("invalid-argument", "the report has too many volumes, or an invalid one");
   if (
-    Object.values({ ...directories, ...request.files }).some((it) => it.length > copyCharactersMax)
+    [directories, request.files, request.exports]
+      .flatMap(Object.values)
+      .some((it) => it.length > copyCharactersMax)
   )
     return refuse("invalid-argument", "the report has an invalid directory");
   if (!imageVolumes.every(({ targets }) => areValidImageVolumes(targets)))

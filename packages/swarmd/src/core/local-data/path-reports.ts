@@ -7,6 +7,7 @@ import {
   type DirectoryRecord,
   directoryRecords,
   isOtherDirectory,
+  localIdentityPrefix,
 } from "@swarmkit/spec/directories";
 import { cacheByIdentity, findResources, keyOf } from "@swarmkit/spec/swarm-state";
 import { changeRecord } from "../records/records.ts";
@@ -14,7 +15,7 @@ import type { ReadView, WriteTransaction } from "../store/types.ts";
 
 export type PathReport = Pick<
   ReportCopiesRequest,
-  "directories" | "empty" | "files" | "localPaths" | "writtenFiles"
+  "directories" | "empty" | "exports" | "files" | "localPaths" | "writtenFiles"
 >;
 
 const groupByNode = cacheByIdentity((resources: readonly Resource[]) =>
@@ -28,7 +29,7 @@ export function recordReportedPaths(
   report: PathReport,
   countMax: number,
 ): boolean {
-  const { directories, empty, localPaths } = report;
+  const { directories, empty, exports, localPaths } = report;
   const emptyPaths = new Set(empty);
   const changes = Object.keys({ ...directories, ...localPaths }).flatMap((path) => {
     const resources = groupByNode(findResources(tx, directoryRecords, toPathPrefix(path))).get(
@@ -39,10 +40,13 @@ export function recordReportedPaths(
       const found = directories[path] ?? identifyFile(tx, old, report);
       const isOther = isOtherDirectory(old, found || old.foundIdentity);
       const identity = isOther ? old.identity : found || old.identity;
+      const isLocal = identity.startsWith(localIdentityPrefix);
+      const exportPath = (!isLocal && (exports[path] ?? old.exportPath)) || "";
       const reported = {
         identity,
         foundIdentity: (isOther && (found || old.foundIdentity)) || "",
         isUnused: emptyPaths.has(path) && identity === "" && old.formerHostnames.length === 0,
+        exportPath: exportPath && isProtected(tx, old) ? exportPath : "",
         localOn: localPaths[path] ? old.hostname : "",
       };
       if (isEqual({ ...old, ...reported }, old)) return [];
@@ -57,14 +61,19 @@ export function recordReportedPaths(
 /** A local file is configuration, which any checkout may bring, until a task has written to it. */
 function identifyFile(
   view: ReadView,
-  { identity, isWritable, path, service }: DirectoryRecord,
+  record: DirectoryRecord,
   { files, localPaths, writtenFiles }: PathReport,
 ): string {
+  const { identity, isWritable, path } = record;
   const found = files[path];
-  if (found === undefined) return "";
-  const [user] = view.find("service", { by: "name", name: service });
-  if (!protectsData(view, user?.spec ?? { annotations: { labels: {} } })) return "";
+  if (found === undefined || !isProtected(view, record)) return "";
   const isData =
     identity !== "" || !localPaths[path] || (isWritable && writtenFiles.includes(path));
   return isData ? found : "";
+}
+
+/** A task's last report can follow the removal of its service. */
+function isProtected(view: ReadView, { service: name }: DirectoryRecord): boolean {
+  const [service] = view.find("service", { by: "name", name });
+  return protectsData(view, service?.spec ?? { annotations: { labels: {} } });
 }

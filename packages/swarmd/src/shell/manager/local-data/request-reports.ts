@@ -43,6 +43,7 @@ export async function inspectPaths(
       nodeId,
       files: classify(it),
       identity: it.identity,
+      exportPath: it.exportPath,
     }));
   });
   return (await Promise.all(surveys)).flat();

@@ -19,7 +19,7 @@ import { ExecutorError } from "../executor/port.ts";
 import type { VolumeEngine } from "../executor/volume-engine.ts";
 import type { Disk, FileInfo } from "./disk.ts";
 import { pollDuring } from "./first-files.ts";
-import { identifyDirectory } from "./host-paths.ts";
+import { identifyDirectory, locateExport } from "./host-paths.ts";
 import { hasFiles } from "./marker-file.ts";
 
 const answerMsMax: Millis = 5000;
@@ -46,6 +46,8 @@ export class DirectoryGuard {
   /** By path, whether it is on the host's own disk. */
   readonly localPaths: Record<string, boolean> = {};
   readonly #empty = new Set<string>();
+  /** By path, where it has last been on a file server. */
+  readonly #exports: Record<string, string> = {};
   /** By path, the single files as they were last seen. */
   readonly #files = new Map<string, Sighting>();
   /** By path, the identity that a single file had when a task wrote to it. */
@@ -140,7 +142,8 @@ export class DirectoryGuard {
     const writtenFiles = [...this.#files]
       .filter(([path, it]) => it.file?.size && this.#written.get(path) === it.identity)
       .map(([path]) => path);
-    return { directories, localPaths, empty: [...this.#empty], files, writtenFiles };
+    const [empty, exports] = [[...this.#empty], this.#exports];
+    return { directories, localPaths, empty, exports, files, writtenFiles };
   }
 
   /** A path that cannot be read is left to the engine. */
@@ -164,6 +167,8 @@ export class DirectoryGuard {
       this.localPaths[path] = isLocal;
       this.#options.changed();
     }
+    const exportPath = isLocal ? undefined : await locateExport(disk, path);
+    if (exportPath !== undefined) this.#exports[path] = exportPath;
     const info = await disk.stat(path);
     if (!info.isDirectory()) return this.#note(path, { identity, isEmpty: false, file: info });
     return this.#note(path, { identity, isEmpty: !(await hasFiles(disk, path)) });

@@ -38,6 +38,8 @@ export interface Disk extends Files, Finder, Archiver, Copier, Scanner {
   listStaleTasks(containers: readonly ListedContainer[], path: string): Promise<readonly string[]>;
   /** Returns the mount points inside the real path, relative to it. */
   listInnerMounts(real: string): readonly string[];
+  /** Returns the same for all mounts of a real path: `//SERVER/PATH` on a file server, and otherwise a device of this host and a path on it. */
+  locate(real: string): string;
   /** Returns the containers that use the real path, even through a link. */
   listAliasUsers(containers: readonly ListedContainer[], real: string): readonly ListedContainer[];
 }

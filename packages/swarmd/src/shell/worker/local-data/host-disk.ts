@@ -10,7 +10,7 @@ import { keepsMarkers, seesHostPaths } from "../executor/volume-engine.ts";
 import type { Disk } from "./disk.ts";
 import { finder } from "./find.ts";
 import { copier } from "./rsync.ts";
-import { listAliasUsers, listInnerMounts, listStaleTasks } from "./stale-mounts.ts";
+import { listAliasUsers, listInnerMounts, listStaleTasks, locateOrigin } from "./stale-mounts.ts";
 import { archiver } from "./tar.ts";
 import { scanner } from "./volume-checks.ts";
 
@@ -28,6 +28,7 @@ export const hostDisk: Disk = {
   listStaleTasks,
   listAliasUsers,
   listInnerMounts,
+  locate: locateOrigin,
   stat: fs.stat,
   statfs: fs.statfs,
   opendir: fs.opendir,

@@ -46,6 +46,20 @@ export async function identifyDirectory(disk: Disk, path: string): Promise<strin
   return `${host}:${fileIdentityPrefix}${name}:${await identify(dirname(real))}`;
 }
 
+/** Returns undefined unless the path is on a file server, or would be if it were created. */
+export async function locateExport(disk: Disk, path: string): Promise<string | undefined> {
+  const origin = disk.locate(await followExisting(disk, path));
+  return origin.startsWith("//") ? origin : undefined;
+}
+
+/** Resolves the links in the part of the path that exists. */
+export function followExisting(disk: Disk, path: string): Promise<string> {
+  if (path === dirname(path)) return Promise.resolve(path);
+  return disk
+    .realpath(path)
+    .catch(async () => join(await followExisting(disk, dirname(path)), basename(path)));
+}
+
 /** Whether the path is on the host's own disk, or would be if it were created. */
 export async function isLocalPath(disk: Disk, path: string): Promise<boolean> {
   if ((await inspectPath(disk, path)).pathType === "missing")

@@ -4,12 +4,16 @@ import { expect, onTestFinished, test } from "vitest";
 import { aTask } from "../../../testing/builders.ts";
 import { hostDisk } from "./host-disk.ts";
 import { admitLinkedPaths } from "./linked-writers.ts";
+import { locateOrigin } from "./stale-mounts.ts";
 
 const kept = { [taskMarkers.keepsVolumes]: "" };
 
 test.each([
   { own: "link", other: "data", isRefused: true },
   { own: "data/inner", other: "link", isRefused: true },
+  { own: "link/new", other: "data", isRefused: true },
+  { own: "bound/inner", other: "data", isRefused: true },
+  { own: "bound/inner", other: "data/other" },
   { own: "link", other: "link" },
   { own: "link", other: "apart" },
   { own: "link", other: "data", service: "web" },
@@ -37,7 +41,9 @@ test.each([
     Mounts: [{ Source: `${root}/${other}`, Destination: "/x", RW: true }],
   };
   const engine = { listContainers: async () => [writer] };
-  const disk = { ...hostDisk, seesHostPaths: async () => true };
+  const table = `1 0 8:1 / / rw - ext4 /dev/sda rw\n2 1 8:1 ${root}/data ${root}/bound rw - ext4 /dev/sda rw`;
+  const locate = (real) => locateOrigin(real, table);
+  const disk = { ...hostDisk, locate, seesHostPaths: async () => true };
   const error = await admitLinkedPaths({ disk, engine }, task, undefined).catch(String);
   expect(error).toEqual(isRefused ? expect.stringContaining("to which writer writes") : undefined);
 });

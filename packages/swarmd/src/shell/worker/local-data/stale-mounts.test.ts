@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { mkdirSync, mkdtempSync, realpathSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { expect, onTestFinished, test } from "vitest";
-import { isStale, listInnerMounts, locateInMounts } from "./stale-mounts.ts";
+import { isStale, listInnerMounts, locateInMounts, locateOrigin } from "./stale-mounts.ts";
 
 test.runIf(process.getuid?.() === 0).each([
   ["directory", (path: string) => mkdirSync(path), true],
@@ -39,6 +39,25 @@ test.each([
     "23 22 0:52 / /data/inner rw - nfs4 nas:/export rw",
   ].join("\n");
   expect(locateInMounts(`${mountinfo}\n`, path)).toEqual({ device, path: inner });
+});
+
+test.each([
+  ["/srv/db", "8:17:/db"],
+  ["/alias", "8:17:/db"],
+  ["/nfs/db", "//10.0.0.9/export/db"],
+  ["/nfs-db", "//10.0.0.9/export/db"],
+  ["/smb/db", "//nas/files/db"],
+  ["/efs/db", "0:54:/127.0.0.1/db"],
+])("%s comes from %s", (path, origin) => {
+  const table = [
+    "1 0 8:17 / /srv rw - ext4 /dev/sdb1 rw",
+    "2 0 8:17 /db /alias rw - ext4 /dev/sdb1 rw",
+    "3 0 0:52 / /nfs rw - nfs4 nas:/export rw,clientaddr=10.0.0.2,addr=10.0.0.9",
+    "4 0 0:52 / /nfs-db rw shared:1 - nfs4 nas.lan:/export/db/ rw,addr=10.0.0.9",
+    "5 0 0:53 / /smb rw - cifs //nas/files rw",
+    "6 0 0:54 / /efs rw - nfs4 127.0.0.1:/ rw,addr=127.0.0.1",
+  ];
+  expect(locateOrigin(path, table.join("\n"))).toBe(origin);
 });
 
 test("only file systems with lasting files count as mounted inside a directory", () => {

@@ -69,11 +69,33 @@ export function locateInMounts(
   mountinfo: string,
   path: string,
 ): { readonly device: string; readonly path: string } | undefined {
-  const [mount] = parseMounts(mountinfo)
+  const mount = findMount(mountinfo, path);
+  return mount && { device: mount.device, path: join(mount.root, relative(mount.point, path)) };
+}
+
+/** Implements `Disk.locate`. The exports of one NFS server can have one device and one root, so only the source tells them apart. */
+export function locateOrigin(
+  real: string,
+  mountinfo: string = readProcessFile(process.pid, "mountinfo"),
+): string {
+  const mount = findMount(mountinfo, real);
+  if (mount === undefined) return real;
+  const { device, options, point, root, source } = mount;
+  const inner = join(root, relative(point, real));
+  const [, name, exported = ""] =
+    /^\/\/([^/]+)(.*)/.exec(source) ?? /^([^/]+):(\/.*)/.exec(source) ?? [];
+  if (name === undefined) return `${device}:${inner}`;
+  const [, server = name] = /(?:^|,)addr=([^,]+)/.exec(options) ?? [];
+  // A tunnel, as for EFS with TLS, can lead to any server.
+  const isTunnel = /^(127\.|localhost$|::1$)/.test(server);
+  return `${isTunnel ? `${device}:` : "/"}${join("/", server, exported, inner).replace(/\/$/, "")}`;
+}
+
+function findMount(mountinfo: string, path: string): MountEntry | undefined {
+  return parseMounts(mountinfo)
     .filter(({ point }) => point !== "" && isWithin(path, point))
     .reverse()
-    .sort((left, right) => right.point.length - left.point.length);
-  return mount && { device: mount.device, path: join(mount.root, relative(mount.point, path)) };
+    .sort((left, right) => right.point.length - left.point.length)[0];
 }
 
 /** Returns the mount points with files of their own inside the directory, relative to it. No archive of it has them. */
@@ -89,14 +111,17 @@ export function listInnerMounts(
     .filter((path) => path !== "" && !path.includes(".zfs/snapshot/"));
 }
 
-function parseMounts(
-  mountinfo: string,
-): readonly Readonly<Record<"device" | "point" | "root" | "type", string>>[] {
+type MountEntry = Readonly<
+  Record<"device" | "options" | "point" | "root" | "source" | "type", string>
+>;
+
+function parseMounts(mountinfo: string): readonly MountEntry[] {
   const unescapePath = (text: string): string =>
     text.replace(/\\(\d{3})/g, (_, code) => String.fromCharCode(Number.parseInt(code, 8)));
   return mountinfo.split("\n").map((line) => {
     const fields = line.split(" ").map(unescapePath);
     const [, , device = "", root = "", point = ""] = fields;
-    return { device, root, point, type: fields[fields.indexOf("-") + 1] ?? "" };
+    const [type = "", source = "", options = ""] = fields.slice(fields.indexOf("-") + 1);
+    return { device, root, point, type, source, options };
   });
 }

@@ -22,6 +22,7 @@ import {
   inspectPath,
   isBareTree,
   isLocalPath,
+  locateExport,
   locateSubpath,
 } from "./host-paths.ts";
 import type { LocalVolumes, VolumeRequest } from "./local-volumes.ts";
@@ -63,6 +64,7 @@ export const handlers: Handlers = {
         freeBytes: found.pathType === "directory" ? await findRoom(disk, path) : undefined,
         isReadOnly: await disk.isReadOnly(path),
         mountPoint: findMountPoint(disk, real),
+        exportPath: isLocal ? undefined : await locateExport(disk, path),
       };
       return { ...found, ...size, ...inner, ...contents, identity, idShift, isLocal, staleTaskIds };
     }
