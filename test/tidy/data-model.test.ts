@@ -40,6 +40,7 @@ const writers = [
   "swarmd/core/backups/successors.ts",
   "swarmd/core/local-data/copy-reports.ts",
   "swarmd/core/local-data/left-paths.ts",
+  "swarmd/core/local-data/path-reports.ts",
   "swarmd/core/local-data/volume-copies.ts",
   "swarmd/core/orchestrator/local-data/copy-tracker.ts",
   "swarmd/core/orchestrator/local-data/infer-copies.ts",

@@ -1,27 +1,27 @@
 // Hosts can mount one export at different paths, so the paths of two writers can differ although their data does not.
 
-import type { Resource, ServiceSpec } from "@swarmkit/proto/types";
-import { directoryRecords, hostPathOf, isDataPath, isWithin } from "../local-data/directories.ts";
+import type { ServiceSpec } from "@swarmkit/proto/types";
+import { hostPathOf, isDataPath, isWithin } from "../local-data/directories.ts";
+import { listDirectories } from "../local-data/directory-locator.ts";
 import { protectsData } from "../local-data/protection.ts";
 import { normalizeTarget } from "../policies/data-policies.ts";
-import { cacheByIdentity, findResources } from "../swarm-state.ts";
+import { cacheByIdentity } from "../swarm-state.ts";
 import { mountsOf } from "./mounted-data.ts";
 import type { Proposal, ProposedService } from "./proposal.ts";
 
-const listExported = cacheByIdentity((resources: readonly Resource[]) =>
-  resources.map(directoryRecords.read).filter((it) => it.isWritable && it.exportPath),
+const listExported = cacheByIdentity(({ state }: Proposal) =>
+  listDirectories(state).filter((it) => it.isWritable && it.exportPath),
 );
 
 /** Returns the paths that a service starts to write to, if any could be another service's directory on a file server. */
 export function listPossibleAliases(
   { after, before, name }: ProposedService,
-  { state }: Proposal,
+  proposal: Proposal,
 ): readonly string[] {
   const known = before ? listWrittenPaths(before.spec) : [];
   const added = listWrittenPaths(after).filter((it) => !known.includes(it));
-  if (added.length === 0 || !protectsData(state, after)) return [];
-  const exported = listExported(findResources(state, directoryRecords, ""));
-  return exported.some(({ service }) => service !== name) ? added : [];
+  if (added.length === 0 || !protectsData(proposal.state, after)) return [];
+  return listExported(proposal).some(({ service }) => service !== name) ? added : [];
 }
 
 /** Returns the other paths under which services write to the data at a new path, or to a part of it. */
@@ -33,12 +33,11 @@ export function listAliases(
   const answers = proposal.facts.pathAnswers?.filter((it) => it.path === path) ?? [];
   const places = [...new Set(answers.flatMap(({ exportPath }) => exportPath ?? []))];
   if (places.length === 0 || !listPossibleAliases(change, proposal).includes(path)) return [];
-  const aliases = listExported(findResources(proposal.state, directoryRecords, "")).flatMap(
-    ({ exportPath = "", path: other }) =>
-      places.flatMap((own) => {
-        if (isWithin(own, exportPath)) return other + own.slice(exportPath.length);
-        return isWithin(exportPath, own) ? other : [];
-      }),
+  const aliases = listExported(proposal).flatMap(({ exportPath = "", path: other }) =>
+    places.flatMap((own) => {
+      if (isWithin(own, exportPath)) return other + own.slice(exportPath.length);
+      return isWithin(exportPath, own) ? other : [];
+    }),
   );
   return [...new Set(aliases.map(normalizeTarget))];
 }
