@@ -3,7 +3,7 @@
 import type { Task } from "@swarmkit/proto/types";
 import { roleOf } from "@swarmkit/spec/data-model";
 import { hostPathOf, isDataPath, isWithin } from "@swarmkit/spec/directories";
-import { containerName, isActive, listWrittenData } from "@swarmkit/spec/local-data-operations";
+import { containerName, isActive } from "@swarmkit/spec/local-data-operations";
 import { wireTexts } from "@swarmkit/spec/text";
 import { readKeepLabel, toRoleAnnotations } from "../../../core/container/keep-volumes.ts";
 import { ExecutorError } from "../executor/port.ts";
@@ -14,12 +14,14 @@ import { followExisting } from "./host-paths.ts";
 
 const serviceLabel = "com.docker.swarm.service.name";
 
+interface Host {
+  readonly disk: Disk;
+  readonly engine: VolumeEngine;
+}
+
 /** Judges only the paths that are new to a protected replica. Throws an `ExecutorError`. */
-export async function admitLinkedPaths(
-  { disk, engine }: { readonly disk: Disk; readonly engine: VolumeEngine },
-  task: Task,
-  signal: AbortSignal,
-): Promise<void> {
+export async function admitLinkedPaths(host: Host, task: Task, signal: AbortSignal): Promise<void> {
+  const { disk, engine } = host;
   if (readKeepLabel(task) === undefined || task.jobIteration !== undefined) return;
   const labeled = { annotations: toRoleAnnotations(task) };
   const paths = (task.spec.container?.mounts ?? [])
@@ -32,21 +34,52 @@ export async function admitLinkedPaths(
   );
   for (const path of paths) {
     const real = await followExisting(disk, path);
-    const origin = disk.locate(real);
+    const own = { path, real, origin: disk.locate(real) };
     for (const other of others)
-      for (const source of [...listWrittenData(other).values()].filter(isDataPath)) {
-        if (overlap(path, source)) continue;
-        const its = await followExisting(disk, source);
-        const isLinked = overlap(real, its);
-        // The leader judges the writers of a file server's directories, to which the user can consent.
-        if (!isLinked && (origin.startsWith("//") || !overlap(origin, disk.locate(its)))) continue;
-        const what = `${isLinked ? "" : "a bind mount or "}${wireTexts.linkedWriter.format(path, source)}`;
+      for (const { Name, RW, Source = "" } of other.Mounts ?? []) {
+        if (!RW || !isDataPath(Source)) continue;
+        const what = Name
+          ? await describeVolumeJoin(host, own, { Name, Source }, signal)
+          : await describeJoin(disk, own, Source);
+        if (what === undefined) continue;
         throw new ExecutorError(
           "rejected",
           `${what}, to which ${containerName(other)} writes, and two writers can corrupt the data; mount it read-only or, if the programs are made for that, mark the mount as shared`,
         );
       }
   }
+}
+
+type OwnPath = Readonly<Record<"path" | "real" | "origin", string>>;
+
+/** Returns undefined if the two are apart, or if the leader has compared them. */
+async function describeJoin(
+  disk: Disk,
+  { origin, path, real }: OwnPath,
+  source: string,
+): Promise<string | undefined> {
+  if (overlap(path, source)) return undefined;
+  const link = wireTexts.linkedWriter.format(path, source);
+  const its = await followExisting(disk, source);
+  if (overlap(real, its)) return link;
+  // The leader judges the writers of a file server's directories, to which the user can consent.
+  const isBound = !origin.startsWith("//") && overlap(origin, disk.locate(its));
+  return isBound ? `a bind mount or ${link}` : undefined;
+}
+
+/** The engine mounts the device of a volume with `o: bind` on its directory. Backup tools mount the directories around other volumes. */
+async function describeVolumeJoin(
+  { disk, engine }: Host,
+  own: OwnPath,
+  { Name, Source }: Readonly<Record<"Name" | "Source", string>>,
+  signal: AbortSignal,
+): Promise<string | undefined> {
+  if (isWithin(own.real, Source))
+    return `a bind mount or ${wireTexts.linkedWriter.format(own.path, `volume ${Name}`)}`;
+  if (!overlap(own.origin, disk.locate(Source))) return undefined;
+  const { device = "", o = "" } = (await engine.findVolume(Name, signal))?.Options ?? {};
+  const isBind = o.split(",").includes("bind") && isDataPath(device);
+  return isBind ? await describeJoin(disk, own, device) : undefined;
 }
 
 function overlap(one: string, other: string): boolean {
