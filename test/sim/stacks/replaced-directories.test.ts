@@ -231,3 +231,46 @@ test.each(["docker", "safe"])("a renamed project needs only --home (%s)", async 
   await hosts.ctl("stack deploy shop --home node-2:/srv/prod", changed, checkout);
   expect([...hosts.seen].at(-1)).toBe("node-2:/srv/prod/data");
 });
+
+const templated = [
+  ["{{.Task.Slot}}", "1", "replicated"],
+  ["{{.Node.Hostname}}", "node-2", "global"],
+];
+
+function withTemplate(template: string, mode: string): string {
+  const placement = "placement: {constraints: [node.hostname != node-1, node.hostname != node-3]}";
+  return web(`/disk/${template}`, `deploy: {mode: ${mode}, ${placement}}`);
+}
+
+test.each(templated)(
+  "a task waits for the disk of its directory %s",
+  async (template, name, mode) => {
+    const hosts = new Hosts();
+    const node = hosts.node("node-2");
+    await hosts.ctl("cluster update --defaults safe");
+    await hosts.ctl("stack deploy", withTemplate(template, mode));
+    await hosts.writeFiles(`/disk/${name}`);
+    await hosts.setPower("node-2", false);
+    node.rename("/disk", "/away");
+    await hosts.setPower("node-2", true);
+    expect(hosts.runningOn).toEqual([]);
+    node.write(`/disk/${name}`, { older: "" });
+    await hosts.wait(300_000);
+    expect(hosts.runningOn).toEqual([]);
+    await hosts.ctl(`volume choose /disk/${name} --node node-2`);
+    await hosts.wait(300_000);
+    expect(hosts.runningOn).toEqual(["node-2"]);
+  },
+);
+
+test("a replica with a template in its path can move without its files", async () => {
+  const hosts = new Hosts();
+  await hosts.ctl("cluster update --defaults safe");
+  await hosts.ctl("stack deploy", web("/disk/{{.Task.Slot}}"));
+  await hosts.writeFiles("/disk/1");
+  const target = hosts.runningOn[0] === "node-1" ? "node-2" : "node-1";
+  await hosts.ctl(`service move --detach --no-copy shop_web ${target}`);
+  await hosts.wait(60_000);
+  await hosts.ctl("service update --force shop_web");
+  expect(hosts.runningOn).toEqual([target]);
+});

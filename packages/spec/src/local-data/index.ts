@@ -23,6 +23,7 @@ export {
   isWritableBind,
   localVolumesOf,
   nameVolumes,
+  perTaskTemplate,
   readOnlyVolumesOf,
   replaceAfterMs,
   volumeRequestPrefix,

@@ -28,6 +28,7 @@ import {
   slotKey,
   slotRecords,
 } from "@swarmkit/spec/local-data";
+import { expandPaths } from "../../local-data/templated-paths.ts";
 import { compareByCreation } from "../../model/task-time.ts";
 import { forgetScratchDirectories, recordDirectories } from "../../records/directories.ts";
 import { findRecord, listRecords, putRecord, removeRecord } from "../../records/records.ts";
@@ -57,7 +58,7 @@ export class SlotRecorder implements Component {
         if (service === undefined) recordLeftover(store, event.object);
         else if (hasStarted(event.object)) recordTask(store, service, event.object);
         if (hasStarted(event.object) && !hasStarted(event.old))
-          forgetScratchDirectories(store, event.object);
+          forgetScratchDirectories(store, expandPaths(store, event.object));
       } else if (event.table === "service" && event.kind === "update") {
         const service = store.get("service", event.object.id);
         if (service !== undefined && !tracksSlots(store, event.old.spec))
@@ -85,15 +86,16 @@ function recordService(store: Batch, service: Service): void {
 
 function recordTask(store: Batch, service: Service, task: Task): void {
   const { nodeId, slot } = task;
+  const expanded = expandPaths(store, task);
   const hasDirectories =
-    listDirectoryMounts(store, task).length > 0 &&
-    !findMissingBind(task) &&
+    listDirectoryMounts(store, expanded).length > 0 &&
+    !findMissingBind(expanded) &&
     !hadNoContainer(store, service, task);
   if (
     hasDirectories &&
     (isGlobal(service.spec) || !(isOutdated(store, task) || isLeftBehind(store, task)))
   )
-    store.update((transaction) => recordDirectories(transaction, task, nodeId));
+    store.update((transaction) => recordDirectories(transaction, expanded, nodeId));
   if (!tracksSlots(store, findVersionFor(store, service, task).spec)) return;
   const known = findSlotNodeId(store, service, slot);
   // The record says which anonymous volumes a recreated service takes over, so it stays until the copy is certain.
