@@ -87,6 +87,8 @@ export interface DirectoryRecord extends HostName {
   readonly isFile: boolean;
   /** Where the last backup has found its disk mounted. Empty for the root file system. */
   readonly mountPoint?: string;
+  /** Set once a task has written to a protected single file. A restore or a move keeps it, unlike the identity, and a choice clears it. */
+  readonly isWrittenFile?: boolean;
   /** Tells the directory from another one at its path. Empty until the node has seen files in it, or a write to a protected single file. */
   readonly identity: string;
   /** The other directory in which the node has last seen files at the path. Empty once the original is back. */
@@ -122,6 +124,7 @@ export const directoryRecords: RecordKind<DirectoryRecord> = defineRecordKind<Di
     stack: "",
     isWritable: false,
     isFile: false,
+    isWrittenFile: false,
     mountPoint: "",
     identity: "",
     foundIdentity: "",

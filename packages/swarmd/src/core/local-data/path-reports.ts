@@ -44,6 +44,8 @@ export function recordReportedPaths(
       const exportPath = (!isLocal && (exports[path] ?? old.exportPath)) || "";
       const reported = {
         identity,
+        isWrittenFile:
+          old.isWrittenFile === true || (path in report.files && isLocal && found === identity),
         foundIdentity: (isOther && (found || old.foundIdentity)) || "",
         isUnused: emptyPaths.has(path) && identity === "" && old.formerHostnames.length === 0,
         exportPath: exportPath && isProtected(tx, old) ? exportPath : "",
@@ -64,11 +66,14 @@ function identifyFile(
   record: DirectoryRecord,
   { files, localPaths, writtenFiles }: PathReport,
 ): string {
-  const { identity, isWritable, path } = record;
+  const { identity, isWritable, isWrittenFile, path } = record;
   const found = files[path];
   if (found === undefined || !isProtected(view, record)) return "";
   const isData =
-    identity !== "" || !localPaths[path] || (isWritable && writtenFiles.includes(path));
+    identity !== "" ||
+    isWrittenFile ||
+    !localPaths[path] ||
+    (isWritable && writtenFiles.includes(path));
   return isData ? found : "";
 }
 

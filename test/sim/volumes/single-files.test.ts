@@ -1,0 +1,43 @@
+// A single file that a task has written to has old copies and backups, as a directory has.
+
+import { expect, test } from "vitest";
+import { AnonymousWorld } from "./anonymous-world.ts";
+
+test("a written file becomes an old copy, which can be put back", async () => {
+  const world = new AnonymousWorld();
+  const [{ name, node }] = world.hosts;
+  for (const path of ["/s/db", "/t/db"]) node.write(path, { "": "seed" });
+  await world.ctl("cluster update --defaults safe");
+  const db = (path: string) => ({ db: { image: "box", volumes: [`${path}:/a`] } });
+  await world.deploy(db("/s/db"));
+  node.write("/s/db", { "": "rows" });
+  await world.wait(4000);
+  expect((await world.attempt(db("/t/db"))).stderr).toContain("drop:shop_db:/a");
+  const files = { "compose.yaml": JSON.stringify({ services: db("/t/db") }) };
+  const line = "stack deploy --resolve-image never --accept-risk drop:shop_db:/a shop";
+  expect((await world.run({ line, files })).exitCode).toBe(0);
+  await world.wait(4000);
+  expect(await world.ctl("volume ls --old")).toContain("/s/db");
+  await world.ctl(`volume revert /s/db --node ${name}`);
+  expect(world.read()).toEqual([{ "": "rows" }]);
+});
+
+test.each([true, false])("a restored file is data if it was before: %s", async (isWritten) => {
+  const world = new AnonymousWorld();
+  const [{ node }] = world.hosts;
+  node.write("/s/db", { "": "seed" });
+  await world.ctl(
+    "cluster update --defaults safe",
+    "service create --name db --backup @daily --backup-method live --volume /s/db:/a box",
+  );
+  if (isWritten) node.write("/s/db", { "": "rows" });
+  await world.wait(4000);
+  await world.ctl("backup run db");
+  await world.crash();
+  node.restart();
+  await world.ctl("backup restore db --force");
+  node.rename("/s", "/s.old");
+  node.write("/s/db", { "": "seed" });
+  await world.crash();
+  expect(world.list()).toHaveLength(isWritten ? 0 : 1);
+});
