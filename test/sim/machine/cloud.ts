@@ -1,4 +1,5 @@
 // A provider of machines that is slow, fails and lies. A request can take effect long after its caller has gone.
+
 import { createHash } from "node:crypto";
 import { getCodec } from "../../../packages/proto/src/index.ts";
 import { reportedLabels } from "../../../packages/spec/src/labels.ts";
@@ -84,19 +85,8 @@ export class Cloud {
   report(tx: WriteTransaction, nodeId: string): Outcome<unknown> {
     const marker = { ...blankMarker, dataId: nodeId, generation: 1, state: "current" };
     const copies = this.#check.withData.has(nodeId) ? [{ name: `data-${nodeId}`, marker }] : [];
-    return reportCopies(
-      {
-        hostname: nodeId,
-        copies,
-        directories: {},
-        localPaths: {},
-        stacks: [],
-        imageVolumes: [],
-        lastMounts: [],
-      },
-      tx,
-      nodeId,
-    );
+    const request = getCodec("ReportCopiesRequest").create({ hostname: nodeId, copies });
+    return reportCopies(request, tx, nodeId);
   }
 
   #boot(name: string, token: string): void {

@@ -1,5 +1,7 @@
 // A directory's files are not exchanged or lost unnoticed.
+
 import { expect, test } from "vitest";
+import { getCodec } from "../../../packages/proto/src/index.ts";
 import { currentKey, recoveryRecords } from "../../../packages/spec/src/backups/index.ts";
 import { directoryRecords } from "../../../packages/spec/src/local-data/directories.ts";
 import { backupMethodPolicy } from "../../../packages/spec/src/policies/backup-policies.ts";
@@ -65,14 +67,8 @@ test("the files that a restore has replaced are kept from a prune", async () => 
     name,
     marker: { ...blankMarker, dataId: name, state: "current" },
   }));
-  const request = { hostname: "node-2", copies, directories: {} };
-  const response = hosts.swarm.write((tx) =>
-    reportCopies(
-      { ...request, localPaths: {}, stacks: [], imageVolumes: [], lastMounts: [] },
-      tx,
-      "node-2",
-    ),
-  );
+  const request = getCodec("ReportCopiesRequest").create({ hostname: "node-2", copies });
+  const response = hosts.swarm.write((tx) => reportCopies(request, tx, "node-2"));
   expect(response).toMatchObject({ value: { kept: [names[0]] } });
 });
 

@@ -23,7 +23,6 @@ export {
   isWritableBind,
   localVolumesOf,
   nameVolumes,
-  perTaskTemplate,
   readOnlyVolumesOf,
   replaceAfterMs,
   volumeRequestPrefix,

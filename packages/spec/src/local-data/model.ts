@@ -59,7 +59,12 @@ export {
 } from "./displaced.ts";
 export { listLaterData, placeLaterData, toSpecKey } from "./later-data.ts";
 export { findLeftPath } from "./left-data.ts";
-export { isAnonymousSource, isScratchPath, listDataMounts } from "./local-volumes.ts";
+export {
+  isAnonymousSource,
+  isScratchPath,
+  listDataMounts,
+  perTaskTemplate,
+} from "./local-volumes.ts";
 export { listDataOn } from "./node-data.ts";
 export { findOutdatedHosts, type OldCopy } from "./old-copies.ts";
 export { listPathPeers } from "./path-peers.ts";

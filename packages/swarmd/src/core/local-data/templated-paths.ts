@@ -1,10 +1,16 @@
 // A template gives each slot or node its own directory, which only an assigned task can name.
 
 import type { Mount, Task } from "@swarmkit/proto/types";
-import { findDirectory, findLabels, findNodeOf, protectsData } from "@swarmkit/spec/data-model";
+import {
+  findDirectory,
+  findLabels,
+  findNodeOf,
+  perTaskTemplate,
+  protectsData,
+} from "@swarmkit/spec/data-model";
 import { hostPathOf, isDataPath, isOnShare } from "@swarmkit/spec/directories";
 import { withMounts } from "@swarmkit/spec/kept-mounts";
-import { isTemplated, perTaskTemplate } from "@swarmkit/spec/local-data";
+import { isTemplated } from "@swarmkit/spec/local-data";
 import { expandContainer } from "../container/expand-container.ts";
 import type { ReadView } from "../store/types.ts";
 
