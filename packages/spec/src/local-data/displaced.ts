@@ -16,7 +16,7 @@ import { type Displacement, replacedName } from "./activation.ts";
 import { awaitsFiles } from "./anonymous-volumes.ts";
 import { findDataNode } from "./bindings.ts";
 import { copyOn, reaches, usersOf } from "./copy-users.ts";
-import { isOnNode, isSuperseded } from "./current-copies.ts";
+import { findChooser, isOnNode, isSuperseded } from "./current-copies.ts";
 import {
   type Data,
   listMounted,
@@ -169,6 +169,7 @@ export function findUsedInstead(state: SwarmState, copy: CopyRecord): CopyRecord
   if (winner !== undefined) return winner.record;
   // The copies of replicas that each have their own node are never rivals, nor are those that seemed empty at a restore.
   if (all.length < 2 || isUnusedCopy(copy) || isSuperseded(copy)) return undefined;
+  if (findChooser(listCopies(state, name), dataId) !== undefined) return undefined;
   const service = state.get("service", copy.serviceId);
   const nodeId = service && findSlotNodeId(state, service, Number(writer.split(".").at(-1)));
   const own = findCopy(state, name, nodeId ?? "");
