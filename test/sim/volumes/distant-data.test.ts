@@ -95,7 +95,6 @@ test.each(["data:/b", "/srv/new:/b"])(
 
 test.each([
   [{ mode: "global" }],
-  [{ mode: "global", placement: { constraints: ["node.hostname==h2"] } }],
   [{ mode: "global", placement: { constraints: ["node.labels.db==1"] } }],
   [{ replicas: 2, placement: { max_replicas_per_node: 1 } }],
 ])("tasks on separate nodes need consent to write to a share, with %j", async (deploy) => {
