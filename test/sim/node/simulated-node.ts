@@ -151,8 +151,10 @@ export class SimulatedNode implements MemoryHost {
       announceShutdown: () => write((tx) => announceShutdown(tx, agent.nodeId)),
     };
     agent.beforeSession = () => this.connect();
-    agent.enter = (task, state) =>
-      state === "READY" || state === "RUNNING" ? this.enter(task, state) : undefined;
+    agent.enter = (task, state) => {
+      if (state === "SHUTDOWN") return this.#containers.remove(task.id).then(() => undefined);
+      return state === "READY" || state === "RUNNING" ? this.enter(task, state) : undefined;
+    };
   }
 
   /** Resolves when the node may register. */
@@ -191,7 +193,7 @@ export class SimulatedNode implements MemoryHost {
     try {
       const task = await orAborted(volumes.guard.redirect(containers.expand(given)), signal);
       const create = async () => containers.create(task);
-      const remove = async () => containers.remove(task.id);
+      const remove = () => containers.remove(task.id);
       if (state === "READY")
         await orAborted(volumes.guard.prepare(task, signal, create, remove), signal);
       if (state !== "RUNNING") return undefined;

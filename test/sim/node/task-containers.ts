@@ -39,7 +39,7 @@ export class TaskContainers {
   readonly imageVolumes = new Map<string, readonly string[]>();
   /** Whether a container stays until its task is removed. By default it is pruned at once, which is the harder case. */
   keepsExited = false;
-  stopped: (task: Task) => void = () => undefined;
+  stopped: (task: Task) => Promise<void> = async () => undefined;
   /** Runs before a task's own volumes are removed. */
   release: (taskId: string) => Promise<void> = async () => undefined;
 
@@ -99,18 +99,18 @@ export class TaskContainers {
     return container;
   }
 
-  remove(taskId: string): void {
+  async remove(taskId: string): Promise<void> {
     const container = this.#containers.get(taskId);
     container?.exit.resolve();
     this.#containers.delete(taskId);
     if (this.keepsExited) this.#engine.setState(taskId, "exited");
     else this.#engine.removeContainer(taskId);
-    if (container !== undefined) this.stopped(container.task);
+    if (container !== undefined) await this.stopped(container.task);
   }
 
   follow(tasks: FakeAgent["tasks"]): void {
     for (const id of this.#containers.keys())
-      if (isTerminal(tasks.get(id)?.state ?? "FAILED")) this.remove(id);
+      if (isTerminal(tasks.get(id)?.state ?? "FAILED")) void this.remove(id);
     for (const [id, mounts] of this.#mounts)
       if (!tasks.has(id) && this.#mounts.delete(id)) void this.#removeVolumes(id, mounts);
   }

@@ -179,9 +179,9 @@ test.each([
     { refused: 1 },
   ],
   [
-    "an unused mount needs no consent",
-    "safe; file accept db /c=own /b=./data; wait 6; file script db /c=none",
-    { refused: 0 },
+    "an unused mount may change nodes without consent",
+    "safe; file accept db /c=own; wait 6; file script db host=h3",
+    { refused: 0, started: 2 },
   ],
   [
     "an unused mount needs consent while its node does not answer",
@@ -352,6 +352,26 @@ test.each([
     "a terminal asks about each risk of a promotion",
     "safe; file accept db /a=own /c=/srv/files; file accept db hook=fail; file accept db rename=store; ctl yes service promote -d --force shop_store",
     { accepted: 2 },
+  ],
+  [
+    "a replica waits for the first files that it writes to own in a drain",
+    "safe; flush; flags accept solo /c=own; wait 6; ctl accept node drain h1; wait 10",
+    { started: 2 },
+  ],
+  [
+    "a replica waits for the first files that it writes to anonymous in a drain",
+    "safe; flush; flags accept solo /c=anonymous; wait 6; ctl accept node drain h1; wait 10",
+    { started: 2 },
+  ],
+  [
+    "a replica waits for the first files that it writes to /srv/files in a drain",
+    "safe; flush; flags accept solo /c=/srv/files; wait 6; ctl accept node drain h1; wait 10",
+    { started: 2 },
+  ],
+  [
+    "new constraints do not take a replica from the first files that it writes as it stops",
+    "safe; flush; flags accept solo /c=/srv/files; wait 6; flags script solo host=h2; wait 10",
+    { started: 1 },
   ],
 ])("%s", async (_, steps, counts) => {
   const scenario = await runSequence({ seed: 1, steps: steps.split("; ") });

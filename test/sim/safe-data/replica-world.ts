@@ -8,6 +8,7 @@ import {
   readIntent,
   toAdmittedChange,
 } from "../../../packages/spec/src/admission/index.ts";
+import { isWanted } from "../../../packages/spec/src/index.ts";
 import { isMoveOver, moveRecords } from "../../../packages/spec/src/local-data/index.ts";
 import { ownerIdOf } from "../../../packages/spec/src/releases/runs.ts";
 import { findRecord } from "../../../packages/spec/src/swarm-state.ts";
@@ -69,6 +70,8 @@ export class ReplicaWorld extends VolumeWorld implements RepositoryWorld {
   /** The host that the last deployment has named for relative paths. */
   homeHost = checkoutHost;
   startCount = 0;
+  /** Whether containers write everywhere when they are told to stop. */
+  isFlushing = false;
   readonly #commands = new TaskCommands({
     dump: (host, task) => {
       const source = this.#findDatabase(host, task);
@@ -289,6 +292,8 @@ export class ReplicaWorld extends VolumeWorld implements RepositoryWorld {
     host.agent.isJobBroken = ({ spec }) => spec.container?.args[0] === "fail";
     const { enter } = host.agent;
     host.agent.enter = async (task, state) => {
+      const stopping = state === "SHUTDOWN" && this.isFlushing && this.#containers.get(task.id);
+      if (stopping) this.replicas.write(stopping, () => true);
       const refusal = await enter(task, state);
       const isLost = host.agent.tasks.get(task.id)?.state === "FAILED";
       if (state === "RUNNING" && refusal === undefined && !isLost)
@@ -310,7 +315,7 @@ export class ReplicaWorld extends VolumeWorld implements RepositoryWorld {
         source.startsWith(`${projectDirs.local}/`),
       hasPinnedWriter: this.view
         .find("task", { by: "node", nodeId: task.nodeId })
-        .filter((it) => it.desiredState === "RUNNING" && it.spec.placement?.constraints.length)
+        .filter((it) => isWanted(it) && it.spec.placement?.constraints.length)
         .some((it) =>
           it.spec.container?.mounts.some((one) => one.source === source && !one.readonly),
         ),

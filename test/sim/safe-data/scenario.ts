@@ -7,6 +7,7 @@
 // - `after SECONDS EVENT` lets an event of VolumeWorld interrupt the next steps.
 // - `writing STEP` lets all containers write everywhere immediately before that step.
 // - `safe` switches the defaults, `crash SERVICE` ends its containers, and `write` lets all containers write everywhere.
+// - `flush` lets all containers write everywhere as they stop, from then on.
 // - `recover same|new` rebuilds the swarm from its kit, and the hosts return with the same or with new node IDs.
 // - `files HOST PATH` puts files on a host. `exchange PATH` puts another directory in its place, until `return`.
 import type { Service } from "../../../packages/proto/gen/types.ts";
@@ -128,6 +129,9 @@ export class Scenario {
     safe: () => this.#switchDefaults(),
     crash: ([name = ""]) => this.#crash(fullName(name)),
     write: () => undefined,
+    flush: () => {
+      this.world.isFlushing = true;
+    },
     files: ([host = "", path = ""]) => this.#provide(host, resolveSource(path)),
     exchange: ([path = ""]) => this.#exchange(resolveSource(path)),
     rejoin: ([host]) => this.#rejoin(`rejoin ${host}`),

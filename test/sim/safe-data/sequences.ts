@@ -74,12 +74,12 @@ class Words {
     return `roles=${this.#random.pick(["none", "/a=shared", `${this.path()}=shared`, `${this.path()}=scratch`])}`;
   }
 
-  create(service: string): string {
+  create(service: string, path = "/a"): string {
     const maybe = (chance: number, make: () => string) =>
       this.#random.chance(chance) ? make() : "";
     const words = [
-      this.mount(service, "/a"),
-      maybe(0.4, () => this.mount(service, this.#random.pick(["/b", "/c"]))),
+      this.mount(service, path),
+      maybe(path === "/a" ? 0.4 : 0, () => this.mount(service, this.#random.pick(["/b", "/c"]))),
       maybe(0.2, () => "image=store"),
       maybe(0.35, () => `method=${this.#random.pick(["dump", "dump", "pause"])}`),
       maybe(0.15, () => this.role()),
@@ -115,11 +115,15 @@ export function generateSequence(seed: number): Sequence {
     /^(file|flags|grpc|docker|ctl) /.test(step) && random.chance(0.15) ? `writing ${step}` : step;
   const switchesLater = random.chance(0.25);
   const steps = ["wait 1", ...(switchesLater ? [] : ["safe"])];
+  // Such programs keep their data in memory, and have only the quiet path.
+  const isInMemory = random.chance(0.15);
+  if (isInMemory) steps.push("flush");
   for (let count = random.pick([0, 1, 1, 2]); count > 0; count -= 1)
     steps.push(
       `files ${words.host()} ${random.pick([words.directory(), "/srv/files"]).replace("./", "/srv/")}`,
     );
-  for (const service of words.services) steps.push(words.create(service), "wait 4");
+  for (const service of words.services)
+    steps.push(words.create(service, isInMemory ? "/c" : "/a"), "wait 4");
   if (switchesLater)
     steps.push(...(random.chance(0.5) ? random.pick(changes)() : []), "wait 12", "safe");
   for (let count = random.whole(5, 10); count > 0; count -= 1) {

@@ -143,9 +143,10 @@ test("a failed deployment in between does not hide a dropped directory", async (
   expect(stderr).toContain("--accept-risk drop:shop_db:/a");
 });
 
-test("a running program is said to leave its empty mount", async () => {
+test("a running program loses its empty mount only with consent", async () => {
   const world = await start({ db: withVolume("data") });
-  expect(await world.deploy({ db: { image: "box" } })).toContain("as it stops");
+  const { exitCode, stderr } = await world.attempt({ db: { image: "box" } });
+  expect([exitCode, stderr]).toEqual([1, expect.stringContaining("before it stops")]);
 });
 
 test("a global service becomes a replicated one only when its copy is known", async () => {

@@ -117,7 +117,13 @@ function findSeparated(task: Task, node: Node, state: SwarmState): Objection | u
       : `to move it, stop its writes, copy ${left} and its other data to another node, and run 'swarmctl service move ${name} NODE --no-copy'`;
   const data = bindingsOf(state, task).filter((it) => it.isWritable && it.kind !== "anonymous");
   const waits = left !== undefined || waitsForNode(state, task);
-  if (data.length > 0 && data.every((it) => it.isFree) && !waits) return undefined;
+  if (data.length > 0 && data.every((it) => it.isFree) && !waits)
+    return data.some((it) => it.isUnused && it.role !== "scratch")
+      ? {
+          reason: `${name} has no files yet, so it moves; if it writes some as it stops, as Redis does, it waits for ${nodeName(node)} instead`,
+          remedy,
+        }
+      : undefined;
   if (waits)
     return {
       reason: `${name} is bound to ${nodeName(node)}, so it stops until the node is active again`,

@@ -20,10 +20,7 @@ import { listSlotRecords, listSlots } from "../local-data/slot-locator.ts";
 import { listCopies, meantBy } from "../local-data/volume-index.ts";
 import { formatShellLine } from "../parse/index.ts";
 import { listMembers, splitMark } from "../pods/members.ts";
-import { hasPreDeployHook } from "../pods/steps.ts";
 import { programOf } from "../pods/writers.ts";
-import { isPolicySet } from "../policies/policy.ts";
-import { canaryPolicy } from "../policies/release-policies.ts";
 import { isGlobal, isJob } from "../service-mode.ts";
 import { stackOf } from "../stack/labels.ts";
 import type { SwarmState } from "../swarm-state.ts";
@@ -98,7 +95,7 @@ function compareWith(
     const loss = findLoss(service, it, change, proposal);
     if (loss === undefined) return [];
     if (isGone) return { ...loss, formerPlace: sourceOf(service.spec, it.mount, it.slot) };
-    return it.isEmpty ? judgeEmpty(service, it, change, loss) : loss;
+    return it.isEmpty ? judgeEmpty(loss, change.name) : loss;
   });
   const filled = owned.filter(({ isEmpty }) => !isEmpty);
   const found = [
@@ -136,33 +133,21 @@ function toDrop(mount: Mount): Pick<DataChange, "code" | "kind" | "place"> {
 }
 
 /**
- * A program such as Redis has all of its data in memory until it stops. Its empty mount needs no consent only if nothing
- * else takes the path, and the program stops now: nobody is asked when an update continues.
+ * A program such as Redis has all of its data in memory until it stops, so a running replica's empty mount counts as data.
+ * It ties the replica to no node, since any files that it gets bring the replica back.
  */
-function judgeEmpty(
-  { spec }: Service,
-  { mount, slot }: OwnedData,
-  { action, after, name }: ProposedService,
-  loss: DataChange,
-): DataChange {
-  const isReplaced = mountsOf(after).some((it) => pathKeyOf(it.target) === pathKeyOf(mount.target));
-  const isHeld = action === "stage" || isPolicySet(canaryPolicy, after) || hasPreDeployHook(after);
-  const isGradual = isHeld || spec.replicated?.replicas !== 1;
-  const isSeen = listSeenAt(after, slot, targetOf(mount)).some(
-    ({ source }) => source === sourceOf(spec, mount, slot),
-  );
-  if (!isSeen && (isReplaced || isGradual))
+function judgeEmpty(loss: DataChange & Loss, name: string): DataChange {
+  if (loss.leaves === undefined)
     return {
       ...loss,
       reason: `${loss.reason}; it has no files yet, but the program may write them before it stops`,
       isOnlyRisk: true,
     };
   return {
-    ...toDrop(mount),
+    ...loss,
     kind: undefined,
-    reason: `service ${name} leaves its empty mount at ${targetOf(mount)}, so it will lack any files that it writes there as it stops`,
-    remedy: "'swarmctl volume ls --old' then lists them",
-    isOnlyRisk: true,
+    reason: `service ${name} leaves its empty mount at ${loss.place} on ${loss.leaves}; if it writes files there as it stops, it stays stopped`,
+    remedy: "to take them along, first run 'swarmctl service move'",
   };
 }
 
@@ -186,7 +171,7 @@ function findLoss(
   owned: OwnedData,
   { after, before, name }: ProposedService,
   proposal: Proposal,
-): DataChange | undefined {
+): (DataChange & Loss) | undefined {
   const { mount, slot } = owned;
   const place = targetOf(mount);
   const old = sourceOf(service.spec, mount, slot);
@@ -261,7 +246,10 @@ function offerOldCopy(
   return `the files stay as an old copy, which '${revert}' puts back${who}`;
 }
 
-type Loss = Pick<DataChange, "reason" | "remedy" | "isOnlyRisk">;
+interface Loss extends Pick<DataChange, "reason" | "remedy" | "isOnlyRisk"> {
+  /** The host with the data, if the replica keeps its mount but may no longer run there. */
+  readonly leaves?: string;
+}
 
 function describeLoss(
   state: SwarmState,
@@ -392,7 +380,7 @@ function findOutOfReach(
     ? `the stack's directories are on ${home.hostname}, so first ${copy}run ${move.replace("NODE", home.hostname)}`
     : `allow both nodes first, ${copy}run ${move}, and then change the constraints`;
   const create = isRemoved(proposal, service) ? "create the service as it was; then " : "";
-  return { reason, remedy: create + remedy };
+  return { reason, remedy: create + remedy, leaves: toHostName(node).hostname };
 }
 
 /** Unless a volume's name asks for data per replica, the only replica's files are those of the whole service. */

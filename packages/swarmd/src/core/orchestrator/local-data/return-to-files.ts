@@ -1,8 +1,10 @@
-// A replica leaves a lost node if its mounts have never had files, but a node that is only cut off may get some meanwhile.
-// The replica returns to them, unless it has written files of its own since.
+// A replica leaves its node if its mounts have never had files, but its old task can still write some: as it stops, or on a
+// node that is only cut off. The replica returns to them, unless it has written files of its own since.
 
 import type { Task } from "@swarmkit/proto/types";
+import { isWanted } from "@swarmkit/spec";
 import {
+  type Binding,
   bindingsOf,
   copyOn,
   findLabels,
@@ -18,7 +20,7 @@ import {
   toHostName,
   unknownDirectory,
 } from "@swarmkit/spec/directories";
-import { planCopyRecord } from "@swarmkit/spec/local-data";
+import { hasStarted, isHeld, planCopyRecord } from "@swarmkit/spec/local-data";
 import { type CopyRecord, copyRecords, isUnusedCopy } from "@swarmkit/spec/records";
 import { keyOf } from "@swarmkit/spec/swarm-state";
 import type { Millis } from "../../lib/time.ts";
@@ -32,15 +34,30 @@ export function returnToFiles(store: Batch, event: StoreEvent, now: Millis): voi
   const { object, old } = event;
   if (object.kind === copyRecords.kind && isUnusedCopy(copyRecords.read(old)))
     returnToVolume(store, copyRecords.read(object), now);
-  if (object.kind === directoryRecords.kind && !directoryRecords.read(old).isDiverged)
-    returnToDirectory(store, keyOf(directoryRecords, object), directoryRecords.read(object), now);
+  if (object.kind !== directoryRecords.kind) return;
+  const [before, record] = [directoryRecords.read(old), directoryRecords.read(object)];
+  if (!before.isDiverged) returnToDirectory(store, keyOf(directoryRecords, object), record, now);
+  if (before.isUnused && !record.isUnused && before.nodeId === record.nodeId)
+    recallReplacements(store, record, now);
+}
+
+/** A directory's record follows a task only when that starts. */
+function recallReplacements(store: Batch, { path, service }: DirectoryRecord, now: Millis): void {
+  const [{ id: serviceId = "" } = {}] = store.find("service", { by: "name", name: service });
+  for (const task of store.find("task", { by: "service", serviceId })) {
+    if (task.nodeId === "" || !isWanted(task) || hasStarted(task) || isHeld(task)) continue;
+    const isAway = ({ name, place }: Binding): boolean =>
+      name === path && place?.isRequired === true && place.nodeId !== task.nodeId;
+    if (bindingsOf(store, task).some(isAway)) rejectOnOtherCopy(store, task, path, now);
+  }
 }
 
 /** The empty copy stays related, so it is reported as diverged if its task writes to it as it stops. */
 function returnToVolume(store: Batch, copy: CopyRecord, now: Millis): void {
   if (copy.isUnused || copy.presence !== "reported") return;
   const used = findUsedInstead(store, copy);
-  if (used === undefined || !isUnusedCopy(used) || used.isPerNode) return;
+  if (used === undefined || used.isPerNode) return;
+  if (!isUnusedCopy(used) && used.presence !== "reserved") return;
   const tasks = listFreeUsers(store, copy.name, used.nodeId);
   if (tasks === undefined) return;
   const marker = { ...copy, generation: copy.generation + 1, divergence: used.divergence + 1 };

@@ -80,7 +80,7 @@ test("an unexpected error is logged with its causes masked", async () => {
     redirect: fail,
     prepare: fail,
     start: fail,
-    stopped: () => undefined,
+    stopped: async () => undefined,
   });
   await call("prepare");
   expect(logged).toMatchObject([{ cause: { stack: expect.stringContaining("inner ***") } }]);

@@ -44,8 +44,11 @@ export interface VolumeGuard {
   start(task: Task, signal: AbortSignal): Promise<void>;
   /** Called for each running task, including one that an earlier process has started. */
   watch(task: Task, exit: Promise<unknown>): void;
-  /** Called whenever the task's containers may have stopped. A program can still write or delete files when it is told to stop. */
-  stopped(task: Task): void;
+  /**
+   * Called whenever the task's containers may have stopped. A program can still write or delete files when it is told to
+   * stop. The task's status waits for the result, which never rejects.
+   */
+  stopped(task: Task): Promise<void>;
   /** Must succeed before the task's containers and volumes are removed. */
   release(taskId: string): Promise<void>;
 }
@@ -142,7 +145,7 @@ export class ControllerRunner {
       if (controller === undefined && call === "remove") return { type: "done" };
       return this.#toFailure(error, { task, call, controller, mask });
     } finally {
-      if (!specCalls.has(call) && !signal.aborted) this.#options.volumes?.stopped(task);
+      if (!specCalls.has(call) && !signal.aborted) await this.#options.volumes?.stopped(task);
     }
   }
 

@@ -27,6 +27,8 @@ const registrationDelayMsMax: Millis = 2000;
 const reconnectionMsMax: Millis = 10_000;
 /** A manager that does not answer must not hold up the host's shutdown. */
 const announcementMsMax: Millis = 3000;
+/** Nor must it hold up a task's last status. */
+const confirmationMsMax: Millis = 3000;
 /** Nothing tells a node that a stopped service has become sticky, or that its keeper has been removed. */
 const refreshMs: Millis = 30_000;
 /** Enough for the largest report, of which one round stores only a part. */
@@ -61,6 +63,7 @@ export class CopyReporter {
   #reconnected = Promise.withResolvers<void>();
   /** The number of volumes that the current manager knows of. Undefined until it has received a report. */
   #reportedCount: number | undefined;
+  #hasReportedEmpty = false;
   #cancelTimer: CancelTimer | undefined;
   #cancelRefresh: CancelTimer | undefined;
 
@@ -97,6 +100,15 @@ export class CopyReporter {
       log.info("cannot announce the shutdown to the managers", { reason: messageOf(error) });
     });
     if (announced !== undefined) await waitAtMost(clock, announcementMsMax, announced);
+  }
+
+  /**
+   * Never rejects. A program such as Redis writes its first file as it stops, and the managers must know of that file before
+   * they let the replacement start on another node.
+   */
+  async confirmEmpty(): Promise<void> {
+    if (this.#hasReportedEmpty && this.#index !== undefined)
+      await waitAtMost(this.#options.clock, confirmationMsMax, this.#reportOrRetry());
   }
 
   disconnected(): void {
@@ -165,11 +177,13 @@ export class CopyReporter {
       const imageVolumes = this.#options.listImageVolumes();
       const empty = [...paths.empty, ...copies.flatMap((it) => (it.isEmpty ? it.name : []))];
       const request = { ...paths, hostname: hostname(), copies, empty, imageVolumes, stacks };
+      this.#hasReportedEmpty ||= empty.length > 0;
       const response = await index.reportCopies({ ...request, lastMounts }).catch(unlessOld);
       if (response === undefined) return;
       for (const change of response.changes) await markers.apply(change, signal);
       if (response.changes.length > 0 || response.isIncomplete) continue;
       this.#reportedCount = copies.length;
+      this.#hasReportedEmpty = empty.length > 0;
       directories.include(response.leftPaths);
       if (stacks.length > 0) void names?.update(response.stacks);
       if (count > 0) this.#protect(response);

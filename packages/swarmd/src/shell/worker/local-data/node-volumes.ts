@@ -142,7 +142,10 @@ function createGuard(parts: Parts, options: NodeVolumesOptions): VolumeGuard {
         return markers.watch(anonymous.withKept(task), exit, watching);
       });
     },
-    stopped: lookAgain,
+    stopped: async (task) => {
+      lookAgain(task);
+      if (writesLocalData(anonymous.withKept(task).spec)) await reporter.confirmEmpty();
+    },
     release: (taskId) => anonymous.release(taskId),
   };
 }
