@@ -373,6 +373,11 @@ test.each([
     "safe; flush; flags accept solo /c=/srv/files; wait 6; flags script solo host=h2; wait 10",
     { started: 1 },
   ],
+  [
+    "a hook does not hold a service on the mounts from before an unfinished update",
+    "safe; file accept db /a=own; wait 9; file accept db /a=spare; grpc db hook=fail version=2; crash db; wait 9",
+    { refused: 2 },
+  ],
 ])("%s", async (_, steps, counts) => {
   const scenario = await runSequence({ seed: 1, steps: steps.split("; ") });
   expect(scenario.counts).toMatchObject(counts);

@@ -2,15 +2,18 @@
 // writer is a risk, which a service with protected data takes only with the user's consent.
 
 import { protectsData } from "../local-data/protection.ts";
+import { hasPreDeployHook } from "../pods/steps.ts";
 import { findHoldReason } from "../releases/holds.ts";
 import { stackOf } from "../stack/labels.ts";
 import { cacheByIdentity } from "../swarm-state.ts";
+import { isUpdateUnderWay } from "../update-state.ts";
 import { findAddedWriters, findUnreleased } from "./added-writers.ts";
 import { findMissingShares, findStrandedReaders } from "./distant-data.ts";
 import { findLostData } from "./lost-data.ts";
 import { listPredecessors } from "./predecessors.ts";
 import type { Objection, Proposal, ProposedService } from "./proposal.ts";
 import { type DataChange, nameRisk, type RiskKind } from "./risks.ts";
+import { replacesTasks } from "./task-rules.ts";
 
 const compare = cacheByIdentity((proposal: Proposal) =>
   cacheByIdentity((change: ProposedService): readonly (DataChange & Objection)[] => {
@@ -27,6 +30,7 @@ const compare = cacheByIdentity((proposal: Proposal) =>
     if (proposal.facts.skipsWarnings && !isProtected) return [];
     // A staged version's hook may have written data too.
     const lost = [change, running ?? []].flat().flatMap((it) => findLostData(it, proposal));
+    if (isProtected) lost.push(...findUnproven(change, proposal));
     const added = findAddedWriters(running ?? change, proposal);
     const distant = [findMissingShares, findStrandedReaders].flatMap((it) => it(change, proposal));
     return [...lost, ...distant, ...added]
@@ -46,6 +50,19 @@ const compare = cacheByIdentity((proposal: Proposal) =>
 function findRunning(change: ProposedService, proposal: Proposal): ProposedService | undefined {
   const running = change.before && findUnreleased(change.before, proposal);
   return running && { ...change, ...running, staged: change.before?.spec };
+}
+
+/** Until a hook has succeeded, restarts use the last version whose update was complete, with its mounts. */
+function findUnproven(change: ProposedService, proposal: Proposal): readonly DataChange[] {
+  const { after, before } = change;
+  if (!before?.previousSpec || !isUpdateUnderWay(before) || !hasPreDeployHook(after)) return [];
+  if (findHoldReason(before) !== undefined || !replacesTasks(change)) return [];
+  const proven = { ...after, task: before.previousSpec.task };
+  return findLostData({ ...change, after: proven }, proposal).map((it) => ({
+    ...it,
+    reason: `if a replica restarts before the hook has succeeded, ${it.reason}`,
+    remedy: "first let the update that is under way complete",
+  }));
 }
 
 function chooseName(
