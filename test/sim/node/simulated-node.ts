@@ -91,6 +91,8 @@ export class SimulatedNode implements MemoryHost {
   #index: CopyIndex | undefined;
   #isConnected = false;
 
+  tickCount = 0;
+
   constructor({ hostname, now, keepsMarkers = true }: SimulatedNodeOptions) {
     this.hostname = hostname;
     this.keepsMarkers = keepsMarkers;
@@ -178,6 +180,7 @@ export class SimulatedNode implements MemoryHost {
 
   /** Fires the timers that are due, and notices what has become of the agent and its tasks. */
   tick(): void {
+    this.tickCount += 1;
     this.followTasks();
     if (this.#agent?.isCutOff) this.#disconnect();
     else if (this.#agent?.sessionId && !this.#isConnected) void this.connect();

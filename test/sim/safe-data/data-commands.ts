@@ -1,5 +1,6 @@
 // The commands that save, replace and put back data, with the rules for their results.
 import type { Service } from "../../../packages/proto/gen/types.ts";
+import { findHoldReason } from "../../../packages/spec/src/releases/holds.ts";
 import { toArchive } from "../node/memory-programs.ts";
 import { keyOf, overlaps, type Sight, Violation } from "./replica-oracle.ts";
 import type { ReplicaWorld } from "./replica-world.ts";
@@ -182,7 +183,8 @@ export class DataCommands {
     const { location } = this.#listWritable(service).find(isThere) ?? {};
     if (location === undefined) return;
     // The command refuses to replace another mount's files with the directory around them.
-    if (this.#listWritable(service).some((it) => it.location.startsWith(`${location}/`))) return;
+    const isInside = (it: Sight) => it.isWritable && it.location.startsWith(`${location}/`);
+    if (replicas.sights.some(isInside)) return;
     // The data returns to a volume of its name, where the oracle does not see it if that is now scratch space.
     const isScratch = (name: string) =>
       this.#world
@@ -193,7 +195,12 @@ export class DataCommands {
     if (this.#world.services.some(({ spec }) => isScratch(spec.annotations.name))) return;
     // Data that has been mounted at another path since then returns there by default.
     const lastPath = this.#world.lastPaths.get(`${service} ${displaced.source}`) ?? displaced.path;
-    const to = lastPath === displaced.path ? "" : ` --to ${location}`;
+    // So does data that another service has had.
+    const hasOtherUser = [...this.#world.lastPaths.keys()].some(
+      (it) => it.endsWith(` ${displaced.source}`) && !it.startsWith(`${service} `),
+    );
+    const isPlain = lastPath === displaced.path && !(displaced.source !== "" && hasOtherUser);
+    const to = isPlain ? "" : ` --to ${location}`;
     const line = `volume revert ${Name} --node ${Node}${to}`;
     const first = await this.#user.run(line, "accept");
     // Nothing records which mount has replaced scratch space.
@@ -212,6 +219,9 @@ export class DataCommands {
 
   /** Whether a service or a replica that does not run yet, or any more, mounts the data. */
   #isAwaited({ location, path, replica, service, source }: Sight): boolean {
+    // A held update's previous version is still in force.
+    const owner = this.#world.findService(service);
+    if (owner !== undefined && findHoldReason(owner) !== undefined) return true;
     // The files of a task that predates the switch pass to the kept volume of their path.
     const isKept = (mount: { path: string; source: string }) =>
       source === "" && mount.path === path && mount.source.startsWith(`${service}-anon.`);

@@ -6,20 +6,18 @@ import type { Disks } from "./replica-oracle.ts";
 /** All host paths of the sequences are below these. */
 const roots = ["/srv", sharePath];
 
-/** The look for a mount's first file, the report's delay and its delivery each take one step of the simulator. */
-const reportMs = 3000;
+/** The look for a mount's first file, the report's delay and its delivery each take one tick of the node, which can be late. */
+const reportTicks = 3;
 
 export class HostDisks implements Disks {
   readonly hosts: readonly string[];
   readonly placeOf = placeOf;
   readonly #nodes: ReadonlyMap<string, SimulatedNode>;
   readonly #written = new Set<string>();
-  readonly #times: { readonly atMs: number; readonly host: string; readonly write: string }[] = [];
-  readonly #now: () => number;
+  readonly #times: { readonly tick: number; readonly host: string; readonly write: string }[] = [];
   #writeCount = 0;
 
-  constructor(nodes: readonly SimulatedNode[], now: () => number) {
-    this.#now = now;
+  constructor(nodes: readonly SimulatedNode[]) {
     this.hosts = nodes.map(({ hostname }) => hostname);
     this.#nodes = new Map(nodes.map((node) => [node.hostname, node]));
   }
@@ -31,14 +29,15 @@ export class HostDisks implements Disks {
   write(host: string, source: string): string {
     const write = this.create();
     this.#written.add(`${host} ${source}`);
-    this.#times.push({ atMs: this.#now(), host, write });
+    this.#times.push({ tick: this.#nodes.get(host)?.tickCount ?? 0, host, write });
     this.#nodes.get(host)?.write(source, { [write]: write });
     return write;
   }
 
   /** Returns the host's writes that its node cannot have reported yet. */
   listLatest(host: string): readonly string[] {
-    const own = this.#times.filter((it) => it.host === host && it.atMs >= this.#now() - reportMs);
+    const since = (this.#nodes.get(host)?.tickCount ?? 0) - reportTicks;
+    const own = this.#times.filter((it) => it.host === host && it.tick > since);
     return own.map(({ write }) => write);
   }
 

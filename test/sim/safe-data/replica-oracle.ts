@@ -367,8 +367,8 @@ export class ReplicaOracle {
     const lost = before.writes.filter((write) => !after?.writes.includes(write));
     if (lost.length === 0) return;
     const isRemounted = after?.source !== before.source;
-    // One change may remove both a scratch mount and its mark.
-    const wasScratch = isRemounted && this.#consents.has(`${keyOf(before)} scratch`);
+    // The mark may be gone by the time that its change reaches the replica.
+    const wasScratch = this.#consents.has(`${keyOf(before)} scratch`);
     if (wasScratch || this.#roleOf(before.service, before.path) === "scratch") {
       for (const write of lost) this.#kept.delete(write);
       return;

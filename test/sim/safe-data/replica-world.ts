@@ -9,6 +9,7 @@ import {
   toAdmittedChange,
 } from "../../../packages/spec/src/admission/index.ts";
 import { isWanted } from "../../../packages/spec/src/index.ts";
+import { findHome } from "../../../packages/spec/src/local-data/directories.ts";
 import { isMoveOver, moveRecords } from "../../../packages/spec/src/local-data/index.ts";
 import { ownerIdOf } from "../../../packages/spec/src/releases/runs.ts";
 import { findRecord } from "../../../packages/spec/src/swarm-state.ts";
@@ -53,10 +54,7 @@ const reviewedMethods = [
 ] as const;
 
 export class ReplicaWorld extends VolumeWorld implements RepositoryWorld {
-  readonly disks = new HostDisks(
-    this.hosts.map(({ node }) => node),
-    () => this.swarm.now,
-  );
+  readonly disks = new HostDisks(this.hosts.map(({ node }) => node));
   readonly replicas: ReplicaOracle = new ReplicaOracle(
     this.disks,
     (service, path) => this.roleOf(service, path),
@@ -67,8 +65,6 @@ export class ReplicaWorld extends VolumeWorld implements RepositoryWorld {
   readonly archives: { readonly service: string; readonly data: string }[] = [];
   /** By `SERVICE SOURCE`, the path at which a spec has last mounted it. */
   readonly lastPaths = new Map<string, string>();
-  /** The host that the last deployment has named for relative paths. */
-  homeHost = checkoutHost;
   startCount = 0;
   /** Whether containers write everywhere when they are told to stop. */
   isFlushing = false;
@@ -119,6 +115,11 @@ export class ReplicaWorld extends VolumeWorld implements RepositoryWorld {
     return this.view
       .find("service", { by: "all" })
       .filter((it) => it.spec.replicatedJob === undefined);
+  }
+
+  /** The host that the last deployment has named for relative paths. */
+  get homeHost(): string {
+    return findHome(this.view, stack)?.hostname || checkoutHost;
   }
 
   findService(name: string): Service | undefined {
@@ -261,10 +262,14 @@ export class ReplicaWorld extends VolumeWorld implements RepositoryWorld {
 
   /** Returns the running tasks, unless the service is being updated. */
   #listSettled({ id: serviceId, updateStatus }: Service): readonly Task[] {
+    // A global service's update completes without the tasks on paused nodes.
+    const isPaused = ({ nodeId }: Task) =>
+      this.view.get("node", nodeId)?.spec.availability === "PAUSE";
     if (updateStatus !== undefined && !updateStatus.state.endsWith("COMPLETED")) return [];
     return this.view
       .find("task", { by: "service", serviceId })
-      .filter((it) => it.desiredState === "RUNNING" && this.#containers.has(it.id));
+      .filter((it) => it.desiredState === "RUNNING" && this.#containers.has(it.id))
+      .filter((it) => it.slot > 0 || !isPaused(it));
   }
 
   /** Whether the replica runs, or its service has kept the mount writable. */

@@ -70,8 +70,9 @@ export class Scenario {
     for (const { agent, name } of world.hosts)
       if (world.view.get("node", agent.nodeId)?.spec.availability !== "ACTIVE")
         await this.do(`ctl script node activate ${name}`);
-    for (const { spec } of world.services.filter((it) => findHoldReason(it) !== undefined))
-      await this.do(`ctl accept service promote -d --force ${spec.annotations.name}`);
+    for (const verb of ["promote --force", "resume"])
+      for (const { spec } of world.services.filter((it) => findHoldReason(it) !== undefined))
+        await this.do(`ctl accept service ${verb} -d ${spec.annotations.name}`);
     for (const service of world.services) await this.#declareVolume(service);
     for (const service of world.services) await this.#acceptEmptied(service);
     const findStuck = () =>

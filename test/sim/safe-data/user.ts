@@ -57,11 +57,7 @@ export class User {
     const line = `stack deploy -d --prune --resolve-image never ${stack}`;
     const files = { "compose.yaml": toComposeFile(project) };
     const added = Object.keys(project).filter((it) => !this.#world.findService(`${stack}_${it}`));
-    const reply = await this.run(line, manner, files);
-    if (!isApplied(reply)) return;
-    const { text } = reply;
-    this.#world.homeHost =
-      /Relative bind mounts refer to \S+ on (\w+)/.exec(text)?.[1] ?? this.#world.homeHost;
+    if (!isApplied(await this.run(line, manner, files))) return;
     this.#project = project;
     // A file that introduces different programs together with their common data states that they share it.
     if (new Set(added.map((it) => project[it]?.["image"] ?? "box")).size > 1)
@@ -93,8 +89,9 @@ export class User {
         ? await this.#type({ line, files }, acceptFirst(count + 1))
         : await this.#type({ line: `${flags} ${line}`, files });
     }
-    // A command that waits can still fail later, for example because a host is down.
-    if (repeated.isRefused || (/ -d /.test(line) && !isApplied(repeated)))
+    // A command that waits can still fail later, for example because a host is down, and a promotion needs a hold.
+    const mustSucceed = / -d /.test(line) && !line.startsWith("service promote");
+    if (repeated.isRefused || (mustSucceed && !isApplied(repeated)))
       throw new Violation("remedy", `'${line}' fails although its risks are accepted`);
     this.#accept(flags);
     return repeated;
@@ -180,10 +177,7 @@ export class User {
 
 /** A version whose hook has failed, or cannot start, stays staged. */
 function isApplied({ exitCode, text }: Reply): boolean {
-  return (
-    exitCode === 0 ||
-    /pre-deploy hook( failed|, which cannot start)|waiting for its pre-deploy hook/.test(text)
-  );
+  return exitCode === 0 || /pre-deploy hook( failed|, which cannot start)/.test(text);
 }
 
 /** Answers yes, except to further questions about risks. */
