@@ -47,15 +47,15 @@ test.each([
       Mounts: [
         {
           Name: volume,
-          Source: `${root}/${volume === "bind" ? "bound" : other}`,
+          Source: `${root}/${volume === "bind" ? "_data" : other}`,
           Destination: "/x",
           RW: true,
         },
       ],
     };
     const Options = volume === "bind" ? { o: "bind", device: `${root}/${other}` } : null;
-    const findVolume = async () => ({ Options });
-    const engine = { findVolume, listContainers: async () => [writer] };
+    const inspectVolumes = async () => [{ Name: volume, Options }];
+    const engine = { inspectVolumes, listContainers: async () => [writer] };
     const table = `1 0 8:1 / / rw - ext4 /dev/sda rw\n2 1 8:1 ${root}/data ${root}/bound rw - ext4 /dev/sda rw`;
     const locate = (real) => locateOrigin(real, table);
     const disk = { ...hostDisk, locate, seesHostPaths: async () => true };

@@ -7,7 +7,7 @@ import { containerName, isActive } from "@swarmkit/spec/local-data-operations";
 import { wireTexts } from "@swarmkit/spec/text";
 import { readKeepLabel, toRoleAnnotations } from "../../../core/container/keep-volumes.ts";
 import { ExecutorError } from "../executor/port.ts";
-import type { VolumeEngine } from "../executor/volume-engine.ts";
+import type { EngineVolume, VolumeEngine } from "../executor/volume-engine.ts";
 import { readClaims } from "./directory-guard.ts";
 import type { Disk } from "./disk.ts";
 import { followExisting } from "./host-paths.ts";
@@ -32,6 +32,9 @@ export async function admitLinkedPaths(host: Host, task: Task, signal: AbortSign
   const others = (await engine.listContainers([serviceLabel], signal)).filter(
     (it) => isActive(it) && it.Labels?.[serviceLabel] !== task.serviceAnnotations.name,
   );
+  const hasVolumes = others.some(({ Mounts }) => Mounts?.some(({ Name }) => Name));
+  const volumes = hasVolumes ? await engine.inspectVolumes(signal) : [];
+  const byName = new Map(volumes.map((it) => [it.Name, it.Options]));
   for (const path of paths) {
     const real = await followExisting(disk, path);
     const own = { path, real, origin: disk.locate(real) };
@@ -39,7 +42,7 @@ export async function admitLinkedPaths(host: Host, task: Task, signal: AbortSign
       for (const { Name, RW, Source = "" } of other.Mounts ?? []) {
         if (!RW || !isDataPath(Source)) continue;
         const what = Name
-          ? await describeVolumeJoin(host, own, { Name, Source }, signal)
+          ? await describeVolumeJoin(disk, own, { Name, Source }, byName.get(Name))
           : await describeJoin(disk, own, Source);
         if (what === undefined) continue;
         throw new ExecutorError(
@@ -67,17 +70,16 @@ async function describeJoin(
   return isBound ? `a bind mount or ${link}` : undefined;
 }
 
-/** The engine mounts the device of a volume with `o: bind` on its directory. Backup tools mount the directories around other volumes. */
+/** The engine may mount the device of a volume with `o: bind` in its own mount namespace. Backup tools mount the directories around other volumes. */
 async function describeVolumeJoin(
-  { disk, engine }: Host,
+  disk: Disk,
   own: OwnPath,
   { Name, Source }: Readonly<Record<"Name" | "Source", string>>,
-  signal: AbortSignal,
+  options: EngineVolume["Options"] | undefined,
 ): Promise<string | undefined> {
   if (isWithin(own.real, Source))
     return `a bind mount or ${wireTexts.linkedWriter.format(own.path, `volume ${Name}`)}`;
-  if (!overlap(own.origin, disk.locate(Source))) return undefined;
-  const { device = "", o = "" } = (await engine.findVolume(Name, signal))?.Options ?? {};
+  const { device = "", o = "" } = options ?? {};
   const isBind = o.split(",").includes("bind") && isDataPath(device);
   return isBind ? await describeJoin(disk, own, device) : undefined;
 }
