@@ -112,11 +112,14 @@ export class DirectoryGuard {
   async #watchFile({ meta }: Task, path: string, exit: Promise<unknown>): Promise<void> {
     // The task may be older than this process.
     const since = this.#admittedAt.get(path) ?? toMs(meta.createdAt);
-    let expected = "";
+    let first: Sighting | undefined;
     await pollDuring(exit, this.#options, async () => {
-      const { file, identity = "" } = (await this.#probe(path, expected)) ?? {};
-      if (file === undefined || !this.localPaths[path]) return true;
-      expected = identity;
+      const found = await this.#probe(path, first?.identity);
+      if (found?.file === undefined || !this.localPaths[path]) return true;
+      const { file, identity } = found;
+      first ??= found;
+      // Some file systems have no birth times.
+      if (identity !== first.identity || file.ino !== first.file?.ino) return true;
       // An archive can bring an mtime from the future, and a change of the owner sets the ctime.
       const writtenAt = Math.min(file.mtimeMs, file.ctimeMs);
       if (file.size === 0 || file.birthtimeMs >= since || writtenAt < since) return false;
