@@ -41,3 +41,24 @@ test.each([true, false])("a restored file is data if it was before: %s", async (
   await world.crash();
   expect(world.list()).toHaveLength(isWritten ? 0 : 1);
 });
+
+test.each([
+  ["/s/app.log", "/a"],
+  ["/s/out", "/var/log/out"],
+])("the log %s at %s may be rotated while its task is stopped", async (path, target) => {
+  const world = new AnonymousWorld();
+  const [{ node }] = world.hosts;
+  node.write(path, { "": "" });
+  await world.ctl(
+    "cluster update --defaults safe",
+    `service create --name db --volume ${path}:${target} box`,
+  );
+  node.write(path, { "": "lines" });
+  await world.wait(4000);
+  await world.ctl("service scale db=0");
+  await world.wait(4000);
+  node.write(path, { "": "" });
+  await world.ctl("service scale --detach db=1");
+  await world.wait(20_000);
+  expect(world.list()).toHaveLength(1);
+});

@@ -128,7 +128,7 @@ export class EmptiedData {
     const isEmpty = await volumes.disk
       .stat(name)
       .then(async (it) =>
-        it.isDirectory() ? !(await hasFiles(volumes.disk, name)) : it.size === 0,
+        it.isDirectory() ? !(await hasFiles(volumes.disk, name)) : it.size === 0 && !isLog(mount),
       )
       .catch(() => undefined);
     // The engine rejects a missing path, which needs another remedy than an empty one.
@@ -171,6 +171,11 @@ export class EmptiedData {
 function isMissing(found: Sighting, note: Note | undefined): boolean {
   if (!found.isEmpty || note?.version !== found.version) return false;
   return note.isStopped || note.identity !== found.identity;
+}
+
+/** logrotate truncates a log while its task is stopped too, as during a boot. */
+function isLog(mount: Mount): boolean {
+  return [hostPathOf(mount), mount.target].some((it) => /\.log$|\/logs?\//.test(it));
 }
 
 /** A job has no label that says whether it is protected, so it follows the notes of the replicas. */
