@@ -116,6 +116,8 @@ export const otherMarkers = {
   clientConnections: "swarmkit.ts.client-connections",
   /** On a stack's container: the name that Compose would give it, if that is not `STACK-SERVICE-1`. */
   composeName: "swarmkit.ts.compose-name",
+  /** On a task's container: by path, the volumes that get the image's files only at its start, as JSON. */
+  deferredCopyUp: "swarmkit.ts.deferred-copy-up",
   /** On a stack's network: the addresses that its services requested when it was created, separated by commas. */
   fixedAddresses: "swarmkit.ts.fixed-addresses",
   /** On the container of a sidecar or an init step: its name. The main container lacks it. */

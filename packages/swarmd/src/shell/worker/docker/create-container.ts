@@ -10,6 +10,7 @@ import { memoryDirectory } from "../executor/memory-files.ts";
 import { ExecutorError, type TaskFile } from "../executor/port.ts";
 import { toContainerConfig } from "./container-config.ts";
 import { joinDebugTarget } from "./debug-target.ts";
+import { deferCopyUp } from "./deferred-copy-up.ts";
 import type { Engine } from "./engine.ts";
 import { reasonOf } from "./engine-error.ts";
 import { type FileRules, readFileRules } from "./file-rules.ts";
@@ -80,8 +81,9 @@ export async function createContainer(creation: Creation, signal: AbortSignal): 
     ...links.config,
   };
   if (creation.permit) HostConfig.Mounts = [...(HostConfig.Mounts ?? []), creation.permit];
+  const complete = await deferCopyUp(engine, { ...config, HostConfig }, signal);
   try {
-    await createWithHostsFile(creation, { ...config, HostConfig }, signal);
+    await createWithHostsFile(creation, complete, signal);
   } catch (error) {
     throw hidesFiles(error) ? new ExecutorError("rejected", hiddenFiles) : error;
   }

@@ -34,6 +34,7 @@ import type { AttachGate } from "./attach-gate.ts";
 import { findUnsigned } from "./check-signature.ts";
 import { ContainerProcess } from "./container-process.ts";
 import { type CreationOptions, createContainer } from "./create-container.ts";
+import { completeCopyUps } from "./deferred-copy-up.ts";
 import { StuckError } from "./engine-error.ts";
 import type { EngineEvents } from "./engine-events.ts";
 import { EngineFallback, type EngineFallbackOptions } from "./engine-fallback.ts";
@@ -329,6 +330,11 @@ export class DockerController implements Controller {
   }
 
   async #start(signal: AbortSignal): Promise<void> {
+    const containers = [...this.#containers.values()];
+    if (containers.some((it) => it.mayAwaitCopyUp)) {
+      const infos = await Promise.all(containers.map((it) => it.inspector.find(signal)));
+      await orAborted(completeCopyUps(this.#options.engine, infos, signal), signal);
+    }
     await this.#lifecycle.start(signal);
     await this.#options.proxy?.awaitServing(this.#task, signal).catch(async (error: unknown) => {
       if (!signal.aborted) await this.shutdown(signal);

@@ -1,6 +1,7 @@
 // The lifecycle of one container: create, start, wait, stop and remove. Every operation is idempotent. The resources
 // that belong to the task, such as its files, volumes and networks, are managed by the controller.
 
+import { otherMarkers } from "@swarmkit/spec/labels";
 import { wireTexts } from "@swarmkit/spec/text";
 import type { ContainerCreateOptions, ContainerInspectInfo } from "dockerode";
 import type { Millis } from "../../../core/lib/time.ts";
@@ -36,6 +37,8 @@ export class TaskContainer {
   readonly process: ContainerProcess;
   /** True once the task has ended without the engine. An inspection would hang, or show an outdated state. */
   isAbandoned = false;
+  /** False if this process has created the container without deferring a copy-up. Saves an inspection before the start. */
+  mayAwaitCopyUp = true;
   readonly #options: TaskContainerOptions;
   /** The ID, if this process fully created the container and has not started it. Saves an inspection before the start. */
   #freshId: string | undefined;
@@ -61,6 +64,7 @@ export class TaskContainer {
     try {
       const id = await orAborted(creating, signal);
       this.#freshId = hasAllNetworks ? id : undefined;
+      this.mayAwaitCopyUp = otherMarkers.deferredCopyUp in (config.Labels ?? {});
     } catch (error) {
       if (error instanceof ExecutorError && !error.retryable && statusCodeOf(error.cause) === 500)
         await orAborted(this.#options.startCheck.failed(error.message), signal);
