@@ -248,3 +248,8 @@ test("the switch needs consent while a node cannot tell its tasks' volumes", asy
   expect(stderr).toContain("did not answer, so db may fail over");
   expect(exitCode).toBe(1);
 });
+
+test("a scale says that each replica gets its own volume, even if that is still empty", async () => {
+  const world = await start({ db: { image: "store-a" } });
+  expect(await world.ctl("service scale shop_db=2")).toContain("will not have the same data");
+});

@@ -100,7 +100,7 @@ function compareWith(
   const filled = owned.filter(({ isEmpty }) => !isEmpty);
   const found = [
     ...losses,
-    ...findEmptyReplicas(service, filled, change, proposal.state),
+    ...findEmptyReplicas(service, owned, change, proposal.state),
     ...findLeftCopies(service, change, proposal),
     ...findDistantData(service, filled, change, proposal),
   ];
@@ -395,24 +395,27 @@ function findEmptyReplicas(
   // A service that is scaled to 0 may have had several replicas.
   if (before.spec.replicated?.replicas === 0 && listSlots(state, before).length > 1) return [];
   const isSingle = countReplicas(before.spec) <= 1;
-  const staysBehind = ({ binding, mount }: OwnedData): boolean => {
+  const staysBehind = ({ binding, isEmpty, mount }: OwnedData): boolean => {
     const next = mountsOf(after).find(({ source }) => source === mount.source);
     if (!binding || !next || roleOf(after, next) === "scratch") return false;
     // Replicas that have been scaled away return to their own files.
     if (isKeptMount(next))
       return isSingle && (after.global !== undefined || countReplicas(after) > slotCount);
     // Replicas with separate copies keep them.
-    if (owned.filter((it) => it.mount === mount).length > 1) return false;
+    const copies = owned.filter((it) => it.mount === mount && (isEmpty || !it.isEmpty));
+    if (copies.length > 1) return false;
     return !binding.isPerSlot && !fitsOnOneNode(after) && !isOnShare(binding.directory);
   };
   return owned
     .filter(staysBehind)
-    .map(({ mount }) => targetOf(mount))
-    .map((place) => ({
-      kind: "split",
+    .map(({ isEmpty, mount }) => ({ isEmpty, place: targetOf(mount) }))
+    .map(({ isEmpty, place }) => ({
+      kind: isEmpty ? undefined : "split",
       code: "dropped-volume",
       place,
-      reason: `the new tasks of ${name} would serve requests without the files that its ${isSingle ? "only" : "first"} replica has at ${place}`,
+      reason: isEmpty
+        ? `each task of ${name} gets its own files at ${place}, where it has none yet, so they will not have the same data`
+        : `the new tasks of ${name} would serve requests without the files that its ${isSingle ? "only" : "first"} replica has at ${place}`,
       remedy:
         "run one replica, unless each is meant to have files of its own; the first one keeps its files in either case",
       isOnlyRisk: true,
