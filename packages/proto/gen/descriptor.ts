@@ -1309,7 +1309,8 @@ export const messages: Readonly<Record<string, string>> = {
 4 created_at double
 5 targets string map
 6 subpaths string map
-7 service_id string`,
+7 service_id string
+8 adopted_by string`,
   LeaseCopyRequest: `swarmkit.extension.v1.LeaseCopyRequest
 1 lease_id string
 2 name string

@@ -2533,6 +2533,8 @@ export interface LastMounts extends Message {
   readonly subpaths: Readonly<Record<string, string>>;
   /** Shows that the node has had a task of this very service. Empty if it was not recorded. */
   readonly serviceId: string;
+  /** Set if the task has anonymous volumes that this stack has adopted from Compose. */
+  readonly adoptedBy: string;
 }
 
 /** The copy to hold. */

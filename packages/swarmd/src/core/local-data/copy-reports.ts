@@ -34,6 +34,7 @@ import { areValidImageVolumes } from "../container/keep-volumes.ts";
 import { isEqual } from "../lib/equal.ts";
 import { type Outcome, refuse, succeed } from "../lib/outcome.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
+import { recordAdoptedVolumes } from "./adopted-volumes.ts";
 import { recordImageVolumes } from "./anonymous-volumes.ts";
 import { lastMountsMax, noteForgottenCopy, recordLaterData } from "./forgotten-copies.ts";
 import { listKeptVolumes } from "./kept-volumes.ts";
@@ -106,7 +107,11 @@ export function reportCopies(
     const marker = copy && next && findWantedMarker(transaction, next);
     if (copy && marker) changes.push({ name, marker, basedOn: versionOf(copy) });
   }
-  if (recordLaterData(transaction, nodeId, lastMounts, (changedCopiesMax - changedCount) / 3))
+  const countMax = (changedCopiesMax - changedCount) / 3;
+  if (
+    recordLaterData(transaction, nodeId, lastMounts, countMax) ||
+    recordAdoptedVolumes(transaction, nodeId, lastMounts, countMax)
+  )
     return succeed({ ...incomplete, changes });
   return succeed({
     changes,
@@ -159,8 +164,8 @@ function isValid(copy: CopyRecord): boolean {
   return isSmall && isVolumeName(name) && copyStates.includes(state) && dataId !== "";
 }
 
-function areValidMounts({ targets }: LastMounts): boolean {
-  return Object.entries(targets).every((it) =>
+function areValidMounts({ adoptedBy, service, targets }: LastMounts): boolean {
+  return [[adoptedBy, service], ...Object.entries(targets)].every((it) =>
     it.every((text) => text.length <= copyCharactersMax),
   );
 }

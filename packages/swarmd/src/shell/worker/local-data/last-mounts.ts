@@ -6,6 +6,8 @@ import type { LastMounts, Task } from "@swarmkit/proto/types";
 import { listData } from "@swarmkit/spec/data-model";
 import { hostPathOf } from "@swarmkit/spec/directories";
 import { slotKey } from "@swarmkit/spec/local-data";
+import { isAdoptedMount } from "@swarmkit/spec/local-data-operations";
+import { stackLabel } from "@swarmkit/spec/stack";
 import { isScratch, readKeepLabel } from "../../../core/container/keep-volumes.ts";
 import { isEqual } from "../../../core/lib/equal.ts";
 import { fromTimestamp } from "../../../core/lib/time.ts";
@@ -36,6 +38,7 @@ export class LastMountsFile {
       ...it,
       serviceId: it.serviceId ?? "",
       subpaths: it.subpaths ?? {},
+      adoptedBy: it.adoptedBy ?? "",
     }));
   }
 
@@ -74,7 +77,7 @@ export class LastMountsFile {
   }
 }
 
-function listMounts(task: Task): Pick<LastMounts, "targets" | "subpaths"> {
+function listMounts(task: Task): Pick<LastMounts, "targets" | "subpaths" | "adoptedBy"> {
   const mounts = (task.spec.container?.mounts ?? []).filter((it) => !isScratch(task, it));
   const [targets, subpaths]: [Record<string, string>, Record<string, string>] = [{}, {}];
   for (const { isWritable, kind, name, source } of listData(task)) {
@@ -83,5 +86,6 @@ function listMounts(task: Task): Pick<LastMounts, "targets" | "subpaths"> {
     targets[name] = mount.target;
     if (kind === "volume") subpaths[name] = mount.volumeOptions?.subpath ?? "";
   }
-  return { targets, subpaths };
+  const adoptedBy = mounts.find(isAdoptedMount)?.volumeOptions?.labels[stackLabel] ?? "";
+  return { targets, subpaths, adoptedBy };
 }

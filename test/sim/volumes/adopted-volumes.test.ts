@@ -1,0 +1,59 @@
+// A new swarm on the same hosts finds the anonymous volumes that an earlier one has adopted from Compose.
+
+import { expect, test } from "vitest";
+import { AnonymousWorld } from "./anonymous-world.ts";
+
+const name = "ab".repeat(32);
+const stack = "com.docker.stack.namespace=shop";
+const db = { image: "store-a" };
+
+async function adoptInEarlierSwarm() {
+  const world = new AnonymousWorld();
+  await world.ctl("cluster update --defaults safe");
+  const empty = world.swarm.save();
+  const mount = `source=${name},target=/a,volume-label=${stack}`;
+  await world.ctl(`service create --name shop_db --label ${stack} --mount ${mount} store-a`);
+  const files = world.write("row");
+  const host = world.hosts.find((it) => it.name === world.list()[0]?.host);
+  await world.wait(5000);
+  const startAgain = async () => {
+    world.swarm.restore(empty);
+    for (const { node } of world.hosts) node.restart();
+    await world.crash();
+  };
+  return { files, host, startAgain, world };
+}
+
+test("the same file finds the volume, which is an old copy until then", async () => {
+  const { files, startAgain, world } = await adoptInEarlierSwarm();
+  await startAgain();
+  expect(await world.ctl("volume ls --old")).toContain("unmounted");
+  await world.deploy({ db });
+  expect(world.read()).toEqual(files);
+  expect(await world.ctl("volume ls --old")).not.toContain("unmounted");
+});
+
+test("another client needs consent, and a revert puts the files back", async () => {
+  const { files, host, startAgain, world } = await adoptInEarlierSwarm();
+  await startAgain();
+  const line = `service create --name shop_db --label ${stack} store-a`;
+  expect((await world.run({ line })).stderr).toContain("--accept-risk drop:shop_db:/a");
+  await world.ctl(`--accept-risk drop:shop_db:/a ${line}`);
+  expect(world.read()).toEqual([{}]);
+  await world.ctl(`volume revert ${name} --node ${host.name}`);
+  expect(world.read()).toEqual(files);
+});
+
+test("a host that returns after the deployment brings only an old copy", async () => {
+  const { files, host, startAgain, world } = await adoptInEarlierSwarm();
+  await world.do(`power-off ${host.name}`);
+  await startAgain();
+  await world.deploy({ db });
+  const later = world.write("later");
+  await world.do(`power-on ${host.name}`);
+  await world.wait(20_000);
+  await world.deploy({ db });
+  expect(world.read()).toEqual(later);
+  await world.ctl(`volume revert ${name} --node ${host.name}`);
+  expect(world.read()).toEqual(files);
+});
