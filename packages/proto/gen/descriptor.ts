@@ -1323,7 +1323,8 @@ export const messages: Readonly<Record<string, string>> = {
 1 force bool`,
   LeaveSwarmResponse: `swarmkit.extension.v1.LeaveSwarmResponse
 1 node_id string
-2 is_manager bool`,
+2 is_manager bool
+3 released_stacks string repeated`,
   Leftover: `swarmkit.extension.v1.Leftover
 1 task_id string
 2 node_id string`,

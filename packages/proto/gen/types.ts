@@ -2569,6 +2569,8 @@ export interface LeaveSwarmResponse extends Message {
   readonly nodeId: string;
   /** Whether the other managers still count the node as a manager. */
   readonly isManager: boolean;
+  /** The stacks whose container names the node no longer reserves against Compose. */
+  readonly releasedStacks: readonly string[];
 }
 
 /** A task that has resources on the calling node's host. */

@@ -1,6 +1,7 @@
-// A new swarm on the same hosts finds the anonymous volumes that an earlier one has adopted from Compose.
+// What becomes of an adopted project's data when its swarm ends.
 
 import { expect, test } from "vitest";
+import { readComposeRisks } from "../../../packages/swarmctl/src/hosts/down/down-steps.ts";
 import { AnonymousWorld } from "./anonymous-world.ts";
 
 const name = "ab".repeat(32);
@@ -56,4 +57,23 @@ test("a host that returns after the deployment brings only an old copy", async (
   expect(world.read()).toEqual(later);
   await world.ctl(`volume revert ${name} --node ${host.name}`);
   expect(world.read()).toEqual(files);
+});
+
+test.each(["safe", "docker"])("down learns what Compose would lack (%s)", async (defaults) => {
+  const world = new AnonymousWorld();
+  await world.ctl(`cluster update --defaults ${defaults}`);
+  const mounts = `--mount source=${name},target=/a,volume-label=${stack} --volume shop_data:/b`;
+  await world.ctl(`service create --name shop_db --label ${stack} ${mounts} box`);
+  world.write("row");
+  world.write("row", "/b");
+  const from = world.list()[0]?.host;
+  await world.ctl(`service move shop_db.1 ${from === "h1" ? "h2" : "h1"}`);
+  const listRisks = async () =>
+    readComposeRisks(await world.ctl("stack ls --compose-risks")).map(({ risk }) => risk);
+  const names = ["drop:shop_db:/a", `drop:shop:${name}`, "drop:shop:shop_data"];
+  const expected = names.map((it) => (defaults === "safe" ? it : undefined));
+  expect(await listRisks()).toEqual(expected);
+  await world.ctl("stack rm shop --accept-risk drop:shop_db:/a");
+  expect(await listRisks()).toEqual(expected.slice(1));
+  expect(await world.ctl(`node rm --force ${from}`)).toContain(`${from} has only an old copy`);
 });

@@ -2,7 +2,7 @@ import { getCodec } from "@swarmkit/proto";
 import { gatewayName } from "@swarmkit/spec/gateway";
 import { serviceMarkers } from "@swarmkit/spec/labels";
 import { expect, test } from "vitest";
-import { startSwarmdStep } from "../hosts/down/down-steps.ts";
+import { composeRisksStep, startSwarmdStep } from "../hosts/down/down-steps.ts";
 import { factMark } from "../hosts/facts/facts-script.ts";
 import { aNode, aTask } from "../testing/builders.ts";
 import { fakeCluster } from "../testing/fake-cluster.ts";
@@ -42,6 +42,53 @@ test("data that would be lost with a host is reported before anything changes", 
   const { stderr } = await runSwarmctl("down w1", { ...options, answer: false });
   expect(stderr).toContain("Warning: db.1 has data in volume data on w1");
   expect(listChanges(swarm)).toEqual([]);
+});
+
+function withComposeRisks(risks: readonly object[], exitCode = 0) {
+  const swarm = new FakeSwarmHosts(1, 2);
+  const run: typeof swarm.access.run = async (target, step) =>
+    step === composeRisksStep
+      ? { exitCode, output: `${JSON.stringify(risks)}\n`, errors: "" }
+      : await swarm.access.run(target, step);
+  return {
+    swarm,
+    options: { hosts: { ...swarm.access, run }, environment: { SWARM_HOST: "ssh://m1" } },
+  };
+}
+
+const oldCopy = { reason: "w1 has an old copy", remedy: "move it", nodeId: "w1" };
+
+test("the end of the swarm needs consent to the protected data that Compose would lack", async () => {
+  const { options, swarm } = withComposeRisks([{ ...oldCopy, risk: "drop:shop:data" }]);
+  const refused = await runSwarmctl("down m1 w1 w2 --yes", options);
+  expect(refused.stderr).toMatch(/old copy.*move it.*--accept-risk drop:shop:data/s);
+  expect([refused.exitCode, listChanges(swarm)]).toEqual([1, []]);
+  const accepted = await runSwarmctl("down m1 w1 w2 --yes --accept-risk drop:shop:data", options);
+  expect(accepted.exitCode).toBe(0);
+});
+
+test.each([
+  ["m1 w1 w2", undefined, true],
+  ["w1", "drop:shop:data", true],
+  ["w2", "drop:shop:data", false],
+])("down %s goes ahead despite an old copy (risk: %s)", async (hosts, risk, warns) => {
+  const { options } = withComposeRisks([{ ...oldCopy, risk }]);
+  const { exitCode, stderr } = await runSwarmctl(`down ${hosts} --yes`, options);
+  expect([exitCode, stderr.includes("Warning: w1 has an old copy")]).toEqual([0, warns]);
+});
+
+test("a check of the data that fails is reported", async () => {
+  const { exitCode, stderr } = await runSwarmctl(
+    "down m1 w1 w2 -y",
+    withComposeRisks([], 6).options,
+  );
+  expect([exitCode, stderr]).toEqual([0, expect.stringContaining("cannot check which data")]);
+});
+
+test("a host that leaves by itself says which projects Compose can start again", async () => {
+  const handlers = { leaveSwarm: () => ({ releasedStacks: ["shop"] }) };
+  const { stderr } = await runSwarmctl("cluster leave", { handlers });
+  expect(stderr).toContain("Compose from starting shop");
 });
 
 test("a manager that is needed for quorum is not drained", async () => {

@@ -22,6 +22,8 @@ import {
   defineCommand,
   type FlagValues,
 } from "../operations/command/define-command.ts";
+import { printFindings } from "../operations/print-findings.ts";
+import { type ComposeRisk, confirmReturn } from "../stack/adopt/compose-risks.ts";
 
 interface Flags extends InventoryFlag, YesFlag {
   readonly purge: boolean;
@@ -71,6 +73,7 @@ export const downCommand: AnyCommand = defineCommand<Flags>({
       throw new CliError("failed", { what: "nothing was changed", ...obstacle });
     if (helper === undefined) warnOfSkippedDrain(context, hosts);
     else if (!plan.endsSwarm) await warnOfLocalData(context, helper, hosts);
+    if (helper !== undefined) await checkCompose(context, helper, plan);
     if (flags.yes !== true) await askFirst(context, describeDown(plan));
     const purges = flags.purge === true;
     const run = new DownRun(context, runner, {
@@ -163,6 +166,27 @@ async function warnOfLocalData(
       `Warning: ${data}; to keep it in the swarm, first run 'swarmctl node drain --move-volumes ${task.nodeId}'\n`,
     );
   }
+}
+
+/** A host that leaves frees the names that keep Compose from starting. A check that fails must not keep it in the swarm. */
+async function checkCompose(
+  context: CommandContext,
+  helper: DownManager,
+  { endsSwarm, hosts }: DownPlan,
+): Promise<void> {
+  const all = await helper.loadComposeRisks().catch((error: unknown): readonly ComposeRisk[] => {
+    if (!(error instanceof HostError)) throw error;
+    const reason = `cannot check which data Compose would lack: ${error.details.why}`;
+    const remedy = "before you run Compose on these hosts, check that its data has not moved";
+    printFindings(context, [{ reason, remedy }]);
+    return [];
+  });
+  if (endsSwarm) return await confirmReturn(context, all, "nothing was changed");
+  // The swarm keeps the current data, and a drain that moves it always leaves old copies.
+  const leaving = all.filter((it) =>
+    hosts.some(({ facts }) => it.nodeId && it.nodeId === facts.certificate?.nodeId),
+  );
+  printFindings(context, leaving);
 }
 
 async function askFirst({ confirm }: CommandContext, question: string): Promise<void> {

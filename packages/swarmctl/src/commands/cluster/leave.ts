@@ -3,6 +3,7 @@ import { CliError } from "../../base/errors.ts";
 import { RpcError } from "../../client/rpc-error.ts";
 import { timeoutMsMax } from "../../client/timeout.ts";
 import { type AnyCommand, defineCommand } from "../../operations/command/define-command.ts";
+import { printFindings } from "../../operations/print-findings.ts";
 
 interface Flags {
   readonly force: boolean;
@@ -15,12 +16,18 @@ export const clusterLeave: AnyCommand = defineCommand<Flags>({
   },
   async run({ client, tell, timeoutMs = timeoutMsMax, write }, { flags }) {
     const request = { force: flags.force === true };
-    const { isManager, nodeId } = await client
+    const { isManager, nodeId, releasedStacks } = await client
       .leaveSwarm(request, timeoutMs)
       .catch((error: unknown) => {
         throw toRefusal(error);
       });
     write("Node left the swarm.\n");
+    const warnings = releasedStacks.map((stack) => ({
+      reason: `nothing keeps Compose from starting ${stack} on this host any longer`,
+      remedy:
+        "before you run it, check that its data has not moved to another host, and is not in an anonymous volume",
+    }));
+    printFindings({ tell }, warnings);
     if (nodeId === "") return;
     const demotion = isManager ? `'swarmctl node demote ${nodeId}' on another manager, then ` : "";
     tell(`The node is listed as DOWN until you run ${demotion}'swarmctl node remove ${nodeId}'.\n`);

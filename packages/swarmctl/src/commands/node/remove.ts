@@ -1,8 +1,11 @@
 import { type DryRunFlags, dryRunFlags, isDryRun, showTaskPlan } from "../../cli/flags/dry-run.ts";
+import { ignoring } from "../../client/rpc-error.ts";
 import { submit } from "../../operations/admission.ts";
 import { type AnyCommand, defineCommand } from "../../operations/command/define-command.ts";
 import { findNode } from "../../operations/find-object.ts";
+import { printFindings } from "../../operations/print-findings.ts";
 import { removeEach } from "../../operations/remove-each.ts";
+import { findAllOldCopies } from "../../stack/adopt/compose-risks.ts";
 
 interface Flags extends DryRunFlags {
   readonly force: boolean;
@@ -25,9 +28,14 @@ export const nodeRemove: AnyCommand = defineCommand<Flags>({
         nodes.map(({ id: nodeId }) => ({ removeNode: { nodeId, force } })),
       );
     }
+    // A removed node frees the names that keep Compose from its old copies.
+    const copies = await findAllOldCopies(context).catch(
+      ignoring("PERMISSION_DENIED", "RESOURCE_EXHAUSTED"),
+    );
     await removeEach(context, names, async (wanted) => {
       const node = await findNode(context, wanted);
       await submit(context, "RemoveNode", { nodeId: node.id, force });
+      printFindings(context, copies?.filter(({ nodeId }) => nodeId === node.id) ?? []);
     });
   },
 });

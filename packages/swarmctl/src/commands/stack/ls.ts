@@ -5,15 +5,24 @@ import {
   defineCommand,
   type FlagRecords,
 } from "../../operations/command/define-command.ts";
+import { listComposeRisks } from "../../stack/adopt/compose-risks.ts";
 
-type Flags = Omit<ListFlags, "filter">;
+interface Flags extends Omit<ListFlags, "filter"> {
+  readonly composeRisks: boolean;
+}
 
 const { filter, ...flagRecords } = listFlags<never>({});
 
 export const stackLs: AnyCommand = defineCommand<Flags>({
   summary: "List stacks",
-  flags: flagRecords as FlagRecords<Flags>,
+  flags: {
+    ...(flagRecords as FlagRecords<Omit<ListFlags, "filter">>),
+    // `down` runs this on a manager.
+    composeRisks: { kind: "switch", summary: "list what Compose would lack", isHidden: true },
+  },
   async run(context, { flags }) {
+    if (flags.composeRisks === true)
+      return context.write(`${JSON.stringify(await listComposeRisks(context))}\n`);
     const { services } = await context.client.call("ListServices", {});
     const counts = new Map<string, number>();
     for (const service of services) {

@@ -1,5 +1,6 @@
 import type { Task } from "@swarmkit/proto/types";
 import { formatShellLine } from "@swarmkit/spec/parse";
+import type { ComposeRisk } from "../../stack/adopt/compose-risks.ts";
 import { readFactLines } from "../facts/fact-lines.ts";
 import { factMark } from "../facts/facts-script.ts";
 import { toKind } from "../facts/installation.ts";
@@ -37,6 +38,17 @@ export function tasksStep(nodeIds: readonly string[]): Step {
 export function readTasks(output: string): readonly Task[] {
   const lines = output.split("\n").filter((line) => line.startsWith("{"));
   return lines.map((line) => JSON.parse(line) as Task);
+}
+
+/** An earlier release lacks the flag, which is a usage error. */
+export const composeRisksStep: Step = {
+  script: `${beginScript}swarmctl stack ls --compose-risks || [ $? -eq 2 ]\n`,
+};
+
+/** Parses the output of `composeRisksStep`. */
+export function readComposeRisks(output: string): readonly ComposeRisk[] {
+  const lines = output.split("\n").filter((line) => line.startsWith("[{"));
+  return lines.flatMap((line) => JSON.parse(line) as ComposeRisk[]);
 }
 
 export function demoteStep(nodeId: string): Step {

@@ -3,9 +3,12 @@ import type { Node, NodeSpec, Task } from "@swarmkit/proto/types";
 import type { CommandContext } from "../../operations/command/context.ts";
 import { findNode } from "../../operations/find-object.ts";
 import { changeNode } from "../../operations/node/change-node.ts";
+import { type ComposeRisk, listComposeRisks } from "../../stack/adopt/compose-risks.ts";
 import {
+  composeRisksStep,
   demoteStep,
   drainStep,
+  readComposeRisks,
   readTasks,
   removeNodesStep,
   tasksStep,
@@ -24,6 +27,7 @@ export interface DownManager {
   readonly host: DesiredHost | undefined;
   loadNodes(): Promise<readonly Node[]>;
   loadTasks(nodeIds: readonly string[]): Promise<readonly Task[]>;
+  loadComposeRisks(): Promise<readonly ComposeRisk[]>;
   drain(nodeIds: readonly string[]): Promise<unknown>;
   demote(nodeId: string): Promise<unknown>;
   remove(nodeIds: readonly string[]): Promise<unknown>;
@@ -35,6 +39,8 @@ export function managerOnHost(runner: HostRunner, host: DesiredHost): DownManage
     host,
     loadNodes: async () => readNodes(await runner.run(host, "list nodes", nodesStep)),
     loadTasks: async (ids) => readTasks(await runner.run(host, "list tasks", tasksStep(ids))),
+    loadComposeRisks: async () =>
+      readComposeRisks(await runner.run(host, "check the stacks' data", composeRisksStep)),
     drain: (ids) => runner.run(host, "drain", drainStep(ids)),
     demote: (id) => runner.run(host, "demote", demoteStep(id)),
     remove: (ids) => runner.run(host, "remove the nodes", removeNodesStep(ids)),
@@ -51,6 +57,7 @@ export function managerAtSocket(context: CommandContext, socketPath: string): Do
     loadNodes: async () => (await toHostError(client.call("ListNodes", {}))).nodes,
     loadTasks: async (nodeIds) =>
       (await toHostError(client.call("ListTasks", { filters: { nodeIds } }))).tasks,
+    loadComposeRisks: () => toHostError(listComposeRisks(context)),
     drain: async (ids) => {
       for (const id of ids) await change(id, { availability: "DRAIN" });
     },

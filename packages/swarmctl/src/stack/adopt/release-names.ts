@@ -1,27 +1,15 @@
 // Lets `docker compose up` work as soon as `stack rm` returns. A node that is not asked frees the names by itself, but later.
 
-import { nameRisk } from "@swarmkit/spec/admission";
-import { currentOf, listLeftCopies, protectsData } from "@swarmkit/spec/data-model";
 import { toHostName } from "@swarmkit/spec/directories";
-import { isKeptMount } from "@swarmkit/spec/kept-mounts";
-import { slotOfService, toVolumeMount } from "@swarmkit/spec/local-data";
-import {
-  formatProjectRequest,
-  isAdoptedMount,
-  listAdoptedVolumes,
-} from "@swarmkit/spec/local-data-operations";
-import { listWriters } from "@swarmkit/spec/pods";
+import { formatProjectRequest } from "@swarmkit/spec/local-data-operations";
 import { inTurns } from "../../base/in-turns.ts";
-import { ignoring } from "../../client/rpc-error.ts";
 import { askEngine } from "../../operations/ask-engine.ts";
 import { identifyUser } from "../../operations/caller-rights.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
-import { readLocalData } from "../../operations/local-data/requests.ts";
 import { hasEngine } from "../../operations/node/engine-nodes.ts";
 import { printFindings } from "../../operations/print-findings.ts";
-import { confirmRisks } from "../../operations/risks.ts";
 import { ofStack, type Present } from "../present.ts";
-import { adviseName } from "./adopted-volumes.ts";
+import { confirmReturn, findAnonymousVolumes, findOldCopies } from "./compose-risks.ts";
 
 const askedAtOnceMax = 30;
 /** A busy engine takes seconds to remove each container. */
@@ -38,8 +26,12 @@ export async function prepareRelease(
     ({ spec }) => spec.task.container?.mounts ?? [],
   );
   if (mounts.every((it) => it.readonly)) return async () => undefined;
-  await checkAnonymousVolumes(context, stack, before);
-  const blocked = await warnOfOldCopies(context, stack);
+  const anonymous = await findAnonymousVolumes(context, stack, before.services);
+  await confirmReturn(context, anonymous, "nothing was removed");
+  // These hosts keep the names that they have reserved, so their copies are no risk.
+  const copies = await findOldCopies(context, stack, "deploy the stack again and first");
+  printFindings(context, copies);
+  const blocked = copies.map(({ hostname }) => hostname);
   return () => releaseNames(context, stack, before, blocked);
 }
 
@@ -61,48 +53,4 @@ async function releaseNames(
       AbortSignal.timeout(answerMsMax),
     ).catch(() => undefined),
   );
-}
-
-/** Compose finds an anonymous volume only through its own container. A stack that has never been a project risks nothing. */
-async function checkAnonymousVolumes(
-  context: CommandContext,
-  stack: string,
-  present: Present,
-): Promise<void> {
-  const services = ofStack(present.services, stack);
-  if (services.every(({ spec }) => listAdoptedVolumes(spec).length === 0)) return;
-  const guarded = await readLocalData(context.client, (state) =>
-    services.filter(({ spec }) => protectsData(state, spec)),
-  ).catch(ignoring("UNIMPLEMENTED"));
-  const findings = services.flatMap((service) =>
-    listWriters(service.spec)
-      .filter(({ mount }) => isAdoptedMount(mount) || isKeptMount(mount))
-      .map(({ mount: { source, target: path }, name: owner }) => {
-        const name = toVolumeMount(source, true, slotOfService(service, 1))?.name ?? source;
-        const reason = `Compose would start ${owner} with an empty ${path}, because its files are in an anonymous volume`;
-        const remedy = `before you return to Compose, ${adviseName({ name, path, service: owner })}`;
-        if (!guarded?.includes(service)) return { reason, remedy };
-        const deploy = `in its file, in place of any other mount at that path, and run 'swarmctl stack deploy ${stack}'`;
-        return { reason, remedy: `${remedy} ${deploy}`, risk: nameRisk("drop", owner, path) };
-      }),
-  );
-  const [risks, warnings] = [findings.filter((it) => it.risk), findings.filter((it) => !it.risk)];
-  printFindings(context, warnings);
-  await confirmRisks(context, risks, "nothing was removed");
-}
-
-/** Returns the hosts on which Compose would start with an old copy. They keep the names that they have reserved. */
-async function warnOfOldCopies(context: CommandContext, stack: string): Promise<readonly string[]> {
-  const copies = await readLocalData(context.client, (state) =>
-    listLeftCopies(state, stack).map((copy) => {
-      const [current] = currentOf(state, copy.name).flatMap(({ onNodes }) => onNodes);
-      return { ...copy, successor: current?.hostname || copy.successor || "another host" };
-    }),
-  ).catch(ignoring("UNIMPLEMENTED"));
-  const warnings = (copies ?? []).map(({ hostname, name, successor }) => ({
-    reason: `the current data of ${name} is on ${successor}, and ${hostname} has only an old copy, on which Compose must not start`,
-    remedy: `run Compose on ${successor}, or deploy the stack again and first bring the data back with 'swarmctl service move'`,
-  }));
-  printFindings(context, warnings);
-  return (copies ?? []).map(({ hostname }) => hostname);
 }

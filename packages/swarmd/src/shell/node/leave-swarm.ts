@@ -19,6 +19,7 @@ export interface LeavingNode {
 export async function leaveSwarm(
   { force }: LeaveSwarmRequest,
   { paths, removal, security, supervisor }: LeavingNode,
+  releasedStacks: readonly string[],
 ): Promise<Outcome<LeaveSwarmResponse>> {
   const { nodeId, role } = security.identity;
   const isManager = role === "swarm-manager";
@@ -31,5 +32,9 @@ export async function leaveSwarm(
   await supervisor.stop();
   await clearStateDir(paths);
   const isAlone = isManager && members?.length === 1;
-  return succeed({ nodeId: isAlone ? "" : nodeId, isManager: isManager && !isAlone });
+  return succeed({
+    nodeId: isAlone ? "" : nodeId,
+    isManager: isManager && !isAlone,
+    releasedStacks,
+  });
 }

@@ -194,7 +194,7 @@ export class SwarmNode {
   async #leave(request: LeaveSwarmRequest, parts: NodeParts): Promise<Outcome<LeaveSwarmResponse>> {
     const { fatal, left } = this.#options;
     try {
-      const outcome = await leaveSwarm(request, parts);
+      const outcome = await leaveSwarm(request, parts, parts.executor.nameKeeper?.stacks ?? []);
       if (outcome.ok) left();
       return outcome;
     } catch (error) {

@@ -118,7 +118,8 @@ export class DockerApiWorld {
         manager: () => (this.isManager ? this.#manager : undefined),
         status: () => ({ ...facts, isManager: this.isManager }),
         engine,
-        leave: async () => succeed({ nodeId: "node1", isManager: this.isManager }),
+        leave: async () =>
+          succeed({ nodeId: "node1", isManager: this.isManager, releasedStacks: [] }),
       },
       authorization,
       clock: systemClock,
