@@ -9,7 +9,10 @@ import type { MemoryFiles } from "./memory-files.ts";
 
 const root = "/var/lib/docker";
 
-type Container = ListedContainer & { readonly Config?: { readonly Volumes: object } };
+type Container = ListedContainer & {
+  readonly Config?: { readonly Volumes: object };
+  readonly FinishedAt?: string;
+};
 
 export class MemoryEngine implements VolumeEngine {
   readonly volumes = new Map<string, EngineVolume>();
@@ -101,7 +104,9 @@ export class MemoryEngine implements VolumeEngine {
 
   async findContainer(id: string) {
     const container = this.containers.find(({ Id }) => Id === id);
-    return container && { ...container, State: { Running: container.State !== "created" } };
+    if (container === undefined) return undefined;
+    const { FinishedAt = "", State } = container;
+    return { ...container, State: { Running: State !== "created" && !FinishedAt, FinishedAt } };
   }
 
   async setPaused(id: string, isPaused: boolean) {

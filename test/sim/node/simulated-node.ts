@@ -314,7 +314,7 @@ export class SimulatedNode implements MemoryHost {
   }
 
   /** Starts a container that the swarm does not manage. */
-  runContainer(name: string, source: string, isWritable = true): void {
+  runContainer(name: string, source: string, isWritable = true, changes: object = {}): void {
     if (this.read(source) === undefined) this.write(source, {});
     const mount = { Source: this.pathOf(source), Destination: "/data", RW: isWritable };
     const Mounts = [source.startsWith("/") ? mount : { ...mount, Name: source }];
@@ -324,6 +324,7 @@ export class SimulatedNode implements MemoryHost {
       State: "running",
       Labels: null,
       Mounts,
+      ...changes,
     });
   }
 

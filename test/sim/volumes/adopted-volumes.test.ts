@@ -77,3 +77,33 @@ test.each(["safe", "docker"])("down learns what Compose would lack (%s)", async 
   expect(await listRisks()).toEqual(expected.slice(1));
   expect(await world.ctl(`node rm --force ${from}`)).toContain(`${from} has only an old copy`);
 });
+
+test.each(
+  ["/srv/spool", "spool"].flatMap((source) =>
+    [true, false].map((isSince) => ({ source, isSince })),
+  ),
+)(
+  "$source may be empty only if Compose has used it since the last task ($isSince)",
+  async (given) => {
+    const { isSince, source } = given;
+    const world = new AnonymousWorld();
+    await world.ctl("cluster update --defaults safe");
+    const { node } = world.hosts[0];
+    node.write(source, { lock: "1" });
+    const create = `service create -d --name shop_db --label ${stack} --constraint node.hostname==h1 --volume ${source}:/a box`;
+    const before = world.swarm.now;
+    await world.ctl(create);
+    await world.wait(10_000);
+    await world.ctl("service rm shop_db");
+    await world.wait(10_000);
+    node.clear(source);
+    node.runContainer("shop-db-1", source, true, {
+      State: "exited",
+      FinishedAt: new Date(isSince ? world.swarm.now : before).toISOString(),
+      Labels: { "com.docker.compose.project": "shop", "com.docker.compose.oneoff": "False" },
+    });
+    await world.ctl(create);
+    await world.wait(10_000);
+    expect(world.read()).toEqual(isSince ? [{}] : []);
+  },
+);

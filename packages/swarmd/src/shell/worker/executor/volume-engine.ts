@@ -24,7 +24,7 @@ export interface VolumeEngine {
 }
 
 interface InspectedContainer {
-  readonly State: { readonly Running: boolean };
+  readonly State: { readonly Running: boolean; readonly FinishedAt?: string };
   /** The engine copies the image's volumes here. */
   readonly Config?: { readonly Volumes?: object | null };
 }

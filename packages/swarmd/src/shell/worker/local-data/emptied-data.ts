@@ -7,6 +7,7 @@ import type { Mount, Task } from "@swarmkit/proto/types";
 import { isScratchPath } from "@swarmkit/spec/data-model";
 import { hostPathOf, isDataPath, toRequestName } from "@swarmkit/spec/directories";
 import { listVolumeMounts, versionOf } from "@swarmkit/spec/local-data";
+import { composeLabels, listWrittenData, projectOf } from "@swarmkit/spec/local-data-operations";
 import { wireTexts } from "@swarmkit/spec/text";
 import { isScratch, readKeepLabel } from "../../../core/container/keep-volumes.ts";
 import { isEqual } from "../../../core/lib/equal.ts";
@@ -16,6 +17,7 @@ import type { Logger } from "../../base/log.ts";
 import { messageOf } from "../../base/message-of.ts";
 import { Semaphore } from "../../base/semaphore.ts";
 import { ExecutorError } from "../executor/port.ts";
+import type { VolumeEngine } from "../executor/volume-engine.ts";
 import type { AnonymousVolumes } from "./anonymous-volumes.ts";
 import type { DirectoryGuard } from "./directory-guard.ts";
 import type { LocalVolumes } from "./local-volumes.ts";
@@ -38,6 +40,7 @@ interface Sighting extends Omit<Note, "isStopped"> {
 }
 
 export interface EmptiedDataOptions {
+  readonly engine: VolumeEngine;
   /** Has the notes about host directories, which belong to the user. If omitted, only volumes are checked. */
   readonly notesDirectory?: string | undefined;
   readonly log: Logger;
@@ -71,11 +74,26 @@ export class EmptiedData {
         // The managers accept a directory as it is by dropping their claim.
         if (path !== "" && !this.#parts.directories.isClaimed(task, path)) continue;
         const found = await this.#look(task, mount);
-        if (found === undefined || !isMissing(found, await this.#read(found))) continue;
+        const note = found && (await this.#read(found));
+        if (found === undefined || !isMissing(found, note)) continue;
+        if (note?.identity === found.identity && (await this.#isLeftByCompose(found))) continue;
         const kind = path === "" ? "volume" : "bind source path";
         throw new ExecutorError("rejected", wireTexts.dataEmptied.format(kind, found.name));
       }
     });
+  }
+
+  /** Whether a Compose container has used the data since the note. An adoption takes over what that has left. */
+  async #isLeftByCompose({ name, notePath }: Sighting): Promise<boolean> {
+    const { engine, signal } = this.#options;
+    const { mtimeMs: notedAt } = await this.#parts.volumes.disk.stat(notePath);
+    for (const container of await engine.listContainers([composeLabels.project], signal)) {
+      if (!projectOf(container) || ![...listWrittenData(container).values()].includes(name))
+        continue;
+      const { State } = (await engine.findContainer(container.Id, signal)) ?? {};
+      if (Date.parse(State?.FinishedAt ?? "") > notedAt) return true;
+    }
+    return false;
   }
 
   /** Notes what the task's mounts contain. Never rejects. */

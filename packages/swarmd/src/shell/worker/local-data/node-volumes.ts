@@ -10,7 +10,7 @@ import type { DirectLinks } from "../../grpc/direct-links.ts";
 import type { VolumeGuard } from "../agent/controller-runner.ts";
 import type { ExchangeTarget } from "../agent/exchange-target.ts";
 import { ExecutorError } from "../executor/port.ts";
-import type { NameKeeper, VolumeEngine, VolumeKeeper } from "../executor/volume-engine.ts";
+import type { NameKeeper, VolumeKeeper } from "../executor/volume-engine.ts";
 import { AnonymousVolumes } from "./anonymous-volumes.ts";
 import { CopyReporter } from "./copy-reporter.ts";
 import { DirectoryGuard } from "./directory-guard.ts";
@@ -25,7 +25,6 @@ import { volumeTarget } from "./volume-connection.ts";
 import { isTrackedVolume } from "./volume-markers.ts";
 
 export interface NodeVolumesOptions extends EmptiedDataOptions {
-  readonly engine: VolumeEngine;
   readonly disk: Disk;
   readonly keeper?: VolumeKeeper | undefined;
   readonly names?: NameKeeper | undefined;
