@@ -79,7 +79,7 @@ export {
 } from "./path-surveys.ts";
 export { describeDoubt, type Place } from "./places.ts";
 export { findLabels, protectsData, protectsPlace, roleOf } from "./protection.ts";
-export { formatRemovedService, hasVanished } from "./removed-services.ts";
+export { formatAdopter, formatRemovedService, hasVanished } from "./removed-services.ts";
 export { findRole } from "./roles.ts";
 export { listSeparateWriters, type SeparateWriter } from "./separate-writers.ts";
 export {

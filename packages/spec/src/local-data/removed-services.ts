@@ -1,7 +1,7 @@
 // The records of a removed service's data keep the parts of its spec that concern data, so that its return can be compared
 // as an update is.
 
-import type { Mount, Service } from "@swarmkit/proto/types";
+import type { LastMounts, Mount, Service } from "@swarmkit/proto/types";
 import { autoscalePolicy } from "../policies/autoscale-policy.ts";
 import { mountRolesPolicy, protectDataPolicy } from "../policies/data-policies.ts";
 import { stickyVolumesPolicy } from "../policies/service-policies.ts";
@@ -37,6 +37,20 @@ export function formatRemovedService({ id, meta, spec }: Service): string {
       replicated,
     },
   });
+}
+
+/** Formats a service of an earlier swarm, of which a node knows only the adopted volumes and their targets. */
+export function formatAdopter(
+  { adoptedBy, service: name, serviceId: id }: LastMounts,
+  volumes: readonly (readonly [string, string])[],
+): string {
+  const labels = { [stackLabel]: adoptedBy };
+  const mounts = volumes.map(
+    ([source, target]) => ({ type: "VOLUME", source, target, volumeOptions: { labels } }) as const,
+  );
+  const task = { container: { mounts } };
+  const spec = { annotations: { name, labels }, task, replicated: { replicas: 1 } };
+  return JSON.stringify({ id, spec });
 }
 
 /** Whether a removed service's files are gone without a request to the swarm, which would have cleared the copy's service. */

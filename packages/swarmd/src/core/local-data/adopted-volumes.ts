@@ -1,20 +1,12 @@
 // Neither a stack's files nor its name say where an anonymous volume from Compose belongs. A new swarm learns that from the
 // node, and records what the removal of the service would have left.
 
-import { getCodec } from "@swarmkit/proto";
-import type { LastMounts, Service } from "@swarmkit/proto/types";
-import {
-  findCopy,
-  formatRemovedService,
-  listCopies,
-  listSlotRecords,
-} from "@swarmkit/spec/data-model";
-import { toAnonymousMount } from "@swarmkit/spec/kept-mounts";
+import type { LastMounts } from "@swarmkit/proto/types";
+import { findCopy, formatAdopter, listCopies, listSlotRecords } from "@swarmkit/spec/data-model";
 import { anonymousVolumeName } from "@swarmkit/spec/local-data";
 import { unmountedKey, unmountedRecords } from "@swarmkit/spec/local-data-operations";
 import { splitMark } from "@swarmkit/spec/pods";
 import type { CopyRecord } from "@swarmkit/spec/records";
-import { stackLabel } from "@swarmkit/spec/stack";
 import { listClaims, putClaim } from "../records/claims.ts";
 import { findRecord, putRecord } from "../records/records.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
@@ -76,25 +68,8 @@ function record(tx: WriteTransaction, copy: CopyRecord, last: LastMounts, target
   });
   const key = unmountedKey(name, service);
   if (findRecord(tx, unmountedRecords, key)) return;
-  const removed = returns ? formatRemovedService(toService(last)) : "";
+  // A client that does not mount the volumes again then needs consent.
+  const removed = returns ? formatAdopter(last, listAdopted(last)) : "";
   const unmounted = { name, service, stack, program: "", slot, target, staleSpec: "", removed };
   putRecord(tx, unmountedRecords, key, unmounted);
-}
-
-/** A client that does not mount the volumes again then needs consent, as it does after the stack's removal. */
-function toService(last: LastMounts): Service {
-  const labels = { [stackLabel]: last.adoptedBy };
-  const mounts = listAdopted(last).map(([source, target]) => ({
-    ...toAnonymousMount(target),
-    source,
-    volumeOptions: { labels },
-  }));
-  return getCodec("Service").create({
-    id: last.serviceId,
-    spec: {
-      annotations: { name: last.service, labels },
-      task: { container: { mounts } },
-      replicated: { replicas: 1 },
-    },
-  });
 }
