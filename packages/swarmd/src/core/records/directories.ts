@@ -371,7 +371,7 @@ export function changeDirectories(
 export function forgetInnerDirectories(tx: WriteTransaction, outer: Copy): boolean {
   const inner = [...listRecords(tx, directoryRecords)]
     .filter(([, { path }]) => path !== outer.name && isWithin(path, outer.name))
-    .filter(([, it]) => overlaps(outer, copyOn(tx, outer, it.nodeId)))
+    .filter(([, it]) => overlaps(outer, copyOn(tx, { ...outer, name: it.path }, it.nodeId)))
     .filter(([, it]) => !it.formerHostnames.length || !isEqual(it, { ...it, ...unknownDirectory }));
   // Only the record knows of the copies that the data has left.
   for (const [key, { formerHostnames }] of inner.slice(0, changesPerTransactionMax))
