@@ -171,7 +171,11 @@ function planRevert(
       findDirectory(view, it.user, revert.name)?.formerHostnames.includes(hostOf(source)),
     ) ??
     all.find(({ node }) => node.id === source.id) ??
-    all.find((it) => findUnmounted(view, revert.name, it)?.slot === it.user.slot);
+    all.find((it) => findUnmounted(view, revert.name, it)?.slot === it.user.slot) ??
+    // The replica has moved on since its data was replaced there.
+    all.find(
+      (it) => keyOfSlot(it.service, it.user.slot) === findCopy(view, target, source.id)?.writer,
+    );
   const chosen = own ?? all[0];
   if (chosen === undefined)
     return obstacle(
