@@ -131,3 +131,21 @@ test("a revert names the service's own mount that it empties", async () => {
   const report = await world.ctl(`--timeout 120s volume revert ${copy} --node h1`);
   expect(report).toMatch(/db.up, .* only in the previous data/);
 });
+
+test("after a host is lost, a restore says how to start without a volume that its backup lacks", async () => {
+  const world = new AnonymousWorld();
+  const create =
+    "service create --name db --backup @daily --backup-method live --volume data:/a box";
+  await world.ctl("cluster update --defaults safe", create);
+  const files = world.write("row");
+  await world.ctl("backup run db", "service update db --volume cache:/c");
+  world.write("page", "/c");
+  await world.wait(5000);
+  await world.do(`power-off ${world.list()[0].host}`);
+  await world.wait(40_000);
+  const { exitCode, stderr } = await world.run({ line: "backup restore db" });
+  expect([exitCode, stderr]).toEqual([7, expect.stringContaining("volume choose VOLUME")]);
+  await world.ctl("volume choose cache --node h2 --force");
+  await world.wait(9000);
+  expect(world.read()).toEqual(files);
+});

@@ -107,7 +107,8 @@ export function explainAwaitedVolume(task: Task, volume: string): Reason {
   if (task.status.err.includes(splitDataDoubt)) {
     const move = `swarmctl service move ${placeName(task, false)} NODE`;
     const how = task.jobIteration === undefined ? `'${move}'` : "'swarmctl service move'";
-    return { why, remedy: `bring its volumes together on one of those nodes with ${how}` };
+    const lost = `if one is lost, start without its volumes by running 'swarmctl volume choose VOLUME --node NODE --force' for each, with the other node`;
+    return { why, remedy: `bring its volumes together on one of those nodes with ${how}; ${lost}` };
   }
   if (task.status.err.endsWith(laterDataDoubt))
     return {
