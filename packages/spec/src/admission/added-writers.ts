@@ -126,7 +126,12 @@ function isPerNode(spec: ServiceSpec, mount: Mount, { facts, state }: Proposal):
     path !== "" && protectsData(state, spec)
       ? listDirectories(state, path).filter((it) => it.isWritable)
       : [];
+  if (records.length === 0 && isUnanswered(mount, facts)) return false;
   return isOnHost(mount) && records.every(({ nodeId }) => isOnDiskOf(state, path, nodeId));
+}
+
+function isUnanswered(mount: Mount, { pathAnswers = [] }: Proposal["facts"]): boolean {
+  return pathAnswers.some((it) => it.path === hostPathOf(mount) && it.files === "unknown");
 }
 
 /** Returns how many of the service's replicas can write to one copy. */
@@ -171,7 +176,7 @@ function findAddedReplicas(
       code: "second-writer",
       place: targetOf(mount),
       reason: `${after.global ? "each node's task" : `${count} replicas`} of ${name} would write to ${describeSource(mount)}, and two writers can corrupt the data`,
-      remedy: `run one replica${isNew ? `, or give each its own with ${own}` : ""}${savesDump(after) ? "" : `; ${adviseSharing(mount)}`}`,
+      remedy: `${isUnanswered(mount, proposal.facts) ? "no node has said whether that is a share, so try again, or " : ""}run one replica${isNew ? `, or give each its own with ${own}` : ""}${savesDump(after) ? "" : `; ${adviseSharing(mount)}`}`,
       // A service that is saved as a dump is a database server, which never survives that.
       destroys: countBefore === 1 && savesDump(after),
       // Under Docker's defaults, a service that starts with several replicas usually means each node to have its own data.
@@ -334,8 +339,18 @@ function judgeCowriter(
   const becomeRivals = areRivals && !(before && compete(before.spec, otherBefore));
   const becomesData = before && isScratch(before.spec, mount) && !isScratch(after, mount);
   const becomesService = before && isRun(before.spec) && !isRun(after);
+  // Another path, even inside the earlier one, can bring the replica to the other service's node.
+  const isNewPath =
+    before !== undefined &&
+    hostPathOf(mount) !== "" &&
+    !listWrittenSources(before.spec).includes(sourceOf(after, mount, 1));
   const isAdded =
-    !wrote(before?.spec) || comeTogether || becomeRivals || becomesData || becomesService;
+    isNewPath ||
+    !wrote(before?.spec) ||
+    comeTogether ||
+    becomeRivals ||
+    becomesData ||
+    becomesService;
   const isSameStack = stackOf({ spec: after }) === stackOf(other);
   const warning = describeWarning(after, mount, other, { areRivals, isSameStack }, proposal);
   const isInFile = proposal.isDeployment && isSameStack && !proposal.isOrphan(other.spec);

@@ -1,6 +1,7 @@
 // Finds the new mounts that would stop a replica for good: its data keeps it on one node, and their files are on another.
 
 import type { Mount, Node, Service, ServiceSpec } from "@swarmkit/proto/types";
+import { isEqual } from "../equal.ts";
 import { isWanted } from "../liveness.ts";
 import {
   fitsOnOneNode,
@@ -105,7 +106,7 @@ export function findMissingShares(
 
 /** A reader follows a volume's first writer once it restarts, which its constraints may forbid. */
 export function findStrandedReaders(
-  { after, name }: ProposedService,
+  { after, before, name }: ProposedService,
   proposal: Proposal,
 ): readonly DataChange[] {
   const { state } = proposal;
@@ -116,6 +117,9 @@ export function findStrandedReaders(
     const own = mountsOf(after).find(({ source }) => source === mount.source);
     const exists = state.find("service", { by: "name", name: reader }).length > 0;
     if (!own || !exists || otherMount.isWritable || !other.replicated?.replicas) return [];
+    const hadMount = before && mountsOf(before.spec).some((it) => isEqual(it, own));
+    if (hadMount && before.spec.replicated?.replicas && areApart(before.spec, other, proposal))
+      return [];
     if (listCopies(state, mount.name).length > 0 || !areApart(after, other, proposal)) return [];
     return {
       kind: "split",

@@ -69,7 +69,7 @@ export interface AdmissionFacts {
 export interface PathAnswer {
   readonly path: string;
   readonly nodeId: string;
-  readonly files: "empty" | "local" | "shared";
+  readonly files: "empty" | "local" | "shared" | "unknown";
   readonly identity?: string | undefined;
   readonly exportPath?: string | undefined;
 }

@@ -1,5 +1,6 @@
 // Brings the leader's knowledge of unused mounts and new paths up to date before it judges a change.
 import type { NewPath, PathAnswer, UnusedData } from "@swarmkit/spec/admission";
+import { hasFeature } from "@swarmkit/spec/policies";
 import type { Millis } from "../../../core/lib/time.ts";
 import { canAnswer, classify } from "../../../core/local-data/path-surveyor.ts";
 import { hostOf } from "../../../core/model/engine-support.ts";
@@ -29,15 +30,17 @@ export async function requestReports(
   return [...silent];
 }
 
-/** Omits the nodes that have not answered in time. */
+/** Omits the nodes that have not answered in time. If none has, the path gets one answer without a node. */
 export async function inspectPaths(
   link: { readonly callNode: CallNode; readonly clock: Clock },
   paths: readonly NewPath[],
 ): Promise<readonly PathAnswer[]> {
   const { signal } = new AbortController();
-  const surveys = paths.map(async ({ nodes: all, path }) => {
+  const surveys = paths.map(async ({ nodes: all, path }): Promise<readonly PathAnswer[]> => {
     const nodes = all.filter(canAnswer);
     const answers = await inspectOnNodes(link, { name: path, nodes, answerMsMax }, signal);
+    if (answers.size === 0 && all.some((it) => hasFeature(it, "host-paths")))
+      return [{ path, nodeId: "", files: "unknown" }];
     return [...answers].map(([nodeId, it]) => ({
       path,
       nodeId,
