@@ -378,6 +378,16 @@ test.each([
     "safe; file accept db /a=own; wait 9; file accept db /a=spare; grpc db hook=fail version=2; crash db; wait 9",
     { refused: 2 },
   ],
+  [
+    "a writer that moves into another's directory is asked again",
+    "safe; file accept db /a=/srv/files; file accept web /a=/srv/files image=store host=h3; flags accept db /a=/srv/files/sub",
+    { accepted: 3 },
+  ],
+  [
+    "a global writer needs consent if no node says whether its path is a share",
+    "safe; file accept db /a=/srv/files:ro mode=global; wait 6; new-leader; grpc db /b=/mnt/share/files; wait 9",
+    { refused: 1 },
+  ],
 ])("%s", async (_, steps, counts) => {
   const scenario = await runSequence({ seed: 1, steps: steps.split("; ") });
   expect(scenario.counts).toMatchObject(counts);

@@ -199,7 +199,8 @@ export class DataCommands {
     const hasOtherUser = [...this.#world.lastPaths.keys()].some(
       (it) => it.endsWith(` ${displaced.source}`) && !it.startsWith(`${service} `),
     );
-    const isPlain = lastPath === displaced.path && !(displaced.source !== "" && hasOtherUser);
+    const isPlain =
+      lastPath === displaced.path && !(hasOtherUser && ![location, ""].includes(displaced.source));
     const to = isPlain ? "" : ` --to ${location}`;
     const line = `volume revert ${Name} --node ${Node}${to}`;
     const first = await this.#user.run(line, "accept");

@@ -248,6 +248,16 @@ test.each([
     "safe; file accept db /a=/srv/files/sub /b=/srv/files method=dump; wait 4; backup db; restore script db last",
     { restored: 1 },
   ],
+  [
+    "a restore does not forget an inner directory on another node's disk",
+    "file accept db /a=/srv/files method=dump; file accept web /a=/srv/files/sub; safe; backup db; restore accept db first; restore accept db last",
+    { restored: 2 },
+  ],
+  [
+    "a revert follows the replica that has moved on since a restore",
+    "file accept db /a=own; file accept web /a=own replicas=2 host=h2; safe; backup db; restore script db first; writing ctl accept service move shop_db.1 h3",
+    { reverted: 1 },
+  ],
 ])("%s", async (_, steps, counts) => {
   const scenario = await runSequence({ seed: 1, steps: steps.split("; ") });
   expect(scenario.counts).toMatchObject(counts);

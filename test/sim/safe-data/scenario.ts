@@ -12,6 +12,7 @@
 // - `files HOST PATH` puts files on a host. `exchange PATH` puts another directory in its place, until `return`.
 import type { Service } from "../../../packages/proto/gen/types.ts";
 import { restoreRecords } from "../../../packages/spec/src/backups/index.ts";
+import { isWanted } from "../../../packages/spec/src/index.ts";
 import { findHoldReason } from "../../../packages/spec/src/releases/holds.ts";
 import { listRecords } from "../../../packages/swarmd/src/core/records/records.ts";
 import { sharePath } from "../volumes/task-mounts.ts";
@@ -75,6 +76,7 @@ export class Scenario {
         await this.do(`ctl accept service ${verb} -d ${spec.annotations.name}`);
     for (const service of world.services) await this.#declareVolume(service);
     for (const service of world.services) await this.#acceptEmptied(service);
+    for (const service of world.services) await this.#bringTogether(service);
     const findStuck = () =>
       world.services.find(
         (it) => !this.#isRunning(it) && this.#hasOneHost(it) && !this.#hasSplitSlot(it),
@@ -96,6 +98,16 @@ export class Scenario {
     if (!isRejected || this.#isRunning(service)) return;
     const line = toCommand(spec.annotations.name, { [imageVolume]: "anonymous" }, spec);
     await this.#user.run(line, "accept");
+  }
+
+  /** A restore on another host, or an accepted risk, can part a replica's data. The user then follows the advice. */
+  async #bringTogether(service: Service): Promise<void> {
+    const tasks = this.world.view.find("task", { by: "service", serviceId: service.id });
+    for (const { slot, status } of tasks.filter((it) => isWanted(it) && it.nodeId === "")) {
+      const [, host] = /the task's other data is on (\w+)/.exec(status.err) ?? [];
+      if (host === undefined || !this.#hasOneHost(service)) continue;
+      await this.do(`ctl accept service move ${service.spec.annotations.name}.${slot} ${host}`);
+    }
   }
 
   /** A replica whose files are no longer at its path, as after a restore of the directory around it, waits for the user. */
@@ -179,11 +191,15 @@ export class Scenario {
     const others = sights.filter(
       (it) => it.service !== service && this.world.replicas.isRunning(it.replica),
     );
-    for (const { isWritable, path, replica, writes } of isProtecting ? before : []) {
+    for (const { isWritable, path, replica, source, writes } of isProtecting ? before : []) {
       const own = now.filter((it) => it.replica.endsWith(replica.slice(-2)));
       // Without a mount at the path, the new service may be another one, and the data stays with its other users.
       const seen = own.find((it) => it.path === path)?.writes ?? others.flatMap((it) => it.writes);
+      const isAwaited = ({ spec }: Service) =>
+        spec.replicated?.replicas === 0 &&
+        this.world.listMounts(spec.annotations.name).some((it) => it.source === source);
       if (this.world.roleOf(service, path) === "scratch") continue;
+      if (!own.some((it) => it.path === path) && this.world.services.some(isAwaited)) continue;
       if (isWritable && own.length > 0 && writes.some((it) => !seen.includes(it)))
         throw new Violation("sight", `${service} lacks the data of ${replica}:${path}`);
     }
