@@ -197,3 +197,18 @@ test.each([
   expect(await submit(world, both)).not.toContain("--accept-risk");
   expect(hostsOf(world)).toHaveLength(2);
 });
+
+test.each([{}, { mode: "global", labels }])(
+  "a service that no node may run yet needs consent if some node lacks its share, with %j",
+  async (deploy) => {
+    const placement = { constraints: ["node.labels.web==1"] };
+    const stderr = await submit(await start(), { web: writer({ ...deploy, placement }) });
+    expect(stderr).toMatch(/is a share, but not on h3.*--accept-risk split:shop_web:\/a/s);
+  },
+);
+
+test("a new constraint does not take a service that has never run to a node without its share", async () => {
+  const world = await start();
+  await submit(world, { web: writer({ ...on("h1"), replicas: 0 }) });
+  expect(await submit(world, { web: writer(on("h3")) })).toContain("is a share, but not on h3");
+});

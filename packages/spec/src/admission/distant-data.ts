@@ -89,16 +89,24 @@ export function findMissingShares(
   return listDataBinds(after).flatMap((mount) => {
     const answers = proposal.facts.pathAnswers?.filter((it) => it.path === hostPathOf(mount)) ?? [];
     if (!answers.some(({ files }) => files === "shared")) return [];
-    const lackingIds = new Set(answers.flatMap((it) => (it.files === "shared" ? [] : it.nodeId)));
-    const nodes = [...proposal.eligibleNodes(after)];
-    const hosts = nodes.filter(({ id }) => lackingIds.has(id)).map(nodeName);
-    if (hosts.length === 0 || (!isGlobal(after) && hosts.length < nodes.length)) return [];
+    const answered = answers.flatMap(({ files, nodeId }) => {
+      const node = proposal.state.get("node", nodeId);
+      return node ? { node, isLacking: files !== "shared" } : [];
+    });
+    const eligible = answered.filter(({ node }) => proposal.eligibleNodes(after).has(node));
+    // A label can make any node eligible, and no record would then tell of the share.
+    const isOpen = eligible.length === 0;
+    const lacking = (isOpen ? answered : eligible).filter((it) => it.isLacking);
+    const hosts = lacking.map(({ node }) => nodeName(node));
+    if (hosts.length === 0 || (!isGlobal(after) && hosts.length < eligible.length)) return [];
     return {
       kind: "split",
       code: "dropped-directory",
       place: targetOf(mount),
-      reason: `${hostPathOf(mount)} is a share, but not on ${nameSome(hosts)}, where ${name} would run without its files`,
-      remedy: "mount the share there, or exclude those nodes with a constraint",
+      reason: `${hostPathOf(mount)} is a share, but not on ${nameSome(hosts)}, where ${name} ${isOpen ? "could come to" : "would"} run without its files`,
+      remedy: isOpen
+        ? "no node that meets its constraints has answered, so first correct them, or label the intended node"
+        : "mount the share there, or exclude those nodes with a constraint",
       isOnlyRisk: true,
     };
   });
@@ -146,7 +154,11 @@ function listSpreadPaths(
   if (!protectsData(proposal.state, after) || (fitsOnOneNode(after) && !isPinned(after))) return [];
   const toUse = (mount: Mount): string => `${mount.readonly} ${hostPathOf(mount)}`;
   const isSpreading = before && fitsOnOneNode(before.spec) && !fitsOnOneNode(after);
-  const known = before && !isSpreading ? listDataBinds(before.spec).map(toUse) : [];
+  const isMoving = !isEqual(
+    before?.spec.task.placement?.constraints,
+    after.task.placement?.constraints,
+  );
+  const known = before && !isSpreading && !isMoving ? listDataBinds(before.spec).map(toUse) : [];
   return listDataBinds(after)
     .filter((it) => !known.includes(toUse(it)))
     .map(hostPathOf);
