@@ -2,6 +2,7 @@
 // its steps.
 
 import type { Finding, Node, PlannedTask, Service } from "@swarmkit/proto/types";
+import { bindingsOf } from "../local-data/bindings.ts";
 import { isOnNode } from "../local-data/current-copies.ts";
 import { describePath } from "../local-data/left-data.ts";
 import { isWritableBind, localVolumesOf } from "../local-data/local-volumes.ts";
@@ -90,6 +91,11 @@ function findLeft(service: Service, step: PlannedTask, proposal: Proposal): read
         ? copies.find((copy) => !isOnNode(copy, targetId))?.record.hostname
         : fromNode;
     if (!host || (action !== "WAIT" && movesVolumes(findHost(host, proposal)))) return [];
+    const isEmpty = bindingsOf(proposal.state, slotOfService(service, slot)).some(
+      (it) => it.name === name && it.isUnused && it.role !== "scratch",
+    );
+    if (action === "MOVE" && isEmpty)
+      return `will start on ${toNode}, unless it writes its first files to volume ${name} as it stops: it then waits for ${host}`;
     return describe(`volume ${name}`, host);
   });
   const binds = action === "MOVE" ? (task.container?.mounts ?? []).filter(isWritableBind) : [];

@@ -34,7 +34,7 @@ import {
   type ServicePlan,
 } from "./service-plan.ts";
 import { StepwisePlans } from "./stepwise-plans.ts";
-import { needsRestart } from "./task-health.ts";
+import { leavesUnusedData, needsRestart } from "./task-health.ts";
 import { chooseCanaries } from "./update/choose-canaries.ts";
 import { UpdateSupervisor } from "./update/update-supervisor.ts";
 import { addTaskAsItIs } from "./writes.ts";
@@ -163,9 +163,11 @@ export class Orchestrator implements Component {
       event.old.status.state === event.object.status.state &&
       !isRelevantChange(event.old, event.object);
     if (!isSame) this.#toFill.add(nodeId);
-    if (!isNodeInvalid(store.get("node", nodeId))) return;
+    const isInvalid = isNodeInvalid(store.get("node", nodeId));
+    if (isSame && !isInvalid) return;
     for (const task of store.find("task", { by: "node", nodeId })) {
-      if (needsRestart(store, task)) this.#toRestart.add(task.id);
+      if (isInvalid ? needsRestart(store, task) : leavesUnusedData(store, task))
+        this.#toRestart.add(task.id);
     }
   }
 

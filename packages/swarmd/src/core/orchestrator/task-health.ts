@@ -1,9 +1,11 @@
 // Predicates on tasks and their nodes, shared by the orchestrator's parts.
 
 import type { Task, TaskState } from "@swarmkit/proto/types";
-import { compareTaskStates, isTerminal, isWanted } from "@swarmkit/spec";
+import { compareTaskStates, isTerminal, isWanted, meetsConstraints } from "@swarmkit/spec";
+import { bindingsOf } from "@swarmkit/spec/data-model";
 import { isNodeLost } from "@swarmkit/spec/fitness";
 import { isUnhealthy } from "@swarmkit/spec/health";
+import { findServiceOf } from "@swarmkit/spec/in-force";
 import { mayRun, replaceAfterMsOf } from "../records/task-liveness.ts";
 import type { ReadView } from "../store/types.ts";
 import { availabilityFor } from "./availability.ts";
@@ -28,6 +30,19 @@ export function needsRestart(view: ReadView, task: Task): boolean {
   return (
     availabilityFor(node, task.serviceAnnotations) === "DRAIN" && task.status.state !== "RUNNING"
   );
+}
+
+/**
+ * Whether a replica must leave its node because of its constraints, and may still write its first files. The constraint
+ * enforcer's rejection would start the replacement before those are known.
+ */
+export function leavesUnusedData(view: ReadView, task: Task): boolean {
+  if (task.slot === 0 || !task.spec.container?.mounts.length) return false;
+  const [node, service] = [view.get("node", task.nodeId), findServiceOf(view, task)];
+  if (!node || !service || !isServing(view, task) || node.spec.availability !== "ACTIVE")
+    return false;
+  if (meetsConstraints(service.spec.task, node)) return false;
+  return bindingsOf(view, task).some((it) => it.isWritable && it.isUnused);
 }
 
 /** Whether the task has been told to stop but may still be running. */
