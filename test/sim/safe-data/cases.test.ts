@@ -266,7 +266,7 @@ test.each([
   [
     "a new service joins a writer that a constraint has just placed",
     "wait 1; safe; files h3 /srv/files; file accept db /a=/srv/files:ro /b=./media host=h2; writing file accept db /a=own /b=./media image=store; after 5 new-leader; wait 6; file accept web /a=/srv/files method=dump; file yes db /a=/srv/files",
-    { accepted: 2 },
+    { accepted: 3 },
   ],
   [
     "a task that fails before it has a container leaves its directory to be created",
@@ -381,7 +381,7 @@ test.each([
   [
     "a writer that moves into another's directory is asked again",
     "safe; file accept db /a=/srv/files; file accept web /a=/srv/files image=store host=h3; flags accept db /a=/srv/files/sub",
-    { accepted: 3 },
+    { accepted: 4 },
   ],
   [
     "a global writer needs consent if no node says whether its path is a share",

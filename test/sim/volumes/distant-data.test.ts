@@ -161,3 +161,32 @@ test("a volume's first writer needs consent if its running reader could not foll
   expect([exitCode, stderr]).toEqual([1, expect.stringContaining("web could not start again")]);
   await world.ctl(create("db", "data:/b", "h2"));
 });
+
+test.each(["node.hostname==h2", "node.labels.db==1"])(
+  "the constraint %s needs consent if only another node has the path's files",
+  async (constraint) => {
+    const world = new AnonymousWorld();
+    await world.ctl("cluster update --defaults safe");
+    world.hosts[2].node.write("/srv/db", { row: "1" });
+    const line = `service create -d --name db --volume /srv/db:/a --constraint ${constraint} box`;
+    const { stderr } = await world.run({ line });
+    expect(stderr).toMatch(/has files on h3, but not on .*h2.*--accept-risk split:db:\/a/s);
+  },
+);
+
+test("after a label is removed, a replica with an empty volume stops before its replacement starts", async () => {
+  const world = new AnonymousWorld();
+  const create = "service create --name db --volume data:/a --constraint node.labels.db==1 box";
+  await world.ctl("cluster update --defaults safe", "node update h2 --label-add db=1", create);
+  const { agent } = world.hosts[1];
+  agent.conduct = { ...agent.conduct, isStubborn: true };
+  await world.ctl("node update h3 --label-add db=1", "node update h2 --label-rm db");
+  await world.wait(10_000);
+  expect(world.list().map(({ host }) => host)).toEqual(["h2"]);
+  const files = world.write("dump");
+  agent.conduct = { ...agent.conduct, isStubborn: false };
+  await world.wait(10_000);
+  expect(world.list()).toEqual([]);
+  await world.ctl("service move db.1 h3");
+  expect(world.read()).toEqual(files);
+});

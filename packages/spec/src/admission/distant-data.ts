@@ -4,10 +4,12 @@ import type { Mount, Node, Service, ServiceSpec } from "@swarmkit/proto/types";
 import { isEqual } from "../equal.ts";
 import { isWanted } from "../liveness.ts";
 import {
+  findHomeOf,
   fitsOnOneNode,
   hostPathOf,
   isDataPath,
   isOnShare,
+  isWithin,
   toHostName,
 } from "../local-data/directories.ts";
 import { isLeftOver, listDirectories } from "../local-data/directory-locator.ts";
@@ -29,7 +31,12 @@ import {
 } from "./mounted-data.ts";
 import { listProposedBindings, type OwnedData } from "./owned-data.ts";
 import { listLike, listPredecessors } from "./predecessors.ts";
-import { type AdmittedChange, Proposal, type ProposedService } from "./proposal.ts";
+import {
+  type AdmittedChange,
+  type PathAnswer,
+  Proposal,
+  type ProposedService,
+} from "./proposal.ts";
 import type { DataChange } from "./risks.ts";
 import { replacesTasks } from "./task-rules.ts";
 import { areApart, comparedServicesMax, listSharedVolumes } from "./volume-rules.ts";
@@ -81,17 +88,19 @@ function listGainedPaths(change: ProposedService, proposal: Proposal): readonly 
     .filter(isDataPath);
 }
 
-/** A task that has no choice of nodes would start on the bare mount point of one that lacks the share. */
-export function findMissingShares(
+/** A task that has no choice of nodes would start on one that lacks the path's share, or the files that another node has. */
+export function findMissingFiles(
   { after, name }: ProposedService,
   proposal: Proposal,
 ): readonly DataChange[] {
   return listDataBinds(after).flatMap((mount) => {
     const answers = proposal.facts.pathAnswers?.filter((it) => it.path === hostPathOf(mount)) ?? [];
-    if (!answers.some(({ files }) => files === "shared")) return [];
+    const isShare = answers.some(({ files }) => files === "shared");
+    const having = isShare ? [] : listUnownedFiles(after, answers, proposal);
+    if (!isShare && having.length === 0) return [];
     const answered = answers.flatMap(({ files, nodeId }) => {
       const node = proposal.state.get("node", nodeId);
-      return node ? { node, isLacking: files !== "shared" } : [];
+      return node ? { node, isLacking: files !== (isShare ? "shared" : "local") } : [];
     });
     const eligible = answered.filter(({ node }) => proposal.eligibleNodes(after).has(node));
     // A label can make any node eligible, and no record would then tell of the share.
@@ -99,17 +108,36 @@ export function findMissingShares(
     const lacking = (isOpen ? answered : eligible).filter((it) => it.isLacking);
     const hosts = lacking.map(({ node }) => nodeName(node));
     if (hosts.length === 0 || (!isGlobal(after) && hosts.length < eligible.length)) return [];
+    const provide = isShare ? "mount the share there" : "copy the files there";
     return {
       kind: "split",
       code: "dropped-directory",
       place: targetOf(mount),
-      reason: `${hostPathOf(mount)} is a share, but not on ${nameSome(hosts)}, where ${name} ${isOpen ? "could come to" : "would"} run without its files`,
+      reason: `${hostPathOf(mount)} ${isShare ? "is a share" : `has files on ${nameSome(having)}`}, but not on ${nameSome(hosts)}, where ${name} ${isOpen ? "could come to" : "would"} run without its files`,
       remedy: isOpen
         ? "no node that meets its constraints has answered, so first correct them, or label the intended node"
-        : "mount the share there, or exclude those nodes with a constraint",
+        : `${provide}, or exclude those nodes with a constraint`,
       isOnlyRisk: true,
     };
   });
+}
+
+/** Returns the hosts with files that no service has used. Those of a global service, or of a stack's home, are its own on each. */
+function listUnownedFiles(
+  spec: ServiceSpec,
+  answers: readonly PathAnswer[],
+  { state }: Proposal,
+): readonly string[] {
+  const [{ path = "" } = {}] = answers;
+  if (!fitsOnOneNode(spec) || findHomeOf(state, spec)?.paths.includes(path)) return [];
+  const used = listDirectories(state).filter(
+    (it) => isWithin(it.path, path) || isWithin(path, it.path),
+  );
+  if (used.some((it) => it.service === spec.annotations.name)) return [];
+  return answers
+    .filter(({ files, nodeId }) => files === "local" && !used.some((it) => it.nodeId === nodeId))
+    .flatMap(({ nodeId }) => state.get("node", nodeId) ?? [])
+    .map(nodeName);
 }
 
 /** A reader follows a volume's first writer once it restarts, which its constraints may forbid. */
