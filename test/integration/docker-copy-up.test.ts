@@ -17,6 +17,7 @@ import { anEngineTask } from "../lib/specs/engine-task.ts";
 const nodeId = "node-copy-up";
 const signal = new AbortController().signal;
 const [bare, seeded] = ["swarmkit-test:bare-volume", "swarmkit-test:seeded-volume"];
+const [owned, open] = ["swarmkit-test:owned-volume", "swarmkit-test:open-volume"];
 const named = [{ type: "VOLUME", source: "copy-up", target: "/data" }] as const;
 const kept = toKeptSource("copy-up", "/data", true).replace("{{.Task.Slot}}", "1");
 
@@ -24,6 +25,8 @@ const canRun = hasEngineFor("the deferred copy-up") && process.getuid?.() === 0;
 if (canRun) {
   await buildImage(bare, "mkdir /data");
   await buildImage(seeded, "mkdir /data; : >/data/seed");
+  await buildImage(owned, "mkdir /data; chown 2000 /data");
+  await buildImage(open, "mkdir -m 777 /data");
 }
 
 describe.runIf(canRun).each([
@@ -57,6 +60,29 @@ describe.runIf(canRun).each([
     expect([readdirSync(directory), statSync(directory).uid]).toEqual([files, owner]);
     expect(await executor.list()).toHaveLength(2);
   });
+});
+
+test.runIf(canRun).each([
+  [bare, [], 1000],
+  [seeded, ["seed"], 0],
+  [owned, [], 2000],
+  [open, [], 0],
+])("%s, beside a running task, leaves %j and the owner %i", async (image, files, owner) => {
+  const executor = new DockerExecutor({ socketPath, clock: systemClock, log: silentLogger });
+  onTestFinished(() => executor.close());
+  onTestFinished(() => executor.volumeEngine.removeVolume("copy-up"));
+  await executor.configure(aNode({ id: nodeId }));
+  const first = executor.controller(aSavingTask("first", bare, named, ":"));
+  const second = executor.controller(aSavingTask("second", image, named, ":"));
+  for (const it of [first, second]) onTestFinished(() => it.remove(signal));
+  await first.prepare(signal);
+  await first.start(signal);
+  const directory = (await executor.volumeEngine.findVolume("copy-up", signal))?.Mountpoint ?? "";
+  chownSync(directory, 1000, 1000);
+  await second.prepare(signal);
+  await second.start(signal);
+  expect([readdirSync(directory), statSync(directory).uid]).toEqual([files, owner]);
+  expect(await executor.list()).toHaveLength(2);
 });
 
 test.runIf(canRun)("the owner that an init step has set outlasts the copy-up", async () => {

@@ -202,6 +202,11 @@ export class Engine {
     return await this.#api.call({}, () => this.#api.logs.getContainer(id).export({ abortSignal }));
   }
 
+  /** Streams a path of the container as a tar archive. Returns undefined if it is missing. */
+  async findArchive(id: string, path: string): Promise<NodeJS.ReadableStream | undefined> {
+    return await this.#api.find({}, () => this.#api.logs.getContainer(id).getArchive({ path }));
+  }
+
   /** Lists the running containers that have a mount at one of the paths. */
   async listMounting(
     paths: readonly string[],
