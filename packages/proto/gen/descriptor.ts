@@ -2116,7 +2116,6 @@ export const messages: Readonly<Record<string, string>> = {
 10 image_volumes ImageVolumes repeated
 11 last_mounts LastMounts repeated
 12 files string map
-13 written_files string repeated
 14 exports string map`,
   ReportCopiesResponse: `swarmkit.extension.v1.ReportCopiesResponse
 1 changes MarkerChange repeated

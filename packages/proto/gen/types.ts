@@ -4293,8 +4293,6 @@ export interface ReportCopiesRequest extends Message {
   readonly lastMounts: readonly LastMounts[];
   /** By host path, the identity of each single file that the node's tasks have mounted. */
   readonly files: Readonly<Record<string, string>>;
-  /** Those of the files that have content, and were written to while a task could write to them. */
-  readonly writtenFiles: readonly string[];
   /** By host path, its place on a file server, as `//SERVER/PATH`. */
   readonly exports: Readonly<Record<string, string>>;
 }

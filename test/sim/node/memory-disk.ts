@@ -49,7 +49,7 @@ export function createMemoryDisk(files: MemoryFiles, host: MemoryHost): Disk {
       const { birthtimeMs, changedAt: mtimeMs, content, ino } = files.get(path);
       const size = typeof content === "string" ? content.length : 0;
       const isDirectory = (): boolean => typeof content === "object";
-      return { ino, size, birthtimeMs, ctimeMs: mtimeMs, mtimeMs, isDirectory };
+      return { ino, size, birthtimeMs, mtimeMs, isDirectory, isFile: () => !isDirectory() };
     },
     isReadOnly: async (path) => files.fileSystemOf(path).isReadOnly,
     async statfs(path) {

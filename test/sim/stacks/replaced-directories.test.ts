@@ -106,7 +106,7 @@ test("a restore into a new directory makes that the data", async () => {
   expect(listProblems(hosts)).toEqual([]);
 });
 
-test("a mounted file and a read-only directory may be replaced", async () => {
+test("a read-only file and a read-only directory may be replaced", async () => {
   const hosts = new Hosts();
   const node = hosts.node("node-2");
   const provide = (): void => {
@@ -115,7 +115,10 @@ test("a mounted file and a read-only directory may be replaced", async () => {
   };
   provide();
   await hosts.ctl("cluster update --defaults safe");
-  await hosts.ctl("stack deploy", web("./site:/site:ro', './app.conf"));
+  await hosts.ctl(
+    "stack deploy",
+    "services: {web: {image: web, volumes: [./site:/site:ro, ./app.conf:/app.conf:ro]}}",
+  );
   await hosts.wait(5000);
   provide();
   await hosts.ctl("service update --force shop_web");
@@ -133,30 +136,66 @@ function cloneWithFile(hosts: Hosts, content: string): void {
   node.write(file, { "": content });
 }
 
-async function deployFile<T extends Hosts>(hosts: T, defaults: string, isWritten = true) {
+async function deployFile<T extends Hosts>(hosts: T, defaults: string) {
   cloneWithFile(hosts, "seed");
   await hosts.wait(1000);
   await hosts.ctl(`cluster update --defaults ${defaults}`);
   await hosts.ctl("stack deploy", withFile());
-  if (isWritten) hosts.node("node-2").write(file, { "": "rows" });
   await hosts.wait(4000);
   return hosts;
 }
 
-test.each(["", "seed"])("a written file does not give way to a new clone's %j", async (content) => {
-  const hosts = await deployFile(new Hosts(), "safe");
-  await hosts.ctl("stack rm shop");
-  cloneWithFile(hosts, content);
-  expect(await hosts.ctl("stack deploy", withFile(), server, 1)).toContain("is not the directory");
-  await hosts.ctl(`volume choose ${file} --node node-2 --force`);
-  await hosts.ctl("stack deploy", withFile());
+test.each(["", "seed"])(
+  "a writable file does not give way to a new clone's %j",
+  async (content) => {
+    const hosts = await deployFile(new Hosts(), "safe");
+    await hosts.ctl("stack rm shop");
+    cloneWithFile(hosts, content);
+    expect(await hosts.ctl("stack deploy", withFile(), server, 1)).toContain("is not the file");
+    await hosts.ctl(`volume choose ${file} --node node-2 --force`);
+    await hosts.ctl("stack deploy", withFile());
+    await hosts.wait(4000);
+    cloneWithFile(hosts, content);
+    await hosts.ctl("stack deploy", withFile("command: new"), server, 1);
+  },
+);
+
+test.each([
+  [["a"], false],
+  [["a"], true],
+  [["a", "b"], false],
+  [["a", "b"], true],
+])("%j can take a new clone's file with :ro (removed: %s)", async (names, isRemoved) => {
+  const compose = (mode: string) =>
+    `services: {${names.map((it) => `${it}: {image: ${it}, volumes: ["./db:/db:${mode}"], depends_on: {${it === "a" ? "" : "a: {condition: service_healthy}"}}}`)}}`;
+  const hosts = new Hosts();
+  cloneWithFile(hosts, "one");
+  await hosts.ctl("cluster update --defaults safe");
+  await hosts.ctl("stack deploy", compose("rw"));
   await hosts.wait(4000);
-  // The chosen file has not been written to.
-  cloneWithFile(hosts, content);
-  await hosts.ctl("stack deploy", withFile("command: new"));
+  if (isRemoved) await hosts.ctl("stack rm shop");
+  cloneWithFile(hosts, "two");
+  expect(await hosts.ctl("stack deploy", compose("rw"), server, 1)).toContain("with :ro");
+  await hosts.ctl("stack deploy", compose("ro"));
+  await hosts.wait(4000);
+  cloneWithFile(hosts, "three");
+  await hosts.ctl("stack deploy", compose("ro"));
+  await hosts.ctl("service update --force shop_a");
+  expect(hosts.view.find("task", { by: "task-state", state: "REJECTED" })).toEqual([]);
+  expect(listProblems(hosts)).toEqual([]);
 });
 
-test("a task waits for its written file, and not for an edited one", async () => {
+test("replicas that only read a file are advised to mount it read-only", async () => {
+  const compose = (mode: string) =>
+    `services: {web: {image: web, volumes: ["./db:/db:${mode}"], deploy: {replicas: 2}}}`;
+  const hosts = new Hosts();
+  cloneWithFile(hosts, "one");
+  await hosts.ctl("cluster update --defaults safe");
+  expect(await hosts.ctl("stack deploy", compose("rw"), server, 1)).toContain("mount it read-only");
+  await hosts.ctl("stack deploy", compose("ro"));
+});
+
+test("a task waits for its writable file, and not for an edited one", async () => {
   const hosts = await deployFile(new Hosts(), "safe");
   const node = hosts.node("node-2");
   await hosts.setPower("node-2", false);
@@ -165,6 +204,7 @@ test("a task waits for its written file, and not for an edited one", async () =>
   await hosts.setPower("node-2", true);
   expect(hosts.runningOn).toEqual([]);
   expect(listProblems(hosts)).toEqual([`node-2:${file}`]);
+  expect(await hosts.ctl("task why shop_web")).toContain("with :ro");
   node.remove("/srv/shop");
   node.rename("/srv/disk", "/srv/shop");
   node.write(`${file}.tmp`, { "": "edited" });
@@ -174,7 +214,7 @@ test("a task waits for its written file, and not for an edited one", async () =>
   expect(listProblems(hosts)).toEqual([]);
 });
 
-test("a written file that is emptied while its task is stopped is missing", async () => {
+test("a writable file that is emptied while its task is stopped is missing", async () => {
   const hosts = await deployFile(new Hosts(), "safe");
   await hosts.ctl("service scale shop_web=0");
   await hosts.wait(4000);
@@ -189,28 +229,27 @@ test("a written file that is emptied while its task is stopped is missing", asyn
 });
 
 test.each([
-  ["safe", true, true],
-  ["safe", false, false],
-  ["docker", true, false],
+  ["safe", true],
+  ["docker", false],
 ])(
-  "with %s defaults and a write: %s, a new clone's file is refused and not backed up: %s",
-  async (defaults, isWritten, isRefused) => {
-    const hosts = await deployFile(new AnsweringBackupHosts(), defaults, isWritten);
+  "with %s defaults, a new clone's file is refused and not backed up: %s",
+  async (defaults, isRefused) => {
+    const hosts = await deployFile(new AnsweringBackupHosts(), defaults);
     cloneWithFile(hosts, "seed");
     await hosts.wait(4000);
     const output = await hosts.ctl("stack deploy", withFile("command: new"), server, +isRefused);
-    expect(output.includes("is not the directory")).toBe(isRefused);
+    expect(output.includes("is not the file")).toBe(isRefused);
     const findStatus = () => findRecord(hosts.view, statusRecords, "shop_web");
     await hosts.enableBackups();
     hosts.swarm.write((tx) =>
       succeed(changeRecord(tx, statusRecords, "shop_web", { requested: 1 })),
     );
     await hosts.work(() => Boolean(findStatus()?.error || findStatus()?.savedAt));
-    expect(findStatus()?.error).toMatch(isRefused ? "is not the directory" : /^$/);
+    expect(findStatus()?.error).toMatch(isRefused ? "is not the file" : /^$/);
   },
 );
 
-test("a write counts although it precedes the protection and a restart of swarmd", async () => {
+test("a file is data although its task precedes the protection and a restart of swarmd", async () => {
   const hosts = await deployFile(new Hosts(), "docker");
   hosts.node("node-2").restart();
   await hosts.ctl("cluster update --defaults safe");

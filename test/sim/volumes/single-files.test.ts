@@ -1,4 +1,4 @@
-// A single file that a task has written to has old copies and backups, as a directory has.
+// A writable single file has old copies and backups, as a directory has.
 
 import { expect, test } from "vitest";
 import { AnonymousWorld } from "./anonymous-world.ts";
@@ -22,7 +22,7 @@ test("a written file becomes an old copy, which can be put back", async () => {
   expect(world.read()).toEqual([{ "": "rows" }]);
 });
 
-test.each([true, false])("a restored file is data if it was before: %s", async (isWritten) => {
+test("a restored file is data", async () => {
   const world = new AnonymousWorld();
   const [{ node }] = world.hosts;
   node.write("/s/db", { "": "seed" });
@@ -30,7 +30,6 @@ test.each([true, false])("a restored file is data if it was before: %s", async (
     "cluster update --defaults safe",
     "service create --name db --backup @daily --backup-method live --volume /s/db:/a box",
   );
-  if (isWritten) node.write("/s/db", { "": "rows" });
   await world.wait(4000);
   await world.ctl("backup run db");
   await world.crash();
@@ -39,7 +38,7 @@ test.each([true, false])("a restored file is data if it was before: %s", async (
   node.rename("/s", "/s.old");
   node.write("/s/db", { "": "seed" });
   await world.crash();
-  expect(world.list()).toHaveLength(isWritten ? 0 : 1);
+  expect(world.list()).toHaveLength(0);
 });
 
 test.each([

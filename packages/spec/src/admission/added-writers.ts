@@ -176,7 +176,7 @@ function findAddedReplicas(
       code: "second-writer",
       place: targetOf(mount),
       reason: `${after.global ? "each node's task" : `${count} replicas`} of ${name} would write to ${describeSource(mount)}, and two writers can corrupt the data`,
-      remedy: `${isUnanswered(mount, proposal.facts) ? "no node has said whether that is a share, so try again, or " : ""}run one replica${isNew ? `, or give each its own with ${own}` : ""}${savesDump(after) ? "" : `; ${adviseSharing(mount)}`}`,
+      remedy: `${isUnanswered(mount, proposal.facts) ? "no node has said whether that is a share, so try again, or " : ""}run one replica${isNew ? `, or give each its own with ${own}` : ""}${savesDump(after) ? "" : `${hostPathOf(mount) ? "; if they only read it, mount it read-only" : ""}; ${adviseSharing(mount)}`}`,
       // A service that is saved as a dump is a database server, which never survives that.
       destroys: countBefore === 1 && savesDump(after),
       // Under Docker's defaults, a service that starts with several replicas usually means each node to have its own data.

@@ -87,9 +87,7 @@ export interface DirectoryRecord extends HostName {
   readonly isFile: boolean;
   /** Where the last backup has found its disk mounted. Empty for the root file system. */
   readonly mountPoint?: string;
-  /** Set once a task has written to a protected single file. A restore or a move keeps it, unlike the identity, and a choice clears it. */
-  readonly isWrittenFile?: boolean;
-  /** Tells the directory from another one at its path. Empty until the node has seen files in it, or a write to a protected single file. */
+  /** Tells the directory from another one at its path. Empty until the node has seen files in it, or a protected single file. */
   readonly identity: string;
   /** The other directory in which the node has last seen files at the path. Empty once the original is back. */
   readonly foundIdentity?: string;
@@ -124,7 +122,6 @@ export const directoryRecords: RecordKind<DirectoryRecord> = defineRecordKind<Di
     stack: "",
     isWritable: false,
     isFile: false,
-    isWrittenFile: false,
     mountPoint: "",
     identity: "",
     foundIdentity: "",
@@ -177,10 +174,14 @@ export function isOtherDirectory(
   return isWritable && identity !== "" && !!found && isReplacement(found, identity);
 }
 
+export function isOfFile(identity: string): boolean {
+  return withoutHost(identity).startsWith(fileIdentityPrefix);
+}
+
 /** A file in the place of a local directory is no stand-in for it, and earlier releases have kept that directory's identity. */
 export function isReplacement(found: string, expected: string): boolean {
-  const isFile = (it: string): boolean => withoutHost(it).startsWith(fileIdentityPrefix);
-  if (isFile(found) && !isFile(expected) && expected.startsWith(localIdentityPrefix)) return false;
+  if (isOfFile(found) && !isOfFile(expected) && expected.startsWith(localIdentityPrefix))
+    return false;
   return !isSameDirectory(expected, found);
 }
 
@@ -190,11 +191,16 @@ export function isEarlierDirectory(record: DirectoryRecord, found: string): bool
   return isOtherDirectory(record, found) && bornAt(found) < bornAt(record.identity);
 }
 
-export function explainOtherDirectory({ hostname, path }: DirectoryRecord): {
+export function explainOtherDirectory({ hostname, identity, isFile, path }: DirectoryRecord): {
   readonly why: string;
   readonly remedy: string;
 } {
   const choose = formatShellLine(["swarmctl", "volume", "choose", path, "--node", hostname]);
+  if (isFile || isOfFile(identity))
+    return {
+      why: `${path} on ${hostname} is not the file that has had the data`,
+      remedy: `if it is a configuration file, mount it with :ro; otherwise mount its disk or move the original directory back, and restart the service if it is running; if the new file has the right data, accept it with '${choose}'`,
+    };
   return {
     why: `${path} on ${hostname} is not the directory that has had the files`,
     remedy: `mount its disk or move the original back, and restart the service if it is running; if the new directory has the right files, accept it with '${choose}'`,

@@ -25,7 +25,7 @@ export function choosePath(state: SwarmState, path: string, node: Node): PathCho
     .filter(
       ([, it]) => it.path === path && (isOnShare(it) || findNodeOf(state, it)?.id === node.id),
     )
-    .map(([key, it]) => [key, { ...it, ...unknownDirectory, isWrittenFile: false }] as const);
+    .map(([key, it]) => [key, { ...it, ...unknownDirectory }] as const);
   const surveys = state
     .find("task", { by: "task-state", state: "PENDING" })
     .filter((task) => isWanted(task) && meetsConstraints(task.spec, node))

@@ -90,6 +90,10 @@ const remedies: readonly (readonly [RegExp, string])[] = [
     "another process on the node is using the port: stop it, or publish another port ('UPDATE --publish-rm OLD --publish-add NEW')",
   ],
   [
+    /bind source path is not the file/,
+    "if it is a configuration file, mount it with :ro; otherwise mount its disk or move the original directory back, or accept the new file with 'swarmctl volume choose PATH --node NODE'",
+  ],
+  [
     /bind source path (?:does not exist|is empty|is not)|invalid mount config/i,
     "if that path has had data, mount its share or disk on the task's node, bring back the node that has it ('swarmctl volume ls --local' names the node), or restore it; if the project's directory was renamed, deploy it with 'swarmctl stack deploy --home NODE:DIRECTORY'; to start without that data, create the directory on the task's node with any file in it, and accept it with 'swarmctl volume choose PATH --node NODE'",
   ],

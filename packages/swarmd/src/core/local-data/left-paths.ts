@@ -50,7 +50,7 @@ export function recordLeftPaths(
 export function recordBriefWriters(
   tx: WriteTransaction,
   nodeId: string,
-  { directories, writtenFiles }: PathReport,
+  { directories, files }: PathReport,
 ): boolean {
   for (const task of tx.find("task", { by: "node", nodeId })) {
     if (task.status.state !== "SHUTDOWN" || !task.status.container?.containerId) continue;
@@ -58,7 +58,7 @@ export function recordBriefWriters(
       listDirectories(tx, path).some(({ isWritable }) => isWritable);
     const paths = listDirectoryMounts(tx, task)
       .flatMap((mount) => (mount.readonly ? [] : hostPathOf(mount)))
-      .filter((path) => (path in directories || writtenFiles.includes(path)) && !isRecorded(path));
+      .filter((path) => (path in directories || path in files) && !isRecorded(path));
     if (paths.length === 0 || !protectsData(tx, findLabels(tx, task))) continue;
     recordDirectories(tx, task, nodeId, (path) => paths.includes(path));
     if (paths.every(isRecorded)) return true;

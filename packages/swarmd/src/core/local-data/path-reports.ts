@@ -15,7 +15,7 @@ import type { ReadView, WriteTransaction } from "../store/types.ts";
 
 export type PathReport = Pick<
   ReportCopiesRequest,
-  "directories" | "empty" | "exports" | "files" | "localPaths" | "writtenFiles"
+  "directories" | "empty" | "exports" | "files" | "localPaths"
 >;
 
 const groupByNode = cacheByIdentity((resources: readonly Resource[]) =>
@@ -44,8 +44,6 @@ export function recordReportedPaths(
       const exportPath = (!isLocal && (exports[path] ?? old.exportPath)) || "";
       const reported = {
         identity,
-        isWrittenFile:
-          old.isWrittenFile === true || (path in report.files && isLocal && found === identity),
         foundIdentity: (isOther && (found || old.foundIdentity)) || "",
         isUnused: emptyPaths.has(path) && identity === "" && old.formerHostnames.length === 0,
         exportPath: exportPath && isProtected(tx, old) ? exportPath : "",
@@ -60,21 +58,16 @@ export function recordReportedPaths(
   return changes.length > 0;
 }
 
-/** A local file is configuration, which any checkout may bring, until a task has written to it. */
+/** A local file is configuration, which any checkout may bring, only if it is mounted read-only. */
 function identifyFile(
   view: ReadView,
   record: DirectoryRecord,
-  { files, localPaths, writtenFiles }: PathReport,
+  { files, localPaths }: PathReport,
 ): string {
-  const { identity, isWritable, isWrittenFile, path } = record;
+  const { identity, isWritable, path } = record;
   const found = files[path];
   if (found === undefined || !isProtected(view, record)) return "";
-  const isData =
-    identity !== "" ||
-    isWrittenFile ||
-    !localPaths[path] ||
-    (isWritable && writtenFiles.includes(path));
-  return isData ? found : "";
+  return isWritable || identity !== "" || !localPaths[path] ? found : "";
 }
 
 /** A task's last report can follow the removal of its service. */

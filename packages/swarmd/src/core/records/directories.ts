@@ -42,6 +42,7 @@ import {
   type HostName,
   homeRecords,
   hostPathOf,
+  isOfFile,
   isOnOwnDisk,
   isOnShare,
   isOtherDirectory,
@@ -297,13 +298,13 @@ function isLeftUnused(view: ReadView, task: DirectoryUser, own: DirectoryRecord)
   return protectsPlace(view, findLabels(view, task));
 }
 
-/** Returns the record of a service that writes to the directory which the task reads. */
+/** Returns the record of a service that writes to the directory which the task reads. A single file's writers may be about to become readers too. */
 function findWritten(view: ReadView, { nodeId }: Task, read: Binding): DirectoryRecord | undefined {
   const writers = listPathPeers(view, read)
     .filter(({ mount }) => mount.name === read.name && read.role !== "scratch")
     .map(({ service }) => service.spec.annotations.name);
   return listDirectories(view, read.name).find(
-    (it) => it.nodeId === nodeId && writers.includes(it.service),
+    (it) => it.nodeId === nodeId && writers.includes(it.service) && !isOfFile(it.identity),
   );
 }
 

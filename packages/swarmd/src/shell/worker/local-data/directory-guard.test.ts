@@ -5,9 +5,7 @@ import {
   renameSync,
   rmSync,
   statfsSync,
-  statSync,
   symlinkSync,
-  utimesSync,
   writeFileSync,
 } from "node:fs";
 import { isOnOwnDisk } from "@swarmkit/spec/directories";
@@ -146,36 +144,3 @@ test.each([1, 5])("%i hung shares admit no task, and leave local paths checked",
   isHung = false;
   expect(await admit(disk, "local:other")).toBe("rejected");
 });
-
-test.each([false, true].flatMap((hasBirthTimes) => [false, true].map((it) => [hasBirthTimes, it])))(
-  "with birth times: %s, a file that changes in place: %s is written",
-  async (hasBirthTimes, isInPlace) => {
-    const engine = new DirectoryEngine();
-    onTestFinished(() => engine.root.remove());
-    const root = mkdtempSync("/var/tmp/swarmkit-");
-    onTestFinished(() => rmSync(root, { recursive: true }));
-    const source = `${root}/conf`;
-    writeFileSync(source, "one");
-    utimesSync(source, 0, 0);
-    const since = Math.ceil(statSync(source).ctimeMs) + 1;
-    const stat = async (path: string) =>
-      Object.assign(await hostDisk.stat(path), hasBirthTimes ? {} : { birthtimeMs: 0 });
-    const disk = { ...hostDisk, stat, now: () => since };
-    const guard = new DirectoryGuard({ engine, disk, clock: new ManualClock(), changed() {} });
-    const task = aTask({
-      spec: { container: { mounts: [{ type: "BIND", source, target: "/c" }] } },
-    });
-    await guard.admit(task);
-    const exit = Promise.withResolvers();
-    const watched = guard.watch(task, exit.promise);
-    await guard.watch(task, Promise.resolve());
-    // The kernel's timestamps lag by up to a tick.
-    do writeFileSync(`${root}/tick`, "x");
-    while (statSync(`${root}/tick`).mtimeMs < since);
-    writeFileSync(isInPlace ? source : `${source}.new`, "two");
-    if (!isInPlace) renameSync(`${source}.new`, source);
-    exit.resolve(undefined);
-    await watched;
-    expect((await guard.describe()).writtenFiles).toEqual(isInPlace ? [source] : []);
-  },
-);

@@ -9,7 +9,6 @@ import {
 } from "@swarmkit/spec/directories";
 import { readLabel, taskMarkers } from "@swarmkit/spec/labels";
 import { parseJson, toStringMap } from "@swarmkit/spec/records";
-import { toMs } from "@swarmkit/spec/text";
 import type { Millis } from "../../../core/lib/time.ts";
 import type { PathReport } from "../../../core/local-data/path-reports.ts";
 import type { Clock } from "../../base/clock.ts";
@@ -17,7 +16,7 @@ import { waitAtMost } from "../../base/pause.ts";
 import { Semaphore } from "../../base/semaphore.ts";
 import { ExecutorError } from "../executor/port.ts";
 import type { VolumeEngine } from "../executor/volume-engine.ts";
-import type { Disk, FileInfo } from "./disk.ts";
+import type { Disk } from "./disk.ts";
 import { pollDuring } from "./first-files.ts";
 import { identifyDirectory, locateExport } from "./host-paths.ts";
 import { hasFiles } from "./marker-file.ts";
@@ -30,7 +29,7 @@ interface Sighting {
   readonly identity: string;
   /** Never set for a single file, which the engine cannot create again. */
   readonly isEmpty: boolean;
-  readonly file?: FileInfo;
+  readonly isFile?: boolean;
 }
 
 interface DirectoryGuardOptions {
@@ -48,12 +47,8 @@ export class DirectoryGuard {
   readonly #empty = new Set<string>();
   /** By path, where it has last been on a file server. */
   readonly #exports: Record<string, string> = {};
-  /** By path, the single files as they were last seen. */
-  readonly #files = new Map<string, Sighting>();
-  /** By path, the identity that a single file had when a task wrote to it. */
-  readonly #written = new Map<string, string>();
-  /** By path, when a writer was last about to start, by the clock of the files. */
-  readonly #admittedAt = new Map<string, Millis>();
+  /** By path, the identity of each single file. */
+  readonly #files: Record<string, string> = {};
   readonly #options: DirectoryGuardOptions;
   /** A probe that hangs keeps one of libuv's four threads, so each path has at most one. */
   readonly #probes = new Map<string, Promise<Sighting | undefined>>();
@@ -76,15 +71,15 @@ export class DirectoryGuard {
           "unavailable",
           `cannot check ${path}: a file system is not responding`,
         );
-      const { identity = expected, isEmpty } = (await probe) ?? {};
+      const { identity = expected, isEmpty, isFile } = (await probe) ?? {};
       // An earlier release has recorded only the type of some file systems.
       if (identity === expected || identity.endsWith(`:${expected}`)) continue;
       if (path in strict ? !isReplacement(identity, expected) : !isEmpty) continue;
-      const what = `is ${isEmpty ? "empty, and is " : ""}not the directory that has had the files`;
+      const what = isFile
+        ? "is not the file that has had the data"
+        : `is ${isEmpty ? "empty, and is " : ""}not the directory that has had the files`;
       throw new ExecutorError("rejected", `bind source path ${what}: ${path}`);
     }
-    for (const path of listWritablePaths(task))
-      this.#admittedAt.set(path, this.#options.disk.now());
   }
 
   /** Whether the task is protected, and the managers expect files at the path. */
@@ -99,34 +94,11 @@ export class DirectoryGuard {
       const found = await Promise.all(paths.map((it) => this.#probe(it, readClaims(task)[it])));
       return !found.some((it) => it?.isEmpty);
     };
-    const files = listWritablePaths(task).map((path) => this.#watchFile(task, path, exit));
     await pollDuring(exit, this.#options, isOver);
     // Only a watch shows that no other host writes to a share.
     for (const path of paths) if (!this.localPaths[path]) this.#empty.delete(path);
     // The slot's record may be newer than the last report.
     if (paths.some((path) => path in this.localPaths)) this.#options.changed();
-    await Promise.all(files);
-  }
-
-  /** Looks for the first write to a single file on the host's own disk. A file that is newer than the task is not the one that it has. */
-  async #watchFile({ meta }: Task, path: string, exit: Promise<unknown>): Promise<void> {
-    // The task may be older than this process.
-    const since = this.#admittedAt.get(path) ?? toMs(meta.createdAt);
-    let first: Sighting | undefined;
-    await pollDuring(exit, this.#options, async () => {
-      const found = await this.#probe(path, first?.identity);
-      if (found?.file === undefined || !this.localPaths[path]) return true;
-      const { file, identity } = found;
-      first ??= found;
-      // Some file systems have no birth times.
-      if (identity !== first.identity || file.ino !== first.file?.ino) return true;
-      // An archive can bring an mtime from the future, and a change of the owner sets the ctime.
-      const writtenAt = Math.min(file.mtimeMs, file.ctimeMs);
-      if (file.size === 0 || file.birthtimeMs >= since || writtenAt < since) return false;
-      this.#written.set(path, identity);
-      this.#options.changed();
-      return true;
-    });
   }
 
   /** Makes the next reports describe these paths too. */
@@ -141,12 +113,8 @@ export class DirectoryGuard {
       .filter(([path, isLocal]) => isLocal || this.#empty.has(path))
       .map(([path, isLocal]) => this.#probe(path, isLocal ? localIdentityPrefix : ""));
     if (probes.length > 0) await waitAtMost(this.#options.clock, reportMsMax, Promise.all(probes));
-    const files = Object.fromEntries([...this.#files].map(([path, it]) => [path, it.identity]));
-    const writtenFiles = [...this.#files]
-      .filter(([path, it]) => it.file?.size && this.#written.get(path) === it.identity)
-      .map(([path]) => path);
-    const [empty, exports] = [[...this.#empty], this.#exports];
-    return { directories, localPaths, empty, exports, files, writtenFiles };
+    const empty = [...this.#empty];
+    return { directories, localPaths, empty, exports: this.#exports, files: this.#files };
   }
 
   /** A path that cannot be read is left to the engine. */
@@ -173,16 +141,19 @@ export class DirectoryGuard {
     const exportPath = isLocal ? undefined : await locateExport(disk, path);
     if (exportPath !== undefined) this.#exports[path] = exportPath;
     const info = await disk.stat(path);
-    if (!info.isDirectory()) return this.#note(path, { identity, isEmpty: false, file: info });
+    if (info.isFile()) return this.#note(path, { identity, isEmpty: false, isFile: true });
+    // A socket or a device holds no data.
+    if (!info.isDirectory()) return this.#note(path, undefined);
     return this.#note(path, { identity, isEmpty: !(await hasFiles(disk, path)) });
   }
 
   #note(path: string, found: Sighting | undefined): Sighting | undefined {
-    const { file, identity, isEmpty = false } = found ?? {};
-    if (this.#files.get(path)?.identity !== (file && identity)) this.#options.changed();
-    if (found?.file) this.#files.set(path, found);
-    else this.#files.delete(path);
-    const withFiles = isEmpty || file ? undefined : identity;
+    const { identity, isEmpty = false, isFile } = found ?? {};
+    const ofFile = isFile ? identity : undefined;
+    if (this.#files[path] !== ofFile) this.#options.changed();
+    if (ofFile === undefined) delete this.#files[path];
+    else this.#files[path] = ofFile;
+    const withFiles = isEmpty || isFile ? undefined : identity;
     if (this.identities[path] !== withFiles || this.#empty.has(path) !== isEmpty)
       this.#options.changed();
     if (withFiles === undefined) delete this.identities[path];
@@ -199,11 +170,6 @@ export function readClaims(
   label: string = taskMarkers.directoryClaims,
 ): Readonly<Record<string, string>> {
   return toStringMap(parseJson(readLabel(annotations.labels, label) ?? "{}"));
-}
-
-function listWritablePaths({ spec }: Task): readonly string[] {
-  const mounts = spec.container?.mounts.filter((it) => !it.readonly) ?? [];
-  return mounts.map(hostPathOf).filter(isDataPath);
 }
 
 function listPaths({ spec }: Task): readonly string[] {

@@ -44,8 +44,9 @@ export interface Disk extends Files, Finder, Archiver, Copier, Scanner {
   listAliasUsers(containers: readonly ListedContainer[], real: string): readonly ListedContainer[];
 }
 
-export type FileInfo = Record<"ino" | "size" | "birthtimeMs" | "ctimeMs" | "mtimeMs", number> & {
+type FileInfo = Record<"ino" | "size" | "birthtimeMs" | "mtimeMs", number> & {
   isDirectory(): boolean;
+  isFile(): boolean;
 };
 
 /** Unless noted, these behave like those of `node:fs`. */
