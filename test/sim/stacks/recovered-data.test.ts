@@ -9,7 +9,9 @@ import {
 import { resumeRecovery } from "../../../packages/swarmd/src/core/backups/recovery.ts";
 import { succeedNodes } from "../../../packages/swarmd/src/core/backups/successors.ts";
 import {
+  describeReplacement,
   findReplacedDirectory,
+  listOtherDirectories,
   listPendingData,
 } from "../../../packages/swarmd/src/core/backups/survivor-risks.ts";
 import { succeed } from "../../../packages/swarmd/src/core/lib/outcome.ts";
@@ -224,6 +226,13 @@ test("an earlier directory at the path is no survivor, unlike a later copy", asy
   expect(record?.path).toBe("/s/data");
   for (const identity of [record?.identity, `local:${host}:1:${world.swarm.now}`])
     expect(findReplacedDirectory(world.view, data, node, identity)).toBeUndefined();
+  const advise = (identity) => {
+    const others = listOtherDirectories(world.view, data, node, identity);
+    const survivors = { having: [node], silent: [], replaced: [], others };
+    return describeReplacement(data, survivors, { timeMs: 0 }, 0)[0]?.remedy;
+  };
+  expect(advise(record?.identity)).not.toContain("new clone");
+  expect(advise(`local:${host}:1:${world.swarm.now}`)).toContain("new clone");
 });
 
 test("a file in an earlier directory is no survivor", async () => {

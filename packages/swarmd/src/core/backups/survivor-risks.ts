@@ -24,6 +24,7 @@ import {
   type DirectoryRecord,
   explainOtherDirectory,
   isEarlierDirectory,
+  isOtherDirectory,
 } from "@swarmkit/spec/directories";
 import { nameSome } from "@swarmkit/spec/parse";
 import { hasFeature } from "@swarmkit/spec/policies";
@@ -51,6 +52,8 @@ export interface Survivors {
   readonly silent: readonly Node[];
   /** The directories in whose place a node has other files, which cannot be kept. */
   readonly replaced: readonly DirectoryRecord[];
+  /** Those in whose place one of `having` has a later directory, which may or may not be a copy. */
+  readonly others?: readonly DirectoryRecord[];
 }
 
 /** Omits the data that the recovery itself has put there. Returns nothing while its restores run. */
@@ -95,22 +98,34 @@ function hasOldCopy(view: ReadView, service: Service, name: string, node: Node):
 /** Returns the record of a protected directory for which the node has an earlier one now, as under a disk that is not mounted. */
 export function findReplacedDirectory(
   view: ReadView,
-  { isProtected, name, service }: PendingData,
+  data: PendingData,
   node: Node,
   identity: string | undefined,
 ): DirectoryRecord | undefined {
-  return (isProtected ? listDirectories(view, name) : []).find(
+  return listOtherDirectories(view, data, node, identity).find((it) =>
+    isEarlierDirectory(it, identity ?? ""),
+  );
+}
+
+/** Returns the records of the protected directories for which the node has another one now. */
+export function listOtherDirectories(
+  view: ReadView,
+  { isProtected, name, service }: PendingData,
+  node: Node,
+  identity: string | undefined,
+): readonly DirectoryRecord[] {
+  return (isProtected ? listDirectories(view, name) : []).filter(
     (it) =>
       it.service === service &&
       it.hostname === hostOf(node) &&
-      isEarlierDirectory(it, identity ?? ""),
+      isOtherDirectory(it, identity ?? ""),
   );
 }
 
 /** The replacement of protected data is an error until the user accepts it. */
 export function describeReplacement(
   { isProtected, name, risk, service }: PendingData,
-  { having, replaced, silent }: Survivors,
+  { having, others: [other] = [], replaced, silent }: Survivors,
   backup: Pick<BackupEntry, "timeMs">,
   wallNow: number,
 ): readonly Finding[] {
@@ -129,8 +144,9 @@ export function describeReplacement(
     findings.push({
       ...finding,
       reason: `${name} on ${hosts(having)} has files that ${effect}`,
-      remedy:
-        "if these files are the lost swarm's data, add --keep-data to use them and restore only the rest",
+      remedy: other
+        ? `${explainOtherDirectory(other).why}, and may be a new clone's, so add --keep-data only if you have copied the lost swarm's data there`
+        : "if these files are the lost swarm's data, add --keep-data to use them and restore only the rest",
     });
   if (silent.length > 0)
     findings.push({

@@ -13,6 +13,7 @@ import { resumeRecovery } from "../../../core/backups/recovery.ts";
 import {
   describeReplacement,
   findReplacedDirectory,
+  listOtherDirectories,
   listPendingData,
   type PendingData,
 } from "../../../core/backups/survivor-risks.ts";
@@ -84,12 +85,15 @@ async function survey(
     const replaced = filled.flatMap((node) => findReplaced(node) ?? []);
     const found = filled.filter((node) => findReplaced(node) === undefined);
     const having = found.filter(({ id }) => !isKept(toCopyKey(name, id)));
+    const others = having.flatMap((node) =>
+      listOtherDirectories(store.view(), data, node, answers.get(node.id)?.identity),
+    );
     const silent = nodes.filter(({ id }) => !answers.has(id));
     const backup = backups.findLast((it) => it.service === service);
     return {
       keptCopies: found.map(({ id }) => toCopyKey(name, id)).filter(isKept),
       findings: backup
-        ? describeReplacement(data, { having, replaced, silent }, backup, wallNow())
+        ? describeReplacement(data, { having, others, replaced, silent }, backup, wallNow())
         : [],
     };
   });
