@@ -61,3 +61,30 @@ test.each([
   await world.wait(20_000);
   expect(world.list()).toHaveLength(1);
 });
+
+test.each([
+  ["", true],
+  ["seed", true],
+  ["seed", false],
+])(
+  "a file with %j that is emptied under its task is missing if it is a new one: %s",
+  async (seed, isNew) => {
+    const world = new AnonymousWorld();
+    const [{ name, node }] = world.hosts;
+    node.write("/s/db", { "": seed });
+    await world.ctl(
+      "cluster update --defaults safe",
+      `service create --name db --constraint node.hostname==${name} --volume /s/db:/a box`,
+    );
+    node.write("/s/db", { "": "rows" });
+    await world.wait(4000);
+    node.write(isNew ? "/s/new" : "/s/db", { "": "" });
+    if (isNew) node.rename("/s/new", "/s/db");
+    await world.ctl("service update --detach --force db");
+    await world.wait(20_000);
+    expect(world.list()).toHaveLength(isNew ? 0 : 1);
+    await world.ctl(`volume choose /s/db --node ${name} --force`);
+    await world.wait(300_000);
+    expect(world.list()).toHaveLength(1);
+  },
+);

@@ -49,4 +49,6 @@ test("a stale mount stops a backup only while its task exists", () => {
   const check = (...ids) => checkStaleMounts(view, { hostname: "h1", source: "/srv/db" }, ids);
   expect(check("removed")).toBeUndefined();
   expect(check("removed", "task-1")).toContain("still writes to the directory that was at /srv/db");
+  const file = { hostname: "h1", source: "/srv/db" };
+  expect(checkStaleMounts(view, file, ["task-1"], true)).toMatch(/the file that.*task exec/);
 });

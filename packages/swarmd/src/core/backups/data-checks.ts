@@ -102,9 +102,12 @@ export function checkStaleMounts(
   view: ReadView,
   { hostname, source }: FileHead,
   taskIds: readonly string[],
+  isFile = false,
 ): string | undefined {
   const [task] = taskIds.flatMap((id) => view.get("task", id) ?? []);
   if (task === undefined) return undefined;
+  if (isFile)
+    return `task ${taskName(task)} still writes to the file that was at ${source} on ${hostname} before it was replaced, so the backup would lack those writes, and a restart can lose them; first save the task's file with 'swarmctl task exec ${task.id} cat PATH > FILE', because 'task cp' reads the host's; then stop the service, merge it into ${source}, and start the service again`;
   const what = `task ${taskName(task)} still writes to the directory that was at ${source} on ${hostname} before it was unmounted, replaced or mounted over, so the backup would lack those files`;
   // A restart alone would move the task off an unmounted share, or onto an empty directory, which its node refuses.
   const remount = "if a share or disk was unmounted there, mount it again";

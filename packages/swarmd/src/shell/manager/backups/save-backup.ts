@@ -98,7 +98,7 @@ export class BackupRun {
     const node = volumesOn(this.#context, slot);
     for (const file of slot.files.filter(({ volume }) => slot.paths.includes(volume))) {
       const call = { volume: file.volume, operation: "inspect", query: { tasks: true } } as const;
-      const { innerMounts, staleTaskIds = [] } = await node.ask(call, signal);
+      const { innerMounts, pathType, staleTaskIds = [] } = await node.ask(call, signal);
       const view = store.view();
       const service = findServiceOfKey(view, this.#job.key);
       if (innerMounts === undefined && service && protectsData(view, service.spec))
@@ -106,7 +106,7 @@ export class BackupRun {
           `the backup lacks any file system that is mounted inside ${file.source}, which the older swarmd on ${slot.hostname} does not report`,
         );
       const problem =
-        checkStaleMounts(view, file, staleTaskIds) ??
+        checkStaleMounts(view, file, staleTaskIds, pathType === "file") ??
         (service && checkInnerMounts(view, service, file, innerMounts ?? []));
       if (problem !== undefined) throw new Error(problem);
     }

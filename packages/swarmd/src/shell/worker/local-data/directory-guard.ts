@@ -87,6 +87,12 @@ export class DirectoryGuard {
     return path in readClaims(task, taskMarkers.strictDirectoryClaims);
   }
 
+  /** Whether the path is a single file on the host's own disk. False if it does not answer in time. */
+  async isLocalFile(path: string): Promise<boolean> {
+    await waitAtMost(this.#options.clock, reportMsMax, this.#probe(path, this.identities[path]));
+    return path in this.#files && this.localPaths[path] === true;
+  }
+
   /** Looks for the first files in the task's directories, for the last time after its exit. Never rejects. */
   async watch(task: Task, exit: Promise<unknown>): Promise<void> {
     const paths = listPaths(task);

@@ -26,7 +26,7 @@ import { hasFiles } from "./marker-file.ts";
 interface Note {
   /** The version of a volume's marker. Choosing the copy changes it, which accepts the volume as it is. */
   readonly version: string;
-  /** A volume's directory, which is another one while its disk is not mounted. The managers know that of a path. */
+  /** A volume's directory, which is another one while its disk is not mounted, or a single file's inode. The managers know that of a host directory. */
   readonly identity: string;
   /** Whether no container could write to the data after the files were seen. */
   readonly isStopped: boolean;
@@ -117,7 +117,7 @@ export class EmptiedData {
     const { volumes } = this.#parts;
     const { disk } = volumes;
     const pathNote = this.#locatePathNote(mount);
-    if (isStarting && pathNote !== undefined) return await disk.removeFileIfAny(pathNote);
+    if (isStarting && pathNote !== undefined) return await this.#noteStart(task, mount, pathNote);
     const found = await this.#look(task, mount);
     if (found === undefined) return;
     const { identity, isEmpty, name, notePath, version } = found;
@@ -137,21 +137,36 @@ export class EmptiedData {
       await disk.removeFileIfAny(notePath);
   }
 
+  /** A task can empty its single file, but cannot replace it, so another empty file means that its writes are lost. */
+  async #noteStart(task: Task, mount: Mount, notePath: string): Promise<void> {
+    const { directories, volumes } = this.#parts;
+    const [{ disk }, path] = [volumes, hostPathOf(mount)];
+    const isData = readKeepLabel(task) !== undefined && !isScratch(task, mount) && !isLog(mount);
+    if (!isData || !(await directories.isLocalFile(path)))
+      return await disk.removeFileIfAny(notePath);
+    const note: Note = { version: "", identity: await disk.identify(path), isStopped: false };
+    await disk.makeDirectory(dirname(notePath));
+    await disk.writeFile(notePath, JSON.stringify(note));
+  }
+
   /** Returns undefined if other hosts can write to the mount, or the node cannot see its files. */
   async #look(task: Task, mount: Mount): Promise<Sighting | undefined> {
     const { directories, volumes } = this.#parts;
     const [name, notePath] = [hostPathOf(mount), this.#locatePathNote(mount)];
     if (name === "") return await this.#lookAtVolume(task, mount);
     if (notePath === undefined || !directories.localPaths[name]) return undefined;
-    const isEmpty = await volumes.disk
-      .stat(name)
-      .then(async (it) =>
-        it.isDirectory() ? !(await hasFiles(volumes.disk, name)) : it.size === 0 && !isLog(mount),
-      )
-      .catch(() => undefined);
-    // The engine rejects a missing path, which needs another remedy than an empty one.
-    if (isEmpty === undefined) return undefined;
-    return { name, notePath, isEmpty, version: "", identity: "" };
+    const { disk } = volumes;
+    try {
+      const info = await disk.stat(name);
+      const isEmpty = info.isDirectory()
+        ? !(await hasFiles(disk, name))
+        : info.size === 0 && !isLog(mount);
+      const identity = info.isFile() ? await disk.identify(name) : "";
+      return { name, notePath, isEmpty, version: "", identity };
+    } catch {
+      // The engine rejects a missing path, which needs another remedy than an empty one.
+      return undefined;
+    }
   }
 
   #locatePathNote(mount: Mount): string | undefined {

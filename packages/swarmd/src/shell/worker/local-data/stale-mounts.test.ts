@@ -1,6 +1,14 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { mkdirSync, mkdtempSync, realpathSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import {
+  mkdirSync,
+  mkdtempSync,
+  realpathSync,
+  renameSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { expect, onTestFinished, test } from "vitest";
 import { isStale, listInnerMounts, locateInMounts, locateOrigin } from "./stale-mounts.ts";
@@ -8,7 +16,8 @@ import { isStale, listInnerMounts, locateInMounts, locateOrigin } from "./stale-
 test.runIf(process.getuid?.() === 0).each([
   ["directory", (path: string) => mkdirSync(path), true],
   ["file", (path: string) => writeFileSync(path, ""), false],
-])("the mount of a replaced %s is judged", async (_, create, expected) => {
+  ["unlinked file", (path: string) => writeFileSync(path, ""), false],
+])("the mount of a replaced %s is judged", async (kind, create, expected) => {
   const root = realpathSync(mkdtempSync(`${tmpdir()}/stale-mounts-`));
   const [source, target] = [`${root}/source`, `${root}/the target`];
   for (const path of [source, target]) create(path);
@@ -20,10 +29,22 @@ test.runIf(process.getuid?.() === 0).each([
   });
   await once(child.stdout, "data");
   expect(await isStale(child.pid, source, target)).toBe(false);
-  renameSync(source, `${root}/old`);
+  // The kernel's timestamps advance by ticks.
+  const tick = (): void => {
+    const now = Date.now();
+    do writeFileSync(`${root}/tick`, "x");
+    while (statSync(`${root}/tick`).mtimeMs <= now + 1);
+  };
+  tick();
+  if (kind === "unlinked file") rmSync(source);
+  else renameSync(source, `${root}/old`);
   create(source);
   expect(await isStale(child.pid, source, target)).toBe(expected);
   expect(await isStale(child.pid, source, root)).toBe(false);
+  if (kind === "directory") return;
+  tick();
+  writeFileSync(`/proc/${child.pid}/root${target}`, "rows");
+  expect(await isStale(child.pid, source, target)).toBe(true);
 });
 
 test.each([

@@ -10,7 +10,7 @@ import { readProcessFile } from "../executor/host-process.ts";
 
 const volatileTypes: readonly string[] = ["devtmpfs", "nsfs", "overlay", "proc", "sysfs", "tmpfs"];
 
-/** Returns the tasks that write to another directory than the one that is at `source` now. */
+/** Returns the tasks that write to another directory or file than the one that is at `source` now. */
 export async function listStaleTasks(
   containers: readonly ListedContainer[],
   source: string,
@@ -42,8 +42,12 @@ export async function isStale(pid: number, source: string, target: string): Prom
       stat(path, { bigint: true }).catch(() => undefined),
     ),
   );
-  // Editors replace single files all the time, and the host's version is then the one to save.
-  return current !== undefined && mounted?.isDirectory() === true && current.ino !== mounted.ino;
+  if (current === undefined || mounted === undefined || current.ino === mounted.ino) return false;
+  if (!mounted.isFile()) return mounted.isDirectory();
+  // Editors replace single files all the time, so only a later write counts. The removal sets the ctime alone, and a write sets both times.
+  return mounted.nlink === 0n
+    ? mounted.mtimeNs === mounted.ctimeNs
+    : mounted.mtimeNs > current.ctimeNs;
 }
 
 /** Returns the containers that use the real path under any name. Mount tables answer that even while a share hangs. */
