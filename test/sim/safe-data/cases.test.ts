@@ -388,6 +388,11 @@ test.each([
     "safe; file accept db /a=/srv/files:ro mode=global; wait 6; new-leader; grpc db /b=/mnt/share/files; wait 9",
     { refused: 1 },
   ],
+  [
+    "a replacement with a further new volume is recalled too",
+    "safe; flush; file accept db /c=own host=h2; wait 4; file accept db /a=part host=h3; wait 9",
+    { started: 1 },
+  ],
 ])("%s", async (_, steps, counts) => {
   const scenario = await runSequence({ seed: 1, steps: steps.split("; ") });
   expect(scenario.counts).toMatchObject(counts);

@@ -220,9 +220,11 @@ export class DataCommands {
 
   /** Whether a service or a replica that does not run yet, or any more, mounts the data. */
   #isAwaited({ location, path, replica, service, source }: Sight): boolean {
-    // A held update's previous version is still in force.
+    // The previous version is still in force until its update is complete.
     const owner = this.#world.findService(service);
-    if (owner !== undefined && findHoldReason(owner) !== undefined) return true;
+    const wasMounted = owner?.previousSpec?.task.container?.mounts.some((it) => it.target === path);
+    if (owner && (findHoldReason(owner) || (wasMounted && !this.#world.isSettled(owner))))
+      return true;
     // The files of a task that predates the switch pass to the kept volume of their path.
     const isKept = (mount: { path: string; source: string }) =>
       source === "" && mount.path === path && mount.source.startsWith(`${service}-anon.`);

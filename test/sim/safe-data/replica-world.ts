@@ -89,6 +89,7 @@ export class ReplicaWorld extends VolumeWorld implements RepositoryWorld {
   readonly #containers = new Map<string, Container>();
   /** By service name, the hosts in the order of the slots that their global tasks stand in for. */
   readonly #standIns = new Map<string, readonly string[]>();
+  readonly #lastSpecs = new Map<string, Service["spec"]>();
   #scheduled: { readonly atMs: number; readonly event: string }[] = [];
 
   constructor(seed: number) {
@@ -147,9 +148,11 @@ export class ReplicaWorld extends VolumeWorld implements RepositoryWorld {
   }
 
   roleOf(service: string, path: string): string | undefined {
-    const marks = this.findService(service)?.spec.annotations.labels[rolesLabel] ?? "";
-    const [marked, role] = marks.split("=");
-    const mounts = this.findService(service)?.spec.task.container?.mounts ?? [];
+    // A removed service's containers can still write.
+    const spec = this.findService(service)?.spec ?? this.#lastSpecs.get(service);
+    if (spec !== undefined) this.#lastSpecs.set(service, spec);
+    const [marked, role] = (spec?.annotations.labels[rolesLabel] ?? "").split("=");
+    const mounts = spec?.task.container?.mounts ?? [];
     const [own, other] = [path, marked].map((one) => mounts.find(({ target }) => target === one));
     // A read-only view of scratch space is no data either.
     const isView = role === "scratch" && own?.readonly && own.source === other?.source;

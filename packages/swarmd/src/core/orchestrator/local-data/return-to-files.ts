@@ -92,8 +92,9 @@ function listFreeUsers(view: ReadView, name: string, nodeId: string): readonly T
   const isFree = (task: Task): boolean =>
     task.slot > 0 &&
     protectsPlace(view, findLabels(view, task)) &&
-    bindingsOf(view, task).every(
-      (it) => it.isFree || it.isUnused || !it.isWritable || it.name === name,
-    );
+    (!hasStarted(task) ||
+      bindingsOf(view, task).every(
+        (it) => it.isFree || it.isUnused || !it.isWritable || it.name === name,
+      ));
   return tasks.every(isFree) ? tasks : undefined;
 }
