@@ -267,3 +267,18 @@ test("each node's report stops only its own task of a global service", async () 
     [false, "REJECTED", "REJECTED", "RUNNING"],
   ]);
 });
+
+test("an image's volume that is unmounted again gets a new date, which tells its tasks from a lost history's", async () => {
+  const world = new AnonymousWorld();
+  await world.ctl("cluster update --defaults safe", "service create --name db store-a");
+  world.write("row");
+  const update = "--accept-risk drop:db:/a service update db";
+  const findDate = () =>
+    world.view
+      .find("resource", { by: "all" })
+      .find(({ annotations }) => annotations.name.includes("unmounted/db-anon"))?.meta.updatedAt;
+  await world.ctl(`${update} --volume /srv/db:/a`);
+  const first = findDate();
+  await world.ctl(`${update} --mount-rm /a`, `${update} --volume /srv/db:/a`);
+  expect(findDate().seconds).toBeGreaterThan(first.seconds);
+});

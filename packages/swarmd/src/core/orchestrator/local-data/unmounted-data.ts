@@ -125,6 +125,8 @@ function compareMounts(
     );
     const place = { slot: user.slot, target: taken?.target ?? target };
     const record = { name, ...owner, ...place, staleSpec: "" };
+    // The record's date must be that of the last unmounting, or a task in between would seem to be from a lost history.
+    if (isEqual(old, record)) store.update((tx) => removeRecord(tx, unmountedRecords, key));
     store.update((tx) => putRecord(tx, unmountedRecords, key, record));
   }
 }
