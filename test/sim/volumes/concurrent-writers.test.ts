@@ -74,3 +74,16 @@ test("only one of two simultaneous deployments becomes a writer", async () => {
   expect(world.services).toHaveLength(1);
   expect(results.find(({ exitCode }) => exitCode !== 0)?.stderr).toContain("two writers");
 });
+
+test.each([
+  ["redis:7", "--port 6380", 1],
+  ["redis:7", "redis-server --port 6380", 1],
+  ["mysql:8", "mysqld --port=3307", 1],
+  ["redis:7", "redis-cli --rdb /a/dump", 0],
+  ["shop", "celery -A shop worker", 0],
+])("%s beside itself with the command '%s' exits with %i", async (image, command, exitCode) => {
+  const world = new AnonymousWorld();
+  await world.ctl("cluster update --defaults safe");
+  const one = { image, volumes: ["data:/a"] };
+  expect(await world.attempt({ one, other: { ...one, command } })).toMatchObject({ exitCode });
+});

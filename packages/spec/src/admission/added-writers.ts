@@ -14,7 +14,7 @@ import { isOnDiskOf, listDirectories } from "../local-data/directory-locator.ts"
 import { isLocalVolume } from "../local-data/local-volumes.ts";
 import { protectsData, roleOf } from "../local-data/protection.ts";
 import { slotTemplate } from "../local-data/volume-mounts.ts";
-import { runSameProgram } from "../local-data/writers.ts";
+import { runSameProgram, runSameServer } from "../local-data/writers.ts";
 import { listWriters, type Writer } from "../pods/writers.ts";
 import { isCronJob } from "../policies/cron-policies.ts";
 import { mountRolesPolicy } from "../policies/data-policies.ts";
@@ -318,10 +318,11 @@ function judgeCowriter(
 ): DataChange | undefined {
   const wrote = (spec: ServiceSpec | undefined): boolean =>
     spec !== undefined && overlaps(other.source, listWrittenSources(spec));
+  const isSame = protectsData(proposal.state, after) ? runSameServer : runSameProgram;
   const compete = (one: ServiceSpec, its: ServiceSpec): boolean =>
     isActive(one) &&
     listWritersOf(one, mount).some((own) =>
-      listWritersOf(its, other.mount).some((it) => runSameProgram(own, it)),
+      listWritersOf(its, other.mount).some((it) => isSame(own, it)),
     );
   const areRivals = isActive(other.spec) && compete(after, other.spec);
   if ((isRun(after) || isRun(other.spec)) && !areRivals) return undefined;

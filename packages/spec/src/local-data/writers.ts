@@ -40,6 +40,21 @@ export function runSameProgram(one: Writer, other: Writer): boolean {
   return one.program === other.program && commandOf(one) === commandOf(other);
 }
 
+/** Whether both start their image's own server, and differ only in its options. */
+export function runSameServer(one: Writer, other: Writer): boolean {
+  const toServer = (it: Writer): Writer => {
+    const { container } = it.member.spec;
+    const [first = ""] = [...(container?.command ?? []), ...(container?.args ?? [])];
+    const [base, name] = [it.program ?? "", first].map((text) => text.split("/").at(-1));
+    const isServer =
+      first.startsWith("-") || [`${base}d`, `${base}-server`, "postgres"].includes(name ?? "");
+    if (!container || !isServer) return it;
+    const spec = { ...it.member.spec, container: { ...container, command: [], args: [] } };
+    return { ...it, member: { ...it.member, spec } };
+  };
+  return runSameProgram(toServer(one), toServer(other));
+}
+
 function subpathOf({ mount }: Writer): string {
   return mount.volumeOptions?.subpath ?? "";
 }
