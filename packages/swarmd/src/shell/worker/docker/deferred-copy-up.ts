@@ -56,7 +56,9 @@ async function completeCopyUp(
   const mounts: MountSettings[] = [];
   for (const mount of HostConfig.Mounts ?? []) {
     if (!(mount.Target in deferred && (await mayBeEmpty(engine, mount, signal)))) continue;
-    const inspect = (name: string): Promise<boolean> => isBare(engine, name, mount.Target);
+    // The engine fails to archive a path that is a file in the image, as the target of a subpath can be.
+    const inspect = (name: string): Promise<boolean> =>
+      isBare(engine, name, mount.Target).catch(() => false);
     if ((await isInUse(engine, mount, signal)) && (await withTwin(engine, info, [], inspect)))
       continue;
     mounts.push(withNoCopy(mount, false));
