@@ -182,7 +182,10 @@ export function isOfFile(identity: string): boolean {
 export function isReplacement(found: string, expected: string): boolean {
   if (isOfFile(found) && !isOfFile(expected) && expected.startsWith(localIdentityPrefix))
     return false;
-  return !isSameDirectory(expected, found);
+  // A link that comes to name another file of the same directory, as for a renewed certificate, is like an edit.
+  const toPlace = (identity: string): string =>
+    withoutHost(identity).replace(/^file-[^:]*/, fileIdentityPrefix);
+  return toPlace(expected) !== toPlace(found);
 }
 
 /** Whether the found directory was created before the recorded one, so that it cannot be a copy of it. */

@@ -77,6 +77,33 @@ test("a single file keeps its identity through an editor's rename, and behind a 
   for (const name of ["db", "clone/link"]) expect(await identify(name)).toBe(identity);
 });
 
+test("a link may come to name another file of its directory, as for a renewed certificate", async () => {
+  const engine = new DirectoryEngine();
+  onTestFinished(() => engine.root.remove());
+  const root = mkdtempSync("/var/tmp/swarmkit-");
+  onTestFinished(() => rmSync(root, { recursive: true }));
+  const source = `${root}/cert.pem`;
+  const link = (name) => {
+    writeFileSync(`${root}/${name}`, "key");
+    rmSync(source, { force: true });
+    symlinkSync(name, source);
+  };
+  for (const name of ["archive", "clone"]) mkdirSync(`${root}/${name}`);
+  link("archive/cert1.pem");
+  const claims = JSON.stringify({ [source]: await identifyDirectory(hostDisk, source) });
+  const task = aTask({ annotations: { labels: { [taskMarkers.strictDirectoryClaims]: claims } } });
+  const guard = new DirectoryGuard({
+    engine,
+    disk: hostDisk,
+    clock: new ManualClock(),
+    changed() {},
+  });
+  link("archive/cert2.pem");
+  await guard.admit(task);
+  link("clone/cert1.pem");
+  await expect(guard.admit(task)).rejects.toThrow("is not the file");
+});
+
 test("a file system of an unknown type does not count as shared storage", async () => {
   const engine = new DirectoryEngine();
   onTestFinished(() => engine.root.remove());
