@@ -11,7 +11,13 @@ import {
 } from "node:fs";
 import { tmpdir } from "node:os";
 import { expect, onTestFinished, test } from "vitest";
-import { isStale, listInnerMounts, locateInMounts, locateOrigin } from "./stale-mounts.ts";
+import {
+  isStale,
+  isWrittenSince,
+  listInnerMounts,
+  locateInMounts,
+  locateOrigin,
+} from "./stale-mounts.ts";
 
 test.runIf(process.getuid?.() === 0).each([
   ["directory", (path: string) => mkdirSync(path), true],
@@ -60,6 +66,14 @@ test.each([
     "23 22 0:52 / /data/inner rw - nfs4 nas:/export rw",
   ].join("\n");
   expect(locateInMounts(`${mountinfo}\n`, path)).toEqual({ device, path: inner });
+});
+
+test.each([
+  [1n, false],
+  [3n, true],
+])("on ZFS, a removed file with the times %i is written since: %s", (time, expected) => {
+  const mounted = { nlink: 0n, mtimeNs: time, ctimeNs: time };
+  expect(isWrittenSince(mounted, { ctimeNs: 2n }, 0x2fc12fc1)).toBe(expected);
 });
 
 test.each([

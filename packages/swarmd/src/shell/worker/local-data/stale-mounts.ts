@@ -1,7 +1,8 @@
 // Finds what containers have really mounted, which the engine does not say. A source can be a link, and a container keeps
 // its directory even if the host replaces it or mounts a share over it.
 
-import { stat } from "node:fs/promises";
+import type { BigIntStats } from "node:fs";
+import { stat, statfs } from "node:fs/promises";
 import { join, relative } from "node:path";
 import { isDataPath, isWithin } from "@swarmkit/spec/directories";
 import { type ListedContainer, taskIdOfContainer } from "@swarmkit/spec/local-data-operations";
@@ -9,6 +10,7 @@ import { locateOldest } from "../docker/locate-process.ts";
 import { readProcessFile } from "../executor/host-process.ts";
 
 const volatileTypes: readonly string[] = ["devtmpfs", "nsfs", "overlay", "proc", "sysfs", "tmpfs"];
+const zfsType = 0x2fc12fc1;
 
 /** Returns the tasks that write to another directory or file than the one that is at `source` now. */
 export async function listStaleTasks(
@@ -44,8 +46,20 @@ export async function isStale(pid: number, source: string, target: string): Prom
   );
   if (current === undefined || mounted === undefined || current.ino === mounted.ino) return false;
   if (!mounted.isFile()) return mounted.isDirectory();
-  // Editors replace single files all the time, so only a later write counts. The removal sets the ctime alone, and a write sets both times.
-  return mounted.nlink === 0n
+  const { type } = await statfs(source).catch(() => ({ type: 0 }));
+  return isWrittenSince(mounted, current, type);
+}
+
+/**
+ * Editors replace single files all the time, so only a later write counts. A write sets both times, and the removal sets the
+ * ctime alone, except on ZFS, where it sets none.
+ */
+export function isWrittenSince(
+  mounted: BigIntStats,
+  current: BigIntStats,
+  fileSystemType: number,
+): boolean {
+  return mounted.nlink === 0n && fileSystemType !== zfsType
     ? mounted.mtimeNs === mounted.ctimeNs
     : mounted.mtimeNs > current.ctimeNs;
 }
