@@ -1,4 +1,5 @@
 import { describe, expect, test } from "vitest";
+import { RpcError } from "../../client/rpc-error.ts";
 import { aNode, aTask } from "../../testing/builders.ts";
 import { fakeCluster } from "../../testing/fake-cluster.ts";
 import { runSwarmctl, transcribe } from "../../testing/run-swarmctl.ts";
@@ -135,6 +136,16 @@ describe("node", () => {
   test("remove prints the removed node", async () => {
     const lines = ["node remove b", "node rm -f b", "node rm", "node rm a b"];
     await expect(await transcribe(lines, { handlers })).toMatchFileSnapshot(golden("remove"));
+  });
+
+  test("remove goes ahead if the old copies cannot be listed", async () => {
+    const ListResources = () => {
+      throw new RpcError("DEADLINE_EXCEEDED", "too slow");
+    };
+    const { calls } = await runSwarmctl("node rm -f b", {
+      handlers: { ...handlers, ListResources },
+    });
+    expect(calls.map(({ method }) => method)).toContain("RemoveNode");
   });
 
   test("quiet lists request only the nodes", async () => {

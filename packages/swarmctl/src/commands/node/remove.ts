@@ -1,5 +1,5 @@
 import { type DryRunFlags, dryRunFlags, isDryRun, showTaskPlan } from "../../cli/flags/dry-run.ts";
-import { ignoring } from "../../client/rpc-error.ts";
+import { RpcError } from "../../client/rpc-error.ts";
 import { submit } from "../../operations/admission.ts";
 import { type AnyCommand, defineCommand } from "../../operations/command/define-command.ts";
 import { findNode } from "../../operations/find-object.ts";
@@ -28,14 +28,18 @@ export const nodeRemove: AnyCommand = defineCommand<Flags>({
         nodes.map(({ id: nodeId }) => ({ removeNode: { nodeId, force } })),
       );
     }
-    // A removed node frees the names that keep Compose from its old copies.
-    const copies = await findAllOldCopies(context).catch(
-      ignoring("PERMISSION_DENIED", "RESOURCE_EXHAUSTED"),
-    );
+    // A removed node frees the names that keep Compose from its old copies. That warning must not keep it in a struggling swarm.
+    const copies = await findAllOldCopies(context).catch((error: unknown) => {
+      if (!(error instanceof RpcError)) throw error;
+      return [];
+    });
     await removeEach(context, names, async (wanted) => {
       const node = await findNode(context, wanted);
       await submit(context, "RemoveNode", { nodeId: node.id, force });
-      printFindings(context, copies?.filter(({ nodeId }) => nodeId === node.id) ?? []);
+      printFindings(
+        context,
+        copies.filter(({ nodeId }) => nodeId === node.id),
+      );
     });
   },
 });
