@@ -128,7 +128,8 @@ function listUnownedFiles(
   answers: readonly PathAnswer[],
   { state }: Proposal,
 ): readonly string[] {
-  const [{ path = "" } = {}] = answers;
+  const path = answers.find(({ files }) => files === "local")?.path;
+  if (path === undefined) return [];
   if (!fitsOnOneNode(spec) || findHomeOf(state, spec)?.paths.includes(path)) return [];
   const used = listDirectories(state).filter(
     (it) => isWithin(it.path, path) || isWithin(path, it.path),
