@@ -1,14 +1,17 @@
 // Finds the volumes on which a service would start empty, although it may have had data.
 
-import type { ServiceSpec } from "@swarmkit/proto/types";
+import type { Mount, ServiceSpec } from "@swarmkit/proto/types";
 import { statusRecords } from "../backups/records.ts";
 import { hasReplicas } from "../local-data/anonymous-volumes.ts";
 import { serviceOfKeptVolume } from "../local-data/kept-mounts.ts";
 import { protectsData } from "../local-data/protection.ts";
 import { hasVanished } from "../local-data/removed-services.ts";
+import { findIdOwner } from "../local-data/templated-sources.ts";
 import { currentOf, listCopies } from "../local-data/volume-index.ts";
 import { listVolumeMounts, slotOfService } from "../local-data/volume-mounts.ts";
 import { programOf } from "../pods/writers.ts";
+import { isOneOff } from "../records/one-offs.ts";
+import { ownerIdOf } from "../releases/runs.ts";
 import { stackOf } from "../stack/labels.ts";
 import { findRecord, type SwarmState } from "../swarm-state.ts";
 import {
@@ -17,6 +20,7 @@ import {
   hasKnownData,
   isOnHost,
   listLastingMounts,
+  listNamedMounts,
   mountsOf,
   sourceOf,
   storageOf,
@@ -36,7 +40,36 @@ export function findEmptyStarts(
   return [
     ...(saved.length > 0 ? saved : findVanishedVolumes(change, proposal.state)),
     ...findLikeService(change, proposal),
+    ...findNamesWithIds(change, proposal.state),
   ];
+}
+
+/** No rule can lead a successor to data that is named after an ID, so the mount itself needs consent, once. */
+function findNamesWithIds(
+  { after, before, name }: ProposedService,
+  state: SwarmState,
+): readonly DataChange[] {
+  if (isOneOff(after) || ownerIdOf(after) !== undefined) return [];
+  // A device has the same files under any volume's name.
+  const locate = ({ source, volumeOptions }: Mount): string =>
+    volumeOptions?.driverConfig?.options["device"] || source;
+  const known = [before?.spec, before?.previousSpec]
+    .flatMap((spec) => (spec ? listNamedMounts(state, spec) : []))
+    .map(locate);
+  return listNamedMounts(state, after).flatMap((mount) => {
+    const owner = findIdOwner(locate(mount));
+    if (owner === undefined || known.includes(locate(mount))) return [];
+    const place = targetOf(mount);
+    const when = owner === "node" ? "its node joins again" : `its ${owner} is replaced`;
+    return {
+      kind: "drop",
+      code: "empty-start",
+      place,
+      reason: `${name} will start with nothing at ${place} whenever ${when}, because ${locate(mount)} contains the ${owner}'s ID`,
+      remedy: `use another name, such as one with {{.Service.Name}}, {{.Task.Slot}} or {{.Node.Hostname}}, or mark ${place} as scratch`,
+      isOnlyRisk: true,
+    };
+  });
 }
 
 function findSavedVolumes(

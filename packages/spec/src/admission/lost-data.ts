@@ -14,7 +14,7 @@ import {
 import { addKeptMounts, isKeptMount, keptOriginOf, pathKeyOf } from "../local-data/kept-mounts.ts";
 import { findHostOf, listLaterData } from "../local-data/later-data.ts";
 import { describePath } from "../local-data/left-data.ts";
-import { isLocalVolume } from "../local-data/local-volumes.ts";
+import { isLocalVolume, isTemplated } from "../local-data/local-volumes.ts";
 import { roleOf } from "../local-data/protection.ts";
 import { listSlotRecords, listSlots } from "../local-data/slot-locator.ts";
 import { listCopies, meantBy } from "../local-data/volume-index.ts";
@@ -236,6 +236,7 @@ function offerOldCopy(
   proposal: Proposal,
 ): string | undefined {
   if (!binding?.isWritable || !binding.node || binding.kind === "anonymous") return undefined;
+  if (isTemplated(binding.name)) return undefined;
   const [user] = proposal.findSpecs(listSources, storageOf(mount)).filter((it) => it !== spec);
   if (user && !proposal.isOrphan(user) && !binding.isPerSlot)
     return `the files stay, and ${user.annotations.name} still mounts them`;

@@ -12,8 +12,9 @@ import {
   perTaskTemplate,
 } from "../local-data/local-volumes.ts";
 import { roleOf } from "../local-data/protection.ts";
+import { expandSource } from "../local-data/templated-sources.ts";
 import { meantBy } from "../local-data/volume-index.ts";
-import { runsOnEachNode, slotOfService, toVolumeMount } from "../local-data/volume-mounts.ts";
+import { runsOnEachNode, slotOfService } from "../local-data/volume-mounts.ts";
 import { splitMark } from "../pods/members.ts";
 import { autoscaleOf } from "../policies/autoscale-policy.ts";
 import { normalizeTarget } from "../policies/data-policies.ts";
@@ -29,12 +30,12 @@ export function targetOf({ target }: Pick<Mount, "target">): string {
   return normalizeTarget(splitMark(target)[1]);
 }
 
-/** Returns a host path, or a volume's name followed by the subpath. A template that cannot be expanded stays as it is. */
+/** Returns a host path, or a volume's name followed by the subpath. The fields of a node or a task stay templates. */
 export function sourceOf(spec: ServiceSpec, mount: Mount, slot: number): string {
   const path = hostPathOf(mount);
   const given = path || mount.source;
   const user = slotOfService({ id: spec.annotations.name, spec }, slot);
-  const name = toVolumeMount(given, true, user)?.name ?? given;
+  const name = expandSource(given, user);
   return path ? normalizeTarget(name) : join(name, mount.volumeOptions?.subpath ?? "");
 }
 
@@ -114,9 +115,13 @@ export function returnsToLaterData(
 
 /** Returns the writable mounts whose contents outlive a task, on any kind of storage, without the scratch space. */
 export function listLastingMounts(state: SwarmState, spec: ServiceSpec): readonly Mount[] {
+  return listNamedMounts(state, spec).filter((it) => !perTaskTemplate.test(storageOf(it)));
+}
+
+/** Includes the mounts that are named after their task. */
+export function listNamedMounts(state: SwarmState, spec: ServiceSpec): readonly Mount[] {
   return listFileMounts(spec).filter((mount) => {
     const path = hostPathOf(mount);
-    if (perTaskTemplate.test(path || mount.source)) return false;
     if (path === "") return mount.source !== "";
     const user = slotOfService({ id: "", spec }, 1);
     return !isSystemPath(path) && (!isScratchPath(path) || isProjectPath(state, user, path));

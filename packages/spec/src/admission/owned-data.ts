@@ -6,10 +6,13 @@ import { mayBeRunning } from "../liveness.ts";
 import { type Binding, bindingsOf } from "../local-data/bindings.ts";
 import { hostPathOf } from "../local-data/directories.ts";
 import { listDirectories } from "../local-data/directory-locator.ts";
+import { isTemplated } from "../local-data/local-volumes.ts";
+import { protectsData } from "../local-data/protection.ts";
 import { unmountedKey, unmountedRecords } from "../local-data/records.ts";
 import { listSlots } from "../local-data/slot-locator.ts";
+import { listExpansions } from "../local-data/templated-sources.ts";
 import { currentOf } from "../local-data/volume-index.ts";
-import { slotOfService } from "../local-data/volume-mounts.ts";
+import { slotOfService, slotTemplate } from "../local-data/volume-mounts.ts";
 import { isUnusedCopy } from "../records/volume-copies.ts";
 import {
   cacheByIdentity,
@@ -53,12 +56,15 @@ export function listOwned(proposal: Proposal, service: Service): readonly OwnedD
     ...(isGone ? listLeftSlots(state, spec) : []),
   ]);
   const all = [...slots].flatMap((slot) => {
-    const bindings = bindingsOf(state, slotOfService(service, slot));
+    const bindings = bindingsOf(state, slotOfService(service, slot)).map((it) =>
+      isTemplated(it.name) && protectsData(state, spec) ? withSlotNode(state, it) : it,
+    );
     return mounts.flatMap((mount) => {
       const binding = bindings.find(({ source }) => source === mount.source);
       const isKnown = binding?.location ?? binding?.directory ?? binding?.place;
       const mayHaveFiles = isGone
-        ? !isOnHost(mount) || hasLeftFiles(state, spec, mount, spec.global ? 0 : slot)
+        ? !(isOnHost(mount) || isTemplated(hostPathOf(mount))) ||
+          hasLeftFiles(state, spec, mount, spec.global ? 0 : slot)
         : binding === undefined || isKnown || mounted.has(mount.source);
       const isEmpty = binding !== undefined && isKnownUnused(binding, proposal.facts);
       return mayHaveFiles && (isRunning || !isEmpty) ? { mount, slot, binding, isEmpty } : [];
@@ -68,6 +74,13 @@ export function listOwned(proposal: Proposal, service: Service): readonly OwnedD
   const keyOf = ({ binding, mount, slot }: OwnedData): string =>
     [mount.target, sourceOf(spec, mount, slot), binding?.node?.id].join();
   return [...Map.groupBy(all, keyOf).values()].flatMap((alike) => alike[0] ?? []);
+}
+
+/** Data whose name stays a template is on the node that its slot waits for. */
+function withSlotNode(state: SwarmState, binding: Binding): Binding {
+  const { name, place } = binding;
+  const node = place?.isRequired ? state.get("node", place.nodeId) : undefined;
+  return { ...binding, node, isPerSlot: slotTemplate.test(name) };
 }
 
 /** A removed service's slot records end with their nodes, but a host can return with its data. */
@@ -94,12 +107,15 @@ function listOwnMounts(state: SwarmState, spec: ServiceSpec): readonly Mount[] {
 
 /** The user may have deleted a removed service's data since. */
 function hasLeftFiles(state: SwarmState, spec: ServiceSpec, mount: Mount, slot: number): boolean {
-  const name = sourceOf(spec, { ...mount, volumeOptions: undefined }, slot);
+  const expand = (source: string): readonly string[] =>
+    listExpansions(state, source, slotOfService({ id: spec.annotations.name, spec }, slot));
   if (hostPathOf(mount) === "")
-    return currentOf(state, name).some(({ record }) => !isUnusedCopy(record));
-  return listDirectories(state, sourceOf(spec, mount, slot)).some(
-    (it) => it.service === spec.annotations.name && it.identity !== "",
-  );
+    return expand(mount.source)
+      .flatMap((name) => currentOf(state, name))
+      .some(({ record }) => !isUnusedCopy(record));
+  return expand(sourceOf(spec, mount, slot))
+    .flatMap((path) => listDirectories(state, path))
+    .some((it) => it.service === spec.annotations.name && it.identity !== "");
 }
 
 /** Returns the data that a slot would have under a spec that is not stored yet. */

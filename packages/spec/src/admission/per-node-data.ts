@@ -4,8 +4,9 @@
 import type { Mount, Service, ServiceSpec } from "@swarmkit/proto/types";
 import { fitsOnOneNode, hostPathOf, isOnShare, toHostName } from "../local-data/directories.ts";
 import { listDirectories } from "../local-data/directory-locator.ts";
+import { listExpansions } from "../local-data/templated-sources.ts";
 import { currentOf } from "../local-data/volume-index.ts";
-import { runsOnEachNode } from "../local-data/volume-mounts.ts";
+import { runsOnEachNode, slotOfService } from "../local-data/volume-mounts.ts";
 import { nameSome } from "../parse/index.ts";
 import { isUnusedCopy } from "../records/volume-copies.ts";
 import type { SwarmState } from "../swarm-state.ts";
@@ -66,11 +67,15 @@ function countCopiesInUse(spec: ServiceSpec): number {
 
 function listHosts(state: SwarmState, spec: ServiceSpec, mount: Mount): readonly string[] {
   const path = hostPathOf(mount);
+  const user = slotOfService({ id: "", spec }, spec.replicated ? 1 : 0);
+  const names = listExpansions(state, path || mount.source, user);
   const records =
     path === ""
-      ? currentOf(state, mount.source).flatMap(({ record }) => (isUnusedCopy(record) ? [] : record))
-      : listDirectories(state, path).filter(
-          (it) => it.service === spec.annotations.name && !it.isUnused && !isOnShare(it),
-        );
+      ? names
+          .flatMap((name) => currentOf(state, name))
+          .flatMap(({ record }) => (isUnusedCopy(record) ? [] : record))
+      : names
+          .flatMap((name) => listDirectories(state, name))
+          .filter((it) => it.service === spec.annotations.name && !it.isUnused && !isOnShare(it));
   return [...new Set(records.map(({ hostname }) => hostname))].sort();
 }

@@ -49,6 +49,7 @@ import {
 import { findRole, listMountsOf } from "./roles.ts";
 import { isSticky } from "./slot-locator.ts";
 import { formatDoubt, splitDataDoubt } from "./task-moves.ts";
+import { findExpandedDirectory } from "./templated-sources.ts";
 import { findCurrent, listCopies } from "./volume-index.ts";
 import { type Location, locateOrigin, locateVolumes, sharersOf } from "./volume-locator.ts";
 import type { VolumeUser } from "./volume-mounts.ts";
@@ -210,7 +211,8 @@ function locateAll(state: SwarmState, user: VolumeUser): readonly Located[] {
       const latest = directory && { ...directory, ...(lastNode && toHostName(lastNode)) };
       const isTied = isProtected && isWritable && placesWriter(latest);
       const own = isTied && latest && placeDirectory(state, latest);
-      const place = own || (isKept ? slot : tracked.includes(name) ? directories : undefined);
+      const kept = isKept ? slot : isProtected ? placeTemplated(state, user, mounted) : undefined;
+      const place = own || (kept ?? (tracked.includes(name) ? directories : undefined));
       // A path that the slot has not mounted for a while can be on another host than its others.
       const host = findStackHome(state, user) ?? directory ?? directories;
       const node = host && tracked.includes(name) ? findNodeOf(state, host) : undefined;
@@ -230,6 +232,13 @@ function locateAll(state: SwarmState, user: VolumeUser): readonly Located[] {
     const isUnindexed = isWritable && (located.length === 0 || isTemplated(name));
     return { ...mounted, place: isUnindexed ? slot : undefined };
   });
+}
+
+/** A slot's record decides only for the service that has written it, but those of its directories pass to a successor. */
+function placeTemplated(state: SwarmState, user: VolumeUser, data: MountedData): Place | undefined {
+  if (!data.isWritable || !isTemplated(data.name) || user.slot === 0) return undefined;
+  const directory = findExpandedDirectory(state, data.name, user);
+  return directory && placeDirectory(state, directory);
 }
 
 export interface DataNode extends Place {

@@ -21,7 +21,11 @@ const keptLabels: readonly string[] = [
 
 export function formatRemovedService({ id, meta, spec }: Service): string {
   const { annotations, global, replicated, task } = spec;
-  const labels = Object.entries(annotations.labels).filter(([key]) => keptLabels.includes(key));
+  const sources = task.container?.mounts.map((it) => hostPathOf(it) || it.source) ?? [];
+  const templates = sources.filter((it) => it.includes(".Service.Labels"));
+  const labels = Object.entries(annotations.labels).filter(
+    ([key]) => keptLabels.includes(key) || templates.some((it) => it.includes(key)),
+  );
   const container = {
     image: task.container?.image,
     mounts: task.container?.mounts.map(withoutSecrets),

@@ -136,5 +136,12 @@ function mountsOf({ spec }: Service): readonly Mount[] | undefined {
 }
 
 function hasCopies(view: ReadView, name: string): boolean {
+  // A template may stand for any name that begins as it does.
+  const [prefix = "", template] = name.split("{{");
+  if (template !== undefined)
+    return (
+      listCopies(view).some((it) => it.name.startsWith(prefix)) ||
+      listDirectories(view).some((it) => it.path.startsWith(prefix))
+    );
   return listCopies(view, name).length + listDirectories(view, name).length > 0;
 }

@@ -1,0 +1,83 @@
+// A source with a template is protected like any other data, or is a risk from the start.
+import { expect, test } from "vitest";
+import { Hosts, server } from "./directory-hosts.ts";
+
+function compose(source: string, deploy: object = {}): string {
+  const isPath = source.startsWith("/");
+  const volumes = [`${isPath ? source : "data"}:/data`];
+  const web = { image: "web", volumes, deploy: { labels: { tier: "a" }, ...deploy } };
+  return JSON.stringify({ services: { web }, volumes: isPath ? {} : { data: { name: source } } });
+}
+
+async function start(defaults = "safe"): Promise<Hosts> {
+  const hosts = new Hosts();
+  await hosts.ctl(`cluster update --defaults ${defaults}`);
+  return hosts;
+}
+
+async function write(hosts: Hosts): Promise<void> {
+  for (const task of hosts.tasks) {
+    const node = hosts.node(task.nodeId);
+    for (const { source } of node.dataOf(task)) node.write(source, { file: "written" });
+  }
+  await hosts.wait(120_000);
+}
+
+async function remove(hosts: Hosts): Promise<void> {
+  await hosts.ctl("stack rm shop");
+  await hosts.wait(60_000);
+}
+
+const where = (constraint: string) => ({ placement: { constraints: [constraint] } });
+const risk = "--accept-risk drop:shop_web:/data";
+const inBoth = (names: string[]) => names.flatMap((it) => [`/disk/${it}`, `d-${it}`]);
+const lasting = inBoth([
+  "{{.Task.Slot}}",
+  "{{.Service.Name}}",
+  "{{.Service.Labels.tier}}",
+  "{{.Node.Hostname}}",
+]);
+
+test.each(lasting)("a replica stays with its data in %s", async (source) => {
+  const hosts = await start();
+  await hosts.ctl("stack deploy", compose(source, where("node.hostname==node-3")));
+  await write(hosts);
+  const away = compose(source, where("node.hostname!=node-3"));
+  expect(await hosts.ctl("stack deploy -d", away, server, 1)).toContain(risk);
+  await remove(hosts);
+  expect(await hosts.ctl("stack deploy -d", away, server, 1)).toContain(risk);
+  await hosts.ctl("stack deploy", compose(source));
+  expect(hosts.runningOn).toEqual(["node-3"]);
+});
+
+test.each(inBoth(["{{.Node.Hostname}}", "{{.Task.Slot}}"]))(
+  "a global service keeps its nodes with data in %s",
+  async (source) => {
+    const hosts = await start();
+    const everywhere = compose(source, { mode: "global" });
+    await hosts.ctl("stack deploy", everywhere);
+    await write(hosts);
+    const away = compose(source, { mode: "global", ...where("node.hostname!=node-3") });
+    expect(await hosts.ctl("stack deploy -d", away, server, 1)).toContain(risk);
+    await remove(hosts);
+    expect(await hosts.ctl("stack deploy -d", away, server, 1)).toContain(risk);
+    await hosts.ctl("stack deploy", everywhere);
+  },
+);
+
+test.each(inBoth(["{{.Task.ID}}", "{{.Task.Name}}", "{{.Service.ID}}", "{{.Node.ID}}"]))(
+  "%s needs consent once",
+  async (source) => {
+    const hosts = await start();
+    expect(await hosts.ctl("stack deploy", compose(source), server, 1)).toContain(risk);
+    await hosts.ctl(`${risk} stack deploy`, compose(source));
+    await hosts.ctl("service update --env-add A=1 shop_web");
+  },
+);
+
+test("an ID needs no consent in scratch space, or without protection", async () => {
+  const labels = { "swarmkit.ts.mounts": "/data=scratch" };
+  await (await start()).ctl("stack deploy", compose("d-{{.Task.ID}}", { labels }));
+  const hosts = await start("docker");
+  expect(await hosts.ctl("stack deploy", compose("d-{{.Task.ID}}"))).not.toContain("task's ID");
+});
