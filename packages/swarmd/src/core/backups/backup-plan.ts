@@ -41,6 +41,7 @@ import type { FileHead } from "./catalog.ts";
 import { describeIdleData, describeUnmountedServer } from "./completeness.ts";
 import { checkDataIds, type DataIds, listHandedOver, omitVolumes } from "./data-checks.ts";
 import { hasUnclearServer, isWrittenByMain, listDumped } from "./dump-mounts.ts";
+import { describePartialDump } from "./partial-volumes.ts";
 import {
   asRunning,
   describeObstacle,
@@ -126,6 +127,7 @@ export function planBackup(
   if (loss !== undefined) return obstacle(loss);
   const warnings = [
     describeUnmountedServer(view, service),
+    describePartialDump(view, service),
     describeOmissions(view, service),
     describeUnplaced(service, unplaced),
     describeIdleData(view, service),

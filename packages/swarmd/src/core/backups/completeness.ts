@@ -15,6 +15,7 @@ import { readPolicy } from "@swarmkit/spec/policies";
 import type { ReadView } from "../store/types.ts";
 import type { FileHead } from "./catalog.ts";
 import { listPossibleData, listServerData } from "./dump-mounts.ts";
+import { describePartialDump } from "./partial-volumes.ts";
 import {
   asRunning,
   hasBackupMethod,
@@ -65,6 +66,9 @@ export function describeIdleData(view: ReadView, service: Service): string {
 }
 
 export function checkServer(view: ReadView, service: Service): string | undefined {
+  const partial = describePartialDump(view, service);
+  if (partial !== undefined)
+    return `${partial}; set --backup-method pause, or give the database a volume of its own; to save only the dump, run ${formatForced(service)}`;
   const why = describeUnmountedServer(view, service);
   const remedy = `save its present data with ${formatForced(service)}, then mount a named volume at its data directory, and restore that backup`;
   return why && `${why}; ${remedy}`;

@@ -9,7 +9,7 @@ import { listMembers } from "@swarmkit/spec/pods";
 const dataSetting = /(?:^|\s)(?:PGDATA=|-D\s*|data_directory=|--datadir[=\s])["']?(\/[^\s"']*)/g;
 /** A server's logs of changes belong to its data, wherever they are. */
 const journalSetting =
-  /(?:^|\s)(?:POSTGRES_INITDB_WALDIR=|--innodb[-_]\w[\w-]*(?:dir|directory)[=\s])["']?(\/[^\s"']*)/g;
+  /(?:^|[\s=])(?:POSTGRES_INITDB_WALDIR=|--waldir[=\s]|--innodb[-_]\w[\w-]*(?:dir|directory)[=\s])["']?(\/[^\s"']*)/g;
 /** Configuration, logs and sockets, which a program needs in order to start. */
 const supportPath = /^\/(docker-entrypoint-initdb\.d|etc|run|usr\/local\/etc|var\/(log|run))(\/|$)/;
 
@@ -24,8 +24,28 @@ export function hasUnclearServer(service: Service): boolean {
   return new Set(listServerSources(service).guessed).size > 1;
 }
 
-/** Returns the innermost mount of each of the server's directories. Without a setting, it guesses those of the official images. */
+/** Returns the server's directories that lie in a mount. */
+export function listServerDirectories(service: Service): readonly string[] {
+  return Object.values(locateServer(service))
+    .flat()
+    .filter((it) => findSource(service, it) !== undefined);
+}
+
 function listServerSources(service: Service): Record<"stated" | "guessed", readonly string[]> {
+  const { guessed, stated } = locateServer(service);
+  const toSource = (it: string): string | readonly string[] => findSource(service, it) ?? [];
+  return { stated: stated.flatMap(toSource), guessed: guessed.flatMap(toSource) };
+}
+
+/** Returns the source of the innermost mount that has the directory. */
+function findSource(service: Service, directory: string): string | undefined {
+  return findMain(service)
+    ?.mounts.filter(({ target }) => isWithin(directory, toContainerPath(target)))
+    .toSorted((left, right) => right.target.length - left.target.length)[0]?.source;
+}
+
+/** Returns the server's directories. Without a setting, it guesses those of the official images. */
+function locateServer(service: Service): Record<"stated" | "guessed", readonly string[]> {
   const { args = [], command = [], env = [], mounts = [] } = findMain(service) ?? {};
   const settings = [...env, ...command, ...args].join(" ");
   const read = (pattern: RegExp): readonly string[] =>
@@ -40,13 +60,9 @@ function listServerSources(service: Service): Record<"stated" | "guessed", reado
     `/var/lib/postgresql/${version}/docker`,
   ];
   const stated = read(dataSetting);
-  const toSource = (directory: string): string | readonly string[] =>
-    mounts
-      .filter(({ target }) => isWithin(directory, toContainerPath(target)))
-      .toSorted((left, right) => right.target.length - left.target.length)[0]?.source ?? [];
   return {
-    stated: [...stated, ...read(journalSetting)].flatMap(toSource),
-    guessed: stated.length > 0 ? [] : defaults.flatMap(toSource),
+    stated: [...stated, ...read(journalSetting)],
+    guessed: stated.length > 0 ? [] : defaults,
   };
 }
 

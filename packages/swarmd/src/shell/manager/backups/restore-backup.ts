@@ -21,6 +21,7 @@ import { listWarnings } from "../../../core/backups/catalog.ts";
 import { findCheck } from "../../../core/backups/check-job.ts";
 import { findLineage, listHistory } from "../../../core/backups/lineage.ts";
 import { listRestorable } from "../../../core/backups/other-swarms.ts";
+import { reviewOtherParts } from "../../../core/backups/partial-volumes.ts";
 import {
   type Project,
   projectEntries,
@@ -179,6 +180,7 @@ export class RestoreRun {
     for (const load of plan.loads) await this.#protectProduction(load);
     await this.#requireMounts(plan.loads);
     await this.#protectProjects(plan.loads);
+    await this.#review((it) => reviewOtherParts(it, plan.loads));
     return await this.#stageAll(await this.#mergeSharers(plan.loads, backup));
   }
 
