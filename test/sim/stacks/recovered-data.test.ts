@@ -16,8 +16,8 @@ import {
 } from "../../../packages/swarmd/src/core/backups/survivor-risks.ts";
 import { succeed } from "../../../packages/swarmd/src/core/lib/outcome.ts";
 import { changeRecord, findRecord } from "../../../packages/swarmd/src/core/records/records.ts";
-import { prepareRecovery } from "../../../packages/swarmd/src/core/restore/prepare-recovery.ts";
 import { inspectPaths } from "../../../packages/swarmd/src/shell/manager/local-data/request-reports.ts";
+import { recover } from "../safe-data/recovery.ts";
 import { AnonymousWorld } from "../volumes/anonymous-world.ts";
 
 async function start(...lines: readonly string[]): Promise<AnonymousWorld> {
@@ -26,26 +26,6 @@ async function start(...lines: readonly string[]): Promise<AnonymousWorld> {
   world.write("file");
   await world.crash();
   return world;
-}
-
-/** Leaves the recovery waiting for `backup recover`. */
-async function recover(world: AnonymousWorld, lostHost = "", hasNewIds = false): Promise<void> {
-  const { swarm } = world;
-  const nodes = world.view.find("node", { by: "all" });
-  const backup = { id: "b", service: "", method: "swarm", timeMs: swarm.now, epoch: 0, files: [] };
-  const kit = { RESTIC_REPOSITORY: "/r", RESTIC_PASSWORD: "p" };
-  const catalog = { complete: [], incomplete: [] };
-  const context = { ...swarm.controlContext(), kit, backup, catalog, index: 1, until: swarm.now };
-  for (const { name } of world.hosts) await world.do(`power-off ${name}`);
-  swarm.restore(prepareRecovery(swarm.save(), context));
-  await world.wait(5000);
-  for (const node of nodes.filter((it) => it.description?.hostname !== lostHost)) {
-    const host = node.description?.hostname;
-    const rejoins = hasNewIds && host !== "leader";
-    if (!rejoins) swarm.write((tx) => succeed(tx.create("node", node)));
-    await world.do(`${rejoins ? "rejoin" : "power-on"} ${host}`);
-  }
-  await world.wait(30_000);
 }
 
 async function finish(world: AnonymousWorld): Promise<void> {
@@ -197,6 +177,60 @@ test.each(["store-a", "--volume data:/a box"])(
     expect(stderr).toContain("--accept-risk drop:db:");
   },
 );
+
+const schedule = { "swarmkit.ts.backup": "@daily", "swarmkit.ts.backup-method": "live" };
+
+/** Removes the stack, runs the `lines`, and recovers the swarm without the stack's host. */
+async function loseStack(db: object, ...lines: readonly string[]): Promise<AnonymousWorld> {
+  const world = await start();
+  await world.deploy({ db });
+  world.write("file");
+  await world.crash();
+  const [{ host, node, source }] = world.list();
+  await world.ctl(...lines.map((it) => it.replace("HOST", host)));
+  // A new host takes the name of a directory's.
+  const isPath = source.startsWith("/");
+  await recover(world, isPath ? "" : host, true);
+  if (isPath) node.remove(source);
+  await resume(world);
+  return world;
+}
+
+const named = { image: "box", volumes: ["data:/a"] };
+const saved = { ...named, deploy: { labels: schedule } };
+
+test.each([
+  { db: named, lines: [], advice: "add the host" },
+  { db: { image: "box", volumes: ["/a"] }, lines: [], advice: "add the host" },
+  { db: { image: "store-a" }, lines: [], advice: "add the host" },
+  { db: saved, lines: ["backup run shop_db"], advice: "backup restore shop_db" },
+])("a removed stack returns empty on new hosts only with consent: %j", async (row) => {
+  const world = await loseStack(row.db, ...row.lines, "stack rm shop");
+  const { stderr } = await world.attempt({ db: row.db });
+  expect(stderr).toContain(row.advice);
+  const [consent] = /--accept-risk drop:shop_db:\S+/.exec(stderr) ?? [];
+  const files = {
+    "compose.yaml": JSON.stringify({ services: { db: row.db }, volumes: { data: {} } }),
+  };
+  const line = `stack deploy --resolve-image never shop ${consent}`;
+  expect((await world.run({ line, files })).exitCode).toBe(0);
+  expect(world.list()).toHaveLength(1);
+});
+
+test("a volume that was removed before the recovery is created again unasked", async () => {
+  const world = await loseStack(named, "stack rm shop", "volume rm shop_data --node HOST --force");
+  await world.deploy({ db: named });
+});
+
+test.each(["./data:/a", "/s/data:/a"])("a removed stack waits for its lost %s", async (mount) => {
+  const db = { ...saved, volumes: [mount] };
+  const world = await loseStack(db, "backup run shop_db", "stack rm shop");
+  const files = { "compose.yaml": JSON.stringify({ services: { db } }) };
+  await world.run({ line: "stack deploy -d --resolve-image never shop", files });
+  await world.wait(60_000);
+  expect(world.read()).toEqual([]);
+  expect(await world.ctl("task why shop_db")).toContain("bind source path does not exist");
+});
 
 test("a copy that was given up while its host was down is no survivor", async () => {
   const world = await start(`${backedUp} --volume data:/a box`);

@@ -3,9 +3,10 @@
 import type { Mount, ServiceSpec } from "@swarmkit/proto/types";
 import { statusRecords } from "../backups/records.ts";
 import { hasReplicas } from "../local-data/anonymous-volumes.ts";
-import { serviceOfKeptVolume } from "../local-data/kept-mounts.ts";
+import { keptOriginOf, serviceOfKeptVolume } from "../local-data/kept-mounts.ts";
+import { isLocalVolume } from "../local-data/local-volumes.ts";
 import { protectsData } from "../local-data/protection.ts";
-import { hasVanished } from "../local-data/removed-services.ts";
+import { findOwnerBeforeRecovery, hasVanished } from "../local-data/removed-services.ts";
 import { findIdOwner } from "../local-data/templated-sources.ts";
 import { currentOf, listCopies } from "../local-data/volume-index.ts";
 import { listVolumeMounts, slotOfService } from "../local-data/volume-mounts.ts";
@@ -27,6 +28,7 @@ import {
   targetOf,
 } from "./mounted-data.ts";
 import { listOwned } from "./owned-data.ts";
+import { findNamesake } from "./predecessors.ts";
 import type { Proposal, ProposedService } from "./proposal.ts";
 import type { DataChange } from "./risks.ts";
 import { comparedServicesMax } from "./volume-rules.ts";
@@ -38,7 +40,7 @@ export function findEmptyStarts(
 ): readonly DataChange[] {
   const saved = findSavedVolumes(change, proposal.state);
   return [
-    ...(saved.length > 0 ? saved : findVanishedVolumes(change, proposal.state)),
+    ...(saved.length > 0 ? saved : findVanishedVolumes(change, proposal)),
     ...findLikeService(change, proposal),
     ...findNamesWithIds(change, proposal.state),
   ];
@@ -106,27 +108,58 @@ function findSavedVolumes(
 
 function findVanishedVolumes(
   { after, before, name }: ProposedService,
-  state: SwarmState,
+  proposal: Proposal,
 ): readonly DataChange[] {
   if (!hasReplicas(after)) return [];
+  const { state } = proposal;
   const known = before ? mountsOf(before.spec).map(storageOf) : [];
   const added = listLastingMounts(state, after).filter((it) => !known.includes(storageOf(it)));
-  return added.flatMap((mount) => {
+  const ofImage = before ? [] : listImageVolumes(after, proposal);
+  return [...added, ...ofImage].flatMap((mount) => {
     const count = mount.source.includes("{{") ? countReplicas(after) || 1 : 1;
     const whole = { ...mount, volumeOptions: undefined };
-    const copy = Array.from({ length: count }, (_, at) => sourceOf(after, whole, at + 1))
-      .flatMap((volume) => (currentOf(state, volume).length > 0 ? [] : listCopies(state, volume)))
-      .find((it) => hasVanished(state, it));
-    if (copy === undefined) return [];
+    const [loss] = Array.from({ length: count }, (_, at) => sourceOf(after, whole, at + 1))
+      .filter((volume) => isLocalVolume(mount) && currentOf(state, volume).length === 0)
+      .flatMap((volume) => explainLoss(state, volume) ?? []);
+    if (loss === undefined) return [];
     return {
       kind: "drop",
       code: "empty-start",
       place: targetOf(mount),
-      reason: `${name} will start with an empty volume ${copy.name}: its data has disappeared from ${copy.hostname}`,
-      remedy: `to keep it, first mount that node's disk, or load an archive with 'swarmctl volume import'`,
+      reason: `${name} will start with an empty volume ${loss.volume}: ${loss.why}`,
+      remedy: `to keep it, first ${loss.remedy}, or load an archive with 'swarmctl volume import'`,
       isOnlyRisk: true,
     };
   });
+}
+
+/** Returns the removed namesake's, because an image's volume is in the spec only once a task has had it. */
+function listImageVolumes(spec: ServiceSpec, proposal: Proposal): readonly Mount[] {
+  const old = findNamesake(spec, proposal)?.spec;
+  if (old === undefined || programOf(old.task) !== programOf(spec.task)) return [];
+  return listLastingMounts(proposal.state, old).filter(
+    (it) => keptOriginOf(it) === "image" && !mountsOf(spec).some((one) => one.target === it.target),
+  );
+}
+
+function explainLoss(
+  state: SwarmState,
+  volume: string,
+): Record<"volume" | "why" | "remedy", string> | undefined {
+  const { hostname } = listCopies(state, volume).find((it) => hasVanished(state, it)) ?? {};
+  if (hostname !== undefined)
+    return {
+      volume,
+      why: `its data has disappeared from ${hostname}`,
+      remedy: "mount that node's disk",
+    };
+  const owner = findOwnerBeforeRecovery(state, volume);
+  if (owner === undefined) return undefined;
+  const why = `${owner} was removed before the swarm's recovery, and no node has its data now`;
+  const restore = findRecord(state, statusRecords, owner)?.backupId
+    ? `run 'swarmctl backup restore ${owner}'`
+    : "look for a backup with 'swarmctl backup ls --all'";
+  return { volume, why, remedy: `${restore}, add the host that has the volume` };
 }
 
 /** A client that sends one service at a time does not say whether a new one joins a like service, or replaces it. */

@@ -2,13 +2,15 @@
 // as an update is.
 
 import type { LastMounts, Mount, Service } from "@swarmkit/proto/types";
+import { currentKey, recoveryRecords } from "../backups/records.ts";
 import { autoscalePolicy } from "../policies/autoscale-policy.ts";
 import { mountRolesPolicy, protectDataPolicy } from "../policies/data-policies.ts";
 import { stickyVolumesPolicy } from "../policies/service-policies.ts";
 import { parseJson } from "../records/json-fields.ts";
 import type { CopyRecord } from "../records/volume-copies.ts";
 import { stackLabel } from "../stack/labels.ts";
-import { findResources, type SwarmState } from "../swarm-state.ts";
+import { findRecord, findResources, type SwarmState } from "../swarm-state.ts";
+import { toMs } from "../text/time.ts";
 import { hostPathOf } from "./directories.ts";
 import { unmountedKey, unmountedRecords } from "./records.ts";
 
@@ -63,6 +65,15 @@ export function hasVanished(state: SwarmState, copy: CopyRecord): boolean {
   return findResources(state, unmountedRecords, unmountedKey(copy.name))
     .map((it) => parseJson(unmountedRecords.read(it).removed ?? "") as Partial<Service> | undefined)
     .some((it) => it?.id === copy.serviceId);
+}
+
+/** Returns the service that had left this data at its removal, if a recovery has emptied the index since. */
+export function findOwnerBeforeRecovery(state: SwarmState, name: string): string | undefined {
+  const { savedAt = -1 } = findRecord(state, recoveryRecords, currentKey) ?? {};
+  return findResources(state, unmountedRecords, unmountedKey(name))
+    .filter(({ meta }) => toMs(meta.updatedAt) <= savedAt)
+    .map(unmountedRecords.read)
+    .find(({ removed }) => removed)?.service;
 }
 
 /** A driver's other options can have a password. */

@@ -69,14 +69,19 @@ export function reviewMounts(store: Batch): void {
     if (!isEqual(mountsOf(before), mountsOf(service)))
       compareMounts(store, before, service, { keepsRecords: true });
   }
-  // A recovered swarm cannot tell which copies are gone until their hosts return.
-  const { savedAt = -1 } = findRecord(store, recoveryRecords, currentKey) ?? {};
-  for (const resource of findResources(store, unmountedRecords, "")) {
+  for (const key of listGoneData(store))
+    store.update((tx) => removeRecord(tx, unmountedRecords, key));
+}
+
+/** Returns the keys of records. A recovered swarm cannot tell which copies are gone until their hosts return. */
+export function listGoneData(view: ReadView): readonly string[] {
+  const { savedAt = -1 } = findRecord(view, recoveryRecords, currentKey) ?? {};
+  return findResources(view, unmountedRecords, "").flatMap((resource) => {
     const { name, service } = unmountedRecords.read(resource);
     const { updatedAt } = resource.meta;
-    if (hasCopies(store, name) || (updatedAt && fromTimestamp(updatedAt) <= savedAt)) continue;
-    store.update((tx) => removeRecord(tx, unmountedRecords, unmountedKey(name, service)));
-  }
+    const mayExist = hasCopies(view, name) || (updatedAt && fromTimestamp(updatedAt) <= savedAt);
+    return mayExist ? [] : unmountedKey(name, service);
+  });
 }
 
 /** A previous spec can be several updates old, so it adds only the records that are missing. */
