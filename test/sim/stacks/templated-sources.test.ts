@@ -31,49 +31,47 @@ async function remove(hosts: Hosts): Promise<void> {
 const where = (constraint: string) => ({ placement: { constraints: [constraint] } });
 const risk = "--accept-risk drop:shop_web:/data";
 const inBoth = (names: string[]) => names.flatMap((it) => [`/disk/${it}`, `d-${it}`]);
-const lasting = inBoth([
-  "{{.Task.Slot}}",
-  "{{.Service.Name}}",
-  "{{.Service.Labels.tier}}",
-  "{{.Node.Hostname}}",
-]);
+const lasting = inBoth(["{{.Task.Slot}}", "{{.Service.Name}}", "{{.Service.Labels.tier}}"]);
+const ofHost = inBoth(["{{.Node.Hostname}}"]);
+const ofSlot = inBoth(["{{.Task.Slot}}"]);
+const global = { mode: "global" };
 
-test.each(lasting)("a replica stays with its data in %s", async (source) => {
+test.each([...lasting, ...ofHost])("a replica stays with its data in %s", async (source) => {
   const hosts = await start();
-  await hosts.ctl("stack deploy", compose(source, where("node.hostname==node-3")));
+  const deploy = ofHost.includes(source) ? `${risk} stack deploy` : "stack deploy";
+  await hosts.ctl(deploy, compose(source, where("node.hostname==node-3")));
   await write(hosts);
   const away = compose(source, where("node.hostname!=node-3"));
   expect(await hosts.ctl("stack deploy -d", away, server, 1)).toContain(risk);
   await remove(hosts);
   expect(await hosts.ctl("stack deploy -d", away, server, 1)).toContain(risk);
-  await hosts.ctl("stack deploy", compose(source));
+  await hosts.ctl(deploy, compose(source));
   expect(hosts.runningOn).toEqual(["node-3"]);
 });
 
-test.each(inBoth(["{{.Node.Hostname}}", "{{.Task.Slot}}"]))(
-  "a global service keeps its nodes with data in %s",
-  async (source) => {
-    const hosts = await start();
-    const everywhere = compose(source, { mode: "global" });
-    await hosts.ctl("stack deploy", everywhere);
-    await write(hosts);
-    const away = compose(source, { mode: "global", ...where("node.hostname!=node-3") });
-    expect(await hosts.ctl("stack deploy -d", away, server, 1)).toContain(risk);
-    await remove(hosts);
-    expect(await hosts.ctl("stack deploy -d", away, server, 1)).toContain(risk);
-    await hosts.ctl("stack deploy", everywhere);
-  },
-);
+test.each(ofHost)("a global service keeps its nodes with data in %s", async (source) => {
+  const hosts = await start();
+  const everywhere = compose(source, global);
+  await hosts.ctl("stack deploy", everywhere);
+  await write(hosts);
+  const away = compose(source, { ...global, ...where("node.hostname!=node-3") });
+  expect(await hosts.ctl("stack deploy -d", away, server, 1)).toContain(risk);
+  await remove(hosts);
+  expect(await hosts.ctl("stack deploy -d", away, server, 1)).toContain(risk);
+  await hosts.ctl("stack deploy", everywhere);
+});
 
-test.each(inBoth(["{{.Task.ID}}", "{{.Task.Name}}", "{{.Service.ID}}", "{{.Node.ID}}"]))(
-  "%s needs consent once",
-  async (source) => {
-    const hosts = await start();
-    expect(await hosts.ctl("stack deploy", compose(source), server, 1)).toContain(risk);
-    await hosts.ctl(`${risk} stack deploy`, compose(source));
-    await hosts.ctl("service update --env-add A=1 shop_web");
-  },
-);
+const ids = inBoth(["{{.Task.ID}}", "{{.Task.Name}}", "{{.Service.ID}}", "{{.Node.ID}}"]);
+
+test.each([
+  ...[...ids, ...ofHost, "d-{{.Node.Platform.OS}}"].map((it) => [it, {}] as const),
+  ...ofSlot.map((it) => [it, global] as const),
+])("%s needs consent once with %j", async (source, mode) => {
+  const hosts = await start();
+  expect(await hosts.ctl("stack deploy", compose(source, mode), server, 1)).toContain(risk);
+  await hosts.ctl(`${risk} stack deploy`, compose(source, mode));
+  await hosts.ctl("service update --env-add A=1 shop_web");
+});
 
 test("an ID needs no consent in scratch space, or without protection", async () => {
   const labels = { "swarmkit.ts.mounts": "/data=scratch" };

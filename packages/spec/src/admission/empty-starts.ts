@@ -7,9 +7,9 @@ import { keptOriginOf, serviceOfKeptVolume } from "../local-data/kept-mounts.ts"
 import { isLocalVolume } from "../local-data/local-volumes.ts";
 import { protectsData } from "../local-data/protection.ts";
 import { findOwnerBeforeRecovery, hasVanished } from "../local-data/removed-services.ts";
-import { findIdOwner } from "../local-data/templated-sources.ts";
+import { findChangingPart } from "../local-data/templated-sources.ts";
 import { currentOf, listCopies } from "../local-data/volume-index.ts";
-import { listVolumeMounts, slotOfService } from "../local-data/volume-mounts.ts";
+import { listVolumeMounts, runsOnEachNode, slotOfService } from "../local-data/volume-mounts.ts";
 import { programOf } from "../pods/writers.ts";
 import { isOneOff } from "../records/one-offs.ts";
 import { ownerIdOf } from "../releases/runs.ts";
@@ -42,36 +42,42 @@ export function findEmptyStarts(
   return [
     ...(saved.length > 0 ? saved : findVanishedVolumes(change, proposal)),
     ...findLikeService(change, proposal),
-    ...findNamesWithIds(change, proposal.state),
+    ...findChangingSources(change, proposal.state),
   ];
 }
 
-/** No rule can lead a successor to data that is named after an ID, so the mount itself needs consent, once. */
-function findNamesWithIds(
+const sourceChanges = {
+  task: "its task is replaced, because SOURCE contains the task's ID",
+  serviceId: "its service is replaced, because SOURCE contains the service's ID",
+  nodeId: "its node joins again, because SOURCE contains the node's ID",
+  host: "a replica changes nodes, because SOURCE depends on the node",
+} as const;
+
+/** No rule can lead a replica to data whose name has changed, so such a mount itself needs consent, once. */
+function findChangingSources(
   { after, before, name }: ProposedService,
   state: SwarmState,
 ): readonly DataChange[] {
   if (isOneOff(after) || ownerIdOf(after) !== undefined) return [];
-  // A device has the same files under any volume's name.
-  const locate = ({ source, volumeOptions }: Mount): string =>
-    volumeOptions?.driverConfig?.options["device"] || source;
-  const known = [before?.spec, before?.previousSpec]
-    .flatMap((spec) => (spec ? listNamedMounts(state, spec) : []))
-    .map(locate);
-  return listNamedMounts(state, after).flatMap((mount) => {
-    const owner = findIdOwner(locate(mount));
-    if (owner === undefined || known.includes(locate(mount))) return [];
-    const place = targetOf(mount);
-    const when = owner === "node" ? "its node joins again" : `its ${owner} is replaced`;
-    return {
+  const list = (spec: ServiceSpec) =>
+    listNamedMounts(state, spec).flatMap((mount) => {
+      // A device has the same files under any volume's name.
+      const source = mount.volumeOptions?.driverConfig?.options["device"] || mount.source;
+      const part = findChangingPart(source, spec);
+      return part === undefined ? [] : { part, place: targetOf(mount), source };
+    });
+  const known = [before?.spec, before?.previousSpec].flatMap((spec) => (spec ? list(spec) : []));
+  const field = runsOnEachNode(after) ? "{{.Node.Hostname}}" : "{{.Task.Slot}}";
+  return list(after)
+    .filter(({ source }) => !known.some((it) => it.source === source))
+    .map(({ part, place, source }) => ({
       kind: "drop",
       code: "empty-start",
       place,
-      reason: `${name} will start with nothing at ${place} whenever ${when}, because ${locate(mount)} contains the ${owner}'s ID`,
-      remedy: `use another name, such as one with {{.Service.Name}}, {{.Task.Slot}} or {{.Node.Hostname}}, or mark ${place} as scratch`,
+      reason: `${name} will start with nothing at ${place} whenever ${sourceChanges[part].replace("SOURCE", () => source)}`,
+      remedy: `use another name, such as one with {{.Service.Name}} or ${field}, or mark ${place} as scratch`,
       isOnlyRisk: true,
-    };
-  });
+    }));
 }
 
 function findSavedVolumes(

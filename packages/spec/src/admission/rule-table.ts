@@ -231,7 +231,7 @@ export const admissionRules: Readonly<Record<string, AdmissionRule>> = {
   },
   "empty-start": {
     summary:
-      "A service starts with an empty volume whose data is in a backup, has disappeared, or may belong to a renamed service",
+      "A service starts with an empty volume whose data is in a backup, has disappeared or may belong to a renamed service, or has a mount whose template can change its source",
     refuses: "risks",
     key: "volumes",
     service: compareData("empty-start"),

@@ -1,36 +1,63 @@
-// A source with a template stands for one name on each node. That name is data like any other, unless it contains an ID.
+// A source with a template stands for one name on each node. That name is data like any other, unless it can change while the
+// replica stays the same.
 
-import type { Node } from "@swarmkit/proto/types";
+import type { Node, ServiceSpec } from "@swarmkit/proto/types";
 import type { SwarmState } from "../swarm-state.ts";
 import { expandTemplate, isTemplate } from "../template/expand-template.ts";
 import { type DirectoryRecord, isOnOwnDisk } from "./directories.ts";
 import { findDirectory, findNodeOf } from "./directory-locator.ts";
 import { listSlotRecords } from "./slot-locator.ts";
-import type { VolumeUser } from "./volume-mounts.ts";
+import { runsOnEachNode, slotOfService, type VolumeUser } from "./volume-mounts.ts";
 
-/** Returns what gets a new ID, and with it a new source, whenever it is created again. */
-export function findIdOwner(source: string): string | undefined {
-  const [, owner] =
-    /\{\{[^}]*\.(Task(?=\.Name\b)|(?:Task|Service|Node)(?=\.ID\b))/.exec(source) ?? [];
-  return owner?.toLowerCase();
+/** What a template can name besides the spec and the slot. */
+interface Context {
+  readonly task: { readonly ID: string; readonly Name: string };
+  readonly serviceId: string;
+  readonly nodeId: string | undefined;
+  readonly host: { readonly Hostname: string; readonly Architecture: string; readonly OS: string };
+}
+
+/** Returns the part of the context whose change gives the same replica another source. A global service's replica is its host. */
+export function findChangingPart(source: string, spec: ServiceSpec): keyof Context | undefined {
+  if (!isTemplate(source)) return undefined;
+  const isPerHost = runsOnEachNode(spec);
+  const user = slotOfService({ id: "", spec }, isPerHost ? 0 : 1);
+  const [one, other] = [fillContext("a"), fillContext("b")];
+  return (["task", "serviceId", "nodeId", "host"] as const)
+    .filter((part) => part !== "host" || !isPerHost)
+    .find(
+      (part) => expand(source, user, one) !== expand(source, user, { ...one, [part]: other[part] }),
+    );
+}
+
+/** A template may use only a part of an ID, so each value is as long as one. */
+function fillContext(letter: string): Context {
+  const it = letter.repeat(25);
+  const host = { Hostname: it, Architecture: it, OS: it };
+  return { task: { ID: it, Name: it }, serviceId: it, nodeId: it, host };
 }
 
 /** Returns the name that the slot mounts on the node. The fields of a task, or of a missing node, stay templates. */
 export function expandSource(source: string, user: VolumeUser, node?: Node): string {
   if (!isTemplate(source)) return source;
-  const { labels, name } = user.serviceAnnotations;
   const { hostname = "{{.Node.Hostname}}", platform } = node?.description ?? {};
-  const Platform = {
-    fields: {
-      Architecture: platform?.architecture ?? "{{.Node.Platform.Architecture}}",
-      OS: platform?.os ?? "{{.Node.Platform.OS}}",
-    },
+  const host = {
+    Hostname: hostname,
+    Architecture: platform?.architecture ?? "{{.Node.Platform.Architecture}}",
+    OS: platform?.os ?? "{{.Node.Platform.OS}}",
   };
-  const Slot = String(user.slot || (node?.id ?? "{{.Task.Slot}}"));
+  const task = { ID: "{{.Task.ID}}", Name: "{{.Task.Name}}" };
+  return expand(source, user, { task, serviceId: user.serviceId, nodeId: node?.id, host });
+}
+
+function expand(source: string, user: VolumeUser, context: Context): string {
+  const { host, nodeId, serviceId, task } = context;
+  const { labels, name } = user.serviceAnnotations;
+  const { Hostname, ...platform } = host;
   const fields = {
-    Service: { fields: { ID: user.serviceId, Name: name, Labels: { entries: labels } } },
-    Node: { fields: { ID: node?.id ?? "{{.Node.ID}}", Hostname: hostname, Platform } },
-    Task: { fields: { ID: "{{.Task.ID}}", Name: "{{.Task.Name}}", Slot } },
+    Service: { fields: { ID: serviceId, Name: name, Labels: { entries: labels } } },
+    Node: { fields: { ID: nodeId ?? "{{.Node.ID}}", Hostname, Platform: { fields: platform } } },
+    Task: { fields: { ...task, Slot: String(user.slot || (nodeId ?? "{{.Task.Slot}}")) } },
   };
   const expanded = expandTemplate(source, { dot: { fields } });
   return expanded.ok ? expanded.value : source;
