@@ -3,15 +3,17 @@
 import type { Mount, ServiceSpec } from "@swarmkit/proto/types";
 import { statusRecords } from "../backups/records.ts";
 import { hasReplicas } from "../local-data/anonymous-volumes.ts";
+import { followData } from "../local-data/current-copies.ts";
 import { keptOriginOf, serviceOfKeptVolume } from "../local-data/kept-mounts.ts";
 import { isLocalVolume } from "../local-data/local-volumes.ts";
 import { protectsData } from "../local-data/protection.ts";
 import { findOwnerBeforeRecovery, hasVanished } from "../local-data/removed-services.ts";
-import { findChangingPart } from "../local-data/templated-sources.ts";
+import { findChangingPart, listExpansions } from "../local-data/templated-sources.ts";
 import { currentOf, listCopies } from "../local-data/volume-index.ts";
 import { listVolumeMounts, runsOnEachNode, slotOfService } from "../local-data/volume-mounts.ts";
 import { programOf } from "../pods/writers.ts";
 import { isOneOff } from "../records/one-offs.ts";
+import type { CopyRecord } from "../records/volume-copies.ts";
 import { ownerIdOf } from "../releases/runs.ts";
 import { stackOf } from "../stack/labels.ts";
 import { findRecord, type SwarmState } from "../swarm-state.ts";
@@ -23,7 +25,6 @@ import {
   listLastingMounts,
   listNamedMounts,
   mountsOf,
-  sourceOf,
   storageOf,
   targetOf,
 } from "./mounted-data.ts";
@@ -123,10 +124,11 @@ function findVanishedVolumes(
   const ofImage = before ? [] : listImageVolumes(after, proposal);
   return [...added, ...ofImage].flatMap((mount) => {
     const count = mount.source.includes("{{") ? countReplicas(after) || 1 : 1;
-    const whole = { ...mount, volumeOptions: undefined };
-    const [loss] = Array.from({ length: count }, (_, at) => sourceOf(after, whole, at + 1))
-      .filter((volume) => isLocalVolume(mount) && currentOf(state, volume).length === 0)
-      .flatMap((volume) => explainLoss(state, volume) ?? []);
+    const slots = after.global ? [0] : Array.from({ length: count }, (_, at) => at + 1);
+    const volumes = (isLocalVolume(mount) ? slots : []).flatMap((slot) =>
+      listExpansions(state, mount.source, slotOfService({ id: name, spec: after }, slot)),
+    );
+    const [loss] = [...new Set(volumes)].flatMap((it) => explainLoss(it, after, proposal) ?? []);
     if (loss === undefined) return [];
     return {
       kind: "drop",
@@ -149,10 +151,15 @@ function listImageVolumes(spec: ServiceSpec, proposal: Proposal): readonly Mount
 }
 
 function explainLoss(
-  state: SwarmState,
   volume: string,
+  spec: ServiceSpec,
+  proposal: Proposal,
 ): Record<"volume" | "why" | "remedy", string> | undefined {
-  const { hostname } = listCopies(state, volume).find((it) => hasVanished(state, it)) ?? {};
+  const { state } = proposal;
+  const { hostname } =
+    listCopies(state, volume).find(
+      (it) => hasVanished(state, it) && isMissed(it, spec, proposal),
+    ) ?? {};
   if (hostname !== undefined)
     return {
       volume,
@@ -160,12 +167,24 @@ function explainLoss(
       remedy: "mount that node's disk",
     };
   const owner = findOwnerBeforeRecovery(state, volume);
-  if (owner === undefined) return undefined;
+  if (owner === undefined || currentOf(state, volume).length > 0) return undefined;
   const why = `${owner} was removed before the swarm's recovery, and no node has its data now`;
   const restore = findRecord(state, statusRecords, owner)?.backupId
     ? `run 'swarmctl backup restore ${owner}'`
     : "look for a backup with 'swarmctl backup ls --all'";
   return { volume, why, remedy: `${restore}, add the host that has the volume` };
+}
+
+/** Whether no other copy continues this one's data, and a replica would have had it. */
+function isMissed(copy: CopyRecord, spec: ServiceSpec, proposal: Proposal): boolean {
+  const { state } = proposal;
+  const current = currentOf(state, copy.name);
+  if (current.length === 0) return true;
+  if (followData(listCopies(state, copy.name), current, copy) !== undefined) return false;
+  const node = state.get("node", copy.nodeId);
+  const slot = Number(copy.writer.split(".").at(-1));
+  const hasReplica = spec.global !== undefined || slot <= (countReplicas(spec) || 1);
+  return hasReplica && node !== undefined && proposal.eligibleNodes(spec).has(node);
 }
 
 /** A client that sends one service at a time does not say whether a new one joins a like service, or replaces it. */

@@ -193,12 +193,15 @@ function correct(
 
 /** A protected service that was created for a removed one's data must wait for it too, although it has yet to start there. */
 function findOwnerId(view: ReadView, copy: CopyRecord): string {
-  const { isUnused, name, presence, serviceId, state } = copy;
+  const { isUnused, name, presence, serviceId, state, writer } = copy;
   const hasFiles = presence === "reported" && state === "current" && !isUnused;
   const isLeft = serviceId !== "" && view.get("service", serviceId) === undefined;
-  if (!hasFiles || !isLeft || currentOf(view, name).length > 1) return serviceId;
+  if (!hasFiles || !isLeft) return serviceId;
+  // Of several copies, each passes only to the service of its writer's name.
+  const isOnly = currentOf(view, name).length <= 1;
   const heir = sharersOf(view, name).find(
     ({ mount, service: { spec } }) =>
+      (isOnly || writer.startsWith(`${spec.annotations.name}.`)) &&
       protectsData(view, spec) &&
       spec.task.container?.mounts.some(
         (it) => it.source === mount.source && !it.readonly && roleOf(spec, it) !== "scratch",
