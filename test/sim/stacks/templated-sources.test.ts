@@ -1,6 +1,7 @@
 // A source with a template is protected like any other data, or is a risk from the start.
 import { expect, test } from "vitest";
 import { Hosts, server } from "./directory-hosts.ts";
+import { OldCopyHosts } from "./old-copy-hosts.ts";
 
 function compose(source: string, deploy: object = {}): string {
   const isPath = source.startsWith("/");
@@ -78,4 +79,56 @@ test("an ID needs no consent in scratch space, or without protection", async () 
   await (await start()).ctl("stack deploy", compose("d-{{.Task.ID}}", { labels }));
   const hosts = await start("docker");
   expect(await hosts.ctl("stack deploy", compose("d-{{.Task.ID}}"))).not.toContain("task's ID");
+});
+
+test("a replica starts on the node that has files at its expanded path", async () => {
+  const hosts = await start();
+  hosts.copyTo("node-3", "/disk/1");
+  hosts.copyTo("node-3", "/disk/2");
+  await hosts.ctl("stack deploy", compose("/disk/{{.Task.Slot}}", { replicas: 2 }));
+  expect(hosts.runningOn).toEqual(["node-3", "node-3"]);
+});
+
+async function startWithOldCopies(source: string, mode: object = {}): Promise<OldCopyHosts> {
+  const hosts = new OldCopyHosts();
+  await hosts.ctl("cluster update --defaults safe");
+  await hosts.ctl(`${risk} stack deploy`, compose(source, mode));
+  await write(hosts);
+  return hosts;
+}
+
+test("a replica waits for a choice if several nodes have files at its expanded path", async () => {
+  const hosts = new OldCopyHosts();
+  await hosts.ctl("cluster update --defaults safe");
+  hosts.copyTo("node-2", "/disk/1");
+  hosts.copyTo("node-3", "/disk/1");
+  const output = await hosts.ctl("stack deploy", compose("/disk/{{.Task.Slot}}"), server, 7);
+  expect(output).toContain("volume choose /disk/1 --node NODE");
+  await hosts.ctl("volume choose /disk/1 --node node-3");
+  await hosts.wait(20_000);
+  expect(hosts.runningOn).toEqual(["node-3"]);
+});
+
+test.each(["d-{{.Task.ID}}", "{{.Task.Name}}"])("an ended task's %s is an old copy", async (it) => {
+  const hosts = await startWithOldCopies(it);
+  const [task] = hosts.tasks;
+  expect(await hosts.listOld()).toEqual([]);
+  await hosts.ctl("service update --force shop_web");
+  await write(hosts);
+  expect(await hosts.listOld()).toEqual([expect.stringContaining(task.id)]);
+  await remove(hosts);
+  expect(await hosts.listOld()).toHaveLength(2);
+});
+
+test.each([
+  ...ofHost.map((it) => [it, global] as const),
+  ["/disk/{{.Task.Slot}}", { replicas: 3 }] as const,
+])("%s is an old copy while its service is removed", async (source, mode) => {
+  const spread = { ...mode, ...where("node.hostname!=leader") };
+  const hosts = await startWithOldCopies(source, spread);
+  expect(await hosts.listOld()).toEqual([]);
+  await remove(hosts);
+  expect(await hosts.listOld()).toEqual(Array(3).fill(expect.stringMatching(/ unmounted$/)));
+  await hosts.ctl("stack deploy", compose(source, spread));
+  expect(await hosts.listOld()).toEqual([]);
 });

@@ -11,17 +11,19 @@ import { ownerIdOf } from "../releases/runs.ts";
 import { isGlobal } from "../service-mode.ts";
 import { stackOf } from "../stack/labels.ts";
 import { findResources, type SwarmState } from "../swarm-state.ts";
+import { isTerminal } from "../task-state.ts";
 import { toMs } from "../text/time.ts";
 import { type Displacement, replacedName } from "./activation.ts";
 import { awaitsFiles } from "./anonymous-volumes.ts";
 import { findDataNode } from "./bindings.ts";
-import { copyOn, reaches, usersOf } from "./copy-users.ts";
+import { copyOn, usersOf } from "./copy-users.ts";
 import { findChooser, isOnNode, isSuperseded } from "./current-copies.ts";
 import {
   type Data,
   listMounted,
   type MountedData,
   mountsData,
+  overlaps,
   sharedSite,
   toData,
   volumeOn,
@@ -34,10 +36,11 @@ import {
   listDirectoryCopies,
 } from "./directory-locator.ts";
 import { takenOverBy } from "./kept-mounts.ts";
-import { isAnonymousSource } from "./local-volumes.ts";
+import { isAnonymousSource, isTemplated } from "./local-volumes.ts";
 import { findOutdatedHosts, type OldCopy } from "./old-copies.ts";
 import { unmountedKey, unmountedRecords } from "./records.ts";
 import { findSlotNodeId, listSlotRecords, listSlots } from "./slot-locator.ts";
+import { listExpansions } from "./templated-sources.ts";
 import { currentOf, findCopy, findCopyResource, listCopies, statusOf } from "./volume-index.ts";
 import { slotOfService, toVolumeMount, type VolumeUser } from "./volume-mounts.ts";
 
@@ -131,7 +134,7 @@ function mayUse(state: SwarmState, mounting: Mounting, data: Data, nodeId: strin
   if (!own) return true;
   const copy = copyOn(state, data, nodeId);
   if (!mounting.isWritable) return own === nodeId || copy.site === sharedSite;
-  return reaches(state, user, own, copy);
+  return overlaps(copyOn(state, mounting, own), copy);
 }
 
 function awaitsFilesOf(
@@ -158,6 +161,13 @@ function describeVolume(
   if (status === "discarded") return { copyOf, reason: "choice", atMs };
   if (status === "replaced") return { copyOf, reason: "replaced", atMs };
   if (findUsedInstead(state, copy)) return { copyOf, reason: "failover", atMs };
+  // New data has the ID of its first task, and no later task mounts a volume that is named after that one.
+  if (copy.name.includes(copy.dataId)) {
+    const task = state.get("task", copy.dataId);
+    return task && !isTerminal(task.status.state)
+      ? undefined
+      : { copyOf, reason: "unmounted", atMs };
+  }
   return unmounting && { copyOf: copy.name, reason: "unmounted", atMs: changedAt(unmounting) };
 }
 
@@ -226,11 +236,20 @@ export function listMountings(
       const mount = mounts.find((it) =>
         data.kind === "path" ? hostPathOf(it) === data.name : it.source === data.source,
       );
-      return mount && data.kind !== "anonymous"
-        ? { ...data, service, user, target: mount.target }
-        : [];
+      if (!mount || data.kind === "anonymous") return [];
+      const mounting = { ...data, service, user, target: mount.target };
+      return listActualNames(state, data.name, user).map((name) => ({ ...mounting, name }));
     });
   });
+}
+
+/** A template stands for itself until one of its names has a record. */
+function listActualNames(state: SwarmState, name: string, user: VolumeUser): readonly string[] {
+  if (!isTemplated(name)) return [name];
+  const known = listExpansions(state, name, user).filter(
+    (it) => listCopies(state, it).length + listDirectories(state, it).length > 0,
+  );
+  return known.length > 0 ? known : [name];
 }
 
 /** Returns the data that services now have in place of a node's volume or path: itself, or what is at its last path in a container. */

@@ -39,6 +39,7 @@ import {
   rivalFilesDoubt,
   silentNodesDoubt,
 } from "./task-moves.ts";
+import { withSlotPaths } from "./templated-sources.ts";
 import type { VolumeUser } from "./volume-mounts.ts";
 
 /** What the nodes, by ID, have last said about one of a service's paths. A node that does not answer keeps its last answer. */
@@ -92,13 +93,15 @@ export interface PathVerdict {
   readonly doubt?: string;
 }
 
-export function awaitsPaths({ nodeId, spec }: Task): boolean {
-  return nodeId === "" && spec.container?.mounts.some((it) => isDataPath(hostPathOf(it))) === true;
+export function awaitsPaths(task: Task): boolean {
+  const mounts = task.nodeId === "" ? withSlotPaths(task).spec.container?.mounts : undefined;
+  return mounts?.some((it) => isDataPath(hostPathOf(it))) === true;
 }
 
 /** Returns the paths of an unassigned task for which there is a choice of nodes, and which neither a home nor a record decides. */
-export function listOpenPaths(state: SwarmState, task: Task): readonly OpenPath[] {
-  if (!awaitsPaths(task) || !protectsPlace(state, findLabels(state, task))) return [];
+export function listOpenPaths(state: SwarmState, given: Task): readonly OpenPath[] {
+  if (!awaitsPaths(given) || !protectsPlace(state, findLabels(state, given))) return [];
+  const task = withSlotPaths(given);
   const nodes = state
     .find("node", { by: "all" })
     .filter((it) => !isPending(it) && meetsConstraints(task.spec, it));
@@ -336,6 +339,7 @@ function findLastNodeId(
         it.nodeId !== "" && (hasStarted(it) || ["SHUTDOWN", "ORPHANED"].includes(it.status.state)),
     )
     .filter(({ status }) => status.state !== "FAILED" || status.container?.containerId)
+    .map(withSlotPaths)
     .filter((it) => it.spec.container?.mounts.some((one) => hostPathOf(one) === binding.name))
     .sort(newestFirst);
   return last?.nodeId;

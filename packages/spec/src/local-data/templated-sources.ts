@@ -1,11 +1,12 @@
 // A source with a template stands for one name on each node. That name is data like any other, unless it can change while the
 // replica stays the same.
 
-import type { Node, ServiceSpec } from "@swarmkit/proto/types";
+import type { Node, ServiceSpec, Task } from "@swarmkit/proto/types";
 import type { SwarmState } from "../swarm-state.ts";
 import { expandTemplate, isTemplate } from "../template/expand-template.ts";
-import { type DirectoryRecord, isOnOwnDisk } from "./directories.ts";
+import { type DirectoryRecord, hostPathOf, isDataPath, isOnOwnDisk } from "./directories.ts";
 import { findDirectory, findNodeOf } from "./directory-locator.ts";
+import { withMounts } from "./kept-mounts.ts";
 import { listSlotRecords } from "./slot-locator.ts";
 import { runsOnEachNode, slotOfService, type VolumeUser } from "./volume-mounts.ts";
 
@@ -61,6 +62,18 @@ function expand(source: string, user: VolumeUser, context: Context): string {
   };
   const expanded = expandTemplate(source, { dot: { fields } });
   return expanded.ok ? expanded.value : source;
+}
+
+/** Returns the task with the host paths that are the same on every node expanded, or the same object. */
+export function withSlotPaths(task: Task): Task {
+  const mounts = task.spec.container?.mounts ?? [];
+  if (!mounts.some((it) => isTemplate(hostPathOf(it)))) return task;
+  const expanded = mounts.map((mount) => {
+    const path = expandSource(hostPathOf(mount), task);
+    if (!isDataPath(path) || path === hostPathOf(mount)) return mount;
+    return { ...mount, type: "BIND", source: path, volumeOptions: undefined } as const;
+  });
+  return { ...task, spec: withMounts(task.spec, expanded) };
 }
 
 /** Returns every name that the slot would mount on some node. */
